@@ -6,7 +6,7 @@
 #include "gate.h"
 #include "guests/bus-server.h"
 #include "hook-state.h"
-#include "identity/replay-file.h"
+#include "identity/replay.h"
 #include "log.h"
 #include "management/bus-manager.h"
 #include "manager.h"

@@ -5,7 +5,7 @@
 #include "backends/libvirt/libvirt.h"
 #include "backends/manager/delegate.h"
 #include "backends/manager/ovirt.h"
-#include "identity/replay-file.h"
+#include "identity/replay.h"
 #include "log.h"
 #include "names.h"
 

@@ -12,7 +12,7 @@
 
 typedef struct ManagerPaths {
         const char *worker;
-        const char *replay_run, *replay_state; /* replay-file.h */
+        const char *replay_run, *replay_state; /* replay.h */
         const char *callback; /* the socket of fenced-callback */
         HostsPaths cluster, amqp;
 

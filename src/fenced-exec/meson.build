@@ -5,7 +5,7 @@ exec_inc = include_directories('.')
 libexec_core = static_library('exec-core',
         'peers/clocks.c', 'peers/fence-records.c', 'peers/message-layout.c', 'peers/message.c', 'peers/negotiation.c',
         'guests/reply.c',
-        'identity/keyring.c', 'identity/replay-file.c', 'identity/replay.c', 'identity/handshake.c',
+        'identity/keyring.c', 'identity/replay.c', 'identity/handshake.c',
         include_directories: exec_inc, dependencies: [auth_dep, audit_dep, policy_dep])
 exec_core_dep = declare_dependency(link_with: libexec_core, include_directories: exec_inc, dependencies: [auth_dep, audit_dep, policy_dep])
 
@@ -25,7 +25,6 @@ libexec_shell = static_library('exec-shell',
         'guests/bus-filter.c', 'guests/bus-header.c', 'guests/bus-server.c', 'guests/session.c',
         'peers/inbound.c',
         'identity/identify.c', 'identity/neighbour-message.c', 'identity/neighbour.c', 'identity/origin.c',
-        'identity/peer-process.c', 'identity/port-scan.c', 'identity/port-cache.c',
         'management/polkit.c', 'management/bus-manager.c', 'management/storage-check.c', 'management/explain.c',
         'management/member-check.c', 'management/members.c', 'management/assessment.c', 'management/health.c', 'management/health-reply.c',
         'management/survey.c', 'request/dry-run.c', 'request/monitor.c',

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "identity/neighbour-message.h"
+#include "identity/neighbour.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
 

@@ -3,7 +3,7 @@
 /* Fuzzes the saved replay cache. The executor starts with any file, and keeps only entries that the file contains. */
 
 #include "fuzz-file.h"
-#include "identity/replay-file.h"
+#include "identity/replay.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         _cleanup_(replay_freep) Replay *r = NULL;

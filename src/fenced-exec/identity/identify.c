@@ -1,11 +1,138 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "identity/identify.h"
-#include "backends/query.h"
 #include "ellipsize.h"
+#include "log.h"
+#include "names.h"
+#include "request/listing.h"
 
 #include <stdio.h>
-#include <string.h>
+
+/* --- the port cache --- */
+
+void port_cache_done(PortCache *p) {
+        free(p->entries);
+        *p = (PortCache){};
+}
+
+static void port_set(Port *port, const char *name, const char *uuid) {
+        *port = (Port){};
+        (void) snprintf(port->name, sizeof(port->name), "%s", name);
+        (void) snprintf(port->uuid, sizeof(port->uuid), "%s", uuid);
+}
+
+void port_cache_replace(PortCache *p, const WorkerRecord *records, size_t n) {
+        size_t n_taken = n < PORTS_MAX ? n : PORTS_MAX;
+        Port *entries = calloc(n_taken + 1, sizeof(*entries));
+
+        if (!entries)
+                return;
+        for (size_t i = 0; i < n_taken; i++)
+                port_set(entries + i, records[i].port, records[i].uuid);
+        port_cache_done(p);
+        *p = (PortCache){ entries, n_taken };
+}
+
+static Port *port_cache_entry(const PortCache *p, const char *name) {
+        for (size_t i = 0; i < p->n; i++)
+                if (strcmp(p->entries[i].name, name) == 0)
+                        return p->entries + i;
+        return NULL;
+}
+
+void port_cache_learn(PortCache *p, const char *name, const char *uuid) {
+        Port *port = port_cache_entry(p, name);
+
+        if (!port && p->n >= PORTS_MAX) {
+                p->n--;
+                memmove(p->entries, p->entries + 1, p->n * sizeof(*p->entries));
+        }
+        if (!port) {
+                Port *entries = realloc(p->entries, (p->n + 1) * sizeof(*entries));
+                if (!entries)
+                        return;
+                p->entries = entries;
+                port = entries + p->n++;
+        }
+        port_set(port, name, uuid);
+}
+
+const char *port_cache_find(const PortCache *p, const char *name) {
+        const Port *port = port_cache_entry(p, name);
+
+        return port ? port->uuid : NULL;
+}
+
+/* --- the port scan --- */
+
+enum { NAMES_SHOWN = 800 }; /* bytes */
+
+static bool can_spoof(const WorkerRecord *record, const char *labels, void *userdata) {
+        return record->state == 0;
+}
+
+static void on_listed(const QueryResult *result, void *userdata) {
+        PortScan *s = userdata;
+        char names[NAMES_SHOWN];
+
+        s->query = NULL;
+        if (result->n_answered == 0)
+                return;
+        port_cache_replace(&s->ports, result->records, result->n_records);
+        list_names(result->records, result->n_records, can_spoof, NULL, names, sizeof(names));
+        if (names[0] && !s->logged)
+                log_notice(
+                        "LocalGuestsOnly=yes: these domains can spoof the addresses of others on their bridge, "
+                        "so requests from it get no per-domain rights. To change that, give them the "
+                        "filter clean-traffic with IP=: %s",
+                        names);
+        s->logged = true;
+}
+
+/* No request depends on the result, so a failure is not retried. */
+static void start_scan(PortScan *s) {
+        Dispatcher *dispatcher = s->dispatcher;
+        const TaskRequest request = { .kind = WORKER_JOB_LIST_PORTS,
+                .deadline_usec =
+                        event_now(dispatcher->event) + dispatcher->rules.settings->operation_timeout_usec };
+
+        if (!s->query)
+                (void) query_new(&dispatcher->here, &request, false, on_listed, s, &s->query);
+}
+
+/* Records where a domain was found. Rescans if that is new, since other domains may have moved too. */
+static void port_scan_learn(PortScan *s, const char *port, const char *uuid) {
+        const char *before = port_cache_find(&s->ports, port);
+
+        if (!before || strcmp(before, uuid) != 0)
+                start_scan(s);
+        port_cache_learn(&s->ports, port, uuid);
+}
+
+/* Call when a request arrives over such a transport. Scans once per load. */
+static void port_scan_in_use(PortScan *s) {
+        if (!s->scanned)
+                start_scan(s);
+        s->scanned = true;
+}
+
+/* LocalGuestsOnly= is off by default for TCP, so if it is on, TCP is in use. It is on by default for multicast, which
+ * is in use only if the callback socket exists. */
+void port_scan_loaded(PortScan *s) {
+        const Settings *now = s->dispatcher->rules.settings;
+
+        s->query = query_free(s->query);
+        s->scanned = s->logged = false;
+        if (now->tcp_local_only || (now->multicast_local_only && access(CALLBACK_SOCKET_PATH, F_OK) == 0))
+                port_scan_in_use(s);
+}
+
+static void port_scan_done(PortScan *s) {
+        query_free(s->query);
+        port_cache_done(&s->ports);
+}
+
+/* --- requests --- */
 
 static const char busy[] = "too many requests are waiting for the hypervisors";
 
@@ -26,7 +153,8 @@ bool identify_is_local_only(const Identities *all, RequestFormat format) {
                (format == FORMAT_STREAM && s->tcp_local_only);
 }
 
-static IdentifyStatus ask(Identify *i, const TaskRequest *request, QueryDone done, const char **ret_reason) {
+static IdentifyStatus start_query(
+        Identify *i, const TaskRequest *request, QueryDone done, const char **ret_reason) {
         *ret_reason = busy;
         return query_new(&i->all->dispatcher->here, request, true, done, i, &i->query) < 0
                        ? IDENTIFY_REFUSED
@@ -48,19 +176,20 @@ static const char *handle_unidentified(Identify *i, const QueryResult *result, c
 
 static void on_domain(const QueryResult *result, void *userdata) {
         Identify *i = userdata;
-        Requester *r = i->requester;
-        const Lookup *d = result->domain;
+        Requester *requester = i->requester;
+        const Lookup *domain = result->domain;
         const char *last_error =
                 result->last_error[0] ? result->last_error : "the requester is not a running local domain";
-        bool found = result->outcome == RESOLVE_FOUND && d->power == POWER_ON;
+        bool found = result->outcome == RESOLVE_FOUND && domain->power == POWER_ON;
 
         i->query = NULL;
         if (found) {
-                requester_set_domain(r, d->name, d->uuid, d->labels);
+                requester_set_domain(requester, domain->name, domain->uuid, domain->labels);
                 if (i->format == FORMAT_VSOCK)
-                        port_cache_learn(&i->all->cids, r->source, r->uuid);
+                        port_cache_learn(&i->all->cids, requester->source, requester->uuid);
                 else
-                        (void) snprintf(r->source, sizeof(r->source), "%s", r->name[0] ? r->name : r->uuid);
+                        (void) snprintf(requester->source, sizeof(requester->source), "%s",
+                                requester->name[0] ? requester->name : requester->uuid);
         }
         i->done(found || !i->domain_required ? NULL : handle_unidentified(i, result, last_error),
                 i->userdata);
@@ -92,36 +221,36 @@ static const char *check_spoofing(const Identify *i, QueryResult *result) {
 
 static void on_port(const QueryResult *result, void *userdata) {
         Identify *i = userdata;
-        Requester *r = i->requester;
-        const Lookup *d = result->domain;
+        Requester *requester = i->requester;
+        const Lookup *domain = result->domain;
         QueryResult copy = *result;
 
         i->query = NULL;
-        if (result->outcome != RESOLVE_FOUND || d->power != POWER_ON) {
+        if (result->outcome != RESOLVE_FOUND || domain->power != POWER_ON) {
                 const char *reason =
                         result->last_error[0] ? result->last_error : resolve_outcome_reason(result->outcome);
                 i->done(handle_unidentified(i, result, reason), i->userdata);
                 return;
         }
-        r->unknown[0] = '\0';
-        port_scan_learn(&i->all->ports, i->port.name, d->uuid);
+        requester->unknown[0] = '\0';
+        port_scan_learn(&i->all->ports, i->port.name, domain->uuid);
         const char *filter = check_spoofing(i, &copy);
         if (filter) {
-                (void) snprintf(r->filter, sizeof(r->filter), "%s", filter);
-                memcpy(r->likely_uuid, d->uuid, sizeof(r->likely_uuid));
+                (void) snprintf(requester->filter, sizeof(requester->filter), "%s", filter);
+                memcpy(requester->likely_uuid, domain->uuid, sizeof(requester->likely_uuid));
         } else
-                requester_set_domain(r, d->name, d->uuid, d->labels);
+                requester_set_domain(requester, domain->name, domain->uuid, domain->labels);
         i->done(NULL, i->userdata);
 }
 
-static IdentifyStatus ask_port(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {
+static IdentifyStatus query_port(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {
         const TaskRequest request = { .kind = WORKER_JOB_IDENTIFY_PORT,
                 .target = i->port.name,
                 .domain = port_cache_find(&i->all->ports.ports, i->port.name),
                 .labels = labels,
                 .deadline_usec = deadline_usec };
 
-        return ask(i, &request, on_port, ret_reason);
+        return start_query(i, &request, on_port, ret_reason);
 }
 
 static void take_port(Identify *i, const Neighbour *port) {
@@ -131,16 +260,16 @@ static void take_port(Identify *i, const Neighbour *port) {
 
 static IdentifyStatus find_port(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {
         Neighbour port = {};
-        NeighbourOutcome o = find_neighbour(i, i->requester, &port);
+        NeighbourOutcome outcome = find_neighbour(i, i->requester, &port);
 
         port_scan_in_use(&i->all->ports);
-        if (o == NEIGHBOUR_NO_ENTRY && i->format == FORMAT_MULTICAST)
+        if (outcome == NEIGHBOUR_NO_ENTRY && i->format == FORMAT_MULTICAST)
                 return IDENTIFY_OK;
-        *ret_reason = neighbour_outcome_reason(o);
-        if (o != NEIGHBOUR_FOUND)
+        *ret_reason = neighbour_outcome_reason(outcome);
+        if (outcome != NEIGHBOUR_FOUND)
                 return IDENTIFY_REFUSED;
         take_port(i, &port);
-        return ask_port(i, labels, deadline_usec, ret_reason);
+        return query_port(i, labels, deadline_usec, ret_reason);
 }
 
 /* --- all transports --- */
@@ -159,7 +288,8 @@ IdentifyStatus identify(Identify *i, bool labels, uint64_t deadline_usec, const 
         i->local_only = identify_is_local_only(i->all, i->format);
         if (i->local_only)
                 return find_port(i, labels, deadline_usec, ret_reason);
-        return is_frame || i->format == FORMAT_VSOCK ? ask(i, &request, on_domain, ret_reason) : IDENTIFY_OK;
+        return is_frame || i->format == FORMAT_VSOCK ? start_query(i, &request, on_domain, ret_reason)
+                                                     : IDENTIFY_OK;
 }
 
 static bool is_same_process(const Identify *i, int fd) {
@@ -188,9 +318,9 @@ const char *identify_check_port(Identify *i, int fd) {
                 return NULL;
         if (requester_from_peer(fd, &now) < 0)
                 return "LocalGuestsOnly=yes, and the guest is gone";
-        NeighbourOutcome o = find_neighbour(i, &now, &port);
-        if (o != NEIGHBOUR_FOUND)
-                return neighbour_outcome_reason(o);
+        NeighbourOutcome outcome = find_neighbour(i, &now, &port);
+        if (outcome != NEIGHBOUR_FOUND)
+                return neighbour_outcome_reason(outcome);
         if (i->port.port == 0)
                 take_port(i, &port);
         return port.port == i->port.port && port.bridge == i->port.bridge
@@ -201,6 +331,6 @@ const char *identify_check_port(Identify *i, int fd) {
 
 IdentifyStatus identify_late(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {
         return i->local_only && !requester_uuid(i->requester)[0]
-                       ? ask_port(i, labels, deadline_usec, ret_reason)
+                       ? query_port(i, labels, deadline_usec, ret_reason)
                        : IDENTIFY_OK;
 }

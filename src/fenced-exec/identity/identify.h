@@ -14,9 +14,53 @@
  * identified at Commit. */
 
 #include "backends/query.h"
+#include "base.h"
 #include "identity/neighbour.h"
 #include "identity/origin.h"
-#include "identity/port-scan.h"
+#include "request/pipeline.h"
+#include "worker-protocol.h"
+
+/* Caches which domain was last seen at a host network interface or with a vsock CID. This is only a hint for which
+ * domain to query first; without it, each request would wait for the hypervisor to report on all domains. */
+
+enum { PORTS_MAX = 4096 };
+
+typedef struct Port {
+        char name[WORKER_PORT_SIZE];
+        char uuid[WORKER_UUID_SIZE];
+} Port;
+
+/* Zero-initialize. */
+typedef struct PortCache {
+        Port *entries;
+        size_t n;
+} PortCache;
+
+void port_cache_done(PortCache *p);
+
+/* Replaces the contents with a LIST_PORTS result. Changes nothing if out of memory. */
+void port_cache_replace(PortCache *p, const WorkerRecord *records, size_t n);
+
+/* Evicts the oldest entry beyond PORTS_MAX. */
+void port_cache_learn(PortCache *p, const char *name, const char *uuid);
+
+/* The UUID of the domain, or NULL. Valid until the next change. */
+const char *port_cache_find(const PortCache *p, const char *name);
+
+/* Maps bridge ports to domains before requests need that for LocalGuestsOnly=. After each load of the settings, logs
+ * once which domains can spoof addresses. */
+
+typedef struct PortScan {
+        Dispatcher *dispatcher;
+        PortCache ports;
+        struct Query *query;
+        bool scanned, logged; /* since settings were loaded */
+} PortScan;
+
+/* Call after loading the settings. Scans if LocalGuestsOnly= is on for a transport in use. */
+void port_scan_loaded(PortScan *s);
+
+/* --- requests --- */
 
 /* Shared by all requests. */
 typedef struct Identities {

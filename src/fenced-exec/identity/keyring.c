@@ -5,7 +5,6 @@
 
 #include <fcntl.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/stat.h>
 
 /* fence-virt-exec.service sets this credential to "none" if the host has no key of fence_virtd. */
@@ -18,13 +17,13 @@ struct Keyring {
 };
 
 /* Userdata for conf_each_file(). */
-typedef struct Loading {
+typedef struct KeyringLoad {
         Keyring *ring;
         bool credentials;
         ConfError *error;
         Keyring *bad; /* collects the names of bad files; if NULL, a bad file is an error */
         bool distrusts_legacy;
-} Loading;
+} KeyringLoad;
 
 static size_t length_without_next(const char *s, size_t n) {
         size_t n_next = strlen(KEYRING_NEXT);
@@ -44,7 +43,7 @@ static bool take_name(const char *file, KeyringKey *ret) {
         return wire_target_is_valid(ret->name) && !strchr(ret->name, ' ');
 }
 
-static void warn(const char *path, unsigned warnings) {
+static void warn_about_key(const char *path, unsigned warnings) {
         if (warnings & AUTH_KEY_SHORT)
                 log_warning(
                         "%s: the key has fewer than %d bytes; make a better one with: head -c 64 /dev/urandom",
@@ -64,30 +63,30 @@ static bool stands_for_no_key(int fd) {
 }
 
 /* Returns 1 for the placeholder credential. */
-static int load_key(const char *path, const char *name, const Loading *l, AuthKey **ret) {
+static int load_key(const char *path, const char *name, const KeyringLoad *load, AuthKey **ret) {
         /* systemd grants our user access to credentials through an ACL, whose mask appears in the group bits. */
-        mode_t forbidden = l->credentials ? S_IWGRP | S_IXGRP | S_IRWXO : S_IRWXG | S_IRWXO;
+        mode_t forbidden = load->credentials ? S_IWGRP | S_IXGRP | S_IRWXO : S_IRWXG | S_IRWXO;
         _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
         unsigned warnings = 0;
         struct stat st;
 
         if (fd < 0 || fstat(fd, &st) < 0)
-                return conf_refuse(l->error, path, 0, "%s", auth_key_error_hint(errno));
-        if (l->credentials && strcmp(name, KEYRING_LEGACY) == 0 && stands_for_no_key(fd))
+                return conf_refuse(load->error, path, 0, "%s", auth_key_error_hint(errno));
+        if (load->credentials && strcmp(name, KEYRING_LEGACY) == 0 && stands_for_no_key(fd))
                 return 1;
         if (st.st_uid != 0 && st.st_uid != geteuid())
-                return conf_refuse(l->error, path, 0,
+                return conf_refuse(load->error, path, 0,
                         "it belongs to user %u, who can change it; chown it to the user fence-virt or root",
                         (unsigned) st.st_uid);
         int r = auth_key_load_fd(fd, forbidden, ret, &warnings);
         if (r < 0)
-                return r == -ENOMEM ? r : conf_refuse(l->error, path, 0, "%s", auth_key_error_hint(r));
-        warn(path, warnings);
+                return r == -ENOMEM ? r : conf_refuse(load->error, path, 0, "%s", auth_key_error_hint(r));
+        warn_about_key(path, warnings);
         return 0;
 }
 
 /* Keeps the ring sorted by name, NAME before NAME.next. */
-static void insert(Keyring *k, const KeyringKey *key) {
+static void insert_key(Keyring *k, const KeyringKey *key) {
         size_t i = k->n++;
 
         for (; i > 0; i--) {
@@ -102,8 +101,8 @@ static void insert(Keyring *k, const KeyringKey *key) {
 }
 
 /* Checks that the key conflicts with none in the keyring and that its name fits. Returns 1 if it is already there. */
-static int compare_with_ring(const KeyringKey *key, const char *path, const Loading *l) {
-        const Keyring *k = l->ring;
+static int compare_with_ring(const KeyringKey *key, const char *path, const KeyringLoad *load) {
+        const Keyring *k = load->ring;
         size_t n_names = 0;
         bool known = false;
 
@@ -112,63 +111,64 @@ static int compare_with_ring(const KeyringKey *key, const char *path, const Load
                 bool same_bytes = auth_key_same_bytes(other->auth, key->auth);
 
                 if (same_bytes && !auth_key_equal(other->auth, key->auth))
-                        return conf_refuse(l->error, path, 0,
+                        return conf_refuse(load->error, path, 0,
                                 "the key %s has the same secret, but only one of the two is for FX2 only; "
                                 "make a new one with fence-virt-keygen --fx2",
                                 other->file);
                 if (strcmp(other->file, key->file) == 0 && same_bytes)
                         return 1;
                 if (strcmp(other->file, key->file) == 0)
-                        return conf_refuse(l->error, path, 0,
+                        return conf_refuse(load->error, path, 0,
                                 "another key already has the name %s; rename one of the two", key->file);
                 known = known || strcmp(other->name, key->name) == 0;
                 n_names += i == 0 || strcmp(other->name, k->keys[i - 1].name) != 0;
         }
         if (!known && n_names >= KEYRING_MAX)
                 return conf_refuse(
-                        l->error, path, 0, "there are more than %d keys; remove some", KEYRING_MAX);
+                        load->error, path, 0, "there are more than %d keys; remove some", KEYRING_MAX);
         return 0;
 }
 
-static int add_key(const char *path, const char *file, const Loading *l) {
+static int add_key(const char *path, const char *file, const KeyringLoad *load) {
         KeyringKey key;
 
         if (!take_name(file, &key))
-                return conf_refuse(l->error, path, 0,
+                return conf_refuse(load->error, path, 0,
                         "the name of a key is 1 to %d bytes of text without spaces, and " KEYRING_NEXT
                         " once at its end; rename the file",
                         WIRE_TARGET_MAX);
         _cleanup_(auth_key_freep) AuthKey *auth = NULL;
-        int r = load_key(path, file, l, &auth);
+        int r = load_key(path, file, load, &auth);
         if (r != 0)
                 return r;
         key.auth = auth;
-        r = compare_with_ring(&key, path, l);
+        r = compare_with_ring(&key, path, load);
         if (r != 0)
                 return r;
-        insert(l->ring, &key);
+        insert_key(load->ring, &key);
         auth = NULL;
         return 0;
 }
 
 static int add_file(const char *path, const char *file, void *userdata) {
-        const Loading *l = userdata;
-        bool distrusted = l->distrusts_legacy && l->credentials && strcmp(file, KEYRING_LEGACY) == 0;
+        const KeyringLoad *load = userdata;
+        bool distrusted = load->distrusts_legacy && load->credentials && strcmp(file, KEYRING_LEGACY) == 0;
 
-        int r = distrusted ? -EBADMSG : add_key(path, file, l);
-        if (r != -EBADMSG || !l->bad)
+        int r = distrusted ? -EBADMSG : add_key(path, file, load);
+        if (r != -EBADMSG || !load->bad)
                 return r;
-        if (l->bad->n < ELEMENTSOF(l->bad->keys))
-                (void) snprintf(l->bad->keys[l->bad->n++].file, sizeof(l->bad->keys->file), "%.63s", file);
+        if (load->bad->n < ELEMENTSOF(load->bad->keys))
+                (void) snprintf(
+                        load->bad->keys[load->bad->n++].file, sizeof(load->bad->keys->file), "%.63s", file);
         return 0;
 }
 
-static int add_directory(const char *directory, bool credentials, Loading *l) {
-        l->credentials = credentials;
-        int r = conf_each_file(directory, ".key", add_file, l);
+static int add_directory(const char *directory, bool credentials, KeyringLoad *load) {
+        load->credentials = credentials;
+        int r = conf_each_file(directory, ".key", add_file, load);
         if (r >= 0 || r == -EBADMSG || r == -ENOMEM)
                 return r;
-        return conf_refuse_access(l->error, directory, "the directory cannot be read", r);
+        return conf_refuse_access(load->error, directory, "the directory cannot be read", r);
 }
 
 /* Keeps the first of equal keys. */
@@ -188,16 +188,17 @@ static void remove_duplicates(Keyring *k) {
         k->n = n;
 }
 
-static int load(const char *keys_dir, const char *credentials_dir, Loading *l, Keyring **ret) {
+static int load_directories(
+        const char *keys_dir, const char *credentials_dir, KeyringLoad *load, Keyring **ret) {
         _cleanup_(keyring_unrefp) Keyring *k = calloc(1, sizeof(*k));
 
         if (!k)
                 return -ENOMEM;
         k->n_ref = 1;
-        l->ring = k;
-        int r = add_directory(keys_dir, false, l);
+        load->ring = k;
+        int r = add_directory(keys_dir, false, load);
         if (r >= 0 && credentials_dir)
-                r = add_directory(credentials_dir, true, l);
+                r = add_directory(credentials_dir, true, load);
         if (r < 0)
                 return r;
         remove_duplicates(k);
@@ -206,7 +207,7 @@ static int load(const char *keys_dir, const char *credentials_dir, Loading *l, K
 }
 
 int keyring_load(const char *keys_dir, const char *credentials_dir, Keyring **ret, ConfError *ret_error) {
-        return load(keys_dir, credentials_dir, &(Loading){ .error = ret_error }, ret);
+        return load_directories(keys_dir, credentials_dir, &(KeyringLoad){ .error = ret_error }, ret);
 }
 
 static KeyringKey *find_file(Keyring *k, const char *file) {
@@ -223,13 +224,13 @@ static bool has_secret(const Keyring *k, const AuthKey *key) {
         return false;
 }
 
-static void move(Keyring *to, KeyringKey *key) {
+static void move_key(Keyring *to, KeyringKey *key) {
         KeyringKey copy = *key;
 
         if (to->n == ELEMENTSOF(to->keys))
                 return;
         key->auth = NULL;
-        insert(to, &copy);
+        insert_key(to, &copy);
 }
 
 /* Credentials are not copied; only a marker file is. */
@@ -243,7 +244,7 @@ static bool was_credential(const char *old_dir, const KeyringKey *key) {
 int keyring_load_with_fallback(const char *keys_dir, const char *credentials_dir, const char *old_dir,
         bool distrusts_legacy, Keyring **ret, ConfError *ret_error) {
         _cleanup_(keyring_unrefp) Keyring *k = calloc(1, sizeof(*k)), *bad = calloc(1, sizeof(*bad)),
-                                          *old = NULL, *today = NULL;
+                                          *old = NULL, *current = NULL;
         bool counts[ELEMENTSOF(k->keys)];
 
         if (!k || !bad)
@@ -251,22 +252,23 @@ int keyring_load_with_fallback(const char *keys_dir, const char *credentials_dir
         k->n_ref = bad->n_ref = 1;
         int r = keyring_load(old_dir, NULL, &old, ret_error);
         if (r >= 0)
-                r = load(keys_dir, credentials_dir,
-                        &(Loading){ .error = ret_error, .bad = bad, .distrusts_legacy = distrusts_legacy },
-                        &today);
+                r = load_directories(keys_dir, credentials_dir,
+                        &(KeyringLoad){
+                                .error = ret_error, .bad = bad, .distrusts_legacy = distrusts_legacy },
+                        &current);
         if (r < 0)
                 return r;
         for (size_t i = 0; i < old->n; i++)
-                counts[i] = find_file(bad, old->keys[i].file) || has_secret(today, old->keys[i].auth);
+                counts[i] = find_file(bad, old->keys[i].file) || has_secret(current, old->keys[i].auth);
         for (size_t i = 0; i < old->n; i++) {
-                KeyringKey *now = find_file(today, old->keys[i].file);
+                KeyringKey *now = find_file(current, old->keys[i].file);
 
                 if (now || counts[i])
-                        move(k, now ? now : old->keys + i);
+                        move_key(k, now ? now : old->keys + i);
         }
-        for (size_t i = 0; i < today->n; i++)
-                if (today->keys[i].auth && was_credential(old_dir, today->keys + i))
-                        move(k, today->keys + i);
+        for (size_t i = 0; i < current->n; i++)
+                if (current->keys[i].auth && was_credential(old_dir, current->keys + i))
+                        move_key(k, current->keys + i);
         remove_duplicates(k);
         *ret = TAKE(k, NULL);
         return 0;

@@ -3,7 +3,6 @@
 #include "identity/neighbour.h"
 #include "log.h"
 
-#include <string.h>
 #include <sys/socket.h>
 
 /* The current request and reply of one lookup. */
@@ -18,11 +17,11 @@ int neighbour_call_socket(const struct nlmsghdr *request, void *answer, size_t *
         return rtnetlink_call(*(const int *) userdata, request, answer, ret_size);
 }
 
-static int ask(NeighbourQuery *l) {
-        return l->kernel->ask(&l->request.h, l->answer, &l->size, l->kernel->userdata);
+static int ask_kernel(NeighbourQuery *query) {
+        return query->kernel->ask(&query->request.h, query->answer, &query->size, query->kernel->userdata);
 }
 
-static NeighbourOutcome unknown(int error, const char *what) {
+static NeighbourOutcome log_unknown(int error, const char *what) {
         log_full_errno(LOG_DEBUG, error, "Cannot ask the kernel for %s: %m", what);
         return NEIGHBOUR_UNKNOWN;
 }
@@ -32,18 +31,18 @@ static bool is_link_local(int family, const uint8_t *address) {
 }
 
 static NeighbourOutcome find_interface(
-        NeighbourQuery *l, int family, const uint8_t *address, uint32_t interface, uint32_t *ret) {
+        NeighbourQuery *query, int family, const uint8_t *address, uint32_t interface, uint32_t *ret) {
         RouteReply route;
 
         rtnetlink_request_route(
-                &l->request, family, address, is_link_local(family, address) ? interface : 0);
-        int r = ask(l);
+                &query->request, family, address, is_link_local(family, address) ? interface : 0);
+        int r = ask_kernel(query);
         if (r >= 0)
-                r = netlink_parse_route(l->answer, l->size, &route);
+                r = netlink_parse_route(query->answer, query->size, &route);
         if (r == -ENETUNREACH || r == -EHOSTUNREACH || r == -EACCES || r == -EINVAL)
                 return NEIGHBOUR_NO_ROUTE; /* or an unreachable, prohibit or blackhole route */
         if (r < 0)
-                return unknown(r, "a route");
+                return log_unknown(r, "a route");
         if (route.type == RTN_LOCAL)
                 return NEIGHBOUR_THIS_HOST;
         if (route.type != RTN_UNICAST || route.interface == 0)
@@ -56,65 +55,65 @@ static NeighbourOutcome find_interface(
         return NEIGHBOUR_FOUND;
 }
 
-static int find_link(NeighbourQuery *l, uint32_t interface, LinkReply *ret) {
-        netlink_request_link(&l->request, interface);
-        int r = ask(l);
-        return r < 0 ? r : netlink_parse_link(l->answer, l->size, ret);
+static int find_link(NeighbourQuery *query, uint32_t interface, LinkReply *ret) {
+        netlink_request_link(&query->request, interface);
+        int r = ask_kernel(query);
+        return r < 0 ? r : netlink_parse_link(query->answer, query->size, ret);
 }
 
 static NeighbourOutcome find_mac(
-        NeighbourQuery *l, int family, const uint8_t *address, uint32_t interface, NeighbourReply *ret) {
-        netlink_request_neighbour(&l->request, family, address, interface);
-        int r = ask(l);
+        NeighbourQuery *query, int family, const uint8_t *address, uint32_t interface, NeighbourReply *ret) {
+        netlink_request_neighbour(&query->request, family, address, interface);
+        int r = ask_kernel(query);
         if (r >= 0)
-                r = netlink_parse_neighbour(l->answer, l->size, ret);
+                r = netlink_parse_neighbour(query->answer, query->size, ret);
         if (r == -ENOENT)
                 return NEIGHBOUR_NO_ENTRY;
         if (r < 0)
-                return unknown(r, "a neighbour");
+                return log_unknown(r, "a neighbour");
         return ret->usable ? NEIGHBOUR_FOUND : NEIGHBOUR_NO_ENTRY;
 }
 
-static NeighbourOutcome find_port(NeighbourQuery *l, uint32_t bridge, const LinkReply *link,
+static NeighbourOutcome find_port(NeighbourQuery *query, uint32_t bridge, const LinkReply *link,
         const uint8_t mac[static MAC_SIZE], uint32_t *ret) {
         FdbReply fdb;
 
-        netlink_request_fdb(&l->request, bridge, mac, link->vlan);
-        int r = ask(l);
+        netlink_request_fdb(&query->request, bridge, mac, link->vlan);
+        int r = ask_kernel(query);
         if (r >= 0)
-                r = netlink_parse_fdb(l->answer, l->size, &fdb);
+                r = netlink_parse_fdb(query->answer, query->size, &fdb);
         if (r == -ENOENT)
                 return NEIGHBOUR_NO_PORT;
         if (r < 0)
-                return unknown(r, "the port of a MAC address");
+                return log_unknown(r, "the port of a MAC address");
         if (!fdb.learned || fdb.port == bridge)
                 return NEIGHBOUR_NO_PORT;
         *ret = fdb.port;
         return NEIGHBOUR_FOUND;
 }
 
-static NeighbourOutcome find(
-        NeighbourQuery *l, int family, const uint8_t *address, uint32_t interface, Neighbour *ret) {
+static NeighbourOutcome find_neighbour(
+        NeighbourQuery *query, int family, const uint8_t *address, uint32_t interface, Neighbour *ret) {
         NeighbourReply neighbour = {};
         LinkReply bridge, port;
         Neighbour n = {};
 
-        NeighbourOutcome o = find_interface(l, family, address, interface, &n.bridge);
-        if (o != NEIGHBOUR_FOUND)
-                return o;
-        int r = find_link(l, n.bridge, &bridge);
+        NeighbourOutcome outcome = find_interface(query, family, address, interface, &n.bridge);
+        if (outcome != NEIGHBOUR_FOUND)
+                return outcome;
+        int r = find_link(query, n.bridge, &bridge);
         if (r < 0)
-                return unknown(r, "an interface");
+                return log_unknown(r, "an interface");
         if (!bridge.bridge)
                 return NEIGHBOUR_NO_BRIDGE;
-        o = find_mac(l, family, address, n.bridge, &neighbour);
-        if (o == NEIGHBOUR_FOUND)
-                o = find_port(l, n.bridge, &bridge, neighbour.mac, &n.port);
-        if (o != NEIGHBOUR_FOUND)
-                return o;
-        r = find_link(l, n.port, &port);
+        outcome = find_mac(query, family, address, n.bridge, &neighbour);
+        if (outcome == NEIGHBOUR_FOUND)
+                outcome = find_port(query, n.bridge, &bridge, neighbour.mac, &n.port);
+        if (outcome != NEIGHBOUR_FOUND)
+                return outcome;
+        r = find_link(query, n.port, &port);
         if (r < 0)
-                return unknown(r, "a port");
+                return log_unknown(r, "a port");
         memcpy(n.name, port.name, sizeof(n.name));
         *ret = n;
         return NEIGHBOUR_FOUND;
@@ -129,8 +128,8 @@ NeighbourOutcome neighbour_find(const NeighbourKernel *kernel, int family, const
         buffer = malloc(RTNETLINK_BUFFER_SIZE);
         if (!buffer)
                 return NEIGHBOUR_UNKNOWN;
-        NeighbourQuery l = { .kernel = kernel, .answer = buffer };
-        return find(&l, family, address, interface, ret);
+        NeighbourQuery query = { .kernel = kernel, .answer = buffer };
+        return find_neighbour(&query, family, address, interface, ret);
 }
 
 bool neighbour_knows_all_ports(const NeighbourKernel *kernel, uint32_t bridge,
@@ -151,7 +150,7 @@ bool neighbour_knows_all_ports(const NeighbourKernel *kernel, uint32_t bridge,
         return r == 0;
 }
 
-const char *neighbour_outcome_reason(NeighbourOutcome o) {
+const char *neighbour_outcome_reason(NeighbourOutcome outcome) {
         static const char *const reasons[_NEIGHBOUR_OUTCOME_MAX] = {
                 [NEIGHBOUR_UNKNOWN] =
                         "LocalGuestsOnly=yes, and the kernel query for the guest's port failed; "
@@ -174,5 +173,5 @@ const char *neighbour_outcome_reason(NeighbourOutcome o) {
                         "LocalGuestsOnly=yes, and the guest was not seen at any port of its bridge",
         };
 
-        return reasons[o];
+        return reasons[outcome];
 }

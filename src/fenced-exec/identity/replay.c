@@ -2,9 +2,13 @@
 
 #include "identity/replay.h"
 #include "auth.h"
+#include "file-io.h"
+#include "log.h"
 
-#include <string.h>
+#include <fcntl.h>
+#include <stdio.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 
 /* A few hundred requests touch every page of the chain heads, so there are few: a full ring has eight entries in a chain. */
 enum { N_CHAINS = REPLAY_MAX / 8 };
@@ -21,7 +25,7 @@ size_t replay_ring_size(const ReplayRing *ring) {
         return ring->n < REPLAY_MAX ? ring->n : REPLAY_MAX;
 }
 
-void replay_ring_init(ReplayRing *ring) {
+static void replay_ring_init(ReplayRing *ring) {
         memset(ring, 0, offsetof(ReplayRing, digests));
         ring->version = REPLAY_VERSION;
         ring->capacity = REPLAY_MAX;
@@ -35,26 +39,26 @@ bool replay_ring_is_valid(const ReplayRing *ring) {
                ring->capacity == REPLAY_MAX && memcmp(ring->unused, zero, sizeof(zero)) == 0;
 }
 
-static uint32_t *chain_of(Replay *r, const uint8_t digest[static REPLAY_DIGEST_SIZE]) {
+static uint32_t *chain_of(Replay *replay, const uint8_t digest[static REPLAY_DIGEST_SIZE]) {
         uint32_t hash;
 
         memcpy(&hash, digest, sizeof(hash));
-        return r->chains + hash % N_CHAINS;
+        return replay->chains + hash % N_CHAINS;
 }
 
-static void link_entry(Replay *r, uint32_t slot) {
-        uint32_t *chain = chain_of(r, r->ring->digests[slot]);
+static void link_entry(Replay *replay, uint32_t slot) {
+        uint32_t *chain = chain_of(replay, replay->ring->digests[slot]);
 
-        r->next[slot] = *chain;
+        replay->next[slot] = *chain;
         *chain = slot + 1;
 }
 
-static void unlink_entry(Replay *r, uint32_t slot) {
-        uint32_t *p = chain_of(r, r->ring->digests[slot]);
+static void unlink_entry(Replay *replay, uint32_t slot) {
+        uint32_t *p = chain_of(replay, replay->ring->digests[slot]);
 
         while (*p != slot + 1)
-                p = &r->next[*p - 1];
-        *p = r->next[slot];
+                p = &replay->next[*p - 1];
+        *p = replay->next[slot];
 }
 
 int replay_ring_new(ReplayRing **ret) {
@@ -68,56 +72,223 @@ int replay_ring_new(ReplayRing **ret) {
         return 0;
 }
 
-ReplayRing *replay_ring_free(ReplayRing *ring) {
+static ReplayRing *replay_ring_free(ReplayRing *ring) {
         if (ring)
                 (void) munmap(ring, sizeof(*ring));
         return NULL;
 }
 
 int replay_new(ReplayRing *ring, Replay **ret) {
-        Replay *r = calloc(1, sizeof(*r));
+        Replay *replay = calloc(1, sizeof(*replay));
 
-        if (!r) {
+        if (!replay) {
                 replay_ring_free(ring);
                 return -ENOMEM;
         }
-        r->ring = ring;
+        replay->ring = ring;
         for (size_t i = 0; i < replay_ring_size(ring); i++)
-                link_entry(r, (uint32_t) i);
-        *ret = r;
+                link_entry(replay, (uint32_t) i);
+        *ret = replay;
         return 0;
 }
 
-Replay *replay_free(Replay *r) {
-        if (r)
-                replay_ring_free(r->ring);
-        free(r);
+Replay *replay_free(Replay *replay) {
+        if (replay)
+                replay_ring_free(replay->ring);
+        free(replay);
         return NULL;
 }
 
-static bool contains(Replay *r, const uint8_t digest[static REPLAY_DIGEST_SIZE]) {
-        for (uint32_t i = *chain_of(r, digest); i != 0; i = r->next[i - 1])
-                if (memcmp(r->ring->digests[i - 1], digest, REPLAY_DIGEST_SIZE) == 0)
+static bool contains(Replay *replay, const uint8_t digest[static REPLAY_DIGEST_SIZE]) {
+        for (uint32_t i = *chain_of(replay, digest); i != 0; i = replay->next[i - 1])
+                if (memcmp(replay->ring->digests[i - 1], digest, REPLAY_DIGEST_SIZE) == 0)
                         return true;
         return false;
 }
 
-bool replay_is_fresh(Replay *r, const uint8_t packet[static WIRE_PACKET_SIZE]) {
-        uint32_t slot = (uint32_t) (r->ring->n % REPLAY_MAX);
+bool replay_is_fresh(Replay *replay, const uint8_t packet[static WIRE_PACKET_SIZE]) {
+        uint32_t slot = (uint32_t) (replay->ring->n % REPLAY_MAX);
         uint8_t digest[32];
 
         auth_sha256(packet, WIRE_PACKET_SIZE, digest);
-        if (contains(r, digest))
+        if (contains(replay, digest))
                 return false;
-        if (r->ring->n >= REPLAY_MAX)
-                unlink_entry(r, slot);
-        memcpy(r->ring->digests[slot], digest, REPLAY_DIGEST_SIZE);
+        if (replay->ring->n >= REPLAY_MAX)
+                unlink_entry(replay, slot);
+        memcpy(replay->ring->digests[slot], digest, REPLAY_DIGEST_SIZE);
         /* a crash before this line loses only this packet */
-        __atomic_store_n(&r->ring->n, r->ring->n + 1, __ATOMIC_RELEASE);
-        link_entry(r, slot);
+        __atomic_store_n(&replay->ring->n, replay->ring->n + 1, __ATOMIC_RELEASE);
+        link_entry(replay, slot);
         return true;
 }
 
-const ReplayRing *replay_ring(const Replay *r) {
-        return r->ring;
+const ReplayRing *replay_ring(const Replay *replay) {
+        return replay->ring;
+}
+
+/* --- files --- */
+
+enum { CHECKSUM_SIZE = 32, HEADER_SIZE = offsetof(ReplayRing, digests) };
+
+static size_t copy_size(const ReplayRing *ring) {
+        return HEADER_SIZE + replay_ring_size(ring) * REPLAY_DIGEST_SIZE;
+}
+
+static void set_aside(const char *path) {
+        char aside[4096];
+
+        (void) snprintf(aside, sizeof(aside), "%s.bad", path);
+        log_warning("%s is damaged or was not written by fenced-exec, so its replay cache is lost: "
+                    "recorded requests could be replayed. Renaming it to %s.",
+                path, aside);
+        if (rename(path, aside) < 0)
+                log_warning_errno(errno, "Cannot rename %s to %s: %m", path, aside);
+}
+
+/* -EBADMSG for a symlink or anything else that is not a regular file. */
+static int open_file(const char *path, int flags, struct stat *ret) {
+        _cleanup_close_ int fd = open(path, flags | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+
+        if (fd < 0)
+                return errno == ELOOP || errno == EISDIR ? -EBADMSG : -errno;
+        if (fstat(fd, ret) < 0)
+                return -errno;
+        if (!S_ISREG(ret->st_mode))
+                return -EBADMSG;
+        return TAKE(fd, -1);
+}
+
+static int map_ring(int fd, ReplayRing **ret) {
+        ReplayRing *ring = mmap(NULL, sizeof(*ring), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+
+        if (ring == MAP_FAILED)
+                return -errno;
+        *ret = ring;
+        return 0;
+}
+
+static int map_existing(const char *path, ReplayRing **ret) {
+        struct stat st = {};
+        ReplayRing *ring = NULL;
+        _cleanup_close_ int fd = open_file(path, O_RDWR, &st);
+
+        if (fd < 0)
+                return fd;
+        if (st.st_size != sizeof(*ring))
+                return -EBADMSG;
+        int r = map_ring(fd, &ring);
+        if (r < 0)
+                return r;
+        if (!replay_ring_is_valid(ring)) {
+                (void) munmap(ring, sizeof(*ring));
+                return -EBADMSG;
+        }
+        *ret = ring;
+        return 0;
+}
+
+/* Allocates the whole file now, because failing to allocate a page later would raise SIGBUS. */
+static int map_new(const char *path, ReplayRing **ret) {
+        _cleanup_close_ int fd = open(path, O_RDWR | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
+
+        if (fd < 0)
+                return -errno;
+        int r = -posix_fallocate(fd, 0, sizeof(**ret));
+        if (r >= 0)
+                r = map_ring(fd, ret);
+        if (r < 0)
+                (void) unlink(path);
+        return r;
+}
+
+static int read_exactly(int fd, void *buffer, size_t size) {
+        ssize_t n = read_all(fd, buffer, size);
+
+        if (n < 0)
+                return (int) n;
+        return (size_t) n == size ? 0 : -EBADMSG;
+}
+
+/* A copy is the used part of a ring, followed by the SHA-256 of that part. */
+static int read_copy(const char *path, ReplayRing *ret) {
+        uint8_t expected[CHECKSUM_SIZE], found[CHECKSUM_SIZE];
+        struct stat st = {};
+        _cleanup_close_ int fd = open_file(path, O_RDONLY, &st);
+        int r = fd < 0 ? fd : read_exactly(fd, ret, HEADER_SIZE);
+
+        if (r < 0)
+                return r;
+        if (!replay_ring_is_valid(ret) || st.st_size != (off_t) (copy_size(ret) + CHECKSUM_SIZE))
+                return -EBADMSG;
+        r = read_exactly(fd, ret->digests, copy_size(ret) - HEADER_SIZE);
+        if (r >= 0)
+                r = read_exactly(fd, found, sizeof(found));
+        if (r < 0)
+                return r;
+        auth_sha256(ret, copy_size(ret), expected);
+        return memcmp(expected, found, sizeof(found)) == 0 ? 0 : -EBADMSG;
+}
+
+static void fill_from_copy(ReplayRing *ring, const char *path) {
+        _cleanup_free_ ReplayRing *copy = malloc(sizeof(*copy));
+        int r = copy ? read_copy(path, copy) : -ENOMEM;
+
+        if (r >= 0) {
+                memcpy(ring->digests, copy->digests, copy_size(copy) - HEADER_SIZE);
+                ring->n = copy->n;
+        } else if (r == -EBADMSG)
+                set_aside(path);
+        else if (r != -ENOENT)
+                log_warning_errno(r,
+                        "Cannot read the replay cache %s: %m. Recorded requests could be replayed.", path);
+}
+
+/* Maps or creates the file in /run, and falls back to anonymous memory. NULL if out of memory. */
+static ReplayRing *get_ring(const char *path, bool *ret_new) {
+        ReplayRing *ring = NULL;
+        int r = map_existing(path, &ring);
+
+        *ret_new = r < 0;
+        if (r == -EBADMSG)
+                set_aside(path);
+        if (r == -EBADMSG || r == -ENOENT)
+                r = map_new(path, &ring);
+        if (r < 0) {
+                log_warning_errno(
+                        r, "Cannot use %s: %m. If the executor is killed, the replay cache is lost.", path);
+                (void) replay_ring_new(&ring);
+        }
+        return ring;
+}
+
+int replay_open(const char *run_path, const char *state_path, Replay **ret) {
+        ReplayRing *ring = NULL;
+        bool is_new = true;
+
+        if (run_path)
+                ring = get_ring(run_path, &is_new);
+        else
+                (void) replay_ring_new(&ring);
+        if (!ring)
+                return -ENOMEM;
+        if (is_new) {
+                replay_ring_init(ring);
+                ring->magic = 0; /* a crash must not leave a half-filled ring that looks valid */
+                if (state_path)
+                        fill_from_copy(ring, state_path);
+                __atomic_store_n(&ring->magic, REPLAY_MAGIC, __ATOMIC_RELEASE);
+        }
+        return replay_new(ring, ret);
+}
+
+int replay_save(const Replay *replay, const char *state_path) {
+        const ReplayRing *ring = replay_ring(replay);
+        uint8_t checksum[CHECKSUM_SIZE];
+
+        auth_sha256(ring, copy_size(ring), checksum);
+        return write_file_atomic(state_path, &(FileContents){ .bytes = ring,
+                                                     .size = copy_size(ring),
+                                                     .trailer = checksum,
+                                                     .trailer_size = sizeof(checksum),
+                                                     .durable = true });
 }

@@ -4,7 +4,7 @@
 /* The replay cache. A guest that retransmits uses new random bytes, so an identical packet is either a replay or a
  * network duplicate. Both are refused.
  *
- * A ring holds digests of the last REPLAY_MAX packets. If it is mapped from a file (replay-file.h), it survives a
+ * A ring holds digests of the last REPLAY_MAX packets. If it is mapped from a file, it survives a
  * restart. */
 
 #include "base.h"
@@ -31,21 +31,29 @@ size_t replay_ring_size(const ReplayRing *ring);
 
 /* An empty ring in memory. */
 int replay_ring_new(ReplayRing **ret);
-ReplayRing *replay_ring_free(ReplayRing *ring);
-DEFINE_CLEANUP(ReplayRing *, replay_ring_free)
 
-void replay_ring_init(ReplayRing *ring);
 bool replay_ring_is_valid(const ReplayRing *ring);
 
 typedef struct Replay Replay;
 
 /* Takes ownership of a valid ring from mmap(2), even on failure. */
 int replay_new(ReplayRing *ring, Replay **ret);
-Replay *replay_free(Replay *r);
+Replay *replay_free(Replay *replay);
 DEFINE_CLEANUP(Replay *, replay_free)
 
 /* True if the packet was not seen before; records it. Verify the MAC first, or unauthenticated clients could flush old
  * packets from the ring. */
-bool replay_is_fresh(Replay *r, const uint8_t packet[static WIRE_PACKET_SIZE]);
+bool replay_is_fresh(Replay *replay, const uint8_t packet[static WIRE_PACKET_SIZE]);
 
-const ReplayRing *replay_ring(const Replay *r);
+const ReplayRing *replay_ring(const Replay *replay);
+
+/* Persists the replay cache. The ring is mapped from a file in /run (tmpfs), so no request waits for a disk and a crash
+ * loses nothing. A clean shutdown also saves a copy to disk, which is read after a reboot. A power failure loses the
+ * packets since the last copy. */
+
+/* Starts empty if there is no usable file. Renames a bad file to NAME.bad and logs that. Either path may be NULL. Fails
+ * only with -ENOMEM. */
+int replay_open(const char *run_path, const char *state_path, Replay **ret);
+
+/* Replaces the copy atomically and syncs it to disk. */
+int replay_save(const Replay *replay, const char *state_path);

@@ -5,7 +5,7 @@
 #include "golden.h"
 
 #include "configuration.h"
-#include "identity/replay-file.h"
+#include "identity/replay.h"
 #include "peers/inventory-file.h"
 
 TestSuite(state, .init = scratch_set_up, .fini = scratch_tear_down);

@@ -9,7 +9,7 @@
 #include <sys/un.h>
 #include <sys/wait.h>
 
-#include "identity/peer-process.h"
+#include "identity/origin.h"
 
 typedef struct Channel {
         char directory[40], path[64];

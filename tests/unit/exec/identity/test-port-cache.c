@@ -3,7 +3,7 @@
 #include <criterion/criterion.h>
 #include <stdio.h>
 
-#include "identity/port-cache.h"
+#include "identity/identify.h"
 
 #define UUID "00000000-0000-4000-8000-00000000000"
 

@@ -2,7 +2,7 @@
 
 #include "scratch.h"
 
-#include "identity/replay-file.h"
+#include "identity/replay.h"
 #include "log.h"
 
 static void set_up(void) {
