@@ -14,7 +14,7 @@ shared_dep = declare_dependency(include_directories: shared_inc, link_with: stat
         'virt/daemon-uri.c', 'virt/fence-agents.c', 'virt/hook-state.c', 'virt/migration-state.c', 'virt/procfs.c', 'virt/start-lock.c',
         include_directories: shared_inc))
 
-libauth = static_library('auth', 'protocol/auth.c', 'protocol/auth-fx2.c', 'protocol/auth-key.c', dependencies: [shared_dep, libcrypto])
+libauth = static_library('auth', 'protocol/auth.c', dependencies: [shared_dep, libcrypto])
 auth_dep = declare_dependency(link_with: libauth, dependencies: [shared_dep, libcrypto])
 
 audit_dep = declare_dependency(dependencies: shared_dep, link_with: static_library('audit',

@@ -2,8 +2,6 @@
 
 #include "action.h"
 
-#include <string.h>
-
 static const char *const action_names[_ACTION_MAX] = {
         [ACTION_NULL] = "null",
         [ACTION_OFF] = "off",

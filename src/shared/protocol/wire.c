@@ -2,7 +2,6 @@
 
 #include "wire.h"
 
-#include <string.h>
 #include <sys/socket.h>
 
 /* The 176-byte packet */
@@ -62,19 +61,19 @@ static int decode_target(
         return 0;
 }
 
-static int decode_callback(const uint8_t packet[static WIRE_PACKET_SIZE], Request *r) {
+static int decode_callback(const uint8_t packet[static WIRE_PACKET_SIZE], Request *request) {
         const uint8_t *f = packet + PACKET_FAMILY, *port = packet + PACKET_PORT;
         bool little = f[0] != 0; /* the guest's byte order */
         uint8_t family = little ? f[0] : f[3];
         size_t size = family == WIRE_AF_INET ? 4 : 16;
 
-        r->port = little ? (uint16_t) (port[0] | port[1] << 8) : (uint16_t) (port[1] | port[0] << 8);
+        request->port = little ? (uint16_t) (port[0] | port[1] << 8) : (uint16_t) (port[1] | port[0] << 8);
         if ((family != WIRE_AF_INET && family != WIRE_AF_INET6) || !all_zero(little ? f + 1 : f, 3) ||
-                packet[PACKET_ADDRLEN] != size || r->port == 0 ||
+                packet[PACKET_ADDRLEN] != size || request->port == 0 ||
                 !all_zero(packet + PACKET_ADDRESS + size, PACKET_ADDRESS_SIZE - size))
                 return -EBADMSG;
-        r->family = family == WIRE_AF_INET ? AF_INET : AF_INET6;
-        memcpy(r->address, packet + PACKET_ADDRESS, size);
+        request->family = family == WIRE_AF_INET ? AF_INET : AF_INET6;
+        memcpy(request->address, packet + PACKET_ADDRESS, size);
         return 0;
 }
 
@@ -87,7 +86,7 @@ bool wire_is_unsigned(const uint8_t packet[static WIRE_PACKET_SIZE]) {
 }
 
 int wire_decode_packet(const uint8_t packet[static WIRE_PACKET_SIZE], WireKind kind, Request *ret) {
-        Request r = { .family = AF_UNSPEC };
+        Request request = { .family = AF_UNSPEC };
         bool fx2 = packet[PACKET_FLAGS] & WIRE_FLAG_FX2;
 
         if (packet[PACKET_ACTION] >= _ACTION_MAX || !hash_is_known(packet[PACKET_HASH]) ||
@@ -98,45 +97,45 @@ int wire_decode_packet(const uint8_t packet[static WIRE_PACKET_SIZE], WireKind k
         if (kind == WIRE_UNSIGNED &&
                 (!all_zero(packet + PACKET_RANDOM, 6) || !all_zero(packet + WIRE_MAC_OFFSET, WIRE_MAC_SIZE)))
                 return -EBADMSG;
-        r.action = (Action) packet[PACKET_ACTION];
-        r.hash = (HashType) packet[PACKET_HASH];
-        r.flags = packet[PACKET_FLAGS];
-        if (decode_target(packet + PACKET_TARGET, r.action, r.target) < 0)
+        request.action = (Action) packet[PACKET_ACTION];
+        request.hash = (HashType) packet[PACKET_HASH];
+        request.flags = packet[PACKET_FLAGS];
+        if (decode_target(packet + PACKET_TARGET, request.action, request.target) < 0)
                 return -EBADMSG;
-        memcpy(r.random, packet + PACKET_RANDOM, sizeof(r.random));
-        memcpy(r.seqno, packet + PACKET_SEQNO, sizeof(r.seqno));
+        memcpy(request.random, packet + PACKET_RANDOM, sizeof(request.random));
+        memcpy(request.seqno, packet + PACKET_SEQNO, sizeof(request.seqno));
         if (kind == WIRE_MULTICAST) {
-                if (decode_callback(packet, &r) < 0)
+                if (decode_callback(packet, &request) < 0)
                         return -EBADMSG;
         } else if (packet[PACKET_ADDRLEN] != 0 || !all_zero(packet + PACKET_ADDRESS, PACKET_ADDRESS_SIZE) ||
                    !all_zero(packet + PACKET_PORT, 2) || !all_zero(packet + PACKET_FAMILY, 4))
                 return -EBADMSG;
-        *ret = r;
+        *ret = request;
         return 0;
 }
 
-int wire_encode_packet(const Request *r, WireKind kind, uint8_t ret[static WIRE_PACKET_SIZE]) {
+int wire_encode_packet(const Request *request, WireKind kind, uint8_t ret[static WIRE_PACKET_SIZE]) {
         uint8_t packet[WIRE_PACKET_SIZE] = {};
         Request back;
 
-        packet[PACKET_ACTION] = (uint8_t) r->action;
-        packet[PACKET_HASH] = (uint8_t) r->hash;
-        packet[PACKET_FLAGS] = r->flags;
-        memcpy(packet + PACKET_TARGET, r->target, strnlen(r->target, sizeof(r->target)));
-        memcpy(packet + PACKET_RANDOM, r->random, sizeof(r->random));
-        memcpy(packet + PACKET_SEQNO, r->seqno, sizeof(r->seqno));
+        packet[PACKET_ACTION] = (uint8_t) request->action;
+        packet[PACKET_HASH] = (uint8_t) request->hash;
+        packet[PACKET_FLAGS] = request->flags;
+        memcpy(packet + PACKET_TARGET, request->target, strnlen(request->target, sizeof(request->target)));
+        memcpy(packet + PACKET_RANDOM, request->random, sizeof(request->random));
+        memcpy(packet + PACKET_SEQNO, request->seqno, sizeof(request->seqno));
         if (kind == WIRE_MULTICAST) {
-                size_t size = r->family == AF_INET ? 4 : 16;
+                size_t size = request->family == AF_INET ? 4 : 16;
 
-                if (r->family != AF_INET && r->family != AF_INET6)
+                if (request->family != AF_INET && request->family != AF_INET6)
                         return -EINVAL;
                 packet[PACKET_ADDRLEN] = (uint8_t) size;
-                memcpy(packet + PACKET_ADDRESS, r->address, size);
-                packet[PACKET_PORT] = (uint8_t) r->port;
-                packet[PACKET_PORT + 1] = (uint8_t) (r->port >> 8);
-                packet[PACKET_FAMILY] = r->family == AF_INET ? WIRE_AF_INET : WIRE_AF_INET6;
+                memcpy(packet + PACKET_ADDRESS, request->address, size);
+                packet[PACKET_PORT] = (uint8_t) request->port;
+                packet[PACKET_PORT + 1] = (uint8_t) (request->port >> 8);
+                packet[PACKET_FAMILY] = request->family == AF_INET ? WIRE_AF_INET : WIRE_AF_INET6;
         }
-        if ((unsigned) r->action >= _ACTION_MAX || !hash_is_known(r->hash) ||
+        if ((unsigned) request->action >= _ACTION_MAX || !hash_is_known(request->hash) ||
                 wire_decode_packet(packet, kind, &back) < 0)
                 return -EINVAL;
         memcpy(ret, packet, sizeof(packet));
@@ -144,30 +143,30 @@ int wire_encode_packet(const Request *r, WireKind kind, uint8_t ret[static WIRE_
 }
 
 int wire_decode_serial(const uint8_t frame[static WIRE_SERIAL_SIZE], Request *ret) {
-        Request r = { .family = AF_UNSPEC };
+        Request request = { .family = AF_UNSPEC };
 
         if (memcmp(frame + FRAME_MAGIC, magic, sizeof(magic)) != 0 || frame[FRAME_ACTION] >= _ACTION_MAX ||
                 (frame[FRAME_FLAGS] & ~WIRE_FLAG_UUID))
                 return -EBADMSG;
-        r.action = (Action) frame[FRAME_ACTION];
-        r.flags = frame[FRAME_FLAGS];
-        if (decode_target(frame + FRAME_TARGET, r.action, r.target) < 0)
+        request.action = (Action) frame[FRAME_ACTION];
+        request.flags = frame[FRAME_FLAGS];
+        if (decode_target(frame + FRAME_TARGET, request.action, request.target) < 0)
                 return -EBADMSG;
-        memcpy(r.seqno, frame + FRAME_SEQNO, sizeof(r.seqno));
-        *ret = r;
+        memcpy(request.seqno, frame + FRAME_SEQNO, sizeof(request.seqno));
+        *ret = request;
         return 0;
 }
 
-int wire_encode_serial(const Request *r, uint8_t ret[static WIRE_SERIAL_SIZE]) {
+int wire_encode_serial(const Request *request, uint8_t ret[static WIRE_SERIAL_SIZE]) {
         uint8_t frame[WIRE_SERIAL_SIZE] = {};
         Request back;
 
         memcpy(frame + FRAME_MAGIC, magic, sizeof(magic));
-        frame[FRAME_ACTION] = (uint8_t) r->action;
-        frame[FRAME_FLAGS] = r->flags;
-        memcpy(frame + FRAME_TARGET, r->target, strnlen(r->target, sizeof(r->target)));
-        memcpy(frame + FRAME_SEQNO, r->seqno, sizeof(r->seqno));
-        if ((unsigned) r->action >= _ACTION_MAX || wire_decode_serial(frame, &back) < 0)
+        frame[FRAME_ACTION] = (uint8_t) request->action;
+        frame[FRAME_FLAGS] = request->flags;
+        memcpy(frame + FRAME_TARGET, request->target, strnlen(request->target, sizeof(request->target)));
+        memcpy(frame + FRAME_SEQNO, request->seqno, sizeof(request->seqno));
+        if ((unsigned) request->action >= _ACTION_MAX || wire_decode_serial(frame, &back) < 0)
                 return -EINVAL;
         memcpy(ret, frame, sizeof(frame));
         return 0;
@@ -185,15 +184,15 @@ int wire_decode_serial_reply(const uint8_t bytes[static WIRE_SERIAL_REPLY_SIZE],
         return 0;
 }
 
-int wire_encode_record(const Record *r, uint8_t ret[static WIRE_RECORD_SIZE]) {
-        size_t name = strnlen(r->name, WIRE_TARGET_MAX), uuid = strnlen(r->uuid, WIRE_UUID_SIZE);
+int wire_encode_record(const Record *record, uint8_t ret[static WIRE_RECORD_SIZE]) {
+        size_t name = strnlen(record->name, WIRE_TARGET_MAX), uuid = strnlen(record->uuid, WIRE_UUID_SIZE);
 
         if (name == 0 && uuid == 0)
                 return -EINVAL;
         memset(ret, 0, WIRE_RECORD_SIZE);
-        memcpy(ret + RECORD_NAME, r->name, name);
-        memcpy(ret + RECORD_UUID, r->uuid, uuid);
-        ret[RECORD_STATE] = r->state;
+        memcpy(ret + RECORD_NAME, record->name, name);
+        memcpy(ret + RECORD_UUID, record->uuid, uuid);
+        ret[RECORD_STATE] = record->state;
         return 0;
 }
 
@@ -215,7 +214,7 @@ int wire_decode_record(const uint8_t bytes[static WIRE_RECORD_SIZE], Record *ret
         const uint8_t *name = bytes + RECORD_NAME, *uuid = bytes + RECORD_UUID;
         size_t n_name = strnlen((const char *) name, WIRE_TARGET_MAX);
         size_t n_uuid = strnlen((const char *) uuid, WIRE_TARGET_MAX);
-        Record r = { .state = bytes[RECORD_STATE] };
+        Record record = { .state = bytes[RECORD_STATE] };
 
         /* fence_virtd 4.12 leaves the last byte of both fields and of the record uninitialised. */
         if (!all_zero(name + n_name, WIRE_TARGET_MAX - n_name) ||
@@ -226,10 +225,10 @@ int wire_decode_record(const uint8_t bytes[static WIRE_RECORD_SIZE], Record *ret
         if (n_uuid > WIRE_UUID_SIZE || !utf8_is_printable(uuid, n_uuid))
                 return -EBADMSG;
         n_name = without_half_character(name, n_name);
-        memcpy(r.name, name, n_name);
-        memcpy(r.uuid, uuid, n_uuid);
-        utf8_make_printable(r.name, n_name); /* names are printed to a terminal */
-        *ret = r;
+        memcpy(record.name, name, n_name);
+        memcpy(record.uuid, uuid, n_uuid);
+        utf8_make_printable(record.name, n_name); /* names are printed to a terminal */
+        *ret = record;
         return 1;
 }
 
