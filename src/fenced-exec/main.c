@@ -17,7 +17,6 @@
 #include "version.h"
 
 #include <grp.h>
-#include <link.h>
 #include <malloc.h>
 #include <pwd.h>
 #include <signal.h>
@@ -29,27 +28,12 @@
 #include <systemd/sd-daemon.h>
 #include <systemd/sd-event.h>
 
-/* If the first segment of a library is neither writable nor executable, it holds the symbol and relocation tables. The dynamic
- * linker has finished with them, and they can be paged in again. Those of libcrypto alone have more than half a megabyte. */
-static int release_link_tables(struct dl_phdr_info *info, size_t size, void *userdata) {
-        for (size_t i = 0; i < info->dlpi_phnum; i++) {
-                const ElfW(Phdr) *h = &info->dlpi_phdr[i];
-                void *start = (void *) (info->dlpi_addr + h->p_vaddr); // NOLINT(performance-no-int-to-ptr)
-                size_t whole_pages = h->p_filesz - h->p_filesz % (size_t) sysconf(_SC_PAGESIZE);
-
-                if (h->p_type == PT_LOAD && h->p_offset == 0 && h->p_flags == PF_R)
-                        (void) madvise(start, whole_pages, MADV_DONTNEED);
-        }
-        return 0;
-}
-
 /* A host in trouble swaps, and fencing must not wait for its disks. If RLIMIT_MEMLOCK is finite, lock only the current
  * mappings: with MCL_FUTURE, allocations above the limit would fail. */
 static void lock_memory(void) {
         struct rlimit limit;
         int flags = MCL_CURRENT | MCL_ONFAULT;
 
-        (void) dl_iterate_phdr(release_link_tables, NULL);
         if (getrlimit(RLIMIT_MEMLOCK, &limit) >= 0 && limit.rlim_cur == RLIM_INFINITY)
                 flags |= MCL_FUTURE;
         if (mlockall(flags) < 0)
