@@ -14,13 +14,13 @@
 #include "peers/cluster-key.h"
 #include "peers/system-uuid-file.h"
 #include "request/recovery.h"
+#include "subprocess.h"
 #include "version.h"
 
 #include <grp.h>
 #include <malloc.h>
 #include <pwd.h>
 #include <signal.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -89,14 +89,14 @@ static int on_accepted(sd_event_source *s, const siginfo_t *si, void *userdata) 
 
 /* Saving the copy can block for long, so a child process does it. */
 static void accept_configuration(Manager *m) {
-        char *const arguments[] = { (char *) "accept-configuration", NULL };
+        char *const arguments[] = { (char *) LIBEXECDIR "/accept-configuration", NULL };
         pid_t pid;
 
         m->accepts_again = m->accepting;
         if (m->accepting)
                 return;
-        int r = -posix_spawn(&pid, LIBEXECDIR "/accept-configuration", NULL, NULL, arguments, environ);
-        if (r == 0)
+        int r = subprocess_spawn(arguments, environ, -1, -1, &pid);
+        if (r >= 0)
                 r = event_add_exit(m->event, &m->accepting, pid, on_accepted, m);
         if (r >= 0)
                 r = sd_event_source_set_child_process_own(m->accepting, true);

@@ -7,10 +7,10 @@
 #include "names.h"
 #include "policy/backend-detect.h"
 #include "secret-file.h"
+#include "subprocess.h"
 #include "text-file.h"
 
 #include <limits.h>
-#include <spawn.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -54,22 +54,15 @@ static bool is_missing(const char *path) {
 /* Returns the wait status. */
 static int run_check(const OtherFile *f, const char *directory, char *output, size_t size) {
         char *const arguments[] = { (char *) f->program, (char *) "--check", (char *) directory, NULL };
-        posix_spawn_file_actions_t actions;
         int fds[2], status = 0;
         pid_t pid = 0;
 
         if (pipe2(fds, O_CLOEXEC) < 0)
                 return -errno;
         _cleanup_close_ int from = fds[0], to = fds[1];
-        int r = posix_spawn_file_actions_init(&actions);
-        if (r != 0)
-                return -r;
-        r = posix_spawn_file_actions_adddup2(&actions, to, STDOUT_FILENO);
-        if (r == 0)
-                r = posix_spawn(&pid, f->program, &actions, NULL, arguments, environ);
-        (void) posix_spawn_file_actions_destroy(&actions);
-        if (r != 0)
-                return -r;
+        int r = subprocess_spawn(arguments, environ, to, STDOUT_FILENO, &pid);
+        if (r < 0)
+                return r;
         (void) safe_close(TAKE(to, -1));
         ssize_t n = read_all(from, output, size - 1);
         output[n < 0 ? 0 : n] = '\0';

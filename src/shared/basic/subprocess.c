@@ -186,3 +186,20 @@ void subprocess_done(Subprocess *r) {
                 free(texts[i]);
         }
 }
+
+int subprocess_spawn(char *const argv[], char *const environment[], int fd, int child_fd, pid_t *ret) {
+        _cleanup_(posix_spawn_file_actions_destroy) posix_spawn_file_actions_t actions = {};
+        _cleanup_(posix_spawnattr_destroy) posix_spawnattr_t attributes = {};
+        sigset_t none;
+
+        (void) sigemptyset(&none);
+        if (posix_spawn_file_actions_init(&actions) != 0 || posix_spawnattr_init(&attributes) != 0)
+                return -ENOMEM;
+        if (posix_spawnattr_setsigmask(&attributes, &none) != 0 ||
+                posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK) != 0)
+                return -EINVAL;
+        int r = fd < 0 ? 0 : -posix_spawn_file_actions_adddup2(&actions, fd, child_fd);
+        if (r < 0)
+                return r;
+        return -posix_spawn(ret, argv[0], &actions, &attributes, argv, environment);
+}

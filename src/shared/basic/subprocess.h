@@ -26,3 +26,6 @@ typedef struct Subprocess {
 int subprocess_run(Subprocess *r);
 
 void subprocess_done(Subprocess *r);
+
+/* Only starts the program argv[0], with no signals blocked. Unless `fd` is negative, the child gets it as `child_fd`. */
+int subprocess_spawn(char *const argv[], char *const environment[], int fd, int child_fd, pid_t *ret);

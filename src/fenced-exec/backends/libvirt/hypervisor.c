@@ -2,18 +2,14 @@
 
 #include "backends/libvirt/hypervisor.h"
 #include "backends/libvirt/client-slots.h"
+#include "subprocess.h"
 
-#include <signal.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <sys/socket.h>
 
 static int start(const char *path, const char *uri, bool events, int fd, pid_t *ret) {
         const char *journal = getenv("JOURNAL_STREAM");
         _cleanup_free_ char *uri_option = NULL, *journal_variable = NULL;
-        posix_spawn_file_actions_t actions;
-        posix_spawnattr_t attributes;
-        sigset_t none;
 
         if (asprintf(&uri_option, "--uri=%s", uri) < 0 ||
                 asprintf(&journal_variable, "JOURNAL_STREAM=%s", journal ? journal : "") < 0)
@@ -23,19 +19,7 @@ static int start(const char *path, const char *uri, bool events, int fd, pid_t *
         char *environment[] = { (char *) "PATH=/usr/bin:/bin", (char *) "LANG=C.UTF-8", (char *) "HOME=/",
                 journal ? journal_variable : NULL, NULL };
 
-        sigemptyset(&none);
-        posix_spawn_file_actions_init(&actions);
-        posix_spawnattr_init(&attributes);
-        int r = posix_spawn_file_actions_adddup2(&actions, fd, WORKER_FD);
-        if (r == 0)
-                r = posix_spawnattr_setsigmask(&attributes, &none);
-        if (r == 0)
-                r = posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK);
-        if (r == 0)
-                r = posix_spawn(ret, path, &actions, &attributes, argv, environment);
-        posix_spawn_file_actions_destroy(&actions);
-        posix_spawnattr_destroy(&attributes);
-        return -r;
+        return subprocess_spawn(argv, environment, fd, WORKER_FD, ret);
 }
 
 int hypervisor_spawn(const char *path, const char *uri, bool events, int *ret_fd, pid_t *ret_pid) {
