@@ -22,7 +22,6 @@
 #include <pwd.h>
 #include <signal.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <systemd/sd-daemon.h>
@@ -59,7 +58,7 @@ static void describe_error(const ConfError *e, int error, char *buffer, size_t s
 }
 
 /* On failure, m->rejected has the error message. */
-static int load(Manager *m, int (*read)(Configuration *ret, ConfError *ret_error)) {
+static int load_configuration(Manager *m, int (*read)(Configuration *ret, ConfError *ret_error)) {
         _cleanup_(configuration_done) Configuration c = {};
         ConfError e = {};
         int r = read(&c, &e);
@@ -123,13 +122,13 @@ static void start_despite_objections(Manager *m) {
 static int load_first(Manager *m) {
         char rejected[sizeof(m->rejected)];
         manager_watch(m, CONFDIR);
-        int r = load(m, configuration_load_current);
+        int r = load_configuration(m, configuration_load_current);
         if (r >= 0) {
                 start_despite_objections(m);
                 return 0;
         }
         memcpy(rejected, m->rejected, sizeof(rejected));
-        bool has_old = r != -ENOPKG && load(m, configuration_load_last_good) >= 0;
+        bool has_old = r != -ENOPKG && load_configuration(m, configuration_load_last_good) >= 0;
         memcpy(m->rejected, rejected, sizeof(rejected));
         log_error("%s%s", has_old ? "Keeping the old configuration. " : "", m->rejected);
         return has_old ? 0 : r;
@@ -140,7 +139,7 @@ static int on_reload(sd_event_source *s, const struct signalfd_siginfo *si, void
 
         (void) sd_notify(false, "RELOADING=1");
         manager_watch(m, CONFDIR);
-        if (load(m, configuration_reload) < 0) {
+        if (load_configuration(m, configuration_reload) < 0) {
                 log_error("Keeping the old configuration. %s", m->rejected);
                 manager_reload_nodes(m);
         } else {
@@ -188,12 +187,15 @@ static int set_up_event(sd_event **ret) {
         if (sigprocmask(SIG_BLOCK, &mask, NULL) < 0)
                 return -errno;
         int r = sd_event_default(ret);
-        if (r >= 0)
-                r = sd_event_set_signal_exit(*ret, true);
-        return r < 0 ? r : sd_event_set_watchdog(*ret, true);
+        if (r < 0)
+                return r;
+        r = sd_event_set_signal_exit(*ret, true);
+        if (r < 0)
+                return r;
+        return sd_event_set_watchdog(*ret, true);
 }
 
-static int run(void) {
+static int run_executor(void) {
         const ManagerPaths paths = { LIBEXECDIR "/fenced-worker", REPLAY_RUN_PATH, REPLAY_STATE_PATH,
                 CALLBACK_SOCKET_PATH,
                 { CLUSTER_SOCKET_PATH, OUTAGE_SOCKET_PATH, CLUSTER_ENABLED_PATH, HOOK_REPORT_PATH, STATE_DIR,
@@ -264,7 +266,7 @@ static int become_executor(void) {
 }
 
 /* directory: NULL for the current files. start: also succeed if the last known good configuration is usable. */
-static int check(const char *directory, bool start) {
+static int check_configuration(const char *directory, bool start) {
         _cleanup_(configuration_done) Configuration c = {}, old = {};
         char rejected[600];
         ConfError e = {}, key_error = {};
@@ -315,7 +317,7 @@ static int show_settings(void) {
 }
 
 /* The steps of a start or reload that need root. */
-static int prepare(bool starting) {
+static int prepare_as_root(bool starting) {
         int key = cluster_key_copy(), uuid = system_uuid_copy(), files = other_files_prepare(starting);
 
         return key < 0 ? key : uuid < 0 ? uuid : files;
@@ -323,14 +325,15 @@ static int prepare(bool starting) {
 
 int main(int argc, char *argv[]) {
         if (argc <= 1)
-                return run() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+                return run_executor() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
         if (argc <= 3 && strcmp(argv[1], "--check") == 0)
-                return check(argv[2], false) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+                return check_configuration(argv[2], false) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
         if (argc == 2 && strcmp(argv[1], "--check-start") == 0)
-                return check(NULL, true) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+                return check_configuration(NULL, true) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
         if (argc == 2 &&
                 (strcmp(argv[1], "--prepare=start") == 0 || strcmp(argv[1], "--prepare=reload") == 0))
-                return prepare(strcmp(argv[1], "--prepare=start") == 0) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+                return prepare_as_root(strcmp(argv[1], "--prepare=start") == 0) < 0 ? EXIT_FAILURE
+                                                                                    : EXIT_SUCCESS;
         if (argc == 2 && strcmp(argv[1], "--copy-cluster-key") == 0)
                 return cluster_key_copy() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
         if (argc == 2 && strcmp(argv[1], "--show-settings") == 0)

@@ -10,7 +10,6 @@
 #include "names.h"
 
 #include <stdio.h>
-#include <string.h>
 #include <sys/inotify.h>
 
 int manager_new(
@@ -32,13 +31,16 @@ int manager_new(
         m->guests.callback = paths->callback;
         LIST_INIT(&m->guests.sessions);
         int r = audit_new(sink, sink_userdata, &audit);
-        if (r >= 0)
-                r = dispatcher_init(&m->dispatcher, event, audit);
+        if (r < 0)
+                return r;
+        r = dispatcher_init(&m->dispatcher, event, audit);
+        if (r < 0)
+                return r;
         m->dispatcher.completed_requests = COMPLETED_REQUESTS_DIR;
-        if (r >= 0)
-                r = replay_open(paths->replay_run, paths->replay_state, &m->guests.replay);
-        if (r >= 0)
-                r = limits_new(&m->guests.limits);
+        r = replay_open(paths->replay_run, paths->replay_state, &m->guests.replay);
+        if (r < 0)
+                return r;
+        r = limits_new(&m->guests.limits);
         if (r < 0)
                 return r;
         *ret = TAKE(m, NULL);
@@ -111,10 +113,12 @@ static int load_backends(Manager *m, Configuration *c) {
         size_t n = 0;
 
         int r = load_remote(m, c->settings, &remote);
-        if (r >= 0)
-                r = libvirt_load(&m->dispatcher.here, m->event, m->paths.worker, c->settings);
-        if (r >= 0)
-                r = load_hosts(m, c->settings->backend, &c->cluster);
+        if (r < 0)
+                return r;
+        r = libvirt_load(&m->dispatcher.here, m->event, m->paths.worker, c->settings);
+        if (r < 0)
+                return r;
+        r = load_hosts(m, c->settings->backend, &c->cluster);
         if (r < 0 || m->hosts) /* hosts_configure() sets the backends */
                 return r;
         for (size_t i = 0; !remote && i < m->dispatcher.here.n; i++)
