@@ -3,13 +3,13 @@
 /* fenced-exec: authenticates and authorizes fence requests, and dispatches them to the backends. */
 
 #include "auth.h"
+#include "executor.h"
 #include "gate.h"
 #include "guests/bus-server.h"
 #include "hook-state.h"
 #include "identity/replay.h"
 #include "log.h"
 #include "management/bus-manager.h"
-#include "manager.h"
 #include "names.h"
 #include "peers/cluster-key.h"
 #include "peers/system-uuid-file.h"
@@ -40,10 +40,10 @@ static void lock_memory(void) {
                         strerror(errno));
 }
 
-static void notify_status(Manager *m) {
+static void notify_status(Executor *m) {
         char status[sizeof(m->status)];
 
-        manager_status(m, status, sizeof(status));
+        executor_status(m, status, sizeof(status));
         if (strcmp(status, m->status) == 0)
                 return;
         memcpy(m->status, status, sizeof(status));
@@ -58,23 +58,23 @@ static void describe_error(const ConfError *e, int error, char *buffer, size_t s
 }
 
 /* On failure, m->rejected has the error message. */
-static int load_configuration(Manager *m, int (*read)(Configuration *ret, ConfError *ret_error)) {
+static int load_configuration(Executor *m, int (*read)(Configuration *ret, ConfError *ret_error)) {
         _cleanup_(configuration_done) Configuration c = {};
         ConfError e = {};
         int r = read(&c, &e);
 
         if (r >= 0)
-                r = manager_configure(m, &c);
+                r = executor_configure(m, &c);
         m->rejected[0] = 0;
         if (r < 0)
                 describe_error(&e, r, m->rejected, sizeof(m->rejected));
         return r;
 }
 
-static void accept_configuration(Manager *m);
+static void accept_configuration(Executor *m);
 
 static int on_accepted(sd_event_source *s, const siginfo_t *si, void *userdata) {
-        Manager *m = userdata;
+        Executor *m = userdata;
 
         m->accepting = sd_event_source_unref(m->accepting);
         if (m->accepts_again)
@@ -87,7 +87,7 @@ static int on_accepted(sd_event_source *s, const siginfo_t *si, void *userdata) 
 }
 
 /* Saving the copy can block for long, so a child process does it. */
-static void accept_configuration(Manager *m) {
+static void accept_configuration(Executor *m) {
         char *const arguments[] = { (char *) LIBEXECDIR "/accept-configuration", NULL };
         pid_t pid;
 
@@ -104,7 +104,7 @@ static void accept_configuration(Manager *m) {
 }
 
 /* An earlier version started with these files, so this one does too. */
-static void start_despite_objections(Manager *m) {
+static void start_despite_objections(Executor *m) {
         const Settings *s = m->dispatcher.rules.settings;
         char why[CONF_ERROR_SIZE];
         OtherFiles o = {};
@@ -119,9 +119,9 @@ static void start_despite_objections(Manager *m) {
 }
 
 /* Falls back to the last known good configuration if the files are invalid. */
-static int load_first(Manager *m) {
+static int load_first(Executor *m) {
         char rejected[sizeof(m->rejected)];
-        manager_watch(m, CONFDIR);
+        executor_watch(m, CONFDIR);
         int r = load_configuration(m, configuration_load_current);
         if (r >= 0) {
                 start_despite_objections(m);
@@ -135,13 +135,13 @@ static int load_first(Manager *m) {
 }
 
 static int on_reload(sd_event_source *s, const struct signalfd_siginfo *si, void *userdata) {
-        Manager *m = userdata;
+        Executor *m = userdata;
 
         (void) sd_notify(false, "RELOADING=1");
-        manager_watch(m, CONFDIR);
+        executor_watch(m, CONFDIR);
         if (load_configuration(m, configuration_reload) < 0) {
                 log_error("Keeping the old configuration. %s", m->rejected);
-                manager_reload_nodes(m);
+                executor_reload_nodes(m);
         } else {
                 log_info("Configuration reloaded.");
                 accept_configuration(m);
@@ -196,7 +196,7 @@ static int set_up_event(sd_event **ret) {
 }
 
 static int run_executor(void) {
-        const ManagerPaths paths = { LIBEXECDIR "/fenced-worker", REPLAY_RUN_PATH, REPLAY_STATE_PATH,
+        const ExecutorPaths paths = { LIBEXECDIR "/fenced-worker", REPLAY_RUN_PATH, REPLAY_STATE_PATH,
                 CALLBACK_SOCKET_PATH,
                 { CLUSTER_SOCKET_PATH, OUTAGE_SOCKET_PATH, CLUSTER_ENABLED_PATH, HOOK_REPORT_PATH, STATE_DIR,
                         EXEC_RUN_DIR, GATE_DIR, POWER_SOCKET_PATH, POWER_CONF },
@@ -204,7 +204,7 @@ static int run_executor(void) {
                         GATE_DIR, POWER_SOCKET_PATH, POWER_CONF },
                 MANAGER_SOCKET_PATH, DELEGATE_SOCKET_PATH };
         _cleanup_(sd_event_unrefp) sd_event *event = NULL;
-        _cleanup_(manager_freep) Manager *m = NULL;
+        _cleanup_(executor_freep) Executor *m = NULL;
         _cleanup_(bus_server_freep) BusServer *server = NULL;
         _cleanup_(bus_manager_freep) BusManager *management = NULL;
         _cleanup_(recovery_freep) Recovery *recovery = NULL;
@@ -217,7 +217,7 @@ static int run_executor(void) {
         int r = set_up_event(&event);
         if (r < 0)
                 return log_error_errno(r, "Cannot set up the event loop: %m");
-        r = manager_new(event, &paths, NULL, NULL, &m);
+        r = executor_new(event, &paths, NULL, NULL, &m);
         if (r < 0)
                 return log_error_errno(r, "Cannot start: %m");
         if (netlink >= 0)

@@ -11,7 +11,7 @@ exec_core_dep = declare_dependency(link_with: libexec_core, include_directories:
 
 # The event-driven part: buses, backends and request handling. A library, so that tests can link it.
 libexec_shell = static_library('exec-shell',
-        'configuration.c', 'manager.c',
+        'configuration.c', 'executor.c',
         'backends/absence.c', 'backends/backend.c', 'backends/backends.c', 'backends/query.c', 'backends/location-cache.c', 'backends/resolve.c',
         'peers/cluster-key.c', 'peers/cluster-config.c', 'peers/host-states-file.c', 'peers/host-states.c', 'peers/host-write.c', 'peers/host.c',
         'peers/declarations.c', 'peers/hosts-declaration.c', 'peers/hosts-nodes.c',

@@ -9,7 +9,7 @@
 
 #include <systemd/sd-bus.h>
 
-/* Borrowed parts of the Manager. A reload replaces what the double pointers refer to. */
+/* Borrowed parts of the Executor. A reload replaces what the double pointers refer to. */
 typedef struct ExecutorView {
         Dispatcher *dispatcher;
         Hosts *const *hosts;

@@ -76,7 +76,7 @@ int load_conf(Fixture *f, ConfError *ret_error) {
         _cleanup_(configuration_done) Configuration c = {};
         int r = configuration_load(f->directory, NULL, &c, ret_error);
 
-        return r < 0 ? r : manager_configure(f->manager, &c);
+        return r < 0 ? r : executor_configure(f->manager, &c);
 }
 
 Fixture *fixture(void) {
@@ -102,8 +102,8 @@ Fixture *fixture(void) {
         (void) snprintf(f->callback, sizeof(f->callback), "%s/callback", f->directory);
         f->callbacks = listen_at(f->callback, SOCK_SEQPACKET);
         (void) snprintf(f->ovirt, sizeof(f->ovirt), "%s/ovirt", f->directory);
-        ManagerPaths paths = { FAKE_WORKER, .callback = f->callback, .manager = f->ovirt };
-        cr_assert_eq(manager_new(f->event, &paths, capture, f, &f->manager), 0);
+        ExecutorPaths paths = { FAKE_WORKER, .callback = f->callback, .manager = f->ovirt };
+        cr_assert_eq(executor_new(f->event, &paths, capture, f, &f->manager), 0);
         ConfError e = {};
         cr_assert_eq(load_conf(f, &e), 0, "%s: %s", e.path, e.message);
 
@@ -129,7 +129,7 @@ void fixture_end(Fixture *f) {
 
         sd_bus_flush_close_unref(f->bus);
         bus_server_free(f->server);
-        manager_free(f->manager);
+        executor_free(f->manager);
         sd_event_unref(f->event);
         auth_key_free(f->key);
         safe_close(f->callbacks);

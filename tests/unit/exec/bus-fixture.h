@@ -15,9 +15,9 @@
 #include <systemd/sd-bus.h>
 
 #include "auth.h"
+#include "executor.h"
 #include "guests/bus-server.h"
 #include "loop.h"
-#include "manager.h"
 #include "names.h"
 
 typedef union Address {
@@ -29,7 +29,7 @@ typedef union Address {
 typedef struct Fixture {
         char directory[32], groups[64], keys[64], socket[64], acts[64], callback[64], ovirt[64];
         sd_event *event;
-        Manager *manager;
+        Executor *manager;
         BusServer *server;
         sd_bus *bus; /* the listener's end */
         AuthKey *key;

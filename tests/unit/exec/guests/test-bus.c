@@ -275,12 +275,12 @@ Test(bus, a_pending_reload_is_reported) {
 
         cr_expect_eq(request(f, ACTION_STATUS, "vm3"), REPLY_DENIED);
         cr_expect_not(audited(f, advice));
-        manager_watch(f->manager, f->directory);
+        executor_watch(f->manager, f->directory);
         write_file(f->groups, "web.conf", "[Group]\nMembers=vm1 vm3\nSources=key:web\n", 0600);
         loop_until(f->event, f->manager->dispatcher.rules.outdated);
         cr_expect_eq(request(f, ACTION_STATUS, "vm3"), REPLY_DENIED);
         cr_expect(audited(f, advice));
-        manager_watch(f->manager, f->directory);
+        executor_watch(f->manager, f->directory);
         cr_assert_eq(load_conf(f, &e), 0);
         cr_expect_eq(request(f, ACTION_STATUS, "vm3"), REPLY_SUCCESS);
         cr_expect_eq(request(f, ACTION_STATUS, "vm2"), REPLY_DENIED);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "manager.h"
+#include "executor.h"
 #include "backends/libvirt/events.h"
 #include "backends/libvirt/libvirt.h"
 #include "backends/manager/delegate.h"
@@ -12,9 +12,9 @@
 #include <stdio.h>
 #include <sys/inotify.h>
 
-int manager_new(
-        sd_event *event, const ManagerPaths *paths, AuditSink sink, void *sink_userdata, Manager **ret) {
-        _cleanup_(manager_freep) Manager *m = calloc(1, sizeof(*m));
+int executor_new(
+        sd_event *event, const ExecutorPaths *paths, AuditSink sink, void *sink_userdata, Executor **ret) {
+        _cleanup_(executor_freep) Executor *m = calloc(1, sizeof(*m));
         Audit *audit = NULL;
 
         if (!m)
@@ -47,7 +47,7 @@ int manager_new(
         return 0;
 }
 
-Manager *manager_free(Manager *m) {
+Executor *executor_free(Executor *m) {
         if (!m)
                 return NULL;
         while (!LIST_EMPTY(&m->guests.sessions))
@@ -81,7 +81,7 @@ static void warn_about_v1_keys(const Settings *s, const Keyring *k) {
 }
 
 /* Keeps the peers if transport and key are the same: requests may be in progress. */
-static int load_hosts(Manager *m, BackendKind backend, Cluster **cluster) {
+static int load_hosts(Executor *m, BackendKind backend, Cluster **cluster) {
         const HostsPaths *paths = backend == BACKEND_AMQP ? &m->paths.amqp : &m->paths.cluster;
 
         if (m->hosts && *cluster && hosts_set_nodes(m->hosts, *cluster))
@@ -100,14 +100,14 @@ static int load_hosts(Manager *m, BackendKind backend, Cluster **cluster) {
 }
 
 /* Leaves *ret untouched if this host or its peers execute the requests. */
-static int load_remote(const Manager *m, const Settings *s, Backend **ret) {
+static int load_remote(const Executor *m, const Settings *s, Backend **ret) {
         if (s->backend == BACKEND_DELEGATE)
                 return delegate_new(m->event, m->paths.delegate, s, ret);
         return backend_kind_is_remote(s->backend) ? ovirt_new(m->event, m->paths.manager, s, ret) : 0;
 }
 
 /* Requesters on channels are identified through libvirt, whichever backend executes the request. */
-static int load_backends(Manager *m, Configuration *c) {
+static int load_backends(Executor *m, Configuration *c) {
         _cleanup_(backend_unrefp) Backend *remote = NULL;
         Backend *list[BACKENDS_MAX];
         size_t n = 0;
@@ -133,10 +133,10 @@ static int load_backends(Manager *m, Configuration *c) {
 }
 
 static void on_domain_event(const WorkerRecord *record, void *userdata) {
-        hosts_domain_changed(((Manager *) userdata)->hosts, record);
+        hosts_domain_changed(((Executor *) userdata)->hosts, record);
 }
 
-int manager_configure(Manager *m, Configuration *c) {
+int executor_configure(Executor *m, Configuration *c) {
         Rules *rules = &m->dispatcher.rules;
         const char *before = rules->settings ? rules->settings->backend_why : NULL,
                    *why = c->settings->backend_why;
@@ -167,7 +167,7 @@ int manager_configure(Manager *m, Configuration *c) {
 
 /* Ignores the temporary files of editors, and channels.conf, which is read by the hook. */
 static int on_change(sd_event_source *s, const struct inotify_event *event, void *userdata) {
-        Manager *m = userdata;
+        Executor *m = userdata;
         const char *name = event->len > 0 ? event->name : "", *end = strrchr(name, '.');
 
         if (end && end != name && (strcmp(end, ".conf") == 0 || strcmp(end, ".key") == 0) &&
@@ -176,8 +176,8 @@ static int on_change(sd_event_source *s, const struct inotify_event *event, void
         return 0;
 }
 
-void manager_watch(Manager *m, const char *directory) {
-        static const char *const names[MANAGER_WATCHES] = { "", "fence-virt.conf.d", "groups.d", "keys" };
+void executor_watch(Executor *m, const char *directory) {
+        static const char *const names[EXECUTOR_WATCHES] = { "", "fence-virt.conf.d", "groups.d", "keys" };
         const uint32_t changes = IN_ATTRIB | IN_CLOSE_WRITE | IN_DELETE | IN_MOVE;
         char path[4096];
 
@@ -190,7 +190,7 @@ void manager_watch(Manager *m, const char *directory) {
         }
 }
 
-void manager_reload_nodes(Manager *m) {
+void executor_reload_nodes(Executor *m) {
         _cleanup_(cluster_freep) Cluster *c = NULL;
 
         if (m->hosts &&
@@ -200,7 +200,7 @@ void manager_reload_nodes(Manager *m) {
 }
 
 /* Returns false if every backend is either healthy or known to be off. */
-static bool format_backend_error(const Manager *m, const Backends *all, char *buffer, size_t size) {
+static bool format_backend_error(const Executor *m, const Backends *all, char *buffer, size_t size) {
         for (size_t i = 0; i < all->n; i++) {
                 const Backend *b = all->list[i];
                 const char *last_error = b->last_error[0] ? b->last_error : "does not answer";
@@ -233,7 +233,7 @@ static void format_hosts_off(const Backends *all, char *buffer, size_t size) {
                                 all->list[i]->address);
 }
 
-void manager_status(const Manager *m, char *buffer, size_t size) {
+void executor_status(const Executor *m, char *buffer, size_t size) {
         const Rules *rules = &m->dispatcher.rules;
         size_t n_keys = keyring_size(m->guests.keyring), n_groups = policy_n_groups(rules->policy);
         const char *why = rules->settings->backend_why;
