@@ -375,22 +375,24 @@ int configuration_reload(Configuration *ret, ConfError *ret_error) {
 
 int configuration_load_last_good(Configuration *ret, ConfError *ret_error) {
         _cleanup_(configuration_done) Configuration c = {};
+        const char *credentials = getenv("CREDENTIALS_DIRECTORY");
 
         if (access(LAST_GOOD_CONF_DIR, F_OK) < 0)
                 return -errno;
         int r = load_rules(LAST_GOOD_CONF_DIR, &c, ret_error);
-        if (r >= 0)
-                r = keyring_load_with_fallback(CONFDIR "/keys", getenv("CREDENTIALS_DIRECTORY"),
-                        LAST_GOOD_CONF_DIR "/keys", check_legacy_key(&(ConfError){}) < 0, &c.keyring,
-                        ret_error);
-        if (r >= 0 && load_cluster(getenv("CREDENTIALS_DIRECTORY"), &c, &(ConfError){}) < 0) {
-                c.cluster = cluster_without_nodes(
-                        c.settings->backend == BACKEND_AMQP ? &cluster_amqp : &cluster_corosync,
-                        getenv("CREDENTIALS_DIRECTORY"));
-                r = c.cluster ? 0 : -ENOMEM;
-        }
         if (r < 0)
                 return r;
+        r = keyring_load_with_fallback(CONFDIR "/keys", credentials, LAST_GOOD_CONF_DIR "/keys",
+                check_legacy_key(&(ConfError){}) < 0, &c.keyring, ret_error);
+        if (r < 0)
+                return r;
+        if (load_cluster(credentials, &c, &(ConfError){}) < 0) {
+                c.cluster = cluster_without_nodes(
+                        c.settings->backend == BACKEND_AMQP ? &cluster_amqp : &cluster_corosync,
+                        credentials);
+                if (!c.cluster)
+                        return -ENOMEM;
+        }
         warn_of_missing_keys(c.policy, c.keyring, getenv("CREDENTIALS_DIRECTORY"));
         *ret = TAKE(c, (Configuration){});
         return 0;

@@ -276,13 +276,16 @@ int multicast_groups_new(sd_event *event, const NetlinkSockets *netlink, const i
         }
         m->n_fds = n_fds;
         r = sd_event_add_io(event, &m->source, netlink->watch, EPOLLIN, on_change, m);
-        if (r >= 0)
-                r = sd_event_source_set_exit_on_failure(m->source, true);
-        if (r >= 0)
-                r = multicast_groups_update(m);
-        if (r >= 0)
-                *ret = TAKE(m, NULL);
-        return r;
+        if (r < 0)
+                return r;
+        r = sd_event_source_set_exit_on_failure(m->source, true);
+        if (r < 0)
+                return r;
+        r = multicast_groups_update(m);
+        if (r < 0)
+                return r;
+        *ret = TAKE(m, NULL);
+        return 0;
 }
 
 void multicast_groups_free(MulticastGroups *m) {

@@ -197,7 +197,9 @@ static int load_directories(
         k->n_ref = 1;
         load->ring = k;
         int r = add_directory(keys_dir, false, load);
-        if (r >= 0 && credentials_dir)
+        if (r < 0)
+                return r;
+        if (credentials_dir)
                 r = add_directory(credentials_dir, true, load);
         if (r < 0)
                 return r;
@@ -251,11 +253,11 @@ int keyring_load_with_fallback(const char *keys_dir, const char *credentials_dir
                 return -ENOMEM;
         k->n_ref = bad->n_ref = 1;
         int r = keyring_load(old_dir, NULL, &old, ret_error);
-        if (r >= 0)
-                r = load_directories(keys_dir, credentials_dir,
-                        &(KeyringLoad){
-                                .error = ret_error, .bad = bad, .distrusts_legacy = distrusts_legacy },
-                        &current);
+        if (r < 0)
+                return r;
+        r = load_directories(keys_dir, credentials_dir,
+                &(KeyringLoad){ .error = ret_error, .bad = bad, .distrusts_legacy = distrusts_legacy },
+                &current);
         if (r < 0)
                 return r;
         for (size_t i = 0; i < old->n; i++)

@@ -198,9 +198,10 @@ int origin_read(sd_bus_message *m, int fd, Origin *ret) {
                 o.format = transports[i].format;
                 (void) snprintf(o.requester.transport, sizeof(o.requester.transport), "%s", input.transport);
                 r = ask_kernel(fd, &input, &o);
-                if (r >= 0)
-                        *ret = o;
-                return r;
+                if (r < 0)
+                        return r;
+                *ret = o;
+                return 0;
         }
         return -EINVAL;
 }

@@ -221,8 +221,9 @@ static int read_copy(const char *path, ReplayRing *ret) {
         if (!replay_ring_is_valid(ret) || st.st_size != (off_t) (copy_size(ret) + CHECKSUM_SIZE))
                 return -EBADMSG;
         r = read_exactly(fd, ret->digests, copy_size(ret) - HEADER_SIZE);
-        if (r >= 0)
-                r = read_exactly(fd, found, sizeof(found));
+        if (r < 0)
+                return r;
+        r = read_exactly(fd, found, sizeof(found));
         if (r < 0)
                 return r;
         auth_sha256(ret, copy_size(ret), expected);
