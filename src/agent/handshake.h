@@ -11,7 +11,6 @@
 
 #include "auth-fx2.h"
 #include "auth.h"
-#include "base.h"
 
 typedef enum GuestHandshakeState {
         HANDSHAKE_REFUSED = 0,

@@ -4,7 +4,6 @@
 /* The agent's options. Parsing, help and metadata are all driven by one table. */
 
 #include "action.h"
-#include "base.h"
 #include "wire.h"
 
 #include <stdio.h>

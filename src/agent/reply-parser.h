@@ -11,7 +11,6 @@
 
 #include "action.h"
 #include "auth-fx2.h"
-#include "base.h"
 #include "wire.h"
 
 enum { REPLY_RECORDS_MAX = 65536 };

@@ -3,7 +3,6 @@
 #include "transport-serial.h"
 #include "io.h"
 #include "log.h"
-#include "reply-parser.h"
 #include "serial-device.h"
 
 #include <fcntl.h>

@@ -4,7 +4,6 @@
 /* Serial transport: a tty, a virtio port, or a TCP connection that terminates in the hypervisor (VM channel). It is not
  * authenticated, because the hypervisor controls what is at the other end. */
 
-#include "base.h"
 #include "reply-parser.h"
 #include "request.h"
 

@@ -3,7 +3,6 @@
 
 /* Decides which addresses fenced-callback may connect to, and how often. No I/O. */
 
-#include "base.h"
 #include "callback-protocol.h"
 #include "token-bucket.h"
 

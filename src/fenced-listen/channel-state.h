@@ -10,7 +10,6 @@
  * send to flush stale replies and whose replies are all identical: it queues behind another "null", and is not
  * superseded before it has started. */
 
-#include "base.h"
 #include "listener-limits.h"
 #include "wire.h"
 

@@ -4,7 +4,6 @@
 /* Tracks connection slots, and selects the connection to evict when a limit is reached. No I/O. */
 
 #include "address.h"
-#include "base.h"
 #include "listener-limits.h"
 
 #include <sys/queue.h>

@@ -5,7 +5,6 @@
  * and the kernel must confirm that it arrived for our group on a served interface. */
 
 #include "address.h"
-#include "base.h"
 #include "names.h"
 #include "wire.h"
 

@@ -4,7 +4,6 @@
 /* Asynchronous client of the executor's private bus (names.h). Open and Report connect on demand. */
 
 #include "address.h"
-#include "base.h"
 #include "names.h"
 #include "wire.h"
 

@@ -6,7 +6,6 @@
  * that are no longer wanted. */
 
 #include "address.h"
-#include "base.h"
 #include "rtnetlink.h"
 
 #include <systemd/sd-event.h>

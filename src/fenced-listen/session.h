@@ -12,7 +12,6 @@
  *
  * A flow is an array of phases that ends with PHASE_END (transport.c). */
 
-#include "base.h"
 #include "listener-limits.h"
 #include "names.h"
 #include "wire.h"

@@ -3,7 +3,6 @@
 
 /* Encodes replies to guests. Buffers are zeroed first, so padding leaks nothing. */
 
-#include "base.h"
 #include "wire.h"
 
 typedef enum ReplyFraming {

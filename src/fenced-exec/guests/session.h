@@ -9,7 +9,6 @@
  * A guest that hangs up before the domain may have changed cancels its request. After that point the session continues,
  * so that the outcome is audited: a guest may well fence itself. */
 
-#include "base.h"
 #include "identity/handshake.h"
 #include "identity/identify.h"
 #include "identity/replay.h"

@@ -13,7 +13,6 @@
  * policy. */
 
 #include "auth.h"
-#include "base.h"
 #include "identity/keyring.h"
 #include "wire.h"
 

@@ -14,7 +14,6 @@
  * identified at Commit. */
 
 #include "backends/query.h"
-#include "base.h"
 #include "identity/neighbour.h"
 #include "identity/origin.h"
 #include "request/pipeline.h"

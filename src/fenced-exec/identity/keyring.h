@@ -5,7 +5,6 @@
  * that a key can be rotated without interruption. */
 
 #include "auth.h"
-#include "base.h"
 #include "conf.h"
 
 #define KEYRING_NEXT   ".next"

@@ -5,7 +5,6 @@
  * MAC address), and the bridge's forwarding database (MAC address to port). A guest can choose its addresses, but not
  * its port. */
 
-#include "base.h"
 #include "rtnetlink.h"
 
 typedef enum NeighbourOutcome {

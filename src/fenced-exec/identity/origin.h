@@ -4,7 +4,6 @@
 /* Determines where a request comes from. The listener supplies its transport and, for multicast, the datagram's source.
  * The rest comes from the kernel, through the socket that the listener passes. */
 
-#include "base.h"
 #include "policy/requester.h"
 
 #include <sys/types.h>
