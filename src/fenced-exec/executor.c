@@ -14,58 +14,59 @@
 
 int executor_new(
         sd_event *event, const ExecutorPaths *paths, AuditSink sink, void *sink_userdata, Executor **ret) {
-        _cleanup_(executor_freep) Executor *m = calloc(1, sizeof(*m));
+        _cleanup_(executor_freep) Executor *executor = calloc(1, sizeof(*executor));
         Audit *audit = NULL;
 
-        if (!m)
+        if (!executor)
                 return -ENOMEM;
-        m->event = sd_event_ref(event);
-        m->paths = *paths;
-        m->view = (ExecutorView){ &m->dispatcher, &m->hosts, &m->guests.keyring, m->status, m->rejected };
-        m->disks.dispatcher = &m->dispatcher;
-        m->members.dispatcher = &m->dispatcher;
-        m->guests.dispatcher = &m->dispatcher;
+        executor->event = sd_event_ref(event);
+        executor->paths = *paths;
+        executor->view = (ExecutorView){ &executor->dispatcher, &executor->hosts, &executor->guests.keyring,
+                executor->status, executor->rejected };
+        executor->disks.dispatcher = &executor->dispatcher;
+        executor->members.dispatcher = &executor->dispatcher;
+        executor->guests.dispatcher = &executor->dispatcher;
 
-        m->guests.identities.dispatcher = &m->dispatcher;
-        m->guests.identities.ports.dispatcher = &m->dispatcher;
-        m->guests.callback = paths->callback;
-        LIST_INIT(&m->guests.sessions);
+        executor->guests.identities.dispatcher = &executor->dispatcher;
+        executor->guests.identities.ports.dispatcher = &executor->dispatcher;
+        executor->guests.callback = paths->callback;
+        LIST_INIT(&executor->guests.sessions);
         int r = audit_new(sink, sink_userdata, &audit);
         if (r < 0)
                 return r;
-        r = dispatcher_init(&m->dispatcher, event, audit);
+        r = dispatcher_init(&executor->dispatcher, event, audit);
         if (r < 0)
                 return r;
-        m->dispatcher.completed_requests = COMPLETED_REQUESTS_DIR;
-        r = replay_open(paths->replay_run, paths->replay_state, &m->guests.replay);
+        executor->dispatcher.completed_requests = COMPLETED_REQUESTS_DIR;
+        r = replay_open(paths->replay_run, paths->replay_state, &executor->guests.replay);
         if (r < 0)
                 return r;
-        r = limits_new(&m->guests.limits);
+        r = limits_new(&executor->guests.limits);
         if (r < 0)
                 return r;
-        *ret = TAKE(m, NULL);
+        *ret = TAKE(executor, NULL);
         return 0;
 }
 
-Executor *executor_free(Executor *m) {
-        if (!m)
+Executor *executor_free(Executor *executor) {
+        if (!executor)
                 return NULL;
-        while (!LIST_EMPTY(&m->guests.sessions))
-                session_free(LIST_FIRST(&m->guests.sessions));
-        identities_done(&m->guests.identities);
-        storage_check_done(&m->disks);
-        member_check_done(&m->members);
-        for (size_t i = 0; i < ELEMENTSOF(m->watches); i++)
-                sd_event_source_disable_unref(m->watches[i]);
-        sd_event_source_disable_unref(m->accepting);
-        domain_events_free(m->events);
-        hosts_free(m->hosts);
-        dispatcher_done(&m->dispatcher);
-        keyring_unref(m->guests.keyring);
-        replay_free(m->guests.replay);
-        limits_free(m->guests.limits);
-        sd_event_unref(m->event);
-        free(m);
+        while (!LIST_EMPTY(&executor->guests.sessions))
+                session_free(LIST_FIRST(&executor->guests.sessions));
+        identities_done(&executor->guests.identities);
+        storage_check_done(&executor->disks);
+        member_check_done(&executor->members);
+        for (size_t i = 0; i < ELEMENTSOF(executor->watches); i++)
+                sd_event_source_disable_unref(executor->watches[i]);
+        sd_event_source_disable_unref(executor->accepting);
+        domain_events_free(executor->events);
+        hosts_free(executor->hosts);
+        dispatcher_done(&executor->dispatcher);
+        keyring_unref(executor->guests.keyring);
+        replay_free(executor->guests.replay);
+        limits_free(executor->guests.limits);
+        sd_event_unref(executor->event);
+        free(executor);
         return NULL;
 }
 
@@ -81,53 +82,55 @@ static void warn_about_v1_keys(const Settings *s, const Keyring *k) {
 }
 
 /* Keeps the peers if transport and key are the same: requests may be in progress. */
-static int load_hosts(Executor *m, BackendKind backend, Cluster **cluster) {
-        const HostsPaths *paths = backend == BACKEND_AMQP ? &m->paths.amqp : &m->paths.cluster;
+static int load_hosts(Executor *executor, BackendKind backend, Cluster **cluster) {
+        const HostsPaths *paths = backend == BACKEND_AMQP ? &executor->paths.amqp : &executor->paths.cluster;
 
-        if (m->hosts && *cluster && hosts_set_nodes(m->hosts, *cluster))
+        if (executor->hosts && *cluster && hosts_set_nodes(executor->hosts, *cluster))
                 return 0;
         if (!*cluster)
-                hosts_remove_gate(m->hosts, &m->paths.cluster, &m->paths.amqp);
-        m->events = domain_events_free(m->events);
-        m->hosts = hosts_free(m->hosts);
+                hosts_remove_gate(executor->hosts, &executor->paths.cluster, &executor->paths.amqp);
+        executor->events = domain_events_free(executor->events);
+        executor->hosts = hosts_free(executor->hosts);
         if (!*cluster)
                 return 0;
         log_info("Guests can also fence guests on the other hosts in %s.", (*cluster)->kind->nodes);
-        int r = hosts_new(&m->dispatcher, paths, TAKE(*cluster, NULL), &m->hosts);
+        int r = hosts_new(&executor->dispatcher, paths, TAKE(*cluster, NULL), &executor->hosts);
         if (r < 0) /* the old peers are gone, so restart */
-                (void) sd_event_exit(m->event, r);
+                (void) sd_event_exit(executor->event, r);
         return r;
 }
 
 /* Leaves *ret untouched if this host or its peers execute the requests. */
-static int load_remote(const Executor *m, const Settings *s, Backend **ret) {
+static int load_remote(const Executor *executor, const Settings *s, Backend **ret) {
         if (s->backend == BACKEND_DELEGATE)
-                return delegate_new(m->event, m->paths.delegate, s, ret);
-        return backend_kind_is_remote(s->backend) ? ovirt_new(m->event, m->paths.manager, s, ret) : 0;
+                return delegate_new(executor->event, executor->paths.delegate, s, ret);
+        return backend_kind_is_remote(s->backend)
+                       ? ovirt_new(executor->event, executor->paths.manager, s, ret)
+                       : 0;
 }
 
 /* Requesters on channels are identified through libvirt, whichever backend executes the request. */
-static int load_backends(Executor *m, Configuration *c) {
+static int load_backends(Executor *executor, Configuration *c) {
         _cleanup_(backend_unrefp) Backend *remote = NULL;
         Backend *list[BACKENDS_MAX];
         size_t n = 0;
 
-        int r = load_remote(m, c->settings, &remote);
+        int r = load_remote(executor, c->settings, &remote);
         if (r < 0)
                 return r;
-        r = libvirt_load(&m->dispatcher.here, m->event, m->paths.worker, c->settings);
+        r = libvirt_load(&executor->dispatcher.here, executor->event, executor->paths.worker, c->settings);
         if (r < 0)
                 return r;
-        r = load_hosts(m, c->settings->backend, &c->cluster);
-        if (r < 0 || m->hosts) /* hosts_configure() sets the backends */
+        r = load_hosts(executor, c->settings->backend, &c->cluster);
+        if (r < 0 || executor->hosts) /* hosts_configure() sets the backends */
                 return r;
-        for (size_t i = 0; !remote && i < m->dispatcher.here.n; i++)
-                list[n++] = backend_ref(m->dispatcher.here.list[i]);
+        for (size_t i = 0; !remote && i < executor->dispatcher.here.n; i++)
+                list[n++] = backend_ref(executor->dispatcher.here.list[i]);
 
         if (remote)
                 list[n++] = TAKE(remote, NULL);
 
-        backends_replace(&m->dispatcher.backends, list, n);
+        backends_replace(&executor->dispatcher.backends, list, n);
 
         return 0;
 }
@@ -136,81 +139,82 @@ static void on_domain_event(const WorkerRecord *record, void *userdata) {
         hosts_domain_changed(((Executor *) userdata)->hosts, record);
 }
 
-int executor_configure(Executor *m, Configuration *c) {
-        Rules *rules = &m->dispatcher.rules;
+int executor_configure(Executor *executor, Configuration *c) {
+        Rules *rules = &executor->dispatcher.rules;
         const char *before = rules->settings ? rules->settings->backend_why : NULL,
                    *why = c->settings->backend_why;
-        int r = load_backends(m, c);
+        int r = load_backends(executor, c);
 
         if (r < 0)
                 return r;
         if (why && why != before)
                 log_info("Backend=auto means %s, because %s.", backend_kind_name(c->settings->backend), why);
-        const Configuration old = { rules->settings, rules->policy, m->guests.keyring, c->cluster };
+        const Configuration old = { rules->settings, rules->policy, executor->guests.keyring, c->cluster };
         *rules = (Rules){ .settings = c->settings, .policy = c->policy };
 
-        m->guests.keyring = c->keyring;
+        executor->guests.keyring = c->keyring;
         *c = old;
-        m->events = domain_events_free(m->events);
-        for (size_t i = 0; m->hosts && i < m->dispatcher.here.n; i++)
-                if (domain_events_add(
-                            &m->events, m->dispatcher.here.list[i], m->paths.worker, on_domain_event, m) < 0)
-                        return sd_event_exit(m->event, -ENOMEM);
-        if (m->hosts)
-                hosts_configure(m->hosts);
-        warn_about_v1_keys(rules->settings, m->guests.keyring);
-        port_scan_loaded(&m->guests.identities.ports);
-        storage_check_loaded(&m->disks);
-        member_check_loaded(&m->members);
+        executor->events = domain_events_free(executor->events);
+        for (size_t i = 0; executor->hosts && i < executor->dispatcher.here.n; i++)
+                if (domain_events_add(&executor->events, executor->dispatcher.here.list[i],
+                            executor->paths.worker, on_domain_event, executor) < 0)
+                        return sd_event_exit(executor->event, -ENOMEM);
+        if (executor->hosts)
+                hosts_configure(executor->hosts);
+        warn_about_v1_keys(rules->settings, executor->guests.keyring);
+        port_scan_loaded(&executor->guests.identities.ports);
+        storage_check_loaded(&executor->disks);
+        member_check_loaded(&executor->members);
         return 0;
 }
 
 /* Ignores the temporary files of editors, and channels.conf, which is read by the hook. */
 static int on_change(sd_event_source *s, const struct inotify_event *event, void *userdata) {
-        Executor *m = userdata;
+        Executor *executor = userdata;
         const char *name = event->len > 0 ? event->name : "", *end = strrchr(name, '.');
 
         if (end && end != name && (strcmp(end, ".conf") == 0 || strcmp(end, ".key") == 0) &&
                 strcmp(name, "channels.conf") != 0)
-                m->dispatcher.rules.outdated = true;
+                executor->dispatcher.rules.outdated = true;
         return 0;
 }
 
-void executor_watch(Executor *m, const char *directory) {
+void executor_watch(Executor *executor, const char *directory) {
         static const char *const names[EXECUTOR_WATCHES] = { "", "fence-virt.conf.d", "groups.d", "keys" };
         const uint32_t changes = IN_ATTRIB | IN_CLOSE_WRITE | IN_DELETE | IN_MOVE;
         char path[4096];
 
         for (size_t i = 0; i < ELEMENTSOF(names); i++) {
-                m->watches[i] = sd_event_source_disable_unref(m->watches[i]);
+                executor->watches[i] = sd_event_source_disable_unref(executor->watches[i]);
                 (void) snprintf(path, sizeof(path), "%s/%s", directory, names[i]);
-                int r = sd_event_add_inotify(m->event, &m->watches[i], path, changes, on_change, m);
+                int r = sd_event_add_inotify(
+                        executor->event, &executor->watches[i], path, changes, on_change, executor);
                 if (r < 0)
                         log_full_errno(LOG_DEBUG, r, "Cannot watch %s: %m", path);
         }
 }
 
-void executor_reload_nodes(Executor *m) {
+void executor_reload_nodes(Executor *executor) {
         _cleanup_(cluster_freep) Cluster *c = NULL;
 
-        if (m->hosts &&
+        if (executor->hosts &&
                 cluster_load(COROSYNC_CONF, getenv("CREDENTIALS_DIRECTORY"), &c, &(ConfError){}) >= 0 &&
-                hosts_set_nodes(m->hosts, c))
-                hosts_configure(m->hosts);
+                hosts_set_nodes(executor->hosts, c))
+                hosts_configure(executor->hosts);
 }
 
 /* Returns false if every backend is either healthy or known to be off. */
-static bool format_backend_error(const Executor *m, const Backends *all, char *buffer, size_t size) {
+static bool format_backend_error(const Executor *executor, const Backends *all, char *buffer, size_t size) {
         for (size_t i = 0; i < all->n; i++) {
                 const Backend *b = all->list[i];
                 const char *last_error = b->last_error[0] ? b->last_error : "does not answer";
 
                 if (b->unresponsive && b->off)
                         continue;
-                size_t n_running =
-                        b->unresponsive && b->node != 0
-                                ? inventory_count(&m->dispatcher.inventory, b->node, NULL, DOMAIN_RUNNING)
-                                : 0;
+                size_t n_running = b->unresponsive && b->node != 0
+                                           ? inventory_count(&executor->dispatcher.inventory, b->node, NULL,
+                                                     DOMAIN_RUNNING)
+                                           : 0;
                 if (n_running > 0)
                         (void) snprintf(buffer, size, "%s: %s. Guests that may still run there: %zu",
                                 b->address, last_error, n_running);
@@ -233,29 +237,30 @@ static void format_hosts_off(const Backends *all, char *buffer, size_t size) {
                                 all->list[i]->address);
 }
 
-void executor_status(const Executor *m, char *buffer, size_t size) {
-        const Rules *rules = &m->dispatcher.rules;
-        size_t n_keys = keyring_size(m->guests.keyring), n_groups = policy_n_groups(rules->policy);
+void executor_status(const Executor *executor, char *buffer, size_t size) {
+        const Rules *rules = &executor->dispatcher.rules;
+        size_t n_keys = keyring_size(executor->guests.keyring), n_groups = policy_n_groups(rules->policy);
         const char *why = rules->settings->backend_why;
-        const char *warning = m->hosts ? hosts_warning(m->hosts) : "";
+        const char *warning = executor->hosts ? hosts_warning(executor->hosts) : "";
         char backend[160], off[160];
 
         (void) snprintf(backend, sizeof(backend), "Backend: %s%s%s",
                 backend_kind_name(rules->settings->backend), why ? ", because " : "", why ? why : "");
-        format_hosts_off(&m->dispatcher.backends, off, sizeof(off));
-        if (m->rejected[0])
-                (void) snprintf(buffer, size, "Old configuration in force: %s", m->rejected);
+        format_hosts_off(&executor->dispatcher.backends, off, sizeof(off));
+        if (executor->rejected[0])
+                (void) snprintf(buffer, size, "Old configuration in force: %s", executor->rejected);
         else if (rules->outdated)
                 (void) snprintf(buffer, size,
                         "The files have changed since they were loaded. Run: systemctl reload fence-virt-exec");
         else if (n_keys == 0)
                 (void) snprintf(buffer, size,
                         "No keys configured; TCP and multicast requests will be rejected. See fence-virt-keys(5).");
-        else if (m->hosts && *hosts_gate_reason(m->hosts))
-                (void) snprintf(buffer, size, "The start gate is closed: %s", hosts_gate_reason(m->hosts));
-        else if (format_backend_error(m, &m->dispatcher.backends, buffer, size) ||
+        else if (executor->hosts && *hosts_gate_reason(executor->hosts))
+                (void) snprintf(
+                        buffer, size, "The start gate is closed: %s", hosts_gate_reason(executor->hosts));
+        else if (format_backend_error(executor, &executor->dispatcher.backends, buffer, size) ||
                  (rules->settings->backend != BACKEND_DELEGATE && /* such hosts often lack libvirt */
-                         format_backend_error(m, &m->dispatcher.here, buffer, size))) {
+                         format_backend_error(executor, &executor->dispatcher.here, buffer, size))) {
                 size_t n = strlen(buffer);
 
                 /* it may have been auto-detected */
@@ -267,10 +272,10 @@ void executor_status(const Executor *m, char *buffer, size_t size) {
         else
                 (void) snprintf(buffer, size,
                         "Ready. Keys: %zu, groups: %zu, hypervisors: %zu. %s.%s%s%s%s%s%s", n_keys, n_groups,
-                        m->dispatcher.here.n, backend, *warning ? " Warning: " : "", warning,
+                        executor->dispatcher.here.n, backend, *warning ? " Warning: " : "", warning,
                         *warning ? "." : "", off,
-                        m->disks.affected[0]
+                        executor->disks.affected[0]
                                 ? " Off cannot be confirmed (OnlyHost=) after a guest powered itself off: "
                                 : "",
-                        m->disks.affected);
+                        executor->disks.affected);
 }

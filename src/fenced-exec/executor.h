@@ -42,18 +42,18 @@ typedef struct Executor {
 /* Borrows the paths. Loads no configuration. */
 int executor_new(
         sd_event *event, const ExecutorPaths *paths, AuditSink sink, void *sink_userdata, Executor **ret);
-Executor *executor_free(Executor *m);
+Executor *executor_free(Executor *executor);
 DEFINE_CLEANUP(Executor *, executor_free)
 
 /* Applies a configuration and leaves the old one in *c. Requests in progress keep the old one. Changes nothing on
  * error. */
-int executor_configure(Executor *m, Configuration *c);
+int executor_configure(Executor *executor, Configuration *c);
 
 /* Watches the configuration files for changes. Call it before reading them. */
-void executor_watch(Executor *m, const char *directory);
+void executor_watch(Executor *executor, const char *directory);
 
 /* Reloads corosync.conf even though the rest of the configuration was rejected. */
-void executor_reload_nodes(Executor *m);
+void executor_reload_nodes(Executor *executor);
 
 /* Formats the text for STATUS=. */
-void executor_status(const Executor *m, char *buffer, size_t size);
+void executor_status(const Executor *executor, char *buffer, size_t size);

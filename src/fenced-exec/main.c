@@ -40,13 +40,13 @@ static void lock_memory(void) {
                         strerror(errno));
 }
 
-static void notify_status(Executor *m) {
-        char status[sizeof(m->status)];
+static void notify_status(Executor *executor) {
+        char status[sizeof(executor->status)];
 
-        executor_status(m, status, sizeof(status));
-        if (strcmp(status, m->status) == 0)
+        executor_status(executor, status, sizeof(status));
+        if (strcmp(status, executor->status) == 0)
                 return;
-        memcpy(m->status, status, sizeof(status));
+        memcpy(executor->status, status, sizeof(status));
         (void) sd_notifyf(false, "STATUS=%s", status);
 }
 
@@ -57,28 +57,28 @@ static void describe_error(const ConfError *e, int error, char *buffer, size_t s
                 (void) conf_error_format(e, buffer, size);
 }
 
-/* On failure, m->rejected has the error message. */
-static int load_configuration(Executor *m, int (*read)(Configuration *ret, ConfError *ret_error)) {
+/* On failure, executor->rejected has the error message. */
+static int load_configuration(Executor *executor, int (*read)(Configuration *ret, ConfError *ret_error)) {
         _cleanup_(configuration_done) Configuration c = {};
         ConfError e = {};
         int r = read(&c, &e);
 
         if (r >= 0)
-                r = executor_configure(m, &c);
-        m->rejected[0] = 0;
+                r = executor_configure(executor, &c);
+        executor->rejected[0] = 0;
         if (r < 0)
-                describe_error(&e, r, m->rejected, sizeof(m->rejected));
+                describe_error(&e, r, executor->rejected, sizeof(executor->rejected));
         return r;
 }
 
-static void accept_configuration(Executor *m);
+static void accept_configuration(Executor *executor);
 
 static int on_accepted(sd_event_source *s, const siginfo_t *si, void *userdata) {
-        Executor *m = userdata;
+        Executor *executor = userdata;
 
-        m->accepting = sd_event_source_unref(m->accepting);
-        if (m->accepts_again)
-                accept_configuration(m);
+        executor->accepting = sd_event_source_unref(executor->accepting);
+        if (executor->accepts_again)
+                accept_configuration(executor);
         else if (si->si_code != CLD_EXITED || si->si_status != 0)
                 log_warning(
                         "Cannot save a copy of the configuration in " LAST_GOOD_CONF_DIR
@@ -87,25 +87,25 @@ static int on_accepted(sd_event_source *s, const siginfo_t *si, void *userdata) 
 }
 
 /* Saving the copy can block for long, so a child process does it. */
-static void accept_configuration(Executor *m) {
+static void accept_configuration(Executor *executor) {
         char *const arguments[] = { (char *) LIBEXECDIR "/accept-configuration", NULL };
         pid_t pid;
 
-        m->accepts_again = m->accepting;
-        if (m->accepting)
+        executor->accepts_again = executor->accepting;
+        if (executor->accepting)
                 return;
         int r = subprocess_spawn(arguments, environ, -1, -1, &pid);
         if (r >= 0)
-                r = event_add_exit(m->event, &m->accepting, pid, on_accepted, m);
+                r = event_add_exit(executor->event, &executor->accepting, pid, on_accepted, executor);
         if (r >= 0)
-                r = sd_event_source_set_child_process_own(m->accepting, true);
+                r = sd_event_source_set_child_process_own(executor->accepting, true);
         if (r < 0)
                 log_warning_errno(r, "Cannot keep a copy of the configuration: %m");
 }
 
 /* An earlier version started with these files, so this one does too. */
-static void start_despite_objections(Executor *m) {
-        const Settings *s = m->dispatcher.rules.settings;
+static void start_despite_objections(Executor *executor) {
+        const Settings *s = executor->dispatcher.rules.settings;
         char why[CONF_ERROR_SIZE];
         OtherFiles o = {};
 
@@ -113,40 +113,40 @@ static void start_despite_objections(Executor *m) {
         if (configuration_has_objection(s, CONFDIR, &o))
                 log_error("%s", conf_error_format(&o.objection, why, sizeof(why)));
         if (o.has_copy)
-                (void) conf_error_format(&o.objection, m->rejected, sizeof(m->rejected));
+                (void) conf_error_format(&o.objection, executor->rejected, sizeof(executor->rejected));
         if (!s->objection.message[0])
-                accept_configuration(m);
+                accept_configuration(executor);
 }
 
 /* Falls back to the last known good configuration if the files are invalid. */
-static int load_first(Executor *m) {
-        char rejected[sizeof(m->rejected)];
-        executor_watch(m, CONFDIR);
-        int r = load_configuration(m, configuration_load_current);
+static int load_first(Executor *executor) {
+        char rejected[sizeof(executor->rejected)];
+        executor_watch(executor, CONFDIR);
+        int r = load_configuration(executor, configuration_load_current);
         if (r >= 0) {
-                start_despite_objections(m);
+                start_despite_objections(executor);
                 return 0;
         }
-        memcpy(rejected, m->rejected, sizeof(rejected));
-        bool has_old = r != -ENOPKG && load_configuration(m, configuration_load_last_good) >= 0;
-        memcpy(m->rejected, rejected, sizeof(rejected));
-        log_error("%s%s", has_old ? "Keeping the old configuration. " : "", m->rejected);
+        memcpy(rejected, executor->rejected, sizeof(rejected));
+        bool has_old = r != -ENOPKG && load_configuration(executor, configuration_load_last_good) >= 0;
+        memcpy(executor->rejected, rejected, sizeof(rejected));
+        log_error("%s%s", has_old ? "Keeping the old configuration. " : "", executor->rejected);
         return has_old ? 0 : r;
 }
 
 static int on_reload(sd_event_source *s, const struct signalfd_siginfo *si, void *userdata) {
-        Executor *m = userdata;
+        Executor *executor = userdata;
 
         (void) sd_notify(false, "RELOADING=1");
-        executor_watch(m, CONFDIR);
-        if (load_configuration(m, configuration_reload) < 0) {
-                log_error("Keeping the old configuration. %s", m->rejected);
-                executor_reload_nodes(m);
+        executor_watch(executor, CONFDIR);
+        if (load_configuration(executor, configuration_reload) < 0) {
+                log_error("Keeping the old configuration. %s", executor->rejected);
+                executor_reload_nodes(executor);
         } else {
                 log_info("Configuration reloaded.");
-                accept_configuration(m);
+                accept_configuration(executor);
         }
-        notify_status(m);
+        notify_status(executor);
         (void) sd_notify(false, "READY=1");
         return 0;
 }
@@ -204,7 +204,7 @@ static int run_executor(void) {
                         GATE_DIR, POWER_SOCKET_PATH, POWER_CONF },
                 MANAGER_SOCKET_PATH, DELEGATE_SOCKET_PATH };
         _cleanup_(sd_event_unrefp) sd_event *event = NULL;
-        _cleanup_(executor_freep) Executor *m = NULL;
+        _cleanup_(executor_freep) Executor *executor = NULL;
         _cleanup_(bus_server_freep) BusServer *server = NULL;
         _cleanup_(bus_manager_freep) BusManager *management = NULL;
         _cleanup_(recovery_freep) Recovery *recovery = NULL;
@@ -217,39 +217,39 @@ static int run_executor(void) {
         int r = set_up_event(&event);
         if (r < 0)
                 return log_error_errno(r, "Cannot set up the event loop: %m");
-        r = executor_new(event, &paths, NULL, NULL, &m);
+        r = executor_new(event, &paths, NULL, NULL, &executor);
         if (r < 0)
                 return log_error_errno(r, "Cannot start: %m");
         if (netlink >= 0)
-                m->guests.identities.kernel = (NeighbourKernel){ neighbour_call_socket, &netlink };
-        r = load_first(m);
+                executor->guests.identities.kernel = (NeighbourKernel){ neighbour_call_socket, &netlink };
+        r = load_first(executor);
         if (r < 0) {
-                (void) sd_notifyf(false, "STATUS=" STATUS_NOT_READY "%s", m->rejected);
+                (void) sd_notifyf(false, "STATUS=" STATUS_NOT_READY "%s", executor->rejected);
                 return r;
         }
-        r = bus_server_new(&m->guests, fd, listeners ? listeners->gr_gid : getegid(), &server);
+        r = bus_server_new(&executor->guests, fd, listeners ? listeners->gr_gid : getegid(), &server);
         if (r >= 0)
-                r = bus_manager_new(&m->view, &management);
+                r = bus_manager_new(&executor->view, &management);
         if (r >= 0)
-                r = recovery_new(&m->dispatcher, &recovery);
+                r = recovery_new(&executor->dispatcher, &recovery);
         if (r >= 0)
-                r = sd_event_add_signal(event, NULL, SIGHUP, on_reload, m);
+                r = sd_event_add_signal(event, NULL, SIGHUP, on_reload, executor);
         if (r >= 0)
-                r = sd_event_add_post(event, NULL, on_post, m);
+                r = sd_event_add_post(event, NULL, on_post, executor);
         if (r < 0)
                 return log_error_errno(r, "Cannot set up the buses and event sources: %m");
         /* Domain lists are large and rare. By default, glibc would keep their memory for reuse. */
         (void) mallopt(M_MMAP_THRESHOLD, 64 * 1024);
         (void) malloc_trim(0);
         lock_memory();
-        notify_status(m);
+        notify_status(executor);
         (void) sd_notify(false, "READY=1");
         r = sd_event_loop(event);
         if (r < 0)
                 return log_error_errno(r, "Event loop failed: %m");
         (void) sd_notify(false, "STOPPING=1");
 
-        r = replay_save(m->guests.replay, REPLAY_STATE_PATH);
+        r = replay_save(executor->guests.replay, REPLAY_STATE_PATH);
         if (r < 0)
                 log_warning_errno(r, "Cannot write %s: %m. After a reboot, old requests could be replayed.",
                         REPLAY_STATE_PATH);
