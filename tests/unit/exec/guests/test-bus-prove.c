@@ -108,9 +108,10 @@ Test(bus_prove, the_guest_must_still_answer_our_challenge) {
 
 Test(bus_prove, a_listener_that_asks_for_a_second_proof_is_dropped) {
         Fixture *f = fixture();
-        Call opened, c;
+        Call opened, proof, c;
 
-        open_with(f, f->key, true, WIRE_CHALLENGE_SIZE, &opened);
+        open_with(f, f->key, true, 0, &opened);
+        prove(f, opened.id, guest_challenge, &proof);
         prove(f, opened.id, guest_challenge, &c);
         cr_expect_str_not_empty(c.error);
         loop_until(f->event, sd_bus_is_open(f->bus) <= 0);
