@@ -16,7 +16,7 @@ static void check_answer(const ReplyParser *a) {
         check(a->state == PARSER_COMPLETE || a->verdict == VERDICT_FAILED);
         check(a->verdict != VERDICT_OFF || a->action == ACTION_STATUS);
         check(a->n_records == 0 || a->action == ACTION_LIST);
-        check(a->n_records <= REPLY_RECORDS_MAX && a->n_records <= a->n_allocated);
+        check(a->n_records <= REPLY_RECORDS_MAX && (a->n_records == 0 || a->records));
         for (size_t i = 0; i < a->n_records; i++)
                 check(utf8_is_printable((const uint8_t *) a->records[i].name, strlen(a->records[i].name)) &&
                         utf8_is_printable((const uint8_t *) a->records[i].uuid, strlen(a->records[i].uuid)));
