@@ -2,8 +2,6 @@
 
 #include "address.h"
 
-#include <string.h>
-
 Address address_from_sockaddr(const SocketAddress *sa) {
         Address a = { .family = AF_UNSPEC };
 
@@ -33,6 +31,18 @@ int address_of_socket(int fd, Address *ret) {
                 return -errno;
         *ret = address_from_sockaddr(&sa);
         return 0;
+}
+
+Address address_of_peer_process(int fd) {
+        Address a = { .family = AF_UNSPEC };
+        struct ucred cred;
+        socklen_t length = sizeof(cred);
+
+        if (getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &cred, &length) >= 0) {
+                a.family = AF_UNIX;
+                memcpy(a.bytes, &cred.pid, sizeof(cred.pid));
+        }
+        return a;
 }
 
 size_t address_size(const Address *a) {

@@ -8,13 +8,13 @@ shared_dep = declare_dependency(include_directories: shared_inc, link_with: stat
         'basic/file-io.c', 'basic/log.c', 'basic/rtnetlink.c', 'basic/subprocess.c', 'basic/text-file.c', 'basic/token-bucket.c', 'basic/unix-connect.c', 'basic/utf8.c',
         'conf/conf.c', 'conf/conf-file.c', 'conf/conf-list.c',
         'conf/corosync-conf.c', 'conf/labels.c', 'conf/secret-file.c', 'conf/suggestion.c', 'conf/system-uuid.c',
-        'ipc/host-command.c', 'ipc/ipc.c', 'ipc/node-number.c',
+        'ipc/host-command.c', 'ipc/ipc.c',
         'protocol/action.c', 'protocol/wire.c',
         'virt/agent-run.c', 'virt/forbidden-options.c', 'virt/power-conf.c',
         'virt/daemon-uri.c', 'virt/fence-agents.c', 'virt/hook-state.c', 'virt/migration-state.c', 'virt/procfs.c', 'virt/start-lock.c',
         include_directories: shared_inc))
 
-libauth = static_library('auth', 'protocol/auth.c', 'protocol/auth-fx2.c', 'protocol/auth-key.c', dependencies: [shared_dep, libcrypto])
+libauth = static_library('auth', 'protocol/auth.c', dependencies: [shared_dep, libcrypto])
 auth_dep = declare_dependency(link_with: libauth, dependencies: [shared_dep, libcrypto])
 
 audit_dep = declare_dependency(dependencies: shared_dep, link_with: static_library('audit',

@@ -3,7 +3,7 @@
 /* Fuzzes the reply parser with tagged, untagged and serial input. The first byte selects the action. */
 
 #include "handshake.h"
-#include "serial-reader.h"
+#include "reply-parser.h"
 
 #include <string.h>
 
@@ -16,7 +16,7 @@ static void check_answer(const ReplyParser *a) {
         check(a->state == PARSER_COMPLETE || a->verdict == VERDICT_FAILED);
         check(a->verdict != VERDICT_OFF || a->action == ACTION_STATUS);
         check(a->n_records == 0 || a->action == ACTION_LIST);
-        check(a->n_records <= REPLY_RECORDS_MAX && a->n_records <= a->n_allocated);
+        check(a->n_records <= REPLY_RECORDS_MAX && (a->n_records == 0 || a->records));
         for (size_t i = 0; i < a->n_records; i++)
                 check(utf8_is_printable((const uint8_t *) a->records[i].name, strlen(a->records[i].name)) &&
                         utf8_is_printable((const uint8_t *) a->records[i].uuid, strlen(a->records[i].uuid)));
@@ -100,8 +100,8 @@ static void fuzz_serial(Action action, const uint8_t *data, size_t size) {
 /* A proof taken from the input never verifies. */
 static void fuzz_proof(const AuthKey *k, const uint8_t proof[static HANDSHAKE_PROOF_SIZE]) {
         static const uint8_t random[WIRE_FX2_RANDOM_SIZE] = { 0xff }, packet[WIRE_PACKET_SIZE] = { 1 };
-        Sent sent = {};
-        Handshake c;
+        SentPackets sent = {};
+        GuestHandshake c;
 
         sent_add(&sent, packet);
         handshake_start(&c, k, HASH_SHA256, random);

@@ -164,7 +164,7 @@ void doctor_check_configuration(Doctor *d) {
 }
 
 void doctor_check_passwords(Doctor *d) {
-        static const char *const paths[] = { MANAGER_CONF, DELEGATE_CONF, AMQP_CONF };
+        static const char *const paths[] = { MANAGER_CONF, DELEGATE_CONF, AMQP_CONF, POWER_CONF };
         struct stat st;
 
         for (size_t i = 0; i < ELEMENTSOF(paths); i++)

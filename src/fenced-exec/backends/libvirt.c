@@ -6,10 +6,10 @@
 #include "daemon-uri.h"
 #include "log.h"
 #include "names.h"
+#include "subprocess.h"
 #include "unix-connect.h"
 
 #include <signal.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
@@ -57,9 +57,6 @@ static void request_client_slot(Backend *b, sd_event_source **ret) {
 static int spawn_process(const char *path, const char *uri, bool events, int fd, pid_t *ret) {
         const char *journal = getenv("JOURNAL_STREAM");
         _cleanup_free_ char *uri_option = NULL, *journal_variable = NULL;
-        posix_spawn_file_actions_t actions;
-        posix_spawnattr_t attributes;
-        sigset_t none;
 
         if (asprintf(&uri_option, "--uri=%s", uri) < 0 ||
                 asprintf(&journal_variable, "JOURNAL_STREAM=%s", journal ? journal : "") < 0)
@@ -69,19 +66,7 @@ static int spawn_process(const char *path, const char *uri, bool events, int fd,
         char *environment[] = { (char *) "PATH=/usr/bin:/bin", (char *) "LANG=C.UTF-8", (char *) "HOME=/",
                 journal ? journal_variable : NULL, NULL };
 
-        sigemptyset(&none);
-        posix_spawn_file_actions_init(&actions);
-        posix_spawnattr_init(&attributes);
-        int r = posix_spawn_file_actions_adddup2(&actions, fd, WORKER_FD);
-        if (r == 0)
-                r = posix_spawnattr_setsigmask(&attributes, &none);
-        if (r == 0)
-                r = posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK);
-        if (r == 0)
-                r = posix_spawn(ret, path, &actions, &attributes, argv, environment);
-        posix_spawn_file_actions_destroy(&actions);
-        posix_spawnattr_destroy(&attributes);
-        return -r;
+        return subprocess_spawn(argv, environment, fd, WORKER_FD, ret);
 }
 
 /* Returns the worker's socket. events: it reports lifecycle events instead of executing jobs. */

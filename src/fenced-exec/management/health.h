@@ -17,7 +17,7 @@ enum { MANAGEMENT_PRIORITY = SD_EVENT_PRIORITY_NORMAL + 10 };
 /* Concurrent calls, and the surveys among them. Surveys also use at most a quarter of WorkersMax=. */
 enum { HEALTH_CALLS_MAX = 16, SURVEYS_MAX = 4 };
 
-/* Borrowed parts of the Manager. A reload replaces what the double pointers refer to. */
+/* Borrowed parts of the Executor. A reload replaces what the double pointers refer to. */
 typedef struct ExecutorView {
         Dispatcher *dispatcher;
         Hosts *const *hosts;
