@@ -73,7 +73,7 @@ Test(power_conf, a_probe_has_an_address_or_a_port_or_both) {
 
                 (void) snprintf(text, sizeof(text), IPMI "Probe=%s\n", rows[i].value);
                 _cleanup_(power_conf_freep) PowerConf *c = parse(text);
-                cr_expect_str_eq(c->devices->probe_address, rows[i].address);
+                cr_expect(strcmp(c->devices->probe_address, rows[i].address) == 0, "%s", rows[i].value);
                 cr_expect_eq(c->devices->probe_port, rows[i].port, "%s", rows[i].value);
         }
 }
