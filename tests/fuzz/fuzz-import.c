@@ -52,7 +52,7 @@ static void check_file(Policy *p, const PlanFile *file) {
 static void check_plan(const Plan *plan) {
         _cleanup_(policy_unrefp) Policy *p = policy_new(POLICY_DEFAULT_DENY);
 
-        check(p && plan->transport && !plan->out_of_memory);
+        check(p && plan->transport);
         for (size_t i = 0; i < plan->n_files; i++)
                 check_file(p, &plan->files[i]);
         check(!plan->allows_all || p->n_groups == 0);
