@@ -114,14 +114,14 @@ static int load_backends(Executor *executor, Configuration *c) {
         int r = load_remote(executor, c->settings, &remote);
         if (r < 0)
                 return r;
-        r = libvirt_load(&executor->dispatcher.here, executor->event, executor->paths.worker, c->settings);
+        r = libvirt_load(&executor->dispatcher.local, executor->event, executor->paths.worker, c->settings);
         if (r < 0)
                 return r;
         r = load_hosts(executor, c->settings->backend, &c->cluster);
         if (r < 0 || executor->hosts) /* hosts_configure() sets the backends */
                 return r;
-        for (size_t i = 0; !remote && i < executor->dispatcher.here.n; i++)
-                list[n++] = backend_ref(executor->dispatcher.here.list[i]);
+        for (size_t i = 0; !remote && i < executor->dispatcher.local.n; i++)
+                list[n++] = backend_ref(executor->dispatcher.local.list[i]);
 
         if (remote)
                 list[n++] = TAKE(remote, NULL);
@@ -151,8 +151,8 @@ int executor_configure(Executor *executor, Configuration *c) {
         executor->guests.keyring = c->keyring;
         *c = old;
         executor->events = domain_events_free(executor->events);
-        for (size_t i = 0; executor->hosts && i < executor->dispatcher.here.n; i++)
-                if (domain_events_add(&executor->events, executor->dispatcher.here.list[i],
+        for (size_t i = 0; executor->hosts && i < executor->dispatcher.local.n; i++)
+                if (domain_events_add(&executor->events, executor->dispatcher.local.list[i],
                             executor->paths.worker, on_domain_event, executor) < 0)
                         return sd_event_exit(executor->event, -ENOMEM);
         if (executor->hosts)
@@ -255,7 +255,7 @@ void executor_status(const Executor *executor, char *buffer, size_t size) {
                         buffer, size, "The start gate is closed: %s", hosts_gate_reason(executor->hosts));
         else if (format_backend_error(executor, &executor->dispatcher.backends, buffer, size) ||
                  (rules->settings->backend != BACKEND_DELEGATE && /* such hosts often lack libvirt */
-                         format_backend_error(executor, &executor->dispatcher.here, buffer, size))) {
+                         format_backend_error(executor, &executor->dispatcher.local, buffer, size))) {
                 size_t n = strlen(buffer);
 
                 /* it may have been auto-detected */
@@ -267,7 +267,7 @@ void executor_status(const Executor *executor, char *buffer, size_t size) {
         else
                 (void) snprintf(buffer, size,
                         "Ready. Keys: %zu, groups: %zu, hypervisors: %zu. %s.%s%s%s%s%s%s", n_keys, n_groups,
-                        executor->dispatcher.here.n, backend, *warning ? " Warning: " : "", warning,
+                        executor->dispatcher.local.n, backend, *warning ? " Warning: " : "", warning,
                         *warning ? "." : "", off,
                         executor->load_check.on_shared_storage[0]
                                 ? " Off cannot be confirmed (OnlyHost=) after a guest powered itself off: "

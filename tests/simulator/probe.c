@@ -182,7 +182,7 @@ static void probe_free(Backend *b) {
 
 void backends_open(World *w, Host *h) {
         static const BackendType type = { .name = "host",
-                .can = 1U << WORKER_JOB_ABSENCE,
+                .supported_jobs = 1U << WORKER_JOB_ABSENCE,
                 .is_peer = true,
                 .submit = probe_submit,
                 .grant = probe_grant,

@@ -43,7 +43,7 @@ typedef struct TaskHandler {
 
 typedef struct BackendType {
         const char *name; /* FENCE_BACKEND */
-        uint32_t can; /* 1 << WorkerJobKind for each supported kind */
+        uint32_t supported_jobs; /* 1 << WorkerJobKind for each supported kind */
         bool is_peer; /* another host, which authorizes and queues requests itself: a granted task may still wait there */
         int (*submit)(Backend *b, const TaskRequest *request, Task **ret);
         void (*grant)(Task *t);
@@ -82,7 +82,7 @@ Backend *backend_unref(Backend *b);
 DEFINE_CLEANUP(Backend *, backend_unref)
 
 static inline bool backend_supports(const Backend *b, WorkerJobKind kind) {
-        return b->type->can & 1U << kind;
+        return b->type->supported_jobs & 1U << kind;
 }
 
 /* Never calls the handler before it returns. -EBUSY: the queue is full. -EOPNOTSUPP: unsupported kind of task. */

@@ -86,7 +86,7 @@ static int spawn_job_worker(const char *path, const char *uri, pid_t *ret_pid) {
 
 int hypervisor_new(sd_event *event, const char *worker_path, const char *uri, Backend **ret) {
         static const QueueKind kind = { .name = "libvirt",
-                .can = UINT32_MAX,
+                .supported_jobs = UINT32_MAX,
                 .spawn_error = "no worker process could be started",
                 .unresponsive_error = "libvirt does not answer",
                 .spawn = spawn_job_worker,

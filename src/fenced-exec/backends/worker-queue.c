@@ -512,7 +512,7 @@ int queue_new(sd_event *event, const QueueKind *kind, const char *path, const ch
         q->kind = kind;
         q->path = path;
         q->type = (BackendType){ .name = kind->name,
-                .can = kind->can,
+                .supported_jobs = kind->supported_jobs,
                 .submit = queue_submit,
                 .grant = queue_grant,
                 .restart = queue_restart,

@@ -19,7 +19,7 @@ enum { QUEUE_MAX = 4096 }; /* jobs, including active ones */
 /* The parts that differ between worker-based backends. */
 typedef struct QueueKind {
         const char *name; /* see BackendType */
-        uint32_t can;
+        uint32_t supported_jobs;
         const char *spawn_error, *unresponsive_error; /* for the audit record */
         /* Returns a new worker's socket, or a negative errno. Sets *ret_pid if it is our child */
         int (*spawn)(const char *path, const char *address, pid_t *ret_pid);

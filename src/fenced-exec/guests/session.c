@@ -228,7 +228,7 @@ static int multicast_delay_start(Session *session) {
         bool is_alone =
                 (has_peers || backend_kind_is_remote(settings->backend)) && settings->multicast_local_only;
 
-        delay->where = has_peers ? &dispatcher->here : &dispatcher->backends;
+        delay->where = has_peers ? &dispatcher->local : &dispatcher->backends;
         delay->yields = !is_alone;
         int r = sd_event_add_time(dispatcher->event, &delay->timer, CLOCK_MONOTONIC,
                 is_alone ? session->opened_usec : lookup.deadline_usec, 1, on_delay_elapsed, session);

@@ -97,7 +97,7 @@ static void start_scan(PortScan *s) {
                         event_now(dispatcher->event) + dispatcher->rules.settings->operation_timeout_usec };
 
         if (!s->query)
-                (void) query_new(&dispatcher->here, &request, false, on_listed, s, &s->query);
+                (void) query_new(&dispatcher->local, &request, false, on_listed, s, &s->query);
 }
 
 /* Records where a domain was found. Rescans if that is new, since other domains may have moved too. */
@@ -156,7 +156,7 @@ bool identify_is_local_only(const Identities *all, RequestFormat format) {
 static IdentifyStatus start_query(
         Identify *i, const TaskRequest *request, QueryDone done, const char **ret_reason) {
         *ret_reason = busy;
-        return query_new(&i->all->dispatcher->here, request, true, done, i, &i->query) < 0
+        return query_new(&i->all->dispatcher->local, request, true, done, i, &i->query) < 0
                        ? IDENTIFY_REFUSED
                        : IDENTIFY_PENDING;
 }

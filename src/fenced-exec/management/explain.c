@@ -96,7 +96,7 @@ static void start_next_lookup(Explains *all) {
                         event_now(dispatcher->event) + dispatcher->rules.settings->operation_timeout_usec };
         /* another host that is down must not hide the domains of this one */
         bool all_hosts = backends_have_peers(&dispatcher->backends);
-        const Backends *where = all_hosts && !*wanted ? &dispatcher->here : &dispatcher->backends;
+        const Backends *where = all_hosts && !*wanted ? &dispatcher->local : &dispatcher->backends;
         if (query_new(where, &request, false, oldest->done, oldest, &oldest->query) < 0)
                 explain_fail(oldest, BUS_ERROR_BUSY,
                         "Too many requests are waiting for the hypervisors. Try again later.");

@@ -185,7 +185,7 @@ static bool label_is_unused(HealthReply *h, const char *label) {
 }
 
 static const char *host_of(const HealthReply *h, const Backend *backend) {
-        if (!backend || !(backend->type->can & 1U << WORKER_JOB_ABSENCE))
+        if (!backend || !(backend->type->supported_jobs & 1U << WORKER_JOB_ABSENCE))
                 return "";
         return backend->type->is_peer || !strstr(backend->address, ":///") ? backend->address : h->host;
 }

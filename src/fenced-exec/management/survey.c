@@ -4,7 +4,7 @@
 #include "request/listing.h"
 
 bool survey_is_remote(const SurveyPart *part) {
-        return !(part->backend->type->can & 1U << WORKER_JOB_ABSENCE);
+        return !(part->backend->type->supported_jobs & 1U << WORKER_JOB_ABSENCE);
 }
 
 static int compare_names(const void *a, const void *backend) {
@@ -276,7 +276,7 @@ int survey_new(
         if (r < 0)
                 return r;
         for (size_t i = 0; i < all->n; i++)
-                if (all->list[i]->type->can & 1U << WORKER_JOB_LIST) {
+                if (all->list[i]->type->supported_jobs & 1U << WORKER_JOB_LIST) {
                         s->parts[s->n] = (SurveyPart){ .backend = backend_ref(all->list[i]), .survey = s };
                         part_start(&s->parts[s->n++]);
                 }

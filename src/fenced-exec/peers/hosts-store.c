@@ -453,7 +453,7 @@ static void load_inventory(Hosts *hosts) {
                         "Failed to read %s/" INVENTORY_NAME
                         ": %m. Every host must answer or be down until it has been listed again.",
                         hosts->paths->state_dir);
-        inventory->where = &hosts->dispatcher->backends;
+        inventory->backends = &hosts->dispatcher->backends;
         hosts->upgraded = inventory_load(inventory, old.text) != -ENOENT;
         if (hosts->upgraded) {
                 inventory->n_complete = 0;

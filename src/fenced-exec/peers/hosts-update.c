@@ -182,8 +182,8 @@ void hosts_rebuild(Hosts *hosts) {
                 if (!hosts_find(hosts, hosts->states.peers[i].record.node) &&
                         add_peer(hosts, &hosts->states.peers[i]) < 0)
                         hosts->overflow = true;
-        for (size_t i = 0; i < dispatcher->here.n; i++)
-                list[n++] = backend_ref(dispatcher->here.list[i]);
+        for (size_t i = 0; i < dispatcher->local.n; i++)
+                list[n++] = backend_ref(dispatcher->local.list[i]);
         for (size_t i = 0; i < hosts->n; i++) {
                 peer_backend_configure(hosts->peers[i]->host, peer_state(hosts->peers[i])->name,
                         dispatcher->rules.settings->connect_timeout_usec);

@@ -140,17 +140,17 @@ static void on_absence(const char *why, void *userdata) {
 }
 
 static int prove_absence(InboundRequest *inbound, const TaskRequest *request) {
-        Backends *here = &inbound->owner->dispatcher->here;
+        Backends *local = &inbound->owner->dispatcher->local;
         char uuid[1][WORKER_UUID_SIZE];
 
         if (!wire_is_uuid(request->target))
                 return -EBADMSG;
         memcpy(uuid[0], request->target, sizeof(uuid[0]));
         if (request->lock_start)
-                return absence_new_locked(here, NULL, uuid, 1, false, request->deadline_usec,
+                return absence_new_locked(local, NULL, uuid, 1, false, request->deadline_usec,
                         on_absence_ready, on_absence, inbound, &inbound->absence);
 
-        return absence_new(here, uuid, 1, request->deadline_usec, on_absence_ready, on_absence, inbound,
+        return absence_new(local, uuid, 1, request->deadline_usec, on_absence_ready, on_absence, inbound,
                 &inbound->absence);
 }
 
@@ -172,9 +172,9 @@ static int start_query(InboundRequest *inbound, PeerMessage *m) {
                         now + (query.left_usec < QUERY_USEC_MAX ? query.left_usec : QUERY_USEC_MAX) };
         switch (query.kind) {
         case WORKER_JOB_RESOLVE:
-                return query_new(&dispatcher->here, &request, false, on_resolved, inbound, &inbound->query);
+                return query_new(&dispatcher->local, &request, false, on_resolved, inbound, &inbound->query);
         case WORKER_JOB_LIST:
-                return query_new(&dispatcher->here, &request, false, on_listed, inbound, &inbound->query);
+                return query_new(&dispatcher->local, &request, false, on_listed, inbound, &inbound->query);
         case WORKER_JOB_ABSENCE:
                 return prove_absence(inbound, &request);
         default:

@@ -47,7 +47,7 @@ static int on_timer(sd_event_source *source, uint64_t usec, void *userdata) {
 
         s->stale = false;
         s->serial = dispatcher->inventory.serial;
-        if (query_new(s->peer ? &peer : &dispatcher->here, &list, false, on_listed, s, &s->query) < 0)
+        if (query_new(s->peer ? &peer : &dispatcher->local, &list, false, on_listed, s, &s->query) < 0)
                 finish_listing(s, false);
         return 0;
 }

@@ -354,8 +354,8 @@ static void peer_backend_free(Backend *b) {
 
 static const BackendType peer_type = { .name = "host",
         .is_peer = true,
-        .can = 1U << WORKER_JOB_LIST | 1U << WORKER_JOB_RESOLVE | 1U << WORKER_JOB_ACT |
-               1U << WORKER_JOB_ABSENCE,
+        .supported_jobs = 1U << WORKER_JOB_LIST | 1U << WORKER_JOB_RESOLVE | 1U << WORKER_JOB_ACT |
+                          1U << WORKER_JOB_ABSENCE,
         .submit = submit_task,
         .grant = grant_task,
         .let_wait = let_task_wait,

@@ -165,7 +165,7 @@ static void search_peer(StartPermission *p, size_t peer, const char *target) {
 
 static void permission_begin(StartPermission *p, const Hosts *hosts, const char *domain) {
         Dispatcher *dispatcher = hosts->dispatcher;
-        const Backends *where = dispatcher->inventory.where;
+        const Backends *where = dispatcher->inventory.backends;
 
         permission_reset(p);
         p->dispatcher = dispatcher;
@@ -178,7 +178,7 @@ static void permission_begin(StartPermission *p, const Hosts *hosts, const char 
         for (size_t i = 0; where && i < where->n; i++) {
                 Backend *peer = where->list[i];
 
-                if (!peer->type->is_peer || peer->type->can == 0 || is_ruled_out(p, peer))
+                if (!peer->type->is_peer || peer->type->supported_jobs == 0 || is_ruled_out(p, peer))
                         continue;
                 p->peers.list[p->peers.n] = backend_ref(peer);
                 search_peer(p, p->peers.n, p->request.uuid);

@@ -77,7 +77,7 @@ static void predict_outcome(Located located, bool has_peers, DryRun *run) {
 DryRun dry_run(
         const Inventory *inventory, const Policy *policy, const char *target, Lookup *lookups, size_t n) {
         Located located = { .lookups = lookups, .n = n };
-        bool has_peers = inventory->where;
+        bool has_peers = inventory->backends;
         CachedLocation known;
         DryRun run = {};
 

@@ -188,7 +188,7 @@ void inventory_event(Inventory *inventory, uint32_t node, const WorkerRecord *re
 }
 
 void inventory_record_lookup(Inventory *inventory, const Lookup *domain, uint64_t serial) {
-        if (!inventory->where)
+        if (!inventory->backends)
                 return;
         KnownDomain entry =
                 entry_of(domain->node, domain->uuid, domain->name, domain->labels, ++inventory->serial);
@@ -274,9 +274,11 @@ bool inventory_is_on_peer(const Inventory *inventory, const char *name, const ch
         Lookup peers[BACKENDS_MAX];
         size_t n = 0;
 
-        for (size_t i = 0; inventory->where && i < inventory->where->n; i++)
-                if (inventory->where->list[i]->type->is_peer && inventory->where->list[i]->type->can != 0)
-                        peers[n++] = (Lookup){ .other_host = true, .node = inventory->where->list[i]->node };
+        for (size_t i = 0; inventory->backends && i < inventory->backends->n; i++)
+                if (inventory->backends->list[i]->type->is_peer &&
+                        inventory->backends->list[i]->type->supported_jobs != 0)
+                        peers[n++] =
+                                (Lookup){ .other_host = true, .node = inventory->backends->list[i]->node };
         inventory_annotate(inventory, name, uuid, peers, n);
         for (size_t i = 0; i < n; i++)
                 if (peers[i].listed > LISTED_FORMERLY)
@@ -343,9 +345,9 @@ bool inventory_find(const Inventory *inventory, const char *text, CachedLocation
 }
 
 static bool is_responsive(const Inventory *inventory, uint32_t node) {
-        for (size_t i = 0; i < inventory->where->n; i++)
-                if (inventory->where->list[i]->node == node)
-                        return !inventory->where->list[i]->unresponsive;
+        for (size_t i = 0; i < inventory->backends->n; i++)
+                if (inventory->backends->list[i]->node == node)
+                        return !inventory->backends->list[i]->unresponsive;
         return false;
 }
 

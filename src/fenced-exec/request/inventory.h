@@ -29,7 +29,7 @@ typedef struct KnownDomain {
 } KnownDomain;
 
 typedef struct Inventory {
-        const Backends *where; /* NULL without peers: nothing is recorded then */
+        const Backends *backends; /* NULL without peers: nothing is recorded then */
         KnownDomain *list; /* sorted by UUID, name and node */
         size_t n;
         uint32_t complete[BACKENDS_MAX]; /* the nodes that have sent a complete list */

@@ -31,7 +31,7 @@ struct Waiter {
 /* queued --> submitted (task) --> awaits_grant --> granted --> ended
  * A granted reboot goes on: domain dead --> start lock, if a peer could run it --> is_starting --> is_slow, if that takes long --> ended */
 struct Operation {
-        Operations *queue;
+        OperationQueue *queue;
         Backend *backend;
         FenceRequest request;
         bool labels;
@@ -49,7 +49,7 @@ struct Operation {
         TAILQ_ENTRY(Operation) entry;
 };
 
-struct Operations {
+struct OperationQueue {
         Audit *audit;
         Backends *backends;
         const Inventory *inventory;
@@ -64,8 +64,8 @@ struct Operations {
 };
 
 int operations_new(Audit *audit, Backends *backends, const Inventory *inventory, const char *intent_log,
-        OperationWantedOff wanted_off, OperationDied died, void *userdata, Operations **ret) {
-        Operations *queue = calloc(1, sizeof(*queue));
+        OperationWantedOff wanted_off, OperationDied died, void *userdata, OperationQueue **ret) {
+        OperationQueue *queue = calloc(1, sizeof(*queue));
 
         if (!queue)
                 return -ENOMEM;
@@ -81,7 +81,7 @@ int operations_new(Audit *audit, Backends *backends, const Inventory *inventory,
         return 0;
 }
 
-void operations_observe_kills(Operations *queue, OperationKilling killing, void *userdata) {
+void operations_observe_kills(OperationQueue *queue, OperationKilling killing, void *userdata) {
         queue->killing = killing;
         queue->killing_userdata = userdata;
 }
@@ -104,7 +104,7 @@ static void operation_free(Operation *op) {
 }
 DEFINE_CLEANUP(Operation *, operation_free)
 
-Operations *operations_free(Operations *queue) {
+OperationQueue *operations_free(OperationQueue *queue) {
         Operation *op;
 
         if (!queue)
@@ -132,7 +132,7 @@ static bool has_target(const Operation *op, const char *uuid) {
 
 /* The oldest operation on this domain that holds up the later ones. A peer serializes its operations itself, and so do the workers
  * after a slow start. */
-static Operation *find_first_queued(const Operations *queue, const char *uuid) {
+static Operation *find_first_queued(const OperationQueue *queue, const char *uuid) {
         Operation *op;
 
         TAILQ_FOREACH(op, &queue->list, entry)
@@ -310,7 +310,7 @@ static int on_poll(sd_event_source *s, uint64_t usec, void *userdata) {
         return 0;
 }
 
-static Operation *find_ungranted_from(const Operations *queue, const char *uuid) {
+static Operation *find_ungranted_from(const OperationQueue *queue, const char *uuid) {
         Operation *op;
 
         TAILQ_FOREACH(op, &queue->list, entry)
@@ -328,7 +328,7 @@ static void revoke_on_peer(Operation *op) {
 }
 
 /* Cancels the requests that a terminated domain had made. */
-static void drop_requests_of(Operations *queue, const char *uuid) {
+static void drop_requests_of(OperationQueue *queue, const char *uuid) {
         Operation *op;
 
         TAILQ_FOREACH(op, &queue->list, entry)
@@ -339,10 +339,10 @@ static void drop_requests_of(Operations *queue, const char *uuid) {
         queue->died(uuid, queue->userdata);
 }
 
-static void run_next(Operations *queue, const char *uuid);
+static void run_next(OperationQueue *queue, const char *uuid);
 
 static void operation_end(Operation *op, const WorkerEvent *result) {
-        Operations *queue = op->queue;
+        OperationQueue *queue = op->queue;
         bool died =
                 operation_kills(op) && outcome_is_termination((WorkerResult) result->result) && !op->is_slow;
         char uuid[DOMAIN_UUID_SIZE];
@@ -382,7 +382,7 @@ static int submit_task(Operation *op) {
 }
 
 /* Starts the oldest operation on this domain, unless it is already running. */
-static void run_next(Operations *queue, const char *uuid) {
+static void run_next(OperationQueue *queue, const char *uuid) {
         Operation *op = find_first_queued(queue, uuid);
 
         if (op && !op->task && submit_task(op) < 0)
@@ -441,7 +441,7 @@ static bool has_same_key(const Operation *op, const FenceRequest *request) {
                        sizeof(request->idempotency_key)) == 0;
 }
 
-static Operation *find_operation(const Operations *queue, const FenceRequest *request) {
+static Operation *find_operation(const OperationQueue *queue, const FenceRequest *request) {
         Operation *op;
 
         TAILQ_FOREACH(op, &queue->list, entry)
@@ -459,7 +459,7 @@ static void add_waiter(Operation *op, Waiter *waiter) {
 }
 
 static int operation_new(
-        Operations *queue, const FenceRequest *request, Backend *backend, bool labels, Waiter *waiter) {
+        OperationQueue *queue, const FenceRequest *request, Backend *backend, bool labels, Waiter *waiter) {
         bool must_wait = !backend->type->is_peer && find_first_queued(queue, request->uuid);
         sd_event *event = backend->event;
 
@@ -492,7 +492,7 @@ static int operation_new(
         return 0;
 }
 
-int operation_join(Operations *queue, const FenceRequest *request, Backend *backend, bool labels,
+int operation_join(OperationQueue *queue, const FenceRequest *request, Backend *backend, bool labels,
         OperationReady ready, OperationDone done, void *userdata, Waiter **ret) {
         _cleanup_free_ Waiter *waiter = calloc(1, sizeof(*waiter));
         if (!waiter)
@@ -508,11 +508,11 @@ int operation_join(Operations *queue, const FenceRequest *request, Backend *back
         return 0;
 }
 
-bool operation_exists(const Operations *queue, const FenceRequest *request) {
+bool operation_exists(const OperationQueue *queue, const FenceRequest *request) {
         return find_operation(queue, request);
 }
 
-bool operation_is_awaited(const Operations *queue, const FenceRequest *request) {
+bool operation_is_awaited(const OperationQueue *queue, const FenceRequest *request) {
         const Operation *op;
 
         TAILQ_FOREACH(op, &queue->list, entry)
@@ -521,7 +521,7 @@ bool operation_is_awaited(const Operations *queue, const FenceRequest *request) 
         return false;
 }
 
-bool operation_is_pending(const Operations *queue, const FenceRequest *request) {
+bool operation_is_pending(const OperationQueue *queue, const FenceRequest *request) {
         const Operation *op;
 
         TAILQ_FOREACH(op, &queue->list, entry)
@@ -563,7 +563,7 @@ Waiter *waiter_free(Waiter *waiter) {
 
         /* Without a waiter, an operation that was not granted must never run. */
         if (LIST_EMPTY(&op->waiters) && !is_granted(op)) {
-                Operations *queue = op->queue;
+                OperationQueue *queue = op->queue;
                 char uuid[DOMAIN_UUID_SIZE];
 
                 memcpy(uuid, op->request.uuid, sizeof(uuid));

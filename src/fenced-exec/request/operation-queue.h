@@ -20,7 +20,7 @@ enum { OPERATIONS_MAX = 512 };
 /* Not zero, because callers of a reboot expect a running domain afterwards, and an ordinary start takes a second. */
 #define SLOW_START_USEC (5 * USEC_PER_SEC)
 
-typedef struct Operations Operations;
+typedef struct OperationQueue OperationQueue;
 typedef struct Waiter Waiter;
 
 /* The waiter is freed when this returns. result->recorded: the audit record is already written. */
@@ -34,15 +34,15 @@ typedef void (*OperationDied)(const char *uuid, void *userdata);
 
 /* audit: borrowed, for records that no worker could write. backends, inventory: borrowed, for the start lock of a reboot. intent_log: its directory. */
 int operations_new(Audit *audit, Backends *backends, const Inventory *inventory, const char *intent_log,
-        OperationWantedOff wanted_off, OperationDied died, void *userdata, Operations **ret);
+        OperationWantedOff wanted_off, OperationDied died, void *userdata, OperationQueue **ret);
 /* Cancels the operations that were not granted. Workers complete the rest. */
-Operations *operations_free(Operations *queue);
+OperationQueue *operations_free(OperationQueue *queue);
 
 /* Called before a local backend may kill an instance of the request's domain. */
 typedef void (*OperationKilling)(const FenceRequest *request, void *userdata);
 
 /* killing: NULL for no observer. */
-void operations_observe_kills(Operations *queue, OperationKilling killing, void *userdata);
+void operations_observe_kills(OperationQueue *queue, OperationKilling killing, void *userdata);
 
 /* Called when the operation is ready to start, unless another waiter has already permitted it. */
 typedef void (*OperationReady)(void *userdata);
@@ -50,7 +50,7 @@ typedef void (*OperationReady)(void *userdata);
 /* Joins the operation with the same idempotency key, or creates one. The first request sets the deadline. labels: the
  * policy needs the domain's labels. ready: if set, this waiter does not permit the start before waiter_grant(). -EBUSY:
  * OPERATIONS_MAX is reached. */
-int operation_join(Operations *queue, const FenceRequest *request, Backend *backend, bool labels,
+int operation_join(OperationQueue *queue, const FenceRequest *request, Backend *backend, bool labels,
         OperationReady ready, OperationDone done, void *userdata, Waiter **ret);
 /* Call this after operation_join(): the operation may already be waiting for this waiter. */
 void waiter_settle(Waiter *waiter);
@@ -58,13 +58,13 @@ void waiter_settle(Waiter *waiter);
 void waiter_grant(Waiter *waiter, uint64_t expiry_usec);
 
 /* True if operation_join() would join an existing operation. */
-bool operation_exists(const Operations *queue, const FenceRequest *request);
+bool operation_exists(const OperationQueue *queue, const FenceRequest *request);
 
 /* True if an operation with this idempotency key has a waiter. */
-bool operation_is_awaited(const Operations *queue, const FenceRequest *request);
+bool operation_is_awaited(const OperationQueue *queue, const FenceRequest *request);
 
 /* True if an operation with this idempotency key exists, and is not in a slow start. */
-bool operation_is_pending(const Operations *queue, const FenceRequest *request);
+bool operation_is_pending(const OperationQueue *queue, const FenceRequest *request);
 
 const Backend *waiter_backend(const Waiter *waiter);
 

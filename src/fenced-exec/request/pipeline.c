@@ -335,7 +335,7 @@ static bool is_wanted_off(const FenceRequest *reboot, void *userdata) {
         const Dispatcher *dispatcher = userdata;
         const RequestContext *request;
 
-        LIST_FOREACH(request, &dispatcher->list, entry)
+        LIST_FOREACH(request, &dispatcher->requests, entry)
                 if (wants_off(request, reboot))
                         return true;
         return false;
@@ -344,7 +344,7 @@ static bool is_wanted_off(const FenceRequest *reboot, void *userdata) {
 static RequestContext *find_unsubmitted_request_from(const Dispatcher *dispatcher, const char *uuid) {
         RequestContext *request;
 
-        LIST_FOREACH(request, &dispatcher->list, entry)
+        LIST_FOREACH(request, &dispatcher->requests, entry)
                 if (!request_has_started(request) && !request->waiter && !request->reply_timer &&
                         action_changes_power((Action) request->fence.action) &&
                         uuid_equal(requester_uuid(&request->fence.requester), uuid))
@@ -569,7 +569,7 @@ static int request_create(Dispatcher *dispatcher, Backends *backends, const Fenc
                 .may_move = backends->n > 1,
                 .deadline_usec = fence->deadline_usec,
                 .jitter_usec = fence->id[1] * USEC_PER_MSEC };
-        LIST_INSERT_HEAD(&dispatcher->list, request, entry);
+        LIST_INSERT_HEAD(&dispatcher->requests, request, entry);
         int r = request_start(request);
         if (r < 0)
                 return r;
@@ -586,7 +586,7 @@ int request_new(Dispatcher *dispatcher, const FenceRequest *fence, Policy *initi
 int request_new_forwarded(Dispatcher *dispatcher, const FenceRequest *fence, RequestDone done,
         OperationReady ready, void *userdata, RequestContext **ret) {
         return request_create(
-                dispatcher, &dispatcher->here, fence, dispatcher->rules.policy, done, ready, userdata, ret);
+                dispatcher, &dispatcher->local, fence, dispatcher->rules.policy, done, ready, userdata, ret);
 }
 
 void request_revoke(const RequestContext *request) {
@@ -618,7 +618,7 @@ bool dispatcher_find_waiting(const Dispatcher *dispatcher, uint32_t node, Domain
         const RequestContext *request;
         Reason reason = {};
 
-        LIST_FOREACH(request, &dispatcher->list, entry)
+        LIST_FOREACH(request, &dispatcher->requests, entry)
                 for (size_t i = 0; is_waiting_fence(request) && i < dispatcher->inventory.n; i++) {
                         const KnownDomain *known = &dispatcher->inventory.list[i];
 
@@ -637,7 +637,7 @@ bool dispatcher_find_waiting(const Dispatcher *dispatcher, uint32_t node, Domain
 int dispatcher_init(Dispatcher *dispatcher, sd_event *event, Audit *audit) {
         dispatcher->event = event;
         dispatcher->audit = audit;
-        LIST_INIT(&dispatcher->list);
+        LIST_INIT(&dispatcher->requests);
         int r = operations_new(audit, &dispatcher->backends, &dispatcher->inventory, INTENT_LOG_DIR,
                 is_wanted_off, on_domain_terminated, dispatcher, &dispatcher->operations);
         return r < 0 ? r : fence_limit_new(&dispatcher->fence_limit);
@@ -647,7 +647,7 @@ void dispatcher_done(Dispatcher *dispatcher) {
         inventory_done(&dispatcher->inventory);
         operations_free(dispatcher->operations);
         backends_replace(&dispatcher->backends, NULL, 0);
-        backends_replace(&dispatcher->here, NULL, 0);
+        backends_replace(&dispatcher->local, NULL, 0);
         rules_done(&dispatcher->rules);
         fence_limit_free(dispatcher->fence_limit);
         audit_free(dispatcher->audit);

@@ -45,14 +45,14 @@ typedef struct Dispatcher {
         sd_event *event;
         Audit *audit;
         Backends backends; /* all backends, for requests from guests */
-        Backends here; /* the local backends only, for requests from peers */
+        Backends local; /* the local backends only, for requests from peers */
         Inventory inventory; /* empty without peers */
         Rules rules;
-        Operations *operations;
+        OperationQueue *operations;
         FenceLimit *fence_limit;
         ReplyCache reply_cache;
         const char *completed_requests; /* for completed_request_find(); NULL: none */
-        LIST_HEAD(, RequestContext) list;
+        LIST_HEAD(, RequestContext) requests;
 } Dispatcher;
 
 /* Takes over the audit. *dispatcher must be zeroed. Backends and rules are set when the configuration is loaded. */

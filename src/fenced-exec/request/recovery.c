@@ -44,7 +44,7 @@ static int on_timer(sd_event_source *s, uint64_t usec, void *userdata) {
         static const TaskHandler handler = { .done = on_task_done };
         static const TaskRequest request = { .kind = WORKER_JOB_FINISH, .deadline_usec = UINT64_MAX / 2 };
         Recovery *recovery = userdata;
-        const Backends *local = &recovery->dispatcher->here;
+        const Backends *local = &recovery->dispatcher->local;
 
         recovery->again = false;
         for (size_t i = 0; i < WORKERS * local->n; i++)

@@ -201,8 +201,8 @@ static void fake_free(Backend *b) {
 
 Backend *fake_backend_new(sd_event *event, FakeDomain *domains) {
         static const BackendType type = { .name = "fake",
-                .can = 1U << WORKER_JOB_PING | 1U << WORKER_JOB_LIST | 1U << WORKER_JOB_RESOLVE |
-                       1U << WORKER_JOB_ACT | 1U << WORKER_JOB_ABSENCE,
+                .supported_jobs = 1U << WORKER_JOB_PING | 1U << WORKER_JOB_LIST | 1U << WORKER_JOB_RESOLVE |
+                                  1U << WORKER_JOB_ACT | 1U << WORKER_JOB_ABSENCE,
                 .submit = fake_submit,
                 .grant = fake_grant,
                 .restart = fake_restart,

@@ -163,7 +163,7 @@ void start_host(ClusterFixture *t, uint32_t node, uint8_t id, const char *key, P
         cr_assert_eq(settings_load("/nonexistent", "/nonexistent", &m->dispatcher.rules.settings, &e), 0);
         cr_assert_eq(policy_load("/nonexistent", policy, NULL, &m->dispatcher.rules.policy, &e), 0);
         Backend *here = fake_backend_new(t->event, m->domains);
-        backends_replace(&m->dispatcher.here, &here, 1);
+        backends_replace(&m->dispatcher.local, &here, 1);
         t->host_states[node] = OUTAGE_ABSENT;
         cr_assert_eq(hosts_new(&m->dispatcher, &m->paths, cluster_new(id, key), &m->hosts), 0);
         hosts_configure(m->hosts);

@@ -364,7 +364,7 @@ static void request_blocked(ClusterFixture *t, Outcome *o) {
         fixture_start(t);
         t->members[1].domains[0].holder = &other;
         request(t, ACTION_OFF, "web2", LOOP_LIMIT_USEC, o);
-        loop_until(t->event, !LIST_EMPTY(&t->members[1].dispatcher.list));
+        loop_until(t->event, !LIST_EMPTY(&t->members[1].dispatcher.requests));
         cr_expect(request_has_started(o->context));
 }
 

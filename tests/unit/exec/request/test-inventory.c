@@ -10,7 +10,7 @@
 
 static Backend peer = { .node = 2 };
 static Backends where = { .list = { &peer }, .n = 1 };
-static Inventory c = { .where = &where };
+static Inventory c = { .backends = &where };
 
 static const WorkerRecord domains[] = {
         { .name = "web1", .uuid = VM("1"), .state = WORKER_STATE_RUNNING },
@@ -41,7 +41,7 @@ static bool is_undefined(const char *text) {
 
 static int reload(void) {
         inventory_done(&c);
-        c.where = &where;
+        c.backends = &where;
         return inventory_load(&c, scratch_path("inventory"));
 }
 

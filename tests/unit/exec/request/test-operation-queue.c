@@ -23,7 +23,7 @@ typedef struct Fixture {
         Backend *hypervisor;
         Audit *audit;
         unsigned n_records;
-        Operations *operations;
+        OperationQueue *operations;
         const char *wanted_off; /* a UUID */
 } Fixture;
 
