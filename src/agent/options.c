@@ -241,7 +241,7 @@ const Program *program_by_path(const char *path) {
         static const Program virt = { "fence_virt", "dDPApnHot?hVTSCckw", .hidden = 'u' };
         const char *slash = strrchr(path, '/');
 
-        return strcmp(slash ? slash + 1 : path, xvm.name) == 0 ? &xvm : &virt;
+        return streq(slash ? slash + 1 : path, xvm.name) ? &xvm : &virt;
 }
 
 static bool program_has_option(const Program *p, const OptionRow *row) {
@@ -315,7 +315,7 @@ static int defer_parameter(InputState *in, Deferred d, const char *value) {
         if (in->values[d] && is_action && strcasecmp(in->values[d], value) != 0)
                 return log_error_errno(EINVAL, "Line %u: %s=%s contradicts the earlier %s=%s; remove one",
                         in->line, deferred_names[d], value, deferred_names[d], in->values[d]);
-        if (in->values[d] && d <= DOMAIN && strcmp(in->values[d], value) != 0)
+        if (in->values[d] && d <= DOMAIN && !streq(in->values[d], value))
                 return log_two_domains();
         in->values[d] = value;
         return 0;
@@ -364,7 +364,7 @@ static int parse_parameter(InputState *in, Options *o, char *line) {
 }
 
 static bool is_same(const char *a, const char *b) {
-        return a && b && strcmp(a, b) == 0;
+        return a && b && streq(a, b);
 }
 
 /* Unless the device has that very parameter, Pacemaker adds the node's name or its entry in pcmk_host_map: as port= up

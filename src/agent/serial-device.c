@@ -62,7 +62,7 @@ static bool has_name(int sysfs, const char *port, const char *name) {
                 read_file_string(sysfs, path, 0, text, sizeof(text)) < 0)
                 return false;
         text[strcspn(text, "\n")] = 0;
-        return *name && strcmp(text, name) == 0;
+        return *name && streq(text, name);
 }
 
 int virtio_port_find(const char *sysfs, const char *name, char ret[static DEVICE_PATH_MAX]) {
@@ -139,7 +139,7 @@ int serial_device_open(const Options *o, uint64_t deadline, SerialDevice *ret) {
                 (void) close(d.fd);
                 return r;
         }
-        if (strcmp(path, o->device) != 0)
+        if (!streq(path, o->device))
                 log_debug("%s is %s", o->device, path);
         *ret = d;
         return 0;

@@ -35,8 +35,8 @@ int datagram_sources(int family, Address ret[static SOURCES_MAX], unsigned ret_i
                 if (!datagram_source_is_usable(&a, family))
                         continue;
                 ret[n] = a;
-                ret_ifindex[n] = n > 0 && strcmp(previous, i->ifa_name) == 0 ? ret_ifindex[n - 1]
-                                                                             : if_nametoindex(i->ifa_name);
+                ret_ifindex[n] = n > 0 && streq(previous, i->ifa_name) ? ret_ifindex[n - 1]
+                                                                       : if_nametoindex(i->ifa_name);
                 previous = i->ifa_name;
                 n++;
         }

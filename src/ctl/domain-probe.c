@@ -59,7 +59,7 @@ static bool probe(
 
                 if (!name || virDomainGetUUIDString(domains[i], d->uuid) < 0)
                         return false;
-                (void) snprintf(d->name, sizeof(d->name), "%s", name);
+                COPY_STRING(d->name, name);
                 if (wanted && wanted(d->uuid, userdata))
                         inspect(domains[i], conf.bind_directories, d);
         }
@@ -104,7 +104,7 @@ const ProbedDomain *domain_probe_find(const DomainProbe *p, const char *word) {
         bool is_uuid = wire_is_uuid(word);
 
         for (size_t i = 0; p && i < p->n; i++)
-                if (is_uuid ? strcasecmp(p->list[i].uuid, word) == 0 : strcmp(p->list[i].name, word) == 0)
+                if (is_uuid ? uuid_equal(p->list[i].uuid, word) : streq(p->list[i].name, word))
                         return &p->list[i];
         return NULL;
 }

@@ -57,8 +57,7 @@ static NamedDomain find_domain(const Explanation *e, const char *word) {
         for (size_t i = 0; i < e->health.n_members; i++) {
                 const HealthMember *member = &e->health.members[i];
 
-                if (*member->uuid &&
-                        (is_uuid ? strcasecmp(member->uuid, word) == 0 : strcmp(member->name, word) == 0))
+                if (*member->uuid && (is_uuid ? uuid_equal(member->uuid, word) : streq(member->name, word)))
                         return (NamedDomain){ word, member->name, member->uuid };
         }
         return is_uuid ? (NamedDomain){ word, NULL, word } : (NamedDomain){ word, word, NULL };
@@ -171,7 +170,7 @@ static void find_rules(Explanation *e) {
         if (group_files_load(GROUP_FILES_DIR, &groups) < 0)
                 log_notice("Cannot read " GROUP_FILES_DIR ". To see the lines, run this command as root.");
         for (const GroupFile *file = groups.list; file && file < groups.list + groups.n; file++) {
-                if (*e->group && strcmp(file->name, e->group) != 0)
+                if (*e->group && !streq(file->name, e->group))
                         continue;
                 if (e->requester.shown)
                         cite_domain(&e->rules, file, e->requester.shown, &e->judged_requester, true);
@@ -182,7 +181,7 @@ static void find_rules(Explanation *e) {
         }
         for (const GroupFile *file = groups.list; file && e->target.shown && file < groups.list + groups.n;
                 file++)
-                if (!*e->group || strcmp(file->name, e->group) == 0)
+                if (!*e->group || streq(file->name, e->group))
                         cite_domain(&e->rules, file, e->target.shown, &e->judged_target, false);
 }
 

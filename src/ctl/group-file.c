@@ -87,7 +87,7 @@ void group_files_done(GroupFiles *all) {
 
 const GroupFile *group_files_find(const GroupFiles *all, const char *name) {
         for (size_t i = 0; i < all->n; i++)
-                if (strcmp(all->list[i].name, name) == 0)
+                if (streq(all->list[i].name, name))
                         return &all->list[i];
         return NULL;
 }
@@ -97,7 +97,7 @@ Identity identity_of_word(const char *word) {
 }
 
 bool group_word_is_domain(const char *word, Identity id) {
-        return (id.word && strcmp(word, id.word) == 0) ||
+        return (id.word && streq(word, id.word)) ||
                policy_word_matches(word, &(PolicyDomain){ id.name ?: "", id.uuid ?: "", "" });
 }
 

@@ -167,11 +167,11 @@ UnitState health_unit_state(const Health *h, const char *unit) {
                             *active = unit_property(h, path, "ActiveState"),
                             *file = unit_property(h, path, "UnitFileState");
         UnitState state = {
-                .exists = *load && strcmp(load, "not-found") != 0,
-                .masked = strcmp(load, "masked") == 0,
-                .enabled = strcmp(file, "enabled") == 0,
-                .active = strcmp(active, "active") == 0 || strcmp(active, "reloading") == 0,
-                .failed = strcmp(active, "failed") == 0,
+                .exists = *load && !streq(load, "not-found"),
+                .masked = streq(load, "masked"),
+                .enabled = streq(file, "enabled"),
+                .active = streq(active, "active") || streq(active, "reloading"),
+                .failed = streq(active, "failed"),
         };
 
         if (state.active)

@@ -159,7 +159,7 @@ int verb_history(int argc, char *argv[]) {
                 &table, (const char *const[]){ "TIME", "REQUESTER", "ACTION", "DOMAIN", "TOOK", "RESULT" });
         while (r >= 0 && (r = history_previous(h, &record)) > 0 &&
                 record.usec >= (uint64_t) a.since * USEC_PER_SEC) {
-                if (strcmp(record.result, "repeated") == 0)
+                if (streq(record.result, "repeated"))
                         continue;
                 more = a.limit > 0 && n++ == a.limit;
                 if (more)

@@ -60,8 +60,8 @@ int history_select(History *h, const char *const matches[]) {
         if (r >= 0)
                 r = sd_journal_add_conjunction(h->journal);
         for (size_t i = 0; r >= 0 && matches[i]; i++)
-                r = strcmp(matches[i], "+") == 0 ? sd_journal_add_disjunction(h->journal)
-                                                 : sd_journal_add_match(h->journal, matches[i], 0);
+                r = streq(matches[i], "+") ? sd_journal_add_disjunction(h->journal)
+                                           : sd_journal_add_match(h->journal, matches[i], 0);
         return r < 0 ? r : sd_journal_seek_tail(h->journal);
 }
 
@@ -137,8 +137,8 @@ int history_next(History *h, uint64_t deadline_usec, HistoryRecord *ret) {
 }
 
 bool history_record_is_fence(const HistoryRecord *r) {
-        return strcmp(r->result, "off-proven") == 0 || strcmp(r->result, "rebooted") == 0 ||
-               strcmp(r->result, "off-start-failed") == 0;
+        return streq(r->result, "off-proven") || streq(r->result, "rebooted") ||
+               streq(r->result, "off-start-failed");
 }
 
 /* The audit records are in the system journal, like those of root. */
@@ -242,7 +242,7 @@ static int parse_age(const char *text, time_t now, time_t *ret) {
                 return -EINVAL;
         unit += *unit == ' ';
         size_t length = strcspn(unit, " ");
-        if (unit[length] && strcmp(unit + length, " ago") != 0)
+        if (unit[length] && !streq(unit + length, " ago"))
                 return -EINVAL;
         for (size_t i = 0; i < ELEMENTSOF(units); i++)
                 if (strlen(units[i].name) == length && strncmp(unit, units[i].name, length) == 0) {
@@ -285,9 +285,9 @@ static int find_midnight(time_t now, int days_ago, time_t *ret) {
 }
 
 int history_parse_time(const char *text, time_t now, time_t *ret) {
-        if (strcmp(text, "today") == 0)
+        if (streq(text, "today"))
                 return find_midnight(now, 0, ret);
-        if (strcmp(text, "yesterday") == 0)
+        if (streq(text, "yesterday"))
                 return find_midnight(now, 1, ret);
         if (*text != '@')
                 return parse_date(text, ret) >= 0 ? 0 : parse_age(text, now, ret);

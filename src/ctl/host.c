@@ -39,7 +39,7 @@ static int list_as_json(void) {
                 return health_report_error(r, true);
         if (!h.executor_answered)
                 return output_error(true, "executor-unavailable", "%s", h.summary);
-        if (strcmp(h.backend, "cluster") != 0 && strcmp(h.backend, "amqp") != 0)
+        if (!streq(h.backend, "cluster") && !streq(h.backend, "amqp"))
                 return output_error(true, "failed", "Failed to list the hosts. " NEEDS_PEERS);
         json_object *document = output_document();
         json_object_object_add(document, "hosts", health_hosts_to_json(&h));

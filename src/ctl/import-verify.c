@@ -15,7 +15,7 @@ bool import_is_prevented_by(const Problem *p) {
                 "shared-storage" };
 
         for (size_t i = 0; i < ELEMENTSOF(tolerated); i++)
-                if (strcmp(p->id, tolerated[i]) == 0)
+                if (streq(p->id, tolerated[i]))
                         return false;
         return p->severity == SEVERITY_FAIL;
 }

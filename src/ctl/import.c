@@ -34,7 +34,7 @@ static void import_done(Import *i) {
 
 /* Reads a file, or standard input for "-". Returns the length. Opens in blocking mode, so that pipes work. */
 static ssize_t read_text(const char *path, char **ret) {
-        if (strcmp(path, "-") == 0)
+        if (streq(path, "-"))
                 return read_all_alloc(STDIN_FILENO, CONF_FILE_MAX, ret);
         _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY);
         return fd < 0 ? -errno : read_all_alloc(fd, CONF_FILE_MAX, ret);
@@ -134,7 +134,7 @@ static int check_host(Import *i) {
         for (size_t k = 0; k < i->plan.n_files; k++) {
                 const PlanFile *file = &i->plan.files[k];
 
-                if (!file->current || strcmp(file->current, file->text) == 0)
+                if (!file->current || streq(file->current, file->text))
                         continue;
                 log_error(
                         "%s%s exists, and import never overwrites a file. Move it away or edit it manually.",

@@ -51,17 +51,17 @@ static void print_help(FILE *f) {
 int main(int argc, char *argv[]) {
         const char *verb = argc > 1 ? argv[1] : "status";
 
-        if (strcmp(verb, "--help") == 0 || strcmp(verb, "-h") == 0) {
+        if (streq(verb, "--help") || streq(verb, "-h")) {
                 print_help(stdout);
                 return EXIT_SUCCESS;
         }
-        if (strcmp(verb, "--version") == 0) {
+        if (streq(verb, "--version")) {
                 (void) puts("fence-virtctl " BUILD_VERSION);
                 return EXIT_SUCCESS;
         }
         if (starts_with(verb, "--timeout"))
                 return verb_status(argc, argv);
-        if (strcmp(verb, "--json") == 0) {
+        if (streq(verb, "--json")) {
                 /* "--json VERB" is "VERB --json" */
                 bool has_verb = argc > 2 && argv[2][0] != '-';
 
@@ -70,7 +70,7 @@ int main(int argc, char *argv[]) {
                 verb = argv[1] = TAKE(argv[2], argv[1]);
         }
         for (size_t i = 0; i < ELEMENTSOF(verbs); i++)
-                if (strcmp(verb, verbs[i].name) == 0)
+                if (streq(verb, verbs[i].name))
                         return verbs[i].run(argc - 1, argv + 1);
         log_error("Unknown verb \"%s\".", verb);
         print_help(stderr);

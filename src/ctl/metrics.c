@@ -64,7 +64,7 @@ static void put_single(MetricSink *s, const char *name, const char *help, uint64
 }
 
 static bool same_kind(const Problem *a, const Problem *b) {
-        return a->severity == b->severity && strcmp(a->id, b->id) == 0;
+        return a->severity == b->severity && streq(a->id, b->id);
 }
 
 static void put_problems(MetricSink *s, const Problems *all) {
@@ -90,7 +90,7 @@ static void put_hosts(MetricSink *s, const Health *h) {
         begin_metric(s, "peer_state", "1 for the state that this host sees the peer in.");
         for (const HealthHost *host = h->hosts; host && host < h->hosts + h->n_hosts; host++)
                 for (size_t i = 0; !host->local && i < ELEMENTSOF(states); i++)
-                        put_sample(s, strcmp(host->state, states[i]) == 0,
+                        put_sample(s, streq(host->state, states[i]),
                                 (const char *const[]){ "peer", host->name, "state", states[i], NULL });
 }
 
@@ -101,7 +101,7 @@ static void put_outlooks(MetricSink *s, const Health *h) {
         for (const HealthHost *host = h->hosts; host && host < h->hosts + h->n_hosts; host++)
                 for (size_t i = 0;
                         host->if_lost[0] && !health_host_is_down(host) && i < ELEMENTSOF(outcomes); i++)
-                        put_sample(s, strcmp(host->if_lost, outcomes[i]) == 0,
+                        put_sample(s, streq(host->if_lost, outcomes[i]),
                                 (const char *const[]){ "host", host->name, "outcome", outcomes[i], NULL });
 }
 
@@ -115,7 +115,7 @@ static void put_devices(MetricSink *s, const Health *h) {
                         _cleanup_free_ char *number = text_format("%zu", k + 1);
 
                         for (size_t i = 0; i < ELEMENTSOF(states); i++)
-                                put_sample(s, strcmp(host->devices[k].state, states[i]) == 0,
+                                put_sample(s, streq(host->devices[k].state, states[i]),
                                         (const char *const[]){ "peer", host->name, "device", number, "agent",
                                                 host->devices[k].agent, "state", states[i], NULL });
                 }
@@ -146,7 +146,7 @@ static int64_t value_of(MemberMetric metric, const HealthMember *member, const M
         case IF_HOST_DIES:
                 return value_of_answer(member->fenceable_if_host_dies);
         case RUNNING:
-                return strcmp(member->state, "unknown") == 0 ? -1 : strcmp(member->state, "on") == 0;
+                return streq(member->state, "unknown") ? -1 : streq(member->state, "on");
         default:
                 return (int64_t) ((metric == ASKED           ? history->asked_usec
                                           : metric == FENCED ? history->fenced_usec
@@ -177,8 +177,8 @@ static void put_members(MetricSink *s, const Health *h, const MemberHistory *his
                         const HealthMember *member = &h->members[i];
                         int64_t value = value_of(metric, member, &history[i]);
                         /* Two domains can have one name, and node_exporter refuses repeated labels. */
-                        bool repeated = i > 0 && strcmp(member[-1].group, member->group) == 0 &&
-                                        strcmp(member[-1].name, member->name) == 0;
+                        bool repeated = i > 0 && streq(member[-1].group, member->group) &&
+                                        streq(member[-1].name, member->name);
 
                         if (value >= 0 && !repeated)
                                 put_sample(s, (uint64_t) value,

@@ -93,7 +93,7 @@ void output_line(const char *format, ...) {
 static bool has_colour(void) {
         const char *off = getenv("NO_COLOR"), *terminal = getenv("TERM");
 
-        return !(off && *off) && terminal && strcmp(terminal, "dumb") != 0 && isatty(STDOUT_FILENO);
+        return !(off && *off) && terminal && !streq(terminal, "dumb") && isatty(STDOUT_FILENO);
 }
 
 void output_labelled(Colour colour, const char *label, const char *format, ...) {

@@ -34,7 +34,7 @@ static void print_members(const Health *h, const MemberHistory *history) {
 
                 table_add_row(&table,
                         (const char *const[]){ or_null(member->group), member->name,
-                                strcmp(member->state, "absent") == 0 ? "not here" : member->state,
+                                streq(member->state, "absent") ? "not here" : member->state,
                                 ago(history[i].asked_usec, asked), ago(history[i].fenced_usec, fenced),
                                 or_null(member->node), or_null(member->host),
                                 ago(history[i].proven_usec, proven), answers[member->fenceable] });
@@ -118,7 +118,7 @@ static void print_json(const Health *h, const MemberHistory *history) {
         json_object_object_add(document, "hosts", health_hosts_to_json(h));
         json_object *groups = put_array(document, "groups");
         for (size_t i = 0; i < h->n_members; i++) {
-                if (i == 0 || strcmp(h->members[i - 1].group, h->members[i].group) != 0) {
+                if (i == 0 || !streq(h->members[i - 1].group, h->members[i].group)) {
                         json_object *group = put_object(groups, NULL);
 
                         put_string(group, "name", h->members[i].group);

@@ -49,11 +49,11 @@ static const char *node_of(const HealthMember *member) {
 }
 
 static bool is_on(const HealthMember *member) {
-        return strcmp(member->state, "on") == 0;
+        return streq(member->state, "on");
 }
 
 static bool is_local(const Watch *w, const HealthMember *member) {
-        return w->doctor->health.n_hosts <= 1 || strcmp(member->host, w->doctor->health.host) == 0;
+        return w->doctor->health.n_hosts <= 1 || streq(member->host, w->doctor->health.host);
 }
 
 /* Only the hosts of the requester and of the target record a request, and the cluster chooses the requester. */
@@ -67,8 +67,7 @@ static const HealthMember *choose_target(const Watch *w) {
                 uint64_t proven = history_of_member(NULL, member->uuid).proven_usec;
 
                 if (is_on(member) && is_local(w, member) && proven <= oldest &&
-                        (!wanted || strcmp(wanted, member->name) == 0 ||
-                                strcasecmp(wanted, member->uuid) == 0)) {
+                        (!wanted || streq(wanted, member->name) || uuid_equal(wanted, member->uuid))) {
                         best = member;
                         oldest = proven;
                 }
@@ -88,7 +87,7 @@ static bool confirm(const Watch *w) {
                 return false;
         }
         answer[strcspn(answer, "\n")] = '\0';
-        return strcmp(answer, name) == 0;
+        return streq(answer, name);
 }
 
 static void instruct(const Watch *w) {
@@ -131,16 +130,15 @@ static void report_request(const Watch *w, const HistoryRecord *record) {
         const char *target = *record->target ? record->target : "a domain";
 
         print_progress(w, record->usec - record->duration_usec, "%s asks for %s of %s", requester_of(record),
-                strcmp(record->action, "off") == 0 ? "a power-off" : "a reboot", target);
+                streq(record->action, "off") ? "a power-off" : "a reboot", target);
         if (!history_record_is_fence(record)) {
                 print_progress(w, record->usec, "%s%s%s", *record->result ? record->result : "refused",
                         *record->reason ? ": " : "", record->reason);
                 return;
         }
         print_progress(w, record->usec, "%s is off: %s", target,
-                strcmp(record->proof, "pidfd") == 0 ? "its QEMU process has exited"
-                                                    : "the backend confirms it");
-        if (strcmp(record->result, "rebooted") == 0)
+                streq(record->proof, "pidfd") ? "its QEMU process has exited" : "the backend confirms it");
+        if (streq(record->result, "rebooted"))
                 print_progress(w, record->usec, "%s is started again", target);
 }
 
@@ -199,8 +197,7 @@ static void await_return(const Watch *w, uint64_t fenced_usec) {
         print_progress(
                 w, 0, "Waiting for a request from %s. The proof is saved, so you may press Ctrl-C.", name);
         while (history_next(w->doctor->history, deadline, &record) > 0)
-                if (strcmp(record.source_uuid, w->target->uuid) == 0 &&
-                        strcmp(record.decision, "allow") == 0 &&
+                if (streq(record.source_uuid, w->target->uuid) && streq(record.decision, "allow") &&
                         record.usec - record.duration_usec > fenced_usec) {
                         print_progress(w, record.usec, "%s asks again", name);
                         return;

@@ -153,7 +153,7 @@ static int set_up(Broker *b, const Settings *settings, char *why) {
         struct amqp_connection_info at;
         char url[4096];
 
-        (void) snprintf(url, sizeof(url), "%s", settings->url);
+        COPY_STRING(url, settings->url);
         if (amqp_parse_url(url, &at) != AMQP_STATUS_OK)
                 return set_error(why, EINVAL, "invalid broker URL", settings->url, strlen(settings->url));
         b->connection = amqp_new_connection();

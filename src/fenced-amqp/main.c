@@ -108,11 +108,11 @@ static int process_frame(Relay *relay, const uint8_t *bytes, size_t size) {
 
 /* Reports that no peer is reachable. why: "" if connected, but no peer has been discovered yet. */
 static int report_no_peers(Relay *relay, const char *why) {
-        if (strcmp(why, relay->why) == 0)
+        if (streq(why, relay->why))
                 return 0;
         if (why[0])
                 log_warning("Guests on other hosts cannot be fenced: %s.", why);
-        (void) snprintf(relay->why, sizeof(relay->why), "%s", why);
+        COPY_STRING(relay->why, why);
         relay->peers.n = 0;
         return notify_executor(relay, LINK_LEFT, 0, why, strlen(why));
 }
@@ -244,7 +244,7 @@ static int run(Relay *relay) {
         }
         relay->self = node_number(relay->settings.name);
         /* So that the first connection is reported, too. */
-        (void) snprintf(relay->why, sizeof(relay->why), "not connected yet");
+        COPY_STRING(relay->why, "not connected yet");
         r = notify_executor(relay, LINK_SELF, relay->self, NULL, 0);
         if (r >= 0)
                 r = connect_broker(relay);
@@ -260,7 +260,7 @@ static int run(Relay *relay) {
 int main(int argc, char **argv) {
         static Relay relay = { .backoff_msec = BACKOFF_MIN_MSEC };
 
-        if (argc == 3 && strcmp(argv[1], "--check") == 0)
+        if (argc == 3 && streq(argv[1], "--check"))
                 return settings_check(argv[2]);
         /* Keep the password out of core dumps: librabbitmq and OpenSSL do not wipe their copies. */
         if (prctl(PR_SET_DUMPABLE, 0) < 0 || signal(SIGPIPE, SIG_IGN) == SIG_ERR)

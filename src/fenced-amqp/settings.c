@@ -28,7 +28,7 @@ static int parse_url(const char *value, void *target, const char **reason) {
                 *reason = "expected Url=amqps://HOST; write the login in User= and Password=";
                 return -EINVAL;
         }
-        if (strncmp(value, scheme, strlen(scheme)) != 0 || !value[strlen(scheme)])
+        if (!starts_with(value, scheme) || !value[strlen(scheme)])
                 return -EINVAL;
         return secret_parse_text(value, target, reason);
 }

@@ -142,7 +142,7 @@ static char *admin_uri(const DaemonUri *u) {
 
         daemon_uri_socket(u, path);
         suffix = strrchr(path, '-');
-        if (!suffix || strcmp(suffix, "-sock") != 0)
+        if (!suffix || !streq(suffix, "-sock"))
                 return NULL;
         *suffix = '\0';
         return asprintf(&r, "libvirtd:///system?socket=%s-admin-sock", path) < 0 ? NULL : r;
@@ -154,7 +154,7 @@ static virAdmServerPtr find_server(virAdmConnectPtr c) {
         int n = virAdmConnectListServers(c, &servers, 0);
 
         for (int i = 0; i < n; i++)
-                if (!found && strcmp(virAdmServerGetName(servers[i]), ADMIN_SERVER) != 0)
+                if (!found && !streq(virAdmServerGetName(servers[i]), ADMIN_SERVER))
                         found = servers[i];
                 else
                         (void) virAdmServerFree(servers[i]);
@@ -202,7 +202,7 @@ static int user_of(virAdmClientPtr client) {
                 return -1;
         (void) virTypedParamsGetInt(parameters, n, VIR_CLIENT_INFO_UNIX_USER_ID, &uid);
         (void) virTypedParamsGetString(parameters, n, VIR_CLIENT_INFO_UNIX_USER_NAME, &name);
-        if (name && strcmp(name, EXEC_USER) == 0)
+        if (name && streq(name, EXEC_USER))
                 uid = 0; /* our workers are exempt, like root */
         virTypedParamsFree(parameters, n);
         return uid;
@@ -289,7 +289,7 @@ static void raise_limit(Admin *admin, const ClientLimits *limits) {
         if (r == -EWOULDBLOCK)
                 return;
         admin->limit = (LimitRecord){ .configured = limits->unauth_max, .raised = limits->max };
-        (void) snprintf(admin->limit.uri, sizeof(admin->limit.uri), "%s", admin->uri);
+        COPY_STRING(admin->limit.uri, admin->uri);
         if (r >= 0) {
                 admin->record = r;
                 r = limit_record_write(admin->record, &admin->limit);

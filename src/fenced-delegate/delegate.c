@@ -54,8 +54,7 @@ static PowerState apply_trust(Job *job, const Machine *machine, PowerState power
         if (kind == AGENT_POWER || power == POWER_UNKNOWN)
                 return power;
         agent_explain_distrust(job, machine->agent);
-        (void) snprintf(job->result.proof, sizeof(job->result.proof), "%s",
-                kind == AGENT_UNTRUSTED ? WORKER_UNFENCEABLE : WORKER_OFF_UNTRUSTED);
+        COPY_STRING(job->result.proof, kind == AGENT_UNTRUSTED ? WORKER_UNFENCEABLE : WORKER_OFF_UNTRUSTED);
         if (power == POWER_ON)
                 machine_set_left_off(machine, false);
         return power == POWER_OFF && !machine_was_left_off(machine) ? POWER_UNKNOWN : power;

@@ -6,7 +6,7 @@
 #include "serve.h"
 
 int main(int argc, char **argv) {
-        if (argc == 3 && strcmp(argv[1], "--check") == 0)
+        if (argc == 3 && streq(argv[1], "--check"))
                 return map_check(argv[2]);
         return serve_socket(&backend_delegate, "fence-virt-delegate.socket");
 }

@@ -137,7 +137,7 @@ static int take_plug(Machine *machine, const char *plug, const char **reason) {
         if (strpbrk(plug, ",\""))
                 return refuse_line(reason, "fence agents split a plug at a comma and strip quotation marks");
         memcpy(machine->plug, plug, strlen(plug) + 1);
-        if (strcmp(plug, clean) == 0)
+        if (streq(plug, clean))
                 return 0;
         *reason = "# or ; may begin a comment or be part of the plug; put the plug in quotes";
         return glued ? CONF_WARNING : CONF_OBJECTION;
@@ -160,7 +160,7 @@ static bool index_machine(Map *map, MachineKey key) {
         for (; slots[i] != 0; i = (i + 1) % ELEMENTSOF(*map->slots)) {
                 const Machine *other = &map->machines[slots[i] - 1];
 
-                if (strcmp(key_of(machine, key), key_of(other, key)) == 0 &&
+                if (streq(key_of(machine, key), key_of(other, key)) &&
                         (key != KEY_PLUG || machine->agent == other->agent))
                         return false;
         }
@@ -267,7 +267,7 @@ Map *map_free(Map *map) {
 
 const Machine *map_find(const Map *map, const char *target) {
         for (const Machine *machine = map->machines; machine < map->machines + map->n_machines; machine++)
-                if (strcmp(machine->name, target) == 0 || strcasecmp(machine->uuid, target) == 0)
+                if (streq(machine->name, target) || uuid_equal(machine->uuid, target))
                         return machine;
         return NULL;
 }

@@ -228,7 +228,7 @@ int other_files_prepare(bool starting) {
 
 /* Without credentials, fence_virtd's key may exist but be unreadable. */
 static bool is_unreadable_legacy_key(const char *key, const char *credentials) {
-        return !credentials && strcmp(key, KEYRING_LEGACY) == 0 && access(LEGACY_KEY_PATH, F_OK) == 0;
+        return !credentials && streq(key, KEYRING_LEGACY) && access(LEGACY_KEY_PATH, F_OK) == 0;
 }
 
 /* A typo here would deny every guest of the group. */
@@ -298,7 +298,7 @@ static void warn_if_not_in_hosts(const ConfList *hosts, const char *self) {
         Suggestion suggestion = {};
 
         for (size_t i = 0; i < hosts->n; i++) {
-                if (strcmp(hosts->words[i], self) == 0)
+                if (streq(hosts->words[i], self))
                         return;
                 if (strcspn(hosts->words[i], ".") == n && strncasecmp(hosts->words[i], self, n) == 0)
                         same_short_name = hosts->words[i];

@@ -168,8 +168,8 @@ static int on_change(sd_event_source *s, const struct inotify_event *event, void
         Executor *executor = userdata;
         const char *name = event->len > 0 ? event->name : "", *end = strrchr(name, '.');
 
-        if (end && end != name && (strcmp(end, ".conf") == 0 || strcmp(end, ".key") == 0) &&
-                strcmp(name, "channels.conf") != 0)
+        if (end && end != name && (streq(end, ".conf") || streq(end, ".key")) &&
+                !streq(name, "channels.conf"))
                 executor->dispatcher.rules.outdated = true;
         return 0;
 }

@@ -43,7 +43,7 @@ static void notify_status(Executor *executor) {
         char status[sizeof(executor->status)];
 
         executor_status(executor, status, sizeof(status));
-        if (strcmp(status, executor->status) == 0)
+        if (streq(status, executor->status))
                 return;
         memcpy(executor->status, status, sizeof(status));
         (void) sd_notifyf(false, "STATUS=%s", status);
@@ -325,19 +325,17 @@ static int prepare_as_root(bool starting) {
 int main(int argc, char *argv[]) {
         if (argc <= 1)
                 return run_executor() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
-        if (argc <= 3 && strcmp(argv[1], "--check") == 0)
+        if (argc <= 3 && streq(argv[1], "--check"))
                 return check_configuration(argv[2], false) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
-        if (argc == 2 && strcmp(argv[1], "--check-start") == 0)
+        if (argc == 2 && streq(argv[1], "--check-start"))
                 return check_configuration(NULL, true) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
-        if (argc == 2 &&
-                (strcmp(argv[1], "--prepare=start") == 0 || strcmp(argv[1], "--prepare=reload") == 0))
-                return prepare_as_root(strcmp(argv[1], "--prepare=start") == 0) < 0 ? EXIT_FAILURE
-                                                                                    : EXIT_SUCCESS;
-        if (argc == 2 && strcmp(argv[1], "--copy-cluster-key") == 0)
+        if (argc == 2 && (streq(argv[1], "--prepare=start") || streq(argv[1], "--prepare=reload")))
+                return prepare_as_root(streq(argv[1], "--prepare=start")) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+        if (argc == 2 && streq(argv[1], "--copy-cluster-key"))
                 return cluster_key_copy() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
-        if (argc == 2 && strcmp(argv[1], "--show-settings") == 0)
+        if (argc == 2 && streq(argv[1], "--show-settings"))
                 return show_settings() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
-        if (argc == 2 && strcmp(argv[1], "--version") == 0) {
+        if (argc == 2 && streq(argv[1], "--version")) {
                 (void) puts("fenced-exec " BUILD_VERSION);
                 return EXIT_SUCCESS;
         }

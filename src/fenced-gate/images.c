@@ -144,7 +144,7 @@ bool images_retry_all(void) {
         while (dir && (entry = readdir(dir))) {
                 char *suffix = strrchr(entry->d_name, '.');
 
-                if (!suffix || strcmp(suffix, IMAGE_SUFFIX) != 0)
+                if (!suffix || !streq(suffix, IMAGE_SUFFIX))
                         continue;
                 *suffix = '\0';
                 if (image_is_marked(entry->d_name) && retry(entry->d_name) == REMOVAL_UNANSWERED)

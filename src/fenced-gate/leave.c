@@ -80,7 +80,7 @@ static bool is_evacuated(Scan *s) {
                 s->obstacle, sizeof(s->obstacle), "a domain in " GATE_STARTING_DIR " is being started");
         if (exists(GATE_STARTING_DIR "/*"))
                 return false;
-        (void) snprintf(s->obstacle, sizeof(s->obstacle), "the processes cannot be listed");
+        COPY_STRING(s->obstacle, "the processes cannot be listed");
         s->any_qemu = false;
         s->unrelated = open_memstream(&unrelated, &size);
         if (!s->unrelated)

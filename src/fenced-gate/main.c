@@ -69,29 +69,29 @@ static int run(const char *verb) {
         _cleanup_(gate_done) Gate loaded = {};
         const Gate *gate = gate_load(&loaded) ? &loaded : NULL;
 
-        if (strcmp(verb, "announce") == 0) {
+        if (streq(verb, "announce")) {
                 if (gate && !gate_is_open())
                         log_notice(
                                 "Waiting for the other hosts to acknowledge this one before fenceable domains start; see fence-virtctl host. " GATE_OVERRIDE_HINT);
                 return 0;
         }
-        if (strcmp(verb, "open") == 0) {
+        if (streq(verb, "open")) {
                 int r = open_gate(false);
 
                 hand_over();
                 return r;
         }
-        if (strcmp(verb, "start") == 0) {
+        if (streq(verb, "start")) {
                 gate_start_held();
                 return 0;
         }
-        if (strcmp(verb, "override") != 0 && strcmp(verb, "leave") != 0)
+        if (!streq(verb, "override") && !streq(verb, "leave"))
                 return log_error_errno(EINVAL,
                         "Usage: fenced-gate announce|open|start|override|leave (started by systemd; see fenced-gate(8))");
         int r = systemd_connect(SYSTEMD_SOCKET, now_monotonic() + TIMEOUT_USEC, &systemd);
         if (r < 0)
                 return r;
-        return strcmp(verb, "leave") == 0 ? gate_leave(gate, systemd) : override(gate, systemd);
+        return streq(verb, "leave") ? gate_leave(gate, systemd) : override(gate, systemd);
 }
 
 int main(int argc, char *argv[]) {

@@ -41,7 +41,7 @@ static int use_permit(const Gate *gate) {
         if (r < 0)
                 return r;
         /* The executor may have revoked or replaced it. */
-        if (!fence_list_read(GATE_DIR "/" GATE_PERMIT, &current) || strcmp(current.id, permit.id) != 0)
+        if (!fence_list_read(GATE_DIR "/" GATE_PERMIT, &current) || !streq(current.id, permit.id))
                 return 0;
         if (rename(GATE_DIR "/" GATE_PERMIT, GATE_DIR "/" GATE_OPEN) < 0)
                 return errno == ENOENT ? 0 : log_error_errno(errno, "Failed to open the start gate: %m");

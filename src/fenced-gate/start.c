@@ -45,7 +45,7 @@ static NextStep postpone(Held *held, const char *reason) {
         if (strncmp(held->reason, reason, sizeof(held->reason) - 1) != 0)
                 log_notice("Not starting the domain %s yet: %s", held->name[0] ? held->name : held->uuid,
                         reason);
-        (void) snprintf(held->reason, sizeof(held->reason), "%s", reason);
+        COPY_STRING(held->reason, reason);
         /* Two hosts that have locked each other out must not try again together. */
         held->retry_usec = now_monotonic() + RETRY_USEC + clock_usec(CLOCK_REALTIME) * 7919 % RETRY_USEC;
         return STEP_LATER;
@@ -151,7 +151,7 @@ static NextStep try_to_start(const Starter *starter, Held *held) {
                 return STEP_FINISHED;
         if (!domain || (!held_is_once(held->uuid) && virDomainGetAutostart(domain, &autostart) < 0))
                 return postpone(held, "libvirt does not answer.");
-        (void) snprintf(held->name, sizeof(held->name), "%s", virDomainGetName(domain));
+        COPY_STRING(held->name, virDomainGetName(domain));
         if (!autostart || virDomainIsActive(domain) == 1)
                 return STEP_FINISHED;
         NextStep step = decide(starter, held, &expiry_usec);
@@ -160,7 +160,7 @@ static NextStep try_to_start(const Starter *starter, Held *held) {
 
 static void remember(Starter *starter, const char *uuid) {
         for (size_t i = 0; i < starter->n; i++)
-                if (strcmp(starter->list[i].uuid, uuid) == 0)
+                if (streq(starter->list[i].uuid, uuid))
                         return;
         Held *list =
                 starter->n < HELD_MAX ? reallocarray(starter->list, starter->n + 1, sizeof(*list)) : NULL;
@@ -258,7 +258,7 @@ static bool has_files(const char *directory) {
         const struct dirent *entry;
 
         while (dir && (entry = readdir(dir)))
-                if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0)
+                if (!streq(entry->d_name, ".") && !streq(entry->d_name, ".."))
                         return true;
         return false;
 }

@@ -55,7 +55,7 @@ bool frame_repeats(const uint8_t a[static WIRE_SERIAL_SIZE], const uint8_t b[sta
         Request x, y;
 
         return wire_decode_serial(a, &x) >= 0 && wire_decode_serial(b, &y) >= 0 && x.action == y.action &&
-               strcmp(x.target, y.target) == 0 && memcmp(x.seqno, y.seqno, sizeof(x.seqno)) == 0;
+               streq(x.target, y.target) && memcmp(x.seqno, y.seqno, sizeof(x.seqno)) == 0;
 }
 
 static Action frame_action(const uint8_t frame[static WIRE_SERIAL_SIZE]) {

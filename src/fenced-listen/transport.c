@@ -71,7 +71,7 @@ static const ListenerTransport transports[] = {
 
 const ListenerTransport *transport_find(const char *name) {
         for (size_t i = 0; i < ELEMENTSOF(transports); i++)
-                if (strcmp(transports[i].name, name) == 0)
+                if (streq(transports[i].name, name))
                         return transports + i;
         return NULL;
 }
@@ -80,10 +80,9 @@ bool transport_owns(const ListenerTransport *t, const char *fd_name) {
         const char *instance = strchr(fd_name, '@');
         size_t n = strlen(t->name);
 
-        if (strcmp(fd_name, t->name) == 0)
+        if (streq(fd_name, t->name))
                 return true;
-        return instance && strncmp(instance + 1, t->name, n) == 0 &&
-               strcmp(instance + 1 + n, ".socket") == 0;
+        return instance && strncmp(instance + 1, t->name, n) == 0 && streq(instance + 1 + n, ".socket");
 }
 
 static int take_socket(const ListenerTransport *t, int fd, const char *name) {

@@ -135,7 +135,7 @@ static int finish_transfer(Http *h, HttpResponse *ret) {
         HttpResponse response = { .date = h->date, .body = h->body, .size = h->size };
 
         if (code != CURLE_OK && !h->error[0])
-                (void) snprintf(h->error, sizeof(h->error), "%s", curl_easy_strerror(code));
+                COPY_STRING(h->error, curl_easy_strerror(code));
         if (h->too_large)
                 (void) snprintf(h->error, sizeof(h->error), "response has more than %zu bytes", h->size_max);
         if (code != CURLE_OK)
@@ -169,7 +169,7 @@ int http_call(Http *h, const HttpCall *call, HttpResponse *ret) {
                 (void) curl_multi_remove_handle(h->multi, h->easy);
         }
         if (r == -ETIME)
-                (void) snprintf(h->error, sizeof(h->error), "no response in time");
+                COPY_STRING(h->error, "no response in time");
         return r == -ETIME ? -EIO : r;
 }
 

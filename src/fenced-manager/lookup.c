@@ -55,7 +55,7 @@ int engine_get_vm(Engine *engine, Job *job, const char *uuid, Vm *ret) {
         r = r == 200 ? read_vms(engine, job, &vms, &n) : engine_fail_http(engine, job);
         if (r < 0)
                 return r;
-        if (n != 1 || strcasecmp(vms->id, uuid) != 0)
+        if (n != 1 || !uuid_equal(vms->id, uuid))
                 return job_fail_errno(
                         job, -EBADMSG, "The engine returned a different VM than the requested %s", uuid);
         *ret = *vms;
@@ -146,9 +146,9 @@ typedef struct NameSearch {
 static int take_named(Job *job, const Vm *vm, void *userdata) {
         NameSearch *named = userdata;
 
-        if (strcmp(vm->name, named->name) != 0)
+        if (!streq(vm->name, named->name))
                 return 0;
-        if (named->found && strcmp(named->vm.id, vm->id) != 0) {
+        if (named->found && !streq(named->vm.id, vm->id)) {
                 job_set_result(job, WORKER_AMBIGUOUS, "Two machines have this name: %s and %s. Use the UUID",
                         named->vm.id, vm->id);
                 return -ENOTUNIQ;
@@ -219,7 +219,7 @@ void engine_list(Engine *engine, Job *job) {
         }
         qsort(job->records, job->result.n_records, sizeof(*job->records), compare_records);
         for (uint32_t i = 0; i < job->result.n_records; i++)
-                if (n == 0 || strcmp(job->records[n - 1].uuid, job->records[i].uuid) != 0)
+                if (n == 0 || !streq(job->records[n - 1].uuid, job->records[i].uuid))
                         job->records[n++] = job->records[i];
         job->result.n_records = n;
         job->result.result = WORKER_OK;

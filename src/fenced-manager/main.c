@@ -71,7 +71,7 @@ static const WorkerBackend backend_manager = {
 };
 
 int main(int argc, char **argv) {
-        if (argc == 3 && strcmp(argv[1], "--check") == 0)
+        if (argc == 3 && streq(argv[1], "--check"))
                 return settings_check(argv[2]);
         return serve_socket(&backend_manager, "fence-virt-manager.socket");
 }

@@ -41,10 +41,10 @@ static SubmitStatus submit_action(Engine *engine, Job *job, const char *verb) {
         (void) snprintf(path, sizeof(path), "/vms/%s/%s", job->input.request.uuid, verb);
         /* Without <force>, the engine refuses to stop a VM during its backup. */
         (void) snprintf(body, sizeof(body), "<action>%s<reason>fence-virt, asked by %s</reason></action>",
-                strcmp(verb, "stop") == 0 ? "<force>true</force>" : "", who ? (const char *) who : "");
+                streq(verb, "stop") ? "<force>true</force>" : "", who ? (const char *) who : "");
         xmlFree(who);
         if (engine->is_legacy) /* API 3 rejects unknown elements */
-                (void) snprintf(body, sizeof(body), "<action/>");
+                COPY_STRING(body, "<action/>");
         r = engine_call(engine, job, path, body);
         if (r < 0)
                 return r == -EIO ? SUBMIT_UNKNOWN : r == -EACCES ? SUBMIT_REJECTED : SUBMIT_RETRY;

@@ -35,7 +35,7 @@ static const struct {
 
 VmState vm_state(const Vm *vm) {
         for (size_t i = 0; i < ELEMENTSOF(statuses); i++)
-                if (strcmp(statuses[i].word, vm->status) == 0)
+                if (streq(statuses[i].word, vm->status))
                         return statuses[i].state;
         return VM_UNKNOWN;
 }
@@ -172,7 +172,7 @@ bool reply_is_legacy_api(const char *xml, size_t size) {
         _cleanup_(xmlFreep) xmlChar *major =
                 version ? xmlGetNoNsProp(version, (const xmlChar *) "major") : NULL;
 
-        return xml_is_element(root, "api") && major && strcmp((const char *) major, "3") == 0;
+        return xml_is_element(root, "api") && major && streq((const char *) major, "3");
 }
 
 bool reply_is_accepted(const char *xml, size_t size, char ret[static REPLY_TEXT_SIZE]) {
@@ -186,7 +186,7 @@ bool reply_is_accepted(const char *xml, size_t size, char ret[static REPLY_TEXT_
         memcpy(ret, text, REPLY_TEXT_SIZE - 1);
         ret[REPLY_TEXT_SIZE - 1] = '\0';
         take_status(root, status, sizeof(status));
-        return xml_is_element(root, "action") && !fault && strcmp(status, "failed") != 0;
+        return xml_is_element(root, "action") && !fault && !streq(status, "failed");
 }
 
 /* json-c decodes escapes, and a line break in a token would inject an HTTP header. */
@@ -213,7 +213,7 @@ bool reply_json_text(const char *json, const char *key, char *ret, size_t size) 
                         continue;
                 char *text = (char *) json_object_get_string(member.val);
                 size_t n = (size_t) json_object_get_string_len(member.val);
-                if (strcmp(member.key, key) == 0 && n < size && is_printable(text, n)) {
+                if (streq(member.key, key) && n < size && is_printable(text, n)) {
                         memcpy(ret, text, n + 1);
                         found = true;
                 }

@@ -23,7 +23,7 @@ int group_names_load(const SecretSource *source, ConfList *ret) {
                 path, sizeof(path), "%s/%s", source->directory, source->checking ? "groups.d" : "groups");
         int r = source->checking ? conf_each_file(path, ".conf", add_name, ret)
                                  : text_file_read(path, &text);
-        if (text && strcmp(text, "#") == 0) /* systemd's placeholder */
+        if (text && streq(text, "#")) /* systemd's placeholder */
                 return 0;
         for (const char *name = text ? strtok_r(text, "\n", &save) : NULL; name && r >= 0;
                 name = strtok_r(NULL, "\n", &save))
@@ -68,7 +68,7 @@ static int parse_url(const char *value, void *target, const char **reason) {
         size_t host =
                 strspn(value + n, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-:[]");
         for (size_t i = 0; host > 0 && i < ELEMENTSOF(tails); i++)
-                if (strcmp(value + n + host, tails[i]) == 0) {
+                if (streq(value + n + host, tails[i])) {
                         *url = strndup(value, n + host);
                         return *url ? 0 : -ENOMEM;
                 }
@@ -96,7 +96,7 @@ static int check_group_exists(SettingsParser *parser, Login *login, const char *
         const char *nearest = NULL;
 
         for (size_t i = 0; i < parser->groups.n; i++)
-                if (strcmp(parser->groups.words[i], login->group) == 0)
+                if (streq(parser->groups.words[i], login->group))
                         return 0;
         login->unmatched = true;
         for (size_t i = 0; i < parser->groups.n; i++)
@@ -176,7 +176,7 @@ static bool find_value(const char *text, const char *key, char *ret, size_t size
                         continue;
                 memcpy(ret, value, length);
                 ret[length] = '\0';
-                return strcmp(ret, "None") != 0;
+                return !streq(ret, "None");
         }
         return false;
 }
@@ -279,7 +279,7 @@ const char *settings_misspelt_group(ManagerSettings *settings, const char *group
 
 Login *settings_login(ManagerSettings *settings, const char *group) {
         for (Login *login = settings->login.next; login; login = login->next)
-                if (strcmp(login->group, group) == 0)
+                if (streq(login->group, group))
                         return login;
         return &settings->login;
 }

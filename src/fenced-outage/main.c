@@ -276,7 +276,7 @@ static int on_query(int fd, void *userdata) {
         if (r < 0)
                 return r;
         q.power_agents[sizeof(q.power_agents) - 1] = '\0';
-        bool due = w->site.serial == 0 || strcmp(q.power_agents, w->site.power_agents) != 0 ||
+        bool due = w->site.serial == 0 || !streq(q.power_agents, w->site.power_agents) ||
                    (q.urgent && now_boottime() > w->polled_usec + POLL_MIN_USEC);
         w->site = q;
         r = dispatch_corosync(w);

@@ -34,7 +34,7 @@ static int64_t parse_time(const char *text) {
 
         if (end && *end == '.')
                 end += 1 + strspn(end + 1, "0123456789");
-        return end && strcmp(end, "Z") == 0 ? timegm(&tm) : 0;
+        return end && streq(end, "Z") ? timegm(&tm) : 0;
 }
 
 /* Only these two actions cut power. "on" is unfencing. */

@@ -59,7 +59,7 @@ static void read_option(
                 device->ignores_list = true;
         else if (ONE_OF(name, "method") && !ONE_OF(value, "onoff"))
                 device->sets_other_method = true;
-        else if (strcmp(name, "method") == 0)
+        else if (streq(name, "method"))
                 device->sets_onoff = device->sets_onoff || !conditional;
         else if ((ONE_OF(name, "action", "pcmk_off_action", "pcmk_reboot_action") &&
                          !ONE_OF(value, "", "off", "reboot", "poweroff", "reset")) ||
@@ -168,7 +168,7 @@ static void check_level(
                 xmlNodePtr primitive = xml_first(level, "//primitive[@id=$id]", id);
                 const Device device = read_device(primitive, node);
 
-                if (cuts_power(d, &device) || (!primitive && strcmp(id, "watchdog") == 0))
+                if (cuts_power(d, &device) || (!primitive && streq(id, "watchdog")))
                         return;
                 if (could_cut_power(&device))
                         reject_device(d, id, &device, rejection);
@@ -240,7 +240,7 @@ static void check_registered(const FenceDevices *d, char ret[static REJECTION_SI
         for (int i = 0; xml_item(ids, i); i++) {
                 const char *id = (const char *) xml_item(ids, i)->content;
 
-                if (strcmp(id, "watchdog") != 0 && !xml_first(d->configuration, "//primitive[@id=$id]", id))
+                if (!streq(id, "watchdog") && !xml_first(d->configuration, "//primitive[@id=$id]", id))
                         (void) snprintf(ret, REJECTION_SIZE,
                                 "device %.48s is not in the CIB; run stonith_admin --deregister %.48s", id,
                                 id);
@@ -287,8 +287,7 @@ static bool may_wait_for_watchdog(const FenceDevices *d, const char *node) {
         const Device device =
                 read_device(xml_first(d->configuration, "//primitive[@id=$id]", "watchdog"), node);
 
-        return has_watchdog_timeout(d) &&
-               (strcmp(device.agent, "fence_watchdog") != 0 || may_target(&device));
+        return has_watchdog_timeout(d) && (!streq(device.agent, "fence_watchdog") || may_target(&device));
 }
 
 bool power_agents_need_sbd(const FenceDevices *d, const char *node) {

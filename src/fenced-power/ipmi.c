@@ -50,7 +50,7 @@ int ipmi_exec_tool(char *argv[]) {
         char **to = argv + 1;
 
         for (char **from = to; *from; from++)
-                if (strcmp(*from, "-P") == 0 && from[1] && !from[1][0]) {
+                if (streq(*from, "-P") && from[1] && !from[1][0]) {
                         *to++ = (char *) "-E";
                         from++;
                 } else
@@ -64,7 +64,7 @@ int ipmi_exec_tool(char *argv[]) {
 
 static bool uses_lanplus(const HostDevice *d) {
         char value[POWER_VALUE_SIZE];
-        bool lanplus = starts_with(d->agent, "fence_ilo") || strcmp(d->agent, "fence_ipmilanplus") == 0;
+        bool lanplus = starts_with(d->agent, "fence_ilo") || streq(d->agent, "fence_ipmilanplus");
 
         if (host_device_option(d, "lanplus", value))
                 (void) conf_parse_bool(value, &lanplus, &(const char *){ NULL });
@@ -85,7 +85,7 @@ static int ask(const Identity *i, const char *cipher, Subprocess *ret) {
                 next++;
         for (size_t k = 0; k < ELEMENTSOF(flags); k++) {
                 (void) host_device_option(i->device, flags[k][0], values[k]);
-                const char *value = cipher && strcmp(flags[k][0], "cipher") == 0 ? cipher : values[k];
+                const char *value = cipher && streq(flags[k][0], "cipher") ? cipher : values[k];
                 if (!*value)
                         continue;
                 *next++ = flags[k][1];

@@ -123,7 +123,7 @@ static int serve(void) {
 }
 
 int main(int argc, char *argv[]) {
-        if (argc == 3 && strcmp(argv[1], "--check") == 0)
+        if (argc == 3 && streq(argv[1], "--check"))
                 return secret_file_check(&file, argv[2], &(PowerConf *){ NULL });
         if (argc > 1 && getenv("IPMI_PASSWORD"))
                 return ipmi_exec_tool(argv);

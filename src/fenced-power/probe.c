@@ -27,7 +27,7 @@ static bool add_target(Probe *p, const char *address) {
         if (p->n < PROBE_TARGETS_MAX)
                 memcpy(&p->targets[p->n++], found->ai_addr, found->ai_addrlen);
         else
-                (void) snprintf(p->unusable, sizeof(p->unusable), "the host has too many addresses");
+                COPY_STRING(p->unusable, "the host has too many addresses");
         freeaddrinfo(found);
         return true;
 }
@@ -65,7 +65,7 @@ void probe_init(Probe *p, const char (*names)[POWER_NAME_SIZE], size_t n_names, 
                                 names[i]);
         }
         if (!p->names[0])
-                (void) snprintf(p->unusable, sizeof(p->unusable), "no address of the host is known");
+                COPY_STRING(p->unusable, "no address of the host is known");
 }
 
 /* Such a connection is answered whatever the other host does. */

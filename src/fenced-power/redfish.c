@@ -78,10 +78,10 @@ static bool parse_response(
         size_t n = strlen(output);
         char *code = output + (n < HTTP_CODE_LENGTH ? 0 : n - HTTP_CODE_LENGTH);
 
-        if (strcmp(code, "401") == 0 || strcmp(code, "403") == 0)
+        if (streq(code, "401") || streq(code, "403"))
                 return identity_fail(
                         i, "The BMC at %.64s refuses the user name or password. Correct them", address);
-        if (strcmp(code, "200") != 0)
+        if (!streq(code, "200"))
                 return identity_fail(i,
                         "The BMC at %.64s answers %.128s with HTTP status %.3s. Check ip=, redfish_uri= and systems_uri=",
                         address, uri, code);
@@ -144,7 +144,7 @@ static bool find_system(Identity *i) {
         const char *last =
                 n > 0 ? string_member(json_object_array_get_idx(members, n - 1), "@odata.id") : NULL;
         i->has_other_systems = n > 1;
-        (void) snprintf(i->system_uri, sizeof(i->system_uri), "%s", last ? last : "");
+        COPY_STRING(i->system_uri, last ? last : "");
         return true;
 }
 

@@ -92,7 +92,7 @@ int intent_open(const char *directory, const char *uuid, bool wait, IntentFile *
         _cleanup_close_ int dir = open_directory(directory), fd = -1;
 
         *ret = INTENT_FILE_CLOSED;
-        (void) snprintf(ret->uuid, sizeof(ret->uuid), "%s", uuid);
+        COPY_STRING(ret->uuid, uuid);
         if (dir < 0) {
                 log_debug("Cannot open the intent log directory %s: %s", directory, strerror(-dir));
                 return 0;
@@ -210,8 +210,8 @@ void intent_record_termination(IntentFile *intent, const char *uri, const FenceR
                 record->run = (DomainInstance){};
         memcpy(record->dead_request_id, request->id, sizeof(record->dead_request_id));
         memcpy(record->dead_idempotency_key, request->idempotency_key, sizeof(record->dead_idempotency_key));
-        (void) snprintf(record->uri, sizeof(record->uri), "%s", uri);
-        (void) snprintf(record->proof, sizeof(record->proof), "%s", proof);
+        COPY_STRING(record->uri, uri);
+        COPY_STRING(record->proof, proof);
         /* Before the termination is saved, or an undelivered reply could pass for a delivered one. */
         record->undelivered = write_marker(intent->dir, intent->uuid, UNDELIVERED_SUFFIX) >= 0;
         intent_save(intent);
@@ -219,11 +219,11 @@ void intent_record_termination(IntentFile *intent, const char *uri, const FenceR
 
 static bool terminated_within(const IntentRecord *record, const char *uri, uint64_t usec) {
         return record->dead_usec > 0 && record->dead_usec + usec >= now_boottime() &&
-               strcmp(record->uri, uri) == 0;
+               streq(record->uri, uri);
 }
 
 bool intent_is_repeated(const IntentRecord *record, const char *uri, const FenceRequest *request) {
-        return strcmp(record->uri, uri) == 0 &&
+        return streq(record->uri, uri) &&
                fence_request_repeats(request, record->dead_idempotency_key, record->dead_usec);
 }
 
@@ -234,8 +234,7 @@ bool intent_was_killed(const IntentRecord *record, const char *uri) {
 }
 
 bool intent_is_unfinished(const IntentRecord *record, const char *uri) {
-        return (record->phase == INTENT_KILL || record->phase == INTENT_START) &&
-               strcmp(record->uri, uri) == 0;
+        return (record->phase == INTENT_KILL || record->phase == INTENT_START) && streq(record->uri, uri);
 }
 
 bool intent_find_killed(const char *directory, const char *uri, const char *target, IntentRecord *ret) {

@@ -51,7 +51,7 @@ static bool may_have_started(int watch, const char *uuid) {
                         const char *suffix = event->len > 0 ? strrchr(event->name, '.') : NULL;
 
                         if (!suffix ||
-                                (strcmp(suffix, ".pid") == 0 && !belongs_to_other_domain(event->name, uuid)))
+                                (streq(suffix, ".pid") && !belongs_to_other_domain(event->name, uuid)))
                                 return true;
                         p += sizeof(*event) + event->len;
                 }

@@ -42,7 +42,7 @@ static ChangeReply change_reconnect(Libvirt *libvirt) {
                         "cannot reach " CHANGE_SOCKET_PATH
                         ": %s. Try systemctl start fence-virt-change.socket",
                         strerror(-libvirt->change_fd));
-        (void) snprintf(request.uri, sizeof(request.uri), "%s", libvirt->uri);
+        COPY_STRING(request.uri, libvirt->uri);
         reply = change_call(libvirt, &request);
         if (reply.error != 0)
                 libvirt->change_fd = safe_close(libvirt->change_fd);
@@ -97,7 +97,7 @@ ChangeReply libvirt_change(Libvirt *libvirt, const char *uuid, ChangeKind kind) 
 
         if (!libvirt->is_read_only)
                 return change_domain(libvirt->connection, NULL, kind, uuid, libvirt->budget_end_usec);
-        (void) snprintf(request.uuid, sizeof(request.uuid), "%s", uuid);
+        COPY_STRING(request.uuid, uuid);
         reply = change_connect(libvirt);
         if (reply.error != 0)
                 return reply;
@@ -155,7 +155,7 @@ ProofMethod libvirt_proof_method(const char *driver, const char *uri, unsigned l
         if (strcasecmp(driver, "QEMU") != 0)
                 return PROOF_BY_STATE;
         /* other libvirt instances keep their processes or PID files where we cannot see them */
-        if (strcmp(uri, "qemu:///system") == 0 || strcmp(uri, "qemu+unix:///system") == 0)
+        if (streq(uri, "qemu:///system") || streq(uri, "qemu+unix:///system"))
                 return PROOF_BY_PIDFD;
         return version >= VERSION_REPORTS_FAILED_KILL ? PROOF_BY_STATE : PROOF_UNAVAILABLE;
 }

@@ -31,7 +31,7 @@ static int on_lifecycle(
                 return 0;
         if (event == VIR_DOMAIN_EVENT_STOPPED && detail == VIR_DOMAIN_EVENT_STOPPED_SAVED)
                 memcpy(message.proof, WORKER_SAVED, sizeof(WORKER_SAVED));
-        (void) snprintf(message.name, sizeof(message.name), "%s", virDomainGetName(domain));
+        COPY_STRING(message.name, virDomainGetName(domain));
         (void) virDomainGetUUIDString(domain, message.uuid);
         send_event(&message);
         return 0;

@@ -32,7 +32,7 @@ static bool find_pid_file(pid_t pid, char *ret_name, size_t size) {
                 char name[sizeof(entry->d_name)];
                 pid_t named;
 
-                (void) snprintf(name, sizeof(name), "%s", entry->d_name);
+                COPY_STRING(name, entry->d_name);
                 if (!qemu_domain_name(name) || strlen(name) >= size)
                         continue;
                 _cleanup_close_ int fd =
@@ -188,7 +188,7 @@ int libvirt_identify_cid(Libvirt *libvirt, Job *job) {
 /* Maps bridge ports to domains. */
 
 static bool same_text(const char *value, void *userdata) {
-        return strcmp(value, userdata) == 0;
+        return streq(value, userdata);
 }
 
 static bool has_port(const char *xml, const WorkerJob *input) {
@@ -225,7 +225,7 @@ static void list_clean_ports(Libvirt *libvirt, Job *job) {
                 WorkerRecord record = {};
 
                 if (port && strlen(port) < sizeof(record.port) && is_clean(list[i])) {
-                        (void) snprintf(record.port, sizeof(record.port), "%s", port);
+                        COPY_STRING(record.port, port);
                         add_record(job, &record);
                 }
                 (void) virNWFilterBindingFree(list[i]);
@@ -235,7 +235,7 @@ static void list_clean_ports(Libvirt *libvirt, Job *job) {
 
 static bool is_listed(const Job *job, size_t n, const char *port) {
         for (size_t i = 0; i < n; i++)
-                if (strcmp(job->records[i].port, port) == 0)
+                if (streq(job->records[i].port, port))
                         return true;
         return false;
 }

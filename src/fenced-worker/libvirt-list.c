@@ -39,7 +39,7 @@ static void set_flag(
 
                 if (n > 0 && fill_record(list->domains[i], &key))
                         r = bsearch(&key, records, n, n_each * sizeof(*records), compare_records);
-                if (r && strcmp(r->uuid, key.uuid) == 0)
+                if (r && streq(r->uuid, key.uuid))
                         ((uint8_t *) r)[flag_offset] = 1;
         }
 }

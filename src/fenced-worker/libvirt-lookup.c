@@ -79,8 +79,8 @@ int libvirt_describe(Libvirt *libvirt, Job *job, virDomainPtr domain, int *ret_r
 
                 return r == -EIO && gone ? -ENOENT : r;
         }
-        (void) snprintf(job->result.name, sizeof(job->result.name), "%s", name);
-        (void) snprintf(job->result.uuid, sizeof(job->result.uuid), "%s", uuid);
+        COPY_STRING(job->result.name, name);
+        COPY_STRING(job->result.uuid, uuid);
         libvirt_labels(job, domain, job->result.labels);
         job->result.state = (uint32_t) state;
         job->result.power = (uint32_t) power_of(domain, state, reason);

@@ -93,7 +93,7 @@ static MigrationJob job_in_status_file(Libvirt *libvirt, const Job *job) {
 
         if (reply.error != 0)
                 return MIGRATION_JOB_UNKNOWN;
-        if (strcmp(reply.message, STATUS_JOB_MIGRATION_IN) == 0)
+        if (streq(reply.message, STATUS_JOB_MIGRATION_IN))
                 return MIGRATION_JOB_IN;
         return starts_with(reply.message, STATUS_JOB_MIGRATION_OUT) ? MIGRATION_JOB_OUT : MIGRATION_JOB_NONE;
 }
@@ -160,8 +160,7 @@ static bool is_migration_interrupted(const Job *job, virDomainPtr domain, int re
 /* Only the status file tells this of a domain that was paused before its migration. */
 static bool has_sent_memory(Libvirt *libvirt, const Job *job) {
         return libvirt->proof_method == PROOF_BY_PIDFD &&
-               strcmp(libvirt_change(libvirt, job->result.uuid, CHANGE_READ_JOB).message, CHANGE_JOB_SENT) ==
-                       0;
+               streq(libvirt_change(libvirt, job->result.uuid, CHANGE_READ_JOB).message, CHANGE_JOB_SENT);
 }
 
 const char *libvirt_migration_obstacle(Libvirt *libvirt, const Job *job, virDomainPtr domain, int reason) {

@@ -290,8 +290,8 @@ static void record_intent(Kill *kill) {
         record->phase = INTENT_KILL;
         record->request = *kill->request;
         record->run = kill->process.instance;
-        (void) snprintf(record->uri, sizeof(record->uri), "%s", kill->libvirt->uri);
-        (void) snprintf(record->labels, sizeof(record->labels), "%s", kill->job->result.labels);
+        COPY_STRING(record->uri, kill->libvirt->uri);
+        COPY_STRING(record->labels, kill->job->result.labels);
         intent_save(kill->intent);
 }
 

@@ -363,7 +363,7 @@ static int switch_on(Libvirt *libvirt, Job *job, virDomainPtr domain, IntentFile
         record->request = job->input.request;
         record->run = (DomainInstance){};
         memcpy(record->labels, job->result.labels, sizeof(record->labels));
-        (void) snprintf(record->uri, sizeof(record->uri), "%s", libvirt->uri);
+        COPY_STRING(record->uri, libvirt->uri);
         save_phase(intent, INTENT_START);
         start_for_on(libvirt, job, intent, false);
         return 0;
@@ -409,8 +409,8 @@ static int finish_abandoned(Libvirt *libvirt, const Job *job, IntentFile *intent
         resumed.input.request = record->request;
         resumed.input.deadline_usec = now_monotonic() + JOB_FINISH_USEC;
         resumed.result = (WorkerEvent){ .kind = WORKER_EVENT_RESULT, .id = job->input.id };
-        (void) snprintf(resumed.result.name, sizeof(resumed.result.name), "%s", record->request.name);
-        (void) snprintf(resumed.result.uuid, sizeof(resumed.result.uuid), "%s", record->request.uuid);
+        COPY_STRING(resumed.result.name, record->request.name);
+        COPY_STRING(resumed.result.uuid, record->request.uuid);
         if (record->phase == INTENT_START && record->request.action == ACTION_ON)
                 start_for_on(libvirt, &resumed, intent, true);
         else if (record->phase == INTENT_START) {

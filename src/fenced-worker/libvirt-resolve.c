@@ -108,7 +108,7 @@ int libvirt_resolve(Libvirt *libvirt, Job *job) {
                         return job_set_result(job, WORKER_NOT_FOUND,
                                 "No domain has the UUID %s. Ignoring the domain that has it as its name",
                                 target);
-                if (strcasecmp(uuid, target) != 0)
+                if (!uuid_equal(uuid, target))
                         return job_set_result(job, WORKER_AMBIGUOUS,
                                 "%s is the UUID of one domain and the name of another", target);
         }

@@ -55,7 +55,7 @@ static bool corosync_runs(void) {
         pid_t pid = 0;
 
         while (dir && process_next(dir, &pid) > 0)
-                if (process_stat(dirfd(dir), pid, &stat) >= 0 && strcmp(stat.comm, "corosync") == 0)
+                if (process_stat(dirfd(dir), pid, &stat) >= 0 && streq(stat.comm, "corosync"))
                         return true;
         return !dir;
 }

@@ -38,7 +38,7 @@ void libvirt_start_has_ended(IntentFile *intent) {
 
 static bool is_being_started(const Libvirt *libvirt, const IntentRecord *record) {
         return record->phase == INTENT_START && record->run.pid == 0 && record->run.started_usec > 0 &&
-               strcmp(record->uri, libvirt->uri) == 0 && libvirt->proof_method == PROOF_BY_PIDFD;
+               streq(record->uri, libvirt->uri) && libvirt->proof_method == PROOF_BY_PIDFD;
 }
 
 bool libvirt_resolve_slow_start(const Libvirt *libvirt, Job *job) {
@@ -49,8 +49,8 @@ bool libvirt_resolve_slow_start(const Libvirt *libvirt, Job *job) {
 
         while (dir && (entry = readdir(dir))) {
                 intent_log_peek(INTENT_LOG_DIR, entry->d_name, &record);
-                bool is_target = wire_is_uuid(target) ? strcasecmp(target, record.request.uuid) == 0
-                                                      : strcmp(target, record.request.name) == 0;
+                bool is_target = wire_is_uuid(target) ? uuid_equal(target, record.request.uuid)
+                                                      : streq(target, record.request.name);
                 if (!is_target || !is_being_started(libvirt, &record) ||
                         now_boottime() < record.run.started_usec + SLOW_USEC)
                         continue;

@@ -135,7 +135,7 @@ int main(int argc, char *argv[]) {
 
         if (parse_argv(argc, argv) < 0)
                 return EXIT_FAILURE;
-        if (strcmp(arg_backend, backend.name) != 0) {
+        if (!streq(arg_backend, backend.name)) {
                 log_error("Unknown backend '%s'", arg_backend);
                 return EXIT_FAILURE;
         }

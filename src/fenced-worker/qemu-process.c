@@ -50,7 +50,7 @@ static int next_other_pid_file(const QemuDomain *qemu, DIR *dir, pid_t *ret_pid)
                 _cleanup_close_ int fd = -1;
                 size_t n = strlen(entry->d_name);
 
-                if (n <= 4 || strcmp(entry->d_name + n - 4, ".pid") != 0 || strcmp(entry->d_name, own) == 0)
+                if (n <= 4 || !streq(entry->d_name + n - 4, ".pid") || streq(entry->d_name, own))
                         continue;
                 fd = openat(dirfd(dir), entry->d_name, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
                 if (fd >= 0 && process_read_pid(fd, ret_pid) == 0)

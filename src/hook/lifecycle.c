@@ -39,9 +39,8 @@ static bool belongs_to_job(const char *directory, const char *uuid, const Domain
 
         if (r < 0)
                 return r != -ENOENT && status_has_local_job(status);
-        return strcmp(text, ABANDONED) == 0 ||
-               (status_has_local_job(status) &&
-                       (strcmp(text, UNKNOWN_JOB) == 0 || strcmp(text, status->job_id) == 0));
+        return streq(text, ABANDONED) ||
+               (status_has_local_job(status) && (streq(text, UNKNOWN_JOB) || streq(text, status->job_id)));
 }
 
 int job_instance_prepare(const char *directory, const char *uuid) {

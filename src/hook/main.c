@@ -51,8 +51,7 @@ static const HookPhase phases[] = {
 
 static const HookPhase *find_phase(const char *operation, const char *suboperation) {
         for (size_t i = 0; i < ELEMENTSOF(phases); i++)
-                if (strcmp(phases[i].operation, operation) == 0 &&
-                        strcmp(phases[i].suboperation, suboperation) == 0)
+                if (streq(phases[i].operation, operation) && streq(phases[i].suboperation, suboperation))
                         return &phases[i];
         return NULL;
 }
@@ -132,7 +131,7 @@ static bool has_units_for_phase(const HookPhase *phase, const Channels *channels
 static int domain_hook(const char *name, const HookPhase *phase) {
         _cleanup_(channels_conf_done) ChannelsConf conf = {};
         /* Reading the list can stall, and libvirt waits for the hook also when it destroys a domain. */
-        bool is_prepare = strcmp(phase->operation, "prepare") == 0;
+        bool is_prepare = streq(phase->operation, "prepare");
         _cleanup_free_ char *xml = NULL;
         Channels channels = {};
         size_t size = 0;
@@ -193,9 +192,9 @@ static int start_all_channels(void) {
 int main(int argc, char *argv[]) {
         const HookPhase *phase;
 
-        if (argc == 2 && strcmp(argv[1], "--arm") == 0)
+        if (argc == 2 && streq(argv[1], "--arm"))
                 return start_all_channels() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
-        if (argc == 2 && strcmp(argv[1], "--watch") == 0)
+        if (argc == 2 && streq(argv[1], "--watch"))
                 return activity_watch() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
         if (argc < 4) {
                 log_error(
@@ -206,7 +205,7 @@ int main(int argc, char *argv[]) {
                 return EXIT_SUCCESS; /* a session libvirtd, whose domains are not served */
         (void) umask(0022); /* workers read the markers */
         activity_record_call();
-        if (strcmp(argv[2], "start") == 0 && strcmp(argv[3], "-") == 0)
+        if (streq(argv[2], "start") && streq(argv[3], "-"))
                 return daemon_hook() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
         phase = find_phase(argv[2], argv[3]);
         int r = phase ? domain_hook(argv[1], phase) : 0;

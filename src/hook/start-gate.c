@@ -50,8 +50,7 @@ static bool daemon_is_initializing(void) {
         (void) snprintf(path, sizeof(path), "/proc/%d/task", (int) pid);
         _cleanup_(closedirp) DIR *threads = opendir(path);
         while (threads && process_next(threads, &pid) > 0)
-                if (process_stat(dirfd(threads), pid, &thread) >= 0 &&
-                        strcmp(thread.comm, "daemon-init") == 0)
+                if (process_stat(dirfd(threads), pid, &thread) >= 0 && streq(thread.comm, "daemon-init"))
                         return true;
         return false;
 }

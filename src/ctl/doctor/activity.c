@@ -14,7 +14,7 @@ static bool last_record(const Doctor *d, const char *const matches[], HistoryRec
 static bool is_resolved(const Doctor *d, const HistoryRecord *record) {
         _cleanup_free_ char *source = text_format("FENCE_SOURCE=%s", record->source),
                             *target = text_format("FENCE_TARGET=%s", record->target);
-        bool by_target = *record->target && strcmp(record->decision, "deny") == 0;
+        bool by_target = *record->target && streq(record->decision, "deny");
         HistoryRecord later;
 
         return last_record(d,

@@ -193,18 +193,18 @@ static void guess_consider(Guess *guess, const char *name) {
 /* A member of any group is no candidate: the correction would let one cluster fence another. */
 static void consider_domain(const Doctor *d, Guess *guess, const char *name) {
         for (size_t i = 0; i < d->health.n_members; i++)
-                if (strcmp(d->health.members[i].name, name) == 0)
+                if (streq(d->health.members[i].name, name))
                         return;
-        if (strcmp(guess->best.name, name) != 0)
+        if (!streq(guess->best.name, name))
                 guess_consider(guess, name);
 }
 
 static bool has_only_local_domains(const Doctor *d) {
-        return d->domains && strcmp(d->health.backend, "libvirt") == 0;
+        return d->domains && streq(d->health.backend, "libvirt");
 }
 
 static int consider_key(const char *path, const char *stem, void *userdata) {
-        if (!strstr(stem, ".next") && strcmp(stem, "amqp") != 0)
+        if (!strstr(stem, ".next") && !streq(stem, "amqp"))
                 guess_consider(userdata, stem);
         return 0;
 }

@@ -5,7 +5,7 @@
 #define PROBE_TIMEOUT_USEC (10 * USEC_PER_SEC)
 
 bool doctor_wants_group(const Doctor *d, const char *group) {
-        return !d->group || strcmp(d->group, group) == 0;
+        return !d->group || streq(d->group, group);
 }
 
 const HealthMember *doctor_find_member(const Doctor *d, const char *word) {
@@ -13,7 +13,7 @@ const HealthMember *doctor_find_member(const Doctor *d, const char *word) {
                 const HealthMember *member = &d->health.members[i];
 
                 if (doctor_wants_group(d, member->group) &&
-                        (strcmp(member->name, word) == 0 || strcmp(member->uuid, word) == 0))
+                        (streq(member->name, word) || streq(member->uuid, word)))
                         return member;
         }
         return NULL;

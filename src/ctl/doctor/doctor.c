@@ -12,9 +12,9 @@
 static bool is_about_another_group(const Doctor *d, const Problem *p) {
         if (!d->group)
                 return false;
-        if (strcmp(p->id, "no-requester") == 0)
-                return strcmp(p->subject, d->group) != 0;
-        if (strcmp(p->id, "key-missing") == 0) {
+        if (streq(p->id, "no-requester"))
+                return !streq(p->subject, d->group);
+        if (streq(p->id, "key-missing")) {
                 const GroupFile *g = group_files_find(&d->groups, d->group);
 
                 return g && !group_file_key_source(g, p->subject);

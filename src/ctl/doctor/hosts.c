@@ -61,14 +61,14 @@ static void check_unconnected_cluster(Doctor *d) {
 void doctor_check_peers(Doctor *d) {
         size_t n_up = 0;
 
-        if (strcmp(d->health.backend, "cluster") == 0) {
+        if (streq(d->health.backend, "cluster")) {
                 check_corosync(d);
                 check_transport(d, CLUSTER_UNIT);
-        } else if (strcmp(d->health.backend, "amqp") == 0) {
+        } else if (streq(d->health.backend, "amqp")) {
                 check_transport(d, AMQP_UNIT);
                 check_credential(d, AMQP_CONF, "fence-virt-amqp.service");
                 check_credential(d, AMQP_CERTIFICATE, "fence-virt-amqp.service");
-        } else if (strcmp(d->health.backend, "libvirt") == 0)
+        } else if (streq(d->health.backend, "libvirt"))
                 check_unconnected_cluster(d);
 
         for (size_t i = 0; i < d->health.n_hosts; i++)

@@ -40,7 +40,7 @@ static bool interface_has(const char *interface, const char *attribute) {
         _cleanup_free_ char *path = text_format(NET_DIR "%s/%s", interface, attribute);
         char value[8];
 
-        return read_file_string(AT_FDCWD, path, 0, value, sizeof(value)) > 0 && strcmp(value, "1\n") == 0;
+        return read_file_string(AT_FDCWD, path, 0, value, sizeof(value)) > 0 && streq(value, "1\n");
 }
 
 /* A guest's port is a tap device. */
@@ -54,8 +54,7 @@ static bool is_guest_bridge(const char *interface) {
 static bool is_connected(const char *interface) {
         _cleanup_free_ char *master = text_format(NET_DIR "%s/master", interface);
 
-        return strcmp(interface, "lo") != 0 && interface_has(interface, "carrier") &&
-               access(master, F_OK) < 0;
+        return !streq(interface, "lo") && interface_has(interface, "carrier") && access(master, F_OK) < 0;
 }
 
 /* Free the result with strv_free(). */
@@ -150,9 +149,8 @@ static bool target_is_accept(sd_bus *bus, const char *zone) {
                 sd_bus_message_enter_container(m, 'a', "{sv}") < 0)
                 return false;
         while (sd_bus_message_enter_container(m, 'e', "sv") > 0 && sd_bus_message_read(m, "s", &key) >= 0) {
-                if (strcmp(key, "target") == 0)
-                        return sd_bus_message_read(m, "v", "s", &target) >= 0 &&
-                               strcmp(target, "ACCEPT") == 0;
+                if (streq(key, "target"))
+                        return sd_bus_message_read(m, "v", "s", &target) >= 0 && streq(target, "ACCEPT");
                 if (sd_bus_message_skip(m, "v") < 0 || sd_bus_message_exit_container(m) < 0)
                         break;
         }
@@ -251,7 +249,7 @@ static bool has_ipv4_address(const char *interface) {
         if (getifaddrs(&all) < 0)
                 return true;
         for (const struct ifaddrs *a = all; a; a = a->ifa_next)
-                if (a->ifa_addr && a->ifa_addr->sa_family == AF_INET && strcmp(a->ifa_name, interface) == 0)
+                if (a->ifa_addr && a->ifa_addr->sa_family == AF_INET && streq(a->ifa_name, interface))
                         return true;
         return false;
 }

@@ -30,13 +30,13 @@ static pid_t find_fence_virtd(void) {
                 return 0;
         for (size_t i = 0; i < files.gl_pathc; i++) {
                 if (read_file_string(AT_FDCWD, files.gl_pathv[i], 0, name, sizeof(name)) < 0 ||
-                        strcmp(name, "fence_virtd\n") != 0)
+                        !streq(name, "fence_virtd\n"))
                         continue;
                 pid_t pid = (pid_t) strtol(files.gl_pathv[i] + strlen("/proc/"), NULL, 10);
                 _cleanup_free_ char *path = text_format("/proc/%d/ns/net", (int) pid);
                 char theirs[64] = "";
 
-                if (readlink(path, theirs, sizeof(theirs) - 1) > 0 && strcmp(ours, theirs) == 0)
+                if (readlink(path, theirs, sizeof(theirs) - 1) > 0 && streq(ours, theirs))
                         return pid;
         }
         return 0;

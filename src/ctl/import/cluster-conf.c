@@ -135,8 +135,7 @@ static int read_attribute(DeviceReader *r, const xmlAttr *a, ClusterDevice *d) {
         const char *name = (const char *) a->name;
         Parameter p = 0;
 
-        if (strcmp(name, "name") == 0 ||
-                (strcmp(name, "agent") == 0 && xml_is_element(a->parent, "fencedevice")))
+        if (streq(name, "name") || (streq(name, "agent") && xml_is_element(a->parent, "fencedevice")))
                 return 0;
         while (p < N_PARAMETERS && strcasecmp(name, parameters[p].name) != 0)
                 p++;
@@ -147,7 +146,7 @@ static int read_attribute(DeviceReader *r, const xmlAttr *a, ClusterDevice *d) {
         if (!*cluster_value(a))
                 return note_attribute(r, a, "is empty, and is ignored");
         const xmlAttr *overridden = TAKE(d->given[p], a);
-        return overridden && strcmp(cluster_value(overridden), cluster_value(a)) != 0
+        return overridden && !streq(cluster_value(overridden), cluster_value(a))
                        ? note_attribute(r, overridden, "is overridden by a <device>")
                        : 0;
 }
@@ -182,8 +181,8 @@ static int define_device(DeviceReader *r, const xmlNode *node) {
                         "there are two fence devices named \"%s\"; remove or rename one", name);
         ClusterDevice *d = &r->defined[++r->n_defined];
         name_index_set(&r->by_name, 0, name, r->n_defined);
-        d->multicast = strcmp(slash ? slash + 1 : agent, "fence_xvm") == 0;
-        d->ours = d->multicast || strcmp(slash ? slash + 1 : agent, "fence_virt") == 0;
+        d->multicast = streq(slash ? slash + 1 : agent, "fence_xvm");
+        d->ours = d->multicast || streq(slash ? slash + 1 : agent, "fence_virt");
         return d->ours ? read_attributes(r, node, d)
                        : legacy_note(r->out, line,
                                  "fencedevice: %s is not imported: its agent is \"%s\", not fence_xvm or fence_virt",
@@ -257,7 +256,7 @@ static int read_domain(DeviceReader *r, const ClusterDevice *d) {
         const char *domain = NULL;
 
         for (Parameter p = P_DOMAIN; p <= P_PLUG; p++) {
-                if (d->given[p] && domain && strcmp(domain, value_of(d, p)) != 0)
+                if (d->given[p] && domain && !streq(domain, value_of(d, p)))
                         return conf_refuse(r->out->error, r->out->path, cluster_line(r->out, d->node),
                                 "this device names two domains, \"%s\" and \"%s\"; remove one", domain,
                                 value_of(d, p));

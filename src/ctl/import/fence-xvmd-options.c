@@ -57,10 +57,10 @@ int legacy_xvmd_begin(LegacyReader *r, const char *listener, unsigned line, Lega
 
 int legacy_xvmd_add(
         LegacyReader *r, const LegacyBlocks b, const char *attribute, const char *value, unsigned line) {
-        if (strcmp(attribute, "family") == 0 && strcmp(value, "auto") == 0)
+        if (streq(attribute, "family") && streq(value, "auto"))
                 return 0;
         for (size_t i = 0; i < ELEMENTSOF(settings); i++)
-                if (strcmp(settings[i].attribute, attribute) == 0)
+                if (streq(settings[i].attribute, attribute))
                         return add_setting(r, b[settings[i].section], settings[i].name, value, line);
         return add_setting(r, b[LEGACY_DAEMON], attribute, value, line);
 }

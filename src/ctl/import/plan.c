@@ -106,7 +106,7 @@ static void print_file(FILE *f, const PlanFile *file) {
         const char *current = file->current ? file->current : "";
         size_t same = common_lines(current, file->text);
 
-        if (file->current && strcmp(current, file->text) == 0) {
+        if (file->current && streq(current, file->text)) {
                 (void) fprintf(f, "%s is up to date.\n\n", file->path);
                 return;
         }

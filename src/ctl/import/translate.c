@@ -99,7 +99,7 @@ static int take_endpoint(Translation *t, const LegacyNode *block, const char *ip
 
         if (address && inet_pton(is_ipv6 ? AF_INET6 : AF_INET, address->value, &bytes) != 1) {
                 /* fence_virtd resolves host names, but not for multicast groups */
-                if (strcmp(t->plan->transport, "tcp") == 0)
+                if (streq(t->plan->transport, "tcp"))
                         return conf_refuse(t->error, t->path, address->line,
                                 "\"%s\" is not an %s address; use a numeric address", address->value,
                                 is_ipv6 ? "IPv6" : "IPv4");
@@ -161,14 +161,13 @@ static void take_key(Translation *t, const LegacyNode *block) {
         char base[FILE_NAME_SIZE], name[FILE_NAME_SIZE];
 
         t->plan->legacy_key = text_format("%s", path);
-        (void) snprintf(t->key, sizeof(t->key), "fence_xvm");
-        if (strcmp(path, LEGACY_KEY_PATH) == 0)
+        COPY_STRING(t->key, "fence_xvm");
+        if (streq(path, LEGACY_KEY_PATH))
                 return;
-        (void) snprintf(base, sizeof(base), "%s", slash ? slash + 1 : path);
+        COPY_STRING(base, slash ? slash + 1 : path);
         base[strcspn(base, ".")] = '\0';
         translation_file_name(base, name);
-        (void) snprintf(
-                t->key, sizeof(t->key), "%s", *name && strcmp(name, "fence_xvm") != 0 ? name : "imported");
+        COPY_STRING(t->key, *name && !streq(name, "fence_xvm") ? name : "imported");
         t->plan->new_key = text_format(CONFDIR "/keys/%s.key", t->key);
 }
 
@@ -219,7 +218,7 @@ static int translate_multicast(Translation *t, const LegacyNode *listener, const
         (void) snprintf(lines, sizeof(lines),
                 "\n[Socket]\nListenDatagram=\nListenDatagram=%s\nListenNetlink=route\nListenNetlink=route 1\n",
                 endpoint);
-        if (strcmp(endpoint, "225.0.0.12:1229") != 0 && strcmp(endpoint, "[ff05::3:1]:1229") != 0)
+        if (!streq(endpoint, "225.0.0.12:1229") && !streq(endpoint, "[ff05::3:1]:1229"))
                 write_socket(t, lines);
         take_interface(t, block);
         take_key(t, block);
@@ -249,7 +248,7 @@ static int translate_tcp(Translation *t, const LegacyNode *listener, const Legac
         if (r < 0)
                 return r;
         (void) snprintf(lines, sizeof(lines), "\n[Socket]\nListenStream=\nListenStream=%s\n", endpoint);
-        if (strcmp(endpoint, "0.0.0.0:1229") != 0 && strcmp(endpoint, "[::]:1229") != 0)
+        if (!streq(endpoint, "0.0.0.0:1229") && !streq(endpoint, "[::]:1229"))
                 write_socket(t, lines);
         take_key(t, block);
         take_stream_hash(t, block);
@@ -345,7 +344,7 @@ static void choose_path(Translation *t, NameIndex *suffixes, ImportedGroup *g) {
 
 /* Appends to the list that is being written, and repeats its key before a line gets too long. */
 static void add_word(Translation *t, ImportedGroup *g, const char *key, const char *word) {
-        bool continues = g->key && strcmp(g->key, key) == 0 && g->column + 1 + strlen(word) < CONF_LINE_MAX;
+        bool continues = g->key && streq(g->key, key) && g->column + 1 + strlen(word) < CONF_LINE_MAX;
 
         if (continues)
                 plan_write(t->plan, g->path, " %s", word);
@@ -378,7 +377,7 @@ static void add_member(Translation *t, ImportedGroup *g, const LegacyNode *uuid)
 static bool find_source(const char *transport, const char *ip, char ret[static INET6_ADDRSTRLEN]) {
         struct in6_addr address;
 
-        if (strcmp(transport, "vsock") == 0) {
+        if (streq(transport, "vsock")) {
                 unsigned cid = 0;
 
                 if (conf_parse_unsigned(ip, &cid, &(const char *){ NULL }) < 0 || *ip == '0' || cid < 3 ||
@@ -387,7 +386,7 @@ static bool find_source(const char *transport, const char *ip, char ret[static I
                 (void) snprintf(ret, INET6_ADDRSTRLEN, "cid:%s", ip);
                 return true;
         }
-        if (strcmp(transport, "serial") == 0)
+        if (streq(transport, "serial"))
                 return false;
         for (int i = 0; i < 2; i++) {
                 int family = i == 0 ? AF_INET : AF_INET6;
@@ -439,7 +438,7 @@ static void note_missing(Translation *t, const ImportedGroup *g) {
 
         if (!g->has_members)
                 plan_note(t->plan, g->block->line, "group: lists no domain, so it allows nothing");
-        else if (strcmp(transport, "serial") == 0 || strcmp(transport, "vsock") == 0)
+        else if (streq(transport, "serial") || streq(transport, "vsock"))
                 plan_note(t->plan, g->block->line,
                         "group: its domains may now fence each other over %s, whether listed by name or by UUID",
                         transport);
@@ -595,7 +594,7 @@ static void note_dropped(Translation *t) {
 
                 if (t->handled[i] || !t->handled[node->parent])
                         continue;
-                if (strcmp(node->name, LEGACY_NOTE) == 0) {
+                if (streq(node->name, LEGACY_NOTE)) {
                         plan_note(t->plan, node->line, "%s", node->value);
                         continue;
                 }

@@ -86,7 +86,7 @@ static int add_member(Add *a, const char *word, const char *node) {
                 report_change(&m->t, subject, "added to %s", m->group.name);
         }
         const char *before = group_file_node(&m->group, identity_of_word(written));
-        if (!node || (before && strcmp(before, node) == 0))
+        if (!node || (before && streq(before, node)))
                 return 0;
         _cleanup_free_ char *pair = text_format("%s=%s", written, node);
         report_change(&m->t, subject, "node %s", node);
@@ -114,7 +114,7 @@ static int add_key(Membership *m, const char *name) {
 
         if (key_check_name(&m->t, name) < 0)
                 return -ECANCELED;
-        if (strcmp(name, KEY_AMQP) == 0)
+        if (streq(name, KEY_AMQP))
                 return transaction_fail(
                         &m->t, "The key " KEY_AMQP " is for hosts. Create another one for guests");
         if (!key_is_available(name) && (!m->t.dry_run || role_of_process() != ROLE_ALONE))

@@ -67,7 +67,7 @@ static char *order_hosts(AllHosts *a) {
         /* Name= in amqp.conf may differ from the hostname. */
         if (count_local(s) != 1 && health_load_executor(HEALTH_TIMEOUT_USEC, &h) >= 0 && h.executor_answered)
                 for (size_t i = 0; i < s->n; i++)
-                        s->hosts[i].local = strcmp(s->hosts[i].name, h.host) == 0;
+                        s->hosts[i].local = streq(s->hosts[i].name, h.host);
         if (count_local(s) != 1)
                 return text_format(
                         "Cannot tell which of the hosts is this one. Run fence-virtctl doctor, or omit --all-hosts.");

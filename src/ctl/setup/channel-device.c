@@ -63,7 +63,7 @@ int channel_socket_enable(Transaction *t) {
                 _cleanup_free_ char *state = NULL;
 
                 if (command_run(COMMAND("systemctl", steps[i].query, SERIAL_SOCKET_UNIT), &state) &&
-                        strcmp(state, steps[i].state) == 0)
+                        streq(state, steps[i].state))
                         continue;
                 int r = transaction_run(t, COMMAND("systemctl", steps[i].verb, SERIAL_SOCKET_UNIT));
                 if (r < 0)

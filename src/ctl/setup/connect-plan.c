@@ -313,7 +313,7 @@ static char *plan_key(ConnectPlan *p, bool is_elsewhere) {
         for (size_t i = 0; i < p->n; i++) {
                 _cleanup_(bytes_done) Bytes own = facts_key(p->hosts[i].facts);
 
-                if (own.data && key.data && strcmp(own.data, key.data) != 0)
+                if (own.data && key.data && !streq(own.data, key.data))
                         return text_format(COROSYNC_AUTHKEY
                                 " differs on %s and %s, and is never overwritten. Move the unused one away.",
                                 p->hosts[p->key_host].name, p->hosts[i].name);

@@ -204,8 +204,8 @@ static bool is_up(json_object *document, const Node *node) {
                 const char *name = json_object_get_string(json_object_object_get(host, "name")),
                            *state = json_object_get_string(json_object_object_get(host, "state"));
 
-                if (name && state && strcmp(name, node->name) == 0)
-                        return strcmp(state, "up") == 0;
+                if (name && state && streq(name, node->name))
+                        return streq(state, "up");
         }
         return false;
 }

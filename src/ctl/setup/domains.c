@@ -31,7 +31,7 @@ static bool is_local_qemu(const Settings *s, const char *uri) {
         char socket[DAEMON_SOCKET_SIZE];
         DaemonUri daemon;
 
-        if (!daemon_uri_parse(uri, &daemon) || strcmp(daemon.driver, "qemu") != 0)
+        if (!daemon_uri_parse(uri, &daemon) || !streq(daemon.driver, "qemu"))
                 return false;
         /* An engine owns the definitions of its domains. A host that only delegates may have no libvirt. */
         daemon_uri_socket(&daemon, socket);

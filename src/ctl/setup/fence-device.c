@@ -128,6 +128,6 @@ void fence_device_report(Membership *m, bool creates) {
         host_map_device_id(m->group.name, id);
         if (creates)
                 report_creation(m, id, map);
-        if (before && strcmp(before, map) != 0)
+        if (before && !streq(before, map))
                 report_update(m, id, map);
 }

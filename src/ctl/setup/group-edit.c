@@ -24,10 +24,9 @@ static bool has_exactly(const ConfWords *words, const ConfWords *before, const E
 
         for (size_t i = 0; i < before->n; i++)
                 if (&before->list[i] != e->removed &&
-                        (n >= words->n || strcmp(words->list[n++].text, before->list[i].text) != 0))
+                        (n >= words->n || !streq(words->list[n++].text, before->list[i].text)))
                         return false;
-        return e->appended ? words->n == n + 1 && strcmp(words->list[n].text, e->appended) == 0
-                           : words->n == n;
+        return e->appended ? words->n == n + 1 && streq(words->list[n].text, e->appended) : words->n == n;
 }
 
 /* The file says who may fence whom, so the result is verified word by word. */

@@ -40,7 +40,7 @@ static int ask_executor(Transaction *t, HostVerb verb, uint32_t flags, const cha
         unsigned timeout_sec, HostReply *ret) {
         HostCommand command = { .verb = verb, .flags = flags };
 
-        (void) snprintf(command.name, sizeof(command.name), "%s", name);
+        COPY_STRING(command.name, name);
         int r = host_command(&command, timeout_sec, ret);
         if (r < 0)
                 return transaction_fail(t,
@@ -64,15 +64,15 @@ static int power_peer_describe(Transaction *t, const char *name, PowerPeer *ret)
 
                 if (!value)
                         continue;
-                if (strcmp(key, "Name") == 0)
-                        (void) snprintf(p.job.host, sizeof(p.job.host), "%s", value);
-                else if (strcmp(key, "SystemUuid") == 0)
-                        (void) snprintf(p.job.system_uuid, sizeof(p.job.system_uuid), "%s", value);
-                else if (strcmp(key, "Address") == 0 && n_addresses < POWER_ADDRESSES_MAX)
+                if (streq(key, "Name"))
+                        COPY_STRING(p.job.host, value);
+                else if (streq(key, "SystemUuid"))
+                        COPY_STRING(p.job.system_uuid, value);
+                else if (streq(key, "Address") && n_addresses < POWER_ADDRESSES_MAX)
                         (void) snprintf(p.job.addresses[n_addresses++], POWER_NAME_SIZE, "%s", value);
-                else if (strcmp(key, "Boot") == 0)
+                else if (streq(key, "Boot"))
                         p.boot = strtoull(value, NULL, 10);
-                else if (strcmp(key, "TurnUsec") == 0)
+                else if (streq(key, "TurnUsec"))
                         p.turn_usec = strtoull(value, NULL, 10);
         }
         *ret = p;
@@ -291,7 +291,7 @@ static _printf_(1, 2) int refuse_usage(const char *format, ...) {
 }
 
 static bool is_from_input(const char *option) {
-        return strcmp(strchr(option, '='), "=-") == 0;
+        return streq(strchr(option, '='), "=-");
 }
 
 /* No message shows a value, which may be a password. */
@@ -400,7 +400,7 @@ static int write_text(Transaction *t, const char *path, const char *text) {
         _cleanup_free_ char *output = NULL;
         const char *rest = text + (starts_with(text, "[Power]") ? strlen("[Power]") : 0);
 
-        if (!rest[strspn(rest, "\n")] && strcmp(path, POWER_CONF) == 0)
+        if (!rest[strspn(rest, "\n")] && streq(path, POWER_CONF))
                 return unlink(path) < 0 ? transaction_fail(t, "Failed to remove %s: %m", path) : 0;
         int r = text_file_write(path, text, true);
         if (r < 0)
@@ -432,7 +432,7 @@ static int store_power_conf(Transaction *t, const PowerFile *f, const char *text
 static size_t find_index(const PowerConf *c, const char *host, const char *agent) {
         size_t i = 0;
 
-        for (const HostDevice *d; (d = power_conf_find(c, host, i)) && strcmp(d->agent, agent) != 0;)
+        for (const HostDevice *d; (d = power_conf_find(c, host, i)) && !streq(d->agent, agent);)
                 i++;
         return i;
 }
@@ -504,7 +504,7 @@ static int set_device(Transaction *t, const Arguments *a, const PowerFile *f, co
                 return r;
         if (a->flags.test)
                 report_change(t, peer.job.host, "powered off and on");
-        if (strcmp(text, f->text) != 0) {
+        if (!streq(text, f->text)) {
                 r = store_power_conf(t, f, text);
                 if (r < 0)
                         return r;
@@ -529,13 +529,13 @@ static int remove_devices(Transaction *t, const Arguments *a, const PowerFile *f
         for (size_t i = power_conf_count(f->conf, host); i-- > 0;) {
                 const HostDevice *d = power_conf_find(f->conf, host, i);
 
-                if (a->agent[0] && strcmp(d->agent, a->agent) != 0)
+                if (a->agent[0] && !streq(d->agent, a->agent))
                         continue;
                 _cleanup_free_ char *before = text;
                 text = must(power_conf_replace(before, d, ""));
                 report_change(t, host, "removed %s", d->agent);
         }
-        if (strcmp(text, f->text) != 0)
+        if (!streq(text, f->text))
                 return store_power_conf(t, f, text);
         report_state(t, host, "has no such power device in " POWER_CONF);
         return 0;

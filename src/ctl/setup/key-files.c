@@ -12,7 +12,7 @@ int key_check_name(Transaction *t, const char *name) {
         const char *suffix = strrchr(name, '.');
 
         if (wire_target_is_valid(name) && !strpbrk(name, " /") && name[0] != '.' &&
-                !(suffix && (strcmp(suffix, KEY_NEXT) == 0 || strcmp(suffix, ".key") == 0)))
+                !(suffix && (streq(suffix, KEY_NEXT) || streq(suffix, ".key"))))
                 return 0;
         return transaction_fail(t,
                 "Invalid key name \"%s\": use 1 to %d bytes of text, without a space, a slash, a leading dot, "
@@ -39,18 +39,18 @@ bool key_has_file(const char *name, bool next) {
 bool key_is_credential(const char *name) {
         _cleanup_free_ char *marker = text_format(KEY_CREDENTIALS_DIR "/%s.credential", name);
 
-        return exists(strcmp(name, KEY_LEGACY) == 0 ? LEGACY_KEY_PATH : marker);
+        return exists(streq(name, KEY_LEGACY) ? LEGACY_KEY_PATH : marker);
 }
 
 static int refuse_guest_key(const char *path, const char *stem, void *userdata) {
-        return strcmp(stem, KEY_AMQP) == 0 ? 0 : -EEXIST;
+        return streq(stem, KEY_AMQP) ? 0 : -EEXIST;
 }
 
 bool key_is_available(const char *name) {
         if (key_has_file(name, false) || key_has_file(name, true) || key_is_credential(name))
                 return true;
         /* The conditions of fence-virt-keygen.service. */
-        return strcmp(name, "default") == 0 && !key_is_credential(KEY_LEGACY) &&
+        return streq(name, "default") && !key_is_credential(KEY_LEGACY) &&
                conf_each_file(KEYS_DIR, ".key", refuse_guest_key, NULL) >= 0;
 }
 

@@ -29,12 +29,12 @@ typedef struct KeyCommand {
 
 static int add_name(const char *path, const char *stem, void *userdata) {
         const char *suffix = strrchr(stem, '.');
-        _cleanup_free_ char *name = must(strndup(
-                stem, suffix && strcmp(suffix, KEY_NEXT) == 0 ? (size_t) (suffix - stem) : strlen(stem)));
+        _cleanup_free_ char *name = must(
+                strndup(stem, suffix && streq(suffix, KEY_NEXT) ? (size_t) (suffix - stem) : strlen(stem)));
         ConfList *names = userdata;
 
         for (size_t i = 0; i < names->n; i++)
-                if (strcmp(names->words[i], name) == 0)
+                if (streq(names->words[i], name))
                         return 0;
         return conf_list_add(names, name);
 }
@@ -59,7 +59,7 @@ static int find_names(ConfList *names) {
 static char *readable_path(const char *name) {
         if (key_has_file(name, false) || (key_has_file(name, true) && !key_is_credential(name)))
                 return key_path(name, !key_has_file(name, false));
-        return strcmp(name, KEY_LEGACY) == 0 ? must(strdup(LEGACY_KEY_PATH)) : NULL;
+        return streq(name, KEY_LEGACY) ? must(strdup(LEGACY_KEY_PATH)) : NULL;
 }
 
 static void list_key(const char *name, const GroupFiles *groups, json_object *keys, Table *table) {
@@ -133,7 +133,7 @@ static void key_users_done(KeyUsers *users) {
 
 static int add_user(KeyUsers *users, const char *source, bool has_new_key) {
         for (size_t i = 0; i < users->n; i++)
-                if (strcmp(users->list[i].source, source) == 0)
+                if (streq(users->list[i].source, source))
                         return 0;
         if (users->n >= KEY_USERS_MAX)
                 return -E2BIG;
@@ -160,8 +160,7 @@ static int key_users_load(const char *name, KeyUsers *ret) {
                         (const char *const[]){ match, "FENCE_DECISION=allow", "FENCE_DECISION=deny", NULL });
         /* Before it was created, NAME.next was the key that is now the old one. */
         while (r >= 0 && (r = history_previous(history, &record)) > 0 && record.usec + window >= created)
-                r = add_user(
-                        &users, record.source, record.usec >= created && strcmp(record.key_file, name) != 0);
+                r = add_user(&users, record.source, record.usec >= created && !streq(record.key_file, name));
         if (r < 0)
                 return r;
         *ret = TAKE(users, (KeyUsers){});
@@ -221,7 +220,7 @@ static int receive_key(KeyCommand *k, bool next) {
                 return transaction_fail(&k->t,
                         "%s is another key, and is never replaced. To keep it, run the command on this host. Otherwise delete it%s",
                         path,
-                        next || strcmp(k->name, KEY_AMQP) == 0
+                        next || streq(k->name, KEY_AMQP)
                                 ? ""
                                 : ", or give all hosts a new one with key rotate --all-hosts");
         r = transaction_step(&k->t);
@@ -262,7 +261,7 @@ static void advise_copies(Transaction *t, const char *path, bool for_guests) {
 
 static int key_new(KeyCommand *k) {
         _cleanup_free_ char *path = key_path(k->name, false), *quoted = shell_quote(k->name);
-        bool for_guests = strcmp(k->name, KEY_AMQP) != 0;
+        bool for_guests = !streq(k->name, KEY_AMQP);
         bool keeps = role_of_process() == ROLE_ORIGIN && key_has_file(k->name, false) &&
                      (!k->fx2 || key_is_fx2(path) > 0);
 
@@ -295,11 +294,11 @@ static int key_new(KeyCommand *k) {
 static int check_rotatable(KeyCommand *k) {
         _cleanup_free_ char *path = key_path(k->name, false);
 
-        if (strcmp(k->name, KEY_AMQP) == 0)
+        if (streq(k->name, KEY_AMQP))
                 return transaction_fail(&k->t,
                         "Hosts accept only one key for AMQP, so it cannot be rotated. Replace " AMQP_KEY
                         " on all hosts, and reload them");
-        if (strcmp(k->name, KEY_LEGACY) == 0 && key_is_credential(k->name))
+        if (streq(k->name, KEY_LEGACY) && key_is_credential(k->name))
                 return transaction_fail(&k->t,
                         "This is fence_virtd's key. Move it first: install -m 0600 -o " EXEC_USER
                         " " LEGACY_KEY_PATH " " KEYS_DIR " && rm " LEGACY_KEY_PATH

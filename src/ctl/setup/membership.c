@@ -178,7 +178,7 @@ int membership_store(Membership *m) {
                                 m->group.name, m->group.path);
                 r = group_store_delete(&m->t, m->group.path);
                 report_change(&m->t, m->group.name, "%s deleted", m->group.path);
-        } else if (!is_empty(m) && (!m->old || strcmp(m->old->text, m->group.text) != 0))
+        } else if (!is_empty(m) && (!m->old || !streq(m->old->text, m->group.text)))
                 r = group_store_write(&m->t, m->group.path, m->old ? m->old->text : NULL, m->group.text);
         return r < 0 ? r : transaction_check(&m->t);
 }
@@ -224,11 +224,11 @@ static void report_health(Membership *m) {
                 return;
         }
         for (size_t i = 0; i < h.n_members; i++)
-                if (strcmp(h.members[i].group, m->group.name) == 0 && h.members[i].fenceable == HEALTH_NO)
+                if (streq(h.members[i].group, m->group.name) && h.members[i].fenceable == HEALTH_NO)
                         report_warning(&m->t, "%s cannot be fenced now: %s", h.members[i].name,
                                 h.members[i].reason);
         for (size_t i = 0; i < h.problems.n; i++)
-                if (strcmp(h.problems.list[i]->id, "groups-differ") == 0)
+                if (streq(h.problems.list[i]->id, "groups-differ"))
                         report_warning(&m->t, "%s. %s", h.problems.list[i]->summary,
                                 role_of_process() == ROLE_ALONE
                                         ? "Run the same command with --all-hosts, or on each host."

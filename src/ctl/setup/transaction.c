@@ -18,7 +18,7 @@ Role role_of_process(void) {
 
         if (!role)
                 return ROLE_ALONE;
-        return strcmp(role, "peer") == 0 ? ROLE_PEER : ROLE_ORIGIN;
+        return streq(role, "peer") ? ROLE_PEER : ROLE_ORIGIN;
 }
 
 int transaction_fail(Transaction *t, const char *format, ...) {
@@ -98,7 +98,7 @@ int transaction_reload(Transaction *t, bool start) {
 
         /* An executor that is starting may have read the old files, and cannot be reloaded yet. */
         if (!command_run(COMMAND("systemctl", "is-active", EXECUTOR_UNIT), &state) &&
-                (start || strcmp(state, "activating") == 0))
+                (start || streq(state, "activating")))
                 r = transaction_run(t, COMMAND("systemctl", "start", EXECUTOR_UNIT));
         return r < 0 ? r : transaction_run(t, COMMAND("systemctl", "try-reload-or-restart", EXECUTOR_UNIT));
 }
@@ -171,7 +171,7 @@ static char *join_subject(const Transaction *t, size_t first) {
         char *joined = NULL;
 
         for (size_t i = 0; i < t->n_lines; i++) {
-                if (strcmp(t->lines[i].subject, t->lines[first].subject) != 0)
+                if (!streq(t->lines[i].subject, t->lines[first].subject))
                         continue;
                 if (i < first)
                         return NULL;

@@ -106,7 +106,7 @@ static bool take_field(HeaderReader *reader, HeaderFields *fields) {
 }
 
 static bool field_is(const HeaderFields *fields, HeaderField code, const char *text) {
-        return fields->texts[code] && strcmp(fields->texts[code], text) == 0;
+        return fields->texts[code] && streq(fields->texts[code], text);
 }
 
 size_t bus_header_message_size(const uint8_t header[static BUS_HEADER_SIZE], size_t max) {

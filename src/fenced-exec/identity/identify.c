@@ -17,8 +17,8 @@ void port_cache_done(PortCache *p) {
 
 static void port_set(Port *port, const char *name, const char *uuid) {
         *port = (Port){};
-        (void) snprintf(port->name, sizeof(port->name), "%s", name);
-        (void) snprintf(port->uuid, sizeof(port->uuid), "%s", uuid);
+        COPY_STRING(port->name, name);
+        COPY_STRING(port->uuid, uuid);
 }
 
 void port_cache_replace(PortCache *p, const WorkerRecord *records, size_t n) {
@@ -35,7 +35,7 @@ void port_cache_replace(PortCache *p, const WorkerRecord *records, size_t n) {
 
 static Port *port_cache_entry(const PortCache *p, const char *name) {
         for (size_t i = 0; i < p->n; i++)
-                if (strcmp(p->entries[i].name, name) == 0)
+                if (streq(p->entries[i].name, name))
                         return p->entries + i;
         return NULL;
 }
@@ -104,7 +104,7 @@ static void start_scan(PortScan *s) {
 static void port_scan_learn(PortScan *s, const char *port, const char *uuid) {
         const char *before = port_cache_find(&s->ports, port);
 
-        if (!before || strcmp(before, uuid) != 0)
+        if (!before || !streq(before, uuid))
                 start_scan(s);
         port_cache_learn(&s->ports, port, uuid);
 }
@@ -188,8 +188,8 @@ static void on_domain(const QueryResult *result, void *userdata) {
                 if (i->format == FORMAT_VSOCK)
                         port_cache_learn(&i->all->cids, requester->source, requester->uuid);
                 else
-                        (void) snprintf(requester->source, sizeof(requester->source), "%s",
-                                requester->name[0] ? requester->name : requester->uuid);
+                        COPY_STRING(
+                                requester->source, requester->name[0] ? requester->name : requester->uuid);
         }
         i->done(found || !i->domain_required ? NULL : handle_unidentified(i, result, last_error),
                 i->userdata);
@@ -205,7 +205,7 @@ static bool is_clean(const char *name, void *userdata) {
         const QueryResult *result = userdata;
 
         for (size_t k = 0; k < result->n_records; k++)
-                if (strcmp(result->records[k].port, name) == 0)
+                if (streq(result->records[k].port, name))
                         return true;
         return false;
 }
@@ -236,7 +236,7 @@ static void on_port(const QueryResult *result, void *userdata) {
         port_scan_learn(&i->all->ports, i->port.name, domain->uuid);
         const char *filter = check_spoofing(i, &copy);
         if (filter) {
-                (void) snprintf(requester->filter, sizeof(requester->filter), "%s", filter);
+                COPY_STRING(requester->filter, filter);
                 memcpy(requester->likely_uuid, domain->uuid, sizeof(requester->likely_uuid));
         } else
                 requester_set_domain(requester, domain->name, domain->uuid, domain->labels);
@@ -298,7 +298,7 @@ static bool is_same_process(const Identify *i, int fd) {
         if (peer_process_from_socket(fd, &now) < 0)
                 return false;
         safe_close(now.pidfd);
-        return now.pid == i->process.pid && strcmp(now.path, i->process.path) == 0 &&
+        return now.pid == i->process.pid && streq(now.path, i->process.path) &&
                peer_process_is_alive(i->process.pidfd) == 1;
 }
 

@@ -72,7 +72,7 @@ static int load_key(const char *path, const char *name, const KeyringLoad *load,
 
         if (fd < 0 || fstat(fd, &st) < 0)
                 return conf_refuse(load->error, path, 0, "%s", auth_key_error_hint(errno));
-        if (load->credentials && strcmp(name, KEYRING_LEGACY) == 0 && stands_for_no_key(fd))
+        if (load->credentials && streq(name, KEYRING_LEGACY) && stands_for_no_key(fd))
                 return 1;
         if (st.st_uid != 0 && st.st_uid != geteuid())
                 return conf_refuse(load->error, path, 0,
@@ -115,13 +115,13 @@ static int compare_with_ring(const KeyringKey *key, const char *path, const Keyr
                                 "the key %s has the same secret, but only one of the two is for FX2 only; "
                                 "make a new one with fence-virt-keygen --fx2",
                                 other->file);
-                if (strcmp(other->file, key->file) == 0 && same_bytes)
+                if (streq(other->file, key->file) && same_bytes)
                         return 1;
-                if (strcmp(other->file, key->file) == 0)
+                if (streq(other->file, key->file))
                         return conf_refuse(load->error, path, 0,
                                 "another key already has the name %s; rename one of the two", key->file);
-                known = known || strcmp(other->name, key->name) == 0;
-                n_names += i == 0 || strcmp(other->name, k->keys[i - 1].name) != 0;
+                known = known || streq(other->name, key->name);
+                n_names += i == 0 || !streq(other->name, k->keys[i - 1].name);
         }
         if (!known && n_names >= KEYRING_MAX)
                 return conf_refuse(
@@ -152,7 +152,7 @@ static int add_key(const char *path, const char *file, const KeyringLoad *load) 
 
 static int add_file(const char *path, const char *file, void *userdata) {
         const KeyringLoad *load = userdata;
-        bool distrusted = load->distrusts_legacy && load->credentials && strcmp(file, KEYRING_LEGACY) == 0;
+        bool distrusted = load->distrusts_legacy && load->credentials && streq(file, KEYRING_LEGACY);
 
         int r = distrusted ? -EBADMSG : add_key(path, file, load);
         if (r != -EBADMSG || !load->bad)
@@ -214,7 +214,7 @@ int keyring_load(const char *keys_dir, const char *credentials_dir, Keyring **re
 
 static KeyringKey *find_file(Keyring *k, const char *file) {
         for (size_t i = 0; i < k->n; i++)
-                if (strcmp(k->keys[i].file, file) == 0)
+                if (streq(k->keys[i].file, file))
                         return k->keys + i;
         return NULL;
 }
@@ -296,7 +296,7 @@ size_t keyring_size(const Keyring *k) {
 
 const AuthKey *keyring_get(const Keyring *k, const char *name) {
         for (size_t i = 0; i < k->n; i++)
-                if (strcmp(k->keys[i].name, name) == 0)
+                if (streq(k->keys[i].name, name))
                         return k->keys[i].auth;
         return NULL;
 }
@@ -310,7 +310,7 @@ const char *keyring_names(const Keyring *k, char *buffer, size_t size) {
 
         (void) snprintf(buffer, size, "none");
         for (size_t i = 0; i < k->n && used < size; i++)
-                if (i == 0 || strcmp(k->keys[i].name, k->keys[i - 1].name) != 0)
+                if (i == 0 || !streq(k->keys[i].name, k->keys[i - 1].name))
                         used += (size_t) snprintf(
                                 buffer + used, size - used, "%s%s", i > 0 ? " " : "", k->keys[i].name);
         return buffer;

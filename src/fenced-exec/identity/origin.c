@@ -192,11 +192,11 @@ int origin_read(sd_bus_message *m, int fd, Origin *ret) {
         if (family == AF_INET6)
                 family = AF_INET;
         for (size_t i = 0; i < ELEMENTSOF(transports); i++) {
-                if (strcmp(transports[i].name, input.transport) != 0 || type != transports[i].type ||
+                if (!streq(transports[i].name, input.transport) || type != transports[i].type ||
                         family != transports[i].family)
                         continue;
                 o.format = transports[i].format;
-                (void) snprintf(o.requester.transport, sizeof(o.requester.transport), "%s", input.transport);
+                COPY_STRING(o.requester.transport, input.transport);
                 r = ask_kernel(fd, &input, &o);
                 if (r < 0)
                         return r;

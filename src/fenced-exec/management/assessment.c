@@ -34,7 +34,7 @@ static void apply_probe(Lookup *found, const WorkerEvent *probe) {
                                                           : LOOKUP_UNREACHABLE;
         found->power = found->kind == LOOKUP_FOUND ? (PowerState) probe->power : POWER_UNKNOWN;
         found->migration = probe->migration;
-        found->saved = strcmp(probe->proof, WORKER_SAVED) == 0;
+        found->saved = streq(probe->proof, WORKER_SAVED);
 }
 
 static void look_up(TargetLookup *lookup, size_t i) {
@@ -143,16 +143,16 @@ static Answer judge_execution(
                 return because(a, ANSWER_NO, "denied-by-peer", "", part->backend->address);
         if (run->prediction == PREDICT_STOPS && part->read_only[0])
                 return because(a, ANSWER_NO, "read-only", part->backend->address, part->read_only);
-        if (d && d->probe && strcmp(d->probe->proof, WORKER_UNFENCEABLE) == 0)
+        if (d && d->probe && streq(d->probe->proof, WORKER_UNFENCEABLE))
                 return because(a, ANSWER_NO, "off-untrusted", "", d->probe->message);
         if (d && d->probe && d->probe->state == WORKER_STATE_SHUTOFF && d->probe->power == POWER_ON &&
                 !survey_is_remote(part))
                 return because(a, ANSWER_NO, "stray-process", "", d->probe->message);
-        if (d && d->probe && strcmp(d->probe->proof, WORKER_MIGRATING) == 0)
+        if (d && d->probe && streq(d->probe->proof, WORKER_MIGRATING))
                 return because(a, ANSWER_NO, "migrating", "", d->probe->message);
         if (run->prediction == PREDICT_STOPS)
                 return ANSWER_YES;
-        if (d && d->probe && strcmp(d->probe->proof, WORKER_OFF_UNTRUSTED) == 0)
+        if (d && d->probe && streq(d->probe->proof, WORKER_OFF_UNTRUSTED))
                 return because(a, ANSWER_NO, "off-untrusted", "", d->probe->message);
         for (part = lookup->survey->parts; hosts && part < lookup->survey->parts + lookup->survey->n; part++)
                 if (part->state == SURVEY_DOWN &&
@@ -226,7 +226,7 @@ static const char *state_of(const TargetLookup *lookup, const DryRun *run) {
                         return "on";
         if (run->prediction == PREDICT_NOT_FOUND)
                 return "absent";
-        if (d && d->probe && strcmp(d->probe->proof, WORKER_OFF_UNTRUSTED) == 0)
+        if (d && d->probe && streq(d->probe->proof, WORKER_OFF_UNTRUSTED))
                 return "unknown";
         return prediction_is_success(run->prediction) ? "off" : "unknown";
 }
@@ -247,7 +247,7 @@ Assessment assess(const Survey *s, const Hosts *hosts, const char *target) {
         }
         a.state = state_of(&lookup, &run);
         a.now = a.if_crashed = judge(&lookup, hosts, &run, &a);
-        if (strcmp(a.cause, "ungated") == 0)
+        if (streq(a.cause, "ungated"))
                 a.state = "unknown";
         if (a.now == ANSWER_YES && lookup.lookups[run.index].power == POWER_ON)
                 a.if_crashed = judge_crash(&lookup, hosts, run.index, &a);

@@ -49,7 +49,7 @@ static void put_strings(HealthReply *h, char container, const char *signature, c
         for (size_t i = 0; signature[i] && h->error >= 0; i++) {
                 char text[1024];
 
-                (void) snprintf(text, sizeof(text), "%s", values[i]);
+                COPY_STRING(text, values[i]);
                 utf8_make_printable(text, strlen(text));
                 h->error = sd_bus_message_append_basic(h->message, 's', text);
         }
@@ -200,14 +200,14 @@ static bool group_differs_on(const HealthReply *h, const char *group, const Back
                 return false;
         const GroupDigest *theirs = group_digests_find(peer.groups, group);
         for (size_t i = 0; i < policy_n_groups(h->survey->policy); i++)
-                if (strcmp(h->groups[i].name, group) == 0)
+                if (streq(h->groups[i].name, group))
                         return !theirs || theirs->digest != h->groups[i].digest;
         return false;
 }
 
 static Assessment assess_target(const HealthReply *h, const MemberTarget *t) {
         Assessment a = assess(h->survey, *h->executor->hosts, t->text);
-        const char *name = strcmp(a.cause, "absent") == 0 && wire_is_uuid(t->text)
+        const char *name = streq(a.cause, "absent") && wire_is_uuid(t->text)
                                    ? policy_name_reading(h->survey->policy, t->group, t->text)
                                    : NULL;
 
@@ -230,12 +230,11 @@ static void put_member(HealthReply *h, const MemberTarget *t) {
                 a.cause = "group-differs";
                 a.detail[0] = '\0';
         }
-        Suggestion nearest =
-                !is_label && strcmp(a.cause, "absent") == 0 ? suggest(h, t->text) : (Suggestion){};
+        Suggestion nearest = !is_label && streq(a.cause, "absent") ? suggest(h, t->text) : (Suggestion){};
         put_strings(h, 'r', "sssssssssss",
                 (const char *const[]){ t->group, a.name[0] ? a.name : t->text, a.uuid, host_of(h, a.backend),
                         a.state, answers[a.now], answers[a.if_crashed], answers[a.if_host_dies], a.cause,
-                        a.detail, strcmp(nearest.name, t->text) != 0 ? nearest.name : "" });
+                        a.detail, !streq(nearest.name, t->text) ? nearest.name : "" });
 }
 
 /* Findings */
@@ -445,7 +444,7 @@ int health_reply_new(
         if (!h->groups || !h->never_matched)
                 return -ENOMEM;
         if (node)
-                (void) snprintf(h->host, sizeof(h->host), "%s", node);
+                COPY_STRING(h->host, node);
         else
                 (void) gethostname(h->host, sizeof(h->host) - 1);
         h->error = sd_bus_message_new_method_return(call, &h->message);

@@ -194,7 +194,7 @@ static int take_names(char *const *names, Nodes *ret, ConfError *ret_error) {
                                 "takes up to %d names of up to %zu characters", NODES_MAX,
                                 sizeof(n->name) - 1);
                 n->id = node_number(names[i]);
-                (void) snprintf(n->name, sizeof(n->name), "%s", names[i]);
+                COPY_STRING(n->name, names[i]);
                 for (size_t k = 0; k < ret->n; k++)
                         if (ret->list[k].id == n->id)
                                 return conf_refuse(ret_error, cluster_amqp.nodes, 0,
@@ -216,7 +216,7 @@ static int make_key(const AuthKey *key, const Nodes *nodes, AuthKey **ret) {
         uint8_t secret[64];
 
         for (size_t i = 0; i < nodes->n; i++)
-                (void) snprintf(names[i], sizeof(names[i]), "%s", nodes->list[i].name);
+                COPY_STRING(names[i], nodes->list[i].name);
         auth_peer_mac(key, names, sizeof(names), secret);
         int r = auth_key_new(secret, sizeof(secret), ret, &(unsigned){ 0 });
         explicit_bzero(secret, sizeof(secret));

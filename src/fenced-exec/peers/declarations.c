@@ -59,7 +59,7 @@ int own_declaration_want(OwnDeclaration *own, const Declaration *wanted) {
 
         if (r < 0)
                 return r;
-        if (own->wanted_text && strcmp(text, own->wanted_text) == 0)
+        if (own->wanted_text && streq(text, own->wanted_text))
                 return 0;
         r = own_declaration_hold(own, wanted);
         if (r < 0)
@@ -185,7 +185,7 @@ static bool covers_uuid(const Declaration *declaration, uint32_t node, const Pol
                 const KnownDomain *known = &inventory->list[i];
                 const PolicyDomain domain = policy_domain_of(known);
 
-                if (strcasecmp(known->uuid, uuid) != 0)
+                if (!uuid_equal(known->uuid, uuid))
                         continue;
                 if (declaration_covers(declaration, policy, uuid, known->name))
                         covered = true;

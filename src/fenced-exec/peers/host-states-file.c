@@ -106,9 +106,7 @@ static bool parse_power(char *line, PeerPower *ret) {
 
 int host_states_parse(char *text, HostStates *ret) {
         const char *header = strsep(&text, "\n");
-        size_t n_fields = strcmp(header, HEADER) == 0     ? N_FIELDS
-                          : strcmp(header, HEADER_1) == 0 ? N_FIELDS_1
-                                                          : 0;
+        size_t n_fields = streq(header, HEADER) ? N_FIELDS : streq(header, HEADER_1) ? N_FIELDS_1 : 0;
         HostStates s = {};
         HostState h;
 
@@ -117,7 +115,7 @@ int host_states_parse(char *text, HostStates *ret) {
         s.own = h.record;
         s.is_new = h.awaits_report;
         s.records_lost = h.fenced_unknown;
-        while (!text || strcmp(text, TRAILER) != 0) {
+        while (!text || !streq(text, TRAILER)) {
                 if (!parse_host(strsep(&text, "\n"), n_fields, &h) || host_states_find(&s, h.record.node) ||
                         !host_states_add(&s, h.record.node))
                         return -EBADMSG;

@@ -211,7 +211,7 @@ static Peer *find_by_name(const Hosts *hosts, const char *name) {
         uint32_t node = nodes_find(&hosts->cluster->nodes, name);
 
         for (size_t i = 0; node == 0 && i < hosts->states.n; i++)
-                if (strcmp(hosts->states.peers[i].name, name) == 0 ||
+                if (streq(hosts->states.peers[i].name, name) ||
                         hosts->states.peers[i].record.node == node_id_parse(name))
                         node = hosts->states.peers[i].record.node;
         return hosts_find(hosts, node);

@@ -66,7 +66,7 @@ void hosts_gate_configure(Hosts *hosts) {
         hosts_changed(hosts);
         /* The hook sees only the local QEMU driver. */
         for (char **uri = hosts->dispatcher->rules.settings->uris; *uri; uri++)
-                if (!daemon_uri_parse(*uri, &u) || strcmp(u.driver, "qemu") != 0)
+                if (!daemon_uri_parse(*uri, &u) || !streq(u.driver, "qemu"))
                         hosts->can_gate = false;
 }
 
@@ -135,16 +135,15 @@ static void update_reason(Hosts *hosts, bool final) {
                 if (!peer_state(hosts->peers[i])->acked && !peer_backend(hosts->peers[i])->off)
                         missing = peer_backend(hosts->peers[i]);
         if (final)
-                (void) snprintf(reason, sizeof(reason), "this host has announced its shutdown; reboot it");
+                COPY_STRING(reason, "this host has announced its shutdown; reboot it");
         else if (hosts->states.own.evidence == EVIDENCE_MAINTENANCE)
-                (void) snprintf(
-                        reason, sizeof(reason), "this host is in maintenance until it rejoins the cluster");
+                COPY_STRING(reason, "this host is in maintenance until it rejoins the cluster");
         else if (!hosts_own_epoch_is_stored(hosts))
                 (void) snprintf(reason, sizeof(reason),
                         "waiting for a write to %s. If this lasts, check its storage",
                         hosts->paths->state_dir);
         else if (hosts->admitted_usec > 0)
-                (void) snprintf(reason, sizeof(reason), "waiting for fence-virt-gate.service to open it");
+                COPY_STRING(reason, "waiting for fence-virt-gate.service to open it");
         else if (!missing || !hosts->link || hosts->cluster->nodes.n == 0)
                 (void) snprintf(reason, sizeof(reason),
                         "the cluster configuration is missing or invalid. If this host has left the cluster, run: systemctl disable --now %s",
@@ -156,7 +155,7 @@ static void update_reason(Hosts *hosts, bool final) {
                         hosts->paths->outage && hosts->ring == 0 ? "Make sure that corosync runs here. "
                                                                  : "",
                         missing->remedy);
-        if (strcmp(reason, hosts->gate_reason) == 0)
+        if (streq(reason, hosts->gate_reason))
                 return;
         memcpy(hosts->gate_reason, reason, sizeof(reason));
         log_notice("The start gate is closed: %s", reason);

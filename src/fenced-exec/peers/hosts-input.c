@@ -98,7 +98,7 @@ static void hosts_identify(Peer *p, const HostId *id) {
         const MachineText machine = machine_text(id);
         Hosts *hosts = p->hosts;
 
-        if (p->declaration.text && strcmp(p->declaration.declaration.machine, machine.text) != 0) {
+        if (p->declaration.text && !streq(p->declaration.declaration.machine, machine.text)) {
                 peer_declaration_drop(&p->declaration, peer_state(p));
                 hosts->store.copies_due = true;
         }

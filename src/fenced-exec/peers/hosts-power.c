@@ -54,8 +54,8 @@ static void set_addresses(const Peer *p, PowerJob *job) {
 PowerJob peer_power_job(const Peer *p) {
         PowerJob job = { .kind = POWER_JOB_READ };
 
-        (void) snprintf(job.host, sizeof(job.host), "%s", peer_state(p)->name);
-        (void) snprintf(job.system_uuid, sizeof(job.system_uuid), "%s", peer_system_uuid(p));
+        COPY_STRING(job.host, peer_state(p)->name);
+        COPY_STRING(job.system_uuid, peer_system_uuid(p));
         set_addresses(p, &job);
         return job;
 }
@@ -105,14 +105,14 @@ static bool judge_device(PeerDevice *device) {
                 memcpy(device->agent, device->reply.agent, sizeof(device->agent));
         } else if (!device->exists && (is_first || state_of(device)->verified != 0)) {
                 device->exists = true;
-                (void) snprintf(device->agent, sizeof(device->agent), "fenced-power");
+                COPY_STRING(device->agent, "fenced-power");
         }
         if (device->exists)
                 describe_problem(device, problem, sizeof(problem));
         device->state = is_disabled(state_of(device), device->reply.digest) ? DEVICE_STATE_DISABLED
                         : has_passed_check(device)                          ? DEVICE_STATE_WORKING
                                                                             : DEVICE_STATE_FAILING;
-        if (problem[0] && strcmp(problem, device->problem) != 0)
+        if (problem[0] && !streq(problem, device->problem))
                 log_warning("Warning: the power device %s of %s does not work: %s.", device->agent,
                         peer_state(device->peer)->name, problem);
         else if (!problem[0] && device->problem[0] && device->exists)
@@ -329,8 +329,8 @@ static bool has_declared(const HostState *h) {
 static void check_devices(Peer *p, uint64_t now_usec) {
         if (!has_declared(peer_state(p)))
                 return;
-        if (strcmp(p->checked_uuid, peer_system_uuid(p)) != 0) {
-                (void) snprintf(p->checked_uuid, sizeof(p->checked_uuid), "%s", peer_system_uuid(p));
+        if (!streq(p->checked_uuid, peer_system_uuid(p))) {
+                COPY_STRING(p->checked_uuid, peer_system_uuid(p));
                 peer_check_devices(p);
         }
         for (PeerDevice *device = p->devices; device < p->devices + POWER_DEVICES_MAX; device++) {

@@ -71,8 +71,7 @@ static int write_declaration(const HostsPaths *paths, const char *text) {
 
 static bool has_copy(const HostsPaths *paths, const DiskJob *job, const char *path) {
         for (size_t i = 0; i < job->n_copies; i++)
-                if (job->copies[i].text &&
-                        strcmp(declaration_path(paths, job->copies[i].node).text, path) == 0)
+                if (job->copies[i].text && streq(declaration_path(paths, job->copies[i].node).text, path))
                         return true;
         return false;
 }
@@ -172,7 +171,7 @@ void hosts_save(Hosts *hosts) {
         _cleanup_free_ char *text = NULL;
         int r = host_states_format(&hosts->states, &text);
 
-        if (r >= 0 && hosts->saved && strcmp(text, hosts->saved) == 0)
+        if (r >= 0 && hosts->saved && streq(text, hosts->saved))
                 return;
         if (r < 0 || text_file_write(runtime.text, text, false) < 0)
                 (void) unlink(runtime.text);

@@ -231,7 +231,7 @@ static void set_remedy(const Peer *p, const HostState *h) {
         else
                 (void) snprintf(word, sizeof(word), "%u", h->record.node);
         if (!h->connected && h->membership == MEMBERSHIP_PRESENT && !h->voting_only)
-                (void) snprintf(b->remedy, sizeof(b->remedy),
+                COPY_STRING(b->remedy,
                         "Run there: systemctl restart fence-virt-cluster.socket (or, if it only votes, add it to VotingOnly=)");
         else if (h->connected)
                 (void) snprintf(b->remedy, sizeof(b->remedy),
@@ -271,7 +271,7 @@ static void set_warning(Peer *p, const HostState *h) {
                 (void) snprintf(text, sizeof(text),
                         "fencing %s does not prove a power cut: %s; see fenced-outage(8)", h->name,
                         p->rejection);
-        if (text[0] && strcmp(text, p->warning) != 0)
+        if (text[0] && !streq(text, p->warning))
                 log_warning("Warning: %s.", text);
         memcpy(p->warning, text, sizeof(text));
 }

@@ -54,7 +54,7 @@ static int on_unit_directory(sd_event_source *s, const struct inotify_event *eve
         Hosts *hosts = userdata;
         Path link = path_join(hosts->paths->enabled, "");
 
-        if (event->len > 0 && strcmp(event->name, basename(dirname(link.text))) == 0)
+        if (event->len > 0 && streq(event->name, basename(dirname(link.text))))
                 watch_link(hosts);
         return on_file(s, event, userdata);
 }
@@ -63,9 +63,8 @@ static int on_hook_file(sd_event_source *s, const struct inotify_event *event, v
         const Hosts *hosts = userdata;
         Path report = path_join(hosts->paths->hook, "");
 
-        return event->len == 0 || strcmp(event->name, basename(report.text)) == 0
-                       ? on_file(s, event, userdata)
-                       : 0;
+        return event->len == 0 || streq(event->name, basename(report.text)) ? on_file(s, event, userdata)
+                                                                            : 0;
 }
 
 static void watch_gate(Hosts *hosts) {

@@ -99,7 +99,7 @@ static void send_list(InboundRequest *inbound, const WorkerRecord *listed, size_
                         &(PolicyDomain){ listed[i].name, listed[i].uuid, list_labels_of(listed, n, i) });
         }
         peer_write_list(inbound->peer, &inbound->call, records, n);
-        (void) snprintf(event.message, sizeof(event.message), "%s", message);
+        COPY_STRING(event.message, message);
         peer_write_result(inbound->peer, &inbound->call, &event,
                 inbound->survey ? inbound->owner->dispatcher->rules.policy : NULL);
 }
@@ -191,10 +191,10 @@ static WorkerEvent event_of(const RequestResult *result) {
         if (result->reply == REPLY_SUCCESS)
                 event.result =
                         result->request->action == ACTION_ON ? WORKER_ALREADY_ON : WORKER_ALREADY_FENCED;
-        (void) snprintf(event.message, sizeof(event.message), "%s",
-                result->reason                  ? result->reason
-                : result->reply == REPLY_DENIED ? "the groups of this host do not allow it"
-                                                : "request refused; see the journal there");
+        COPY_STRING(event.message, result->reason ? result->reason
+                                   : result->reply == REPLY_DENIED
+                                           ? "the groups of this host do not allow it"
+                                           : "request refused; see the journal there");
         return event;
 }
 

@@ -78,7 +78,7 @@ int inventory_load(Inventory *inventory, const char *path) {
 
                 if (!rest)
                         return versioned || *line ? -EBADMSG : 0;
-                if (versioned && strncmp(line, TRAILER, strlen(TRAILER)) == 0)
+                if (versioned && starts_with(line, TRAILER))
                         return *rest ? -EBADMSG : load_trailer(inventory, line + strlen(TRAILER));
                 r = load_entry(inventory, line, versioned);
         }

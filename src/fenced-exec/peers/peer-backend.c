@@ -301,7 +301,7 @@ static int submit_task(Backend *b, const TaskRequest *request, Task **ret) {
                         .labels = request->labels,
                         .lock_start = request->lock_start } };
         if (request->target)
-                (void) snprintf(t->query.target, sizeof(t->query.target), "%s", request->target);
+                COPY_STRING(t->query.target, request->target);
         int r = random_bytes(&t->number, sizeof(t->number));
         if (r < 0)
                 return r;
@@ -496,8 +496,7 @@ void peer_backend_disconnect(PeerBackend *peer) {
 
 void peer_backend_set_error(PeerBackend *peer, const char *last_error) {
         if (peer->backend.type == &peer_type)
-                (void) snprintf(
-                        peer->backend.last_error, sizeof(peer->backend.last_error), "%s", last_error);
+                COPY_STRING(peer->backend.last_error, last_error);
 }
 
 static void answer_down(PeerBackend *peer, PeerTask *t) {

@@ -111,7 +111,7 @@ static void take_lock(StartPermission *p) {
 
 static void add_uuid(LockSet *set, const char *uuid) {
         for (size_t i = 0; i < set->n; i++)
-                if (strcasecmp(set->uuids[i], uuid) == 0)
+                if (uuid_equal(set->uuids[i], uuid))
                         return;
         if (set->n < ELEMENTSOF(set->uuids) && wire_is_uuid(uuid))
                 memcpy(set->uuids[set->n++], uuid, sizeof(set->uuids[0]));
@@ -134,7 +134,7 @@ static void on_answer(Task *t, const WorkerEvent *event, const WorkerRecord *rec
                 return;
         }
         /* That host would refuse the lock, and each attempt would lock the domain out of all others. */
-        if (event->result == WORKER_FOUND && strcmp(event->proof, WORKER_SAVED) == 0) {
+        if (event->result == WORKER_FOUND && streq(event->proof, WORKER_SAVED)) {
                 ellipsize(p->text, sizeof(p->text),
                         "it is saved on %s. Start it there, or run there: virsh managedsave-remove %s",
                         t->backend->address, event->uuid);
@@ -171,9 +171,9 @@ static void permission_begin(StartPermission *p, const Hosts *hosts, const char 
         p->dispatcher = dispatcher;
         p->hosts = hosts;
         p->error = EAGAIN;
-        (void) snprintf(p->domain, sizeof(p->domain), "%s", domain);
+        COPY_STRING(p->domain, domain);
         memcpy(p->request.uuid, domain, WIRE_UUID_SIZE);
-        (void) snprintf(p->request.name, sizeof(p->request.name), "%s", domain + WIRE_UUID_SIZE + 1);
+        COPY_STRING(p->request.name, domain + WIRE_UUID_SIZE + 1);
         p->set = inventory_lock_set(&dispatcher->inventory, &p->request);
         for (size_t i = 0; where && i < where->n; i++) {
                 Backend *peer = where->list[i];
@@ -198,7 +198,7 @@ int start_permission_poll(Hosts *hosts, const char *domain, FILE *reply) {
         StartPermission *p = hosts->start_permission;
         if (!p)
                 return ENOMEM;
-        if (strcmp(p->domain, domain) != 0 ||
+        if (!streq(p->domain, domain) ||
                 (p->error != EAGAIN && now_monotonic() > p->decided_usec + KEEP_USEC))
                 permission_begin(p, hosts, domain);
         int error = p->error;

@@ -66,7 +66,7 @@ static bool is_pcie(StorageSearch *s, const char *disk, const char *directory, c
         if (r < 0)
                 return search_fail_errno(s, r);
         (void) snprintf(kind, sizeof(kind), "NVMe over %s", transport);
-        return strcmp(transport, "pcie") == 0 || search_fail_shared(s, disk, kind);
+        return streq(transport, "pcie") || search_fail_shared(s, disk, kind);
 }
 
 /* An NVMe namespace is either below its controller, or next to links to all of its controllers. */
@@ -199,11 +199,11 @@ static int has_name(const StorageSearch *s, const char *device, const char *name
         char *rest, *line;
         int r;
 
-        if (strcmp(device, name) == 0)
+        if (streq(device, name))
                 return 1;
         if (strncmp(name, "mapper/", 7) == 0 &&
                 search_read(s, &mapped, "sys/class/block/%s/dm/name", device) == 0 &&
-                strcmp(mapped, name + 7) == 0)
+                streq(mapped, name + 7))
                 return 1;
         r = search_read(s, &number, "sys/class/block/%s/dev", device);
         if (r == 0)
@@ -212,7 +212,7 @@ static int has_name(const StorageSearch *s, const char *device, const char *name
                 return r == -ENOENT ? 0 : r;
         rest = record;
         while ((line = strsep(&rest, "\n")))
-                if (strncmp(line, "S:", 2) == 0 && strcmp(line + 2, name) == 0)
+                if (strncmp(line, "S:", 2) == 0 && streq(line + 2, name))
                         return 1;
         return 0;
 }
@@ -272,11 +272,11 @@ static bool can_hold_pool(const StorageSearch *s, const char *name) {
         _cleanup_free_ char *partition = NULL, *size = NULL;
 
         for (size_t i = 0; i < ELEMENTSOF(others); i++)
-                if (strncmp(name, others[i], strlen(others[i])) == 0)
+                if (starts_with(name, others[i]))
                         return false;
         if (search_read(s, &partition, "sys/class/block/%s/partition", name) == 0)
                 return false;
-        return search_read(s, &size, "sys/class/block/%s/size", name) < 0 || strcmp(size, "0") != 0;
+        return search_read(s, &size, "sys/class/block/%s/size", name) < 0 || !streq(size, "0");
 }
 
 /* Only the privileged ZFS tools can list a pool's devices, so every disk must be local. */

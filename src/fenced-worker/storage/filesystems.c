@@ -66,7 +66,7 @@ static const FileSystemType types[] = {
 
 static const FileSystemType *find_type(const Mount *m) {
         for (size_t i = 0; i < ELEMENTSOF(types); i++)
-                if (strcmp(types[i].name, m->type) == 0)
+                if (streq(types[i].name, m->type))
                         return &types[i];
         return NULL;
 }
@@ -142,7 +142,7 @@ static int walk_lstat(const StorageSearch *s, Walk *w) {
 
 /* The sandbox has its own /dev, without disks, so names in /dev are looked up in sysfs. */
 static bool is_device_name(const Walk *w) {
-        return strcmp(w->mount->point, "/dev") == 0 && strncmp(w->done, "/dev/", 5) == 0;
+        return streq(w->mount->point, "/dev") && strncmp(w->done, "/dev/", 5) == 0;
 }
 
 /* Returns 1 with the resolved path in *w, 0 if `done` and `rest` name a device in /dev, or a negative errno. */

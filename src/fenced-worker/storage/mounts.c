@@ -46,7 +46,7 @@ static bool parse_line(char *line, Mount *ret) {
         }
         do
                 field = strsep(&line, " ");
-        while (field && strcmp(field, "-") != 0);
+        while (field && !streq(field, "-"));
         type = strsep(&line, " ");
         source = strsep(&line, " ");
         if (!type || !source || !line || !parse_id(fixed[ID], &ret->id) ||
@@ -82,7 +82,7 @@ static const Mount *find_root(const Mounts *m) {
         for (size_t i = 0; i < m->n; i++) {
                 bool is_child = false;
 
-                if (strcmp(m->list[i].point, "/") != 0)
+                if (!streq(m->list[i].point, "/"))
                         continue;
                 for (size_t j = 0; j < m->n && !is_child; j++)
                         is_child = m->list[j].id == m->list[i].parent;

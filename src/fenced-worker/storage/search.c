@@ -103,7 +103,7 @@ int search_link(const StorageSearch *s, char ret[static PATH_MAX], const char *f
 }
 
 static int is_name(const struct dirent *entry) {
-        return strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0;
+        return !streq(entry->d_name, ".") && !streq(entry->d_name, "..");
 }
 
 int search_names(const StorageSearch *s, DirectoryEntries *ret, const char *format, ...) {

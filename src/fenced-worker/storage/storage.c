@@ -20,7 +20,7 @@ typedef struct DiskCheck {
 } DiskCheck;
 
 static bool is_path_local(DiskCheck *check, const char *path) {
-        (void) snprintf(check->source, sizeof(check->source), "%s", path);
+        COPY_STRING(check->source, path);
         return search_path(&check->search, path);
 }
 
@@ -55,10 +55,10 @@ static bool is_source_local(DiskCheck *check, const xmlNode *owner, const char *
         if (data && !is_source_local(check, data, "file"))
                 return false;
         check->source[0] = '\0';
-        if (strcmp(type, "volume") == 0)
+        if (streq(type, "volume"))
                 return is_volume_local(check, source);
         for (size_t i = 0; i < ELEMENTSOF(paths); i++)
-                if (strcmp(type, paths[i].type) == 0) {
+                if (streq(type, paths[i].type)) {
                         path = get_attribute(source, paths[i].attribute);
                         return group ? search_fail(&check->search,
                                                "is passed as a file descriptor, so its location is unknown")
@@ -109,16 +109,16 @@ static bool is_device_local(
         DiskCheck *check, const xmlNode *device, unsigned *n_disks, char ret_why[static STORAGE_WHY_SIZE]) {
         const char *element = (const char *) device->name;
 
-        if (strcmp(element, "disk") == 0 && is_written(device)) {
+        if (streq(element, "disk") && is_written(device)) {
                 (*n_disks)++;
                 if (is_disk_local(check, device))
                         return true;
                 explain_device(check, device, "dev", ret_why);
-        } else if (strcmp(element, "filesystem") == 0 && !xml_child(device, "readonly")) {
+        } else if (streq(element, "filesystem") && !xml_child(device, "readonly")) {
                 if (is_source_local(check, device, "mount"))
                         return true;
                 explain_device(check, device, "dir", ret_why);
-        } else if (strcmp(element, "hostdev") == 0 &&
+        } else if (streq(element, "hostdev") &&
                    (xml_is(device, "type", "scsi") || xml_is(device, "type", "scsi_host")) &&
                    !xml_child(device, "readonly"))
                 (void) snprintf(ret_why, STORAGE_WHY_SIZE,

@@ -234,11 +234,11 @@ static ReasonLimit *limit_of(Audit *a, const char *reason, uint64_t now_usec) {
         ReasonLimit *unused = NULL;
         char key[REASON_SIZE];
 
-        (void) snprintf(key, sizeof(key), "%s", is_given(reason) ? reason : "");
+        COPY_STRING(key, is_given(reason) ? reason : "");
         for (size_t i = 1; i < ELEMENTSOF(a->limits); i++) {
                 ReasonLimit *l = a->limits + i;
 
-                if (l->n > 0 && strcmp(l->reason, key) == 0)
+                if (l->n > 0 && streq(l->reason, key))
                         return l;
                 if (l->n == 0 || (l->suppressed == 0 && now_usec - l->since_usec >= AUDIT_INTERVAL_USEC))
                         unused = l;

@@ -96,7 +96,7 @@ int write_file_atomic(const char *path, const FileContents *c) {
 
         if (snprintf(draft, sizeof(draft), "%s~", path) >= PATH_MAX)
                 return -ENAMETOOLONG;
-        (void) snprintf(copy, sizeof(copy), "%s", path);
+        COPY_STRING(copy, path);
         const char *directory = dirname(copy);
         (void) unlink(draft);
         _cleanup_close_ int fd = open(draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600), dir = -1;

@@ -13,7 +13,7 @@ xmlDocPtr xml_parse(const char *text, size_t size) {
 }
 
 bool xml_is_element(const xmlNode *node, const char *name) {
-        return node && node->type == XML_ELEMENT_NODE && strcmp((const char *) node->name, name) == 0;
+        return node && node->type == XML_ELEMENT_NODE && streq((const char *) node->name, name);
 }
 
 xmlNodePtr xml_child(const xmlNode *parent, const char *name) {
@@ -56,5 +56,5 @@ const char *xml_get(const xmlNode *node, const char *name) {
 }
 
 bool xml_is(const xmlNode *node, const char *name, const char *value) {
-        return strcmp(xml_get(node, name), value) == 0;
+        return streq(xml_get(node, name), value);
 }

@@ -28,19 +28,19 @@ int conf_refuse_access(ConfError *ret_error, const char *path, const char *what,
 
         if (!group || geteuid() == 0)
                 return conf_refuse(ret_error, path, 0, "%s: %s", what, strerror(abs(error)));
-        if (strncmp(user->pw_name, EXEC_USER, strlen(EXEC_USER)) != 0) /* not one of our services */
+        if (!starts_with(user->pw_name, EXEC_USER)) /* not one of our services */
                 return conf_refuse(ret_error, path, 0, "%s: %s for the user %s; run the command as root",
                         what, strerror(EACCES), user->pw_name);
-        (void) snprintf(obstacle, sizeof(obstacle), "%s", path);
+        COPY_STRING(obstacle, path);
         find_obstacle(obstacle);
         if (stat(obstacle, &st) < 0 || strchr(obstacle, '\''))
                 return conf_refuse(ret_error, path, 0,
                         "%s: %s for the user %s; replace a link by a copy that this user can read", what,
                         strerror(EACCES), user->pw_name);
         /* Several users need our directories, and which others need a foreign one is unknown. */
-        if (S_ISDIR(st.st_mode) && strncmp(obstacle, CONFDIR "/", strlen(CONFDIR "/")) != 0)
+        if (S_ISDIR(st.st_mode) && !starts_with(obstacle, CONFDIR "/"))
                 return conf_refuse(ret_error, path, 0, "%s: %s for the user %s; run: chmod %s '%s'", what,
-                        strerror(EACCES), user->pw_name, strcmp(obstacle, CONFDIR) == 0 ? "a+rx" : "a+x",
+                        strerror(EACCES), user->pw_name, streq(obstacle, CONFDIR) ? "a+rx" : "a+x",
                         obstacle);
         return conf_refuse(ret_error, path, 0,
                 "%s: %s for the user %s; run: chgrp %s '%s' && chmod g+rX '%s'", what, strerror(EACCES),
@@ -129,8 +129,7 @@ int conf_each_file(const char *directory, const char *suffix,
                 const char *name = entries[i]->d_name;
                 size_t length = strlen(name);
 
-                if (r >= 0 && name[0] != '.' && length > n_suffix &&
-                        strcmp(name + length - n_suffix, suffix) == 0)
+                if (r >= 0 && name[0] != '.' && length > n_suffix && streq(name + length - n_suffix, suffix))
                         r = call_each(directory, name, length - n_suffix, each, userdata);
                 free(entries[i]);
         }

@@ -34,7 +34,7 @@ int conf_refuse(ConfError *ret_error, const char *path, unsigned line, const cha
         va_start(ap, format);
         (void) vsnprintf(ret_error->message, sizeof(ret_error->message), format, ap);
         va_end(ap);
-        (void) snprintf(ret_error->path, sizeof(ret_error->path), "%s", path);
+        COPY_STRING(ret_error->path, path);
         /* The message quotes the file, and may be truncated within a character. */
         utf8_make_printable(ret_error->message, strlen(ret_error->message));
         return -EBADMSG;
@@ -91,7 +91,7 @@ static const ConfItem *find_item(const Parser *p, const char *line, const char *
                 size_t n = strlen(item->key);
 
                 if (n >= (size_t) (end - line) || memcmp(line, item->key, n) != 0 ||
-                        strcmp(item->section, p->section) != 0)
+                        !streq(item->section, p->section))
                         continue;
                 n += blanks_length(line + n, end);
                 if (line + n < end && line[n] == '=')
@@ -109,7 +109,7 @@ static const char *known_names(const Parser *p, const char *section, char buffer
         for (size_t i = 0; i < p->n_items && used < NAMES_SHOWN; i++) {
                 const ConfItem *item = p->items + i;
 
-                if (section ? strcmp(item->section, section) != 0 : last && strcmp(item->section, last) == 0)
+                if (section ? !streq(item->section, section) : last && streq(item->section, last))
                         continue;
                 used += (size_t) snprintf(buffer + used, NAMES_SHOWN - used, "%s%s%s%s", last ? " " : "",
                         section ? "" : "[", section ? item->key : item->section, section ? "=" : "]");
@@ -144,7 +144,7 @@ static int parse_section(Parser *p, char *line) {
                         "invalid section header; expected [Name] on a line of its own");
         line[n - 1] = '\0';
         for (size_t i = 0; i < p->n_items; i++)
-                if (strcmp(p->items[i].section, line + 1) == 0) {
+                if (streq(p->items[i].section, line + 1)) {
                         p->section = p->items[i].section;
                         return 0;
                 }
@@ -468,7 +468,7 @@ int conf_parse_sec(const char *value, void *target, const char **reason) {
         const char *unit = value + whole + fraction;
         unit += strspn(unit, " \t");
         for (size_t i = 0; i < ELEMENTSOF(units); i++)
-                if (strcmp(unit, units[i].suffix) == 0) {
+                if (streq(unit, units[i].suffix)) {
                         /* in two steps, because 15 digits times 6e7 could exceed 2^64 */
                         *(uint64_t *) target = n / scale * units[i].usec + n % scale * units[i].usec / scale;
                         return 0;

@@ -85,11 +85,11 @@ static const char *end_node(CorosyncParser *p) {
 }
 
 static const char *read_node_value(Node *n, const char *key, const char *value) {
-        if (strcmp(key, "name") == 0)
-                (void) snprintf(n->name, sizeof(n->name), "%s", value);
+        if (streq(key, "name"))
+                COPY_STRING(n->name, value);
         else if (fnmatch("ring[0-7]_addr", key, 0) == 0)
                 (void) snprintf(n->addresses[key[4] - '0'], sizeof(*n->addresses), "%s", value);
-        else if (strcmp(key, "nodeid") == 0) {
+        else if (streq(key, "nodeid")) {
                 n->id = node_id_parse(value);
                 if (n->id == 0)
                         return "nodeid must be a positive number";
@@ -100,18 +100,18 @@ static const char *read_node_value(Node *n, const char *key, const char *value) 
 static const char *read_value(CorosyncParser *p, const char *key, const char *value) {
         char path[2 * COROSYNC_LINE_SIZE];
 
-        if (strcmp(p->path, NODE_SECTION) == 0)
+        if (streq(p->path, NODE_SECTION))
                 return read_node_value(&p->node, key, value);
         (void) snprintf(path, sizeof(path), "%s%s", p->path, key);
         /* Never ignore something that corosync may treat as a node. */
         if (fnmatch("nodelist.*nodeid", path, 0) == 0 || fnmatch("nodelist.*ring[0-7]_addr", path, 0) == 0)
                 return "this key is outside of a node section; write each node as node { ... }";
-        if (strcmp(path, "totem.clear_node_high_bit") == 0)
-                p->clear_high_bit = strcmp(value, "yes") == 0;
-        else if (p->key && strcmp(path, "totem.keyfile") == 0)
-                (void) snprintf(p->key->file, sizeof(p->key->file), "%s", value);
-        else if (p->key && strcmp(path, "totem.key") == 0)
-                (void) snprintf(p->key->text, sizeof(p->key->text), "%s", value);
+        if (streq(path, "totem.clear_node_high_bit"))
+                p->clear_high_bit = streq(value, "yes");
+        else if (p->key && streq(path, "totem.keyfile"))
+                COPY_STRING(p->key->file, value);
+        else if (p->key && streq(path, "totem.key"))
+                COPY_STRING(p->key->text, value);
         return NULL;
 }
 
@@ -121,8 +121,8 @@ static const char *read_line(CorosyncParser *p, char *line) {
 
         if (n == 0 || *line == '#')
                 return NULL;
-        if (strcmp(line, "}") == 0) {
-                const char *why = strcmp(p->path, NODE_SECTION) == 0 ? end_node(p) : NULL;
+        if (streq(line, "}")) {
+                const char *why = streq(p->path, NODE_SECTION) ? end_node(p) : NULL;
 
                 if (p->depth == 0)
                         return "unmatched }";

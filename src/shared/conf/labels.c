@@ -41,7 +41,7 @@ LabelsFlaw labels_flaw(const char *labels) {
         if (!gap)
                 return LABELS_COMPLETE;
         for (LabelsFlaw flaw = 0; flaw < LABELS_COMPLETE; flaw++)
-                if (strcmp(gap + strspn(gap, " "), flaws[flaw].keyword) == 0)
+                if (streq(gap + strspn(gap, " "), flaws[flaw].keyword))
                         return flaw;
         return LABELS_UNREAD;
 }
@@ -105,7 +105,7 @@ bool labels_contain(const char *labels, const char *word) {
         char label[sizeof(LABEL_PREFIX) + LABEL_MAX];
 
         while (labels_next(&labels, label))
-                if (strcmp(label, word) == 0)
+                if (streq(label, word))
                         return true;
         return false;
 }

@@ -45,7 +45,7 @@ static void word_set_sort(WordSet *set) {
         if (set->n > 0)
                 qsort(set->list, set->n, sizeof(*set->list), compare_words);
         for (size_t i = 0; i < set->n; i++)
-                if (n > 0 && strcmp(set->list[n - 1], set->list[i]) == 0)
+                if (n > 0 && streq(set->list[n - 1], set->list[i]))
                         free(set->list[i]);
                 else
                         set->list[n++] = set->list[i];
@@ -301,19 +301,18 @@ static int parse_line(char *line, Declaration *d) {
                 if (starts_with(line, section->prefix))
                         return word_set_add(words_of(d, section), line + strlen(section->prefix));
         char *keyword = strsep(&line, " ");
-        if (!line && strcmp(keyword, "all") == 0)
+        if (!line && streq(keyword, "all"))
                 d->all = true;
-        else if (!line && strcmp(keyword, "hosts-changed") == 0)
+        else if (!line && streq(keyword, "hosts-changed"))
                 d->hosts_changed = true;
-        else if (line && strcmp(keyword, "machine") == 0 && strlen(line) < sizeof(d->machine))
+        else if (line && streq(keyword, "machine") && strlen(line) < sizeof(d->machine))
                 memcpy(d->machine, line, strlen(line) + 1);
-        else if (line && strcmp(keyword, "system") == 0 && system_uuid_is_usable(line))
+        else if (line && streq(keyword, "system") && system_uuid_is_usable(line))
                 memcpy(d->system_uuid, line, sizeof(d->system_uuid));
-        else if (line && strcmp(keyword, "turn") == 0 && text_take_number(&line, UINT32_MAX, &number) &&
-                 !*line)
+        else if (line && streq(keyword, "turn") && text_take_number(&line, UINT32_MAX, &number) && !*line)
                 d->turn_usec = number;
-        else if (line && strcmp(keyword, "host") == 0 && text_take_number(&line, UINT32_MAX, &number) &&
-                 !*line && d->hosts.n < ELEMENTSOF(d->hosts.nodes))
+        else if (line && streq(keyword, "host") && text_take_number(&line, UINT32_MAX, &number) && !*line &&
+                 d->hosts.n < ELEMENTSOF(d->hosts.nodes))
                 host_set_add(&d->hosts, (uint32_t) number);
         else
                 return -EBADMSG;
@@ -327,8 +326,8 @@ int declaration_parse(const char *text, Declaration *ret) {
         *ret = (Declaration){};
         if (!copy)
                 return -ENOMEM;
-        int r = strcmp(strsep(&rest, "\n"), HEADER) == 0 ? 0 : -EBADMSG;
-        while (rest && strcmp(rest, TRAILER "\n") != 0) {
+        int r = streq(strsep(&rest, "\n"), HEADER) ? 0 : -EBADMSG;
+        while (rest && !streq(rest, TRAILER "\n")) {
                 char *line = strsep(&rest, "\n");
                 int k = rest ? parse_line(line, ret) : -EBADMSG;
 

@@ -62,8 +62,8 @@ static LimitRequester *acquire_requester(Limits *l, const Requester *requester, 
         LimitRequester *entry;
 
         LIST_FOREACH(entry, chain, chain)
-                if (entry->class == class && strcmp(entry->source, requester->source) == 0 &&
-                        strcmp(entry->key, requester->key) == 0)
+                if (entry->class == class && streq(entry->source, requester->source) &&
+                        streq(entry->key, requester->key))
                         break;
         if (entry)
                 TAILQ_REMOVE(&l->by_use, entry, by_use);
@@ -147,10 +147,10 @@ static FenceLimitSettings count_recent(
 
                 if (e->usec + FENCE_LIMIT_USEC <= now_usec)
                         break;
-                bool same_key = strcmp(e->key, requester->key) == 0;
+                bool same_key = streq(e->key, requester->key);
                 n.host++;
                 n.key += same_key && e->key[0];
-                n.requester += same_key && strcmp(e->source_id, source_id_of(requester)) == 0;
+                n.requester += same_key && streq(e->source_id, source_id_of(requester));
         }
         return n;
 }

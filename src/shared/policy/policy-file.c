@@ -420,7 +420,7 @@ int policy_parse_fenceable(const char *text, Policy **ret) {
                 const char *line = strsep(&rest, "\n");
                 int r = 0;
 
-                if (strcmp(line, "all") == 0)
+                if (streq(line, "all"))
                         p->policy_default = POLICY_DEFAULT_ALLOW;
                 else if (starts_with(line, "member "))
                         r = add_member(p, &p->members, line + strlen("member "), 0, &reason);

@@ -124,7 +124,7 @@ static void table_sort(PolicyTable *t) {
         if (t->n > 0)
                 qsort(t->entries, t->n, sizeof(*t->entries), compare_entries);
         for (size_t i = 1; i < t->n; i++)
-                t->entries[i].again = strcmp(t->entries[i].text, t->entries[i - 1].text) == 0;
+                t->entries[i].again = streq(t->entries[i].text, t->entries[i - 1].text);
 }
 
 void policy_sort(Policy *p) {
@@ -152,7 +152,7 @@ static bool match_text(const PolicyTable *t, const char *text, Matches m) {
                 else
                         end = middle;
         }
-        if (i == t->n || strcmp(t->entries[i].text, text) != 0)
+        if (i == t->n || !streq(t->entries[i].text, text))
                 return false;
         do {
                 if (m.groups)
@@ -323,7 +323,7 @@ static _printf_(4, 5) Verdict
                 return v;
         ret->by_labels_flaw = ret->by_never = false;
         ret->domain = (PolicyDomain){};
-        (void) snprintf(ret->group, sizeof(ret->group), "%s", group);
+        COPY_STRING(ret->group, group);
         va_start(ap, format);
         (void) vsnprintf(ret->text, sizeof(ret->text), format, ap);
         va_end(ap);
@@ -478,7 +478,7 @@ const char *policy_name_reading(const Policy *p, const char *group, const char *
                 const PolicyEntry *e = &p->members.entries[i];
 
                 if (e->alias && conf_list_dashless_uuid(e->text, dashed) && uuid_equal(dashed, uuid) &&
-                        strcmp(p->groups[e->group].name, group) == 0)
+                        streq(p->groups[e->group].name, group))
                         return e->text;
         }
         return NULL;

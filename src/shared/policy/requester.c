@@ -74,9 +74,9 @@ int requester_from_peer(int fd, Requester *r) {
 }
 
 void requester_set_domain(Requester *r, const char *name, const char *uuid, const char *labels) {
-        (void) snprintf(r->uuid, sizeof(r->uuid), "%s", uuid);
-        (void) snprintf(r->name, sizeof(r->name), "%s", strlen(name) < sizeof(r->name) ? name : "");
-        (void) snprintf(r->labels, sizeof(r->labels), "%s", labels);
+        COPY_STRING(r->uuid, uuid);
+        COPY_STRING(r->name, strlen(name) < sizeof(r->name) ? name : "");
+        COPY_STRING(r->labels, labels);
 }
 
 bool requester_is_link_local(const Requester *r) {
@@ -106,7 +106,7 @@ static const char *take_word(const char *word, Requester *r) {
         if (strncmp(word, "key:", 4) == 0) {
                 if (*r->key || !wire_target_is_valid(word + 4))
                         return "specify key:NAME once, with a name of 1 to 63 bytes";
-                (void) snprintf(r->key, sizeof(r->key), "%s", word + 4);
+                COPY_STRING(r->key, word + 4);
         } else if (strncmp(word, "cid:", 4) == 0) {
                 if (r->family != AF_UNSPEC || !policy_parse_cid(word + 4, &cid))
                         return "specify one cid:N or one address; guest CIDs start at 3";
@@ -138,7 +138,7 @@ int requester_parse(const char *words, Requester *ret, const char **reason) {
                         return -EINVAL;
         }
         if (!*r.source)
-                (void) snprintf(r.source, sizeof(r.source), "%s", r.uuid);
+                COPY_STRING(r.source, r.uuid);
         *ret = r;
         return 0;
 }

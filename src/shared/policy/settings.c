@@ -49,7 +49,7 @@ const char *backend_kind_name(BackendKind kind) {
 
 static int parse_backend(const char *value, void *target, const char **reason) {
         for (size_t i = 0; i < ELEMENTSOF(backend_names); i++)
-                if (strcmp(value, backend_names[i]) == 0) {
+                if (streq(value, backend_names[i])) {
                         *(BackendKind *) target = (BackendKind) i;
                         return 0;
                 }
@@ -267,7 +267,7 @@ static int parse_uri(const char *value, void *target, const char **reason) {
         if (strpbrk(value, " \t"))
                 return refuse(reason, "a URI cannot contain spaces; write one URI= line for each");
         for (; *uris && (*uris)[n]; n++)
-                if (strcmp((*uris)[n], value) == 0)
+                if (streq((*uris)[n], value))
                         return 0;
         if (n >= URIS_MAX)
                 return refuse(reason,
@@ -281,9 +281,9 @@ static int parse_uri(const char *value, void *target, const char **reason) {
 }
 
 static int parse_default(const char *value, void *target, const char **reason) {
-        bool allow = strcmp(value, "allow") == 0;
+        bool allow = streq(value, "allow");
 
-        if (!allow && strcmp(value, "deny") != 0)
+        if (!allow && !streq(value, "deny"))
                 return refuse(reason, "expected deny or allow");
         *(PolicyDefault *) target = allow ? POLICY_DEFAULT_ALLOW : POLICY_DEFAULT_DENY;
         return 0;
@@ -328,7 +328,7 @@ static int parse_hash(const char *value, void *target, const char **reason) {
 }
 
 static int parse_minimum_hash(const char *value, void *target, const char **reason) {
-        if (strcmp(value, "fx2") == 0)
+        if (streq(value, "fx2"))
                 *(HashType *) target = HASH_FX2;
         else if (parse_hash(value, target, reason) < 0)
                 return refuse(reason, "expected sha1, sha256, sha512 or fx2");

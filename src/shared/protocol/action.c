@@ -18,7 +18,7 @@ const char *action_to_string(Action a) {
 
 int action_from_string(const char *s, Action *ret) {
         for (unsigned i = 0; i < _ACTION_MAX; i++)
-                if (strcmp(s, action_names[i]) == 0) {
+                if (streq(s, action_names[i])) {
                         *ret = (Action) i;
                         return 0;
                 }

@@ -253,7 +253,7 @@ const char *hash_type_to_string(HashType h) {
 
 int hash_type_from_string(const char *s, HashType *ret) {
         for (unsigned i = 0; i < _HASH_MAX; i++)
-                if (strcmp(s, hash_names[i]) == 0) {
+                if (streq(s, hash_names[i])) {
                         *ret = (HashType) i;
                         return 0;
                 }

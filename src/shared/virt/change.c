@@ -425,7 +425,7 @@ static ChangeReply read_job(virDomainPtr domain) {
 
         if (r < 0)
                 return change_refuse(VIR_ERR_SYSTEM_ERROR, "Cannot read its status file: %s", strerror(-r));
-        if (strcmp(status.job, STATUS_JOB_MIGRATION_OUT) == 0 &&
+        if (streq(status.job, STATUS_JOB_MIGRATION_OUT) &&
                 status_restart_state(&status) == RESTART_UNSETTLED)
                 return change_refuse(0, CHANGE_JOB_SENT);
         return change_refuse(0, "%s", status.has_job ? status.job : "none");

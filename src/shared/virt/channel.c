@@ -36,7 +36,7 @@ static bool is_fence_port(const ChannelPort *port, char *const *bind_directories
 /* Adds each path once: the first console repeats the first serial port. */
 static void sockets_add(Channels *channels, Sockets *s, const char *path) {
         for (size_t i = 0; i < s->n; i++)
-                if (strcmp(s->paths[i], path) == 0)
+                if (streq(s->paths[i], path))
                         return;
         if (s->n >= SOCKETS_MAX)
                 channels->unserved = "it has more than 16 channels";
@@ -49,7 +49,7 @@ static void add_connect_port(Channels *channels, const ChannelPort *port, bool f
         char own[SOCKET_PATH_SIZE];
 
         (void) snprintf(own, sizeof(own), CHANNEL_VM_DIR "/%s.sock", channels->uuid);
-        if (strcmp(path, own) == 0)
+        if (streq(path, own))
                 channels->own_socket = true;
         else if (path_below(path, CHANNEL_VM_DIR)) {
                 channels->unserved =
@@ -64,7 +64,7 @@ static void add_connect_port(Channels *channels, const ChannelPort *port, bool f
                 channels->flaw =
                         "without <reconnect enabled='yes' timeout='1'/>, QEMU does not connect again after "
                         "the listener restarts";
-        else if (strcmp(path, CHANNEL_SHARED) == 0 && !port->keeps_owner)
+        else if (streq(path, CHANNEL_SHARED) && !port->keeps_owner)
                 channels->flaw =
                         "without <seclabel model='dac' relabel='no'/>, libvirt changes the owner of the "
                         "shared socket";
@@ -129,7 +129,7 @@ bool channels_have(const Channels *channels, const char *path) {
 }
 
 static bool is_element(const xmlNode *n, const char *name) {
-        return n->type == XML_ELEMENT_NODE && !n->ns && strcmp((const char *) n->name, name) == 0;
+        return n->type == XML_ELEMENT_NODE && !n->ns && streq((const char *) n->name, name);
 }
 
 /* The first such element among a node and its next siblings, or NULL. */
@@ -149,7 +149,7 @@ static const char *get_attribute(const xmlNode *n, const char *name) {
 static bool has_attribute(const xmlNode *n, const char *name, const char *value) {
         const char *v = get_attribute(n, name);
 
-        return v && strcmp(v, value) == 0;
+        return v && streq(v, value);
 }
 
 static bool keeps_owner(const xmlNode *source) {

@@ -20,7 +20,7 @@ static int parse_directory(const char *value, void *target, const char **reason)
                 return -EINVAL;
         }
         for (; *directories && (*directories)[n]; n++)
-                if (strcmp((*directories)[n], directory) == 0)
+                if (streq((*directories)[n], directory))
                         return 0;
         if (n >= DIRECTORIES_MAX) {
                 *reason = "at most 64 directories are allowed";
@@ -55,7 +55,7 @@ int channels_conf_load(const char *path, ChannelsConf *ret, ConfError *ret_error
         char why[CONF_ERROR_SIZE];
         int r = channels_conf_read(path, ret, ret_error);
 
-        if (r != -EBADMSG || strcmp(path, CHANNELS_PATH) != 0 || access(copy, F_OK) < 0 ||
+        if (r != -EBADMSG || !streq(path, CHANNELS_PATH) || access(copy, F_OK) < 0 ||
                 channels_conf_read(copy, ret, &(ConfError){}) < 0)
                 return r;
         log_error("Keeping the old channels.conf. %s", conf_error_format(ret_error, why, sizeof(why)));

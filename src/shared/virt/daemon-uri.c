@@ -34,13 +34,13 @@ static bool parse_parameters(const char *p, DaemonUri *u) {
         while (*p) {
                 size_t n = strcspn(p, "&;");
 
-                if (strncmp(p, SOCKET_PARAMETER, strlen(SOCKET_PARAMETER)) == 0) {
+                if (starts_with(p, SOCKET_PARAMETER)) {
                         p += strlen(SOCKET_PARAMETER);
                         n -= strlen(SOCKET_PARAMETER);
                         if (u->socket[0] || !is_libvirt_socket(p, n) ||
                                 !copy_text(u->socket, sizeof(u->socket), p, n))
                                 return false;
-                } else if (strncmp(p, "mode=", strlen("mode=")) != 0)
+                } else if (!starts_with(p, "mode="))
                         return false;
                 p += n + (p[n] != '\0');
         }
@@ -56,7 +56,7 @@ bool daemon_uri_parse(const char *uri, DaemonUri *ret) {
                 !copy_text(u.driver, sizeof(u.driver), uri, strspn(uri, "abcdefghijklmnopqrstuvwxyz")))
                 return false;
         transport = uri + strlen(u.driver);
-        if (transport == authority ? strcmp(u.driver, "test") == 0
+        if (transport == authority ? streq(u.driver, "test")
                                    : !text_equals(transport, (size_t) (authority - transport), "+unix"))
                 return false;
         /* The test driver would load any other path as a file of domains. */
@@ -89,5 +89,5 @@ char *daemon_uri_read_only(const char *uri) {
 bool daemon_socket_is_read_only(const char *path) {
         const char *suffix = strstr(path, "-sock-ro");
 
-        return suffix && strcmp(suffix, "-sock-ro") == 0 && is_libvirt_socket(path, strlen(path));
+        return suffix && streq(suffix, "-sock-ro") && is_libvirt_socket(path, strlen(path));
 }

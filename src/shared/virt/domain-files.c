@@ -53,7 +53,7 @@ int domain_files_each(
                 _cleanup_close_ int fd = -1;
                 int k;
 
-                if (!suffix || suffix == name || strcmp(suffix, ".xml") != 0)
+                if (!suffix || suffix == name || !streq(suffix, ".xml"))
                         continue;
                 fd = open_readonly(dirfd(dir), name, 0);
                 if (fd == -ENOENT) /* the domain has just stopped */

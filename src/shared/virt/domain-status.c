@@ -14,12 +14,12 @@ static void take_attribute(xmlTextReader *reader, const char *name, char *ret, s
 }
 
 static void take_element(xmlTextReader *reader, const char *name, DomainStatus *status) {
-        if (strcmp(name, "job") == 0) {
+        if (streq(name, "job")) {
                 status->has_job = true;
                 take_attribute(reader, "async", status->job, sizeof(status->job));
                 take_attribute(reader, "phase", status->phase, sizeof(status->phase));
                 take_attribute(reader, "asyncStarted", status->job_id, sizeof(status->job_id));
-        } else if (strcmp(name, "devices") == 0)
+        } else if (streq(name, "devices"))
                 status->complete = true;
 }
 
@@ -29,7 +29,7 @@ static int read_status(xmlTextReader *reader, DomainStatus *status) {
         do /* skip comments */
                 r = xmlTextReaderRead(reader);
         while (r == 1 && xmlTextReaderNodeType(reader) != XML_READER_TYPE_ELEMENT);
-        if (r != 1 || strcmp((const char *) xmlTextReaderConstName(reader), "domstatus") != 0)
+        if (r != 1 || !streq((const char *) xmlTextReaderConstName(reader), "domstatus"))
                 return -EBADMSG;
         take_attribute(reader, "state", status->state, sizeof(status->state));
         take_attribute(reader, "reason", status->reason, sizeof(status->reason));

@@ -123,7 +123,7 @@ const FenceAgent *fence_agent_find(const char *name) {
         static const FenceAgent unknown = { "", AGENT_UNTRUSTED };
 
         for (size_t i = 0; i < ELEMENTSOF(agents); i++)
-                if (strcmp(agents[i].name, name) == 0)
+                if (streq(agents[i].name, name))
                         return &agents[i];
         return &unknown;
 }

@@ -72,7 +72,7 @@ const char *agent_forbidden_reason(const char *name) {
 }
 
 bool agent_sees_one_host(const char *name) {
-        return strcmp(name, "fence_virsh") == 0 || strcmp(name, "fence_vbox") == 0;
+        return streq(name, "fence_virsh") || streq(name, "fence_vbox");
 }
 
 const char *option_forbidden_reason(const char *name) {

@@ -161,7 +161,7 @@ bool gate_is_overridden(void) {
         char text[sizeof(GATE_OVERRIDDEN)];
 
         return read_file_string(AT_FDCWD, GATE_DIR "/" GATE_OPEN, O_NOFOLLOW, text, sizeof(text)) > 0 &&
-               strcmp(text, GATE_OVERRIDDEN) == 0;
+               streq(text, GATE_OVERRIDDEN);
 }
 
 typedef struct RunningDomain {
@@ -186,7 +186,7 @@ static bool line_runs_elsewhere(char *line, const char *uuid, const char *name) 
         RunningDomain d;
 
         return parse_running(line, &d) && d.node != 0 && d.node != UINT32_MAX &&
-               (strcasecmp(d.uuid, uuid) == 0 || strcmp(d.name, name) == 0);
+               (uuid_equal(d.uuid, uuid) || streq(d.name, name));
 }
 
 bool inventory_text_runs_elsewhere(const char *text, const char *uuid, const char *name) {
@@ -258,7 +258,7 @@ static bool has_booted_since(const FenceList *list, const char *name) {
         char path[PATH_MAX], id[sizeof(list->id)];
 
         return read_file_string(AT_FDCWD, image_path(GATE_BOOTED_DIR, name, path), 0, id, sizeof(id)) > 0 &&
-               strcmp(id, list->id) == 0;
+               streq(id, list->id);
 }
 
 bool fence_list_has(const FenceList *list, const char *name, const GateDomain *domain) {

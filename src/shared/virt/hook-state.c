@@ -61,7 +61,7 @@ const char *hook_state_to_string(HookState state) {
 
 HookState hook_state_from_string(const char *word) {
         for (size_t i = 0; i < ELEMENTSOF(state_names); i++)
-                if (strcmp(word, state_names[i]) == 0)
+                if (streq(word, state_names[i]))
                         return (HookState) i;
         return HOOK_UNKNOWN;
 }
@@ -71,7 +71,7 @@ bool selinux_context_has_type(const char *context, const char *type) {
 
         /* AppArmor's labels can have colons too, but only at the start, in a path or after a slash. */
         return sscanf(context, "%*[^:/ ]:%*[^:/ ]:%255[^:/ \n]", found) == 1 &&
-               (!type || strcmp(found, type) == 0);
+               (!type || streq(found, type));
 }
 
 /* Sandboxes may hide /sys/fs/selinux, so this looks at the process's own label. */
@@ -158,7 +158,7 @@ static int describe_call(
         if (r < 0)
                 return r;
         for (size_t i = 0; i < ELEMENTSOF(daemons); i++)
-                is_daemon = is_daemon || strcmp(process.comm, daemons[i]) == 0;
+                is_daemon = is_daemon || streq(process.comm, daemons[i]);
         if (!is_daemon)
                 return 0;
 

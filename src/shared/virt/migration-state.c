@@ -59,7 +59,7 @@ static uint64_t read_stop_time(const MarkerPaths *paths, const char *uuid) {
                 return 0;
         uint64_t usec = strtoull(record, NULL, 10);
         int n = snprintf(want, sizeof(want), "%" PRIu64 "%s\n", usec, hook.fingerprint);
-        return n < (int) sizeof(want) && strcmp(record, want) == 0 && usec <= now_boottime() ? usec : 0;
+        return n < (int) sizeof(want) && streq(record, want) && usec <= now_boottime() ? usec : 0;
 }
 
 /* True if in doubt, which is safe because these markers only restrict. */
@@ -104,10 +104,10 @@ int migration_marker_stamp(const MarkerPaths *paths, const char *uuid, char ret[
 static void make_directories(const char *path) {
         char directory[PATH_MAX], above[PATH_MAX];
 
-        (void) snprintf(directory, sizeof(directory), "%s", path);
+        COPY_STRING(directory, path);
         if (!go_up(directory))
                 return;
-        (void) snprintf(above, sizeof(above), "%s", directory);
+        COPY_STRING(above, directory);
         if (go_up(above))
                 (void) mkdir(above, 0755);
         (void) mkdir(directory, 0755);
@@ -218,5 +218,5 @@ bool stale_marker_is_recorded(const char *directory, const MarkerPaths *paths, c
         _cleanup_close_ int fd = open_stale_record(directory, uuid, O_RDONLY);
 
         return fd >= 0 && read_all(fd, recorded, sizeof(recorded) - 1) > 0 &&
-               migration_marker_stamp(paths, uuid, stamp) == 0 && strcmp(recorded, stamp) == 0;
+               migration_marker_stamp(paths, uuid, stamp) == 0 && streq(recorded, stamp);
 }

@@ -122,7 +122,7 @@ static void take_option_name(const char *option, char ret[static AGENT_NAME_SIZE
         for (char *p = ret; (p = strchr(p, '-'));)
                 *p = '_';
         for (size_t i = 0; i < ELEMENTSOF(renamed); i++)
-                if (strcmp(ret, renamed[i][0]) == 0)
+                if (streq(ret, renamed[i][0]))
                         (void) snprintf(ret, AGENT_NAME_SIZE, "%s", renamed[i][1]);
 }
 
@@ -141,9 +141,9 @@ static const char *check_bmc_option(const HostDevice *d, const char *name, const
         /* The agents paste these into a command line or a URL. */
         if (!*value || *value == '-' || value[strspn(value, NAME_CHARACTERS ":[]/%")])
                 return "expected a single word as the option's value; put a comment on a line of its own";
-        if (strcmp(name, "lanplus") == 0 && !is_among(value, " 1 yes on true 0 no off false "))
+        if (streq(name, "lanplus") && !is_among(value, " 1 yes on true 0 no off false "))
                 return "expected lanplus=1 or lanplus=0";
-        if (strcmp(name, "ssl_insecure") == 0 && !is_among(value, " 1 yes on true "))
+        if (streq(name, "ssl_insecure") && !is_among(value, " 1 yes on true "))
                 return "the agent skips the certificate check even with ssl_insecure=0; write ssl_insecure=1, or remove the option";
         if (strstr(name, "_uri") && *value != '/')
                 return "expected a path, such as /redfish/v1/Systems/1";
@@ -152,16 +152,16 @@ static const char *check_bmc_option(const HostDevice *d, const char *name, const
 
 static const char *check_option(const HostDevice *d, const char *name, const char *value) {
         char earlier[POWER_VALUE_SIZE];
-        bool is_repeated = strcmp(name, "plug") == 0 ? d->plug[0] : host_device_option(d, name, earlier);
+        bool is_repeated = streq(name, "plug") ? d->plug[0] : host_device_option(d, name, earlier);
 
         explicit_bzero(earlier, sizeof(earlier));
         if (is_repeated)
                 return "this device has that option already; keep one of the two";
-        if (strcmp(name, "plug") == 0 && (strstr(value, " #") || strstr(value, " ;")))
+        if (streq(name, "plug") && (strstr(value, " #") || strstr(value, " ;")))
                 return "the agent receives the rest of the line; move the comment to a line of its own";
-        if (strcmp(name, "delay") == 0)
+        if (streq(name, "delay"))
                 return "the hosts take turns instead of a delay; remove the option";
-        if (strcmp(name, "method") == 0 && strcasecmp(value, "onoff") != 0)
+        if (streq(name, "method") && strcasecmp(value, "onoff") != 0)
                 return "method=cycle reports success before the power is off; remove the option";
         return d->protocol == PROTOCOL_OTHER ? NULL : check_bmc_option(d, name, value);
 }
@@ -186,7 +186,7 @@ static int parse_option(const char *option, void *target, const char **reason) {
         (void) snprintf(line, sizeof(line), "%s%s", name, equals);
         *reason = check_option(d, name, value);
         int r = *reason ? -EINVAL : 0;
-        if (r >= 0 && strcmp(name, "plug") == 0)
+        if (r >= 0 && streq(name, "plug"))
                 memcpy(d->plug, value, strlen(value) + 1);
         else if (r >= 0)
                 r = agent_add_option(d->options, line, reason);
@@ -262,7 +262,7 @@ static int check_device(const PowerConf *c, const HostDevice *d, const char *pat
         if (d->protocol != PROTOCOL_OTHER && !host_device_option(d, "ip", address))
                 return conf_refuse(ret_error, path, d->line,
                         "%s needs the address of the BMC; add the option ip=ADDRESS", d->agent);
-        if (first != d && strcmp(first->agent, d->agent) == 0)
+        if (first != d && streq(first->agent, d->agent))
                 return conf_refuse(ret_error, path, d->line,
                         "%s has two devices with %s; keep one of the two", d->host, d->agent);
         return 0;
@@ -292,7 +292,7 @@ PowerConf *power_conf_free(PowerConf *c) {
 
 const HostDevice *power_conf_find(const PowerConf *c, const char *host, size_t index) {
         for (const HostDevice *d = c->devices; d < c->devices + c->n_devices; d++)
-                if (strcmp(d->host, host) == 0 && index-- == 0)
+                if (streq(d->host, host) && index-- == 0)
                         return d;
         return NULL;
 }

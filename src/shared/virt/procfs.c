@@ -50,11 +50,11 @@ typedef struct CommandLine {
 static void take_argument(CommandLine *line) {
         line->current[line->n] = '\0';
         line->has_uuid = line->has_uuid || (line->after_uuid && line->wanted_uuid &&
-                                                   strcasecmp(line->current, line->wanted_uuid) == 0);
+                                                   uuid_equal(line->current, line->wanted_uuid));
         if (line->after_uuid && !line->first_uuid[0])
                 memcpy(line->first_uuid, line->current, line->n + 1);
-        line->after_uuid = strcmp(line->current, "-uuid") == 0;
-        line->incoming = line->incoming || strcmp(line->current, "-incoming") == 0;
+        line->after_uuid = streq(line->current, "-uuid");
+        line->incoming = line->incoming || streq(line->current, "-incoming");
         line->n = 0;
 }
 
@@ -145,7 +145,7 @@ int process_stat(int dir, pid_t pid, ProcessStat *ret) {
         if (!open_paren || !close_paren || close_paren < open_paren)
                 return -EBADMSG;
         *close_paren = '\0';
-        (void) snprintf(s.comm, sizeof(s.comm), "%s", open_paren + 1);
+        COPY_STRING(s.comm, open_paren + 1);
         if (sscanf(close_paren + 1,
                     " %c %d %*d %*d %*d %*d %u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %ld %*d %" SCNu64,
                     &s.state, &s.parent, &s.flags, &s.n_threads, &ticks) != 5)
@@ -161,7 +161,7 @@ bool process_is_kthread_or_zombie(const ProcessStat *s) {
 }
 
 bool process_is_qemu(const ProcessStat *s) {
-        return strncmp(s->comm, "qemu", 4) == 0 || strcmp(s->comm, "kvm") == 0;
+        return strncmp(s->comm, "qemu", 4) == 0 || streq(s->comm, "kvm");
 }
 
 int process_read_pid(int fd, pid_t *ret) {

@@ -35,7 +35,7 @@ bool qemu_domain_name(char *file) {
         size_t n = strlen(file);
         char *out = file;
 
-        if (n <= 4 || strcmp(file + n - 4, ".pid") != 0)
+        if (n <= 4 || !streq(file + n - 4, ".pid"))
                 return false;
         file[n - 4] = '\0';
         for (const char *p = file; *p; out++) {
@@ -43,7 +43,7 @@ bool qemu_domain_name(char *file) {
 
                 *out = *p;
                 for (size_t i = 0; i < ELEMENTSOF(references) && *p == '&'; i++)
-                        if (strncmp(p, references[i].reference, strlen(references[i].reference)) == 0) {
+                        if (starts_with(p, references[i].reference)) {
                                 *out = references[i].character;
                                 skip = strlen(references[i].reference);
                                 break;

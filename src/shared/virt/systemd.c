@@ -36,9 +36,8 @@ static int on_job_removed(sd_bus_message *m, void *userdata, sd_bus_error *error
         Systemd *s = userdata;
         const char *job, *result;
 
-        if (sd_bus_message_read(m, "uoss", NULL, &job, NULL, &result) >= 0 && s->job &&
-                strcmp(job, s->job) == 0)
-                (void) snprintf(s->job_result, sizeof(s->job_result), "%s", *result ? result : "unknown");
+        if (sd_bus_message_read(m, "uoss", NULL, &job, NULL, &result) >= 0 && s->job && streq(job, s->job))
+                COPY_STRING(s->job_result, *result ? result : "unknown");
         return 0;
 }
 
@@ -98,7 +97,7 @@ int systemd_is_active(Systemd *s, const char *unit) {
         if (r < 0)
                 return log_error_errno(
                         r, "Failed to query the state of %s: %s", unit, error.message ?: strerror(-r));
-        return strcmp(state, "active") == 0;
+        return streq(state, "active");
 }
 
 int systemd_stop_time(Systemd *s, const char *unit, uint64_t *ret_usec) {
@@ -148,7 +147,7 @@ int systemd_start(Systemd *s, const char *unit, bool wait) {
                 r = process_or_wait(s);
         if (r < 0)
                 return log_error_errno(r, "Failed to wait for %s to start: %m", unit);
-        if (strcmp(s->job_result, "done") != 0)
+        if (!streq(s->job_result, "done"))
                 return log_error_errno(EIO, "Failed to start %s: %s", unit, s->job_result);
         return 0;
 }
@@ -171,7 +170,7 @@ int systemd_has_job(Systemd *s, const char *unit, const char *type) {
                 r = sd_bus_message_enter_container(reply, 'a', "(usssoo)");
         while (r >= 0 && (r = sd_bus_message_read(
                                   reply, "(usssoo)", NULL, &job_unit, &job_type, NULL, NULL, NULL)) > 0)
-                if (strcmp(job_unit, unit) == 0 && strcmp(job_type, type) == 0)
+                if (streq(job_unit, unit) && streq(job_type, type))
                         return 1;
         return r < 0 ? log_error_errno(r, "Failed to list systemd's jobs: %m") : 0;
 }

@@ -30,8 +30,7 @@ int path_normalize(const char *path, size_t n, char ret[static SOCKET_PATH_SIZE]
         if (k == 0)
                 return -EINVAL;
         out[k] = '\0';
-        (void) snprintf(ret, SOCKET_PATH_SIZE, "%s",
-                strncmp(out, var_run, strlen(var_run)) == 0 ? out + strlen("/var") : out);
+        (void) snprintf(ret, SOCKET_PATH_SIZE, "%s", starts_with(out, var_run) ? out + strlen("/var") : out);
         return 0;
 }
 

@@ -51,7 +51,7 @@ RequesterState intent_log_requester_state(const char *directory, const FenceRequ
         const char *uuid = requester_uuid(&request->requester);
         IntentRecord record;
 
-        if (strcasecmp(uuid, request->uuid) == 0)
+        if (uuid_equal(uuid, request->uuid))
                 return REQUESTER_ALIVE;
         intent_log_peek(directory, uuid, &record);
         return record.dead_usec > request->received_usec ? REQUESTER_FENCED

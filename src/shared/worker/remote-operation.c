@@ -256,7 +256,7 @@ static bool next_abandoned(const char *directory, DIR *dir, RemoteOperation *op)
         for (const struct dirent *entry; dir && (entry = readdir(dir));) {
                 operation_close(op);
                 if (strlen(entry->d_name) > WIRE_UUID_SIZE &&
-                        strcmp(entry->d_name + WIRE_UUID_SIZE, LOCK_SUFFIX) == 0 &&
+                        streq(entry->d_name + WIRE_UUID_SIZE, LOCK_SUFFIX) &&
                         operation_open(directory, entry->d_name, LOCK_EX | LOCK_NB, op) >= 0 &&
                         is_unfinished(op))
                         return true;
