@@ -31,8 +31,8 @@ if backends['amqp']
         units += ['peers/amqp.service.d', 'peers/amqp.service.in', 'peers/amqp.socket']
 endif
 if backends['delegate']
-        units += ['backends/delegate.socket', 'backends/delegate@.service.d', 'backends/delegate@.service.in', './power.socket',
-                  './power@.service.in']
+        units += ['backends/delegate.socket', 'backends/delegate@.service.d', 'backends/delegate@.service.in', 'peers/power.socket',
+                  'peers/power@.service.in']
         helper_sockets += ['fence-virt-delegate.socket', 'fence-virt-power.socket']
         install_data('backends/fence-virt-delegate@.service.d/10-network.conf', install_dir: unitdir / 'fence-virt-power@.service.d')
 endif

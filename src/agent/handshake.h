@@ -9,8 +9,8 @@
  * The agent always offers FX2. After an FX2 proof, the reply must be FX2 too. A v1 proof is accepted only with a raw
  * key, and only if the host's challenge lacks the FX2 mark, which would reveal a downgrade attack. */
 
-#include "auth-fx2.h"
-#include "auth.h"
+#include "protocol/auth-fx2.h"
+#include "protocol/auth.h"
 
 typedef enum GuestHandshakeState {
         HANDSHAKE_REFUSED = 0,

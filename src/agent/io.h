@@ -3,7 +3,7 @@
 
 /* I/O on non-blocking descriptors, with absolute CLOCK_MONOTONIC deadlines in microseconds. */
 
-#include "base.h"
+#include "basic/base.h"
 
 #include <netinet/in.h>
 #include <poll.h>

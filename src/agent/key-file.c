@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "key-file.h"
-#include "file-io.h"
+#include "basic/file-io.h"
+#include "basic/log.h"
+#include "basic/names.h"
 #include "io.h"
-#include "log.h"
-#include "names.h"
 #include "transport-stream.h"
 #include "transport.h"
 

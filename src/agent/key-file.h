@@ -3,8 +3,8 @@
 
 /* Finds and reads the agent's key. */
 
-#include "auth.h"
 #include "options.h"
+#include "protocol/auth.h"
 
 /* The credential's name (systemd.exec(5)), and the directory of system credentials, including those from SMBIOS. */
 #define KEY_CREDENTIAL         "fence-virt.key"

@@ -2,11 +2,11 @@
 
 /* The fence agent, installed as fence_virt and fence_xvm. */
 
-#include "auth.h"
+#include "basic/log.h"
 #include "io.h"
 #include "key-file.h"
-#include "log.h"
 #include "options.h"
+#include "protocol/auth.h"
 #include "retry.h"
 #include "transport.h"
 #include "version.h"

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "options.h"
+#include "basic/log.h"
+#include "basic/names.h"
 #include "io.h"
-#include "log.h"
-#include "names.h"
 #include "serial-device.h"
 #include "transport.h"
 

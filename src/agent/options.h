@@ -3,8 +3,8 @@
 
 /* The agent's options. Parsing, help and metadata are all driven by one table. */
 
-#include "action.h"
-#include "wire.h"
+#include "protocol/action.h"
+#include "protocol/wire.h"
 
 #include <stdio.h>
 

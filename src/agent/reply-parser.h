@@ -9,9 +9,9 @@
  * A reply that is invalid for the action, such as a list for "off", leads to PARSER_FAILED. In FX2 every reply is
  * followed by a tag over all its bytes (PARSER_TAG), and has no effect until the tag is verified. */
 
-#include "action.h"
-#include "auth-fx2.h"
-#include "wire.h"
+#include "protocol/action.h"
+#include "protocol/auth-fx2.h"
+#include "protocol/wire.h"
 
 enum { REPLY_RECORDS_MAX = 65536 };
 

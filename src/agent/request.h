@@ -3,8 +3,8 @@
 
 /* Builds a request and its packet from the agent's options. */
 
-#include "auth.h"
 #include "options.h"
+#include "protocol/auth.h"
 
 typedef struct RequestSpec {
         const Options *options;

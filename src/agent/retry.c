@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "retry.h"
+#include "basic/log.h"
 #include "io.h"
-#include "log.h"
 
 /* Follow-up requests are optional, so their timeout is short. */
 #define FOLLOW_UP_USEC_MAX (5 * USEC_PER_SEC)

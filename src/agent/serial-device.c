@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "serial-device.h"
-#include "file-io.h"
+#include "basic/file-io.h"
+#include "basic/log.h"
 #include "io.h"
-#include "log.h"
 
 #include <dirent.h>
 #include <fcntl.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "transport-multicast.h"
-#include "log.h"
+#include "basic/log.h"
 #include "transport-stream.h"
 
 #include <arpa/inet.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "transport-stream.h"
+#include "basic/log.h"
 #include "io.h"
-#include "log.h"
 
 /* Long enough for three SYNs: the kernel retransmits after 1 s and 3 s. */
 #define CONNECT_USEC_MAX (4 * USEC_PER_SEC)

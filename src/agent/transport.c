@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "transport.h"
+#include "basic/log.h"
 #include "io.h"
-#include "log.h"
 #include "serial-device.h"
 #include "transport-multicast.h"
 #include "transport-serial.h"

@@ -2,13 +2,12 @@
 
 /* fence-virtctl: dispatches the verbs. */
 
-#include "log.h"
-#include "names.h"
+#include "basic/log.h"
+#include "basic/names.h"
 #include "verbs.h"
 #include "version.h"
 
 #include <stdio.h>
-#include <string.h>
 
 typedef struct Verb {
         const char *name, *arguments, *help;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-#include "options.h"
+#include "util/options.h"
 
 /* The verbs of fence-virtctl. Each gets its own name as argv[0] and returns the exit status. */
 

@@ -4,17 +4,16 @@
  *
  * One process serves one executor. If the broker is lost, it reports that all hosts have left, and reconnects. */
 
+#include "basic/log.h"
+#include "basic/names.h"
 #include "broker.h"
-#include "link-relay.h"
-#include "log.h"
-#include "names.h"
-#include "node-number.h"
+#include "ipc/link-relay.h"
+#include "ipc/node-number.h"
 #include "peers.h"
 
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/prctl.h>
 #include <sys/random.h>
 

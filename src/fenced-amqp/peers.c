@@ -2,9 +2,7 @@
 
 #include "peers.h"
 
-#include "little-endian.h"
-
-#include <string.h>
+#include "basic/little-endian.h"
 
 /* The last byte is the version. Different versions ignore each other. */
 static const uint8_t magic[3] = "FV\x01";

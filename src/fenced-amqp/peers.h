@@ -3,7 +3,7 @@
 
 /* Peer discovery. AMQP has no membership, so a host broadcasts a hello on connecting, and the others reply. No I/O. */
 
-#include "base.h"
+#include "basic/base.h"
 
 enum { PEERS_MAX = 64, FRAME_HEADER_SIZE = 16 };
 

@@ -1,12 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "settings.h"
-#include "names.h"
-#include "secret-file.h"
+#include "basic/names.h"
 
 #include <limits.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/stat.h>
 
 /* The system's trust store on Debian, the RHEL family or SUSE. */

@@ -3,7 +3,7 @@
 
 /* Parses amqp.conf: the broker's address and the login. */
 
-#include "secret-file.h"
+#include "conf/secret-file.h"
 
 typedef struct Settings {
         char *url; /* "amqps://HOST[:PORT][/VHOST]" */

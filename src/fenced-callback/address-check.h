@@ -3,8 +3,8 @@
 
 /* Decides which addresses fenced-callback may connect to, and how often. No I/O. */
 
-#include "callback-protocol.h"
-#include "token-bucket.h"
+#include "basic/token-bucket.h"
+#include "ipc/callback-protocol.h"
 
 /* The burst equals a listener's connection limit. That many guests, each retrying every two seconds, need 256 callbacks
  * per second. The rate is four times that, so that a few hostile guests ([Limits] in fence-virt.conf) cannot starve the

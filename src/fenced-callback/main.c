@@ -3,8 +3,8 @@
 /* fenced-callback: connects to guests for the multicast listener (callback-protocol.h). It never reads from them. */
 
 #include "address-check.h"
-#include "log.h"
-#include "rtnetlink.h"
+#include "basic/log.h"
+#include "basic/rtnetlink.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>

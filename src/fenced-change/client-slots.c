@@ -6,13 +6,12 @@
 
 #include "client-slots.h"
 
-#include "change-protocol.h"
-#include "daemon-uri.h"
-#include "file-io.h"
-#include "log.h"
-#include "names.h"
-#include "node-number.h"
-#include "text-file.h"
+#include "basic/file-io.h"
+#include "basic/log.h"
+#include "basic/names.h"
+#include "basic/text-file.h"
+#include "ipc/change-protocol.h"
+#include "ipc/node-number.h"
 
 #include <dirent.h>
 #include <libvirt/libvirt-admin.h>

@@ -3,8 +3,8 @@
 
 /* Keeps local users from locking fence-virt out of libvirt by exhausting its client limits. */
 
-#include "daemon-uri.h"
-#include "ipc.h"
+#include "ipc/ipc.h"
+#include "qemu/daemon-uri.h"
 
 /* Frees connection slots whenever the daemon reaches a limit, until the peer of fd hangs up or the process is asked to
  * terminate. Whenever a limit may stay raised, the process ends with a failure, for OnFailure= of its unit. */

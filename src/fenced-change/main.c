@@ -2,11 +2,11 @@
 
 /* Privileged helper that changes domains for read-only workers (change-protocol.h). Serves one connection on stdin. */
 
-#include "change.h"
+#include "basic/log.h"
+#include "basic/unix-connect.h"
 #include "client-slots.h"
-#include "log.h"
-#include "unix-connect.h"
-#include "wire.h"
+#include "protocol/wire.h"
+#include "qemu/change.h"
 
 #include <sys/socket.h>
 

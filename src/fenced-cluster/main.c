@@ -4,13 +4,12 @@
  *
  * One process serves one executor and exits when it disconnects; corosync then notifies the other hosts. */
 
-#include "link-relay.h"
-#include "log.h"
+#include "basic/log.h"
+#include "ipc/link-relay.h"
 
 #include <corosync/cpg.h>
 #include <endian.h>
 #include <poll.h>
-#include <string.h>
 
 enum { COROSYNC_MS = 1000, FULL_MS = 5 }; /* retry intervals */
 

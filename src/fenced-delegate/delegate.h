@@ -3,10 +3,10 @@
 
 /* The backend that delegates jobs to other fence agents. */
 
-#include "fence-agents.h"
+#include "agents/fence-agents.h"
 #include "map.h"
-#include "remote-operation.h"
-#include "serve.h"
+#include "worker/remote-operation.h"
+#include "worker/serve.h"
 
 #define DELEGATE_RUNTIME_DIR "/run/fence-virt-delegate" /* RuntimeDirectory= of the unit */
 

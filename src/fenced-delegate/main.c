@@ -3,7 +3,7 @@
 /* Executes fence requests through other fence agents. */
 
 #include "delegate.h"
-#include "serve.h"
+#include "worker/serve.h"
 
 int main(int argc, char **argv) {
         if (argc == 3 && streq(argv[1], "--check"))

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "map.h"
-#include "conf-list.h"
-#include "forbidden-options.h"
-#include "node-number.h"
-#include "secret-file.h"
-#include "utf8.h"
-#include "wire.h"
+#include "agents/forbidden-options.h"
+#include "basic/utf8.h"
+#include "conf/conf-list.h"
+#include "conf/secret-file.h"
+#include "ipc/node-number.h"
+#include "protocol/wire.h"
 
 #include <ctype.h>
 #include <openssl/evp.h>

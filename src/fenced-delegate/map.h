@@ -4,9 +4,9 @@
 /* Parses delegate.conf, which maps machines to fence agents. Unlisted machines do not exist, and agents only ever
  * receive text from this file. */
 
-#include "agent-run.h"
-#include "fence-request.h"
-#include "names.h"
+#include "agents/agent-run.h"
+#include "audit/fence-request.h"
+#include "basic/names.h"
 
 enum {
         AGENTS_MAX = 32,

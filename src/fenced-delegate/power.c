@@ -2,8 +2,8 @@
 
 /* Powers a machine off or on through its fence agent, and verifies the result. */
 
+#include "basic/log.h"
 #include "delegate.h"
-#include "log.h"
 
 #include <fcntl.h>
 #include <limits.h>

@@ -1,15 +1,14 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "configuration.h"
-#include "channels-conf.h"
-#include "file-io.h"
-#include "log.h"
-#include "names.h"
-#include "policy/settings.h"
-#include "secret-file.h"
-#include "subprocess.h"
-#include "suggestion.h"
-#include "text-file.h"
+#include "basic/file-io.h"
+#include "basic/log.h"
+#include "basic/names.h"
+#include "basic/subprocess.h"
+#include "basic/text-file.h"
+#include "channel/channels-conf.h"
+#include "conf/secret-file.h"
+#include "conf/suggestion.h"
 
 #include <limits.h>
 #include <stdio.h>

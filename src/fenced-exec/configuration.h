@@ -3,10 +3,10 @@
 
 /* Loads the files in /etc/fence-virt as a unit: if any file is invalid, none takes effect. */
 
-#include "conf.h"
-#include "corosync-conf.h"
+#include "conf/conf.h"
+#include "conf/corosync-conf.h"
 #include "identity/keyring.h"
-#include "peers/cluster-config.h"
+#include "peers/link/cluster-config.h"
 #include "policy/policy.h"
 #include "policy/settings.h"
 

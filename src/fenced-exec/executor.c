@@ -3,9 +3,9 @@
 #include "executor.h"
 #include "backends/libvirt.h"
 #include "backends/remote.h"
+#include "basic/log.h"
+#include "basic/names.h"
 #include "identity/replay.h"
-#include "log.h"
-#include "names.h"
 
 #include <stdio.h>
 #include <sys/inotify.h>

@@ -2,18 +2,18 @@
 
 /* fenced-exec: authenticates and authorizes fence requests, and dispatches them to the backends. */
 
-#include "auth.h"
+#include "basic/log.h"
+#include "basic/names.h"
+#include "basic/subprocess.h"
 #include "executor.h"
-#include "gate.h"
+#include "gate/gate.h"
+#include "gate/hook-state.h"
 #include "guests/bus-server.h"
-#include "hook-state.h"
 #include "identity/replay.h"
-#include "log.h"
 #include "management/bus-manager.h"
-#include "names.h"
-#include "peers/cluster-config.h"
+#include "peers/link/cluster-config.h"
+#include "protocol/auth.h"
 #include "request/recovery.h"
-#include "subprocess.h"
 #include "version.h"
 
 #include <grp.h>

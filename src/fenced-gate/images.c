@@ -2,10 +2,10 @@
 
 #include "images.h"
 
-#include "change.h"
-#include "domain-files.h"
-#include "file-io.h"
-#include "log.h"
+#include "basic/file-io.h"
+#include "basic/log.h"
+#include "qemu/change.h"
+#include "qemu/domain-files.h"
 
 #include <limits.h>
 #include <stdio.h>

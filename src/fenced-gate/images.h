@@ -3,7 +3,7 @@
 
 /* Sets aside managed save images that are older than a fence (gate.h). These functions log their errors. */
 
-#include "gate.h"
+#include "gate/gate.h"
 
 /* Removes or marks the image of every listed domain, within seconds. Fails if one of them is neither. */
 int images_set_aside(const Gate *gate, const FenceList *list);

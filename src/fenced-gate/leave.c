@@ -2,13 +2,13 @@
 
 /* Announces maintenance once no fenceable domain is running on this host. */
 
-#include "domain-files.h"
-#include "file-io.h"
-#include "hook-state.h"
-#include "host-command.h"
-#include "log.h"
-#include "procfs.h"
-#include "text-file.h"
+#include "basic/file-io.h"
+#include "basic/log.h"
+#include "basic/text-file.h"
+#include "gate/hook-state.h"
+#include "ipc/host-command.h"
+#include "qemu/domain-files.h"
+#include "qemu/procfs.h"
 #include "verbs.h"
 
 #include <dirent.h>
@@ -16,7 +16,6 @@
 #include <glob.h>
 #include <inttypes.h>
 #include <poll.h>
-#include <string.h>
 #include <sys/file.h>
 
 /* For QEMU processes to exit after their managers have stopped. */

@@ -2,12 +2,11 @@
 
 /* The privileged part of the start gate; see fenced-gate(8). */
 
-#include "log.h"
+#include "basic/log.h"
 #include "verbs.h"
 
 #include <poll.h>
 #include <signal.h>
-#include <string.h>
 
 /* Just below TimeoutStopSec= of the units. */
 #define TIMEOUT_USEC (590 * USEC_PER_SEC)

@@ -2,10 +2,10 @@
 
 /* Acts on the executor's files: sets aside the images of fenced domains, and opens the start gate. */
 
-#include "gate.h"
+#include "basic/log.h"
+#include "basic/text-file.h"
+#include "gate/gate.h"
 #include "images.h"
-#include "log.h"
-#include "text-file.h"
 #include "verbs.h"
 
 #include <fcntl.h>

@@ -2,18 +2,18 @@
 
 /* Makes up for the starts that the hook has refused (gate.h). Runs apart from open.c, since a start can take minutes. */
 
-#include "change.h"
-#include "domain-files.h"
-#include "ellipsize.h"
-#include "file-io.h"
-#include "gate.h"
-#include "host-command.h"
+#include "basic/ellipsize.h"
+#include "basic/file-io.h"
+#include "basic/log.h"
+#include "basic/text-file.h"
+#include "gate/gate.h"
+#include "gate/start-lock.h"
 #include "images.h"
-#include "log.h"
-#include "start-lock.h"
-#include "text-file.h"
+#include "ipc/host-command.h"
+#include "protocol/wire.h"
+#include "qemu/change.h"
+#include "qemu/domain-files.h"
 #include "verbs.h"
-#include "wire.h"
 
 #include <poll.h>
 #include <sys/file.h>

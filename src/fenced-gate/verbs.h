@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-#include "gate.h"
-#include "systemd.h"
+#include "gate/gate.h"
+#include "ipc/systemd.h"
 
 /* The verbs of fenced-gate. They log their errors. */
 

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "accept.h"
+#include "basic/log.h"
+#include "basic/rtnetlink.h"
 #include "channel.h"
 #include "connection.h"
 #include "datagram.h"
-#include "log.h"
-#include "rtnetlink.h"
 
 #include <sys/epoll.h>
 #include <sys/socket.h>

@@ -3,7 +3,7 @@
 
 /* Comparable socket addresses. IPv4-mapped IPv6 addresses become IPv4, so that a guest has a single address. */
 
-#include "base.h"
+#include "basic/base.h"
 
 #include <netinet/in.h>
 #include <sys/socket.h>

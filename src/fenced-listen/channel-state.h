@@ -11,7 +11,7 @@
  * superseded before it has started. */
 
 #include "listener-limits.h"
-#include "wire.h"
+#include "protocol/wire.h"
 
 /* Finds requests in the byte stream of a channel, where garbage may precede or interrupt a frame. No I/O; the caller
  * passes CLOCK_MONOTONIC in usec. */

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "channel.h"
+#include "basic/log.h"
+#include "basic/unix-connect.h"
 #include "channel-state.h"
-#include "log.h"
-#include "unix-connect.h"
 
 #include <linux/sockios.h>
 #include <sys/epoll.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "connection.h"
-#include "callback-protocol.h"
-#include "log.h"
+#include "basic/log.h"
+#include "ipc/callback-protocol.h"
 
 #include <fcntl.h>
 #include <netinet/tcp.h>

@@ -5,8 +5,8 @@
  * and the kernel must confirm that it arrived for our group on a served interface. */
 
 #include "address.h"
-#include "names.h"
-#include "wire.h"
+#include "basic/names.h"
+#include "protocol/wire.h"
 
 typedef struct Datagram {
         uint8_t bytes[WIRE_PACKET_SIZE];

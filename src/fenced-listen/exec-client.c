@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "exec-client.h"
-#include "log.h"
-#include "unix-connect.h"
+#include "basic/log.h"
+#include "basic/unix-connect.h"
 
 #include <sys/queue.h>
 #include <systemd/sd-bus.h>

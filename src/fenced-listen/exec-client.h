@@ -4,8 +4,8 @@
 /* Asynchronous client of the executor's private bus (names.h). Open and Report connect on demand. */
 
 #include "address.h"
-#include "names.h"
-#include "wire.h"
+#include "basic/names.h"
+#include "protocol/wire.h"
 
 #include <systemd/sd-event.h>
 

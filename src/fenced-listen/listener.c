@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "listener.h"
-#include "log.h"
+#include "basic/log.h"
 
 #define TIMER_ACCURACY_USEC (100 * USEC_PER_MSEC)
 

@@ -3,10 +3,10 @@
 /* fenced-listen: receives requests from guests over one transport and relays them to the executor. */
 
 #include "accept.h"
+#include "basic/log.h"
+#include "basic/names.h"
 #include "channel.h"
-#include "conf.h"
-#include "log.h"
-#include "names.h"
+#include "conf/conf.h"
 #include "seccomp-filter.h"
 
 #include <getopt.h>

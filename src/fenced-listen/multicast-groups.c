@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "multicast-groups.h"
+#include "basic/log.h"
 #include "listener-limits.h"
-#include "log.h"
 
 #include <fnmatch.h>
 #include <netinet/in.h>

@@ -6,7 +6,7 @@
  * that are no longer wanted. */
 
 #include "address.h"
-#include "rtnetlink.h"
+#include "basic/rtnetlink.h"
 
 #include <systemd/sd-event.h>
 

@@ -4,8 +4,8 @@
 /* The seccomp filters that a listener installs before it reads untrusted input. They limit what a compromised
  * listener can do with its sockets, which belong to the host's network namespace and outlive the process. */
 
-#include "base.h"
-#include "names.h"
+#include "basic/base.h"
+#include "basic/names.h"
 
 #include <sys/un.h>
 

@@ -12,9 +12,9 @@
  *
  * A flow is an array of phases that ends with PHASE_END (transport.c). */
 
+#include "basic/names.h"
 #include "listener-limits.h"
-#include "names.h"
-#include "wire.h"
+#include "protocol/wire.h"
 
 typedef enum ListenerPhase {
         PHASE_END = 0, /* close */

@@ -2,7 +2,7 @@
 
 #include "transport.h"
 #include "address.h"
-#include "log.h"
+#include "basic/log.h"
 
 #include <fcntl.h>
 #include <sys/socket.h>

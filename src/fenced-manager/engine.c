@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "engine.h"
-#include "names.h"
+#include "basic/names.h"
 
 #include <stdio.h>
 

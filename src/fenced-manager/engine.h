@@ -4,9 +4,9 @@
 /* Client for the oVirt engine's REST API. A function that returns a negative errno has set the job's result. */
 
 #include "http.h"
-#include "remote-operation.h"
 #include "reply.h"
 #include "settings.h"
+#include "worker/remote-operation.h"
 
 #define MANAGER_RUNTIME_DIR "/run/fence-virt-manager" /* RuntimeDirectory= of the unit */
 

@@ -3,7 +3,7 @@
 
 /* HTTPS client that always verifies the certificate, follows no redirects, and uses no proxy. */
 
-#include "base.h"
+#include "basic/base.h"
 
 enum { HTTP_BODY_MAX = 4 * 1024 * 1024, HTTP_LIST_MAX = 64 * 1024 * 1024 }; /* bytes of a response */
 

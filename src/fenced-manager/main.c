@@ -3,8 +3,8 @@
 /* Executes fence requests through an oVirt engine. */
 
 #include "engine.h"
-#include "serve.h"
 #include "settings.h"
+#include "worker/serve.h"
 
 static void manager_close(void *state) {
         Engine *engine = state;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "reply.h"
-#include "xml.h"
+#include "basic/xml.h"
 
 #include <ctype.h>
 #include <json.h>

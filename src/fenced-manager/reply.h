@@ -3,8 +3,8 @@
 
 /* Parses the responses of the engine's API, versions 3 and 4. No I/O. */
 
-#include "action.h"
-#include "fence-request.h"
+#include "audit/fence-request.h"
+#include "protocol/action.h"
 
 enum { REPLY_TEXT_SIZE = 160 };
 

@@ -2,11 +2,11 @@
 
 #include "settings.h"
 
-#include "file-io.h"
-#include "names.h"
-#include "suggestion.h"
-#include "text-file.h"
-#include "utf8.h"
+#include "basic/file-io.h"
+#include "basic/names.h"
+#include "basic/text-file.h"
+#include "basic/utf8.h"
+#include "conf/suggestion.h"
 
 #include <limits.h>
 #include <stdio.h>

@@ -3,8 +3,8 @@
 
 /* Parses manager.conf: the engine's address and the logins. */
 
-#include "secret-file.h"
-#include "conf-list.h"
+#include "conf/conf-list.h"
+#include "conf/secret-file.h"
 
 /* A user of the engine. */
 typedef struct Login {

@@ -8,7 +8,7 @@
  * A node may also send a shutdown notice: it runs no guest and will start none before its next boot. It is then off as
  * soon as it has left, unless the notice predates its last join. No I/O. */
 
-#include "outage-protocol.h"
+#include "ipc/outage-protocol.h"
 
 enum { HISTORY_NODES_MAX = 64 };
 

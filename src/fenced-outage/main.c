@@ -3,9 +3,9 @@
 /* Reports corosync's membership to the executor, and which nodes Pacemaker has powered off (outage-protocol.h). It runs
  * permanently, because a fence counts only if no membership change was missed. */
 
+#include "basic/log.h"
 #include "fence-history.h"
-#include "ipc-server.h"
-#include "log.h"
+#include "ipc/ipc-server.h"
 #include "pacemaker.h"
 #include "state-file.h"
 
@@ -13,7 +13,6 @@
 #include <corosync/quorum.h>
 #include <poll.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/socket.h>
 #include <systemd/sd-daemon.h>
 #include <systemd/sd-event.h>

@@ -1,14 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "pacemaker.h"
-#include "names.h"
+#include "basic/names.h"
+#include "basic/unix-connect.h"
 #include "power-agents.h"
-#include "unix-connect.h"
 
 #include <stdio.h>
-#include <string.h>
 #include <sys/socket.h>
-#include <time.h>
 
 /* Pacemaker may hang. */
 static const struct timeval io_timeout = { .tv_sec = 6 };

@@ -2,12 +2,10 @@
 
 #include "power-agents.h"
 
-#include "fence-agents.h"
-#include "text-file.h"
+#include "agents/fence-agents.h"
+#include "basic/text-file.h"
 
 #include <regex.h>
-#include <string.h>
-#include <strings.h>
 
 typedef struct Device {
         const char *agent;

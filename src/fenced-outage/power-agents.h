@@ -4,8 +4,8 @@
 /* Pacemaker's history does not name the device that fenced a node. So a fence proves a power cut only if every device or topology level
  * that could have been used cuts power. No I/O. */
 
-#include "outage-protocol.h"
-#include "xml.h"
+#include "basic/xml.h"
+#include "ipc/outage-protocol.h"
 
 typedef struct FenceDevices {
         xmlNodePtr configuration; /* of the CIB */

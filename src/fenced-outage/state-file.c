@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "state-file.h"
-#include "file-io.h"
-#include "log.h"
+#include "basic/file-io.h"
+#include "basic/log.h"
 
 void state_save(const char *path, const State *s) {
         int r = write_file_atomic(path, &(FileContents){ .bytes = s, .size = sizeof(*s) });

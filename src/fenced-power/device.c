@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "device.h"
+#include "basic/hash.h"
 #include "config.h"
-#include "hash.h"
 #include "identity.h"
 
 #include <stdarg.h>

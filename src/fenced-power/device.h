@@ -3,7 +3,7 @@
 
 /* Reads and switches the device of one job. All deadlines are CLOCK_MONOTONIC. */
 
-#include "power-conf.h"
+#include "agents/power-conf.h"
 #include "probe.h"
 
 typedef struct Device {

@@ -3,8 +3,8 @@
 
 /* Asks a BMC for the system UUID of its machine, with the address, credentials and security settings that its agent uses. */
 
-#include "power-conf.h"
-#include "system-uuid.h"
+#include "agents/power-conf.h"
+#include "conf/system-uuid.h"
 
 #include <stdio.h>
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "basic/log.h"
+#include "basic/subprocess.h"
 #include "identity.h"
-#include "log.h"
-#include "subprocess.h"
 
 #include <stdio.h>
 

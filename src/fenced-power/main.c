@@ -2,12 +2,12 @@
 
 /* Reads and switches the power of other hosts, through fence agents. One process serves one job. */
 
-#include "file-io.h"
+#include "basic/file-io.h"
+#include "basic/log.h"
+#include "basic/names.h"
+#include "conf/secret-file.h"
 #include "identity.h"
-#include "log.h"
-#include "names.h"
 #include "power-job.h"
-#include "secret-file.h"
 
 #include <poll.h>
 #include <stdio.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "power-job.h"
+#include "basic/utf8.h"
 #include "device.h"
-#include "utf8.h"
 
 #include <poll.h>
 #include <signal.h>

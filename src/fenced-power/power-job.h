@@ -3,7 +3,7 @@
 
 /* Executes a job of power-protocol.h. */
 
-#include "power-conf.h"
+#include "agents/power-conf.h"
 
 /* Replies on fd, and returns once everything that the job has begun is finished. */
 int power_job_run(int fd, const PowerJob *job, const PowerConf *conf, Audit *audit);

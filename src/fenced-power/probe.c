@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "probe.h"
-#include "subprocess.h"
+#include "basic/subprocess.h"
 
 #include <linux/errqueue.h>
 #include <netdb.h>
-#include <netinet/in.h>
 #include <netinet/ip_icmp.h>
 #include <poll.h>
 #include <stdio.h>

@@ -3,7 +3,7 @@
 
 /* Asks whether a host's kernel is alive, by TCP connections that the kernel attempts while the caller does something else. */
 
-#include "power-protocol.h"
+#include "ipc/power-protocol.h"
 
 #include <netinet/in.h>
 

@@ -2,9 +2,9 @@
 
 /* Runs curl rather than linking libcurl, which is optional, and cannot always abandon a name lookup. */
 
+#include "basic/subprocess.h"
 #include "identity.h"
-#include "subprocess.h"
-#include "wire.h"
+#include "protocol/wire.h"
 
 #include <json-c/json.h>
 #include <stdio.h>

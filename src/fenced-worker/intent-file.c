@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "intent-file.h"
-#include "file-io.h"
-#include "log.h"
-#include "names.h"
-#include "start-lock.h"
-#include "wire.h"
+#include "basic/file-io.h"
+#include "basic/log.h"
+#include "basic/names.h"
+#include "gate/start-lock.h"
+#include "protocol/wire.h"
 
 #include <dirent.h>
 #include <fcntl.h>

@@ -6,8 +6,8 @@
  * keeps two workers from changing the same domain, and lets a requester that missed the reply get it again. Without the
  * directory, requests are still executed, but without these guarantees. */
 
+#include "ipc/worker-protocol.h"
 #include "qemu-process.h"
-#include "worker-protocol.h"
 
 /* While the reply is undelivered, the domain should not be started on another host. Even if it is, the new guest has
  * not rejoined its cluster within this time, so a request still refers to the instance that was killed. */

@@ -2,10 +2,10 @@
 
 /* fenced-worker: executes the executor's jobs on one libvirt connection. */
 
-#include "audit.h"
-#include "event-loop.h"
-#include "libvirt-backend.h"
-#include "log.h"
+#include "audit/audit.h"
+#include "basic/log.h"
+#include "libvirt/backend.h"
+#include "libvirt/event-loop.h"
 
 #include <fcntl.h>
 #include <getopt.h>

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "qemu-process.h"
-#include "event-loop.h"
-#include "file-io.h"
-#include "job.h"
-#include "procfs.h"
+#include "basic/file-io.h"
+#include "libvirt/event-loop.h"
+#include "qemu/procfs.h"
+#include "worker/job.h"
 
 #include <dirent.h>
 #include <fcntl.h>

@@ -4,8 +4,8 @@
 /* Finds a domain's QEMU process and checks with the kernel whether it has exited. libvirt alone cannot be trusted: 9.0
  * reports a successful destroy while the process is stuck in the kernel and may still write to the disk. */
 
-#include "intent-log.h"
-#include "qemu-pid-file.h"
+#include "qemu/pid-file.h"
+#include "worker/intent-log.h"
 
 /* Gets the PID and start time that identify this instance. Returns a negative errno if the process does not exist. */
 int qemu_instance(const QemuDomain *qemu, pid_t pid, DomainInstance *ret);

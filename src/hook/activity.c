@@ -2,9 +2,9 @@
 
 #include "hook.h"
 
-#include "hook-state.h"
-#include "log.h"
-#include "procfs.h"
+#include "basic/log.h"
+#include "gate/hook-state.h"
+#include "qemu/procfs.h"
 
 #include <fcntl.h>
 #include <limits.h>

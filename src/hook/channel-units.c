@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "domain-files.h"
+#include "basic/log.h"
 #include "hook.h"
-#include "log.h"
+#include "qemu/domain-files.h"
 
 #include <stdio.h>
 

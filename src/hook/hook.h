@@ -3,12 +3,12 @@
 
 /* The parts of fence-virt-hook. */
 
-#include "channel.h"
-#include "channels-conf.h"
-#include "domain-status.h"
-#include "gate.h"
-#include "names.h"
-#include "systemd.h"
+#include "basic/names.h"
+#include "channel/channel.h"
+#include "channel/channels-conf.h"
+#include "gate/gate.h"
+#include "ipc/systemd.h"
+#include "qemu/domain-status.h"
 
 /* activity.c: collects and publishes the evidence that libvirt calls the hook (hook-state.h). */
 

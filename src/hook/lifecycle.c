@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "domain-files.h"
-#include "file-io.h"
-#include "hook-state.h"
+#include "basic/file-io.h"
+#include "basic/log.h"
+#include "basic/names.h"
+#include "basic/text-file.h"
+#include "gate/hook-state.h"
+#include "gate/start-lock.h"
 #include "hook.h"
-#include "log.h"
-#include "migration-state.h"
-#include "names.h"
-#include "start-lock.h"
-#include "text-file.h"
+#include "qemu/domain-files.h"
+#include "qemu/migration-state.h"
 
 #include <dirent.h>
 #include <fcntl.h>

@@ -4,10 +4,10 @@
  * it has a time limit and prints nothing, since libvirt may parse the output as XML. It must not call libvirt, which
  * holds the domain's lock. The exit status tells the wrapper whether everything was recorded. */
 
-#include "domain-files.h"
+#include "basic/log.h"
+#include "basic/names.h"
 #include "hook.h"
-#include "log.h"
-#include "names.h"
+#include "qemu/domain-files.h"
 
 #include <fcntl.h>
 #include <signal.h>

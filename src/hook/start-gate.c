@@ -2,12 +2,12 @@
 
 #include "hook.h"
 
-#include "domain-files.h"
-#include "file-io.h"
-#include "procfs.h"
-#include "start-lock.h"
-#include "text-file.h"
-#include "wire.h"
+#include "basic/file-io.h"
+#include "basic/text-file.h"
+#include "gate/start-lock.h"
+#include "protocol/wire.h"
+#include "qemu/domain-files.h"
+#include "qemu/procfs.h"
 
 #include <fcntl.h>
 #include <limits.h>

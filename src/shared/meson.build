@@ -1,17 +1,39 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # One folder for each concern; tools/check.d/structure has their layers. Code that needs an external library is a static library of its own,
 # so that a program links only what it uses: without auth_dep, a listener cannot compute a MAC.
-shared_inc = [include_directories('.', 'audit', 'basic', 'conf', 'ipc', 'protocol', 'virt', 'worker'), generated_inc]
+shared_inc = [include_directories('.'), generated_inc]
 
 shared_dep = declare_dependency(include_directories: shared_inc, link_with: static_library('shared',
+        'agents/agent-run.c',
+        'agents/fence-agents.c',
+        'agents/forbidden-options.c',
+        'agents/power-conf.c',
         'basic/ellipsize.c',
-        'basic/file-io.c', 'basic/log.c', 'basic/rtnetlink.c', 'basic/subprocess.c', 'basic/text-file.c', 'basic/token-bucket.c', 'basic/unix-connect.c', 'basic/utf8.c',
-        'conf/conf.c', 'conf/conf-file.c', 'conf/conf-list.c',
-        'conf/corosync-conf.c', 'conf/labels.c', 'conf/secret-file.c', 'conf/suggestion.c', 'conf/system-uuid.c',
-        'ipc/host-command.c', 'ipc/ipc.c',
-        'protocol/action.c', 'protocol/wire.c',
-        'virt/agent-run.c', 'virt/forbidden-options.c', 'virt/power-conf.c',
-        'virt/daemon-uri.c', 'virt/fence-agents.c', 'virt/hook-state.c', 'virt/migration-state.c', 'virt/procfs.c', 'virt/start-lock.c',
+        'basic/file-io.c',
+        'basic/log.c',
+        'basic/rtnetlink.c',
+        'basic/subprocess.c',
+        'basic/text-file.c',
+        'basic/token-bucket.c',
+        'basic/unix-connect.c',
+        'basic/utf8.c',
+        'conf/conf-file.c',
+        'conf/conf-list.c',
+        'conf/conf.c',
+        'conf/corosync-conf.c',
+        'conf/labels.c',
+        'conf/secret-file.c',
+        'conf/suggestion.c',
+        'conf/system-uuid.c',
+        'gate/hook-state.c',
+        'gate/start-lock.c',
+        'ipc/host-command.c',
+        'ipc/ipc.c',
+        'protocol/action.c',
+        'protocol/wire.c',
+        'qemu/daemon-uri.c',
+        'qemu/migration-state.c',
+        'qemu/procfs.c',
         include_directories: shared_inc))
 
 libauth = static_library('auth', 'protocol/auth.c', dependencies: [shared_dep, libcrypto])
@@ -31,17 +53,17 @@ policy_dep = declare_dependency(dependencies: audit_dep, link_with: static_libra
         'policy/declaration.c', 'policy/limits.c', 'policy/policy-file.c',
         'policy/policy.c', 'policy/requester.c', 'policy/settings.c', dependencies: audit_dep))
 
-xml_dep = declare_dependency(dependencies: libxml2, link_with: static_library('xml', 'basic/xml.c', 'virt/labels-xml.c',
+xml_dep = declare_dependency(dependencies: libxml2, link_with: static_library('xml', 'basic/xml.c', 'qemu/labels-xml.c',
         dependencies: [shared_dep, libxml2]))
 
 domain_files_dep = declare_dependency(dependencies: [shared_dep, xml_dep], link_with: static_library('domain-files',
-        'virt/domain-files.c', 'virt/domain-status.c', dependencies: [shared_dep, xml_dep]))
+        'qemu/domain-files.c', 'qemu/domain-status.c', dependencies: [shared_dep, xml_dep]))
 
 # NAME_dep -> sources, external libraries
 foreach name, library : {
-        'change': [['virt/change.c', 'virt/qemu-pid-file.c', 'virt/timed-call.c'], [domain_files_dep, libvirt, dependency('threads')]],
-        'channel': [['virt/channel.c', 'virt/channels-conf.c', 'virt/unit-name.c'], xml_dep],
-        'gate': [['virt/gate.c', 'virt/systemd.c'], [libsystemd, domain_files_dep, policy_dep]],
+        'change': [['qemu/change.c', 'qemu/pid-file.c', 'qemu/timed-call.c'], [domain_files_dep, libvirt, dependency('threads')]],
+        'channel': [['channel/channel.c', 'channel/channels-conf.c', 'channel/unit-name.c'], xml_dep],
+        'gate': [['gate/gate.c', 'ipc/systemd.c'], [libsystemd, domain_files_dep, policy_dep]],
         'ipc_server': ['ipc/ipc-server.c', libsystemd],
         'link': ['ipc/link-relay.c', libsystemd],
 }

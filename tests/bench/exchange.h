@@ -3,7 +3,7 @@
 
 /* A blocking client for the load generator: sends one request as the agent does, without starting a process. */
 
-#include "auth.h"
+#include "protocol/auth.h"
 
 #include <netinet/in.h>
 

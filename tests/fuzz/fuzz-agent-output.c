@@ -3,9 +3,9 @@
 /* Input: a fence agent's exit status as a digit, its stdout, a NUL and its stderr. "Off" needs both the status and the word, and the
  * message is printable and shows no part of the password. */
 
+#include "basic/subprocess.h"
 #include "delegate.h"
 #include "fuzz.h"
-#include "subprocess.h"
 
 #define PASSWORD_START "Zq7x"
 #define PASSWORD       PASSWORD_START "5-secret"

@@ -6,10 +6,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "conf-list.h"
-#include "conf.h"
-#include "log.h"
-#include "wire.h"
+#include "basic/log.h"
+#include "conf/conf-list.h"
+#include "conf/conf.h"
+#include "protocol/wire.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
 

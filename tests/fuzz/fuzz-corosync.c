@@ -4,8 +4,8 @@
 
 #include <string.h>
 
-#include "corosync-conf.h"
-#include "wire.h"
+#include "conf/corosync-conf.h"
+#include "protocol/wire.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
 

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "domain-status.h"
+#include "qemu/domain-status.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
 

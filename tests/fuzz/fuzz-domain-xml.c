@@ -6,7 +6,7 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "channel.h"
+#include "channel/channel.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
 

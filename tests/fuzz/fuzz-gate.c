@@ -3,10 +3,10 @@
 /* Input: the start gate's list of fenceable domains, a NUL, a name, a NUL and a domain's XML. An empty list holds back no domain.
  * The whole input is also read as a file of the gate, such as the permit, in which only a complete line counts. */
 
+#include "basic/text-file.h"
 #include "fuzz-file.h"
-#include "gate.h"
-#include "text-file.h"
-#include "wire.h"
+#include "gate/gate.h"
+#include "protocol/wire.h"
 
 static void fuzz_permit(const uint8_t *data, size_t size) {
         _cleanup_free_ char *text = NULL, *lines = NULL;

@@ -3,8 +3,8 @@
 /* Fuzzes the reader with which fence-virtctl edits group files. Each word lies within its assignment, and that within the file.
  * Also fuzzes the readers with which "explain" finds lines. */
 
-#include "explain-rules.h"
 #include "fuzz.h"
+#include "verbs/explain-rules.h"
 
 static void fuzz_lines(const GroupFile *g, const uint8_t *data, size_t size) {
         static const ConfItem item = { "Policy", "Never", never_list_parse, 0,

@@ -4,8 +4,8 @@
  * names the target and reports that it was powered off. */
 
 #include "fuzz.h"
-#include "history.h"
-#include "record-verdict.h"
+#include "journal/history.h"
+#include "journal/record-verdict.h"
 
 #include <systemd/sd-journal.h>
 

@@ -3,7 +3,7 @@
 /* Fuzzes the file of host states. Whatever loads has unique nodes, and is the same after saving and loading it. */
 
 #include "fuzz.h"
-#include "peers/host-states.h"
+#include "peers/states/host-states.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         _cleanup_free_ char *text = fuzz_take_string(&data, &size), *saved = NULL, *again = NULL;

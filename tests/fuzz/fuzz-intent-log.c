@@ -3,7 +3,7 @@
 /* Fuzzes the record of an operation in progress. Its enumerations are in range, and its strings are terminated. */
 
 #include "fuzz-file.h"
-#include "intent-log.h"
+#include "worker/intent-log.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         _cleanup_close_ int fd = open_readonly(AT_FDCWD, fuzz_write("record", data, size), 0);

@@ -3,7 +3,7 @@
 /* Fuzzes the header of local messages, and a worker's validation of its job. A refused job has a printable reason. */
 
 #include "fuzz.h"
-#include "job.h"
+#include "worker/job.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         Job j = { .fd = -1 };

@@ -2,8 +2,8 @@
 
 /* Fuzzes key files. One with the FX2 marker is never a raw key, a raw key keeps every byte, and what an editor adds does not change an FX2-only key. */
 
-#include "auth-key.h"
 #include "fuzz.h"
+#include "protocol/auth-key.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         static const uint8_t before[] = { 0xef, 0xbb, 0xbf, '\r', '\n' }, after[] = { ' ', '\r', '\n' };

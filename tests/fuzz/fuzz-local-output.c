@@ -2,10 +2,10 @@
 
 /* Reads the input as /proc/net/igmp, and as the result of checking a file with passwords. */
 
+#include "basic/text-file.h"
+#include "conf/secret-file.h"
 #include "doctor/doctor.h"
 #include "fuzz.h"
-#include "secret-file.h"
-#include "text-file.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         _cleanup_free_ char *text = fuzz_take_string(&data, &size);

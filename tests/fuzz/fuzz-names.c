@@ -2,10 +2,10 @@
 
 /* Reads the input as each of the one-line formats: a libvirt URI, a socket path and a requester of Explain. */
 
-#include "daemon-uri.h"
+#include "channel/unit-name.h"
 #include "fuzz.h"
 #include "policy/requester.h"
-#include "unit-name.h"
+#include "qemu/daemon-uri.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         _cleanup_free_ char *text = fuzz_take_string(&data, &size), *read_only = daemon_uri_read_only(text);

@@ -2,7 +2,7 @@
 
 /* Fuzzes the parameters on standard input. Accepted values must be within their limits. */
 
-#include "log.h"
+#include "basic/log.h"
 #include "options.h"
 #include "transport.h"
 

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "peers/message.h"
+#include "peers/link/message.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
 

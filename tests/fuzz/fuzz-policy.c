@@ -7,10 +7,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "log.h"
+#include "basic/log.h"
 #include "policy/policy-data.h"
 #include "policy/settings.h"
-#include "wire.h"
+#include "protocol/wire.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
 

@@ -2,8 +2,8 @@
 
 /* Input: power.conf. It is refused with a printable message, or its devices can be replaced and removed without a change to the others. */
 
+#include "agents/power-conf.h"
 #include "fuzz.h"
-#include "power-conf.h"
 
 static void check_edit(const char *text, const PowerConf *c, const HostDevice *old, const char *settings) {
         _cleanup_free_ char *edited = power_conf_replace(text, old, settings);

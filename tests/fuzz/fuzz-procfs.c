@@ -3,8 +3,8 @@
 /* Reads the input as a process's stat, status, cmdline and SELinux context, which its owner controls, and as a PID file. */
 
 #include "fuzz-file.h"
-#include "hook-state.h"
-#include "procfs.h"
+#include "gate/hook-state.h"
+#include "qemu/procfs.h"
 
 #include <signal.h>
 

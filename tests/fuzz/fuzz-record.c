@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "wire.h"
+#include "protocol/wire.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
 

@@ -4,7 +4,7 @@
  * whose layout is private. The backend gets only valid requests, and a new request is not satisfied by another's progress. */
 
 #include "fuzz-file.h"
-#include "remote-operation.h"
+#include "worker/remote-operation.h"
 
 #define UUID "00000000-0000-4000-8000-000000000001"
 

@@ -3,7 +3,7 @@
 /* Reads the input as fence-virt.conf, channels.conf and os-release. A refusal has a printable message, and accepted values are within
  * their limits. */
 
-#include "channels-conf.h"
+#include "channel/channels-conf.h"
 #include "fuzz-file.h"
 #include "policy/settings.h"
 

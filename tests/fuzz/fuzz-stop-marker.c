@@ -4,8 +4,8 @@
  * prove a stop. */
 
 #include "fuzz-file.h"
-#include "hook-state.h"
-#include "migration-state.h"
+#include "gate/hook-state.h"
+#include "qemu/migration-state.h"
 
 #define UUID "00000000-0000-4000-8000-000000000001"
 

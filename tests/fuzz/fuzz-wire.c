@@ -6,8 +6,8 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "auth.h"
-#include "wire.h"
+#include "protocol/auth.h"
+#include "protocol/wire.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
 

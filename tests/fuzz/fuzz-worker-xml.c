@@ -2,9 +2,9 @@
 
 /* Fuzzes what a worker reads from libvirt's XML: the CID, labels, ports, filter and disks. Storage that is not known to be local has a printable reason. */
 
-#include "domain-xml.h"
 #include "fuzz-file.h"
-#include "labels-xml.h"
+#include "libvirt/domain-xml.h"
+#include "qemu/labels-xml.h"
 #include "storage/storage.h"
 
 static bool check_port(const char *port, void *userdata) {

@@ -7,9 +7,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "file-io.h"
-#include "log.h"
-#include "utf8.h"
+#include "basic/file-io.h"
+#include "basic/log.h"
+#include "basic/utf8.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
 

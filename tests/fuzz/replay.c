@@ -7,7 +7,7 @@
 #include <ftw.h>
 #include <stdio.h>
 
-#include "base.h"
+#include "basic/base.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 int LLVMFuzzerInitialize(int *argc, char ***argv) __attribute__((weak));

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The host states, the start gate and the declarations of src/fenced-exec/peers/{host-states,declarations}.c. Hosts lose power, boot, enter
+/* The host states, the start gate and the declarations of src/fenced-exec/peers/states/{host-states,declarations}.c. Hosts lose power, boot, enter
  * and leave maintenance, are confirmed down, and are reinstalled. Any two hosts may exchange a report or never do so, which covers all
  * partitions, also asymmetric ones. With DELAY, one report at a time can be delivered late and repeatedly.
  *

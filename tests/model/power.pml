@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The rules of src/fenced-exec/peers/power-rules.c. Hosts lose power, boot, hang, and lose their services while their kernel answers. Each
+/* The rules of src/fenced-exec/peers/states/power-rules.c. Hosts lose power, boot, hang, and lose their services while their kernel answers. Each
  * link is cut and repaired on its own, and each host notices that at any later time. A device says "off" wrongly while the probe is
  * answered. Readings and views never expire, and a request always waits.
  *

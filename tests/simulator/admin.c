@@ -2,7 +2,7 @@
 
 /* The operators. They also work on hosts that are down, cut off or in maintenance, but keep to ASSUMPTIONS in fenced-gate(8). */
 
-#include "text-file.h"
+#include "basic/text-file.h"
 #include "world.h"
 
 static Host *any_host(World *w) {

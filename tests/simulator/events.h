@@ -3,7 +3,7 @@
 
 /* An event queue in simulated time, and a seeded random number generator. Times are in microseconds. */
 
-#include "base.h"
+#include "basic/base.h"
 
 typedef struct Events Events;
 typedef void (*EventHandler)(void *userdata, void *data);

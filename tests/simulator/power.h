@@ -5,7 +5,7 @@
  * gate stands for them. */
 
 #include "events.h"
-#include "peers/power-rules.h"
+#include "peers/states/power-rules.h"
 
 enum { MACHINES_MAX = 4, SITE_TRACE_SIZE = 64 };
 

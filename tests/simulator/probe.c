@@ -2,7 +2,7 @@
 
 /* A simulated backend for absence.c: each host can probe every host to confirm that a domain is not running there. */
 
-#include "start-lock.h"
+#include "gate/start-lock.h"
 #include "world.h"
 
 #include <stdio.h>

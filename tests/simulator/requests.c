@@ -3,8 +3,8 @@
 /* Executes the steps of decision.c against simulated workers. */
 
 #include "backends/absence.h"
+#include "protocol/wire.h"
 #include "request/decision.h"
-#include "wire.h"
 #include "world.h"
 
 #include <string.h>

@@ -3,7 +3,7 @@
 /* The executor's writes to /var/lib, one job at a time as in hosts-store.c. A job takes time, may fail for the declarations, and is lost
  * with the power. */
 
-#include "peers/host-states.h"
+#include "peers/states/host-states.h"
 #include "world.h"
 
 #include <string.h>

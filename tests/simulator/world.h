@@ -7,9 +7,9 @@
 #include "backends/backend.h"
 #include "events.h"
 #include "fence-history.h"
-#include "peers/clocks.h"
-#include "peers/declarations.h"
-#include "peers/fence-records.h"
+#include "peers/states/clocks.h"
+#include "peers/states/declarations.h"
+#include "peers/states/fence-records.h"
 #include "request/inventory.h"
 
 enum {

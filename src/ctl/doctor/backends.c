@@ -2,9 +2,9 @@
 
 /* Checks the units through which the executor reaches its backend, the libvirt hook, and what a destroy would delete. */
 
-#include "daemon-uri.h"
 #include "doctor/doctor.h"
-#include "hook-state.h"
+#include "gate/hook-state.h"
+#include "qemu/daemon-uri.h"
 
 enum { UNIT_SIZE = 64 };
 

@@ -2,11 +2,11 @@
 
 /* Explains why the executor rejects or ignores files in CONFDIR, and finds the names that were probably meant in them. */
 
-#include "command.h"
+#include "basic/file-io.h"
+#include "conf/suggestion.h"
 #include "doctor/doctor.h"
-#include "file-io.h"
-#include "host-map.h"
-#include "suggestion.h"
+#include "util/command.h"
+#include "util/host-map.h"
 
 #include <glob.h>
 #include <pwd.h>

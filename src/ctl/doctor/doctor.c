@@ -3,11 +3,10 @@
 /* fence-virtctl doctor */
 
 #include "doctor/doctor.h"
-#include "log.h"
+#include "basic/log.h"
 #include "verbs.h"
 
 #include <stdio.h>
-#include <string.h>
 
 static bool is_about_another_group(const Doctor *d, const Problem *p) {
         if (!d->group)

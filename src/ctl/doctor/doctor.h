@@ -4,9 +4,9 @@
 /* The checks of doctor and test. They share the facts about this host, and add their results to one list. No check changes the host or
  * the health model. */
 
-#include "domain-probe.h"
-#include "group-file.h"
-#include "health.h"
+#include "health/health.h"
+#include "util/domain-probe.h"
+#include "util/group-file.h"
 
 #include <netinet/in.h>
 

@@ -2,9 +2,9 @@
 
 /* Looks on this host for the reason why other hosts cannot be reached, and reports what happens if one of them is lost. */
 
-#include "corosync-conf.h"
+#include "conf/corosync-conf.h"
 #include "doctor/doctor.h"
-#include "host-command.h"
+#include "ipc/host-command.h"
 
 #include <sys/stat.h>
 

@@ -2,10 +2,10 @@
 
 /* Checks that requests over TCP and multicast can arrive from the guests' bridges, and be answered. */
 
-#include "command.h"
+#include "basic/file-io.h"
+#include "basic/text-file.h"
 #include "doctor/doctor.h"
-#include "file-io.h"
-#include "text-file.h"
+#include "util/command.h"
 
 #include <arpa/inet.h>
 #include <glob.h>

@@ -2,8 +2,8 @@
 
 /* Checks both ends of the transports: that the sockets listen, now and after a reboot, and that each member here has a channel. */
 
+#include "basic/file-io.h"
 #include "doctor/doctor.h"
-#include "file-io.h"
 
 #include <glob.h>
 #include <systemd/sd-login.h>

@@ -2,13 +2,10 @@
 
 /* Reads cluster.conf. A host's may contain <fence_xvmd>; a guest cluster's has fence devices. */
 
+#include "basic/names.h"
+#include "basic/xml.h"
 #include "import/legacy-tree-builder.h"
-#include "names.h"
-#include "output.h"
-#include "xml.h"
-
-#include <string.h>
-#include <strings.h>
+#include "util/output.h"
 
 static unsigned cluster_line(const LegacyReader *r, const xmlNode *node) {
         return r->skipped_lines + (unsigned) xmlGetLineNo((xmlNode *) node);

@@ -4,8 +4,6 @@
 
 #include "import/legacy-tree-builder.h"
 
-#include <string.h>
-
 static bool begins_with(StringView v, const char *prefix) {
         return v.size >= strlen(prefix) && memcmp(v.text, prefix, strlen(prefix)) == 0;
 }

@@ -4,8 +4,6 @@
 
 #include "import/legacy-tree-builder.h"
 
-#include <string.h>
-
 typedef enum Token {
         TOKEN_END,
         TOKEN_WORD,

@@ -5,8 +5,6 @@
 
 #include "import/legacy-tree-builder.h"
 
-#include <string.h>
-
 typedef struct Setting {
         const char *attribute;
         const char *name; /* in fence_virt.conf */

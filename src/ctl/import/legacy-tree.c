@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "import/legacy-tree-builder.h"
-#include "output.h"
-#include "wire.h"
+#include "protocol/wire.h"
+#include "util/output.h"
 
 #include <stdarg.h>
 #include <stdio.h>
-#include <string.h>
 
 void legacy_conf_done(LegacyConf *c) {
         for (size_t i = 0; i < c->n; i++) {

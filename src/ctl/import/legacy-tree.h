@@ -9,8 +9,8 @@
  *   }
  *   group = "web" { uuid = "web1"; }  a block may have a value, too */
 
-#include "base.h"
-#include "conf.h"
+#include "basic/base.h"
+#include "conf/conf.h"
 #include "import/name-index.h"
 
 enum {

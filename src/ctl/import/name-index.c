@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "import/name-index.h"
-#include "output.h"
+#include "util/output.h"
 
 #include <search.h>
 

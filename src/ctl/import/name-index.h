@@ -3,7 +3,7 @@
 
 /* Maps a name within a numbered scope to a number. Start with {}. */
 
-#include "base.h"
+#include "basic/base.h"
 
 typedef struct NameIndex {
         void *root; /* of tsearch(3) */

@@ -2,11 +2,9 @@
 
 #include "import/plan.h"
 
-#include "output.h"
+#include "util/output.h"
 
 #include <stdarg.h>
-#include <stdio.h>
-#include <string.h>
 
 void plan_done(Plan *p) {
         for (size_t i = 0; i < p->n_files; i++) {

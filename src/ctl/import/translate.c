@@ -2,17 +2,15 @@
 
 #include "import/translate.h"
 
-#include "conf-list.h"
-#include "corosync-conf.h"
-#include "output.h"
+#include "conf/conf-list.h"
+#include "conf/corosync-conf.h"
 #include "policy/policy.h"
-#include "wire.h"
+#include "protocol/wire.h"
+#include "util/output.h"
 
 #include <arpa/inet.h>
 #include <net/if.h>
 #include <stdio.h>
-#include <string.h>
-#include <strings.h>
 
 enum { FILE_NAME_SIZE = 49 };
 

@@ -4,10 +4,10 @@
 /* Translates a legacy configuration into fence-virt files, preserving what is allowed and what is denied. A setting
  * without a counterpart gets a note. Does no I/O. */
 
-#include "conf.h"
+#include "basic/names.h"
+#include "conf/conf.h"
 #include "import/legacy-tree.h"
 #include "import/plan.h"
-#include "names.h"
 
 #define GROUPS_DIR    CONFDIR "/groups.d"
 #define IMPORTED_CONF CONFDIR "/fence-virt.conf.d/imported.conf"

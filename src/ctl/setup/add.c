@@ -2,18 +2,17 @@
 
 /* fence-virtctl add: lets domains fence each other. */
 
-#include "command.h"
-#include "hook-state.h"
-#include "host-map.h"
+#include "conf/suggestion.h"
+#include "gate/hook-state.h"
 #include "setup/channel-device.h"
 #include "setup/key-files.h"
 #include "setup/membership.h"
 #include "setup/site.h"
-#include "suggestion.h"
+#include "util/command.h"
+#include "util/host-map.h"
 #include "verbs.h"
 
 #include <stdio.h>
-#include <string.h>
 
 typedef struct Add {
         Membership m;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "health.h"
-#include "host-settings.h"
+#include "health/health.h"
 #include "setup/key-files.h"
 #include "setup/site.h"
+#include "util/host-settings.h"
 
 typedef struct AllHosts {
         Site site;

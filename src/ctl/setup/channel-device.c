@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "setup/channel-device.h"
-#include "command.h"
-#include "domain-channel.h"
-#include "names.h"
-#include "xml.h"
+#include "basic/names.h"
+#include "basic/xml.h"
+#include "util/command.h"
+#include "util/domain-channel.h"
 
 #include <libvirt/virterror.h>
 #include <poll.h>
-#include <string.h>
 
 #define NAMED "/domain/devices/channel[target/@type='virtio' and target/@name='" CHANNEL_NAME "']"
 #define OURS  NAMED "[source/@mode='connect' and source/@path='" CHANNEL_SHARED "']"

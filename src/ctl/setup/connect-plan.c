@@ -2,8 +2,8 @@
 
 #include "setup/connect-plan.h"
 
-#include "names.h"
-#include "text-file.h"
+#include "basic/names.h"
+#include "basic/text-file.h"
 
 #include <arpa/inet.h>
 

@@ -2,8 +2,8 @@
 
 /* fence-virtctl connect: makes hosts the nodes of a corosync cluster, over ssh. */
 
-#include "health.h"
-#include "names.h"
+#include "basic/names.h"
+#include "health/health.h"
 #include "setup/connect-plan.h"
 #include "verbs.h"
 

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "setup/domains.h"
-#include "daemon-uri.h"
+#include "qemu/daemon-uri.h"
 
 #include <libvirt/virterror.h>
-#include <string.h>
 
 static void ignore_error(void *userdata, virErrorPtr error) {}
 

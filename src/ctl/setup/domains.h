@@ -4,8 +4,8 @@
 /* Finds domains in the QEMU drivers of this host. Other hypervisors are not contacted: they have no channels. */
 
 #include "policy/settings.h"
+#include "protocol/wire.h"
 #include "setup/transaction.h"
-#include "wire.h"
 
 #include <libvirt/libvirt.h>
 

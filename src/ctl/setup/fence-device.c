@@ -1,10 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "host-map.h"
 #include "setup/membership.h"
-
-#include <string.h>
-#include <strings.h>
+#include "util/host-map.h"
 
 /* Pacemaker gives up after ten attempts, long before a person has confirmed the loss of a host. All of 2.1 and 3.0 take this name. */
 #define KEEP_TRYING "stonith-max-attempts=INFINITY"

@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "setup/group-edit.h"
-#include "conf-list.h"
-#include "output.h"
-
-#include <string.h>
+#include "conf/conf-list.h"
+#include "util/output.h"
 
 #define SEPARATORS " \t,"
 

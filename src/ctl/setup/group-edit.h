@@ -4,7 +4,7 @@
 /* Changes single words of a valid group file, and keeps its comments, layout and line endings. Both functions parse the
  * result, which invalidates all pointers to words. On failure the group is unchanged. No I/O. */
 
-#include "group-file.h"
+#include "util/group-file.h"
 
 /* -EINVAL: the word cannot be written in a group file. */
 int group_edit_append(GroupFile *g, GroupKey key, const char *word);

@@ -2,17 +2,17 @@
 
 /* fence-virtctl host NAME power: sets up, checks and removes the power devices of another host. */
 
-#include "command.h"
-#include "file-io.h"
-#include "gate.h"
-#include "host-command.h"
-#include "log.h"
-#include "names.h"
-#include "power-conf.h"
-#include "power-protocol.h"
+#include "agents/power-conf.h"
+#include "basic/file-io.h"
+#include "basic/log.h"
+#include "basic/names.h"
+#include "basic/text-file.h"
+#include "basic/unix-connect.h"
+#include "gate/gate.h"
+#include "ipc/host-command.h"
+#include "ipc/power-protocol.h"
 #include "setup/transaction.h"
-#include "text-file.h"
-#include "unix-connect.h"
+#include "util/command.h"
 #include "verbs.h"
 
 #include <inttypes.h>

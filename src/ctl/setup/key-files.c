@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "setup/key-files.h"
-#include "auth.h"
-#include "conf.h"
-#include "file-io.h"
+#include "basic/file-io.h"
+#include "conf/conf.h"
+#include "protocol/auth.h"
 
-#include <string.h>
 #include <sys/stat.h>
 
 int key_check_name(Transaction *t, const char *name) {

@@ -3,9 +3,9 @@
 
 /* Finds the keys of this host. See fence-virt-keys(5). */
 
-#include "command.h"
-#include "names.h"
+#include "basic/names.h"
 #include "setup/transaction.h"
+#include "util/command.h"
 
 #define KEYS_DIR   CONFDIR "/keys"
 #define KEY_NEXT   ".next"

@@ -2,21 +2,19 @@
 
 /* fence-virtctl key: lists and creates keys, and replaces them without an interruption. */
 
-#include "auth.h"
-#include "base.h"
-#include "command.h"
-#include "conf-list.h"
-#include "group-file.h"
-#include "history.h"
-#include "install-file.h"
+#include "basic/base.h"
+#include "conf/conf-list.h"
+#include "journal/history.h"
+#include "protocol/auth.h"
 #include "setup/key-files.h"
 #include "setup/site.h"
+#include "util/command.h"
+#include "util/group-file.h"
+#include "util/install-file.h"
 #include "verbs.h"
 
 #include <openssl/crypto.h>
-#include <stdbool.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/stat.h>
 
 typedef struct KeyCommand {

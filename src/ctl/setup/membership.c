@@ -2,17 +2,16 @@
 
 #include "setup/membership.h"
 
-#include "health.h"
-#include "host-settings.h"
-#include "install-file.h"
-#include "labels-xml.h"
+#include "health/health.h"
+#include "qemu/labels-xml.h"
 #include "setup/channel-device.h"
 #include "setup/group-edit.h"
 #include "setup/transaction.h"
+#include "util/host-settings.h"
+#include "util/install-file.h"
 
 #include <libvirt/virterror.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/stat.h>
 
 /* Writes and deletes group files, as steps of a transaction. */

@@ -3,9 +3,9 @@
 
 /* What "add" and "remove" share: one group is edited in memory, and then applied to the host. */
 
-#include "channels-conf.h"
-#include "group-file.h"
+#include "channel/channels-conf.h"
 #include "setup/domains.h"
+#include "util/group-file.h"
 
 typedef struct Membership {
         Transaction t;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "setup/site.h"
-#include "log.h"
+#include "basic/log.h"
 
 #include <ifaddrs.h>
 #include <limits.h>

@@ -3,10 +3,10 @@
 
 /* The hosts that one command changes: runs programs there as root, over ssh, and keeps a result for each. */
 
-#include "command.h"
-#include "corosync-conf.h"
-#include "output.h"
+#include "conf/corosync-conf.h"
 #include "setup/transaction.h"
+#include "util/command.h"
+#include "util/output.h"
 
 typedef struct SiteHost {
         const char *name,

@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "setup/transaction.h"
-#include "command.h"
-#include "group-file.h"
-#include "log.h"
+#include "basic/log.h"
+#include "util/command.h"
+#include "util/group-file.h"
 
 #include <fcntl.h>
 #include <stdarg.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/file.h>
 
 static const int interrupts[] = { SIGHUP, SIGINT, SIGTERM };

@@ -3,7 +3,7 @@
 
 /* A series of changes to this host that is either completed or undone, and its report. One runs at a time. */
 
-#include "output.h"
+#include "util/output.h"
 
 #include <signal.h>
 

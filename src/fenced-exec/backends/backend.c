@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "backends/backend.h"
-#include "hash.h"
+#include "basic/hash.h"
 
 int backend_init(Backend *b, const BackendType *type, sd_event *event, const char *address) {
         *b = (Backend){ .type = type, .n_ref = 1, .event = sd_event_ref(event), .address = strdup(address) };

@@ -7,7 +7,7 @@
  * IDENTIFY. A task changes nothing before it is granted. Once granted, it always runs to completion. */
 
 #include "backends/resolve.h"
-#include "wire.h"
+#include "protocol/wire.h"
 
 #include <systemd/sd-event.h>
 

@@ -2,12 +2,12 @@
 
 #include "backends/libvirt.h"
 #include "backends/worker.h"
-#include "change-protocol.h"
-#include "daemon-uri.h"
-#include "log.h"
-#include "names.h"
-#include "subprocess.h"
-#include "unix-connect.h"
+#include "basic/log.h"
+#include "basic/names.h"
+#include "basic/subprocess.h"
+#include "basic/unix-connect.h"
+#include "ipc/change-protocol.h"
+#include "qemu/daemon-uri.h"
 
 #include <signal.h>
 #include <stdio.h>

@@ -2,7 +2,7 @@
 
 #include "backends/remote.h"
 #include "backends/worker-queue.h"
-#include "unix-connect.h"
+#include "basic/unix-connect.h"
 
 #include <sys/socket.h>
 

@@ -3,9 +3,9 @@
 
 /* Merges the backends' results of a parallel lookup, and decides after each one whether enough is known. No I/O. */
 
-#include "action.h"
-#include "base.h"
-#include "worker-protocol.h"
+#include "basic/base.h"
+#include "ipc/worker-protocol.h"
+#include "protocol/action.h"
 
 typedef enum LookupKind {
         LOOKUP_PENDING = 0,

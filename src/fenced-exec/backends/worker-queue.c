@@ -2,7 +2,7 @@
 
 #include "backends/worker-queue.h"
 #include "backends/worker.h"
-#include "log.h"
+#include "basic/log.h"
 
 #include <sys/queue.h>
 

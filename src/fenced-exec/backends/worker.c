@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "backends/worker.h"
-#include "wire.h"
+#include "protocol/wire.h"
 
 #include <signal.h>
 #include <sys/socket.h>

@@ -4,8 +4,8 @@
 /* The connection to one worker (worker-protocol.h). A worker handles one job at a time and exits when it is no longer
  * needed. Everything that it sends is validated. */
 
-#include "base.h"
-#include "worker-protocol.h"
+#include "basic/base.h"
+#include "ipc/worker-protocol.h"
 
 #include <systemd/sd-event.h>
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "guests/bus-filter.h"
-#include "ipc.h"
+#include "ipc/ipc.h"
 
 #include <fcntl.h>
 #include <sys/epoll.h>

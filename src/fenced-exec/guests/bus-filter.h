@@ -7,7 +7,7 @@
  *
  * sd-bus reads from the other end of a socketpair, and writes directly to the listener. */
 
-#include "base.h"
+#include "basic/base.h"
 
 #include <systemd/sd-event.h>
 

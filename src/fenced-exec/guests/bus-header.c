@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "basic/names.h"
 #include "guests/bus-filter.h"
-#include "names.h"
 
 enum {
         METHOD_CALL = 1,

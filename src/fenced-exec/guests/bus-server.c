@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "guests/bus-server.h"
+#include "basic/log.h"
+#include "basic/names.h"
+#include "basic/token-bucket.h"
 #include "guests/bus-filter.h"
-#include "log.h"
-#include "names.h"
-#include "token-bucket.h"
 
 #include <fcntl.h>
 #include <sys/socket.h>

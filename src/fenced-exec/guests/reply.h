@@ -3,7 +3,7 @@
 
 /* Encodes replies to guests. Buffers are zeroed first, so padding leaks nothing. */
 
-#include "wire.h"
+#include "protocol/wire.h"
 
 typedef enum ReplyFraming {
         REPLY_STREAM, /* one byte; a list is 253, records, the zero record, 0 */

@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "guests/session.h"
-#include "auth.h"
-#include "callback-protocol.h"
+#include "basic/log.h"
+#include "basic/names.h"
+#include "basic/unix-connect.h"
 #include "guests/reply.h"
-#include "log.h"
-#include "names.h"
+#include "ipc/callback-protocol.h"
 #include "policy/requester.h"
+#include "protocol/auth.h"
+#include "protocol/wire.h"
 #include "request/authorization.h"
-#include "unix-connect.h"
-#include "wire.h"
 
 #include <linux/sockios.h>
 #include <stdio.h>

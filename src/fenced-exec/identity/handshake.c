@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "identity/handshake.h"
-#include "auth-fx2.h"
+#include "protocol/auth-fx2.h"
 
 /* Keeps the other fields for the audit record. */
 static bool close_with_reason(Handshake *handshake, const char **ret_reason, const char *reason) {

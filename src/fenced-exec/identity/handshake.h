@@ -12,9 +12,9 @@
  * challenges, non-canonical packets and challenges that would get a packet signed; the caller checks replays and
  * policy. */
 
-#include "auth.h"
 #include "identity/keyring.h"
-#include "wire.h"
+#include "protocol/auth.h"
+#include "protocol/wire.h"
 
 typedef enum HandshakeState {
         HANDSHAKE_CLOSED = 0,

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "identity/identify.h"
-#include "ellipsize.h"
-#include "log.h"
-#include "names.h"
+#include "basic/ellipsize.h"
+#include "basic/log.h"
+#include "basic/names.h"
 #include "request/listing.h"
 
 #include <stdio.h>

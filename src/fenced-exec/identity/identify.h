@@ -16,8 +16,8 @@
 #include "backends/query.h"
 #include "identity/neighbour.h"
 #include "identity/origin.h"
+#include "ipc/worker-protocol.h"
 #include "request/pipeline.h"
-#include "worker-protocol.h"
 
 /* Caches which domain was last seen at a host network interface or with a vsock CID. This is only a hint for which
  * domain to query first; without it, each request would wait for the hypervisor to report on all domains. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "identity/keyring.h"
-#include "log.h"
+#include "basic/log.h"
 
 #include <fcntl.h>
 #include <stdio.h>

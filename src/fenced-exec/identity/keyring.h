@@ -4,8 +4,8 @@
 /* Loads and searches the keys. Policy refers to them by name. A name can have two keys, NAME.key and NAME.next.key, so
  * that a key can be rotated without interruption. */
 
-#include "auth.h"
-#include "conf.h"
+#include "conf/conf.h"
+#include "protocol/auth.h"
 
 #define KEYRING_NEXT   ".next"
 #define KEYRING_LEGACY "fence_xvm" /* the name of fence_virtd's key */

@@ -5,7 +5,7 @@
  * MAC address), and the bridge's forwarding database (MAC address to port). A guest can choose its addresses, but not
  * its port. */
 
-#include "rtnetlink.h"
+#include "basic/rtnetlink.h"
 
 typedef enum NeighbourOutcome {
         NEIGHBOUR_UNKNOWN = 0, /* the kernel query failed */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "identity/origin.h"
-#include "names.h"
-#include "wire.h"
+#include "basic/names.h"
+#include "protocol/wire.h"
 
 #include <poll.h>
 #include <stdio.h>

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "identity/replay.h"
-#include "auth.h"
-#include "file-io.h"
-#include "log.h"
+#include "basic/file-io.h"
+#include "basic/log.h"
+#include "protocol/auth.h"
 
 #include <fcntl.h>
 #include <stdio.h>

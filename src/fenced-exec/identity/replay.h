@@ -7,7 +7,7 @@
  * A ring holds digests of the last REPLAY_MAX packets. If it is mapped from a file, it survives a
  * restart. */
 
-#include "wire.h"
+#include "protocol/wire.h"
 
 enum { REPLAY_MAX = 65536, REPLAY_DIGEST_SIZE = 16 };
 

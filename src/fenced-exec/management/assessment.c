@@ -3,7 +3,6 @@
 #include "management/assessment.h"
 
 #include <stdio.h>
-#include <string.h>
 
 /* The lookup of one target, as far as the survey tells. */
 typedef struct TargetLookup {

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "management/bus-manager.h"
-#include "log.h"
+#include "basic/log.h"
+#include "basic/names.h"
 #include "management/explain.h"
-#include "names.h"
 
 #define PAUSE_MIN_USEC USEC_PER_SEC
 #define PAUSE_MAX_USEC (5 * 60 * USEC_PER_SEC)

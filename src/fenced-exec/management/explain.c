@@ -2,8 +2,8 @@
 
 #include "management/explain.h"
 #include "backends/query.h"
+#include "basic/names.h"
 #include "management/polkit.h"
-#include "names.h"
 #include "policy/requester.h"
 #include "request/authorization.h"
 #include "request/listing.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "management/health.h"
+#include "basic/names.h"
 #include "management/polkit.h"
-#include "names.h"
 
 /* May include a password prompt. */
 #define AUTHORIZATION_USEC (2 * 60 * USEC_PER_SEC)

@@ -2,9 +2,9 @@
 
 #include "management/load-check.h"
 #include "backends/query.h"
-#include "log.h"
+#include "basic/log.h"
+#include "conf/suggestion.h"
 #include "request/listing.h"
-#include "suggestion.h"
 
 enum { WARNINGS_MAX = 16 };
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "management/polkit.h"
-#include "log.h"
+#include "basic/log.h"
 
 struct Authorization {
         sd_bus_message *call;

@@ -4,7 +4,7 @@
 /* Authorizes the sender of a call on the system bus. root and the user fence-virt are always allowed; others need
  * polkit's permission. There is no timeout here: the caller needs its own, in case the bus or polkit hangs. */
 
-#include "base.h"
+#include "basic/base.h"
 
 #include <systemd/sd-bus.h>
 

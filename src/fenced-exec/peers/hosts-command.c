@@ -2,16 +2,15 @@
 
 /* Executes the commands of host-command.h, from fence-virtctl and fenced-gate. */
 
-#include "gate.h"
-#include "host-command.h"
-#include "log.h"
+#include "basic/log.h"
+#include "basic/text-file.h"
+#include "gate/gate.h"
+#include "ipc/host-command.h"
 #include "peers/hosts-private.h"
-#include "peers/message.h"
-#include "text-file.h"
+#include "peers/link/message.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
-#include <string.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 

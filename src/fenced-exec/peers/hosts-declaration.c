@@ -2,13 +2,11 @@
 
 /* Connects the declarations (declarations.h) to the groups, the peers and the stored files. */
 
-#include "gate.h"
-#include "log.h"
+#include "basic/log.h"
+#include "basic/text-file.h"
+#include "gate/gate.h"
 #include "peers/hosts-private.h"
-#include "peers/message.h"
-#include "text-file.h"
-
-#include <string.h>
+#include "peers/link/message.h"
 
 MachineText machine_text(const HostId *id) {
         MachineText machine;

@@ -4,14 +4,13 @@
  *
  *   closed --> admitted by the peers --> settled --> permit written --> opened by fenced-gate --> closed for maintenance */
 
-#include "daemon-uri.h"
-#include "gate.h"
-#include "log.h"
+#include "basic/log.h"
+#include "basic/text-file.h"
+#include "gate/gate.h"
 #include "peers/hosts-private.h"
-#include "text-file.h"
+#include "qemu/daemon-uri.h"
 
 #include <fcntl.h>
-#include <string.h>
 #include <sys/file.h>
 
 /* Once the gate may open, it waits this long for the remaining peers and for their domain lists. */

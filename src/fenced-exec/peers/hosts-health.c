@@ -2,7 +2,7 @@
 
 #include "peers/hosts-private.h"
 #include "peers/hosts.h"
-#include "peers/message.h"
+#include "peers/link/message.h"
 
 bool hosts_peer_health(const Hosts *hosts, uint32_t node, PeerHealth *ret) {
         const Peer *p = hosts_find(hosts, node);

@@ -2,13 +2,12 @@
 
 /* Feeds the host states with the node list, and with what the transport, the peers and fenced-outage report. */
 
-#include "log.h"
-#include "node-number.h"
+#include "basic/log.h"
+#include "ipc/node-number.h"
 #include "peers/hosts-private.h"
-#include "peers/message.h"
+#include "peers/link/message.h"
 
 #include <stdio.h>
-#include <string.h>
 
 /* The configured node list. A node ID can pass to another machine, which inherits nothing. */
 

@@ -3,13 +3,12 @@
 /* Connects power-rules.h to fenced-power and the peers: checks each peer's devices while it is up, reads them while it is lost, and
  * sends the power-off. Times are CLOCK_BOOTTIME. */
 
-#include "log.h"
-#include "names.h"
+#include "basic/log.h"
+#include "basic/names.h"
+#include "basic/unix-connect.h"
 #include "peers/hosts-private.h"
-#include "peers/message.h"
-#include "unix-connect.h"
+#include "peers/link/message.h"
 
-#include <string.h>
 #include <sys/socket.h>
 
 #define TICK_USEC (250 * USEC_PER_MSEC)

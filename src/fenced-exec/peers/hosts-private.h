@@ -3,15 +3,15 @@
 
 /* Shared by hosts*.c, which connect host-states.c to the peers, the disk, the start gate and the operator. */
 
-#include "ipc-server.h"
-#include "peers/declarations.h"
-#include "peers/fence-records.h"
-#include "peers/host-states.h"
+#include "ipc/ipc-server.h"
 #include "peers/hosts.h"
 #include "peers/inbound.h"
 #include "peers/inventory-sync.h"
 #include "peers/outage-client.h"
-#include "peers/power-rules.h"
+#include "peers/states/declarations.h"
+#include "peers/states/fence-records.h"
+#include "peers/states/host-states.h"
+#include "peers/states/power-rules.h"
 
 #include <limits.h>
 #include <stdio.h>

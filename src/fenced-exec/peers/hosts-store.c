@@ -3,18 +3,17 @@
 /* The states are written twice. The copy in /run is read after a service restart. The one in /var/lib is read after a boot, without
  * its evidence, so a failed write there cannot revive a withdrawn "down". A child process writes to /var/lib. */
 
-#include "file-io.h"
-#include "gate.h"
-#include "hook-state.h"
-#include "log.h"
-#include "peers/host-states.h"
+#include "basic/file-io.h"
+#include "basic/log.h"
+#include "basic/text-file.h"
+#include "gate/gate.h"
+#include "gate/hook-state.h"
 #include "peers/hosts-private.h"
 #include "peers/inventory-file.h"
-#include "text-file.h"
+#include "peers/states/host-states.h"
 
 #include <glob.h>
 #include <signal.h>
-#include <string.h>
 #include <sys/file.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>

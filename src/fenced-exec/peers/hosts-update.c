@@ -2,12 +2,11 @@
 
 /* Derives everything else from the host states: backends, reports to the peers, and the start gate. */
 
-#include "log.h"
+#include "basic/log.h"
 #include "peers/hosts-private.h"
-#include "peers/message.h"
+#include "peers/link/message.h"
 
 #include <stdio.h>
-#include <string.h>
 
 /* Repairs lost reports and events. Its size does not depend on the number of domains. */
 #define HEARTBEAT_USEC (15 * USEC_PER_SEC)

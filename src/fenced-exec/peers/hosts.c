@@ -2,12 +2,11 @@
 
 #include "peers/hosts-private.h"
 
-#include "gate.h"
-#include "peers/message.h"
+#include "gate/gate.h"
+#include "peers/link/message.h"
 
 #include <libgen.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/inotify.h>
 
 static int on_update(sd_event_source *s, void *userdata) {

@@ -3,8 +3,8 @@
 
 /* The peers of this host: their states, their inventory, and a backend for each. */
 
-#include "peers/cluster-config.h"
-#include "peers/message.h"
+#include "peers/link/cluster-config.h"
+#include "peers/link/message.h"
 #include "peers/peer-backend.h"
 #include "request/pipeline.h"
 

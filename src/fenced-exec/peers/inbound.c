@@ -3,13 +3,12 @@
 #include "peers/inbound.h"
 #include "backends/absence.h"
 #include "backends/query.h"
-#include "ellipsize.h"
-#include "log.h"
-#include "peers/message.h"
+#include "basic/ellipsize.h"
+#include "basic/log.h"
+#include "peers/link/message.h"
 #include "request/listing.h"
 
 #include <stdio.h>
-#include <string.h>
 
 /* Longer than any guest's timeout. */
 #define QUERY_USEC_MAX (60 * USEC_PER_SEC)

@@ -2,10 +2,9 @@
 
 #include "peers/inventory-file.h"
 
-#include "text-file.h"
+#include "basic/text-file.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 #define HEADER  "fence-virt inventory 1"
 #define TRAILER "complete "

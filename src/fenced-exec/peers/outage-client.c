@@ -3,7 +3,7 @@
 #include "peers/outage-client.h"
 
 #include "backends/backend.h"
-#include "unix-connect.h"
+#include "basic/unix-connect.h"
 
 #include <sys/socket.h>
 

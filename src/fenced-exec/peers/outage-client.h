@@ -3,7 +3,7 @@
 
 /* The executor's connection to fenced-outage (outage-protocol.h). */
 
-#include "outage-protocol.h"
+#include "ipc/outage-protocol.h"
 
 #include <systemd/sd-event.h>
 

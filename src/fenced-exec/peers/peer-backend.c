@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "peers/peer-backend.h"
-#include "ellipsize.h"
-#include "names.h"
+#include "basic/ellipsize.h"
+#include "basic/names.h"
 
 #include <stdio.h>
-#include <string.h>
 
 /* An executor answers a ping at once, however slow its hypervisors are. */
 #define PING_TIMEOUT_USEC USEC_PER_SEC

@@ -5,9 +5,9 @@
  * authorizes them again by its own policy, and proves each result itself. */
 
 #include "backends/backend.h"
-#include "peers/host-states.h"
-#include "peers/message.h"
-#include "peers/peer-link.h"
+#include "peers/link/message.h"
+#include "peers/link/peer-link.h"
+#include "peers/states/host-states.h"
 
 #include <sys/queue.h>
 

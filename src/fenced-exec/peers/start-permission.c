@@ -4,13 +4,12 @@
  * start lock on the hosts that have answered. One domain at a time. */
 
 #include "backends/absence.h"
-#include "ellipsize.h"
+#include "basic/ellipsize.h"
+#include "gate/start-lock.h"
 #include "peers/hosts-private.h"
-#include "start-lock.h"
-#include "wire.h"
+#include "protocol/wire.h"
 
 #include <inttypes.h>
-#include <strings.h>
 
 #define STEP_USEC (3 * USEC_PER_SEC) /* for the lookups, and for the lock */
 #define KEEP_USEC USEC_PER_SEC /* a result that was not fetched by then is outdated */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "request/authorization.h"
-#include "wire.h"
+#include "protocol/wire.h"
 
 static PolicyDomain domain_of(const Lookup *lookup) {
         return (PolicyDomain){ lookup->name, lookup->uuid, lookup->labels };

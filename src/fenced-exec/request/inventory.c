@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "request/inventory.h"
-#include "labels.h"
+#include "conf/labels.h"
 
 /* The flags that describe the instance rather than the definition. */
 enum { INSTANCE_FLAGS = DOMAIN_RUNNING | DOMAIN_SAVED };

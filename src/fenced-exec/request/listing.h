@@ -3,9 +3,9 @@
 
 /* Builds the list of domains that a requester may see. No I/O. */
 
+#include "ipc/worker-protocol.h"
 #include "policy/policy.h"
-#include "wire.h"
-#include "worker-protocol.h"
+#include "protocol/wire.h"
 
 /* The number of domains. Some records hold only the labels of a domain. */
 size_t list_count(const WorkerRecord *records, size_t n);

@@ -2,10 +2,10 @@
 
 #include "request/operation-queue.h"
 #include "backends/absence.h"
-#include "ellipsize.h"
-#include "intent-log.h"
-#include "log.h"
-#include "outcome.h"
+#include "basic/ellipsize.h"
+#include "basic/log.h"
+#include "worker/intent-log.h"
+#include "worker/outcome.h"
 
 #include <stdio.h>
 #include <sys/queue.h>

@@ -10,11 +10,11 @@
  *
  * It begins in request_start(). Every reply frees it. */
 
-#include "intent-log.h"
-#include "names.h"
-#include "outcome.h"
+#include "basic/names.h"
 #include "request/authorization.h"
 #include "request/reply.h"
+#include "worker/intent-log.h"
+#include "worker/outcome.h"
 
 #include <stdio.h>
 

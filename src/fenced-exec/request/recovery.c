@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "request/recovery.h"
-#include "file-io.h"
-#include "names.h"
+#include "basic/file-io.h"
+#include "basic/names.h"
 
 /* One operation can take long, so several workers share them. */
 enum { WORKERS = 4 };

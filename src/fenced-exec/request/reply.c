@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "request/reply.h"
-#include "intent-log.h"
-#include "outcome.h"
 #include "request/listing.h"
+#include "worker/intent-log.h"
+#include "worker/outcome.h"
 
 #include <stdio.h>
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "storage/search.h"
-#include "file-io.h"
+#include "basic/file-io.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -4,7 +4,7 @@
 /* Internal interface of shared-storage detection. filesystems.c and block-devices.c call each other, because a file
  * system is on devices and a loop device is backed by a file. Whatever cannot be fully resolved counts as shared. */
 
-#include "base.h"
+#include "basic/base.h"
 
 #include <dirent.h>
 #include <limits.h>

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "storage/storage.h"
-#include "ellipsize.h"
+#include "basic/ellipsize.h"
+#include "basic/xml.h"
+#include "protocol/wire.h"
 #include "storage/search.h"
-#include "wire.h"
-#include "xml.h"
 
 #include <stdio.h>
 

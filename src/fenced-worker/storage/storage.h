@@ -3,7 +3,7 @@
 
 /* Shared-storage detection: determines whether another host can access the disks that a domain writes to. */
 
-#include "base.h"
+#include "basic/base.h"
 
 typedef struct StorageHost {
         /* "" for this host; in tests, a directory with a fake proc, sys, run and disk images */

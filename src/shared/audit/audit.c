@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "audit.h"
-#include "log.h"
-#include "wire.h"
+#include "audit/audit.h"
+#include "basic/log.h"
+#include "protocol/wire.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -4,7 +4,7 @@
 /* Writes one structured journal record for each decision (journalctl -t fence-virt). Each kind has
  * a MESSAGE_ID, whose text in the catalog tells the operator what to do. */
 
-#include "action.h"
+#include "protocol/action.h"
 
 #include <sys/uio.h>
 

@@ -5,9 +5,9 @@
  * requester may create, store or forward one. It applies to the instance of the domain that was running when the
  * request was received, never to a later one. */
 
-#include "action.h"
-#include "audit.h"
-#include "wire.h"
+#include "audit/audit.h"
+#include "protocol/action.h"
+#include "protocol/wire.h"
 
 enum { DOMAIN_NAME_SIZE = 256, DOMAIN_UUID_SIZE = 37, DOMAIN_LABELS_SIZE = 128 };
 

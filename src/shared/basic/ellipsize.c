@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "ellipsize.h"
+#include "basic/ellipsize.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #define ELLIPSIS "..."
 

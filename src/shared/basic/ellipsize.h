@@ -3,7 +3,7 @@
 
 /* Formats messages for fields of a fixed size. */
 
-#include "base.h"
+#include "basic/base.h"
 
 #include <stdarg.h>
 

@@ -3,7 +3,7 @@
 
 /* Reads and writes whole files. All functions handle EINTR and partial transfers, and fail with a negative errno. */
 
-#include "base.h"
+#include "basic/base.h"
 
 #include <dirent.h>
 #include <fcntl.h>

@@ -3,7 +3,7 @@
 
 /* FNV-1a. It detects mistakes, not attacks. Peers exchange these hashes, so the functions never change. */
 
-#include "base.h"
+#include "basic/base.h"
 
 #define HASH64_INIT UINT64_C(14695981039346656037)
 

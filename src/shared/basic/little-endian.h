@@ -3,7 +3,7 @@
 
 /* Unsigned little-endian integers of up to 8 bytes, at any alignment. */
 
-#include "base.h"
+#include "basic/base.h"
 
 static inline void le_write(uint8_t *p, uint64_t value, size_t size) {
         for (size_t i = 0; i < size; i++)

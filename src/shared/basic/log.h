@@ -3,7 +3,7 @@
 
 /* Logs to stderr, with the <N> prefix of sd-daemon(3) if that is the journal. For request decisions, see audit.h. */
 
-#include "base.h"
+#include "basic/base.h"
 
 #include <syslog.h>
 

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "rtnetlink.h"
+#include "basic/rtnetlink.h"
 
-#include <string.h>
 #include <sys/socket.h>
 
 typedef union NetlinkAddress {

@@ -4,7 +4,7 @@
 /* Queries the kernel over an rtnetlink(7) socket passed by systemd (ListenNetlink=route), which belongs to the host's
  * network namespace even if the process has a private one. The kernel replies immediately, so nothing blocks. */
 
-#include "base.h"
+#include "basic/base.h"
 
 #include <linux/rtnetlink.h>
 #include <net/if.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "subprocess.h"
-#include "file-io.h"
-#include "text-file.h"
+#include "basic/subprocess.h"
+#include "basic/file-io.h"
+#include "basic/text-file.h"
 
 #include <fcntl.h>
 #include <limits.h>
@@ -10,7 +10,6 @@
 #include <signal.h>
 #include <spawn.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/mman.h>
 #include <sys/pidfd.h>
 #include <sys/prctl.h>

@@ -3,7 +3,7 @@
 
 /* Runs a program, captures its output, and kills everything that it leaves behind. */
 
-#include "base.h"
+#include "basic/base.h"
 
 enum { SUBPROCESS_OUTPUT_MAX = 1024 * 1024 }; /* bytes per stream; more is an error */
 

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "text-file.h"
+#include "basic/text-file.h"
 
-#include "file-io.h"
+#include "basic/file-io.h"
 
-#include <string.h>
 #include <sys/stat.h>
 
 enum { TEXT_FILE_MAX = 256 * 1024 * 1024 };

@@ -3,7 +3,7 @@
 
 /* Small state files that are read and replaced as a whole. */
 
-#include "base.h"
+#include "basic/base.h"
 
 #include <stdio.h>
 #include <sys/types.h>

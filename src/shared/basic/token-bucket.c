@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "token-bucket.h"
+#include "basic/token-bucket.h"
 
 bool bucket_take(Bucket *b, Rate rate, uint64_t now_usec) {
         if (rate.per_second == 0)

@@ -4,7 +4,7 @@
 /* A token bucket of `burst` tokens, refilled at `per_second`. Its only state is the time at which it will be full,
  * which each token taken postpones by one refill interval. */
 
-#include "base.h"
+#include "basic/base.h"
 
 enum { RATE_MAX = 1000000 };
 

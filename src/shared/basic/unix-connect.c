@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "unix-connect.h"
-#include "base.h"
+#include "basic/unix-connect.h"
+#include "basic/base.h"
 
 #include <stdio.h>
 #include <sys/socket.h>

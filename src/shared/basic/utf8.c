@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "utf8.h"
-
-#include <string.h>
+#include "basic/utf8.h"
 
 /* Decodes one UTF-8 sequence. Returns the number of its bytes, or 0 if it is invalid. */
 static size_t utf8_next(const uint8_t *p, size_t n, uint32_t *ret) {

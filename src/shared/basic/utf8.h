@@ -3,7 +3,7 @@
 
 /* Validates UTF-8 text from untrusted sources. */
 
-#include "base.h"
+#include "basic/base.h"
 
 /* The length of the first character of n > 0 bytes, or 0 if they do not begin with valid UTF-8. */
 size_t utf8_char_length(const uint8_t *p, size_t n);

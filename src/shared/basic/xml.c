@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "xml.h"
+#include "basic/xml.h"
 
 #include <libxml/xpathInternals.h>
 #include <limits.h>
-#include <string.h>
 
 xmlDocPtr xml_parse(const char *text, size_t size) {
         const int options = XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING | XML_PARSE_BIG_LINES;

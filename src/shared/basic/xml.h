@@ -3,7 +3,7 @@
 
 /* Parses and queries XML with libxml2. */
 
-#include "base.h"
+#include "basic/base.h"
 
 #include <libxml/parser.h>
 #include <libxml/xpath.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "conf.h"
-#include "file-io.h"
-#include "names.h"
+#include "basic/file-io.h"
+#include "basic/names.h"
+#include "conf/conf.h"
 
 #include <dirent.h>
 #include <grp.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "conf-list.h"
-#include "utf8.h"
+#include "conf/conf-list.h"
+#include "basic/utf8.h"
 
 #include <ctype.h>
 

@@ -10,7 +10,7 @@
  * Reading never fails: text that fits none of these forms is literal, as in earlier versions, and sets `doubt`. Give
  * the ConfItem of a list the flag CONF_LIST. */
 
-#include "conf.h"
+#include "conf/conf.h"
 
 #include <stdio.h>
 

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "conf.h"
-#include "conf-list.h"
-#include "log.h"
-#include "suggestion.h"
-#include "utf8.h"
+#include "conf/conf.h"
+#include "basic/log.h"
+#include "basic/utf8.h"
+#include "conf/conf-list.h"
+#include "conf/suggestion.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -4,7 +4,7 @@
 /* Parses files in unit file syntax: [Section], Key=value, full-line comments (# or ;) and backslash continuation. Any
  * error rejects the whole file and names the line. libeconf is not used because it splits long lines. */
 
-#include "base.h"
+#include "basic/base.h"
 
 enum {
         CONF_LINE_MAX = 64 * 1024, /* bytes of a line, after joining */

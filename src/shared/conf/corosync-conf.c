@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "corosync-conf.h"
-#include "file-io.h"
-#include "utf8.h"
+#include "conf/corosync-conf.h"
+#include "basic/file-io.h"
+#include "basic/utf8.h"
 
 #include <arpa/inet.h>
 #include <ctype.h>

@@ -3,7 +3,7 @@
 
 /* Reads the node list and the key settings from corosync.conf. */
 
-#include "conf.h"
+#include "conf/conf.h"
 
 #define COROSYNC_CONF "/etc/corosync/corosync.conf"
 

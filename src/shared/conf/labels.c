@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "labels.h"
-#include "conf-list.h"
-#include "utf8.h"
+#include "conf/labels.h"
+#include "basic/utf8.h"
+#include "conf/conf-list.h"
 
 /* The keywords are stored, and sent to peers. */
 static const struct {

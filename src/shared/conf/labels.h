@@ -7,7 +7,7 @@
  * domain may have further labels, an empty word and a keyword for the flaw follow: " too-long", "web  ambiguous". Earlier
  * releases stop reading at the empty word. */
 
-#include "base.h"
+#include "basic/base.h"
 
 #define LABEL_PREFIX "metadata:" /* precedes a label in Members= and Never= */
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "secret-file.h"
-#include "file-io.h"
-#include "log.h"
-#include "names.h"
+#include "conf/secret-file.h"
+#include "basic/file-io.h"
+#include "basic/log.h"
+#include "basic/names.h"
 
 #include <grp.h>
 #include <limits.h>

@@ -6,7 +6,7 @@
  * Only root can read these. systemd passes each to its service as the credential NAME, and the last valid copy as
  * NAME.accepted; a missing one is "#". "fenced-exec --prepare" maintains the copies. */
 
-#include "conf.h"
+#include "conf/conf.h"
 
 /* A password or token. Never log it, and wipe it after use. */
 typedef struct Secret {

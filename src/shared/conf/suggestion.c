@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "suggestion.h"
+#include "conf/suggestion.h"
 
 #include <ctype.h>
 #include <limits.h>

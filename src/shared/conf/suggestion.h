@@ -3,7 +3,7 @@
 
 /* Finds the closest name for a "Did you mean ...?" hint. */
 
-#include "base.h"
+#include "basic/base.h"
 
 enum { SUGGESTION_SIZE = 64 };
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "system-uuid.h"
+#include "conf/system-uuid.h"
 
-#include "wire.h"
+#include "protocol/wire.h"
 
 #include <ctype.h>
 

@@ -3,7 +3,7 @@
 
 /* The SMBIOS system UUID, by which a host and its BMC are recognized as one machine. All UUIDs are in the 36-character form. */
 
-#include "base.h"
+#include "basic/base.h"
 
 enum { SYSTEM_UUID_SIZE = 37 };
 

@@ -5,7 +5,7 @@
  * Each callback uses its own SOCK_SEQPACKET connection: the executor sends a CallbackRequest and passes its end to the
  * listener, which receives the CallbackReply. */
 
-#include "ipc.h"
+#include "ipc/ipc.h"
 
 typedef struct CallbackRequest {
         uint16_t family; /* AF_INET or AF_INET6 */

@@ -5,8 +5,8 @@
  * libvirt, and can make only the changes listed here. Each SOCK_SEQPACKET connection has its own process, which
  * validates every field and sends one ChangeReply per ChangeRequest. */
 
-#include "fence-request.h"
-#include "ipc.h"
+#include "audit/fence-request.h"
+#include "ipc/ipc.h"
 
 /* The time that all queries before a destroy may wait for libvirt, together. */
 #define KILL_BUDGET_USEC        (500 * USEC_PER_MSEC)

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "host-command.h"
+#include "ipc/host-command.h"
 
-#include "names.h"
-#include "unix-connect.h"
+#include "basic/names.h"
+#include "basic/unix-connect.h"
 
 #include <poll.h>
 #include <sys/socket.h>

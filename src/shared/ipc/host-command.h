@@ -3,7 +3,7 @@
 
 /* Commands of fence-virtctl and fenced-gate to the executor, over SOCK_SEQPACKET. Root only. */
 
-#include "ipc.h"
+#include "ipc/ipc.h"
 
 typedef enum HostVerb {
         HOST_LIST = 1,

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "ipc-server.h"
+#include "ipc/ipc-server.h"
 
 #include <sys/socket.h>
 

@@ -3,7 +3,7 @@
 
 /* Serves a few clients on a listening SOCK_SEQPACKET socket. */
 
-#include "ipc.h"
+#include "ipc/ipc.h"
 
 #include <systemd/sd-event.h>
 

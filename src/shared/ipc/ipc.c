@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "ipc.h"
+#include "ipc/ipc.h"
+#include "basic/log.h"
 #include "config.h"
-#include "log.h"
 
 #include <sys/socket.h>
 

@@ -4,7 +4,7 @@
 /* The header of all messages between the programs of one host (*-protocol.h). During an upgrade, a running program may
  * talk to one of the next release, and must not misread its structs. */
 
-#include "base.h"
+#include "basic/base.h"
 
 #include <assert.h>
 #include <sys/uio.h>

@@ -8,7 +8,7 @@
  * The relay sends LINK_SELF first, then LINK_JOINED for each other node. When the executor disconnects, the other hosts
  * receive LINK_LEFT. If a packet cannot be delivered to it, the relay disconnects and the executor starts over. */
 
-#include "ipc.h"
+#include "ipc/ipc.h"
 
 enum { LINK_MESSAGE_MAX = 60000, LINK_REASON_SIZE = 200 };
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "link-relay.h"
-#include "log.h"
+#include "ipc/link-relay.h"
+#include "basic/log.h"
 
 #include <sys/socket.h>
 #include <sys/uio.h>

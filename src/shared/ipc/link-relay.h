@@ -3,7 +3,7 @@
 
 /* The relay's side of link-protocol.h. */
 
-#include "link-protocol.h"
+#include "ipc/link-protocol.h"
 
 typedef struct LinkPacket {
         LinkHeader header;

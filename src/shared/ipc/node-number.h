@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-#include "hash.h"
+#include "basic/hash.h"
 
 /* Derives LinkHeader.node for a host that has only a name. The same on every host, and never 0. */
 static inline uint32_t node_number(const char *name) {

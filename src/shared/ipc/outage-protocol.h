@@ -5,7 +5,7 @@
  * Pacemaker has powered off. Each query gets one reply. On a change, fenced-outage sends a reply with serial 0, and the
  * executor queries again. */
 
-#include "ipc.h"
+#include "ipc/ipc.h"
 
 enum { OUTAGE_NODES_MAX = 64, POWER_AGENTS_SIZE = 1024, REJECTION_SIZE = 199 };
 

@@ -4,8 +4,8 @@
 /* Protocol of fenced-power, over SOCK_SEQPACKET. A connection carries one job for one power device of one host, and one reply. The
  * service reports what the device and the host's kernel answer; the caller decides what follows from that. Times are CLOCK_BOOTTIME. */
 
-#include "fence-request.h"
-#include "ipc.h"
+#include "audit/fence-request.h"
+#include "ipc/ipc.h"
 
 enum { POWER_DEVICES_MAX = 2, POWER_NAME_SIZE = 64, POWER_ADDRESSES_MAX = 8, POWER_MESSAGE_SIZE = 512 };
 

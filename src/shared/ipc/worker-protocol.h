@@ -13,9 +13,9 @@
  * A worker exits when its socketpair is closed. The receiver validates every field. The values of WorkerJobKind,
  * WorkerResult and WorkerMigration are also wire numbers of docs/peer-protocol.md, and never change. */
 
-#include "action.h"
-#include "fence-request.h"
-#include "ipc.h"
+#include "audit/fence-request.h"
+#include "ipc/ipc.h"
+#include "protocol/action.h"
 
 enum {
         WORKER_NAME_SIZE = DOMAIN_NAME_SIZE, /* libvirt names are longer than the wire's 63 bytes */

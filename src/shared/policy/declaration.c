@@ -2,9 +2,9 @@
 
 #include "policy/declaration.h"
 
-#include "hash.h"
+#include "basic/hash.h"
+#include "basic/text-file.h"
 #include "policy/policy-data.h"
-#include "text-file.h"
 
 #include <inttypes.h>
 

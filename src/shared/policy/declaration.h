@@ -5,9 +5,9 @@
  * enforces the declaration, and its peers rely on their copy while it is down. No I/O; docs/host-states.md has the rules and the
  * format. */
 
-#include "corosync-conf.h"
+#include "conf/corosync-conf.h"
+#include "conf/system-uuid.h"
 #include "policy/policy.h"
-#include "system-uuid.h"
 
 enum { DECLARATION_SIZE_MAX = 16 * 1024 * 1024, MACHINE_SIZE = 33 };
 

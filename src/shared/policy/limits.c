@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "policy/limits.h"
-#include "hash.h"
+#include "basic/hash.h"
 
 #include <sys/queue.h>
 

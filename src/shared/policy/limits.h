@@ -12,9 +12,9 @@
  *
  * Call this only after verifying the key, so that only key holders can add or evict entries. */
 
-#include "action.h"
+#include "basic/token-bucket.h"
 #include "policy/requester.h"
-#include "token-bucket.h"
+#include "protocol/action.h"
 
 enum {
         /* beyond this, the least recently seen requester is evicted, which refills its buckets */

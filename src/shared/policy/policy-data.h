@@ -13,7 +13,7 @@
  * looked up once for each prefix length that occurs in the policy. */
 
 #include "policy/policy.h"
-#include "wire.h"
+#include "protocol/wire.h"
 
 #include <netinet/in.h>
 

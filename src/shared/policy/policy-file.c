@@ -2,7 +2,7 @@
 
 /* Parses the group files in groups.d into a Policy (policy.h). */
 
-#include "conf-list.h"
+#include "conf/conf-list.h"
 #include "policy/policy-data.h"
 
 #include <arpa/inet.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "hash.h"
+#include "basic/hash.h"
 #include "policy/policy-data.h"
 
 #include <arpa/inet.h>

@@ -13,10 +13,10 @@
  *
  * A requester must match one of the Sources=, unless its own domain is verified and is a member. */
 
-#include "action.h"
-#include "conf-list.h"
-#include "labels.h"
+#include "conf/conf-list.h"
+#include "conf/labels.h"
 #include "policy/requester.h"
+#include "protocol/action.h"
 
 #include <stdio.h>
 

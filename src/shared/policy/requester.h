@@ -3,7 +3,7 @@
 
 /* Fills in a Requester (fence-request.h). Each function changes only the fields that its comment names. */
 
-#include "fence-request.h"
+#include "audit/fence-request.h"
 
 #include <sys/socket.h>
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "policy/settings.h"
-#include "names.h"
-#include "outage-protocol.h"
+#include "basic/names.h"
+#include "ipc/outage-protocol.h"
 #include "policy/policy-data.h"
 
 #include <glob.h>

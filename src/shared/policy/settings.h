@@ -5,7 +5,7 @@
 
 #include "policy/limits.h"
 #include "policy/policy.h"
-#include "wire.h"
+#include "protocol/wire.h"
 
 /* Backend= selects the domains that guests can fence. */
 typedef enum BackendKind {

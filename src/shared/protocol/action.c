@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "action.h"
+#include "protocol/action.h"
 
 static const char *const action_names[_ACTION_MAX] = {
         [ACTION_NULL] = "null",

@@ -3,7 +3,7 @@
 
 /* Fence actions and power states. */
 
-#include "base.h"
+#include "basic/base.h"
 
 /* The actions that a guest can request. The values are part of the wire protocol. */
 typedef enum Action {

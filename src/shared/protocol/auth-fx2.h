@@ -4,7 +4,7 @@
 /* FX2: mutual authentication and an authenticated reply (docs/fx2.md). No I/O. Each proof is an HMAC-SHA-512 over the
  * transcript, with its own derived key. If OpenSSL fails, these functions abort or verification fails. */
 
-#include "auth.h"
+#include "protocol/auth.h"
 
 #include <openssl/types.h>
 

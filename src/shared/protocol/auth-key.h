@@ -3,7 +3,7 @@
 
 /* The layout of AuthKey and the HMAC primitives. Only for auth.c and tests. */
 
-#include "auth.h"
+#include "protocol/auth.h"
 
 #include <openssl/evp.h>
 

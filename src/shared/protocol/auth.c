@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "auth.h"
-#include "auth-fx2.h"
-#include "auth-key.h"
-#include "file-io.h"
+#include "protocol/auth.h"
+#include "basic/file-io.h"
+#include "protocol/auth-fx2.h"
+#include "protocol/auth-key.h"
 
 #include <openssl/core_names.h>
 #include <openssl/crypto.h>

@@ -5,8 +5,8 @@
  * and recognisable host challenges compensate. Comparisons take constant time. If OpenSSL fails, functions that return
  * int fail (-EOPNOTSUPP, or -EBADMSG when verifying) and the others abort. */
 
-#include "base.h"
-#include "wire.h"
+#include "basic/base.h"
+#include "protocol/wire.h"
 
 #include <sys/types.h>
 

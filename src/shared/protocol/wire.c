@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "wire.h"
+#include "protocol/wire.h"
 
 #include <sys/socket.h>
 

@@ -4,9 +4,9 @@
 /* Encodes and decodes the wire protocol of fence_virt. No I/O. Decoders accept only the canonical form: exact size,
  * names in printable UTF-8, and zeros in unused fields. Otherwise they return -EBADMSG and leave *ret untouched. */
 
-#include "action.h"
-#include "base.h"
-#include "utf8.h"
+#include "basic/base.h"
+#include "basic/utf8.h"
+#include "protocol/action.h"
 
 enum {
         WIRE_PORT = 1229,

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "intent-log.h"
+#include "worker/intent-log.h"
 
-#include "file-io.h"
-#include "log.h"
+#include "basic/file-io.h"
+#include "basic/log.h"
 
 #include <fcntl.h>
 #include <limits.h>

@@ -4,7 +4,7 @@
 /* The record at the start of each file in INTENT_LOG_DIR. Workers write it (fenced-worker/intent-file.h); the executor
  * only reads it. */
 
-#include "worker-protocol.h"
+#include "ipc/worker-protocol.h"
 
 /* Change this whenever IntentRecord changes. Files of other versions are ignored. */
 #define INTENT_LOG_VERSION "fence-virt 6"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "job.h"
+#include "worker/job.h"
 
 #include <poll.h>
 

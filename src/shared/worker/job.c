@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "job.h"
-#include "ellipsize.h"
-#include "outcome.h"
-#include "wire.h"
+#include "worker/job.h"
+#include "basic/ellipsize.h"
+#include "protocol/wire.h"
+#include "worker/outcome.h"
 
 #include <stdarg.h>
 #include <stdio.h>

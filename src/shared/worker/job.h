@@ -4,9 +4,9 @@
 /* A worker's job. The backend reads `input` and fills in `result`, and `records` for a list. Until then, `result` is
  * WORKER_FAILED without a message. */
 
-#include "audit.h"
-#include "conf.h"
-#include "worker-protocol.h"
+#include "audit/audit.h"
+#include "conf/conf.h"
+#include "ipc/worker-protocol.h"
 
 /* How long a granted operation may take, even if no requester is waiting any more. A process can take that long to die
  * on hung storage. A repeated request then gets the result immediately. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "outcome.h"
+#include "worker/outcome.h"
 
 #define BIT(action) (1U << (action))
 #define DIES        (BIT(ACTION_OFF) | BIT(ACTION_REBOOT))

@@ -3,10 +3,10 @@
 
 /* Maps a worker's result to the guest's reply and the audit record. */
 
-#include "action.h"
-#include "audit.h"
-#include "wire.h"
-#include "worker-protocol.h"
+#include "audit/audit.h"
+#include "ipc/worker-protocol.h"
+#include "protocol/action.h"
+#include "protocol/wire.h"
 
 typedef struct Outcome {
         Reply reply;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "remote-operation.h"
+#include "worker/remote-operation.h"
 
-#include "file-io.h"
-#include "log.h"
+#include "basic/file-io.h"
+#include "basic/log.h"
 
 #include <dirent.h>
 #include <fcntl.h>

@@ -7,7 +7,7 @@
  * An interrupted operation is resumed by the next process that takes the lock: the worker to which the executor gives
  * the job again, a worker with another request for that machine, or any worker that has become idle. */
 
-#include "job.h"
+#include "worker/job.h"
 
 #define REMOTE_RESUME_USEC (300 * USEC_PER_SEC)
 

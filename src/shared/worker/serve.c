@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "serve.h"
+#include "worker/serve.h"
 
-#include "log.h"
+#include "basic/log.h"
 
 #include <signal.h>
 #include <sys/prctl.h>

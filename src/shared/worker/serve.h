@@ -4,7 +4,7 @@
 /* The main loop of a worker. Backend calls may block, and need no event loop or thread: each worker is a separate
  * process with one connection, and the executor kills or disconnects it at the deadline. */
 
-#include "job.h"
+#include "worker/job.h"
 
 typedef struct WorkerBackend {
         const char *name;

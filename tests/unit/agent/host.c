@@ -8,8 +8,8 @@
 #include <sys/socket.h>
 #include <sys/wait.h>
 
-#include "auth-key.h"
 #include "io.h"
+#include "protocol/auth-key.h"
 
 AuthKey *fake_key(uint8_t first) {
         uint8_t bytes[64] = { first };

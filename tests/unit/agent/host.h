@@ -3,9 +3,9 @@
 
 /* A fake host that runs the other end of a session in a child process. */
 
-#include "auth-fx2.h"
-#include "auth.h"
 #include "handshake.h"
+#include "protocol/auth-fx2.h"
+#include "protocol/auth.h"
 #include "transport.h"
 
 typedef struct FakeHost {

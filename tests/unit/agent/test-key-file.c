@@ -6,8 +6,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "basic/names.h"
 #include "key-file.h"
-#include "names.h"
 
 static char top[] = "/tmp/test-key-file-XXXXXX";
 static char service[64], system_wide[64], file[64];

@@ -3,7 +3,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "node-number.h"
+#include "ipc/node-number.h"
 #include "peers.h"
 
 Test(peers, a_frame_header_round_trips) {

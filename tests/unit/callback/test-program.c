@@ -18,7 +18,7 @@
 #include <sys/un.h>
 #include <sys/wait.h>
 
-#include "callback-protocol.h"
+#include "ipc/callback-protocol.h"
 
 enum { TIMEOUT_MS = 60000, PORT = 1229, MANY = 100 };
 

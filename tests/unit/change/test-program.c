@@ -2,7 +2,7 @@
 
 /* Tests the real program against a compromised executor. */
 
-#include "change.h"
+#include "qemu/change.h"
 
 #include <criterion/criterion.h>
 #include <poll.h>

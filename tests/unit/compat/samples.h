@@ -3,7 +3,7 @@
 
 /* The values from which the releases wrote their files in tests/vectors. */
 
-#include "worker-protocol.h"
+#include "ipc/worker-protocol.h"
 
 #include <sys/socket.h>
 

@@ -2,7 +2,7 @@
 
 #include "golden.h"
 
-#include "node-number.h"
+#include "ipc/node-number.h"
 #include "peers.h"
 
 Test(amqp, frame_headers_are_those_of_0303184) {

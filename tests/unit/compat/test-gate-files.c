@@ -6,8 +6,8 @@
 #include "golden.h"
 
 #include "../../../src/fenced-gate/verbs.h"
-#include "change.h"
-#include "domain-files.h"
+#include "qemu/change.h"
+#include "qemu/domain-files.h"
 
 static const char installed_paths[] =
         STATE_DIR "/" GATE_FENCEABLE "\n" GATE_DIR "/" GATE_OPEN "\n" GATE_DIR "/" GATE_PERMIT "\n" GATE_DIR
@@ -32,7 +32,7 @@ static const char installed_paths[] =
 static bool libvirt_answers = true;
 #include "../../../src/fenced-gate/images.c" /* NOLINT(bugprone-suspicious-include) */
 #include "../../../src/fenced-gate/open.c" /* NOLINT(bugprone-suspicious-include) */
-#include "../../../src/shared/virt/gate.c" /* NOLINT(bugprone-suspicious-include) */
+#include "../../../src/shared/gate/gate.c" /* NOLINT(bugprone-suspicious-include) */
 
 #define XML(uuid, labels)                                                                     \
         "<domain><uuid>" uuid "</uuid><metadata><f:labels xmlns:f='" METADATA_URI "'>" labels \

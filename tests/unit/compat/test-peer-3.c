@@ -4,7 +4,7 @@
 
 #include "golden.h"
 
-#include "peers/message.h"
+#include "peers/link/message.h"
 
 static AuthKey *key;
 

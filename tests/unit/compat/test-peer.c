@@ -4,7 +4,7 @@
 
 #include "golden.h"
 
-#include "peers/message.h"
+#include "peers/link/message.h"
 
 /* objects: n structs of `size` bytes each. */
 static void round_trip(const char *name, MessageType kind, const Layout *layout, const void *objects,

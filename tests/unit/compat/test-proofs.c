@@ -4,7 +4,7 @@
 
 #include "golden.h"
 
-#include "history.h"
+#include "journal/history.h"
 
 static const char installed_directory[] = PROOF_DIR;
 
@@ -12,7 +12,7 @@ static const char installed_directory[] = PROOF_DIR;
 #undef PROOF_DIR
 #define PROOF_DIR "proofs"
 #define time(ret) SAMPLE_CLOCK_SEC
-#include "history.c" /* NOLINT(bugprone-suspicious-include) */
+#include "journal/history.c" /* NOLINT(bugprone-suspicious-include) */
 
 #define PROOF "proofs/" SAMPLE_UUID(1)
 

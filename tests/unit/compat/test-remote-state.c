@@ -4,7 +4,7 @@
 
 #include "golden.h"
 
-#include "remote-operation.h"
+#include "worker/remote-operation.h"
 
 TestSuite(state, .init = scratch_set_up, .fini = scratch_tear_down);
 

@@ -4,10 +4,10 @@
 
 #include "golden.h"
 
-#include "change.h"
-#include "peers/fence-records.h"
-#include "peers/host-states.h"
 #include "peers/inventory-file.h"
+#include "peers/states/fence-records.h"
+#include "peers/states/host-states.h"
+#include "qemu/change.h"
 
 TestSuite(state, .init = scratch_set_up, .fini = scratch_tear_down);
 

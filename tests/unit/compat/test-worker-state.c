@@ -2,12 +2,12 @@
 
 /* Workers read the state that the workers and the hook of release 0303184 have left. */
 
+#include "gate/hook-state.h"
 #include "golden.h"
-#include "hook-state.h"
 
 #include "intent-file.h"
-#include "migration-state.h"
-#include "remote-operation.h"
+#include "qemu/migration-state.h"
+#include "worker/remote-operation.h"
 
 TestSuite(state, .init = scratch_set_up, .fini = scratch_tear_down);
 

@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base.h"
+#include "basic/base.h"
 
 /* The caller frees the text. */
 static inline char *configuration_text(const char *name, size_t *ret_size) {

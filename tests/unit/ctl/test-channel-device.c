@@ -3,7 +3,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "channel.h"
+#include "channel/channel.h"
 #include "setup/channel-device.h"
 
 #define HOST(model)     "<capabilities><host><secmodel><model>" model "</model></secmodel></host></capabilities>"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "explain-rules.h"
 #include "policy/settings.h"
 #include "scratch.h"
+#include "verbs/explain-rules.h"
 
 #include <criterion/criterion.h>
 #include <stdio.h>

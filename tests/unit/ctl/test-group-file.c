@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "host-map.h"
 #include "scratch.h"
 #include "setup/group-edit.h"
+#include "util/host-map.h"
 
 #define UUID "6ee9d9e2-43a5-4e8c-a0f6-f4f9bd2e3a11"
 #define HEAD "[Group]\n"

@@ -3,7 +3,7 @@
 #include <criterion/criterion.h>
 
 #include "doctor/doctor.h"
-#include "health-private.h"
+#include "health/private.h"
 
 #define HOST(n, its_state, outcome, ...) \
         { .name = "kvm" #n, .state = (its_state), .local = (n) == 1, .if_lost = (outcome), __VA_ARGS__ }

@@ -3,9 +3,9 @@
 /* Imports configurations as people save and type them, and at their limits. */
 
 #include "configurations.h"
-#include "import-verify.h"
 #include "import/plan.h"
 #include "import/translate.h"
+#include "import/verify.h"
 #include "policy/policy-data.h"
 
 #define BOM    "\xef\xbb\xbf"

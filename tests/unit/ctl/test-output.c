@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "command.h"
-#include "problem.h"
-#include "utf8.h"
+#include "basic/utf8.h"
+#include "health/problem.h"
+#include "util/command.h"
 
 #include <criterion/criterion.h>
 #include <criterion/redirect.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "log.h"
+#include "basic/log.h"
 #include "map.h"
 #include "scratch.h"
 

@@ -4,11 +4,11 @@
 
 #include <criterion/criterion.h>
 
+#include "agents/forbidden-options.h"
+#include "basic/file-io.h"
+#include "basic/subprocess.h"
 #include "delegate.h"
-#include "file-io.h"
-#include "forbidden-options.h"
 #include "scratch.h"
-#include "subprocess.h"
 
 TestSuite(proof, .init = scratch_set_up, .fini = scratch_tear_down);
 

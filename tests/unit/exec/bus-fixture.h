@@ -14,11 +14,11 @@
 #include <sys/un.h>
 #include <systemd/sd-bus.h>
 
-#include "auth.h"
+#include "basic/names.h"
 #include "executor.h"
 #include "guests/bus-server.h"
 #include "loop.h"
-#include "names.h"
+#include "protocol/auth.h"
 
 typedef union Address {
         struct sockaddr sa;

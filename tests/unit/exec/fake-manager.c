@@ -6,8 +6,8 @@
 #include <sys/un.h>
 
 #include "fake-manager.h"
+#include "ipc/worker-protocol.h"
 #include "loop.h"
-#include "worker-protocol.h"
 
 static int on_exit_of_worker(sd_event_source *s, const siginfo_t *si, void *userdata) {
         return 0;

@@ -20,7 +20,7 @@
 #include <sys/socket.h>
 #include <time.h>
 
-#include "worker-protocol.h"
+#include "ipc/worker-protocol.h"
 
 #define UUID_BASE "00000000-0000-4000-8000-00000000000"
 

@@ -8,7 +8,7 @@
 #include <systemd/sd-event.h>
 #include <time.h>
 
-#include "base.h"
+#include "basic/base.h"
 
 /* The loop reaps children, so SIGCHLD must be blocked. */
 static inline sd_event *loop_new(void) {

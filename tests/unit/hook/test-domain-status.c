@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "domain-status.h"
+#include "qemu/domain-status.h"
 
 #define DEVICES   "<devices><device alias='balloon0'/></devices>"
 #define JOB(more) "<job type='none' " more " flags='0x101' asyncStarted='1797494972524'></job>"

@@ -3,9 +3,9 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "gate.h"
+#include "gate/gate.h"
+#include "gate/start-lock.h"
 #include "scratch.h"
-#include "start-lock.h"
 
 #define UUID "4dea22b3-1d52-d8f3-2516-782e98ab3fa0"
 #define XML                                                                       \

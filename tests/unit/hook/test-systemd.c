@@ -12,8 +12,8 @@
 #include <systemd/sd-bus.h>
 #include <systemd/sd-id128.h>
 
-#include "log.h"
-#include "systemd.h"
+#include "basic/log.h"
+#include "ipc/systemd.h"
 
 #define UNIT "fence-virt-vm@x.socket"
 #define JOB  "/org/freedesktop/systemd1/job/7"

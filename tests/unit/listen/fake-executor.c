@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "fake-executor.h"
-#include "callback-protocol.h"
-#include "names.h"
+#include "basic/names.h"
+#include "ipc/callback-protocol.h"
 #include "vectors.h"
 
 #include <criterion/criterion.h>

@@ -20,8 +20,8 @@
  * Prove expects and sends the bytes of exchange-tcp-status.json. Other bytes cause the event
  * FAKE_WRONG. Every call is an event, in order. Sessions are numbered from 1 on each connection. */
 
-#include "base.h"
-#include "wire.h"
+#include "basic/base.h"
+#include "protocol/wire.h"
 
 #include <netinet/in.h>
 #include <sys/types.h>

@@ -16,8 +16,8 @@
 #include <sys/wait.h>
 
 #include "accept.h"
+#include "basic/names.h"
 #include "fake-executor.h"
-#include "names.h"
 #include "vectors.h"
 
 /* A listener in a process of its own between a guest (the test) and a fake executor. */

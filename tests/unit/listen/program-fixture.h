@@ -21,8 +21,8 @@
 #include <sys/un.h>
 #include <sys/wait.h>
 
+#include "basic/names.h"
 #include "fake-executor.h"
-#include "names.h"
 #include "vectors.h"
 
 enum { TIMEOUT_MS = 60000, PORT = 1229 };

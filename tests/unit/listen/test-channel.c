@@ -14,8 +14,8 @@
 #include <time.h>
 
 #include "accept.h"
+#include "basic/names.h"
 #include "fake-executor.h"
-#include "names.h"
 #include "vectors.h"
 
 enum { TIMEOUT_MS = 60000 };

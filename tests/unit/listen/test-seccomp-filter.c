@@ -17,8 +17,8 @@
 #include <sys/syscall.h>
 
 #include "address.h"
+#include "basic/unix-connect.h"
 #include "seccomp-filter.h"
-#include "unix-connect.h"
 
 static int listen_at(const char *path) {
         struct sockaddr_un sa = { .sun_family = AF_UNIX };

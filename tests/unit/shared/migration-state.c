@@ -4,7 +4,7 @@
 
 #include <stdio.h>
 
-#include "migration-state.h"
+#include "qemu/migration-state.h"
 
 int main(int argc, char *argv[]) {
         static const char *const names[] = {

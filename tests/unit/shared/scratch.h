@@ -10,7 +10,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "base.h"
+#include "basic/base.h"
 
 static char scratch[] = "/tmp/test-exec-XXXXXX";
 

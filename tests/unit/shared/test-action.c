@@ -3,7 +3,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "action.h"
+#include "protocol/action.h"
 
 static const struct {
         Action action;

@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "audit.h"
-#include "log.h"
-#include "wire.h"
+#include "audit/audit.h"
+#include "basic/log.h"
+#include "protocol/wire.h"
 
 /* The last record, with a newline before and after each field. */
 typedef struct Capture {

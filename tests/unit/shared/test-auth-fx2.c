@@ -4,8 +4,8 @@
 #include <string.h>
 #include <sys/mman.h>
 
-#include "auth-fx2.h"
-#include "auth-key.h"
+#include "protocol/auth-fx2.h"
+#include "protocol/auth-key.h"
 #include "vectors.h"
 
 static AuthKey *new_key(void) {

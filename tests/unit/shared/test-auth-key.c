@@ -6,8 +6,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "auth-key.h"
-#include "auth.h"
+#include "protocol/auth-key.h"
+#include "protocol/auth.h"
 
 static char directory[] = "/tmp/test-auth-key-XXXXXX";
 static int directory_fd = -1;

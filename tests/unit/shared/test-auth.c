@@ -6,8 +6,8 @@
 #include <string.h>
 #include <sys/prctl.h>
 
-#include "auth-key.h"
-#include "auth.h"
+#include "protocol/auth-key.h"
+#include "protocol/auth.h"
 #include "vectors.h"
 
 static void from_hex(const char *hex, uint8_t *ret, size_t size) {

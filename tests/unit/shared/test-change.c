@@ -2,7 +2,7 @@
 
 /* On libvirt's test driver, in this process. */
 
-#include "change.h"
+#include "qemu/change.h"
 
 #include "scratch.h"
 

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "channel.h"
+#include "channel/channel.h"
 
 #define UUID "6ee9d9e2-43a5-4e8c-a0f6-f4f9bd2e3a11"
 #define OWN  "/run/fence-virt/vm/" UUID ".sock"

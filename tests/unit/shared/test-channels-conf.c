@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "channels-conf.h"
+#include "channel/channels-conf.h"
 
 static char path[] = "/tmp/test-channels-conf-XXXXXX";
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "intent-log.h"
+#include "worker/intent-log.h"
 
 #include "scratch.h"
 

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "conf.h"
+#include "conf/conf.h"
 
 static char directory[] = "/tmp/test-conf-file-XXXXXX";
 

@@ -3,8 +3,8 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "conf-list.h"
-#include "conf.h"
+#include "conf/conf-list.h"
+#include "conf/conf.h"
 
 enum { TEXT_SIZE = 2048, ROUNDS = 5000 };
 

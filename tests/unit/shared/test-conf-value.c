@@ -3,7 +3,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "conf.h"
+#include "conf/conf.h"
 
 Test(conf_value, a_boolean_is_one_of_eight_words_in_any_case) {
         static const struct {

@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "conf-list.h"
-#include "conf.h"
+#include "conf/conf-list.h"
+#include "conf/conf.h"
 
 typedef struct Example {
         ConfList words;

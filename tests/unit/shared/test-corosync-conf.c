@@ -2,7 +2,7 @@
 
 #include <criterion/criterion.h>
 
-#include "corosync-conf.h"
+#include "conf/corosync-conf.h"
 
 Test(corosync_conf, reads_the_nodes_of_corosync) {
         static const char text[] =

@@ -2,7 +2,7 @@
 
 #include <criterion/criterion.h>
 
-#include "daemon-uri.h"
+#include "qemu/daemon-uri.h"
 
 Test(daemon_uri, accepts_local_system_daemons) {
         static const struct {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "ellipsize.h"
+#include "basic/ellipsize.h"
 
 #include <criterion/criterion.h>
 

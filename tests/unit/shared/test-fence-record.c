@@ -3,8 +3,8 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "remote-operation.h"
 #include "scratch.h"
+#include "worker/remote-operation.h"
 
 TestSuite(fence_record, .init = scratch_set_up, .fini = scratch_tear_down);
 

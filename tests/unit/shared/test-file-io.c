@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "file-io.h"
+#include "basic/file-io.h"
 #include "scratch.h"
 
 #include <limits.h>

@@ -2,7 +2,7 @@
 
 /* A shell that catches SIGTERM and keeps running stands in for QEMU, and the test for libvirt. */
 
-#include "change.h"
+#include "qemu/change.h"
 
 #include "scratch.h"
 

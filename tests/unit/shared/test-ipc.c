@@ -3,7 +3,7 @@
 #include <criterion/criterion.h>
 #include <sys/socket.h>
 
-#include "ipc.h"
+#include "ipc/ipc.h"
 
 Test(ipc, a_message_must_have_the_expected_version_type_and_size) {
         static const struct {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "audit.h"
+#include "audit/audit.h"
 #include "scratch.h"
 
 #include <sys/socket.h>

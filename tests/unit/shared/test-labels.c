@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "labels-xml.h"
-#include "names.h"
+#include "basic/names.h"
+#include "qemu/labels-xml.h"
 
 #define TEN(x)  x x x x x x x x x x
 #define LONGEST TEN("12345 ") TEN("12345 ") "1234567"

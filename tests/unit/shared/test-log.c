@@ -7,7 +7,7 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 
-#include "log.h"
+#include "basic/log.h"
 
 /* Captures stderr in a memfd. */
 typedef struct Capture {

@@ -2,7 +2,7 @@
 
 #include <criterion/criterion.h>
 
-#include "outcome.h"
+#include "worker/outcome.h"
 
 /* The only successful combinations, whatever is added to the enums. */
 static const struct {

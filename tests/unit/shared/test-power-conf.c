@@ -2,7 +2,7 @@
 
 #include <criterion/criterion.h>
 
-#include "power-conf.h"
+#include "agents/power-conf.h"
 
 #include <stdio.h>
 

@@ -5,8 +5,8 @@
 #include <sys/uio.h>
 #include <sys/wait.h>
 
-#include "remote-operation.h"
 #include "scratch.h"
+#include "worker/remote-operation.h"
 
 TestSuite(remote_operation, .init = scratch_set_up, .fini = scratch_tear_down);
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "change.h"
+#include "qemu/change.h"
 
 #include <criterion/criterion.h>
 

@@ -5,7 +5,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "rtnetlink.h"
+#include "basic/rtnetlink.h"
 
 static int rtnetlink_socket(int protocol, uint32_t groups) {
         struct sockaddr_nl sa = { .nl_family = AF_NETLINK, .nl_groups = groups };

@@ -2,7 +2,7 @@
 
 #include <criterion/criterion.h>
 
-#include "suggestion.h"
+#include "conf/suggestion.h"
 
 Test(suggestion, finds_what_was_meant) {
         static const char *const names[] = { "web1", "web2", "db1", "database-server" };

@@ -2,7 +2,7 @@
 
 #include <criterion/criterion.h>
 
-#include "system-uuid.h"
+#include "conf/system-uuid.h"
 
 #define UUID "00112233-4455-6677-8899-aabbccddeeff"
 

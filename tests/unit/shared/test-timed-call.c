@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "timed-call.h"
+#include "qemu/timed-call.h"
 
 #include <criterion/criterion.h>
 

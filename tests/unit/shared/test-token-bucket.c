@@ -2,7 +2,7 @@
 
 #include <criterion/criterion.h>
 
-#include "token-bucket.h"
+#include "basic/token-bucket.h"
 
 /* Tries to take n tokens at once. Returns how many it got. */
 static unsigned take(Bucket *b, Rate rate, uint64_t now, unsigned n) {

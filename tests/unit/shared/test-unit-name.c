@@ -3,7 +3,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "unit-name.h"
+#include "channel/unit-name.h"
 
 Test(unit_name, paths_are_normalized) {
         static const struct {

@@ -3,7 +3,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "wire.h"
+#include "protocol/wire.h"
 
 /* Reference UTF-8 encoder. Returns 0 for surrogates. */
 static size_t encode(uint32_t c, uint8_t ret[static 4]) {

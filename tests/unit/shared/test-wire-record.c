@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "protocol/wire.h"
 #include "vectors.h"
-#include "wire.h"
 
 static const Record example = {
         .name = "vm1",

@@ -4,8 +4,8 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "protocol/wire.h"
 #include "vectors.h"
-#include "wire.h"
 
 Test(wire_serial, decodes_every_captured_frame_and_encodes_it_to_the_same_bytes) {
         for (size_t i = 0; i < ELEMENTSOF(vector_frames); i++) {

@@ -5,8 +5,8 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "protocol/wire.h"
 #include "vectors.h"
-#include "wire.h"
 
 enum {
         OFF_ACTION,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "basic/xml.h"
 #include "scratch.h"
-#include "xml.h"
 
 #include <limits.h>
 

@@ -4,7 +4,7 @@
 /* Drives the real program as the executor does: as a child whose descriptor WORKER_FD is a
  * socket. */
 
-#include "worker-protocol.h"
+#include "ipc/worker-protocol.h"
 
 #include <sys/types.h>
 

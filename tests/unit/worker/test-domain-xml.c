@@ -3,7 +3,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "domain-xml.h"
+#include "libvirt/domain-xml.h"
 
 #define DOMAIN(devices) "<domain type='kvm' id='3'><name>vm1</name><devices>" devices "</devices></domain>"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "basic/names.h"
+#include "gate/start-lock.h"
 #include "intent-file.h"
-#include "names.h"
-#include "start-lock.h"
 
 #include <fcntl.h>
 #include <stdio.h>

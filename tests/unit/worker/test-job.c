@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "event-loop.h"
-#include "job.h"
-#include "wire.h"
+#include "libvirt/event-loop.h"
+#include "protocol/wire.h"
+#include "worker/job.h"
 
 #include <criterion/criterion.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "procfs.h"
+#include "qemu/procfs.h"
 
 #include <sys/mman.h>
 

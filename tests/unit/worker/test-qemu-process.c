@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "event-loop.h"
-#include "job.h"
+#include "libvirt/event-loop.h"
 #include "qemu-process.h"
+#include "worker/job.h"
 
 #include <poll.h>
 #include <signal.h>

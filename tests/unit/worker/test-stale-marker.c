@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "migration-state.h"
+#include "qemu/migration-state.h"
 
 #include "scratch.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "tree.h"
-#include "base.h"
+#include "basic/base.h"
 
 #include <criterion/criterion.h>
 #include <ftw.h>

@@ -6,9 +6,9 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "basic/names.h"
 #include "guests/bus-filter.h"
 #include "loop.h"
-#include "names.h"
 
 typedef struct Fixture {
         sd_event *event;

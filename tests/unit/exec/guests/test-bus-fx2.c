@@ -2,8 +2,8 @@
 
 /* FX2 over the private bus, and key rotation during sessions. */
 
-#include "auth-fx2.h"
 #include "bus-fixture.h"
+#include "protocol/auth-fx2.h"
 
 static const char only_text[] =
         AUTH_KEY_FX2 "\nYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFhYWFh\n";

@@ -4,9 +4,9 @@
 
 #include "bus-fixture.h"
 
+#include "basic/log.h"
 #include "guests/bus-filter.h"
 #include "guests/bus-server.h"
-#include "log.h"
 
 static Fixture *limited(const char *limits) {
         Fixture *f = fixture();

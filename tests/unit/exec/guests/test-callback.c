@@ -3,7 +3,7 @@
 /* The executor, not the listener, requests the callback to a multicast guest. */
 
 #include "bus-fixture.h"
-#include "callback-protocol.h"
+#include "ipc/callback-protocol.h"
 
 static Fixture *multicast_fixture(const char *conf) {
         Fixture *f = fixture();

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "basic/names.h"
 #include "guests/session.h"
 #include "loop.h"
-#include "names.h"
 
 #include <netinet/in.h>
 #include <sys/socket.h>

@@ -4,8 +4,8 @@
 
 #include <dirent.h>
 
+#include "basic/log.h"
 #include "bus-fixture.h"
-#include "log.h"
 
 /* The state of the session when the call arrives. */
 typedef enum Moment {

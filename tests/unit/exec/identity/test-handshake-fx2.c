@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "auth-fx2.h"
+#include "basic/log.h"
 #include "identity/handshake.h"
-#include "log.h"
+#include "protocol/auth-fx2.h"
 #include "scratch.h"
 #include "vectors.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "basic/log.h"
 #include "identity/keyring.h"
-#include "log.h"
 #include "scratch.h"
 #include "vectors.h"
 

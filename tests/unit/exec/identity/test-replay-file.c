@@ -2,8 +2,8 @@
 
 #include "scratch.h"
 
+#include "basic/log.h"
 #include "identity/replay.h"
-#include "log.h"
 
 static void set_up(void) {
         scratch_set_up();

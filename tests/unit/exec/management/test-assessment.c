@@ -7,7 +7,7 @@
 
 #include "management/assessment.h"
 #include "peers/cluster-fixture.h"
-#include "peers/message.h"
+#include "peers/link/message.h"
 #include "policy/policy-data.h"
 
 #define ALL "Members=web1 web2 web3 spare nosuch"

@@ -2,10 +2,10 @@
 
 #include "cluster-fixture.h"
 
-#include "gate.h"
-#include "hook-state.h"
+#include "basic/text-file.h"
+#include "gate/gate.h"
+#include "gate/hook-state.h"
 #include "peers/peer-backend.h"
-#include "text-file.h"
 
 #include <fcntl.h>
 #include <ftw.h>

@@ -7,7 +7,7 @@
 
 #include "loop.h"
 #include "peers/hosts-private.h"
-#include "peers/message.h"
+#include "peers/link/message.h"
 
 #define VM(last) "00000000-0000-4000-8000-00000000000" last
 

@@ -2,7 +2,7 @@
 
 #include <criterion/criterion.h>
 
-#include "peers/clocks.h"
+#include "peers/states/clocks.h"
 
 #define SEC USEC_PER_SEC
 

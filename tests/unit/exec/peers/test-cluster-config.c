@@ -3,7 +3,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "peers/cluster-config.h"
+#include "peers/link/cluster-config.h"
 
 #include <systemd/sd-id128.h>
 

@@ -4,9 +4,9 @@
 
 #include "cluster-fixture.h"
 
-#include "gate.h"
-#include "node-number.h"
-#include "text-file.h"
+#include "basic/text-file.h"
+#include "gate/gate.h"
+#include "ipc/node-number.h"
 
 static void set_groups(Member *m, const char *list) {
         Rules *rules = &m->dispatcher.rules;

@@ -3,8 +3,8 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "peers/host-states.h"
-#include "peers/message.h"
+#include "peers/link/message.h"
+#include "peers/states/host-states.h"
 
 static const char version_1[] = "fence-virt hosts 1\n"
                                 "1 3 7 99 0 0 0 0 0 0 0 0 -\n"

@@ -2,7 +2,7 @@
 
 #include <criterion/criterion.h>
 
-#include "peers/fence-records.h"
+#include "peers/states/fence-records.h"
 
 #define NOW   (1000 * USEC_PER_SEC)
 #define LATER (NOW + CONFIRMATION_USEC)

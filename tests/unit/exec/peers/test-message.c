@@ -3,7 +3,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "peers/message.h"
+#include "peers/link/message.h"
 
 static const char secret[] = "0123456789abcdef0123456789abcdef",
                   other_secret[] = "fedcba9876543210fedcba9876543210";

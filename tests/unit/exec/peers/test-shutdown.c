@@ -2,7 +2,7 @@
 
 #include "cluster-fixture.h"
 
-#include "peers/message.h"
+#include "peers/link/message.h"
 
 #include <fcntl.h>
 #include <string.h>

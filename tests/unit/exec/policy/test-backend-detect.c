@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "names.h"
+#include "basic/names.h"
 #include "policy/settings.h"
 #include "scratch.h"
 

@@ -7,7 +7,7 @@
 #include "policy/settings.h"
 #include "scratch.h"
 
-#include "log.h"
+#include "basic/log.h"
 
 #define UUID     "4dea22b3-1d52-d8f3-2516-782e98ab3fa0"
 #define DASHLESS "4DEA22B31D52D8F32516782E98AB3FA0"

@@ -11,8 +11,8 @@
 #include "policy-table.h"
 #include "policy/policy-data.h"
 #include "policy/requester.h"
+#include "protocol/wire.h"
 #include "request/authorization.h"
-#include "wire.h"
 
 static Policy *table_policy(void) {
         Policy *p = policy_new(POLICY_DEFAULT_DENY);
@@ -37,7 +37,7 @@ static void copy_domain(size_t i, Lookup *ret) {
         (void) snprintf(ret->labels, sizeof(ret->labels), "%s", table_domains[i].labels);
 }
 
-/* As fenced-worker/libvirt-resolve.c does. */
+/* As fenced-worker/libvirt/resolve.c does. */
 static Lookup answer_of(unsigned uri, const char *text) {
         Lookup a = { .kind = LOOKUP_NOT_FOUND };
         bool named = false;

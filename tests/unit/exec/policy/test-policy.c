@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "policy/policy-data.h"
-#include "wire.h"
+#include "protocol/wire.h"
 
 #define UUID1       "4dea22b3-1d52-d8f3-2516-782e98ab3fa0"
 #define UUID1_UPPER "4DEA22B3-1D52-D8F3-2516-782E98AB3FA0"

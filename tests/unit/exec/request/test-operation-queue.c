@@ -6,9 +6,9 @@
 #include <sys/stat.h>
 
 #include "backends/libvirt.h"
-#include "intent-log.h"
 #include "loop.h"
 #include "request/operation-queue.h"
+#include "worker/intent-log.h"
 
 #define VM1     "00000000-0000-4000-8000-000000000001"
 #define VM2     "00000000-0000-4000-8000-000000000002"

@@ -1,0 +1,347 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Finds the problems of the health model: in the replies of systemd and the executor, and among the members and hosts. */
+
+#include "basic/file-io.h"
+#include "channel/channels-conf.h"
+#include "health/private.h"
+#include "qemu/domain-files.h"
+#include "util/domain-channel.h"
+
+/* Members of one kind that get a problem of their own, or are named in a common one. */
+enum { NAMED_MAX = 10 };
+
+void health_add_executor_problem(Health *h, int bus_error) {
+        const HealthStorage *s = h->storage;
+        const sd_bus_error *error = &s->health.error;
+        bool is_off_bus =
+                sd_bus_error_has_names(error, SD_BUS_ERROR_SERVICE_UNKNOWN, SD_BUS_ERROR_NAME_HAS_NO_OWNER);
+        bool is_stopped = is_off_bus && !streq(s->unit_state, "active");
+
+        if (!s->units.message)
+                problem_add(&h->problems, "executor-not-running/no-bus", EXECUTOR_UNIT, "error",
+                        bus_error < 0 ? strerror(-bus_error) : "neither systemd nor the executor replied");
+        else if (is_stopped && starts_with(s->status, STATUS_NOT_READY))
+                problem_add(&h->problems, "executor-not-running/rejected", EXECUTOR_UNIT, "error",
+                        s->status + strlen(STATUS_NOT_READY));
+        else if (is_stopped)
+                problem_add(&h->problems, "executor-not-running", EXECUTOR_UNIT, "state", s->unit_state);
+        else if (is_off_bus)
+                problem_add(&h->problems, "executor-not-answering/no-name", EXECUTOR_UNIT);
+        else if (sd_bus_error_has_name(error, BUS_ERROR_BUSY))
+                problem_add(&h->problems, "executor-not-answering/busy", EXECUTOR_UNIT);
+        else if (sd_bus_error_has_name(error, SD_BUS_ERROR_UNKNOWN_METHOD))
+                problem_add(&h->problems, "executor-not-answering/outdated", EXECUTOR_UNIT);
+        else
+                problem_add(&h->problems, "executor-not-answering", EXECUTOR_UNIT, "error",
+                        error->message ?: "no reply arrived in time");
+}
+
+void health_add_listener_problem(Health *h) {
+        if (h->knows_transports && h->n_transports == 0)
+                problem_add(&h->problems, "no-listener", "");
+        else if (!h->knows_transports && h->executor_answered)
+                problem_add(&h->problems, "no-listener/unknown", "");
+}
+
+/* If the table has no such variant, the row of the ID applies. */
+static const char *finding_variant(const Health *h, const Finding *finding) {
+        if (streq(finding->id, "groups-differ"))
+                return finding->hint;
+        if (streq(finding->id, "hook-inactive"))
+                return finding->detail;
+        if (streq(finding->id, "never-unmatched") && finding->hint[0])
+                return "misspelled";
+        if (streq(finding->id, "backend-unreachable"))
+                return health_backend_is_engine(h) ? "ovirt" : h->backend;
+        if (streq(finding->id, "backend-read-only") && strstr(finding->subject, ":///") &&
+                known_message_find("change-socket", finding->detail))
+                return "socket";
+        return "";
+}
+
+void health_add_finding(Health *h, const Finding *finding) {
+        _cleanup_free_ char *key = text_format("%s/%s", finding->id, finding_variant(h, finding));
+
+        problem_add(&h->problems, key, finding->subject, "id", finding->id, "detail", finding->detail,
+                "hint", finding->hint, "backend", h->backend);
+}
+
+/* The requesters of each group need a way to a listener. This reads libvirt's status files, which cannot hang. They are readable only by
+ * root; what cannot be inspected is assumed to work. */
+
+static bool has_keys(const Health *h) {
+        return !problems_find(&h->problems, "no-keys", NULL);
+}
+
+static bool has_network(const Health *h) {
+        return has_keys(h) && (health_has_ip_listener(h) || health_has_transport(h, "vsock"));
+}
+
+/* Requests of a source may also arrive at another host. */
+static bool has_usable_source(const Health *h, const HealthGroup *group) {
+        return group->has_guest_sources ||
+               (group->has_network_sources && (has_network(h) || h->n_hosts > 1));
+}
+
+/* Without Sources=, a request counts only if it identifies the domain: by its channel, its CID, or a bridge port that is
+ * protected against spoofing. */
+static bool can_ask(const Health *h, const HealthMember *member, char *const *bind_directories) {
+        _cleanup_free_ char *path = text_format(LIBVIRT_STATUS_DIR "/%s.xml", member->name), *xml = NULL;
+        DomainChannel channel = {};
+        const char *reason;
+        ssize_t size = streq(member->host, h->host) ? read_file_alloc(AT_FDCWD, path, DOMAIN_XML_MAX, &xml)
+                                                    : -ENOENT;
+
+        if (size < 0 || channels_parse(xml, (size_t) size, bind_directories, &channel.instance, &reason) < 0)
+                return true;
+        channel.live = channels_any(&channel.instance);
+        return (channel.live && domain_channel_link(member->name, &channel) != LINK_DISCONNECTED) ||
+               (health_has_transport(h, "vsock") && channel.instance.has_vsock) ||
+               (has_keys(h) && health_has_ip_listener(h) && channel.instance.has_filter);
+}
+
+static void add_no_requester(
+        Health *h, const HealthGroup *group, const HealthMember *asker, const HealthMember *mute) {
+        Problem *p = problem_add(&h->problems,
+                group->has_network_sources ? "no-requester/network" : "no-requester", group->name, "target",
+                asker ? asker->name : "its members", "member", mute->name, "obstacle",
+                has_keys(h) ? "no network listener is active" : "there is no key");
+
+        if (!group->has_network_sources)
+                problem_command_add(p, group->name, mute->name);
+}
+
+static void mark_without_requester(const Health *h, HealthMember *member) {
+        if (member->fenceable != HEALTH_YES)
+                return;
+        member->fenceable = member->fenceable_if_crashed = HEALTH_NO;
+        member->fenceable_if_host_dies = h->n_hosts > 1 ? HEALTH_NO : HEALTH_UNKNOWN;
+        member->cause = "no-requester";
+        member->detail = "";
+}
+
+/* Two members that can ask suffice, because each can fence all others. A stopped member needs to fence nobody. */
+static void check_group_requesters(Health *h, const HealthGroup *group, HealthMember *members, size_t n,
+        char *const *bind_directories) {
+        const HealthMember *asker = NULL, *mute = NULL;
+
+        for (const HealthMember *member = members; member < members + n; member++) {
+                if (streq(member->state, "off") || streq(member->state, "absent"))
+                        continue;
+                if (!can_ask(h, member, bind_directories))
+                        mute = mute ?: member;
+                else if (TAKE(asker, member))
+                        return;
+        }
+        if (!mute)
+                return;
+        add_no_requester(h, group, asker, mute);
+        for (HealthMember *member = members; member < members + n; member++)
+                if (!asker || member == asker)
+                        mark_without_requester(h, member);
+}
+
+void health_check_requesters(Health *h) {
+        _cleanup_(channels_conf_done) ChannelsConf conf = {};
+        const HealthStorage *s = h->storage;
+
+        for (size_t i = 0; h->knows_transports && h->n_transports == 0 && i < h->n_members; i++)
+                mark_without_requester(h, &h->members[i]);
+        if (h->n_transports == 0 || channels_conf_load(CHANNELS_PATH, &conf, &(ConfError){}) < 0)
+                return;
+        for (size_t first = 0, n; first < h->n_members; first += n) {
+                n = health_group_size(h, first);
+                for (const HealthGroup *group = s->groups; group && group < s->groups + s->n_groups; group++)
+                        if (streq(group->name, h->members[first].group) && !has_usable_source(h, group))
+                                check_group_requesters(
+                                        h, group, h->members + first, n, conf.bind_directories);
+        }
+}
+
+/* Why a member cannot be fenced. */
+typedef struct MemberCause {
+        const char *name; /* in GetHealth */
+        const char *problem; /* NULL if another problem covers it */
+        const char *reason; /* precedes the detail */
+        bool is_common; /* one problem names all these members */
+} MemberCause;
+
+static const MemberCause member_causes[] = {
+        { "absent", "member-absent", "no such domain" },
+        { "ambiguous", "member-ambiguous", "" },
+        { "denied", "member-denied", "" },
+        { "labels", "member-labels", "" },
+        { "denied-by-peer", "member-denied-by-peer",
+                "it is in no group, or protected by Never=, on its host" },
+        { "state-unknown", "member-state-unknown/no-contact", "its state is unknown" },
+        { "off-untrusted", "member-state-unknown/off-untrusted", "" },
+        { "stray-process", "member-state-unknown/stray-process", "" },
+        { "migrating", "member-migrating", "" },
+        { "ungated", "member-ungated", "a host that is down has not declared that its start gate holds it" },
+        { "unreachable", "member-unreachable", "it may run where there is no answer", true },
+        { "shared-storage", "shared-storage", "once stopped, it may run on a host that shares its disks",
+                true },
+        { "read-only", NULL, "its backend cannot stop a domain" },
+        { "group-differs", NULL, "its group differs on its host, which may deny the request" },
+        { "no-requester", NULL, "no requester of its group can reach a listener" },
+        { "transient", NULL, "it is transient, so it cannot be confirmed off after a crash" },
+        { "host-failure", NULL, "a failure of its host may need a manual confirmation" },
+};
+
+static const MemberCause other_cause = { "", "member-state-unknown", "" };
+
+static const MemberCause *cause_of(const HealthMember *member) {
+        for (size_t i = 0; i < ELEMENTSOF(member_causes); i++)
+                if (streq(member->cause, member_causes[i].name))
+                        return &member_causes[i];
+        return &other_cause;
+}
+
+char *health_member_reason(const HealthMember *member) {
+        const char *reason = cause_of(member)->reason;
+
+        return text_format("%s%s%s%s%s%s", reason, reason[0] && member->detail[0] ? ": " : "",
+                member->detail, member->nearest[0] ? ". Did you mean " : "", member->nearest,
+                member->nearest[0] ? "?" : "");
+}
+
+/* Default=allow covers templates and other domains that no cluster fences. */
+static bool is_failure(const HealthMember *member) {
+        return member->fenceable != HEALTH_YES && member->group[0];
+}
+
+/* A domain is named once, however many groups it is in. */
+typedef struct Affected {
+        const HealthMember *named[NAMED_MAX];
+        size_t n_named, n_more;
+} Affected;
+
+static Affected find_affected(const Health *h, const MemberCause *cause, bool failures) {
+        Affected affected = {};
+
+        for (const HealthMember *member = h->members; member && member < h->members + h->n_members;
+                member++) {
+                bool wanted = member->cause[0] && cause_of(member) == cause &&
+                              is_failure(member) == failures &&
+                              (member->fenceable != HEALTH_YES || member->fenceable_if_crashed == HEALTH_NO);
+
+                for (size_t i = 0; wanted && i < affected.n_named; i++)
+                        wanted = !streq(affected.named[i]->name, member->name);
+                if (wanted && affected.n_named < NAMED_MAX)
+                        affected.named[affected.n_named++] = member;
+                else if (wanted)
+                        affected.n_more++;
+        }
+        return affected;
+}
+
+static void add_common_problem(
+        Health *h, const MemberCause *cause, Severity severity, const Affected *affected) {
+        const HealthMember *first = affected->named[0];
+        _cleanup_free_ char *names = NULL;
+
+        for (size_t i = 0; i < affected->n_named; i++)
+                text_append(&names, ", ", affected->named[i]->name);
+        if (affected->n_more > 0)
+                free(TAKE(names, text_format("%s and %zu more", names, affected->n_more)));
+
+        Problem *p = problem_add(&h->problems, cause->problem, "", "members", names, "member", first->name,
+                "reason", first->reason);
+        p->severity = severity;
+}
+
+static void add_member_problem(
+        Health *h, const MemberCause *cause, Severity severity, const HealthMember *member) {
+        _cleanup_free_ char *shown =
+                text_format("%s%s%s", member->name, member->group[0] ? " of group " : "", member->group);
+        const char *outcome = member->fenceable == HEALTH_YES ? "confirmed off after a crash" : "fenced";
+
+        Problem *p = problem_add(&h->problems, cause->problem, member->name, "member", shown, "outcome",
+                outcome, "reason", member->reason);
+        p->severity = severity;
+}
+
+static void add_problems_of_cause(Health *h, const MemberCause *cause, Severity severity) {
+        const Affected affected = find_affected(h, cause, severity == SEVERITY_FAIL);
+
+        if (affected.n_named > 0 && cause->is_common) {
+                add_common_problem(h, cause, severity, &affected);
+                return;
+        }
+        for (size_t i = 0; i < affected.n_named; i++)
+                add_member_problem(h, cause, severity, affected.named[i]);
+        if (affected.n_more > 0) {
+                Problem *p = problem_add(&h->problems, cause->problem, "");
+
+                p->severity = severity;
+                problem_amend(p, "any/more-members", "count", DECIMAL(affected.n_more));
+        }
+}
+
+void health_add_member_problems(Health *h) {
+        for (Severity severity = SEVERITY_FAIL; severity <= SEVERITY_WARN; severity++)
+                for (size_t i = 0; i < ELEMENTSOF(member_causes); i++)
+                        if (member_causes[i].problem)
+                                add_problems_of_cause(h, &member_causes[i], severity);
+        /* Whatever the cause, even one of a newer executor, such a member rules out "Ready". */
+        for (size_t i = 0; i < h->n_members; i++)
+                if (is_failure(&h->members[i]) && problems_count(&h->problems, SEVERITY_FAIL) == 0)
+                        add_member_problem(h, &other_cause, SEVERITY_FAIL, &h->members[i]);
+}
+
+/* The device of a host that is down may have been unplugged with it. */
+static void add_device_problem(Health *h, const HealthHost *host, const HealthDevice *device) {
+        const char *effect =
+                health_host_needs_person(host) ? ", so the loss of that host needs a person" : "";
+
+        if (streq(device->state, "disabled"))
+                problem_add(&h->problems, "power-device-disabled", host->name, "agent", device->agent,
+                        "effect", effect, "error", device->problem, "options",
+                        device->may_power_off ? " --may-power-off" : "");
+        else if (streq(device->state, "failing") && !health_host_is_down(host))
+                problem_add(&h->problems, "power-device-failing", host->name, "agent", device->agent,
+                        "effect", effect, "error", device->problem);
+}
+
+/* False where another problem has the cause: that of the host's device or gate, or of a host that is not up. */
+static bool deserves_warning(const Health *h, const HealthHost *host) {
+        bool has_device_problem = problems_find(&h->problems, "power-device-failing", host->name) ||
+                                  problems_find(&h->problems, "power-device-disabled", host->name);
+        size_t n_up = 0;
+
+        if (!health_host_needs_person(host) || !health_host_is_up(host) || has_device_problem)
+                return false;
+        for (size_t i = 0; i < h->n_hosts; i++)
+                n_up += health_host_is_up(&h->hosts[i]);
+        return host->needs_device
+                       ? n_up > 1
+                       : n_up == h->n_hosts && !problems_find(&h->problems, "peer-warning", host->name);
+}
+
+/* Adds one warning for this host and all with the same cause, unless an earlier one has it. */
+static void add_loss_problem(Health *h, const HealthHost *first) {
+        _cleanup_free_ char *names = text_format("%s", first->name);
+        bool alone = true;
+
+        for (const HealthHost *host = h->hosts; host < h->hosts + h->n_hosts; host++) {
+                if (host == first || !streq(host->why, first->why) || !deserves_warning(h, host))
+                        continue;
+                if (host < first)
+                        return;
+                text_append(&names, " or ", host->name);
+                alone = false;
+        }
+        problem_add(&h->problems, first->needs_device ? "loss-needs-person/no-device" : "loss-needs-person",
+                alone ? first->name : "", "hosts", names, "reason", first->why, "host",
+                alone ? first->name : "NAME", "whose", alone ? "its" : "that host's");
+}
+
+void health_add_host_problems(Health *h) {
+        for (const HealthHost *host = h->hosts; host < h->hosts + h->n_hosts; host++)
+                for (size_t i = 0; i < host->n_devices; i++)
+                        add_device_problem(h, host, &host->devices[i]);
+        for (const HealthHost *host = h->hosts; host < h->hosts + h->n_hosts; host++)
+                if (deserves_warning(h, host))
+                        add_loss_problem(h, host);
+}

@@ -1,0 +1,363 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Builds the health model from the replies of systemd and the executor. */
+
+#include "basic/log.h"
+#include "conf/conf.h"
+#include "health/private.h"
+
+static const char *keep_text(HealthStorage *s, char *text) {
+        s->texts = must(array_grow(s->texts, s->n_texts, sizeof(*s->texts)));
+        s->texts[s->n_texts++] = text;
+        return text;
+}
+
+static void read_transports(Health *h) {
+        static const struct {
+                const char *unit, *transport;
+        } listeners[] = {
+                { "fence-virt-listen@serial.", "serial" },
+                { "fence-virt-vm@", "serial" },
+                { "fence-virt-listen@vsock.", "vsock" },
+                { "fence-virt-listen@tcp.", "tcp" },
+                { "fence-virt-listen@multicast.", "multicast" },
+                { "fence-virt-cluster.", "corosync" },
+                { "fence-virt-amqp.", "AMQP" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(listeners); i++) {
+                bool started = false;
+
+                for (const char *unit; (unit = health_next_socket(h->storage, &started));)
+                        if (starts_with(unit, listeners[i].unit) &&
+                                !health_has_transport(h, listeners[i].transport))
+                                h->transports[h->n_transports++] = listeners[i].transport;
+        }
+}
+
+/* "" if the executor has not sent the key, as an older one may not. */
+static const char *find_property(const Health *h, const char *prefix, const char *name) {
+        const HealthStorage *s = h->storage;
+
+        for (size_t i = 0; i < s->n_properties; i++)
+                if (starts_with(s->properties[i].key, prefix) &&
+                        streq(s->properties[i].key + strlen(prefix), name))
+                        return s->properties[i].value;
+        return "";
+}
+
+static void read_outlook(Health *h, size_t number) {
+        _cleanup_free_ char *prefix = text_format("hosts.%zu.", number);
+        HealthHost *host = &h->hosts[number];
+
+        host->if_lost = find_property(h, prefix, "if_lost");
+        host->why = find_property(h, prefix, "reason");
+        host->needs_device = streq(find_property(h, prefix, "needs_device"), "yes");
+        while (host->n_devices < POWER_DEVICES_MAX) {
+                _cleanup_free_ char *device = text_format("%sdevices.%zu.", prefix, host->n_devices);
+                const HealthDevice d = { find_property(h, device, "agent"),
+                        find_property(h, device, "state"), find_property(h, device, "reason"),
+                        streq(find_property(h, device, "may_power_off"), "yes") };
+
+                if (!d.state[0])
+                        return;
+                host->devices[host->n_devices++] = d;
+        }
+}
+
+/* Each of these reads one element of an array in the reply to GetHealth. They return 0 at its end. */
+
+static int read_property(Health *h, sd_bus_message *m) {
+        HealthStorage *s = h->storage;
+        HealthProperty p;
+        int r = sd_bus_message_read(m, "{ss}", &p.key, &p.value);
+
+        if (r <= 0)
+                return r;
+        const char **field = streq(p.key, "status")    ? &s->status
+                             : streq(p.key, "backend") ? &h->backend
+                             : streq(p.key, "host")    ? &h->host
+                             : streq(p.key, "gate")    ? &h->gate
+                                                       : NULL;
+        if (field)
+                *field = p.value;
+        s->properties = must(array_grow(s->properties, s->n_properties, sizeof(p)));
+        s->properties[s->n_properties++] = p;
+        return r;
+}
+
+static int read_peer(Health *h, sd_bus_message *m) {
+        HealthHost host = {};
+        int r = sd_bus_message_read(m, "(ss)", &host.name, &host.state);
+
+        if (r > 0) {
+                h->hosts = must(array_grow(h->hosts, h->n_hosts, sizeof(host)));
+                h->hosts[h->n_hosts++] = host;
+        }
+        return r;
+}
+
+static int read_group(Health *h, sd_bus_message *m) {
+        HealthStorage *s = h->storage;
+        const char *name;
+        int network, guests, r = sd_bus_message_read(m, "(sbb)", &name, &network, &guests);
+
+        if (r > 0) {
+                s->groups = must(array_grow(s->groups, s->n_groups, sizeof(*s->groups)));
+                s->groups[s->n_groups++] = (HealthGroup){ name, network, guests };
+        }
+        return r;
+}
+
+static HealthAnswer answer_of(const char *text) {
+        return streq(text, "yes") ? HEALTH_YES : streq(text, "no") ? HEALTH_NO : HEALTH_UNKNOWN;
+}
+
+static int read_member(Health *h, sd_bus_message *m) {
+        const char *now, *crashed, *host_dies;
+        HealthMember member = {};
+        int r = sd_bus_message_read(m, "(sssssssssss)", &member.group, &member.name, &member.uuid,
+                &member.host, &member.state, &now, &crashed, &host_dies, &member.cause, &member.detail,
+                &member.nearest);
+
+        if (r <= 0)
+                return r;
+        const GroupFile *file = group_files_find(&h->storage->files, member.group);
+        member.node =
+                (file ? group_file_node(file, (Identity){ .name = member.name, .uuid = member.uuid }) : NULL)
+                        ?: "";
+        member.fenceable = answer_of(now);
+        member.fenceable_if_crashed = answer_of(crashed);
+        member.fenceable_if_host_dies = answer_of(host_dies);
+        h->members = must(array_grow(h->members, h->n_members, sizeof(member)));
+        h->members[h->n_members++] = member;
+        return r;
+}
+
+static int read_finding(Health *h, sd_bus_message *m) {
+        Finding f;
+        int r = sd_bus_message_read(m, "(ssss)", &f.id, &f.subject, &f.detail, &f.hint);
+
+        if (r > 0)
+                health_add_finding(h, &f);
+        return r;
+}
+
+static int read_reply(Health *h, sd_bus_message *m) {
+        static const struct {
+                const char *signature;
+                int (*read)(Health *h, sd_bus_message *m);
+        } arrays[] = {
+                { "{ss}", read_property },
+                { "(ss)", read_peer },
+                { "(sbb)", read_group },
+                { "(sssssssssss)", read_member },
+                { "(ssss)", read_finding },
+        };
+        int r = 0;
+
+        for (size_t i = 0; r >= 0 && i < ELEMENTSOF(arrays); i++) {
+                r = sd_bus_message_enter_container(m, 'a', arrays[i].signature);
+                while (r > 0)
+                        r = arrays[i].read(h, m);
+                if (r >= 0)
+                        r = sd_bus_message_exit_container(m);
+        }
+        return r;
+}
+
+/* Of two members with one name, the one that cannot be fenced comes first. */
+static int compare_members(const void *a, const void *b) {
+        const HealthMember *x = a, *y = b;
+        int r = strcmp(x->group, y->group);
+
+        if (r == 0)
+                r = strcmp(x->name, y->name);
+        if (r == 0)
+                r = (x->fenceable == HEALTH_YES) - (y->fenceable == HEALTH_YES);
+        return r != 0 ? r : strcmp(x->uuid, y->uuid);
+}
+
+/* A group may have a domain by name, by UUID and by label. */
+static void sort_members(Health *h) {
+        size_t n = 0;
+
+        if (h->n_members > 0)
+                qsort(h->members, h->n_members, sizeof(*h->members), compare_members);
+        for (const HealthMember *m = h->members; m && m < h->members + h->n_members; m++) {
+                const HealthMember *last = n > 0 ? &h->members[n - 1] : NULL;
+
+                if (!last || !streq(last->group, m->group) || !streq(last->name, m->name) ||
+                        !streq(last->uuid, m->uuid))
+                        h->members[n++] = *m;
+        }
+        h->n_members = n;
+}
+
+/* The executor's own line is kept if it agrees with the verdict. */
+static void summarize(Health *h) {
+        const char *status = h->executor_answered ? h->storage->status : "";
+        const Problem *first = NULL;
+
+        for (size_t i = 0; i < h->problems.n && !first; i++)
+                if (h->problems.list[i]->severity == SEVERITY_FAIL)
+                        first = h->problems.list[i];
+        h->ready = !first;
+        if (status[0] && starts_with(status, "Ready") == h->ready)
+                h->summary = text_format("%s", status);
+        else if (first)
+                h->summary = text_format(STATUS_NOT_READY "%s", first->summary);
+        else
+                h->summary = text_format("Ready. %s", status);
+}
+
+static int load_model(uint64_t timeout_usec, bool listeners, Health *ret) {
+        HealthStorage *s = must(calloc(1, sizeof(*s)));
+        _cleanup_(health_done) Health h = { .host = s->host, .backend = "", .gate = "", .storage = s };
+
+        s->unit_state = s->status = "";
+        (void) gethostname(s->host, sizeof(s->host) - 1);
+        int bus_error = health_query(s, timeout_usec);
+        if (sd_bus_error_has_names(&s->health.error, SD_BUS_ERROR_ACCESS_DENIED,
+                    SD_BUS_ERROR_INTERACTIVE_AUTHORIZATION_REQUIRED))
+                return -EACCES;
+
+        h.hosts = must(array_grow(NULL, h.n_hosts++, sizeof(*h.hosts)));
+        h.executor_answered = s->health.message;
+        h.knows_transports = s->units.message;
+        h.bus = h.knows_transports ? s->bus : NULL;
+        read_transports(&h);
+        if (h.executor_answered) {
+                (void) group_files_load(GROUP_FILES_DIR, &s->files); /* only for the nodes */
+                int r = read_reply(&h, s->health.message);
+                if (r < 0)
+                        return r;
+        } else
+                health_add_executor_problem(&h, bus_error);
+        h.hosts[0] = (HealthHost){ h.host, h.executor_answered ? "up" : "unresponsive", true };
+        for (size_t i = 0; i < h.n_hosts; i++)
+                read_outlook(&h, i);
+        sort_members(&h);
+        if (listeners) {
+                health_add_listener_problem(&h);
+                health_check_requesters(&h);
+        }
+        for (size_t i = 0; i < h.n_members; i++)
+                h.members[i].reason = keep_text(s, health_member_reason(&h.members[i]));
+        health_add_member_problems(&h);
+        health_add_host_problems(&h);
+        summarize(&h);
+        *ret = TAKE(h, (Health){});
+        return 0;
+}
+
+int health_load(uint64_t timeout_usec, Health *ret) {
+        return load_model(timeout_usec, true, ret);
+}
+
+int health_load_executor(uint64_t timeout_usec, Health *ret) {
+        return load_model(timeout_usec, false, ret);
+}
+
+void health_done(Health *h) {
+        HealthStorage *s = h->storage;
+
+        if (s) {
+                bus_reply_done(&s->units);
+                bus_reply_done(&s->status_text);
+                bus_reply_done(&s->health);
+                sd_bus_close_unref(s->bus); /* a flush would wait for a hung bus */
+                group_files_done(&s->files);
+                for (size_t i = 0; i < s->n_texts; i++)
+                        free(s->texts[i]);
+                free(s->texts);
+                free(s->properties);
+                free(s->groups);
+                free(s);
+        }
+        problems_done(&h->problems);
+        free(h->summary);
+        free(h->hosts);
+        free(h->members);
+        *h = (Health){};
+}
+
+MemberHistory *health_load_history(const Health *h, uint64_t deadline_usec) {
+        MemberHistory *all = must(calloc(h->n_members + 1, sizeof(*all)));
+        _cleanup_(history_freep) History *history = NULL;
+
+        if (h->n_members > 0)
+                (void) history_open(&history);
+        for (size_t i = 0; i < h->n_members; i++) {
+                if (now_monotonic() > deadline_usec) {
+                        log_warning(
+                                "Reading the journal takes too long; the times of %zu members are missing.",
+                                h->n_members - i);
+                        break;
+                }
+                all[i] = history_of_member(history, h->members[i].uuid);
+        }
+        return all;
+}
+
+char *health_host_outlook(const HealthHost *host) {
+        static const char *const texts[][2] = {
+                { "needs-person", "needs a person" },
+                { "read-power", "it counts as down once a power device reports off; a hang needs a person" },
+                { "power-off", "it is powered off automatically, if a power device answers" },
+                { "pacemaker", "Pacemaker fences it" },
+        };
+        const char *text = host->if_lost;
+
+        for (size_t i = 0; i < ELEMENTSOF(texts); i++)
+                if (streq(host->if_lost, texts[i][0]))
+                        text = texts[i][1];
+        return text_format("%s%s%s", text, host->why[0] ? ": " : "", host->why);
+}
+
+json_object *health_hosts_to_json(const Health *h) {
+        json_object *array = must(json_object_new_array());
+
+        for (const HealthHost *host = h->hosts; host < h->hosts + h->n_hosts; host++) {
+                json_object *object = put_object(array, NULL);
+
+                put_string(object, "name", host->name);
+                put_string(object, "state", host->state);
+                put_bool(object, "local", host->local);
+                put_string(object, "if_lost", or_null(host->if_lost));
+                put_string(object, "if_lost_reason", host->why);
+                json_object *devices = put_array(object, "power_devices");
+                for (const HealthDevice *device = host->devices; device < host->devices + host->n_devices;
+                        device++) {
+                        json_object *entry = put_object(devices, NULL);
+
+                        put_string(entry, "agent", device->agent);
+                        put_string(entry, "state", device->state);
+                        put_bool(entry, "may_power_off", device->may_power_off);
+                        put_string(entry, "reason", device->problem);
+                }
+        }
+        return array;
+}
+
+int health_parse_timeout(const char *text, void *value) {
+        uint64_t *ret_usec = value;
+        unsigned seconds = 0;
+
+        if (conf_parse_unsigned(text, &seconds, &(const char *){ NULL }) < 0 || seconds == 0 ||
+                seconds > HEALTH_TIMEOUT_MAX_USEC / USEC_PER_SEC) {
+                log_error("--timeout= takes a number of seconds from 1 to %u.",
+                        (unsigned) (HEALTH_TIMEOUT_MAX_USEC / USEC_PER_SEC));
+                return -EINVAL;
+        }
+        *ret_usec = seconds * USEC_PER_SEC;
+        return 0;
+}
+
+int health_report_error(int error, bool json) {
+        if (error == -EACCES)
+                return output_error(json, "permission-denied",
+                        "Failed to query the executor: polkit does not allow " POLKIT_ACTION_EXPLAIN
+                        ". Run this command as root.");
+        return output_error(json, "failed", "Failed to read the executor's reply: %s", strerror(-error));
+}

@@ -1,0 +1,191 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "health/problem.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+static const struct {
+        const char *name, *label;
+        Colour colour;
+} severities[] = {
+        [SEVERITY_FAIL] = { "fail", "FAIL  ", COLOUR_RED },
+        [SEVERITY_WARN] = { "warn", "warn  ", COLOUR_YELLOW },
+        [SEVERITY_OK] = { "ok", "ok    ", COLOUR_GREEN },
+};
+
+const char *format_decimal(char buffer[static DECIMAL_SIZE], uint64_t n) {
+        (void) snprintf(buffer, DECIMAL_SIZE, "%" PRIu64, n);
+        return buffer;
+}
+
+static const char *find_argument(const Problem *p, const char *const arguments[], const char *name) {
+        if (streq(name, "subject"))
+                return p->subject;
+        for (size_t i = 0; arguments[i]; i += 2)
+                if (streq(arguments[i], name))
+                        return arguments[i + 1];
+        return NULL;
+}
+
+/* Fills in a text of the table. Returns NULL for a command that lacks an argument. */
+static char *expand(const Problem *p, const char *template, const char *const arguments[], bool is_command) {
+        _cleanup_free_ char *copy = must(strdup(template)), *text = NULL;
+
+        for (char *rest = copy;;) {
+                text_append(&text, "", strsep(&rest, "{"));
+                if (!rest)
+                        return TAKE(text, NULL);
+
+                char *modifier = strsep(&rest, "}");
+                const char *value = find_argument(p, arguments, strsep(&modifier, ":"));
+                if (!value && is_command)
+                        return NULL;
+
+                _cleanup_free_ char *quoted = shell_quote(value ?: "");
+                text_append(&text, "", is_command || modifier ? quoted : value ?: "");
+        }
+}
+
+static void take_command(Problem *p, char *command) {
+        p->commands = must(array_grow(p->commands, p->n_commands, sizeof(*p->commands)));
+        p->commands[p->n_commands++] = command;
+}
+
+static void clear_commands(Problem *p) {
+        while (p->n_commands > 0)
+                free(p->commands[--p->n_commands]);
+}
+
+static void apply_type(Problem *p, const ProblemType *type, const char *const arguments[]) {
+        if (type->summary)
+                free(TAKE(p->summary, expand(p, type->summary, arguments, false)));
+        if (type->cause)
+                free(TAKE(p->cause, expand(p, type->cause, arguments, false)));
+        if (type->cure)
+                free(TAKE(p->cure, expand(p, type->cure, arguments, false)));
+
+        clear_commands(p);
+        _cleanup_free_ char *lines = type->commands ? must(strdup(type->commands)) : NULL;
+        for (char *rest = lines; rest;) {
+                char *command = expand(p, strsep(&rest, "\n"), arguments, true);
+
+                if (command)
+                        take_command(p, command);
+        }
+}
+
+static Problem *problem_new(Problems *all, const char *key, const char *subject) {
+        Problem *p = must(calloc(1, sizeof(*p)));
+
+        p->id = must(strndup(key, strcspn(key, "/")));
+        p->subject = must(strdup(subject));
+        all->list = must(array_grow(all->list, all->n, sizeof(*all->list)));
+        all->list[all->n++] = p;
+        return p;
+}
+
+Problem *problem_add_full(
+        Problems *all, const char *key, const char *subject, const char *const arguments[]) {
+        /* A newer executor may send an ID or a variant that the table lacks. */
+        static const ProblemType unknown = { .severity = SEVERITY_FAIL, "{id} {subject}", "{detail}" };
+        Problem *p = problem_new(all, key, subject);
+        const ProblemType *base = problem_type_find(p->id) ?: &unknown;
+        const ProblemType *variant = problem_type_find(key) ?: base;
+
+        p->severity = variant->severity;
+        apply_type(p, base, arguments);
+        if (variant != base)
+                apply_type(p, variant, arguments);
+        return p;
+}
+
+Problem *problem_add_copy(Problems *all, const Problem *original) {
+        Problem *p = problem_new(all, original->id, original->subject);
+
+        p->severity = original->severity;
+        p->summary = must(strdup(original->summary));
+        p->cause = original->cause ? must(strdup(original->cause)) : NULL;
+        p->cure = original->cure ? must(strdup(original->cure)) : NULL;
+        for (size_t i = 0; i < original->n_commands; i++)
+                take_command(p, must(strdup(original->commands[i])));
+        return p;
+}
+
+void problem_amend_full(Problem *p, const char *key, const char *const arguments[]) {
+        const ProblemType *type = problem_type_find(key);
+
+        if (type)
+                apply_type(p, type, arguments);
+}
+
+void problem_command_add(Problem *p, const char *group, const char *member) {
+        /* After the last '=' comes the node. */
+        _cleanup_free_ char *argument = text_format("%s%s", member, strchr(member, '=') ? "=" : ""),
+                            *quoted_group = shell_quote(group), *quoted = shell_quote(argument);
+
+        take_command(p, text_format("fence-virtctl add %s%s %s",
+                                *group == '-' || *member == '-' ? "-- " : "", quoted_group, quoted));
+}
+
+const Problem *problems_find(const Problems *all, const char *id, const char *subject) {
+        for (size_t i = 0; i < all->n; i++)
+                if (streq(all->list[i]->id, id) && (!subject || streq(all->list[i]->subject, subject)))
+                        return all->list[i];
+        return NULL;
+}
+
+size_t problems_count(const Problems *all, Severity severity) {
+        size_t n = 0;
+
+        for (size_t i = 0; i < all->n; i++)
+                n += all->list[i]->severity == severity;
+        return n;
+}
+
+void problem_print(const Problem *p) {
+        output_labelled(severities[p->severity].colour, severities[p->severity].label, "%s", p->summary);
+        if (p->cause)
+                output_line("      cause  %s", p->cause);
+        if (p->cure)
+                output_line("      cure   %s", p->cure);
+        for (size_t i = 0; i < p->n_commands; i++)
+                output_line("      %-6s %s", i == 0 && !p->cure ? "cure" : "", p->commands[i]);
+}
+
+void problems_put(json_object *parent, const char *key, const Problems *all) {
+        json_object *array = put_array(parent, key);
+
+        for (size_t i = 0; i < all->n; i++) {
+                const Problem *p = all->list[i];
+                json_object *o = put_object(array, NULL);
+
+                put_string(o, "id", p->id);
+                put_string(o, "severity", severities[p->severity].name);
+                put_string(o, "subject", p->subject);
+                put_string(o, "summary", p->summary);
+                put_string(o, "cause", p->cause ? p->cause : "");
+                put_string(o, "cure", p->cure ? p->cure : "");
+                json_object *commands = put_array(o, "commands");
+                for (size_t k = 0; k < p->n_commands; k++)
+                        put_string(commands, NULL, p->commands[k]);
+        }
+}
+
+static void problem_free(Problem *p) {
+        clear_commands(p);
+        free(p->commands);
+        free(p->id);
+        free(p->subject);
+        free(p->summary);
+        free(p->cause);
+        free(p->cure);
+        free(p);
+}
+
+void problems_done(Problems *all) {
+        for (size_t i = 0; i < all->n; i++)
+                problem_free(all->list[i]);
+        free(all->list);
+        *all = (Problems){};
+}

@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The results of checks, each with its cause and cure. A check names a row of problem-table.c and gives the arguments for its texts.
+ * status, doctor, test and metrics show the results. */
+
+#include "util/output.h"
+
+typedef enum Severity { SEVERITY_FAIL = 0, SEVERITY_WARN, SEVERITY_OK } Severity;
+
+/* In the texts, {name} stands for an argument, {name:q} for the same quoted for a shell, and {subject} for the subject. */
+typedef struct ProblemType {
+        const char *key; /* "ID", or "ID/variant", which has the texts of "ID" unless it has its own */
+        Severity severity;
+        const char *summary, *cause, *cure;
+        const char *
+                commands; /* one on each line. Arguments are always quoted, and a line with a NULL argument is left out */
+} ProblemType;
+
+/* NULL if there is no such row. */
+const ProblemType *problem_type_find(const char *key);
+
+/* A message that reaches us only as text: from the journal, a worker or "fenced-exec --check". */
+typedef struct KnownMessage {
+        const char *topic, *fragment, *cure;
+} KnownMessage;
+
+/* The first row of the topic whose fragment is in the text, or NULL. */
+const KnownMessage *known_message_find(const char *topic, const char *text);
+
+typedef struct Problem {
+        Severity severity;
+        char *id, *subject, *summary; /* id: the kind of check, part of the JSON schema */
+        char *cause, *cure; /* NULL if there is none */
+        char **commands; /* shell lines that repair it when run in this order */
+        size_t n_commands;
+} Problem;
+
+typedef struct Problems {
+        Problem **list;
+        size_t n;
+} Problems;
+
+/* The arguments are names and values in turn. The result is valid until problems_done(). */
+#define problem_add(all, key, subject, ...) \
+        problem_add_full(all, key, subject, (const char *const[]){ __VA_ARGS__ __VA_OPT__(, ) NULL })
+Problem *problem_add_full(
+        Problems *all, const char *key, const char *subject, const char *const arguments[]);
+Problem *problem_add_copy(Problems *all, const Problem *original);
+
+/* Replaces the commands, and the texts that this row has. ID and severity stay. */
+#define problem_amend(p, key, ...) \
+        problem_amend_full(p, key, (const char *const[]){ __VA_ARGS__ __VA_OPT__(, ) NULL })
+void problem_amend_full(Problem *p, const char *key, const char *const arguments[]);
+
+/* A number as an argument. It is valid until the end of the block. */
+#define DECIMAL(n) format_decimal((char[DECIMAL_SIZE]){}, (n))
+enum { DECIMAL_SIZE = 21 };
+const char *format_decimal(char buffer[static DECIMAL_SIZE], uint64_t n);
+
+/* Adds the command "fence-virtctl add GROUP MEMBER". */
+void problem_command_add(Problem *p, const char *group, const char *member);
+
+/* The first problem with this ID and, unless it is NULL, this subject. NULL if there is none. */
+const Problem *problems_find(const Problems *all, const char *id, const char *subject);
+size_t problems_count(const Problems *all, Severity severity);
+void problem_print(const Problem *p);
+void problems_put(json_object *parent, const char *key, const Problems *all);
+void problems_done(Problems *all);

@@ -1,0 +1,244 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* fence-virtctl import: translates a legacy configuration, shows the result, and writes it with --apply. */
+
+#include "basic/file-io.h"
+#include "basic/log.h"
+#include "basic/names.h"
+#include "import/plan.h"
+#include "import/translate.h"
+#include "import/verify.h"
+#include "protocol/auth.h"
+#include "util/install-file.h"
+#include "verbs.h"
+
+#include <limits.h>
+#include <net/if.h>
+#include <openssl/crypto.h>
+#include <stdio.h>
+#include <sys/stat.h>
+
+typedef struct Import {
+        const char *file, *root;
+        bool apply;
+        Plan plan;
+        uint8_t key[AUTH_KEY_MAX + 1]; /* one byte more than a key may have */
+        size_t n_key; /* 0: there is nothing to copy */
+} Import;
+
+static void import_done(Import *i) {
+        plan_done(&i->plan);
+        OPENSSL_cleanse(i->key, sizeof(i->key));
+}
+
+/* Reads a file, or standard input for "-". Returns the length. Opens in blocking mode, so that pipes work. */
+static ssize_t read_text(const char *path, char **ret) {
+        if (streq(path, "-"))
+                return read_all_alloc(STDIN_FILENO, CONF_FILE_MAX, ret);
+        _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY);
+        return fd < 0 ? -errno : read_all_alloc(fd, CONF_FILE_MAX, ret);
+}
+
+static int log_read_error(ssize_t error, const char *path) {
+        if (error == -EFBIG)
+                return log_error_errno(
+                        EFBIG, "Failed to read %s: larger than %d bytes", path, CONF_FILE_MAX);
+        return log_error_errno((int) error, "Failed to read %s: %m", path);
+}
+
+static int read_plan(Import *i) {
+        _cleanup_(legacy_conf_done) LegacyConf old = {};
+        ConfError error = {};
+        _cleanup_free_ char *text = NULL;
+
+        ssize_t size = read_text(i->file, &text);
+        if (size < 0)
+                return log_read_error(size, i->file);
+        int r = legacy_conf_read(i->file, text, (size_t) size, &old, &error);
+        if (r >= 0)
+                r = translate(i->file, &old, &i->plan, &error);
+        if (r == -EBADMSG)
+                log_error("%s:%u: %s. Nothing was imported.", error.path, error.line, error.message);
+        else if (r < 0)
+                log_error_errno(r, "Cannot import %s: %m", i->file);
+        return r;
+}
+
+static char *below_root(const Import *i, const char *path) {
+        return text_format("%s%s", i->root, path);
+}
+
+/* Fails if the destination holds a different key. Clears n_key if it holds the same one. */
+static int compare_key(Import *i) {
+        _cleanup_free_ char *path = below_root(i, i->plan.new_key);
+        uint8_t current[sizeof(i->key)];
+
+        ssize_t n = read_file(AT_FDCWD, path, 0, current, sizeof(current));
+        bool same = n == (ssize_t) i->n_key && memcmp(current, i->key, i->n_key) == 0;
+        OPENSSL_cleanse(current, sizeof(current));
+        if (n < 0)
+                return n == -ENOENT ? 0 : log_read_error(n, path);
+        if (!same) {
+                log_error("%s exists and contains a different key. Move or rename it.", path);
+                return -EEXIST;
+        }
+        i->n_key = 0;
+        return 0;
+}
+
+/* Validates the key now, because the executor does not start with an invalid one. */
+static int read_key(Import *i) {
+        _cleanup_free_ char *path = below_root(i, i->plan.legacy_key);
+        _cleanup_(auth_key_freep) AuthKey *key = NULL;
+        mode_t forbidden = i->plan.new_key ? 0 : S_IRWXG | S_IRWXO; /* a copy gets its own mode */
+
+        _cleanup_close_ int fd = open_readonly(AT_FDCWD, path, 0);
+        int r = fd < 0 ? fd : auth_key_load_fd(fd, forbidden, &key, NULL);
+        ssize_t n = r < 0 ? 0 : pread(fd, i->key, sizeof(i->key), 0);
+        if (r < 0 || n < 0) {
+                log_error("%s: %s", path,
+                        r == -EACCES ? "run this command as root" : auth_key_error_hint(r < 0 ? r : errno));
+                return r < 0 ? r : -EIO;
+        }
+        if (!i->plan.new_key)
+                return 0;
+        i->n_key = (size_t) n;
+        return compare_key(i);
+}
+
+static int count_file(const char *path, const char *stem, void *userdata) {
+        ++*(unsigned *) userdata;
+        return 0;
+}
+
+/* Reads the current contents of the files in the plan. */
+static int read_host(Import *i) {
+        for (size_t k = 0; k < i->plan.n_files; k++) {
+                PlanFile *file = &i->plan.files[k];
+                _cleanup_free_ char *path = below_root(i, file->path);
+
+                ssize_t n = read_text(path, &file->current);
+                if (n < 0 && n != -ENOENT)
+                        return log_read_error(n, path);
+        }
+        return 0;
+}
+
+/* Logs every conflict that prevents writing. */
+static int check_host(Import *i) {
+        _cleanup_free_ char *groups = below_root(i, GROUPS_DIR);
+        int r = i->plan.legacy_key ? read_key(i) : 0;
+        unsigned n_groups = 0;
+
+        for (size_t k = 0; k < i->plan.n_files; k++) {
+                const PlanFile *file = &i->plan.files[k];
+
+                if (!file->current || streq(file->current, file->text))
+                        continue;
+                log_error(
+                        "%s%s exists, and import never overwrites a file. Move it away or edit it manually.",
+                        i->root, file->path);
+                r = -EEXIST;
+        }
+        if (i->plan.allows_all && conf_each_file(groups, ".conf", count_file, &n_groups) >= 0 &&
+                n_groups > 0) {
+                log_error(
+                        "%s contains groups, so Default=allow has no effect. Define a group for the guests of %s instead.",
+                        groups, i->file);
+                r = -EEXIST;
+        }
+        return r;
+}
+
+static int make_parents(char *path) {
+        for (char *slash = path; (slash = strchr(slash + 1, '/')); *slash = '/') {
+                *slash = '\0';
+                if (mkdir(path, 0755) < 0 && errno != EEXIST)
+                        return -errno;
+        }
+        return 0;
+}
+
+static int write_file(const Import *i, const char *where, const void *bytes, size_t size, mode_t mode) {
+        _cleanup_free_ char *path = below_root(i, where);
+
+        int r = make_parents(path);
+        if (r < 0)
+                return log_error_errno(r, "Cannot write %s%s: %m", i->root, where);
+        r = install_new_file(path, bytes, size, mode);
+        return r < 0 ? log_error_errno(r, "Cannot write %s: %m", path) : 0;
+}
+
+static int write_plan(const Import *i) {
+        int r = i->n_key > 0 ? write_file(i, i->plan.new_key, i->key, i->n_key, 0600) : 0;
+
+        for (size_t k = 0; k < i->plan.n_files && r >= 0; k++) {
+                const PlanFile *file = &i->plan.files[k];
+
+                if (!file->current)
+                        r = write_file(i, file->path, file->text, strlen(file->text), 0644);
+        }
+        return r;
+}
+
+static void warn_about_host(const Import *i) {
+        if (i->plan.interface && if_nametoindex(i->plan.interface) == 0)
+                log_warning(
+                        "Interface %s does not exist. fence-virt waits for it; fence_virtd used all interfaces.",
+                        i->plan.interface);
+        if (i->plan.new_key && access(LEGACY_KEY_PATH, F_OK) == 0)
+                log_warning("fence-virt accepts the key in " LEGACY_KEY_PATH
+                            " as well. Remove it if its holders must not fence here.");
+}
+
+static int import(Import *i) {
+        int r = read_plan(i);
+
+        if (r < 0)
+                return r;
+        r = read_host(i);
+        if (r < 0)
+                return r;
+        report_plan(stdout, i->file, &i->plan);
+        (void) fflush(stdout);
+        r = check_host(i);
+        if (!*i->root)
+                warn_about_host(i);
+        if (r < 0) {
+                log_error("Nothing was written.");
+                return r;
+        }
+        if (i->apply)
+                r = write_plan(i);
+        /* With --root, the commands would act on the wrong system. */
+        if (r >= 0 && !(i->apply && *i->root))
+                report_next(stdout, &i->plan, i->apply);
+        return r;
+}
+
+int verb_import(int argc, char *argv[]) {
+        _cleanup_(import_done) Import i = { .root = "" };
+        bool verify = false;
+        const Option options[] = {
+                { "apply", NULL, "write the new files; existing files are never changed", .flag = &i.apply },
+                { "verify", NULL, "check that the executor could replace fence_virtd", .flag = &verify },
+                { "root", "DIR", "operate on DIR, which other users must not write to", .string = &i.root },
+                {},
+        };
+        const Syntax syntax = { "import FILE [--apply]\n       fence-virtctl import --verify",
+                "Translates a legacy host configuration: fence_virt.conf, cluster.conf, or the command line\n"
+                "of fence_xvmd. FILE may be - for standard input. Without --apply, nothing is written.",
+                options };
+        char **operands;
+        size_t n;
+
+        int r = options_parse(&syntax, argc, argv, &operands, &n);
+        if (r != OPTIONS_PARSED)
+                return r;
+        if (verify ? argc != 2 : n != 1)
+                return options_usage_error(&syntax);
+        if (verify)
+                return import_verify();
+        i.file = operands[0];
+        return import(&i) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+}

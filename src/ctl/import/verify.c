@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "import/verify.h"
+#include "basic/log.h"
+#include "health/health.h"
+
+/* libvirt may have to start first. */
+#define VERIFY_TIMEOUT_USEC (20 * USEC_PER_SEC)
+
+bool import_is_prevented_by(const Problem *p) {
+        /* fence_virtd can fence nothing more in these cases. With shared storage, running domains can be fenced. */
+        static const char *const tolerated[] = { "member-absent", "no-domains", "no-groups",
+                "shared-storage" };
+
+        for (size_t i = 0; i < ELEMENTSOF(tolerated); i++)
+                if (streq(p->id, tolerated[i]))
+                        return false;
+        return p->severity == SEVERITY_FAIL;
+}
+
+int import_verify(void) {
+        _cleanup_(health_done) Health h = {};
+        int r = health_load_executor(VERIFY_TIMEOUT_USEC, &h); /* the listener starts afterwards */
+
+        if (r < 0) {
+                log_error_errno(r, "Failed to query the executor: %m. Run this command as root.");
+                return EXIT_FAILURE;
+        }
+        bool prevented = !h.executor_answered;
+        for (size_t i = 0; i < h.problems.n; i++) {
+                Problem p = *h.problems.list[i];
+
+                if (p.severity == SEVERITY_OK)
+                        continue;
+                if (import_is_prevented_by(&p))
+                        prevented = true;
+                else
+                        p.severity = SEVERITY_WARN;
+                problem_print(&p);
+        }
+        output_line("%s",
+                prevented
+                        ? "fence-virt cannot fence yet, so keep fence_virtd. Correct the failures above, and repeat the commands."
+                        : "fence-virt can take over from fence_virtd.");
+        return prevented ? EXIT_FAILURE : EXIT_SUCCESS;
+}

@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Inspects the fence channel of a domain of this host. Read-only access to libvirt suffices. */
+
+#include "channel/channel.h"
+
+#include <libvirt/libvirt.h>
+
+typedef enum ChannelLink {
+        LINK_UNKNOWN, /* no live channel, or the caller may not inspect QEMU, which needs root */
+        LINK_DISCONNECTED,
+        LINK_CONNECTED, /* to a process on the host. The guest need not have opened the port */
+} ChannelLink;
+
+typedef struct DomainChannel {
+        bool running, persistent;
+        bool defined; /* the persistent definition has a channel */
+        bool live; /* the running QEMU has one */
+        /* The details of both: .unserved and .flaw say what is wrong with a channel. Zeroed if there is none. */
+        Channels definition, instance;
+} DomainChannel;
+
+/* Blocks while libvirt does. bind_directories: of channels_conf_load(). -EIO: see virGetLastErrorMessage(). */
+int domain_channel_inspect(virDomainPtr domain, char *const *bind_directories, DomainChannel *ret);
+
+/* Asks the kernel whether the QEMU process of the domain with this name holds a connection on one of its channels.
+ * libvirt does not know that. For qemu:///system only. */
+ChannelLink domain_channel_link(const char *name, const DomainChannel *c);

@@ -1,0 +1,108 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "util/domain-probe.h"
+#include "basic/names.h"
+#include "channel/channels-conf.h"
+
+#include <libvirt/virterror.h>
+#include <signal.h>
+#include <stdio.h>
+#include <sys/mman.h>
+#include <sys/time.h>
+#include <sys/wait.h>
+
+enum { DOMAINS_MAX = 65536 };
+
+/* Only the pages that are written take memory. */
+#define PROBE_SIZE (sizeof(DomainProbe) + DOMAINS_MAX * sizeof(ProbedDomain))
+
+static void ignore_error(void *userdata, virErrorPtr error) {}
+
+static void inspect(virDomainPtr domain, char *const *bind_directories, ProbedDomain *d) {
+        DomainChannel c;
+
+        if (domain_channel_inspect(domain, bind_directories, &c) < 0)
+                return;
+        const Channels *details = c.running ? &c.instance : &c.definition;
+        d->inspected = true;
+        d->running = c.running;
+        d->persistent = c.persistent;
+        d->defined = c.defined;
+        d->live = c.live;
+        d->has_vsock = details->has_vsock;
+        d->has_filter = details->has_filter;
+        d->has_volatile_tpm = details->has_volatile_tpm;
+        d->link = domain_channel_link(d->name, &c);
+        d->unserved = details->unserved;
+        d->flaw = details->flaw;
+}
+
+/* The process exits afterwards, so nothing is freed. */
+static bool probe(
+        DomainProbe *p, bool (*wanted)(const char *uuid, const void *userdata), const void *userdata) {
+        uint64_t start = now_monotonic();
+        ChannelsConf conf = {};
+        virDomainPtr *domains = NULL;
+
+        virSetErrorFunc(NULL, ignore_error);
+        virConnectPtr connection = virConnectOpenReadOnly("qemu:///system");
+        int n = connection ? virConnectListAllDomains(connection, &domains, 0) : -1;
+        if (n < 0 || n > DOMAINS_MAX)
+                return false;
+        p->latency_usec = now_monotonic() - start;
+        (void) channels_conf_load(CHANNELS_PATH, &conf, &(ConfError){});
+        for (int i = 0; i < n; i++) {
+                ProbedDomain *d = &p->list[p->n++];
+                const char *name = virDomainGetName(domains[i]);
+
+                if (!name || virDomainGetUUIDString(domains[i], d->uuid) < 0)
+                        return false;
+                COPY_STRING(d->name, name);
+                if (wanted && wanted(d->uuid, userdata))
+                        inspect(domains[i], conf.bind_directories, d);
+        }
+        return true;
+}
+
+static void die_after(uint64_t usec) {
+        sigset_t none;
+
+        (void) sigemptyset(&none);
+        (void) sigprocmask(SIG_SETMASK, &none, NULL);
+        (void) signal(SIGALRM, SIG_DFL);
+        (void) setitimer(ITIMER_REAL,
+                &(struct itimerval){ .it_value = { (time_t) (usec / USEC_PER_SEC),
+                                             (suseconds_t) (usec % USEC_PER_SEC) } },
+                NULL);
+}
+
+DomainProbe *domain_probe(uint64_t timeout_usec, bool (*wanted)(const char *uuid, const void *userdata),
+        const void *userdata) {
+        void *memory = mmap(
+                NULL, PROBE_SIZE, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+        int status;
+
+        if (memory == MAP_FAILED)
+                return NULL;
+        _cleanup_(domain_probe_freep) DomainProbe *p = memory;
+        pid_t pid = fork();
+        if (pid == 0) {
+                die_after(timeout_usec);
+                _exit(probe(p, wanted, userdata) ? EXIT_SUCCESS : EXIT_FAILURE);
+        }
+        return pid > 0 && waitpid(pid, &status, 0) == pid && status == 0 ? TAKE(p, NULL) : NULL;
+}
+
+void domain_probe_free(DomainProbe *p) {
+        if (p)
+                (void) munmap(p, PROBE_SIZE);
+}
+
+const ProbedDomain *domain_probe_find(const DomainProbe *p, const char *word) {
+        bool is_uuid = wire_is_uuid(word);
+
+        for (size_t i = 0; p && i < p->n; i++)
+                if (is_uuid ? uuid_equal(p->list[i].uuid, word) : streq(p->list[i].name, word))
+                        return &p->list[i];
+        return NULL;
+}

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "util/host-settings.h"
+#include "basic/log.h"
+#include "basic/names.h"
+#include "util/output.h"
+
+int host_settings_load(Settings **ret, char **ret_error) {
+        char text[CONF_ERROR_SIZE];
+        ConfError error = {};
+
+        log_set_max_level(LOG_ERR);
+        int r = settings_load_directory(CONFDIR, ret, &error);
+        log_set_max_level(LOG_INFO);
+        if (r < 0)
+                *ret_error = must(strdup(
+                        r == -EBADMSG ? conf_error_format(&error, text, sizeof(text)) : strerror(-r)));
+        return r;
+}

@@ -1,0 +1,250 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "util/output.h"
+#include "basic/log.h"
+#include "basic/utf8.h"
+
+#include <stdio.h>
+
+void *must(void *p) {
+        if (!p) {
+                log_error("Out of memory.");
+                exit(EXIT_FAILURE);
+        }
+        return p;
+}
+
+char *text_vformat(const char *format, va_list arguments) {
+        char *text = NULL;
+
+        return must(vasprintf(&text, format, arguments) < 0 ? NULL : text);
+}
+
+char *text_format(const char *format, ...) {
+        va_list arguments;
+
+        va_start(arguments, format);
+        char *text = text_vformat(format, arguments);
+        va_end(arguments);
+        return text;
+}
+
+void text_append(char **list, const char *separator, const char *item) {
+        _cleanup_free_ char *before = *list;
+
+        *list = text_format("%s%s%s", before ? before : "", before ? separator : "", item);
+}
+
+static char *quote(const char *word, bool escapes) {
+        static const char plain[] =
+                "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789%+,-./:=@_";
+        const uint8_t *bytes = (const uint8_t *) word;
+        size_t n = strlen(word);
+
+        if (n > 0 && word[0] != '=' && strspn(word, plain) == n) /* zsh expands =word */
+                return must(strdup(word));
+
+        bool escaped = escapes && !utf8_is_printable(bytes, n);
+        char *quoted = must(malloc(4 * n + sizeof("$''"))), *p = stpcpy(quoted, escaped ? "$'" : "'");
+        for (size_t i = 0; i < n; i++)
+                if (escaped && !strchr(plain, word[i]))
+                        p += sprintf(p, "\\x%02x", bytes[i]);
+                else if (word[i] == '\'')
+                        p = stpcpy(p, "'\\''");
+                else
+                        *p++ = word[i];
+        (void) stpcpy(p, "'");
+        return quoted;
+}
+
+char *shell_quote(const char *word) {
+        return quote(word, true);
+}
+
+char *shell_command(const char *const argv[]) {
+        char *line = NULL;
+
+        for (; *argv; argv++) {
+                _cleanup_free_ char *word = quote(*argv, false);
+
+                text_append(&line, " ", word);
+        }
+        return must(line);
+}
+
+_printf_(1, 0) static void print_line(const char *format, va_list arguments) {
+        _cleanup_free_ char *text = text_vformat(format, arguments);
+
+        utf8_make_printable(text, strlen(text));
+        (void) puts(text);
+        (void) fflush(stdout);
+}
+
+void output_line(const char *format, ...) {
+        va_list arguments;
+
+        va_start(arguments, format);
+        print_line(format, arguments);
+        va_end(arguments);
+}
+
+static bool has_colour(void) {
+        const char *off = getenv("NO_COLOR"), *terminal = getenv("TERM");
+
+        return !(off && *off) && terminal && !streq(terminal, "dumb") && isatty(STDOUT_FILENO);
+}
+
+void output_labelled(Colour colour, const char *label, const char *format, ...) {
+        static const int codes[] = { [COLOUR_GREEN] = 32, [COLOUR_YELLOW] = 33, [COLOUR_RED] = 31 };
+        int error = errno;
+        va_list arguments;
+
+        if (colour != COLOUR_NONE && has_colour())
+                printf("\033[1;%dm%s\033[0m", codes[colour], label);
+        else
+                (void) fputs(label, stdout);
+        errno = error;
+        va_start(arguments, format);
+        print_line(format, arguments);
+        va_end(arguments);
+}
+
+void table_add_row(Table *t, const char *const cells[]) {
+        t->cells = must(reallocarray(t->cells, t->n_cells + t->n_columns, sizeof(*t->cells)));
+        for (size_t i = 0; i < t->n_columns; i++) {
+                char *cell = must(strdup(cells[i] ? cells[i] : "-"));
+
+                utf8_make_printable(cell, strlen(cell));
+                t->cells[t->n_cells++] = cell;
+        }
+}
+
+static int count_characters(const char *text) {
+        int n = 0;
+
+        for (; *text; text++)
+                n += (*text & 0xc0) != 0x80;
+        return n;
+}
+
+void table_print(const Table *t) {
+        _cleanup_free_ int *widths = must(calloc(t->n_columns, sizeof(*widths)));
+
+        for (size_t i = 0; i < t->n_cells; i++) {
+                int n = count_characters(t->cells[i]), *width = &widths[i % t->n_columns];
+
+                *width = n > *width ? n : *width;
+        }
+        for (size_t i = 0; i < t->n_cells; i++)
+                if ((i + 1) % t->n_columns == 0)
+                        (void) puts(t->cells[i]);
+                else
+                        printf("%s%*s", t->cells[i],
+                                widths[i % t->n_columns] - count_characters(t->cells[i]) + 2, "");
+        (void) fflush(stdout);
+}
+
+void table_done(Table *t) {
+        for (size_t i = 0; i < t->n_cells; i++)
+                free(t->cells[i]);
+        free(t->cells);
+}
+
+static json_object *put(json_object *parent, const char *key, json_object *value) {
+        int r = key ? json_object_object_add(parent, key, value) : json_object_array_add(parent, value);
+
+        (void) must(r < 0 ? NULL : parent);
+        return value;
+}
+
+void put_null(json_object *parent, const char *key) {
+        (void) put(parent, key, NULL);
+}
+
+void put_bool(json_object *parent, const char *key, bool value) {
+        (void) put(parent, key, must(json_object_new_boolean(value)));
+}
+
+void put_number(json_object *parent, const char *key, int64_t value) {
+        (void) put(parent, key, must(json_object_new_int64(value)));
+}
+
+void put_string(json_object *parent, const char *key, const char *value) {
+        if (!value) {
+                put_null(parent, key);
+                return;
+        }
+        _cleanup_free_ char *valid = must(strdup(value));
+        for (size_t i = 0, n = strlen(valid); i < n;) {
+                size_t length = utf8_char_length((const uint8_t *) valid + i, n - i);
+
+                if (length == 0)
+                        valid[i++] = '?';
+                i += length;
+        }
+        (void) put(parent, key, must(json_object_new_string(valid)));
+}
+
+void put_time(json_object *parent, const char *key, uint64_t realtime_usec) {
+        if (realtime_usec == 0)
+                put_null(parent, key);
+        else
+                put_number(parent, key, (int64_t) (realtime_usec / USEC_PER_SEC));
+}
+
+json_object *put_object(json_object *parent, const char *key) {
+        return put(parent, key, must(json_object_new_object()));
+}
+
+json_object *put_array(json_object *parent, const char *key) {
+        return put(parent, key, must(json_object_new_array()));
+}
+
+json_object *output_document(void) {
+        json_object *document = must(json_object_new_object());
+
+        put_number(document, "schema", OUTPUT_SCHEMA);
+        return document;
+}
+
+void output_print(json_object *document) {
+        const uint8_t *p = must((void *) json_object_to_json_string_ext(
+                document, JSON_C_TO_STRING_PLAIN | JSON_C_TO_STRING_NOSLASHESCAPE));
+
+        /* json-c escapes only ASCII control characters, and terminals obey others too. All of them are below U+10000. */
+        for (size_t n = strlen((const char *) p), length; n > 0; p += length, n -= length) {
+                length = utf8_char_length(p, n);
+                if (length == 0) {
+                        length = 1;
+                        (void) putchar('?');
+                } else if (utf8_is_printable(p, length))
+                        (void) fwrite(p, 1, length, stdout);
+                else {
+                        unsigned c = length == 1 ? p[0] : p[0] & (0x7fU >> length);
+
+                        for (size_t i = 1; i < length; i++)
+                                c = c << 6 | (p[i] & 0x3fU);
+                        printf("\\u%04x", c);
+                }
+        }
+        (void) putchar('\n');
+        (void) fflush(stdout);
+        json_object_put(document);
+}
+
+int output_error(bool json, const char *id, const char *format, ...) {
+        va_list arguments;
+
+        va_start(arguments, format);
+        _cleanup_free_ char *message = text_vformat(format, arguments);
+        va_end(arguments);
+        log_error("%s", message);
+        if (json) {
+                json_object *document = output_document(), *error = put_object(document, "error");
+
+                put_string(error, "id", id);
+                put_string(error, "message", message);
+                output_print(document);
+        }
+        return EXIT_FAILURE;
+}

@@ -1,0 +1,131 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* fence-virtctl host [NAME off|unknown|forget]: lists the peer hosts or sets the state of one. */
+
+#include "basic/log.h"
+#include "basic/names.h"
+#include "health/health.h"
+#include "ipc/host-command.h"
+#include "protocol/wire.h"
+#include "verbs.h"
+
+#include <stdio.h>
+
+#define NEEDS_PEERS "This needs the cluster or AMQP backend; see fence-virtctl status."
+
+enum { TIMEOUT_SEC = 10 };
+
+static bool parse_command(char **operands, size_t n, HostCommand *ret) {
+        static const char *const verbs[] = {
+                [HOST_OFF] = "off", [HOST_UNKNOWN] = "unknown", [HOST_FORGET] = "forget"
+        };
+
+        *ret = (HostCommand){ .verb = HOST_LIST };
+        for (uint32_t verb = HOST_OFF; n == 2 && verb <= HOST_FORGET; verb++)
+                if (streq(operands[1], verbs[verb])) {
+                        ret->verb = verb;
+                        COPY_STRING(ret->name, operands[0]);
+                        return true;
+                }
+        return n == 0;
+}
+
+static int list_as_json(void) {
+        _cleanup_(health_done) Health h = {};
+        int r = health_load(HEALTH_TIMEOUT_USEC, &h);
+
+        if (r < 0)
+                return health_report_error(r, true);
+        if (!h.executor_answered)
+                return output_error(true, "executor-unavailable", "%s", h.summary);
+        if (!streq(h.backend, "cluster") && !streq(h.backend, "amqp"))
+                return output_error(true, "failed", "Failed to list the hosts. " NEEDS_PEERS);
+        json_object *document = output_document();
+        json_object_object_add(document, "hosts", health_hosts_to_json(&h));
+        put_string(document, "gate", h.gate[0] ? h.gate : NULL);
+        output_print(document);
+        return EXIT_SUCCESS;
+}
+
+static void print_reply(HostReply *reply, bool json) {
+        if (json && reply->error != 0)
+                (void) output_error(true, "failed", "%s", reply->text);
+        else if (json) {
+                json_object *document = output_document();
+
+                put_string(document, "message", reply->text);
+                output_print(document);
+        } else
+                for (char *rest = reply->text, *line; (line = strsep(&rest, "\n"));) {
+                        utf8_make_printable(line, strlen(line));
+                        (void) fprintf(reply->error != 0 ? stderr : stdout, "%s\n", line);
+                }
+}
+
+static int send_command(const HostCommand *command, bool json) {
+        HostReply reply;
+
+        if (json && command->verb == HOST_LIST)
+                return list_as_json();
+        int r = host_command(command, has_peer_socket() ? TIMEOUT_SEC : 1, &reply);
+        if (r < 0)
+                return output_error(json, r == -EACCES ? "permission-denied" : "executor-unavailable",
+                        "Failed to send the host command to " EXECUTOR_UNIT ": %s. %s", strerror(-r),
+                        r == -EACCES ? "Run this command as root." : NEEDS_PEERS);
+        print_reply(&reply, json);
+        if (reply.error != 0)
+                return EXIT_FAILURE;
+        /* So that the operator's next command finds the gate open. */
+        if (command->verb != HOST_LIST)
+                (void) host_command(&(HostCommand){ .verb = HOST_SETTLED }, TIMEOUT_SEC, &reply);
+        return EXIT_SUCCESS;
+}
+
+int verb_host(int argc, char *argv[]) {
+        PowerOptions power = {};
+        HostCommand command;
+        const Option options[] = {
+                { "may-power-off", NULL, "also power the host off when it hangs, which stops all its guests",
+                        .flag = &power.may_power_off },
+                { "probe", "ADDRESS[:PORT]",
+                        "where its kernel answers TCP. Default: its cluster addresses, port 22",
+                        .string = &power.probe },
+                { "test-by-power-off", NULL, "really power the host off and on now; a PDU needs this once",
+                        .flag = &power.test },
+                { "force", NULL, "do that although it runs guests", .flag = &power.force },
+                { "remove", NULL, "remove the device with this agent, or all", .flag = &power.remove },
+                { "dry-run", NULL, "verify the device, but save or remove nothing", .flag = &power.dry_run },
+                OPTION_JSON(&power.json),
+                {},
+        };
+        const Syntax syntax = {
+                "host [NAME off|unknown|forget|power], with a node name, address or node ID",
+                "  fence-virtctl host                list the other hosts and their states\n"
+                "  fence-virtctl host kvm2 off       confirm that kvm2 has no power; its guests then count as off\n"
+                "  fence-virtctl host kvm2 unknown   withdraw that\n"
+                "  fence-virtctl host kvm2 forget    drop a host that was removed from the cluster\n"
+                "  fence-virtctl host kvm2 power     check and list the power devices of kvm2\n"
+                "  fence-virtctl host kvm2 power [OPTION...] AGENT OPTION=VALUE...\n"
+                "                                    verify and save a BMC or PDU of kvm2; reads its password from standard input",
+                options,
+                "Example: fence-virtctl host kvm2 power --may-power-off fence_ipmilan ip=10.0.1.2 username=fence lanplus=1",
+                "Unknown or incomplete option. The agent's options are written as OPTION=VALUE. See fence-virtctl host --help."
+        };
+        char **operands;
+        size_t n;
+
+        int r = options_parse(&syntax, argc, argv, &operands, &n);
+        if (r != OPTIONS_PARSED)
+                return r;
+        if (n >= 2 && streq(operands[1], "power"))
+                return host_power(&power, operands[0], operands + 2);
+        bool has_power_options = power.may_power_off || power.probe || power.test || power.force ||
+                                 power.remove || power.dry_run;
+        if (has_power_options || !parse_command(operands, n, &command))
+                return options_usage_error(&syntax);
+        return send_command(&command, power.json);
+}
+
+bool has_peer_socket(void) {
+        return access(CLUSTER_SOCKET_PATH, F_OK) == 0 || access(AMQP_SOCKET_PATH, F_OK) == 0;
+}

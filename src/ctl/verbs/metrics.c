@@ -1,0 +1,283 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* fence-virtctl metrics */
+
+#include "basic/log.h"
+#include "basic/utf8.h"
+#include "health/health.h"
+#include "verbs.h"
+
+#include <fcntl.h>
+#include <inttypes.h>
+#include <sys/stat.h>
+
+/* Nobody waits for the result, so slow engines and fence agents get more time than in status. */
+#define TIMEOUT_USEC (20 * USEC_PER_SEC)
+
+/* Receives the samples as text or as JSON. */
+typedef struct MetricSink {
+        FILE *file;
+        json_object *samples;
+        const char *name; /* of the current metric, without the prefix */
+} MetricSink;
+
+static void begin_metric(MetricSink *s, const char *name, const char *help) {
+        s->name = name;
+        if (s->file)
+                (void) fprintf(
+                        s->file, "# HELP fence_virt_%s %s\n# TYPE fence_virt_%s gauge\n", name, help, name);
+}
+
+static void write_label_value(FILE *f, const char *value) {
+        _cleanup_free_ char *text = must(strdup(value));
+
+        utf8_make_printable(text, strlen(text));
+        for (const char *c = text; *c; c++)
+                (void) fprintf(f, "%s%c", *c == '"' || *c == '\\' ? "\\" : "", *c);
+}
+
+/* labels: names and values in turn, followed by NULL. */
+static void put_sample(MetricSink *s, uint64_t value, const char *const labels[]) {
+        if (!s->file) {
+                _cleanup_free_ char *name = text_format("fence_virt_%s", s->name);
+                json_object *o = put_object(s->samples, NULL);
+
+                put_string(o, "name", name);
+                json_object *pairs = put_object(o, "labels");
+                for (size_t i = 0; labels[i]; i += 2)
+                        put_string(pairs, labels[i], labels[i + 1]);
+                put_number(o, "value", (int64_t) value);
+                return;
+        }
+        (void) fprintf(s->file, "fence_virt_%s", s->name);
+        for (size_t i = 0; labels[i]; i += 2) {
+                (void) fprintf(s->file, "%c%s=\"", i == 0 ? '{' : ',', labels[i]);
+                write_label_value(s->file, labels[i + 1]);
+                (void) fputc('"', s->file);
+        }
+        (void) fprintf(s->file, "%s %" PRIu64 "\n", labels[0] ? "}" : "", value);
+}
+
+static void put_single(MetricSink *s, const char *name, const char *help, uint64_t value) {
+        begin_metric(s, name, help);
+        put_sample(s, value, (const char *const[]){ NULL });
+}
+
+static bool same_kind(const Problem *a, const Problem *b) {
+        return a->severity == b->severity && streq(a->id, b->id);
+}
+
+static void put_problems(MetricSink *s, const Problems *all) {
+        begin_metric(s, "problems", "Number of problems of this kind that fence-virtctl status shows.");
+        for (size_t i = 0; i < all->n; i++) {
+                const Problem *p = all->list[i];
+                size_t first = 0, n = 0;
+
+                while (!same_kind(all->list[first], p))
+                        first++;
+                for (size_t k = i; first == i && k < all->n; k++)
+                        n += same_kind(all->list[k], p);
+                if (n > 0)
+                        put_sample(s, n,
+                                (const char *const[]){ "id", p->id, "severity",
+                                        p->severity == SEVERITY_FAIL ? "fail" : "warn", NULL });
+        }
+}
+
+static void put_hosts(MetricSink *s, const Health *h) {
+        static const char *const states[] = { "up", "unresponsive", "down", "maintenance" };
+
+        begin_metric(s, "peer_state", "1 for the state that this host sees the peer in.");
+        for (const HealthHost *host = h->hosts; host && host < h->hosts + h->n_hosts; host++)
+                for (size_t i = 0; !host->local && i < ELEMENTSOF(states); i++)
+                        put_sample(s, streq(host->state, states[i]),
+                                (const char *const[]){ "peer", host->name, "state", states[i], NULL });
+}
+
+static void put_outlooks(MetricSink *s, const Health *h) {
+        static const char *const outcomes[] = { "needs-person", "read-power", "power-off", "pacemaker" };
+
+        begin_metric(s, "host_if_lost", "1 for what happens if the host is lost.");
+        for (const HealthHost *host = h->hosts; host && host < h->hosts + h->n_hosts; host++)
+                for (size_t i = 0;
+                        host->if_lost[0] && !health_host_is_down(host) && i < ELEMENTSOF(outcomes); i++)
+                        put_sample(s, streq(host->if_lost, outcomes[i]),
+                                (const char *const[]){ "host", host->name, "outcome", outcomes[i], NULL });
+}
+
+static void put_devices(MetricSink *s, const Health *h) {
+        static const char *const states[] = { "unchecked", "working", "failing", "disabled" };
+
+        begin_metric(s, "power_device_state",
+                "1 for the state of a power device that this host has for the peer.");
+        for (const HealthHost *host = h->hosts; host && host < h->hosts + h->n_hosts; host++)
+                for (size_t k = 0; k < host->n_devices; k++) {
+                        _cleanup_free_ char *number = text_format("%zu", k + 1);
+
+                        for (size_t i = 0; i < ELEMENTSOF(states); i++)
+                                put_sample(s, streq(host->devices[k].state, states[i]),
+                                        (const char *const[]){ "peer", host->name, "device", number, "agent",
+                                                host->devices[k].agent, "state", states[i], NULL });
+                }
+}
+
+typedef enum MemberMetric {
+        FENCEABLE,
+        IF_CRASHED,
+        IF_HOST_DIES,
+        RUNNING,
+        ASKED,
+        FENCED,
+        PROVEN,
+        N_MEMBER_METRICS
+} MemberMetric;
+
+static int64_t value_of_answer(HealthAnswer a) {
+        return a == HEALTH_UNKNOWN ? -1 : a == HEALTH_YES;
+}
+
+/* Negative: unknown, so there is no sample. */
+static int64_t value_of(MemberMetric metric, const HealthMember *member, const MemberHistory *history) {
+        switch (metric) {
+        case FENCEABLE:
+                return member->fenceable == HEALTH_YES;
+        case IF_CRASHED:
+                return value_of_answer(member->fenceable_if_crashed);
+        case IF_HOST_DIES:
+                return value_of_answer(member->fenceable_if_host_dies);
+        case RUNNING:
+                return streq(member->state, "unknown") ? -1 : streq(member->state, "on");
+        default:
+                return (int64_t) ((metric == ASKED           ? history->asked_usec
+                                          : metric == FENCED ? history->fenced_usec
+                                                             : history->proven_usec) /
+                                  USEC_PER_SEC);
+        }
+}
+
+static void put_members(MetricSink *s, const Health *h, const MemberHistory *history) {
+        static const char *const metrics[][2] = {
+                [FENCEABLE] = { "member_fenceable", "1 if an off request would succeed now." },
+                [IF_CRASHED] = { "member_fenceable_if_crashed",
+                        "1 if it would also succeed after the domain has stopped by itself." },
+                [IF_HOST_DIES] = { "member_fenceable_if_host_dies",
+                        "1 if it would also succeed, without an operator, after a failure of the domain's host." },
+                [RUNNING] = { "member_running", "1 if the domain is running." },
+                [ASKED] = { "member_last_asked_timestamp_seconds",
+                        "When the domain last sent a request to this host, or 0." },
+                [FENCED] = { "member_last_fenced_timestamp_seconds",
+                        "When this host last recorded that the domain was fenced, or 0." },
+                [PROVEN] = { "member_last_proven_timestamp_seconds",
+                        "When a real test on this host last fenced the domain, or 0." },
+        };
+
+        for (MemberMetric metric = 0; metric < N_MEMBER_METRICS; metric++) {
+                begin_metric(s, metrics[metric][0], metrics[metric][1]);
+                for (size_t i = 0; i < h->n_members; i++) {
+                        const HealthMember *member = &h->members[i];
+                        int64_t value = value_of(metric, member, &history[i]);
+                        /* Two domains can have one name, and node_exporter refuses repeated labels. */
+                        bool repeated = i > 0 && streq(member[-1].group, member->group) &&
+                                        streq(member[-1].name, member->name);
+
+                        if (value >= 0 && !repeated)
+                                put_sample(s, (uint64_t) value,
+                                        (const char *const[]){
+                                                "group", member->group, "domain", member->name, NULL });
+                }
+        }
+}
+
+static void put_all(MetricSink *s, const Health *h, const MemberHistory *history, uint64_t now_usec) {
+        put_single(s, "ready", "1 if fence-virtctl status would exit with 0.", h->ready);
+        put_single(s, "executor_up", "1 if the executor answers.", h->executor_answered);
+        put_single(
+                s, "check_timestamp_seconds", "When these metrics were collected.", now_usec / USEC_PER_SEC);
+        put_problems(s, &h->problems);
+        put_hosts(s, h);
+        put_outlooks(s, h);
+        put_devices(s, h);
+        put_members(s, h, history);
+}
+
+void metrics_write(FILE *f, const Health *h, const MemberHistory *history, uint64_t now_usec) {
+        put_all(&(MetricSink){ .file = f }, h, history, now_usec);
+        (void) fputs("# EOF\n", f);
+}
+
+/* node_exporter must never read a partial file, and ignores the temporary one, whose name does not end in .prom. */
+static int write_file(const char *path, const Health *h, const MemberHistory *history) {
+        _cleanup_free_ char *temporary = text_format("%s.XXXXXX", path);
+        struct stat st;
+
+        if (lstat(path, &st) == 0 && !S_ISREG(st.st_mode))
+                return -EBADFD;
+        int fd = mkostemp(temporary, O_CLOEXEC), r = 0;
+        if (fd < 0)
+                return -errno;
+        FILE *f = must(fdopen(fd, "w"));
+        metrics_write(f, h, history, clock_usec(CLOCK_REALTIME));
+        if (fflush(f) != 0 || ferror(f) || fchmod(fd, 0644) < 0 || rename(temporary, path) < 0) {
+                r = -errno;
+                (void) unlink(temporary);
+        }
+        (void) fclose(f);
+        return r;
+}
+
+static int output_metrics(const Health *h, const char *path, bool json) {
+        _cleanup_free_ MemberHistory *all = health_load_history(h, UINT64_MAX);
+
+        if (json) {
+                json_object *document = output_document();
+
+                put_all(&(MetricSink){ .samples = put_array(document, "metrics") }, h, all,
+                        clock_usec(CLOCK_REALTIME));
+                output_print(document);
+                return EXIT_SUCCESS;
+        }
+        if (!path)
+                metrics_write(stdout, h, all, clock_usec(CLOCK_REALTIME));
+        int r = path ? write_file(path, h, all) : fflush(stdout) != 0 ? -errno : 0;
+        if (r < 0)
+                return output_error(false, "failed",
+                        "Failed to write the metrics to %s: %s. See fence-virt-metrics(8).",
+                        path ?: "standard output", r == -EBADFD ? "Not a regular file" : strerror(-r));
+        return EXIT_SUCCESS;
+}
+
+int verb_metrics(int argc, char *argv[]) {
+        _cleanup_(health_done) Health h = {};
+        uint64_t timeout_usec = TIMEOUT_USEC;
+        const char *path = NULL;
+        bool json = false;
+        const Option options[] = {
+                { "output", "FILE", "replace this file", .string = &path },
+                { "timeout", "SECONDS", "wait this long for a slow engine or fence agent. Default: 20",
+                        .parse = health_parse_timeout, .value = &timeout_usec },
+                OPTION_JSON(&json),
+                {},
+        };
+        const Syntax syntax = {
+                .usage = "metrics [--output=FILE] [--timeout=SECONDS] [--json]",
+                .description = "Prints the status as OpenMetrics text, or replaces FILE with it.",
+                .options = options,
+                .examples =
+                        "Examples:\n"
+                        "  fence-virtctl metrics --output=/var/lib/prometheus/node-exporter/fence-virt.prom\n"
+                        "  systemctl enable --now fence-virt-metrics.timer    does that every minute",
+        };
+        char **operands;
+        size_t n_operands;
+
+        int r = options_parse(&syntax, argc, argv, &operands, &n_operands);
+        if (r != OPTIONS_PARSED)
+                return r;
+        if (n_operands > 0 || (path && (json || !path[0]))) {
+                log_error("Usage: fence-virtctl %s. --output= and --json exclude each other.", syntax.usage);
+                return EXIT_USAGE;
+        }
+
+        r = health_load(timeout_usec, &h);
+        return r < 0 ? health_report_error(r, json) : output_metrics(&h, path, json);
+}

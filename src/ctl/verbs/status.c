@@ -1,0 +1,165 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* fence-virtctl status: shows the health model, and the recent activity of each member. */
+
+#include "basic/log.h"
+#include "health/health.h"
+#include "verbs.h"
+
+#include <stdio.h>
+
+/* After the timeout of the health model. */
+#define HISTORY_USEC (500 * USEC_PER_MSEC)
+
+static const char *ago(uint64_t usec, char buffer[static AGO_SIZE]) {
+        if (usec == 0)
+                return NULL;
+        history_format_ago(usec, buffer);
+        return buffer;
+}
+
+static void print_members(const Health *h, const MemberHistory *history) {
+        static const char
+                *const heading[] = { "GROUP", "DOMAIN", "STATE", "LAST ASKED", "LAST FENCED", "NODE", "HOST",
+                        "PROVEN", "FENCEABLE" },
+                       *const answers[] = {
+                               [HEALTH_UNKNOWN] = "unknown", [HEALTH_NO] = "no", [HEALTH_YES] = "yes"
+                       };
+        _cleanup_(table_done) Table table = { .n_columns = ELEMENTSOF(heading) };
+
+        table_add_row(&table, heading);
+        for (size_t i = 0; i < h->n_members; i++) {
+                const HealthMember *member = &h->members[i];
+                char asked[AGO_SIZE], fenced[AGO_SIZE], proven[AGO_SIZE];
+
+                table_add_row(&table,
+                        (const char *const[]){ or_null(member->group), member->name,
+                                streq(member->state, "absent") ? "not here" : member->state,
+                                ago(history[i].asked_usec, asked), ago(history[i].fenced_usec, fenced),
+                                or_null(member->node), or_null(member->host),
+                                ago(history[i].proven_usec, proven), answers[member->fenceable] });
+        }
+        (void) puts("");
+        table_print(&table);
+}
+
+static void print_hosts(const Health *h) {
+        static const char *const heading[] = { "HOST", "STATE", "POWER DEVICES", "IF IT IS LOST" };
+        _cleanup_(table_done) Table table = { .n_columns = ELEMENTSOF(heading) };
+
+        table_add_row(&table, heading);
+        for (const HealthHost *host = h->hosts; host < h->hosts + h->n_hosts; host++) {
+                _cleanup_free_ char *devices = text_format("%s", ""), *outlook = health_host_outlook(host);
+
+                for (size_t i = 0; i < host->n_devices; i++)
+                        free(TAKE(devices, text_format("%s%s%s (%s)", devices, i > 0 ? ", " : "",
+                                                   host->devices[i].agent, host->devices[i].state)));
+                table_add_row(&table, (const char *const[]){ host->name, host->state, or_null(devices),
+                                              health_host_is_down(host) ? NULL : outlook });
+        }
+        (void) puts("");
+        table_print(&table);
+}
+
+static void print_text(const Health *h, const MemberHistory *history) {
+        output_line("%s", h->summary);
+        for (size_t i = 0; i < h->n_transports; i++)
+                printf("%s%s", i == 0 ? "Accepting requests over " : ", ", h->transports[i]);
+        if (h->n_transports > 0)
+                (void) puts(".");
+        else if (h->knows_transports)
+                (void) puts(
+                        "No listener is active. For channels, run: systemctl enable --now fence-virt-listen@serial.socket");
+        if (h->n_members > 0)
+                print_members(h, history);
+        if (h->hosts[0].if_lost[0])
+                print_hosts(h);
+        if (h->problems.n > 0)
+                (void) puts("");
+        for (Severity severity = SEVERITY_FAIL; severity <= SEVERITY_WARN; severity++)
+                for (size_t i = 0; i < h->problems.n; i++)
+                        if (h->problems.list[i]->severity == severity)
+                                problem_print(h->problems.list[i]);
+}
+
+static void put_answer(json_object *parent, const char *key, HealthAnswer answer) {
+        if (answer == HEALTH_UNKNOWN)
+                put_null(parent, key);
+        else
+                put_bool(parent, key, answer == HEALTH_YES);
+}
+
+static void put_member(json_object *object, const HealthMember *member, const MemberHistory *history) {
+        put_string(object, "name", member->name);
+        put_string(object, "uuid", or_null(member->uuid));
+        put_string(object, "node", or_null(member->node));
+        put_string(object, "host", or_null(member->host));
+        put_string(object, "state", member->state);
+        put_bool(object, "fenceable", member->fenceable == HEALTH_YES);
+        put_answer(object, "fenceable_if_crashed", member->fenceable_if_crashed);
+        put_answer(object, "fenceable_if_host_dies", member->fenceable_if_host_dies);
+        put_string(object, "reason", member->reason);
+        put_time(object, "last_asked", history->asked_usec);
+        put_time(object, "last_fenced", history->fenced_usec);
+        put_time(object, "last_proven", history->proven_usec);
+}
+
+static void print_json(const Health *h, const MemberHistory *history) {
+        json_object *document = output_document(), *members = NULL;
+
+        put_bool(document, "ready", h->ready);
+        put_string(document, "summary", h->summary);
+        put_string(document, "host", h->host);
+        put_string(document, "backend", or_null(h->backend));
+        json_object *transports = put_array(document, "transports");
+        for (size_t i = 0; i < h->n_transports; i++)
+                put_string(transports, NULL, h->transports[i]);
+        problems_put(document, "problems", &h->problems);
+        json_object_object_add(document, "hosts", health_hosts_to_json(h));
+        json_object *groups = put_array(document, "groups");
+        for (size_t i = 0; i < h->n_members; i++) {
+                if (i == 0 || !streq(h->members[i - 1].group, h->members[i].group)) {
+                        json_object *group = put_object(groups, NULL);
+
+                        put_string(group, "name", h->members[i].group);
+                        members = put_array(group, "members");
+                }
+                put_member(put_object(members, NULL), &h->members[i], &history[i]);
+        }
+        output_print(document);
+}
+
+int verb_status(int argc, char *argv[]) {
+        uint64_t began = now_monotonic(), timeout_usec = HEALTH_TIMEOUT_USEC;
+        _cleanup_(health_done) Health h = {};
+        bool json = false;
+        const Option options[] = {
+                { "timeout", "SECONDS", "wait this long for a slow engine or fence agent. Default: 3",
+                        .parse = health_parse_timeout, .value = &timeout_usec },
+                OPTION_JSON(&json),
+                {},
+        };
+        const Syntax syntax = {
+                .usage = "status [--json] [--timeout=SECONDS]",
+                .description =
+                        "Shows whether every group member could be fenced now, and exits with 1 if not.",
+                .options = options,
+        };
+        char **operands;
+        size_t n_operands;
+
+        int r = options_parse(&syntax, argc, argv, &operands, &n_operands);
+        if (r != OPTIONS_PARSED)
+                return r;
+        if (n_operands > 0) {
+                log_error("status takes no arguments. Usage: fence-virtctl %s", syntax.usage);
+                return EXIT_USAGE;
+        }
+
+        r = health_load(timeout_usec, &h);
+        if (r < 0)
+                return health_report_error(r, json);
+        _cleanup_free_ MemberHistory *history = health_load_history(&h, began + timeout_usec + HISTORY_USEC);
+        (json ? print_json : print_text)(&h, history);
+        return h.ready ? EXIT_SUCCESS : EXIT_FAILURE;
+}

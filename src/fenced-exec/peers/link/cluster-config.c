@@ -1,0 +1,267 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "peers/link/cluster-config.h"
+
+#include "basic/file-io.h"
+#include "basic/log.h"
+#include "basic/names.h"
+#include "ipc/node-number.h"
+
+#include <ctype.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <sys/stat.h>
+#include <systemd/sd-id128.h>
+
+const ClusterKind cluster_corosync = { .nodes = COROSYNC_CONF, .common = COROSYNC_KEY };
+const ClusterKind cluster_amqp = { .nodes = "[Amqp] Hosts=", .common = AMQP_KEY ", the same [Amqp] Hosts=" };
+
+/* corosync's key, which also authenticates peer messages. */
+
+#define KEY_COPY_PATH "/run/fence-virt-key/corosync.authkey"
+#define KEY_IS_MISSING \
+        "Backend=cluster needs this key; make it with corosync-keygen, copy it to every host, and restart fence-virt-exec.service"
+
+typedef struct OriginalKey {
+        CorosyncKey conf;
+        uint8_t bytes[AUTH_KEY_MAX + 1];
+        size_t size;
+} OriginalKey;
+
+static void original_key_done(OriginalKey *key) {
+        explicit_bzero(key, sizeof(*key));
+}
+
+static int read_original_key(OriginalKey *key, ConfError *ret_error) {
+        Nodes nodes = {};
+
+        if (access(COROSYNC_KEY, F_OK) < 0)
+                (void) nodes_read(COROSYNC_CONF, &nodes, &key->conf, ret_error);
+        if (!key->conf.file[0] && key->conf.text[0]) {
+                key->size = strlen(key->conf.text);
+                memcpy(key->bytes, key->conf.text, key->size);
+                return 0;
+        }
+        const char *path = key->conf.file[0] ? key->conf.file : COROSYNC_KEY;
+        ssize_t n = read_file(AT_FDCWD, path, 0, key->bytes, sizeof(key->bytes));
+        if (n <= 0)
+                return conf_refuse(ret_error, path, 0, KEY_IS_MISSING);
+        key->size = (size_t) n;
+        return 0;
+}
+
+int cluster_key_check(ConfError *ret_error) {
+        _cleanup_(original_key_done) OriginalKey key = {};
+
+        return read_original_key(&key, ret_error);
+}
+
+int cluster_key_copy(void) {
+        _cleanup_(original_key_done) OriginalKey key = {};
+
+        if (read_original_key(&key, &(ConfError){}) < 0)
+                return 0;
+        int r = write_file_atomic(KEY_COPY_PATH,
+                &(FileContents){ .bytes = key.bytes, .size = key.size, .group_readable = true });
+        return r < 0 ? log_error_errno(r, "Failed to write " KEY_COPY_PATH ": %m") : 0;
+}
+
+/* Reads the credential "corosync.authkey" in this directory, or else the copy. */
+static int cluster_key_load(const char *credentials, AuthKey **ret, ConfError *ret_error) {
+        char path[PATH_MAX], start[4];
+        unsigned warnings;
+
+        (void) snprintf(path, sizeof(path), "%s/corosync.authkey", credentials);
+        _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
+        /* The unit sets the credential to "none" if the file does not exist. */
+        if (fd < 0 ||
+                (pread(fd, start, sizeof(start), 0) == sizeof(start) && memcmp(start, "none", 4) == 0)) {
+                safe_close(fd);
+                fd = open(KEY_COPY_PATH, O_RDONLY | O_CLOEXEC);
+        }
+        if (fd < 0)
+                return conf_refuse(ret_error, COROSYNC_KEY, 0, KEY_IS_MISSING);
+        int r = auth_key_load_fd(fd, S_IWGRP | S_IXGRP | S_IRWXO, ret, &warnings);
+        return r >= 0 || r == -ENOMEM
+                       ? r
+                       : conf_refuse(ret_error, COROSYNC_KEY, 0, "%s", auth_key_error_hint(r));
+}
+
+/* This host's system UUID. Only root can read the SMBIOS tables, so the executor reads a copy. */
+
+#define UUID_OVERRIDE_PATH CONFDIR "/system-uuid"
+#define SMBIOS_PATH        "/sys/class/dmi/id/product_uuid"
+#define UUID_COPY_PATH     "/run/fence-virt-key/system-uuid"
+
+/* -EBADMSG: the file holds anything but one usable UUID. */
+static int read_uuid(const char *path, char ret[static SYSTEM_UUID_SIZE]) {
+        char text[2 * SYSTEM_UUID_SIZE];
+        ssize_t n = read_file_string(AT_FDCWD, path, 0, text, sizeof(text));
+
+        if (n < 0)
+                return (int) n;
+        while (n > 0 && isspace((unsigned char) text[n - 1]))
+                text[--n] = '\0';
+        if (n != SYSTEM_UUID_SIZE - 1 || !system_uuid_is_usable(text))
+                return -EBADMSG;
+        for (size_t i = 0; i < SYSTEM_UUID_SIZE; i++)
+                ret[i] = (char) tolower((unsigned char) text[i]);
+        return 0;
+}
+
+int system_uuid_copy(void) {
+        char uuid[SYSTEM_UUID_SIZE] = "";
+        int r = read_uuid(UUID_OVERRIDE_PATH, uuid);
+
+        if (r == -ENOENT)
+                (void) read_uuid(SMBIOS_PATH, uuid);
+        else if (r < 0)
+                log_warning("Ignoring " UUID_OVERRIDE_PATH
+                            ": %s. The other hosts cannot verify this host's power devices.",
+                        r == -EBADMSG
+                                ? "it must contain one UUID that is unique to this machine, and nothing else"
+                                : strerror(-r));
+        r = write_file_atomic(UUID_COPY_PATH,
+                &(FileContents){ .bytes = uuid, .size = strlen(uuid), .group_readable = true });
+        return r < 0 ? log_error_errno(r, "Failed to write " UUID_COPY_PATH ": %m") : 0;
+}
+
+/* In lower case; "" if there is none. */
+static void system_uuid_load(char ret[static SYSTEM_UUID_SIZE]) {
+        if (read_uuid(UUID_COPY_PATH, ret) < 0)
+                ret[0] = '\0';
+}
+
+/* The hosts */
+
+/* Derives an application-specific host ID, because the machine ID itself is confidential (machine-id(5)). */
+static int identify_this_host(Cluster *c, ConfError *ret_error) {
+        static const sd_id128_t ours =
+                SD_ID128_MAKE(5f, 2c, 81, 0b, 7d, 6e, 4a, 31, 9c, 55, 1e, 40, b3, 92, d7, 68);
+        sd_id128_t id;
+
+        int r = sd_id128_get_machine_app_specific(ours, &id);
+        if (r < 0) {
+                errno = -r;
+                return conf_refuse(
+                        ret_error, "/etc/machine-id", 0, "a backend with several hosts needs this file: %m");
+        }
+        memcpy(c->me.bytes, id.bytes, sizeof(c->me.bytes));
+        system_uuid_load(c->system_uuid);
+        /* The sandbox hides the kernel's boot_id file. */
+        if (sd_id128_from_string(getenv("BOOT_ID") ? getenv("BOOT_ID") : "", &id) >= 0)
+                c->boot = id.qwords[0];
+        return 0;
+}
+
+int cluster_load(const char *path, const char *credentials, Cluster **ret, ConfError *ret_error) {
+        _cleanup_(cluster_freep) Cluster *c = calloc(1, sizeof(*c));
+
+        if (!c)
+                return -ENOMEM;
+        int r = nodes_read(path, &c->nodes, NULL, ret_error);
+        if (r < 0)
+                return r;
+        /* A cluster may shrink to one node. A new one with one node is the example file of the distribution. */
+        bool had_peers = access(EXEC_RUN_DIR "/hosts", F_OK) == 0 || access(STATE_DIR "/hosts", F_OK) == 0;
+        if (c->nodes.n == 0 || (c->nodes.n == 1 && !had_peers))
+                return conf_refuse(
+                        ret_error, path, 0, "Backend=cluster needs a nodelist with several nodes");
+        c->kind = &cluster_corosync;
+        r = identify_this_host(c, ret_error);
+        if (r < 0)
+                return r;
+        r = credentials ? cluster_key_load(credentials, &c->key, ret_error) : 0;
+        if (r < 0)
+                return r;
+        *ret = TAKE(c, NULL);
+        return 0;
+}
+
+static int compare_names(const void *a, const void *b) {
+        return strcmp(((const Node *) a)->name, ((const Node *) b)->name);
+}
+
+static int take_names(char *const *names, Nodes *ret, ConfError *ret_error) {
+        for (size_t i = 0; names && names[i]; i++) {
+                Node *n = &ret->list[ret->n];
+
+                if (ret->n == NODES_MAX || strlen(names[i]) >= sizeof(n->name))
+                        return conf_refuse(ret_error, cluster_amqp.nodes, 0,
+                                "takes up to %d names of up to %zu characters", NODES_MAX,
+                                sizeof(n->name) - 1);
+                n->id = node_number(names[i]);
+                COPY_STRING(n->name, names[i]);
+                for (size_t k = 0; k < ret->n; k++)
+                        if (ret->list[k].id == n->id)
+                                return conf_refuse(ret_error, cluster_amqp.nodes, 0,
+                                        "%s and %s are the same host; give each host a unique name",
+                                        ret->list[k].name, n->name);
+                ret->n++;
+        }
+        if (ret->n < 2)
+                return conf_refuse(ret_error, cluster_amqp.nodes, 0,
+                        "Backend=amqp needs the names of all hosts on which guests may run. In fence-virt.conf, "
+                        "list their hostnames in Hosts= of the [Amqp] section");
+        qsort(ret->list, ret->n, sizeof(*ret->list), compare_names);
+        return 0;
+}
+
+/* The message key also depends on the host names: a host that is unaware of a peer would report its guests as off. */
+static int make_key(const AuthKey *key, const Nodes *nodes, AuthKey **ret) {
+        char names[NODES_MAX][sizeof(nodes->list->name)] = {};
+        uint8_t secret[64];
+
+        for (size_t i = 0; i < nodes->n; i++)
+                COPY_STRING(names[i], nodes->list[i].name);
+        auth_peer_mac(key, names, sizeof(names), secret);
+        int r = auth_key_new(secret, sizeof(secret), ret, &(unsigned){ 0 });
+        explicit_bzero(secret, sizeof(secret));
+        return r;
+}
+
+int cluster_load_amqp(char *const *names, const AuthKey *key, Cluster **ret, ConfError *ret_error) {
+        _cleanup_(cluster_freep) Cluster *c = calloc(1, sizeof(*c));
+
+        if (!c)
+                return -ENOMEM;
+        c->kind = &cluster_amqp;
+        int r = take_names(names, &c->nodes, ret_error);
+        if (r < 0)
+                return r;
+        r = identify_this_host(c, ret_error);
+        if (r < 0)
+                return r;
+        if (!key)
+                return conf_refuse(ret_error, AMQP_KEY, 0,
+                        "Backend=amqp needs this key; make it with fence-virt-keygen, and copy it to every host");
+        r = make_key(key, &c->nodes, &c->key);
+        if (r < 0)
+                return r;
+        *ret = TAKE(c, NULL);
+        return 0;
+}
+
+Cluster *cluster_without_nodes(const ClusterKind *kind, const char *credentials) {
+        Cluster *c = calloc(1, sizeof(*c));
+        ConfError ignored;
+
+        if (!c)
+                return NULL;
+        c->kind = kind;
+        if (identify_this_host(c, &ignored) >= 0 && kind == &cluster_corosync && credentials)
+                (void) cluster_key_load(credentials, &c->key, &ignored);
+        return c;
+}
+
+bool cluster_has_same_link(const Cluster *a, const Cluster *b) {
+        return a->kind == b->kind && !a->key == !b->key && (!a->key || auth_key_equal(a->key, b->key));
+}
+
+Cluster *cluster_free(Cluster *c) {
+        if (c)
+                auth_key_free(c->key);
+        free(c);
+        return NULL;
+}

@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Loads the list of hosts and the key for peer messages, from corosync's configuration or from [Amqp] Hosts=, and this host's IDs. */
+
+#include "conf/conf.h"
+#include "conf/corosync-conf.h"
+#include "conf/system-uuid.h"
+#include "peers/link/message.h"
+#include "protocol/auth.h"
+
+/* Text for log and error messages. */
+typedef struct ClusterKind {
+        const char *nodes; /* where the hosts are configured */
+        const char *common; /* what must be identical on all hosts */
+} ClusterKind;
+
+extern const ClusterKind cluster_corosync, cluster_amqp;
+
+typedef struct Cluster {
+        const ClusterKind *kind;
+        HostId me;
+        char system_uuid[SYSTEM_UUID_SIZE]; /* or "" */
+        uint64_t boot; /* boot ID of this host */
+        AuthKey *key; /* NULL: no peer can be authenticated */
+        Nodes nodes;
+} Cluster;
+
+/* Reads the file, and the key from the credentials directory. That is NULL when only checking a configuration, and no
+ * key is loaded then. -EBADMSG: see *ret_error. */
+int cluster_load(const char *path, const char *credentials, Cluster **ret, ConfError *ret_error);
+/* The same for AMQP, where hosts have only names. key: the shared key, or NULL. Hosts with different lists cannot
+ * authenticate each other. */
+int cluster_load_amqp(char *const *names, const AuthKey *key, Cluster **ret, ConfError *ret_error);
+Cluster *cluster_free(Cluster *c);
+DEFINE_CLEANUP(Cluster *, cluster_free)
+
+/* For an invalid node list: only the stored and the live hosts count. NULL if out of memory. */
+Cluster *cluster_without_nodes(const ClusterKind *kind, const char *credentials);
+
+/* True if transport and key are the same. */
+bool cluster_has_same_link(const Cluster *a, const Cluster *b);
+
+#define COROSYNC_KEY "/etc/corosync/authkey"
+
+/* As root. The key is COROSYNC_KEY if that exists, as in release 0.1.0, and else what corosync.conf names in keyfile: or key:. */
+int cluster_key_check(ConfError *ret_error);
+/* As root: makes the key readable for the executor. No key is not an error here. */
+int cluster_key_copy(void);
+
+/* As root, at each start and reload: makes the system UUID readable for the executor. An invalid override is logged, and the host then has no UUID. */
+int system_uuid_copy(void);

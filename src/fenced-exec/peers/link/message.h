@@ -1,0 +1,155 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Encodes and authenticates the messages between executors: a header, structs, and a MAC over both.
+ * Specified in docs/peer-protocol.md. No I/O. */
+
+#include "audit/fence-request.h"
+#include "ipc/link-protocol.h"
+#include "ipc/worker-protocol.h"
+#include "peers/states/clocks.h"
+#include "peers/states/host-states.h"
+#include "policy/policy.h"
+#include "protocol/auth.h"
+
+enum { MESSAGE_MAC_SIZE = 64 };
+
+typedef struct HostId {
+        uint8_t bytes[16]; /* derived from the machine ID */
+} HostId;
+
+typedef enum MessageType {
+        MESSAGE_HELLO = 1, /* sent to a peer that has joined */
+        MESSAGE_PING = 2, /* may have a PowerView, and is then answered by a PONG with one */
+        MESSAGE_PONG = 3,
+        MESSAGE_QUERY = 4, /* a PeerQuery; answered by any number of RECORDS and a RESULT */
+        MESSAGE_RECORDS = 5, /* WorkerRecords */
+        MESSAGE_RESULT = 6, /* a WorkerEvent */
+        MESSAGE_REQUEST = 7, /* a ForwardedRequest; answered by a RESULT, after READY if it needs a grant */
+        MESSAGE_READY = 8, /* nothing changes before the GRANT */
+        MESSAGE_GRANT = 9,
+        MESSAGE_CANCEL = 10, /* has no effect on a request that has started */
+        MESSAGE_SHUTDOWN = 11, /* a ShutdownNotice: no guest runs on the sender until its next boot */
+        MESSAGE_STATE = 12, /* a HostReport */
+        MESSAGE_DOMAIN = 13, /* a WorkerRecord: a lifecycle event */
+        MESSAGE_DECLARATION = 14, /* a DeclarationPart */
+        _MESSAGE_TYPE_MAX,
+} MessageType;
+
+typedef struct MessageHeader {
+        uint32_t kind; /* MessageType */
+        HostId from, to; /* to: all zero in a HELLO */
+        uint64_t boot; /* boot ID of the sender */
+        uint64_t incarnation; /* random; changes when the sender's executor restarts */
+        uint64_t clock_usec; /* the sender's CLOCK_BOOTTIME; strictly increasing within a boot */
+        uint64_t number; /* random; shared by all messages of one query or request */
+        /* When the sender received that query or request, by its clock; 0 if it originated it */
+        uint64_t arrived_usec;
+} MessageHeader;
+
+typedef struct PeerMessage {
+        size_t n; /* bytes written */
+        size_t at; /* read position */
+        bool bad; /* a write overflowed, or a read was out of bounds or invalid */
+        uint8_t bytes[LINK_MESSAGE_MAX];
+} PeerMessage;
+
+/* The wire layout of a struct. */
+typedef struct Layout Layout;
+
+void message_begin(PeerMessage *m, const MessageHeader *head);
+void message_put(PeerMessage *m, const Layout *layout, const void *object);
+/* Appends the MAC. -EMSGSIZE: the message is too long. */
+int message_sign(PeerMessage *m, const AuthKey *key);
+
+/* Authenticates a message of m->n bytes and reads its header. -EBADMSG: the MAC is wrong. If it is right,
+ * -EPROTONOSUPPORT: unknown magic; -EOPNOTSUPP: unknown message type. */
+int message_open(PeerMessage *m, const AuthKey *key, MessageHeader *ret);
+/* False if the next bytes are not a valid struct of this layout. *ret may have been modified then. */
+bool message_get(PeerMessage *m, const Layout *layout, void *ret);
+bool message_is_read(const PeerMessage *m);
+
+/* Extension fields follow the body, so call these after the body was written or read. */
+void message_put_extension(PeerMessage *m, uint16_t tag, const void *value, uint16_t size);
+/* Reads the first `size` bytes of the field with this tag, and skips all others. 1: found; 0: absent;
+ * -EBADMSG: a field is truncated, or this one is too short or repeated. */
+int message_get_extension(PeerMessage *m, uint16_t tag, void *ret, size_t size);
+
+/* Versions */
+
+enum { PEER_VERSION_MIN = 1, PEER_VERSION_STATES = 3, PEER_VERSION_DECLARATIONS = 4, PEER_VERSION_MAX = 4 };
+
+/* Tags of extension fields */
+enum { PEER_TAG_VERSIONS = 1, PEER_TAG_SURVEY = 2, PEER_TAG_GROUPS = 3 };
+
+/* Adds the range of versions that this host supports to a HELLO. */
+void negotiation_offer(PeerMessage *hello);
+
+/* Returns the highest version that both the sender of this HELLO and this host support, or -EPROTONOSUPPORT. */
+int negotiation_accept(PeerMessage *hello);
+
+/* Bodies. Numbers are little-endian, and strings are length-prefixed. */
+
+typedef struct PeerQuery {
+        uint32_t kind; /* WorkerJobKind: RESOLVE, LIST, ABSENCE */
+        uint32_t labels, lock_start;
+        uint64_t left_usec; /* the sender's remaining timeout */
+        char target[WORKER_NAME_SIZE];
+} PeerQuery;
+
+typedef struct ForwardedRequest {
+        Lease lease;
+        uint32_t granted; /* it may start without a separate GRANT */
+        /* request.deadline_usec is not transmitted. request.received_usec is by the receiver's clock */
+        FenceRequest request;
+} ForwardedRequest;
+
+typedef struct ShutdownNotice {
+        uint32_t node; /* corosync node ID of the sender */
+        uint64_t ring; /* corosync's, to which the notice applies; the host may be back in a later one */
+} ShutdownNotice;
+
+enum { DECLARATION_PART_MAX = 32768 };
+
+/* A piece of the text of a declaration. The pieces are sent in order. */
+typedef struct DeclarationPart {
+        uint64_t epoch, serial;
+        uint32_t size, offset; /* of the whole text, and of this piece */
+        char text[DECLARATION_PART_MAX + 1];
+} DeclarationPart;
+
+extern const Layout shutdown_layout, query_layout, forwarded_request_layout, event_layout,
+        declaration_part_layout;
+
+/* Of a WorkerRecord, in this version of the protocol. */
+const Layout *record_layout(int version);
+
+/* version: 3 or higher. */
+void message_put_report(PeerMessage *m, int version, const HostReport *report);
+/* *ret must be zeroed. */
+bool message_get_report(PeerMessage *m, int version, HostReport *ret);
+
+/* The body of PING and PONG. False also if there is none. */
+void message_put_view(PeerMessage *m, const PowerView *view);
+bool message_get_view(PeerMessage *m, PowerView *ret);
+
+/* The extension field with which a host describes its groups */
+
+typedef struct GroupDigest {
+        uint32_t name; /* group_name_hash() */
+        uint64_t digest;
+} GroupDigest;
+
+typedef struct GroupDigests {
+        GroupDigest *list; /* sorted by name. NULL if the peer has sent none, as older releases do */
+        size_t n;
+} GroupDigests;
+
+/* Appends nothing if out of memory. */
+void group_digests_put(PeerMessage *m, const Policy *p);
+
+/* Replaces *digests, with none if the field is absent or malformed. The owner frees the list. */
+void group_digests_get(PeerMessage *m, GroupDigests *digests);
+
+/* NULL if the peer has no such group. */
+const GroupDigest *group_digests_find(const GroupDigests *digests, const char *group);

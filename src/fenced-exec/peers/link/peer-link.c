@@ -1,0 +1,275 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "peers/link/peer-link.h"
+#include "basic/log.h"
+#include "basic/unix-connect.h"
+
+#include <poll.h>
+#include <stdio.h>
+#include <sys/queue.h>
+#include <sys/socket.h>
+#include <sys/uio.h>
+
+/* Delay before reconnecting to the relay. */
+#define RECONNECT_USEC USEC_PER_SEC
+
+enum {
+        WAITING_MAX = 256, /* messages queued for the relay */
+        MESSAGES_PER_WAKEUP = 64,
+        CLOSE_MSEC = 1000, /* timeout of each read in peer_link_close() */
+};
+
+typedef struct Packet {
+        LinkHeader header;
+        PeerMessage message;
+} Packet;
+
+typedef struct QueuedMessage {
+        STAILQ_ENTRY(QueuedMessage) entry;
+        LinkHeader header;
+        size_t n;
+        uint8_t bytes[];
+} QueuedMessage;
+
+struct PeerLink {
+        sd_event *event;
+        const char *path;
+        const Cluster *cluster;
+        const PeerLinkHandler *handler;
+        void *userdata;
+        HostId me;
+        uint64_t boot, incarnation;
+        uint64_t last_usec; /* timestamp of the last message */
+        int fd; /* -1: not connected */
+        bool is_up;
+        sd_event_source *io, *reconnect;
+        STAILQ_HEAD(, QueuedMessage) waiting;
+        size_t n_waiting;
+        char last_error[LINK_REASON_SIZE];
+};
+
+uint64_t peer_link_incarnation(const PeerLink *link) {
+        return link->incarnation;
+}
+
+const char *peer_link_last_error(const PeerLink *link) {
+        return link->last_error;
+}
+
+bool peer_link_is_up(const PeerLink *link) {
+        return link->is_up;
+}
+
+static void close_connection(PeerLink *link) {
+        QueuedMessage *queued;
+
+        while ((queued = STAILQ_FIRST(&link->waiting))) {
+                STAILQ_REMOVE_HEAD(&link->waiting, entry);
+                free(queued);
+        }
+        link->n_waiting = 0;
+        link->is_up = false;
+        link->io = sd_event_source_disable_unref(link->io);
+        link->fd = safe_close(link->fd);
+}
+
+static void reconnect_later(PeerLink *link) {
+        close_connection(link);
+        (void) sd_event_source_set_time_relative(link->reconnect, RECONNECT_USEC);
+        (void) sd_event_source_set_enabled(link->reconnect, SD_EVENT_ONESHOT);
+        link->last_error[0] = '\0';
+        link->handler->changed(LINK_LEFT, 0, link->userdata);
+}
+
+/* Returns the result of sendmsg(). */
+static ssize_t send_now(const PeerLink *link, const LinkHeader *header, const void *bytes, size_t n) {
+        struct iovec parts[] = { { (void *) header, sizeof(*header) }, { (void *) bytes, n } };
+        const struct msghdr m = { .msg_iov = parts, .msg_iovlen = ELEMENTSOF(parts) };
+
+        return sendmsg(link->fd, &m, MSG_DONTWAIT | MSG_NOSIGNAL);
+}
+
+static int send_waiting(PeerLink *link) {
+        QueuedMessage *queued;
+
+        while ((queued = STAILQ_FIRST(&link->waiting))) {
+                if (send_now(link, &queued->header, queued->bytes, queued->n) < 0)
+                        return errno == EAGAIN ? 0 : -errno;
+                STAILQ_REMOVE_HEAD(&link->waiting, entry);
+                free(queued);
+                link->n_waiting--;
+        }
+        return sd_event_source_set_io_events(link->io, EPOLLIN);
+}
+
+static void read_message(PeerLink *link, uint32_t node, PeerMessage *m) {
+        static const HostId broadcast = {};
+        MessageHeader head;
+
+        int r = message_open(m, link->cluster->key, &head);
+        if (r == -EOPNOTSUPP)
+                return; /* an optional message of a later version */
+        if (r < 0)
+                link->handler->rejected(node, r, link->userdata);
+        else if (memcmp(&head.to, &link->me, sizeof(link->me)) == 0 ||
+                 (head.kind == MESSAGE_HELLO && memcmp(&head.to, &broadcast, sizeof(broadcast)) == 0))
+                link->handler->message(node, &head, m, link->userdata);
+}
+
+static void on_membership(PeerLink *link, const LinkHeader *header, const PeerMessage *reason) {
+        bool is_all = header->kind == LINK_LEFT && header->node == 0;
+
+        if (header->kind == 0 || header->kind >= LINK_MESSAGE || (header->node == 0 && !is_all))
+                return;
+        (void) snprintf(link->last_error, sizeof(link->last_error), "%.*s", is_all ? (int) reason->n : 0,
+                (const char *) reason->bytes);
+        /* fenced-amqp names this host before it has reached the broker. Once it has, it reports that no peer is known, without a reason. */
+        if (is_all)
+                link->is_up = reason->n == 0;
+        else if (header->kind == LINK_JOINED ||
+                 (header->kind == LINK_SELF && link->cluster->kind == &cluster_corosync))
+                link->is_up = true;
+        link->handler->changed((LinkKind) header->kind, header->node, link->userdata);
+}
+
+/* Returns 0 if no message is pending. */
+static int receive_packet(PeerLink *link) {
+        Packet packet;
+
+        struct iovec parts[] = { { &packet.header, sizeof(packet.header) },
+                { packet.message.bytes, sizeof(packet.message.bytes) } };
+        struct msghdr m = { .msg_iov = parts, .msg_iovlen = ELEMENTSOF(parts) };
+
+        ssize_t n = recvmsg(link->fd, &m, MSG_DONTWAIT);
+        if (n < 0)
+                return errno == EAGAIN ? 0 : -errno;
+        if (link_check(&packet.header, (size_t) n) < 0 || m.msg_flags & MSG_TRUNC)
+                return -ECONNRESET; /* also at end of file */
+        packet.message.n = (size_t) n - sizeof(packet.header);
+        if (packet.header.kind == LINK_MESSAGE)
+                read_message(link, packet.header.node, &packet.message);
+        else
+                on_membership(link, &packet.header, &packet.message);
+        return 1;
+}
+
+static int on_io(sd_event_source *s, int fd, uint32_t events, void *userdata) {
+        PeerLink *link = userdata;
+        int r = events & EPOLLOUT ? send_waiting(link) : 0;
+
+        for (unsigned i = 0; r >= 0 && i < MESSAGES_PER_WAKEUP; i++) {
+                r = receive_packet(link);
+                if (r == 0)
+                        return 0;
+        }
+        if (r < 0)
+                reconnect_later(link);
+        return 0;
+}
+
+static int connect_relay(PeerLink *link) {
+        link->fd = unix_connect(link->path, SOCK_SEQPACKET | SOCK_NONBLOCK);
+        if (link->fd < 0)
+                return link->fd;
+        return sd_event_add_io(link->event, &link->io, link->fd, EPOLLIN, on_io, link);
+}
+
+static int on_reconnect(sd_event_source *s, uint64_t usec, void *userdata) {
+        PeerLink *link = userdata;
+
+        if (connect_relay(link) < 0)
+                reconnect_later(link);
+        return 0;
+}
+
+PeerLink *peer_link_free(PeerLink *link) {
+        if (!link)
+                return NULL;
+        close_connection(link);
+        sd_event_source_disable_unref(link->reconnect);
+        sd_event_unref(link->event);
+        free(link);
+        return NULL;
+}
+
+int peer_link_new(sd_event *event, const char *path, const Cluster *cluster, const PeerLinkHandler *handler,
+        void *userdata, PeerLink **ret) {
+        _cleanup_(peer_link_freep) PeerLink *link = calloc(1, sizeof(*link));
+
+        if (!link)
+                return -ENOMEM;
+        *link = (PeerLink){ .event = sd_event_ref(event),
+                .path = path,
+                .cluster = cluster,
+                .handler = handler,
+                .userdata = userdata,
+                .me = cluster->me,
+                .boot = cluster->boot,
+                .fd = -1 };
+        STAILQ_INIT(&link->waiting);
+        int r = random_bytes(&link->incarnation, sizeof(link->incarnation));
+        if (r < 0)
+                return r;
+        r = sd_event_add_time_relative(
+                event, &link->reconnect, CLOCK_MONOTONIC, 0, USEC_PER_MSEC, on_reconnect, link);
+        if (r < 0)
+                return r;
+        *ret = TAKE(link, NULL);
+        return 0;
+}
+
+void peer_link_begin(PeerLink *link, const MessageHeader *head, PeerMessage *ret) {
+        uint64_t now = now_boottime();
+        MessageHeader h = *head;
+
+        link->last_usec = now > link->last_usec ? now : link->last_usec + 1;
+        h.from = link->me;
+        h.boot = link->boot;
+        h.incarnation = link->incarnation;
+        h.clock_usec = link->last_usec;
+        message_begin(ret, &h);
+}
+
+static int enqueue(PeerLink *link, const LinkHeader *header, const PeerMessage *m) {
+        QueuedMessage *queued = link->n_waiting < WAITING_MAX ? malloc(sizeof(*queued) + m->n) : NULL;
+
+        if (!queued)
+                return -ENOBUFS;
+        queued->header = *header;
+        queued->n = m->n;
+        memcpy(queued->bytes, m->bytes, m->n);
+        STAILQ_INSERT_TAIL(&link->waiting, queued, entry);
+        link->n_waiting++;
+        return sd_event_source_set_io_events(link->io, EPOLLIN | EPOLLOUT);
+}
+
+void peer_link_send(PeerLink *link, uint32_t node, PeerMessage *m) {
+        const LinkHeader header = link_header(LINK_MESSAGE, node);
+
+        int r = message_sign(m, link->cluster->key);
+        if (r < 0)
+                log_error_errno(r, "Failed to encode a message for node %u: %m", node);
+        if (r < 0 || link->fd < 0)
+                return;
+        if (link->n_waiting > 0 || send_now(link, &header, m->bytes, m->n) < 0)
+                r = link->n_waiting > 0 || errno == EAGAIN ? enqueue(link, &header, m) : -errno;
+        if (r < 0)
+                (void) shutdown(link->fd, SHUT_RDWR); /* the event loop handles the disconnect */
+}
+
+/* The relay reads to end of file, forwards everything, and closes the connection. */
+void peer_link_close(PeerLink *link) {
+        struct pollfd relay = { .fd = link->fd, .events = POLLIN };
+        char byte;
+
+        if (link->fd < 0)
+                return;
+        (void) shutdown(link->fd, SHUT_WR);
+        while (poll(&relay, 1, CLOSE_MSEC) > 0 && recv(link->fd, &byte, sizeof(byte), MSG_DONTWAIT) > 0)
+                ;
+}
+
+void peer_link_reset(const PeerLink *link) {
+        if (link->fd >= 0)
+                (void) shutdown(link->fd, SHUT_RDWR);
+}

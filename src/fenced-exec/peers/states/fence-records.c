@@ -1,0 +1,101 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "peers/states/fence-records.h"
+
+#include "ipc/node-number.h"
+
+static bool has_hash(const FencedSet *set, uint32_t hash) {
+        if (set->n > FENCED_MAX)
+                return true;
+        for (size_t i = 0; i < set->n; i++)
+                if (set->hashes[i] == hash)
+                        return true;
+        return false;
+}
+
+void fenced_set_add(FencedSet *set, uint32_t hash) {
+        if (has_hash(set, hash))
+                return;
+        if (set->n < FENCED_MAX)
+                set->hashes[set->n] = hash;
+        set->n++;
+}
+
+void fenced_set_add_all(FencedSet *set) {
+        set->n = FENCED_MAX + 1;
+}
+
+bool fenced_set_has(const FencedSet *set, const char *uuid) {
+        return has_hash(set, node_number(uuid));
+}
+
+void fence_records_add(HostState *h, const char *uuid) {
+        fenced_set_add(&h->fenced, node_number(uuid));
+        h->fenced_epoch = h->record.epoch;
+        h->fenced_serial++;
+}
+
+bool fence_records_have(const HostState *h, const char *uuid) {
+        return h->fenced_epoch == h->record.epoch && fenced_set_has(&h->fenced, uuid);
+}
+
+/* The sender has lost its records if it takes this host for new although they have met. While the gate is open, they have all
+ * arrived. */
+static bool are_lost(const HostStates *s, const HostState *from, const HostReport *report) {
+        return report->fenced_unknown && !from->fenced_unknown && !s->gate_open;
+}
+
+static void receive_theirs(HostStates *s, HostState *from, const HostReport *report) {
+        /* Release 0.2.0 only adds to its records, and repeats them until the gate has opened. */
+        uint64_t serial = report->is_version_3 ? report->fenced.n : report->fenced_serial;
+
+        if ((report->is_version_3 && s->gate_open) || TAKE(from->delivery.received, serial) == serial)
+                return;
+        if (report->fenced.n > FENCED_MAX || are_lost(s, from, report))
+                fenced_set_add_all(&s->fenced);
+        else
+                for (size_t i = 0; i < report->fenced.n; i++)
+                        fenced_set_add(&s->fenced, report->fenced.hashes[i]);
+}
+
+static bool has_cleared_ours(const HostState *from, const HostReport *report) {
+        return report->is_version_3 ? report->gate_open && report->own.epoch > from->fenced_epoch
+                                    : report->fenced_cleared == from->fenced_serial;
+}
+
+void fence_records_receive(HostStates *s, HostState *from, const HostReport *report) {
+        receive_theirs(s, from, report);
+        if (has_cleared_ours(from, report)) {
+                from->fenced.n = 0;
+                from->fenced_unknown = false;
+        }
+}
+
+void fence_records_hand_over(HostStates *s) {
+        for (size_t i = 0; i < s->n; i++) {
+                RecordDelivery *delivery = &s->peers[i].delivery;
+
+                delivery->cleared = s->fenced.n > 0 ? delivery->handed : delivery->received;
+                delivery->handed = delivery->received;
+        }
+        s->fenced.n = 0;
+}
+
+bool fence_records_are_pending(const HostStates *s) {
+        for (size_t i = 0; i < s->n; i++)
+                if (s->peers[i].delivery.cleared != s->peers[i].delivery.received)
+                        return true;
+        return s->fenced.n > 0;
+}
+
+bool fence_records_are_complete(const HostStates *s) {
+        for (size_t i = 0; i < s->n; i++) {
+                const HostState *h = &s->peers[i];
+                /* A reinstalled host knows of a peer's past only from other peers. */
+                bool may_have_records = h->seen || h->record.evidence != EVIDENCE_NONE;
+
+                if (!h->acked && may_have_records)
+                        return false;
+        }
+        return !s->records_lost;
+}

@@ -1,0 +1,153 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* This host's part of proving that a domain is not running on any host at one common moment. Each host checks before
+ * and after that moment, and watches for new QEMU processes in between. */
+
+#include "basic/names.h"
+#include "libvirt/backend.h"
+#include "libvirt/event-loop.h"
+#include "qemu/procfs.h"
+
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <sys/inotify.h>
+
+/* No domain can migrate in and out again within this time. */
+#define CHECK_MAX_USEC (200 * USEC_PER_MSEC)
+
+/* libvirt writes a domain's PID file before it executes QEMU. */
+static int watch_pid_files(void) {
+        _cleanup_close_ int fd = inotify_init1(IN_CLOEXEC | IN_NONBLOCK);
+
+        if (fd < 0 ||
+                inotify_add_watch(fd, QEMU_PIDS_DIR, IN_CREATE | IN_MODIFY | IN_MOVED_TO | IN_ONLYDIR) < 0)
+                return -errno;
+        return TAKE(fd, -1);
+}
+
+/* True if this PID file belongs to another running domain. */
+static bool belongs_to_other_domain(const char *file, const char *uuid) {
+        const QemuDomain qemu = qemu_domain("", uuid);
+        char path[PATH_MAX];
+        pid_t pid;
+
+        (void) snprintf(path, sizeof(path), QEMU_PIDS_DIR "/%s", file);
+        _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+        return fd >= 0 && process_read_pid(fd, &pid) >= 0 && qemu_has_uuid(&qemu, pid) == 0;
+}
+
+/* True if the domain may have started, and possibly stopped again, since the watch was set up. */
+static bool may_have_started(int watch, const char *uuid) {
+        union {
+                struct inotify_event event;
+                char bytes[4096];
+        } buffer;
+        ssize_t n;
+
+        while ((n = read(watch, &buffer, sizeof(buffer))) > 0)
+                for (const char *p = buffer.bytes; p < buffer.bytes + n;) {
+                        const struct inotify_event *event = (const void *) p;
+                        const char *suffix = event->len > 0 ? strrchr(event->name, '.') : NULL;
+
+                        if (!suffix ||
+                                (streq(suffix, ".pid") && !belongs_to_other_domain(event->name, uuid)))
+                                return true;
+                        p += sizeof(*event) + event->len;
+                }
+        return n == 0 || errno != EAGAIN;
+}
+
+/* libvirt's view. Returns 1 if the domain is off, 0 with the result set if it may be running, or a negative errno. */
+static int is_off(Libvirt *libvirt, Job *job, virDomainPtr domain) {
+        int r = virDomainIsActive(domain);
+
+        if (r < 0)
+                return libvirt_fail(libvirt, job, "Cannot check whether the domain is active");
+        if (r > 0)
+                return job_fail(job, "The domain is running");
+        r = virDomainHasManagedSaveImage(domain, 0);
+        if (r < 0 && libvirt_error_code() != VIR_ERR_NO_SUPPORT)
+                return libvirt_fail(libvirt, job, "Cannot query managed save");
+        if (r > 0)
+                return job_fail(job,
+                        "Would resume from its managed save image. Try virsh managedsave-remove, and restart libvirtd if that finds no file");
+        return 1;
+}
+
+/* Like is_off(), but also checks the process table. libvirt removes the PID file before it drops a domain, so the name
+ * of a domain unknown to libvirt is not needed. */
+static int is_absent(Libvirt *libvirt, Job *job) {
+        QemuDomain qemu = qemu_domain("", job->input.target);
+        _cleanup_domain_ virDomainPtr domain = NULL;
+        pid_t pid = 0;
+
+        int r = libvirt_lookup(libvirt, job, virDomainLookupByUUIDString, job->input.target, &domain);
+        if (r < 0)
+                return r;
+        r = domain ? is_off(libvirt, job, domain) : 1;
+        if (r <= 0)
+                return r;
+        if (libvirt->proof_method != PROOF_BY_PIDFD)
+                return 1;
+        if (domain)
+                qemu.name = virDomainGetName(domain);
+        QemuFound found = qemu_find(&qemu, &pid);
+        return found == QEMU_NONE ? 1 : libvirt_fail_found(job, found, pid);
+}
+
+/* Like is_absent(), but checks both before and after the other hosts have done their first check. */
+static int check_twice(Libvirt *libvirt, Job *job) {
+        int r = is_absent(libvirt, job);
+
+        if (r <= 0)
+                return r;
+        if (!job_wait_for_peers(job))
+                return 0;
+        r = is_absent(libvirt, job);
+        /* a retry would not cover the same interval */
+        return r < 0 ? job_fail(job, "Lost the connection to libvirt during the check") : r;
+}
+
+/* While we hold the intent file's lock, none of our operations can start the domain. */
+static int check_by_process(Libvirt *libvirt, Job *job) {
+        bool lock_start = job->input.flags & WORKER_JOB_LOCK_START;
+        _cleanup_close_ int watch = watch_pid_files();
+        _cleanup_(intent_close) IntentFile intent = INTENT_FILE_CLOSED;
+
+        if (watch < 0)
+                return job_fail(job, "Cannot watch " QEMU_PIDS_DIR ": %s", strerror(-watch));
+        int r = intent_open(INTENT_LOG_DIR, job->input.target, false, &intent);
+        if (r < 0 || intent_is_unfinished(&intent.content, libvirt->uri))
+                r = job_fail(job, "The domain is being destroyed or restarted");
+        else if (lock_start && (r = intent_take_start_lock(&intent)) < 0)
+                r = job_fail(job, "Cannot take the start lock: %s", strerror(-r));
+        else
+                r = check_twice(libvirt, job);
+        if (r > 0 && may_have_started(watch, job->input.target))
+                r = job_fail(job, "The domain may have been started during the check");
+        if (r <= 0 && lock_start)
+                intent_drop_start_lock(&intent);
+        return r;
+}
+
+/* Without processes to watch, both checks must be too close together for the domain to have run in between. */
+static int check_by_state(Libvirt *libvirt, Job *job) {
+        uint64_t began_usec = now_monotonic();
+
+        if (libvirt->proof_method == PROOF_UNAVAILABLE)
+                return job_fail(job, "Cannot prove that a domain of %s is not running", libvirt->uri);
+        int r = check_twice(libvirt, job);
+        if (r > 0 && now_monotonic() > began_usec + CHECK_MAX_USEC)
+                return job_fail(job, "Checking that the domain is not running took too long");
+        return r;
+}
+
+int libvirt_absence(Libvirt *libvirt, Job *job) {
+        int r = libvirt->proof_method == PROOF_BY_PIDFD ? check_by_process(libvirt, job)
+                                                        : check_by_state(libvirt, job);
+
+        if (r > 0)
+                job->result.result = WORKER_NOT_FOUND;
+        return r < 0 ? r : 0;
+}

@@ -1,0 +1,260 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* A worker's connections: to fenced-change, and to libvirt. */
+
+#include "basic/names.h"
+#include "basic/unix-connect.h"
+#include "libvirt/backend.h"
+#include "libvirt/event-loop.h"
+#include "libvirt/restricted-socket.h"
+#include "qemu/daemon-uri.h"
+
+#include <poll.h>
+#include <stdio.h>
+#include <sys/socket.h>
+
+/* Client of fenced-change. Workers have read-only access to the local libvirt, like any user, so fenced-change makes
+ * their changes. On a remote connection, a worker has the identity given in the URI and makes changes itself. */
+
+/* Blocks until the change is done, usually 0.2 s for a kill. Events are dispatched in the meantime. */
+static ChangeReply change_call(Libvirt *libvirt, const ChangeRequest *request) {
+        ChangeReply reply;
+
+        if (ipc_send(libvirt->change_fd, IPC_FRAMED, IPC_CHANGE_REQUEST, request, sizeof(*request), 0) >=
+                        0 &&
+                loop_wait(libvirt->change_fd, NULL, UINT64_MAX) > 0 &&
+                ipc_recv(libvirt->change_fd, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0, NULL) >= 0) {
+                reply.message[sizeof(reply.message) - 1] = '\0';
+                return reply;
+        }
+        libvirt->change_fd = safe_close(libvirt->change_fd);
+        return change_refuse(VIR_ERR_SYSTEM_ERROR, "Lost the connection to libvirt");
+}
+
+static ChangeReply change_reconnect(Libvirt *libvirt) {
+        ChangeRequest request = { .kind = CHANGE_CONNECT };
+        ChangeReply reply;
+
+        safe_close(libvirt->change_fd);
+        libvirt->change_fd = unix_connect(CHANGE_SOCKET_PATH, SOCK_SEQPACKET);
+        if (libvirt->change_fd < 0)
+                return change_refuse(VIR_ERR_SYSTEM_ERROR,
+                        "cannot reach " CHANGE_SOCKET_PATH
+                        ": %s. Try systemctl start fence-virt-change.socket",
+                        strerror(-libvirt->change_fd));
+        COPY_STRING(request.uri, libvirt->uri);
+        reply = change_call(libvirt, &request);
+        if (reply.error != 0)
+                libvirt->change_fd = safe_close(libvirt->change_fd);
+        return reply;
+}
+
+/* libvirt is running, but requires a password even from root. */
+static bool needs_password(const ChangeReply *reply) {
+        return reply->error == VIR_ERR_AUTH_FAILED || reply->error == VIR_ERR_AUTH_CANCELLED ||
+               reply->error == VIR_ERR_AUTH_UNAVAILABLE;
+}
+
+/* Connects if necessary. The socket is readable if fenced-change has exited. */
+static ChangeReply change_connect(Libvirt *libvirt) {
+        uint64_t first_try = now_monotonic();
+        ChangeReply reply;
+
+        if (libvirt->change_fd >= 0 && loop_wait(libvirt->change_fd, NULL, 0) == 0)
+                return (ChangeReply){};
+        do
+                reply = change_reconnect(libvirt);
+        while (reply.error != 0 && !needs_password(&reply) && loop_wait_for_restart(first_try));
+        return reply;
+}
+
+/* Makes fenced-change connect to libvirt, which socket-activates the daemon. */
+static bool activate_daemon(Libvirt *libvirt) {
+        ChangeReply reply = change_connect(libvirt);
+
+        return reply.error == 0 || needs_password(&reply);
+}
+
+static const char *password_hint(const ChangeReply *reply) {
+        return needs_password(reply) ? ". libvirt needs a password, see fenced-change(8)" : "";
+}
+
+void libvirt_check_change(Libvirt *libvirt, Job *job) {
+        int kept_fd = TAKE(libvirt->change_fd, -1); /* another worker would need a new connection */
+        ChangeReply reply = libvirt->is_read_only ? change_reconnect(libvirt) : (ChangeReply){};
+
+        safe_close(TAKE(libvirt->change_fd, kept_fd));
+        if (reply.error != 0)
+                job_set_message(job, "%s%s", reply.message, password_hint(&reply));
+        else if (libvirt->proof_method == PROOF_UNAVAILABLE)
+                job_set_message(job,
+                        "Termination of its domains cannot be proven. Use this host's qemu:///system, or libvirt 11.3 there");
+}
+
+ChangeReply libvirt_change(Libvirt *libvirt, const char *uuid, ChangeKind kind) {
+        ChangeRequest request = { .kind = kind };
+        ChangeReply reply;
+
+        if (!libvirt->is_read_only)
+                return change_domain(libvirt->connection, NULL, kind, uuid, libvirt->budget_end_usec);
+        COPY_STRING(request.uuid, uuid);
+        reply = change_connect(libvirt);
+        if (reply.error != 0)
+                return reply;
+        uint64_t now = now_monotonic(),
+                 left = now < libvirt->budget_end_usec ? libvirt->budget_end_usec - now : 0;
+        request.budget = (uint8_t) (1 + left / CHANGE_BUDGET_UNIT_USEC);
+        return change_call(libvirt, &request);
+}
+
+int libvirt_begin(Libvirt *libvirt, Job *job) {
+        ChangeReply reply = libvirt->is_read_only ? change_connect(libvirt) : (ChangeReply){};
+
+        if (reply.error == 0)
+                return job_begin(job);
+        return job_fail_errno(job, -EIO, "Nothing was done: %s%s", reply.message, password_hint(&reply));
+}
+
+/* Connects to libvirt and selects the proof method for the connection. */
+
+/* Since this version, libvirt reports a failed kill as an error instead of a success. */
+#define VERSION_REPORTS_FAILED_KILL 11003000UL
+
+const char *libvirt_error(void) {
+        const virError *error = virGetLastError();
+
+        return error && error->message ? error->message : "no reason given";
+}
+
+int libvirt_error_code(void) {
+        const virError *error = virGetLastError();
+
+        return error ? error->code : VIR_ERR_OK;
+}
+
+bool libvirt_is_lost(Libvirt *libvirt) {
+        struct pollfd opener_exited = { .fd = libvirt->opener_fd, .events = POLLIN };
+
+        /* No round trip: libvirt has already noticed a dead socket in the call that failed. */
+        return !libvirt->connection || virConnectIsAlive(libvirt->connection) != 1 ||
+               poll(&opener_exited, 1, 0) > 0;
+}
+
+int libvirt_fail(Libvirt *libvirt, Job *job, const char *what) {
+        job_fail(job, "%s: %s", what, libvirt_error());
+        return libvirt_is_lost(libvirt) ? -ENOTCONN : -EIO;
+}
+
+TimedCall *libvirt_abandon(Libvirt *libvirt, TimedCall *timed) {
+        if (timed && !timed_call_wait(timed, 0))
+                libvirt->has_stuck_call = true;
+        return timed_call_free(timed);
+}
+
+ProofMethod libvirt_proof_method(const char *driver, const char *uri, unsigned long version) {
+        if (strcasecmp(driver, "QEMU") != 0)
+                return PROOF_BY_STATE;
+        /* other libvirt instances keep their processes or PID files where we cannot see them */
+        if (streq(uri, "qemu:///system") || streq(uri, "qemu+unix:///system"))
+                return PROOF_BY_PIDFD;
+        return version >= VERSION_REPORTS_FAILED_KILL ? PROOF_BY_STATE : PROOF_UNAVAILABLE;
+}
+
+static bool detect_proof_method(Libvirt *libvirt) {
+        const char *driver = virConnectGetType(libvirt->connection);
+        _cleanup_free_ char *uri = NULL;
+
+        if (driver && virConnectGetLibVersion(libvirt->connection, &libvirt->version) >= 0)
+                uri = virConnectGetURI(libvirt->connection);
+        if (uri)
+                libvirt->proof_method = libvirt_proof_method(driver, uri, libvirt->version);
+        return uri;
+}
+
+/* daemon_runs: fenced-change has just reached the daemon through its read-write socket. */
+static const char *connect_advice(bool daemon_runs) {
+        const virError *error = virGetLastError();
+
+        switch (libvirt_error_code()) {
+        case VIR_ERR_AUTH_FAILED:
+        case VIR_ERR_AUTH_CANCELLED:
+        case VIR_ERR_AUTH_UNAVAILABLE:
+        case VIR_ERR_ACCESS_DENIED:
+                return "does this user have read access? See polkit's rules.d/50-fence-virt.rules";
+        case VIR_ERR_SYSTEM_ERROR:
+                if (error->int1 == EACCES)
+                        return "no access to its socket; see RESTRICTED SOCKETS in fenced-change(8)";
+                if (daemon_runs)
+                        return "its read-only socket is needed: unmask and start libvirtd-ro.socket or virtqemud-ro.socket";
+                break;
+        default:
+                break;
+        }
+        return "is it running? systemctl start libvirtd.socket";
+}
+
+/* Read-only access is sufficient. If only libvirtd.socket was started, the read-only socket is not listening yet, so
+ * fenced-change activates libvirtd first. Returns true if it has done so. */
+static bool open_read_only(Libvirt *libvirt, const DaemonUri *uri) {
+        _cleanup_free_ char *read_only = daemon_uri_read_only(libvirt->uri);
+        char path[DAEMON_SOCKET_SIZE];
+
+        if (!read_only)
+                return false;
+        libvirt->connection = restricted_socket_open(read_only, &libvirt->opener_fd);
+        daemon_uri_socket(uri, path);
+        if (libvirt->connection || access(path, F_OK) < 0)
+                return false;
+        bool activated = activate_daemon(libvirt);
+        libvirt->connection = restricted_socket_open(read_only, &libvirt->opener_fd);
+        return activated;
+}
+
+static void close_connection(Libvirt *libvirt) {
+        libvirt->job_query = timed_call_free(libvirt->job_query);
+        libvirt->has_stuck_call = false;
+        if (libvirt->connection)
+                (void) virConnectClose(TAKE(libvirt->connection, NULL));
+        libvirt->opener_fd = safe_close(libvirt->opener_fd);
+}
+
+static bool connect_once(Libvirt *libvirt, bool *ret_daemon_runs) {
+        DaemonUri uri;
+
+        close_connection(libvirt);
+        libvirt->is_read_only = daemon_uri_parse(libvirt->uri, &uri);
+        if (!libvirt->is_read_only)
+                libvirt->connection = virConnectOpen(libvirt->uri);
+        *ret_daemon_runs = libvirt->is_read_only && open_read_only(libvirt, &uri);
+        return libvirt->connection && detect_proof_method(libvirt);
+}
+
+static bool was_dropped(void) {
+        const virError *error = virGetLastError();
+
+        return error &&
+               (error->code == VIR_ERR_INTERNAL_ERROR ||
+                       (error->code == VIR_ERR_SYSTEM_ERROR &&
+                               (error->int1 == ECONNRESET || error->int1 == EPIPE || error->int1 == EIO)));
+}
+
+int libvirt_connect(Libvirt *libvirt, Job *job) {
+        uint64_t first_try = now_monotonic();
+        bool daemon_runs;
+
+        if (libvirt->connection)
+                return 0;
+        do
+                if (connect_once(libvirt, &daemon_runs))
+                        return 0;
+        while (was_dropped() && loop_wait_for_restart(first_try));
+        job_set_result(job, WORKER_UNREACHABLE, "Cannot connect to %s (%s): %s", libvirt->uri,
+                connect_advice(daemon_runs), libvirt_error());
+        close_connection(libvirt);
+        return -EHOSTUNREACH;
+}
+
+void libvirt_disconnect(Libvirt *libvirt) {
+        libvirt->change_fd = safe_close(libvirt->change_fd);
+        close_connection(libvirt);
+}

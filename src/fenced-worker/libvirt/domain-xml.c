@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "libvirt/domain-xml.h"
+#include "basic/xml.h"
+
+/* Calls `each` with the value of every matching node, until it returns true. */
+static bool any_value(const char *xml, const char *xpath, bool (*each)(const char *value, void *userdata),
+        void *userdata) {
+        _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml_parse(xml, strlen(xml));
+        _cleanup_nodes_ xmlXPathObjectPtr found =
+                xml_select(doc ? xmlDocGetRootElement(doc) : NULL, xpath, "");
+
+        for (int i = 0; xml_item(found, i); i++) {
+                _cleanup_(xmlFreep) xmlChar *value = xmlNodeGetContent(xml_item(found, i));
+
+                if (value && each((const char *) value, userdata))
+                        return true;
+        }
+        return false;
+}
+
+static bool take_cid(const char *value, void *userdata) {
+        uint32_t *cid = userdata;
+        char *end;
+
+        errno = 0;
+        unsigned long n = strtoul(value, &end, 10);
+        if (errno != 0 || end == value || *end || n > UINT32_MAX)
+                return false;
+        *cid = (uint32_t) n;
+        return true;
+}
+
+uint32_t domain_xml_cid(const char *xml) {
+        uint32_t cid = 0;
+
+        (void) any_value(xml, "/domain/devices/vsock/cid/@address", take_cid, &cid);
+        return cid;
+}
+
+bool domain_xml_any_port(const char *xml, bool (*each)(const char *port, void *userdata), void *userdata) {
+        return any_value(xml, "/domain/devices/interface[source/@bridge]/target/@dev", each, userdata);
+}
+
+static bool take_any(const char *value, void *userdata) {
+        return true;
+}
+
+bool filter_xml_is_clean(const char *xml) {
+        return any_value(xml,
+                "/filterbinding/filterref[@filter='clean-traffic' or @filter='clean-traffic-gateway']"
+                "/parameter[@name='IP']/@value",
+                take_any, NULL);
+}

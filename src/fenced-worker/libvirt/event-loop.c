@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "libvirt/event-loop.h"
+#include "worker/job.h"
+
+#include <libvirt/libvirt.h>
+#include <limits.h>
+
+#define RESTART_USEC USEC_PER_SEC
+
+typedef struct LoopWait {
+        int readable; /* or negative errno */
+        bool timed_out;
+} LoopWait;
+
+/* An error event alone must not be taken for a process exit. */
+static void on_event(int watch, int fd, int events, void *userdata) {
+        ((LoopWait *) userdata)->readable = events & ~VIR_EVENT_HANDLE_ERROR ? 1 : -EIO;
+}
+
+static void on_timeout(int timer, void *userdata) {
+        ((LoopWait *) userdata)->timed_out = true;
+}
+
+int loop_init(void) {
+        return virEventRegisterDefaultImpl() < 0 ? -EIO : 0;
+}
+
+static int to_msec(uint64_t deadline_usec) {
+        uint64_t now = now_monotonic(), left = now < deadline_usec ? deadline_usec - now : 0;
+
+        if (deadline_usec == UINT64_MAX)
+                return -1;
+        left = (left + USEC_PER_MSEC - 1) / USEC_PER_MSEC;
+        return left < INT_MAX ? (int) left : INT_MAX;
+}
+
+int loop_wait(int fd, const bool *stop, uint64_t deadline_usec) {
+        LoopWait wait = {};
+        int timer = virEventAddTimeout(to_msec(deadline_usec), on_timeout, &wait, NULL), r = 0;
+        int watch = fd >= 0 ? virEventAddHandle(fd, VIR_EVENT_HANDLE_READABLE | VIR_EVENT_HANDLE_HANGUP,
+                                      on_event, &wait, NULL)
+                            : 0;
+
+        if (timer < 0 || watch < 0)
+                r = -EIO;
+        while (r == 0 && !wait.readable && !wait.timed_out && !(stop && *stop))
+                if (virEventRunDefaultImpl() < 0)
+                        r = -EIO;
+        if (timer >= 0)
+                (void) virEventRemoveTimeout(timer);
+        if (fd >= 0 && watch >= 0)
+                (void) virEventRemoveHandle(watch);
+        return r < 0 ? r : wait.readable;
+}
+
+void loop_sleep(uint64_t usec) {
+        (void) loop_wait(-1, NULL, now_monotonic() + usec);
+}
+
+int job_wait(int fd) {
+        return loop_wait(fd, NULL, UINT64_MAX);
+}
+
+bool loop_wait_for_restart(uint64_t first_try_usec) {
+        if (now_monotonic() >= first_try_usec + RESTART_USEC)
+                return false;
+        loop_sleep(100 * USEC_PER_MSEC);
+        return true;
+}

@@ -1,0 +1,102 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Lists the domains of a connection. */
+
+#include "libvirt/backend.h"
+
+static int compare_records(const void *a, const void *b) {
+        const WorkerRecord *x = a, *y = b;
+        int r = strcasecmp(x->name, y->name);
+
+        return r != 0 ? r : strcmp(x->name, y->name);
+}
+
+/* False if the name is too long for any request. */
+static bool fill_record(virDomainPtr domain, WorkerRecord *ret) {
+        const char *name = virDomainGetName(domain);
+
+        if (!name || strlen(name) >= sizeof(ret->name) || virDomainGetUUIDString(domain, ret->uuid) < 0)
+                return false;
+        memcpy(ret->name, name, strlen(name) + 1);
+        ret->state = virDomainGetID(domain) == (unsigned) -1 ? VIR_DOMAIN_SHUTOFF : VIR_DOMAIN_RUNNING;
+        return true;
+}
+
+/* libvirt visits every domain for this, so it is skipped unless the inventory or the health model may need it. */
+static DomainList list_if_needed(const Libvirt *libvirt, bool needed, unsigned flags) {
+        DomainList list = {};
+
+        if (needed)
+                list.n = virConnectListAllDomains(libvirt->connection, &list.domains, flags);
+        return list;
+}
+
+/* Sets the flag at this offset in the records of these domains. records holds n sorted entries of n_each records each. */
+static void set_flag(
+        const DomainList *list, size_t flag_offset, WorkerRecord *records, size_t n, size_t n_each) {
+        for (int i = 0; i < list->n; i++) {
+                WorkerRecord key = {}, *r = NULL;
+
+                if (n > 0 && fill_record(list->domains[i], &key))
+                        r = bsearch(&key, records, n, n_each * sizeof(*records), compare_records);
+                if (r && streq(r->uuid, key.uuid))
+                        ((uint8_t *) r)[flag_offset] = 1;
+        }
+}
+
+/* Without labels, a few round trips fetch everything: name, UUID and, for an active domain, its ID. An active domain
+ * counts as running in any state, because it must not be reported as off. */
+static int list_records(Libvirt *libvirt, Job *job, bool (*wanted)(Libvirt *libvirt, virDomainPtr domain)) {
+        /* one record for the domain, directly followed by one for its labels */
+        size_t n_each = job->input.flags & WORKER_JOB_LABELS ? 2 : 1, n_used = 0;
+        bool needs_transient = job->input.flags & (WORKER_JOB_HAS_PEERS | WORKER_JOB_CHECK_CHANGE);
+        /* Listed before and after, or a transient domain that stops in between would look undefined. */
+        _cleanup_(domain_list_done) DomainList before =
+                list_if_needed(libvirt, needs_transient, VIR_CONNECT_LIST_DOMAINS_TRANSIENT);
+        _cleanup_(domain_list_done) DomainList after = {}, saved = {};
+        int r = libvirt_list_domains(libvirt, job, 0), n = libvirt->listed.n;
+        WorkerRecord *records;
+
+        if (r < 0)
+                return r;
+        if (n > WORKER_DOMAINS_MAX)
+                return job_fail(job, "Cannot list %d domains: the limit is %d", n, WORKER_DOMAINS_MAX);
+        job->records = records = calloc((size_t) n * n_each + 1, sizeof(*records));
+        if (!records)
+                return job_fail(job, "Out of memory listing %d domains", n);
+        for (int i = 0; i < n; i++)
+                if ((!wanted || wanted(libvirt, libvirt->listed.domains[i])) &&
+                        fill_record(libvirt->listed.domains[i], records + n_used)) {
+                        if (n_each > 1) {
+                                libvirt_labels(job, libvirt->listed.domains[i], records[n_used + 1].name);
+                                records[n_used + 1].state = WORKER_STATE_LABELS;
+                        }
+                        n_used += n_each;
+                }
+        qsort(records, n_used / n_each, n_each * sizeof(*records), compare_records);
+        after = list_if_needed(libvirt, needs_transient, VIR_CONNECT_LIST_DOMAINS_TRANSIENT);
+        saved = list_if_needed(
+                libvirt, job->input.flags & WORKER_JOB_HAS_PEERS, VIR_CONNECT_LIST_DOMAINS_MANAGEDSAVE);
+        if (saved.n < 0)
+                return libvirt_fail(libvirt, job, "Cannot list the saved domains");
+        set_flag(&before, offsetof(WorkerRecord, transient), records, n_used / n_each, n_each);
+        set_flag(&after, offsetof(WorkerRecord, transient), records, n_used / n_each, n_each);
+        set_flag(&saved, offsetof(WorkerRecord, saved), records, n_used / n_each, n_each);
+        for (size_t i = 0; i < n_used; i++)
+                if (records[i].name[0]) /* a domain without labels needs no record for them */
+                        records[job->result.n_records++] = records[i];
+        job->result.result = WORKER_OK;
+        return 0;
+}
+
+int libvirt_list(Libvirt *libvirt, Job *job) {
+        int r = list_records(libvirt, job, NULL);
+
+        if (r >= 0 && job->result.result == WORKER_OK && job->input.flags & WORKER_JOB_CHECK_CHANGE)
+                libvirt_check_change(libvirt, job);
+        return r;
+}
+
+int libvirt_list_shared(Libvirt *libvirt, Job *job) {
+        return list_records(libvirt, job, libvirt_is_shared);
+}

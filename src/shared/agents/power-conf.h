@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Parses and edits power.conf, which lists the power devices of hosts; see fenced-power(8). No I/O. */
+
+#include "agents/agent-run.h"
+#include "ipc/power-protocol.h"
+
+enum { POWER_CONF_DEVICES_MAX = 64, POWER_SETTINGS_MAX = 40, POWER_VALUE_SIZE = 512, POWER_PROBE_PORT = 22 };
+
+/* How a device tells which machine it belongs to. */
+typedef enum DeviceProtocol { PROTOCOL_OTHER = 0, PROTOCOL_IPMI, PROTOCOL_REDFISH } DeviceProtocol;
+
+typedef struct HostDevice {
+        char host[POWER_NAME_SIZE];
+        char agent[AGENT_NAME_SIZE];
+        DeviceProtocol protocol;
+        char options
+                [OPTIONS_SIZE]; /* "name=value" lines, each name once and in its current spelling; includes passwords */
+        char plug[PLUG_SIZE];
+        bool may_power_off;
+        char probe_address[POWER_NAME_SIZE]; /* "": those of the job */
+        unsigned probe_port;
+        uint64_t tested; /* host_device_binding() at its real test, or 0 */
+
+        unsigned line; /* of Host= */
+        unsigned seen; /* a bit for each key that it may have only once */
+        size_t n_settings;
+        struct {
+                size_t start, end;
+        } settings[POWER_SETTINGS_MAX]; /* its lines in the file */
+} HostDevice;
+
+typedef struct PowerConf {
+        ConfOrigin origin;
+        size_t n_devices;
+        HostDevice devices[POWER_CONF_DEVICES_MAX];
+} PowerConf;
+
+/* Returns 0, -ENOMEM, or -EBADMSG with *ret_error. power_conf_free() wipes the options. */
+int power_conf_parse(const char *path, const char *text, size_t size, PowerConf **ret, ConfError *ret_error);
+PowerConf *power_conf_free(PowerConf *c);
+DEFINE_CLEANUP(PowerConf *, power_conf_free)
+
+/* The host's device with this index, or NULL. */
+const HostDevice *power_conf_find(const PowerConf *c, const char *host, size_t index);
+size_t power_conf_count(const PowerConf *c, const char *host);
+
+/* Returns the text with `settings` in the place of those of `old`, or at the end if that is NULL. Comments stay. NULL: out of memory. */
+char *power_conf_replace(const char *text, const HostDevice *old, const char *settings);
+
+/* Copies the value as the agent reads it. False, and "", if the option is not set. */
+bool host_device_option(const HostDevice *d, const char *name, char ret[static POWER_VALUE_SIZE]);
+
+/* A hash of the host's system UUID, the agent, and the options that are not secret. Never 0. power.conf stores it, so it must not change. */
+uint64_t host_device_binding(const HostDevice *d, const char *system_uuid);
+
+/* `option` is "NAME=VALUE". */
+bool power_option_is_secret(const char *option);

@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Whether libvirt calls the hook. The start gate and the migration markers count only if it does.
+ *
+ * libvirt looks for hooks when it starts or reloads, and calls none if it found none then. A reload without hooks leaves no
+ * trace. So the hook records which daemon has called it, and that record lasts only while the script stays in place.
+ *
+ * /etc/libvirt may be closed to all but root. Other users read the report of fence-virt-hook-watch.service. */
+
+#include "basic/base.h"
+#include "basic/names.h"
+
+#include <sys/types.h>
+
+#define HOOK_WATCH_UNIT  "fence-virt-hook-watch.service"
+#define HOOK_REPORT_PATH HOOK_RUN_DIR "/state" /* exists only while that unit runs */
+
+typedef struct HookPaths {
+        const char *script,
+                *daemon_script; /* what libvirt runs for each domain, and when it starts or reloads */
+        const char *program; /* what the scripts run */
+        const char *driver_lock; /* held by the daemon that runs the QEMU driver */
+        const char *run; /* the directory for the records of calls */
+        bool needs_policy; /* with SELinux, the program must have its label */
+} HookPaths;
+
+extern const HookPaths hook_paths; /* those of names.h */
+
+typedef enum HookState {
+        HOOK_UNKNOWN = 0, /* there is no report */
+        HOOK_MISSING, /* a script or the program */
+        HOOK_NOT_EXECUTABLE,
+        HOOK_NO_POLICY, /* SELinux is active, but our module is not loaded or the program lacks its label */
+        HOOK_NOT_LOADED, /* the running daemon has not called it since it was installed or changed */
+        HOOK_ACTIVE, /* the running daemon calls it; or none runs, and the next one will find it */
+} HookState;
+
+const char *hook_state_to_string(HookState state);
+HookState hook_state_from_string(const char *word);
+
+/* For root. */
+
+HookState hook_state(const HookPaths *paths);
+
+/* The process that runs the QEMU driver. Returns 1, 0 if there is none, or a negative errno. */
+int hook_find_daemon(const HookPaths *paths, pid_t *ret);
+
+/* Records a call by this process. Does nothing unless it is a daemon that can run the QEMU driver. */
+int hook_record_call(const HookPaths *paths, pid_t caller);
+
+/* Removes the records if libvirt would not find the script now. */
+void hook_expire_calls(const HookPaths *paths);
+
+enum { HOOK_FINGERPRINT_SIZE = 256 };
+
+/* Identifies the script and its two parent directories. Any change to them shows, even if undone. */
+int hook_fingerprint(const char *script, char ret[static HOOK_FINGERPRINT_SIZE]);
+
+typedef struct HookReport {
+        HookState state;
+        char fingerprint[HOOK_FINGERPRINT_SIZE]; /* "" unless the state is HOOK_ACTIVE */
+} HookReport;
+
+HookReport hook_report_make(const HookPaths *paths);
+/* Leaves the file alone if it is up to date. */
+int hook_report_write(const char *path, const HookReport *report);
+
+/* For all users. */
+
+HookReport hook_report_read(const char *path);
+
+/* True if SELinux is active, and the program lacks the label of our module. */
+bool hook_lacks_policy(const char *program);
+
+/* Permissive mode counts, because setenforce can end it at any time. True if in doubt. */
+bool selinux_is_active(void);
+
+/* True for an SELinux context (USER:ROLE:TYPE[:RANGE]) of this type, or of any type if that is NULL. */
+bool selinux_context_has_type(const char *context, const char *type);

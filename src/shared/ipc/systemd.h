@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Starts and stops units through PID 1's private socket, which needs root but no dbus-daemon. All calls fail with
+ * -ETIMEDOUT at the deadline (CLOCK_MONOTONIC). Failures are logged. */
+
+#include "basic/base.h"
+
+#define SYSTEMD_SOCKET "/run/systemd/private"
+
+typedef struct Systemd Systemd;
+
+int systemd_connect(const char *socket_path, uint64_t deadline_usec, Systemd **ret);
+
+/* 1 when the unit is active. 0 for any other state, and for an unknown unit. */
+int systemd_is_active(Systemd *s, const char *unit);
+
+/* When the unit last began to stop (CLOCK_MONOTONIC), or 0. */
+int systemd_stop_time(Systemd *s, const char *unit, uint64_t *ret_usec);
+
+/* With `wait`, succeeds when the unit has started: use this for sockets, which start at once.
+ * Without, succeeds when systemd has queued the job. */
+int systemd_start(Systemd *s, const char *unit, bool wait);
+
+/* Does not wait until the unit has stopped. An unknown unit is a success. */
+int systemd_stop(Systemd *s, const char *unit);
+
+/* 1 when the unit has a queued or running job of this type ("start", "stop", "restart"), else 0. */
+int systemd_has_job(Systemd *s, const char *unit, const char *type);
+
+void systemd_free(Systemd *s);
+DEFINE_CLEANUP(Systemd *, systemd_free)

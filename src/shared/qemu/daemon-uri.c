@@ -1,0 +1,93 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "qemu/daemon-uri.h"
+
+#include <stdio.h>
+
+#define SOCKET_PARAMETER "socket="
+
+static bool text_equals(const char *text, size_t n, const char *what) {
+        return n == strlen(what) && memcmp(text, what, n) == 0;
+}
+
+/* Only libvirt creates sockets there. A program posing as libvirt could control what we start. */
+static bool is_libvirt_socket(const char *path, size_t n) {
+        static const char *const directories[] = { "/run/libvirt/", "/var/run/libvirt/" };
+        size_t k = 0;
+
+        for (size_t i = 0; i < ELEMENTSOF(directories); i++)
+                if (n > strlen(directories[i]) && text_equals(path, strlen(directories[i]), directories[i]))
+                        k = strlen(directories[i]);
+        return k > 0 && !memchr(path + k, '/', n - k);
+}
+
+static bool copy_text(char *to, size_t size, const char *from, size_t n) {
+        if (n == 0 || n >= size)
+                return false;
+        memcpy(to, from, n);
+        to[n] = '\0';
+        return true;
+}
+
+/* The URI has no escapes, so libvirt opens exactly what is checked here. */
+static bool parse_parameters(const char *p, DaemonUri *u) {
+        while (*p) {
+                size_t n = strcspn(p, "&;");
+
+                if (starts_with(p, SOCKET_PARAMETER)) {
+                        p += strlen(SOCKET_PARAMETER);
+                        n -= strlen(SOCKET_PARAMETER);
+                        if (u->socket[0] || !is_libvirt_socket(p, n) ||
+                                !copy_text(u->socket, sizeof(u->socket), p, n))
+                                return false;
+                } else if (!starts_with(p, "mode="))
+                        return false;
+                p += n + (p[n] != '\0');
+        }
+        return true;
+}
+
+bool daemon_uri_parse(const char *uri, DaemonUri *ret) {
+        const char *authority = strstr(uri, ":///"), *path = authority ? authority + 3 : NULL, *transport;
+        DaemonUri u = {};
+        size_t n;
+
+        if (!path || strpbrk(uri, "%#") ||
+                !copy_text(u.driver, sizeof(u.driver), uri, strspn(uri, "abcdefghijklmnopqrstuvwxyz")))
+                return false;
+        transport = uri + strlen(u.driver);
+        if (transport == authority ? streq(u.driver, "test")
+                                   : !text_equals(transport, (size_t) (authority - transport), "+unix"))
+                return false;
+        /* The test driver would load any other path as a file of domains. */
+        n = strcspn(path, "?");
+        if ((!text_equals(path, n, "/") && !text_equals(path, n, "/system") &&
+                    !text_equals(path, n, "/default")) ||
+                (path[n] && !parse_parameters(path + n + 1, &u)))
+                return false;
+        *ret = u;
+        return true;
+}
+
+void daemon_uri_socket(const DaemonUri *u, char ret[static DAEMON_SOCKET_SIZE]) {
+        (void) snprintf(ret, DAEMON_SOCKET_SIZE, "%s", u->socket);
+        if (u->socket[0])
+                return;
+        (void) snprintf(ret, DAEMON_SOCKET_SIZE, "/run/libvirt/virt%sd-sock", u->driver);
+        if (access(ret, F_OK) < 0)
+                (void) snprintf(ret, DAEMON_SOCKET_SIZE, "/run/libvirt/libvirt-sock");
+}
+
+char *daemon_uri_read_only(const char *uri) {
+        const char *parameter = strstr(uri, SOCKET_PARAMETER);
+        size_t n = parameter ? (size_t) (parameter - uri) + strcspn(parameter, "&;") : strlen(uri);
+        char *r;
+
+        return asprintf(&r, "%.*s%s%s", (int) n, uri, parameter ? "-ro" : "", uri + n) < 0 ? NULL : r;
+}
+
+bool daemon_socket_is_read_only(const char *path) {
+        const char *suffix = strstr(path, "-sock-ro");
+
+        return suffix && streq(suffix, "-sock-ro") && is_libvirt_socket(path, strlen(path));
+}

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Recognises libvirt URIs of daemons that run as root on this host, like qemu:///system. */
+
+#include "basic/base.h"
+
+enum { DAEMON_SOCKET_SIZE = 108 };
+
+typedef struct DaemonUri {
+        char driver[16]; /* "qemu" */
+        char socket[DAEMON_SOCKET_SIZE]; /* if the URI names one, else "" */
+} DaemonUri;
+
+/* False for other URIs, parameters other than socket= and mode=, sockets outside /run/libvirt. */
+bool daemon_uri_parse(const char *uri, DaemonUri *ret);
+
+/* The path of the daemon's socket. Like libvirt, prefers the driver's own daemon to libvirtd. */
+void daemon_uri_socket(const DaemonUri *u, char ret[static DAEMON_SOCKET_SIZE]);
+
+/* Returns the URI for a read-only connection to the same daemon, since libvirt does not add "-ro" to an explicit
+ * socket. The caller frees the result. NULL if out of memory. */
+char *daemon_uri_read_only(const char *uri);
+
+/* True for the path of a daemon's read-only socket in /run/libvirt. */
+bool daemon_socket_is_read_only(const char *path);

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Reads libvirt's definition and status files, NAME.xml. */
+
+#include "basic/names.h"
+#include "qemu/domain-status.h"
+
+#define LIBVIRT_STATUS_DIR     "/run/libvirt/qemu" /* running domains */
+#define LIBVIRT_DEFINITION_DIR LIBVIRT_CONFDIR "/qemu" /* all domains except transient ones */
+
+/* Reads until end of file, but at most DOMAIN_XML_MAX + 1 bytes, which parsers refuse. */
+int domain_file_read(int fd, char **ret, size_t *ret_size);
+
+/* Opens DIRECTORY/NAME with this suffix for reading. Returns the descriptor or a negative errno. */
+int domain_file_open(const char *directory, const char *name, const char *suffix);
+
+/* Reads the status of a running domain, which needs root. */
+int domain_status_read(const char *name, DomainStatus *ret);
+
+/* Calls |each| for every domain that has a file in the directory, also after an error. Returns the
+ * first error. A missing directory is empty. Failures to read are logged here. */
+int domain_files_each(
+        const char *directory, int (*each)(const char *name, int fd, void *userdata), void *userdata);

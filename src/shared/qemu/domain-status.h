@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Interprets a domain's status XML (/run/libvirt/qemu/NAME.xml) and log. No I/O. libvirt documents neither file;
+ * tests/lab/migration-state checks these assumptions against the installed version. */
+
+#include "basic/base.h"
+
+#define STATUS_JOB_MIGRATION_IN  "migration in"
+#define STATUS_JOB_MIGRATION_OUT "migration out"
+
+typedef struct DomainStatus {
+        char state[16], reason[32]; /* as in virDomainGetState() */
+        bool has_job;
+        char job[32], phase[32]; /* the asynchronous job, such as "start" or "migration in", or "none" */
+        char job_id[24]; /* when that job began; tells it from other jobs of its kind */
+        bool complete; /* libvirt has queried the devices, so all guest memory is here */
+} DomainStatus;
+
+/* -EBADMSG for an invalid status. */
+int status_parse(const char *xml, size_t size, DomainStatus *ret);
+
+typedef enum StartKind {
+        START_ARRIVAL = 0, /* an incoming migration, or a job that is not known to be local */
+        START_BOOT, /* the guest was booted, restored or reverted here */
+        /* A local job has started QEMU paused. A snapshot revert goes on to run the guest. A snapshot deletion only merges
+         * disks, and stops QEMU before it ends. The status is the same for both. */
+        START_UNDECIDED,
+} StartKind;
+
+/* For the hook's "started". */
+StartKind status_start_kind(const DomainStatus *status);
+
+/* True under a job other than "start" that concerns only this host. Such a job can stop a guest that was running, but also a
+ * QEMU that it has started itself; see job_instance_stop_kind() of the hook. */
+bool status_has_local_job(const DomainStatus *status);
+
+typedef enum StopKind {
+        STOP_BEFORE_START = 0, /* the guest never ran; existing markers remain valid */
+        STOP_BEFORE_ARRIVAL, /* an incoming migration failed; the guest runs on the source */
+        STOP_MIGRATED, /* the guest runs on another host */
+        STOP_HERE, /* the guest ran here until now, unless log_has_open_migration() */
+        STOP_UNSEEN, /* as STOP_HERE, but it stopped earlier, while libvirtd was down */
+} StopKind;
+
+/* For the hook's "stopped". */
+StopKind status_stop_kind(const DomainStatus *status);
+
+/* For the status that an earlier libvirtd left behind. */
+typedef enum RestartState {
+        RESTART_SETTLED = 0,
+        RESTART_UNSETTLED, /* two hosts have the guest's memory, and either may run the guest */
+        RESTART_FROZEN, /* UNSETTLED if log_has_open_migration(), else a restored guest */
+} RestartState;
+
+RestartState status_restart_state(const DomainStatus *status);
+
+/* True if the last instance began an outgoing migration and did not shut down afterwards. libvirt logs "destroyed" even
+ * if the guest continues on the destination. The tail of the log is sufficient. */
+bool log_has_open_migration(const char *log, size_t size);

@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Markers for the last lifecycle event that libvirt's hook saw of a domain. The hook writes them as root, and workers
+ * read them. Each is a file named after the UUID. Its contents are informational, except for the stop time:
+ *
+ *   state/UUID        the domain may be running on another host. Stays until it is booted here
+ *   state/moved/UUID  that was the case earlier. The other host may still have a copy of its disks
+ *   run/torn/UUID     split brain: it is also running here
+ *   run/ended/UUID    its last instance here has stopped, and the hook has been in place ever since */
+
+#include "basic/base.h"
+
+typedef struct MarkerPaths {
+        const char *state, *run; /* directories */
+        const char *script; /* what libvirt runs for each domain; only writers use it */
+        const char *report; /* for hook_report_read(); only readers use it */
+} MarkerPaths;
+
+extern const MarkerPaths marker_paths; /* those of names.h */
+
+typedef enum MigrationState {
+        MIGRATION_UNKNOWN = 0,
+        MIGRATION_OTHER_HOST, /* it migrated out, or never finished migrating in; may be running there */
+        MIGRATION_SPLIT_BRAIN, /* the same, and it is running here too. Means OTHER_HOST once stopped here */
+        MIGRATION_STOPPED_HERE, /* it stopped here, and did not migrate */
+} MigrationState;
+
+/* Meant for domains that are not running here. For a running domain only SPLIT_BRAIN is reliable: after an incoming
+ * migration the state is OTHER_HOST until it stops.
+ *
+ * The optional *ret_usec: when its last instance here stopped (CLOCK_BOOTTIME), or 0 if unknown, for example after a host reboot or
+ * a hook failure. Always known with STOPPED_HERE. */
+MigrationState migration_state_read(const MarkerPaths *paths, const char *uuid, uint64_t *ret_usec);
+
+/* True if the domain was ever on another host, or migrating. That host may then start it from its own copy of the
+ * disks, even without shared storage. Also true unless libvirt calls the hook, which would have recorded that. */
+bool migration_state_has_migrated(const MarkerPaths *paths, const char *uuid);
+
+/* Identifies the current MARKER_OTHER_HOST file: a later one has a different stamp. -ENOENT if there is none. */
+enum { MARKER_STAMP_SIZE = 80 };
+int migration_marker_stamp(const MarkerPaths *paths, const char *uuid, char ret[static MARKER_STAMP_SIZE]);
+
+typedef enum MigrationMarker {
+        MARKER_OTHER_HOST = 1 << 0,
+        MARKER_SPLIT_BRAIN = 1 << 1,
+        MARKER_STOPPED = 1 << 2,
+        MARKER_DURABLE = 1 << 3, /* with MARKER_OTHER_HOST: on disk when this returns */
+        MARKER_MIGRATED = 1 << 4, /* replaces MARKER_OTHER_HOST when that is removed */
+} MigrationMarker;
+
+/* For the hook, whose umask must let others read. text: one line; not used with MARKER_STOPPED. */
+int migration_marker_write(
+        const MarkerPaths *paths, const char *uuid, MigrationMarker marker, const char *text);
+int migration_marker_remove(const MarkerPaths *paths, const char *uuid, MigrationMarker markers);
+
+/* Records that a migration marker is stale. The hook cannot tell a completed outgoing migration from a domain killed
+ * during one, so it marks both as possibly running on another host. A worker with proof of termination overrides the
+ * marker here. Marker and record both survive a reboot. */
+
+void stale_marker_record(const char *directory, const MarkerPaths *paths, const char *uuid);
+
+/* True if the hook's current marker is the one recorded as stale. */
+bool stale_marker_is_recorded(const char *directory, const MarkerPaths *paths, const char *uuid);
