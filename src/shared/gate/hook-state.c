@@ -59,7 +59,7 @@ const char *hook_state_to_string(HookState state) {
         return state_names[state];
 }
 
-HookState hook_state_from_string(const char *word) {
+static HookState hook_state_from_string(const char *word) {
         for (size_t i = 0; i < ELEMENTSOF(state_names); i++)
                 if (streq(word, state_names[i]))
                         return (HookState) i;
@@ -75,7 +75,8 @@ bool selinux_context_has_type(const char *context, const char *type) {
 }
 
 /* Sandboxes may hide /sys/fs/selinux, so this looks at the process's own label. */
-bool selinux_is_active(void) {
+/* Permissive mode counts, because setenforce can end it at any time. True if in doubt. */
+static bool selinux_is_active(void) {
         char context[CONTEXT_SIZE];
         ssize_t n = read_file_string(AT_FDCWD, "/proc/self/attr/current", 0, context, sizeof(context));
 

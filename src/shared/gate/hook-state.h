@@ -37,7 +37,6 @@ typedef enum HookState {
 } HookState;
 
 const char *hook_state_to_string(HookState state);
-HookState hook_state_from_string(const char *word);
 
 /* For root. */
 
@@ -72,9 +71,6 @@ HookReport hook_report_read(const char *path);
 
 /* True if SELinux is active, and the program lacks the label of our module. */
 bool hook_lacks_policy(const char *program);
-
-/* Permissive mode counts, because setenforce can end it at any time. True if in doubt. */
-bool selinux_is_active(void);
 
 /* True for an SELinux context (USER:ROLE:TYPE[:RANGE]) of this type, or of any type if that is NULL. */
 bool selinux_context_has_type(const char *context, const char *type);

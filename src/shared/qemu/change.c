@@ -170,7 +170,7 @@ static void remove_old_definitions(const char *directory, bool persistent) {
                         (void) unlinkat(dirfd(dir), entry->d_name, 0);
 }
 
-void definition_forget(const char *directory, const char *uuid) {
+static void definition_forget(const char *directory, const char *uuid) {
         for (int persistent = 0; persistent <= 1; persistent++) {
                 _cleanup_close_ int dir = open_directory(directory, persistent);
 

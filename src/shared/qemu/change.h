@@ -43,7 +43,6 @@ char *definition_for_restart(const char *live_xml);
 int definition_keep(const char *directory, bool persistent, const char *uuid, const char *xml);
 /* The caller frees the result. NULL: no definition. */
 char *definition_find(const char *directory, bool persistent, const char *uuid);
-void definition_forget(const char *directory, const char *uuid);
 
 /* Shortens and completes the destroy of a QEMU that does not exit. libvirt sends SIGTERM, SIGKILL only ten seconds later,
  * and both only to the process in the PID file.

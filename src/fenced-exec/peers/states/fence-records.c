@@ -13,7 +13,7 @@ static bool has_hash(const FencedSet *set, uint32_t hash) {
         return false;
 }
 
-void fenced_set_add(FencedSet *set, uint32_t hash) {
+static void fenced_set_add(FencedSet *set, uint32_t hash) {
         if (has_hash(set, hash))
                 return;
         if (set->n < FENCED_MAX)

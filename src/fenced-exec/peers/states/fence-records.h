@@ -8,7 +8,6 @@
 
 #include "peers/states/host-states.h"
 
-void fenced_set_add(FencedSet *set, uint32_t hash);
 void fenced_set_add_all(FencedSet *set);
 bool fenced_set_has(const FencedSet *set, const char *uuid);
 
