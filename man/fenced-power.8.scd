@@ -109,7 +109,8 @@ _MayPowerOff=_
 	Whether the device may cut the power. Default: _no_.
 
 _Probe=_
-	_ADDRESS_, _ADDRESS:PORT_ or _:PORT_, instead of the default probe.
+	_ADDRESS_, _ADDRESS:PORT_ or _:PORT_, instead of the default probe. The address must be the host's own: while anything
+	answers there, the host counts as running.
 
 _Tested=_
 	Written by *--test-by-power-off*.

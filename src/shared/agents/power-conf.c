@@ -257,6 +257,11 @@ static int check_device(const PowerConf *c, const HostDevice *d, const char *pat
         if (!d->agent[0])
                 return conf_refuse(
                         ret_error, path, d->line, "the device of %s has no agent; add Agent=", d->host);
+        if (d->probe_address[0] && host_device_option(d, "ip", address) &&
+                strcasecmp(address, d->probe_address) == 0)
+                return conf_refuse(ret_error, path, d->line,
+                        "the probe of %s goes to its device, which also answers while the host is off; probe an address of the host itself",
+                        d->host);
         if (d->protocol != PROTOCOL_OTHER && !host_device_option(d, "ip", address))
                 return conf_refuse(ret_error, path, d->line,
                         "%s needs the address of the BMC; add the option ip=ADDRESS", d->agent);

@@ -15,8 +15,8 @@ typedef struct HostDevice {
         char host[POWER_NAME_SIZE];
         char agent[AGENT_NAME_SIZE];
         DeviceProtocol protocol;
-        char options
-                [OPTIONS_SIZE]; /* "name=value" lines, each name once and in its current spelling; includes passwords */
+        /* "name=value" lines, each name once and in its current spelling; includes passwords */
+        char options[OPTIONS_SIZE];
         char plug[PLUG_SIZE];
         bool may_power_off;
         char probe_address[POWER_NAME_SIZE]; /* "": those of the job */
