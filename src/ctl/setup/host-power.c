@@ -11,6 +11,7 @@
 #include "gate/gate.h"
 #include "ipc/host-command.h"
 #include "ipc/power-protocol.h"
+#include "policy/settings.h"
 #include "setup/transaction.h"
 #include "util/command.h"
 #include "verbs.h"
@@ -459,12 +460,18 @@ static char *complete_settings(
 
 static void warn_if_slow(
         Transaction *t, const Arguments *a, const PowerPeer *peer, const PowerReply *reading) {
-        if (reading->status_msec * USEC_PER_MSEC * TURN_PARTS > peer->turn_usec)
-                report_warning(t,
-                        "%s takes %.1f s to read the power, more than a fifth of a turn, so a power-off may come too late or not at all. "
-                        "For IPMI, try cipher=17 or cipher=3. Otherwise set [Power] TurnSec=%u in fence-virt.conf on all hosts.",
-                        a->agent, reading->status_msec / 1000.0,
-                        reading->status_msec * TURN_PARTS / 1000 + 1);
+        unsigned turn_sec = reading->status_msec * TURN_PARTS / 1000 + 1;
+
+        if (reading->status_msec * USEC_PER_MSEC * TURN_PARTS <= peer->turn_usec)
+                return;
+        _cleanup_free_ char *remedy =
+                turn_sec > TURN_SEC_MAX
+                        ? text_format("use a faster device")
+                        : text_format("set [Power] TurnSec=%u in fence-virt.conf on all hosts", turn_sec);
+        report_warning(t,
+                "%s takes %.1f s to read the power, more than a fifth of a turn, so a power-off may come too late or not at all. "
+                "For IPMI, try cipher=17 or cipher=3. Otherwise %s.",
+                a->agent, reading->status_msec / 1000.0, remedy);
 }
 
 /* The executor trusts the device after its own check. A failure of the host's other device must not prevent the repair of this one. */

@@ -365,8 +365,8 @@ static int parse_connect_timeout(const char *value, void *target, const char **r
 }
 
 static int parse_turn(const char *value, void *target, const char **reason) {
-        return parse_sec_between(
-                value, 10 * USEC_PER_SEC, 60 * USEC_PER_SEC, "expected 10s to 1min", target, reason);
+        return parse_sec_between(value, 10 * USEC_PER_SEC, TURN_SEC_MAX * USEC_PER_SEC,
+                "expected 10s to 1min", target, reason);
 }
 
 static int parse_unsigned_between(const char *value, unsigned minimum, unsigned maximum, const char *range,

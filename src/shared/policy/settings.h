@@ -53,6 +53,8 @@ void never_list_find(const NeverList *l, const PolicyDomain *domain,
 
 void never_list_done(NeverList *l);
 
+enum { TURN_SEC_MAX = 60 };
+
 typedef struct Settings {
         BackendKind backend; /* [Executor] Backend= */
         const char *backend_why; /* why "auto" selected it; NULL if configured explicitly */
