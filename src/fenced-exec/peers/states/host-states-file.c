@@ -28,14 +28,12 @@ static void format_host(FILE *f, const HostState *h) {
         (void) fprintf(f, "%s\n", h->name);
 }
 
-/* The clocks are compared again and again while the peer is connected, which would cause a write each time. */
 static void format_power(FILE *f, const HostState *h) {
         const PeerPower *p = &h->power;
-        const Clocks clocks = h->connected ? (Clocks){} : p->clocks;
         const uint64_t numbers[N_POWER_FIELDS] = { p->devices[0].verified, p->devices[0].disabled,
                 p->devices[1].verified, p->devices[1].disabled, p->off_epoch, p->off_usec,
-                (uint64_t) clocks.ahead_least, (uint64_t) clocks.ahead_most, clocks.compared_usec,
-                h->connected ? 0 : p->clocks_boot };
+                (uint64_t) p->clocks.ahead_least, (uint64_t) p->clocks.ahead_most, p->clocks.compared_usec,
+                p->clocks_boot };
 
         if (memcmp(numbers, (const uint64_t[N_POWER_FIELDS]){}, sizeof(numbers)) == 0)
                 return;

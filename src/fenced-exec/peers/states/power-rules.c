@@ -4,6 +4,8 @@
 
 /* Two hosts' clocks differ in rate by at most one part in this many. */
 enum { DRIFT_DIVISOR = 5000 };
+/* By how much a comparison of the clocks must be better than the stored one, because each change is written to disk. */
+#define BETTER_CLOCKS_USEC ((int64_t) (100 * USEC_PER_MSEC))
 /* In fifths of a turn: a power-off is ordered in the first, its command is sent by the third, and the rest is for the power to go. */
 enum { TURN_PARTS = 5, BEGIN_PARTS = 1, SEND_PARTS = 3 };
 
@@ -180,7 +182,8 @@ void power_compare_clocks(HostState *h, uint64_t boot, uint64_t sent_usec, uint6
         clocks_compare(&measured, sent_usec, arrived_usec, answered_usec, now_usec);
         measured.compared_usec = sent_usec; /* the clocks also drift during the round trip */
         if (h->power.clocks_boot != boot || h->power.clocks.compared_usec == 0 ||
-                uncertainty(&measured, now_usec) <= uncertainty(&h->power.clocks, now_usec))
+                uncertainty(&measured, now_usec) + BETTER_CLOCKS_USEC <=
+                        uncertainty(&h->power.clocks, now_usec))
                 h->power.clocks = measured;
         h->power.clocks_boot = boot;
 }

@@ -2,6 +2,7 @@
 
 /* The executor's use of power devices. kvm1 has one for kvm2, behind a fake fenced-power. */
 
+#include "basic/text-file.h"
 #include "cluster-fixture.h"
 
 #include <sys/socket.h>
@@ -220,6 +221,20 @@ Test(power, a_disabled_device_stays_disabled_in_another_place) {
         cr_expect_not(power_device_is_trusted(&h.power.devices[0], 77));
         power_verify(&h, 0, &(PowerReading){ 78, DEVICE_ON, PROBE_ANSWERED });
         cr_expect(power_device_is_trusted(&h.power.devices[0], 78));
+}
+
+Test(power, the_clocks_are_stored_while_the_peer_is_still_connected) {
+        _cleanup_free_ char *text = NULL;
+        HostStates stored;
+        Site s;
+
+        site_start(&s, true);
+        hosts_update(kvm1(&s));
+        cr_assert_eq(text_file_read(path_join(kvm1(&s)->paths->run_dir, "hosts").text, &text), 0);
+        cr_assert_eq(host_states_parse(text, &stored), 0);
+        const HostState *h = host_states_find(&stored, 2);
+        cr_expect(h->power.clocks.compared_usec != 0 && h->power.clocks_boot == h->record.boot);
+        fixture_stop(&s.t);
 }
 
 Test(power, a_system_uuid_that_two_hosts_share_identifies_neither) {
