@@ -101,6 +101,8 @@ static LossOutlook find_outcome(const Hosts *hosts, const Peer *p) {
                 return (LossOutlook){ LOSS_NEEDS_PERSON,
                         rejection[0] ? rejection : "no other host has a working power device for it",
                         .needs_device = !rejection[0] };
+        if (p && p->why_unresolved[0])
+                return (LossOutlook){ LOSS_NEEDS_PERSON, p->why_unresolved };
         if (has_older_witness(hosts, p))
                 return (LossOutlook){ LOSS_NEEDS_PERSON, "another host runs an older release" };
         return abilities & VIEW_SWITCHES ? (LossOutlook){ LOSS_POWER_OFF, "" }

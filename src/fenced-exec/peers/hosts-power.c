@@ -183,6 +183,10 @@ static void log_verdict(Peer *p, PowerVerdict verdict) {
 
         if (verdict == POWER_NOT_LOST)
                 p->logged.verdicts = 0;
+        if (verdict == POWER_NOT_LOST || verdict >= POWER_TOO_EARLY)
+                p->why_unresolved[0] = '\0';
+        else if (reason && verdict != POWER_LEFT_TO_PACEMAKER)
+                COPY_STRING(p->why_unresolved, reason);
         if (!reason || p->logged.verdicts & 1U << verdict || !(peer_own_abilities(p) & VIEW_READS))
                 return;
         p->logged.verdicts |= 1U << verdict;

@@ -79,6 +79,7 @@ struct Peer {
         uint64_t up_usec; /* when it was last connected */
         uint64_t turn_usec; /* this host's setting at up_usec */
         bool pacemaker_fences; /* it did at up_usec or since: a failed poll must not allow a power-off */
+        char why_unresolved[POWER_MESSAGE_SIZE]; /* what last kept it from being powered off in this loss */
         uint64_t send_by_usec; /* of the last power-off */
         sd_event_source *powered_off; /* the connection of the job that waits to switch it on */
         uint64_t switch_on_usec;

@@ -162,6 +162,22 @@ Test(power, off_is_no_evidence_while_the_kernel_answers) {
         fixture_stop(&s.t);
 }
 
+Test(power, the_outlook_of_a_lost_host_says_what_keeps_it_from_being_powered_off) {
+        Outcome o;
+        Site s;
+
+        site_start(&s, true);
+        lose_kvm2(&s, DEVICE_ON, PROBE_ANSWERED);
+        request(&s.t, ACTION_OFF, "web2", LOOP_LIMIT_USEC, &o);
+        loop_until(s.t.event, strstr(hosts_loss_outlook(kvm1(&s), 2).why, "its kernel answers"));
+        cr_expect_eq(hosts_loss_outlook(kvm1(&s), 2).outcome, LOSS_NEEDS_PERSON);
+        s.device.power = DEVICE_OFF;
+        s.device.probe = PROBE_SILENT;
+        loop_until(s.t.event, o.done);
+        cr_expect_eq(hosts_loss_outlook(kvm1(&s), 2).outcome, LOSS_READ);
+        fixture_stop(&s.t);
+}
+
 Test(power, off_is_no_evidence_while_a_third_host_hears_the_peer) {
         const LinkHeader left = link_header(LINK_LEFT, 2);
         Site s;
