@@ -239,6 +239,8 @@ Each of *metrics* has *name*, *labels* and *value*; see *fence-virt-metrics*(8).
 :  corosync is off now, or will be after a reboot
 |  *peers-not-connected*
 :  the socket for other hosts is not enabled
+|  *power-host-unknown*
+:  power.conf has a device for a name that is no other host
 |  *power-not-checked*
 :  doctor's check of a host's power devices did not end
 |  *restart-needed*

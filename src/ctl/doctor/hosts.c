@@ -2,9 +2,12 @@
 
 /* Looks on this host for the reason why other hosts cannot be reached, and reports what happens if one of them is lost. */
 
+#include "agents/power-conf.h"
+#include "basic/file-io.h"
 #include "conf/corosync-conf.h"
 #include "doctor/doctor.h"
 #include "ipc/host-command.h"
+#include "util/command.h"
 
 #include <sys/stat.h>
 
@@ -118,9 +121,33 @@ int doctor_refresh_power(Doctor *d) {
         return health_load(DOCTOR_MODEL_TIMEOUT_USEC, &d->health);
 }
 
+static bool is_peer(const Health *h, const char *name) {
+        for (size_t i = 0; i < h->n_hosts; i++)
+                if (!h->hosts[i].local && streq(h->hosts[i].name, name))
+                        return true;
+        return false;
+}
+
+/* The check of the configuration reports an invalid file. */
+static void check_power_hosts(Doctor *d) {
+        _cleanup_(power_conf_freep) PowerConf *conf = NULL;
+        _cleanup_(bytes_done) Bytes text = {};
+        ssize_t n = read_file_alloc(AT_FDCWD, POWER_CONF, CONF_FILE_MAX, &text.data);
+
+        text.size = n < 0 ? 0 : (size_t) n;
+        if (n < 0 || power_conf_parse(POWER_CONF, text.data, text.size, &conf, &(ConfError){}) < 0)
+                return;
+        for (const HostDevice *device = conf->devices; device < conf->devices + conf->n_devices; device++)
+                if (!is_peer(&d->health, device->host))
+                        problem_add(&d->checks, "power-host-unknown", device->host, "line",
+                                DECIMAL(device->line));
+}
+
 void doctor_check_power(Doctor *d) {
         const Health *h = &d->health;
 
+        if (h->executor_answered)
+                check_power_hosts(d);
         for (const HealthHost *host = h->hosts; host < h->hosts + h->n_hosts; host++) {
                 if (!host->if_lost[0] || !health_host_is_up(host))
                         continue;

@@ -255,6 +255,9 @@ static const ProblemType types[] = {
         { "power-device", OK, "the power device {agent} of {subject} works" },
         { "power-not-checked", WARN, "the power devices of {subject} were not checked now", "{error}",
                 "try again: fence-virtctl host {subject:q} power" },
+        { "power-host-unknown", WARN, "the power device of {subject} is not used",
+                POWER_CONF ":{line}: Host= names none of the other hosts",
+                "write the name as fence-virtctl host lists it and reload, or run: fence-virtctl host {subject:q} power --remove" },
         { "host-loss", OK, "if {subject} is lost, {outlook}" },
 
         /* doctor/transports.c */
