@@ -112,6 +112,7 @@ Test(power_conf, an_error_names_its_line_and_remedy_but_no_password) {
                 { PDU "Probe=\n", 5, "ADDRESS:PORT" },
                 { PDU "Probe=kvm2:0\n", 5, "ADDRESS:PORT" },
                 { PDU "Probe=kvm2:65536\n", 5, "ADDRESS:PORT" },
+                { PDU "Probe=pdu:23\n", 2, "goes to its device" },
                 { PDU "Tested=yes\n", 5, "--test-by-power-off" },
         };
 
