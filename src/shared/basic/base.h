@@ -68,7 +68,7 @@ static inline bool starts_with(const char *text, const char *prefix) {
 
 /* Truncates what does not fit. */
 static inline void copy_string_sized(char *buffer, size_t size, const char *text) {
-        size_t n = strnlen(text, size - 1);
+        size_t length = strlen(text), n = length < size ? length : size - 1;
 
         memmove(buffer, text, n);
         buffer[n] = '\0';
