@@ -162,7 +162,7 @@ static int map_ring(int fd, ReplayRing **ret) {
         ReplayRing *ring = mmap(NULL, sizeof(*ring), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
 
         if (ring == MAP_FAILED)
-                return -errno;
+                return errno > 0 ? -errno : -EIO;
         *ret = ring;
         return 0;
 }
