@@ -344,7 +344,7 @@ static int on_child(sd_event_source *source, const siginfo_t *si, void *userdata
 static int start_child(Hosts *hosts) {
         sd_event *event = hosts->dispatcher->event;
         Store *store = &hosts->store;
-        pid_t pid;
+        pid_t pid = 0;
         _cleanup_close_ int fd = disk_job_fork(hosts->paths, &store->job, &pid);
 
         if (fd < 0)
