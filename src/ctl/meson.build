@@ -26,7 +26,6 @@ ctl_sources = files(
         'import/translate.c',
         'import/verify.c',
         'journal/history.c',
-        'journal/record-verdict.c',
         'setup/add.c',
         'setup/all-hosts.c',
         'setup/channel-device.c',
@@ -57,6 +56,7 @@ ctl_sources = files(
         'verbs/history.c',
         'verbs/host.c',
         'verbs/metrics.c',
+        'verbs/record-verdict.c',
         'verbs/status.c',
         'verbs/verify-group.c',
 )

@@ -7,12 +7,12 @@
 #include "basic/subprocess.h"
 #include "executor.h"
 #include "gate/gate.h"
-#include "gate/hook-state.h"
 #include "guests/bus-server.h"
 #include "identity/replay.h"
 #include "management/bus-manager.h"
 #include "peers/link/cluster-config.h"
 #include "protocol/auth.h"
+#include "qemu/hook-state.h"
 #include "request/recovery.h"
 #include "version.h"
 

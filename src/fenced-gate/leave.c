@@ -5,9 +5,9 @@
 #include "basic/file-io.h"
 #include "basic/log.h"
 #include "basic/text-file.h"
-#include "gate/hook-state.h"
 #include "ipc/host-command.h"
 #include "qemu/domain-files.h"
+#include "qemu/hook-state.h"
 #include "qemu/procfs.h"
 #include "verbs.h"
 

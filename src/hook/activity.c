@@ -3,7 +3,7 @@
 #include "hook.h"
 
 #include "basic/log.h"
-#include "gate/hook-state.h"
+#include "qemu/hook-state.h"
 #include "qemu/procfs.h"
 
 #include <fcntl.h>

@@ -4,10 +4,10 @@
 #include "basic/log.h"
 #include "basic/names.h"
 #include "basic/text-file.h"
-#include "gate/hook-state.h"
 #include "gate/start-lock.h"
 #include "hook.h"
 #include "qemu/domain-files.h"
+#include "qemu/hook-state.h"
 #include "qemu/migration-state.h"
 
 #include <dirent.h>

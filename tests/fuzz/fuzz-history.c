@@ -5,7 +5,7 @@
 
 #include "fuzz.h"
 #include "journal/history.h"
-#include "journal/record-verdict.h"
+#include "verbs/record-verdict.h"
 
 #include <systemd/sd-journal.h>
 

@@ -3,7 +3,7 @@
 /* Reads the input as a process's stat, status, cmdline and SELinux context, which its owner controls, and as a PID file. */
 
 #include "fuzz-file.h"
-#include "gate/hook-state.h"
+#include "qemu/hook-state.h"
 #include "qemu/procfs.h"
 
 #include <signal.h>

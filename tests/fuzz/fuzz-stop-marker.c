@@ -4,7 +4,7 @@
  * prove a stop. */
 
 #include "fuzz-file.h"
-#include "gate/hook-state.h"
+#include "qemu/hook-state.h"
 #include "qemu/migration-state.h"
 
 #define UUID "00000000-0000-4000-8000-000000000001"

@@ -3,8 +3,8 @@
 /* Checks the units through which the executor reaches its backend, the libvirt hook, and what a destroy would delete. */
 
 #include "doctor/doctor.h"
-#include "gate/hook-state.h"
 #include "qemu/daemon-uri.h"
+#include "qemu/hook-state.h"
 
 enum { UNIT_SIZE = 64 };
 

@@ -6,9 +6,9 @@
  * The commands of a problem may be run without further thought. A cure that stops a guest, asserts that a host has no power, or belongs
  * on another machine is given in words only. */
 
-#include "gate/hook-state.h"
 #include "health/problem.h"
 #include "journal/history.h"
+#include "qemu/hook-state.h"
 #include "util/group-file.h"
 
 #define FAIL SEVERITY_FAIL

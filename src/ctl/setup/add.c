@@ -3,7 +3,7 @@
 /* fence-virtctl add: lets domains fence each other. */
 
 #include "conf/suggestion.h"
-#include "gate/hook-state.h"
+#include "qemu/hook-state.h"
 #include "setup/channel-device.h"
 #include "setup/key-files.h"
 #include "setup/membership.h"

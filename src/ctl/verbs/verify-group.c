@@ -5,9 +5,9 @@
 
 #include "basic/log.h"
 #include "doctor/doctor.h"
-#include "journal/record-verdict.h"
 #include "util/host-map.h"
 #include "verbs.h"
+#include "verbs/record-verdict.h"
 
 #define TIMEOUT_DEFAULT_USEC (120 * USEC_PER_SEC)
 #define TIMEOUT_MAX_USEC     (3600 * USEC_PER_SEC)

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "conf/suggestion.h"
-#include "gate/hook-state.h"
 #include "management/assessment.h"
 #include "management/health.h"
+#include "qemu/hook-state.h"
 
 #include <stdio.h>
 

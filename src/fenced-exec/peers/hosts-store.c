@@ -7,10 +7,10 @@
 #include "basic/log.h"
 #include "basic/text-file.h"
 #include "gate/gate.h"
-#include "gate/hook-state.h"
 #include "peers/hosts-private.h"
 #include "peers/inventory-file.h"
 #include "peers/states/host-states.h"
+#include "qemu/hook-state.h"
 
 #include <glob.h>
 #include <signal.h>

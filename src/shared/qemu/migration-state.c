@@ -5,8 +5,8 @@
 #include "basic/file-io.h"
 #include "basic/log.h"
 #include "basic/names.h"
-#include "gate/hook-state.h"
 #include "protocol/wire.h"
+#include "qemu/hook-state.h"
 
 #include <fcntl.h>
 #include <inttypes.h>

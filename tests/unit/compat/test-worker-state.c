@@ -2,8 +2,8 @@
 
 /* Workers read the state that the workers and the hook of release 0303184 have left. */
 
-#include "gate/hook-state.h"
 #include "golden.h"
+#include "qemu/hook-state.h"
 
 #include "intent-file.h"
 #include "qemu/migration-state.h"

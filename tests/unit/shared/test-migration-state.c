@@ -9,7 +9,7 @@
 #include <sys/resource.h>
 #include <sys/stat.h>
 
-#include "gate/hook-state.h"
+#include "qemu/hook-state.h"
 #include "qemu/migration-state.h"
 
 #define UUID "6ee9d9e2-43a5-4e8c-a0f6-f4f9bd2e3a11"

@@ -4,8 +4,8 @@
 
 #include "basic/text-file.h"
 #include "gate/gate.h"
-#include "gate/hook-state.h"
 #include "peers/peer-backend.h"
+#include "qemu/hook-state.h"
 
 #include <fcntl.h>
 #include <ftw.h>

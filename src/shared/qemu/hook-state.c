@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "gate/hook-state.h"
+#include "qemu/hook-state.h"
 #include "basic/file-io.h"
 #include "qemu/domain-files.h"
 #include "qemu/procfs.h"

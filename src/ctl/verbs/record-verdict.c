@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "journal/record-verdict.h"
+#include "verbs/record-verdict.h"
 
 /* A request that was not resolved has only the target as written. */
 static bool asks_for(const HistoryRecord *record, const HealthMember *member) {
