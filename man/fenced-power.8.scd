@@ -127,7 +127,9 @@ _Tested=_
 # LIMITS
 
 A host whose power supplies hang on two PDUs cannot use them: each device must cut all power. A device on the network that has
-failed cannot be reached; give the BMCs a network of their own. The file holds at most 64 devices.
+failed cannot be reached; give the BMCs a network of their own. An agent must read the status and send its
+command within three fifths of a turn; the status says so if it cannot. For IPMI, _cipher=17_ or _cipher=3_ saves many seconds.
+The file holds at most 64 devices.
 
 The agents have been run only against simulated IPMI, Redfish and NETIO devices. Prove yours with *--test-by-power-off*.
 

@@ -101,6 +101,7 @@ static bool judge_device(PeerDevice *device) {
         if (device->has_reply) {
                 device->exists = device->reply.digest != 0;
                 device->may_power_off = device->reply.may_power_off;
+                device->status_usec = device->reply.status_msec * USEC_PER_MSEC;
                 memcpy(device->agent, device->reply.agent, sizeof(device->agent));
         } else if (!device->exists && (is_first || state_of(device)->verified != 0)) {
                 device->exists = true;
@@ -130,13 +131,22 @@ static bool is_usable(const PeerDevice *device) {
         return device->peer->hosts->power.is_configured && power_device_is_trusted(state, state->verified);
 }
 
+/* An agent reads the status before it sends "off". */
+bool peer_device_is_too_slow(const PeerDevice *device) {
+        return device->may_power_off && device->status_usec >= power_time_to_send(device->peer->turn_usec);
+}
+
 uint32_t peer_own_abilities(const Peer *p) {
         bool may_switch = !p->devices_checked && p->turn_usec == p->declaration.declaration.turn_usec;
         uint32_t flags = 0;
 
-        for (const PeerDevice *device = p->devices; device < p->devices + POWER_DEVICES_MAX; device++)
-                if (is_usable(device))
-                        flags |= VIEW_READS | (device->may_power_off && may_switch ? VIEW_SWITCHES : 0);
+        for (const PeerDevice *device = p->devices; device < p->devices + POWER_DEVICES_MAX; device++) {
+                if (!is_usable(device))
+                        continue;
+                flags |= VIEW_READS;
+                if (may_switch && device->may_power_off && !peer_device_is_too_slow(device))
+                        flags |= VIEW_SWITCHES;
+        }
         return flags;
 }
 

@@ -53,6 +53,7 @@ typedef struct PeerDevice {
 
         bool is_checked; /* the following fields are the result of the last check */
         bool exists, may_power_off;
+        uint64_t status_usec; /* how long its agent took */
         DeviceState state;
         char agent[POWER_NAME_SIZE], problem[POWER_MESSAGE_SIZE];
 } PeerDevice;
@@ -287,6 +288,7 @@ void peer_power_connect(Peer *p);
 void peer_check_devices(Peer *p);
 void peer_receive_ping(Peer *p, const MessageHeader *head, PeerMessage *m);
 void peer_receive_pong(Peer *p, const MessageHeader *head, PeerMessage *m);
+bool peer_device_is_too_slow(const PeerDevice *device);
 /* VIEW_READS and VIEW_SWITCHES, for this host's devices. */
 uint32_t peer_own_abilities(const Peer *p);
 size_t peer_device_health(const Peer *p, DeviceHealth ret[static POWER_DEVICES_MAX]);

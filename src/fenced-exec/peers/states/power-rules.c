@@ -166,6 +166,10 @@ bool power_needs_witnesses(const HostState *h, uint64_t now_usec) {
 
 /* Turns. Two hosts share the clock of the one with the lower node ID, which has the even turns. */
 
+uint64_t power_time_to_send(uint64_t turn_usec) {
+        return turn_usec * SEND_PARTS / TURN_PARTS;
+}
+
 static uint64_t drift_since(const Clocks *clocks, uint64_t now_usec) {
         return (now_usec - clocks->compared_usec) / DRIFT_DIVISOR;
 }

@@ -74,6 +74,8 @@ typedef struct PowerOrder {
  * lost. Sets *ret for POWER_GO. */
 PowerVerdict power_decide(
         HostStates *s, HostState *h, const PowerConditions *conditions, uint64_t now_usec, PowerOrder *ret);
+/* From the start of a turn until the agent is killed. */
+uint64_t power_time_to_send(uint64_t turn_usec);
 /* True while PINGs should ask the other hosts for their views, once a second. */
 bool power_needs_witnesses(const HostState *h, uint64_t now_usec);
 

@@ -253,6 +253,17 @@ Test(power, the_clocks_are_stored_while_the_peer_is_still_connected) {
         fixture_stop(&s.t);
 }
 
+Test(power, a_device_that_is_slower_than_its_turn_promises_no_power_off) {
+        Site s;
+
+        site_start(&s, true);
+        s.device.status_msec = 1000;
+        check(&s);
+        cr_expect_eq(peer_own_abilities(kvm2(&s)), VIEW_READS);
+        cr_expect(strstr(hosts_loss_outlook(kvm1(&s), 2).why, "too slow"));
+        fixture_stop(&s.t);
+}
+
 Test(power, a_system_uuid_that_two_hosts_share_identifies_neither) {
         Site s;
 
