@@ -189,8 +189,11 @@ static void log_verdict(Peer *p, PowerVerdict verdict) {
         };
         bool has_read =
                 p->devices[0].reading.ticket.began_usec > p->up_usec && p->devices[0].step == DEVICE_IDLE;
+        bool has_just_succeeded = p->powered_off;
         const char *reason = verdict == POWER_NO_DEVICE && has_read ? why_no_device(p) : reasons[verdict];
 
+        if (has_just_succeeded && verdict != POWER_NOT_LOST)
+                return;
         if (verdict == POWER_NOT_LOST)
                 p->logged.verdicts = 0;
         if (verdict == POWER_NOT_LOST || verdict >= POWER_TOO_EARLY)

@@ -303,7 +303,6 @@ static void update_peer(Peer *p) {
                 inventory_clear(inventory, b->node, DOMAIN_RUNNING);
         } else if (!down && b->off)
                 log_notice("Host %s no longer counts as down.", h->name);
-        set_remedy(p, h);
         set_warning(p, h);
         bool fence_will_count = p->fencing_pending && !p->rejection[0] && h->record.gate >= GATE_QUORUM;
         peer_backend_set_state(p->host, down, fence_will_count);
@@ -328,6 +327,8 @@ void hosts_update(Hosts *hosts) {
         for (size_t i = 0; i < hosts->n; i++)
                 if (hosts->peers[i]->has_replied && peer_version(hosts->peers[i]) < PEER_VERSION_STATES)
                         peer_state(hosts->peers[i])->synced = peer_state(hosts->peers[i])->acked = true;
+        for (size_t i = 0; i < hosts->n; i++)
+                set_remedy(hosts->peers[i], peer_state(hosts->peers[i]));
         hosts_power_update(hosts);
         for (size_t i = 0; i < hosts->n; i++)
                 update_peer(hosts->peers[i]);
