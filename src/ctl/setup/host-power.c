@@ -501,9 +501,9 @@ static int set_device(Transaction *t, const Arguments *a, const PowerFile *f, co
         if (!device)
                 return -ECANCELED;
         size_t index = find_index(f->conf, peer.job.host, a->agent);
+        const HostDevice *old = power_conf_find(f->conf, peer.job.host, index);
         _cleanup_free_ char *candidate = must(power_conf_replace("", NULL, device)),
-                            *text = must(power_conf_replace(
-                                    f->text, power_conf_find(f->conf, peer.job.host, index), device));
+                            *text = must(power_conf_replace(f->text, old, device));
         r = power_job_verify(t, &peer.job, candidate, &reading);
         if (r >= 0 && a->flags.test)
                 r = power_test(t, &peer, candidate, reading.digest, a->flags.force);
@@ -519,6 +519,10 @@ static int set_device(Transaction *t, const Arguments *a, const PowerFile *f, co
         }
         report_state(t, peer.job.host, "%s works, and %s", a->agent,
                 a->flags.may_power_off ? "may power it off" : "only reads its power");
+        if (old && old->may_power_off && !a->flags.may_power_off)
+                report_warning(t,
+                        "%s may no longer power %s off. To keep that, repeat the command with --may-power-off.",
+                        a->agent, peer.job.host);
         warn_if_slow(t, a, &peer, &reading);
         return t->dry_run ? 0 : enable_device(t, &peer, index);
 }
