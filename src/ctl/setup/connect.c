@@ -210,6 +210,16 @@ static bool is_up(json_object *document, const Node *node) {
         return false;
 }
 
+/* True also if corosync does not say. */
+static bool is_in_running_list(const SiteHost *h, const ConnectHost *peer) {
+        _cleanup_free_ char *line = text_format(".nodeid (u32) = %u\n", peer->node->id);
+        _cleanup_(bytes_done) Bytes nodes = {};
+        _cleanup_free_ char *why =
+                site_run(h, COMMAND("corosync-cmapctl", "nodelist.node."), (Bytes){}, &nodes);
+
+        return why || !strstr(nodes.data, ".nodeid (u32) = ") || strstr(nodes.data, line);
+}
+
 static char *explain_silence(const SiteHost *h, const ConnectHost *peer) {
         _cleanup_free_ char *key = text_format("runtime.members.%u.status", peer->node->id);
         _cleanup_(bytes_done) Bytes status = {};
@@ -219,6 +229,10 @@ static char *explain_silence(const SiteHost *h, const ConnectHost *peer) {
                 return text_format(
                         "corosync connects %s and %s, but fence-virt on %s does not answer. Run fence-virtctl doctor on both.",
                         h->name, peer->name, peer->name);
+        if (!is_in_running_list(h, peer))
+                return text_format(
+                        "corosync on %s has not loaded the corosync.conf that lists %s. Run there: corosync-cfgtool -R",
+                        h->name, peer->name);
         return text_format(
                 "corosync on %s does not reach %s at %s. A firewall is the likely cause: allow UDP port 5405 between the hosts "
                 "(firewalld's service is high-availability). Otherwise see journalctl -u corosync.",
