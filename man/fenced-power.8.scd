@@ -120,6 +120,8 @@ _Tested=_
 - In a split, both hosts can be powered off if a device cuts the power more than two fifths of a turn after it has received
   the command. Raise _TurnSec=_ on all hosts for such a device.
 - A guest that can saturate the network between the hosts can cause the silence, and then have the other host powered off.
+- If a host goes off by itself, or by hand, while an agent that is cutting its power runs out of time, it is switched on again.
+  The record then says that the agent did not confirm the power-off.
 - A hibernated host reads as off, but resumes its guests. Hosts must not hibernate.
 - A PDU that is recabled after its test switches the wrong machine, and can report a running host as off. Test it again.
 - Root on one host can power off every host in its _power.conf_.

@@ -136,7 +136,8 @@ static bool switch_off(Operation *o) {
         bool stayed_on = await_off(o);
         if (d->reply.power == DEVICE_OFF) {
                 d->reply.off = POWER_OFF_DONE;
-                record(o, "host-off", "off", "Powered off", "");
+                record(o, "host-off", "off", "Powered off",
+                        status == 0 ? "" : "the agent did not confirm that this was its doing");
                 return true;
         }
         /* An agent that has succeeded has seen the power off. One that cannot be killed may still send its command. */

@@ -132,8 +132,12 @@ static bool is_usable(const PeerDevice *device) {
 }
 
 /* An agent reads the status before it sends "off". */
+static bool is_too_slow(const Peer *p, uint64_t status_usec) {
+        return status_usec >= power_time_to_send(p->turn_usec);
+}
+
 bool peer_device_is_too_slow(const PeerDevice *device) {
-        return device->may_power_off && device->status_usec >= power_time_to_send(device->peer->turn_usec);
+        return device->may_power_off && is_too_slow(device->peer, device->status_usec);
 }
 
 uint32_t peer_own_abilities(const Peer *p) {
@@ -171,7 +175,7 @@ static const char *why_no_device(const Peer *p) {
         for (const PeerDevice *device = p->devices; device < p->devices + POWER_DEVICES_MAX; device++)
                 if (is_usable(device) && device->reply.power == DEVICE_UNKNOWN && device->reply.message[0])
                         return device->reply.message;
-        return "no power device that may cut its power has reported it on";
+        return "no power device that may cut its power, and is fast enough for TurnSec=, has reported it on";
 }
 
 /* Each reason is logged once during a loss, and only if it can last. */
@@ -254,7 +258,8 @@ static void finish_job(PeerDevice *device, const PowerReply *reply) {
         device->reading = (PowerReading){ .digest = device->reply.digest,
                 .power = (DevicePower) device->reply.power,
                 .probe = (ProbeResult) device->reply.probe,
-                .may_power_off = device->reply.may_power_off,
+                .may_power_off = device->reply.may_power_off &&
+                                 !is_too_slow(p, device->reply.status_msec * USEC_PER_MSEC),
                 .ticket = device->reading.ticket,
                 .ended_usec = now_boottime() };
         if (device->step == DEVICE_POWERING_OFF)

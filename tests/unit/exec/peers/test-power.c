@@ -253,7 +253,8 @@ Test(power, the_clocks_are_stored_while_the_peer_is_still_connected) {
         fixture_stop(&s.t);
 }
 
-Test(power, a_device_that_is_slower_than_its_turn_promises_no_power_off) {
+Test(power, a_device_that_is_slower_than_its_turn_powers_nothing_off) {
+        Outcome o;
         Site s;
 
         site_start(&s, true);
@@ -261,6 +262,12 @@ Test(power, a_device_that_is_slower_than_its_turn_promises_no_power_off) {
         check(&s);
         cr_expect_eq(peer_own_abilities(kvm2(&s)), VIEW_READS);
         cr_expect(strstr(hosts_loss_outlook(kvm1(&s), 2).why, "too slow"));
+        lose_kvm2(&s, DEVICE_ON, PROBE_SILENT);
+        request(&s.t, ACTION_OFF, "web2", LOOP_LIMIT_USEC, &o);
+        loop_until(s.t.event, strstr(kvm2(&s)->why_unresolved, "fast enough"));
+        s.device.power = DEVICE_OFF;
+        loop_until(s.t.event, o.done);
+        cr_expect_eq(s.n_offs, 0);
         fixture_stop(&s.t);
 }
 
