@@ -86,6 +86,8 @@ static const char *why_only_read(const Hosts *hosts, const Peer *p) {
                 return "only Pacemaker may power it off";
         if (p && p->turn_usec != p->declaration.declaration.turn_usec)
                 return "its TurnSec= differs from this host's";
+        if (p && peer_state(p)->power.off_usec != 0)
+                return "it was powered off in the last ten minutes";
         for (size_t i = 0; p && !(peer_own_abilities(p) & VIEW_SWITCHES) && i < POWER_DEVICES_MAX; i++)
                 if (peer_device_is_too_slow(&p->devices[i]))
                         return "its power device is too slow for TurnSec=";

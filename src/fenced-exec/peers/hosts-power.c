@@ -141,7 +141,9 @@ bool peer_device_is_too_slow(const PeerDevice *device) {
 }
 
 uint32_t peer_own_abilities(const Peer *p) {
-        bool may_switch = !p->devices_checked && p->turn_usec == p->declaration.declaration.turn_usec;
+        bool was_just_powered_off = peer_state(p)->power.off_usec != 0;
+        bool may_switch = !p->devices_checked && !was_just_powered_off &&
+                          p->turn_usec == p->declaration.declaration.turn_usec;
         uint32_t flags = 0;
 
         for (const PeerDevice *device = p->devices; device < p->devices + POWER_DEVICES_MAX; device++) {

@@ -308,6 +308,7 @@ Test(power, a_hung_host_is_powered_off_only_for_a_fence_of_its_guest_and_then_sw
         cr_expect_str_eq(s.off_job.request.requester.uuid, VM("1"));
         loop_until(s.t.event, s.n_ons == 1 && stopped.done && unknown.done);
         cr_expect_eq(s.n_offs, 1);
+        cr_expect_eq(peer_own_abilities(kvm2(&s)), VIEW_READS, "not again for ten minutes");
         fixture_stop(&s.t);
 }
 
