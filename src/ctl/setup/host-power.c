@@ -93,7 +93,9 @@ static int power_peer_await(Transaction *t, const char *name, PowerPeer *ret) {
         } while (now_monotonic() < end_usec);
         if (ret->boot == 0)
                 return transaction_fail(t,
-                        "A power device of %s can be verified only while that host is up. Start it, and see: fence-virtctl host",
+                        "A power device of %s can be verified only while that host is up; see fence-virtctl host. "
+                        "To change only the password of a lost host's device, edit " POWER_CONF
+                        " and reload fence-virt-exec",
                         name);
         return transaction_fail(t,
                 "%s has declared no system UUID that only it has. Upgrade fence-virt there if it is older. Otherwise write the UUID that its BMC shows "
