@@ -533,7 +533,7 @@ void options_print_usage(const Program *p, FILE *f) {
         for (const char *letter = p->shown; *letter; letter++) {
                 const OptionRow *row = option_by_letter(p, *letter);
 
-                if (row->deprecated)
+                if (!row || row->deprecated)
                         continue;
                 fprintf(f, "  -%c %-17s  ", row->letter, row->argument ? row->argument : "");
                 print_text(row->text, f);
@@ -549,7 +549,7 @@ void options_print_input_usage(const Program *p, FILE *f) {
         for (const char *letter = p->shown; *letter; letter++) {
                 const OptionRow *row = option_by_letter(p, *letter);
 
-                if (row->deprecated || !row->name)
+                if (!row || row->deprecated || !row->name)
                         continue;
                 fprintf(f, "  %-20s  ", row->name);
                 print_text(row->text, f);
@@ -558,7 +558,7 @@ void options_print_input_usage(const Program *p, FILE *f) {
 }
 
 static void print_parameter(const OptionRow *row, FILE *f) {
-        if (!row->name)
+        if (!row || !row->name)
                 return;
         fprintf(f, "\t<parameter name=\"%s\" unique=\"0\" required=\"%d\"", row->name, row->required);
         if (row->obsoletes)
