@@ -27,6 +27,7 @@ typedef struct Relay {
         Settings settings;
         Broker *broker;
         bool established; /* the broker has accepted a message */
+        bool is_blocked; /* it has confirmed none since, and keeps our old connection until it reads again */
         uint32_t self;
         uint64_t incarnation; /* see FrameHeader */
         Peers peers;
@@ -121,6 +122,7 @@ static int mark_established(Relay *relay) {
         if (relay->established)
                 return 0;
         relay->established = true;
+        relay->is_blocked = false;
         relay->conflict_usec = 0;
         relay->backoff_msec = BACKOFF_MIN_MSEC;
         log_info("Connected to %s as %s, node %u.", relay->settings.url, relay->settings.name, relay->self);
@@ -135,6 +137,7 @@ static int process_broker(Relay *relay) {
         for (;;) {
                 int r = broker_read(relay->broker, &event, why);
                 if (r < 0) {
+                        relay->is_blocked = relay->is_blocked || r == -ETIMEDOUT;
                         relay->broker = broker_free(relay->broker);
                         return report_no_peers(relay, why);
                 }
@@ -164,7 +167,7 @@ static int report_name_conflict(Relay *relay) {
         if (relay->conflict_usec == 0)
                 relay->conflict_usec = now;
         relay->backoff_msec = BACKOFF_MIN_MSEC;
-        if (now < relay->conflict_usec + CONFLICT_GRACE_USEC)
+        if (relay->is_blocked || now < relay->conflict_usec + CONFLICT_GRACE_USEC)
                 return 0;
         (void) snprintf(why, sizeof(why),
                 "another host on the broker is named %.64s. Set a different Name= in " AMQP_CONF,
