@@ -41,7 +41,7 @@ static int read_vms(Engine *engine, Job *job, Vm **ret, size_t *ret_n) {
 int engine_get_vm(Engine *engine, Job *job, const char *uuid, Vm *ret) {
         _cleanup_free_ Vm *vms = NULL;
         char path[64];
-        size_t n;
+        size_t n = 0;
         int r;
 
         (void) snprintf(path, sizeof(path), "/vms/%s", uuid);

@@ -74,6 +74,8 @@ static int read_property(Health *h, sd_bus_message *m) {
 
         if (r <= 0)
                 return r;
+        s->properties = must(array_grow(s->properties, s->n_properties, sizeof(p)));
+        s->properties[s->n_properties++] = p;
         const char **field = streq(p.key, "status")    ? &s->status
                              : streq(p.key, "backend") ? &h->backend
                              : streq(p.key, "host")    ? &h->host
@@ -81,8 +83,6 @@ static int read_property(Health *h, sd_bus_message *m) {
                                                        : NULL;
         if (field)
                 *field = p.value;
-        s->properties = must(array_grow(s->properties, s->n_properties, sizeof(p)));
-        s->properties[s->n_properties++] = p;
         return r;
 }
 

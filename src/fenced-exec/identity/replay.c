@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "identity/replay.h"
+
 #include "basic/file-io.h"
 #include "basic/log.h"
 #include "protocol/auth.h"
 
+#include <assert.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <sys/mman.h>
@@ -179,6 +181,7 @@ static int map_existing(const char *path, ReplayRing **ret) {
         int r = map_ring(fd, &ring);
         if (r < 0)
                 return r;
+        assert(ring);
         if (!replay_ring_is_valid(ring)) {
                 (void) munmap(ring, sizeof(*ring));
                 return -EBADMSG;

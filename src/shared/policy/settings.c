@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "policy/settings.h"
+
 #include "basic/names.h"
 #include "ipc/outage-protocol.h"
 #include "policy/policy-data.h"
 
+#include <assert.h>
 #include <glob.h>
 #include <stdio.h>
 
@@ -534,6 +536,7 @@ int settings_load_directory(const char *directory, Settings **ret, ConfError *re
         int r = settings_load(conf, dropins, &s, ret_error);
         if (r < 0)
                 return r;
+        assert(s);
         r = settings_choose_backend(s, "", conf, ret_error);
         if (r < 0)
                 return r;

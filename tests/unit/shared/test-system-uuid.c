@@ -15,7 +15,7 @@ Test(system_uuid, matches_in_three_byte_orders_and_either_case) {
 }
 
 Test(system_uuid, a_placeholder_or_other_text_matches_nothing) {
-        static const char *const texts[] = { "", "Not Settable", UUID "0",
+        static const char *const texts[] = { "", "Not Settable", (UUID "0"),
                 "00000000-0000-0000-0000-000000000000", "FFFFFFFF-FFFF-FFFF-FFFF-FFFFFFFFFFFF",
                 "03000200-0400-0500-0006-000700080009", "00020003-0004-0005-0006-000700080009" };
 
