@@ -172,7 +172,8 @@ Test(inbound, a_guest_that_migrates_during_the_kill_is_killed_at_the_destination
                 *to = (FakeDomain){ from->name, from->uuid, POWER_NOT_HERE };
                 from->migrates_to = to;
                 cr_expect_eq(ask(&t, action, from->name), REPLY_SUCCESS, "%s", t.members[0].record);
-                cr_expect_eq(to->power, action == ACTION_OFF ? POWER_OFF : POWER_ON);
+                cr_expect_eq(
+                        to->power, action == ACTION_OFF ? POWER_OFF : POWER_ON, "%s", t.members[0].record);
                 to->power = POWER_NOT_HERE;
         }
         fixture_stop(&t);
