@@ -43,7 +43,7 @@ typedef struct HealthStorage {
         size_t n_texts;
 } HealthStorage;
 
-/* health-bus.c */
+/* bus.c */
 
 void bus_reply_done(BusReply *r);
 /* Asks systemd and the executor in parallel, and fills in the replies, unit_state and status. Fails only without a bus. */
@@ -51,7 +51,7 @@ int health_query(HealthStorage *s, uint64_t timeout_usec);
 /* Iterates over the active sockets of fence-virt. Start with *started = false; returns NULL at the end. */
 const char *health_next_socket(HealthStorage *s, bool *started);
 
-/* health-problems.c */
+/* findings.c */
 
 void health_add_executor_problem(Health *h, int bus_error);
 void health_add_listener_problem(Health *h);

@@ -39,7 +39,7 @@ typedef struct Libvirt {
         bool has_stuck_call; /* so the connection is replaced after this job */
 } Libvirt;
 
-/* libvirt-connection.c */
+/* connection.c */
 
 /* Connects if necessary. On failure, sets WORKER_UNREACHABLE and returns a negative errno. */
 int libvirt_connect(Libvirt *libvirt, Job *job);
@@ -71,7 +71,7 @@ void libvirt_check_change(Libvirt *libvirt, Job *job);
  * read-only. Only fenced-change saves live definitions. */
 ChangeReply libvirt_change(Libvirt *libvirt, const char *uuid, ChangeKind kind);
 
-/* libvirt-lookup.c */
+/* lookup.c */
 
 /* Returns 1 and sets *ret, 0 if libvirt does not know the domain, or fails like libvirt_fail(). */
 int libvirt_lookup(Libvirt *libvirt, Job *job, virDomainPtr (*lookup)(virConnectPtr, const char *),
@@ -101,10 +101,10 @@ QemuDomain libvirt_qemu_domain(const Job *job);
 /* Sets WORKER_FAILED because libvirt reports the domain as off, but qemu_find() disagrees. Returns 0. */
 int libvirt_fail_found(Job *job, QemuFound found, pid_t pid);
 
-/* libvirt-resolve.c */
+/* resolve.c */
 int libvirt_resolve(Libvirt *libvirt, Job *job);
 
-/* libvirt-shut-off.c */
+/* shut-off.c */
 
 /* For a domain that libvirt reports as shut off: sets `power` to POWER_OFF if it cannot be running on another host,
  * otherwise to POWER_NOT_HERE with the reason. to_start requires stronger evidence. intent is the domain's last
@@ -123,12 +123,12 @@ bool libvirt_is_shared(Libvirt *libvirt, virDomainPtr domain);
 /* The same for a definition, which may be NULL. */
 bool libvirt_definition_is_shared(const Libvirt *libvirt, const char *xml);
 
-/* libvirt-absence.c */
+/* absence.c */
 
 /* Sets WORKER_NOT_FOUND if the domain was not running here before, during or after job_wait_for_peers(). */
 int libvirt_absence(Libvirt *libvirt, Job *job);
 
-/* libvirt-migration.c */
+/* migration.c */
 
 /* Lifecycle events of a domain since libvirt_watch() or libvirt_watch_reset(). */
 typedef struct DomainWatch {
@@ -164,7 +164,7 @@ const char *libvirt_migration_obstacle(Libvirt *libvirt, const Job *job, virDoma
  * -ENOTCONN, or -ENOENT with the result set if the domain no longer exists. */
 int libvirt_settle(Libvirt *libvirt, Job *job, virDomainPtr domain, DomainWatch *watch, bool may_stop);
 
-/* libvirt-off.c */
+/* off.c */
 
 typedef enum OffResult {
         OFF_REPLIED = 0, /* not proven; the result says why */
@@ -177,7 +177,7 @@ typedef enum OffResult {
  * errno like a job handler. */
 int libvirt_off(Libvirt *libvirt, Job *job, virDomainPtr domain, IntentFile *intent);
 
-/* libvirt-slow-start.c */
+/* slow-start.c */
 
 /* Bracket the start of a domain, so that other workers know of it. */
 void libvirt_start_begins(IntentFile *intent, uint64_t lock_expiry_usec);
@@ -201,21 +201,21 @@ typedef enum LockResult {
 /* Waits for the domain's intent file. An off or reboot request does not wait for another worker's start. */
 LockResult libvirt_lock_domain(Libvirt *libvirt, Job *job, IntentFile *ret);
 
-/* libvirt-power.c */
+/* power.c */
 int libvirt_act(Libvirt *libvirt, Job *job);
 int libvirt_finish(Libvirt *libvirt, Job *job);
 
-/* libvirt-list.c */
+/* list.c */
 int libvirt_list(Libvirt *libvirt, Job *job);
 int libvirt_list_shared(Libvirt *libvirt, Job *job);
 
-/* libvirt-identify.c: the result is WORKER_NOT_FOUND unless the requester is certainly a running local domain. */
+/* identify.c: the result is WORKER_NOT_FOUND unless the requester is certainly a running local domain. */
 int libvirt_identify_process(Libvirt *libvirt, Job *job);
 int libvirt_identify_cid(Libvirt *libvirt, Job *job);
 int libvirt_identify_port(Libvirt *libvirt, Job *job);
 int libvirt_list_ports(Libvirt *libvirt, Job *job);
 
-/* libvirt-events.c */
+/* events.c */
 
 /* Returns when the connection to libvirt or to the executor is closed. */
 int libvirt_report_events(Libvirt *libvirt);
