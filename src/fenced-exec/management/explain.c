@@ -153,17 +153,13 @@ static void on_requester(const QueryResult *result, void *userdata) {
 static int add_domains(sd_bus_message *m, const Policy *policy, const WorkerRecord *records, size_t n) {
         int r = 0;
 
-        for (size_t i = 0; i < n && r >= 0; i++) {
-                const WorkerRecord *record = &records[i];
-                const PolicyDomain domain = { record->name, record->uuid, list_labels_of(records, n, i) };
+        for (ListCursor c = { records, n }; r >= 0 && list_next(&c);) {
+                const PolicyGroupSet groups = policy_groups_of(policy, &c.domain);
                 const char *group;
 
-                if (record->state == WORKER_STATE_LABELS)
-                        continue;
-                const PolicyGroupSet groups = policy_groups_of(policy, &domain);
                 for (size_t k = 0; r >= 0 && policy_next_group(policy, &groups, &k, &group);)
-                        r = sd_bus_message_append(m, "(sssb)", group, record->name, record->uuid,
-                                record->state == WORKER_STATE_RUNNING);
+                        r = sd_bus_message_append(m, "(sssb)", group, c.domain.name, c.domain.uuid,
+                                c.record->state == WORKER_STATE_RUNNING);
         }
         return r;
 }

@@ -11,8 +11,8 @@ enum { WARNINGS_MAX = 16 };
 static void warn_of_member(const char *group, const char *member, const WorkerRecord *domains, size_t n) {
         Suggestion nearest = {};
 
-        for (size_t i = 0; i < n; i++)
-                suggestion_consider(&nearest, member, domains[i].name);
+        for (ListCursor c = { domains, n }; list_next(&c);)
+                suggestion_consider(&nearest, member, c.domain.name);
         log_warning("groups.d/%s.conf has the member %s, but no domain has that name.%s%s%s", group, member,
                 nearest.name[0] ? " Did you mean " : "", nearest.name, nearest.name[0] ? "?" : "");
 }
@@ -24,15 +24,12 @@ static void warn_of_never(const Policy *policy, const WorkerRecord *domains, siz
 
         if (!matched)
                 return;
-        for (size_t i = 0; i < n; i++)
-                if (domains[i].state != WORKER_STATE_LABELS)
-                        policy_mark_never(policy,
-                                &(PolicyDomain){
-                                        domains[i].name, domains[i].uuid, list_labels_of(domains, n, i) },
-                                matched);
+        for (ListCursor c = { domains, n }; list_next(&c);)
+                policy_mark_never(policy, &c.domain, matched);
         for (size_t i = 0; n_warnings++ < WARNINGS_MAX && policy_next_never(policy, matched, &i, &entry);) {
                 Suggestion nearest = {};
 
+                /* Labels are suggested, too. */
                 for (size_t k = 0; k < n; k++)
                         suggestion_consider(
                                 &nearest, entry, wire_is_uuid(entry) ? domains[k].uuid : domains[k].name);

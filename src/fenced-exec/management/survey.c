@@ -56,14 +56,9 @@ static int take_list(SurveyPart *part, const WorkerRecord *records, size_t n) {
                 return -ENOMEM;
         if (n > 0)
                 memcpy(part->records, records, n * sizeof(*records));
-        for (size_t i = 0; i < n; i++) {
-                const WorkerRecord *r = &part->records[i];
-                const PolicyDomain d = { r->name, r->uuid, list_labels_of(part->records, n, i) };
-
-                if (r->state != WORKER_STATE_LABELS)
-                        part->domains[part->n_domains++] =
-                                (SurveyDomain){ r, d.labels, policy_has_member(part->survey->policy, &d) };
-        }
+        for (ListCursor c = { part->records, n }; list_next(&c);)
+                part->domains[part->n_domains++] = (SurveyDomain){ c.record, c.domain.labels,
+                        policy_has_member(part->survey->policy, &c.domain) };
         qsort(part->domains, part->n_domains, sizeof(*part->domains), compare_names);
         for (size_t i = 0; i < part->n_domains; i++)
                 part->by_uuid[i] = &part->domains[i];

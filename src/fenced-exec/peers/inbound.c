@@ -94,9 +94,10 @@ static void send_list(InboundRequest *inbound, const WorkerRecord *listed, size_
                 records[i] = listed[i];
                 /* It shares its byte with `port`, which was made printable. */
                 records[i].saved = listed[i].saved != 0;
-                records[i].ungated = !policy_is_fenceable(inbound->owner->dispatcher->rules.policy,
-                        &(PolicyDomain){ listed[i].name, listed[i].uuid, list_labels_of(listed, n, i) });
         }
+        for (ListCursor c = { listed, n }; list_next(&c);)
+                records[c.record - listed].ungated =
+                        !policy_is_fenceable(inbound->owner->dispatcher->rules.policy, &c.domain);
         peer_write_list(inbound->peer, &inbound->call, records, n);
         COPY_STRING(event.message, message);
         peer_write_result(inbound->peer, &inbound->call, &event,

@@ -2,6 +2,7 @@
 
 #include "request/inventory.h"
 #include "conf/labels.h"
+#include "request/listing.h"
 
 /* The flags that describe the instance rather than the definition. */
 enum { INSTANCE_FLAGS = DOMAIN_RUNNING | DOMAIN_SAVED };
@@ -145,15 +146,11 @@ void inventory_replace(
         size_t kept = 0;
 
         inventory_set_complete(inventory, node, true);
-        for (size_t i = 0; i < n; i++) {
-                if (records[i].state == WORKER_STATE_LABELS)
-                        continue;
-                bool has_labels = i + 1 < n && records[i + 1].state == WORKER_STATE_LABELS;
-                KnownDomain entry = entry_of(node, records[i].uuid, records[i].name,
-                        has_labels ? records[i + 1].name : "", listed);
+        for (ListCursor c = { records, n }; list_next(&c);) {
+                KnownDomain entry = entry_of(node, c.domain.uuid, c.domain.name, c.domain.labels, listed);
                 const KnownDomain *known = find_entry(inventory, &entry);
 
-                entry.flags = flags_of(&records[i]);
+                entry.flags = flags_of(c.record);
                 if (known && known->serial > serial)
                         entry.flags = (entry.flags & ~INSTANCE_FLAGS) | (known->flags & INSTANCE_FLAGS);
                 (void) inventory_put(inventory, &entry);

@@ -30,13 +30,9 @@ static void cut_name(const char *name, char ret[static WIRE_TARGET_MAX + 1]) {
 size_t list_count(const WorkerRecord *records, size_t n) {
         size_t k = 0;
 
-        for (size_t i = 0; i < n; i++)
-                k += records[i].state != WORKER_STATE_LABELS;
+        for (ListCursor c = { records, n }; list_next(&c);)
+                k++;
         return k;
-}
-
-const char *list_labels_of(const WorkerRecord *records, size_t n, size_t i) {
-        return i + 1 < n && records[i + 1].state == WORKER_STATE_LABELS ? records[i + 1].name : "";
 }
 
 /* Merges the entries of a domain that several hosts define. It is running if any of them runs it. */
@@ -65,17 +61,14 @@ int list_build(const WorkerRecord *records, size_t n, const Policy *initial_poli
                 return -ENOMEM;
         policy_scope(initial_policy, requester, ACTION_LIST, &initial);
         policy_scope(policy, requester, ACTION_LIST, &current);
-        for (size_t i = 0; i < n; i++) {
-                const WorkerRecord *record = &records[i];
-                const PolicyDomain domain = { record->name, record->uuid, list_labels_of(records, n, i) };
-
-                if (!record->name[0] || record->state == WORKER_STATE_LABELS ||
-                        policy_scope_check(&current, &domain) != VERDICT_ALLOW ||
-                        (initial_policy != policy && policy_scope_check(&initial, &domain) != VERDICT_ALLOW))
+        for (ListCursor c = { records, n }; list_next(&c);) {
+                if (!c.record->name[0] || policy_scope_check(&current, &c.domain) != VERDICT_ALLOW ||
+                        (initial_policy != policy &&
+                                policy_scope_check(&initial, &c.domain) != VERDICT_ALLOW))
                         continue;
-                cut_name(record->name, list[k].name);
-                COPY_STRING(list[k].uuid, record->uuid);
-                list[k].state = record->state;
+                cut_name(c.record->name, list[k].name);
+                COPY_STRING(list[k].uuid, c.record->uuid);
+                list[k].state = c.record->state;
                 k++;
         }
         qsort(list, k, sizeof(*list), compare_records);
@@ -91,11 +84,10 @@ void list_names(const WorkerRecord *records, size_t n,
         size_t used = 0;
 
         ret[0] = '\0';
-        for (size_t i = 0; i < n; i++) {
-                const char *name = records[i].name;
+        for (ListCursor c = { records, n }; list_next(&c);) {
+                const char *name = c.record->name;
 
-                if (records[i].state == WORKER_STATE_LABELS || streq(name, last) ||
-                        !wanted(&records[i], list_labels_of(records, n, i), userdata))
+                if (streq(name, last) || !wanted(c.record, c.domain.labels, userdata))
                         continue;
                 last = name;
                 if (used + strlen(name) + sizeof(", and others") > size) {

@@ -7,11 +7,27 @@
 #include "policy/policy.h"
 #include "protocol/wire.h"
 
-/* The number of domains. Some records hold only the labels of a domain. */
-size_t list_count(const WorkerRecord *records, size_t n);
+/* Visits the domains of a list, in which an extra record after a domain may hold its labels:
+ * for (ListCursor c = { records, n }; list_next(&c);) */
+typedef struct ListCursor {
+        const WorkerRecord *records;
+        size_t n, position;
+        const WorkerRecord *record; /* of the current domain */
+        PolicyDomain domain;
+} ListCursor;
 
-/* The labels of the domain records[i], which are in the following record. */
-const char *list_labels_of(const WorkerRecord *records, size_t n, size_t i);
+static inline bool list_next(ListCursor *c) {
+        while (c->position < c->n && c->records[c->position].state == WORKER_STATE_LABELS)
+                c->position++;
+        if (c->position == c->n)
+                return false;
+        c->record = &c->records[c->position++];
+        bool has_labels = c->position < c->n && c->record[1].state == WORKER_STATE_LABELS;
+        c->domain = (PolicyDomain){ c->record->name, c->record->uuid, has_labels ? c->record[1].name : "" };
+        return true;
+}
+
+size_t list_count(const WorkerRecord *records, size_t n);
 
 /* The domains that both policies let the requester list, sorted case-insensitively as agents expect, with names
  * truncated to 63 bytes at a character boundary. The caller frees *ret, which is NULL for an empty list. */

@@ -274,13 +274,8 @@ static void on_monitor_listed(const QueryResult *result, void *userdata) {
         char reason[2 * WORKER_MESSAGE_SIZE];
 
         request->query = NULL;
-        for (size_t i = 0; i < result->n_records && !found; i++) {
-                const WorkerRecord *record = &result->records[i];
-
-                found = record->state != WORKER_STATE_LABELS &&
-                        may_fence(&scope, &(PolicyDomain){ record->name, record->uuid,
-                                                  list_labels_of(result->records, result->n_records, i) });
-        }
+        for (ListCursor c = { result->records, result->n_records }; !found && list_next(&c);)
+                found = may_fence(&scope, &c.domain);
         if (found) {
                 monitor_succeed(request);
                 return;
