@@ -55,14 +55,14 @@ static bool is_missing(const char *path) {
 
 /* Returns the wait status. */
 static int run_check(const OtherFile *f, const char *directory, char *output, size_t size) {
-        char *const arguments[] = { (char *) f->program, (char *) "--check", (char *) directory, NULL };
+        const char *const arguments[] = { f->program, "--check", directory, NULL };
         int fds[2], status = 0;
         pid_t pid = 0;
 
         if (pipe2(fds, O_CLOEXEC) < 0)
                 return -errno;
         _cleanup_close_ int from = fds[0], to = fds[1];
-        int r = subprocess_spawn(arguments, environ, to, STDOUT_FILENO, &pid);
+        int r = subprocess_spawn(arguments, environ, (const int[]){ -1, to, -1, -1 }, SPAWN_UNBLOCKED, &pid);
         if (r < 0)
                 return r;
         (void) safe_close(TAKE(to, -1));

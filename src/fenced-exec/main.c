@@ -87,13 +87,13 @@ static int on_accepted(sd_event_source *s, const siginfo_t *si, void *userdata) 
 
 /* Saving the copy can block for long, so a child process does it. */
 static void accept_configuration(Executor *executor) {
-        char *const arguments[] = { (char *) LIBEXECDIR "/accept-configuration", NULL };
+        const char *const arguments[] = { LIBEXECDIR "/accept-configuration", NULL };
         pid_t pid;
 
         executor->accepts_again = executor->accepting;
         if (executor->accepting)
                 return;
-        int r = subprocess_spawn(arguments, environ, -1, -1, &pid);
+        int r = subprocess_spawn(arguments, environ, (const int[]){ -1, -1, -1, -1 }, SPAWN_UNBLOCKED, &pid);
         if (r >= 0)
                 r = event_add_exit(executor->event, &executor->accepting, pid, on_accepted, executor);
         if (r >= 0)

@@ -9,6 +9,7 @@
 #include <poll.h>
 #include <stdio.h>
 
+#define GETENT       "/usr/bin/getent"
 #define RESOLVE_USEC (3 * USEC_PER_SEC)
 #define PROBE_ADVICE \
         "Name an address and a TCP port of that host that no firewall blocks, with --probe=ADDRESS:PORT or Probe="
@@ -33,8 +34,8 @@ static bool add_target(Probe *p, const char *address) {
 
 /* In another process, because getaddrinfo() has no deadline. Its lines look like "10.0.0.2 STREAM kvm2". */
 static bool resolve(Probe *p, const char *name, uint64_t deadline_usec) {
-        Subprocess getent = { .path = "/usr/bin/getent",
-                .argv = (const char *const[]){ "getent", "--", "ahosts", name, NULL },
+        Subprocess getent = { .path = GETENT,
+                .argv = (const char *const[]){ GETENT, "--", "ahosts", name, NULL },
                 .input = "",
                 .deadline_usec = deadline_usec,
                 .watch = -1 };

@@ -2,29 +2,13 @@
 
 #include "util/command.h"
 #include "basic/file-io.h"
+#include "basic/subprocess.h"
 #include "util/output.h"
 
-#include <spawn.h>
 #include <sys/mman.h>
 #include <sys/wait.h>
 
 enum { OUTPUT_MAX = 16 * 1024 * 1024 };
-
-/* fds: its stdin, stdout and stderr; -1 inherits. */
-static int spawn(const char *const argv[], const int fds[static 3], pid_t *ret) {
-        posix_spawn_file_actions_t actions;
-        int r = posix_spawn_file_actions_init(&actions);
-
-        if (r != 0)
-                return -r;
-        for (int i = 0; r == 0 && i < 3; i++)
-                if (fds[i] >= 0)
-                        r = posix_spawn_file_actions_adddup2(&actions, fds[i], i);
-        if (r == 0)
-                r = posix_spawnp(ret, argv[0], &actions, NULL, (char *const *) argv, environ);
-        (void) posix_spawn_file_actions_destroy(&actions);
-        return -r;
-}
 
 int command_capture(const char *const argv[], char **ret_output) {
         int fds[2], status = 0;
@@ -32,7 +16,8 @@ int command_capture(const char *const argv[], char **ret_output) {
 
         if (pipe2(fds, O_CLOEXEC) < 0)
                 return -errno;
-        int r = spawn(argv, (const int[]){ -1, fds[1], fds[1] }, &pid);
+        int r = subprocess_spawn(
+                argv, environ, (const int[]){ -1, fds[1], fds[1], -1 }, SPAWN_INHERIT, &pid);
         (void) close(fds[1]);
         ssize_t n = r < 0 ? r : read_all_alloc(fds[0], OUTPUT_MAX, ret_output);
         (void) close(fds[0]);
@@ -84,7 +69,7 @@ int command_exchange(const char *const argv[], Bytes input, Bytes *ret_output, B
                 return r;
         if (lseek(in, 0, SEEK_SET) < 0)
                 return -errno;
-        r = spawn(argv, (const int[]){ in, out, err }, &pid);
+        r = subprocess_spawn(argv, environ, (const int[]){ in, out, err, -1 }, SPAWN_INHERIT, &pid);
         if (r < 0)
                 return r;
         if (waitpid(pid, &status, 0) < 0)

@@ -61,12 +61,13 @@ static int spawn_process(const char *path, const char *uri, bool events, int fd,
         if (asprintf(&uri_option, "--uri=%s", uri) < 0 ||
                 asprintf(&journal_variable, "JOURNAL_STREAM=%s", journal ? journal : "") < 0)
                 return -ENOMEM;
-        char *argv[] = { (char *) path, (char *) "--backend=libvirt", uri_option,
-                events ? (char *) "--events" : NULL, NULL };
+        const char *const argv[] = { path, "--backend=libvirt", uri_option, events ? "--events" : NULL,
+                NULL };
         char *environment[] = { (char *) "PATH=/usr/bin:/bin", (char *) "LANG=C.UTF-8", (char *) "HOME=/",
                 journal ? journal_variable : NULL, NULL };
 
-        return subprocess_spawn(argv, environment, fd, WORKER_FD, ret);
+        return subprocess_spawn(
+                argv, environment, (const int[]){ -1, -1, -1, [WORKER_FD] = fd }, SPAWN_UNBLOCKED, ret);
 }
 
 /* Returns the worker's socket. events: it reports lifecycle events instead of executing jobs. */

@@ -74,41 +74,38 @@ static int read_output(int fd, char *text, size_t *n) {
         return *n == SUBPROCESS_OUTPUT_MAX ? -EFBIG : 0;
 }
 
-/* The child inherits only these three descriptors, and has no signals blocked. */
-static int start(const Subprocess *r, int input, int output, int errors, pid_t *ret) {
-        char *const argv[] = { (char *) r->path, NULL };
-        posix_spawn_file_actions_t files;
-        posix_spawnattr_t how;
+static int set_attributes(posix_spawnattr_t *attributes, SpawnMode mode) {
+        static const short flags[] = {
+                [SPAWN_UNBLOCKED] = POSIX_SPAWN_SETSIGMASK,
+                [SPAWN_ISOLATED] = POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSID,
+        };
         sigset_t none, all;
 
         (void) sigemptyset(&none);
         (void) sigfillset(&all);
-        if (posix_spawnattr_init(&how) != 0)
+        if (posix_spawnattr_setsigmask(attributes, &none) != 0 ||
+                posix_spawnattr_setsigdefault(attributes, &all) != 0)
+                return -EINVAL;
+        return -posix_spawnattr_setflags(attributes, flags[mode]);
+}
+
+int subprocess_spawn(const char *const argv[], char *const environment[], const int fds[static SPAWN_FDS],
+        SpawnMode mode, pid_t *ret) {
+        _cleanup_(posix_spawn_file_actions_destroy) posix_spawn_file_actions_t actions = {};
+        _cleanup_(posix_spawnattr_destroy) posix_spawnattr_t attributes = {};
+
+        if (posix_spawn_file_actions_init(&actions) != 0 || posix_spawnattr_init(&attributes) != 0)
                 return -ENOMEM;
-        if (posix_spawn_file_actions_init(&files) != 0) {
-                (void) posix_spawnattr_destroy(&how);
+        int r = set_attributes(&attributes, mode);
+        if (r < 0)
+                return r;
+        for (int i = 0; i < SPAWN_FDS; i++)
+                if (fds[i] >= 0 && posix_spawn_file_actions_adddup2(&actions, fds[i], i) != 0)
+                        return -ENOMEM;
+        if (mode == SPAWN_ISOLATED &&
+                posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1) != 0)
                 return -ENOMEM;
-        }
-        int e = posix_spawnattr_setflags(
-                &how, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSID);
-        if (e == 0)
-                e = posix_spawnattr_setsigmask(&how, &none);
-        if (e == 0)
-                e = posix_spawnattr_setsigdefault(&how, &all);
-        if (e == 0)
-                e = posix_spawn_file_actions_adddup2(&files, input, STDIN_FILENO);
-        if (e == 0)
-                e = posix_spawn_file_actions_adddup2(&files, output, STDOUT_FILENO);
-        if (e == 0)
-                e = posix_spawn_file_actions_adddup2(&files, errors, STDERR_FILENO);
-        if (e == 0)
-                e = posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
-        if (e == 0)
-                e = posix_spawn(
-                        ret, r->path, &files, &how, r->argv ? (char *const *) r->argv : argv, environ);
-        (void) posix_spawn_file_actions_destroy(&files);
-        (void) posix_spawnattr_destroy(&how);
-        return -e;
+        return -posix_spawnp(ret, argv[0], &actions, &attributes, (char *const *) argv, environment);
 }
 
 /* Collects the program's output until it exits. Returns 0 or a negative errno. */
@@ -138,8 +135,10 @@ static int wait_for_exit(const Subprocess *r, int pidfd, int output, int errors)
 }
 
 static int spawn_and_wait(const Subprocess *r, int input, const int output[2], const int errors[2]) {
+        const int fds[] = { input, output[1], errors[1], -1 };
+        const char *const path_only[] = { r->path, NULL };
         pid_t pid;
-        int status, e = start(r, input, output[1], errors[1], &pid);
+        int status, e = subprocess_spawn(r->argv ?: path_only, environ, fds, SPAWN_ISOLATED, &pid);
 
         if (e < 0)
                 return e;
@@ -184,21 +183,4 @@ void subprocess_done(Subprocess *r) {
                         explicit_bzero(texts[i], strlen(texts[i]));
                 free(texts[i]);
         }
-}
-
-int subprocess_spawn(char *const argv[], char *const environment[], int fd, int child_fd, pid_t *ret) {
-        _cleanup_(posix_spawn_file_actions_destroy) posix_spawn_file_actions_t actions = {};
-        _cleanup_(posix_spawnattr_destroy) posix_spawnattr_t attributes = {};
-        sigset_t none;
-
-        (void) sigemptyset(&none);
-        if (posix_spawn_file_actions_init(&actions) != 0 || posix_spawnattr_init(&attributes) != 0)
-                return -ENOMEM;
-        if (posix_spawnattr_setsigmask(&attributes, &none) != 0 ||
-                posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK) != 0)
-                return -EINVAL;
-        int r = fd < 0 ? 0 : -posix_spawn_file_actions_adddup2(&actions, fd, child_fd);
-        if (r < 0)
-                return r;
-        return -posix_spawn(ret, argv[0], &actions, &attributes, argv, environment);
 }

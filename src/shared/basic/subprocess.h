@@ -9,7 +9,7 @@ enum { SUBPROCESS_OUTPUT_MAX = 1024 * 1024 }; /* bytes per stream; more is an er
 
 typedef struct Subprocess {
         const char *path;
-        const char *const *argv; /* NULL: only the path */
+        const char *const *argv; /* begins with the path. NULL: only the path */
         const char *input; /* passed on stdin; contains secrets */
         uint64_t deadline_usec; /* CLOCK_MONOTONIC */
         int watch; /* kills the program when readable; -1: none */
@@ -27,5 +27,14 @@ int subprocess_run(Subprocess *r);
 
 void subprocess_done(Subprocess *r);
 
-/* Only starts the program argv[0], with no signals blocked. Unless `fd` is negative, the child gets it as `child_fd`. */
-int subprocess_spawn(char *const argv[], char *const environment[], int fd, int child_fd, pid_t *ret);
+typedef enum SpawnMode {
+        SPAWN_INHERIT = 0, /* the signal mask, too */
+        SPAWN_UNBLOCKED, /* with no signals blocked */
+        SPAWN_ISOLATED, /* also in a new session, with default signal actions and only three descriptors */
+} SpawnMode;
+
+enum { SPAWN_FDS = 4 };
+
+/* Only starts the program argv[0], which is searched in $PATH. fds become its first descriptors; -1 inherits. */
+int subprocess_spawn(const char *const argv[], char *const environment[], const int fds[static SPAWN_FDS],
+        SpawnMode mode, pid_t *ret);
