@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "broker.h"
+#include "basic/hash.h"
 #include "basic/names.h"
-#include "ipc/node-number.h"
 
 #if __has_include(<rabbitmq-c/amqp.h>) /* since 0.12, which deprecates the old names */
 #include <rabbitmq-c/amqp.h>

@@ -4,11 +4,11 @@
  *
  * One process serves one executor. If the broker is lost, it reports that all hosts have left, and reconnects. */
 
+#include "basic/hash.h"
 #include "basic/log.h"
 #include "basic/names.h"
 #include "broker.h"
 #include "ipc/link-relay.h"
-#include "ipc/node-number.h"
 #include "peers.h"
 
 #include <poll.h>

@@ -7,11 +7,11 @@
 #include "client-slots.h"
 
 #include "basic/file-io.h"
+#include "basic/hash.h"
 #include "basic/log.h"
 #include "basic/names.h"
 #include "basic/text-file.h"
 #include "ipc/change-protocol.h"
-#include "ipc/node-number.h"
 
 #include <dirent.h>
 #include <libvirt/libvirt-admin.h>

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "map.h"
-#include "agents/forbidden-options.h"
+#include "agents/agent-run.h"
+#include "basic/hash.h"
 #include "basic/utf8.h"
 #include "conf/conf-list.h"
 #include "conf/secret-file.h"
-#include "ipc/node-number.h"
 #include "protocol/wire.h"
 
 #include <ctype.h>

@@ -6,7 +6,6 @@ shared_inc = [include_directories('.'), generated_inc]
 shared_dep = declare_dependency(include_directories: shared_inc, link_with: static_library('shared',
         'agents/agent-run.c',
         'agents/fence-agents.c',
-        'agents/forbidden-options.c',
         'agents/power-conf.c',
         'basic/ellipsize.c',
         'basic/file-io.c',

@@ -2,8 +2,8 @@
 
 /* Feeds the host states with the node list, and with what the transport, the peers and fenced-outage report. */
 
+#include "basic/hash.h"
 #include "basic/log.h"
-#include "ipc/node-number.h"
 #include "peers/hosts-private.h"
 #include "peers/link/message.h"
 

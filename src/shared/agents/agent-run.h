@@ -31,3 +31,9 @@ int agent_run(AgentRun *r, char **ret_output);
 
 /* For the results of the action "status". */
 bool agent_reports_off(int status, const char *output);
+
+/* Returns why the agent is forbidden (a static string), or NULL. */
+const char *agent_forbidden_reason(const char *name);
+
+/* True if the agent queries a single host, so that "off" proves nothing if another host can run the machine. */
+bool agent_sees_one_host(const char *name);

@@ -20,3 +20,8 @@ static inline uint32_t hash32_add(uint32_t hash, const char *text) {
                 hash = (hash ^ (uint8_t) *text) * UINT32_C(16777619);
         return hash;
 }
+
+/* Derives LinkHeader.node for a host that has only a name. The same on every host, and never 0. */
+static inline uint32_t node_number(const char *name) {
+        return hash32_add(HASH32_INIT, name) ?: 1;
+}

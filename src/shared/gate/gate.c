@@ -3,10 +3,10 @@
 #include "gate/gate.h"
 
 #include "basic/file-io.h"
+#include "basic/hash.h"
 #include "basic/log.h"
 #include "basic/text-file.h"
 #include "basic/xml.h"
-#include "ipc/node-number.h"
 #include "policy/settings.h"
 #include "protocol/wire.h"
 #include "qemu/labels-xml.h"

@@ -3,7 +3,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "ipc/node-number.h"
+#include "basic/hash.h"
 #include "peers.h"
 
 Test(peers, a_frame_header_round_trips) {

@@ -2,7 +2,7 @@
 
 #include "golden.h"
 
-#include "ipc/node-number.h"
+#include "basic/hash.h"
 #include "peers.h"
 
 Test(amqp, frame_headers_are_those_of_0303184) {

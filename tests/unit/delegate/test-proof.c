@@ -4,7 +4,7 @@
 
 #include <criterion/criterion.h>
 
-#include "agents/forbidden-options.h"
+#include "agents/agent-run.h"
 #include "basic/file-io.h"
 #include "basic/subprocess.h"
 #include "delegate.h"

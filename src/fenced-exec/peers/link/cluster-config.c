@@ -3,9 +3,9 @@
 #include "peers/link/cluster-config.h"
 
 #include "basic/file-io.h"
+#include "basic/hash.h"
 #include "basic/log.h"
 #include "basic/names.h"
-#include "ipc/node-number.h"
 
 #include <ctype.h>
 #include <fcntl.h>

@@ -2,7 +2,7 @@
 
 #include "peers/states/fence-records.h"
 
-#include "ipc/node-number.h"
+#include "basic/hash.h"
 
 static bool has_hash(const FencedSet *set, uint32_t hash) {
         if (set->n > FENCED_MAX)

@@ -4,9 +4,9 @@
 
 #include "cluster-fixture.h"
 
+#include "basic/hash.h"
 #include "basic/text-file.h"
 #include "gate/gate.h"
-#include "ipc/node-number.h"
 
 static void set_groups(Member *m, const char *list) {
         Rules *rules = &m->dispatcher.rules;
