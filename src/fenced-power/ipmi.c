@@ -4,8 +4,6 @@
 #include "basic/subprocess.h"
 #include "identity.h"
 
-#include <stdio.h>
-
 #define IPMITOOL "/usr/bin/ipmitool"
 
 enum { ARGUMENTS_MAX = 32 };

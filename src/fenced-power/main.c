@@ -10,7 +10,6 @@
 #include "power-job.h"
 
 #include <poll.h>
-#include <stdio.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 

@@ -9,7 +9,6 @@
 #include "ipc/change-protocol.h"
 #include "qemu/daemon-uri.h"
 
-#include <signal.h>
 #include <stdio.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>

@@ -6,8 +6,6 @@
 #include "basic/names.h"
 #include "request/listing.h"
 
-#include <stdio.h>
-
 /* --- the port cache --- */
 
 void port_cache_done(PortCache *p) {

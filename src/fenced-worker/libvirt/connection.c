@@ -10,7 +10,6 @@
 #include "qemu/daemon-uri.h"
 
 #include <poll.h>
-#include <stdio.h>
 #include <sys/socket.h>
 
 /* Client of fenced-change. Workers have read-only access to the local libvirt, like any user, so fenced-change makes

@@ -6,8 +6,6 @@
 #include "libvirt/backend.h"
 #include "libvirt/event-loop.h"
 
-#include <stdio.h>
-
 #define RECONNECT_USEC (2 * USEC_PER_SEC)
 /* For a driver without events. */
 #define POLL_USEC (15 * USEC_PER_SEC)

@@ -12,7 +12,6 @@
 
 #include <dirent.h>
 #include <fcntl.h>
-#include <stdio.h>
 
 /* Sets WORKER_NOT_FOUND. Returns 0. */
 static int refuse_requester(Job *job, const char *why) {

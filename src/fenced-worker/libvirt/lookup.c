@@ -6,8 +6,6 @@
 #include "libvirt/backend.h"
 #include "qemu/labels-xml.h"
 
-#include <stdio.h>
-
 int libvirt_lookup(Libvirt *libvirt, Job *job, virDomainPtr (*lookup)(virConnectPtr, const char *),
         const char *text, virDomainPtr *ret) {
         virDomainPtr domain = lookup(libvirt->connection, text);

@@ -13,7 +13,6 @@
 #include "libvirt/event-loop.h"
 #include "qemu/procfs.h"
 
-#include <stdio.h>
 #include <sys/pidfd.h>
 
 #define POLL_USEC (100 * USEC_PER_MSEC)

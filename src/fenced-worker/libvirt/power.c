@@ -7,8 +7,6 @@
 #include "libvirt/backend.h"
 #include "libvirt/event-loop.h"
 
-#include <stdio.h>
-
 #define TRY_AGAIN_USEC (100 * USEC_PER_MSEC)
 /* How long to wait for a QEMU process of a domain that libvirt reports as running. */
 #define NO_QEMU_TIMEOUT_USEC (10 * USEC_PER_SEC)

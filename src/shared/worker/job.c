@@ -6,7 +6,6 @@
 #include "worker/outcome.h"
 
 #include <stdarg.h>
-#include <stdio.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 
@@ -85,16 +84,6 @@ int job_set_result(Job *job, WorkerResult result, const char *format, ...) {
         va_list ap;
 
         job->result.result = (uint32_t) result;
-        va_start(ap, format);
-        format_message(job, format, ap);
-        va_end(ap);
-        return 0;
-}
-
-int job_fail(Job *job, const char *format, ...) {
-        va_list ap;
-
-        job->result.result = WORKER_FAILED;
         va_start(ap, format);
         format_message(job, format, ap);
         va_end(ap);

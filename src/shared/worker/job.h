@@ -58,7 +58,7 @@ void job_set_message(Job *job, const char *format, ...) _printf_(2, 3);
 
 /* job_set_message() with a result, or with WORKER_FAILED. These always return 0. */
 int job_set_result(Job *job, WorkerResult result, const char *format, ...) _printf_(3, 4);
-int job_fail(Job *job, const char *format, ...) _printf_(2, 3);
+#define job_fail(job, ...) job_set_result(job, WORKER_FAILED, __VA_ARGS__)
 /* job_fail() that returns `error`. */
 int job_fail_errno(Job *job, int error, const char *format, ...) _printf_(3, 4);
 
