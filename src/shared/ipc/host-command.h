@@ -3,7 +3,7 @@
 
 /* Commands of fence-virtctl and fenced-gate to the executor, over SOCK_SEQPACKET. Root only. */
 
-#include "ipc/ipc.h"
+#include "ipc/power-protocol.h"
 
 typedef enum HostVerb {
         HOST_LIST = 1,
@@ -17,9 +17,7 @@ typedef enum HostVerb {
         /* May a held domain start? name: its UUID, a space, and its name. 0: yes, and the text is when the start lock expires
          * (CLOCK_BOOTTIME in decimal, 0 for never). EEXIST: it runs on another host. EAGAIN: undecided. Otherwise: ask again later */
         HOST_START,
-        /* The text has one "KEY=VALUE" on each line about this peer: Name, State, Boot (its boot ID while it is connected), SystemUuid (empty unless
-         * it identifies the host), TurnUsec, and any number of Address */
-        HOST_DESCRIBE,
+        HOST_DESCRIBE, /* the reply has a PeerDescription in place of the text */
         /* Checks the peer's power devices. EAGAIN until the check has ended. Then the text describes each, and EIO says that one does not work */
         HOST_CHECK_POWER,
 } HostVerb;
@@ -45,6 +43,13 @@ typedef struct HostReply {
         uint32_t error; /* errno, or 0 */
         char text[16380]; /* for the operator */
 } HostReply;
+
+typedef struct PeerDescription {
+        PowerJob job; /* POWER_JOB_READ for its first device */
+        uint64_t boot; /* 0 unless it is connected */
+        uint64_t send_usec; /* how long an agent may take to send "off" */
+        uint32_t node;
+} PeerDescription;
 
 static_assert(sizeof(HostCommand) == 264, "see IPC_VERSION");
 static_assert(sizeof(HostReply) == 16384, "see IPC_VERSION");
