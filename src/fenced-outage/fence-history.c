@@ -21,13 +21,6 @@ static NodeHistory *add_node(FenceHistory *history, uint32_t node) {
         return &history->list[history->n++];
 }
 
-static bool is_among(const uint32_t *members, size_t n, uint32_t node) {
-        for (size_t i = 0; i < n; i++)
-                if (members[i] == node)
-                        return true;
-        return false;
-}
-
 static bool has_shutdown_notice(const NodeHistory *h) {
         return h->shutdown_ring > 0 && h->shutdown_ring >= h->joined_ring;
 }

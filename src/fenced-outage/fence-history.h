@@ -46,6 +46,13 @@ typedef struct FenceHistory {
         NodeHistory list[HISTORY_NODES_MAX];
 } FenceHistory;
 
+static inline bool is_among(const uint32_t *nodes, size_t n, uint32_t node) {
+        for (size_t i = 0; i < n; i++)
+                if (nodes[i] == node)
+                        return true;
+        return false;
+}
+
 /* Records the current membership and quorum. */
 void history_set_members(
         FenceHistory *history, const uint32_t *members, size_t n, bool quorate, uint64_t now_usec);

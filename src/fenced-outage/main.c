@@ -84,27 +84,21 @@ static bool is_sbd(const struct cpg_name *name) {
         return name->length == sizeof(sbd_group) && memcmp(name->value, sbd_group, sizeof(sbd_group)) == 0;
 }
 
-static size_t read_sbd_members(cpg_handle_t corosync, uint32_t *ret, size_t max) {
-        struct cpg_iteration_description_t member;
-        cpg_iteration_handle_t iteration;
-        size_t n = 0;
-
-        if (cpg_iteration_initialize(corosync, CPG_ITERATION_ALL, NULL, &iteration) != CS_OK)
-                return 0;
-        while (n < max && cpg_iteration_next(iteration, &member) == CS_OK)
-                if (is_sbd(&member.group))
-                        ret[n++] = member.nodeid;
-        (void) cpg_iteration_finalize(iteration);
-        return n;
-}
-
 /* Returns the nodes on which sbd is connected to corosync; none if that cannot be read. */
 static size_t sbd_group_read(uint32_t *ret, size_t max) {
+        struct cpg_iteration_description_t member;
+        cpg_iteration_handle_t iteration;
         cpg_handle_t corosync;
+        size_t n = 0;
 
         if (cpg_initialize(&corosync, &(cpg_callbacks_t){}) != CS_OK)
                 return 0;
-        size_t n = read_sbd_members(corosync, ret, max);
+        if (cpg_iteration_initialize(corosync, CPG_ITERATION_ALL, NULL, &iteration) == CS_OK) {
+                while (n < max && cpg_iteration_next(iteration, &member) == CS_OK)
+                        if (is_sbd(&member.group))
+                                ret[n++] = member.nodeid;
+                (void) cpg_iteration_finalize(iteration);
+        }
         (void) cpg_finalize(corosync);
         return n;
 }

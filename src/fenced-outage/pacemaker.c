@@ -87,8 +87,7 @@ size_t pacemaker_parse(const PacemakerOutput *output, const OutageQuery *site, i
                         take_event(xml_item(events, i), local_name, f);
                 if (f->last_sec < now_sec)
                         f->ago_usec = (uint64_t) (now_sec - f->last_sec) * USEC_PER_SEC;
-                power_agents_check(&devices, xml_get(node, "name"), f->rejection);
-                s->needs_sbd = power_agents_need_sbd(&devices, xml_get(node, "name"));
+                s->needs_sbd = power_agents_check(&devices, xml_get(node, "name"), f->rejection);
         }
         return n;
 }

@@ -153,11 +153,12 @@ static void reject_device(
                         id, device->agent);
 }
 
-/* All devices of a level must succeed, so one that cuts power is enough. */
-static void check_level(
+/* All devices of a level must succeed, so one that cuts power is enough. Returns false if one does that without sbd. */
+static bool check_level(
         const FenceDevices *d, xmlNodePtr level, const char *node, char ret[static REJECTION_SIZE]) {
         _cleanup_free_ char *ids = strdup(xml_get(level, "devices"));
         char rejection[REJECTION_SIZE];
+        bool has_sbd = false;
 
         (void) snprintf(rejection, sizeof(rejection),
                 "level %.9s (%.120s) has no known power agent; add one", xml_get(level, "index"),
@@ -166,12 +167,16 @@ static void check_level(
                 xmlNodePtr primitive = xml_first(level, "//primitive[@id=$id]", id);
                 const Device device = read_device(primitive, node);
 
+                if (cuts_power(d, &device) && !is_sbd(&device))
+                        return false;
                 if (cuts_power(d, &device) || (!primitive && streq(id, "watchdog")))
-                        return;
-                if (could_cut_power(&device))
+                        has_sbd = true;
+                else if (could_cut_power(&device))
                         reject_device(d, id, &device, rejection);
         }
-        memcpy(ret, rejection, sizeof(rejection));
+        if (!has_sbd)
+                memcpy(ret, rejection, sizeof(rejection));
+        return true;
 }
 
 static bool level_targets(xmlNodePtr level, const char *node) {
@@ -193,7 +198,8 @@ static bool level_targets(xmlNodePtr level, const char *node) {
 }
 
 /* Returns whether the node has levels. Pacemaker then uses no other device. */
-static bool check_levels(const FenceDevices *d, const char *node, char ret[static REJECTION_SIZE]) {
+static bool check_levels(
+        const FenceDevices *d, const char *node, char ret[static REJECTION_SIZE], bool *needs_sbd) {
         _cleanup_nodes_ xmlXPathObjectPtr levels =
                 xml_select(d->configuration, "fencing-topology/fencing-level", "");
         bool any = false;
@@ -203,18 +209,16 @@ static bool check_levels(const FenceDevices *d, const char *node, char ret[stati
                 if (!level_targets(level, node))
                         continue;
                 any = true;
-                check_level(d, level, node, ret);
+                if (check_level(d, level, node, ret))
+                        *needs_sbd = true;
         }
         return any;
 }
 
-static xmlXPathObjectPtr select_devices(const FenceDevices *d) {
-        return xml_select(d->configuration,
+static bool check_devices(
+        const FenceDevices *d, const char *node, char ret[static REJECTION_SIZE], bool *needs_sbd) {
+        _cleanup_nodes_ xmlXPathObjectPtr primitives = xml_select(d->configuration,
                 "resources//primitive[@class='stonith' or @template=//template[@class='stonith']/@id]", "");
-}
-
-static bool check_devices(const FenceDevices *d, const char *node, char ret[static REJECTION_SIZE]) {
-        _cleanup_nodes_ xmlXPathObjectPtr primitives = select_devices(d);
         bool any = false;
         xmlNodePtr primitive;
 
@@ -224,6 +228,8 @@ static bool check_devices(const FenceDevices *d, const char *node, char ret[stat
                 if (!may_target(&device))
                         continue;
                 any = true;
+                if (is_sbd(&device))
+                        *needs_sbd = true;
                 if (!cuts_power(d, &device))
                         reject_device(d, xml_get(primitive, "id"), &device, ret);
         }
@@ -256,29 +262,6 @@ static bool has_watchdog_timeout(const FenceDevices *d) {
         return false;
 }
 
-void power_agents_check(const FenceDevices *d, const char *node, char ret[static REJECTION_SIZE]) {
-        bool has_watchdog = has_watchdog_timeout(d) &&
-                            xml_first(d->configuration,
-                                    "crm_config//nvpair[@name='have-watchdog' and @value='true']", "");
-
-        ret[0] = '\0';
-        if (!check_levels(d, node, ret) && !check_devices(d, node, ret) && !has_watchdog)
-                (void) snprintf(ret, REJECTION_SIZE, "no fence device is configured for it");
-        check_registered(d, ret);
-}
-
-static bool level_needs_sbd(const FenceDevices *d, xmlNodePtr level, const char *node) {
-        _cleanup_free_ char *ids = strdup(xml_get(level, "devices"));
-
-        for (char *rest = ids, *id; (id = strsep(&rest, ","));) {
-                const Device device = read_device(xml_first(level, "//primitive[@id=$id]", id), node);
-
-                if (cuts_power(d, &device) && !is_sbd(&device))
-                        return false;
-        }
-        return true;
-}
-
 /* With a watchdog timeout, Pacemaker may succeed by waiting even if the node has devices. The device "watchdog" limits that
  * to the nodes that it lists. */
 static bool may_wait_for_watchdog(const FenceDevices *d, const char *node) {
@@ -288,26 +271,16 @@ static bool may_wait_for_watchdog(const FenceDevices *d, const char *node) {
         return has_watchdog_timeout(d) && (!streq(device.agent, "fence_watchdog") || may_target(&device));
 }
 
-bool power_agents_need_sbd(const FenceDevices *d, const char *node) {
-        _cleanup_nodes_ xmlXPathObjectPtr levels =
-                xml_select(d->configuration, "fencing-topology/fencing-level", "");
-        _cleanup_nodes_ xmlXPathObjectPtr primitives = select_devices(d);
-        bool has_levels = false;
+bool power_agents_check(const FenceDevices *d, const char *node, char ret[static REJECTION_SIZE]) {
+        bool has_watchdog = has_watchdog_timeout(d) &&
+                            xml_first(d->configuration,
+                                    "crm_config//nvpair[@name='have-watchdog' and @value='true']", "");
+        bool needs_sbd = may_wait_for_watchdog(d, node);
 
-        if (may_wait_for_watchdog(d, node))
-                return true;
-        for (int i = 0; xml_item(levels, i); i++) {
-                if (!level_targets(xml_item(levels, i), node))
-                        continue;
-                has_levels = true;
-                if (level_needs_sbd(d, xml_item(levels, i), node))
-                        return true;
-        }
-        for (int i = 0; !has_levels && xml_item(primitives, i); i++) {
-                const Device device = read_device(xml_item(primitives, i), node);
-
-                if (is_sbd(&device) && may_target(&device))
-                        return true;
-        }
-        return false;
+        ret[0] = '\0';
+        if (!check_levels(d, node, ret, &needs_sbd) && !check_devices(d, node, ret, &needs_sbd) &&
+                !has_watchdog)
+                (void) snprintf(ret, REJECTION_SIZE, "no fence device is configured for it");
+        check_registered(d, ret);
+        return needs_sbd;
 }

@@ -13,8 +13,6 @@ typedef struct FenceDevices {
         const char *site_agents; /* see OutageQuery */
 } FenceDevices;
 
-/* Writes why fencing this node does not prove a power cut, or "". */
-void power_agents_check(const FenceDevices *d, const char *node, char ret[static REJECTION_SIZE]);
-
-/* True if Pacemaker may report this node as fenced on the strength of sbd alone; see sbd.h. */
-bool power_agents_need_sbd(const FenceDevices *d, const char *node);
+/* Writes why fencing this node does not prove a power cut, or "". Returns true if Pacemaker may report it as fenced on the strength of
+ * sbd alone; see sbd.h. */
+bool power_agents_check(const FenceDevices *d, const char *node, char ret[static REJECTION_SIZE]);

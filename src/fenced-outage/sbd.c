@@ -2,18 +2,9 @@
 
 #include "sbd.h"
 
-#include <stdio.h>
-
 /* A fast power device can finish before a poll has seen the node unclean. A fence that completes this soon after the node
  * left is either that, or began while sbd still ran: Pacemaker waits longer than the watchdog's timeout, 5 s by default. */
 #define PROMPT_FENCE_USEC (4 * USEC_PER_SEC)
-
-static bool is_among(const uint32_t *nodes, size_t n, uint32_t node) {
-        for (size_t i = 0; i < n; i++)
-                if (nodes[i] == node)
-                        return true;
-        return false;
-}
 
 void sbd_record_joins(SbdEvidence *e, const FenceHistory *history, const uint32_t *joined, size_t n) {
         for (size_t i = 0; i < history->n; i++)
@@ -80,6 +71,6 @@ bool sbd_check(SbdEvidence *e, const FenceHistory *history, NodeStatus *status, 
         if (!status->needs_sbd)
                 return false;
         if (why && !status->fence.rejection[0])
-                (void) snprintf(status->fence.rejection, REJECTION_SIZE, "%s", why);
+                COPY_STRING(status->fence.rejection, why);
         return h->is_member && *state != SBD_RUNNING;
 }

@@ -92,7 +92,7 @@ Test(power_agents, every_way_to_fence_the_node_must_cut_power) {
                                                  registered = xml_parse(rows[i].registered ?: "",
                                                          strlen(rows[i].registered ?: ""));
 
-                power_agents_check(
+                (void) power_agents_check(
                         &(FenceDevices){ xmlDocGetRootElement(cib), xmlDocGetRootElement(registered),
                                 "fence_site\nfence_pve\nfence_mpath\nfence_apc_snmp\n" },
                         "kvm2", rejection);
@@ -136,8 +136,8 @@ Test(power_agents, a_node_needs_sbd_if_sbd_alone_can_fence_it) {
                         rows[i].properties ?: "", rows[i].resources, rows[i].levels ?: "");
                 _cleanup_(xmlFreeDocp) xmlDocPtr cib = xml_parse(xml, strlen(xml));
 
-                cr_expect_eq(power_agents_need_sbd(
-                                     &(FenceDevices){ xmlDocGetRootElement(cib), NULL, "" }, "kvm2"),
+                cr_expect_eq(power_agents_check(&(FenceDevices){ xmlDocGetRootElement(cib), NULL, "" },
+                                     "kvm2", (char[REJECTION_SIZE]){}),
                         rows[i].needs_sbd, "row %zu", i);
         }
 }
