@@ -4,14 +4,11 @@
 
 #include "basic/file-io.h"
 #include "basic/log.h"
-#include "qemu/change.h"
 #include "qemu/domain-files.h"
 
 #include <limits.h>
 #include <stdio.h>
 #include <sys/wait.h>
-
-DEFINE_CLEANUP(virConnectPtr, virConnectClose)
 
 /* A reboot on another host waits three seconds for the image to go. */
 enum { FIRST_ATTEMPT_SEC = 2, RETRY_SEC = 10 };

@@ -4,6 +4,9 @@
 /* Sets aside managed save images that are older than a fence (gate.h). These functions log their errors. */
 
 #include "gate/gate.h"
+#include "qemu/change.h"
+
+DEFINE_CLEANUP(virConnectPtr, virConnectClose)
 
 /* Removes or marks the image of every listed domain, within seconds. Fails if one of them is neither. */
 int images_set_aside(const Gate *gate, const FenceList *list);

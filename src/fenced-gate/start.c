@@ -11,15 +11,12 @@
 #include "images.h"
 #include "ipc/host-command.h"
 #include "protocol/wire.h"
-#include "qemu/change.h"
 #include "qemu/domain-files.h"
 #include "verbs.h"
 
 #include <poll.h>
 #include <sys/file.h>
 #include <sys/stat.h>
-
-DEFINE_CLEANUP(virConnectPtr, virConnectClose)
 
 #define RETRY_USEC (2 * USEC_PER_SEC)
 enum { POLL_MSEC = 200, PERMISSION_SEC = 15, REFUSALS_MAX = 5, HELD_MAX = 16384 };
@@ -162,8 +159,7 @@ static void remember(Starter *starter, const char *uuid) {
         for (size_t i = 0; i < starter->n; i++)
                 if (streq(starter->list[i].uuid, uuid))
                         return;
-        Held *list =
-                starter->n < HELD_MAX ? reallocarray(starter->list, starter->n + 1, sizeof(*list)) : NULL;
+        Held *list = starter->n < HELD_MAX ? array_grow(starter->list, starter->n, sizeof(*list)) : NULL;
         if (!list)
                 return;
         starter->list = list;

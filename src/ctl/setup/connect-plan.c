@@ -7,7 +7,6 @@
 
 #include <arpa/inet.h>
 
-/* AF_UNSPEC if it is no address. */
 bool facts_have(Bytes facts, const char *key, const char *value) {
         _cleanup_free_ char *prefix = text_format("%s=", key);
 
@@ -31,6 +30,7 @@ Bytes facts_key(Bytes facts) {
         return (Bytes){ key, key ? strlen(key) : 0 };
 }
 
+/* AF_UNSPEC if it is no address. */
 static int family_of(const char *address) {
         struct in6_addr bytes;
 

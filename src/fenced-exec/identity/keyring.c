@@ -199,8 +199,7 @@ static int load_directories(
         int r = add_directory(keys_dir, false, load);
         if (r < 0)
                 return r;
-        if (credentials_dir)
-                r = add_directory(credentials_dir, true, load);
+        r = credentials_dir ? add_directory(credentials_dir, true, load) : 0;
         if (r < 0)
                 return r;
         remove_duplicates(k);

@@ -6,7 +6,6 @@
 #include "basic/text-file.h"
 #include "gate/gate.h"
 #include "peers/hosts-private.h"
-#include "peers/link/message.h"
 
 MachineText machine_text(const HostId *id) {
         MachineText machine;

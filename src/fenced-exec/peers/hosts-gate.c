@@ -46,7 +46,7 @@ void hosts_gate_remove(const HostsPaths *paths, const char *enabled_socket) {
 
         if (!enabled_socket) {
                 if (was_lifted(paths))
-                        (void) write_gate_file(paths, GATE_FENCED, "fenced all\n");
+                        (void) write_gate_file(paths, GATE_FENCED, FENCED_ALL);
                 return;
         }
         if (!has_file(paths->state_dir, GATE_DECLARATION))
@@ -70,7 +70,7 @@ void hosts_gate_configure(Hosts *hosts) {
 }
 
 static int write_fenced(const HostsPaths *paths, const FencedSet *fenced) {
-        char text[FENCED_MAX * sizeof("fenced 4294967295\n")] = "fenced all\n";
+        char text[FENCED_MAX * sizeof("fenced 4294967295\n")] = FENCED_ALL;
 
         for (size_t i = 0, n = 0; fenced->n <= FENCED_MAX && i < fenced->n; i++)
                 n += (size_t) snprintf(text + n, sizeof(text) - n, "fenced %u\n", fenced->hashes[i]);
@@ -111,7 +111,7 @@ static void hand_over_records(Hosts *hosts) {
 
 static int write_permit(const Hosts *hosts) {
         return write_gate_file(
-                hosts->paths, GATE_PERMIT, fence_records_are_complete(&hosts->states) ? "" : "fenced all\n");
+                hosts->paths, GATE_PERMIT, fence_records_are_complete(&hosts->states) ? "" : FENCED_ALL);
 }
 
 static bool is_settled(Hosts *hosts, Admission admission) {

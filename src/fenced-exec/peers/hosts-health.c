@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "peers/hosts-private.h"
-#include "peers/hosts.h"
-#include "peers/link/message.h"
 
 bool hosts_peer_health(const Hosts *hosts, uint32_t node, PeerHealth *ret) {
         const Peer *p = hosts_find(hosts, node);
@@ -27,10 +25,6 @@ const char *hosts_own_name(const Hosts *hosts) {
 
 const char *hosts_gate_state(const Hosts *hosts) {
         return hosts->states.own.gate != GATE_HOOK ? "" : hosts->states.gate_open ? "open" : "closed";
-}
-
-bool hosts_save_failed(const Hosts *hosts) {
-        return hosts_store_has_failed(hosts);
 }
 
 /* As has_majority() in host-states.c, once this peer is gone. lost: NULL for this host. */

@@ -5,9 +5,6 @@
 #include "basic/hash.h"
 #include "basic/log.h"
 #include "peers/hosts-private.h"
-#include "peers/link/message.h"
-
-#include <stdio.h>
 
 /* The configured node list. A node ID can pass to another machine, which inherits nothing. */
 

@@ -7,7 +7,6 @@
 #include "basic/names.h"
 #include "basic/unix-connect.h"
 #include "peers/hosts-private.h"
-#include "peers/link/message.h"
 
 #include <sys/socket.h>
 
@@ -61,8 +60,12 @@ PowerJob peer_power_job(const Peer *p) {
 
 /* What the operator is told, in the log and in the health model */
 
+static size_t index_of(const PeerDevice *device) {
+        return (size_t) (device - device->peer->devices);
+}
+
 static const PowerDevice *state_of(const PeerDevice *device) {
-        return &peer_state(device->peer)->power.devices[device - device->peer->devices];
+        return &peer_state(device->peer)->power.devices[index_of(device)];
 }
 
 static bool is_disabled(const PowerDevice *state, uint64_t digest) {
@@ -180,8 +183,8 @@ static const char *why_no_device(const Peer *p) {
         return "no power device that may cut its power, and is fast enough for TurnSec=, has reported it on";
 }
 
-/* Each reason is logged once during a loss, and only if it can last. */
-static void log_verdict(Peer *p, PowerVerdict verdict) {
+/* NULL for a verdict that cannot last. */
+static const char *verdict_to_reason(const Peer *p, PowerVerdict verdict) {
         static const char *const reasons[POWER_GO + 1] = {
                 [POWER_LEFT_TO_PACEMAKER] = "Pacemaker fences the hosts",
                 [POWER_GATE_CLOSED] = "the start gate of this host is closed",
@@ -195,8 +198,14 @@ static void log_verdict(Peer *p, PowerVerdict verdict) {
         };
         bool has_read =
                 p->devices[0].reading.ticket.began_usec > p->up_usec && p->devices[0].step == DEVICE_IDLE;
+
+        return verdict == POWER_NO_DEVICE && has_read ? why_no_device(p) : reasons[verdict];
+}
+
+/* Keeps the reason for the health model, and logs each once during a loss. */
+static void record_verdict(Peer *p, PowerVerdict verdict) {
+        const char *reason = verdict_to_reason(p, verdict);
         bool has_just_succeeded = p->powered_off;
-        const char *reason = verdict == POWER_NO_DEVICE && has_read ? why_no_device(p) : reasons[verdict];
 
         if (has_just_succeeded && verdict != POWER_NOT_LOST)
                 return;
@@ -213,10 +222,6 @@ static void log_verdict(Peer *p, PowerVerdict verdict) {
 }
 
 /* Jobs */
-
-static size_t index_of(const PeerDevice *device) {
-        return (size_t) (device - device->peer->devices);
-}
 
 static void cancel_job(PeerDevice *device) {
         device->io = sd_event_source_disable_unref(device->io);
@@ -446,7 +451,7 @@ static void decide_power(Peer *p, uint64_t now_usec) {
         if (verdict == POWER_GO)
                 power_off(p, &order, &request, now_usec);
         else if (!watch_power_off(p, now_usec))
-                log_verdict(p, verdict);
+                record_verdict(p, verdict);
         if (power_peer_is_lost(&hosts->states, h, now_usec))
                 read_devices(p, conditions.is_requested, now_usec);
 }

@@ -200,11 +200,6 @@ static inline void hosts_changed(const Hosts *hosts) {
 /* In /run, until the file in /var/lib has caught up with it. */
 #define PENDING_INVENTORY_NAME "inventory.pending"
 
-static inline bool hosts_store_has_failed(const Hosts *hosts) {
-        return hosts->store.stalled || hosts->store.states_failed || hosts->store.declaration_failed ||
-               hosts->store.copies_failed;
-}
-
 Path path_join(const char *directory, const char *name);
 /* Of the copy of a peer's declaration. */
 Path declaration_path(const HostsPaths *paths, uint32_t node);

@@ -9,7 +9,6 @@
 #include "gate/gate.h"
 #include "peers/hosts-private.h"
 #include "peers/inventory-file.h"
-#include "peers/states/host-states.h"
 #include "qemu/hook-state.h"
 
 #include <glob.h>
@@ -63,9 +62,10 @@ static int write_if_changed(const char *path, const char *text) {
 static int write_declaration(const HostsPaths *paths, const char *text) {
         int r = write_if_changed(path_join(paths->state_dir, GATE_DECLARATION).text, text);
 
-        if (r >= 0)
-                (void) unlink(path_join(paths->state_dir, GATE_FENCEABLE).text);
-        return r;
+        if (r < 0)
+                return r;
+        (void) unlink(path_join(paths->state_dir, GATE_FENCEABLE).text);
+        return 0;
 }
 
 static bool has_copy(const HostsPaths *paths, const DiskJob *job, const char *path) {
@@ -199,6 +199,12 @@ void hosts_save_inventory(Hosts *hosts) {
 void hosts_check_files(Hosts *hosts) {
         hosts->store.check_due = true;
         hosts_changed(hosts);
+}
+
+bool hosts_save_failed(const Hosts *hosts) {
+        const Store *store = &hosts->store;
+
+        return store->stalled || store->states_failed || store->declaration_failed || store->copies_failed;
 }
 
 bool hosts_own_epoch_is_stored(const Hosts *hosts) {
@@ -345,11 +351,14 @@ static int start_child(Hosts *hosts) {
         sd_event *event = hosts->dispatcher->event;
         Store *store = &hosts->store;
         pid_t pid = 0;
-        _cleanup_close_ int fd = disk_job_fork(hosts->paths, &store->job, &pid);
+        int r = prepare_job(hosts);
 
+        if (r < 0)
+                return r;
+        _cleanup_close_ int fd = disk_job_fork(hosts->paths, &store->job, &pid);
         if (fd < 0)
                 return fd;
-        int r = event_add_exit(event, &store->child, pid, on_child, hosts);
+        r = event_add_exit(event, &store->child, pid, on_child, hosts);
         if (r < 0) {
                 /* The next child must not overtake one that cannot be watched. */
                 (void) sd_event_exit(event, r);
@@ -412,9 +421,7 @@ static int on_post(sd_event_source *s, void *userdata) {
                 event_arm(hosts->inventory_timer, hosts->inventory_saved_usec + SAVE_INTERVAL_USEC);
         if (hosts->store.child || !is_due(&hosts->store) || now_monotonic() < hosts->store.retry_usec)
                 return 0;
-        int r = prepare_job(hosts);
-        if (r >= 0)
-                r = start_child(hosts);
+        int r = start_child(hosts);
         if (r < 0)
                 repeat_job(hosts, r);
         return 0;
@@ -463,6 +470,7 @@ static void load_inventory(Hosts *hosts) {
 }
 
 int hosts_restore(Hosts *hosts) {
+        sd_event *event = hosts->dispatcher->event;
         HostStates *s = &hosts->states;
         bool restarted = load_states(hosts, hosts->paths->run_dir) >= 0;
 
@@ -478,15 +486,13 @@ int hosts_restore(Hosts *hosts) {
                 host_states_begin_epoch(s, hosts->cluster->boot);
         load_inventory(hosts);
 
-        int r = sd_event_add_time(hosts->dispatcher->event, &hosts->inventory_timer, CLOCK_MONOTONIC,
-                UINT64_MAX, USEC_PER_MSEC, on_inventory_timer, hosts);
+        int r = event_add_timer(event, &hosts->inventory_timer, USEC_PER_MSEC, on_inventory_timer, hosts);
         if (r < 0)
                 return r;
-        r = sd_event_add_time(hosts->dispatcher->event, &hosts->store.timer, CLOCK_MONOTONIC, UINT64_MAX,
-                USEC_PER_MSEC, on_job_timer, hosts);
+        r = event_add_timer(event, &hosts->store.timer, USEC_PER_MSEC, on_job_timer, hosts);
         if (r < 0)
                 return r;
         hosts_check_files(hosts);
         hosts_flush(hosts);
-        return sd_event_add_post(hosts->dispatcher->event, &hosts->post, on_post, hosts);
+        return sd_event_add_post(event, &hosts->post, on_post, hosts);
 }

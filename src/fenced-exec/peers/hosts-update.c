@@ -4,9 +4,6 @@
 
 #include "basic/log.h"
 #include "peers/hosts-private.h"
-#include "peers/link/message.h"
-
-#include <stdio.h>
 
 /* Repairs lost reports and events. Its size does not depend on the number of domains. */
 #define HEARTBEAT_USEC (15 * USEC_PER_SEC)

@@ -3,10 +3,8 @@
 #include "peers/hosts-private.h"
 
 #include "gate/gate.h"
-#include "peers/link/message.h"
 
 #include <libgen.h>
-#include <stdio.h>
 #include <sys/inotify.h>
 
 static int on_update(sd_event_source *s, void *userdata) {
@@ -96,8 +94,7 @@ int hosts_new(Dispatcher *dispatcher, const HostsPaths *paths, Cluster *cluster,
         int r = sd_event_add_defer(event, &hosts->update, on_update, hosts);
         if (r < 0)
                 return r;
-        r = sd_event_add_time(
-                event, &hosts->tick, CLOCK_MONOTONIC, UINT64_MAX, 10 * USEC_PER_MSEC, on_tick, hosts);
+        r = event_add_timer(event, &hosts->tick, 10 * USEC_PER_MSEC, on_tick, hosts);
         if (r < 0)
                 return r;
         hosts->inventory = (InventorySync){ dispatcher, NULL, hosts->update };
@@ -266,7 +263,7 @@ const char *hosts_gate_reason(const Hosts *hosts) {
 }
 
 const char *hosts_warning(const Hosts *hosts) {
-        if (hosts_store_has_failed(hosts))
+        if (hosts_save_failed(hosts))
                 return "the host states cannot be written to disk; see journalctl -u fence-virt-exec";
         for (size_t i = 0; i < hosts->n; i++)
                 if (hosts->peers[i]->warning[0])

@@ -53,8 +53,7 @@ static int on_timer(sd_event_source *source, uint64_t usec, void *userdata) {
 }
 
 int inventory_sync_init(InventorySync *s) {
-        return sd_event_add_time(
-                s->dispatcher->event, &s->timer, CLOCK_MONOTONIC, UINT64_MAX, USEC_PER_MSEC, on_timer, s);
+        return event_add_timer(s->dispatcher->event, &s->timer, USEC_PER_MSEC, on_timer, s);
 }
 
 void inventory_sync_done(InventorySync *s) {

@@ -223,9 +223,7 @@ static int on_watch(sd_event_source *s, uint64_t usec, void *userdata) {
 }
 
 static void watch_peer(PeerBackend *peer) {
-        int enabled = SD_EVENT_OFF;
-
-        if (sd_event_source_get_enabled(peer->watch, &enabled) >= 0 && enabled == SD_EVENT_OFF) {
+        if (sd_event_source_get_enabled(peer->watch, NULL) == 0) {
                 peer->pinged = false;
                 event_arm(peer->watch, event_now(peer->backend.event) + peer->connect_timeout_usec / 2);
         }
@@ -602,11 +600,9 @@ int peer_backend_new(sd_event *event, PeerLink *link, const PeerOwner *owner, vo
         LIST_INIT(&peer->tasks);
         if (r < 0)
                 return r;
-        r = sd_event_add_time(
-                event, &peer->watch, CLOCK_MONOTONIC, UINT64_MAX, USEC_PER_MSEC, on_watch, peer);
+        r = event_add_timer(event, &peer->watch, USEC_PER_MSEC, on_watch, peer);
         if (r < 0)
                 return r;
-        (void) sd_event_source_set_enabled(peer->watch, SD_EVENT_OFF);
         r = sd_event_add_defer(event, &peer->answer_down, on_answer_down, peer);
         if (r < 0)
                 return r;

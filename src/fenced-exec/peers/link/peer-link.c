@@ -32,13 +32,11 @@ typedef struct QueuedMessage {
 } QueuedMessage;
 
 struct PeerLink {
-        sd_event *event;
         const char *path;
         const Cluster *cluster;
         const PeerLinkHandler *handler;
         void *userdata;
-        HostId me;
-        uint64_t boot, incarnation;
+        uint64_t incarnation;
         uint64_t last_usec; /* timestamp of the last message */
         int fd; /* -1: not connected */
         bool is_up;
@@ -111,7 +109,7 @@ static void read_message(PeerLink *link, uint32_t node, PeerMessage *m) {
                 return; /* an optional message of a later version */
         if (r < 0)
                 link->handler->rejected(node, r, link->userdata);
-        else if (memcmp(&head.to, &link->me, sizeof(link->me)) == 0 ||
+        else if (memcmp(&head.to, &link->cluster->me, sizeof(head.to)) == 0 ||
                  (head.kind == MESSAGE_HELLO && memcmp(&head.to, &broadcast, sizeof(broadcast)) == 0))
                 link->handler->message(node, &head, m, link->userdata);
 }
@@ -167,17 +165,12 @@ static int on_io(sd_event_source *s, int fd, uint32_t events, void *userdata) {
         return 0;
 }
 
-static int connect_relay(PeerLink *link) {
-        link->fd = unix_connect(link->path, SOCK_SEQPACKET | SOCK_NONBLOCK);
-        if (link->fd < 0)
-                return link->fd;
-        return sd_event_add_io(link->event, &link->io, link->fd, EPOLLIN, on_io, link);
-}
-
 static int on_reconnect(sd_event_source *s, uint64_t usec, void *userdata) {
         PeerLink *link = userdata;
 
-        if (connect_relay(link) < 0)
+        link->fd = unix_connect(link->path, SOCK_SEQPACKET | SOCK_NONBLOCK);
+        if (link->fd < 0 ||
+                sd_event_add_io(sd_event_source_get_event(s), &link->io, link->fd, EPOLLIN, on_io, link) < 0)
                 reconnect_later(link);
         return 0;
 }
@@ -187,7 +180,6 @@ PeerLink *peer_link_free(PeerLink *link) {
                 return NULL;
         close_connection(link);
         sd_event_source_disable_unref(link->reconnect);
-        sd_event_unref(link->event);
         free(link);
         return NULL;
 }
@@ -198,14 +190,9 @@ int peer_link_new(sd_event *event, const char *path, const Cluster *cluster, con
 
         if (!link)
                 return -ENOMEM;
-        *link = (PeerLink){ .event = sd_event_ref(event),
-                .path = path,
-                .cluster = cluster,
-                .handler = handler,
-                .userdata = userdata,
-                .me = cluster->me,
-                .boot = cluster->boot,
-                .fd = -1 };
+        *link = (PeerLink){
+                .path = path, .cluster = cluster, .handler = handler, .userdata = userdata, .fd = -1
+        };
         STAILQ_INIT(&link->waiting);
         int r = random_bytes(&link->incarnation, sizeof(link->incarnation));
         if (r < 0)
@@ -223,8 +210,8 @@ void peer_link_begin(PeerLink *link, const MessageHeader *head, PeerMessage *ret
         MessageHeader h = *head;
 
         link->last_usec = now > link->last_usec ? now : link->last_usec + 1;
-        h.from = link->me;
-        h.boot = link->boot;
+        h.from = link->cluster->me;
+        h.boot = link->cluster->boot;
         h.incarnation = link->incarnation;
         h.clock_usec = link->last_usec;
         message_begin(ret, &h);
