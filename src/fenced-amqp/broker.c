@@ -62,9 +62,11 @@ static int set_close_error(char *why, const char *what, const amqp_method_t *m) 
         if (!is_channel && m->id != AMQP_CONNECTION_CLOSE_METHOD)
                 return set_error(why, ENOTCONN, what, "", 0);
         const amqp_bytes_t *text = is_channel ? &channel->reply_text : &connection->reply_text;
-        return set_error(why,
-                is_channel && channel->reply_code == AMQP_RESOURCE_LOCKED ? EADDRINUSE : ENOTCONN, what,
-                text->bytes, text->len);
+        int code = is_channel ? channel->reply_code : 0;
+        int error = code == AMQP_RESOURCE_LOCKED  ? EADDRINUSE
+                    : code == AMQP_ACCESS_REFUSED ? EPERM
+                                                  : ENOTCONN;
+        return set_error(why, error, what, text->bytes, text->len);
 }
 
 static int check(char *why, const char *what, amqp_rpc_reply_t r) {
@@ -91,7 +93,12 @@ static int open_socket(Broker *b, const Settings *settings, struct amqp_connecti
         if (r != AMQP_STATUS_OK)
                 return set_status_error(why, AMQP_CERTIFICATE, r);
         r = amqp_socket_open_noblock(s, at->host, at->port, &io_timeout);
-        return r == AMQP_STATUS_OK ? 0 : set_status_error(why, "the broker cannot be reached", r);
+        if (r == AMQP_STATUS_OK)
+                return 0;
+        (void) set_status_error(why, "the broker cannot be reached", r);
+        return r == AMQP_STATUS_SSL_PEER_VERIFY_FAILED || r == AMQP_STATUS_SSL_HOSTNAME_VERIFY_FAILED
+                       ? -EKEYREJECTED
+                       : -EHOSTUNREACH;
 }
 
 static int log_in(Broker *b, const Settings *settings, const struct amqp_connection_info *at, char *why) {
@@ -102,7 +109,7 @@ static int log_in(Broker *b, const Settings *settings, const struct amqp_connect
                         : amqp_login(b->connection, at->vhost, 0, FRAME_MAX, HEARTBEAT_SEC,
                                   AMQP_SASL_METHOD_EXTERNAL, settings->name /* ignored */);
 
-        return check(why, "the broker refused the login", r);
+        return check(why, "the broker refused the login", r) < 0 ? -EACCES : 0;
 }
 
 static amqp_bytes_t text(const char *s) {

@@ -25,7 +25,8 @@ typedef struct BrokerEvent {
 enum { BROKER_WHY_SIZE = 200 };
 
 /* Blocks for a few seconds at most. Errors are described in `why`. -EADDRINUSE: another host uses our name, or the
- * broker has not yet noticed that our previous connection was lost. */
+ * broker has not yet noticed that our previous connection was lost. -EHOSTUNREACH: no connection. -EKEYREJECTED: its
+ * certificate. -EACCES: the login. -EPERM: the permissions of the user. */
 int broker_connect(const Settings *settings, Broker **ret, char why[static BROKER_WHY_SIZE]);
 /* Flushes pending messages if the broker still responds. */
 Broker *broker_free(Broker *b);

@@ -16,6 +16,7 @@
 #include <stdio.h>
 #include <sys/prctl.h>
 #include <sys/random.h>
+#include <systemd/sd-daemon.h>
 
 /* Reconnect back-off. It is randomized, because all hosts lose the broker at the same moment. */
 enum { BACKOFF_MIN_MSEC = 500, BACKOFF_MAX_MSEC = 4000 };
@@ -179,6 +180,7 @@ static int connect_broker(Relay *relay) {
         char why[BROKER_WHY_SIZE] = "";
 
         int r = broker_connect(&relay->settings, &relay->broker, why);
+        (void) sd_notifyf(false, "ERRNO=%d", -r); /* fence-virtctl status chooses the cure by it */
         increase_backoff(relay);
         relay->established = false;
         if (r >= 0)

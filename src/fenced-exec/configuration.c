@@ -235,6 +235,8 @@ static void warn_of_missing_keys(const Policy *p, const Keyring *k, const char *
         const char *key, *group;
         char names[256];
 
+        if (getenv(DOCTOR_VARIABLE))
+                return;
         for (size_t i = 0; policy_next_key(p, &i, &key, &group);)
                 if (!keyring_has(k, key) && !is_unreadable_legacy_key(key, credentials))
                         log_warning("groups.d/%s.conf names key:%s, but there is no such key. There are: %s",

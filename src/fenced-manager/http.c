@@ -121,11 +121,13 @@ static int transfer(Http *h, const HttpCall *call) {
         }
 }
 
-/* True for errors that occur before any part of the request is sent. */
-static bool was_not_sent(CURLcode code) {
-        return code == CURLE_COULDNT_RESOLVE_HOST || code == CURLE_COULDNT_CONNECT ||
-               code == CURLE_SSL_CONNECT_ERROR || code == CURLE_PEER_FAILED_VERIFICATION ||
-               code == CURLE_SSL_CACERT_BADFILE;
+static int errno_of(CURLcode code) {
+        if (code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_CACERT_BADFILE)
+                return -EKEYREJECTED;
+        if (code == CURLE_COULDNT_RESOLVE_HOST || code == CURLE_COULDNT_CONNECT ||
+                code == CURLE_SSL_CONNECT_ERROR)
+                return -EHOSTUNREACH;
+        return -EIO;
 }
 
 static int finish_transfer(Http *h, HttpResponse *ret) {
@@ -139,7 +141,7 @@ static int finish_transfer(Http *h, HttpResponse *ret) {
         if (h->too_large)
                 (void) snprintf(h->error, sizeof(h->error), "response has more than %zu bytes", h->size_max);
         if (code != CURLE_OK)
-                return was_not_sent(code) ? -EHOSTUNREACH : -EIO;
+                return errno_of(code);
         h->body[h->size] = '\0';
         (void) curl_easy_getinfo(h->easy, CURLINFO_RESPONSE_CODE, &response.status);
         *ret = response;

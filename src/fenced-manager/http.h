@@ -33,7 +33,7 @@ Http *http_free(Http *h);
 DEFINE_CLEANUP(Http *, http_free)
 
 /* Returns 0 for any HTTP status, or -ECANCELED if `watch` became readable. http_error() describes the other errors:
- * -EHOSTUNREACH if the request was never sent, -EIO if the server may have received it. */
+ * -EHOSTUNREACH or -EKEYREJECTED (the certificate) if the request was never sent, -EIO if the server may have received it. */
 int http_call(Http *h, const HttpCall *call, HttpResponse *ret);
 const char *http_error(const Http *h);
 

@@ -35,8 +35,8 @@ static void check_rejection(Doctor *d, const char *match, const char *key) {
                               doctor_find_member(d, record.target);
         if (!is_recent || !is_of_interest || is_resolved(d, &record))
                 return;
-        const KnownMessage *known = known_message_find("request", record.reason);
-        if (!known && streq(record.result, "cancelled")) /* with multicast, each host but one cancels */
+        if (!record.cause[0] &&
+                streq(record.result, "cancelled")) /* with multicast, each host but one cancels */
                 return;
 
         _cleanup_free_ char *request = text_format("%s%s%s%s%s",
@@ -45,8 +45,8 @@ static void check_rejection(Doctor *d, const char *match, const char *key) {
         history_format_ago(record.usec, ago);
         Problem *p = problem_add(
                 &d->checks, key, record.source, "request", request, "ago", ago, "reason", record.reason);
-        if (known)
-                problem_amend(p, "any/known-message", "cure", known->cure);
+        _cleanup_free_ char *cause = text_format("any/%s", record.cause);
+        problem_amend(p, cause);
 }
 
 static void check_heard(Doctor *d, const HealthMember *member, const MemberHistory *history) {

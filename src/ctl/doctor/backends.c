@@ -23,10 +23,13 @@ static void choose_daemon(const Doctor *d, const DaemonUri *uri, char ret[static
                 (void) snprintf(ret, UNIT_SIZE, "libvirtd");
 }
 
-static void amend_with_daemon(const Doctor *d, Problem *p, const DaemonUri *uri) {
+void doctor_amend_unreachable(const Doctor *d, Problem *p) {
         char daemon[UNIT_SIZE];
+        DaemonUri uri;
 
-        choose_daemon(d, uri, daemon);
+        if (!daemon_uri_parse(p->subject, &uri))
+                return;
+        choose_daemon(d, &uri, daemon);
         _cleanup_free_ char *service_name = text_format("%s.service", daemon),
                             *socket_name = text_format("%s.socket", daemon),
                             *read_only_name = text_format("%s-ro.socket", daemon);
@@ -43,18 +46,6 @@ static void amend_with_daemon(const Doctor *d, Problem *p, const DaemonUri *uri)
                 service.active ? service_name : NULL, "stopped_socket",
                 socket.active ? read_only_name : socket_name,
                 socket.enabled ? "enabled_socket" : "disabled_socket", socket_name);
-}
-
-void doctor_amend_unreachable(const Doctor *d, Problem *p) {
-        const char *backend = health_backend_is_engine(&d->health) ? "ovirt" : d->health.backend;
-        const KnownMessage *known =
-                streq(p->id, "backend-timeout") ? NULL : known_message_find(backend, p->summary);
-        DaemonUri uri;
-
-        if (!streq(p->id, "peer-unreachable") && daemon_uri_parse(p->subject, &uri))
-                amend_with_daemon(d, p, &uri);
-        if (known)
-                problem_amend(p, "any/known-message", "cure", known->cure);
 }
 
 /* The executor starts these itself, so they are down only if they are masked or fail. */

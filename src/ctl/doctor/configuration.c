@@ -3,6 +3,7 @@
 /* Explains why the executor rejects or ignores files in CONFDIR, and finds the names that were probably meant in them. */
 
 #include "basic/file-io.h"
+#include "conf/secret-file.h"
 #include "conf/suggestion.h"
 #include "doctor/doctor.h"
 #include "util/command.h"
@@ -99,7 +100,7 @@ static bool is_unreadable_certificate(const char *path) {
 /* The message is "PATH: TEXT" or "PATH:LINE: TEXT". */
 static void report_error(Doctor *d, const char *message) {
         _cleanup_free_ char *path = must(strndup(message, *message == '/' ? strcspn(message, ":") : 0));
-        bool is_ca_file = known_message_find("ca-file", message) && is_unreadable_certificate(path);
+        bool is_ca_file = is_unreadable_certificate(path);
 
         problem_add(&d->checks, is_ca_file ? "configuration-invalid/ca-file" : "configuration-invalid", path,
                 "error", message, "service",
@@ -139,6 +140,7 @@ void doctor_check_configuration(Doctor *d) {
         _cleanup_free_ char *messages = NULL;
         size_t first = d->checks.n;
 
+        (void) setenv(DOCTOR_VARIABLE, "1", true);
         int r = command_capture(COMMAND(LIBEXECDIR "/fenced-exec", "--check"), &messages);
         if (r < 0) {
                 problem_add(&d->checks, "configuration-invalid/unchecked", "", "error", strerror(-r));
@@ -147,7 +149,7 @@ void doctor_check_configuration(Doctor *d) {
         if (r == 0) {
                 problem_add(&d->checks, "configuration", "");
                 for (char *rest = messages, *line; (line = strsep(&rest, "\n"));)
-                        if (*line && !known_message_find("has-own-problem", line))
+                        if (*line)
                                 problem_add(&d->checks, "configuration-warning", "", "warning", line);
                 find_misnamed_groups(d);
                 return;

@@ -41,8 +41,7 @@ void doctor_add_health_problems(Doctor *d) {
                         doctor_amend_absent_member(d, p);
                 else if (streq(p->id, "key-missing"))
                         doctor_amend_missing_key(d, p);
-                else if (streq(p->id, "backend-unreachable") || streq(p->id, "backend-timeout") ||
-                         streq(p->id, "peer-unreachable"))
+                else if (streq(p->id, "backend-unreachable") || streq(p->id, "backend-timeout"))
                         doctor_amend_unreachable(d, p);
                 /* It does not keep the members of a group from fencing each other, so test goes on. */
                 else if (streq(p->id, "power-device-disabled") && !d->group)

@@ -180,6 +180,16 @@ UnitState health_unit_state(const Health *h, const char *unit) {
         return state;
 }
 
+int health_service_errno(const Health *h, const char *unit) {
+        _cleanup_free_ char *path = unit_path(h, unit);
+        int32_t error = 0;
+
+        if (path)
+                (void) sd_bus_get_property_trivial(h->bus, SYSTEMD_NAME, path, SYSTEMD_NAME ".Service",
+                        "StatusErrno", NULL, 'i', &error);
+        return error;
+}
+
 bool health_socket_address(const Health *h, const char *unit, ListenAddress *ret) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
         _cleanup_free_ char *path = unit_path(h, unit);

@@ -44,9 +44,26 @@ void health_add_listener_problem(Health *h) {
                 problem_add(&h->problems, "no-listener/unknown", "");
 }
 
+/* fenced-amqp tells systemd why it has no connection. */
+static const char *broker_variant(const Health *h) {
+        switch (health_service_errno(h, "fence-virt-amqp.service")) {
+        case EACCES:
+                return "broker-login";
+        case EKEYREJECTED:
+                return "broker-certificate";
+        case EHOSTUNREACH:
+                return "broker-connection";
+        case EPERM:
+                return "broker-permission";
+        default:
+                return "";
+        }
+}
+
 /* If the table has no such variant, the row of the ID applies. */
 static const char *finding_variant(const Health *h, const Finding *finding) {
-        if (streq(finding->id, "groups-differ"))
+        if (streq(finding->id, "groups-differ") ||
+                (streq(finding->id, "backend-unreachable") && finding->hint[0]))
                 return finding->hint;
         if (streq(finding->id, "hook-inactive"))
                 return finding->detail;
@@ -55,8 +72,10 @@ static const char *finding_variant(const Health *h, const Finding *finding) {
         if (streq(finding->id, "backend-unreachable"))
                 return health_backend_is_engine(h) ? "ovirt" : h->backend;
         if (streq(finding->id, "backend-read-only") && strstr(finding->subject, ":///") &&
-                known_message_find("change-socket", finding->detail))
+                !health_unit_state(h, "fence-virt-change.socket").active)
                 return "socket";
+        if (streq(finding->id, "peer-unreachable") && streq(h->backend, "amqp"))
+                return broker_variant(h);
         return "";
 }
 

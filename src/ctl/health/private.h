@@ -50,6 +50,8 @@ void bus_reply_done(BusReply *r);
 int health_query(HealthStorage *s, uint64_t timeout_usec);
 /* Iterates over the active sockets of fence-virt. Start with *started = false; returns NULL at the end. */
 const char *health_next_socket(HealthStorage *s, bool *started);
+/* The last ERRNO= that a service has sent to systemd, or 0. */
+int health_service_errno(const Health *h, const char *unit);
 
 /* findings.c */
 

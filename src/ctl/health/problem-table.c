@@ -98,6 +98,14 @@ static const ProblemType types[] = {
                 "start or restart libvirt's daemon; fence-virtctl doctor names the unit" },
         { "backend-unreachable/ovirt", FAIL,
                 .cure = "check the engine, and its address and account in " MANAGER_CONF },
+        { "backend-unreachable/engine-login", FAIL,
+                .cure = "correct User= and Password= in " MANAGER_CONF ", then run " RELOAD_TEXT },
+        { "backend-unreachable/engine-certificate", FAIL,
+                .cure = "set CaFile= in " MANAGER_CONF
+                        " to the CA of the engine, and use the name of its certificate in Url=. Then run " RELOAD_TEXT },
+        { "backend-unreachable/engine-connection", FAIL,
+                .cure = "start the engine. If it runs, check Url= in " MANAGER_CONF
+                        ", name resolution and the firewall" },
         { "backend-unreachable/delegate", FAIL,
                 .cure = "check the platform, and the agent's options in " DELEGATE_CONF },
         { "backend-timeout", FAIL, "{subject} did not answer in time",
@@ -110,6 +118,17 @@ static const ProblemType types[] = {
         { "peer-unreachable", FAIL, "{subject}: {detail}",
                 "no domain that may run on {subject} can be confirmed off until that host answers or is down",
                 "{hint}" },
+        { "peer-unreachable/broker-login", FAIL,
+                .cure = "correct User=, Password= or the virtual host of Url= in " AMQP_CONF
+                        ", then restart fence-virt-amqp" },
+        { "peer-unreachable/broker-certificate", FAIL,
+                .cure = "set CaFile= in " AMQP_CONF
+                        " to the CA of the broker, and use the name of its certificate in Url=. Then restart fence-virt-amqp" },
+        { "peer-unreachable/broker-connection", FAIL,
+                .cure = "start the broker. If it runs, check Url= and CaFile= in " AMQP_CONF
+                        ", and the firewall of its host" },
+        { "peer-unreachable/broker-permission", FAIL,
+                .cure = "give the user its permissions on the broker, as in fenced-amqp(8)" },
         { "peer-down", WARN, "{subject} is down, and its guests count as off", "{detail}",
                 "start the host again; it rejoins by itself" },
         { "peer-warning", WARN, "a failure of {subject} may need a manual confirmation", "{detail}",
@@ -235,7 +254,6 @@ static const ProblemType types[] = {
                 .cure = "start the sockets of {daemon}. Running domains are not affected",
                 .commands = UNMASK_LIBVIRT
                 "systemctl stop {running_service}\nsystemctl start {enabled_socket} {read_only_socket}\nsystemctl enable --now {disabled_socket} {read_only_socket}" },
-        { "any/known-message", FAIL, .cure = "{cure}" },
         { "tpm-not-persistent", WARN, "{subject} will lose the contents of its TPM when it is fenced",
                 "libvirt deletes the state of an emulated TPM when a transient domain stops",
                 "make the domain persistent: save the output of virsh dumpxml --migratable --security-info, and pass it to virsh define. To keep it transient, add persistent_state='yes' to the TPM's <backend> as well, shut it down, undefine it with --keep-tpm --keep-nvram, and create it from that file" },
@@ -334,6 +352,18 @@ static const ProblemType types[] = {
         { "request-refused", WARN, "a request from {request} was refused {ago}", "{reason}",
                 "fence-virtctl explain shows the rule that applies, and journalctl -t fence-virt all records" },
         { "request-refused/cancelled", WARN, "a request from {request} was not completed {ago}" },
+        /* By FENCE_CAUSE= */
+        { "any/unknown-key", WARN,
+                .cure = "copy the key to /etc/cluster/fence_xvm.key in that guest again. fence-virtctl key list shows this host's keys" },
+        { "any/different-key", WARN,
+                .cure = "use the same key and the same -C hash in the guest as on this host" },
+        { "any/no-challenge", WARN, .cure = "open 1229/tcp in the firewall of the guest" },
+        { "any/not-local", WARN,
+                .cure = "use a channel or TCP, or see LocalGuestsOnly= in fence-virt.conf(5)" },
+        { "any/weak-hash", WARN,
+                .cure = "upgrade the agent in the guest, or see MinimumHash= in fence-virt.conf(5)" },
+        { "any/no-group", WARN,
+                .cure = "if the cluster names the wrong domain, correct pcmk_host_map of its fence device. Otherwise put the guest or its key into one group with the domain, using fence-virtctl add" },
         { "never-heard", WARN, "no request from {subject} is in the journal",
                 "the agent is not installed there, or the cluster has no fence device, or monitors it from another node",
                 "run in {subject}: fence_virt -o monitor" },
@@ -379,65 +409,9 @@ static const ProblemType types[] = {
         { "fence-proven", OK, "{requester} can fence {subject}" },
 };
 
-/* These messages have no ID, because the journal fields and the worker protocol are stable. tools/check.d/structure fails if a fragment
- * is no longer in the source. */
-static const KnownMessage known_messages[] = {
-        /* FENCE_REASON= */
-        { "request", "no key verifies",
-                "copy the key to /etc/cluster/fence_xvm.key in that guest again. fence-virtctl key list shows this host's keys" },
-        { "request", "different key", "use the same key and the same -C hash in the guest as on this host" },
-        { "request", "1229/tcp", "open 1229/tcp in the firewall of the guest" },
-        { "request", "LocalGuestsOnly",
-                "use a channel or TCP, or see LocalGuestsOnly= in fence-virt.conf(5)" },
-        { "request", "MinimumHash",
-                "upgrade the agent in the guest, or see MinimumHash= in fence-virt.conf(5)" },
-        { "request", "requester's groups",
-                "if the cluster names the wrong domain, correct pcmk_host_map of its fence device. Otherwise add the domain with fence-virtctl add" },
-        { "request", "not a source",
-                "if it should fence, add the guest or its key to a group with fence-virtctl add" },
-
-        /* The last error of a backend. The topic is its Backend=. */
-        { "amqp", "refused the login",
-                "correct User=, Password= or the virtual host of Url= in " AMQP_CONF
-                ", then restart fence-virt-amqp" },
-        { "amqp", "verification",
-                "set CaFile= in " AMQP_CONF
-                " to the CA of the broker, and use the name of its certificate in Url=. Then restart fence-virt-amqp" },
-        { "amqp", "broker cannot be reached",
-                "start the broker. If it runs, check Url= and CaFile= in " AMQP_CONF
-                ", and the firewall of its host" },
-        { "amqp", "failed on the broker",
-                "give the user its permissions on the broker, as in fenced-amqp(8)" },
-        { "amqp", "fail authentication",
-                "make " AMQP_KEY " and Hosts= identical on all hosts, and run " RELOAD_TEXT " on each" },
-        { "cluster", "fail authentication",
-                "make /etc/corosync/authkey identical on all hosts, and run systemctl restart fence-virt-exec on each" },
-        { "ovirt", "Login to the engine",
-                "correct User= and Password= in " MANAGER_CONF ", then run " RELOAD_TEXT },
-        { "ovirt", "certificate",
-                "set CaFile= in " MANAGER_CONF
-                " to the CA of the engine, and use the name of its certificate in Url=. Then run " RELOAD_TEXT },
-        { "ovirt", "Cannot query engine",
-                "start the engine. If it runs, check Url= in " MANAGER_CONF
-                ", name resolution and the firewall" },
-        { "change-socket", "fence-virt-change.socket" },
-
-        /* fenced-exec --check */
-        { "ca-file", "CaFile= cannot be opened" },
-        { "has-own-problem", "but there is no such key" },
-        { "has-own-problem", "can access the passwords" },
-};
-
 const ProblemType *problem_type_find(const char *key) {
         for (size_t i = 0; i < ELEMENTSOF(types); i++)
                 if (streq(types[i].key, key))
                         return &types[i];
-        return NULL;
-}
-
-const KnownMessage *known_message_find(const char *topic, const char *text) {
-        for (size_t i = 0; i < ELEMENTSOF(known_messages); i++)
-                if (streq(known_messages[i].topic, topic) && strcasestr(text, known_messages[i].fragment))
-                        return &known_messages[i];
         return NULL;
 }

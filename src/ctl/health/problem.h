@@ -20,14 +20,6 @@ typedef struct ProblemType {
 /* NULL if there is no such row. */
 const ProblemType *problem_type_find(const char *key);
 
-/* A message that reaches us only as text: from the journal, a worker or "fenced-exec --check". */
-typedef struct KnownMessage {
-        const char *topic, *fragment, *cure;
-} KnownMessage;
-
-/* The first row of the topic whose fragment is in the text, or NULL. */
-const KnownMessage *known_message_find(const char *topic, const char *text);
-
 typedef struct Problem {
         Severity severity;
         char *id, *subject, *summary; /* id: the kind of check, part of the JSON schema */

@@ -130,8 +130,8 @@ Session *session_free(Session *session) {
 }
 
 void session_refuse(Session *session, const char *reason) {
-        fence_request_audit(session->guests->dispatcher->audit, &session->request, AUDIT_REFUSED, "refuse",
-                reason, NULL, NULL);
+        fence_request_audit_rejection(session->guests->dispatcher->audit, &session->request, AUDIT_REFUSED,
+                reason, session->is_not_local ? "not-local" : session->handshake.cause);
         session_free(session);
 }
 
@@ -146,8 +146,8 @@ void session_report(Guests *guests, const Origin *origin, const char *reason) {
         };
 
         if (random_bytes(request.id, sizeof(request.id)) >= 0)
-                fence_request_audit(
-                        guests->dispatcher->audit, &request, AUDIT_REFUSED, "refuse", reason, NULL, NULL);
+                fence_request_audit_rejection(
+                        guests->dispatcher->audit, &request, AUDIT_REFUSED, reason, NULL);
 }
 
 static int on_expired(sd_event_source *s, uint64_t usec, void *userdata) {
@@ -267,6 +267,7 @@ static void on_identified(const char *reason, void *userdata) {
         Session *session = userdata;
 
         make_idempotency_key(session);
+        session->is_not_local = reason && session->identify.local_only;
         if (!reason)
                 reason = session->phase == PHASE_COMMITTED ? submit_request(session) : answer_open(session);
         if (reason)
@@ -432,6 +433,7 @@ const char *session_identify(Session *session, sd_bus_message *call) {
         case IDENTIFY_PENDING:
                 return NULL;
         default:
+                session->is_not_local = session->identify.local_only;
                 return reason;
         }
 }
@@ -504,6 +506,7 @@ const char *session_commit(Session *session, int fd, sd_bus_message *call) {
         case IDENTIFY_PENDING:
                 return NULL;
         default:
+                session->is_not_local = session->identify.local_only;
                 return reason;
         }
 }
@@ -582,6 +585,7 @@ void session_abort(Session *session, const char *reason) {
                                      "rate limited; is 1229/tcp open on the guest?)",
                 [HANDSHAKE_PROVED] = "the guest did not answer our challenge (different key or -C hash?)",
         };
+        const char *cause = NULL;
 
         session->hangup = sd_event_source_disable_unref(session->hangup);
         if (session->context && request_has_started(session->context)) {
@@ -594,12 +598,14 @@ void session_abort(Session *session, const char *reason) {
                 reason =
                         "the domain is not running here, and the guest did not wait: another host has answered it, "
                         "or it is gone";
-        else if (!session->keyless && before[session->handshake.state])
+        else if (!session->keyless && before[session->handshake.state]) {
                 reason = before[session->handshake.state];
+                cause = session->handshake.state == HANDSHAKE_OPENED ? "no-challenge" : "different-key";
+        }
         if (session->context)
                 session->context = request_cancel(session->context, reason);
         else if (!was_answered(session))
-                fence_request_audit(session->guests->dispatcher->audit, &session->request, AUDIT_CANCELLED,
-                        NULL, reason, "cancelled", NULL);
+                fence_request_audit_rejection(session->guests->dispatcher->audit, &session->request,
+                        AUDIT_CANCELLED, reason, cause);
         session_free(session);
 }

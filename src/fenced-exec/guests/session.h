@@ -77,6 +77,7 @@ struct Session {
         /* identity and authorization; complete at Commit */
         RequestFormat format;
         bool keyless; /* unsigned: the requester's domain must be identified */
+        bool is_not_local; /* LocalGuestsOnly= refuses it */
         Handshake handshake; /* if keyless, only .request is valid */
         Keyring *keyring; /* as of Open */
         Policy *policy; /* as of Open */

@@ -26,6 +26,7 @@ typedef enum HandshakeState {
 
 typedef struct Handshake {
         HandshakeState state;
+        const char *cause; /* FENCE_CAUSE of a refusal, or NULL */
         Request request; /* valid from OPENED on */
         bool fx2; /* from OPENED on */
         uint8_t packet[WIRE_PACKET_SIZE];

@@ -318,9 +318,10 @@ static void put_backend(HealthReply *h, const SurveyPart *part) {
 
         if (part->state == SURVEY_TIMED_OUT)
                 put_finding(h, "backend-timeout", backend->address, "", "");
+        else if (part->error[0] && backend->type->is_peer)
+                put_finding(h, "peer-unreachable", backend->address, part->error, backend->remedy);
         else if (part->error[0])
-                put_finding(h, backend->type->is_peer ? "peer-unreachable" : "backend-unreachable",
-                        backend->address, part->error, backend->remedy);
+                put_finding(h, "backend-unreachable", backend->address, part->error, part->cause);
         if (part->read_only[0])
                 put_finding(h, "backend-read-only", backend->address, part->read_only, "");
         if (!backend->type->is_peer || !*h->executor->hosts ||

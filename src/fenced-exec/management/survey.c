@@ -93,9 +93,10 @@ static void take_result(SurveyPart *part, const WorkerEvent *result, const Worke
                 take_probe(part, result);
         else if (part->phase == PHASE_SHARED && ok)
                 take_shared(part, records, result->n_records);
-        else if (part->phase != PHASE_SHARED && !ok)
+        else if (part->phase != PHASE_SHARED && !ok) {
                 set_error(part, result->message);
-        else if (part->phase == PHASE_LIST && take_list(part, records, result->n_records) < 0)
+                COPY_STRING(part->cause, result->proof);
+        } else if (part->phase == PHASE_LIST && take_list(part, records, result->n_records) < 0)
                 set_error(part, "out of memory");
         else if (part->phase == PHASE_LIST) {
                 part->state = SURVEY_LISTED;

@@ -37,6 +37,7 @@ typedef struct SurveyPart {
         Backend *backend;
         SurveyState state;
         char error[WORKER_MESSAGE_SIZE]; /* with SURVEY_LISTED: why the PING failed, or "" */
+        char cause[32]; /* the ID of that error, if the worker has one */
         char read_only[WORKER_MESSAGE_SIZE]; /* why it could not stop a domain, or "" */
         bool knows_shared;
         SurveyDomain *domains; /* sorted by name */

@@ -431,7 +431,7 @@ static void on_resolved(const QueryResult *result, void *userdata) {
                 inventory_find(&request->dispatcher->inventory, request->fence.target, &known))
                 found.cached = &known;
         if (!authorized && !is_allowed(request, &found, &reason)) {
-                request_deny_delayed(request, reason.text);
+                request_deny_delayed(request, &reason);
                 return;
         }
         if (result->domain) {
@@ -533,7 +533,7 @@ static int request_start(RequestContext *request) {
         }
         if (policy_check_requester(request->initial_policy, requester, action, &reason) != VERDICT_ALLOW ||
                 policy_check_requester(current_policy, requester, action, &reason) != VERDICT_ALLOW) {
-                request_record_denial(request, reason.text);
+                request_record_denial(request, &reason);
                 return request_reply_at(request, REPLY_DENIED, request->start_usec);
         }
         /* fence_virtd replies with failure. Agents send this first to synchronize a serial line. It is not recorded, so

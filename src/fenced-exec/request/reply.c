@@ -55,14 +55,15 @@ void request_record(const RequestContext *request, AuditKind kind, const char *d
                 request->dispatcher->audit, &request->fence, kind, decision, reason, result, proof);
 }
 
-void request_record_denial(const RequestContext *request, const char *reason) {
+void request_record_denial(const RequestContext *request, const Reason *reason) {
         static const char outdated[] =
                 ". But the files have changed since they were loaded; run systemctl reload fence-virt-exec";
         char text[sizeof((Reason){}.text) + 128];
 
-        (void) snprintf(
-                text, sizeof(text), "%s%s", reason, request->dispatcher->rules.outdated ? outdated : "");
-        request_record(request, AUDIT_DENIED, "deny", text, "denied", NULL);
+        (void) snprintf(text, sizeof(text), "%s%s", reason->text,
+                request->dispatcher->rules.outdated ? outdated : "");
+        fence_request_audit_rejection(request->dispatcher->audit, &request->fence, AUDIT_DENIED, text,
+                reason->by_never || reason->group[0] ? NULL : "no-group");
 }
 
 RequestContext *request_cancel(RequestContext *request, const char *reason) {
@@ -187,7 +188,7 @@ void request_fail_unreachable(RequestContext *request, const QueryResult *result
         request_fail(request, reason, request->decision.killed ? "failed" : "unreachable");
 }
 
-void request_deny_delayed(RequestContext *request, const char *reason) {
+void request_deny_delayed(RequestContext *request, const Reason *reason) {
         uint64_t passed = event_now(request->dispatcher->event) - request->start_usec;
         uint64_t delay = (passed / REQUEST_GRID_USEC + 1) * REQUEST_GRID_USEC;
 

@@ -36,7 +36,7 @@ DEFINE_CLEANUP(RequestContext *, request_free)
 
 void request_record(const RequestContext *request, AuditKind kind, const char *decision, const char *reason,
         const char *result, const char *proof);
-void request_record_denial(const RequestContext *request, const char *reason);
+void request_record_denial(const RequestContext *request, const Reason *reason);
 
 /* Each of these finishes and frees the request. */
 void request_reply(RequestContext *request, Reply reply);
@@ -52,7 +52,7 @@ void request_fail_unreachable(RequestContext *request, const QueryResult *result
 /* Replies at usec (CLOCK_MONOTONIC). Returns a negative errno if that cannot be scheduled. */
 int request_reply_at(RequestContext *request, Reply reply, uint64_t usec);
 /* Writes the audit record, and replies at the next multiple of REQUEST_GRID_USEC. */
-void request_deny_delayed(RequestContext *request, const char *reason);
+void request_deny_delayed(RequestContext *request, const Reason *reason);
 
 /* The QueryDone callbacks of the LIST of a list request, and of the PING of a monitor request. userdata: the RequestContext. */
 void request_reply_list(const QueryResult *result, void *userdata);

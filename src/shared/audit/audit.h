@@ -42,6 +42,7 @@ typedef struct AuditRecord {
         const char *target_uuid;
         const char *decision; /* FENCE_DECISION: allow, deny, refuse */
         const char *reason; /* FENCE_REASON: one sentence */
+        const char *cause; /* FENCE_CAUSE: the ID of a reason that has a known cure */
         const char *result; /* FENCE_RESULT: off-proven, already-off, on, status-on, failed, ... */
         const char *backend; /* FENCE_BACKEND: libvirt */
         const char *proof; /* FENCE_PROOF: pidfd, state */

@@ -6,10 +6,8 @@ const char *requester_uuid(const Requester *r) {
         return r->likely_uuid[0] ? r->likely_uuid : r->uuid;
 }
 
-void fence_request_audit(Audit *audit, const FenceRequest *request, AuditKind kind, const char *decision,
-        const char *reason, const char *result, const char *proof) {
+static AuditRecord record_of(const FenceRequest *request, AuditKind kind, const char *reason) {
         const Requester *requester = &request->requester;
-        uint64_t now = now_boottime();
         AuditRecord record = {
                 .kind = kind,
                 .listener = requester->transport,
@@ -23,17 +21,34 @@ void fence_request_audit(Audit *audit, const FenceRequest *request, AuditKind ki
                 .action = action_to_string((Action) request->action),
                 .target = request->name[0] ? request->name : request->target,
                 .target_uuid = request->uuid,
-                .decision = decision,
                 .reason = reason,
-                .result = result,
                 .backend = request->backend,
-                .proof = proof,
                 .unproven = kind == AUDIT_CANCELLED && request->deadline_usec == 0,
-                .duration_usec = now - request->received_usec,
+                .duration_usec = now_boottime() - request->received_usec,
         };
 
         memcpy(record.request_id, request->id, sizeof(record.request_id));
-        audit_write(audit, &record, now);
+        return record;
+}
+
+void fence_request_audit(Audit *audit, const FenceRequest *request, AuditKind kind, const char *decision,
+        const char *reason, const char *result, const char *proof) {
+        AuditRecord record = record_of(request, kind, reason);
+
+        record.decision = decision;
+        record.result = result;
+        record.proof = proof;
+        audit_write(audit, &record, now_boottime());
+}
+
+void fence_request_audit_rejection(
+        Audit *audit, const FenceRequest *request, AuditKind kind, const char *reason, const char *cause) {
+        AuditRecord record = record_of(request, kind, reason);
+
+        record.decision = kind == AUDIT_DENIED ? "deny" : kind == AUDIT_REFUSED ? "refuse" : NULL;
+        record.result = kind == AUDIT_DENIED ? "denied" : kind == AUDIT_CANCELLED ? "cancelled" : NULL;
+        record.cause = cause;
+        audit_write(audit, &record, now_boottime());
 }
 
 bool fence_request_repeats(const FenceRequest *request, const uint8_t key[static 16], uint64_t dead_usec) {

@@ -108,7 +108,8 @@ int secret_file_check(const SecretFile *f, const char *directory, void *scratch)
 
         (void) prctl(PR_SET_DUMPABLE, 0);
         (void) snprintf(path, sizeof(path), "%s/%s", directory, f->name);
-        if (stat(path, &st) >= 0 && S_ISREG(st.st_mode) && (st.st_mode & (S_IRWXG | S_IRWXO)))
+        if (!getenv(DOCTOR_VARIABLE) && stat(path, &st) >= 0 && S_ISREG(st.st_mode) &&
+                (st.st_mode & (S_IRWXG | S_IRWXO)))
                 log_warning("%s: users other than root can access the passwords in it; run: chmod 0600 %s",
                         path, path);
         int r = f->read(&(SecretSource){ directory, path, path, true }, scratch, &e);

@@ -8,6 +8,9 @@
 
 #include "conf/conf.h"
 
+/* With this in its environment, "fenced-exec --check" omits the warnings that doctor has problems for. */
+#define DOCTOR_VARIABLE "FENCE_VIRT_DOCTOR"
+
 /* A password or token. Never log it, and wipe it after use. */
 typedef struct Secret {
         char text[4096]; /* "": unset. Keycloak tokens are long */
