@@ -395,6 +395,48 @@ bool auth_key_equal(const AuthKey *a, const AuthKey *b) {
         return auth_key_same_bytes(a, b) && a->fx2_only == b->fx2_only;
 }
 
+/* The limits are so low that a random key practically never fails. */
+static bool looks_random(const AuthKey *k) {
+        size_t n_values = 0, n_binary = 0;
+
+        for (size_t i = 0; i < k->size; i++)
+                n_values += !memchr(k->bytes, k->bytes[i], i);
+        for (size_t i = 0; i < k->size;) {
+                size_t n = utf8_char_length(k->bytes + i, k->size - i);
+
+                n_binary += n == 0;
+                i += n ?: 1;
+        }
+        return k->size >= AUTH_KEY_RECOMMENDED && n_values >= 20 && n_binary >= 2;
+}
+
+static void key_digest(const AuthKey *k, uint8_t ret[static 64]) {
+        const char *label = k->fx2_only ? "fingerprint of an FX2-only key" : "fingerprint of a raw key";
+
+        auth_hmac_sha512(label, strlen(label), k->bytes, k->size, ret);
+}
+
+bool auth_key_fingerprint(const AuthKey *k, uint8_t ret[static AUTH_FINGERPRINT_SIZE]) {
+        uint8_t digest[64];
+
+        if (!looks_random(k))
+                return false;
+        key_digest(k, digest);
+        memcpy(ret, digest, AUTH_FINGERPRINT_SIZE);
+        return true;
+}
+
+/* The digest is the MAC's key, so that the result is never a part of the MAC of a peer message. */
+void auth_key_peer_fingerprint(
+        const AuthKey *k, const AuthKey *hosts_key, uint8_t ret[static AUTH_FINGERPRINT_SIZE]) {
+        uint8_t digest[64], mac[64];
+
+        key_digest(k, digest);
+        auth_hmac_sha512(digest, sizeof(digest), hosts_key->bytes, hosts_key->size, mac);
+        memcpy(ret, mac, AUTH_FINGERPRINT_SIZE);
+        OPENSSL_cleanse(digest, sizeof(digest));
+}
+
 static int key_load(int fd, mode_t forbidden, bool lazy, AuthKey **ret, unsigned *ret_warnings) {
         uint8_t buffer[AUTH_KEY_MAX + 1];
         struct stat st;

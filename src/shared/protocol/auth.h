@@ -14,6 +14,7 @@ enum {
         AUTH_KEY_MIN = 16,
         AUTH_KEY_RECOMMENDED = 32,
         AUTH_KEY_MAX = 4096,
+        AUTH_FINGERPRINT_SIZE = 8,
 };
 
 /* The first line of an FX2-only key file. Such a key is never used for a v1 MAC. */
@@ -57,6 +58,14 @@ bool auth_key_equal(const AuthKey *a, const AuthKey *b);
 
 /* Compares the bytes alone. A key that is for FX2 only must not have the bytes of a v1 key. */
 bool auth_key_same_bytes(const AuthKey *a, const AuthKey *b);
+
+/* Fingerprints are the same for keys that are auth_key_equal(). Any function of a key alone lets its reader test guesses, so
+ * this one is only for keys that look random: at least 32 varied bytes that are not text. False for all others. */
+bool auth_key_fingerprint(const AuthKey *k, uint8_t ret[static AUTH_FINGERPRINT_SIZE]);
+
+/* A fingerprint of any key, for comparing it with a peer's. It is useless without the key that the hosts share. */
+void auth_key_peer_fingerprint(
+        const AuthKey *k, const AuthKey *hosts_key, uint8_t ret[static AUTH_FINGERPRINT_SIZE]);
 
 /* Returns a static string with the remedy for an error of auth_key_load_fd(), or of opening the file. */
 const char *auth_key_error_hint(int error);

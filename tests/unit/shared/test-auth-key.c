@@ -361,3 +361,52 @@ Test(auth_key, the_same_bytes_as_two_kinds_of_key_are_two_keys) {
         cr_expect(auth_key_same_bytes(raw, only));
         cr_expect(!auth_key_equal(raw, only));
 }
+
+static AuthKey *key_of(const void *bytes, size_t size) {
+        AuthKey *k = NULL;
+
+        cr_assert_eq(auth_key_new(bytes, size, &k, NULL), 0);
+        return k;
+}
+
+static AuthKey *varied_key(size_t size) {
+        uint8_t bytes[64];
+
+        for (size_t i = 0; i < size; i++)
+                bytes[i] = (uint8_t) (i * 37 + 11);
+        return key_of(bytes, size);
+}
+
+/* Peers of different versions compare them. The values are from Python's hmac. */
+Test(auth_key, fingerprints_never_change) {
+        _cleanup_(auth_key_freep) AuthKey *k = varied_key(64), *hosts = varied_key(32);
+        uint8_t fingerprint[AUTH_FINGERPRINT_SIZE];
+
+        cr_assert(auth_key_fingerprint(k, fingerprint));
+        cr_expect_arr_eq(fingerprint, "\xec\x88\x1a\xff\xdc\xf0\x26\xc0", sizeof(fingerprint));
+        auth_key_peer_fingerprint(k, hosts, fingerprint);
+        cr_expect_arr_eq(fingerprint, "\xf7\xd4\xd0\x0f\x7c\xe5\x9f\xbf", sizeof(fingerprint));
+}
+
+Test(auth_key, a_guessable_key_has_a_fingerprint_for_peers_only) {
+        static const char *const keys[] = {
+                "my cluster secret\n",
+                "The quick brown fox jumps over the lazy dog, 0123456789 times\n",
+                "Съешь же ещё этих мягких французских булок, да выпей чаю\n",
+                "\xff\xfe\xff\xfe\xff\xfe\xff\xfe\xff\xfe\xff\xfe\xff\xfe\xff\xfe\xff\xfe\xff\xfe\xff\xfe\xff\xfe"
+                "\xff\xfe\xff\xfe\xff\xfe\xff\xfe",
+                "\xf1\xf2\xf3\xf4 short and varied: 0123456",
+                AUTH_KEY_FX2 "\nVGhlIHF1aWNrIGJyb3duIGZveCBqdW1wcyBvdmVyIHRoZSBsYXp5IGRvZw==\n",
+        };
+        _cleanup_(auth_key_freep) AuthKey *hosts = varied_key(32), *other_hosts = varied_key(33);
+        uint8_t ours[AUTH_FINGERPRINT_SIZE], theirs[AUTH_FINGERPRINT_SIZE];
+
+        for (size_t i = 0; i < ELEMENTSOF(keys); i++) {
+                _cleanup_(auth_key_freep) AuthKey *k = key_of(keys[i], strlen(keys[i]));
+
+                cr_expect_not(auth_key_fingerprint(k, ours), "key %zu", i);
+                auth_key_peer_fingerprint(k, hosts, ours);
+                auth_key_peer_fingerprint(k, other_hosts, theirs);
+                cr_expect_arr_neq(ours, theirs, sizeof(ours), "key %zu", i);
+        }
+}
