@@ -4,7 +4,13 @@
 #include "basic/log.h"
 #include "basic/utf8.h"
 
+#include <locale.h>
 #include <stdio.h>
+#include <sys/ioctl.h>
+#include <wchar.h>
+
+/* With less room, the terminal's own wrapping is easier to read. */
+enum { WRAP_COLUMNS_MIN = 20 };
 
 void *must(void *p) {
         if (!p) {
@@ -72,11 +78,86 @@ char *shell_command(const char *const argv[]) {
         return must(line);
 }
 
-_printf_(1, 0) static void print_line(const char *format, va_list arguments) {
+/* length: of utf8_char_length(), and not 0. */
+static unsigned decode_character(const uint8_t *p, size_t length) {
+        unsigned c = length == 1 ? p[0] : p[0] & (0x7fU >> length);
+
+        for (size_t i = 1; i < length; i++)
+                c = c << 6 | (p[i] & 0x3fU);
+        return c;
+}
+
+/* The output is UTF-8 whatever the user's locale is, and wcwidth() knows only the characters of the current one. */
+static size_t character_width(unsigned c) {
+        locale_t utf8 = c < 0x80 ? NULL : newlocale(LC_CTYPE_MASK, "C.UTF-8", NULL);
+
+        if (!utf8)
+                return 1;
+        locale_t before = uselocale(utf8);
+        int width = wcwidth((wchar_t) c);
+        (void) uselocale(before);
+        freelocale(utf8);
+        return width < 0 ? 1 : (size_t) width;
+}
+
+static size_t span_width(const char *text, size_t n) {
+        const uint8_t *p = (const uint8_t *) text;
+        size_t width = 0;
+
+        for (size_t i = 0; i < n;) {
+                size_t length = utf8_char_length(p + i, n - i);
+
+                width += length > 0 ? character_width(decode_character(p + i, length)) : 1;
+                i += length > 0 ? length : 1;
+        }
+        return width;
+}
+
+size_t text_width(const char *text) {
+        return span_width(text, strlen(text));
+}
+
+char *text_wrap(const char *text, size_t indent, size_t width) {
+        size_t margin = indent + strspn(text, " "), column = indent;
+        bool is_command = false;
+        char *wrapped = NULL;
+
+        if (!*text || width < margin + WRAP_COLUMNS_MIN)
+                return must(strdup(text));
+        while (*text) {
+                size_t gap = strspn(text, " ");
+                const char *word = text + gap;
+                size_t n = is_command ? strlen(word) : strcspn(word, " "), needed = span_width(word, n);
+                bool breaks = wrapped && n > 0 && column + gap + needed > width;
+                _cleanup_free_ char *piece =
+                        text_format("%*s%.*s", (int) (breaks ? margin : gap), "", (int) n, word);
+
+                text_append(&wrapped, breaks ? "\n" : "", piece);
+                column = (breaks ? margin : column + gap) + needed;
+                is_command = starts_with(word, "Run: ") || starts_with(word, "run: ");
+                text = word + n;
+        }
+        return must(wrapped);
+}
+
+/* 0 unless the output goes to a terminal. */
+static size_t terminal_width(void) {
+        struct winsize size;
+
+        return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) < 0 ? 0 : size.ws_col;
+}
+
+static void print_wrapped(const char *text, size_t indent, size_t width) {
+        _cleanup_free_ char *wrapped = text_wrap(text, indent, width);
+
+        (void) puts(wrapped);
+}
+
+_printf_(3, 0) static void print_line(size_t indent, bool is_prose, const char *format, va_list arguments) {
         _cleanup_free_ char *text = text_vformat(format, arguments);
 
         utf8_make_printable(text, strlen(text));
-        (void) puts(text);
+        print_wrapped(text, indent, is_prose ? terminal_width() : 0);
         (void) fflush(stdout);
 }
 
@@ -84,7 +165,15 @@ void output_line(const char *format, ...) {
         va_list arguments;
 
         va_start(arguments, format);
-        print_line(format, arguments);
+        print_line(0, false, format, arguments);
+        va_end(arguments);
+}
+
+void output_prose(const char *format, ...) {
+        va_list arguments;
+
+        va_start(arguments, format);
+        print_line(0, true, format, arguments);
         va_end(arguments);
 }
 
@@ -103,9 +192,10 @@ void output_labelled(Colour colour, const char *label, const char *format, ...) 
                 printf("\033[1;%dm%s\033[0m", codes[colour], label);
         else
                 (void) fputs(label, stdout);
+        size_t indent = text_width(label);
         errno = error;
         va_start(arguments, format);
-        print_line(format, arguments);
+        print_line(indent, true, format, arguments);
         va_end(arguments);
 }
 
@@ -119,28 +209,23 @@ void table_add_row(Table *t, const char *const cells[]) {
         }
 }
 
-static int count_characters(const char *text) {
-        int n = 0;
-
-        for (; *text; text++)
-                n += (*text & 0xc0) != 0x80;
-        return n;
-}
-
 void table_print(const Table *t) {
-        _cleanup_free_ int *widths = must(calloc(t->n_columns, sizeof(*widths)));
+        _cleanup_free_ size_t *widths = must(calloc(t->n_columns, sizeof(*widths)));
+        size_t line_width = t->ends_with_prose ? terminal_width() : 0, indent = 0;
 
         for (size_t i = 0; i < t->n_cells; i++) {
-                int n = count_characters(t->cells[i]), *width = &widths[i % t->n_columns];
+                size_t n = text_width(t->cells[i]) + 2, *width = &widths[i % t->n_columns];
 
                 *width = n > *width ? n : *width;
         }
+        for (size_t i = 0; i + 1 < t->n_columns; i++)
+                indent += widths[i];
         for (size_t i = 0; i < t->n_cells; i++)
                 if ((i + 1) % t->n_columns == 0)
-                        (void) puts(t->cells[i]);
+                        print_wrapped(t->cells[i], indent, line_width);
                 else
                         printf("%s%*s", t->cells[i],
-                                widths[i % t->n_columns] - count_characters(t->cells[i]) + 2, "");
+                                (int) (widths[i % t->n_columns] - text_width(t->cells[i])), "");
         (void) fflush(stdout);
 }
 
@@ -219,13 +304,8 @@ void output_print(json_object *document) {
                         (void) putchar('?');
                 } else if (utf8_is_printable(p, length))
                         (void) fwrite(p, 1, length, stdout);
-                else {
-                        unsigned c = length == 1 ? p[0] : p[0] & (0x7fU >> length);
-
-                        for (size_t i = 1; i < length; i++)
-                                c = c << 6 | (p[i] & 0x3fU);
-                        printf("\\u%04x", c);
-                }
+                else
+                        printf("\\u%04x", decode_character(p, length));
         }
         (void) putchar('\n');
         (void) fflush(stdout);

@@ -29,18 +29,27 @@ static inline const char *or_null(const char *text) {
         return *text ? text : NULL;
 }
 
-/* Prints a line and flushes it. Unprintable bytes, including newlines, become '?'. */
+/* The columns that printable UTF-8 text takes on a terminal. */
+size_t text_width(const char *text);
+/* Breaks prose that starts in column `indent` into lines of `width` columns, and indents the further ones. It breaks only at spaces, and
+ * not in a command, which is all that follows "Run: " or "run: ". A width of 0 changes nothing. The caller frees the result. */
+char *text_wrap(const char *text, size_t indent, size_t width) __attribute__((returns_nonnull));
+
+/* Prints a line that is never wrapped, such as a command, and flushes it. Unprintable bytes, including newlines, become '?'. */
 void output_line(const char *format, ...) _printf_(1, 2);
+/* The same for prose. On a terminal, it is wrapped with text_wrap(). */
+void output_prose(const char *format, ...) _printf_(1, 2);
 
 typedef enum Colour { COLOUR_NONE = 0, COLOUR_GREEN, COLOUR_YELLOW, COLOUR_RED } Colour;
 
-/* The same after a label, which is coloured on a terminal unless NO_COLOR is set. */
+/* Prose after a label, which is coloured on a terminal unless NO_COLOR is set. Further lines are indented beyond the label. */
 void output_labelled(Colour colour, const char *label, const char *format, ...) _printf_(3, 4);
 
 /* Cells, row by row; the first row is the heading. Start with { .n_columns = N }. */
 typedef struct Table {
         size_t n_columns, n_cells;
         char **cells;
+        bool ends_with_prose; /* the last column is wrapped on a terminal */
 } Table;
 
 /* Copies n_columns strings. NULL is shown as "-". */
