@@ -3,6 +3,7 @@
 #include "util/host-map.h"
 #include "basic/text-file.h"
 #include "protocol/wire.h"
+#include "util/output.h"
 
 static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
 
@@ -45,4 +46,58 @@ void host_map_device_id(const char *group, char ret[static DEVICE_ID_SIZE]) {
         for (char *p = ret; *p; p++)
                 if (!strchr(plain, *p))
                         *p = '_';
+}
+
+static Identity identify(const NodeScope *scope, const char *word) {
+        return scope->identify ? scope->identify(scope->userdata, word) : identity_of_word(word);
+}
+
+static bool is_in_scope(const NodeScope *scope, const GroupFile *g) {
+        return !scope->group || streq(scope->group, g->name);
+}
+
+static bool names_domain(const NodeScope *scope, const char *word) {
+        if (identify(scope, word).uuid || policy_word_is_label(word))
+                return true;
+        for (size_t i = 0; i < scope->groups->n; i++)
+                if (is_in_scope(scope, &scope->groups->list[i]) &&
+                        group_file_member(&scope->groups->list[i], identity_of_word(word)))
+                        return true;
+        return false;
+}
+
+/* For a word of Nodes=: its domain if it has this node, else NULL. Pacemaker ignores the case of node names. */
+static char *domain_of_node(const char *pair, const char *node) {
+        const char *separator = strrchr(pair, '=');
+
+        if (!separator || separator == pair || !*node || strcasecmp(separator + 1, node) != 0)
+                return NULL;
+        return must(strndup(pair, (size_t) (separator - pair)));
+}
+
+int host_map_resolve(const NodeScope *scope, const char *word, char **ret_domain, char **ret_error) {
+        size_t n_groups = names_domain(scope, word) ? 0 : scope->groups->n;
+        _cleanup_free_ char *found = NULL;
+        const char *found_in = NULL;
+
+        for (size_t i = 0; i < n_groups; i++) {
+                const GroupFile *g = &scope->groups->list[i];
+
+                for (size_t k = 0; is_in_scope(scope, g) && k < g->words[GROUP_NODES].n; k++) {
+                        _cleanup_free_ char *domain =
+                                domain_of_node(g->words[GROUP_NODES].list[k].text, word);
+
+                        if (domain && !found) {
+                                found = TAKE(domain, NULL);
+                                found_in = g->name;
+                        } else if (domain && !group_word_is_domain(domain, identify(scope, found))) {
+                                *ret_error = text_format(
+                                        "The node %s is %s in the group %s, and %s in the group %s. Give the domain instead.",
+                                        word, found, found_in, domain, g->name);
+                                return -ENOTUNIQ;
+                        }
+                }
+        }
+        *ret_domain = must(strdup(found ? found : word));
+        return found != NULL;
 }

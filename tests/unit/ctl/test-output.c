@@ -3,9 +3,11 @@
 #include "basic/utf8.h"
 #include "health/problem.h"
 #include "util/command.h"
+#include "util/host-map.h"
 
 #include <criterion/criterion.h>
 #include <criterion/redirect.h>
+#include <pty.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -91,6 +93,128 @@ Test(output, columns_count_characters_and_hide_escapes, .init = cr_redirect_stdo
         table_add_row(&t, (const char *const[]){ "\033[m", "a\nb" });
         table_print(&t);
         cr_expect_str_eq(printed(), "NAME   HOST\ncaf\xc3\xa9s  -\n?[m    a?b\n");
+}
+
+Test(output, columns_align_for_wide_and_combining_characters, .init = cr_redirect_stdout) {
+        _cleanup_(table_done) Table t = { .n_columns = 2 };
+
+        table_add_row(&t, (const char *const[]){ "web", "a" });
+        table_add_row(&t, (const char *const[]){ "\u6771\u4eac", "b" });
+        table_add_row(&t, (const char *const[]){ "e\u0301", "c" });
+        table_print(&t);
+        cr_expect_str_eq(printed(), "web   a\n\u6771\u4eac  b\ne\u0301     c\n");
+}
+
+Test(output, prose_wraps_at_spaces_and_a_command_stays_whole) {
+        static const struct {
+                const char *text;
+                size_t indent, width;
+                const char *wrapped;
+        } table[] = {
+                { "", 0, 20, "" },
+                { "the host has no such domain", 0, 0, "the host has no such domain" },
+                { "the host has no such domain", 0, 27, "the host has no such domain" },
+                { "the host has no such domain", 0, 20, "the host has no such\ndomain" },
+                { "the host has no such domain", 2, 22, "the host has no such\n  domain" },
+                { " the host has no such domain", 2, 23, " the host has no such\n   domain" },
+                { "the host has no such domain", 10, 25, "the host has no such domain" },
+                { "/etc/fence-virt/groups.d/web.conf is empty", 0, 20,
+                        "/etc/fence-virt/groups.d/web.conf\nis empty" },
+                { "the host has no \u6771\u4eac \u6771", 0, 20, "the host has no \u6771\u4eac\n\u6771" },
+                { "It is off. Run: systemctl start fence-virt-exec", 0, 20,
+                        "It is off. Run:\nsystemctl start fence-virt-exec" },
+                { "Then run: a 'b  c'", 0, 20, "Then run: a 'b  c'" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                _cleanup_free_ char *wrapped = text_wrap(table[i].text, table[i].indent, table[i].width);
+
+                cr_expect_str_eq(wrapped, table[i].wrapped);
+        }
+}
+
+#define SENTENCE "this host has no such domain"
+
+static void print_each_kind(void) {
+        _cleanup_(table_done) Table t = { .n_columns = 2, .ends_with_prose = true };
+
+        output_line(SENTENCE);
+        output_prose(SENTENCE);
+        output_labelled(COLOUR_NONE, "ok  ", SENTENCE);
+        table_add_row(&t, (const char *const[]){ "a", SENTENCE });
+        table_print(&t);
+}
+
+Test(output, a_pipe_gets_whole_lines, .init = cr_redirect_stdout) {
+        print_each_kind();
+        cr_expect_str_eq(printed(), SENTENCE "\n" SENTENCE "\nok  " SENTENCE "\na  " SENTENCE "\n");
+}
+
+Test(output, a_terminal_gets_prose_in_its_width) {
+        char text[256] = "";
+        int master, slave;
+
+        cr_assert_eq(openpty(&master, &slave, NULL, &(struct termios){}, &(struct winsize){ 24, 25 }), 0);
+        cr_assert_eq(dup2(slave, STDOUT_FILENO), STDOUT_FILENO);
+        print_each_kind();
+        output_line("$");
+        for (size_t n = 0; !strchr(text, '$'); n = strlen(text))
+                cr_assert_gt(read(master, text + n, sizeof(text) - 1 - n), 0);
+        *strchr(text, '$') = '\0';
+        cr_expect_str_eq(text,
+                SENTENCE "\nthis host has no such\ndomain\nok  this host has no such\n    domain\n"
+                         "a  this host has no such\n   domain\n");
+}
+
+#define WEB1_UUID "6ee9d9e2-43a5-4e8c-a0f6-f4f9bd2e3a11"
+
+static Identity identify(const void *userdata, const char *word) {
+        if (streq(word, "web1") || streq(word, WEB1_UUID))
+                return (Identity){ "web1", WEB1_UUID };
+        return streq(word, "other") ? (Identity){ word, "0" } : identity_of_word(word);
+}
+
+Test(host_map, a_node_stands_for_its_domain_unless_that_is_ambiguous) {
+        static const char *const files[][2] = {
+                { "web", "[Group]\nMembers=web1 web2 web3 a=b\nNodes=web1=n1 web2=n2 web3=other a=b=db1\n" },
+                { "db", "[Group]\nMembers=db1 db2 " WEB1_UUID "\nNodes=db1=n2 db2=n4 " WEB1_UUID
+                        "=n1 =x y= z\n" },
+        };
+        static const struct {
+                const char *group, *word;
+                int result;
+                const char *text;
+        } table[] = {
+                { NULL, "web2", 0, "web2" },
+                { NULL, "unknown", 0, "unknown" },
+                { NULL, "", 0, "" },
+                { NULL, "x", 0, "x" },
+                { NULL, "n4", 1, "db2" },
+                { NULL, "N4", 1, "db2" },
+                { "web", "n4", 0, "n4" },
+                { NULL, "n1", 1, "web1" },
+                { "db", "n1", 1, WEB1_UUID },
+                { NULL, "other", 0, "other" },
+                { NULL, "db1", 0, "db1" },
+                { "web", "db1", 1, "a=b" },
+                { "db", "n2", 1, "db1" },
+                { NULL, "n2", -ENOTUNIQ,
+                        "The node n2 is web2 in the group web, and db1 in the group db. Give the domain instead." },
+        };
+        _cleanup_(group_files_done) GroupFiles all = { must(calloc(ELEMENTSOF(files), sizeof(GroupFile))) };
+
+        for (; all.n < ELEMENTSOF(files); all.n++)
+                cr_assert_eq(group_file_parse(files[all.n][0], "path", files[all.n][1],
+                                     strlen(files[all.n][1]), &all.list[all.n]),
+                        0);
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                _cleanup_free_ char *domain = NULL, *error = NULL;
+                int r = host_map_resolve(
+                        &(NodeScope){ &all, table[i].group, identify }, table[i].word, &domain, &error);
+
+                cr_expect_eq(r, table[i].result, "%s", table[i].word);
+                cr_expect_str_eq(r < 0 ? error : domain, table[i].text);
+        }
 }
 
 Test(output, a_problem_shows_its_cause_and_cure, .init = cr_redirect_stdout) {
