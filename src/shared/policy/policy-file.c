@@ -381,10 +381,25 @@ static int load_group(const char *path, const char *name, void *userdata) {
         return policy_parse_group(l->policy, name, path, NULL, 0, l->error);
 }
 
+/* The last step after the groups. `path` is for messages. */
+static int finish_policy(Policy *p, char *const *never, const char *path, ConfError *ret_error) {
+        const char *reason = NULL;
+
+        for (; never && *never; never++) {
+                int r = policy_add_never(p, *never, &reason);
+
+                if (r == -ENOMEM)
+                        return r;
+                if (r < 0)
+                        return conf_refuse(ret_error, path, 0, "[Policy] Never=: %s", reason);
+        }
+        policy_sort(p);
+        return 0;
+}
+
 int policy_load(const char *groups_dir, PolicyDefault policy_default, char *const *never, Policy **ret,
         ConfError *ret_error) {
         _cleanup_(policy_unrefp) Policy *p = policy_new(policy_default);
-        const char *reason = NULL;
 
         if (!p)
                 return -ENOMEM;
@@ -393,14 +408,30 @@ int policy_load(const char *groups_dir, PolicyDefault policy_default, char *cons
                 return r;
         if (r < 0)
                 return conf_refuse_access(ret_error, groups_dir, "the directory cannot be read", r);
-        for (; never && *never; never++) {
-                r = policy_add_never(p, *never, &reason);
-                if (r == -ENOMEM)
-                        return r;
+        r = finish_policy(p, never, groups_dir, ret_error);
+        if (r < 0)
+                return r;
+        *ret = TAKE(p, NULL);
+        return 0;
+}
+
+int policy_parse(const GroupText *groups, size_t n_groups, PolicyDefault policy_default, char *const *never,
+        Policy **ret, ConfError *ret_error) {
+        _cleanup_(policy_unrefp) Policy *p = policy_new(policy_default);
+        int r;
+
+        if (!p)
+                return -ENOMEM;
+        for (size_t i = 0; i < n_groups; i++) {
+                const GroupText *g = &groups[i];
+
+                r = policy_parse_group(p, g->name, g->path, g->text, strlen(g->text), ret_error);
                 if (r < 0)
-                        return conf_refuse(ret_error, groups_dir, 0, "[Policy] Never=: %s", reason);
+                        return r;
         }
-        policy_sort(p);
+        r = finish_policy(p, never, "fence-virt.conf", ret_error);
+        if (r < 0)
+                return r;
         *ret = TAKE(p, NULL);
         return 0;
 }

@@ -47,6 +47,14 @@ typedef struct Reason {
 int policy_load(const char *groups_dir, PolicyDefault policy_default, char *const *never, Policy **ret,
         ConfError *ret_error);
 
+typedef struct GroupText {
+        const char *name, *path, *text;
+} GroupText;
+
+/* The same for groups that are in memory. No I/O. */
+int policy_parse(const GroupText *groups, size_t n_groups, PolicyDefault policy_default, char *const *never,
+        Policy **ret, ConfError *ret_error);
+
 /* Reads GATE_FENCEABLE (gate.h) as a policy that can fence the same domains. Skips invalid lines. */
 int policy_parse_fenceable(const char *text, Policy **ret);
 
