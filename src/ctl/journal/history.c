@@ -96,6 +96,7 @@ static int read_record(sd_journal *j, HistoryRecord *ret) {
         read_field(j, "FENCE_PROOF", ret->proof);
         read_field(j, "FENCE_HOST", ret->host);
         read_field(j, "FENCE_AGENT", ret->agent);
+        read_field(j, "FENCE_CAUSE", ret->cause);
         read_field(j, "FENCE_DURATION_USEC", duration);
         ret->duration_usec = strtoull(duration, NULL, 10);
         return 1;

@@ -36,7 +36,7 @@ typedef struct HistoryRecord {
                 action[HISTORY_FIELD_SIZE], target[HISTORY_FIELD_SIZE], target_uuid[HISTORY_FIELD_SIZE],
                 decision[HISTORY_FIELD_SIZE], result[HISTORY_FIELD_SIZE], reason[HISTORY_FIELD_SIZE],
                 backend[HISTORY_FIELD_SIZE], proof[HISTORY_FIELD_SIZE], host[HISTORY_FIELD_SIZE],
-                agent[HISTORY_FIELD_SIZE];
+                agent[HISTORY_FIELD_SIZE], cause[HISTORY_FIELD_SIZE];
 } HistoryRecord;
 
 /* Selects the genuine audit records that match, and moves behind the newest. `matches` is a NULL-terminated list of

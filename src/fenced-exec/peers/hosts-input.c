@@ -125,6 +125,7 @@ static void lose_all_peers(Hosts *hosts) {
         for (size_t i = 0; i < hosts->n; i++) {
                 if (hosts->peers[i]->host->connected)
                         lose_peer(hosts->peers[i]);
+                hosts->peers[i]->has_wrong_key = false;
                 peer_backend_set_error(hosts->peers[i]->host, peer_link_last_error(hosts->link));
         }
 }
@@ -219,6 +220,7 @@ static void on_rejected(uint32_t node, int error, void *userdata) {
         if (p && !p->host->connected) {
                 peer_backend_set_error(p->host, wrong_key ? "its messages fail authentication"
                                                           : "incompatible peer protocol version");
+                p->has_wrong_key = wrong_key;
                 host_states_doubt(peer_state(p));
                 hosts_changed(hosts);
         }

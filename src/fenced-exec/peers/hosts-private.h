@@ -71,6 +71,7 @@ struct Peer {
         char rejection[REJECTION_SIZE]; /* see OutageNode */
         bool devices_checked; /* likewise */
         char warning[400];
+        bool has_wrong_key; /* that is the last error of its backend */
         Logged logged; /* so that forged or replayed messages cannot flood the log */
 
         /* See hosts-power.c. Times are CLOCK_BOOTTIME */

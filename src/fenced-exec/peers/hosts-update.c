@@ -226,7 +226,11 @@ static void set_remedy(const Peer *p, const HostState *h) {
                 memcpy(word, h->name, sizeof(word));
         else
                 (void) snprintf(word, sizeof(word), "%u", h->record.node);
-        if (!h->connected && h->membership == MEMBERSHIP_PRESENT && !h->voting_only)
+        if (!h->connected && p->has_wrong_key && b->last_error[0])
+                (void) snprintf(b->remedy, sizeof(b->remedy),
+                        "All hosts must have the same %s. Then run on each: systemctl restart fence-virt-exec",
+                        p->hosts->cluster->kind->common);
+        else if (!h->connected && h->membership == MEMBERSHIP_PRESENT && !h->voting_only)
                 COPY_STRING(b->remedy,
                         "Run there: systemctl restart fence-virt-cluster.socket (or, if it only votes, add it to VotingOnly=)");
         else if (h->connected)
