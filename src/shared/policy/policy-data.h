@@ -8,6 +8,7 @@
  *   members   Members=   "web1", a UUID, "metadata:LABEL"
  *   sources   Sources=   "key:NAME", "cid:N", "192.168.122.0/24", a UUID
  *   never     Never=     as members, without groups
+ *   absent    AllowAbsent=, as members
  *
  * Strings are canonical (UUIDs in lower case, addresses as networks), so a lookup is a string comparison. An address is
  * looked up once for each prefix length that occurs in the policy. */
@@ -50,7 +51,7 @@ struct Policy {
         PolicyDefault policy_default;
         PolicyGroup *groups;
         size_t n_groups;
-        PolicyTable members, sources, never;
+        PolicyTable members, sources, never, absent;
         size_t n_written; /* entries of all tables, without aliases */
         bool uses_labels, never_has_labels;
         bool prefix_used[32 + 1], prefix6_used[128 + 1];

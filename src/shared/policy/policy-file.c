@@ -115,6 +115,10 @@ static int take_member(GroupParser *parser, const char *word, const char **reaso
         return add_member(parser->policy, &parser->policy->members, word, parser->group, reason);
 }
 
+static int take_absent(GroupParser *parser, const char *word, const char **reason) {
+        return add_member(parser->policy, &parser->policy->absent, word, parser->group, reason);
+}
+
 bool policy_parse_cid(const char *number, uint32_t *ret) {
         size_t digits = strspn(number, "0123456789");
         unsigned long long cid = digits <= 10 && number[digits] == '\0' ? strtoull(number, NULL, 10) : 0;
@@ -312,6 +316,10 @@ static int parse_nodes(const char *value, void *target, const char **reason) {
         return list_words(target, GROUP_NODES, take_words(value, target, reason, take_node));
 }
 
+static int parse_allow_absent(const char *value, void *target, const char **reason) {
+        return list_words(target, GROUP_ALLOW_ABSENT, take_words(value, target, reason, take_absent));
+}
+
 static const ConfItem items[_GROUP_KEY_MAX] = {
         [GROUP_MEMBERS] = { "Group", "Members", parse_members, 0,
                 CONF_LIST | CONF_LOCATED | CONF_REPEATABLE },
@@ -319,6 +327,8 @@ static const ConfItem items[_GROUP_KEY_MAX] = {
                 CONF_LIST | CONF_LOCATED | CONF_REPEATABLE },
         [GROUP_ACTIONS] = { "Group", "Actions", parse_actions, 0, CONF_LIST | CONF_LOCATED },
         [GROUP_NODES] = { "Group", "Nodes", parse_nodes, 0, CONF_LIST | CONF_LOCATED | CONF_REPEATABLE },
+        [GROUP_ALLOW_ABSENT] = { "Group", "AllowAbsent", parse_allow_absent, 0,
+                CONF_LIST | CONF_LOCATED | CONF_REPEATABLE },
 };
 
 const char *group_key_name(GroupKey key) {

@@ -35,6 +35,7 @@ Policy *policy_unref(Policy *p) {
         table_done(&p->members);
         table_done(&p->sources);
         table_done(&p->never);
+        table_done(&p->absent);
         free(p->groups);
         free(p);
         return NULL;
@@ -131,6 +132,7 @@ void policy_sort(Policy *p) {
         table_sort(&p->members);
         table_sort(&p->sources);
         table_sort(&p->never);
+        table_sort(&p->absent);
 }
 
 /* Sets one bit or flag for each entry that matches. Either may be NULL. */
@@ -469,6 +471,17 @@ Verdict policy_scope_check(const PolicyScope *s, const PolicyDomain *domain) {
 
 bool policy_next_entry(const Policy *p, size_t *i, const char **ret_entry, const char **ret_group) {
         return table_next(p, &p->members, i, ret_entry, ret_group);
+}
+
+bool policy_allows_absent(const Policy *p, const char *group, const char *entry) {
+        PolicyGroupSet groups = {};
+        const char *name;
+
+        (void) match_text(&p->absent, entry, (Matches){ .groups = &groups });
+        for (size_t i = 0; policy_next_group(p, &groups, &i, &name);)
+                if (streq(name, group))
+                        return true;
+        return false;
 }
 
 const char *policy_name_reading(const Policy *p, const char *group, const char *uuid) {

@@ -69,7 +69,14 @@ DEFINE_CLEANUP(Policy *, policy_unref)
 /* Validates a word of Members= or Never=. Sets *reason with -EINVAL. */
 int policy_check_member_word(const char *word, const char **reason);
 
-typedef enum GroupKey { GROUP_MEMBERS, GROUP_SOURCES, GROUP_ACTIONS, GROUP_NODES, _GROUP_KEY_MAX } GroupKey;
+typedef enum GroupKey {
+        GROUP_MEMBERS,
+        GROUP_SOURCES,
+        GROUP_ACTIONS,
+        GROUP_NODES,
+        GROUP_ALLOW_ABSENT,
+        _GROUP_KEY_MAX
+} GroupKey;
 
 const char *group_key_name(GroupKey key);
 
@@ -153,6 +160,9 @@ Verdict policy_scope_check(const PolicyScope *s, const PolicyDomain *domain);
 
 /* Iterates over all entries of Members=: names, UUIDs and labels. Start with *i = 0; returns false at the end. */
 bool policy_next_entry(const Policy *p, size_t *i, const char **ret_entry, const char **ret_group);
+
+/* True if AllowAbsent= of the group has this entry: the member may be on a host that is not connected to this one. */
+bool policy_allows_absent(const Policy *p, const char *group, const char *entry);
 
 /* 32 hex digits are listed as a UUID, but match a name too. Returns them as written in the group, or NULL. */
 const char *policy_name_reading(const Policy *p, const char *group, const char *uuid);
