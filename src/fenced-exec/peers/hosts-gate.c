@@ -145,7 +145,8 @@ static void update_reason(Hosts *hosts, bool final) {
                 COPY_STRING(reason, "waiting for fence-virt-gate.service to open it");
         else if (!missing || !hosts->link || hosts->cluster->nodes.n == 0)
                 (void) snprintf(reason, sizeof(reason),
-                        "the cluster configuration is missing or invalid. If this host has left the cluster, run: systemctl disable --now %s",
+                        "%s or %s is missing or invalid; see fence-virtctl check. If this host has left the cluster, run: systemctl disable --now %s",
+                        hosts->cluster->kind->nodes, hosts->cluster->kind->key,
                         basename(hosts->paths->enabled));
         else
                 (void) snprintf(reason, sizeof(reason),

@@ -4,7 +4,11 @@
 
 #include "basic/hash.h"
 #include "basic/log.h"
+#include "basic/text-file.h"
 #include "peers/hosts-private.h"
+
+/* In the gate's directory. Writing it makes fence-virt-nodes.path reload the executor. */
+#define RELOAD_REQUEST_NAME "reload"
 
 /* The configured node list. A node ID can pass to another machine, which inherits nothing. */
 
@@ -123,9 +127,9 @@ static void lose_all_peers(Hosts *hosts) {
         hosts->n_unlisted = 0;
         hosts->resume_usec = 0;
         for (size_t i = 0; i < hosts->n; i++) {
+                hosts->peers[i]->greeting = GREETING_NONE_DUE;
                 if (hosts->peers[i]->host->connected)
                         lose_peer(hosts->peers[i]);
-                hosts->peers[i]->has_wrong_key = false;
                 peer_backend_set_error(hosts->peers[i]->host, peer_link_last_error(hosts->link));
         }
 }
@@ -172,6 +176,8 @@ static void on_membership(LinkKind what, uint32_t node, void *userdata) {
         if (what == LINK_JOINED && hosts->paths->outage)
                 add_member(hosts, node);
         Peer *p = hosts_find(hosts, node);
+        if (p)
+                p->greeting = what == LINK_JOINED ? GREETING_AWAITED : GREETING_NONE_DUE;
         if (what == LINK_LEFT && node == 0)
                 lose_all_peers(hosts);
         else if (what == LINK_SELF) {
@@ -209,6 +215,16 @@ static bool is_clone(const Peer *p, const HostId *id) {
         return true;
 }
 
+/* corosync has admitted the peer, so this host may have missed a change of the key: no unit can watch an arbitrary keyfile:. */
+static void reject_greeting(Peer *p) {
+        const Hosts *hosts = p->hosts;
+
+        p->greeting = GREETING_WRONG_KEY;
+        if (hosts->cluster->kind == &cluster_corosync)
+                (void) text_file_write(
+                        path_join(hosts->paths->gate_dir, RELOAD_REQUEST_NAME).text, "", false);
+}
+
 /* The sender's node ID is not authenticated, so this never changes the state of a connected host. */
 static void on_rejected(uint32_t node, int error, void *userdata) {
         Hosts *hosts = userdata;
@@ -217,10 +233,11 @@ static void on_rejected(uint32_t node, int error, void *userdata) {
         const char *name = p ? peer_state(p)->name : "an unknown host";
         bool wrong_key = error == -EBADMSG;
 
+        if (p && wrong_key && p->greeting == GREETING_AWAITED)
+                reject_greeting(p);
         if (p && !p->host->connected) {
                 peer_backend_set_error(p->host, wrong_key ? "its messages fail authentication"
                                                           : "incompatible peer protocol version");
-                p->has_wrong_key = wrong_key;
                 host_states_doubt(peer_state(p));
                 hosts_changed(hosts);
         }
@@ -250,6 +267,7 @@ static void on_hello(Peer *p, const MessageHeader *head, PeerMessage *m) {
                 log_info("Using peer protocol version %d with %s.", version, h->name);
                 p->logged.version = version;
         }
+        p->greeting = GREETING_NONE_DUE;
         host_states_connect(h);
         peer_power_connect(p);
         p->has_replied = false;

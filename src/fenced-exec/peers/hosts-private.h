@@ -29,6 +29,9 @@ typedef struct IncomingDeclaration {
         size_t size, n;
 } IncomingDeclaration;
 
+/* What has become of the HELLO that a peer owes once the transport has reported it. */
+typedef enum Greeting { GREETING_NONE_DUE = 0, GREETING_AWAITED, GREETING_WRONG_KEY } Greeting;
+
 typedef struct Peer Peer;
 typedef struct StartPermission StartPermission;
 
@@ -66,12 +69,12 @@ struct Peer {
         PeerDeclaration declaration;
         IncomingDeclaration incoming;
         bool wants_declaration; /* ours */
+        Greeting greeting;
         bool has_replied; /* since its HELLO, which is therefore not a replay */
         bool fencing_pending;
         char rejection[REJECTION_SIZE]; /* see OutageNode */
         bool devices_checked; /* likewise */
         char warning[400];
-        bool has_wrong_key; /* that is the last error of its backend */
         Logged logged; /* so that forged or replayed messages cannot flood the log */
 
         /* See hosts-power.c. Times are CLOCK_BOOTTIME */
@@ -189,6 +192,10 @@ static inline int peer_version(const Peer *p) {
 
 static inline HostState *peer_state(const Peer *p) {
         return host_states_find(&p->hosts->states, peer_node(p));
+}
+
+static inline bool peer_has_previous_key(const Peer *p) {
+        return p->host->connected && peer_link_key(p->hosts->link, peer_node(p)) != p->hosts->cluster->key;
 }
 
 /* Schedules hosts_update(). */

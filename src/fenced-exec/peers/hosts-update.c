@@ -226,9 +226,9 @@ static void set_remedy(const Peer *p, const HostState *h) {
                 memcpy(word, h->name, sizeof(word));
         else
                 (void) snprintf(word, sizeof(word), "%u", h->record.node);
-        if (!h->connected && p->has_wrong_key && b->last_error[0])
+        if (p->greeting == GREETING_WRONG_KEY)
                 (void) snprintf(b->remedy, sizeof(b->remedy),
-                        "All hosts must have the same %s. Then run on each: systemctl restart fence-virt-exec",
+                        "Its messages fail authentication. Give all hosts the same %s, and run on each: systemctl reload fence-virt-exec",
                         p->hosts->cluster->kind->common);
         else if (!h->connected && h->membership == MEMBERSHIP_PRESENT && !h->voting_only)
                 COPY_STRING(b->remedy,

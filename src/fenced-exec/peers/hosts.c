@@ -2,6 +2,7 @@
 
 #include "peers/hosts-private.h"
 
+#include "basic/log.h"
 #include "gate/gate.h"
 
 #include <libgen.h>
@@ -164,11 +165,37 @@ Hosts *hosts_free(Hosts *hosts) {
         return NULL;
 }
 
-bool hosts_set_nodes(Hosts *hosts, const Cluster *c) {
+/* Hosts get a new key one after the other, so the connections continue with the previous one meanwhile. A peer that was rejected
+ * sends no second HELLO, and a third key cannot be kept; then all peers must join again. */
+static void change_key(Hosts *hosts, AuthKey *key) {
+        uint32_t connected[NODES_MAX];
+        bool must_rejoin = false;
+        size_t n = 0;
+
+        for (size_t i = 0; i < hosts->n; i++) {
+                const Peer *p = hosts->peers[i];
+
+                must_rejoin = must_rejoin || p->greeting != GREETING_NONE_DUE || peer_has_previous_key(p);
+                if (p->host->connected)
+                        connected[n++] = peer_node(p);
+        }
+        log_notice("The key of the hosts has changed.");
+        AuthKey *previous = TAKE(hosts->cluster->key, key);
+        /* The PING has the new key, so only a peer that has it answers. */
+        for (size_t i = 0; i < hosts->n; i++)
+                peer_write(hosts->peers[i]->host, MESSAGE_PING, &(PeerCall){}, NULL, NULL);
+        peer_link_keep_key(hosts->link, previous, connected, n);
+        if (must_rejoin)
+                peer_link_reset(hosts->link);
+}
+
+bool hosts_set_nodes(Hosts *hosts, Cluster *c) {
         if (!cluster_has_same_link(hosts->cluster, c))
                 return false;
         hosts->cluster->nodes = c->nodes;
         memcpy(hosts->cluster->system_uuid, c->system_uuid, sizeof(c->system_uuid));
+        if (c->key && !auth_key_equal(c->key, hosts->cluster->key))
+                change_key(hosts, TAKE(c->key, NULL));
         return true;
 }
 

@@ -26,8 +26,8 @@ int hosts_new(Dispatcher *dispatcher, const HostsPaths *paths, Cluster *cluster,
 Hosts *hosts_free(Hosts *hosts);
 DEFINE_CLEANUP(Hosts *, hosts_free)
 
-/* Adopts the node list of this cluster. False if it has a different transport or key, which needs a new Hosts. */
-bool hosts_set_nodes(Hosts *hosts, const Cluster *c);
+/* Adopts the node list and the key of this cluster. False unless cluster_has_same_link(); that needs a new Hosts. */
+bool hosts_set_nodes(Hosts *hosts, Cluster *c);
 /* Applies the node list and the dispatcher's rules, and sets the dispatcher's backends. */
 void hosts_configure(Hosts *hosts);
 

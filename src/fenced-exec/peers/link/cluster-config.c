@@ -14,14 +14,21 @@
 #include <sys/stat.h>
 #include <systemd/sd-id128.h>
 
-const ClusterKind cluster_corosync = { .nodes = COROSYNC_CONF, .common = COROSYNC_KEY };
-const ClusterKind cluster_amqp = { .nodes = "[Amqp] Hosts=", .common = AMQP_KEY ", the same [Amqp] Hosts=" };
+const ClusterKind cluster_corosync = { .nodes = COROSYNC_CONF,
+        .key = COROSYNC_KEY,
+        .common = COROSYNC_KEY " (without that file, the same keyfile: or key:)" };
+const ClusterKind cluster_amqp = {
+        .nodes = "[Amqp] Hosts=", .key = AMQP_KEY, .common = AMQP_KEY ", the same [Amqp] Hosts="
+};
 
 /* corosync's key, which also authenticates peer messages. */
 
 #define KEY_COPY_PATH "/run/fence-virt-key/corosync.authkey"
 #define KEY_IS_MISSING \
-        "Backend=cluster needs this key; make it with corosync-keygen, copy it to every host, and restart fence-virt-exec.service"
+        "Backend=cluster needs this key; make it with corosync-keygen, copy it to every host, and reload fence-virt-exec.service"
+
+#define KEY_HAS_WRONG_SIZE \
+        "corosync's key must have 16 to 4096 bytes; make one with corosync-keygen, and copy it to every host"
 
 typedef struct OriginalKey {
         CorosyncKey conf;
@@ -53,8 +60,15 @@ static int read_original_key(OriginalKey *key, ConfError *ret_error) {
 
 int cluster_key_check(ConfError *ret_error) {
         _cleanup_(original_key_done) OriginalKey key = {};
+        int r = read_original_key(&key, ret_error);
 
-        return read_original_key(&key, ret_error);
+        if (r < 0 || (key.size >= AUTH_KEY_MIN && key.size <= AUTH_KEY_MAX))
+                return r;
+        return conf_refuse(ret_error,
+                key.conf.file[0]   ? key.conf.file
+                : key.conf.text[0] ? COROSYNC_CONF
+                                   : COROSYNC_KEY,
+                0, KEY_HAS_WRONG_SIZE);
 }
 
 int cluster_key_copy(void) {
@@ -67,25 +81,31 @@ int cluster_key_copy(void) {
         return r < 0 ? log_error_errno(r, "Failed to write " KEY_COPY_PATH ": %m") : 0;
 }
 
-/* Reads the credential "corosync.authkey" in this directory, or else the copy. */
+/* The credential dates from the start of the service, so it only stands in for a missing copy. */
+static int open_key(const char *credentials) {
+        char path[PATH_MAX], text[sizeof("none")];
+        int fd = open(KEY_COPY_PATH, O_RDONLY | O_CLOEXEC);
+
+        if (fd >= 0)
+                return fd;
+        (void) snprintf(path, sizeof(path), "%s/corosync.authkey", credentials);
+        /* The unit sets the credential to "none" if the file does not exist. */
+        if (read_file(AT_FDCWD, path, 0, text, sizeof(text)) == (ssize_t) strlen("none"))
+                return -1;
+        return open(path, O_RDONLY | O_CLOEXEC);
+}
+
 static int cluster_key_load(const char *credentials, AuthKey **ret, ConfError *ret_error) {
-        char path[PATH_MAX], start[4];
+        _cleanup_close_ int fd = open_key(credentials);
         unsigned warnings;
 
-        (void) snprintf(path, sizeof(path), "%s/corosync.authkey", credentials);
-        _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
-        /* The unit sets the credential to "none" if the file does not exist. */
-        if (fd < 0 ||
-                (pread(fd, start, sizeof(start), 0) == sizeof(start) && memcmp(start, "none", 4) == 0)) {
-                safe_close(fd);
-                fd = open(KEY_COPY_PATH, O_RDONLY | O_CLOEXEC);
-        }
         if (fd < 0)
                 return conf_refuse(ret_error, COROSYNC_KEY, 0, KEY_IS_MISSING);
         int r = auth_key_load_fd(fd, S_IWGRP | S_IXGRP | S_IRWXO, ret, &warnings);
-        return r >= 0 || r == -ENOMEM
-                       ? r
-                       : conf_refuse(ret_error, COROSYNC_KEY, 0, "%s", auth_key_error_hint(r));
+        if (r >= 0 || r == -ENOMEM)
+                return r;
+        return conf_refuse(ret_error, COROSYNC_KEY, 0, "%s",
+                r == -EMSGSIZE ? KEY_HAS_WRONG_SIZE : auth_key_error_hint(r));
 }
 
 /* This host's system UUID. Only root can read the SMBIOS tables, so the executor reads a copy. */
@@ -256,7 +276,10 @@ Cluster *cluster_without_nodes(const ClusterKind *kind, const char *credentials)
 }
 
 bool cluster_has_same_link(const Cluster *a, const Cluster *b) {
-        return a->kind == b->kind && !a->key == !b->key && (!a->key || auth_key_equal(a->key, b->key));
+        if (a->kind != b->kind || !a->key != !b->key)
+                return false;
+        /* With AMQP, a peer with another list must be cut off at once; see make_key(). */
+        return a->kind != &cluster_amqp || memcmp(a->nodes.list, b->nodes.list, sizeof(a->nodes.list)) == 0;
 }
 
 Cluster *cluster_free(Cluster *c) {

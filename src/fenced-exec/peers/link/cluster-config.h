@@ -12,6 +12,7 @@
 /* Text for log and error messages. */
 typedef struct ClusterKind {
         const char *nodes; /* where the hosts are configured */
+        const char *key;
         const char *common; /* what must be identical on all hosts */
 } ClusterKind;
 
@@ -26,8 +27,8 @@ typedef struct Cluster {
         Nodes nodes;
 } Cluster;
 
-/* Reads the file, and the key from the credentials directory. That is NULL when only checking a configuration, and no
- * key is loaded then. -EBADMSG: see *ret_error. */
+/* Reads the file, and the key from cluster_key_copy() or the credentials directory. That is NULL when only checking a configuration,
+ * and no key is loaded then. -EBADMSG: see *ret_error. */
 int cluster_load(const char *path, const char *credentials, Cluster **ret, ConfError *ret_error);
 /* The same for AMQP, where hosts have only names. key: the shared key, or NULL. Hosts with different lists cannot
  * authenticate each other. */
@@ -38,7 +39,7 @@ DEFINE_CLEANUP(Cluster *, cluster_free)
 /* For an invalid node list: only the stored and the live hosts count. NULL if out of memory. */
 Cluster *cluster_without_nodes(const ClusterKind *kind, const char *credentials);
 
-/* True if transport and key are the same. */
+/* True if the connections of one cluster can continue in the other, even if its key differs. */
 bool cluster_has_same_link(const Cluster *a, const Cluster *b);
 
 #define COROSYNC_KEY "/etc/corosync/authkey"

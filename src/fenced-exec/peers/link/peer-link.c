@@ -31,6 +31,16 @@ typedef struct QueuedMessage {
         uint8_t bytes[];
 } QueuedMessage;
 
+/* A peer that may still use the previous key.
+ *
+ *   both use the previous key --> a message with the new key --> we send with that --> another message than PING --> done
+ *
+ * A PING proves less, because it is also how a host announces a new key while it keeps sending with the previous one. */
+typedef struct Rekeying {
+        uint32_t node;
+        bool has_new_key;
+} Rekeying;
+
 struct PeerLink {
         const char *path;
         const Cluster *cluster;
@@ -44,7 +54,39 @@ struct PeerLink {
         STAILQ_HEAD(, QueuedMessage) waiting;
         size_t n_waiting;
         char last_error[LINK_REASON_SIZE];
+        AuthKey *previous_key;
+        Rekeying rekeying[NODES_MAX];
+        size_t n_rekeying;
 };
+
+static Rekeying *find_rekeying(const PeerLink *link, uint32_t node) {
+        for (size_t i = 0; i < link->n_rekeying; i++)
+                if (link->rekeying[i].node == node)
+                        return (Rekeying *) &link->rekeying[i];
+        return NULL;
+}
+
+/* node: 0 for all. */
+static void revoke_previous_key(PeerLink *link, uint32_t node) {
+        for (size_t i = link->n_rekeying; i-- > 0;)
+                if (node == 0 || link->rekeying[i].node == node)
+                        link->rekeying[i] = link->rekeying[--link->n_rekeying];
+        if (link->n_rekeying == 0)
+                auth_key_free(TAKE(link->previous_key, NULL));
+}
+
+void peer_link_keep_key(PeerLink *link, AuthKey *previous, const uint32_t *nodes, size_t n) {
+        revoke_previous_key(link, 0);
+        link->previous_key = previous;
+        for (size_t i = 0; i < n; i++)
+                link->rekeying[link->n_rekeying++] = (Rekeying){ nodes[i] };
+}
+
+const AuthKey *peer_link_key(const PeerLink *link, uint32_t node) {
+        const Rekeying *peer = find_rekeying(link, node);
+
+        return peer && !peer->has_new_key ? link->previous_key : link->cluster->key;
+}
 
 uint64_t peer_link_incarnation(const PeerLink *link) {
         return link->incarnation;
@@ -66,6 +108,7 @@ static void close_connection(PeerLink *link) {
                 free(queued);
         }
         link->n_waiting = 0;
+        revoke_previous_key(link, 0);
         link->is_up = false;
         link->io = sd_event_source_disable_unref(link->io);
         link->fd = safe_close(link->fd);
@@ -100,11 +143,29 @@ static int send_waiting(PeerLink *link) {
         return sd_event_source_set_io_events(link->io, EPOLLIN);
 }
 
+/* Returns like message_open(). */
+static int authenticate(PeerLink *link, uint32_t node, PeerMessage *m, MessageHeader *ret) {
+        Rekeying *peer = find_rekeying(link, node);
+        size_t size = m->n;
+        int r = message_open(m, link->cluster->key, ret);
+
+        if (peer && r == -EBADMSG) {
+                m->n = size;
+                return message_open(m, link->previous_key, ret);
+        }
+        if (!peer || r < 0)
+                return r;
+        peer->has_new_key = true;
+        if (ret->kind != MESSAGE_PING)
+                revoke_previous_key(link, node);
+        return 0;
+}
+
 static void read_message(PeerLink *link, uint32_t node, PeerMessage *m) {
         static const HostId broadcast = {};
         MessageHeader head;
 
-        int r = message_open(m, link->cluster->key, &head);
+        int r = authenticate(link, node, m, &head);
         if (r == -EOPNOTSUPP)
                 return; /* an optional message of a later version */
         if (r < 0)
@@ -127,6 +188,7 @@ static void on_membership(PeerLink *link, const LinkHeader *header, const PeerMe
         else if (header->kind == LINK_JOINED ||
                  (header->kind == LINK_SELF && link->cluster->kind == &cluster_corosync))
                 link->is_up = true;
+        revoke_previous_key(link, header->node);
         link->handler->changed((LinkKind) header->kind, header->node, link->userdata);
 }
 
@@ -233,7 +295,7 @@ static int enqueue(PeerLink *link, const LinkHeader *header, const PeerMessage *
 void peer_link_send(PeerLink *link, uint32_t node, PeerMessage *m) {
         const LinkHeader header = link_header(LINK_MESSAGE, node);
 
-        int r = message_sign(m, link->cluster->key);
+        int r = message_sign(m, peer_link_key(link, node));
         if (r < 0)
                 log_error_errno(r, "Failed to encode a message for node %u: %m", node);
         if (r < 0 || link->fd < 0)

@@ -34,6 +34,12 @@ bool peer_link_is_up(const PeerLink *link);
 /* Why all peers are unreachable; "" if they are not, or if the reason is unknown. */
 const char *peer_link_last_error(const PeerLink *link);
 
+/* After the cluster's key has changed. Takes over the previous one, and uses it with each of these nodes until that has sent a message
+ * with the new key, or leaves or joins. */
+void peer_link_keep_key(PeerLink *link, AuthKey *previous, const uint32_t *nodes, size_t n);
+/* The key of the messages to this node. */
+const AuthKey *peer_link_key(const PeerLink *link, uint32_t node);
+
 /* Starts a message and fills in the sender's fields. */
 void peer_link_begin(PeerLink *link, const MessageHeader *head, PeerMessage *ret);
 /* Signs and sends a message. A failure closes the connection to the relay, so that all peers leave and rejoin and no

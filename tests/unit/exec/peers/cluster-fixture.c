@@ -169,6 +169,13 @@ void start_host(ClusterFixture *t, uint32_t node, uint8_t id, const char *key, P
         hosts_configure(m->hosts);
 }
 
+void set_key(const Member *m, const char *key) {
+        _cleanup_(cluster_freep) Cluster *c = cluster_new(0, key);
+
+        cr_assert(hosts_set_nodes(m->hosts, c));
+        hosts_configure(m->hosts);
+}
+
 void stop_host(Member *m) {
         m->hosts = hosts_free(m->hosts);
         dispatcher_done(&m->dispatcher);

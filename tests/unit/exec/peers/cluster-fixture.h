@@ -67,6 +67,8 @@ void release(ClusterFixture *t);
 void hang_up(Member *m);
 void start_host(ClusterFixture *t, uint32_t node, uint8_t id, const char *key, PolicyDefault policy);
 void stop_host(Member *m);
+/* As a reload does after the key of the hosts has changed. */
+void set_key(const Member *m, const char *key);
 size_t n_known(const Member *m);
 /* What fenced-outage reports from now on. */
 void set_outage(ClusterFixture *t, uint32_t node, OutageKind kind);

@@ -13,7 +13,7 @@ int sd_id128_get_machine_app_specific(sd_id128_t app_id, sd_id128_t *ret) {
         return 0;
 }
 
-Test(cluster, only_another_key_or_transport_needs_a_new_link) {
+Test(cluster, only_a_first_key_or_another_transport_needs_a_new_link) {
         Cluster a = { .nodes = { 1, { { 1, "kvm1" } } } }, b = a;
 
         cr_expect(cluster_has_same_link(&a, &b));
@@ -46,6 +46,8 @@ Test(cluster, different_host_lists_yield_different_keys) {
                                          *c = load(three, key, &e);
         cr_assert(a && b && c, "%s", e.message);
         cr_expect(cluster_has_same_link(a, b), "the order does not matter");
+        cr_expect(auth_key_equal(a->key, b->key));
+        cr_expect_not(cluster_has_same_link(a, c));
         cr_expect_not(auth_key_equal(a->key, c->key));
         cr_expect_not(auth_key_equal(a->key, key));
 }

@@ -83,3 +83,90 @@ Test(negotiation, a_wrong_version_and_a_wrong_key_are_told_apart) {
         start_host(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
         fixture_stop(&t);
 }
+
+static const char new_secret[] = "the key that the hosts get one after the other";
+
+static bool uses_own_key_only(const Member *m) {
+        for (size_t i = 0; i < m->hosts->n; i++)
+                if (peer_has_previous_key(m->hosts->peers[i]))
+                        return false;
+        return true;
+}
+
+static void expect_all_connected(ClusterFixture *t, const char *row) {
+        for (size_t i = 0; i < HOSTS; i++)
+                loop_until(t->event, n_known(&t->members[i]) == HOSTS - 1);
+        settle(t);
+        cr_expect_eq(ask(t, ACTION_STATUS, "web2"), REPLY_SUCCESS, "%s", row);
+        cr_expect_eq(ask(t, ACTION_STATUS, "web3"), REPLY_SUCCESS, "%s", row);
+}
+
+Test(key_change, the_hosts_stay_connected_in_any_order) {
+        /* A digit: that host gets the new key. A space: they exchange their messages. */
+        static const char *const orders[] = { "1 2 3 ", "3 2 1 ", "123 ", "2 13 " };
+
+        for (size_t i = 0; i < ELEMENTSOF(orders); i++) {
+                ClusterFixture t;
+
+                fixture_start(&t);
+                uint64_t connected_usec = hosts_find(t.members[0].hosts, 2)->connected_usec;
+                for (const char *step = orders[i]; *step; step++)
+                        if (*step == ' ')
+                                expect_all_connected(&t, orders[i]);
+                        else
+                                set_key(&t.members[*step - '1'], new_secret);
+                for (size_t k = 0; k < HOSTS; k++)
+                        cr_expect(uses_own_key_only(&t.members[k]), "%s", orders[i]);
+                cr_expect_eq(
+                        hosts_find(t.members[0].hosts, 2)->connected_usec, connected_usec, "%s", orders[i]);
+                fixture_stop(&t);
+        }
+}
+
+Test(key_change, the_previous_key_is_revoked_once_the_peer_has_the_new_one) {
+        ClusterFixture t;
+        PeerMessage m;
+
+        fixture_start(&t);
+        set_key(&t.members[1], new_secret);
+        settle(&t);
+        set_key(&t.members[0], new_secret);
+        expect_all_connected(&t, "");
+        Peer *p = hosts_find(t.members[0].hosts, 2);
+        p->logged.wrong_key = false;
+        message_begin(&m, &(MessageHeader){ .kind = MESSAGE_HELLO, .from = { { 2 } }, .boot = 77 });
+        deliver_from_kvm2(&t, &m, secret);
+        loop_until(t.event, p->logged.wrong_key);
+        cr_expect(peer_has_previous_key(hosts_find(t.members[0].hosts, 3)));
+        fixture_stop(&t);
+}
+
+Test(key_change, a_host_that_joins_with_another_key_is_named_and_connects_after_a_reload) {
+        ClusterFixture t;
+
+        fixture_start(&t);
+        stop_host(&t.members[1]);
+        start_host(&t, 2, 2, new_secret, POLICY_DEFAULT_ALLOW);
+        const char *remedy = peer_backend(hosts_find(t.members[0].hosts, 2))->remedy;
+        loop_until(t.event, strstr(remedy, COROSYNC_KEY));
+        cr_expect(strstr(remedy, "systemctl reload fence-virt-exec"), "it is not truncated: %s", remedy);
+        cr_expect_eq(access(path_join(t.members[0].paths.gate_dir, "reload").text, F_OK), 0);
+        set_key(&t.members[0], new_secret);
+        set_key(&t.members[2], new_secret);
+        expect_all_connected(&t, "");
+        cr_expect_null(strstr(remedy, COROSYNC_KEY));
+        fixture_stop(&t);
+}
+
+Test(key_change, a_change_can_be_taken_back) {
+        ClusterFixture t;
+
+        fixture_start(&t);
+        set_key(&t.members[0], new_secret);
+        expect_all_connected(&t, "changed");
+        set_key(&t.members[0], secret);
+        loop_until(t.event, n_known(&t.members[0]) == 0);
+        expect_all_connected(&t, "taken back");
+        cr_expect(uses_own_key_only(&t.members[0]));
+        fixture_stop(&t);
+}
