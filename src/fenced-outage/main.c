@@ -246,13 +246,11 @@ static int connect_corosync(Watch *w) {
                 return r;
         if (quorum_fd_get(w->corosync, &fd) != CS_OK)
                 return log_corosync_gone();
-        if (quorum_type != QUORUM_SET) {
-                log_error("corosync.conf has no quorum provider, so hosts cannot be confirmed as down. "
-                          "Set \"provider: corosync_votequorum\" and restart corosync.");
-                (void) poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, -1);
-                return log_corosync_gone();
-        }
-        if (quorum_trackstart(w->corosync, CS_TRACK_CURRENT | CS_TRACK_CHANGES) != CS_OK)
+        /* The replies then have no members, which tells the executor. */
+        if (quorum_type != QUORUM_SET)
+                log_error(
+                        "corosync runs without a quorum provider, so the loss of a host cannot be detected. See fence-virtctl status.");
+        else if (quorum_trackstart(w->corosync, CS_TRACK_CURRENT | CS_TRACK_CHANGES) != CS_OK)
                 return log_corosync_gone();
         r = dispatch_corosync(w);
         return r < 0 ? r : sd_event_add_io(w->event, &w->corosync_io, fd, EPOLLIN, on_corosync, w);

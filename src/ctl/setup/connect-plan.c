@@ -303,7 +303,8 @@ static char *plan_existing_cluster(ConnectPlan *p, const ConnectHost *first, Cor
                                 ". Copy that key and " COROSYNC_CONF " to %s first.",
                                 first->name, h->name);
         }
-        return NULL;
+        return p->nodes.objection ? text_format(COROSYNC_CONF " on %s: %s.", first->name, p->nodes.objection)
+                                  : NULL;
 }
 
 /* A key that exists is never replaced. */

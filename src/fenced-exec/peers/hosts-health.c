@@ -27,6 +27,12 @@ const char *hosts_gate_state(const Hosts *hosts) {
         return hosts->states.own.gate != GATE_HOOK ? "" : hosts->states.gate_open ? "open" : "closed";
 }
 
+const char *hosts_objection(const Hosts *hosts) {
+        if (hosts->cluster->nodes.objection || !hosts->lacks_quorum_provider)
+                return hosts->cluster->nodes.objection;
+        return "corosync was started without a quorum provider, so the loss of a host cannot be detected; restart it on every host";
+}
+
 /* As has_majority() in host-states.c, once this peer is gone. lost: NULL for this host. */
 static bool keeps_majority(const HostStates *s, const HostState *lost) {
         size_t n = lost ? 1 : 0;

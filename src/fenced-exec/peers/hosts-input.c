@@ -391,8 +391,12 @@ static void apply_outage(Peer *p, const OutageReply *reply) {
 
 void hosts_on_outage(const OutageReply *reply, void *userdata) {
         Hosts *hosts = userdata;
-        const OutageNode own = find_outage(reply, hosts->states.own.node);
 
+        /* With a provider, this host is a member. */
+        hosts->lacks_quorum_provider = reply && reply->n == 0;
+        if (hosts->lacks_quorum_provider)
+                reply = NULL;
+        const OutageNode own = find_outage(reply, hosts->states.own.node);
         memcpy(hosts->own_rejection, own.rejection, sizeof(hosts->own_rejection));
         hosts->own_devices_checked = own.devices_checked;
         hosts->ring = reply ? reply->ring : 0;

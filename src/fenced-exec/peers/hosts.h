@@ -62,6 +62,8 @@ const char *hosts_own_name(const Hosts *hosts);
 /* "open", "closed", or "" without a start gate. */
 const char *hosts_gate_state(const Hosts *hosts);
 bool hosts_save_failed(const Hosts *hosts);
+/* What is wrong with corosync's configuration although the hosts are connected, with the remedy; or NULL. */
+const char *hosts_objection(const Hosts *hosts);
 
 /* Whether a failure of this node would be confirmed without an operator. node: INVENTORY_LOCAL for this host. *ret_why
  * explains any answer but ANSWER_YES. */

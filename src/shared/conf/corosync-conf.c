@@ -21,7 +21,7 @@ typedef struct CorosyncParser {
         Node node;
         Nodes *nodes;
         CorosyncKey *key;
-        bool derived[NODES_MAX], clear_high_bit;
+        bool derived[NODES_MAX], clear_high_bit, has_votequorum;
 } CorosyncParser;
 
 uint32_t node_id_parse(const char *text) {
@@ -108,6 +108,8 @@ static const char *read_value(CorosyncParser *p, const char *key, const char *va
                 return "this key is outside of a node section; write each node as node { ... }";
         if (streq(path, "totem.clear_node_high_bit"))
                 p->clear_high_bit = streq(value, "yes");
+        else if (streq(path, "quorum.provider"))
+                p->has_votequorum = streq(value, "corosync_votequorum");
         else if (p->key && streq(path, "totem.keyfile"))
                 COPY_STRING(p->key->file, value);
         else if (p->key && streq(path, "totem.key"))
@@ -159,6 +161,18 @@ static const char *clear_high_bits(const CorosyncParser *p) {
         return NULL;
 }
 
+static const char *find_objection(const CorosyncParser *p) {
+        const Node *list = p->nodes->list;
+
+        /* corosync reports the membership through its quorum service only with a provider. */
+        if (!p->has_votequorum)
+                return "the loss of a host cannot be detected without a quorum provider; set \"provider: corosync_votequorum\" in the section quorum, and restart corosync, on every host";
+        for (size_t i = 0; i < p->nodes->n; i++)
+                if (nodes_find(p->nodes, list[i].name) != list[i].id)
+                        return "two nodes cannot be told apart by the first 63 bytes of their names; give each its own name:, on every host";
+        return NULL;
+}
+
 const char *nodes_parse(const char *text, Nodes *ret, CorosyncKey *ret_key, unsigned *ret_line) {
         char line[COROSYNC_LINE_SIZE];
         CorosyncParser p = { .nodes = ret, .key = ret_key };
@@ -176,6 +190,7 @@ const char *nodes_parse(const char *text, Nodes *ret, CorosyncKey *ret_key, unsi
                         return why;
                 text += n + (text[n] == '\n');
         }
+        ret->objection = find_objection(&p);
         return p.depth > 0 ? "a } is missing at the end" : clear_high_bits(&p);
 }
 

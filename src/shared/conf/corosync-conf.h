@@ -18,6 +18,8 @@ typedef struct Node {
 typedef struct Nodes {
         size_t n;
         Node list[NODES_MAX];
+        const char *
+                objection; /* static: what corosync accepts in the file, but the hosts cannot work with; or NULL */
 } Nodes;
 
 /* keyfile: and key: of the totem section, or "". */

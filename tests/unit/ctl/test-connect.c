@@ -13,7 +13,8 @@
 #define RUNNING "active=corosync\nenabled=corosync\nactive=" CLUSTER_UNIT "\nenabled=" CLUSTER_UNIT "\n"
 #define NODE(n) \
         "conf=node {\nconf=name: kvm" #n "\nconf=nodeid: " #n "\nconf=ring0_addr: 10.0.0." #n "\nconf=}\n"
-#define CONF(x)  "has=conf\nconf=nodelist {\n" x "conf=}\n"
+#define LIST(x)  "has=conf\nconf=nodelist {\n" x "conf=}\n"
+#define CONF(x)  LIST(x) "conf=quorum {\nconf=provider: corosync_votequorum\nconf=}\n"
 #define PAIR     CONF(NODE(1) NODE(2))
 #define KEY_FILE "conf=totem {\nconf=keyfile: /root/key\nconf=}\n"
 
@@ -138,6 +139,7 @@ Test(connect, nothing_of_another_setup_is_overwritten) {
                 { "kvm1=10.1.0.1 kvm2", { HOST(1) PAIR "address=10.1.0.1\n", HOST(2) PAIR },
                         "has the address 10.0.0.1" },
                 { "kvm1 kvm2", { HOST(1) PAIR KEY_FILE, HOST(2) }, "key elsewhere" },
+                { "kvm1 kvm2", { HOST(1) LIST(NODE(1) NODE(2)), HOST(2) }, "without a quorum provider" },
                 { "kvm1 kvm2", { HOST(1) NAMES "key=QQ==\n", HOST(2) "key=Qg==\n" }, "authkey differs" },
         };
 

@@ -81,3 +81,35 @@ Test(corosync_conf, a_byte_order_mark_crlf_and_trailing_blanks_change_nothing) {
         cr_assert_eq(c.n, 1);
         cr_expect_str_eq(c.list[0].name, "kvm1");
 }
+
+#define NODE(id, name) "node {\nnodeid: " #id "\nname: " name "\n}\n"
+#define PAIR(a, b)     "nodelist {\n" NODE(1, a) NODE(2, b) "}\n"
+#define QUORUM(line)   "quorum {\n" line "\n}\n"
+#define VOTEQUORUM     QUORUM("provider: corosync_votequorum")
+#define LONG_NAME      "123456789-123456789-123456789-123456789-123456789-123456789-123"
+
+Test(corosync_conf, what_only_corosync_can_work_with_loads_with_an_objection) {
+        static const struct {
+                const char *text, *objection;
+        } rows[] = {
+                { PAIR("a", "b") VOTEQUORUM },
+                { PAIR("a", "b") "quorum.provider: corosync_votequorum\n" },
+                { PAIR("2", "1") VOTEQUORUM },
+                { PAIR("a", "b"), "quorum provider" },
+                { PAIR("a", "b") QUORUM("two_node: 1"), "quorum provider" },
+                { PAIR("a", "b") QUORUM("#provider: corosync_votequorum"), "quorum provider" },
+                { PAIR("a", "b") QUORUM("provider: corosync_ykd"), "quorum provider" },
+                { PAIR("a", "b") QUORUM("device {\nprovider: corosync_votequorum\n}"), "quorum provider" },
+                { PAIR("a", "a") VOTEQUORUM, "told apart" },
+                { PAIR(LONG_NAME "a", LONG_NAME "b") VOTEQUORUM, "told apart" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                Nodes c = {};
+
+                cr_assert_null(nodes_parse(rows[i].text, &c, NULL, &(unsigned){ 0 }), "row %zu", i);
+                cr_expect(rows[i].objection ? c.objection && strstr(c.objection, rows[i].objection)
+                                            : !c.objection,
+                        "row %zu: %s", i, c.objection ?: "none");
+        }
+}
