@@ -11,7 +11,8 @@
 
 #include <stdio.h>
 
-#define NEEDS_PEERS "This needs the cluster or AMQP backend; see fence-virtctl status."
+#define NO_PEERS \
+        "This host is not connected to other hosts. To connect them, run: fence-virtctl connect HOST HOST..."
 
 enum { TIMEOUT_SEC = 10 };
 
@@ -39,7 +40,7 @@ static int list_as_json(void) {
         if (!h.executor_answered)
                 return output_error(true, "executor-unavailable", "%s", h.summary);
         if (!streq(h.backend, "cluster") && !streq(h.backend, "amqp"))
-                return output_error(true, "failed", "Failed to list the hosts. " NEEDS_PEERS);
+                return output_error(true, "failed", NO_PEERS);
         json_object *document = output_document();
         json_object_object_add(document, "hosts", health_hosts_to_json(&h));
         put_string(document, "gate", h.gate[0] ? h.gate : NULL);
@@ -62,6 +63,17 @@ static void print_reply(HostReply *reply, bool json) {
                 }
 }
 
+/* The executor has this socket only while it uses other hosts. */
+static int report_no_reply(int error, bool json) {
+        if (error == -EACCES)
+                return output_error(
+                        json, "permission-denied", "Permission denied. Run this command as root.");
+        if (!has_peer_socket())
+                return output_error(json, "executor-unavailable", NO_PEERS);
+        return output_error(json, "executor-unavailable", EXECUTOR_UNIT " %s. See fence-virtctl status.",
+                error == -ETIMEDOUT ? "does not answer" : "is not running, or does not use the other hosts");
+}
+
 static int send_command(const HostCommand *command, bool json) {
         HostReply reply;
 
@@ -69,9 +81,7 @@ static int send_command(const HostCommand *command, bool json) {
                 return list_as_json();
         int r = host_command(command, has_peer_socket() ? TIMEOUT_SEC : 1, &reply);
         if (r < 0)
-                return output_error(json, r == -EACCES ? "permission-denied" : "executor-unavailable",
-                        "Failed to send the host command to " EXECUTOR_UNIT ": %s. %s", strerror(-r),
-                        r == -EACCES ? "Run this command as root." : NEEDS_PEERS);
+                return report_no_reply(r, json);
         print_reply(&reply, json);
         if (reply.error != 0)
                 return EXIT_FAILURE;
