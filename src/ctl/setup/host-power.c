@@ -24,15 +24,7 @@
 #include <sys/prctl.h>
 #include <sys/socket.h>
 
-enum { TURN_PARTS = 5 }; /* an agent's status should fit into the first part of a turn */
-
 /* What "host NAME power" asks the executor and fenced-power. Functions with a Transaction fail through it. */
-
-typedef struct PowerPeer {
-        PowerJob job; /* POWER_JOB_READ for its first device */
-        uint64_t boot; /* 0 unless it is connected */
-        uint64_t turn_usec;
-} PowerPeer;
 
 #define DECLARATION_USEC (10 * USEC_PER_SEC)
 enum { COMMAND_SEC = 10, CHECK_SEC = 70, REPLY_MSEC = 120 * 1000, POLL_MSEC = 200 };
@@ -52,36 +44,19 @@ static int ask_executor(Transaction *t, HostVerb verb, uint32_t flags, const cha
 }
 
 /* name: anything that names a host in "fence-virtctl host". */
-static int power_peer_describe(Transaction *t, const char *name, PowerPeer *ret) {
-        PowerPeer p = { .job.kind = POWER_JOB_READ };
-        size_t n_addresses = 0;
+static int power_peer_describe(Transaction *t, const char *name, PeerDescription *ret) {
         HostReply reply;
         int r = ask_executor(t, HOST_DESCRIBE, 0, name, COMMAND_SEC, &reply);
 
+        static_assert(sizeof(*ret) < sizeof(reply.text), "it fits into the reply");
         if (r < 0)
                 return r;
-        for (char *rest = reply.text, *value; (value = strsep(&rest, "\n"));) {
-                const char *key = strsep(&value, "=");
-
-                if (!value)
-                        continue;
-                if (streq(key, "Name"))
-                        COPY_STRING(p.job.host, value);
-                else if (streq(key, "SystemUuid"))
-                        COPY_STRING(p.job.system_uuid, value);
-                else if (streq(key, "Address") && n_addresses < POWER_ADDRESSES_MAX)
-                        (void) snprintf(p.job.addresses[n_addresses++], POWER_NAME_SIZE, "%s", value);
-                else if (streq(key, "Boot"))
-                        p.boot = strtoull(value, NULL, 10);
-                else if (streq(key, "TurnUsec"))
-                        p.turn_usec = strtoull(value, NULL, 10);
-        }
-        *ret = p;
+        memcpy(ret, reply.text, sizeof(*ret));
         return 0;
 }
 
 /* The same for a peer that must be up, and have declared a system UUID. Waits a little for that. */
-static int power_peer_await(Transaction *t, const char *name, PowerPeer *ret) {
+static int power_peer_await(Transaction *t, const char *name, PeerDescription *ret) {
         uint64_t end_usec = now_monotonic() + DECLARATION_USEC;
 
         do {
@@ -170,21 +145,10 @@ static int power_job_verify(Transaction *t, const PowerJob *job, const char *can
 #define SEND_USEC   (45 * USEC_PER_SEC)
 #define LOSS_USEC   (POWER_STAY_OFF_USEC - 5 * USEC_PER_SEC)
 #define RETURN_USEC (20 * 60 * USEC_PER_SEC)
-enum { TEST_POLL_MSEC = 500, LIST_SEC = 10 };
+enum { TEST_POLL_MSEC = 500 };
 
-/* The lines of HOST_LIST begin with the name and the node ID. 0 if it is unknown. */
-static uint32_t node_of(const char *host) {
-        _cleanup_free_ char *start = text_format("\n%s ", host);
-        HostReply list;
-
-        if (host_command(&(HostCommand){ .verb = HOST_LIST }, LIST_SEC, &list) < 0)
-                return 0;
-        const char *line = strstr(list.text, start);
-        return line ? (uint32_t) strtoul(line + strlen(start), NULL, 10) : 0;
-}
-
-static int refuse_guests(Transaction *t, const char *host) {
-        int n = inventory_count_running(node_of(host));
+static int refuse_guests(Transaction *t, const char *host, uint32_t node) {
+        int n = inventory_count_running(node);
 
         if (n < 0)
                 return transaction_fail(t,
@@ -198,11 +162,11 @@ static int refuse_guests(Transaction *t, const char *host) {
 }
 
 /* Waits until the peer is connected with a boot ID other than its old one or, without `returns`, is disconnected. */
-static bool await_peer(Transaction *t, const PowerPeer *before, bool returns) {
+static bool await_peer(Transaction *t, const PeerDescription *before, bool returns) {
         uint64_t end_usec = now_monotonic() + (returns ? RETURN_USEC : LOSS_USEC);
 
         while (now_monotonic() < end_usec) {
-                PowerPeer now = {};
+                PeerDescription now = {};
 
                 if (power_peer_describe(t, before->job.host, &now) >= 0 &&
                         (returns ? now.boot != 0 : now.boot == 0))
@@ -213,17 +177,17 @@ static bool await_peer(Transaction *t, const PowerPeer *before, bool returns) {
 }
 
 /* Returns whether the device has cut the power of this very host. */
-static bool has_silenced(Transaction *t, const PowerPeer *peer, const PowerReply *off) {
+static bool has_silenced(Transaction *t, const PeerDescription *peer, const PowerReply *off) {
         return off->off == POWER_OFF_DONE && off->probe == PROBE_SILENT && await_peer(t, peer, false);
 }
 
 /* candidate and digest: of a device that power_job_verify() has accepted. force: although the peer runs guests. */
 static int power_test(
-        Transaction *t, const PowerPeer *peer, const char *candidate, uint64_t digest, bool force) {
+        Transaction *t, const PeerDescription *peer, const char *candidate, uint64_t digest, bool force) {
         const char *host = peer->job.host;
         PowerJob job = peer->job;
         PowerReply off = {}, on = {};
-        int r = force ? 0 : refuse_guests(t, host);
+        int r = force ? 0 : refuse_guests(t, host, peer->node);
 
         if (r < 0)
                 return r;
@@ -259,6 +223,7 @@ static int power_test(
                         "%s has not returned from a new boot. Check that the outlet feeds this host rather than a switch, and that its firmware "
                         "starts it when the power returns",
                         host);
+        report_change(t, host, "powered off and on");
         return 0;
 }
 
@@ -461,23 +426,24 @@ static char *complete_settings(
 }
 
 static void warn_if_slow(
-        Transaction *t, const Arguments *a, const PowerPeer *peer, const PowerReply *reading) {
-        unsigned turn_sec = reading->status_msec * TURN_PARTS / 1000 + 1;
+        Transaction *t, const Arguments *a, const PeerDescription *peer, const PowerReply *reading) {
+        /* Leaves a margin, and time for a power-off that is ordered late in the turn. */
+        unsigned turn_sec = 3 * reading->status_msec / 1000 + 1;
 
-        if (reading->status_msec * USEC_PER_MSEC * TURN_PARTS <= peer->turn_usec)
+        if (!a->flags.may_power_off || reading->status_msec * USEC_PER_MSEC < peer->send_usec)
                 return;
         _cleanup_free_ char *remedy =
                 turn_sec > TURN_SEC_MAX
                         ? text_format("use a faster device")
                         : text_format("set [Power] TurnSec=%u in fence-virt.conf on all hosts", turn_sec);
         report_warning(t,
-                "%s takes %.1f s to read the power, more than a fifth of a turn, so a power-off may come too late or not at all. "
+                "%s takes %.1f s to read the power, which is too slow to power the host off in a turn. "
                 "For IPMI, try cipher=17 or cipher=3. Otherwise %s.",
                 a->agent, reading->status_msec / 1000.0, remedy);
 }
 
 /* The executor trusts the device after its own check. A failure of the host's other device must not prevent the repair of this one. */
-static int enable_device(Transaction *t, const PowerPeer *peer, size_t index) {
+static int enable_device(Transaction *t, const PeerDescription *peer, size_t index) {
         PowerJob other = peer->job;
         PowerReply reading = {};
         HostReply check;
@@ -494,7 +460,7 @@ static int enable_device(Transaction *t, const PowerPeer *peer, size_t index) {
 
 static int set_device(Transaction *t, const Arguments *a, const PowerFile *f, const char *settings) {
         PowerReply reading = {};
-        PowerPeer peer = {};
+        PeerDescription peer = {};
         int r = power_peer_await(t, a->host, &peer);
 
         if (r < 0)
@@ -507,12 +473,11 @@ static int set_device(Transaction *t, const Arguments *a, const PowerFile *f, co
         _cleanup_free_ char *candidate = must(power_conf_replace("", NULL, device)),
                             *text = must(power_conf_replace(f->text, old, device));
         r = power_job_verify(t, &peer.job, candidate, &reading);
-        if (r >= 0 && a->flags.test)
-                r = power_test(t, &peer, candidate, reading.digest, a->flags.force);
         if (r < 0)
                 return r;
-        if (a->flags.test)
-                report_change(t, peer.job.host, "powered off and on");
+        r = a->flags.test ? power_test(t, &peer, candidate, reading.digest, a->flags.force) : 0;
+        if (r < 0)
+                return r;
         if (!streq(text, f->text)) {
                 r = store_power_conf(t, f, text);
                 if (r < 0)
@@ -532,7 +497,7 @@ static int set_device(Transaction *t, const Arguments *a, const PowerFile *f, co
 static int remove_devices(Transaction *t, const Arguments *a, const PowerFile *f) {
         _cleanup_free_ char *text = must(strdup(f->text));
         const char *host = a->host;
-        PowerPeer peer;
+        PeerDescription peer;
 
         /* The host may have left the cluster. */
         if (power_conf_count(f->conf, host) == 0 && f->conf->n_devices > 0 &&

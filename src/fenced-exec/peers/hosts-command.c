@@ -7,9 +7,7 @@
 #include "gate/gate.h"
 #include "ipc/host-command.h"
 #include "peers/hosts-private.h"
-#include "peers/link/message.h"
 
-#include <inttypes.h>
 #include <stdarg.h>
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -151,15 +149,11 @@ static int withdraw_evidence(Peer *p, FILE *f) {
 }
 
 static int describe_peer(const Peer *p, FILE *f) {
-        const PowerJob job = peer_power_job(p);
+        const HostState *h = peer_state(p);
+        const PeerDescription description = { peer_power_job(p), h->synced ? h->record.boot : 0,
+                power_time_to_send(p->turn_usec), h->record.node };
 
-        (void) fprintf(f, "Name=%s\nState=%s\n", job.host, peer_state_to_string(p));
-        if (peer_state(p)->synced)
-                (void) fprintf(f, "Boot=%" PRIu64 "\n", peer_state(p)->record.boot);
-        for (size_t i = 0; i < POWER_ADDRESSES_MAX; i++)
-                if (job.addresses[i][0])
-                        (void) fprintf(f, "Address=%s\n", job.addresses[i]);
-        (void) fprintf(f, "SystemUuid=%s\nTurnUsec=%" PRIu64 "\n", job.system_uuid, p->turn_usec);
+        (void) fwrite(&description, sizeof(description), 1, f);
         return 0;
 }
 
@@ -186,10 +180,9 @@ static int list_devices(const Peer *p, FILE *f) {
 static int check_power(Peer *p, uint32_t flags, FILE *f) {
         HostState *h = peer_state(p);
 
-        if (!h->connected) {
-                (void) fprintf(f, "The power devices of %s can be checked only while it is up.", h->name);
-                return ENOTCONN;
-        }
+        if (!h->connected)
+                return print_reply(
+                        f, ENOTCONN, "The power devices of %s can be checked only while it is up.", h->name);
         if (flags & CHECK_POWER_BEGIN) {
                 for (size_t i = 0; i < POWER_DEVICES_MAX; i++)
                         if (flags & CHECK_POWER_ENABLE << i && h->power.devices[i].disabled != 0)
@@ -199,10 +192,9 @@ static int check_power(Peer *p, uint32_t flags, FILE *f) {
                 return 0;
         }
         for (size_t i = 0; p->hosts->power.is_configured && i < POWER_DEVICES_MAX; i++)
-                if (p->devices[i].check_usec == 0) {
-                        (void) fprintf(f, "The check of the power devices of %s has not ended.", h->name);
-                        return EAGAIN;
-                }
+                if (p->devices[i].check_usec == 0)
+                        return print_reply(
+                                f, EAGAIN, "The check of the power devices of %s has not ended.", h->name);
         return list_devices(p, f);
 }
 
@@ -352,7 +344,8 @@ int hosts_listen(Hosts *hosts) {
                 return -errno;
         hosts->commands = (IpcServer){ on_command, hosts };
         int r = ipc_server_start(&hosts->commands, hosts->dispatcher->event, fd);
-        if (r >= 0)
-                fd = -1;
-        return r;
+        if (r < 0)
+                return r;
+        fd = -1;
+        return 0;
 }
