@@ -44,7 +44,8 @@ static void tell(const Member *m, LinkKind kind, uint32_t node) {
         const LinkHeader header = link_header(kind, node);
 
         if (m->relay >= 0)
-                cr_assert_eq(send(m->relay, &header, sizeof(header), 0), sizeof(header));
+                cr_assert(send(m->relay, &header, sizeof(header), MSG_NOSIGNAL) == sizeof(header) ||
+                          errno == EPIPE);
 }
 
 static void deliver(ClusterFixture *t, Packet *p, size_t n) {
