@@ -293,6 +293,10 @@ size_t keyring_size(const Keyring *k) {
         return k->n;
 }
 
+const KeyringKey *keyring_at(const Keyring *k, size_t index) {
+        return index < k->n ? &k->keys[index] : NULL;
+}
+
 const AuthKey *keyring_get(const Keyring *k, const char *name) {
         for (size_t i = 0; i < k->n; i++)
                 if (streq(k->keys[i].name, name))

@@ -50,6 +50,8 @@ Keyring *keyring_unref(Keyring *k);
 DEFINE_CLEANUP(Keyring *, keyring_unref)
 
 size_t keyring_size(const Keyring *k); /* keys, not names */
+/* In the order of the names, NAME before NAME.next. NULL after the last. */
+const KeyringKey *keyring_at(const Keyring *k, size_t index);
 bool keyring_has(const Keyring *k, const char *name);
 /* NULL if there is no such key. Borrowed from the keyring. */
 const AuthKey *keyring_get(const Keyring *k, const char *name);

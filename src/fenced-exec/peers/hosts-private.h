@@ -132,6 +132,7 @@ struct Hosts {
         Dispatcher *dispatcher;
         const HostsPaths *paths;
         Cluster *cluster;
+        Keyring *keyring; /* the guests' keys, or NULL */
         PeerLink *link;
         OutageClient outage;
         IpcServer commands;
@@ -307,6 +308,10 @@ extern const PeerLinkHandler hosts_link_handler;
 void hosts_on_outage(const OutageReply *reply, void *userdata);
 /* Makes the set of hosts follow the node list and VotingOnly=, as far as that is safe. */
 void hosts_apply_nodes(Hosts *hosts);
+
+/* hosts-keys.c */
+
+void peer_put_keys(const Peer *p, PeerMessage *m);
 
 /* start-permission.c */
 

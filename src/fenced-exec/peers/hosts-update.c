@@ -112,6 +112,10 @@ static OffRecord record_off(const char *uuid, void *userdata) {
         return hosts_off_is_stored(p->hosts, peer_state(p), uuid) ? OFF_STORED : OFF_PENDING;
 }
 
+static void put_keys(PeerMessage *m, void *userdata) {
+        peer_put_keys(userdata, m);
+}
+
 static void peer_free(Peer *p) {
         peer_power_done(p);
         inventory_sync_done(&p->inventory);
@@ -128,9 +132,11 @@ static void peer_free(Peer *p) {
 DEFINE_CLEANUP(Peer *, peer_free)
 
 static int add_peer(Hosts *hosts, HostState *h) {
-        static const PeerOwner owner = {
-                .is_down = is_down, .needed = on_needed, .record_off = record_off, .make_report = make_report
-        };
+        static const PeerOwner owner = { .is_down = is_down,
+                .needed = on_needed,
+                .record_off = record_off,
+                .make_report = make_report,
+                .put_keys = put_keys };
         _cleanup_(peer_freep) Peer *p = calloc(1, sizeof(*p));
 
         if (!p)

@@ -161,6 +161,7 @@ Hosts *hosts_free(Hosts *hosts) {
                 sd_event_source_disable_unref(hosts->watches[i]);
         own_declaration_done(&hosts->declaration);
         cluster_free(hosts->cluster);
+        keyring_unref(hosts->keyring);
         free(hosts);
         return NULL;
 }

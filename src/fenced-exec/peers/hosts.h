@@ -3,6 +3,7 @@
 
 /* The peers of this host: their states, their inventory, and a backend for each. */
 
+#include "identity/keyring.h"
 #include "peers/link/cluster-config.h"
 #include "peers/link/message.h"
 #include "peers/peer-backend.h"
@@ -51,7 +52,7 @@ typedef struct PeerHealth {
         const char *state; /* as in fence-virtctl host */
         const char *evidence; /* why it is down, or "" */
         const char *warning; /* or "" */
-        const GroupDigests *groups; /* from its reply to the last survey */
+        const Digests *groups; /* from its reply to the last survey */
 } PeerHealth;
 
 /* False if the node is not a peer. */
@@ -105,3 +106,19 @@ LossOutlook hosts_loss_outlook(const Hosts *hosts, uint32_t node);
 
 /* For a node that is down: true if that also proves that this domain is off there. */
 bool hosts_down_covers(const Hosts *hosts, uint32_t node, const char *uuid);
+
+/* hosts-keys.c */
+
+/* Takes a reference to the guests' keys. */
+void hosts_set_keyring(Hosts *hosts, Keyring *keyring);
+
+typedef struct KeyDifference {
+        const char *key; /* its name; for "hosts", ClusterKind.common */
+        /* "missing": the peer has no key of that name. "different": it has only others. "legacy": either of those, for fence_virtd's key.
+         * "next", "previous": it lacks that key of a rotation. "hosts": it has not taken the new key of the hosts */
+        const char *kind;
+} KeyDifference;
+
+/* The keys that the policy uses, and that this peer would refuse according to its reply to the last survey. An older release says
+ * nothing about its keys, and so has no differences. Returns their number. */
+size_t hosts_compare_keys(const Hosts *hosts, uint32_t node, KeyDifference ret[static KEY_DIGESTS_MAX]);

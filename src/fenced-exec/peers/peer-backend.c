@@ -113,6 +113,8 @@ void peer_write_result(
         message_put(&m, &event_layout, result);
         if (groups)
                 group_digests_put(&m, groups);
+        if (groups && peer->owner)
+                peer->owner->put_keys(&m, peer->userdata);
         peer_link_send(peer->link, peer->backend.node, &m);
 }
 
@@ -343,10 +345,13 @@ static void cancel_task(Task *task) {
 }
 
 static void peer_backend_free(Backend *b) {
-        sd_event_source_disable_unref(((PeerBackend *) b)->watch);
-        sd_event_source_disable_unref(((PeerBackend *) b)->answer_down);
-        free(((PeerBackend *) b)->groups.list);
-        free(b);
+        PeerBackend *peer = (PeerBackend *) b;
+
+        sd_event_source_disable_unref(peer->watch);
+        sd_event_source_disable_unref(peer->answer_down);
+        free(peer->groups.list);
+        free(peer->keys.list);
+        free(peer);
 }
 
 static const BackendType peer_type = { .name = "host",
@@ -387,8 +392,10 @@ static void take_result(PeerTask *t, PeerMessage *m) {
                 task_give_up(t, "sent a malformed reply");
                 return;
         }
-        if (t->survey)
-                group_digests_get(m, &peer_of(t)->groups);
+        if (t->survey) {
+                message_get_digests(m, PEER_TAG_GROUPS, &peer_of(t)->groups);
+                message_get_digests(m, PEER_TAG_KEYS, &peer_of(t)->keys);
+        }
         if (t->query.kind == WORKER_JOB_LIST)
                 peer_backend_set_error(peer_of(t), result.result == WORKER_OK ? "" : result.message);
         received = result;

@@ -27,6 +27,8 @@ typedef struct PeerOwner {
         OffRecord (*record_off)(const char *uuid, void *userdata);
         /* False if no report may be sent yet. */
         bool (*make_report)(HostReport *ret, void *userdata);
+        /* Appends PEER_TAG_KEYS to the reply to a survey. */
+        void (*put_keys)(PeerMessage *m, void *userdata);
 } PeerOwner;
 
 struct PeerBackend {
@@ -48,7 +50,7 @@ struct PeerBackend {
         int version; /* of the peer protocol; 0 before the first HELLO */
         int64_t offset_usec; /* its clock minus ours, at least */
         Clocks clocks;
-        GroupDigests groups; /* from its reply to the last survey */
+        Digests groups, keys; /* from its reply to the last survey */
 };
 
 /* link and owner may be NULL, and are borrowed until peer_backend_disown(). */
@@ -91,7 +93,7 @@ void peer_write_view(PeerBackend *peer, MessageType kind, const PeerCall *call, 
 /* READY includes our report, so that the transport cannot deliver the one and drop the other. False if nothing was
  * sent because the report must wait. */
 bool peer_write_ready(PeerBackend *peer, const PeerCall *call);
-/* groups: described in the reply to a survey; else NULL. */
+/* groups: described in the reply to a survey, as are the keys; else NULL. */
 void peer_write_result(
         PeerBackend *peer, const PeerCall *call, const WorkerEvent *result, const Policy *groups);
 void peer_write_list(PeerBackend *peer, const PeerCall *call, const WorkerRecord *records, size_t n);

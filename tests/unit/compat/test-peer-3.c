@@ -165,7 +165,7 @@ Test(peer, a_list_query_for_the_status_has_its_extension_field) {
 Test(peer, a_group_keeps_its_digest) {
         _cleanup_(policy_unrefp) Policy *policy = NULL;
         WorkerEvent result = { .result = WORKER_OK };
-        GroupDigests digests = {};
+        Digests digests = {};
         ConfError e = {};
         PeerMessage m;
 
@@ -177,7 +177,7 @@ Test(peer, a_group_keeps_its_digest) {
         expect_message("peer/survey-result", &m);
 
         cr_assert(message_get(&m, &event_layout, &result));
-        group_digests_get(&m, &digests);
+        message_get_digests(&m, PEER_TAG_GROUPS, &digests);
         _cleanup_free_ GroupSummary *summary = policy_summarize(policy);
         const GroupDigest *web = group_digests_find(&digests, "web");
         cr_expect(summary && web && web->digest == summary->digest);

@@ -80,7 +80,7 @@ int message_get_extension(PeerMessage *m, uint16_t tag, void *ret, size_t size);
 enum { PEER_VERSION_MIN = 1, PEER_VERSION_STATES = 3, PEER_VERSION_DECLARATIONS = 4, PEER_VERSION_MAX = 4 };
 
 /* Tags of extension fields */
-enum { PEER_TAG_VERSIONS = 1, PEER_TAG_SURVEY = 2, PEER_TAG_GROUPS = 3 };
+enum { PEER_TAG_VERSIONS = 1, PEER_TAG_SURVEY = 2, PEER_TAG_GROUPS = 3, PEER_TAG_KEYS = 4 };
 
 /* Adds the range of versions that this host supports to a HELLO. */
 void negotiation_offer(PeerMessage *hello);
@@ -133,23 +133,27 @@ bool message_get_report(PeerMessage *m, int version, HostReport *ret);
 void message_put_view(PeerMessage *m, const PowerView *view);
 bool message_get_view(PeerMessage *m, PowerView *ret);
 
-/* The extension field with which a host describes its groups */
+/* The extension fields with which a host describes its groups and its keys */
 
-typedef struct GroupDigest {
-        uint32_t name; /* group_name_hash() */
+enum { KEY_DIGESTS_MAX = 129 };
+
+typedef struct Digest {
+        uint32_t name; /* a hash of it */
         uint64_t digest;
-} GroupDigest;
+} Digest;
 
-typedef struct GroupDigests {
-        GroupDigest *list; /* sorted by name. NULL if the peer has sent none, as older releases do */
+typedef struct Digests {
+        Digest *list; /* sorted by name. NULL if the peer has sent none, as older releases do */
         size_t n;
-} GroupDigests;
+} Digests;
+
+void message_put_digests(PeerMessage *m, uint16_t tag, const Digest *list, size_t n);
+/* Replaces *digests, with none if the field is absent or malformed. The owner frees the list. */
+void message_get_digests(PeerMessage *m, uint16_t tag, Digests *digests);
+
+typedef Digest GroupDigest; /* its name is a group_name_hash() */
 
 /* Appends nothing if out of memory. */
 void group_digests_put(PeerMessage *m, const Policy *p);
-
-/* Replaces *digests, with none if the field is absent or malformed. The owner frees the list. */
-void group_digests_get(PeerMessage *m, GroupDigests *digests);
-
 /* NULL if the peer has no such group. */
-const GroupDigest *group_digests_find(const GroupDigests *digests, const char *group);
+const GroupDigest *group_digests_find(const Digests *digests, const char *group);

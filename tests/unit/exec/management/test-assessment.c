@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "basic/text-file.h"
 #include "management/assessment.h"
 #include "peers/cluster-fixture.h"
 #include "peers/link/message.h"
@@ -254,15 +255,130 @@ Test(assessment, peers_report_whether_their_groups_differ) {
         fixture_stop(&t);
 }
 
+/* files: words like "web=a", for web.key with a secret that is made from "a". */
+static void set_keys(const Member *m, const char *files) {
+        _cleanup_(keyring_unrefp) Keyring *keyring = NULL;
+        _cleanup_free_ char *words = strdup(files);
+        Path directory = path_join(m->directory, "keys-XXXXXX");
+        ConfError e = {};
+
+        cr_assert_not_null(mkdtemp(directory.text));
+        for (char *rest = words, *word; (word = strsep(&rest, " ")) && *word;) {
+                char file[64], bytes[65];
+
+                (void) snprintf(file, sizeof(file), "%s.key", strsep(&word, "="));
+                (void) snprintf(bytes, sizeof(bytes), "%64s", word);
+                cr_assert_eq(text_file_write(path_join(directory.text, file).text, bytes, false), 0);
+        }
+        cr_assert_eq(keyring_load(directory.text, NULL, &keyring, &e), 0, "%s", e.message);
+        hosts_set_keyring(m->hosts, keyring);
+}
+
+static void expect_key_differences(
+        ClusterFixture *t, const char *expected, const char *ours, const char *theirs) {
+        KeyDifference found[KEY_DIGESTS_MAX];
+        char text[256] = "";
+
+        survey_free(survey(t));
+        size_t n = hosts_compare_keys(t->members[0].hosts, 2, found);
+        for (size_t i = 0; i < n; i++)
+                (void) snprintf(text + strlen(text), sizeof(text) - strlen(text), "%s%s:%s",
+                        i > 0 ? " " : "", found[i].key, found[i].kind);
+        cr_expect_str_eq(text, expected, "%s | %s: %s", ours, theirs, text);
+}
+
+Test(assessment, peers_report_which_keys_they_would_refuse) {
+        static const struct {
+                const char *ours, *theirs, *expected;
+        } rows[] = {
+                { "web=a", NULL, "" }, /* an older release */
+                { "web=a", "web=a", "" },
+                { "web=a", "web=b", "web:different" },
+                { "web=a", "", "web:missing" },
+                { "web=a", "db=a", "web:missing" },
+                { "", "web=a", "" },
+                { "db=a web=b", "db=b web=a", "db:different web:different" },
+                { "default=a web=b", "default=c web=b", "" },
+                { "fence_xvm=a", "fence_xvm=b", "fence_xvm:legacy" },
+                { "web=a web.next=b", "web=a web.next=b", "" },
+                { "web=a web.next=b", "web=b web.next=a", "" },
+                { "web=a web.next=b", "web=a", "web:next" },
+                { "web=a web.next=b", "web=a web.next=c", "web:next" },
+                { "web=a web.next=b", "web=b", "web:previous" },
+                { "web=a web.next=b", "web=c", "web:different" },
+                { "web=a", "web=a web.next=b", "" },
+                { "web=b", "web=a web.next=b", "" },
+        };
+        ClusterFixture t;
+
+        start(&t);
+        set_group(&t.members[0], ALL "\nSources=key:web key:db key:fence_xvm");
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                set_keys(&t.members[0], rows[i].ours);
+                if (rows[i].theirs)
+                        set_keys(&t.members[1], rows[i].theirs);
+                expect_key_differences(&t, rows[i].expected, rows[i].ours, rows[i].theirs ?: "-");
+        }
+        fixture_stop(&t);
+}
+
+/* The numbers were computed from docs/peer-protocol.md with Python's hmac. */
+Test(assessment, a_key_keeps_its_fingerprint) {
+        ClusterFixture t;
+
+        start(&t);
+        set_keys(&t.members[1], "web=a");
+        survey_free(survey(&t));
+        const Digests *keys = &hosts_find(t.members[0].hosts, 2)->host->keys;
+        cr_assert_eq(keys->n, 2);
+        cr_expect(keys->list[0].name == 0x0fd9bc91 && keys->list[0].digest == 0xe11d547b6960c0b4);
+        cr_expect(keys->list[1].name == 0x811c9dc5 && keys->list[1].digest == 0x4abca5708fd043ee);
+        fixture_stop(&t);
+}
+
+Test(assessment, without_groups_every_key_of_the_guests_is_compared) {
+        static const char *const rows[][2] = {
+                { "amqp=a default=b", "default:missing" },
+                { "amqp=a default=b web=c", "web:missing" },
+        };
+        ClusterFixture t;
+
+        fixture_start(&t);
+        t.members[0].dispatcher.rules.settings->policy_default = POLICY_DEFAULT_ALLOW;
+        set_keys(&t.members[1], "");
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                set_keys(&t.members[0], rows[i][0]);
+                expect_key_differences(&t, rows[i][1], rows[i][0], "");
+        }
+        fixture_stop(&t);
+}
+
+Test(assessment, keys_are_compared_while_the_key_of_the_hosts_changes) {
+        static const char next[] = "the next key of the hosts, long enough";
+        char both[256];
+        ClusterFixture t;
+
+        start(&t);
+        set_keys(&t.members[0], "default=a");
+        set_keys(&t.members[1], "default=b");
+        set_key(&t.members[0], next);
+        (void) snprintf(both, sizeof(both), "%s:hosts default:different", cluster_corosync.common);
+        expect_key_differences(&t, both, "new", "old");
+        set_key(&t.members[1], next);
+        settle(&t);
+        expect_key_differences(&t, "default:different", "new", "new");
+        fixture_stop(&t);
+}
+
 Test(assessment, a_result_without_valid_digests_has_none) {
         static const uint8_t truncated[] = { 2, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12 };
         _cleanup_free_ PeerMessage *m = calloc(1, sizeof(*m));
-        GroupDigests digests = { calloc(1, sizeof(GroupDigest)), 1 };
+        Digests digests = { calloc(1, sizeof(GroupDigest)), 1 };
 
-        group_digests_get(m, &digests);
+        message_get_digests(m, PEER_TAG_GROUPS, &digests);
         cr_expect_null(digests.list, "as from an older release");
         message_put_extension(m, PEER_TAG_GROUPS, truncated, sizeof(truncated));
-        group_digests_get(m, &digests);
+        message_get_digests(m, PEER_TAG_GROUPS, &digests);
         cr_expect_null(digests.list);
 }
 
