@@ -14,8 +14,10 @@ ask() { # ACTION DOMAIN [SECONDS]
 
 hosts_up() { # HOST...
         local h
+        [ -e "$scratch/default.key" ] || head -c 64 /dev/urandom >"$scratch/default.key"
         for h; do
                 host_up "$h"
+                host "$h" install -o fence-virt -m 0600 /dev/stdin /etc/fence-virt/keys/default.key <"$scratch/default.key"
                 host "$h" chmod "${ETC_LIBVIRT_MODE:-0755}" /etc/libvirt
                 libvirt_up "$h"
                 host "$h" systemctl -q enable libvirtd.socket libvirtd 2>/dev/null
