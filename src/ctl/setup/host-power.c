@@ -36,10 +36,10 @@ static int ask_executor(Transaction *t, HostVerb verb, uint32_t flags, const cha
         COPY_STRING(command.name, name);
         int r = host_command(&command, timeout_sec, ret);
         if (r < 0)
-                return transaction_fail(t, "Failed to ask " EXECUTOR_UNIT " about %s: %s", name,
-                        has_peer_socket()
-                                ? "it does not answer. See fence-virtctl status"
-                                : "this host is not connected to other hosts. Run first: fence-virtctl connect HOST HOST...");
+                return transaction_fail(t,
+                        "Failed to ask " EXECUTOR_UNIT
+                        " about %s: it does not answer, or this host is not connected to other hosts. See fence-virtctl host",
+                        name);
         return ret->error == 0 || ret->error == EIO ? 0 : transaction_fail(t, "%s", ret->text);
 }
 

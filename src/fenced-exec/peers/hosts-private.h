@@ -196,6 +196,13 @@ static inline HostState *peer_state(const Peer *p) {
         return host_states_find(&p->hosts->states, peer_node(p));
 }
 
+static inline Peer *hosts_find(const Hosts *hosts, uint32_t node) {
+        for (size_t i = 0; i < hosts->n; i++)
+                if (peer_node(hosts->peers[i]) == node)
+                        return hosts->peers[i];
+        return NULL;
+}
+
 static inline bool peer_has_previous_key(const Peer *p) {
         return p->host->connected && peer_link_key(p->hosts->link, peer_node(p)) != p->hosts->cluster->key;
 }
@@ -262,7 +269,6 @@ const char *hosts_gate_close(Hosts *hosts);
 
 /* hosts-update.c */
 
-Peer *hosts_find(const Hosts *hosts, uint32_t node);
 bool hosts_is_voting_only(const Hosts *hosts, uint32_t node);
 /* Adds a node that is configured, or a member of corosync. NULL for this host and for voting-only nodes. */
 HostState *hosts_add(Hosts *hosts, uint32_t node);

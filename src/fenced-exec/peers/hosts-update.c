@@ -9,13 +9,6 @@
 #define HEARTBEAT_USEC (15 * USEC_PER_SEC)
 #define RETRY_USEC     USEC_PER_SEC
 
-Peer *hosts_find(const Hosts *hosts, uint32_t node) {
-        for (size_t i = 0; i < hosts->n; i++)
-                if (peer_node(hosts->peers[i]) == node)
-                        return hosts->peers[i];
-        return NULL;
-}
-
 bool hosts_is_voting_only(const Hosts *hosts, uint32_t node) {
         for (char **name = hosts->dispatcher->rules.settings->voting_only.words; name && *name; name++)
                 if (nodes_find(&hosts->cluster->nodes, *name) == node)
