@@ -4,6 +4,7 @@
 
 #include "basic/log.h"
 #include "basic/names.h"
+#include "conf/suggestion.h"
 #include "verbs.h"
 #include "version.h"
 
@@ -14,6 +15,8 @@ typedef struct Verb {
         int (*run)(int argc, char *argv[]);
 } Verb;
 
+static int verb_help(int argc, char *argv[]);
+
 static const Verb verbs[] = {
         { "status", "", "Show readiness, listeners, groups and recent fencing", verb_status },
         { "add", "GROUP DOMAIN...", "Let domains fence each other", verb_add },
@@ -23,35 +26,60 @@ static const Verb verbs[] = {
         { "doctor", "", "Find out why fencing would fail, and how to repair it", verb_doctor },
         { "explain", "FROM ACTION TO", "Show the rule that allows or denies a request", verb_explain },
         { "history", "[DOMAIN]", "Show who fenced whom", verb_history },
-        { "key", "VERB [NAME]", "Manage the keys: list, new, rotate", verb_key },
+        { "key", "VERB [NAME]", "Manage the keys: list, new, rotate, remove", verb_key },
         { "check", "", "Check the configuration in " CONFDIR, verb_check },
         { "host", "[NAME VERB]", "List the other hosts, or mark one: off (no power), unknown, forget",
                 verb_host },
         { "metrics", "", "Print the status as OpenMetrics text", verb_metrics },
         { "import", "FILE [--apply]", "Import the configuration of fence_virtd or fence_xvmd", verb_import },
+        { "help", "[VERB]", "Show this text, or the options of a verb", verb_help },
 };
 
-static void print_help(FILE *f) {
-        (void) fputs("Usage: fence-virtctl [VERB [ARGUMENTS]]\n\n", f);
+static void print_help(void) {
+        (void) puts("Usage: fence-virtctl [VERB [ARGUMENTS]]\n");
         for (size_t i = 0; i < ELEMENTSOF(verbs); i++)
-                (void) fprintf(f, "  %s %-*s %s\n", verbs[i].name, 22 - (int) strlen(verbs[i].name),
-                        verbs[i].arguments, verbs[i].help);
-        (void) fputs(
+                printf("  %s %-*s %s\n", verbs[i].name, 22 - (int) strlen(verbs[i].name), verbs[i].arguments,
+                        verbs[i].help);
+        (void) puts(
                 "\nExamples:\n"
                 "  fence-virtctl                                         the same as status\n"
                 "  fence-virtctl add web web1=node1 web2=node2           let two guests fence each other\n"
                 "  fence-virtctl connect kvm1 kvm2                       let guests on two hosts do that\n"
                 "  fence-virtctl import /etc/fence_virt.conf             show what would be written\n"
                 "  fence-virtctl import /etc/fence_virt.conf --apply     write it\n"
-                "\nSee fence-virtctl(8).\n",
-                f);
+                "\nSee fence-virtctl(8).");
+}
+
+static int run_verb(const char *name, int argc, char *argv[]) {
+        Suggestion nearest = {};
+
+        for (size_t i = 0; i < ELEMENTSOF(verbs); i++) {
+                if (streq(name, verbs[i].name))
+                        return verbs[i].run(argc, argv);
+                suggestion_consider(&nearest, name, verbs[i].name);
+        }
+        if (*name == '-')
+                log_error("%.*s must follow a verb that has this option. For help, run: fence-virtctl help",
+                        (int) strcspn(name, "="), name);
+        else if (nearest.name[0])
+                log_error("Unknown verb \"%s\". Did you mean %s?", name, nearest.name);
+        else
+                log_error("Unknown verb \"%s\". For help, run: fence-virtctl help", name);
+        return EXIT_USAGE;
+}
+
+static int verb_help(int argc, char *argv[]) {
+        if (argc > 1 && argv[1][0] != '-')
+                return run_verb(argv[1], 2, (char *[]){ argv[1], (char[]){ "--help" }, NULL });
+        print_help();
+        return EXIT_SUCCESS;
 }
 
 int main(int argc, char *argv[]) {
         const char *verb = argc > 1 ? argv[1] : "status";
 
         if (streq(verb, "--help") || streq(verb, "-h")) {
-                print_help(stdout);
+                print_help();
                 return EXIT_SUCCESS;
         }
         if (streq(verb, "--version")) {
@@ -68,10 +96,5 @@ int main(int argc, char *argv[]) {
                         return verb_status(argc, argv);
                 verb = argv[1] = TAKE(argv[2], argv[1]);
         }
-        for (size_t i = 0; i < ELEMENTSOF(verbs); i++)
-                if (streq(verb, verbs[i].name))
-                        return verbs[i].run(argc - 1, argv + 1);
-        log_error("Unknown verb \"%s\".", verb);
-        print_help(stderr);
-        return EXIT_USAGE;
+        return run_verb(verb, argc - 1, argv + 1);
 }

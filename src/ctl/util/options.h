@@ -33,6 +33,8 @@ typedef struct Syntax {
         const char *examples; /* optional */
         /* Optional. Replaces the messages about an unknown or incomplete option, which may quote a password. */
         const char *bad_option_message;
+        /* Optional. The operands, such as "GROUP [DOMAIN...]" or "". A missing or an extra one is then an error. */
+        const char *operands;
 } Syntax;
 
 /* Accepts "--name value" and "--name=value" anywhere before "--", and moves the operands to the end of argv. Returns OPTIONS_PARSED and
@@ -40,5 +42,7 @@ typedef struct Syntax {
 int options_parse(
         const Syntax *syntax, int argc, char *argv[], char ***ret_operands, size_t *ret_n_operands);
 
-/* Prints the help on standard error. Returns EXIT_USAGE. */
+/* Logs one sentence, and where the help is. Returns EXIT_USAGE. */
+int options_error(const Syntax *syntax, const char *format, ...) _printf_(2, 3);
+/* The same for arguments that fit none of the verb's forms. */
 int options_usage_error(const Syntax *syntax);

@@ -2,7 +2,6 @@
 
 /* fence-virtctl check: validates the configuration as a reload does. */
 
-#include "basic/log.h"
 #include "basic/names.h"
 #include "util/command.h"
 #include "util/output.h"
@@ -17,6 +16,7 @@ int verb_check(int argc, char *argv[]) {
                 .usage = "check [--json]",
                 .description = "Checks everything in " CONFDIR ".",
                 .options = (const Option[]){ OPTION_JSON(&json), {} },
+                .operands = "",
         };
         char **operands;
         size_t n_operands;
@@ -24,10 +24,6 @@ int verb_check(int argc, char *argv[]) {
         int r = options_parse(&syntax, argc, argv, &operands, &n_operands);
         if (r != OPTIONS_PARSED)
                 return r;
-        if (n_operands > 0) {
-                log_error("check takes no arguments. It checks everything in " CONFDIR ".");
-                return EXIT_USAGE;
-        }
         r = command_capture(COMMAND(LIBEXECDIR "/fenced-exec", "--check"), &messages);
         if (r < 0)
                 return output_error(
@@ -45,7 +41,8 @@ int verb_check(int argc, char *argv[]) {
                 if (*messages)
                         (void) fprintf(stderr, "%s\n", messages);
                 if (r == 0)
-                        (void) puts("The configuration in " CONFDIR " is valid.");
+                        output_prose("The configuration in " CONFDIR " is valid%s.",
+                                *messages ? ", but see the warnings" : "");
         }
         return r == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -274,6 +274,7 @@ int verb_explain(int argc, char *argv[]) {
                 .examples = "Examples:\n"
                             "  fence-virtctl explain web1 off web2\n"
                             "  fence-virtctl explain 'key:web 192.168.122.11' reboot web2",
+                .operands = "REQUESTER ACTION [DOMAIN]",
         };
         Action action;
         char **operands;
@@ -282,10 +283,9 @@ int verb_explain(int argc, char *argv[]) {
         int r = options_parse(&syntax, argc, argv, &operands, &n_operands);
         if (r != OPTIONS_PARSED)
                 return r;
-        if (n_operands < 2 || n_operands > 3 || action_from_string(operands[1], &action) < 0) {
-                log_error(
-                        "Usage: fence-virtctl explain REQUESTER off|on|reboot|status|list|monitor [DOMAIN]");
-                return EXIT_USAGE;
-        }
+        if (action_from_string(operands[1], &action) < 0)
+                return options_error(&syntax,
+                        "The action \"%s\" is none of off, on, reboot, status, list and monitor.",
+                        operands[1]);
         return explain(operands[0], operands[1], operands[2], json);
 }

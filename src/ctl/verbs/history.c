@@ -48,17 +48,13 @@ static int parse_arguments(int argc, char *argv[], Arguments *a) {
         const Syntax syntax = { "history [DOMAIN] [OPTION...]",
                 "Lists the off, on and reboot requests in this host's journal, the newest first, and the hosts that it\n"
                 "powered off. With a name or UUID, only the requests from or for that domain.",
-                options, "Example: fence-virtctl history --since yesterday web2" };
+                options, "Example: fence-virtctl history --since yesterday web2", .operands = "[DOMAIN]" };
         char **operands;
         size_t n;
 
         int r = options_parse(&syntax, argc, argv, &operands, &n);
         if (r != OPTIONS_PARSED)
                 return r;
-        if (n > 1) {
-                log_error("history takes at most one domain.");
-                return EXIT_USAGE;
-        }
         a->domain = operands[0];
         return OPTIONS_PARSED;
 }

@@ -278,6 +278,7 @@ static int parse_arguments(int argc, char *argv[], TestOptions *ret) {
                         "DOMAIN is the member for a real test. Default: the one whose last proof is oldest.",
                 .options = options,
                 .examples = "Example:\n  fence-virtctl test web --real web2",
+                .operands = "GROUP [DOMAIN]",
         };
         char **operands;
         size_t n_operands;
@@ -285,10 +286,10 @@ static int parse_arguments(int argc, char *argv[], TestOptions *ret) {
         int r = options_parse(&syntax, argc, argv, &operands, &n_operands);
         if (r != OPTIONS_PARSED)
                 return r;
-        if (n_operands == 0 || !*operands[0] || n_operands > (ret->real ? 2 : 1)) {
-                log_error("Usage: fence-virtctl test GROUP [--real [DOMAIN]]");
-                return EXIT_USAGE;
-        }
+        if (!*operands[0])
+                return options_error(&syntax, "GROUP is empty.");
+        if (n_operands > 1 && !ret->real)
+                return options_error(&syntax, "A domain is only for --real.");
         ret->group = operands[0];
         ret->target = operands[1];
         return OPTIONS_PARSED;

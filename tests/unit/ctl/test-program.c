@@ -47,6 +47,17 @@ static bool has(const char *name, const char *text) {
         return strstr(bytes, text) != NULL;
 }
 
+static unsigned count_lines(const char *name) {
+        FILE *f = fopen(scratch_path(name), "re");
+        unsigned n = 0;
+
+        cr_assert(f);
+        for (int c; (c = getc(f)) != EOF;)
+                n += c == '\n';
+        (void) fclose(f);
+        return n;
+}
+
 static bool exists(const char *name) {
         return access(scratch_path(name), F_OK) == 0;
 }
@@ -147,7 +158,7 @@ Test(program, exit_status_distinguishes_usage_errors) {
                 { "--help", "import FILE [--apply]", 0 },
                 { "import --help", "--root=DIR", 0 },
                 { "--version", "fence-virtctl ", 0 },
-                { "status x", "takes no arguments", 2 },
+                { "status x", "argument", 2 },
                 { "status -h", "--timeout=SECONDS", 0 },
                 { "status --timeout 30 --help", "Usage", 0 },
                 { "status --timeout=30 --help", "Usage", 0 },
@@ -156,14 +167,32 @@ Test(program, exit_status_distinguishes_usage_errors) {
                 { "--timeout 0", "a number of seconds", 2 },
                 { "metrics --output x.prom --timeout 30 --help", "--output=FILE", 0 },
                 { "metrics --output x.prom --json", "exclude each other", 2 },
-                { "improt x", "Unknown verb \"improt\"", 2 },
-                { "import", "Usage", 2 },
-                { "import --aply old.conf", "unrecognized", 2 },
-                { "connect a/b", "Usage", 2 },
+                { "improt x", "Unknown verb \"improt\". Did you mean import?", 2 },
+                { "import", "run: fence-virtctl import --help", 2 },
+                { "import --aply old.conf", "Unknown option --aply. Did you mean --apply?", 2 },
+                { "connect a/b", "run: fence-virtctl connect --help", 2 },
                 { "connect kvm1=127.0.1.1 a/b", "Invalid address", 1 },
-                { "key list --all-hosts", "Usage", 2 },
-                { "check x", "takes no arguments", 2 },
-                { "import --verify old.conf", "Usage", 2 },
+                { "key list --all-hosts", "run: fence-virtctl key --help", 2 },
+                { "check x", "Unexpected argument \"x\"", 2 },
+                { "help", "import FILE [--apply]", 0 },
+                { "help help", "import FILE [--apply]", 0 },
+                { "help history", "--since=TIME", 0 },
+                { "help frobnicate", "run: fence-virtctl help", 2 },
+                { "--dry-run add", "--dry-run must follow a verb", 2 },
+                { "history a b", "Unexpected argument \"b\"", 2 },
+                { "history --limit x", "Invalid --limit", 2 },
+                { "history --limit=x", "Invalid --limit", 2 },
+                { "history --json=1", "--json takes no argument", 2 },
+                { "history --password=secret", "Unknown option --password. ", 2 },
+                { "history -xy", "Unknown option -x.", 2 },
+                { "explain", "REQUESTER is missing", 2 },
+                { "explain web1", "ACTION is missing", 2 },
+                { "explain web1 web2", "The action \"web2\"", 2 },
+                { "explain web1 off web2 web3", "Unexpected argument \"web3\"", 2 },
+                { "test", "GROUP is missing", 2 },
+                { "test web web2", "only for --real", 2 },
+                { "add", "run: fence-virtctl add --help", 2 },
+                { "import --verify old.conf", "run: fence-virtctl import --help", 2 },
                 { "import missing", "Failed to read missing", 1 },
                 { "import old.key", "old.key:1: ", 1 },
         };
@@ -171,5 +200,7 @@ Test(program, exit_status_distinguishes_usage_errors) {
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 cr_expect_eq(run(table[i].arguments), table[i].status, "%s", table[i].arguments);
                 cr_expect(has("output", table[i].output), "%s", table[i].arguments);
+                if (table[i].status == 2)
+                        cr_expect_leq(count_lines("output"), 2, "%s", table[i].arguments);
         }
 }
