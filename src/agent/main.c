@@ -223,11 +223,12 @@ int main(int argc, char *argv[]) {
                 printf("%s " BUILD_VERSION "\n", program->name);
                 return flush_output(EXIT_SUCCESS);
         }
-        n_errors += options_check(&o);
-        if (n_errors > 0) {
-                if (o.task != TASK_VALIDATE)
-                        (from_input ? options_print_input_usage : options_print_usage)(program, stderr);
+        /* An invalid value would also be reported as missing. */
+        if (n_errors == 0)
+                n_errors = options_check(&o);
+        if (n_errors == 1 && !from_input && o.task != TASK_VALIDATE)
+                log_error("For help, run: %s --help", program->name);
+        if (n_errors > 0)
                 return EXIT_FAILURE;
-        }
         return flush_output(run(&o));
 }

@@ -236,6 +236,33 @@ const OptionRow option_rows[OPTIONS_MAX] = {
                 .text = "Display version and exit" },
 };
 
+/* The names that the agents of fence-agents use, where they have such an option. "--port" is missing on purpose: the parameter of
+ * that name is the domain. */
+static const struct LongOption {
+        const char *name;
+        char letter; /* of the option that it sets */
+        const char *argument; /* as help shows it; NULL: none */
+        const char *value; /* for one without an argument */
+} long_options[] = {
+        { "action", 'o', "<operation>" },
+        { "plug", 'n', "<domain>" },
+        { "ip", 'T', "<address>" },
+        { "ipport", 'p', "<port>" },
+        { "inet4-only", 'i', .value = "ipv4" },
+        { "inet6-only", 'i', .value = "ipv6" },
+        { "key-file", 'k', "<file>" },
+        { "delay", 'w', "<delay>" },
+        { "power-timeout", 't', "<timeout>" },
+        { "timeout", 't', "<timeout>" },
+        { "verbose", 'd' },
+        { "verbose-level", 'd', "<level>" },
+        { "help", 'h' },
+        { "version", 'V' },
+};
+
+/* getopt_long() returns this plus the index in long_options, which no letter can be. */
+enum { FIRST_LONG_CODE = 256 };
+
 const Program *program_by_path(const char *path) {
         static const Program xvm = { "fence_xvm", "diaprCcknHuot?hVw", .hidden = 'T', .multicast = true };
         static const Program virt = { "fence_virt", "dDPApnHot?hVTSCckw", .hidden = 'u' };
@@ -396,7 +423,6 @@ static int take_domain(InputState *in, Options *o) {
                                   "only in one parameter of the device",
                                 deferred_names[chosen], in->values[chosen], deferred_names[d], in->values[d],
                                 in->values[NODENAME]);
-                (void) parse_target(NULL, in->values[chosen], o); /* or it would be reported as missing */
                 return r;
         }
         return chosen == N_DEFERRED ? 0 : parse_target(NULL, in->values[chosen], o);
@@ -447,34 +473,66 @@ void options_init(Options *o, const Program *program) {
         o->has_key_file = false;
 }
 
+static void make_getopt_table(const Program *p, struct option ret[static ELEMENTSOF(long_options) + 1]) {
+        for (size_t i = 0; i < ELEMENTSOF(long_options); i++)
+                if (option_by_letter(p, long_options[i].letter))
+                        *ret++ = (struct option){ .name = long_options[i].name,
+                                .has_arg = long_options[i].argument ? required_argument : no_argument,
+                                .val = FIRST_LONG_CODE + (int) i };
+        *ret = (struct option){};
+}
+
+/* code: of getopt_long(). word: the last one that it has read, whose value may be another agent's password. */
+static int parse_argument(Options *o, int code, const char *word) {
+        const Program *p = o->program;
+
+        if (code >= FIRST_LONG_CODE) {
+                const struct LongOption *l = &long_options[code - FIRST_LONG_CODE];
+                const OptionRow *row = option_by_letter(p, l->letter);
+
+                return row ? row->parse(row, l->argument ? optarg : l->value, o) : -EINVAL;
+        }
+        bool failed = code == ':' || code == '?';
+        if (failed && optopt >= FIRST_LONG_CODE)
+                return log_error_errno(EINVAL, "%s: option '--%s' %s", p->name,
+                        long_options[optopt - FIRST_LONG_CODE].name,
+                        code == ':' ? "requires an argument" : "takes no argument");
+        if (failed && optopt == 0)
+                return log_error_errno(
+                        EINVAL, "%s: unrecognized option '%.*s'", p->name, (int) strcspn(word, "="), word);
+        if (code == ':')
+                return log_error_errno(EINVAL, "%s: option requires an argument -- '%c'", p->name, optopt);
+
+        const OptionRow *row = option_by_letter(p, failed ? optopt : code);
+        if (!row)
+                return log_error_errno(EINVAL, "%s: invalid option -- '%c'", p->name, optopt);
+        return row->parse(row, row->argument ? optarg : NULL, o);
+}
+
 unsigned options_parse_arguments(Options *o, int argc, char *argv[]) {
         const Program *p = o->program;
+        struct option table[ELEMENTSOF(long_options) + 1];
         char letters[2 * OPTIONS_MAX + 2], *w = letters;
         unsigned n_errors = 0;
         int c;
 
         *w++ = ':'; /* getopt() must not print messages */
         for (const OptionRow *row = option_rows; row < option_rows + OPTIONS_MAX; row++)
-                if (row->letter && option_by_letter(p, row->letter)) {
+                /* As a known letter, -? would look like an error, but leave optopt unchanged. */
+                if (row->letter && row->letter != '?' && option_by_letter(p, row->letter)) {
                         *w++ = row->letter;
                         if (row->argument)
                                 *w++ = ':';
                 }
         *w = 0;
 
-        optind = 0; /* restart getopt(), for callers that parse twice */
-        while ((c = getopt(argc, argv, letters)) >= 0) {
-                const OptionRow *row = option_by_letter(p, c == '?' && optopt ? optopt : c);
+        make_getopt_table(p, table);
 
-                if (c == ':' || !row) {
-                        log_error(c == ':' ? "%s: option requires an argument -- '%c'"
-                                           : "%s: invalid option -- '%c'",
-                                p->name, optopt);
-                        n_errors++;
-                } else if (row->parse(row, row->argument ? optarg : NULL, o) < 0)
-                        n_errors++;
-        }
-        for (; optind < argc; optind++) {
+        optind = 0; /* restart getopt(), for callers that parse twice */
+        while ((c = getopt_long(argc, argv, letters, table, NULL)) >= 0)
+                n_errors += parse_argument(o, c, argv[optind - 1]) < 0;
+        /* After an error, this may be the value of an unknown option. */
+        if (n_errors == 0 && optind < argc) {
                 log_error("%s: unexpected argument '%s'", p->name, argv[optind]);
                 n_errors++;
         }
@@ -528,6 +586,19 @@ static void print_text(const char *text, FILE *f) {
         }
 }
 
+static void print_long_options(const Program *p, FILE *f) {
+        fputs("\nLong options, as --name=value or --name value:\n\n", f);
+        for (const struct LongOption *l = long_options; l < long_options + ELEMENTSOF(long_options); l++) {
+                char synopsis[32];
+
+                if (!strchr(p->shown, l->letter))
+                        continue;
+                (void) snprintf(synopsis, sizeof(synopsis), "%s%s%s", l->name, l->argument ? "=" : "",
+                        l->argument ?: "");
+                fprintf(f, "  --%-24s -%c%s%s\n", synopsis, l->letter, l->value ? " " : "", l->value ?: "");
+        }
+}
+
 void options_print_usage(const Program *p, FILE *f) {
         fprintf(f, "usage: %s [args]\n\n" REBOOT_NOTE "\n\n", p->name);
         for (const char *letter = p->shown; *letter; letter++) {
@@ -538,14 +609,11 @@ void options_print_usage(const Program *p, FILE *f) {
                 fprintf(f, "  -%c %-17s  ", row->letter, row->argument ? row->argument : "");
                 print_text(row->text, f);
         }
+        print_long_options(p, f);
         fprintf(f, "\nWith no command line argument, arguments are read from standard input.\n"
                    "Arguments read from standard input take the form of:\n\n"
                    "    arg1=value1\n"
                    "    arg2=value2\n\n");
-        options_print_input_usage(p, f);
-}
-
-void options_print_input_usage(const Program *p, FILE *f) {
         for (const char *letter = p->shown; *letter; letter++) {
                 const OptionRow *row = option_by_letter(p, *letter);
 

@@ -65,10 +65,7 @@ unsigned options_parse_input(Options *o, char *text);
 /* Checks combinations of options, for instance that an action has the domain it needs. */
 unsigned options_check(const Options *o);
 
-/* Print the -h text, and only its second half, which describes standard input. */
 void options_print_usage(const Program *p, FILE *f);
-void options_print_input_usage(const Program *p, FILE *f);
-
 void options_print_metadata(const Program *p, FILE *f);
 
 /* The option table, for options.c and its tests. */

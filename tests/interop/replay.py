@@ -58,8 +58,9 @@ def metadata_names(text):
 class Text:
     """An expected output. It may contain: <reset>, either of the errors of a connection that the other side has closed,
     depending on who was faster; <usage>, all of the help text, <options>, its part about the command line,
-    <parameters>, the one about standard input; <metadata>; <hex>, a digest; <address> in memory; <version>. With
-    same_names usage needs to have the same options only, in any words, and metadata the same parameters and actions."""
+    <parameters>, the one about standard input; <metadata>; <hex>, a digest; <address> in memory; <version>;
+    <hint>, the line that points to --help. With same_names usage needs to have the same short options only, in any
+    words, and metadata the same parameters and actions."""
 
     def __init__(self, text, agent, same_names=False):
         self.text, self.same_names = text, same_names
@@ -70,6 +71,7 @@ class Text:
         self.pattern = re.sub('<(usage|options|parameters|metadata)>', r'(?P<\1>.*)',
                               re.sub('<(hex|address)>', '[0-9a-f.]+',
                                      re.escape(text).replace('<version>', r'[0-9.]+\+[0-9a-z.]+')
+                                     .replace('<hint>', f'For help, run: {agent} --help\n')
                                      .replace('<reset>', r'(?:Connection reset by peer|Broken pipe)')))
 
     def matches(self, actual):

@@ -54,6 +54,43 @@ Test(options, has_the_defaults_that_help_names) {
         cr_expect_eq(o.debug, 0);
 }
 
+static char *describe(const char *program, const char *words) {
+        char *text;
+        Options o;
+
+        cr_assert_eq(parse(&o, program, words), 0, "%s", words);
+        cr_assert_gt(asprintf(&text, "%d %s %s %u %d %s %u %u %u %d %d", o.action, o.target ?: "",
+                             o.host ?: "", o.port, o.family, o.key_file, o.delay_sec, o.timeout_sec, o.debug,
+                             o.help, o.version),
+                0);
+        return text;
+}
+
+Test(options, a_long_option_means_the_same_as_its_letter) {
+        static const char *const table[][3] = {
+                { "fence_virt", "--action=off --plug=vm1", "-o off -n vm1" },
+                { "fence_virt", "--action status --plug -vm", "-o status -n -vm" },
+                { "fence_virt", "--ip 10.0.0.1 --ipport=1230", "-T 10.0.0.1 -p 1230" },
+                { "fence_xvm", "--ip=10.0.0.1", "-T 10.0.0.1" },
+                { "fence_xvm", "--inet4-only", "-i ipv4" },
+                { "fence_xvm", "--inet6-only", "-i ipv6" },
+                { "fence_virt", "--key-file /k --delay 5", "-k /k -w 5" },
+                { "fence_virt", "--power-timeout=7", "-t 7" },
+                { "fence_virt", "--timeout 7", "-t 7" },
+                { "fence_virt", "--verbose --verbose", "-d -d" },
+                { "fence_virt", "--verbose-level=3", "-ddd" },
+                { "fence_virt", "--help", "-?" },
+                { "fence_virt", "--version", "-V" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                _cleanup_free_ char *by_name = describe(table[i][0], table[i][1]),
+                                    *by_letter = describe(table[i][0], table[i][2]);
+
+                cr_expect_str_eq(by_name, by_letter, "%s", table[i][1]);
+        }
+}
+
 Test(options, the_name_decides_which_program_it_is) {
         static const struct {
                 const char *path, *name;

@@ -77,45 +77,53 @@ static bool begins_with(const char *s, const char *prefix) {
 
 #define N63 "nnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnn"
 
-Test(program, prints_errors_and_usage_on_standard_error) {
+Test(program, prints_an_error_without_the_usage) {
         static const struct {
                 const char *words, *input, *err;
-                const char *usage; /* the beginning of the usage that follows */
         } table[] = {
-                { "fence_xvm -o status", "", "No domain specified!\n", "usage: fence_xvm [args]\n" },
-                { "fence_virt -o status", "", "No domain specified!\n", "usage: fence_virt [args]\n" },
-                { "fence_xvm -o status -H ''", "", "Invalid domain name\n", "No domain" },
+                { "fence_xvm -o status", "", "No domain specified!\n" },
+                { "fence_virt -o status", "", "No domain specified!\n" },
+                { "fence_xvm -o status -H ''", "", "Invalid domain name\n" },
                 { "fence_virt -o status -H " N63 "n", "",
-                        "Invalid domain name: '" N63 "n' (File name too long)\n", "No domain" },
-                { "fence_xvm -o frob -H vm1", "", "Unsupported operation: frob\n", "usage:" },
-                { "fence_xvm -t x -o list", "", "Invalid timeout: 'x'\n", "usage:" },
-                { "fence_xvm -p 0 -o list", "", "Invalid port: '0'\n", "usage:" },
+                        "Invalid domain name: '" N63 "n' (File name too long)\n" },
+                { "fence_xvm -o frob -H vm1", "", "Unsupported operation: frob\n" },
+                { "fence_xvm -t x -o list", "", "Invalid timeout: 'x'\n" },
+                { "fence_xvm -p 0 -o list", "", "Invalid port: '0'\n" },
                 { "fence_xvm -o status -H vm1 -H vm2", "",
-                        "Domain/UUID may not be specified more than once\n", "usage:" },
-                { "fence_xvm -c md5 -o list", "", "Unsupported hash: md5\n", "usage:" },
-                { "fence_virt -S1 -o list", "", "Invalid CID: '1'\n", "usage:" },
-                { "fence_xvm -Q -o list", "", "fence_xvm: invalid option -- 'Q'\n", "usage:" },
-                { "fence_xvm -o list -n", "", "fence_xvm: option requires an argument -- 'n'\n", "usage:" },
-                { "fence_virt -o off -n web 1", "", "fence_virt: unexpected argument '1'\n", "usage:" },
-                { "fence_xvm", "", "No domain specified!\n", "  debug                 Specify (stdin)" },
-                { "fence_xvm", "action=off\n", "No domain specified!\n",
-                        "  debug                 Specify (stdin)" },
+                        "Domain/UUID may not be specified more than once\n" },
+                { "fence_xvm -c md5 -o list", "", "Unsupported hash: md5\n" },
+                { "fence_virt -S1 -o list", "", "Invalid CID: '1'\n" },
+                { "fence_xvm -Q -o list", "", "fence_xvm: invalid option -- 'Q'\n" },
+                { "fence_xvm -o list -n", "", "fence_xvm: option requires an argument -- 'n'\n" },
+                { "fence_virt -o off -n web 1", "", "fence_virt: unexpected argument '1'\n" },
+                { "fence_xvm", "", "No domain specified!\n" },
+                { "fence_xvm", "action=off\n", "No domain specified!\n" },
                 { "fence_virt", "action=off\nport=vm1\nplug=vm2\n",
-                        "Domain/UUID may not be specified more than once\n",
-                        "  debug                 Specify (stdin)" },
-                { "fence_virt", "action=frob\nport=vm1\n", "Unsupported operation: frob\n", "  debug " },
-                { "fence_xvm -o list -c none", "", "Unsupported hash: none (", "replies must be" },
+                        "Domain/UUID may not be specified more than once\n" },
+                { "fence_virt", "action=frob\nport=vm1\n", "Unsupported operation: frob\n" },
+                { "fence_xvm -o list -c none", "",
+                        "Unsupported hash: none (replies must be authenticated; use sha256)\n" },
+                { "fence_virt --action=frob --plug=vm1", "", "Unsupported operation: frob\n" },
+                { "fence_virt --action off --plug", "",
+                        "fence_virt: option '--plug' requires an argument\n" },
+                { "fence_virt --verbose=1", "", "fence_virt: option '--verbose' takes no argument\n" },
+                { "fence_virt --password=secret", "", "fence_virt: unrecognized option '--password'\n" },
+                { "fence_virt --password secret", "", "fence_virt: unrecognized option '--password'\n" },
+                { "fence_virt --port 1229", "", "fence_virt: unrecognized option '--port'\n" },
+                { "fence_virt --inet6-only", "", "fence_virt: unrecognized option '--inet6-only'\n" },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                char expected[256];
                 Run r;
 
                 run(table[i].words, table[i].input, &r);
                 cr_expect_eq(r.status, 1, "%s: %d", table[i].words, r.status);
                 cr_expect_str_empty(r.out, "%s", table[i].words);
-                cr_expect(begins_with(r.err, table[i].err), "%s: %s", table[i].words, r.err);
-                cr_expect(begins_with(r.err + strlen(table[i].err), table[i].usage), "%s: %s",
-                        table[i].words, r.err);
+                (void) snprintf(expected, sizeof(expected),
+                        strchr(table[i].words, ' ') ? "%sFor help, run: %.*s --help\n" : "%s", table[i].err,
+                        (int) strcspn(table[i].words, " "), table[i].words);
+                cr_expect_str_eq(r.err, expected, "%s: %s", table[i].words, r.err);
         }
 }
 
@@ -125,6 +133,9 @@ Test(program, prints_what_it_was_asked_for_on_standard_output) {
         } table[] = {
                 { "fence_xvm -h", "", "usage: fence_xvm [args]\n" },
                 { "fence_virt -?", "", "usage: fence_virt [args]\n" },
+                { "fence_virt --help", "", "usage: fence_virt [args]\n" },
+                { "fence_xvm --version", "", "fence_xvm " BUILD_VERSION "\n" },
+                { "fence_virt --action=metadata", "", "<?xml " },
                 { "fence_xvm -V", "", "fence_xvm " BUILD_VERSION "\n" },
                 { "fence_virt -V", "", "fence_virt " BUILD_VERSION "\n" },
                 { "fence_xvm -o metadata", "",

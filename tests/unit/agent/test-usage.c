@@ -52,19 +52,6 @@ Test(usage, prints_help_and_metadata_as_they_always_were) {
         }
 }
 
-Test(usage, the_help_about_standard_input_is_the_end_of_the_help) {
-        static const char *const names[] = { "fence_virt", "fence_xvm" };
-
-        for (size_t i = 0; i < ELEMENTSOF(names); i++) {
-                _cleanup_free_ char *all = printed(options_print_usage, names[i]);
-                _cleanup_free_ char *half = printed(options_print_input_usage, names[i]);
-
-                cr_assert_gt(strlen(all), strlen(half));
-                cr_expect_str_eq(all + strlen(all) - strlen(half), half);
-                cr_expect_eq(all[strlen(all) - strlen(half) - 1], '\n');
-        }
-}
-
 Test(usage, metadata_names_every_parameter_that_standard_input_takes) {
         static const char *const names[] = { "fence_virt", "fence_xvm" };
 
