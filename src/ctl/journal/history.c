@@ -10,6 +10,8 @@
 #include <sys/stat.h>
 #include <systemd/sd-journal.h>
 
+#define RETRANSMISSION_USEC (30 * USEC_PER_SEC)
+
 enum { MATCH_SIZE = 96, UUID_LENGTH = 36 };
 
 static const char *const authors[] = { EXEC_USER, DELEGATE_USER, MANAGER_USER, POWER_USER };
@@ -139,6 +141,27 @@ int history_next(History *h, uint64_t deadline_usec, HistoryRecord *ret) {
 bool history_record_is_fence(const HistoryRecord *r) {
         return streq(r->result, "off-proven") || streq(r->result, "rebooted") ||
                streq(r->result, "off-start-failed");
+}
+
+bool history_record_may_repeat(const HistoryRecord *r) {
+        return streq(r->decision, "refuse") ||
+               (streq(r->transport, "multicast") &&
+                       (streq(r->decision, "deny") || streq(r->result, "not-found")));
+}
+
+bool history_record_repeats(const HistoryRecord *newer, const HistoryRecord *older) {
+        const char *const pairs[][2] = { { newer->transport, older->transport },
+                { newer->source, older->source }, { newer->source_uuid, older->source_uuid },
+                { newer->key, older->key }, { newer->action, older->action },
+                { newer->target, older->target }, { newer->target_uuid, older->target_uuid },
+                { newer->decision, older->decision }, { newer->result, older->result },
+                { newer->reason, older->reason } };
+
+        for (size_t i = 0; i < ELEMENTSOF(pairs); i++)
+                if (!streq(pairs[i][0], pairs[i][1]))
+                        return false;
+        return history_record_may_repeat(newer) && newer->usec >= older->usec &&
+               newer->usec - older->usec <= RETRANSMISSION_USEC;
 }
 
 /* The audit records are in the system journal, like those of root. */

@@ -55,6 +55,12 @@ int history_next(History *h, uint64_t deadline_usec, HistoryRecord *ret);
 /* True if the record reports that a running domain was powered off. */
 bool history_record_is_fence(const HistoryRecord *r);
 
+/* A host does not answer a request that it refuses, so the agent sends it again until its timeout, by default for 30 seconds. A guest
+ * that uses multicast does the same after a failure, for the other hosts. True for such records. */
+bool history_record_may_repeat(const HistoryRecord *r);
+/* True if both are such records, and differ only in their ID and by less than that time. */
+bool history_record_repeats(const HistoryRecord *newer, const HistoryRecord *older);
+
 /* False if this user sees only their own part of the journal. */
 bool history_is_readable(History *h);
 

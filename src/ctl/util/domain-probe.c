@@ -106,3 +106,9 @@ const ProbedDomain *domain_probe_find(const DomainProbe *p, const char *word) {
                         return &p->list[i];
         return NULL;
 }
+
+Identity domain_probe_identify(const void *probe, const char *word) {
+        const ProbedDomain *d = domain_probe_find(probe, word);
+
+        return d ? (Identity){ .name = d->name, .uuid = d->uuid } : identity_of_word(word);
+}

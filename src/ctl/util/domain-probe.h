@@ -5,6 +5,7 @@
  * have no timeout. */
 
 #include "util/domain-channel.h"
+#include "util/group-file.h"
 
 typedef struct ProbedDomain {
         char name[256], uuid[WIRE_UUID_SIZE + 1];
@@ -29,3 +30,5 @@ DEFINE_CLEANUP(DomainProbe *, domain_probe_free)
 
 /* Finds a domain by name or UUID. p may be NULL. */
 const ProbedDomain *domain_probe_find(const DomainProbe *p, const char *word);
+/* The same as NodeScope.identify. */
+Identity domain_probe_identify(const void *probe, const char *word);

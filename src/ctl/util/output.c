@@ -199,13 +199,19 @@ void output_labelled(Colour colour, const char *label, const char *format, ...) 
         va_end(arguments);
 }
 
+void table_set_cell(Table *t, size_t index, const char *text) {
+        char *cell = must(strdup(text ? text : "-"));
+
+        utf8_make_printable(cell, strlen(cell));
+        free(t->cells[index]);
+        t->cells[index] = cell;
+}
+
 void table_add_row(Table *t, const char *const cells[]) {
         t->cells = must(reallocarray(t->cells, t->n_cells + t->n_columns, sizeof(*t->cells)));
         for (size_t i = 0; i < t->n_columns; i++) {
-                char *cell = must(strdup(cells[i] ? cells[i] : "-"));
-
-                utf8_make_printable(cell, strlen(cell));
-                t->cells[t->n_cells++] = cell;
+                t->cells[t->n_cells] = NULL;
+                table_set_cell(t, t->n_cells++, cells[i]);
         }
 }
 

@@ -54,6 +54,8 @@ typedef struct Table {
 
 /* Copies n_columns strings. NULL is shown as "-". */
 void table_add_row(Table *t, const char *const cells[]);
+/* Replaces the cell with this index in `cells`. */
+void table_set_cell(Table *t, size_t index, const char *text);
 void table_print(const Table *t);
 void table_done(Table *t);
 

@@ -41,8 +41,7 @@ int verb_check(int argc, char *argv[]) {
                 if (*messages)
                         (void) fprintf(stderr, "%s\n", messages);
                 if (r == 0)
-                        output_prose("The configuration in " CONFDIR " is valid%s.",
-                                *messages ? ", but see the warnings" : "");
+                        output_prose("The configuration in " CONFDIR " is valid.");
         }
         return r == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -6,6 +6,7 @@
 #include "health/health.h"
 #include "protocol/action.h"
 #include "util/domain-probe.h"
+#include "util/host-map.h"
 #include "util/host-settings.h"
 #include "verbs.h"
 #include "verbs/explain-rules.h"
@@ -26,7 +27,11 @@ typedef struct NamedDomain {
 typedef struct Explanation {
         Health health;
         DomainProbe *domains;
+        GroupFiles groups;
+        bool has_groups; /* they could be read */
         char *words; /* holds the parts of REQUESTER */
+        char *requester_word, *target_word; /* hold the domains, also those that were given as nodes */
+        char *ambiguity; /* of a node name */
         const char *sources[SOURCES_MAX], *action;
         size_t n_sources;
         NamedDomain requester, target; /* .shown is NULL if there is none */
@@ -42,6 +47,10 @@ static void explanation_done(Explanation *e) {
         citations_done(&e->rules);
         sd_bus_message_unref(e->reply);
         free(e->words);
+        free(e->requester_word);
+        free(e->target_word);
+        free(e->ambiguity);
+        group_files_done(&e->groups);
         domain_probe_free(e->domains);
         health_done(&e->health);
 }
@@ -59,6 +68,26 @@ static NamedDomain find_domain(const Explanation *e, const char *word) {
                         return (NamedDomain){ word, member->name, member->uuid };
         }
         return is_uuid ? (NamedDomain){ word, NULL, word } : (NamedDomain){ word, word, NULL };
+}
+
+static Identity identify(const void *userdata, const char *word) {
+        NamedDomain d = find_domain(userdata, word);
+
+        return (Identity){ .name = d.name, .uuid = d.uuid };
+}
+
+/* The result points into *storage. It is empty if the word is ambiguous. */
+static NamedDomain find_domain_or_node(Explanation *e, const char *word, char **storage) {
+        free(TAKE(*storage, NULL));
+        free(TAKE(e->ambiguity, NULL));
+        int r = host_map_resolve(
+                &(NodeScope){ &e->groups, NULL, identify, e }, word, storage, &e->ambiguity);
+        if (r < 0)
+                return (NamedDomain){};
+        NamedDomain d = find_domain(e, *storage);
+        if (r > 0)
+                log_info("The node %s is the domain %s.", word, d.name ?: d.shown);
+        return d;
 }
 
 static bool is_source(const char *word) {
@@ -81,7 +110,8 @@ static const char *parse_requester(Explanation *e, const char *text) {
                 word = strtok_r(NULL, " ", &save))
                 if (is_source(word) && e->n_sources < SOURCES_MAX)
                         e->sources[e->n_sources++] = word;
-                else if (e->requester.shown || !(e->requester = find_domain(e, word)).uuid)
+                else if (e->requester.shown ||
+                         !(e->requester = find_domain_or_node(e, word, &e->requester_word)).uuid)
                         return word;
         return NULL;
 }
@@ -151,7 +181,7 @@ static void find_never(Explanation *e) {
 
 /* Shows the deciding group or, if there is none, all groups of the requester and of the target. */
 static void find_rules(Explanation *e) {
-        _cleanup_(group_files_done) GroupFiles groups = {};
+        const GroupFiles groups = e->groups;
 
         if (!e->has_details) {
                 log_notice(
@@ -165,7 +195,7 @@ static void find_rules(Explanation *e) {
         /* The executor does not look at the target if the requester may not act on any domain. */
         if (!*e->judged_target.name && !*e->judged_target.uuid)
                 e->judged_target = (PolicyDomain){ e->target.name ?: "", e->target.uuid ?: "", "" };
-        if (group_files_load(GROUP_FILES_DIR, &groups) < 0)
+        if (!e->has_groups)
                 log_notice("Cannot read " GROUP_FILES_DIR ". To see the lines, run this command as root.");
         for (const GroupFile *file = groups.list; file && file < groups.list + groups.n; file++) {
                 if (*e->group && !streq(file->name, e->group))
@@ -230,7 +260,7 @@ static void print_text(const Explanation *e) {
         }
         table_print(&table);
         if (!files_are_in_force(&e->health))
-                output_line(
+                output_prose(
                         "The files differ from the configuration in force. Run: systemctl reload fence-virt-exec");
 }
 
@@ -241,16 +271,19 @@ static int explain(const char *requester, const char *action, const char *target
                 return output_error(json, "permission-denied",
                         "polkit does not allow " POLKIT_ACTION_EXPLAIN ". Run this command as root.");
         e.domains = domain_probe(HEALTH_TIMEOUT_USEC, NULL, NULL);
+        e.has_groups = group_files_load(GROUP_FILES_DIR, &e.groups) >= 0;
         const char *unknown = parse_requester(&e, requester);
+        if (!unknown && target)
+                e.target = find_domain_or_node(&e, target, &e.target_word);
+        if (e.ambiguity)
+                return output_error(json, "failed", "%s", e.ambiguity);
         if (unknown && !e.health.executor_answered)
                 return output_error(json, "executor-unavailable",
                         "The executor does not answer. Run: fence-virtctl doctor");
         if (unknown)
                 return output_error(json, "failed",
-                        "Cannot find the requester \"%s\". Give one domain of this host or of a group, a UUID, key:NAME, cid:N or an address.",
+                        "Cannot find the requester \"%s\". Give one domain or node of this host or of a group, a UUID, key:NAME, cid:N or an address.",
                         unknown);
-        if (target)
-                e.target = find_domain(&e, target);
         int r = ask_executor(&e, json);
         if (r >= 0)
                 return r;
@@ -268,7 +301,7 @@ int verb_explain(int argc, char *argv[]) {
                 .usage = "explain [--json] REQUESTER ACTION [DOMAIN]",
                 .description =
                         "Shows whether a request would be allowed, and the lines that decide it. Changes nothing.\n\n"
-                        "  REQUESTER  a domain's name or UUID, key:NAME, cid:N, an address, or several as one argument\n"
+                        "  REQUESTER  a domain's name, node or UUID, key:NAME, cid:N, an address, or several as one argument\n"
                         "  ACTION     off, on, reboot, status, list or monitor",
                 .options = (const Option[]){ OPTION_JSON(&json), {} },
                 .examples = "Examples:\n"

@@ -15,6 +15,7 @@
 typedef struct TestOptions {
         const char *group;
         const char *target; /* a name or UUID; NULL for the running member whose last proof is oldest */
+        const char *target_node; /* if the target was given as a node */
         uint64_t timeout_usec; /* for the request, and again for the guest's return */
         bool real, confirmed, json;
 } TestOptions;
@@ -41,7 +42,7 @@ _printf_(3, 4) static void print_progress(const Watch *w, uint64_t usec, const c
         if (w->options->json)
                 log_info("%s%s", when, text);
         else
-                output_line("%s%s", when, text);
+                output_labelled(COLOUR_NONE, when, "%s", text);
 }
 
 static const char *node_of(const HealthMember *member) {
@@ -87,7 +88,7 @@ static bool confirm(const Watch *w) {
                 return false;
         }
         answer[strcspn(answer, "\n")] = '\0';
-        return streq(answer, name);
+        return streq(answer, name) || (*answer && streq(answer, w->options->target_node ?: ""));
 }
 
 static void instruct(const Watch *w) {
@@ -97,8 +98,12 @@ static void instruct(const Watch *w) {
         for (size_t i = w->n_members; i-- > 0;)
                 if (&w->members[i] != w->target && is_on(&w->members[i]))
                         where = node_of(&w->members[i]);
-        print_progress(
-                w, 0, "Now run on %s:  pcs stonith fence %s   (or: crm node fence %s)", where, node, node);
+        _cleanup_free_ char *commands = text_format(
+                "Now run on %s:  pcs stonith fence %s   (or: crm node fence %s)", where, node, node);
+        if (w->options->json)
+                log_info("%s", commands);
+        else
+                output_line("%s", commands);
 }
 
 static const char *requester_of(const HistoryRecord *record) {
@@ -275,7 +280,7 @@ static int parse_arguments(int argc, char *argv[], TestOptions *ret) {
                         "       fence-virtctl test GROUP --real [DOMAIN] [--yes] [--timeout=SECONDS] [--json]",
                 .description =
                         "Checks that every member of a group could be fenced. No domain is touched.\n"
-                        "DOMAIN is the member for a real test. Default: the one whose last proof is oldest.",
+                        "DOMAIN, or its node, is the member for a real test. Default: the one whose last proof is oldest.",
                 .options = options,
                 .examples = "Example:\n  fence-virtctl test web --real web2",
                 .operands = "GROUP [DOMAIN]",
@@ -310,9 +315,42 @@ static void print_real(const Problems *checks, size_t first) {
                         problem_print(checks->list[i]);
 }
 
+typedef struct Members {
+        const HealthMember *list;
+        size_t n;
+} Members;
+
+/* Only a member can be the target, so no other domain hides a node. */
+static Identity identify_member(const void *userdata, const char *word) {
+        const Members *members = userdata;
+
+        for (size_t i = 0; i < members->n; i++) {
+                const HealthMember *m = &members->list[i];
+
+                if (*m->uuid && (streq(word, m->name) || uuid_equal(word, m->uuid)))
+                        return (Identity){ .name = m->name, .uuid = m->uuid };
+        }
+        return identity_of_word(word);
+}
+
+static int refuse_group(const Health *h, const TestOptions *options) {
+        for (size_t i = 0; i < h->n_members; i++) {
+                const HealthMember *m = &h->members[i];
+
+                if (*m->group &&
+                        (streq(options->group, m->name) || strcasecmp(options->group, m->node) == 0))
+                        return output_error(options->json, "failed",
+                                "%s is not a group, but a member of the group %s. Give the group first.",
+                                options->group, m->group);
+        }
+        return output_error(options->json, "failed",
+                "There is no group \"%s\". fence-virtctl status lists the groups.", options->group);
+}
+
 int verb_test(int argc, char *argv[]) {
         TestOptions options = { .timeout_usec = TIMEOUT_DEFAULT_USEC };
         _cleanup_(doctor_done) Doctor d = {};
+        _cleanup_free_ char *target = NULL, *ambiguity = NULL;
         size_t first = 0;
 
         int r = parse_arguments(argc, argv, &options);
@@ -325,8 +363,17 @@ int verb_test(int argc, char *argv[]) {
                 first++;
         size_t n = health_group_size(&d.health, first);
         if (n == 0 && !group_files_find(&d.groups, options.group))
-                return output_error(options.json, "failed",
-                        "There is no group \"%s\". fence-virtctl status lists the groups.", options.group);
+                return refuse_group(&d.health, &options);
+        if (options.target && n > 0) {
+                const NodeScope scope = { &d.groups, options.group, identify_member,
+                        &(Members){ &d.health.members[first], n } };
+
+                r = host_map_resolve(&scope, options.target, &target, &ambiguity);
+                if (r < 0)
+                        return output_error(options.json, "failed", "%s", ambiguity);
+                options.target_node = r > 0 ? options.target : NULL;
+                options.target = target;
+        }
 
         doctor_examine(&d);
         for (size_t i = 0; i < n; i++)
@@ -352,7 +399,7 @@ int verb_test(int argc, char *argv[]) {
         else {
                 doctor_print(&d.checks);
                 if (options.real)
-                        output_line("The real test was not started. Correct the failures first.");
+                        output_prose("The real test was not started. Correct the failures first.");
         }
         return ok ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -95,3 +95,40 @@ Test(history, only_a_new_fence_of_the_target_by_another_guest_is_proof) {
                         rows[i].verdict, "row %zu", i);
         }
 }
+
+#define REFUSED .transport = "multicast", .source = "10.0.0.1", .decision = "refuse", .reason = "wrong key"
+#define OFF     .action = "off", .target = "web2"
+
+Test(history, only_the_same_refusal_shortly_before_is_a_retransmission) {
+        static const struct {
+                HistoryRecord newer, older;
+                int sec; /* between them */
+                bool repeats;
+        } rows[] = {
+                { { REFUSED, OFF, .id = "2" }, { REFUSED, OFF, .id = "1" }, 2, true },
+                { { REFUSED, OFF }, { REFUSED, OFF }, 30, true },
+                { { REFUSED, OFF }, { REFUSED, OFF }, 31, false },
+                { { REFUSED, OFF }, { REFUSED, OFF }, -1, false },
+                { { REFUSED, OFF }, { REFUSED, .action = "off", .target = "web3" }, 2, false },
+                { { REFUSED, OFF }, { REFUSED, .action = "on", .target = "web2" }, 2, false },
+                { { REFUSED, OFF }, { REFUSED, OFF, .key = "web" }, 2, false },
+                { { OFF, .decision = "refuse", .source = "a" }, { OFF, .decision = "refuse", .source = "b" },
+                        2, false },
+                { { OFF, .decision = "refuse", .reason = "a" }, { OFF, .decision = "refuse", .reason = "b" },
+                        2, false },
+                { { OFF, .decision = "deny", .transport = "multicast" },
+                        { OFF, .decision = "deny", .transport = "multicast" }, 2, true },
+                { { OFF, .decision = "deny", .transport = "tcp" },
+                        { OFF, .decision = "deny", .transport = "tcp" }, 2, false },
+                { { OFF, .result = "off-proven", .transport = "multicast" },
+                        { OFF, .result = "off-proven", .transport = "multicast" }, 2, false },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                HistoryRecord newer = rows[i].newer, older = rows[i].older;
+
+                older.usec = 100 * USEC_PER_SEC;
+                newer.usec = (uint64_t) (100 + rows[i].sec) * USEC_PER_SEC;
+                cr_expect_eq(history_record_repeats(&newer, &older), rows[i].repeats, "row %zu", i);
+        }
+}
