@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "basic/log.h"
+#include "channel/socket-access.h"
 #include "hook.h"
 #include "qemu/domain-files.h"
 
@@ -82,10 +83,46 @@ int channel_units_apply(Systemd *s, const char *name, const Channels *channels, 
 typedef struct StartContext {
         Systemd *systemd;
         const ChannelsConf *conf;
+        uid_t *users; /* that the shared socket must admit */
+        size_t n_users;
 } StartContext;
 
+bool channel_units_need_access(const Channels *channels) {
+        return (channels->own_socket || channels_have(channels, CHANNEL_SHARED)) &&
+               socket_access_is_needed(CHANNEL_SHARED, channels);
+}
+
+static int admit_users(const char *path, const uid_t *users, size_t n) {
+        int r = socket_access_set(path, users, n, false);
+
+        return r < 0 ? log_error_errno(r, "Cannot admit the users of QEMU to %s by an ACL: %m", path) : 0;
+}
+
+static int admit_domain(StartContext *context, const char *name, const Channels *channels) {
+        char path[SOCKET_PATH_SIZE];
+        uid_t user;
+
+        if (!channel_units_need_access(channels))
+                return 0;
+        int r = socket_access_find_user(channels, &user);
+        if (r < 0)
+                return log_error_errno(
+                        r, "Domain %s: cannot find the user of its DAC label %s", name, channels->dac_label);
+        if (channels_have(channels, CHANNEL_SHARED)) {
+                uid_t *users = array_grow(context->users, context->n_users, sizeof(*users));
+
+                if (!users)
+                        return log_error_errno(ENOMEM, "Domain %s: cannot admit its user: %m", name);
+                context->users = users;
+                users[context->n_users++] = user;
+        }
+        /* libvirt changes the owner of this socket, but not after it has been created again. */
+        (void) snprintf(path, sizeof(path), CHANNEL_VM_DIR "/%s.sock", channels->uuid);
+        return channels->own_socket ? admit_users(path, &user, 1) : 0;
+}
+
 static int start_for_domain(const char *name, int fd, void *userdata) {
-        const StartContext *context = userdata;
+        StartContext *context = userdata;
         Channels channels = {};
         int r = channel_units_read(context->conf, name, fd, &channels);
 
@@ -93,7 +130,8 @@ static int start_for_domain(const char *name, int fd, void *userdata) {
                 return r;
         if (channels.unserved)
                 log_warning("Domain %s: a fence channel is not served: %s", name, channels.unserved);
-        return channel_units_apply(context->systemd, name, &channels, UNITS_SOCKET | UNITS_DIAL);
+        r = channel_units_apply(context->systemd, name, &channels, UNITS_SOCKET | UNITS_DIAL);
+        return first_error(r, admit_domain(context, name, &channels));
 }
 
 int channel_units_start_all(const ChannelsConf *conf, const char *directory, uint64_t deadline_usec) {
@@ -105,5 +143,10 @@ int channel_units_start_all(const ChannelsConf *conf, const char *directory, uin
         r = systemd_is_active(s, SERIAL_SOCKET_UNIT);
         if (r <= 0)
                 return r;
-        return domain_files_each(directory, start_for_domain, &(StartContext){ .systemd = s, .conf = conf });
+
+        StartContext context = { .systemd = s, .conf = conf };
+        r = domain_files_each(directory, start_for_domain, &context);
+        r = first_error(r, admit_users(CHANNEL_SHARED, context.users, context.n_users));
+        free(context.users);
+        return r;
 }

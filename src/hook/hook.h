@@ -33,8 +33,11 @@ int channel_units_parse(
 /* Tries every unit, also after a failure. Returns the first error. */
 int channel_units_apply(Systemd *s, const char *name, const Channels *channels, ChannelUnitFlags flags);
 
-/* If SERIAL_SOCKET_UNIT is active, starts all units for each NAME.xml in the directory. A missing
- * directory is empty. Returns the first error. */
+/* True if the domain's QEMU can connect only after channel_units_start_all() has admitted its user. */
+bool channel_units_need_access(const Channels *channels);
+
+/* If SERIAL_SOCKET_UNIT is active, starts all units for each NAME.xml in the directory, and admits the users of exactly these
+ * domains to their sockets (socket-access.h). A missing directory is empty. Returns the first error. */
 int channel_units_start_all(const ChannelsConf *conf, const char *directory, uint64_t deadline_usec);
 
 /* lifecycle.c: records domain lifecycle events as markers (migration-state.h), and logs failures. After a failure the "ended"

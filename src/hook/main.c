@@ -6,6 +6,7 @@
 
 #include "basic/log.h"
 #include "basic/names.h"
+#include "channel/socket-access.h"
 #include "hook.h"
 #include "qemu/domain-files.h"
 
@@ -115,12 +116,28 @@ static int update_units(
         return r <= 0 ? r : channel_units_apply(s, name, channels, phase->units);
 }
 
-/* Triggers `--arm`, which starts the missing units once systemd responds again. */
-static void request_retry(const char *name) {
+static bool trigger_arm(void) {
         _cleanup_close_ int fd = open(AGAIN_PATH, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
 
+        return fd >= 0;
+}
+
+/* `--arm` starts the missing units once systemd responds again. */
+static void request_retry(const char *name) {
         log_error("Domain %s: its fence channels are not served%s", name,
-                fd >= 0 ? " until fence-virt-arm.service has run" : ". Start fence-virt-arm.service");
+                trigger_arm() ? " until fence-virt-arm.service has run" : ". Start fence-virt-arm.service");
+}
+
+/* Only `--arm` sees all domains, so it both grants and revokes. QEMU tries to connect until then. */
+static void update_access(const char *name, const HookPhase *phase, const Channels *channels) {
+        bool changes = phase->units & UNITS_STOP
+                               ? socket_access_has_acl(CHANNEL_SHARED)
+                               : phase->units & UNITS_DIAL && channel_units_need_access(channels);
+
+        if (changes && !trigger_arm())
+                log_error(
+                        "Domain %s: cannot update who may connect to the channel sockets. Start fence-virt-arm.service",
+                        name);
 }
 
 static bool has_units_for_phase(const HookPhase *phase, const Channels *channels) {
@@ -164,6 +181,7 @@ static int domain_hook(const char *name, const HookPhase *phase) {
                 held_remove(channels.uuid);
         if (channels.unserved && phase->units & UNITS_DIAL && !(phase->units & UNITS_STOP))
                 log_warning("Domain %s: a fence channel is not served: %s", name, channels.unserved);
+        update_access(name, phase, &channels);
         if (!has_units_for_phase(phase, &channels))
                 return r;
         deadline = start + (channels.own_socket ? phase->msec : phase->msec_without_socket) * USEC_PER_MSEC;

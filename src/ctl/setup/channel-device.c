@@ -3,6 +3,7 @@
 #include "setup/channel-device.h"
 #include "basic/names.h"
 #include "basic/xml.h"
+#include "channel/socket-access.h"
 #include "util/command.h"
 #include "util/domain-channel.h"
 
@@ -98,16 +99,56 @@ static int find_device(Transaction *t, virDomainPtr domain, unsigned where, cons
         return 0;
 }
 
+/* Waits for a run that is under way, or causes one. A failure shows in the state of the unit. */
+static void run_arm_service(void) {
+        _cleanup_free_ char *output = NULL;
+
+        (void) command_run(COMMAND("systemctl", "start", "fence-virt-arm.service"), &output);
+}
+
+/* Leaves the socket open to the users of exactly those running domains that have a channel now. The first run may have read them earlier. */
+static void update_access(void) {
+        if (!socket_access_has_acl(CHANNEL_SHARED))
+                return;
+        run_arm_service();
+        run_arm_service();
+}
+
+/* A hot-plug fails unless QEMU can connect at once. */
+static int admit_qemu(Transaction *t, virDomainPtr domain) {
+        DomainChannel c;
+        uid_t user;
+
+        if (domain_channel_inspect(domain, NULL, &c) < 0)
+                return fail_in_libvirt(t, "inspect", virDomainGetName(domain));
+        if (!socket_access_is_needed(CHANNEL_SHARED, &c.instance))
+                return 0;
+        run_arm_service(); /* the start of the socket has begun a run, which would revoke the entry */
+        int r = socket_access_find_user(&c.instance, &user);
+        if (r >= 0)
+                r = socket_access_set(CHANNEL_SHARED, &user, 1, true);
+        if (r < 0)
+                return transaction_fail(t,
+                        "Cannot admit %s, which runs as %s, to " CHANNEL_SHARED
+                        " by an ACL: %s. Give it the group " QEMU_GROUP " in qemu.conf or in its seclabel",
+                        virDomainGetName(domain), c.instance.dac_label,
+                        r == -ESRCH ? "no such user" : strerror(-r));
+        return 0;
+}
+
 static int undo_attach(Transaction *t, const Undo *u) {
         _cleanup_free_ char *device = NULL;
         int r = find_device(t, u->object, u->flags, NAMED, &device);
 
         if (r >= 0 && device && virDomainDetachDeviceFlags(u->object, device, u->flags) < 0)
                 return fail_in_libvirt(t, "remove", virDomainGetName(u->object));
+        update_access();
         return r;
 }
 
 static int undo_detach(Transaction *t, const Undo *u) {
+        if (u->flags == VIR_DOMAIN_AFFECT_LIVE && admit_qemu(t, u->object) < 0)
+                return -ECANCELED;
         return virDomainAttachDeviceFlags(u->object, u->text, u->flags) < 0
                        ? fail_in_libvirt(t, "restore", virDomainGetName(u->object))
                        : 0;
@@ -127,13 +168,18 @@ static int attach_live(Transaction *t, const Domain *d) {
 
         if (r <= 0)
                 return r;
+        r = admit_qemu(t, d->handle);
+        if (r < 0)
+                return r;
         if (virDomainAttachDeviceFlags(d->handle, channel_xml(d), VIR_DOMAIN_AFFECT_LIVE) < 0)
-                return transaction_fail(t,
+                r = transaction_fail(t,
                         "Cannot add a channel to the running domain %s: %s. Try again, or shut the domain down first",
                         d->name, virGetLastErrorMessage());
-        transaction_on_undo(
-                t, (Undo){ .run = undo_attach, .object = d->handle, .flags = VIR_DOMAIN_AFFECT_LIVE });
-        return 0;
+        else
+                transaction_on_undo(t,
+                        (Undo){ .run = undo_attach, .object = d->handle, .flags = VIR_DOMAIN_AFFECT_LIVE });
+        update_access();
+        return r;
 }
 
 /* libvirt adds a controller if there is none, so undoing this takes the whole old definition. */
@@ -269,6 +315,8 @@ int channel_device_remove(Transaction *t, const Domain *d, char *const *bind_dir
         int k = r >= 0 && c.live && !c.instance.flaw ? detach(t, d, VIR_DOMAIN_AFFECT_LIVE, OURS) : 0;
         if (r < 0 || k < 0)
                 return -ECANCELED;
+        if (k > 0 && !t->dry_run)
+                update_access();
         if (r > 0 || k > 0)
                 report_change(t, d->name, "channel removed");
         else if (c.defined || c.live)

@@ -222,6 +222,14 @@ static bool read_uuid(const xmlNode *n, char ret[static WIRE_UUID_SIZE + 1]) {
         return valid;
 }
 
+static void read_dac_label(const xmlNode *seclabel, Channels *channels) {
+        xmlChar *text = xmlNodeGetContent(find_element(seclabel->children, "label"));
+
+        if (text && strlen((const char *) text) < sizeof(channels->dac_label))
+                COPY_STRING(channels->dac_label, (const char *) text);
+        xmlFree(text);
+}
+
 /* Returns NULL, or an error message. */
 static const char *read_root(const xmlNode *root, char *const *bind_directories, Channels *ret) {
         const xmlNode *domain = is_element(root, "domstatus") ? root->children : root;
@@ -240,7 +248,8 @@ static const char *read_root(const xmlNode *root, char *const *bind_directories,
                                 return "there is no UUID before the devices";
                         for (const xmlNode *device = n->children; device; device = device->next)
                                 read_device(device, bind_directories, ret);
-                }
+                } else if (is_element(n, "seclabel") && has_attribute(n, "model", "dac"))
+                        read_dac_label(n, ret);
         return ret->uuid[0] ? NULL : "there is no domain with a UUID";
 }
 

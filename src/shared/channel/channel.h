@@ -24,6 +24,8 @@ typedef struct Sockets {
 
 typedef struct Channels {
         char uuid[WIRE_UUID_SIZE + 1]; /* in lower case */
+        char dac_label
+                [128]; /* "USER:GROUP" of its QEMU, or "". libvirt generates a dynamic one after the "prepare" hook */
         Sockets binds; /* QEMU listens there */
         Sockets connects; /* QEMU connects to them */
         bool own_socket; /* `connects` has CHANNEL_VM_DIR/UUID.sock */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "channel/channel.h"
+#include "channel/socket-access.h"
 
 #define UUID "6ee9d9e2-43a5-4e8c-a0f6-f4f9bd2e3a11"
 #define OWN  "/run/fence-virt/vm/" UUID ".sock"
@@ -51,6 +52,37 @@ static char *domain(const char *devices) {
 
 static int parse(const char *xml, Channels *ret, const char **ret_reason) {
         return channels_parse(xml, strlen(xml), directories, ret, ret_reason);
+}
+
+Test(channel, only_the_domains_own_dac_label_names_its_user) {
+        static const struct {
+                const char *xml, *label;
+                long long user; /* -1: none */
+        } table[] = {
+                { "", "", -1 },
+                { "<seclabel type='dynamic' model='dac'/>", "", -1 },
+                { "<seclabel model='dac'><label>+1001:+7</label><imagelabel>+2:+2</imagelabel></seclabel>",
+                        "+1001:+7", 1001 },
+                { "<seclabel model='dac'><label>root:root</label></seclabel>", "root:root", 0 },
+                { "<seclabel model='dac'><label>1001:7</label></seclabel>", "1001:7", 1001 },
+                { "<seclabel model='dac'><label>+root:7</label></seclabel>", "+root:7", -1 },
+                { "<seclabel model='dac'><label>+4294967296:7</label></seclabel>", "+4294967296:7", -1 },
+                { "<seclabel model='dac'><label>-1:7</label></seclabel>", "-1:7", -1 },
+                { "<seclabel model='selinux'><label>root:r:t</label></seclabel>", "", -1 },
+                { "<metadata><seclabel model='dac'><label>+1:+1</label></seclabel></metadata>", "", -1 },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                char xml[512];
+                Channels c = {};
+                uid_t user;
+                int n = snprintf(xml, sizeof(xml), "<domain><uuid>" UUID "</uuid>%s</domain>", table[i].xml);
+
+                cr_assert_eq(channels_parse(xml, (size_t) n, NULL, &c, &(const char *){ NULL }), 0);
+                cr_expect_str_eq(c.dac_label, table[i].label);
+                cr_expect_eq(socket_access_find_user(&c, &user) < 0 ? -1 : (long long) user, table[i].user,
+                        "%s", table[i].xml);
+        }
 }
 
 Test(channel, fence_channels_are_recognised_in_every_form) {
