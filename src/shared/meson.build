@@ -50,7 +50,7 @@ endif
 
 policy_dep = declare_dependency(dependencies: audit_dep, link_with: static_library('policy',
         'policy/declaration.c', 'policy/limits.c', 'policy/policy-file.c',
-        'policy/policy.c', 'policy/requester.c', 'policy/settings.c', dependencies: audit_dep))
+        'policy/policy.c', 'policy/requester.c', 'policy/settings.c', 'policy/slips.c', dependencies: audit_dep))
 
 xml_dep = declare_dependency(dependencies: libxml2, link_with: static_library('xml', 'basic/xml.c', 'qemu/labels-xml.c',
         dependencies: [shared_dep, libxml2]))

@@ -6,6 +6,7 @@
 #include "conf/conf-list.h"
 #include "conf/suggestion.h"
 
+#include <ctype.h>
 #include <stdarg.h>
 #include <stdio.h>
 
@@ -163,6 +164,11 @@ static int refuse_key(const Parser *p, const char *key) {
                         "%.*s%s is outside of any section; begin with one of: %s", NAME_SHOWN,
                         p->has_secrets ? "this line" : key, p->has_secrets ? "" : "=",
                         known_names(p, NULL, names));
+        for (size_t i = 0; i < p->n_items && !p->has_secrets; i++)
+                if (streq(p->items[i].key, key))
+                        return conf_refuse(p->error, p->path, p->line,
+                                "unknown key %s= in section [%s]; it belongs in [%s]", key, p->section,
+                                p->items[i].section);
         if (!p->has_secrets)
                 return conf_refuse(p->error, p->path, p->line,
                         "unknown key %.*s= in section [%s]; allowed here: %s%s", NAME_SHOWN, key, p->section,
@@ -188,6 +194,22 @@ static int refuse_value(const Parser *p, const ConfItem *item, char *value, cons
         return conf_refuse(p->error, p->path, p->line, "%s=%.*s%s: %s", item->key, (int) n, value,
                 p->has_secrets && n > 0 && value[n] ? "..." : "",
                 reason ? reason : "this value is not allowed");
+}
+
+/* The file is refused anyway, so the attempt may change the target. */
+static int refuse_scalar(
+        const Parser *p, const ConfItem *item, char *value, void *target, const char *reason) {
+        char lower[NAME_SHOWN], advice[sizeof(p->error->message)];
+
+        COPY_STRING(lower, value);
+        for (char *c = lower; *c; c++)
+                *c = (char) tolower((unsigned char) *c);
+        (void) snprintf(advice, sizeof(advice), "%s; write %s=%s, in lower case",
+                reason ?: "this value is not allowed", item->key, lower);
+        int r = refuse_value(p, item, value, reason);
+        if (strcasecmp(lower, value) != 0 || streq(lower, value) || item->parse(lower, target, &reason) < 0)
+                return r;
+        return refuse_value(p, item, value, advice);
 }
 
 static void warn_about_item(Parser *p, const ConfItem *item, const char *reason) {
@@ -233,8 +255,12 @@ static int parse_value(Parser *p, const ConfItem *item, char *value) {
         int r = item->parse(value, target, &reason);
         if (item->flags & CONF_LOCATED)
                 *(ConfOrigin *) target = (ConfOrigin){};
+        if (r == -ENOMEM)
+                return r;
+        if (r < 0 && item->flags & CONF_SCALAR && !p->has_secrets)
+                return refuse_scalar(p, item, value, target, reason);
         if (r < 0)
-                return r == -ENOMEM ? r : refuse_value(p, item, value, reason);
+                return refuse_value(p, item, value, reason);
         if (r == CONF_WARNING)
                 warn_about_item(p, item, reason);
         if (r == CONF_OBJECTION && !p->objected) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "policy/settings.h"
+#include "policy/slips.h"
 #include "scratch.h"
 
 static void set_up(void) {
@@ -174,6 +175,9 @@ Test(settings, what_is_out_of_range_is_refused_with_what_would_do) {
         } table[] = {
                 { "[Policy]\nDefault=", "expected deny or allow" },
                 { "[Policy]\nDefault=Allow", "expected deny or allow" },
+                { "[Policy]\nDefault=DENY", "write Default=deny, in lower case" },
+                { "[Executor]\nBackend=AMQP", "write Backend=amqp, in lower case" },
+                { "[Executor]\nDefault=deny", "it belongs in [Policy]" },
                 { "[Policy]\nDefault=yes", "expected deny or allow" },
                 { "[Authentication]\nMinimumHash=none", "expected sha1, sha256, sha512 or fx2" },
                 { "[Authentication]\nMinimumHash=", "expected sha1, sha256, sha512 or fx2" },
@@ -334,5 +338,64 @@ Test(settings, hosts_are_read_like_earlier_versions_and_anything_but_names_is_ob
 
                 cr_expect_str_eq(s->amqp_hosts.words[0], table[i].first);
                 cr_expect_eq(s->objection.line, table[i].line, "%s", table[i].text);
+        }
+}
+
+#define UUID  "6ee9d9e2-43a5-4e8c-a0f6-f4f9bd2e3a11"
+#define GROUP "[Group]\nMembers=web2 web1\n"
+
+static void print_slip(const ConfError *slip, void *userdata) {
+        (void) fprintf(userdata, "%u: %s\n", slip->line, slip->message);
+}
+
+Test(settings, a_likely_slip_loads_with_one_warning) {
+        static const struct {
+                const char *file, *text, *warning; /* NULL: none */
+        } table[] = {
+                { "groups.d/web.conf", GROUP "Nodes=web1=node1 web2=node2" },
+                { "groups.d/web.conf", GROUP "Nodes=web1=web2 web2=web1" },
+                { "groups.d/web.conf", GROUP "Nodes=web1=n web1=N " UUID "=n" },
+                { "groups.d/web.conf", "[Group]\nMembers=metadata:a=b " UUID "\nNodes=web1=node1" },
+                { "groups.d/web.conf", GROUP "Nodes=node1=web1",
+                        "3: Nodes=: the order is DOMAIN=NODE, unlike in pcmk_host_map; write web1=node1" },
+                { "groups.d/web.conf", "[Group]\nMembers=" UUID "\nNodes=node1=" UUID,
+                        "write " UUID "=node1" },
+                { "groups.d/web.conf", GROUP "Nodes=wbe1=node1", "wbe1 is not in Members=" },
+                { "groups.d/web.conf", GROUP "Nodes=web1=n web2=N", "web1 and web2 are both the node N" },
+                { "groups.d/web.conf", GROUP "Nodes=web1=a web2=b web1=c", "web1 is both the node a and c" },
+                { "groups.d/web.conf", GROUP "Members=key:web", "3: Members=: key:web is taken as" },
+                { "groups.d/web.conf", GROUP "Members=web3=node3", "DOMAIN=NODE belongs in Nodes=" },
+                { "groups.d/web", GROUP, "rename it to web.conf" },
+                { "groups.d/web.CONF", "# web\n" GROUP, "rename it to web.conf" },
+                { "groups.d/web.conf.txt", GROUP, "rename it to web.conf" },
+                { "groups.d/a.b.cfg", GROUP, "rename it to a.b.conf" },
+                { "groups.d/db", GROUP },
+                { "groups.d/web~", GROUP },
+                { "groups.d/web.conf.rpmsave", GROUP },
+                { "groups.d/web.disabled", GROUP },
+                { "groups.d/README", "One file for each [Group]." },
+                { "fence-virt.conf.d/never", "[Policy]\nNever=db1", "rename it to never.conf" },
+                { "web.conf", GROUP, "groups belong in groups.d" },
+                { "fence_virt.conf", "[Policy]", "did you mean fence-virt.conf?" },
+                { "channels.conf", "[Channels]" },
+        };
+
+        scratch_mkdir("groups.d");
+        scratch_mkdir("fence-virt.conf.d");
+        scratch_write_text("groups.d/db.conf", "[Group]\nMembers=db1\n");
+        scratch_write_text("fence-virt.conf", "[Executor]\nBackend=libvirt\n");
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                _cleanup_(rules_done) Rules rules = {};
+                char said[1024] = "";
+                FILE *f = fmemopen(said, sizeof(said), "w");
+
+                scratch_write_text(table[i].file, table[i].text);
+                cr_expect_eq(rules_load(scratch, &rules, &(ConfError){}), 0, "row %zu", i);
+                slips_find(scratch, print_slip, f);
+                cr_assert_eq(fclose(f), 0);
+                cr_expect(
+                        table[i].warning ? strstr(said, table[i].warning) && !strchr(said, '\n')[1] : !*said,
+                        "row %zu: %s", i, said);
+                cr_assert_eq(unlink(scratch_path(table[i].file)), 0);
         }
 }
