@@ -10,8 +10,10 @@ _fence_virtctl_files() { # DIRECTORY SUFFIX [PREFIX]
         done
 }
 
+# Also their nodes, if the user may read the groups.
 _fence_virtctl_domains() {
         timeout 2 virsh -qr -c qemu:///system list --all --name
+        cat "@CONFDIR@"/groups.d/*.conf | sed -n 's/^Nodes *=//p' | grep -oE '=[A-Za-z0-9._-]+([ ,"]|$)' | tr -d '= ,"'
 }
 
 _fence_virtctl_candidates() { # CURRENT PREVIOUS [VERB [ARGUMENT...]]
@@ -33,17 +35,17 @@ _fence_virtctl_candidates() { # CURRENT PREVIOUS [VERB [ARGUMENT...]]
 
 _fence_virtctl_arguments() { # [VERB [ARGUMENT...]]
         case ${1:-}:$# in
-        :0) fence-virtctl --help | sed -n '/^Examples/q; s/^  \([a-z]\+\) .*/\1/p' ;;
+        :0 | help:1) fence-virtctl --help | sed -n '/^Examples/q; s/^  \([a-z]\+\) .*/\1/p' ;;
         add:1 | remove:1 | test:1) _fence_virtctl_files groups.d .conf ;;
-        add:* | remove:* | explain:3 | history:1) _fence_virtctl_domains ;;
+        add:* | remove:* | explain:3 | history:1 | test:2) _fence_virtctl_domains ;;
         connect:*) compgen -A hostname ;;
         explain:1)
                 _fence_virtctl_domains
                 _fence_virtctl_files keys .key key:
                 ;;
         explain:2) printf '%s\n' off on reboot status list monitor ;;
-        key:1) printf '%s\n' list new rotate ;;
-        key:2) [ "$2" != rotate ] || _fence_virtctl_files keys .key ;;
+        key:1) printf '%s\n' list new rotate remove ;;
+        key:2) [[ $2 != rotate && $2 != remove ]] || _fence_virtctl_files keys .key ;;
         host:1) fence-virtctl host --json | grep -o '"name": *"[^"\\]*"' | cut -d '"' -f 4 ;;
         host:2) printf '%s\n' off unknown forget power ;;
         host:3) [ "$3" != power ] || printf '%s\n' fence_ipmilan fence_redfish ;;

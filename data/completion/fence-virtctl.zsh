@@ -33,7 +33,7 @@ elif [[ $PREFIX = -* ]]; then
 fi
 
 case $arguments[1]:$#arguments in
-:0)
+:0 | help:1)
         names=(${(f)"$(fence-virtctl --help | sed -n '/^Examples/q; s/^  \([a-z]\+\) .*/\1/p')"})
         _wanted verbs expl verb compadd -a names
         ;;
@@ -41,15 +41,16 @@ case $arguments[1]:$#arguments in
         names=(@CONFDIR@/groups.d/*.conf(N:t:r))
         _wanted groups expl group compadd -a names
         ;;
-(add|remove):* | explain:[13] | history:1)
+(add|remove):* | explain:[13] | history:1 | test:2)
         names=(${(f)"$(timeout 2 virsh -qr -c qemu:///system list --all --name 2>/dev/null)"})
+        names+=($(cat /dev/null @CONFDIR@/groups.d/*.conf(N) 2>/dev/null | sed -n 's/^Nodes *=//p' | grep -oE '=[A-Za-z0-9._-]+([ ,"]|$)' | tr -d '= ,"'))
         [[ $arguments[1]:$#arguments != explain:1 ]] || names+=(key:$^keys)
         _wanted domains expl domain compadd -a names
         ;;
 connect:*) _hosts ;;
 explain:2) _wanted actions expl action compadd off on reboot status list monitor ;;
-key:1) _wanted verbs expl verb compadd list new rotate ;;
-key:2) [[ $arguments[2] = rotate ]] && _wanted keys expl key compadd -a keys ;;
+key:1) _wanted verbs expl verb compadd list new rotate remove ;;
+key:2) [[ $arguments[2] = (rotate|remove) ]] && _wanted keys expl key compadd -a keys ;;
 host:1)
         names=(${(f)"$(fence-virtctl host --json 2>/dev/null | grep -o '"name": *"[^"\\]*"' | cut -d '"' -f 4)"})
         _wanted hosts expl host compadd -a names
