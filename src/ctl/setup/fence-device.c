@@ -1,10 +1,38 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "basic/xml.h"
+#include "health/health.h"
 #include "setup/membership.h"
 #include "util/host-map.h"
 
+#include <ifaddrs.h>
+#include <net/if.h>
+#include <netdb.h>
+
 /* Pacemaker gives up after ten attempts, long before a person has confirmed the loss of a host. All of 2.1 and 3.0 take this name. */
 #define KEEP_TRYING "stonith-max-attempts=INFINITY"
+
+#define META_NAME           "failure-timeout"
+#define META_VALUE          "30s"
+#define LISTENER(transport) "fence-virt-listen@" transport ".socket"
+
+/* The agent's defaults. */
+#define DEFAULT_GROUP "225.0.0.12"
+enum { DEFAULT_PORT = 1229 };
+
+enum { PARAMETERS_MAX = 3 };
+
+/* The values have only the characters of addresses and host maps, which are safe within double quotes. */
+typedef struct Device {
+        char id[DEVICE_ID_SIZE];
+        const char *agent;
+        bool uses_network, uses_tcp;
+        struct {
+                const char *name;
+                char *value;
+        } parameters[PARAMETERS_MAX];
+        size_t n;
+} Device;
 
 typedef struct HostMap {
         HostMapEntry *list;
@@ -83,21 +111,185 @@ static void advise(Membership *m, const char *introduction, const char *pcs, con
         report_advice(&m->t, "  %s", crm);
 }
 
-static void report_creation(Membership *m, const char *id, const char *map) {
-        _cleanup_free_ char *parameters = text_format("pcmk_host_map=\"%s\" meta failure-timeout=30s", map),
-                            *pcs = text_format("pcs stonith create %s fence_virt %s", id, parameters),
-                            *crm = text_format("crm configure primitive %s stonith:fence_virt params %s", id,
-                                    parameters);
+static void device_done(Device *d) {
+        for (size_t i = 0; i < d->n; i++)
+                free(d->parameters[i].value);
+}
+
+static void device_set(Device *d, const char *name, const char *value) {
+        d->parameters[d->n].name = name;
+        d->parameters[d->n++].value = must(strdup(value));
+}
+
+/* Of the domain's first interface that has one. NULL if there is none. */
+static char *bridge_of(virDomainPtr domain) {
+        _cleanup_free_ char *xml = virDomainGetXMLDesc(domain, 0);
+        _cleanup_(xmlFreeDocp) xmlDocPtr document = xml ? xml_parse(xml, strlen(xml)) : NULL;
+        xmlNodePtr source = xml_first(
+                xmlDocGetRootElement(document), "/domain/devices/interface/source[@bridge or @network]", "");
+
+        if (!source)
+                return NULL;
+        if (*xml_get(source, "bridge"))
+                return must(strdup(xml_get(source, "bridge")));
+        virNetworkPtr network =
+                virNetworkLookupByName(virDomainGetConnect(domain), xml_get(source, "network"));
+        if (!network)
+                return NULL;
+        char *bridge = virNetworkGetBridgeName(network);
+        (void) virNetworkFree(network);
+        return bridge;
+}
+
+/* Prefers the members' bridge, then an interface with a carrier, then IPv4. 0 for an address that no guest can use. */
+static unsigned rank_address(const struct ifaddrs *a, const char *bridge) {
+        int family = a->ifa_addr ? a->ifa_addr->sa_family : AF_UNSPEC;
+        struct sockaddr_in6 v6 = {};
+
+        if (family == AF_INET6)
+                memcpy(&v6, a->ifa_addr, sizeof(v6));
+        if ((family != AF_INET && family != AF_INET6) || IN6_IS_ADDR_LINKLOCAL(&v6.sin6_addr) ||
+                a->ifa_flags & IFF_LOOPBACK || !(a->ifa_flags & IFF_UP))
+                return 0;
+        return (bridge && streq(a->ifa_name, bridge) ? 8U : 0) + (a->ifa_flags & IFF_RUNNING ? 4U : 0) +
+               (family == AF_INET ? 2U : 1U);
+}
+
+/* Falls back to the host's name, which the agent looks up. */
+static void find_host_address(const Membership *m, bool only_ipv4, char ret[static NI_MAXHOST]) {
+        const ConfWords *members = &m->group.words[GROUP_MEMBERS];
+        _cleanup_free_ char *bridge = NULL;
+        struct ifaddrs *all;
+        unsigned best = 0;
+
+        for (size_t i = 0; i < members->n && !bridge; i++) {
+                const Domain *d = domains_find(&m->domains, members->list[i].text);
+
+                bridge = d ? bridge_of(d->handle) : NULL;
+        }
+        if (gethostname(ret, NI_MAXHOST) < 0 || !host_map_is_plain(ret))
+                (void) snprintf(ret, NI_MAXHOST, "HOST");
+        if (getifaddrs(&all) < 0)
+                return;
+        for (const struct ifaddrs *a = all; a; a = a->ifa_next) {
+                unsigned rank = rank_address(a, bridge);
+                bool is_ipv4 = rank > 0 && a->ifa_addr->sa_family == AF_INET;
+
+                if (rank > best && (is_ipv4 || !only_ipv4) &&
+                        getnameinfo(a->ifa_addr,
+                                is_ipv4 ? sizeof(struct sockaddr_in) : sizeof(struct sockaddr_in6), ret,
+                                NI_MAXHOST, NULL, 0, NI_NUMERICHOST) == 0)
+                        best = rank;
+        }
+        freeifaddrs(all);
+}
+
+/* Without a channel, the agent finds vsock by itself. Multicast and TCP are chosen by the device. TCP is also the choice if nothing listens
+ * yet, because "add" then advises to enable it. */
+static void choose_transport(const Membership *m, Device *d) {
+        _cleanup_(sd_bus_close_unrefp) sd_bus *bus = NULL;
+        ListenAddress listening = { "[::]", DEFAULT_PORT };
+        char address[NI_MAXHOST];
+
+        if ((!m->no_channel && m->domains.has_qemu) ||
+                (m->group.words[GROUP_SOURCES].n == 0 && !m->settings->tcp_local_only))
+                return;
+        (void) sd_bus_open_system(&bus);
+        const Health systemd = { .bus = bus };
+        bool has_tcp = health_unit_state(&systemd, LISTENER("tcp")).active,
+             has_multicast = health_unit_state(&systemd, LISTENER("multicast")).active;
+        if (!has_tcp && !has_multicast && health_unit_state(&systemd, LISTENER("vsock")).active)
+                return;
+
+        d->uses_network = true;
+        d->uses_tcp = has_tcp || !has_multicast;
+        (void) health_socket_address(
+                &systemd, d->uses_tcp ? LISTENER("tcp") : LISTENER("multicast"), &listening);
+        const char *bound = listening.host + (*listening.host == '[');
+        (void) snprintf(address, sizeof(address), "%.*s", (int) strcspn(bound, "]"), bound);
+        bool is_wildcard = streq(address, "::") || streq(address, "0.0.0.0");
+        if (d->uses_tcp) {
+                if (is_wildcard)
+                        find_host_address(m, !streq(address, "::"), address);
+                device_set(d, "ipaddr", address);
+        } else {
+                d->agent = "fence_xvm";
+                if (!is_wildcard && !streq(address, DEFAULT_GROUP))
+                        device_set(d, "multicast_address", address);
+        }
+        if (listening.port != DEFAULT_PORT)
+                device_set(d, "ipport", DECIMAL(listening.port));
+}
+
+/* NAME=VALUE for each parameter. */
+static char *format_parameters(const Device *d) {
+        char *text = NULL;
+
+        for (size_t i = 0; i < d->n; i++) {
+                const char *name = d->parameters[i].name, *quote = streq(name, "pcmk_host_map") ? "\"" : "";
+                _cleanup_free_ char *word =
+                        text_format("%s=%s%s%s", name, quote, d->parameters[i].value, quote);
+
+                text_append(&text, " ", word);
+        }
+        return must(text);
+}
+
+static char *format_pcs_update(const Device *d) {
+        _cleanup_free_ char *parameters = format_parameters(d);
+
+        return text_format("pcs stonith update %s %s", d->id, parameters);
+}
+
+static char *format_crm_update(const Device *d) {
+        char *text = NULL;
+
+        for (size_t i = 0; i < d->n; i++) {
+                _cleanup_free_ char *command = text_format("crm resource param %s set %s \"%s\"", d->id,
+                        d->parameters[i].name, d->parameters[i].value);
+
+                text_append(&text, " && ", command);
+        }
+        return must(text);
+}
+
+static void put_device(json_object *next, const Device *d) {
+        _cleanup_free_ char *pcs = format_pcs_update(d), *crm = format_crm_update(d);
+
+        put_string(next, "pcs_update", pcs);
+        put_string(next, "crm_update", crm);
+        json_object *device = put_object(next, "device");
+        put_string(device, "id", d->id);
+        put_string(device, "agent", d->agent);
+        json_object *parameters = put_object(device, "parameters");
+        for (size_t i = 0; i < d->n; i++)
+                put_string(parameters, d->parameters[i].name, d->parameters[i].value);
+        put_string(put_object(device, "meta"), META_NAME, META_VALUE);
+}
+
+static void report_creation(Membership *m, const Device *d) {
+        _cleanup_free_ char *parameters = format_parameters(d),
+                            *pcs = text_format("pcs stonith create %s %s %s meta " META_NAME "=" META_VALUE,
+                                    d->id, d->agent, parameters),
+                            *crm = text_format(
+                                    "crm configure primitive %s stonith:%s params %s meta " META_NAME
+                                    "=" META_VALUE,
+                                    d->id, d->agent, parameters);
         json_object *next = put_object(m->t.document, "next");
 
         put_string(next, "pcs", pcs);
         put_string(next, "crm", crm);
+        put_device(next, d);
         warn_of_gaps(m);
         advise(m, "Next", pcs, crm);
-        if (m->no_channel || backend_kind_is_remote(m->settings->backend))
-                report_advice(&m->t, "For TCP, also set ipaddr= to this host's address.");
+        if (d->uses_network)
+                report_advice(&m->t, "Each node needs the key in " LEGACY_KEY_PATH "%s.",
+                        d->uses_tcp ? ", and must reach this host at ipaddr=" : "");
         if (!backend_kind_has_peers(m->settings->backend))
                 return;
+        if (d->uses_tcp)
+                report_advice(&m->t,
+                        "If only this host has that address, create one more device with the address of each other host.");
         put_string(next, "pcs_property", "pcs property set " KEEP_TRYING);
         put_string(next, "crm_property", "crm configure property " KEEP_TRYING);
         advise(m, "So that Pacemaker keeps trying after the loss of a host", "pcs property set " KEEP_TRYING,
@@ -105,26 +297,37 @@ static void report_creation(Membership *m, const char *id, const char *map) {
         report_advice(&m->t, "Pacemaker 3.0.2 and later prefer the name fencing-max-attempts.");
 }
 
-static void report_update(Membership *m, const char *id, const char *map) {
-        _cleanup_free_ char *pcs = NULL, *crm = NULL;
+/* Since 0.11.10 and 0.12.1, pcs deletes the last fence device only with --force. Earlier versions accept the option. */
+static void report_update(Membership *m, const Device *d) {
+        bool remains = m->group.words[GROUP_MEMBERS].n > 0;
+        _cleanup_free_ char
+                *pcs = remains ? format_pcs_update(d) : text_format("pcs stonith delete %s --force", d->id),
+                *crm = remains ? format_crm_update(d)
+                               : text_format("crm --wait resource stop %s && crm configure delete %s", d->id,
+                                         d->id);
 
-        if (m->group.words[GROUP_MEMBERS].n > 0) {
-                pcs = text_format("pcs stonith update %s pcmk_host_map=\"%s\"", id, map);
-                crm = text_format("crm resource param %s set pcmk_host_map \"%s\"", id, map);
-        } else {
-                pcs = text_format("pcs stonith delete %s", id);
-                crm = text_format("crm --wait resource stop %s && crm configure delete %s", id, id);
-        }
         advise(m, "If the fence device exists", pcs, crm);
+        if (!remains)
+                report_advice(&m->t,
+                        "Without another fence device, the cluster cannot recover from the loss of a node.");
 }
 
 void fence_device_report(Membership *m, bool creates) {
         _cleanup_free_ char *map = format_map(m, &m->group), *before = m->old ? format_map(m, m->old) : NULL;
-        char id[DEVICE_ID_SIZE];
+        _cleanup_(device_done) Device whole = { .agent = "fence_virt" }, only_map = {};
 
-        host_map_device_id(m->group.name, id);
+        host_map_device_id(m->group.name, whole.id);
+        host_map_device_id(m->group.name, only_map.id);
         if (creates)
-                report_creation(m, id, map);
-        if (before && !streq(before, map))
-                report_update(m, id, map);
+                choose_transport(m, &whole);
+        device_set(&whole, "pcmk_host_map", map);
+        device_set(&only_map, "pcmk_host_map", map);
+        if (creates)
+                report_creation(m, &whole);
+        /* A device that already uses the network keeps its address, which the administrator may have corrected. */
+        if (m->old && whole.uses_tcp && m->old->words[GROUP_SOURCES].n == 0 &&
+                m->group.words[GROUP_SOURCES].n > 0)
+                report_update(m, &whole);
+        else if (before && !streq(before, map))
+                report_update(m, &only_map);
 }
