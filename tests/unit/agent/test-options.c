@@ -209,9 +209,9 @@ Test(options, counts_command_line_errors) {
                 { "fence_virt", "-n web 1", 1 },
                 { "fence_virt", "-Q", 1 },
                 { "fence_virt", "-o", 1 },
-                { "fence_virt", "-i ipv4", 2 }, /* "ipv4" is an extra argument */
-                { "fence_xvm", "-D /dev/x", 2 },
-                { "fence_xvm", "-S 2", 2 },
+                { "fence_virt", "-i ipv4", 1 }, /* the value of an unknown option is not reported */
+                { "fence_xvm", "-D /dev/x", 1 },
+                { "fence_xvm", "-S 2", 1 },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
