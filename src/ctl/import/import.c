@@ -9,6 +9,7 @@
 #include "import/translate.h"
 #include "import/verify.h"
 #include "protocol/auth.h"
+#include "setup/host-access.h"
 #include "util/install-file.h"
 #include "verbs.h"
 
@@ -191,6 +192,50 @@ static void warn_about_host(const Import *i) {
                             " as well. Remove it if its holders must not fence here.");
 }
 
+/* The name of a file without its directory and suffix. The caller frees it. */
+static char *stem_of(const char *path) {
+        const char *name = strrchr(path, '/') + 1;
+
+        return must(strndup(name, (size_t) (strrchr(name, '.') - name)));
+}
+
+static void parse_groups(const Plan *plan, GroupFiles *groups) {
+        groups->list = must(calloc(plan->n_files + 1, sizeof(*groups->list)));
+        for (const PlanFile *file = plan->files; file < plan->files + plan->n_files; file++) {
+                _cleanup_free_ char *name = stem_of(file->path);
+
+                if (starts_with(file->path, GROUPS_DIR "/") &&
+                        group_file_parse(
+                                name, file->path, file->text, file->size, &groups->list[groups->n++]) < 0)
+                        (void) must(NULL);
+        }
+}
+
+static void report_planned_access(const Plan *plan) {
+        _cleanup_(group_files_done) GroupFiles groups = {};
+        _cleanup_(domains_done) Domains domains = {};
+        _cleanup_(access_done) Access access = {};
+        _cleanup_(keys_done) Keys keys = {};
+        _cleanup_free_ char *key = plan->new_key ? stem_of(plan->new_key) : NULL;
+
+        int r = keys_load(&keys);
+        if (r < 0) {
+                log_warning_errno(r, "Cannot list the keys, to tell who gains or loses access: %m");
+                return;
+        }
+        if (key)
+                keys_plan(&keys, key, false, plan->legacy_key);
+        parse_groups(plan, &groups);
+        domains_load_quietly(&domains);
+        _cleanup_free_ char *why = host_access_compare(
+                &(AccessPlan){ groups.list, groups.n, plan->allows_all, &keys, &domains }, &access);
+        if (why)
+                log_warning("%s", why);
+        access_print(&access);
+        if (access.n_rows > 0)
+                output_line("%s", "");
+}
+
 static int import(Import *i) {
         int r = read_plan(i);
 
@@ -208,6 +253,8 @@ static int import(Import *i) {
                 log_error("Nothing was written.");
                 return r;
         }
+        if (!*i->root)
+                report_planned_access(&i->plan);
         if (i->apply)
                 r = write_plan(i);
         /* With --root, the commands would act on the wrong system. */

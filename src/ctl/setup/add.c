@@ -16,8 +16,10 @@
 
 typedef struct Add {
         Membership m;
-        bool exact, allow_absent;
-        char **domains; /* in argv, cut off before the node */
+        bool exact, exact_keys, allow_absent;
+        const Option *options;
+        char **operands; /* in argv; the domains are cut off before their nodes */
+        char **domains; /* owned; the same without node names */
         const char **nodes, **keys; /* one for each domain, or NULL; NULL-terminated */
         size_t n;
 } Add;
@@ -30,6 +32,54 @@ static const char *cut_node(char *argument) {
                 return NULL;
         *separator = '\0';
         return separator[1] ? separator + 1 : NULL;
+}
+
+static void append_word(char **command, const char *prefix, const char *word) {
+        _cleanup_free_ char *text = text_format("%s%s", prefix, word), *quoted = shell_quote(text);
+
+        text_append(command, " ", quoted);
+}
+
+/* Prints this command again. group: an operand to insert, or "". more: further options, or "". */
+static void offer_command(Add *a, const char *group, const char *more) {
+        _cleanup_free_ char *operands = *group ? must(strdup(group)) : NULL, *options = must(strdup(""));
+        bool has_dash = false;
+
+        for (size_t i = 0; i <= a->n; i++) {
+                const char *node = i > 0 ? a->nodes[i - 1] : NULL;
+                _cleanup_free_ char *word = text_format("%s%s%s", a->operands[i],
+                        node || (i > 0 && strchr(a->operands[i], '=')) ? "=" : "", node ?: "");
+
+                append_word(&operands, "", word);
+                has_dash = has_dash || word[0] == '-';
+        }
+        for (const Option *o = a->options; o->name; o++)
+                if (o->flag && *o->flag && o->flag != &a->m.t.dry_run && o->flag != &a->m.t.json)
+                        append_word(&options, "--", o->name);
+        for (const char **key = a->keys; *key; key++)
+                append_word(&options, "--key=", *key);
+        if (has_dash)
+                report_cure(&a->m.t, "  fence-virtctl add%s%s -- %s", options, more, operands);
+        else
+                report_cure(&a->m.t, "  fence-virtctl add %s%s%s", operands, options, more);
+}
+
+static int check_group_name(Add *a) {
+        Membership *m = &a->m;
+        const char *name = m->group.name;
+        Identity id = membership_identify(m, name);
+
+        if (m->old || a->exact ||
+                !(strchr(name, '=') || policy_word_is_label(name) || id.uuid ||
+                        membership_find_group(m, name)))
+                return 0;
+        for (size_t i = 0; i < a->n; i++)
+                if (group_word_is_domain(a->domains[i], id))
+                        return 0;
+        report_cure(&m->t, "Choose a name for the group, and put it first:");
+        offer_command(a, "GROUP", "");
+        report_cure(&m->t, "If the group is meant to have this name, add --exact.");
+        return transaction_fail(&m->t, "The group's name seems to be missing: %s stands for a domain", name);
 }
 
 static int check_presence(Add *a, const char *word) {
@@ -109,7 +159,7 @@ static int drop_unnamed(Add *a) {
 }
 
 static int add_key(Membership *m, const char *name) {
-        _cleanup_free_ char *source = text_format("key:%s", name), *quoted = shell_quote(name);
+        _cleanup_free_ char *source = text_format("key:%s", name);
 
         if (key_check_name(&m->t, name) < 0)
                 return -ECANCELED;
@@ -117,20 +167,84 @@ static int add_key(Membership *m, const char *name) {
                 return transaction_fail(
                         &m->t, "The key " KEY_AMQP " is for hosts. Create another one for guests");
         if (!key_is_available(name) && (!m->t.dry_run || role_of_process() != ROLE_ALONE))
-                return transaction_fail(&m->t,
-                        "There is no key %s. To create it, run: fence-virtctl key new %s --fx2%s", name,
-                        quoted, backend_kind_has_peers(m->settings->backend) ? " --all-hosts" : "");
+                return key_refuse_missing(&m->t, name);
         if (!key_is_available(name))
                 report_warning(&m->t, "There is no key %s yet.", name);
+        keys_plan(&m->keys, name, false, NULL);
+        const Key *first = keys_first_equal(&m->keys, keys_find(&m->keys, name, false), AFTER);
+        if (!streq(first->name, name))
+                report_warning(&m->t,
+                        "The keys %s and %s are the same, so requests count as %s. Use --key=%s.",
+                        first->name, name, first->name, first->name);
         if (group_file_key_source(&m->group, name))
                 return 0;
         report_change(&m->t, m->group.name, "%s allowed", source);
         return membership_append(m, GROUP_SOURCES, source);
 }
 
+static bool names_key(const Add *a, const char *name) {
+        for (const char **key = a->keys; *key; key++)
+                if (streq(*key, name))
+                        return true;
+        return false;
+}
+
+static int drop_unnamed_keys(Add *a) {
+        const ConfWords *sources = &a->m.group.words[GROUP_SOURCES];
+
+        for (size_t i = 0; i < sources->n; i++) {
+                const char *word = sources->list[i].text;
+
+                if (!starts_with(word, "key:") || names_key(a, word + strlen("key:")))
+                        continue;
+                _cleanup_free_ char *name = must(strdup(word + strlen("key:")));
+                int r = membership_drop_key(&a->m, name);
+                if (r < 0)
+                        return r;
+                i -= r > 0;
+        }
+        return 0;
+}
+
+static bool loses_a_member(const Membership *m, const char *key) {
+        const Access *a = &m->access;
+
+        for (size_t i = a->n_targets; i < a->n_parties; i++)
+                for (size_t k = 0; streq(a->parties[i].name, key) && k < a->n_targets; k++)
+                        if (group_file_member(&m->group, membership_identify(m, a->parties[k].name)) &&
+                                access_has(a, ACCESS_LOSES, i, k))
+                                return true;
+        return false;
+}
+
+/* The first group ends Default=allow. The members may be using any key that it accepted. */
+static int check_lost_keys(Add *a) {
+        _cleanup_free_ char *names = NULL, *options = must(strdup(""));
+        Membership *m = &a->m;
+
+        for (const Key *key = m->keys.list; key < m->keys.list + m->keys.n; key++)
+                if (!a->exact_keys && (keys_find(&m->keys, key->name, false) ?: key) == key &&
+                        !streq(key->name, KEY_AMQP) && loses_a_member(m, key->name)) {
+                        text_append(&names, " or ", key->name);
+                        append_word(&options, "--key=", key->name);
+                }
+        if (!names)
+                return 0;
+        report_cure(&m->t, "To keep their access to the members, run:");
+        offer_command(a, "", options);
+        report_cure(&m->t, "To allow no keys but those that you name, add --exact-keys.");
+        return transaction_fail(&m->t,
+                "Guests that use the key %s could no longer fence, because the first group ends Default=allow",
+                names);
+}
+
 static int edit_group(Add *a) {
         int r = membership_require_valid(&a->m);
 
+        for (size_t i = 0; r >= 0 && i < a->n; i++)
+                r = membership_resolve(&a->m, a->operands[i + 1], &a->domains[i]);
+        if (r >= 0)
+                r = check_group_name(a);
         for (size_t i = 0; r >= 0 && i < a->n; i++)
                 r = check_argument(a, i);
         for (size_t i = 0; r >= 0 && i < a->n; i++)
@@ -139,6 +253,8 @@ static int edit_group(Add *a) {
                 r = drop_unnamed(a);
         for (const char **key = a->keys; r >= 0 && *key; key++)
                 r = add_key(&a->m, *key);
+        if (r >= 0 && a->exact_keys)
+                r = drop_unnamed_keys(a);
         return r < 0 ? r : fence_device_check(&a->m);
 }
 
@@ -163,14 +279,6 @@ static int add_channels(Add *a) {
         return r;
 }
 
-static bool has_listener(void) {
-        _cleanup_free_ char *states = NULL;
-
-        return command_run(COMMAND("systemctl", "is-active", "fence-virt-listen@tcp.socket",
-                                   "fence-virt-listen@multicast.socket", "fence-virt-listen@vsock.socket"),
-                &states);
-}
-
 static void report_group(Add *a) {
         Membership *m = &a->m;
         const GroupFile *g = &m->group;
@@ -179,11 +287,11 @@ static void report_group(Add *a) {
         report_state(&m->t, g->name, "%zu member%s in %s", n, n == 1 ? "" : "s", g->path);
         if (m->settings->policy_default == POLICY_DEFAULT_ALLOW && m->all.n == 0)
                 report_warning(&m->t,
-                        "Default=allow ends with this first group: domains outside of groups can no longer be fenced.");
+                        "Default=allow ends with this first group: domains outside of groups can no longer be fenced. Add each other cluster now.");
         if (!m->no_channel && !m->domains.has_qemu && g->words[GROUP_SOURCES].n == 0)
                 report_warning(
                         &m->t, "This host cannot give the members a channel. Allow a key with --key=NAME.");
-        if (*a->keys && !has_listener())
+        if (*a->keys && !key_has_listener())
                 report_warning(&m->t,
                         "No transport accepts keys. Run: systemctl enable --now fence-virt-listen@tcp.socket");
         if (role_of_process() != ROLE_PEER)
@@ -195,6 +303,10 @@ static int add_to_group(Add *a, const char *group) {
         if (r < 0)
                 return r;
         r = edit_group(a);
+        if (r < 0)
+                return r;
+        membership_compare(&a->m);
+        r = check_lost_keys(a);
         if (r < 0)
                 return r;
         r = membership_store(&a->m);
@@ -221,6 +333,7 @@ int verb_add(int argc, char *argv[]) {
                 { "key", "NAME", "also allow the holders of this key to fence the members", .list = keys },
                 { "no-channel", NULL, "change neither domains nor sockets", .flag = &a.m.no_channel },
                 { "exact", NULL, "remove the members that are not named", .flag = &a.exact },
+                { "exact-keys", NULL, "allow only the keys that are named", .flag = &a.exact_keys },
                 { "allow-absent", NULL, "accept domains that this host lacks", .flag = &a.allow_absent },
                 OPTION_JSON(&a.m.t.json),
                 {},
@@ -239,9 +352,15 @@ int verb_add(int argc, char *argv[]) {
                 return options_usage_error(&syntax);
         if (all_hosts && role_of_process() == ROLE_ALONE)
                 return all_hosts_run(&a.m.t, argc, argv, NULL);
-        a.domains = operands + 1;
+        _cleanup_free_ char **domains = must(calloc(n, sizeof(*domains)));
+        a.options = options;
+        a.operands = operands;
+        a.domains = domains;
         a.n = n - 1;
         for (size_t i = 0; i < a.n; i++)
-                nodes[i] = cut_node(a.domains[i]);
-        return membership_end(&a.m, add_to_group(&a, operands[0]));
+                nodes[i] = cut_node(operands[i + 1]);
+        r = membership_end(&a.m, add_to_group(&a, operands[0]));
+        for (size_t i = 0; i < a.n; i++)
+                free(domains[i]);
+        return r;
 }

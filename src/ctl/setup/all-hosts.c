@@ -101,7 +101,7 @@ static char *run_on(const AllHosts *a, const SiteHost *h, bool dry_run, Bytes *r
 }
 
 static void record(AllHosts *a, const SiteHost *h, Bytes output) {
-        static const char *const fields[] = { "changed", "changes", "warnings", "pending" };
+        static const char *const fields[] = { "changed", "changes", "warnings", "pending", "access" };
         json_object *document = a->site.json ? site_parse_json(output) : NULL, *value;
 
         put_string(h->report, "result", "done");

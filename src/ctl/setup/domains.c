@@ -1,11 +1,28 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "setup/domains.h"
+#include "basic/names.h"
 #include "qemu/daemon-uri.h"
+#include "qemu/labels-xml.h"
+#include "util/host-settings.h"
 
 #include <libvirt/virterror.h>
 
 static void ignore_error(void *userdata, virErrorPtr error) {}
+
+static void read_labels(Domain *d) {
+        _cleanup_free_ char *xml =
+                virDomainGetMetadata(d->handle, VIR_DOMAIN_METADATA_ELEMENT, METADATA_URI, 0);
+
+        if (xml)
+                labels_from_metadata(xml, d->labels);
+        else if (virGetLastErrorCode() != VIR_ERR_NO_DOMAIN_METADATA)
+                labels_set_flaw(d->labels, LABELS_UNREAD);
+}
+
+static int compare_domains(const void *a, const void *b) {
+        return strcmp(((const Domain *) a)->name, ((const Domain *) b)->name);
+}
 
 /* Each domain holds a reference to the connection. On failure, returns libvirt's message. */
 static char *list_domains(const char *uri, bool read_only, Domains *all) {
@@ -20,7 +37,10 @@ static char *list_domains(const char *uri, bool read_only, Domains *all) {
                 Domain *d = &all->list[all->n++];
                 *d = (Domain){ .handle = handles[i], .name = virDomainGetName(handles[i]) };
                 (void) virDomainGetUUIDString(d->handle, d->uuid);
+                read_labels(d);
         }
+        if (n > 0)
+                qsort(all->list, all->n, sizeof(*all->list), compare_domains);
         if (connection)
                 (void) virConnectClose(connection);
         return error;
@@ -54,7 +74,7 @@ int domains_load(Transaction *t, const Settings *s, bool read_only, bool optiona
                                 "Cannot list the domains of %s: %s. Start libvirt, or use --no-channel to "
                                 "change only the group",
                                 *uri, error);
-                if (error)
+                if (error && t)
                         report_warning(t, "Cannot list the domains of %s, so names are not checked: %s",
                                 *uri, error);
                 all.complete = all.complete && !error;
@@ -62,6 +82,14 @@ int domains_load(Transaction *t, const Settings *s, bool read_only, bool optiona
         }
         *ret = TAKE(all, (Domains){});
         return 0;
+}
+
+void domains_load_quietly(Domains *ret) {
+        _cleanup_(settings_freep) Settings *settings = NULL;
+        _cleanup_free_ char *error = NULL;
+
+        if (host_settings_load(&settings, &error) >= 0)
+                (void) domains_load(NULL, settings, true, true, ret);
 }
 
 void domains_done(Domains *all) {

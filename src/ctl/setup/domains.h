@@ -12,7 +12,7 @@
 typedef struct Domain {
         virDomainPtr handle;
         const char *name;
-        char uuid[WIRE_UUID_SIZE + 1];
+        char uuid[WIRE_UUID_SIZE + 1], labels[LABELS_SIZE];
 } Domain;
 
 typedef struct Domains {
@@ -24,6 +24,8 @@ typedef struct Domains {
 
 /* optional: an unreachable libvirt is only a warning. */
 int domains_load(Transaction *t, const Settings *s, bool read_only, bool optional, Domains *ret);
+/* For a report only. Lists what can be listed, without a message. */
+void domains_load_quietly(Domains *ret);
 void domains_done(Domains *all);
 
 /* The domain that a word of Members= denotes, or NULL. */

@@ -4,6 +4,7 @@
 /* Finds the keys of this host. See fence-virt-keys(5). */
 
 #include "basic/names.h"
+#include "protocol/auth.h"
 #include "setup/transaction.h"
 #include "util/command.h"
 
@@ -23,6 +24,40 @@ bool key_has_file(const char *name, bool next);
 bool key_is_credential(const char *name);
 /* True if the executor has the key, or will generate it when it starts. */
 bool key_is_available(const char *name);
+
+/* True if a transport that takes keys is active. */
+bool key_has_listener(void);
+
+/* Fails because the key is missing, and says how to get it. */
+int key_refuse_missing(Transaction *t, const char *name);
+
+/* Of a change to the groups or keys. */
+typedef enum Moment { BEFORE, AFTER, _MOMENT_MAX } Moment;
+
+typedef struct Key {
+        char *name;
+        bool next;
+        char *path; /* NULL for a credential, which only the executor can read, and for a key that is to be made */
+        AuthKey *auth; /* NULL without a path, or if the file is invalid */
+        bool exists[_MOMENT_MAX];
+} Key;
+
+typedef struct Keys {
+        Key *list; /* sorted by name, NAME before NAME.next */
+        size_t n;
+} Keys;
+
+/* Lists the files and credentials, as existing at both moments. Call keys_done() whatever the result. */
+int keys_load(Keys *keys);
+/* The same, failing through the transaction. */
+int keys_begin(Transaction *t, Keys *keys);
+void keys_done(Keys *keys);
+/* NULL if there is none. */
+Key *keys_find(const Keys *keys, const char *name, bool next);
+/* Adds a key that exists only afterwards, unless it is listed. path: where its secret is now, or NULL. */
+void keys_plan(Keys *keys, const char *name, bool next, const char *path);
+/* The executor knows equal keys by the first of their names. NULL if none of them exists at that moment. */
+const Key *keys_first_equal(const Keys *keys, const Key *key, Moment when);
 
 /* Returns 1 for an FX2-only key, 0 for a raw key, or an error for auth_key_error_hint(). */
 int key_is_fx2(const char *path);

@@ -1,12 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* fence-virtctl key: lists and creates keys, and replaces them without an interruption. */
+/* fence-virtctl key: lists, creates and removes keys, and replaces them without an interruption. */
 
-#include "basic/base.h"
-#include "conf/conf-list.h"
-#include "journal/history.h"
-#include "protocol/auth.h"
-#include "setup/key-files.h"
+#include "health/health.h"
+#include "setup/host-access.h"
+#include "setup/key-users.h"
 #include "setup/site.h"
 #include "util/command.h"
 #include "util/group-file.h"
@@ -15,81 +13,69 @@
 
 #include <openssl/crypto.h>
 #include <stdio.h>
-#include <sys/stat.h>
+
+#define ANY_HOST "HOST"
 
 typedef struct KeyCommand {
         Transaction t;
         const char *name;
         bool fx2, finish, force;
+        Keys keys;
+        Domains domains;
+        Access access;
 } KeyCommand;
 
 /* Listing */
 
-static int add_name(const char *path, const char *stem, void *userdata) {
-        const char *suffix = strrchr(stem, '.');
-        _cleanup_free_ char *name = must(
-                strndup(stem, suffix && streq(suffix, KEY_NEXT) ? (size_t) (suffix - stem) : strlen(stem)));
-        ConfList *names = userdata;
+/* NULL if the key has none. The caller frees it. */
+static char *format_fingerprint(const Key *key) {
+        uint8_t bytes[AUTH_FINGERPRINT_SIZE];
+        char text[2 * sizeof(bytes) + 1];
 
-        for (size_t i = 0; i < names->n; i++)
-                if (streq(names->words[i], name))
-                        return 0;
-        return conf_list_add(names, name);
+        if (!key || !key->auth || !auth_key_fingerprint(key->auth, bytes))
+                return NULL;
+        for (size_t i = 0; i < sizeof(bytes); i++)
+                (void) snprintf(text + 2 * i, 3, "%02x", bytes[i]);
+        return must(strdup(text));
 }
 
-static int compare_names(const void *a, const void *b) {
-        return strcmp(*(char *const *) a, *(char *const *) b);
-}
-
-static int find_names(ConfList *names) {
-        int r = conf_each_file(KEYS_DIR, ".key", add_name, names);
-
-        if (r >= 0)
-                r = conf_each_file(KEY_CREDENTIALS_DIR, ".credential", add_name, names);
-        if (r >= 0 && key_is_credential(KEY_LEGACY))
-                r = add_name(NULL, KEY_LEGACY, names);
-        if (names->n > 0)
-                qsort(names->words, names->n, sizeof(*names->words), compare_names);
-        return r;
-}
-
-/* NULL for a credential, which only the executor can read. */
-static char *readable_path(const char *name) {
-        if (key_has_file(name, false) || (key_has_file(name, true) && !key_is_credential(name)))
-                return key_path(name, !key_has_file(name, false));
-        return streq(name, KEY_LEGACY) ? must(strdup(LEGACY_KEY_PATH)) : NULL;
-}
-
-static void list_key(const char *name, const GroupFiles *groups, json_object *keys, Table *table) {
-        _cleanup_free_ char *path = readable_path(name), *users = NULL;
-        int fx2 = path ? key_is_fx2(path) : 0;
-        const char *type = !path ? "credential" : fx2 < 0 ? "invalid" : fx2 ? "fx2" : "raw";
+/* first: the current key of a name, or the next one if there is no other. */
+static void list_key(
+        const Keys *all, const Key *first, const GroupFiles *groups, json_object *keys, Table *table) {
+        const char *name = first->name, *path = first->path;
+        const char *type = !path                               ? "credential"
+                           : !first->auth                      ? "invalid"
+                           : auth_key_is_fx2_only(first->auth) ? "fx2"
+                                                               : "raw";
+        const Key *next = keys_find(all, name, true);
+        _cleanup_free_ char *users = NULL, *old = format_fingerprint(keys_find(all, name, false)),
+                            *new = format_fingerprint(next),
+                            *both = text_format(
+                                    "%s%s%s", old ?: "-", next ? "," : "", next ? new ?: "-" : "");
         json_object *key = put_object(keys, NULL);
-        bool rotating = key_has_file(name, true);
 
         put_string(key, "name", name);
         put_string(key, "type", type);
         put_string(key, "path", path);
-        put_bool(key, "rotating", rotating);
+        put_bool(key, "rotating", next);
+        put_string(key, "fingerprint", old);
+        put_string(key, "next_fingerprint", new);
         json_object *names = put_array(key, "groups");
         for (size_t i = 0; i < groups->n; i++)
                 if (group_file_key_source(&groups->list[i], name)) {
-                        _cleanup_free_ char *before = users;
-
                         put_string(names, NULL, groups->list[i].name);
-                        users = text_format(
-                                "%s%s%s", before ? before : "", before ? " " : "", groups->list[i].name);
+                        text_append(&users, " ", groups->list[i].name);
                 }
-        table_add_row(table, (const char *const[]){ name, type, rotating ? "yes" : "no", users, path });
+        table_add_row(table, (const char *const[]){ name, type, next ? "yes" : "no", users, path, both });
 }
 
 /* Returns the exit status. */
 static int key_list(bool json) {
         _cleanup_(group_files_done) GroupFiles groups = {};
-        _cleanup_(table_done) Table table = { .n_columns = 5 };
-        _cleanup_(conf_list_done) ConfList names = {};
+        _cleanup_(table_done) Table table = { .n_columns = 6 };
+        _cleanup_(keys_done) Keys all = {};
 
-        int r = find_names(&names);
+        int r = keys_load(&all);
         if (r >= 0)
                 r = group_files_load(GROUP_FILES_DIR, &groups);
         if (r < 0)
@@ -97,9 +83,11 @@ static int key_list(bool json) {
                         "Cannot list the keys: %s.%s", strerror(-r),
                         r == -EACCES ? " Run this command as root." : "");
         json_object *document = output_document(), *keys = put_array(document, "keys");
-        table_add_row(&table, (const char *const[]){ "KEY", "TYPE", "ROTATING", "GROUPS", "FILE" });
-        for (size_t i = 0; i < names.n; i++)
-                list_key(names.words[i], &groups, keys, &table);
+        table_add_row(
+                &table, (const char *const[]){ "KEY", "TYPE", "ROTATING", "GROUPS", "FILE", "FINGERPRINT" });
+        for (size_t i = 0; i < all.n; i++)
+                if (i == 0 || !streq(all.list[i].name, all.list[i - 1].name))
+                        list_key(&all, &all.list[i], &groups, keys, &table);
         if (json) {
                 output_print(document);
                 return EXIT_SUCCESS;
@@ -109,76 +97,21 @@ static int key_list(bool json) {
         return EXIT_SUCCESS;
 }
 
-/* Finds out from the journal which requesters have switched to the new key of a rotation. */
-
-enum { KEY_USERS_DAYS = 7, KEY_USERS_MAX = 4096 };
-
-typedef struct KeyUser {
-        char *source;
-        bool has_new_key; /* in its latest request */
-} KeyUser;
-
-typedef struct KeyUsers {
-        KeyUser *list;
-        size_t n;
-} KeyUsers;
-
-static void key_users_done(KeyUsers *users) {
-        for (size_t i = 0; i < users->n; i++)
-                free(users->list[i].source);
-        free(users->list);
-}
-
-static int add_user(KeyUsers *users, const char *source, bool has_new_key) {
-        for (size_t i = 0; i < users->n; i++)
-                if (streq(users->list[i].source, source))
-                        return 0;
-        if (users->n >= KEY_USERS_MAX)
-                return -E2BIG;
-        users->list = must(array_grow(users->list, users->n, sizeof(*users->list)));
-        users->list[users->n++] = (KeyUser){ must(strdup(source)), has_new_key };
-        return 0;
-}
-
-/* Lists the requesters since KEY_USERS_DAYS before the new key was created. -E2BIG beyond KEY_USERS_MAX. */
-static int key_users_load(const char *name, KeyUsers *ret) {
-        _cleanup_free_ char *path = key_path(name, true), *match = text_format("FENCE_KEY=%s", name);
-        _cleanup_(history_freep) History *history = NULL;
-        _cleanup_(key_users_done) KeyUsers users = {};
-        HistoryRecord record;
-        struct stat st;
-
-        if (stat(path, &st) < 0)
-                return -errno;
-        uint64_t created = timespec_usec(&st.st_mtim), window = USEC_PER_SEC * KEY_USERS_DAYS * 24 * 3600;
-        int r = history_open(&history);
-        /* A refused request may be a replay from any address. */
-        if (r >= 0)
-                r = history_select(history,
-                        (const char *const[]){ match, "FENCE_DECISION=allow", "FENCE_DECISION=deny", NULL });
-        /* Before it was created, NAME.next was the key that is now the old one. */
-        while (r >= 0 && (r = history_previous(history, &record)) > 0 && record.usec + window >= created)
-                r = add_user(&users, record.source, record.usec >= created && !streq(record.key_file, name));
-        if (r < 0)
-                return r;
-        *ret = TAKE(users, (KeyUsers){});
-        return 0;
-}
-
-/* The sources that have the new or the old key, separated by spaces. The caller frees the result. */
-static char *key_users_join(const KeyUsers *users, bool with_new_key) {
-        char *joined = must(strdup(""));
-
-        for (size_t i = 0; i < users->n; i++)
-                if (users->list[i].has_new_key == with_new_key) {
-                        _cleanup_free_ char *before = joined;
-
-                        joined = text_format("%s%s%s", before, *before ? " " : "", users->list[i].source);
-                }
-        return joined;
-}
-
 /* Creating and rotating */
+
+/* Reports what k->keys says. False if the result is not known. */
+static bool compare_access(KeyCommand *k) {
+        /* A hung libvirt must not delay a revocation. */
+        if (!k->force)
+                domains_load_quietly(&k->domains);
+        return host_access_report(
+                &k->t, &(AccessPlan){ .keys = &k->keys, .domains = &k->domains }, &k->access);
+}
+
+static void plan_creation(KeyCommand *k, bool next) {
+        keys_plan(&k->keys, k->name, next, NULL);
+        (void) compare_access(k);
+}
 
 static int undo_create(Transaction *t, const Undo *u) {
         return unlink(u->name) < 0 ? transaction_fail(t, "Cannot delete %s: %m", u->name) : 0;
@@ -221,6 +154,7 @@ static int receive_key(KeyCommand *k, bool next) {
                         next || streq(k->name, KEY_AMQP)
                                 ? ""
                                 : ", or give all hosts a new one with key rotate --all-hosts");
+        plan_creation(k, next);
         r = transaction_step(&k->t);
         if (r < 0)
                 return r;
@@ -270,6 +204,8 @@ static int key_new(KeyCommand *k) {
                 return transaction_fail(&k->t,
                         "The key %s exists. To replace it, run: fence-virtctl key rotate %s", k->name,
                         quoted);
+        if (!keeps)
+                plan_creation(k, false);
         int r = keeps ? 0 : create_key(&k->t, path, k->fx2);
         if (r < 0)
                 return r;
@@ -288,6 +224,18 @@ static int key_new(KeyCommand *k) {
         return 0;
 }
 
+static int refuse_legacy(KeyCommand *k) {
+        report_cure(&k->t, "Move it first:");
+        report_cure(&k->t, "  install -m 0600 -o " EXEC_USER " " LEGACY_KEY_PATH " " KEYS_DIR
+                           " && rm " LEGACY_KEY_PATH " && systemctl restart " EXECUTOR_UNIT);
+        return transaction_fail(&k->t, "This is fence_virtd's key");
+}
+
+static int refuse_credential(KeyCommand *k) {
+        return transaction_fail(
+                &k->t, "The key %s is a credential. See CREDENTIALS in fence-virt-keys(5)", k->name);
+}
+
 /* Returns 1 if the current key is FX2-only. */
 static int check_rotatable(KeyCommand *k) {
         _cleanup_free_ char *path = key_path(k->name, false);
@@ -297,19 +245,10 @@ static int check_rotatable(KeyCommand *k) {
                         "Hosts accept only one key for AMQP, so it cannot be rotated. Replace " AMQP_KEY
                         " on all hosts, and reload them");
         if (streq(k->name, KEY_LEGACY) && key_is_credential(k->name))
-                return transaction_fail(&k->t,
-                        "This is fence_virtd's key. Move it first: install -m 0600 -o " EXEC_USER
-                        " " LEGACY_KEY_PATH " " KEYS_DIR " && rm " LEGACY_KEY_PATH
-                        " && systemctl restart " EXECUTOR_UNIT);
-        if (!key_has_file(k->name, false) && !key_is_credential(k->name) && role_of_process() == ROLE_PEER)
-                return transaction_fail(
-                        &k->t, "There is no key %s. Copy it first, with key new --all-hosts", k->name);
+                return refuse_legacy(k);
         if (!key_has_file(k->name, false))
-                return transaction_fail(&k->t,
-                        key_is_credential(k->name)
-                                ? "The key %s is a credential. See CREDENTIALS in fence-virt-keys(5)"
-                                : "There is no key %s. See fence-virtctl key list",
-                        k->name);
+                return key_is_credential(k->name) ? refuse_credential(k)
+                                                  : key_refuse_missing(&k->t, k->name);
         int r = key_is_fx2(path);
         return r < 0 ? transaction_fail(&k->t, "%s: %s", path, auth_key_error_hint(r)) : r;
 }
@@ -322,9 +261,34 @@ static void report_progress(KeyCommand *k) {
         for (int is_new = 0; is_new < 2; is_new++) {
                 _cleanup_free_ char *sources = key_users_join(&users, is_new);
 
-                if (*sources)
+                if (sources)
                         report_state(&k->t, is_new ? "new key" : "old key", "last used by %s", sources);
         }
+}
+
+/* The command with which a guest reaches this host with its key. The caller frees it. */
+static char *request_command(void) {
+        _cleanup_(health_done) Health h = {};
+        ListenAddress address = { "0.0.0.0", WIRE_PORT };
+
+        (void) health_load(HEALTH_TIMEOUT_USEC, &h);
+        if (!health_has_ip_listener(&h) && health_has_transport(&h, "vsock"))
+                return text_format("fence_virt -S 2 -o monitor");
+        bool multicast = health_has_transport(&h, "multicast") && !health_has_transport(&h, "tcp");
+        (void) health_socket_address(&h,
+                multicast ? "fence-virt-listen@multicast.socket" : "fence-virt-listen@tcp.socket", &address);
+        const char *start = address.host + (address.host[0] == '[');
+        _cleanup_free_ char *host = must(strndup(start, strcspn(start, "]"))),
+                            *port = address.port == WIRE_PORT ? must(strdup(""))
+                                                              : text_format(" -p %u", address.port);
+        if (multicast)
+                return text_format("fence_xvm -a %s%s -o monitor", host, port);
+        return text_format("fence_virt -T %s%s -o monitor",
+                streq(host, "0.0.0.0") || streq(host, "::") ? ANY_HOST : host, port);
+}
+
+static const char *host_note(const char *request) {
+        return strstr(request, ANY_HOST) ? " to each " ANY_HOST " that it asks" : "";
 }
 
 static int key_rotate(KeyCommand *k, bool was_fx2) {
@@ -335,6 +299,8 @@ static int key_rotate(KeyCommand *k, bool was_fx2) {
                 return receive_key(k, true);
         if (!begins && k->fx2 && key_is_fx2(next) == 0)
                 return transaction_fail(&k->t, "A rotation to a raw key is in progress. Finish it first");
+        if (begins)
+                plan_creation(k, true);
         int r = begins ? create_key(&k->t, next, fx2) : 0;
         if (r < 0)
                 return r;
@@ -346,7 +312,10 @@ static int key_rotate(KeyCommand *k, bool was_fx2) {
         report_state(&k->t, k->name, "both keys are accepted");
         report_progress(k);
         advise_copies(&k->t, next, true);
-        report_advice(&k->t, "When each guest has sent a request with it, run%s:",
+        _cleanup_free_ char *request = request_command();
+        report_advice(&k->t, "In each guest, send a request with it%s:", host_note(request));
+        report_advice(&k->t, "  %s", request);
+        report_advice(&k->t, "Then run%s:",
                 role_of_process() == ROLE_ALONE ? " on each host, or once with --all-hosts" : "");
         report_advice(&k->t, "  fence-virtctl key rotate %s --finish%s", quoted,
                 role_of_process() == ROLE_ALONE ? "" : " --all-hosts");
@@ -365,12 +334,22 @@ static int check_users(KeyCommand *k) {
                         "Cannot read from the journal who uses the old key: %s. To revoke it anyway, add --force",
                         strerror(-r));
         _cleanup_free_ char *old = key_users_join(&users, false);
-        if (users.n > 0 && !*old)
+        /* No guest can ask such a peer, and the origin has the evidence. */
+        if (!old && role_of_process() == ROLE_PEER && !key_has_listener())
                 return 0;
-        return transaction_fail(&k->t,
-                "%s%s. Install the new key in each guest, and send a request to this host with fence_virt -o monitor. "
-                "To revoke the old key anyway, add --force",
-                *old ? "The old key was last used by " : "No guest has used the new key yet", old);
+        _cleanup_free_ char *lack = old ? text_format("The old key was last used by %s", old)
+                                        : key_users_lack(&users, &k->access, k->domains.complete);
+        if (!lack)
+                return 0;
+        _cleanup_free_ char *request = request_command();
+        if (!key_has_listener())
+                report_cure(&k->t,
+                        "No transport accepts keys. Run: systemctl enable --now fence-virt-listen@tcp.socket");
+        report_cure(&k->t,
+                "Install the new key in each guest, and send a request from there%s:", host_note(request));
+        report_cure(&k->t, "  %s", request);
+        report_cure(&k->t, "To revoke the old key anyway, add --force.");
+        return transaction_fail(&k->t, "%s", lack);
 }
 
 /* u->name is the key, and u->text the old key's second name. The new key is never without a name. */
@@ -382,6 +361,10 @@ static int undo_finish(Transaction *t, const Undo *u) {
                        : 0;
 }
 
+static int refuse_unknown(KeyCommand *k) {
+        return transaction_fail(&k->t, "Cannot tell who would lose access. See fence-virtctl check");
+}
+
 static int key_finish(KeyCommand *k) {
         _cleanup_free_ char *path = key_path(k->name, false), *next = key_path(k->name, true),
                             *old = text_format(KEYS_DIR "/.%s.revoked", k->name);
@@ -390,6 +373,9 @@ static int key_finish(KeyCommand *k) {
                 report_state(&k->t, k->name, "no rotation is in progress");
                 return activate_keys(&k->t);
         }
+        keys_find(&k->keys, k->name, false)->exists[AFTER] = false;
+        if (!compare_access(k) && !k->force)
+                return refuse_unknown(k);
         int r = k->force ? 0 : check_users(k);
         if (r < 0)
                 return r;
@@ -417,28 +403,107 @@ static int key_finish(KeyCommand *k) {
         return 0;
 }
 
-static int change_key(KeyCommand *k, bool is_new) {
+/* Removing */
+
+/* A group that names a missing key is a fault, and would give its rights to a later key of that name. */
+static int check_unnamed(KeyCommand *k) {
+        _cleanup_(group_files_done) GroupFiles groups = {};
+        _cleanup_free_ char *names = NULL, *quoted = shell_quote(k->name);
+
+        int r = group_files_load(GROUP_FILES_DIR, &groups);
+        if (r < 0)
+                return transaction_fail(&k->t, "Cannot read " GROUP_FILES_DIR ": %s", strerror(-r));
+        for (const GroupFile *g = groups.list; g < groups.list + groups.n; g++) {
+                if (!group_file_key_source(g, k->name))
+                        continue;
+                _cleanup_free_ char *group = shell_quote(g->name);
+                if (!names)
+                        report_cure(&k->t, "If no guest needs it, take it out first:");
+                report_cure(&k->t, "  fence-virtctl remove --key=%s%s %s%s", quoted,
+                        role_of_process() == ROLE_ALONE ? "" : " --all-hosts",
+                        g->name[0] == '-' ? "-- " : "", group);
+                text_append(&names, ", ", g->name);
+        }
+        return names ? transaction_fail(&k->t, "The key %s is a source of %s", k->name, names) : 0;
+}
+
+static int check_unneeded(KeyCommand *k) {
+        if (streq(k->name, KEY_AMQP))
+                return transaction_fail(&k->t, "Hosts need the key " KEY_AMQP
+                                               " to reach each other. To remove it anyway, add --force");
+        for (size_t i = 0; i < k->access.n_rows; i++)
+                if (k->access.rows[i].change == ACCESS_LOSES) {
+                        _cleanup_free_ char *text = access_describe(&k->access, &k->access.rows[i]);
+
+                        return transaction_fail(
+                                &k->t, "Without this key, %s To remove it anyway, add --force", text);
+                }
+        return 0;
+}
+
+static int key_remove(KeyCommand *k) {
+        if (streq(k->name, KEY_LEGACY) && key_is_credential(k->name))
+                return refuse_legacy(k);
+        if (key_is_credential(k->name))
+                return refuse_credential(k);
+        if (!key_has_file(k->name, false) && !key_has_file(k->name, true)) {
+                report_warning(&k->t, "There is no key %s.", k->name);
+                return 0;
+        }
+        int r = check_unnamed(k);
+        if (r < 0)
+                return r;
+        for (Key *key = k->keys.list; key < k->keys.list + k->keys.n; key++)
+                key->exists[AFTER] = !streq(key->name, k->name);
+        if (!compare_access(k) && !k->force)
+                return refuse_unknown(k);
+        r = k->force ? 0 : check_unneeded(k);
+        for (int next = 0; r >= 0 && next < 2; next++) {
+                _cleanup_free_ char *path = key_path(k->name, next);
+
+                if (!key_has_file(k->name, next))
+                        continue;
+                r = transaction_delete(&k->t, path);
+                report_change(&k->t, k->name, "%s deleted", path);
+        }
+        return r < 0 ? r : activate_keys(&k->t);
+}
+
+static int key_rotate_or_finish(KeyCommand *k) {
+        int r = check_rotatable(k);
+
+        if (r < 0)
+                return r;
+        return k->finish ? key_finish(k) : key_rotate(k, r > 0);
+}
+
+static int change_key(KeyCommand *k, int (*change)(KeyCommand *k)) {
         int r = transaction_begin(&k->t);
         if (r < 0)
                 return r;
         r = key_check_name(&k->t, k->name);
         if (r < 0)
                 return r;
-        if (is_new)
-                return key_new(k);
-        r = check_rotatable(k);
+        r = keys_begin(&k->t, &k->keys);
         if (r < 0)
                 return r;
-        return k->finish ? key_finish(k) : key_rotate(k, r > 0);
+        (void) put_array(k->t.document, "access");
+        return change(k);
+}
+
+static void key_command_done(KeyCommand *k) {
+        access_done(&k->access);
+        domains_done(&k->domains);
+        keys_done(&k->keys);
 }
 
 int verb_key(int argc, char *argv[]) {
-        KeyCommand k = {};
+        _cleanup_(key_command_done) KeyCommand k = {};
         bool all_hosts = false;
         const Option options[] = {
                 { "fx2", NULL, "create an FX2-only key, which needs fence-virt's agent", .flag = &k.fx2 },
                 { "finish", NULL, "revoke the old key", .flag = &k.finish },
-                { "force", NULL, "even if guests may still have it", .flag = &k.force },
+                { "force", NULL, "revoke or remove a key that guests may need", .flag = &k.force },
                 OPTION_ALL_HOSTS(&all_hosts),
                 OPTION_DRY_RUN(&k.t.dry_run),
                 OPTION_JSON(&k.t.json),
@@ -447,7 +512,8 @@ int verb_key(int argc, char *argv[]) {
         const Syntax syntax = { "key list\n"
                                 "       fence-virtctl key new NAME [--fx2]\n"
                                 "       fence-virtctl key rotate NAME [--fx2]\n"
-                                "       fence-virtctl key rotate NAME --finish [--force]",
+                                "       fence-virtctl key rotate NAME --finish [--force]\n"
+                                "       fence-virtctl key remove NAME [--force]",
                 "Manages the keys for TCP and multicast. During a rotation, both keys are accepted.",
                 options };
         char **operands;
@@ -462,11 +528,14 @@ int verb_key(int argc, char *argv[]) {
 
         bool is_new = n == 2 && streq(operands[0], "new") && !k.finish && !k.force;
         bool is_rotation = n == 2 && streq(operands[0], "rotate") && (k.finish ? !k.fx2 : !k.force);
-        if (!is_new && !is_rotation)
+        bool is_removal = n == 2 && streq(operands[0], "remove") && !k.finish && !k.fx2;
+        if (!is_new && !is_rotation && !is_removal)
                 return options_usage_error(&syntax);
         k.name = operands[1];
         if (!all_hosts || role_of_process() != ROLE_ALONE)
-                return transaction_end(&k.t, change_key(&k, is_new));
-        _cleanup_free_ char *path = k.finish ? NULL : key_path(k.name, is_rotation);
+                return transaction_end(&k.t, change_key(&k, is_new       ? key_new
+                                                            : is_removal ? key_remove
+                                                                         : key_rotate_or_finish));
+        _cleanup_free_ char *path = k.finish || is_removal ? NULL : key_path(k.name, is_rotation);
         return all_hosts_run(&k.t, argc, argv, path);
 }

@@ -3,18 +3,18 @@
 #include "setup/membership.h"
 
 #include "health/health.h"
-#include "qemu/labels-xml.h"
 #include "setup/channel-device.h"
 #include "setup/group-edit.h"
+#include "setup/host-access.h"
 #include "setup/transaction.h"
+#include "util/host-map.h"
 #include "util/host-settings.h"
 #include "util/install-file.h"
 
-#include <libvirt/virterror.h>
 #include <stdio.h>
 #include <sys/stat.h>
 
-/* Writes and deletes group files, as steps of a transaction. */
+/* Writes group files, as steps of a transaction. */
 
 static int undo_write(Transaction *t, const Undo *u) {
         int r = u->text ? replace_file(u->name, u->text) : unlink(u->name) < 0 ? -errno : 0;
@@ -37,32 +37,6 @@ static int group_store_write(Transaction *t, const char *path, const char *befor
                                        .name = TAKE(target, NULL),
                                        .text = before ? must(strdup(before)) : NULL });
         return 0;
-}
-
-static int undo_delete(Transaction *t, const Undo *u) {
-        return rename(u->text, u->name) < 0
-                       ? transaction_fail(t, "Cannot rename %s to %s: %m", u->text, u->name)
-                       : 0;
-}
-
-/* The file is only renamed until group_store_commit(), which follows the last step. */
-static int group_store_delete(Transaction *t, const char *path) {
-        _cleanup_free_ char *hidden = hidden_path(path, "deleted");
-        int r = transaction_step(t);
-
-        if (r <= 0)
-                return r;
-        if (rename(path, hidden) < 0)
-                return transaction_fail(t, "Cannot delete %s: %m", path);
-        transaction_on_undo(
-                t, (Undo){ .run = undo_delete, .name = must(strdup(path)), .text = TAKE(hidden, NULL) });
-        return 0;
-}
-
-static void group_store_commit(Transaction *t) {
-        for (size_t i = 0; i < t->n_undos; i++)
-                if (t->undos[i].run == undo_delete && unlink(t->undos[i].text) < 0)
-                        report_warning(t, "Cannot delete %s: %m", t->undos[i].text);
 }
 
 /* The group in memory */
@@ -94,6 +68,9 @@ int membership_begin(Membership *m, const char *group) {
                 return transaction_fail(&m->t, "Cannot read the settings: %s", error);
         if (!m->no_channel && channels_conf_load(CHANNELS_PATH, &m->channels, &why) < 0)
                 return transaction_fail(&m->t, CHANNELS_PATH ":%u: %s", why.line, why.message);
+        r = keys_begin(&m->t, &m->keys);
+        if (r < 0)
+                return r;
         r = read_groups(m, group);
         return r < 0 ? r
                      : domains_load(&m->t, m->settings, m->no_channel || m->t.dry_run, m->no_channel,
@@ -129,6 +106,30 @@ Identity membership_identify(const Membership *m, const char *word) {
         return identity_of_word(word);
 }
 
+static Identity identify(const void *userdata, const char *word) {
+        return membership_identify(userdata, word);
+}
+
+int membership_resolve(Membership *m, const char *word, char **ret_domain) {
+        _cleanup_free_ char *error = NULL;
+        int r = host_map_resolve(
+                &(NodeScope){ &m->all, m->group.name, identify, m }, word, ret_domain, &error);
+
+        return r < 0 ? transaction_fail(&m->t, "%s", error) : r;
+}
+
+const GroupFile *membership_find_group(const Membership *m, const char *word) {
+        for (const GroupFile *g = m->all.list; g < m->all.list + m->all.n; g++) {
+                _cleanup_free_ char *domain = NULL, *error = NULL;
+
+                if (host_map_resolve(&(NodeScope){ &m->all, g->name, identify, m }, word, &domain, &error) !=
+                                0 ||
+                        group_file_member(g, membership_identify(m, word)))
+                        return g;
+        }
+        return NULL;
+}
+
 int membership_forget_node(Membership *m, const char *member) {
         Identity id = membership_identify(m, member);
         int n = 0;
@@ -156,10 +157,55 @@ int membership_drop(Membership *m, const ConfWord *member) {
         if (r < 0)
                 return r;
         report_change(&m->t, id.name ? id.name : word, "removed from %s", m->group.name);
+        text_append(&m->dropped, ", ", id.name ? id.name : word);
         if (group_file_uuid_source(&m->group, id.uuid))
                 report_warning(
                         &m->t, "%s may still fence the members, because Sources= has its UUID.", word);
         return 0;
+}
+
+int membership_drop_key(Membership *m, const char *name) {
+        int n = 0;
+
+        for (const ConfWord *word; (word = group_file_key_source(&m->group, name)); n++) {
+                int r = remove_word(m, GROUP_SOURCES, word);
+                if (r < 0)
+                        return r;
+        }
+        if (n > 0)
+                report_change(&m->t, m->group.name, "key:%s removed", name);
+        return n;
+}
+
+/* Nothing on the host takes a key away from a guest. */
+static void warn_of_kept_keys(Membership *m) {
+        const Access *a = &m->access;
+
+        for (const Key *key = m->keys.list; key < m->keys.list + m->keys.n; key++) {
+                bool served = group_file_key_source(m->old, key->name), keeps = false;
+
+                if (key->next || streq(key->name, KEY_AMQP))
+                        continue;
+                for (size_t i = a->n_targets; i < a->n_parties; i++)
+                        if (streq(a->parties[i].name, key->name)) {
+                                served = served || access_has(a, ACCESS_LOSES, i, SIZE_MAX);
+                                keeps = keeps || access_has(a, ACCESS_KEEPS, i, SIZE_MAX);
+                        }
+                _cleanup_free_ char *quoted = shell_quote(key->name);
+                if (served && keeps)
+                        report_warning(&m->t,
+                                "%s may still have the key %s, and can fence with it. To replace the key, run: "
+                                "fence-virtctl key rotate %s%s",
+                                m->dropped, key->name, quoted,
+                                backend_kind_has_peers(m->settings->backend) ? " --all-hosts" : "");
+        }
+}
+
+void membership_compare(Membership *m) {
+        const AccessPlan plan = { &m->group, 1, .keys = &m->keys, .domains = &m->domains };
+
+        if (host_access_report(&m->t, &plan, &m->access) && m->dropped && role_of_process() != ROLE_PEER)
+                warn_of_kept_keys(m);
 }
 
 static bool is_empty(const Membership *m) {
@@ -175,7 +221,7 @@ int membership_store(Membership *m) {
                                 "%s is the last group, and without it Default=allow would let every key holder fence "
                                 "every domain. Set Default=deny, or delete %s manually",
                                 m->group.name, m->group.path);
-                r = group_store_delete(&m->t, m->group.path);
+                r = transaction_delete(&m->t, m->group.path);
                 report_change(&m->t, m->group.name, "%s deleted", m->group.path);
         } else if (!is_empty(m) && (!m->old || !streq(m->old->text, m->group.text)))
                 r = group_store_write(&m->t, m->group.path, m->old ? m->old->text : NULL, m->group.text);
@@ -194,19 +240,11 @@ static bool may_have_member(const GroupFile *g, const PolicyDomain *domain) {
 
 /* The first group that has the domain as a member or source, or may have it through a label. */
 static const GroupFile *find_user(const Membership *m, const Domain *d) {
-        _cleanup_free_ char *xml =
-                virDomainGetMetadata(d->handle, VIR_DOMAIN_METADATA_ELEMENT, METADATA_URI, 0);
-        char labels[LABELS_SIZE] = "";
-
-        if (xml)
-                labels_from_metadata(xml, labels);
-        else if (virGetLastErrorCode() != VIR_ERR_NO_DOMAIN_METADATA)
-                labels_set_flaw(labels, LABELS_UNREAD);
         for (size_t i = 0; i < m->all.n; i++) {
                 const GroupFile *g = &m->all.list[i] == m->old ? &m->group : &m->all.list[i];
 
                 if (g->words[GROUP_MEMBERS].n > 0 &&
-                        (may_have_member(g, &(PolicyDomain){ d->name, d->uuid, labels }) ||
+                        (may_have_member(g, &(PolicyDomain){ d->name, d->uuid, d->labels }) ||
                                 group_file_uuid_source(g, d->uuid)))
                         return g;
         }
@@ -257,11 +295,12 @@ int membership_activate(Membership *m, bool start) {
 }
 
 int membership_end(Membership *m, int result) {
-        if (result >= 0)
-                group_store_commit(&m->t);
         int status = transaction_end(&m->t, result);
         group_file_done(&m->group);
         group_files_done(&m->all);
+        access_done(&m->access);
+        keys_done(&m->keys);
+        free(m->dropped);
         domains_done(&m->domains);
         channels_conf_done(&m->channels);
         m->settings = settings_free(m->settings);

@@ -4,8 +4,7 @@
 /* What "add" and "remove" share: one group is edited in memory, and then applied to the host. */
 
 #include "channel/channels-conf.h"
-#include "setup/domains.h"
-#include "util/group-file.h"
+#include "setup/access.h"
 
 typedef struct Membership {
         Transaction t;
@@ -16,6 +15,9 @@ typedef struct Membership {
         GroupFiles all; /* as on disk */
         const GroupFile *old; /* in `all`; NULL for a new group */
         GroupFile group; /* the edited copy */
+        Keys keys;
+        char *dropped; /* the names of the removed members, or NULL */
+        Access access; /* set by membership_compare() */
 } Membership;
 
 /* Begins the transaction and reads the host. */
@@ -29,10 +31,18 @@ int membership_append(Membership *m, GroupKey key, const char *word);
 int membership_forget_node(Membership *m, const char *member);
 /* Removes a word of Members=, and its node unless another word denotes the same domain. */
 int membership_drop(Membership *m, const ConfWord *member);
+/* Removes every word of Sources= for this key. Returns their number. */
+int membership_drop_key(Membership *m, const char *name);
 
+/* Replaces a node name of this group by its domain. Returns 1 if it was one. The caller frees the result. */
+int membership_resolve(Membership *m, const char *word, char **ret_domain);
+/* The first group that has this word as a member or node, or NULL. */
+const GroupFile *membership_find_group(const Membership *m, const char *word);
 /* The name and UUID that a word may stand for: those of a local domain, else the word itself. */
 Identity membership_identify(const Membership *m, const char *word);
 
+/* Reports what the edits mean for access. */
+void membership_compare(Membership *m);
 /* Writes the file, or deletes it if no member is left, and checks the configuration. */
 int membership_store(Membership *m);
 /* Reloads, removes the channels of former members that no group needs, and warns of members that cannot be fenced. */

@@ -37,7 +37,7 @@ static bool is_loopback(const struct sockaddr *a) {
                        IN_LOOPBACKNET;
 }
 
-static bool is_local(const char *name, const char *address) {
+bool site_is_local(const char *name, const char *address) {
         _cleanup_(freeifaddrsp) struct ifaddrs *interfaces = NULL;
         char hostname[HOST_NAME_MAX + 1] = "";
 
@@ -63,7 +63,7 @@ void site_add(Site *s, const char *name, const char *address) {
         put_bool(report, "changed", false);
         (void) put_array(report, "changes");
         (void) put_array(report, "warnings");
-        s->hosts[s->n++] = (SiteHost){ name, address, is_local(name, address), report };
+        s->hosts[s->n++] = (SiteHost){ name, address, site_is_local(name, address), report };
 }
 
 void site_done(Site *s) {

@@ -22,6 +22,9 @@ typedef struct Site {
         json_object *reports;
 } Site;
 
+/* True if the name, or else the address if there is one, is that of this host. */
+bool site_is_local(const char *name, const char *address);
+
 /* The caller keeps to NODES_MAX. The host's result starts as "unfinished". */
 void site_add(Site *s, const char *name, const char *address);
 void site_done(Site *s);

@@ -4,6 +4,7 @@
 #include "basic/log.h"
 #include "util/command.h"
 #include "util/group-file.h"
+#include "util/install-file.h"
 
 #include <fcntl.h>
 #include <stdarg.h>
@@ -82,6 +83,31 @@ int transaction_run(Transaction *t, const char *const argv[]) {
         return transaction_fail(t, "%s %s failed: %s", argv[0], argv[1], output);
 }
 
+static int undo_delete(Transaction *t, const Undo *u) {
+        return rename(u->text, u->name) < 0
+                       ? transaction_fail(t, "Cannot rename %s to %s: %m", u->text, u->name)
+                       : 0;
+}
+
+int transaction_delete(Transaction *t, const char *path) {
+        _cleanup_free_ char *hidden = hidden_path(path, "deleted");
+        int r = transaction_step(t);
+
+        if (r <= 0)
+                return r;
+        if (rename(path, hidden) < 0)
+                return transaction_fail(t, "Cannot delete %s: %m", path);
+        transaction_on_undo(
+                t, (Undo){ .run = undo_delete, .name = must(strdup(path)), .text = TAKE(hidden, NULL) });
+        return 0;
+}
+
+static void commit_deletions(Transaction *t) {
+        for (size_t i = 0; i < t->n_undos; i++)
+                if (t->undos[i].run == undo_delete && unlink(t->undos[i].text) < 0)
+                        report_warning(t, "Cannot delete %s: %m", t->undos[i].text);
+}
+
 int transaction_check(Transaction *t) {
         _cleanup_free_ char *output = NULL;
         int r = transaction_step(t);
@@ -126,6 +152,14 @@ void report_state(Transaction *t, const char *subject, const char *format, ...) 
         va_end(ap);
 }
 
+void report_access(Transaction *t, const char *format, ...) {
+        va_list ap;
+
+        va_start(ap, format);
+        add_line(t, LINE_ACCESS, "", format, ap);
+        va_end(ap);
+}
+
 void report_warning(Transaction *t, const char *format, ...) {
         va_list ap;
 
@@ -139,6 +173,14 @@ void report_advice(Transaction *t, const char *format, ...) {
 
         va_start(ap, format);
         add_line(t, LINE_ADVICE, "", format, ap);
+        va_end(ap);
+}
+
+void report_cure(Transaction *t, const char *format, ...) {
+        va_list ap;
+
+        va_start(ap, format);
+        add_line(t, LINE_CURE, "", format, ap);
         va_end(ap);
 }
 
@@ -181,7 +223,7 @@ static char *join_subject(const Transaction *t, size_t first) {
 }
 
 static void print_text(const Transaction *t) {
-        _cleanup_(table_done) Table table = { .n_columns = 2 };
+        _cleanup_(table_done) Table table = { .n_columns = 2, .ends_with_prose = true };
 
         for (size_t i = 0; i < t->n_lines; i++) {
                 _cleanup_free_ char *text = *t->lines[i].subject ? join_subject(t, i) : NULL;
@@ -191,13 +233,28 @@ static void print_text(const Transaction *t) {
         }
         table_print(&table);
         for (size_t i = 0; i < t->n_lines; i++)
+                if (t->lines[i].kind == LINE_ACCESS)
+                        output_labelled(COLOUR_NONE, ACCESS_LABEL, " %s", t->lines[i].text);
+        for (size_t i = 0; i < t->n_lines; i++)
                 if (t->lines[i].kind == LINE_WARNING)
                         output_labelled(COLOUR_YELLOW, "Warning:", " %s", t->lines[i].text);
         if (t->dry_run || !has_changes(t))
                 output_line("Nothing was changed%s.", t->dry_run ? ", because of --dry-run" : "");
         for (size_t i = 0; i < t->n_lines; i++)
                 if (t->lines[i].kind == LINE_ADVICE)
-                        output_line("%s", t->lines[i].text);
+                        (t->lines[i].text[0] == ' ' ? output_line : output_prose)("%s", t->lines[i].text);
+}
+
+/* JSON has the cure in its message. */
+static int print_error(const Transaction *t, char **message) {
+        for (size_t i = 0; t->json && i < t->n_lines; i++)
+                if (t->lines[i].kind == LINE_CURE)
+                        text_append(message, " ", t->lines[i].text);
+        int status = output_error(t->json, t->denied ? "permission-denied" : "failed", "%s", *message);
+        for (size_t i = 0; !t->json && i < t->n_lines; i++)
+                if (t->lines[i].kind == LINE_CURE)
+                        log_error("%s", t->lines[i].text);
+        return status;
 }
 
 static int roll_back(Transaction *t) {
@@ -213,14 +270,17 @@ static int roll_back(Transaction *t) {
         if (t->n_undos > 0)
                 (void) command_run(COMMAND("systemctl", "try-reload-or-restart", EXECUTOR_UNIT), &output);
         size_t n = error ? strlen(error) : 0;
-        return output_error(t->json, t->denied ? "permission-denied" : "failed", "%s%s %s",
-                error ? error : "Failed", n > 0 && strchr(".?", error[n - 1]) ? "" : ".",
+        _cleanup_free_ char *message = text_format("%s%s %s", error ? error : "Failed",
+                n > 0 && strchr(".?", error[n - 1]) ? "" : ".",
                 undone ? "Nothing was changed." : "Some changes remain; run fence-virtctl doctor.");
+        return print_error(t, &message);
 }
 
 int transaction_end(Transaction *t, int result) {
         int status = result < 0 ? roll_back(t) : EXIT_SUCCESS;
 
+        if (result >= 0)
+                commit_deletions(t);
         if (result >= 0 && t->json)
                 print_json(t);
         else if (result >= 0)

@@ -20,7 +20,7 @@ struct Undo {
 
 typedef struct ReportLine {
         char *subject, *text;
-        enum { LINE_CHANGE, LINE_STATE, LINE_WARNING, LINE_ADVICE } kind;
+        enum { LINE_CHANGE, LINE_STATE, LINE_ACCESS, LINE_WARNING, LINE_ADVICE, LINE_CURE } kind;
 } ReportLine;
 
 /* --all-hosts runs the command once more on each host, and passes it the host's role in this variable. */
@@ -58,6 +58,8 @@ void transaction_on_undo(Transaction *t, Undo undo);
 
 /* A step that runs a program. */
 int transaction_run(Transaction *t, const char *const argv[]);
+/* A step that deletes a file. It is only renamed until the transaction succeeds. */
+int transaction_delete(Transaction *t, const char *path);
 /* A step that fails if the executor would reject the files as they are now. */
 int transaction_check(Transaction *t);
 /* A step that makes the executor load them. start: also if it does not run. */
@@ -66,9 +68,13 @@ int transaction_reload(Transaction *t, bool start);
 /* The report, which is printed only on success. Lines about one subject are joined. */
 void report_change(Transaction *t, const char *subject, const char *format, ...) _printf_(3, 4);
 void report_state(Transaction *t, const char *subject, const char *format, ...) _printf_(3, 4);
+#define ACCESS_LABEL "Access:"
+void report_access(Transaction *t, const char *format, ...) _printf_(2, 3);
 void report_warning(Transaction *t, const char *format, ...) _printf_(2, 3);
 /* What to do next. Not part of the JSON document. */
 void report_advice(Transaction *t, const char *format, ...) _printf_(2, 3);
+/* A line that follows the error message, and is printed only on failure. As with advice, a command is indented. */
+void report_cure(Transaction *t, const char *format, ...) _printf_(2, 3);
 
 /* Prints the report or, if result is negative, undoes all steps and prints the error. Returns the exit status. */
 int transaction_end(Transaction *t, int result);
