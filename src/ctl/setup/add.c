@@ -134,6 +134,12 @@ static int add_member(Add *a, const char *word, const char *node) {
                         return r;
                 report_change(&m->t, subject, "added to %s", m->group.name);
         }
+        if (a->allow_absent && !membership_find_word(m, GROUP_ALLOW_ABSENT, written)) {
+                int r = membership_append(m, GROUP_ALLOW_ABSENT, written);
+                if (r < 0)
+                        return r;
+                report_change(&m->t, subject, "may be on another host");
+        }
         const char *before = group_file_node(&m->group, identity_of_word(written));
         if (!node || (before && streq(before, node)))
                 return 0;

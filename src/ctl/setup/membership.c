@@ -147,11 +147,22 @@ int membership_forget_node(Membership *m, const char *member) {
         return n;
 }
 
+const ConfWord *membership_find_word(const Membership *m, GroupKey key, const char *member) {
+        const ConfWords *words = &m->group.words[key];
+
+        for (size_t i = 0; i < words->n; i++)
+                if (group_word_is_domain(words->list[i].text, identity_of_word(member)))
+                        return &words->list[i];
+        return NULL;
+}
+
 int membership_drop(Membership *m, const ConfWord *member) {
         _cleanup_free_ char *word = must(strdup(member->text));
         Identity id = membership_identify(m, word);
 
         int r = remove_word(m, GROUP_MEMBERS, member);
+        for (const ConfWord *absent; r >= 0 && (absent = membership_find_word(m, GROUP_ALLOW_ABSENT, word));)
+                r = remove_word(m, GROUP_ALLOW_ABSENT, absent);
         if (r >= 0 && !group_file_member(&m->group, id))
                 r = membership_forget_node(m, word);
         if (r < 0)

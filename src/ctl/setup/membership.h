@@ -25,6 +25,9 @@ int membership_begin(Membership *m, const char *group);
 /* Fails if the group's file has a syntax error. */
 int membership_require_valid(Membership *m);
 
+/* The first word of this list in the copy that is the same as a word of Members=, or NULL. */
+const ConfWord *membership_find_word(const Membership *m, GroupKey key, const char *member);
+
 /* These edit the copy, and fail through the transaction. */
 int membership_append(Membership *m, GroupKey key, const char *word);
 /* Removes the words of Nodes= about a member. Returns their number. */
