@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 ctl_tests = {
+        'access': [ctl_dep],
         'channel-device': [ctl_dep],
         'connect': [ctl_dep],
         'doctor': [ctl_dep],
