@@ -144,10 +144,12 @@ static int make_queue(Broker *b, const char *name, char *why) {
                 return r;
         (void) amqp_queue_declare(c, CHANNEL, text(queue), false, false, true, true, arguments);
         r = check(why, "queue.declare failed on the broker", amqp_get_rpc_reply(c));
-        if (r >= 0)
-                r = bind_queue(b, queue, node_number(name), why);
-        if (r >= 0)
-                r = bind_queue(b, queue, 0, why);
+        if (r < 0)
+                return r;
+        r = bind_queue(b, queue, node_number(name), why);
+        if (r < 0)
+                return r;
+        r = bind_queue(b, queue, 0, why);
         if (r < 0)
                 return r;
         (void) amqp_basic_consume(
@@ -167,8 +169,9 @@ static int set_up(Broker *b, const Settings *settings, char *why) {
                 amqp_set_rpc_timeout(b->connection, &io_timeout) != AMQP_STATUS_OK)
                 return set_error(why, ENOMEM, "out of memory", "", 0);
         int r = open_socket(b, settings, &at, why);
-        if (r >= 0)
-                r = log_in(b, settings, &at, why);
+        if (r < 0)
+                return r;
+        r = log_in(b, settings, &at, why);
         if (r < 0)
                 return r;
         (void) amqp_channel_open(b->connection, CHANNEL);
@@ -198,12 +201,11 @@ Broker *broker_free(Broker *b) {
 int broker_connect(const Settings *settings, Broker **ret, char why[static BROKER_WHY_SIZE]) {
         Broker *b = calloc(1, sizeof(*b));
 
-        int r = b ? set_up(b, settings, why) : set_error(why, ENOMEM, "out of memory", "", 0);
-        if (r < 0 && b) {
-                b->lost = true;
-                broker_free(b);
-        } else if (r >= 0)
-                *ret = b;
+        if (!b)
+                return set_error(why, ENOMEM, "out of memory", "", 0);
+        int r = set_up(b, settings, why);
+        b->lost = r < 0;
+        *ret = b->lost ? broker_free(b) : b;
         return r;
 }
 

@@ -145,9 +145,11 @@ static int process_broker(Relay *relay) {
                 if (event.kind == BROKER_IDLE)
                         return 0;
                 r = mark_established(relay);
-                if (r >= 0 && event.kind == BROKER_MESSAGE)
+                if (r < 0)
+                        return r;
+                if (event.kind == BROKER_MESSAGE)
                         r = process_frame(relay, event.bytes, event.n);
-                else if (r >= 0 && event.kind == BROKER_RETURNED)
+                else if (event.kind == BROKER_RETURNED)
                         r = remove_peer(relay, event.node);
                 if (r < 0)
                         return r;
@@ -212,7 +214,11 @@ static int process_executor(Relay *relay) {
 }
 
 static int relay_loop(Relay *relay) {
-        for (;;) {
+        int r = notify_executor(relay, LINK_SELF, relay->self, NULL, 0);
+
+        if (r < 0)
+                return r;
+        for (r = connect_broker(relay); r >= 0;) {
                 struct pollfd fds[] = { { .fd = relay->executor, .events = POLLIN },
                         { .fd = relay->broker ? broker_fd(relay->broker) : -1, .events = POLLIN } };
 
@@ -222,16 +228,15 @@ static int relay_loop(Relay *relay) {
                         relay->broker ? broker_poll_timeout(relay->broker) : jittered_backoff(relay));
                 if (n < 0 && errno != EINTR)
                         return log_error_errno(errno, "poll() failed: %m");
-                int r = n > 0 && fds[0].revents ? process_executor(relay) : 1;
+                r = n > 0 && fds[0].revents ? process_executor(relay) : 1;
                 if (r <= 0)
                         return r;
                 if (relay->broker)
                         r = process_broker(relay);
                 else if (n == 0)
                         r = connect_broker(relay);
-                if (r < 0)
-                        return r;
         }
+        return r;
 }
 
 static int run(Relay *relay) {
@@ -249,11 +254,7 @@ static int run(Relay *relay) {
         relay->self = node_number(relay->settings.name);
         /* So that the first connection is reported, too. */
         COPY_STRING(relay->why, "not connected yet");
-        r = notify_executor(relay, LINK_SELF, relay->self, NULL, 0);
-        if (r >= 0)
-                r = connect_broker(relay);
-        if (r >= 0)
-                r = relay_loop(relay);
+        r = relay_loop(relay);
         if (relay->broker && r == 0)
                 send_frame(relay, 0, FRAME_LEAVE, NULL, 0);
         relay->broker = broker_free(relay->broker);

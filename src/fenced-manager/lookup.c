@@ -117,24 +117,29 @@ static int each_vm(Engine *engine, Job *job, const char *name, TakeVm take, void
         return r;
 }
 
-void engine_ping(Engine *engine, Job *job) {
+/* On false the job's message is set. */
+static bool shows_machines(Engine *engine, Job *job) {
         int r = engine_call(engine, job, "", NULL);
 
-        if (r == 200 && !reply_is_api(engine->response.body, engine->response.size))
-                job_fail(job, "The response is not from the engine's API. Check Url= in manager.conf");
-        else if (r >= 0 && r != 200)
+        if (r < 0)
+                return false;
+        if (r != 200) {
                 (void) engine_fail_http(engine, job);
-        else if (r >= 0) {
-                /* Without a search, "max" is reliable. */
-                r = fetch_vms(engine, job, "/vms;max=1", NULL, NULL);
-                if (r == 0)
-                        job_set_message(job, "The engine shows no machine. " PERMISSION_HINT);
-                if (r > 0) {
-                        job->result.result = WORKER_OK;
-                        return;
-                }
+                return false;
         }
-        job->result.result = WORKER_UNREACHABLE;
+        if (!reply_is_api(engine->response.body, engine->response.size)) {
+                job_fail(job, "The response is not from the engine's API. Check Url= in manager.conf");
+                return false;
+        }
+        /* Without a search, "max" is reliable. */
+        r = fetch_vms(engine, job, "/vms;max=1", NULL, NULL);
+        if (r == 0)
+                job_set_message(job, "The engine shows no machine. " PERMISSION_HINT);
+        return r > 0;
+}
+
+void engine_ping(Engine *engine, Job *job) {
+        job->result.result = shows_machines(engine, job) ? WORKER_OK : WORKER_UNREACHABLE;
 }
 
 typedef struct NameSearch {

@@ -15,17 +15,6 @@
 
 enum { CONNECTION_FD = 3, JOB_TIMEOUT_MSEC = 10000 };
 
-static int parse_fd(int fd, const char *path, PowerConf **ret, ConfError *ret_error) {
-        _cleanup_free_ char *text = NULL;
-        ssize_t n = read_all_alloc(fd, CONF_FILE_MAX, &text);
-
-        if (n < 0)
-                return conf_refuse_access(ret_error, path, "cannot be read", (int) n);
-        int r = power_conf_parse(path, text, (size_t) n, ret, ret_error);
-        explicit_bzero(text, (size_t) n);
-        return r;
-}
-
 static int read_source(const SecretSource *source, void *ret, ConfError *ret_error) {
         _cleanup_close_ int fd = open_readonly(AT_FDCWD, source->path, 0);
 
@@ -33,7 +22,7 @@ static int read_source(const SecretSource *source, void *ret, ConfError *ret_err
                 return power_conf_parse(source->shown, "", 0, ret, ret_error);
         if (fd < 0)
                 return conf_refuse_access(ret_error, source->shown, "cannot be opened", fd);
-        return parse_fd(fd, source->shown, ret, ret_error);
+        return power_conf_read(fd, source->shown, ret, ret_error);
 }
 
 static int verify(const void *settings, ConfError *ret_error) {
@@ -111,7 +100,7 @@ static int serve(void) {
         int r = receive_job(&job, &candidate);
         if (r < 0)
                 return r;
-        r = candidate >= 0 ? parse_fd(candidate, POWER_CONF, &conf, &error)
+        r = candidate >= 0 ? power_conf_read(candidate, POWER_CONF, &conf, &error)
                            : secret_file_load(&file, credentials ? credentials : "", &conf, &error);
         if (r < 0)
                 return r == -EBADMSG ? refuse(&error) : r;

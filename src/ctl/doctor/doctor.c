@@ -116,8 +116,9 @@ int verb_doctor(int argc, char *argv[]) {
                 return EXIT_USAGE;
         }
         r = doctor_load(&d, NULL);
-        if (r >= 0)
-                r = doctor_refresh_power(&d);
+        if (r < 0)
+                return doctor_load_error(json, r);
+        r = doctor_refresh_power(&d);
         if (r < 0)
                 return doctor_load_error(json, r);
         doctor_examine(&d);

@@ -7,7 +7,6 @@
 #include "conf/corosync-conf.h"
 #include "doctor/doctor.h"
 #include "ipc/host-command.h"
-#include "util/command.h"
 
 #include <sys/stat.h>
 
@@ -62,7 +61,7 @@ static void check_unconnected_cluster(Doctor *d) {
 }
 
 void doctor_check_peers(Doctor *d) {
-        size_t n_up = 0;
+        size_t n_up = health_count_hosts_up(&d->health);
 
         if (streq(d->health.backend, "cluster")) {
                 check_corosync(d);
@@ -74,14 +73,8 @@ void doctor_check_peers(Doctor *d) {
         } else if (streq(d->health.backend, "libvirt"))
                 check_unconnected_cluster(d);
 
-        for (size_t i = 0; i < d->health.n_hosts; i++)
-                n_up += health_host_is_up(&d->health.hosts[i]);
         if (n_up > 1 && n_up == d->health.n_hosts)
                 problem_add(&d->checks, "peers", "", "count", DECIMAL(n_up));
-}
-
-static bool can_be_checked(const HealthHost *host) {
-        return host->n_devices > 0 && health_host_is_up(host);
 }
 
 /* EIO is a result, too: the health model then has the device's problem. */
@@ -110,7 +103,7 @@ int doctor_refresh_power(Doctor *d) {
         bool any = false;
 
         for (size_t i = 0; i < d->health.n_hosts; i++)
-                begun[i] = can_be_checked(&hosts[i]) &&
+                begun[i] = hosts[i].n_devices > 0 && health_host_is_up(&hosts[i]) &&
                            request_power_check(d, &hosts[i], CHECK_POWER_BEGIN, deadline_usec);
         for (size_t i = 0; i < d->health.n_hosts; i++)
                 if (begun[i] && request_power_check(d, &hosts[i], 0, deadline_usec))
@@ -131,11 +124,9 @@ static bool is_peer(const Health *h, const char *name) {
 /* The check of the configuration reports an invalid file. */
 static void check_power_hosts(Doctor *d) {
         _cleanup_(power_conf_freep) PowerConf *conf = NULL;
-        _cleanup_(bytes_done) Bytes text = {};
-        ssize_t n = read_file_alloc(AT_FDCWD, POWER_CONF, CONF_FILE_MAX, &text.data);
+        _cleanup_close_ int fd = open_readonly(AT_FDCWD, POWER_CONF, 0);
 
-        text.size = n < 0 ? 0 : (size_t) n;
-        if (n < 0 || power_conf_parse(POWER_CONF, text.data, text.size, &conf, &(ConfError){}) < 0)
+        if (fd < 0 || power_conf_read(fd, POWER_CONF, &conf, &(ConfError){}) < 0)
                 return;
         for (const HostDevice *device = conf->devices; device < conf->devices + conf->n_devices; device++)
                 if (!is_peer(&d->health, device->host))

@@ -8,18 +8,6 @@
 #include <glob.h>
 #include <systemd/sd-login.h>
 
-static const struct {
-        const char *name, *unit;
-        bool has_port;
-} transports[] = {
-        { "serial", "fence-virt-listen@serial.socket", false },
-        { "vsock", "fence-virt-listen@vsock.socket", true },
-        { "tcp", "fence-virt-listen@tcp.socket", true },
-        { "multicast", "fence-virt-listen@multicast.socket", true },
-        { "corosync", "fence-virt-cluster.socket", false },
-        { "AMQP", "fence-virt-amqp.socket", false },
-};
-
 /* Returns the PID of a fence_virtd in this network namespace, or 0. */
 static pid_t find_fence_virtd(void) {
         _cleanup_(globfree) glob_t files = {};
@@ -75,27 +63,28 @@ static bool has_only_peer_socket(const Health *h) {
 }
 
 void doctor_check_listeners(Doctor *d) {
-        UnitState units[ELEMENTSOF(transports)];
+        UnitState units[HEALTH_TRANSPORTS_MAX];
         pid_t fence_virtd = find_fence_virtd();
         bool blocked = false;
 
-        for (size_t i = 0; i < ELEMENTSOF(transports); i++) {
-                units[i] = health_unit_state(&d->health, transports[i].unit);
-                blocked |= transports[i].has_port && units[i].failed;
+        for (size_t i = 0; i < HEALTH_TRANSPORTS_MAX; i++) {
+                units[i] = health_unit_state(&d->health, health_transports[i].unit);
+                blocked |= health_transports[i].has_port && units[i].failed;
         }
         if (has_only_peer_socket(&d->health))
                 problem_add(&d->checks, "no-listener/only-peers", "");
         if (fence_virtd > 0)
                 report_fence_virtd(d, fence_virtd, blocked);
-        for (size_t i = 0; i < ELEMENTSOF(transports); i++) {
-                const char *unit = transports[i].unit;
+        for (size_t i = 0; i < HEALTH_TRANSPORTS_MAX; i++) {
+                const char *unit = health_transports[i].unit;
 
                 if (units[i].active && units[i].enabled)
-                        problem_add(&d->checks, "socket", unit, "transport", transports[i].name);
+                        problem_add(&d->checks, "socket", unit, "transport", health_transports[i].name);
                 else if (units[i].active)
                         problem_add(&d->checks, "socket-not-enabled", unit);
                 else if (units[i].enabled || units[i].failed)
-                        report_stopped(d, unit, units[i].failed, transports[i].has_port && fence_virtd > 0);
+                        report_stopped(
+                                d, unit, units[i].failed, health_transports[i].has_port && fence_virtd > 0);
         }
 }
 

@@ -85,13 +85,13 @@ static bool next_unit(HealthStorage *s, bool *started, const char **ret_name, co
                        NULL, NULL, NULL) > 0;
 }
 
-const char *health_next_socket(HealthStorage *s, bool *started) {
+bool health_has_active_unit(HealthStorage *s, const char *prefix) {
         const char *name, *state;
 
-        while (next_unit(s, started, &name, &state))
-                if (streq(state, "active") && !streq(name, EXECUTOR_UNIT))
-                        return name;
-        return NULL;
+        for (bool started = false; next_unit(s, &started, &name, &state);)
+                if (streq(state, "active") && starts_with(name, prefix))
+                        return true;
+        return false;
 }
 
 /* systemd does not list a unit that is not loaded. */

@@ -38,9 +38,9 @@ void health_add_executor_problem(Health *h, int bus_error) {
 }
 
 void health_add_listener_problem(Health *h) {
-        if (h->knows_transports && h->n_transports == 0)
+        if (h->bus && h->n_transports == 0)
                 problem_add(&h->problems, "no-listener", "");
-        else if (!h->knows_transports && h->executor_answered)
+        else if (!h->bus && h->executor_answered)
                 problem_add(&h->problems, "no-listener/unknown", "");
 }
 
@@ -72,7 +72,7 @@ static const char *finding_variant(const Health *h, const Finding *finding) {
         if (streq(finding->id, "backend-unreachable"))
                 return health_backend_is_engine(h) ? "ovirt" : h->backend;
         if (streq(finding->id, "backend-read-only") && strstr(finding->subject, ":///") &&
-                !health_unit_state(h, "fence-virt-change.socket").active)
+                !health_has_active_unit(h->storage, "fence-virt-change.socket"))
                 return "socket";
         if (streq(finding->id, "peer-unreachable") && streq(h->backend, "amqp"))
                 return broker_variant(h);
@@ -165,7 +165,7 @@ void health_check_requesters(Health *h) {
         _cleanup_(channels_conf_done) ChannelsConf conf = {};
         const HealthStorage *s = h->storage;
 
-        for (size_t i = 0; h->knows_transports && h->n_transports == 0 && i < h->n_members; i++)
+        for (size_t i = 0; h->bus && h->n_transports == 0 && i < h->n_members; i++)
                 mark_without_requester(h, &h->members[i]);
         if (h->n_transports == 0 || channels_conf_load(CHANNELS_PATH, &conf, &(ConfError){}) < 0)
                 return;
@@ -327,12 +327,10 @@ static void add_device_problem(Health *h, const HealthHost *host, const HealthDe
 static bool deserves_warning(const Health *h, const HealthHost *host) {
         bool has_device_problem = problems_find(&h->problems, "power-device-failing", host->name) ||
                                   problems_find(&h->problems, "power-device-disabled", host->name);
-        size_t n_up = 0;
+        size_t n_up = health_count_hosts_up(h);
 
         if (!health_host_needs_person(host) || !health_host_is_up(host) || has_device_problem)
                 return false;
-        for (size_t i = 0; i < h->n_hosts; i++)
-                n_up += health_host_is_up(&h->hosts[i]);
         return host->needs_device
                        ? n_up > 1
                        : n_up == h->n_hosts && !problems_find(&h->problems, "peer-warning", host->name);

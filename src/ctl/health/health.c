@@ -12,27 +12,20 @@ static const char *keep_text(HealthStorage *s, char *text) {
         return text;
 }
 
+const Transport health_transports[HEALTH_TRANSPORTS_MAX] = {
+        { "serial", SERIAL_SOCKET_UNIT, false },
+        { "vsock", "fence-virt-listen@vsock.socket", true },
+        { "tcp", "fence-virt-listen@tcp.socket", true },
+        { "multicast", "fence-virt-listen@multicast.socket", true },
+        { "corosync", "fence-virt-cluster.socket", false },
+        { "AMQP", "fence-virt-amqp.socket", false },
+};
+
 static void read_transports(Health *h) {
-        static const struct {
-                const char *unit, *transport;
-        } listeners[] = {
-                { "fence-virt-listen@serial.", "serial" },
-                { "fence-virt-vm@", "serial" },
-                { "fence-virt-listen@vsock.", "vsock" },
-                { "fence-virt-listen@tcp.", "tcp" },
-                { "fence-virt-listen@multicast.", "multicast" },
-                { "fence-virt-cluster.", "corosync" },
-                { "fence-virt-amqp.", "AMQP" },
-        };
-
-        for (size_t i = 0; i < ELEMENTSOF(listeners); i++) {
-                bool started = false;
-
-                for (const char *unit; (unit = health_next_socket(h->storage, &started));)
-                        if (starts_with(unit, listeners[i].unit) &&
-                                !health_has_transport(h, listeners[i].transport))
-                                h->transports[h->n_transports++] = listeners[i].transport;
-        }
+        for (const Transport *t = health_transports; t < health_transports + HEALTH_TRANSPORTS_MAX; t++)
+                if (health_has_active_unit(h->storage, t->unit) ||
+                        (streq(t->name, "serial") && health_has_active_unit(h->storage, "fence-virt-vm@")))
+                        h->transports[h->n_transports++] = t->name;
 }
 
 /* "" if the executor has not sent the key, as an older one may not. */
@@ -76,13 +69,8 @@ static int read_property(Health *h, sd_bus_message *m) {
                 return r;
         s->properties = must(array_grow(s->properties, s->n_properties, sizeof(p)));
         s->properties[s->n_properties++] = p;
-        const char **field = streq(p.key, "status")    ? &s->status
-                             : streq(p.key, "backend") ? &h->backend
-                             : streq(p.key, "host")    ? &h->host
-                             : streq(p.key, "gate")    ? &h->gate
-                                                       : NULL;
-        if (field)
-                *field = p.value;
+        if (streq(p.key, "backend")) /* the findings need it */
+                h->backend = p.value;
         return r;
 }
 
@@ -154,16 +142,15 @@ static int read_reply(Health *h, sd_bus_message *m) {
                 { "(sssssssssss)", read_member },
                 { "(ssss)", read_finding },
         };
-        int r = 0;
 
-        for (size_t i = 0; r >= 0 && i < ELEMENTSOF(arrays); i++) {
-                r = sd_bus_message_enter_container(m, 'a', arrays[i].signature);
+        for (size_t i = 0; i < ELEMENTSOF(arrays); i++) {
+                int r = sd_bus_message_enter_container(m, 'a', arrays[i].signature);
                 while (r > 0)
                         r = arrays[i].read(h, m);
-                if (r >= 0)
-                        r = sd_bus_message_exit_container(m);
+                if (r < 0 || sd_bus_message_exit_container(m) < 0)
+                        return -EBADMSG;
         }
-        return r;
+        return 0;
 }
 
 /* Of two members with one name, the one that cannot be fenced comes first. */
@@ -196,7 +183,7 @@ static void sort_members(Health *h) {
 
 /* The executor's own line is kept if it agrees with the verdict. */
 static void summarize(Health *h) {
-        const char *status = h->executor_answered ? h->storage->status : "";
+        const char *status = find_property(h, "", "status");
         const Problem *first = NULL;
 
         for (size_t i = 0; i < h->problems.n && !first; i++)
@@ -213,7 +200,7 @@ static void summarize(Health *h) {
 
 static int load_model(uint64_t timeout_usec, bool listeners, Health *ret) {
         HealthStorage *s = must(calloc(1, sizeof(*s)));
-        _cleanup_(health_done) Health h = { .host = s->host, .backend = "", .gate = "", .storage = s };
+        _cleanup_(health_done) Health h = { .host = s->host, .backend = "", .storage = s };
 
         s->unit_state = s->status = "";
         (void) gethostname(s->host, sizeof(s->host) - 1);
@@ -224,16 +211,17 @@ static int load_model(uint64_t timeout_usec, bool listeners, Health *ret) {
 
         h.hosts = must(array_grow(NULL, h.n_hosts++, sizeof(*h.hosts)));
         h.executor_answered = s->health.message;
-        h.knows_transports = s->units.message;
-        h.bus = h.knows_transports ? s->bus : NULL;
+        h.bus = s->units.message ? s->bus : NULL;
         read_transports(&h);
         if (h.executor_answered) {
                 (void) group_files_load(GROUP_FILES_DIR, &s->files); /* only for the nodes */
                 int r = read_reply(&h, s->health.message);
                 if (r < 0)
                         return r;
+                h.host = find_property(&h, "", "host");
         } else
                 health_add_executor_problem(&h, bus_error);
+        h.gate = find_property(&h, "", "gate");
         h.hosts[0] = (HealthHost){ h.host, h.executor_answered ? "up" : "unresponsive", true };
         for (size_t i = 0; i < h.n_hosts; i++)
                 read_outlook(&h, i);

@@ -53,7 +53,13 @@ typedef struct HealthHost {
         size_t n_devices;
 } HealthHost;
 
+typedef struct Transport {
+        const char *name, *unit;
+        bool has_port;
+} Transport;
+
 enum { HEALTH_TRANSPORTS_MAX = 6 };
+extern const Transport health_transports[HEALTH_TRANSPORTS_MAX];
 
 typedef struct Health {
         bool ready; /* every member can be fenced, and no problem is a failure */
@@ -62,10 +68,8 @@ typedef struct Health {
         const char *host; /* the name of this host */
         const char *backend; /* as in Backend=, never "auto"; "" if unknown */
         const char *gate; /* this host's start gate: "open", "closed", or "" if it has none */
-        const char *transports
-                [HEALTH_TRANSPORTS_MAX]; /* "serial", "vsock", "tcp", "multicast", "corosync", "AMQP" */
+        const char *transports[HEALTH_TRANSPORTS_MAX]; /* the names of the active ones */
         size_t n_transports;
-        bool knows_transports; /* systemd has answered */
         HealthHost *hosts; /* this host first */
         size_t n_hosts;
         HealthMember *members; /* sorted by group and name; a domain has an entry for each of its groups */
@@ -117,6 +121,14 @@ int health_report_error(int error, bool json);
 
 static inline bool health_host_is_up(const HealthHost *host) {
         return streq(host->state, "up");
+}
+
+static inline size_t health_count_hosts_up(const Health *h) {
+        size_t n = 0;
+
+        for (size_t i = 0; i < h->n_hosts; i++)
+                n += health_host_is_up(&h->hosts[i]);
+        return n;
 }
 
 static inline bool health_host_is_down(const HealthHost *host) {

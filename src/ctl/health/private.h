@@ -48,8 +48,8 @@ typedef struct HealthStorage {
 void bus_reply_done(BusReply *r);
 /* Asks systemd and the executor in parallel, and fills in the replies, unit_state and status. Fails only without a bus. */
 int health_query(HealthStorage *s, uint64_t timeout_usec);
-/* Iterates over the active sockets of fence-virt. Start with *started = false; returns NULL at the end. */
-const char *health_next_socket(HealthStorage *s, bool *started);
+/* True if the name of an active socket of fence-virt begins like this. */
+bool health_has_active_unit(HealthStorage *s, const char *prefix);
 /* The last ERRNO= that a service has sent to systemd, or 0. */
 int health_service_errno(const Health *h, const char *unit);
 

@@ -2,12 +2,13 @@
 
 /* fence-virtctl metrics */
 
+#include "basic/file-io.h"
 #include "basic/log.h"
+#include "basic/text-file.h"
 #include "basic/utf8.h"
 #include "health/health.h"
 #include "verbs.h"
 
-#include <fcntl.h>
 #include <inttypes.h>
 #include <sys/stat.h>
 
@@ -111,14 +112,11 @@ static void put_devices(MetricSink *s, const Health *h) {
         begin_metric(s, "power_device_state",
                 "1 for the state of a power device that this host has for the peer.");
         for (const HealthHost *host = h->hosts; host && host < h->hosts + h->n_hosts; host++)
-                for (size_t k = 0; k < host->n_devices; k++) {
-                        _cleanup_free_ char *number = text_format("%zu", k + 1);
-
+                for (size_t k = 0; k < host->n_devices; k++)
                         for (size_t i = 0; i < ELEMENTSOF(states); i++)
                                 put_sample(s, streq(host->devices[k].state, states[i]),
-                                        (const char *const[]){ "peer", host->name, "device", number, "agent",
-                                                host->devices[k].agent, "state", states[i], NULL });
-                }
+                                        (const char *const[]){ "peer", host->name, "device", DECIMAL(k + 1),
+                                                "agent", host->devices[k].agent, "state", states[i], NULL });
 }
 
 typedef enum MemberMetric {
@@ -207,22 +205,18 @@ void metrics_write(FILE *f, const Health *h, const MemberHistory *history, uint6
 
 /* node_exporter must never read a partial file, and ignores the temporary one, whose name does not end in .prom. */
 static int write_file(const char *path, const Health *h, const MemberHistory *history) {
-        _cleanup_free_ char *temporary = text_format("%s.XXXXXX", path);
+        _cleanup_free_ char *text = NULL;
+        size_t size = 0;
         struct stat st;
 
         if (lstat(path, &st) == 0 && !S_ISREG(st.st_mode))
                 return -EBADFD;
-        int fd = mkostemp(temporary, O_CLOEXEC), r = 0;
-        if (fd < 0)
-                return -errno;
-        FILE *f = must(fdopen(fd, "w"));
+        FILE *f = must(open_memstream(&text, &size));
         metrics_write(f, h, history, clock_usec(CLOCK_REALTIME));
-        if (fflush(f) != 0 || ferror(f) || fchmod(fd, 0644) < 0 || rename(temporary, path) < 0) {
-                r = -errno;
-                (void) unlink(temporary);
-        }
-        (void) fclose(f);
-        return r;
+        if (text_stream_close(f) < 0)
+                return -ENOMEM;
+        return write_file_atomic(
+                path, &(FileContents){ .bytes = text, .size = size, .world_readable = true });
 }
 
 static int output_metrics(const Health *h, const char *path, bool json) {

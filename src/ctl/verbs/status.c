@@ -49,12 +49,14 @@ static void print_hosts(const Health *h) {
 
         table_add_row(&table, heading);
         for (const HealthHost *host = h->hosts; host < h->hosts + h->n_hosts; host++) {
-                _cleanup_free_ char *devices = text_format("%s", ""), *outlook = health_host_outlook(host);
+                _cleanup_free_ char *devices = NULL, *outlook = health_host_outlook(host);
 
-                for (size_t i = 0; i < host->n_devices; i++)
-                        free(TAKE(devices, text_format("%s%s%s (%s)", devices, i > 0 ? ", " : "",
-                                                   host->devices[i].agent, host->devices[i].state)));
-                table_add_row(&table, (const char *const[]){ host->name, host->state, or_null(devices),
+                for (size_t i = 0; i < host->n_devices; i++) {
+                        _cleanup_free_ char *device =
+                                text_format("%s (%s)", host->devices[i].agent, host->devices[i].state);
+                        text_append(&devices, ", ", device);
+                }
+                table_add_row(&table, (const char *const[]){ host->name, host->state, devices,
                                               health_host_is_down(host) ? NULL : outlook });
         }
         (void) puts("");
@@ -67,9 +69,6 @@ static void print_text(const Health *h, const MemberHistory *history) {
                 printf("%s%s", i == 0 ? "Accepting requests over " : ", ", h->transports[i]);
         if (h->n_transports > 0)
                 (void) puts(".");
-        else if (h->knows_transports)
-                (void) puts(
-                        "No listener is active. For channels, run: systemctl enable --now fence-virt-listen@serial.socket");
         if (h->n_members > 0)
                 print_members(h, history);
         if (h->hosts[0].if_lost[0])

@@ -19,11 +19,11 @@ struct BusManager {
 };
 
 static int on_explain(sd_bus_message *call, void *userdata, sd_bus_error *error) {
-        return explain(call, &((BusManager *) userdata)->explains, error);
+        return explain(call, &((BusManager *) userdata)->explains, false, error);
 }
 
 static int on_list_members(sd_bus_message *call, void *userdata, sd_bus_error *error) {
-        return explain_members(call, &((BusManager *) userdata)->explains, error);
+        return explain(call, &((BusManager *) userdata)->explains, true, error);
 }
 
 static int on_get_health(sd_bus_message *call, void *userdata, sd_bus_error *error) {
@@ -55,11 +55,8 @@ static void disconnect_bus(BusManager *b) {
 }
 
 static void try_later(BusManager *b) {
-        uint64_t now = event_now(b->dispatcher->event);
-
         disconnect_bus(b);
-        (void) sd_event_source_set_time(b->retry, now + b->pause_usec);
-        (void) sd_event_source_set_enabled(b->retry, SD_EVENT_ONESHOT);
+        event_arm(b->retry, event_now(b->dispatcher->event) + b->pause_usec);
         b->pause_usec = 2 * b->pause_usec < PAUSE_MAX_USEC ? 2 * b->pause_usec : PAUSE_MAX_USEC;
 }
 

@@ -256,15 +256,15 @@ static int read_arguments(sd_bus_message *call, Explain *e, sd_bus_error *error)
         return 0;
 }
 
-static int explain_start(sd_bus_message *call, Explains *all, bool lists_members, sd_bus_error *error) {
+int explain(sd_bus_message *call, Explains *all, bool lists_members, sd_bus_error *error) {
+        if (all->n >= EXPLAINS_MAX)
+                return sd_bus_error_set_const(
+                        error, BUS_ERROR_BUSY, "Too many callers are waiting. Try again later.");
         Explain *e = calloc(1, sizeof(*e));
         if (!e)
                 return -ENOMEM;
         e->lists_members = lists_members;
         int r = lists_members ? 0 : read_arguments(call, e, error);
-        if (r >= 0 && all->n >= EXPLAINS_MAX)
-                r = sd_bus_error_set_const(
-                        error, BUS_ERROR_BUSY, "Too many callers are waiting. Try again later.");
         if (r < 0) {
                 free(e);
                 return r;
@@ -283,12 +283,4 @@ static int explain_start(sd_bus_message *call, Explains *all, bool lists_members
                 return r;
         }
         return 1;
-}
-
-int explain(sd_bus_message *call, void *userdata, sd_bus_error *error) {
-        return explain_start(call, userdata, false, error);
-}
-
-int explain_members(sd_bus_message *call, void *userdata, sd_bus_error *error) {
-        return explain_start(call, userdata, true, error);
 }

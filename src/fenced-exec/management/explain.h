@@ -22,7 +22,6 @@ typedef struct Explains {
 /* Drops all calls without replying. */
 void explains_clear(Explains *all);
 
-/* The method handlers; userdata is the Explains. Only one call at a time queries hypervisors, so that a hung
+/* Handles Explain, ExplainDetails and ListMembers. Only one call at a time queries hypervisors, so that a hung
  * hypervisor's other workers remain available for fencing. */
-int explain(sd_bus_message *call, void *userdata, sd_bus_error *error);
-int explain_members(sd_bus_message *call, void *userdata, sd_bus_error *error);
+int explain(sd_bus_message *call, Explains *all, bool lists_members, sd_bus_error *error);

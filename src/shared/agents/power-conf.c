@@ -2,6 +2,7 @@
 
 #include "agents/power-conf.h"
 #include "agents/fence-agents.h"
+#include "basic/file-io.h"
 #include "basic/hash.h"
 #include "conf/conf-list.h"
 
@@ -284,6 +285,17 @@ int power_conf_parse(
                 return r;
         *ret = TAKE(c, NULL);
         return 0;
+}
+
+int power_conf_read(int fd, const char *path, PowerConf **ret, ConfError *ret_error) {
+        _cleanup_free_ char *text = NULL;
+        ssize_t n = read_all_alloc(fd, CONF_FILE_MAX, &text);
+
+        if (n < 0)
+                return conf_refuse_access(ret_error, path, "cannot be read", (int) n);
+        int r = power_conf_parse(path, text, (size_t) n, ret, ret_error);
+        explicit_bzero(text, (size_t) n);
+        return r;
 }
 
 PowerConf *power_conf_free(PowerConf *c) {

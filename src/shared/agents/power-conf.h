@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Parses and edits power.conf, which lists the power devices of hosts; see fenced-power(8). No I/O. */
+/* Parses and edits power.conf, which lists the power devices of hosts; see fenced-power(8). */
 
 #include "agents/agent-run.h"
 #include "ipc/power-protocol.h"
@@ -39,6 +39,8 @@ typedef struct PowerConf {
 
 /* Returns 0, -ENOMEM, or -EBADMSG with *ret_error. power_conf_free() wipes the options. */
 int power_conf_parse(const char *path, const char *text, size_t size, PowerConf **ret, ConfError *ret_error);
+/* The same for an open file, whose text is wiped. */
+int power_conf_read(int fd, const char *path, PowerConf **ret, ConfError *ret_error);
 PowerConf *power_conf_free(PowerConf *c);
 DEFINE_CLEANUP(PowerConf *, power_conf_free)
 

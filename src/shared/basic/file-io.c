@@ -81,10 +81,13 @@ static int fill(int fd, const char *directory, const FileContents *c) {
         struct stat st;
         int r = write_all(fd, c->bytes, c->size);
 
-        if (r >= 0)
-                r = write_all(fd, c->trailer, c->trailer_size);
         if (r < 0)
                 return r;
+        r = write_all(fd, c->trailer, c->trailer_size);
+        if (r < 0)
+                return r;
+        if (c->world_readable && fchmod(fd, 0644) < 0)
+                return -errno;
         if (c->group_readable &&
                 (stat(directory, &st) < 0 || fchown(fd, (uid_t) -1, st.st_gid) < 0 || fchmod(fd, 0640) < 0))
                 return -errno;

@@ -35,6 +35,7 @@ typedef struct FileContents {
         const void *bytes, *trailer; /* trailer: optional, follows the bytes */
         size_t size, trailer_size;
         bool group_readable; /* mode 0640 and the directory's group, instead of 0600 */
+        bool world_readable; /* mode 0644 */
         bool durable; /* on disk when write_file_atomic() returns */
 } FileContents;
 
