@@ -29,11 +29,13 @@ typedef struct OtherFile {
         BackendKind backend;
 } OtherFile;
 
+enum { CHANNELS_FILE = 3 };
+
 static const OtherFile other_files[] = {
         { "manager.conf", LIBEXECDIR "/fenced-manager", BACKEND_OVIRT },
         { "delegate.conf", LIBEXECDIR "/fenced-delegate", BACKEND_DELEGATE },
         { "amqp.conf", LIBEXECDIR "/fenced-amqp", BACKEND_AMQP },
-        { "channels.conf" },
+        [CHANNELS_FILE] = { "channels.conf" },
         { "power.conf", LIBEXECDIR "/fenced-power", BACKEND_DELEGATE },
 };
 
@@ -117,13 +119,6 @@ static bool check_file(const OtherFile *f, const char *directory, OtherFiles *o)
 void other_files_check_secret(const char *directory, OtherFiles *o) {
         for (size_t i = 0; i < ELEMENTSOF(other_files); i++)
                 if (other_files[i].program)
-                        (void) check_file(&other_files[i], directory, o);
-}
-
-/* Checks channels.conf with the executor's permissions. */
-static void other_files_check_channels(const char *directory, OtherFiles *o) {
-        for (size_t i = 0; i < ELEMENTSOF(other_files); i++)
-                if (!other_files[i].program)
                         (void) check_file(&other_files[i], directory, o);
 }
 
@@ -352,7 +347,7 @@ int configuration_load_current(Configuration *ret, ConfError *ret_error) {
 bool configuration_has_objection(const Settings *s, const char *directory, OtherFiles *o) {
         if (s->backend == BACKEND_AMQP && o->amqp_name[0])
                 warn_if_not_in_hosts(&s->amqp_hosts, o->amqp_name);
-        other_files_check_channels(directory, o);
+        (void) check_file(&other_files[CHANNELS_FILE], directory, o); /* with the executor's permissions */
         if (s->objection.message[0])
                 *o = (OtherFiles){ .objection = s->objection };
         return o->objection.message[0] != '\0';
@@ -394,7 +389,7 @@ int configuration_load_last_good(Configuration *ret, ConfError *ret_error) {
                 if (!c.cluster)
                         return -ENOMEM;
         }
-        warn_of_missing_keys(c.policy, c.keyring, getenv("CREDENTIALS_DIRECTORY"));
+        warn_of_missing_keys(c.policy, c.keyring, credentials);
         *ret = TAKE(c, (Configuration){});
         return 0;
 }

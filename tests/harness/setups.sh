@@ -65,6 +65,11 @@ does_not_report() { # ID
         holds doctor '.checks != [] and all(.checks[]; (.id | test("^(" + $id + ")$") | not) or .severity == "ok")' --arg id "$1"
 }
 
+doctor_says() { # REGEX
+        # shellcheck disable=SC2016
+        holds doctor 'any(.checks[]; .cause + .cure | test($regex))' --arg regex "$1" || { echo "doctor does not say $1"; return 1; }
+}
+
 findings() {
         jq -r '.checks[] | select(.severity != "ok") | "[\(.severity) \(.id): \(.summary) | \(.cause) | \(.commands | join("; "))]"' "$scratch/doctor"
 }

@@ -6,12 +6,6 @@
 #include "conf/conf.h"
 #include "health/private.h"
 
-static const char *keep_text(HealthStorage *s, char *text) {
-        s->texts = must(array_grow(s->texts, s->n_texts, sizeof(*s->texts)));
-        s->texts[s->n_texts++] = text;
-        return text;
-}
-
 const Transport health_transports[HEALTH_TRANSPORTS_MAX] = {
         { "serial", SERIAL_SOCKET_UNIT, false },
         { "vsock", "fence-virt-listen@vsock.socket", true },
@@ -231,7 +225,7 @@ static int load_model(uint64_t timeout_usec, bool listeners, Health *ret) {
                 health_check_requesters(&h);
         }
         for (size_t i = 0; i < h.n_members; i++)
-                h.members[i].reason = keep_text(s, health_member_reason(&h.members[i]));
+                h.members[i].reason = health_member_reason(&h.members[i]);
         health_add_member_problems(&h);
         health_add_host_problems(&h);
         summarize(&h);
@@ -256,9 +250,6 @@ void health_done(Health *h) {
                 bus_reply_done(&s->health);
                 sd_bus_close_unref(s->bus); /* a flush would wait for a hung bus */
                 group_files_done(&s->files);
-                for (size_t i = 0; i < s->n_texts; i++)
-                        free(s->texts[i]);
-                free(s->texts);
                 free(s->properties);
                 free(s->groups);
                 free(s);
@@ -266,6 +257,8 @@ void health_done(Health *h) {
         problems_done(&h->problems);
         free(h->summary);
         free(h->hosts);
+        for (size_t i = 0; i < h->n_members; i++)
+                free(h->members[i].reason);
         free(h->members);
         *h = (Health){};
 }

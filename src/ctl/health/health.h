@@ -30,7 +30,8 @@ typedef struct HealthMember {
         HealthAnswer fenceable_if_crashed; /* and also after the domain has stopped by itself */
         HealthAnswer fenceable_if_host_dies; /* and also, without an operator, after its host has failed */
         /* Why the first of these answers is not HEALTH_YES: as in org.fencevirt1(5), or "no-requester"; and as a sentence */
-        const char *cause, *detail, *reason;
+        const char *cause, *detail;
+        char *reason;
         const char *nearest; /* for an absent member: the most similar name of a domain */
 } HealthMember;
 

@@ -39,8 +39,6 @@ typedef struct HealthStorage {
         size_t n_properties;
         HealthGroup *groups;
         size_t n_groups;
-        char **texts;
-        size_t n_texts;
 } HealthStorage;
 
 /* bus.c */

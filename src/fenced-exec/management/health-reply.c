@@ -124,8 +124,8 @@ static void add_domain(HealthReply *h, const PolicyDomain *d, void *userdata) {
                 add_target(h, group, text);
 }
 
-static int compare_targets(const void *a, const void *backend) {
-        const MemberTarget *x = a, *y = backend;
+static int compare_targets(const void *a, const void *b) {
+        const MemberTarget *x = a, *y = b;
         int r = strcmp(x->group, y->group);
 
         return r != 0 ? r : strcmp(x->text, y->text);

@@ -7,14 +7,13 @@ bool survey_is_remote(const SurveyPart *part) {
         return !(part->backend->type->supported_jobs & 1U << WORKER_JOB_ABSENCE);
 }
 
-static int compare_names(const void *a, const void *backend) {
-        return strcmp(
-                ((const SurveyDomain *) a)->record->name, ((const SurveyDomain *) backend)->record->name);
+static int compare_names(const void *a, const void *b) {
+        return strcmp(((const SurveyDomain *) a)->record->name, ((const SurveyDomain *) b)->record->name);
 }
 
-static int compare_uuids(const void *a, const void *backend) {
-        return strcasecmp((*(SurveyDomain *const *) a)->record->uuid,
-                (*(SurveyDomain *const *) backend)->record->uuid);
+static int compare_uuids(const void *a, const void *b) {
+        return strcasecmp(
+                (*(SurveyDomain *const *) a)->record->uuid, (*(SurveyDomain *const *) b)->record->uuid);
 }
 
 static int match_name(const void *name, const void *domain) {
