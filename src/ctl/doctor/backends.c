@@ -48,14 +48,12 @@ void doctor_amend_unreachable(const Doctor *d, Problem *p) {
                 socket.enabled ? "enabled_socket" : "disabled_socket", socket_name);
 }
 
-/* The executor starts these itself, so they are down only if they are masked or fail. */
+/* The executor starts these itself, so they are down only if they are masked, or fail, which the health model reports. */
 static void check_helper(Doctor *d, const char *unit) {
         UnitState state = health_unit_state(&d->health, unit);
 
         if (state.masked)
                 problem_add(&d->checks, "unit-unavailable", unit, "state", "masked", "masked", unit);
-        else if (state.failed)
-                problem_add(&d->checks, "unit-unavailable", unit, "state", "failed");
 }
 
 /* With several hosts, the executor reports the same problem. */

@@ -25,6 +25,8 @@ static bool is_superseded(const Doctor *d, const Problem *p) {
         /* Their cure is a reload, which would fail. */
         if (streq(p->id, "configuration-rejected") || streq(p->id, "configuration-outdated"))
                 return d->configuration_is_invalid;
+        if (streq(p->id, "unit-failed"))
+                return problems_find(&d->checks, "socket-stopped", p->subject);
         /* Its cure would enable a transport that this host was not set up for. */
         return streq(p->id, "no-listener") && d->has_stopped_listener;
 }
@@ -52,12 +54,17 @@ void doctor_add_health_problems(Doctor *d) {
 static void count_fenceable(Doctor *d) {
         for (size_t i = 0, n; i < d->health.n_members; i += n) {
                 const HealthMember *members = &d->health.members[i];
-                size_t n_fenceable = 0;
+                size_t n_fenceable = 0, n_elsewhere = 0;
 
                 n = health_group_size(&d->health, i);
-                for (size_t k = 0; k < n; k++)
+                for (size_t k = 0; k < n; k++) {
                         n_fenceable += members[k].fenceable == HEALTH_YES;
-                if (n_fenceable == n && !d->group)
+                        n_elsewhere += health_member_is_elsewhere(&members[k]);
+                }
+                if (n_elsewhere > 0 && n_fenceable + n_elsewhere == n && !d->group)
+                        problem_add(
+                                &d->checks, "fenceable/here", members->group, "count", DECIMAL(n_fenceable));
+                else if (n_fenceable == n && !d->group)
                         problem_add(&d->checks, *members->group ? "fenceable/group" : "fenceable/all",
                                 members->group, "count", DECIMAL(n));
         }

@@ -104,7 +104,9 @@ static void suggest_channel(const Doctor *d, Problem *p, const HealthMember *mem
                 file ? group_file_member(file, (Identity){ .name = member->name, .uuid = member->uuid })
                      : NULL;
 
-        if (word)
+        if (streq(p->id, "channel-not-live") && health_channel_awaits_power_off(member->name))
+                problem_amend(p, "any/channel-pending", "member", member->name);
+        else if (word)
                 problem_command_add(p, file->name, word->text);
         else
                 problem_amend(p, "any/channel-by-hand");

@@ -57,8 +57,7 @@ static int query_once(HealthStorage *s, uint64_t left_usec) {
         bus_reply_done(&s->status_text);
         bus_reply_done(&s->health);
         int r = sd_bus_call_method_async(s->bus, &units, SYSTEMD_NAME, SYSTEMD_PATH, SYSTEMD_NAME ".Manager",
-                "ListUnitsByPatterns", on_reply, &s->units, "asas", 0, 2, "fence-virt-*.socket",
-                EXECUTOR_UNIT);
+                "ListUnitsByPatterns", on_reply, &s->units, "asas", 0, 1, "fence-virt*");
         if (r < 0)
                 return r;
         r = sd_bus_call_method_async(s->bus, &text, SYSTEMD_NAME, EXECUTOR_PATH,
@@ -92,6 +91,15 @@ bool health_has_active_unit(HealthStorage *s, const char *prefix) {
                 if (streq(state, "active") && starts_with(name, prefix))
                         return true;
         return false;
+}
+
+const char *health_next_failed_unit(HealthStorage *s, bool *started) {
+        const char *name, *state;
+
+        while (next_unit(s, started, &name, &state))
+                if (streq(state, "failed"))
+                        return name;
+        return NULL;
 }
 
 /* systemd does not list a unit that is not loaded. */

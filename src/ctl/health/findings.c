@@ -11,6 +11,13 @@
 /* Members of one kind that get a problem of their own, or are named in a common one. */
 enum { NAMED_MAX = 10 };
 
+static bool is_not_set_up(const Health *h) {
+        _cleanup_(group_files_done) GroupFiles groups = {};
+
+        return h->bus && h->n_transports == 0 && streq(h->storage->unit_state, "inactive") &&
+               group_files_load(GROUP_FILES_DIR, &groups) >= 0 && groups.n == 0;
+}
+
 void health_add_executor_problem(Health *h, int bus_error) {
         const HealthStorage *s = h->storage;
         const sd_bus_error *error = &s->health.error;
@@ -24,6 +31,8 @@ void health_add_executor_problem(Health *h, int bus_error) {
         else if (is_stopped && starts_with(s->status, STATUS_NOT_READY))
                 problem_add(&h->problems, "executor-not-running/rejected", EXECUTOR_UNIT, "error",
                         s->status + strlen(STATUS_NOT_READY));
+        else if (is_stopped && is_not_set_up(h))
+                problem_add(&h->problems, "executor-not-running/not-set-up", EXECUTOR_UNIT);
         else if (is_stopped)
                 problem_add(&h->problems, "executor-not-running", EXECUTOR_UNIT, "state", s->unit_state);
         else if (is_off_bus)
@@ -38,10 +47,26 @@ void health_add_executor_problem(Health *h, int bus_error) {
 }
 
 void health_add_listener_problem(Health *h) {
-        if (h->bus && h->n_transports == 0)
+        if (h->bus && h->n_transports == 0 && !is_not_set_up(h))
                 problem_add(&h->problems, "no-listener", "");
         else if (!h->bus && h->executor_answered)
                 problem_add(&h->problems, "no-listener/unknown", "");
+}
+
+/* A service with an instance for each connection or domain is started anew by the next one. */
+static const char *failed_unit_problem(const char *unit) {
+        if (strchr(unit, '@') && streq(strrchr(unit, '.') ?: "", ".service") &&
+                !starts_with(unit, "fence-virt-listen@"))
+                return "unit-failed/instance";
+        return starts_with(unit, "fence-virt-metrics.") ? "unit-failed/metrics" : "unit-failed";
+}
+
+void health_add_unit_problems(Health *h) {
+        bool started = false;
+
+        for (const char *unit; (unit = health_next_failed_unit(h->storage, &started));)
+                if (!streq(unit, EXECUTOR_UNIT))
+                        problem_add(&h->problems, failed_unit_problem(unit), unit);
 }
 
 /* fenced-amqp tells systemd why it has no connection. */
@@ -120,6 +145,25 @@ static bool can_ask(const Health *h, const HealthMember *member, char *const *bi
                (has_keys(h) && health_has_ip_listener(h) && channel.instance.has_filter);
 }
 
+/* A port can be attached only to a controller that the domain was started with. */
+bool health_channel_awaits_power_off(const char *name) {
+        _cleanup_free_ char *live_path = text_format(LIBVIRT_STATUS_DIR "/%s.xml", name), *live = NULL;
+        _cleanup_free_ char *path = text_format("/etc/libvirt/qemu/%s.xml", name), *definition = NULL;
+        _cleanup_(channels_conf_done) ChannelsConf conf = {};
+        Channels defined = {}, running = {};
+        const char *reason;
+
+        if (read_file_alloc(AT_FDCWD, live_path, DOMAIN_XML_MAX, &live) < 0 ||
+                read_file_alloc(AT_FDCWD, path, DOMAIN_XML_MAX, &definition) < 0 ||
+                channels_conf_load(CHANNELS_PATH, &conf, &(ConfError){}) < 0)
+                return false;
+        if (channels_parse(live, strlen(live), conf.bind_directories, &running, &reason) < 0 ||
+                channels_parse(definition, strlen(definition), conf.bind_directories, &defined, &reason) < 0)
+                return false;
+        return channels_any(&defined) && !channels_any(&running) &&
+               !strstr(live, "<controller type='virtio-serial'");
+}
+
 static void add_no_requester(
         Health *h, const HealthGroup *group, const HealthMember *asker, const HealthMember *mute) {
         Problem *p = problem_add(&h->problems,
@@ -127,7 +171,11 @@ static void add_no_requester(
                 asker ? asker->name : "its members", "member", mute->name, "obstacle",
                 has_keys(h) ? "no network listener is active" : "there is no key");
 
-        if (!group->has_network_sources)
+        if (group->has_network_sources)
+                return;
+        if (health_channel_awaits_power_off(mute->name))
+                problem_amend(p, "any/channel-pending", "member", mute->name);
+        else
                 problem_command_add(p, group->name, mute->name);
 }
 
@@ -201,6 +249,7 @@ static const MemberCause member_causes[] = {
         { "unreachable", "member-unreachable", "it may run where there is no answer", true },
         { "shared-storage", "shared-storage", "once stopped, it may run on a host that shares its disks",
                 true },
+        { "elsewhere", NULL, "it is not on this host, as AllowAbsent= permits" },
         { "read-only", NULL, "its backend cannot stop a domain" },
         { "group-differs", NULL, "its group differs on its host, which may deny the request" },
         { "no-requester", NULL, "no requester of its group can reach a listener" },
@@ -217,6 +266,27 @@ static const MemberCause *cause_of(const HealthMember *member) {
         return &other_cause;
 }
 
+static bool is_member(const Health *h, const char *word) {
+        for (size_t i = 0; i < h->n_members; i++)
+                if (streq(h->members[i].name, word) || streq(h->members[i].uuid, word))
+                        return true;
+        return false;
+}
+
+void health_check_elsewhere(Health *h) {
+        for (size_t i = 0; i < h->n_members; i++) {
+                HealthMember *member = &h->members[i];
+
+                if (!health_member_is_elsewhere(member) || !member->nearest[0])
+                        continue;
+                if (is_member(h, member->nearest))
+                        member->nearest = "";
+                else
+                        problem_add(&h->problems, "member-absent/elsewhere", member->name, "meant",
+                                member->nearest);
+        }
+}
+
 char *health_member_reason(const HealthMember *member) {
         const char *reason = cause_of(member)->reason;
 
@@ -227,7 +297,7 @@ char *health_member_reason(const HealthMember *member) {
 
 /* Default=allow covers templates and other domains that no cluster fences. */
 static bool is_failure(const HealthMember *member) {
-        return member->fenceable != HEALTH_YES && member->group[0];
+        return member->fenceable != HEALTH_YES && member->group[0] && !health_member_is_elsewhere(member);
 }
 
 /* A domain is named once, however many groups it is in. */

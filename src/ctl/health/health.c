@@ -175,21 +175,42 @@ static void sort_members(Health *h) {
         h->n_members = n;
 }
 
-/* The executor's own line is kept if it agrees with the verdict. */
+/* An absent domain has no UUID. */
+static int compare_domains(const void *a, const void *b) {
+        const HealthMember *x = a, *y = b;
+
+        return strcmp(x->uuid, y->uuid) ?: strcmp(x->name, y->name);
+}
+
+/* A domain counts once, however many groups it is in. */
+static char *count_guests(const Health *h) {
+        _cleanup_free_ HealthMember *all = must(calloc(h->n_members + 1, sizeof(*all)));
+        size_t n_here = 0, n_fenceable = 0, n_elsewhere = 0;
+
+        for (size_t i = 0; i < h->n_members; i++)
+                all[i] = h->members[i];
+        qsort(all, h->n_members, sizeof(*all), compare_domains);
+        for (size_t i = 0; i < h->n_members; i++) {
+                if (i > 0 && compare_domains(&all[i - 1], &all[i]) == 0)
+                        continue;
+                n_elsewhere += health_member_is_elsewhere(&all[i]);
+                n_here += !health_member_is_elsewhere(&all[i]);
+                n_fenceable += all[i].fenceable == HEALTH_YES;
+        }
+        _cleanup_free_ char *others = text_format(
+                " here; %zu more %s left to other hosts", n_elsewhere, n_elsewhere == 1 ? "is" : "are");
+        return text_format("Ready: %zu of %zu %s can be fenced%s", n_fenceable, n_here,
+                n_here == 1 ? "guest" : "guests", n_elsewhere > 0 ? others : "");
+}
+
 static void summarize(Health *h) {
-        const char *status = find_property(h, "", "status");
         const Problem *first = NULL;
 
         for (size_t i = 0; i < h->problems.n && !first; i++)
                 if (h->problems.list[i]->severity == SEVERITY_FAIL)
                         first = h->problems.list[i];
         h->ready = !first;
-        if (status[0] && starts_with(status, "Ready") == h->ready)
-                h->summary = text_format("%s", status);
-        else if (first)
-                h->summary = text_format(STATUS_NOT_READY "%s", first->summary);
-        else
-                h->summary = text_format("Ready. %s", status);
+        h->summary = first ? text_format(STATUS_NOT_READY "%s", first->summary) : count_guests(h);
 }
 
 static int load_model(uint64_t timeout_usec, bool listeners, Health *ret) {
@@ -222,8 +243,10 @@ static int load_model(uint64_t timeout_usec, bool listeners, Health *ret) {
         sort_members(&h);
         if (listeners) {
                 health_add_listener_problem(&h);
+                health_add_unit_problems(&h);
                 health_check_requesters(&h);
         }
+        health_check_elsewhere(&h);
         for (size_t i = 0; i < h.n_members; i++)
                 h.members[i].reason = health_member_reason(&h.members[i]);
         health_add_member_problems(&h);

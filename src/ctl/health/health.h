@@ -35,6 +35,11 @@ typedef struct HealthMember {
         const char *nearest; /* for an absent member: the most similar name of a domain */
 } HealthMember;
 
+/* It is not on this host, as AllowAbsent= permits. */
+static inline bool health_member_is_elsewhere(const HealthMember *member) {
+        return member->cause && streq(member->cause, "elsewhere");
+}
+
 typedef struct HealthDevice {
         const char *agent;
         const char *state; /* "unchecked", "working", "failing" or "disabled" */
@@ -65,7 +70,7 @@ extern const Transport health_transports[HEALTH_TRANSPORTS_MAX];
 typedef struct Health {
         bool ready; /* every member can be fenced, and no problem is a failure */
         bool executor_answered; /* otherwise there are no members and no peers */
-        char *summary; /* one line; starts with "Ready" if ready */
+        char *summary; /* one line, which starts with "Ready" or "Not ready" */
         const char *host; /* the name of this host */
         const char *backend; /* as in Backend=, never "auto"; "" if unknown */
         const char *gate; /* this host's start gate: "open", "closed", or "" if it has none */
@@ -110,6 +115,9 @@ static inline size_t health_group_size(const Health *h, size_t first) {
                 end++;
         return end - first;
 }
+
+/* True if the running domain lacks the channel of its definition, and cannot get it before a power-off. */
+bool health_channel_awaits_power_off(const char *name);
 
 /* One entry for each member, which the caller frees. Members that were not looked up by the deadline show no activity. */
 MemberHistory *health_load_history(const Health *h, uint64_t deadline_usec);

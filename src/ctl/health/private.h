@@ -48,6 +48,8 @@ void bus_reply_done(BusReply *r);
 int health_query(HealthStorage *s, uint64_t timeout_usec);
 /* True if the name of an active socket of fence-virt begins like this. */
 bool health_has_active_unit(HealthStorage *s, const char *prefix);
+/* Iterates over the failed units of fence-virt. Start with *started = false; returns NULL at the end. */
+const char *health_next_failed_unit(HealthStorage *s, bool *started);
 /* The last ERRNO= that a service has sent to systemd, or 0. */
 int health_service_errno(const Health *h, const char *unit);
 
@@ -55,9 +57,12 @@ int health_service_errno(const Health *h, const char *unit);
 
 void health_add_executor_problem(Health *h, int bus_error);
 void health_add_listener_problem(Health *h);
+void health_add_unit_problems(Health *h);
 void health_add_finding(Health *h, const Finding *finding);
 /* Marks the members that no requester could fence, because none can reach a listener. */
 void health_check_requesters(Health *h);
+/* Warns of the members on other hosts that resemble a domain in no group, and clears the suggestion of the others. */
+void health_check_elsewhere(Health *h);
 /* The sentence for HealthMember.reason, from the cause and detail of GetHealth. The caller frees it. */
 char *health_member_reason(const HealthMember *member);
 void health_add_member_problems(Health *h);

@@ -20,6 +20,7 @@
 #define RELOAD_OR_RESTART "systemctl {reload} fence-virt-exec"
 /* A host has only one of the two daemons, and systemctl tolerates a missing unit only in a pattern. */
 #define RELOAD_LIBVIRT   "systemctl try-reload-or-restart 'libvirtd*.service' 'virtqemud*.service'"
+#define RESET_FAILED     "systemctl reset-failed {subject}"
 #define UNMASK_AND_START "systemctl unmask {masked}\nsystemctl start {subject}"
 #define UNMASK_LIBVIRT   "systemctl unmask {masked_service} {socket} {read_only_socket}\n"
 
@@ -40,6 +41,9 @@ static const ProblemType types[] = {
         { "executor-not-running/rejected", FAIL, "{error}",
                 "the executor cannot start with this configuration", "correct it, then restart the executor",
                 "systemctl restart {subject}" },
+        { "executor-not-running/not-set-up", FAIL, "this host is not set up yet",
+                "no group is configured, and no listener is active",
+                "name the guests that may fence each other, or import the configuration of fence_virtd. For a new group, run: fence-virtctl add GROUP DOMAIN=NODE..." },
         { "executor-not-running/no-bus", FAIL,
                 "the state of {subject} is unknown, because the system bus does not answer", "{error}",
                 "see systemctl status dbus.service. Fencing may still work" },
@@ -59,6 +63,11 @@ static const ProblemType types[] = {
         { "no-listener/only-peers", WARN, "guests cannot send requests to this host",
                 "only the socket for other hosts is active",
                 "unless all guests ask another host, run fence-virtctl add here, or enable the socket of their transport" },
+        { "unit-failed", FAIL, "{subject} has failed", "see journalctl -u {subject}",
+                "remove that cause, then start it", RESET_FAILED "\nsystemctl start {subject}" },
+        { "unit-failed/metrics", WARN, .commands = RESET_FAILED "\nsystemctl start {subject}" },
+        { "unit-failed/instance", WARN, .cure = "remove that cause, then clear its state",
+                .commands = RESET_FAILED },
         { "no-requester", FAIL, "no requester of group {subject} can fence {target}",
                 "{member} has no connected channel, and the group has no Sources=",
                 "add a channel to each member, or name a key in Sources=" },
@@ -170,10 +179,13 @@ static const ProblemType types[] = {
 
         /* Members. These are warnings for a domain that can be fenced now, or is in no group. */
         { "member-absent", FAIL, MEMBER_TEXTS,
-                "correct Members=, or define the domain, or remove the member with fence-virtctl remove" },
+                "correct Members=, or define the domain, or remove the member with fence-virtctl remove. If it runs on an independent host, add it again with --allow-absent" },
         { "member-absent/misspelled", FAIL,
                 .cure = "if you meant {meant}, which is in no group, correct the name in {places}, then run " RELOAD_TEXT
                         ". The group can then fence that domain" },
+        { "member-absent/elsewhere", WARN, "{subject} is not on this host. Did you mean {meant}?",
+                "AllowAbsent= permits that, but {meant} is here, and in no group",
+                "if {subject} is a guest of another host, nothing. Otherwise correct Members= and AllowAbsent=, then reload" },
         { "member-absent/quoted", FAIL, .cause = "the quotes in Members= make one name of several",
                 .cure = "remove the quotes in {places}, then run " RELOAD_TEXT },
         { "member-ambiguous", FAIL, MEMBER_TEXTS,
@@ -318,6 +330,10 @@ static const ProblemType types[] = {
                 "the channel was attached to the running domain, but is not in its definition" },
         { "channel-missing", FAIL, "{subject} has no channel, so it cannot fence the other members",
                 "its definition has none, and the group has no Sources=. libvirt silently drops a <channel> that is outside <devices>" },
+        { "any/channel-pending", FAIL,
+                .cause =
+                        "{member} has a channel in its definition, but runs without a virtio-serial controller to attach it to",
+                .cure = "shut {member} down and start it. A reboot is not enough" },
         { "any/channel-by-hand", FAIL, .cure = "add a channel as in fence-virt-channels(5)" },
 
         /* doctor/network.c. A firewall gives warnings, because it is not known on which interface the guests' requests arrive. */
@@ -376,6 +392,8 @@ static const ProblemType types[] = {
         /* The verdicts of doctor and test */
         { "fenceable", OK, "{subject} is {state}, and can be fenced" },
         { "fenceable/group", OK, "every member of group {subject} can be fenced ({count})" },
+        { "fenceable/here", OK, "every member of group {subject} on this host can be fenced ({count})" },
+        { "fenceable/elsewhere", OK, "{subject} is left to another host" },
         { "fenceable/all", OK, "every domain can be fenced ({count})" },
         { "not-fenceable", FAIL, "{subject} cannot be fenced", "{reason}" },
         { "not-fenceable/no-members", FAIL, "the executor knows no member of group {subject}",

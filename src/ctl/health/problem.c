@@ -146,9 +146,9 @@ size_t problems_count(const Problems *all, Severity severity) {
 void problem_print(const Problem *p) {
         output_labelled(severities[p->severity].colour, severities[p->severity].label, "%s", p->summary);
         if (p->cause)
-                output_line("      cause  %s", p->cause);
+                output_labelled(COLOUR_NONE, "      cause  ", "%s", p->cause);
         if (p->cure)
-                output_line("      cure   %s", p->cure);
+                output_labelled(COLOUR_NONE, "      cure   ", "%s", p->cure);
         for (size_t i = 0; i < p->n_commands; i++)
                 output_line("      %-6s %s", i == 0 && !p->cure ? "cure" : "", p->commands[i]);
 }

@@ -138,7 +138,7 @@ static int64_t value_of_answer(HealthAnswer a) {
 static int64_t value_of(MemberMetric metric, const HealthMember *member, const MemberHistory *history) {
         switch (metric) {
         case FENCEABLE:
-                return member->fenceable == HEALTH_YES;
+                return health_member_is_elsewhere(member) ? -1 : member->fenceable == HEALTH_YES;
         case IF_CRASHED:
                 return value_of_answer(member->fenceable_if_crashed);
         case IF_HOST_DIES:

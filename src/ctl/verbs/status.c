@@ -32,12 +32,14 @@ static void print_members(const Health *h, const MemberHistory *history) {
                 const HealthMember *member = &h->members[i];
                 char asked[AGO_SIZE], fenced[AGO_SIZE], proven[AGO_SIZE];
 
-                table_add_row(&table,
-                        (const char *const[]){ or_null(member->group), member->name,
-                                streq(member->state, "absent") ? "not here" : member->state,
-                                ago(history[i].asked_usec, asked), ago(history[i].fenced_usec, fenced),
-                                or_null(member->node), or_null(member->host),
-                                ago(history[i].proven_usec, proven), answers[member->fenceable] });
+                table_add_row(
+                        &table, (const char *const[]){ or_null(member->group), member->name,
+                                        streq(member->state, "absent") ? "not here" : member->state,
+                                        ago(history[i].asked_usec, asked),
+                                        ago(history[i].fenced_usec, fenced), or_null(member->node),
+                                        or_null(member->host), ago(history[i].proven_usec, proven),
+                                        health_member_is_elsewhere(member) ? "elsewhere"
+                                                                           : answers[member->fenceable] });
         }
         (void) puts("");
         table_print(&table);
@@ -45,7 +47,7 @@ static void print_members(const Health *h, const MemberHistory *history) {
 
 static void print_hosts(const Health *h) {
         static const char *const heading[] = { "HOST", "STATE", "POWER DEVICES", "IF IT IS LOST" };
-        _cleanup_(table_done) Table table = { .n_columns = ELEMENTSOF(heading) };
+        _cleanup_(table_done) Table table = { .n_columns = ELEMENTSOF(heading), .ends_with_prose = true };
 
         table_add_row(&table, heading);
         for (const HealthHost *host = h->hosts; host < h->hosts + h->n_hosts; host++) {
@@ -64,11 +66,13 @@ static void print_hosts(const Health *h) {
 }
 
 static void print_text(const Health *h, const MemberHistory *history) {
-        output_line("%s", h->summary);
+        output_prose("%s", h->summary);
         for (size_t i = 0; i < h->n_transports; i++)
                 printf("%s%s", i == 0 ? "Accepting requests over " : ", ", h->transports[i]);
         if (h->n_transports > 0)
                 (void) puts(".");
+        if (h->backend[0])
+                output_line("Backend: %s.", h->backend);
         if (h->n_members > 0)
                 print_members(h, history);
         if (h->hosts[0].if_lost[0])
@@ -95,6 +99,7 @@ static void put_member(json_object *object, const HealthMember *member, const Me
         put_string(object, "host", or_null(member->host));
         put_string(object, "state", member->state);
         put_bool(object, "fenceable", member->fenceable == HEALTH_YES);
+        put_bool(object, "elsewhere", health_member_is_elsewhere(member));
         put_answer(object, "fenceable_if_crashed", member->fenceable_if_crashed);
         put_answer(object, "fenceable_if_host_dies", member->fenceable_if_host_dies);
         put_string(object, "reason", member->reason);

@@ -3,6 +3,7 @@
 #include "conf/suggestion.h"
 #include "management/assessment.h"
 #include "management/health.h"
+#include "management/load-check.h"
 #include "qemu/hook-state.h"
 
 #include <stdio.h>
@@ -231,6 +232,11 @@ static void put_member(HealthReply *h, const MemberTarget *t) {
                 a.detail[0] = '\0';
         }
         Suggestion nearest = !is_label && streq(a.cause, "absent") ? suggest(h, t->text) : (Suggestion){};
+        if (streq(a.cause, "absent") && member_may_be_elsewhere(h->executor->dispatcher->rules.settings,
+                                                h->survey->policy, t->group, t->text)) {
+                a.now = a.if_crashed = ANSWER_UNKNOWN;
+                a.cause = "elsewhere";
+        }
         put_strings(h, 'r', "sssssssssss",
                 (const char *const[]){ t->group, a.name[0] ? a.name : t->text, a.uuid, host_of(h, a.backend),
                         a.state, answers[a.now], answers[a.if_crashed], answers[a.if_host_dies], a.cause,

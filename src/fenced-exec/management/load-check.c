@@ -50,7 +50,9 @@ static void on_listed(const QueryResult *result, void *userdata) {
         _cleanup_free_ const char **names = list_sort_names(result->records, result->n_records);
         for (size_t i = 0; names && n_warnings < WARNINGS_MAX &&
                            policy_next_member(check->dispatcher->rules.policy, &i, &name, &group);)
-                if (!list_has_name(names, result->n_records, name)) {
+                if (!list_has_name(names, result->n_records, name) &&
+                        !member_may_be_elsewhere(check->dispatcher->rules.settings,
+                                check->dispatcher->rules.policy, group, name)) {
                         warn_of_member(group, name, result->records, result->n_records);
                         n_warnings++;
                 }

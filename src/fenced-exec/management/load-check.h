@@ -15,5 +15,11 @@ typedef struct LoadCheck {
         char on_shared_storage[256]; /* the names of these members; "" for none */
 } LoadCheck;
 
+/* AllowAbsent= applies only to a host on its own: every other backend sees all domains. */
+static inline bool member_may_be_elsewhere(
+        const Settings *s, const Policy *p, const char *group, const char *entry) {
+        return s->backend == BACKEND_LIBVIRT && policy_allows_absent(p, group, entry);
+}
+
 void load_check_start(LoadCheck *check);
 void load_check_done(LoadCheck *check);
