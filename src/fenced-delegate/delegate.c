@@ -23,6 +23,28 @@ static int delegate_open(const char *credentials, void **ret) {
         return 0;
 }
 
+/* An agent's "monitor" succeeds even if its account is shown none of our machines. On false the job's message is set. */
+static bool sees_a_machine(Delegate *delegate, Job *job) {
+        uint64_t deadline_usec = half_time(job);
+        char why[WORKER_MESSAGE_SIZE] = ""; /* the first failure; the last may be a mere timeout */
+        const Map *map = delegate->map;
+
+        for (const Machine *machine = map->machines; machine < map->machines + map->n_machines; machine++) {
+                if (agent_kind(machine->agent) == AGENT_UNTRUSTED)
+                        continue;
+                if (agent_get_power(delegate, job, machine, false, deadline_usec) != POWER_UNKNOWN) {
+                        job->result.message[0] = '\0';
+                        return true;
+                }
+                if (!why[0])
+                        COPY_STRING(why, job->result.message);
+                if (delegate->stuck || now_monotonic() >= deadline_usec)
+                        break;
+        }
+        job_set_message(job, "No machine of delegate.conf has a known state: %s", why);
+        return false;
+}
+
 static void delegate_ping(Delegate *delegate, Job *job) {
         const Machine *machine = delegate->map->machines, *end = machine + delegate->map->n_machines;
 
@@ -39,7 +61,7 @@ static void delegate_ping(Delegate *delegate, Job *job) {
                         job->result.result = WORKER_UNREACHABLE;
                         return;
                 }
-        job->result.result = WORKER_OK;
+        job->result.result = sees_a_machine(delegate, job) ? WORKER_OK : WORKER_UNREACHABLE;
 }
 
 /* A machine that may be running must not be reported as off. */
