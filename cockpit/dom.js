@@ -22,13 +22,14 @@ export function element(tag, attributes, ...children) {
  * @param {string} label
  * @param {string[]} headings
  * @param {(Node | string)[][]} rows
+ * @param {string[]} classes one for each row
  * @returns {HTMLElement}
  */
-export function table(label, headings, rows) {
+export function table(label, headings, rows, classes = []) {
     return element("table", { "aria-label": label },
         element("thead", {}, element("tr", {}, ...headings.map(text => element("th", { scope: "col" }, text)))),
-        element("tbody", {}, ...rows.map(cells =>
-            element("tr", {}, ...cells.map((cell, i) => element("td", { "data-label": headings[i] }, cell))))));
+        element("tbody", {}, ...rows.map((cells, row) =>
+            element("tr", { class: classes[row] || "" }, ...cells.map((cell, i) => element("td", { "data-label": headings[i] }, cell))))));
 }
 
 /**

@@ -68,12 +68,13 @@ interface FenceRecord {
     action: string;
     target: string | null;
     result: string | null;
-    decision: string;
     reason: string | null;
 }
 
 interface FenceHistory {
     records: FenceRecord[];
+    host_power?: (FenceRecord & { host: string })[];
+    truncated: boolean;
 }
 
 interface TestResult {

@@ -8,10 +8,16 @@ const NONE = "–";
 
 /** @type {Record<string, string | undefined>} */
 const COLOURS = {
-    up: "ok", on: "ok", "off-proven": "ok", rebooted: "ok", "already-off": "ok", working: "ok",
-    unknown: "warn", maintenance: "warn", down: "warn", "off-start-failed": "warn", failing: "warn",
-    unresponsive: "fail", absent: "fail", deny: "fail", failed: "fail",
-    "not-found": "fail", ambiguous: "fail", unreachable: "fail", unfinished: "fail", disabled: "fail",
+    up: "ok", on: "ok", working: "ok",
+    unknown: "warn", maintenance: "warn", down: "warn", failing: "warn",
+    unresponsive: "fail", absent: "fail", failed: "fail", ambiguous: "fail", disabled: "fail",
+};
+
+// Every other result is a failure, also one that this page does not know.
+/** @type {Record<string, string | undefined>} */
+const RESULT_COLOURS = {
+    "off-proven": "ok", rebooted: "ok", on: "ok", off: "ok", "already-off": "ok", "already-on": "ok", "already-fenced": "ok",
+    begun: "plain", "off-start-failed": "warn", cancelled: "warn",
 };
 
 /** @type {Record<string, string | undefined>} */
@@ -54,7 +60,7 @@ function problemView(problem) {
 }
 
 /** @type {(problems: Problem[]) => HTMLElement[]} */
-const problemViews = problems => problems.filter(problem => problem.severity !== "ok").map(problemView);
+const problemViews = problems => ["fail", "warn"].flatMap(severity => problems.filter(problem => problem.severity === severity)).map(problemView);
 
 /**
  * @param {Outcome<Status>} status
@@ -148,19 +154,23 @@ export function groupViews(groups, tests, onTest) {
 export function historyViews({ value, error }, filter) {
     if (error)
         return [empty("The history cannot be read", error.message)];
-    if (value.records.length === 0)
+
+    const records = [...value.records, ...(value.host_power || []).map(record => ({ ...record, target: record.host }))];
+    if (records.length === 0)
         return [empty("No fencing yet", "Requests to power off, reboot or start a guest appear here.")];
 
     const words = filter.toLowerCase().split(/\s+/);
-    const rows = value.records
-        .map(r => [time(r.time), r.requester || NONE, r.action, r.target || NONE, r.result || r.decision, r.reason || ""])
-        .filter(cells => words.every(word => cells.some(cell => cell.toLowerCase().includes(word))))
-        .map(cells => cells.map((cell, i) => i === 4 ? label(cell) : cell));
+    const rows = records
+        .sort((a, b) => b.time - a.time)
+        .map(r => [time(r.time), r.requester || NONE, r.action, r.target || NONE, r.result || "refused", r.reason || ""])
+        .filter(cells => words.every(word => cells.some(cell => cell.toLowerCase().includes(word))));
+    const colours = rows.map(cells => RESULT_COLOURS[cells[4]] || "fail");
     const views = [rows.length > 0
-        ? table("History", ["Time", "Requester", "Action", "Target", "Result", "Reason"], rows)
+        ? table("History", ["Time", "Requester", "Action", "Target", "Result"],
+            rows.map((cells, i) => [...cells.slice(0, 4), element("span", {}, label(cells[4], colours[i]), cells[5])]), colours)
         : empty("No matching records", "Change or clear the filter.")];
 
-    if (value.records.length >= HISTORY_MAX)
+    if (value.truncated)
         views.push(element("p", { class: "note" }, `Only the newest ${HISTORY_MAX} records are searched. For older ones, run `,
             element("code", {}, "fence-virtctl history"), "."));
     return views;
