@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""The browser's side of tests/admin/cockpit. Runs in the network namespace of kvm1.
+"""The browser's side of tests/admin/cockpit and cockpit-picture. Runs in the network namespace of kvm1.
 
-    cockpit_page.py LAB SCREENSHOTS"""
+    cockpit_page.py LAB SCREENSHOTS PART..."""
 
 import os
 import shutil
@@ -15,16 +15,16 @@ from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 from selenium.webdriver.support.wait import WebDriverWait
 
-LAB, SCREENSHOTS = sys.argv[1:]
+LAB, SCREENSHOTS, *PARTS = sys.argv[1:]
 MARKUP = "<img src>"
 
 
-def lab(*words):
-    subprocess.run([LAB, *words], check=True, stdout=sys.stderr)
+def lab(*words, check=True):
+    subprocess.run([LAB, *words], check=check, stdout=sys.stderr)
 
 
-def fence(domain):
-    lab("exec", "kvm1", "fence_virt", "-T", "127.0.0.1", "-k", "/etc/fence-virt/keys/default.key", "-t", "60", "-o", "reboot", "-n", domain)
+def fence(domain, key="/etc/fence-virt/keys/default.key", check=True):
+    lab("exec", "kvm1", "fence_virt", "-T", "127.0.0.1", "-k", key, "-t", "60" if check else "10", "-o", "reboot", "-n", domain, check=check)
 
 
 def add(*words):
@@ -78,7 +78,9 @@ class Page:
         self.check(name, lambda: all(word in self.text(selector) for word in words))
 
     def screenshot(self, name):
-        self.browser.execute_script("scrollTo(0, 0)")
+        size = self.browser.get_window_size()
+        hidden = self.browser.execute_script("scrollTo(0, 0); return document.documentElement.scrollHeight - innerHeight")
+        self.browser.set_window_size(size["width"], size["height"] + hidden)
         self.browser.save_screenshot(f"{SCREENSHOTS}/{name}.png")
 
     def set_style(self, style):
@@ -129,6 +131,30 @@ def working_site(page):
     page.press(Keys.BACKSPACE * 4)
 
 
+def unsuccessful_requests(page):
+    page.check("a successful request is not highlighted", lambda: page.colour("#records tbody tr", "background-color") == "rgba(0, 0, 0, 0)")
+    lab("exec", "kvm1", "sh", "-c", "umask 077; head -c 64 /dev/urandom >/run/wrong.key")
+    lab("exec", "kvm1", "sh", "-c", r"printf '[Group]\nMembers=web1 gone\nSources=key:default\n' >/etc/fence-virt/groups.d/old.conf")
+    lab("exec", "kvm1", "systemctl", "reload", "fence-virt-exec.service")
+    for result, request in ("denied", [MARKUP]), ("refused", ["web1", "/run/wrong.key"]), ("not-found", ["gone"]):
+        fence(*request, check=False)
+        page.shows(f"a request that ends as {result} is marked", "#records tr.fail .label", result)
+    page.check("by a red row", lambda: page.colour("#records tr.fail", "background-color") == "rgba(250, 234, 232, 1)")
+    page.check("the columns of the groups align", lambda: len(page.all("#groups table")) == 2 and
+               len({tuple(cell.rect["x"] for cell in table.find_elements(By.TAG_NAME, "th")) for table in page.all("#groups table")}) == 1)
+    page.screenshot("unsuccessful")
+    rows = page.browser.execute_script("""
+        const record = (time, action, result) => ({ time, action, result, host: "kvm2", target: "web2" });
+        const value = { records: [record(4, "off", "cancelled"), record(1, "off", "new-result")],
+                        host_power: [record(3, "host-on", "failed"), record(2, "host-off", "off")] };
+        return import("./views.js").then(views => [...views.historyViews({ value }, "")[0].tBodies[0].rows]
+            .map(row => `${row.cells[2].textContent} ${row.cells[3].textContent} ${row.className}`));""")
+    page.check("power commands are listed by time, and an unknown result is a failure",
+               lambda: rows == ["off web2 warn", "host-on kvm2 fail", "host-off kvm2 ok", "off web2 fail"])
+    lab("exec", "kvm1", "sh", "-c", "rm /etc/fence-virt/groups.d/old.conf && systemctl reload fence-virt-exec.service")
+    page.shows("without the group of the missing domain, the host is ready again", "#verdict .alert.ok", "Ready")
+
+
 def broken_site(page):
     add("--no-channel", "odd", MARKUP)
     fence(MARKUP)
@@ -156,11 +182,20 @@ def broken_site(page):
     page.check("all without a reload", lambda: page.browser.execute_script("return window.neverReloaded"))
 
 
+def picture(page):
+    page.log_in("root")
+    page.shows("the site is ready", "#verdict .alert.ok", "Ready")
+    page.check("without a warning", lambda: not page.all("#verdict .problem"))
+    page.shows("the hosts have power devices", "#hosts", "fence_ipmilan", "powered off automatically")
+    page.shows("the requesters are guests", "#records", "web1", "db1", "rebooted", "denied")
+    page.screenshot("site")
+
+
 def main():
     page = Page()
     try:
-        for part in empty_site, working_site, broken_site:
-            part(page)
+        for part in PARTS:
+            globals()[part](page)
     finally:
         page.browser.quit()
 
