@@ -144,6 +144,12 @@ endif
 if get_option('cockpit').disable_auto_if(not want_host).allowed()
         subdir('cockpit')
 endif
+if want_host
+        # In the layout of the source tree, which the links between these files assume.
+        docdir = datadir / 'doc' / 'fence-virt-host'
+        install_data('HACKING.md', 'NEWS', 'README.md', install_dir: docdir)
+        install_subdir('docs', install_dir: docdir)
+endif
 subdir('man')
 subdir('tests')
 

@@ -57,7 +57,7 @@ fence_virtd and can be installed alongside it.
 %package -n fence-virt-agent
 Summary:        Fencing for virtual machines: agent for Pacemaker
 Group:          System Environment/Daemons
-Conflicts:      fence-virt < 99
+Obsoletes:      fence-virt < 99
 # The version exceeds the distribution's, so that no upgrade reinstalls its agent, which cannot use virtio channels.
 Provides:       fence-virt = 99
 Provides:       fence-virt%{?_isa} = 99
@@ -167,7 +167,6 @@ fi
 
 %files -f host.files
 %license LICENSES/LGPL-2.1-or-later.txt
-%doc NEWS README.md docs/*.md
 %ghost %dir %attr(0755, root, root) %{_sysconfdir}/fence-virt
 %ghost %dir %attr(0755, root, root) /var/lib/fence-virtctl
 %ghost %attr(0644, root, root) /var/lib/fence-virt-sockets
