@@ -3,85 +3,85 @@
 # All hosts are asked, also those outside --limit, so that a new or reinstalled host receives the key that is in use.
 - name: Distribute one key
   vars:
-    fence_virt_key_path: /etc/fence-virt/keys/{{ fence_virt_key }}.key
-    fence_virt_next_path: /etc/fence-virt/keys/{{ fence_virt_key }}.next.key
-    fence_virt_found: "{{ fence_virt_stats.results | selectattr('stat.exists') }}"
-    fence_virt_holders: "{{ fence_virt_found | selectattr('item.1', 'eq', fence_virt_key_path) | map(attribute='item.0') }}"
-    fence_virt_source: "{{ (fence_virt_holders + fence_virt_hosts) | first }}"
+    __fence_virt_key_path: /etc/fence-virt/keys/{{ __fence_virt_key }}.key
+    __fence_virt_next_path: /etc/fence-virt/keys/{{ __fence_virt_key }}.next.key
+    __fence_virt_found: "{{ __fence_virt_stats.results | selectattr('stat.exists') }}"
+    __fence_virt_holders: "{{ __fence_virt_found | selectattr('item.1', 'eq', __fence_virt_key_path) | map(attribute='item.0') }}"
+    __fence_virt_source: "{{ (__fence_virt_holders + fence_virt_hosts) | first }}"
   block:
-    - name: Look on every host for the key {{ fence_virt_key }}
+    - name: Look on every host for the key {{ __fence_virt_key }}
       ansible.builtin.stat:
         path: "{{ item.1 }}"
         checksum_algorithm: sha256
       delegate_to: "{{ item.0 }}"
-      loop: "{{ fence_virt_hosts | product([fence_virt_key_path, fence_virt_next_path]) }}"
-      register: fence_virt_stats
+      loop: "{{ fence_virt_hosts | product([__fence_virt_key_path, __fence_virt_next_path]) }}"
+      register: __fence_virt_stats
       run_once: true # noqa: run-once[task]
       no_log: true
 
-    - name: Refuse to choose between versions of the key {{ fence_virt_key }}
+    - name: Refuse to choose between versions of the key {{ __fence_virt_key }}
       ansible.builtin.assert:
-        that: fence_virt_found | map(attribute='stat.checksum') | unique | length <= 1
+        that: __fence_virt_found | map(attribute='stat.checksum') | unique | length <= 1
         fail_msg: >-
-          The hosts have different versions of {{ fence_virt_key_path }}. Finish the key rotation, or delete the wrong copies.
+          The hosts have different versions of {{ __fence_virt_key_path }}. Finish the key rotation, or delete the wrong copies.
         quiet: true
 
-    - name: Remember for check mode whether this host has the key {{ fence_virt_key }}
+    - name: Remember for check mode whether this host has the key {{ __fence_virt_key }}
       ansible.builtin.set_fact:
-        fence_virt_held: "{{ fence_virt_held | default([]) + [fence_virt_key] }}"
-      when: inventory_hostname in fence_virt_holders
+        __fence_virt_held: "{{ __fence_virt_held | default([]) + [__fence_virt_key] }}"
+      when: inventory_hostname in __fence_virt_holders
 
-    - name: Create the key {{ fence_virt_key }}
+    - name: Create the key {{ __fence_virt_key }}
       ansible.builtin.command:
-        argv: [fence-virt-keygen, --fx2, "{{ fence_virt_key_path }}"]
-        creates: "{{ fence_virt_key_path }}"
-      delegate_to: "{{ fence_virt_source }}"
-      register: fence_virt_created
+        argv: [fence-virt-keygen, --fx2, "{{ __fence_virt_key_path }}"]
+        creates: "{{ __fence_virt_key_path }}"
+      delegate_to: "{{ __fence_virt_source }}"
+      register: __fence_virt_created
       run_once: true # noqa: run-once[task]
-      when: not fence_virt_holders
+      when: not __fence_virt_holders
 
     - name: Copy the key unless check mode has not created it
-      when: fence_virt_holders or not ansible_check_mode
+      when: __fence_virt_holders or not ansible_check_mode
       block:
-        - name: Read the key {{ fence_virt_key }}
+        - name: Read the key {{ __fence_virt_key }}
           ansible.builtin.slurp:
-            src: "{{ fence_virt_key_path }}"
-          delegate_to: "{{ fence_virt_source }}"
-          register: fence_virt_secret
+            src: "{{ __fence_virt_key_path }}"
+          delegate_to: "{{ __fence_virt_source }}"
+          register: __fence_virt_secret
           run_once: true # noqa: run-once[task]
           no_log: true
 
         # Ansible cannot copy arbitrary bytes from a variable.
-        - name: Require the FX2 format of the key {{ fence_virt_key }}
+        - name: Require the FX2 format of the key {{ __fence_virt_key }}
           ansible.builtin.assert:
-            that: "'FENCE-FX2-KEY' in fence_virt_secret.content | b64decode(encoding='latin-1')"
-            fail_msg: "{{ fence_virt_key_path }} is a raw key. Replace it with: fence-virtctl key rotate {{ fence_virt_key | quote }}"
+            that: "'FENCE-FX2-KEY' in __fence_virt_secret.content | b64decode(encoding='latin-1')"
+            fail_msg: "{{ __fence_virt_key_path }} is a raw key. Replace it with: fence-virtctl key rotate {{ __fence_virt_key | quote }}"
             quiet: true
 
-        - name: Give the hosts the key {{ fence_virt_key }}
+        - name: Give the hosts the key {{ __fence_virt_key }}
           ansible.builtin.copy:
-            content: "{{ fence_virt_secret.content | b64decode }}"
-            dest: "{{ fence_virt_key_path }}"
+            content: "{{ __fence_virt_secret.content | b64decode }}"
+            dest: "{{ __fence_virt_key_path }}"
             owner: fence-virt
             group: fence-virt
             mode: "0600"
           diff: false
           no_log: true
-          register: fence_virt_key_copied
-          changed_when: fence_virt_key_copied is changed or fence_virt_created is changed
+          register: __fence_virt_key_copied
+          changed_when: __fence_virt_key_copied is changed or __fence_virt_created is changed
           notify: Reload the executor
-          when: fence_virt_is_host and fence_virt_installed
+          when: __fence_virt_is_host and __fence_virt_installed
 
         - name: Create /etc/cluster in the guests
           ansible.builtin.file:
             path: /etc/cluster
             state: directory
             mode: "0755"
-          when: fence_virt_key in fence_virt_own_keys
+          when: __fence_virt_key in __fence_virt_own_keys
 
-        - name: Give the guests the key {{ fence_virt_key }}
+        - name: Give the guests the key {{ __fence_virt_key }}
           ansible.builtin.copy:
-            content: "{{ fence_virt_secret.content | b64decode }}"
+            content: "{{ __fence_virt_secret.content | b64decode }}"
             dest: /etc/cluster/fence_xvm.key
             owner: root
             group: root
@@ -89,4 +89,4 @@
             backup: true
           diff: false
           no_log: true
-          when: fence_virt_key in fence_virt_own_keys
+          when: __fence_virt_key in __fence_virt_own_keys

@@ -12,24 +12,24 @@
       holds: "{{ fence_virt_hosts | length > 0 }}"
       message: Put the libvirt hosts into the inventory group fence_virt_hosts.
     - about: this machine
-      holds: "{{ fence_virt_packages | length > 0 }}"
+      holds: "{{ __fence_virt_packages | length > 0 }}"
       message: "{{ inventory_hostname }} is neither a host nor the node of a member. Set fence_virt_node to its node name."
     - about: members
-      holds: "{{ fence_virt_present | rejectattr('nodes') | length == 0 }}"
+      holds: "{{ __fence_virt_present | rejectattr('nodes') | length == 0 }}"
       message: "A group has no members. To remove it, set its state to absent."
     - about: keys
-      holds: "{{ fence_virt_own_keys | length <= 1 and fence_virt_key_names | unique == fence_virt_key_names }}"
+      holds: "{{ __fence_virt_own_keys | length <= 1 and __fence_virt_key_names | unique == __fence_virt_key_names }}"
       message: A guest can be in only one group with a key, and such a group cannot be named like another one or amqp.
     - about: broker
       holds: "{{ fence_virt_backend != 'amqp' or (fence_virt_amqp is defined and fence_virt_amqp_password is defined) }}"
       message: The backend amqp needs fence_virt_amqp and fence_virt_amqp_password.
     - about: power devices
       holds: >-
-        {{ fence_virt_devices | selectattr('is_present') | rejectattr('host', 'in', fence_virt_hosts) | length == 0
+        {{ __fence_virt_devices | selectattr('is_present') | rejectattr('host', 'in', fence_virt_hosts) | length == 0
            and (fence_virt_backend != 'libvirt' or not fence_virt_power) }}
       message: A power device needs the backend corosync or amqp, and its host must be in fence_virt_hosts.
     - about: passwords of power devices
-      holds: "{{ not fence_virt_secret_options and fence_virt_devices | selectattr('is_present') | rejectattr('has_password') | length == 0 }}"
+      holds: "{{ not __fence_virt_secret_options and __fence_virt_devices | selectattr('is_present') | rejectattr('has_password') | length == 0 }}"
       message: Put the password of each power device into fence_virt_power_passwords.HOST.AGENT, and no secret into its options.
 
 - name: Install the packages
@@ -37,12 +37,12 @@
 
 - name: Distribute the keys
   ansible.builtin.include_tasks: key.yml
-  loop: "{{ fence_virt_key_names }}"
+  loop: "{{ __fence_virt_key_names }}"
   loop_control:
-    loop_var: fence_virt_key
+    loop_var: __fence_virt_key
 
 - name: Set up the host
-  when: fence_virt_is_host and fence_virt_installed
+  when: __fence_virt_is_host and __fence_virt_installed
   block:
     - name: Connect the hosts
       ansible.builtin.import_tasks: backend.yml
@@ -52,7 +52,7 @@
 
     - name: Set up the power devices of the other hosts
       ansible.builtin.import_tasks: power.yml
-      when: fence_virt_peer_devices | length > 0
+      when: __fence_virt_peer_devices | length > 0
 
     - name: Verify the result
       ansible.builtin.import_tasks: status.yml

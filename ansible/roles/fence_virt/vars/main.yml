@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: LGPL-2.1-or-later
-fence_virt_is_host: "{{ inventory_hostname in fence_virt_hosts }}"
-fence_virt_present: >-
+__fence_virt_is_host: "{{ inventory_hostname in fence_virt_hosts }}"
+__fence_virt_present: >-
   {%- set result = [] -%}
   {%- for group in fence_virt_groups if group.state | default('present') == 'present' -%}
     {%- set nodes, words = [], [] -%}
@@ -12,18 +12,18 @@ fence_virt_present: >-
     {{- result.append({'name': group.name | string, 'transport': group.transport | default('channel'), 'nodes': nodes, 'words': words}) or '' -}}
   {%- endfor -%}
   {{- result -}}
-fence_virt_absent: "{{ fence_virt_groups | selectattr('state', 'defined') | selectattr('state', 'eq', 'absent') | map(attribute='name') }}"
-fence_virt_keyed: "{{ fence_virt_present | rejectattr('transport', 'eq', 'channel') }}"
-fence_virt_own: "{{ fence_virt_present | selectattr('nodes', 'contains', fence_virt_node) }}"
-fence_virt_own_keys: "{{ fence_virt_own | rejectattr('transport', 'eq', 'channel') | map(attribute='name') }}"
-fence_virt_key_names: "{{ fence_virt_keyed | map(attribute='name') + (['amqp'] if fence_virt_backend == 'amqp' else []) }}"
-fence_virt_packages: >-
-  {{ (['fence-virt-host'] if fence_virt_is_host else [])
-     + (['fence-virt-cockpit'] if fence_virt_is_host and fence_virt_cockpit else [])
-     + (['fence-virt-agent'] if fence_virt_own else []) }}
-fence_virt_package_suffix: "{{ '_*.deb' if ansible_facts.os_family == 'Debian' else '-[0-9]*.rpm' }}"
-fence_virt_dry_run: "{{ ['--dry-run'] if ansible_check_mode else [] }}"
-fence_virt_devices: >-
+__fence_virt_absent: "{{ fence_virt_groups | selectattr('state', 'defined') | selectattr('state', 'eq', 'absent') | map(attribute='name') }}"
+__fence_virt_keyed: "{{ __fence_virt_present | rejectattr('transport', 'eq', 'channel') }}"
+__fence_virt_own: "{{ __fence_virt_present | selectattr('nodes', 'contains', fence_virt_node) }}"
+__fence_virt_own_keys: "{{ __fence_virt_own | rejectattr('transport', 'eq', 'channel') | map(attribute='name') }}"
+__fence_virt_key_names: "{{ __fence_virt_keyed | map(attribute='name') + (['amqp'] if fence_virt_backend == 'amqp' else []) }}"
+__fence_virt_packages: >-
+  {{ (['fence-virt-host'] if __fence_virt_is_host else [])
+     + (['fence-virt-cockpit'] if __fence_virt_is_host and fence_virt_cockpit else [])
+     + (['fence-virt-agent'] if __fence_virt_own else []) }}
+__fence_virt_package_suffix: "{{ '_*.deb' if ansible_facts.os_family == 'Debian' else '-[0-9]*.rpm' }}"
+__fence_virt_dry_run: "{{ ['--dry-run'] if ansible_check_mode else [] }}"
+__fence_virt_devices: >-
   {%- set result = [] -%}
   {%- for device in fence_virt_power -%}
     {%- set is_present = device.state | default('present') == 'present' -%}
@@ -39,8 +39,8 @@ fence_virt_devices: >-
           'words': words + [device.password_option | default('password') ~ '=-'] if is_present else ['--remove', device.agent]}) or '' -}}
   {%- endfor -%}
   {{- result -}}
-fence_virt_peer_devices: "{{ fence_virt_devices | rejectattr('host', 'eq', inventory_hostname) }}"
+__fence_virt_peer_devices: "{{ __fence_virt_devices | rejectattr('host', 'eq', inventory_hostname) }}"
 # The options that fence-virtctl refuses on its command line.
-fence_virt_secret_options: >-
+__fence_virt_secret_options: >-
   {{ fence_virt_power | map(attribute='options', default={}) | map('list') | flatten
      | select('search', '(?i)pass|secret|token|community|key|[-_]kg') | reject('search', 'script|file|path') }}
