@@ -7,7 +7,9 @@ fence_virt_node: "{{ inventory_hostname }}"
 fence_virt_backend: libvirt
 fence_virt_power: []
 fence_virt_power_packages: >-
-  {{ ['curl', 'fence-agents', 'ipmitool'] if ansible_facts.os_family == 'Debian' else ['fence-agents-ipmilan', 'fence-agents-redfish'] }}
+  {{ ['curl', 'fence-agents', 'ipmitool'] if ansible_facts.os_family | default('') == 'Debian'
+     else ['fence-agents-ipmilan', 'fence-agents-redfish'] }}
 fence_virt_package_dir: ""
 fence_virt_cockpit: false
+fence_virt_manage_selinux: true
 fence_virt_timeout: 60

@@ -97,6 +97,9 @@ argument_specs:
       fence_virt_cockpit:
         description: Whether to install the Cockpit page on the hosts.
         type: bool
+      fence_virt_manage_selinux:
+        description: Whether to install the policy module on hosts that have SELinux. Default is true.
+        type: bool
       fence_virt_timeout:
         description: Seconds to wait for the other hosts, and for the status to become ready.
         type: int

@@ -32,6 +32,11 @@
       holds: "{{ not __fence_virt_secret_options and __fence_virt_devices | selectattr('is_present') | rejectattr('has_password') | length == 0 }}"
       message: Put the password of each power device into fence_virt_power_passwords.HOST.AGENT, and no secret into its options.
 
+- name: Gather the facts that the role needs
+  ansible.builtin.setup:
+    gather_subset: [min]
+  when: ansible_facts.os_family is undefined or ansible_facts.pkg_mgr is undefined
+
 - name: Install the packages
   ansible.builtin.import_tasks: packages.yml
 

@@ -19,9 +19,13 @@ __fence_virt_own_keys: "{{ __fence_virt_own | rejectattr('transport', 'eq', 'cha
 __fence_virt_key_names: "{{ __fence_virt_keyed | map(attribute='name') + (['amqp'] if fence_virt_backend == 'amqp' else []) }}"
 __fence_virt_packages: >-
   {{ (['fence-virt-host'] if __fence_virt_is_host else [])
-     + (['fence-virt-cockpit'] if __fence_virt_is_host and fence_virt_cockpit else [])
+     + (['fence-virt-cockpit'] if __fence_virt_is_host and fence_virt_cockpit | bool else [])
+     + (['fence-virt-selinux'] if __fence_virt_selinux.stat.exists | default(false) else [])
      + (['fence-virt-agent'] if __fence_virt_own else []) }}
-__fence_virt_package_suffix: "{{ '_*.deb' if ansible_facts.os_family == 'Debian' else '-[0-9]*.rpm' }}"
+# The agent conflicts with the distribution's package fence-virt.
+__fence_virt_replaces_agent: "{{ 'fence-virt-agent' in __fence_virt_packages }}"
+__fence_virt_is_debian: "{{ ansible_facts.os_family == 'Debian' }}"
+__fence_virt_installed: "{{ not ansible_check_mode or __fence_virt_ctl.stat.exists }}"
 __fence_virt_dry_run: "{{ ['--dry-run'] if ansible_check_mode else [] }}"
 __fence_virt_devices: >-
   {%- set result = [] -%}
