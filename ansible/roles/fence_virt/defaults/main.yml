@@ -6,6 +6,7 @@ fence_virt_hosts: "{{ groups.fence_virt_hosts | default([]) }}"
 fence_virt_node: "{{ inventory_hostname }}"
 fence_virt_backend: libvirt
 fence_virt_power: []
+fence_virt_power_enable: ""
 fence_virt_power_packages: >-
   {{ ['curl', 'fence-agents', 'ipmitool'] if ansible_facts.os_family | default('') == 'Debian'
      else ['fence-agents-ipmilan', 'fence-agents-redfish'] }}

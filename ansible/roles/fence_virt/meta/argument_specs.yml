@@ -87,6 +87,9 @@ argument_specs:
           state:
             type: str
             choices: [present, absent]
+      fence_virt_power_enable:
+        description: A host whose disabled power devices are enabled again if they pass their check. Give it with -e, for one run.
+        type: str
       fence_virt_power_packages:
         description: The packages that the agents need. Default is those for IPMI and Redfish.
         type: list

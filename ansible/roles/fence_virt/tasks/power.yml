@@ -1,19 +1,25 @@
 ---
 # SPDX-License-Identifier: LGPL-2.1-or-later
-- name: Install the fence agents
+- name: Install the agents of the power devices
   ansible.builtin.package:
     name: "{{ fence_virt_power_packages }}"
   when: __fence_virt_peer_devices | selectattr('is_present') | length > 0
 
-# If one stays away, the set-up of its device says so.
-- name: Wait for the other hosts
+# If the wait is in vain, the set-up of the device says why.
+- name: Wait for the other hosts, and the first check of their devices
+  vars:
+    __fence_virt_settled: >-
+      {%- set names = [] -%}
+      {%- for peer in __fence_virt_peer_list
+            if peer.state == 'up' and 'unchecked' not in peer.power_devices | default([]) | map(attribute='state') -%}
+        {{- names.append(peer.name) or '' -}}
+      {%- endfor -%}
+      {{- names -}}
   ansible.builtin.command:
     argv: [fence-virtctl, host, --json]
   register: __fence_virt_peers
-  until: >-
-    ansible_check_mode or __fence_virt_peers.rc == 0 and __fence_virt_peer_devices | selectattr('is_present') | map(attribute='node')
-    is subset((__fence_virt_peers.stdout | from_json).hosts | selectattr('state', 'eq', 'up') | map(attribute='name') | list)
-  retries: "{{ (fence_virt_timeout / 2) | round(0, 'ceil') | int }}"
+  until: ansible_check_mode or __fence_virt_peer_devices | selectattr('is_present') | map(attribute='node') is subset(__fence_virt_settled)
+  retries: "{{ __fence_virt_retries }}"
   delay: 2
   changed_when: false
   ignore_errors: true # noqa: ignore-errors

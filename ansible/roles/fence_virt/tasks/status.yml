@@ -5,7 +5,7 @@
     argv: [fence-virtctl, status, --json]
   register: __fence_virt_status
   until: __fence_virt_status.rc == 0 or ansible_check_mode
-  retries: "{{ (fence_virt_timeout / 2) | round(0, 'ceil') | int }}"
+  retries: "{{ __fence_virt_retries }}"
   delay: 2
   changed_when: false
   failed_when: false

@@ -26,6 +26,7 @@ __fence_virt_packages: >-
 __fence_virt_replaces_agent: "{{ 'fence-virt-agent' in __fence_virt_packages }}"
 __fence_virt_is_debian: "{{ ansible_facts.os_family == 'Debian' }}"
 __fence_virt_installed: "{{ not ansible_check_mode or __fence_virt_ctl.stat.exists }}"
+__fence_virt_retries: "{{ (fence_virt_timeout | int / 2) | round(0, 'ceil') | int }}"
 __fence_virt_dry_run: "{{ ['--dry-run'] if ansible_check_mode else [] }}"
 __fence_virt_devices: >-
   {%- set result = [] -%}
@@ -44,6 +45,7 @@ __fence_virt_devices: >-
   {%- endfor -%}
   {{- result -}}
 __fence_virt_peer_devices: "{{ __fence_virt_devices | rejectattr('host', 'eq', inventory_hostname) }}"
+__fence_virt_peer_list: "{{ (__fence_virt_peers.stdout | from_json).hosts if __fence_virt_peers.rc == 0 else [] }}"
 # The options that fence-virtctl refuses on its command line.
 __fence_virt_secret_options: >-
   {{ fence_virt_power | map(attribute='options', default={}) | map('list') | flatten
