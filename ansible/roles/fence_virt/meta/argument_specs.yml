@@ -10,9 +10,11 @@ argument_specs:
         elements: dict
         options:
           name:
+            description: The name of the group, and of its key.
             type: str
             required: true
           state:
+            description: Default is present.
             type: str
             choices: [present, absent]
           transport:
@@ -20,6 +22,7 @@ argument_specs:
             type: str
             choices: [channel, tcp, multicast, vsock]
           members:
+            description: The domains of the group. Others are removed from it.
             type: list
             elements: dict
             options:
@@ -38,26 +41,105 @@ argument_specs:
         description: The node name of this guest. Default is its inventory name.
         type: str
       fence_virt_backend:
-        description: How the hosts are connected. With libvirt, the default, they are not.
+        description:
+          - What executes the requests; see Backend= in fence-virt.conf(5). With libvirt, the default, the hosts are independent.
+          - corosync and cluster mean the same.
         type: str
-        choices: [libvirt, corosync, amqp]
+        choices: [libvirt, corosync, cluster, amqp, ovirt, delegate]
+      fence_virt_connect:
+        description:
+          - The arguments HOST or HOST=ADDRESS of "fence-virtctl connect", which creates the corosync cluster.
+          - It needs ssh as root from the first host to the others. By default, the hosts must be a cluster already.
+        type: list
+        elements: str
       fence_virt_amqp:
         description: The broker, for the backend amqp.
         type: dict
         options:
           url:
+            description: Url= of fenced-amqp(8).
             type: str
             required: true
           user:
+            description: The user name at the broker.
             type: str
             required: true
           ca_file:
             description: The CA certificate of the broker, as a path on the control node. Default is the trust store of the hosts.
             type: path
-      fence_virt_power:
+      fence_virt_amqp_password:
+        description: The password at the broker.
+        type: str
+      fence_virt_ovirt:
+        description: The engine, for the backend ovirt. See fenced-manager(8).
+        type: dict
+        options:
+          url:
+            description: The HTTPS address. Default is the one that a hosted-engine host knows.
+            type: str
+          user:
+            description: The user with its profile, such as fence@internal.
+            type: str
+            required: true
+          ca_file:
+            description: The CA certificate of the engine, as a path on the control node. Default is that of vdsm, or the trust store.
+            type: path
+          filter:
+            description: False for a user with an administrator's role. Default is true.
+            type: bool
+          group_users:
+            description: Users that execute the requests of one group each.
+            type: list
+            elements: dict
+            options:
+              group:
+                description: The name of the group.
+                type: str
+                required: true
+              user:
+                description: The user with its profile.
+                type: str
+                required: true
+              password:
+                description: The password of that user.
+                type: str
+                required: true
+      fence_virt_ovirt_password:
+        description: The password at the engine.
+        type: str
+      fence_virt_delegate:
+        description: The platforms, for the backend delegate. See fenced-delegate(8).
+        type: list
+        elements: dict
+        options:
+          agent:
+            description: The fence agent, such as fence_pve.
+            type: str
+            required: true
+          options:
+            description: The options of the agent, with the password.
+            type: dict
+          domains:
+            description: For each domain, the agent's identifier of the machine.
+            type: dict
+            required: true
+          only_host:
+            description: OnlyHost= of delegate.conf. Default is false.
+            type: bool
+          trust_off:
+            description: TrustOff= of delegate.conf. Default is false.
+            type: bool
+      fence_virt_delegate_packages:
+        description: The packages that these agents need. Default is fence-agents on Debian, and elsewhere those named after the agents.
+        type: list
+        elements: str
+      fence_virt_settings:
         description:
-          - The BMCs and PDUs of the hosts, at most two for each. Every host gets those of the others. Devices that are not listed are left alone.
-          - Their passwords are in fence_virt_power_passwords, a dictionary by host and then by agent.
+          - Settings of fence-virt.conf(5), by section and then by name. A value is a string, a number, a boolean or a list of words.
+          - They replace those of the previous run. If the variable is not set, those stay.
+        type: dict
+      fence_virt_power:
+        description: The BMCs and PDUs, at most two for each host. Every host gets those of the others. Devices that are not listed are left alone.
         type: list
         elements: dict
         options:
@@ -85,8 +167,12 @@ argument_specs:
             description: ADDRESS, ADDRESS:PORT or :PORT, where the kernel of that host answers. Default is its cluster addresses, port 22.
             type: str
           state:
+            description: Default is present.
             type: str
             choices: [present, absent]
+      fence_virt_power_passwords:
+        description: The passwords of the power devices, by host and then by agent.
+        type: dict
       fence_virt_power_enable:
         description: A host whose disabled power devices are enabled again if they pass their check. Give it with -e, for one run.
         type: str
@@ -100,6 +186,12 @@ argument_specs:
       fence_virt_cockpit:
         description: Whether to install the Cockpit page on the hosts.
         type: bool
+      fence_virt_manage_firewall:
+        description: Whether to open the ports of the transports and of corosync, where firewalld runs. None is closed. Default is false.
+        type: bool
+      fence_virt_firewall_zone:
+        description: The zone between this machine and the guests, such as libvirt. Default is the default zone, which corosync always uses.
+        type: str
       fence_virt_manage_selinux:
         description: Whether to install the policy module on hosts that have SELinux. Default is true.
         type: bool

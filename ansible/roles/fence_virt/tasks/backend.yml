@@ -1,47 +1,72 @@
 ---
 # SPDX-License-Identifier: LGPL-2.1-or-later
-- name: Configure the broker
-  when: fence_virt_backend == 'amqp'
-  block:
-    - name: Install the CA certificate of the broker
-      ansible.builtin.copy:
-        src: "{{ fence_virt_amqp.ca_file }}"
-        dest: /etc/fence-virt/amqp-ca.pem
-        mode: "0644"
-      notify: Restart the AMQP transport
-      when: fence_virt_amqp.ca_file is defined
+- name: Write the settings
+  ansible.builtin.template:
+    src: settings.conf.j2
+    dest: /etc/fence-virt/fence-virt.conf.d/ansible.conf
+    mode: "0644"
+  notify: Reload the executor
+  when: fence_virt_settings is defined
 
-    - name: Write amqp.conf
+- name: Install the agents of the platforms
+  ansible.builtin.package:
+    name: "{{ fence_virt_delegate_packages }}"
+  when: __fence_virt_backend == 'delegate'
+
+- name: Configure the broker, the engine or the platforms
+  vars:
+    __fence_virt_file: "{{ 'manager' if __fence_virt_backend == 'ovirt' else __fence_virt_backend }}"
+    __fence_virt_server: "{{ {'amqp': fence_virt_amqp | default({}), 'ovirt': fence_virt_ovirt | default({})}.get(__fence_virt_backend, {}) }}"
+  when: __fence_virt_backend in ['amqp', 'ovirt', 'delegate']
+  block:
+    - name: Install the CA certificate
+      ansible.builtin.copy:
+        src: "{{ __fence_virt_server.ca_file }}"
+        dest: /etc/fence-virt/{{ __fence_virt_file }}-ca.pem
+        mode: "0644"
+      notify: [Restart the AMQP relay, Reload the executor]
+      when: __fence_virt_server.ca_file is defined
+
+    - name: Write the file of the backend
       ansible.builtin.template:
-        src: amqp.conf.j2
-        dest: /etc/fence-virt/amqp.conf
+        src: "{{ __fence_virt_file }}.conf.j2"
+        dest: /etc/fence-virt/{{ __fence_virt_file }}.conf
         owner: root
         group: root
         mode: "0600"
       diff: false
       no_log: true
-      notify: [Restart the AMQP transport, Reload the executor]
+      notify: [Restart the AMQP relay, Reload the executor]
 
     - name: List the hosts
       ansible.builtin.template:
         src: hosts.conf.j2
         dest: /etc/fence-virt/fence-virt.conf.d/hosts.conf
         mode: "0644"
-      notify: [Restart the AMQP transport, Reload the executor]
+      notify: [Restart the AMQP relay, Reload the executor]
+      when: __fence_virt_backend == 'amqp'
+
+- name: Create the corosync cluster
+  ansible.builtin.command:
+    argv: "{{ ['fence-virtctl', 'connect', '--json'] + __fence_virt_dry_run + ['--'] + fence_virt_connect }}"
+  register: __fence_virt_connected
+  changed_when: __fence_virt_connected.rc == 0 and (__fence_virt_connected.stdout | from_json).changed
+  check_mode: false
+  when: fence_virt_connect | length > 0 and inventory_hostname == fence_virt_hosts | select('in', ansible_play_batch) | first
 
 # The start gate of a host that boots opens only through corosync.
 - name: Start corosync at boot
   ansible.builtin.systemd:
     name: corosync.service
     enabled: true
-  when: fence_virt_backend == 'corosync'
+  when: __fence_virt_backend == 'cluster' and not fence_virt_connect
 
-- name: Enable the transport between the hosts
+- name: Enable the relay between the hosts
   ansible.builtin.systemd:
-    name: fence-virt-{{ 'cluster' if fence_virt_backend == 'corosync' else 'amqp' }}.socket
+    name: fence-virt-{{ __fence_virt_backend }}.socket
     enabled: true
     state: started
-  when: fence_virt_backend != 'libvirt'
+  when: __fence_virt_has_peers and not fence_virt_connect
 
 - name: Load the keys and the backend before the groups refer to them
   ansible.builtin.meta: flush_handlers

@@ -29,4 +29,4 @@
     name: fence-virt-listen@{{ item }}.socket
     enabled: true
     state: started
-  loop: "{{ __fence_virt_keyed | map(attribute='transport') | unique }}"
+  loop: "{{ __fence_virt_listeners }}"

@@ -23,10 +23,25 @@
     - about: broker
       holds: "{{ fence_virt_backend != 'amqp' or (fence_virt_amqp is defined and fence_virt_amqp_password is defined) }}"
       message: The backend amqp needs fence_virt_amqp and fence_virt_amqp_password.
+    - about: engine
+      holds: "{{ fence_virt_backend != 'ovirt' or (fence_virt_ovirt is defined and fence_virt_ovirt_password is defined) }}"
+      message: The backend ovirt needs fence_virt_ovirt and fence_virt_ovirt_password.
+    - about: platforms
+      holds: "{{ fence_virt_backend != 'delegate' or fence_virt_delegate | length > 0 }}"
+      message: The backend delegate needs fence_virt_delegate.
+    - about: connect
+      holds: "{{ __fence_virt_backend == 'cluster' or not fence_virt_connect }}"
+      message: "fence_virt_connect needs fence_virt_backend: corosync."
+    - about: settings
+      holds: "{{ (fence_virt_settings | default({})).values() | reject('mapping') | length == 0 }}"
+      message: "fence_virt_settings takes sections, such as {Libvirt: {OnlyHost: true}}."
+    - about: line breaks
+      holds: "{{ __fence_virt_file_values is not search(__fence_virt_line_break) }}"
+      message: A setting, or a value for the broker, the engine or a platform, has a line break. Write it on one line.
     - about: power devices
       holds: >-
         {{ __fence_virt_devices | selectattr('is_present') | rejectattr('host', 'in', fence_virt_hosts) | length == 0
-           and (fence_virt_backend != 'libvirt' or not fence_virt_power) }}
+           and (__fence_virt_has_peers or not fence_virt_power) }}
       message: A power device needs the backend corosync or amqp, and its host must be in fence_virt_hosts.
     - about: passwords of power devices
       holds: "{{ not __fence_virt_secret_options and __fence_virt_devices | selectattr('is_present') | rejectattr('has_password') | length == 0 }}"
@@ -40,6 +55,10 @@
 - name: Install the packages
   ansible.builtin.import_tasks: packages.yml
 
+- name: Open the firewall
+  ansible.builtin.include_tasks: firewall.yml
+  when: fence_virt_manage_firewall | bool
+
 - name: Distribute the keys
   ansible.builtin.include_tasks: key.yml
   loop: "{{ __fence_virt_key_names }}"
@@ -49,7 +68,7 @@
 - name: Set up the host
   when: __fence_virt_is_host and __fence_virt_installed
   block:
-    - name: Connect the hosts
+    - name: Set up the backend
       ansible.builtin.import_tasks: backend.yml
 
     - name: Set up the groups

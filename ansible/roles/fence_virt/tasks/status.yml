@@ -12,6 +12,20 @@
   check_mode: false
   when: __fence_virt_present | length > 0
 
+# Disconnecting a host lifts its start gate, which is for a person to decide. libvirt is the default, and may mean a backend set up by hand.
+- name: Assert the backend
+  vars:
+    __fence_virt_running: "{{ (__fence_virt_status.stdout | from_json).backend | default(__fence_virt_backend, true) | replace('rhevm', 'ovirt') }}"
+  ansible.builtin.assert:
+    that: __fence_virt_running == __fence_virt_backend
+    fail_msg: >-
+      {{ inventory_hostname }} has the backend {{ __fence_virt_running }}, not {{ __fence_virt_backend }}; see Backend= in fence-virt.conf(5).
+      {%- if __fence_virt_running in __fence_virt_backend_removal %} The role removes no backend. To do so, read 'Removing a host' in
+      runbook.md, and run on each host: {{ __fence_virt_backend_removal[__fence_virt_running] }} && systemctl reload fence-virt-exec{% endif %}
+    quiet: true
+  ignore_errors: "{{ ansible_check_mode or __fence_virt_backend == 'libvirt' }}"
+  when: __fence_virt_present | length > 0
+
 - name: Assert the status
   vars:
     __fence_virt_result: "{{ __fence_virt_status.stdout | from_json }}"

@@ -1,6 +1,19 @@
 ---
 # SPDX-License-Identifier: LGPL-2.1-or-later
 __fence_virt_is_host: "{{ inventory_hostname in fence_virt_hosts }}"
+__fence_virt_backend: "{{ 'cluster' if fence_virt_backend == 'corosync' else fence_virt_backend }}"
+__fence_virt_has_peers: "{{ __fence_virt_backend in ['cluster', 'amqp'] }}"
+__fence_virt_backend_removal:
+  cluster: systemctl disable --now fence-virt-cluster.socket
+  amqp: systemctl disable --now fence-virt-amqp.socket && rm /etc/fence-virt/amqp.conf /etc/fence-virt/fence-virt.conf.d/hosts.conf
+  ovirt: rm /etc/fence-virt/manager.conf
+  delegate: rm /etc/fence-virt/delegate.conf
+# What is written to configuration files, in JSON without the escaped backslashes. A line break may only end a value.
+__fence_virt_file_values: >-
+  JSON {{ [fence_virt_settings | default(''), fence_virt_amqp | default(''), fence_virt_amqp_password | default(''), fence_virt_ovirt | default(''),
+           fence_virt_ovirt_password | default(''), fence_virt_delegate] | to_json | replace(__fence_virt_backslash * 2, '') }}
+__fence_virt_backslash: \
+__fence_virt_line_break: \\[nr](?!")
 __fence_virt_present: >-
   {%- set result = [] -%}
   {%- for group in fence_virt_groups if group.state | default('present') == 'present' -%}
@@ -14,6 +27,7 @@ __fence_virt_present: >-
   {{- result -}}
 __fence_virt_absent: "{{ fence_virt_groups | selectattr('state', 'defined') | selectattr('state', 'eq', 'absent') | map(attribute='name') }}"
 __fence_virt_keyed: "{{ __fence_virt_present | rejectattr('transport', 'eq', 'channel') }}"
+__fence_virt_listeners: "{{ __fence_virt_keyed | map(attribute='transport') | unique }}"
 __fence_virt_own: "{{ __fence_virt_present | selectattr('nodes', 'contains', fence_virt_node) }}"
 __fence_virt_own_keys: "{{ __fence_virt_own | rejectattr('transport', 'eq', 'channel') | map(attribute='name') }}"
 __fence_virt_key_names: "{{ __fence_virt_keyed | map(attribute='name') + (['amqp'] if fence_virt_backend == 'amqp' else []) }}"
