@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # shellcheck shell=bash
-# Helpers for running the Ansible role over SSH, from the lab host "desk", with the packages of tools/package.
+# Helpers for running the installed Ansible collection over SSH, from the lab host "desk", with the packages of tools/package.
 #
 #   machines_up HOSTS GUESTS       boots these machines without the product, and desk with their inventory
 #   play [OPTION...]               runs desk's /root/site.yml, and leaves the output in $scratch/play
+#   describe_site                  writes that playbook, with the variables on standard input
 #   changes                        prints how many tasks that run changed, or would have changed
 . "$(dirname "${BASH_SOURCE[0]}")/../package/lib.sh"
 
@@ -19,13 +20,26 @@ machines_up() {
         install -D -m 0600 "$scratch/id" "$(root_of desk)/root/.ssh/id_ed25519"
         put desk /root/.ssh/config <<<'StrictHostKeyChecking accept-new'
         printf '%s\n' '[fence_virt_hosts]' "${1// /$'\n'}" '[fence_virt_guests]' "${2// /$'\n'}" | put desk /root/inventory
-        printf '%s\n' '[defaults]' inventory=/root/inventory "roles_path=$top/ansible/roles" interpreter_python=/usr/bin/python3 \
+        printf '%s\n' '[defaults]' inventory=/root/inventory interpreter_python=/usr/bin/python3 \
                 remote_user=root gather_subset=min '[ssh_connection]' pipelining=true | put desk /root/.ansible.cfg
+        at_desk ansible-galaxy collection build "$top/ansible" --output-path /root >&2 || die "the collection does not build"
+        at_desk sh -c 'ansible-galaxy collection install /root/fence_virt-fencing-*.tar.gz' >&2 || die "the collection does not install"
+}
+
+at_desk() {
+        host desk env HOME=/root LC_ALL=C.UTF-8 PAGER=cat "$@" </dev/null
+}
+
+describe_site() {
+        {
+                printf '%s\n' '- hosts: all' '  gather_facts: false' '  roles: [fence_virt.fencing.fence_virt]' '  vars:'
+                sed 's/^/    /'
+        } | put desk /root/site.yml
 }
 
 exec {log}>&2 # check() keeps only the last line of a command's output
 play() {
-        host desk env HOME=/root LC_ALL=C.UTF-8 ansible-playbook --diff -v /root/site.yml "$@" </dev/null 2>&1 | tee "$scratch/play" >&"$log"
+        at_desk ansible-playbook --diff -v /root/site.yml -e "fence_virt_package_dir=$packages" "$@" 2>&1 | tee "$scratch/play" >&"$log"
 }
 
 changes() {

@@ -13,7 +13,7 @@
     __fence_virt_may_save: >-
       {{ __fence_virt_enables or not __fence_virt_device.is_present
          or __fence_virt_device.node in __fence_virt_peer_list | map(attribute='name') and __fence_virt_state in ['new', 'working', 'failing'] }}
-    __fence_virt_last: "{{ __fence_virt_tried if __fence_virt_saved is skipped else __fence_virt_saved }}"
+    __fence_virt_last: "{{ __fence_virt_saved if __fence_virt_saved.rc is defined else __fence_virt_tried }}"
     __fence_virt_differs: "{{ __fence_virt_tried.rc == 0 and (__fence_virt_enables or (__fence_virt_tried.stdout | from_json).changed) }}"
   block:
     - name: Verify a device of {{ __fence_virt_device.host }}

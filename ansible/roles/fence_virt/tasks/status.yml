@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 - name: Wait until every member can be fenced
   ansible.builtin.command:
-    argv: [fence-virtctl, status, --json]
+    argv: [fence-virtctl, status, --json, --timeout=20] # an engine or a fence agent can be slow
   register: __fence_virt_status
   until: __fence_virt_status.rc == 0 or ansible_check_mode
   retries: "{{ __fence_virt_retries }}"
@@ -20,10 +20,10 @@
     that: __fence_virt_running == __fence_virt_backend
     fail_msg: >-
       {{ inventory_hostname }} has the backend {{ __fence_virt_running }}, not {{ __fence_virt_backend }}; see Backend= in fence-virt.conf(5).
-      {%- if __fence_virt_running in __fence_virt_backend_removal %} The role removes no backend. To do so, read 'Removing a host' in
+      {% if __fence_virt_running in __fence_virt_backend_removal %}The role removes no backend. To do so, read 'Removing a host' in
       runbook.md, and run on each host: {{ __fence_virt_backend_removal[__fence_virt_running] }} && systemctl reload fence-virt-exec{% endif %}
     quiet: true
-  ignore_errors: "{{ ansible_check_mode or __fence_virt_backend == 'libvirt' }}"
+  ignore_errors: "{{ ansible_check_mode or __fence_virt_backend == 'libvirt' }}" # noqa: ignore-errors
   when: __fence_virt_present | length > 0
 
 - name: Assert the status

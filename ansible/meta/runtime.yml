@@ -1,0 +1,3 @@
+---
+# SPDX-License-Identifier: LGPL-2.1-or-later
+requires_ansible: ">=2.14.0"
