@@ -1,10 +1,14 @@
 ---
 # SPDX-License-Identifier: LGPL-2.1-or-later
+- name: Note the time
+  ansible.builtin.set_fact:
+    __fence_virt_deadline: "{{ now().timestamp() + fence_virt_timeout | int }}"
+
 - name: Wait until every member can be fenced
   ansible.builtin.command:
     argv: [fence-virtctl, status, --json, --timeout=20] # an engine or a fence agent can be slow
   register: __fence_virt_status
-  until: __fence_virt_status.rc == 0 or ansible_check_mode
+  until: __fence_virt_status.rc == 0 or ansible_check_mode or now().timestamp() > __fence_virt_deadline | float
   retries: "{{ __fence_virt_retries }}"
   delay: 2
   changed_when: false
