@@ -9,6 +9,7 @@
 #include "channel/channels-conf.h"
 #include "conf/secret-file.h"
 #include "conf/suggestion.h"
+#include "policy/slips.h"
 
 #include <limits.h>
 #include <stdio.h>
@@ -324,6 +325,7 @@ int configuration_load(
                 return r;
         warn_of_missing_keys(c.policy, c.keyring, credentials);
         warn_of_unknown_nodes(&c);
+        slips_log(directory);
         *ret = TAKE(c, (Configuration){});
         return 0;
 }
