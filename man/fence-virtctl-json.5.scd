@@ -123,6 +123,9 @@ and these fields of *fence-virt-journal*(7):
 add also has *pending*, the domains whose channel is not yet active, and *next*, with the commands that create the fence device:
 *pcs* and *crm*. With several hosts, *pcs_property* and *crm_property* there keep Pacemaker from giving up. key new and key rotate have *path*, the new key's file, except with _--finish_.
 
+In *next*, *pcs_update* and *crm_update* set the same parameters on an existing device. *device* describes it: its *id*, its
+*agent*, and its *parameters* and *meta* attributes as objects of strings.
+
 ## connect
 
 *changed* is as above, and *corosync_conf* is the written file, or null.
