@@ -301,7 +301,9 @@ static int parse_arguments(int argc, char *argv[], TestOptions *ret) {
 }
 
 static void check_member(Doctor *d, const HealthMember *member) {
-        if (member->fenceable == HEALTH_YES)
+        if (health_member_is_elsewhere(member))
+                problem_add(&d->checks, "fenceable/elsewhere", member->name);
+        else if (member->fenceable == HEALTH_YES)
                 problem_add(&d->checks, "fenceable", member->name, "state", member->state);
         else
                 problem_add(&d->checks, "not-fenceable", member->name, "reason", member->reason);
