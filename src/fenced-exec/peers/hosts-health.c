@@ -90,7 +90,7 @@ static const char *why_only_read(const Hosts *hosts, const Peer *p) {
                 return "it was powered off in the last ten minutes";
         for (size_t i = 0; p && !(peer_own_abilities(p) & VIEW_SWITCHES) && i < POWER_DEVICES_MAX; i++)
                 if (peer_device_is_too_slow(&p->devices[i]))
-                        return "its power device is too slow for TurnSec=";
+                        return "its power device is too slow for TurnSec=; with IPMI, name the cipher suite with cipher=";
         return "not every other host may power it off";
 }
 
