@@ -45,6 +45,7 @@ interface Member {
     host: string | null;
     state: string;
     fenceable: boolean;
+    elsewhere?: boolean;
     reason: string;
     last_fenced: number | null;
 }

@@ -140,7 +140,7 @@ export function groupViews(groups, tests, onTest) {
             element("div", { class: "test", role: "status" }, test ? testView(test) : null),
             table(`Members of ${name}`, ["Domain", "Node", "Host", "State", "Can be fenced", "Last fenced"], members.map(member => [
                 member.name, member.node || NONE, member.host || NONE, label(member.state),
-                member.fenceable ? "Yes" : element("span", {}, label("no", "fail"), member.reason),
+                member.fenceable ? "Yes" : member.elsewhere ? "By its own host" : element("span", {}, label("no", "fail"), member.reason),
                 member.last_fenced ? time(member.last_fenced) : "Never",
             ])));
     });
