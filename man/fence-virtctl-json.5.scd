@@ -126,6 +126,11 @@ add also has *pending*, the domains whose channel is not yet active, and *next*,
 In *next*, *pcs_update* and *crm_update* set the same parameters on an existing device. *device* describes it: its *id*, its
 *agent*, and its *parameters* and *meta* attributes as objects of strings.
 
+*access* lists who is affected, also for each of *hosts*; it is null if an invalid group prevents that. In each entry, the
+*requesters* gain, lose or keep (*change*: _gains_, _loses_ or _keeps_) the *actions* for the *targets*. A requester has a *domain*,
+or a *key* with its *generation* (_old_ or _new_) during a rotation, and *from* if Sources= names its address or CID. A null domain
+or target stands for all that are not named.
+
 ## connect
 
 *changed* is as above, and *corosync_conf* is the written file, or null.
@@ -138,6 +143,9 @@ then covers all hosts, and the other fields this one. An error document has *hos
 
 Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *path* (null for a credential), *rotating*, and the
 *groups* that name it.
+
+*fingerprint* and *next_fingerprint* identify the current and the new key. They are null for a credential, and for a key that may be
+guessable.
 
 ## metrics
 
