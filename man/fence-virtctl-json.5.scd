@@ -216,6 +216,12 @@ Each of *metrics* has *name*, *labels* and *value*; see *fence-virt-metrics*(8).
 *peer-unreachable*, *peer-down*
 	a host does not answer, or counts as down
 
+*keys-differ*
+	a host has another key of that name, or lacks it
+
+*corosync-unsupported*
+	corosync has no quorum provider, or two nodes have one name
+
 *peer-warning*
 	its failure may need a manual confirmation
 

@@ -269,9 +269,15 @@ static int load_cluster(const char *credentials, Configuration *c, ConfError *re
         if (c->settings->backend == BACKEND_AMQP)
                 return cluster_load_amqp(c->settings->amqp_hosts.words, keyring_get(c->keyring, "amqp"),
                         &c->cluster, ret_error);
-        return c->settings->backend == BACKEND_CLUSTER
-                       ? cluster_load(COROSYNC_CONF, credentials, &c->cluster, ret_error)
-                       : 0;
+        if (c->settings->backend != BACKEND_CLUSTER)
+                return 0;
+        int r = cluster_load(COROSYNC_CONF, credentials, &c->cluster, ret_error);
+        if (r < 0)
+                return r;
+        if (c->cluster->nodes.objection && !c->settings->objection.message[0])
+                (void) conf_refuse(
+                        &c->settings->objection, COROSYNC_CONF, 0, "%s", c->cluster->nodes.objection);
+        return 0;
 }
 
 static void warn_of_unknown_nodes(const Configuration *c) {

@@ -155,8 +155,10 @@ int executor_configure(Executor *executor, Configuration *c) {
                 if (domain_events_add(&executor->events, executor->dispatcher.local.list[i],
                             executor->paths.worker, on_domain_event, executor) < 0)
                         return sd_event_exit(executor->event, -ENOMEM);
-        if (executor->hosts)
+        if (executor->hosts) {
+                hosts_set_keyring(executor->hosts, executor->guests.keyring);
                 hosts_configure(executor->hosts);
+        }
         warn_about_v1_keys(rules->settings, executor->guests.keyring);
         port_scan_loaded(&executor->guests.identities.ports);
         load_check_start(&executor->load_check);

@@ -87,7 +87,7 @@ static const char *broker_variant(const Health *h) {
 
 /* If the table has no such variant, the row of the ID applies. */
 static const char *finding_variant(const Health *h, const Finding *finding) {
-        if (streq(finding->id, "groups-differ") ||
+        if (streq(finding->id, "groups-differ") || streq(finding->id, "keys-differ") ||
                 (streq(finding->id, "backend-unreachable") && finding->hint[0]))
                 return finding->hint;
         if (streq(finding->id, "hook-inactive"))

@@ -318,6 +318,14 @@ static void put_differences(HealthReply *h, const SurveyPart *part, const PeerHe
                 put_finding(h, "groups-differ", peer->name, "", "additional");
 }
 
+static void put_key_differences(HealthReply *h, const Backend *peer, const char *name) {
+        KeyDifference found[KEY_DIGESTS_MAX];
+        size_t n = hosts_compare_keys(*h->executor->hosts, peer->node, found);
+
+        for (size_t i = 0; i < n; i++)
+                put_finding(h, "keys-differ", name, found[i].key, found[i].kind);
+}
+
 static void put_backend(HealthReply *h, const SurveyPart *part) {
         const Backend *backend = part->backend;
         PeerHealth peer;
@@ -339,6 +347,8 @@ static void put_backend(HealthReply *h, const SurveyPart *part) {
                 put_finding(h, "peer-warning", peer.name, peer.warning, "");
         if (part->state == SURVEY_LISTED && peer.groups->list)
                 put_differences(h, part, &peer);
+        if (part->state == SURVEY_LISTED)
+                put_key_differences(h, backend, peer.name);
 }
 
 static void put_hook(HealthReply *h) {
@@ -357,6 +367,8 @@ static void put_findings(HealthReply *h) {
                 put_backend(h, &h->survey->parts[i]);
         if (hosts && hosts_gate_reason(hosts)[0])
                 put_finding(h, "gate-closed", h->host, hosts_gate_reason(hosts), "");
+        if (hosts && hosts_objection(hosts))
+                put_finding(h, "corosync-unsupported", COROSYNC_CONF, hosts_objection(hosts), "");
         if (hosts)
                 put_hook(h);
         if (hosts && hosts_save_failed(hosts))
