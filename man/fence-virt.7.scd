@@ -9,83 +9,116 @@ fence-virt - fencing for clusters of virtual machines
 A cluster must *fence* a failed node, that is, make certain that it is powered off, before recovering its resources
 elsewhere. A virtual machine (a _guest_; a _domain_ in libvirt) needs its host for this.
 
-In the guests, Pacemaker runs the agent *fence_virt*(8). The host authorizes the request, destroys the target domain,
-verifies that it has terminated, and only then reports success.
+In the guests, Pacemaker runs the _agent_, *fence_virt*(8). Its request reaches a _listener_ on the host over a
+_transport_: a channel (called _serial_ in unit names and in the status), vsock, TCP or multicast. The _executor_
+authenticates the requester and checks the _groups_, which say who may fence whom. A _backend_, usually libvirt, then
+destroys the domain.
 
-# ARCHITECTURE
+# SETUP
+
+Let the domains web1 and web2, which are the cluster nodes node1 and node2, fence each other:
 
 ```
-guest       transport  host
-fence_virt  channel    fence-virt-listen@serial.socket    -> fenced-listen   (no access to keys or libvirt)
-            vsock      fence-virt-listen@vsock.socket     -> fenced-listen
-            tcp        fence-virt-listen@tcp.socket       -> fenced-listen
-            multicast  fence-virt-listen@multicast.socket -> fenced-listen   (fenced-callback connects back)
-                                   |  private bus /run/fence-virt/exec.sock
-                                   v
-                          fenced-exec     keys, policy, audit (user fence-virt)
-                                   |
-                          fenced-worker   read-only libvirt connection; killed at the deadline
-                                   |  an action and a UUID
-                          fenced-change   root: destroys and starts domains
-                                   v
-                          libvirtd -> QEMU
+fence-virtctl add web web1=node1 web2=node2
 ```
 
-. The _listener_ (fenced-listen) receives one well-formed packet and passes it to the executor.
-. The _executor_ (fenced-exec) authenticates the requester: over TCP and multicast by a shared key, with replay protection
-  and a challenge-response; on channels by the QEMU process at the other end. Multicast is restricted to local guests, see
-  _LocalGuestsOnly=_ in *fence-virt.conf*(5).
-. The executor resolves the target to a UUID and checks the policy, which denies by default.
-. A _worker_ (fenced-worker) opens a pidfd on the QEMU process, has the domain destroyed, and waits for the process to exit.
-. The executor replies. Every decision is logged, see *fence-virt-journal*(7).
+If they run on several hosts, connect these first:
+
+```
+fence-virtctl connect kvm1 kvm2
+fence-virtctl add web web1=node1 web2=node2 --all-hosts
+```
+
+Then install the agent in the guests, and create the fence device with the command that *add* prints. *fence-virtctl*(8)
+shows whether each guest can be fenced.
+
+The guides in _/usr/share/doc/fence-virt-host/docs_ cover keys, power devices, host loss, backup and the migration from
+fence_virtd.
 
 # GUARANTEES
 
-*No success without proof.* _off_ and _reboot_ succeed only if the guest is confirmed off; "not found", "unreachable" and
-timeouts are failures. For local QEMU domains, the kernel supplies the proof. With oVirt, fence agents, remote libvirt and
-other drivers, it is that system's report; see _FENCE_PROOF_ in *fence-virt-journal*(7).
+*No success without proof*
+	_off_ and _reboot_ succeed only if the guest is confirmed off; "not found", "unreachable" and timeouts are failures.
+	The proof depends on the backend, see WHAT FENCED MEANS.
 
-*Abandoned requests are cancelled.* If the agent gives up before the operation starts, the host cancels it, even if libvirtd
-was hung and recovers later. A request forwarded to another host can still start there within one second. An oVirt engine or
-a delegate's platform may execute a submitted request late.
+*A hung guest can be fenced*
+	A stuck backup, snapshot or QEMU does not hold up the kill, nor a slow start the reply.
 
-*With libvirt, a started operation is completed and logged*, even if the executor is restarted, upgraded or killed.
+*A lost host needs evidence*
+	Its guests count as off once its power device says "off", Pacemaker has powered it off, or a person confirms that.
+	Until then, requests for them wait and fail, and their resources stay down. See ASSUMPTIONS in *fenced-gate*(8).
 
-*Access is denied by default.* Unauthenticated and unauthorized requests are rejected, and the reason is logged. After a
-configuration error, the last valid configuration stays in effect.
+*No connected host is powered off*
+	A power-off needs *--may-power-off*, a request for one of the host's guests, and a host that answers neither its peers
+	nor a probe. In a split, one host survives. See RISKS in *fenced-power*(8).
 
-*Requests are isolated.* Unresponsive guests, hung workers and frozen daemons do not delay unrelated requests.
+*No late fence*
+	A request that has not started when its requester gives up is cancelled; on another host, within one second. An
+	oVirt engine or another platform may still execute what was already submitted.
+
+*No half-finished operation*
+	A started operation is completed and recorded even if the services are killed. With an engine or a fence agent, that
+	may take until the next request, which must come within five minutes of the operation's deadline.
+
+*One survivor*
+	Of two guests that fence each other at once, one survives. The host must know which domains are asking, as it does
+	on a channel, but not from a key alone. If they run on different hosts, these must be connected.
+
+*No access by default*
+	Only what a group allows is permitted, and every decision is logged. See *fence-virt-security*(7).
+
+*No head-of-line blocking*
+	A hung guest, worker or libvirtd does not delay requests that do not depend on it.
 
 # WHAT FENCED MEANS
 
+[[ *Backend*
+:< *Proof*
+:< *Limit*
+|  libvirt with local QEMU
+:  the kernel reports the exit of QEMU
+:  a second instance on another host goes unnoticed
+|  cluster, amqp
+:  the same, on the host that runs the guest
+:  manual confirmations and power devices are trusted
+|  remote libvirt, other drivers
+:  libvirt's domain state
+:  remote QEMU needs libvirt 11.3
+|  ovirt, rhevm
+:  the engine's status
+:  see *fenced-manager*(8)
+|  delegate
+:  the fence agent's status
+:  see *fenced-delegate*(8)
+
+A fence also removes the domain's managed save image, so that the guest cannot resume. *Images created with* _virsh save
+FILE_ *and snapshots are not removed.* Do not restore them after a fence: the guest would resume in its old state.
+
+## On a single host
+
 [[ *Target of an* off *request*
-:[ *Result*
-|  running or paused on this host, even if its QEMU or a job such as a backup hangs
-:  Success, once its QEMU process has exited. Its managed save image is removed, so that the guest cannot resume.
-|  migrating to another host
-:  The same, after aborting the migration. If it is too late to abort, failure; the guest keeps running on the destination.
+:< *Result*
+|  running or paused
+:  Success, once its QEMU process has exited.
 |  migrating to this host
 :  The same, once the migration has completed.
-|  not running here; only this host can access its writable disks
+|  migrating to another host
+:  The same, after aborting the migration. If it is too late to abort, failure.
+|  not running, with local disks
 :  Success, since it cannot run elsewhere.
-|  not running here; destroyed within the last 30 seconds for a request whose reply was not delivered
-:  Success.
-|  not running here; other hosts may access its disks
-:  Failure, unless _OnlyHost=_ or _EndedHereSec=_ applies, see *fence-virt.conf*(5).
+|  not running, with shared disks
+:  Failure, unless it was fenced in the last 30 seconds and that reply was lost, or _OnlyHost=_ or _EndedHereSec=_ of
+   *fence-virt.conf*(5) applies.
 |  migrated to another host
 :  Failure, until it is started here again.
-|  unknown on this host
+|  unknown
 :  Failure.
 
-*Images created with* _virsh save FILE_ *and snapshots are not removed.* Do not restore or revert to them after the guest was
-fenced: it would resume in its old state.
+*A guest with shared disks that powers itself off therefore blocks its cluster.* _status_ and _on_ fail for it too.
+*fence-virtctl* warns of such guests beforehand.
 
-For a domain that is not running here, _status_ reports "off" only if it cannot run elsewhere, or if _OnlyHost=_ or
-_EndedHereSec=_ applies, and fails otherwise. _on_ starts it only if it cannot run elsewhere, or with _OnlyHost=yes_. See
-also SEVERAL HOSTS.
-
-Local storage means image files on a local file system such as ext4, xfs or btrfs (usually including
-_/var/lib/libvirt/images_), and whole local disks. The following count as shared:
+Only writable disks count. Image files on a local file system, such as ext4, xfs or btrfs, and whole local disks are local.
+These are treated as shared:
 
 - network storage: NFS, iSCSI, Ceph, DRBD, a SAN
 - a domain without a writable disk
@@ -93,78 +126,88 @@ _/var/lib/libvirt/images_), and whole local disks. The following count as shared
 
 fence-virt does not detect that this host exports its images, for example by NFS. No other host may then run these guests.
 
-# SEVERAL HOSTS
+## On connected hosts
 
-Hosts can forward requests to each other through corosync, see *fenced-cluster*(8), or through a broker such as RabbitMQ, see
-*fenced-amqp*(8). Without either, each host knows only its own state. If guests can then run on several hosts:
+A request is forwarded to the _peer_ that runs the domain, which checks its own groups too. Among domains of the same name,
+the running one is the target; if two run, the request fails.
 
-- A guest on shared storage can be fenced while it is running. Once it has powered itself off, it cannot be confirmed as off,
-  and its cluster blocks. _systemctl status fence-virt-exec.service_ lists such guests.
-- With _EndedHereSec=60_, a guest that stopped on this host within the last minute counts as off. Set this only if no other
-  host starts guests automatically.
-- Set _OnlyHost=yes_ only if no other host ever runs these guests.
-- Guests must reach every host: over TCP, with one fence device per host, or over multicast, with _LocalGuestsOnly=no_. The
-  host running the target executes the request.
-- Do not restart libvirtd during an outgoing migration: the guest may end up running on both hosts. fence-virt detects this,
-  destroys the local instance on request, and reports failure. *If the journal warns that a domain may be running on two
-  hosts, destroy one instance immediately*, or they will corrupt their shared disks.
-- libvirt does not remember migrations across restarts; *fence-virt-hook*(8) records them.
+A domain that is not running counts as off once every host has reported so or is down. If only one host can access one of
+its disks, that host's reply suffices, unless another was last known to have the name or UUID. A domain that was undefined
+or renamed on all hosts is not off, since it may run under another name; a transient domain is off once it has stopped.
 
-# SETUP
+A domain that an unresponsive host was last seen running may still run there: _list_ shows it as on, and destroying an
+instance elsewhere does not fence it.
 
-To fence without a network, run on the host:
+_on_ starts a domain where it last ran. First the other hosts confirm that it is not running, and take its _start lock_,
+which keeps them from starting it for ten seconds. _on_ fails if a host is down and the domain has shared disks. _reboot_
+needs that lock too, and leaves the domain off if a host is unresponsive.
 
-```
-printf '[Group]\\nMembers=web1 web2\\n' > /etc/fence-virt/groups.d/web.conf
-systemctl enable --now fence-virt-listen@serial.socket
-```
+# UNITS
 
-Add a channel to both domains, see *fence-virt-channels*(5), and test it in each guest with _fence_virt -o list_. Then run on
-one cluster node:
+The names below have the prefix _fence-virt-_. Only the units of the first four rows are enabled by the administrator, or by
+*add* and *connect*; the others start as needed. _fence-virt.target_ stops or restarts the services together.
 
-```
-pcs stonith create fence-web fence_virt pcmk_host_map="node1:web1;node2:web2" meta failure-timeout=30s
-```
-
-_failure-timeout_ lets Pacemaker restart the device after a failure.
-
-For TCP, add _Sources=key:web_ to the group, and run on the host:
-
-```
-fence-virt-keygen --fx2 /etc/fence-virt/keys/web.key
-systemctl enable --now fence-virt-listen@tcp.socket
-systemctl reload fence-virt-exec
-```
-
-Copy the key to _/etc/cluster/fence_xvm.key_ (mode 0600) in both guests, and test it with _fence_virt -T HOST -o list_. Then
-run on one node:
-
-```
-pcs stonith create fence-web fence_virt ipaddr=HOST pcmk_host_map="node1:web1;node2:web2" meta failure-timeout=30s
-```
+[[ *Unit*
+:[ *Manual*
+:< *Purpose*
+|  listen@TRANSPORT.socket
+:  *fenced-listen*(8)
+:  listener
+|  cluster.socket
+:  *fenced-cluster*(8)
+:  relay over corosync
+|  amqp.socket
+:  *fenced-amqp*(8)
+:  relay over AMQP
+|  metrics.timer
+:  *fence-virt-metrics*(8)
+:  Prometheus metrics
+|  exec
+:  *fenced-exec*(8)
+:  executor and workers
+|  keygen
+:  *fence-virt-keygen*(8)
+:  default key
+|  callback
+:  *fenced-callback*(8)
+:  multicast callbacks
+|  vm@, dial@, arm, hook-watch
+:  *fence-virt-hook*(8)
+:  per-domain channels, hook state
+|  change@, restore-limit
+:  *fenced-change*(8)
+:  changes in libvirt
+|  manager@
+:  *fenced-manager*(8)
+:  oVirt backend
+|  delegate@
+:  *fenced-delegate*(8)
+:  fence agent backend
+|  nodes
+:  *fenced-cluster*(8)
+:  watches corosync.conf
+|  outage, pacemaker@
+:  *fenced-outage*(8)
+:  Pacemaker's host fences
+|  power@
+:  *fenced-power*(8)
+:  power devices
+|  gate, start, leave, seen
+:  *fenced-gate*(8)
+:  start gate
 
 # FILES
 
-_/etc/fence-virt/fence-virt.conf_
-	Optional executor settings, see *fence-virt.conf*(5).
+_/etc/fence-virt_
+	Settings, groups and keys.
 
-_/etc/fence-virt/groups.d/\*.conf_
-	Access policy, see *fence-virt-groups*(5).
+_/var/lib/fence-virt_, _/var/lib/fence-virt-hook_
+	The last valid configuration, the states of hosts, and migration markers.
 
-_/etc/fence-virt/keys/\*.key_
-	Shared keys, see *fence-virt-keys*(5).
-
-_/run/fence-virt/serial.sock_, _/run/fence-virt/vm/UUID.sock_
-	Channel sockets, see *fence-virt-channels*(5).
-
-_/run/fence-virt/exec.sock_, _/run/fence-virt/callback.sock_, _/run/fence-virt/change.sock_
-	Private sockets of *fenced-exec*(8), *fenced-callback*(8) and *fenced-change*(8).
+_/run/fence-virt_
+	The sockets of channels, and those between the services.
 
 # SEE ALSO
 
-*fence_virt*(8), *fence-virtctl*(8), *fence-virt-keygen*(8), *fence-virt-hook*(8), *fence-virt.conf*(5),
-*fence-virt-channels*(5), *fence-virt-groups*(5), *fence-virt-keys*(5), *org.fencevirt1*(5), *fence-virt-journal*(7),
-*fence-virt-security*(7), *fence-virt-selinux*(7), *fenced-amqp*(8), *fenced-callback*(8),
-*fenced-change*(8), *fenced-cluster*(8),
-*fenced-delegate*(8), *fenced-exec*(8), *fenced-gate*(8), *fenced-listen*(8), *fenced-manager*(8), *fenced-outage*(8),
-*fenced-power*(8)
+*fence_virt*(8), *fence-virtctl*(8), *fence-virt.conf*(5), *fence-virt-groups*(5), *fence-virt-channels*(5),
+*fence-virt-keys*(5), *fence-virt-journal*(7), *fence-virt-security*(7), *fence-virt-selinux*(7), *org.fencevirt1*(5)
