@@ -11,41 +11,15 @@ _/etc/fence-virt/channels.conf_
 
 # DESCRIPTION
 
-A guest can send fence requests over a _channel_, that is, a serial port or a virtio channel, without a network or key. The
-host identifies the requesting domain by the QEMU process at the other end, and applies *fence-virt-groups*(5).
+Over a _channel_, that is, a virtio channel or a serial port, a guest needs neither network nor key: the host identifies
+the domain by the QEMU process at the other end.
 
-*fence-virtctl add* enables the socket and gives each domain a channel of the first form below, see *fence-virtctl*(8). It leaves
-a working channel of any other form alone.
+*fence-virtctl add* enables the socket unit and gives each domain a channel of the first form below, unless it has a working
+one. The other two forms need *fence-virt-hook*(8). Add them with *virsh attach-device --config*, then shut the domain down
+and start it. Test a channel in the guest with *fence_virt -o list*.
 
-To set up a channel manually, save its XML as _channel.xml_, and run:
-
-```
-systemctl enable --now fence-virt-listen@serial.socket
-virsh attach-device web1 channel.xml --persistent
-```
-
-libvirt cannot hot-plug a virtio-serial controller. If the domain runs without one, use _--config_ instead of _--persistent_, then
-shut the domain down and start it.
-
-Test it in the guest with *fence_virt -o list*.
-
-The examples show virtio channels. For a serial port, replace _<channel>_ with _<serial>_ and omit _<target>_. On a serial
-port, the agent detects a missing host only by timeout.
-
-[[ *Form*
-:[ *Use for*
-:[ *Requires*
-|  shared socket
-:  new installations
-:  nothing else
-|  per-domain socket
-:  a separate listener for each domain
-:  the hook
-|  QEMU listens
-:  domains set up for fence_virtd
-:  the hook
-
-*fence-virt-hook*(8) is installed with fence-virt; libvirtd detects it at startup.
+The examples show virtio channels. For a serial port, replace _<channel>_ with _<serial>_ and omit _<target>_. The agent then
+detects a missing host only by timeout.
 
 ## Shared socket
 
@@ -59,28 +33,14 @@ port, the agent detects a missing host only by timeout.
 </channel>
 ```
 
-*relabel='no'* is required. Otherwise libvirt gives the socket to root when the first domain stops, and the other domains
-cannot reconnect.
-
-*<reconnect>* is also required. It lets a domain start while the listener is down, and reconnect when it returns.
+Without _relabel='no'_, libvirt gives the socket to root when the first domain stops, and the others cannot reconnect.
+_<reconnect>_ is required too: it lets a domain start while the listener is down, and reconnect when it returns.
 
 ## Per-domain socket
 
-```
-<channel type='unix'>
-  <source mode='connect' path='/run/fence-virt/vm/6ee9d9e2-43a5-4e8c-a0f6-f4f9bd2e3a11.sock'>
-    <reconnect enabled='yes' timeout='1'/>
-  </source>
-  <target type='virtio' name='org.fencevirt.0'/>
-</channel>
-```
-
-Name the socket after the domain's UUID, in lower case, as printed by *virsh domuuid web1*. The hook starts and stops
-_fence-virt-vm@UUID.socket_ with the domain. Therefore attach this form with _--config_ instead of _--persistent_, then shut
-the domain down and start it.
-
-The hook does this only while fence-virt-listen@serial.socket is active. Otherwise libvirt refuses to start the domain,
-unless the XML has *relabel='no'* as above.
+This gives the domain a listener of its own. Use the same XML with the path _/run/fence-virt/vm/UUID.sock_, with the
+domain's UUID in lower case. The socket exists only while _fence-virt-listen@serial.socket_ is active. _<seclabel>_ is
+optional, but without it libvirt refuses to start the domain at other times.
 
 ## QEMU listens
 
@@ -91,89 +51,61 @@ unless the XML has *relabel='no'* as above.
 </channel>
 ```
 
-Once the domain has started, _fence-virt-dial@.service_ connects to every virtio channel of this name, wherever its socket
-is. If no path is given, libvirt chooses one.
-
-For serial ports and channels with a different name, *channels.conf* must list the socket's directory. For domains set up for
-fence_virtd, this is _path_ in _fence_virt.conf_:
+Once the domain has started, a listener connects to the socket of every channel of this name. For serial ports and channels
+of another name, such as those set up for fence_virtd, list the socket's directory in _BindDirectory=_:
 
 ```
 <serial type='unix'>
-  <source mode='bind' path='/var/run/cluster/fence/web1.sock'/>
+  <source mode='bind' path='/run/cluster/fence/web1.sock'/>
 </serial>
 ```
 
-fence-virt connects to every socket in such a directory, so use it for fence channels only. The sockets must be writable by
-QEMU's group (libvirt-qemu, kvm or qemu, depending on the distribution), which is libvirt's default.
+The sockets must be writable by QEMU's group, which is libvirt's default.
 
 *Never let QEMU listen below* _/run/fence-virt_: libvirt removes what is there. Such channels are not served.
 
 ## vsock
 
-```
-<vsock model='virtio'>
-  <cid auto='yes'/>
-</vsock>
-```
+vsock is a separate transport, see *fenced-listen*(8). The host needs the kernel module _vhost\_vsock_, and the domain:
 
-The guest connects to fence-virt-listen@vsock.socket at CID 2, and is identified by the CID that libvirt assigned to it. If
-the guest has a key, it also signs the request. The host needs the kernel module _vhost\_vsock_.
-
-The guest uses port 1229 with a key, and port 929 without; the socket unit listens on both. Only root can bind port 929, so
-no other user can forge replies while the unit is stopped.
+```
+<vsock model='virtio'><cid auto='yes'/></vsock>
+```
 
 # REQUESTER IDENTIFICATION
 
-A request is attributed to a domain if it arrives through one of these sockets of its QEMU process:
-
-- a virtio channel named _org.fencevirt.0_
-- a serial port or channel connected to a socket below _/run/fence-virt_
-- a serial port or channel whose socket is in a directory listed in *channels.conf*
-
-Requests through other sockets, such as a console or the guest agent, are rejected, and the reason is logged.
-
-If you move the shared socket out of _/run/fence-virt_ (_ListenStream=_ in fence-virt-listen@serial.socket), add its new
-directory to *channels.conf*. This is not needed for channels named _org.fencevirt.0_.
+A request is attributed to a domain only if it arrives through a virtio channel named _org.fencevirt.0_, or through a
+serial port or channel whose socket is below _/run/fence-virt_ or in a _BindDirectory=_. This excludes the console and the
+guest agent. If you move the shared socket, list its new directory.
 
 # APPARMOR AND SELINUX
 
-libvirt's AppArmor driver allows QEMU to use every UNIX socket in the domain XML, in all forms. With a path below _/etc_,
-_/usr_ or _/lib_, the domain fails to start.
+libvirt's AppArmor driver allows every form, but fails to start a domain whose socket is below _/etc_, _/usr_ or _/lib_.
 
-With SELinux, every form needs the policy module, see *fence-virt-selinux*(7). Use the shared socket, with a second label in
-_<source>_; otherwise libvirt gives the socket the categories of one domain, and the others cannot connect:
+SELinux needs the policy module, see *fence-virt-selinux*(7). The shared socket also needs a second label in _<source>_, or
+libvirt gives it the categories of one domain:
 
 ```
 <seclabel model='selinux' relabel='no'/>
 ```
 
-libvirt refuses this line on a host without its SELinux driver, and in a domain that it does not relabel. *fence-virtctl add*
-writes it where it is needed.
+libvirt refuses this line without its SELinux driver, and in a domain that it does not relabel. *fence-virtctl add* writes it
+where it is needed.
 
-# CONFIGURATION
+# CHANNELS.CONF
 
-_/etc/fence-virt/channels.conf_ is optional, and uses the syntax of unit files, see *systemd.syntax*(7). It must be readable
-by the user fence-virt (mode 0644). An invalid file is treated as empty; _journalctl -t fence-virt-hook_ shows the error.
-
-The hook reads the file on every invocation, and the executor for every channel request. To apply a change to running
-domains, run:
-
-```
-systemctl start fence-virt-arm.service
-```
-
-## [Channels]
-
-*BindDirectory=*
-	The absolute path of a directory with sockets that QEMU listens on. Subdirectories are not searched. _/var/run_ is
-	equivalent to _/run_. May be specified up to 64 times; an empty value resets the list. Default: none.
-
-# EXAMPLE
+This optional file must be readable by the user fence-virt. If it is invalid, it counts as empty, and _journalctl -t
+fence-virt-hook_ shows the error. To apply a change, or to serve a channel that was added to a running domain, run
+*systemctl start fence-virt-arm.service*.
 
 ```
 [Channels]
 BindDirectory=/run/cluster/fence
 ```
+
+*BindDirectory=*
+	The absolute path of a directory with sockets that QEMU listens on. fence-virt connects to each, so keep no others
+	there. Subdirectories are not searched; _/var/run_ equals _/run_. May be repeated; an empty value resets the list.
 
 # SEE ALSO
 
