@@ -6,52 +6,49 @@ fence-virt-journal - audit records of fence-virt
 
 # SYNOPSIS
 
-*journalctl -t fence-virt*++
-*journalctl -t fence-virt -o verbose FENCE_TARGET=web2*
+*journalctl -t fence-virt* [_FIELD_=_VALUE_...]
 
 # DESCRIPTION
 
-Every decision about a request, including refusals, is logged as a structured record. _null_ requests, which probe a serial
-line, are not. *journalctl -x* explains each record.
+Every decision about a request, except the _null_ probe, is logged as a structured record. *journalctl -x* explains each,
+and *fence-virtctl history* summarizes them.
 
 Records of requests refused, or abandoned before authentication, are limited to 10 per reason in 10 seconds. If the journal
 blocks, a record is dropped after 100 ms, so that fencing continues.
 
-Any local user can imitate these records. To select those of *fenced-exec*(8), *fenced-manager*(8), *fenced-delegate*(8)
-and *fenced-power*(8), run:
+Any local user can imitate these records. To select the genuine ones:
 
 ```
-journalctl -t fence-virt $(id -u fence-virt{,-manager,-delegate,-power} | sed s/^/_UID=/)
+journalctl -t fence-virt \\
+        $(id -u fence-virt{,-manager,-delegate,-power} | sed s/^/_UID=/)
 ```
 
 # FIELDS
 
 Empty fields are omitted.
 
+*MESSAGE_ID*
+	The kind of record: done, failed, denied, refused, cancelled, host power, or storm, which is logged once a minute at
+	priority "critical" while a fence rate limit is exceeded. *journalctl --list-catalog* lists the IDs.
+
 *FENCE_REQUEST_ID*
-	A random 128-bit request ID, in hexadecimal.
+	A random 128-bit ID, in hexadecimal.
 
 *FENCE_LISTENER*
-	_tcp_, _multicast_, _serial_ or _vsock_.
+	The transport: _tcp_, _multicast_, _serial_ or _vsock_.
 
 *FENCE_SOURCE*
-	The requester's address, as reported by the kernel; on channels, its domain name.
+	The requester's address; on channels, its domain name.
 
-*FENCE_SOURCE_UUID*
-	The requesting domain, if identified by channel or bridge port.
-
-*FENCE_SOURCE_PORT*
-	The requester's bridge port, with _LocalGuestsOnly=yes_, see *fence-virt.conf*(5).
+*FENCE_SOURCE_UUID*, *FENCE_SOURCE_PORT*
+	The requesting domain, if identified; and with _LocalGuestsOnly=yes_, its bridge port.
 
 *FENCE_SOURCE_FILTER*
 	The requesting domain is uncertain, so only the key counted: its port (_none_) or another port of the bridge
 	(_partial_) lacks the _clean-traffic_ filter.
 
-*FENCE_KEY*, *FENCE_KEY_FILE*
-	The signing key's name (_web_) and file (_web_ or _web.next_), see *fence-virt-keys*(5).
-
-*FENCE_PROTOCOL*
-	_fx2_ or _v1_, if a key was used. _v1_ replies can be forged in transit.
+*FENCE_KEY*, *FENCE_KEY_FILE*, *FENCE_PROTOCOL*
+	The signing key's name (_web_) and file (_web_ or _web.next_), and the protocol: _fx2_ or _v1_.
 
 *FENCE_ACTION*
 	_off_, _on_, _reboot_, _status_, _list_ or _monitor_.
@@ -64,39 +61,35 @@ Empty fields are omitted.
 	limit).
 
 *FENCE_RESULT*, *FENCE_REASON*
-	The outcome (see RESULTS; absent from refusals and storm records), and an explanation in words. A message from
-	libvirt, an oVirt engine, a fence agent or another host keeps up to 255 bytes. A longer one keeps its beginning and
-	its end, with _..._ between them; the log of its source has the full text.
+	The outcome, absent from refusals and storm records, and an explanation. A message from a backend or peer loses its
+	middle if it exceeds 255 bytes; the log of its source has the full text.
 
 *FENCE_PROOF*
-	How the domain was confirmed off. _pidfd_: the kernel reported the exit of QEMU. _no-process_: the domain was off,
-	and no QEMU process has its UUID. _state_: reported by libvirt, for remote QEMU and other drivers. _engine_: reported by
-	the oVirt engine. _agent_: reported by the fence agent's status action. _absence_: at one point in time,
-	every host had no such process or was down.
+	How the domain was confirmed off. _pidfd_: the kernel reported the exit of QEMU. _no-process_: the domain was off, and
+	no process has its UUID. _absence_: at one point in time, every host had no such process or was down. _state_,
+	_engine_, _agent_: reported by libvirt, the oVirt engine or the fence agent.
 
 *FENCE_BACKEND*
-	_libvirt_, _ovirt_, _rhevm_, _delegate_, or _host_ for a request forwarded to another host; see _Backend=_ in
-	*fence-virt.conf*(5).
+	_libvirt_, _ovirt_, _rhevm_, _delegate_, or _host_ for a request forwarded to a peer, which logs its own record with
+	the same request ID.
 
 *FENCE_DURATION_USEC*
 	Microseconds from request to reply.
 
 *FENCE_SUPPRESSED*, *FENCE_LOST*
-	The number of preceding records that are missing. _FENCE_SUPPRESSED_ counts rate-limited records with the same reason,
-	and _FENCE_LOST_ records of any kind that could not be written.
+	The number of preceding records that were rate-limited for the same reason, or could not be written.
 
 # RESULTS
 
 _off-proven_, _on_, _rebooted_, _off-start-failed_
-	Success; with the last, the domain is off but failed to restart. The executing host logs one such record per
-	operation. A forwarding host logs another, with the same _FENCE_REQUEST_ID_ and _FENCE_BACKEND=host_.
-	A _reboot_ whose start is slow has _off-proven_ when it is answered, and a second record when the start has ended.
+	Success; with the last, the domain is off but failed to restart. A _reboot_ whose start is slow has _off-proven_, and a
+	second record when the start has ended.
 
 _already-off_, _already-on_
 	Success: the domain was already in that state.
 
 _already-fenced_
-	Success: the domain was destroyed for a concurrent request, or one whose reply was lost. _FENCE_REASON_ names it.
+	Success: the domain was destroyed for a concurrent request, or one whose reply was lost.
 
 _repeated_
 	A retransmitted request received the cached reply.
@@ -111,42 +104,31 @@ _not-found_, _ambiguous_, _unreachable_, _failed_
 	Failure: no such domain, several matching domains, an unresponsive backend or host, or any other error.
 
 _unfinished_
-	The request timed out and failed, but the operation continues. A second record with the same _FENCE_REQUEST_ID_ has
-	the outcome.
+	The request timed out, but the operation continues. A second record has the outcome.
 
 _denied_, _cancelled_
 	The request was denied, or cancelled before the operation started.
 
 # POWER OF HOSTS
 
-*fenced-power*(8) records each step of a power-off. *FENCE_HOST* names the host, and *FENCE_AGENT* its device. The request ID,
-source, key and target are those of the request that caused it; the operator's test has no source or target.
+*fenced-power*(8) records each step of a power-off. *FENCE_HOST* names the host, and *FENCE_AGENT* its device. The request
+ID, source, key and target are those of the request that caused it, if any.
 
-[[ *FENCE_ACTION*
-:[ *FENCE_RESULT*
-|  _host-off_
-:  _begun_, then _off_, _already-off_ or _failed_ (not confirmed; the power may be off)
-|  _host-on_
-:  _on_ or _failed_
-
-# MESSAGE IDS
-
-Each kind of record has its own _MESSAGE_ID_: done, failed, denied, refused, cancelled, storm and host power. A storm record is logged
-once a minute while a fence rate limit is exceeded, see [Limits] in *fence-virt.conf*(5). *journalctl --list-catalog | grep
-fence-virt* lists them.
+The action _host-off_ has the result _begun_, then _off_, _already-off_ or _failed_ (the power may be off nevertheless).
+_host-on_ has _on_ or _failed_.
 
 # EXAMPLES
 
 Show who fenced web2:
 
 ```
-journalctl -t fence-virt FENCE_TARGET=web2 FENCE_RESULT=off-proven FENCE_RESULT=rebooted
+journalctl -t fence-virt FENCE_TARGET=web2 FENCE_RESULT={off-proven,rebooted}
 ```
 
 Show today's denied and refused requests:
 
 ```
-journalctl -t fence-virt --since today FENCE_DECISION=deny FENCE_DECISION=refuse
+journalctl -t fence-virt -S today FENCE_DECISION={deny,refuse}
 ```
 
 # SEE ALSO

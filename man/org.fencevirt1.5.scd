@@ -10,37 +10,27 @@ Service _org.fencevirt1_ on the system bus, object _/org/fencevirt1_, interface 
 
 # DESCRIPTION
 
-This interface of *fenced-exec*(8) explains why a request is allowed or denied, and whether fencing would work.
-
-The executor works without the system bus, and reconnects when it returns.
+This interface of *fenced-exec*(8) explains why a request is allowed or denied, and whether fencing would work. No method
+changes or audits anything. The executor works without the system bus, and reconnects when it returns.
 
 ## Explain(s requester, s action, s target) → (b allowed, s group, s reason, s name, s uuid)
 
-Evaluates a hypothetical request against the current policy, and returns the deciding rule. The target is resolved as for a
-real request. Nothing is changed, and no audit record is written.
+Evaluates a hypothetical request against the current policy.
 
 _requester_ is a space-separated list in the syntax of _Sources=_ in *fence-virt-groups*(5): at most one _key:NAME_, one
-address or _cid:N_, and one UUID. The UUID is that of the requesting domain, and is taken as verified. Neither the key's
-existence nor a route from the address is checked. An empty string denotes an unidentified requester.
+address or _cid:N_, and one UUID, all taken as verified. An empty string denotes an unidentified requester.
 
-_action_ is one of _off_, _on_, _reboot_, _status_, _list_, _monitor_. _list_ checks whether the target would be listed or,
-without a target, whether anything could be. _monitor_ takes no target.
+_action_ is one of _off_, _on_, _reboot_, _status_, _list_, _monitor_, and _target_ a domain name or UUID. _list_ checks
+whether the target would be listed or, without one, whether anything could be. _monitor_ takes no target.
 
-_target_ is a domain name or UUID, as a guest would send it.
-
-_allowed_ and _reason_ correspond to FENCE_DECISION and FENCE_REASON, see *fence-virt-journal*(7), except that the record of
-an executed operation has its outcome as the reason. _group_ is the deciding group, if any.
-
-_name_ and _uuid_ identify the resolved domain. They are empty if the requester may not perform the action on any domain, so
-that no lookup is made; or if no unique domain was found, so that the request would fail although allowed, as _reason_
-explains.
+_group_ is the deciding group, if any. _name_ and _uuid_ identify the resolved domain. They are empty if the requester may not
+perform the action on any domain, or if no unique domain was found, so that the request would fail although allowed.
 
 ## ExplainDetails(s requester, s action, s target) → (b allowed, s group, s reason, s name, s uuid, b never, (sss) requester_domain, (sss) target_domain)
 
-The same as *Explain*, with the facts from which *fence-virtctl explain* finds the matching entries. _never_ is true if
-_Never=_ denies the request. Each domain is the name, UUID and labels that were compared with the policy; unknown ones are
-empty. Labels are separated by spaces, and are read only if the policy has any. If they may be incomplete, an empty word and
-a keyword for the cause follow.
+Like *Explain*. _never_ is true if _Never=_ denies the request. Each domain is the name, UUID and labels that were compared
+with the policy; unknown ones are empty. Labels are separated by spaces, and are read only if the policy has any. If they may
+be incomplete, an empty word and a keyword for the cause follow.
 
 ## ListMembers() → a(sssb) members
 
@@ -49,27 +39,21 @@ domain of that name.
 
 ## GetHealth(t timeout_usec) → (a{ss} executor, a(ss) peers, a(sbb) groups, a(sssssssssss) members, a(ssss) findings)
 
-Makes a dry run of an _off_ request for every group member, for *fence-virtctl*(8). Nothing is changed, cached or audited.
+Makes a dry run of an _off_ request for every group member. _timeout_usec_, from 10 ms to 60 s, limits the wait for backends
+and peers. One that has not answered is a finding, not an error.
 
-The executor lists the domains of all backends and peers, and checks that each hypervisor could stop one. On each backend, it
-then looks up 64 members as a request would, stopped ones first, one at a time. Further members, and those that it has no
-time for, are judged by the list and by their disks. That misses a stopped domain that has migrated to a host that is not a
-peer, a QEMU process that libvirt has lost, and a machine whose state the engine or fence agent cannot tell. The results pass
-through the authorization and decision code of a real request. What shows only during the operation is not predicted: a QEMU
-process that does not exit, a missing permission on the engine, or a rate limit.
-
-_timeout_usec_, from 10 ms to 60 s, limits the wait for backends and peers. One that has not answered is a finding, not an
-error.
+On each backend, up to 64 members are looked up as by a request, stopped ones first. The others are judged by the list of
+domains and by their disks. That misses a stopped domain that has migrated to a host that is not a peer, a QEMU process that
+libvirt has lost, and a machine whose state the engine or fence agent cannot tell. What shows only during the operation is
+not predicted: a QEMU process that does not exit, a missing permission on the engine, or a rate limit.
 
 _executor_ has the keys _status_ (the unit's status line), _backend_, _host_ (its name) and _gate_ (_open_, _closed_, or
-empty without a start gate). With peers, it also has _hosts.N.if_lost_, _hosts.N.reason_ and _hosts.N.needs_device_, and for
-each power device _hosts.N.devices.M.agent_, _.state_, _.may_power_off_ and _.reason_. N is 0 for this host, and counts _peers_
-from 1; M counts from 0. The values are those of *fence-virtctl-json*(5), with _yes_ and _no_ for booleans. _needs_device_ says
-that the remedy is a power device.
+empty). With peers, it also has _hosts.N.if_lost_, _.reason_ and _.needs_device_ (the remedy is a power device), and for each
+power device _hosts.N.devices.M.agent_, _.state_, _.may_power_off_ and _.reason_. N is 0 for this host, and counts _peers_
+from 1; M counts from 0. The values are those of *fence-virtctl-json*(5), with _yes_ and _no_ for booleans.
 
-_peers_ has the name and state of each, as in *fence-virtctl host*.
-
-_groups_ has the name of each, whether _Sources=_ has a key or an address, and whether it has a UUID or CID.
+_peers_ has the name and state of each. _groups_ has the name of each, whether _Sources=_ has a key or an address, and whether
+it has a UUID or CID.
 
 _members_ has an entry for each word of _Members=_, and for each domain that has a label named there. With _Default=allow_, it
 has all domains that _Never=_ does not protect, in the group "". The fields are:
@@ -82,41 +66,37 @@ has all domains that _Never=_ does not protect, in the group "". The fields are:
 . whether it can be fenced now: _yes_, _no_ or _unknown_
 . likewise, after it has stopped by itself
 . likewise, without an operator, after its host has failed; _unknown_ without peers
-. cause of the first answer that is not _yes_: _absent_, _ambiguous_, _denied_, _denied-by-peer_, _labels_, _group-differs_, _unreachable_, _read-only_, _state-unknown_, _off-untrusted_, _migrating_, _stray-process_, _shared-storage_, _ungated_, _transient_ or _host-failure_
+. cause of the first answer that is not _yes_: _absent_, _ambiguous_, _denied_, _denied-by-peer_, _labels_, _group-differs_,
+  _unreachable_, _read-only_, _state-unknown_, _off-untrusted_, _migrating_, _stray-process_, _shared-storage_, _ungated_,
+  _transient_ or _host-failure_
 . detail of the cause
 . for an absent member, the most similar name
 
 _findings_ has the problems that concern no single member: ID, subject, detail and hint. The IDs are among those of
-*fence-virtctl status*. Later releases may add keys, causes and IDs.
+*fence-virtctl-json*(5). Later releases may add keys, causes and IDs.
 
-## Access control
+# ACCESS CONTROL
 
 root and the user fence-virt may call all methods. Other users need the polkit action _org.fencevirt1.explain_, which is
-granted to authenticated administrators. Without polkit, they are denied.
-
-Errors: _org.fencevirt1.Error.Unreached_ (a hypervisor is unresponsive), _org.freedesktop.DBus.Error.InvalidArgs_,
-_AccessDenied_ (also if 8 other calls are waiting for polkit), _Timeout_ (after two minutes), and _org.fencevirt1.Error.Busy_
-(16 calls are in progress; for GetHealth, also 4 dry runs or a quarter of _WorkersMax=_).
+granted to authenticated administrators.
 
 If the user fence-virt was created after _org.fencevirt1.conf_ was installed, run *systemctl reload dbus.service* once, since
-dbus-daemon ignores rules for unknown users. The executor retries after one second, backing off to five minutes.
+dbus-daemon ignores rules for unknown users. The executor retries at least every five minutes.
 
-# EXAMPLES
+# ERRORS
 
-Check whether a holder of the key web at 192.168.122.11 may power off web2:
+_org.fencevirt1.Error.Unreached_ (a hypervisor is unresponsive), _org.freedesktop.DBus.Error.InvalidArgs_, _AccessDenied_
+(also if 8 other calls are waiting for polkit), _Timeout_ (after two minutes), and _org.fencevirt1.Error.Busy_ (16 calls are
+in progress; for GetHealth, also 4 dry runs or a quarter of _WorkersMax=_).
 
-```
-# busctl call org.fencevirt1 /org/fencevirt1 org.fencevirt1.Manager Explain sss "key:web 192.168.122.11" off web2
-bssss true "web" "group web allows off" "web2" "4dea22b3-1d52-d8f3-2516-782e98ab3fa0"
-```
-
-Check the same for a domain on a channel:
+# EXAMPLE
 
 ```
-# busctl call org.fencevirt1 /org/fencevirt1 org.fencevirt1.Manager Explain sss 11111111-2222-3333-4444-555555555555 off web2
-bssss false "" "db1 is not a source of any group" "" ""
+# busctl call org.fencevirt1 /org/fencevirt1 org.fencevirt1.Manager \\
+        Explain sss "key:web 192.168.122.11" off web2
+bssss true "web" "group web allows off" "web2" "4dea22b3-..."
 ```
 
 # SEE ALSO
 
-*fenced-exec*(8), *fence-virt-groups*(5), *busctl*(1), *polkit*(8)
+*fenced-exec*(8), *fence-virtctl*(8), *busctl*(1), *polkit*(8)
