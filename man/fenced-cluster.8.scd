@@ -2,35 +2,24 @@ fenced-cluster(8)
 
 # NAME
 
-fenced-cluster - corosync transport between the hosts of a cluster
+fenced-cluster - relay messages between hosts through corosync
 
 # SYNOPSIS
 
-fence-virt-cluster.socket++
-_/usr/lib/fence-virt/fenced-cluster_
+fence-virt-cluster.socket
 
 # DESCRIPTION
 
-To fence a guest on another host, the executors (*fenced-exec*(8)) query each other for its location, and forward the request
-to that host; see _Backend=_ in *fence-virt.conf*(5). fenced-cluster relays these messages through *corosync*(8).
+With _Backend=cluster_, the executors ask each other where a guest runs, and forward the request to that host.
+fenced-cluster relays these messages through *corosync*(8), and waits for it if it is not running. *fence-virtctl connect*
+sets up both.
 
-Messages are authenticated with /etc/corosync/authkey or, if that does not exist, with the _keyfile:_ or _key:_ of
-corosync.conf. pcs creates the key; otherwise use *corosync-keygen*(8), and copy it to every host. After changing it, run
-_systemctl restart fence-virt-exec_ on every host. fenced-cluster cannot read the key: if compromised, it can drop or delay
-messages, but not forge them.
+Messages are authenticated with _/etc/corosync/authkey_ or, if that does not exist, with the _keyfile:_ or _key:_ of
+_corosync.conf_. After changing the key, run *systemctl restart fence-virt-exec* on every host.
 
-The set of hosts consists of the nodes in corosync.conf, the cluster members, and every host seen before, up to 32.
-fence-virt-nodes.path watches the file. A node needs a _nodeid:_, unless its _ring0_addr:_ is an IPv4 address.
-
-Run once on each host:
-
-```
-systemctl enable --now fence-virt-cluster.socket
-```
-
-The service runs as the user fence-virt-cluster, and exits with the executor. If corosync is not running, it logs a warning
-and waits.
+The set of hosts consists of the nodes in _corosync.conf_, the cluster members, and every host seen before.
+_fence-virt-nodes.path_ watches the file. A node needs a _nodeid:_, unless its _ring0_addr:_ is an IPv4 address.
 
 # SEE ALSO
 
-*fence-virt*(7), *fence-virt.conf*(5), *fenced-exec*(8), *fenced-gate*(8), *fenced-outage*(8), *corosync.conf*(5)
+*fence-virt*(7), *fence-virt.conf*(5), *fenced-gate*(8), *fenced-outage*(8), *corosync.conf*(5)

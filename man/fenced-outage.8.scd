@@ -6,39 +6,36 @@ fenced-outage - report which hosts Pacemaker has powered off
 
 # SYNOPSIS
 
-fence-virt-outage.socket++
-_/usr/lib/fence-virt/fenced-outage_
+fence-virt-outage.socket
 
 # DESCRIPTION
 
 A failed host and a partitioned one are both unresponsive, but the latter's guests are still running. fenced-outage monitors
 corosync membership and Pacemaker's fence history, and notifies the executor when a host was powered off after it was last a
-member. That host's guests then count as off until it rejoins. Requests that arrive earlier wait for Pacemaker.
-fence-virt-cluster.socket starts the service.
+member. That host's guests then count as off until it rejoins.
 
-This requires quorum, and a start gate on the fenced host; see *fenced-gate*(8). Otherwise, and without Pacemaker, confirm a
-lost host with *fence-virtctl host* _NAME_ *off*. *stonith_admin --confirm* counts as a fence regardless of the configured
-devices.
+This requires quorum, and a start gate on the fenced host; see *fenced-gate*(8). *stonith_admin --confirm* counts as a fence
+regardless of the configured devices.
 
 # WHICH FENCES COUNT
 
 Pacemaker does not record which device fenced a node. A fence therefore counts only if every method of fencing that node cuts
 its power:
 
-- If the node has fencing levels in the CIB, each level must include a power agent. Other devices in the same level, such as
-  *fence_heuristics_ping*, are harmless.
+- If the node has fencing levels in the CIB, each level must include a power agent.
 - Otherwise every device, including disabled ones, must use a power agent, unless its _pcmk_host_list_ or _pcmk_host_map_
   excludes the node. Watchdog fencing without a device counts, see SBD.
-- In both cases, no device may be registered outside the CIB. Each host sees, and warns of, only the devices registered on
-  itself. Pacemaker does not list levels made with *stonith_admin --register-level*; do not use that command.
+- No device may be registered outside the CIB; each host sees only those registered on itself. Do not use *stonith_admin
+  --register-level*, whose levels Pacemaker does not list.
 
-A device does not count if it maps off or reboot to another action, or sets _network_fencing_ or _missing_as_off_. Remove
-these two instead of setting them to _false_, which the agents also treat as enabled. Except with sbd, _method_ must be
-_onoff_ or unset: with _cycle_, a reboot succeeds before the power is gone. _fence_gce_ defaults to _cycle_, and needs
-_method=onoff_.
+A device does not count if it maps off or reboot to another action, or sets _network_fencing_ or _missing_as_off_, even to
+_false_, which the agents treat as enabled. Except with sbd, _method_ must be _onoff_ or unset: with _cycle_, a reboot
+succeeds before the power is gone. _fence_gce_ defaults to _cycle_, and needs _method=onoff_.
 
-Each fence is evaluated once, against the configuration when it is first seen. Devices are also checked every minute, and
+Each fence is evaluated against the configuration when it is first seen. Devices and sbd are also checked every minute, and
 *fence-virtctl* warns if a fence would not count.
+
+# POWER AGENTS
 
 The known power agents are, with the prefix "fence\_":
 
@@ -56,17 +53,13 @@ And from cluster-glue:
 external/riloe external/sbd external/vcenter
 ```
 
-Add others with _PowerAgents=_ in *fence-virt.conf*(5).
+Add others with _PowerAgents=_ in *fence-virt.conf*(5). Agents that cut only storage or network access, such as _fence_scsi_,
+never count. These can succeed while the host runs or can resume, so list them only if you accept that:
 
-These agents can succeed while the host runs or can resume. List one in _PowerAgents=_ only if you accept that:
-
-- Those in the tables of *fenced-delegate*(8). For example, _fence_virsh_ and _fence_vmware_rest_ report a suspended machine
-  as off, and _fence_cisco_ucs_, _fence_apc_snmp_ and _fence_ilo5_ssh_ an unknown power state.
+- Those in the tables of *fenced-delegate*(8).
 - _fence_virt_, _fence_xvm_ and _external/libvirt_, which report a saved or migrated machine as off.
 - _fence_rhevm_, which reports an unknown power state as off.
 - _external/drac5_, _external/ibmrsa_, _external/ipmi_ and _external/rackpdu_, which do not read the power state back.
-
-Agents that are known to cut only storage or network access, such as _fence_scsi_, do not count even if they are listed.
 
 # SBD
 
@@ -77,7 +70,6 @@ A node depends on sbd if one of its devices or levels relies on sbd alone. It al
 0, unless a _fence_watchdog_ device with the ID _watchdog_ excludes it. A fence of such a node counts only if both hold:
 
 - sbd was connected to corosync on that node when it was last a member. This requires _SBD_PACEMAKER=yes_, sbd's default.
-  It is checked every minute, and *fence-virtctl* warns otherwise.
 - Pacemaker reported the node as lost without a shutdown, or the fence completed within four seconds of its leaving.
 
 So start-up fencing, and a fence after the cluster was stopped on the node, do not count. Start the cluster there, or check
@@ -87,4 +79,4 @@ fenced-outage cannot see what happens on a node that is cut off. Do not stop the
 
 # SEE ALSO
 
-*fence-virt*(7), *fence-virtctl*(8), *fenced-cluster*(8), *fenced-gate*(8), *sbd*(8), *stonith_admin*(8)
+*fence-virt*(7), *fence-virtctl*(8), *fenced-gate*(8), *sbd*(8), *stonith_admin*(8)
