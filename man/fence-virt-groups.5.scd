@@ -72,6 +72,14 @@ virsh metadata web1 https://fence-virt.org/xmlns/libvirt/1 \\
         --key fence --live --config --set '<labels>web db</labels>'
 ```
 
+In the domain XML, that is:
+
+```
+<metadata>
+  <fence:labels xmlns:fence="https://fence-virt.org/xmlns/libvirt/1">web db</fence:labels>
+</metadata>
+```
+
 The live labels apply to a running domain, otherwise the persistent ones. The element contains only a list, see LISTS and
 SIZE LIMITS in *fence-virt.conf*(5). A label is printable and has no space.
 

@@ -116,6 +116,10 @@ _/run/fence-virt-hook/ended/UUID_
 _/run/fence-virt/UUID.N_
 	A link to a channel socket whose path has a quote or tab, which systemd cannot bind.
 
+_/run/fence-virt-hook/job-UUID_
+	The domain's QEMU may exist only for a job of libvirt, such as a snapshot deletion, and so counts neither as a start nor
+	as a stop.
+
 # SEE ALSO
 
 *fence-virt*(7), *fence-virt-channels*(5), *fenced-gate*(8)

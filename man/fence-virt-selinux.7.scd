@@ -11,7 +11,7 @@ fence-virt-selinux - the SELinux policy module of fence-virt
 # DESCRIPTION
 
 Every host that has SELinux enabled needs the module _fence_virt_, also in permissive mode. The package fence-virt-selinux
-loads it; after an installation from source, run *selinux-module install*. Both commands also relabel the files of
+loads it; after an installation from source, run *selinux-module install*. That command, and *remove*, also relabel the files of
 fence-virt and restart its running units. Domains keep running.
 
 Without the module, no domain is harmed, but an enforcing policy lets no channel connect, and *fence-virt-hook*(8) counts as
@@ -23,49 +23,46 @@ permissive.
 
 # DOMAINS
 
-Each is named _fence_virt_NAME_t_. Units that run a shell, systemctl, Pacemaker's tools or fence-virtctl use the policy's
-general domain for services.
+Units that run a shell, systemctl, Pacemaker's tools or fence-virtctl use the policy's general domain for services.
 
-[[ *NAME*
+[[ *Domain*
 :< *May*
-|  listener
+|  fence_virt_listener_t
 :  talk to guests and to the executor
-|  executor
+|  fence_virt_executor_t
 :  read the keys and settings, and connect to the helpers
-|  worker
+|  fence_virt_worker_t
 :  connect to libvirt, read the state of processes, and look up any path
-|  change
+|  fence_virt_change_t
 :  connect to libvirt, and kill QEMU; also for fenced-restore-limit
-|  cluster
+|  fence_virt_cluster_t
 :  connect to corosync; also for fenced-outage
-|  callback, amqp, manager
+|  fence_virt_callback_t, fence_virt_amqp_t, fence_virt_manager_t
 :  connect to any TCP port
-|  delegate, power
+|  fence_virt_delegate_t, fence_virt_power_t
 :  the same, and execute any program; also for their fence agents
-|  hook
+|  fence_virt_hook_t
 :  write its markers, and start and stop the units of fence-virt
-|  gate
+|  fence_virt_gate_t
 :  connect to libvirt, and rename managed save images
-|  keygen
+|  fence_virt_keygen_t
 :  create a key
 
 # FILES
 
-File types are named in the same way.
-
-[[ *NAME*
+[[ *Type*
 :< *Files*
-|  conf
+|  fence_virt_conf_t
 :  _/etc/fence-virt_
-|  key
+|  fence_virt_key_t
 :  the keys, their copies, and the files with passwords
-|  state
+|  fence_virt_state_t
 :  _/var/lib/fence-virt_, _/var/lib/fence-virt-accepted_
-|  marker
+|  fence_virt_marker_t
 :  _/var/lib/fence-virt-hook_, _/run/fence-virt-hook_
-|  socket
+|  fence_virt_socket_t
 :  _/run/fence-virt_
-|  channel
+|  fence_virt_channel_t
 :  the sockets there that QEMU connects to
 
 A file that was moved into _/etc/fence-virt_ keeps its old label, and may be unreadable until *restorecon -R

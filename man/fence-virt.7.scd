@@ -117,8 +117,8 @@ FILE_ *and snapshots are not removed.* Do not restore them after a fence: the gu
 *A guest with shared disks that powers itself off therefore blocks its cluster.* _status_ and _on_ fail for it too.
 *fence-virtctl* warns of such guests beforehand.
 
-Only writable disks count. Image files on a local file system, such as ext4, xfs or btrfs, and whole local disks are local.
-These are treated as shared:
+Only writable disks count. Image files on a local file system, such as ext4, xfs or btrfs (usually including
+_/var/lib/libvirt/images_), and whole local disks are local. These are treated as shared:
 
 - network storage: NFS, iSCSI, Ceph, DRBD, a SAN
 - a domain without a writable disk

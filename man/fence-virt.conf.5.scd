@@ -76,8 +76,8 @@ continues the list. Ambiguous text loads with a warning:
 
 *Never=*
 	Domains for which _off_ and _reboot_ are always denied, written like _Members=_ in *fence-virt-groups*(5). A domain
-	listed by name loses its protection when renamed. Entries that match no domain are logged after each start and reload.
-	_metadata:LABEL_ also protects every domain whose labels are invalid or cannot be read.
+	listed by name loses its protection when renamed. Entries that match no domain are logged after each start and reload,
+	with the nearest name. _metadata:LABEL_ also protects every domain whose labels are invalid or cannot be read.
 
 # [Authentication]
 
@@ -166,7 +166,7 @@ continues the list. Ambiguous text loads with a warning:
 *Hosts=*
 	The names of all hosts that may run guests, including this one. Only spaces separate them, without quotes or comments,
 	so that all releases read the same list. May be repeated; an empty value resets the list. While it differs between
-	hosts, their messages fail authentication.
+	hosts, their messages fail authentication. A list without this host's name causes a warning.
 
 # [Cluster]
 
@@ -265,6 +265,14 @@ Input above a limit is refused.
 :  16384
 |  Pending requests
 :  4096
+
+# EXAMPLE
+
+```
+[Libvirt]
+URI=qemu:///system
+URI=lxc:///
+```
 
 # SEE ALSO
 

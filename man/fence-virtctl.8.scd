@@ -11,7 +11,7 @@ fence-virtctl - set up, check and test fencing on a host
 # DESCRIPTION
 
 The default command is *status*. Every command except *import* takes *--json*, see *fence-virtctl-json*(5). *--help* and
-*--version* print a help text and the version.
+*--version* print a help text and the version. Completion for bash and zsh is installed.
 
 *status*, *explain* and *metrics* need root or the polkit action _org.fencevirt1.explain_. *history* needs read access to the
 system journal. The other commands need root.

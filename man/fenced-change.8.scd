@@ -97,10 +97,9 @@ fenced-change logs a warning and uses libvirt's admin socket:
 
 # LIBVIRT AUTHENTICATION
 
-On hosts managed by an oVirt engine, vdsm locks libvirt, so that even root needs a password for changes; read-only access
-remains open. Fence through
-*fenced-manager*(8) there. To use _Backend=libvirt_ regardless, copy the password from
-_/etc/pki/vdsm/keys/libvirt_password_ to _/etc/libvirt/auth.conf_, readable only by root:
+On hosts managed by an oVirt engine, vdsm locks libvirt (_auth_unix_rw="sasl"_), so that even root needs a password for
+changes; read-only access remains open. Fence through *fenced-manager*(8) there. To use _Backend=libvirt_ regardless, copy
+the password from _/etc/pki/vdsm/keys/libvirt_password_ to _/etc/libvirt/auth.conf_, readable only by root:
 
 ```
 [credentials-vdsm]

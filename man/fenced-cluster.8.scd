@@ -15,7 +15,8 @@ fenced-cluster relays these messages through *corosync*(8), and waits for it if 
 sets up both.
 
 Messages are authenticated with _/etc/corosync/authkey_ or, if that does not exist, with the _keyfile:_ or _key:_ of
-_corosync.conf_. After changing the key, run *systemctl restart fence-virt-exec* on every host.
+_corosync.conf_. pcs and *corosync-keygen*(8) create that file too. After changing the key, run *systemctl restart
+fence-virt-exec* on every host.
 
 The set of hosts consists of the nodes in _corosync.conf_, the cluster members, and every host seen before.
 _fence-virt-nodes.path_ watches the file. A node needs a _nodeid:_, unless its _ring0_addr:_ is an IPv4 address.

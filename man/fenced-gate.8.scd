@@ -32,9 +32,9 @@ Otherwise their status shows a warning, fencing by Pacemaker does not count, and
 
 # DECLARATION
 
-Each host tells the others which domains its gate holds. While it is down, only these count as off. A request for any other
-member, such as one added in the meantime, fails until the host answers or is confirmed off again. That confirmation lasts
-ten minutes.
+Each host tells the others which domains its gate holds, and keeps that list in _/var/lib/fence-virt/declaration_. While it
+is down, only these count as off. A request for any other member, such as one added in the meantime, fails until the host
+answers or is confirmed off again. That confirmation lasts ten minutes.
 
 The gate holds the declared domains even if they are renamed, lose their label or leave their group, until all other hosts have
 acknowledged that. It also holds whatever the current groups make fenceable.

@@ -38,9 +38,11 @@ For connection errors, see _journalctl -u 'fence-virt-manager@\*'_.
 	_@internalsso_ to the name that the web portal takes: _admin@ovirt@internalsso_.
 
 *Group=*_GROUP USER PASSWORD_
-	Execute the requests that this group allows as this user, so that the engine rejects what a wrong group file would
-	allow. _User=_ still looks up all machines, and acts for groups without such a line. If every group has one, give it a
-	role that can neither stop nor start machines.
+	Execute the requests that this group allows as this user. Give the user a role on only the group's machines, and the
+	engine rejects what a wrong group file would allow. May be repeated.
+
+	The _User=_ account still looks up machines, and so must see all of them. It also acts for groups without such a line.
+	If every group has one, give it a role of type "user" that can neither stop nor start machines.
 
 	A second line for one group is an error. So is a line for a group that does not exist; a group with a similar name and
 	no line of its own then cannot fence, rather than use the default login.

@@ -22,7 +22,8 @@ regardless of the configured devices.
 Pacemaker does not record which device fenced a node. A fence therefore counts only if every method of fencing that node cuts
 its power:
 
-- If the node has fencing levels in the CIB, each level must include a power agent.
+- If the node has fencing levels in the CIB, each level must include a power agent. Other devices in the same level, such as
+  _fence_heuristics_ping_, are harmless.
 - Otherwise every device, including disabled ones, must use a power agent, unless its _pcmk_host_list_ or _pcmk_host_map_
   excludes the node. Watchdog fencing without a device counts, see SBD.
 - No device may be registered outside the CIB; each host sees only those registered on itself. Do not use *stonith_admin
