@@ -48,8 +48,13 @@ off. fence-virt's protocol, _FX2_ (specified in _docs/fx2.md_), does. The key de
 at a time, also from a raw key to an FX2-only one. Each must send a request with the new key, over TCP with
 *fence_virt -o monitor -T* _HOST_. *--finish* then replaces the old key.
 
-It refuses if this host's journal has no request with the new key, or if a guest last used the old one. It looks back seven
-days from the start of the rotation, and cannot know of a guest that has not asked in that time.
+*--finish* refuses unless this host's journal has a request with the new key from every guest, and none whose latest request
+had the old key. It looks back seven days from the start of the rotation.
+
+The guests are the domains that the key can fence, running or not, and each single address in _Sources=_. Where the host
+cannot tell which domain asked, it needs as many different addresses of one family as there are domains. If it cannot list
+the guests, as with labels or _Default=allow_ and domains on other hosts, only *--force* finishes the rotation. With
+*--all-hosts*, each host checks its own journal, but a peer without a listener for keys needs no request.
 
 A request in progress keeps the key that it started with. _amqp.key_ cannot be rotated without an interruption.
 

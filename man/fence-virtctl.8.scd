@@ -122,6 +122,12 @@ Control characters in names are printed as "?". Colour is used only on a termina
 These commands reload the executor, and so fail while any file in _/etc/fence-virt_ is invalid. If a step fails or they are
 interrupted, they undo the earlier steps. They keep the comments in group files and, except for *key new*, can be repeated.
 
+Like *import*, they say who gains, loses and keeps access. These lines state the policy, not whether a transport works:
+
+```
+Access: key:web may no longer fence web3.
+```
+
 *add* _GROUP_ _DOMAIN_[=_NODE_]...
 	Let these domains fence each other: add them to the group, enable _fence-virt-listen@serial.socket_, and give each a
 	channel. Prints the commands for the guests' cluster.
@@ -132,12 +138,20 @@ interrupted, they undo the earlier steps. They keep the comments in group files 
 	A domain that runs without a virtio-serial controller gets its channel at its next power-off and start. For a transient
 	domain, the XML to keep is printed. Channels are made only in this host's QEMU driver, and not under oVirt.
 
-*remove* _GROUP_ [_DOMAIN_...]
-	Remove these members, or all. An empty group is deleted, except the last one while _Default=allow_ is set. A domain
+	The command refuses if a key would lose access to a member, as when the first group ends _Default=allow_: keep the key
+	with *--key*, or accept the loss with *--exact-keys*. Without *--exact*, it also refuses a new group whose name
+	suggests that _GROUP_ was forgotten.
+
+*remove* _GROUP_ [_DOMAIN_...] [--key=_NAME_]...
+	Remove these members and keys from the group; with neither, all members. *A removed member that has the group's key can
+	still fence the others*, until the key is rotated.
+
+	An empty group is deleted, except the last one while _Default=allow_ is set. A domain
 	that no group needs loses the channel that *add* made; the socket stays enabled. An unknown name is only a warning.
 
 *key* list
-	List the keys with their type and groups.
+	List the keys with their type, groups and fingerprint, by which hosts can be compared. A credential has no fingerprint,
+	nor does a key that may be guessable (under 32 bytes, text, or repetitive), since it would let a reader test guesses.
 
 *key* new _NAME_ [--fx2]
 	Create a key, and print the commands that copy it to guests and other hosts. Never replaces a key. With *--fx2*, the
@@ -150,12 +164,16 @@ interrupted, they undo the earlier steps. They keep the comments in group files 
 *key* rotate _NAME_ --finish [--force]
 	Revoke the old key. Unless forced, this refuses while a guest may still need it; see KEY ROTATION in *fence-virt-keys*(5).
 
+*key* remove _NAME_ [--force]
+	Delete a key, with its successor if it is being rotated. Refuses for a credential, and while a group names the key.
+	*--force* is needed for _amqp_, and if the holders would lose access that _Default=allow_ or an address gave them.
+
 ## Options
 
 *--all-hosts*
 	Also run the command on each host in _corosync.conf_ or _Hosts=_, except those in _VotingOnly=_, as root over *ssh*(1).
-	No host is changed unless a dry run succeeds on all. After a later failure, run the command again. *key* copies this
-	host's key, also one that exists, and never replaces another.
+	No host is changed unless a dry run succeeds on all. After a later failure, run the command again. *key new* and *key
+	rotate* copy this host's key, also one that exists, and never replace another.
 
 *--dry-run*
 	Show what would change. The rest of the configuration is not validated.
@@ -166,8 +184,8 @@ interrupted, they undo the earlier steps. They keep the comments in group files 
 *--key*=_NAME_
 	*add*: also let the holders of this key fence the members. May be repeated. No network socket is enabled.
 
-*--exact*
-	*add*: remove the members that are not named.
+*--exact*, *--exact-keys*
+	*add*: remove the members, or the keys, that are not named. Other _Sources=_ stay.
 
 *--allow-absent*
 	*add*: accept domains that this host does not have. Implied with peers or a remote backend.
