@@ -50,6 +50,11 @@ Sources=key:web
 	_DOMAIN=NODE_ pairs, such as _web1=node1 "my vm=node2"_: the members' node names in the guest cluster, where they
 	differ. Grants nothing; only *fence-virtctl*(8) uses it.
 
+*AllowAbsent=*
+	Members, written as in _Members=_, that may be on another host that is not connected to this one. It is then no problem
+	for the status that this host lacks them. A member that is defined here is judged as usual. Grants nothing, and applies only
+	to _Backend=libvirt_, since the other backends see every domain.
+
 # EVALUATION
 
 _Never=_ in *fence-virt.conf*(5) overrides all groups. If the policy is reloaded during a request, both the old and the new

@@ -64,6 +64,11 @@ Empty fields are omitted.
 	The outcome, absent from refusals and storm records, and an explanation. A message from a backend or peer loses its
 	middle if it exceeds 255 bytes; the log of its source has the full text.
 
+*FENCE_CAUSE*
+	On some denied, refused and cancelled records: _no-group_ (requester and target share none), _unknown-key_ (no key
+	verifies the packet), _different-key_ (wrong or no response to the challenge), _weak-hash_ (_MinimumHash=_), _not-local_
+	(_LocalGuestsOnly=_) or _no-challenge_ (the guest sent none, or the callback failed). Later releases may add values.
+
 *FENCE_PROOF*
 	How the domain was confirmed off. _pidfd_: the kernel reported the exit of QEMU. _no-process_: the domain was off, and
 	no process has its UUID. _absence_: at one point in time, every host had no such process or was down. _state_,

@@ -53,6 +53,7 @@ for the others; *fence-virtctl-json*(5) lists the values.
 
 *member_fenceable*{group, domain}
 	1 if an _off_ request would succeed now; 0 if not, or if that is unknown. With _Default=allow_, _group_ is empty.
+	Absent for a member that _AllowAbsent=_ leaves to another host.
 
 *member_fenceable_if_crashed*, *member_fenceable_if_host_dies*, *member_running*
 	As in the status, with the same labels. Absent if unknown.

@@ -29,8 +29,8 @@ This applies to _Password=_, _Option=_ and the last field of _Group=_. Messages 
 
 # LISTS
 
-_Members=_, _Sources=_, _Actions=_, _Nodes=_, _Never=_, _PowerAgents=_ and _VotingOnly=_ take lists. All but _Actions=_ may be
-repeated. An empty value resets the list, except in a group file, where it is an error.
+_Members=_, _Sources=_, _Actions=_, _Nodes=_, _AllowAbsent=_, _Never=_, _PowerAgents=_ and _VotingOnly=_ take lists. All but
+_Actions=_ may be repeated. An empty value resets the list, except in a group file, where it is an error.
 
 ```
 Members=web1 web2, web3    # blanks or commas separate words

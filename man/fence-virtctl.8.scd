@@ -27,19 +27,21 @@ Control characters in names are printed as "?". Colour is used only on a termina
 	```
 	Not ready: wbe3 of group web cannot be fenced: no such domain. Did you mean web3?
 	Accepting requests over serial, corosync.
+	Backend: cluster.
 
 	GROUP  DOMAIN  STATE     LAST ASKED  LAST FENCED  NODE   HOST  PROVEN      FENCEABLE
 	web    wbe3    not here  -           -            node3  -     -           no
 	web    web2    on        12 s ago    3 days ago   node2  kvm2  3 days ago  yes
 	```
 
-	Each problem follows, with its cause and cure. The first line starts with _Ready_ only if every member can be fenced
-	and no problem is a failure, such as an unresponsive peer or files that were changed but not reloaded. With
-	_Default=allow_, all domains are listed, and one that cannot be fenced is only a warning. Only for root does the verdict
-	include the members' channels.
+	Each problem follows, with its cause and cure. The first line says _Ready: 4 of 4 guests can be fenced_ only if every
+	member can be fenced and no problem is a failure, such as an unresponsive peer, a failed unit, or files that were changed
+	but not reloaded. With _Default=allow_, all domains are listed, and one that cannot be fenced is only a warning. Only for
+	root does the verdict include the members' channels.
 
-	STATE is _on_, _off_, _unknown_, or _not here_ if no host has such a domain. Times are from this host's journal; LAST
-	ASKED requires a transport that identifies the requesting domain.
+	STATE is _on_, _off_, _unknown_, or _not here_ if no host has such a domain. FENCEABLE is _elsewhere_ for a member that
+	_AllowAbsent=_ leaves to another host. Times are from this host's journal; LAST ASKED requires a transport that
+	identifies the requesting domain.
 
 	With several hosts, a second table says what happens if each is lost: Pacemaker fences it (_pacemaker_ in JSON);
 	another host powers it off (_power-off_); its power device confirms a power loss, but a hang needs a person
@@ -188,7 +190,8 @@ Access: key:web may no longer fence web3.
 	*add*: remove the members, or the keys, that are not named. Other _Sources=_ stay.
 
 *--allow-absent*
-	*add*: accept domains that this host does not have. Implied with peers or a remote backend.
+	*add*: accept domains that this host does not have, and list all named ones in _AllowAbsent=_. Not needed with peers or
+	a remote backend.
 
 # HOST COMMANDS
 

@@ -105,7 +105,7 @@ fence_wti          a plug group with no plug that is on
 
 The agent's success is not taken as proof: afterwards, its _status_ must say "off". If the machine was already off, the
 agent must also fail for a nonexistent machine, since some report whatever they cannot find as off. _list_ shows the
-agent's _list-status_, which is no proof.
+agent's _list-status_, which is no proof. _monitor_ fails if the status of no machine is known.
 
 If the platform reports a machine as off merely because its host is unreachable, fence-virt cannot detect this. Check with
 the vendor before relying on it.

@@ -68,12 +68,13 @@ has all domains that _Never=_ does not protect, in the group "". The fields are:
 . likewise, without an operator, after its host has failed; _unknown_ without peers
 . cause of the first answer that is not _yes_: _absent_, _ambiguous_, _denied_, _denied-by-peer_, _labels_, _group-differs_,
   _unreachable_, _read-only_, _state-unknown_, _off-untrusted_, _migrating_, _stray-process_, _shared-storage_, _ungated_,
-  _transient_ or _host-failure_
+  _transient_, _host-failure_ or _elsewhere_ (_AllowAbsent=_; the answers are then _unknown_)
 . detail of the cause
 . for an absent member, the most similar name
 
 _findings_ has the problems that concern no single member: ID, subject, detail and hint. The IDs are among those of
-*fence-virtctl-json*(5). Later releases may add keys, causes and IDs.
+*fence-virtctl-json*(5). The hint of _backend-unreachable_ may be _engine-login_, _engine-certificate_ or
+_engine-connection_. Later releases may add keys, causes and IDs.
 
 # ACCESS CONTROL
 
