@@ -25,6 +25,9 @@ configuration stays in effect. To install an existing key:
 install -m 0600 -o fence-virt -g fence-virt web.key /etc/fence-virt/keys/
 ```
 
+Connected hosts compare the keys that their groups name. The status warns of one that differs on a peer, is missing there, or
+is at another step of its rotation.
+
 # KEY TYPES
 
 fence_virtd's protocol, _v1_, does not authenticate the reply, so an on-path attacker can forge a report that a machine is
@@ -56,7 +59,8 @@ cannot tell which domain asked, it needs as many different addresses of one fami
 the guests, as with labels or _Default=allow_ and domains on other hosts, only *--force* finishes the rotation. With
 *--all-hosts*, each host checks its own journal, but a peer without a listener for keys needs no request.
 
-A request in progress keeps the key that it started with. _amqp.key_ cannot be rotated without an interruption.
+A request in progress keeps the key that it started with. To change _amqp.key_, replace it and reload on one host after the
+other, as with corosync's key in *fenced-cluster*(8).
 
 # CREDENTIALS
 

@@ -185,7 +185,7 @@ The names below have the prefix _fence-virt-_. Only the units of the first four 
 :  fence agent backend
 |  nodes
 :  *fenced-cluster*(8)
-:  watches corosync.conf
+:  watches corosync's files
 |  outage, pacemaker@
 :  *fenced-outage*(8)
 :  Pacemaker's host fences

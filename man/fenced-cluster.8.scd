@@ -15,11 +15,15 @@ fenced-cluster relays these messages through *corosync*(8), and waits for it if 
 sets up both.
 
 Messages are authenticated with _/etc/corosync/authkey_ or, if that does not exist, with the _keyfile:_ or _key:_ of
-_corosync.conf_. pcs and *corosync-keygen*(8) create that file too. After changing the key, run *systemctl restart
-fence-virt-exec* on every host.
+_corosync.conf_. _fence-virt-nodes.path_ reloads the executor when either file changes. A _keyfile:_ elsewhere is read again
+at a reload, and when a node joins with another key.
+
+The hosts may get a new key one after the other: connected hosts keep the previous one until both have the new one, and the
+status warns meanwhile. A host that restarts in between is rejected until the keys agree.
 
 The set of hosts consists of the nodes in _corosync.conf_, the cluster members, and every host seen before.
-_fence-virt-nodes.path_ watches the file. A node needs a _nodeid:_, unless its _ring0_addr:_ is an IPv4 address.
+The file needs _provider: corosync_votequorum_, and node names that differ in their first 63 bytes; otherwise a reload
+fails. A node needs a _nodeid:_, unless its _ring0_addr:_ is an IPv4 address.
 
 # SEE ALSO
 
