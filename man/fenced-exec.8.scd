@@ -52,8 +52,8 @@ loses its connection, and the agent repeats the request.
 # UPGRADES
 
 _/usr/lib/fence-virt/restart-units_ completes an upgrade. The package runs it; after installing from source, run it as root.
-It reloads libvirt and systemd, and restarts the running services, and those sockets whose [Socket] section has changed,
-not counting drop-ins. The other sockets stay open, so their requests are queued.
+It reloads systemd, the system bus and libvirt, and restarts the running services, and those sockets whose [Socket] section
+has changed, not counting drop-ins. The other sockets stay open, so their requests are queued.
 
 A log message about a _local protocol version_ means that programs from two releases are running on this host: run
 _restart-units_. One about an _incompatible peer protocol version_ means that the releases of two hosts are too far apart:

@@ -81,8 +81,8 @@ _engine-connection_. Later releases may add keys, causes and IDs.
 root and the user fence-virt may call all methods. Other users need the polkit action _org.fencevirt1.explain_, which is
 granted to authenticated administrators.
 
-If the user fence-virt was created after _org.fencevirt1.conf_ was installed, run *systemctl reload dbus.service* once, since
-dbus-daemon ignores rules for unknown users. The executor retries at least every five minutes.
+dbus-daemon ignores the rules for a user that does not exist yet, so _restart-units_ (*fenced-exec*(8)) reloads it after an
+installation. The executor retries at least every five minutes.
 
 # ERRORS
 
