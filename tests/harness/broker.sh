@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # shellcheck shell=bash
-# Helpers for hosts connected by an AMQP broker, on top of tests/lib.sh. Setup runs the commands from fenced-amqp(8).
+# Helpers for hosts connected by an AMQP broker, on top of tests/lib.sh. They type the commands of docs/several-hosts.md.
 #
 #   broker_up NAME                 boots a host with a real RabbitMQ. The others call it mq.example.com
 #   site_up BROKER HOST...         connects these hosts through the broker
@@ -8,15 +8,16 @@
 #                                  members
 [ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 
-page() { # N: prints the Nth code block of the man page
-        sed 's/\\\\$/\\/' "$top/man/fenced-amqp.8.scd" | awk -v n="$1" '/^```/ { i++; next } i == 2 * n - 1'
+code_block() { # FILE HEADING N: prints the Nth code block after that heading
+        sed -n "/^$2\$/,\$p" "$top/$1" | awk -v n="$3" '/^```/ { i++; next } i == 2 * n - 1' | grep '' || echo false
 }
+
+amqp_step() { code_block docs/several-hosts.md '## AMQP' "$1"; }
 
 broker_up() {
         bare_up "$1"
-        host "$1" timeout 300 sh -e -c "$(page 1 | sed 1d)" >"$scratch/broker" 2>&1 || # skip the package installation
-                die "RabbitMQ does not start: $(tail -n 5 "$scratch/broker"; host "$1" journalctl -u rabbitmq-server --no-pager -n 5)"
-        host "$1" timeout 120 sh -e -c "$(page 2)" >"$scratch/broker" 2>&1 || die "RabbitMQ makes no user: $(tail -n 5 "$scratch/broker")"
+        host "$1" timeout 420 sh -e -c "$(amqp_step 1 | sed '/^apt install/d')" >"$scratch/broker" 2>&1 ||
+                die "RabbitMQ cannot be set up: $(tail -n 5 "$scratch/broker"; host "$1" journalctl -u rabbitmq-server --no-pager -n 5)"
 }
 
 site_up() {
@@ -26,13 +27,13 @@ site_up() {
                 echo "$(address "$broker") mq.example.com" >>"$(root_of "$node")/etc/hosts"
         done
         put "$1" /etc/fence-virt/amqp-ca.pem <"$(root_of "$broker")/etc/rabbitmq/certificate.pem"
-        host "$1" sh -e -c "$(page 3 | sed "s/^Hosts=.*/Hosts=$*/")" >"$scratch/site" 2>&1 ||
+        host "$1" sh -e -c "$(amqp_step 2 | sed "s/^Hosts=.*/Hosts=$*/")" >"$scratch/site" 2>&1 ||
                 die "$1 cannot be set up: $(tail -n 5 "$scratch/site")"
         for node in "${@:2}"; do
-                host "$1" sh -e -c "$(page 4 | sed '1s/|$//; 2d')" | host "$node" tar -C /etc/fence-virt -x || die "no files for $node"
+                host "$1" sh -e -c "$(amqp_step 3 | sed '1s/|$//; 2d')" | host "$node" tar -C /etc/fence-virt -x || die "no files for $node"
         done
         for node in "$@"; do
-                host "$node" sh -e -c "$(page 5)" >"$scratch/site" 2>&1 || die "$node cannot be set up: $(tail -n 5 "$scratch/site")"
+                host "$node" sh -e -c "$(amqp_step 4)" >"$scratch/site" 2>&1 || die "$node cannot be set up: $(tail -n 5 "$scratch/site")"
         done
 }
 
