@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """What the administrator does to a whole host during its outage (outages.py). Each step takes the outage and an rng, and has the clients
-ask about the guests while its effect lasts. The steps keep to the assumptions in fenced-gate(8)."""
+ask about the guests while its effect lasts. The steps keep to the assumptions in fenced-gate(8). A reinstalled host gets groups that match
+all its guests, and these are not altered before it rejoins. No guest has autostart. Reinstalling the package runs the maintainer scripts, and
+takes away only the hooks."""
 
 import contextlib
 import glob
