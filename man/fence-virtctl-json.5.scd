@@ -26,18 +26,15 @@ too; identify a domain by its UUID. Names may contain quotes and markup, so esca
 ## error
 
 Printed by a command that fails before it has a result. *error* has a *message*, and an *id*:
-*permission-denied*, *executor-unavailable* or *failed*. status and doctor report a dead executor as a problem instead.
+*permission-denied*, *executor-unavailable* or *failed*. To status and doctor, a dead executor is a problem.
 
 ## status
 
-*ready*, *summary*
-	Whether no problem is a failure; and the text's first line.
+*ready*, *summary*, *problems*
+	Whether no problem is a failure; the text's first line; see PROBLEMS.
 
 *host*, *backend*, *transports*
-	This host's name; its backend, or null if unknown; and its active transports.
-
-*problems*
-	See PROBLEMS.
+	This host's name, backend (null if unknown) and active transports.
 
 *hosts*
 	Each has *name*, *state* (_up_, _unresponsive_, _down_ or _maintenance_), and *local* (true for this one).
@@ -47,12 +44,12 @@ Printed by a command that fails before it has a result. *error* has a *message*,
 	the *reason* for the last two.
 
 *groups*
-	Each has a *name*, which is empty for _Default=allow_, and *members*.
+	Each has *name* (empty for _Default=allow_) and *members*.
 
 A member has:
 
 *name*, *uuid*, *node*, *host*
-	The domain, its node in the guests' cluster, and its host. The last three are null if unknown.
+	The domain, its cluster node and its host; all but *name* null if unknown.
 
 *state*
 	_on_, _off_, _unknown_, or _absent_ (no such domain).
@@ -64,11 +61,11 @@ A member has:
 	It is absent, as _AllowAbsent=_ permits.
 
 *fenceable_if_crashed*, *fenceable_if_host_dies*
-	It would also succeed after the domain has stopped by itself; and, without an operator, after its host has failed. Null if
+	Also after the domain stops by itself; and, without an operator, after its host fails. Null if
 	unknown or not applicable.
 
 *reason*
-	Why the first of these three is not true.
+	Why the first of these three fails.
 
 *last_asked*, *last_fenced*, *last_proven*
 	Its last request, fence and _test --real_, as recorded on this host.
@@ -85,12 +82,12 @@ and *message*, a line per device; or an error if one fails.
 
 ## doctor, test
 
-*ok* is true if none of the *checks* is a failure; see PROBLEMS. test adds *group*.
+*ok* is true if no *checks* fail; see PROBLEMS. test adds *group*.
 
 ## explain
 
 *allowed*, *group*, *reason*
-	The decision; the deciding group, or null; and the reason.
+	The decision, its group (or null) and reason.
 
 *target*, *target_uuid*
 	The domain; null if not looked up, or not found, in which case an allowed request would fail.
@@ -103,13 +100,13 @@ and *message*, a line per device; or an error if one fails.
 
 ## history
 
-*records* has the requests, newest first. *truncated* is true if the limit cut off older ones. A record has its end *time*
+*records* has the requests, newest first. *truncated*: the limit cut off older ones. A record has its end *time*
 and these fields of *fence-virt-journal*(7):
 
 - *id*, *transport*, *action*, *decision*, *result*, *reason*, *requester*, *target*: empty if missing
 - *requester_uuid*, *key*, *target_uuid*, *proof*, *duration_usec*: null if missing
 
-*host_power* has the steps in powering hosts off and on, each with *time*, *host*, *agent*, *action*, *result* and *reason*. Its
+*host_power* has the hosts' power steps, each with *time*, *host*, *agent*, *action*, *result* and *reason*. Its
 *id*, *requester* and *target* are those of the causing request, or null for an operator's test.
 
 ## check
@@ -120,16 +117,16 @@ and these fields of *fence-virt-journal*(7):
 
 *changed* is true if something changed, or with _--dry-run_ would. *changes* and *warnings* are sentences.
 
-add also has *pending*, the domains whose channel is not yet active, and *next*, with the commands that create the fence device:
+add also has *pending*, the domains whose channel is not yet active, and *next*, the commands creating the fence device:
 *pcs* and *crm*. With several hosts, *pcs_property* and *crm_property* there keep Pacemaker from giving up. key new and key rotate have *path*, the new key's file, except with _--finish_.
 
-In *next*, *pcs_update* and *crm_update* set the same parameters on an existing device. *device* describes it: its *id*, its
-*agent*, and its *parameters* and *meta* attributes as objects of strings.
+There, *pcs_update* and *crm_update* update an existing device. *device* has *id*, *agent*, and the string maps *parameters*
+and *meta*.
 
-*access* lists who is affected, also for each of *hosts*; it is null if an invalid group prevents that. In each entry, the
-*requesters* gain, lose or keep (*change*: _gains_, _loses_ or _keeps_) the *actions* for the *targets*. A requester has a *domain*,
+*access* lists who is affected, also for each of *hosts*; null if an invalid group prevents that. Each entry
+has *requesters*, their *change* (_gains_, _loses_ or _keeps_), *actions* and *targets*. A requester has a *domain*,
 or a *key* with its *generation* (_old_ or _new_) during a rotation, and *from* if Sources= names its address or CID. A null domain
-or target stands for all that are not named.
+or target means all unnamed ones.
 
 ## connect
 
@@ -137,19 +134,18 @@ or target stands for all that are not named.
 
 Each of *hosts* has *name*, *changed*, *changes*, *warnings*, the *commands* that were run, and *result*: _done_, _failed_ or
 _unfinished_. With _--all-hosts_, add, remove and key-change have such *hosts* too, with *pending* in place of *commands*; *changed*
-then covers all hosts, and the other fields this one. An error document has *hosts* and *changed* once the hosts are known.
+then covers all hosts, the other fields this one. Errors have *hosts* and *changed* once the hosts are known.
 
 ## key-list
 
 Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *path* (null for a credential), *rotating*, and the
 *groups* that name it.
 
-*fingerprint* and *next_fingerprint* identify the current and the new key. They are null for a credential, and for a key that may be
-guessable.
+*fingerprint* and *next_fingerprint* identify the current and the new key; null for a credential or a possibly guessable key.
 
 ## metrics
 
-Each of *metrics* has *name*, *labels* and *value*; see *fence-virt-metrics*(8).
+*metrics* each have *name*, *labels* and *value*; see *fence-virt-metrics*(8).
 
 # PROBLEMS
 
@@ -164,7 +160,7 @@ Each of *metrics* has *name*, *labels* and *value*; see *fence-virt-metrics*(8).
 
 *commands*
 	Lines for *bash*(1) that repair it, run on this host in order. Empty if the cure needs a decision,
-	stops a guest, or belongs on another machine. Read *cure* first.
+	stops a guest, or belongs elsewhere. Read *cure* first.
 
 ## Reported by status, doctor and test
 
@@ -196,7 +192,7 @@ Each of *metrics* has *name*, *labels* and *value*; see *fence-virt-metrics*(8).
 	no domain has this name, or several do
 
 *member-denied*, *member-denied-by-peer*
-	this host, or the member's, does not allow off
+	this host, or the member's, denies off
 
 *member-labels*, *labels-invalid*
 	a member's or another domain's labels are invalid or unknown
@@ -214,13 +210,7 @@ Each of *metrics* has *name*, *labels* and *value*; see *fence-virt-metrics*(8).
 	once stopped, a member cannot be confirmed off
 
 *peer-unreachable*, *peer-down*
-	a host does not answer, or counts as down
-
-*keys-differ*
-	a host has another key of that name, or lacks it
-
-*corosync-unsupported*
-	corosync has no quorum provider, or two nodes have one name
+	a host is silent, or counts as down
 
 *peer-warning*
 	its failure may need a manual confirmation
@@ -312,10 +302,10 @@ Each of *metrics* has *name*, *labels* and *value*; see *fence-virt-metrics*(8).
 	the broker's settings changed after being read
 
 *request-denied*, *request-refused*
-	the last such request, within an hour, has not succeeded since
+	one occurred within an hour, without success since
 
 *never-heard*, *never-proven*
-	a member has never asked; a group has never fenced
+	a member never asked; a group never fenced
 
 Passed checks have the IDs *configuration*, *libvirt*, *socket*, *peers*, *power-device*, *host-loss*, *channels*,
 *fenceable* and *proven*.
@@ -329,7 +319,7 @@ Passed checks have the IDs *configuration*, *libvirt*, *socket*, *peers*, *power
 	the real test did not start
 
 *not-asked*, *wrong-target*
-	the cluster did not ask in time, or for another domain
+	the cluster asked too late, never, or for another domain
 
 *fence-failed*, *fence-not-observed*
 	the request failed, or proves nothing
