@@ -78,6 +78,13 @@ A request is attributed to a domain only if it arrives through a virtio channel 
 serial port or channel whose socket is below _/run/fence-virt_ or in a _BindDirectory=_. This excludes the console and the
 guest agent. If you move the shared socket, list its new directory.
 
+# QEMU WITH ITS OWN USER
+
+The shared and per-domain sockets are open to QEMU's default group. If _qemu.conf_ or a DAC label gives a domain another user
+and group, _fence-virt-arm.service_ admits that user by an ACL entry while the domain runs. This needs the hook and ACLs on
+_/run_, and replaces user entries that were set manually. It does not cover _<seclabel type='none'/>_, nor a socket that QEMU
+listens on.
+
 # APPARMOR AND SELINUX
 
 libvirt's AppArmor driver allows every form, but fails to start a domain whose socket is below _/etc_, _/usr_ or _/lib_.

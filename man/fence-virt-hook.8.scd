@@ -23,7 +23,7 @@ _fence-virt-vm@UUID.socket_ for a per-domain socket, and _fence-virt-dial@PATH.s
 See *fence-virt-channels*(5).
 
 The hook waits at most 2 seconds for systemd. _fence-virt-arm.service_ (*--arm*) starts the missing units of running
-domains afterwards, and whenever the socket unit starts.
+domains afterwards, and whenever the socket unit starts. It also admits a QEMU with its own user to the sockets.
 
 # MIGRATION STATE
 

@@ -114,8 +114,8 @@ connecting the sockets that it was passed to other addresses.
 
 # UNPRIVILEGED USER ON THE HOST
 
-*Cannot* connect to the executor or channel sockets, read keys, find keys or MACs in the journal, or impersonate the host
-while the vsock listener is stopped.
+*Cannot* connect to the executor or, except as the user or group of a QEMU, to the channel sockets. Cannot read keys, find
+keys or MACs in the journal, or impersonate the host while the vsock listener is stopped.
 
 *Can*
 

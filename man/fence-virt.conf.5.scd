@@ -18,6 +18,9 @@ errors, reported with file and line. The reload then fails, and the last valid s
 even across reboots. If there are none, neither the executor nor a listener starts. *fence-virtctl check* validates the
 files without applying them.
 
+Likely slips load with a warning, at most 20 at a time: an unknown _.conf_ file, a group file or drop-in without that ending,
+_key:_, _cid:_ or _DOMAIN=NODE_ in _Members=_, and _Nodes=_ that are reversed, ambiguous or name no member.
+
 # SYNTAX
 
 All _.conf_ files in _/etc/fence-virt_ are UTF-8, in the syntax of *systemd.syntax*(7). A byte order mark, CRLF line

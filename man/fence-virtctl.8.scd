@@ -10,13 +10,17 @@ fence-virtctl - set up, check and test fencing on a host
 
 # DESCRIPTION
 
-The default command is *status*. Every command except *import* takes *--json*, see *fence-virtctl-json*(5). *--help* and
-*--version* print a help text and the version. Completion for bash and zsh is installed.
+The default command is *status*. Every command except *import* takes *--json*, see *fence-virtctl-json*(5).
+*help* [_COMMAND_] and *--help* print a help text, and *--version* the version. Completion for bash and zsh is installed.
+
+A node name from _Nodes=_ works wherever a domain does, unless a domain has that name. Commands that take a _GROUP_ consider
+only its nodes; the others refuse a node name that stands for different domains.
 
 *status*, *explain* and *metrics* need root or the polkit action _org.fencevirt1.explain_. *history* needs read access to the
 system journal. The other commands need root.
 
-Control characters in names are printed as "?". Colour is used only on a terminal, and not if _$NO\_COLOR_ is set.
+Control characters in names are printed as "?". On a terminal, text other than commands is wrapped, and coloured unless
+_$NO\_COLOR_ is set.
 
 # INSPECTION COMMANDS
 
@@ -109,8 +113,11 @@ Control characters in names are printed as "?". Colour is used only on a termina
 	List the _off_, _on_ and _reboot_ requests and the power-offs of hosts in this host's journal, the newest first.
 	_DOMAIN_ selects the requests from or for it. For the results, see *fence-virt-journal*(7).
 
+	Identical refusals within 30 seconds, and over multicast also denials and unknown targets, are retransmissions. They
+	share one row, except with *--json*.
+
 	_TIME_ is _2026-03-01_, _"2026-03-01 12:30"_, _today_, _yesterday_, _@SECONDS_ since the epoch, or an age such as _90s_,
-	_30min_, _2h_, _3d_ or _1w_. The default limit is 50; 0 means none.
+	_30min_, _2h_, _3d_ or _1w_. The default limit is 50 rows; 0 means none.
 
 *check*
 	Validate all files in _/etc/fence-virt_, as a reload would.
@@ -132,7 +139,8 @@ Access: key:web may no longer fence web3.
 
 *add* _GROUP_ _DOMAIN_[=_NODE_]...
 	Let these domains fence each other: add them to the group, enable _fence-virt-listen@serial.socket_, and give each a
-	channel. Prints the commands for the guests' cluster.
+	channel. Prints the commands for the guests' cluster. For a group without channels, these name the active listener and
+	its address, so enable that first.
 
 	_DOMAIN_ is a name, a UUID or _metadata:LABEL_, see *fence-virt-groups*(5). _NODE_ is its name in the cluster, if that
 	differs. The argument is split at its last "=", so append "=" to a name that contains one.

@@ -22,45 +22,45 @@ is on.
 
 # OPTIONS
 
-Parameter names for standard input are shown in brackets.
+Parameter names for standard input are shown in brackets. Long options also take their value as the next argument.
 
-*-o* _ACTION_ [_action_, _option_]
+*-o*, *--action*=_ACTION_ [_action_, _option_]
 	_off_, _on_, _reboot_ (the default), _status_, _list_, _list-status_, _monitor_, _metadata_, _validate-all_, or _null_,
 	which always fails.
 
-*-n*, *-H* _DOMAIN_ [_plug_, _port_, _domain_]
+*-n*, *-H*, *--plug*=_DOMAIN_ [_plug_, _port_, _domain_]
 	The target, by name or UUID.
 
 *-u* [_use_uuid_]
 	Treat the domain as a UUID. Needed only for fence_virtd.
 
-*-t* _SECONDS_ [_timeout_]
+*-t*, *--timeout*, *--power-timeout*=_SECONDS_ [_timeout_]
 	Timeout for the whole operation, excluding *-w*. Shorten it if Pacemaker has a fallback device. Default: 30.
 
-*-w* _SECONDS_ [_delay_]
+*-w*, *--delay*=_SECONDS_ [_delay_]
 	Delay before _off_, _on_ and _reboot_. Default: 0.
 
-*-k* _FILE_ [_key_file_]
+*-k*, *--key-file*=_FILE_ [_key_file_]
 	The key shared with the host, see KEY.
 
 *-c* _HASH_ [_hash_], *-C* _HASH_ [_auth_]
 	Packet hash and challenge-response hash for a raw key: _sha1_, _sha256_ (the default) or _sha512_; _none_ is rejected.
 	*-C* is only for fence_virtd, and must match the host, which always uses _sha256_ over TCP and vsock.
 
-*-p* _PORT_ [_ipport_]
+*-p*, *--ipport*=_PORT_ [_ipport_]
 	Default: 1229, or 929 for vsock without a key.
 
-*-d* [_debug_]
+*-d*, *--verbose*, *--verbose-level*=_N_ [_debug_]
 	Print debug output, including the transport and protocol in use.
 
-*-V*, *-h*, *-?*
+*-V*, *--version*; *-h*, *-?*, *--help*
 	Print the version, or a help text.
 
 # TRANSPORTS
 
 These options select a transport, in order of precedence:
 
-*-T* _HOST_ [_ipaddr_]
+*-T*, *--ip*=_HOST_ [_ipaddr_]
 	TCP, to an IP address or a host name.
 
 *-S* _CID_ [_vsock_]
@@ -90,7 +90,7 @@ If none is available, the agent probes _/dev/ttyS1_ for ten more seconds, in cas
 ## Multicast
 
 *-i* _FAMILY_ [_ip_family_]
-	_auto_, _ipv4_ or _ipv6_.
+	_auto_, _ipv4_ or _ipv6_. *--inet4-only* and *--inet6-only* select the last two.
 
 *-a* _ADDRESS_ [_multicast_address_]
 	Default: 225.0.0.12, ff05::3:1.
