@@ -28,10 +28,15 @@ static void close_nest(const struct nlmsghdr *h, struct rtattr *a) {
 /* The first bytes of an attribute of the request. */
 static uint32_t attribute(const struct nlmsghdr *request, size_t fixed, uint16_t type) {
         uint32_t value = 0;
+        uint16_t narrow;
         RtnetlinkBytes all, found;
 
         cr_assert_eq(rtnetlink_reply(request, request->nlmsg_len, request->nlmsg_type, fixed, &all), 0);
         found = rtnetlink_find(all, type);
+        if (found.size == sizeof(narrow)) {
+                memcpy(&narrow, found.first, sizeof(narrow));
+                return narrow;
+        }
         if (found.first)
                 memcpy(&value, found.first, found.size < sizeof(value) ? found.size : sizeof(value));
         return value;
@@ -87,7 +92,7 @@ static void answer_about_fdb(FakeKernel *k, const struct nlmsghdr *request, stru
 
         k->asked_vlan = (uint16_t) attribute(request, sizeof(*m), NDA_VLAN);
         cr_expect_eq(attribute(request, sizeof(*m), NDA_MASTER), FAKE_BRIDGE);
-        cr_expect_eq(attribute(request, sizeof(*m), NDA_LLADDR), 0x01005452U);
+        cr_expect_eq(attribute(request, sizeof(*m), NDA_LLADDR), htobe32(0x52540001));
         m->ndm_family = PF_BRIDGE;
         m->ndm_ifindex = (int) or_else(k->fdb_port, FAKE_PORT);
         m->ndm_state = (uint16_t) or_else(k->fdb_state, NUD_REACHABLE);

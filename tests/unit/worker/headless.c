@@ -8,14 +8,16 @@
 #include <unistd.h>
 
 static void *go_on(void *userdata) {
-        char c;
+        char c, path[64];
         FILE *f;
 
+        /* qemu-user emulates /proc/self/stat */
+        (void) snprintf(path, sizeof(path), "/proc/self/task/%d/stat", getpid());
         /* report only once the kernel shows that the main thread has exited */
         for (;;) {
                 char state = 0;
 
-                f = fopen("/proc/self/stat", "re");
+                f = fopen(path, "re");
                 if (!f || fscanf(f, "%*d (%*[^)]) %c", &state) != 1)
                         _exit(1);
                 (void) fclose(f);

@@ -213,6 +213,13 @@ Test(bus_filter, half_a_message_stays_outside) {
         end(&f);
 }
 
+static void swap_header(uint8_t header[static 16]) {
+        if (header[0] == 'l' || header[0] == 'B')
+                header[0] = header[0] == 'l' ? 'B' : 'l';
+        for (uint8_t *p = header + 4; p < header + 16; p += 4)
+                memcpy(p, (const uint8_t[]){ p[3], p[2], p[1], p[0] }, 4);
+}
+
 Test(bus_filter, a_non_call_is_refused_at_its_header) {
         static const struct {
                 const char *what;
@@ -236,11 +243,14 @@ Test(bus_filter, a_non_call_is_refused_at_its_header) {
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 Fixture f = {};
-                uint8_t got[256];
+                uint8_t got[256], header[16];
 
+                memcpy(header, table[i].header, sizeof(header));
+                if (__BYTE_ORDER__ == __ORDER_BIG_ENDIAN__)
+                        swap_header(header);
                 start(&f);
                 say(&f, auth, AUTH);
-                say(&f, table[i].header, sizeof(table[i].header));
+                say(&f, header, sizeof(header));
                 run(&f);
                 cr_expect_not_null(f.refused, "%s", table[i].what);
                 cr_expect_null(f.filter);
