@@ -60,7 +60,12 @@ want_host = get_option('host').allowed()
 want_agent = get_option('agent').allowed()
 
 libcrypto = dependency('libcrypto', version: '>= 3.0')
-criterion = dependency('criterion', required: get_option('tests'))
+# Criterion does not support s390x and POWER, and its exec() for each case is slow under emulation.
+if get_option('tests').enabled() and (meson.is_cross_build() or host_machine.cpu_family() in ['ppc64', 's390x'])
+        subdir('tests/runner')
+else
+        criterion = dependency('criterion', required: get_option('tests'))
+endif
 libsystemd = dependency('libsystemd', version: '>= 252', required: want_host)
 libvirt = dependency('libvirt', version: '>= 9.0', required: want_host)
 libvirt_admin = dependency('libvirt-admin', version: '>= 9.0', required: want_host)
