@@ -5,6 +5,7 @@
 #   machines_up HOSTS GUESTS       boots these machines without the product, and desk with their inventory
 #   play [OPTION...]               runs desk's /root/site.yml, and leaves the output in $scratch/play
 #   describe_site                  writes that playbook, with the variables on standard input
+#   pasted VERB                    prints the arguments that a shell makes of the commands "pcs stonith VERB" of that run, one command a line
 #   changes                        prints how many tasks that run changed, or would have changed
 . "$(dirname "${BASH_SOURCE[0]}")/../package/lib.sh"
 
@@ -44,4 +45,8 @@ play() {
 
 changes() {
         sed -n '/^PLAY RECAP/,$s/.* changed=\([0-9]*\) .*/\1/p' "$scratch/play" | awk '{ n += $1 } END { print NR ? n : "no recap" }'
+}
+
+pasted() {
+        bash -c "pcs() { echo \"\${*:3}\"; }; $(sed -n "s/^ *\"\(pcs stonith $1 .*\)\",\?\$/\1/p" "$scratch/play")"
 }

@@ -4,6 +4,7 @@
 fence_virt_groups: []
 fence_virt_hosts: "{{ groups.fence_virt_hosts | default([]) }}"
 fence_virt_node: "{{ inventory_hostname }}"
+fence_virt_addresses: {}
 fence_virt_backend: libvirt
 fence_virt_connect: []
 fence_virt_delegate: []

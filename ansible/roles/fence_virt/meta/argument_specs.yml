@@ -21,6 +21,12 @@ argument_specs:
             description: Default is channel. The others use a key that is named after the group.
             type: str
             choices: [channel, tcp, multicast, vsock]
+          other_keys:
+            description:
+              - Further keys that the hosts have and that may fence the members, such as fence_xvm on an imported host.
+              - If it is set, even to an empty list, the group loses the keys that it does not name. By default, those stay.
+            type: list
+            elements: str
           members:
             description: The domains of the group. Others are removed from it.
             type: list
@@ -40,6 +46,9 @@ argument_specs:
       fence_virt_node:
         description: The node name of this guest. Default is its inventory name.
         type: str
+      fence_virt_addresses:
+        description: By host, the address at which the guests reach it over TCP. Default is the one that "fence-virtctl add" prints.
+        type: dict
       fence_virt_backend:
         description:
           - What executes the requests; see Backend= in fence-virt.conf(5). With libvirt, the default, the hosts are independent.

@@ -1,5 +1,12 @@
 ---
 # SPDX-License-Identifier: LGPL-2.1-or-later
+- name: List the keys
+  ansible.builtin.command:
+    argv: [fence-virtctl, key, list, --json]
+  register: __fence_virt_listed
+  changed_when: false
+  check_mode: false
+
 - name: Remove groups
   ansible.builtin.command:
     argv: "{{ ['fence-virtctl', 'remove', '--json'] + __fence_virt_dry_run + ['--', item] }}"
@@ -8,25 +15,28 @@
   changed_when: __fence_virt_removed.rc == 0 and (__fence_virt_removed.stdout | from_json).changed
   check_mode: false
 
-- name: Add groups, with their channels
-  ansible.builtin.command:
-    argv: >-
-      {{ ['fence-virtctl', 'add', '--json', '--exact'] + __fence_virt_dry_run
-         + ([] if item.transport == 'channel' else ['--no-channel'])
-         + ([] if item.transport == 'channel' or ansible_check_mode and not __fence_virt_has_key else ['--key=' ~ item.name])
-         + ['--', item.name] + item.words }}
-  vars:
-    __fence_virt_has_key: "{{ item.name in __fence_virt_held | default([]) }}"
-  loop: "{{ __fence_virt_present }}"
-  loop_control:
-    label: "{{ item.name }}"
-  register: __fence_virt_added
-  changed_when: __fence_virt_added.rc == 0 and (__fence_virt_added.stdout | from_json).changed
-  check_mode: false
-
+# Before add, which takes the address of the fence device from the listener.
 - name: Enable the listeners that need a key
   ansible.builtin.systemd:
     name: fence-virt-listen@{{ item }}.socket
     enabled: true
     state: started
   loop: "{{ __fence_virt_listeners }}"
+
+# A group that changes to channels keeps its key here; see retire.yml. Check mode has not created a new key.
+- name: Add groups, with their channels
+  ansible.builtin.command:
+    argv: >-
+      {{ ['fence-virtctl', 'add', '--json', '--exact'] + __fence_virt_dry_run + item.options
+         + (['--key=' ~ item.name] if __fence_virt_gets_key else []) + ['--', item.name] + item.words }}
+  vars:
+    __fence_virt_own_key: "{{ __fence_virt_host_keys | selectattr('name', 'eq', item.name) }}"
+    __fence_virt_gets_key: >-
+      {{ item.name in __fence_virt_own_key | map(attribute='groups') | flatten if item.transport == 'channel'
+         else __fence_virt_own_key | length > 0 or not ansible_check_mode }}
+  loop: "{{ __fence_virt_present }}"
+  loop_control:
+    label: "{{ item.name }}"
+  register: __fence_virt_added
+  changed_when: __fence_virt_added.rc == 0 and (__fence_virt_added.stdout | from_json).changed
+  check_mode: false

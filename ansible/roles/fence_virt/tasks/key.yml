@@ -26,10 +26,19 @@
           The hosts have different versions of {{ __fence_virt_key_path }}. Finish the key rotation, or delete the wrong copies.
         quiet: true
 
-    - name: Remember for check mode whether this host has the key {{ __fence_virt_key }}
-      ansible.builtin.set_fact:
-        __fence_virt_held: "{{ __fence_virt_held | default([]) + [__fence_virt_key] }}"
-      when: inventory_hostname in __fence_virt_holders
+    - name: Look in other guests for the key {{ __fence_virt_key }}
+      ansible.builtin.stat:
+        path: /etc/cluster/fence_xvm.key
+        checksum_algorithm: sha256
+      register: __fence_virt_guest_key
+      no_log: true
+      when: not __fence_virt_is_host and not __fence_virt_own
+
+    - name: Take from removed members the key {{ __fence_virt_key }}
+      ansible.builtin.file:
+        path: /etc/cluster/fence_xvm.key
+        state: absent
+      when: __fence_virt_guest_key.stat.checksum | default('') in __fence_virt_found | map(attribute='stat.checksum')
 
     - name: Create the key {{ __fence_virt_key }}
       ansible.builtin.command:

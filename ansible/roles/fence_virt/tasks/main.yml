@@ -12,8 +12,9 @@
       holds: "{{ fence_virt_hosts | length > 0 }}"
       message: Put the libvirt hosts into the inventory group fence_virt_hosts.
     - about: this machine
-      holds: "{{ __fence_virt_packages | length > 0 }}"
-      message: "{{ inventory_hostname }} is neither a host nor the node of a member. Set fence_virt_node to its node name."
+      holds: "{{ __fence_virt_packages | length > 0 or __fence_virt_unmatched | length == 0 }}"
+      message: >-
+        {{ inventory_hostname }} is neither a host nor the node of a member. Set fence_virt_node to its node name, or take it out of the play.
     - about: members
       holds: "{{ __fence_virt_present | rejectattr('nodes') | length == 0 }}"
       message: "A group has no members. To remove it, set its state to absent."
@@ -74,9 +75,27 @@
     - name: Set up the groups
       ansible.builtin.import_tasks: groups.yml
 
+    - name: Remove what is no longer described
+      ansible.builtin.import_tasks: retire.yml
+
     - name: Set up the power devices of the other hosts
       ansible.builtin.import_tasks: power.yml
       when: __fence_virt_peer_devices | length > 0
 
-    - name: Verify the result
-      ansible.builtin.import_tasks: status.yml
+- name: Describe the fence devices
+  ansible.builtin.import_tasks: fence-devices.yml
+
+# Before the status, which may fail the run: the warnings are given only by the run that makes the change.
+- name: Print the warnings and the commands for Pacemaker
+  ansible.builtin.debug:
+    msg: "{{ __fence_virt_report | default([]) | unique }}"
+  when:
+    - __fence_virt_report | default([]) | length > 0
+    - __fence_virt_is_host or not fence_virt_hosts | intersect(ansible_play_batch)
+    - __fence_virt_report not in __fence_virt_earlier | map('extract', hostvars, '__fence_virt_report') | select('defined')
+  vars:
+    __fence_virt_earlier: "{{ fence_virt_hosts | intersect(ansible_play_batch) | select('lt', inventory_hostname) if __fence_virt_is_host else [] }}"
+
+- name: Verify the result
+  ansible.builtin.import_tasks: status.yml
+  when: __fence_virt_is_host and __fence_virt_installed

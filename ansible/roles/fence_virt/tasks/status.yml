@@ -35,8 +35,7 @@
     __fence_virt_result: "{{ __fence_virt_status.stdout | from_json }}"
   ansible.builtin.assert:
     that: __fence_virt_status.rc == 0
-    success_msg: "{{ [__fence_virt_result.summary | default('')] + __fence_virt_added.results | map(attribute='stdout') | map('from_json')
-      | map(attribute='next.pcs') }}"
+    success_msg: "{{ __fence_virt_result.summary | default('') }}"
     fail_msg: >-
       {%- set lines = [__fence_virt_result.summary | default(__fence_virt_status.stderr)] -%}
       {%- for problem in __fence_virt_result.problems | default([]) -%}
@@ -46,3 +45,20 @@
   # What check mode has not done yet cannot be held against the host.
   ignore_errors: "{{ ansible_check_mode }}"
   when: __fence_virt_present | length > 0
+
+# An independent host cannot know whether another one has a member that it lacks.
+- name: Assert that some host can fence each member
+  vars:
+    __fence_virt_members: >-
+      {{ fence_virt_hosts | map('extract', hostvars, ['__fence_virt_status', 'stdout']) | select('defined') | map('from_json')
+         | map(attribute='groups', default=[]) | flatten | selectattr('name', 'eq', item) | map(attribute='members') | flatten }}
+    __fence_virt_nowhere: >-
+      {{ __fence_virt_members | map(attribute='node') | select | unique
+         | difference(__fence_virt_members | selectattr('fenceable') | map(attribute='node')) }}
+  ansible.builtin.assert:
+    that: __fence_virt_nowhere | length == 0
+    fail_msg: No host has the domain of {{ __fence_virt_nowhere | join(', ') }} in group {{ item }}. Correct its name, or define it.
+    quiet: true
+  loop: "{{ __fence_virt_present | map(attribute='name') }}"
+  ignore_errors: "{{ ansible_check_mode }}"
+  when: __fence_virt_independent and fence_virt_hosts is subset(ansible_play_batch)

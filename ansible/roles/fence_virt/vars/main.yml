@@ -3,6 +3,7 @@
 __fence_virt_is_host: "{{ inventory_hostname in fence_virt_hosts }}"
 __fence_virt_backend: "{{ 'cluster' if fence_virt_backend == 'corosync' else fence_virt_backend }}"
 __fence_virt_has_peers: "{{ __fence_virt_backend in ['cluster', 'amqp'] }}"
+__fence_virt_independent: "{{ __fence_virt_backend == 'libvirt' and fence_virt_hosts | length > 1 }}"
 __fence_virt_backend_removal:
   cluster: systemctl disable --now fence-virt-cluster.socket
   amqp: systemctl disable --now fence-virt-amqp.socket && rm /etc/fence-virt/amqp.conf /etc/fence-virt/fence-virt.conf.d/hosts.conf
@@ -22,15 +23,41 @@ __fence_virt_present: >-
       {{- nodes.append(member.node | default(member.domain) | string) or '' -}}
       {{- words.append(member.domain ~ '=' ~ nodes[-1]) or '' -}}
     {%- endfor -%}
-    {{- result.append({'name': group.name | string, 'transport': group.transport | default('channel'), 'nodes': nodes, 'words': words}) or '' -}}
+    {%- set transport = group.transport | default('channel') -%}
+    {%- set other_keys = group.other_keys | default([]) | map('string') -%}
+    {%- set options = ([] if transport == 'channel' else ['--no-channel'])
+                      + (['--allow-absent'] if __fence_virt_independent and transport in ['tcp', 'multicast'] else [])
+                      + (['--exact-keys'] if group.other_keys is defined else []) + ['--key='] | product(other_keys) | map('join') -%}
+    {{- result.append({'name': group.name | string, 'transport': transport, 'nodes': nodes, 'words': words, 'options': options,
+                       'keeps_key': group.name | string in other_keys}) or '' -}}
   {%- endfor -%}
   {{- result -}}
-__fence_virt_absent: "{{ fence_virt_groups | selectattr('state', 'defined') | selectattr('state', 'eq', 'absent') | map(attribute='name') }}"
+__fence_virt_absent: >-
+  {{ fence_virt_groups | selectattr('state', 'defined') | selectattr('state', 'eq', 'absent') | map(attribute='name') | map('string') }}
 __fence_virt_keyed: "{{ __fence_virt_present | rejectattr('transport', 'eq', 'channel') }}"
 __fence_virt_listeners: "{{ __fence_virt_keyed | map(attribute='transport') | unique }}"
 __fence_virt_own: "{{ __fence_virt_present | selectattr('nodes', 'contains', fence_virt_node) }}"
 __fence_virt_own_keys: "{{ __fence_virt_own | rejectattr('transport', 'eq', 'channel') | map(attribute='name') }}"
 __fence_virt_key_names: "{{ __fence_virt_keyed | map(attribute='name') + (['amqp'] if fence_virt_backend == 'amqp' else []) }}"
+__fence_virt_host_keys: "{{ (__fence_virt_listed.stdout | from_json)['keys'] }}"
+# Has an empty file for each listener that the role has enabled.
+__fence_virt_marks: /var/lib/fence-virt-ansible/
+# The output of add, for each host of the play and each group.
+__fence_virt_answers: >-
+  {%- set answers = [] -%}
+  {%- for host in fence_virt_hosts if host in hostvars -%}
+    {%- for result in hostvars[host]['__fence_virt_added'].results | default([]) if result.rc | default(1) == 0 -%}
+      {{- answers.append(result.stdout | from_json | combine({'host': host, 'group': result.item.name})) or '' -}}
+    {%- endfor -%}
+  {%- endfor -%}
+  {{- answers -}}
+# The nodes of members that no machine of the inventory has.
+__fence_virt_unmatched: >-
+  {%- set nodes = [] -%}
+  {%- for machine in groups.all -%}
+    {{- nodes.append(hostvars[machine].fence_virt_node | default(machine) | string) or '' -}}
+  {%- endfor -%}
+  {{- __fence_virt_present | map(attribute='nodes') | flatten | difference(nodes) -}}
 __fence_virt_packages: >-
   {{ (['fence-virt-host'] if __fence_virt_is_host else [])
      + (['fence-virt-cockpit'] if __fence_virt_is_host and fence_virt_cockpit | bool else [])
