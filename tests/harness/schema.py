@@ -16,6 +16,7 @@ import jsonschema
 TOP = pathlib.Path(__file__).resolve().parents[2]
 PAGE = (TOP / 'man/fence-virtctl-json.5.scd').read_text(encoding='utf-8').replace('\\_', '_')
 DOCUMENTED = set(re.findall(r'\*([a-z_-]+)\*', PAGE))
+MAPS = ('labels', 'parameters', 'meta')     # their keys are data
 
 
 def load(name):
@@ -37,8 +38,8 @@ def names(value):
     if isinstance(value, list):
         return set().union(*map(names, value))
     if isinstance(value, dict):
-        ids = [value['id']] if 'id' in value and 'time' not in value else []
-        return set(value).union(ids, *(names(child) for key, child in value.items() if key != 'labels'))
+        ids = [value['id']] if 'id' in value and not {'time', 'parameters'} & set(value) else []
+        return set(value).union(ids, *(names(child) for key, child in value.items() if key not in MAPS))
     return set()
 
 
