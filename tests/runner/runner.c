@@ -2,8 +2,8 @@
 
 /* Runs each case of criterion/criterion.h in a process of its own, and prints TAP. It ignores Criterion's options. */
 
-#include <criterion/criterion.h>
-#include <criterion/redirect.h>
+#include "criterion/criterion.h"
+#include "criterion/redirect.h"
 #include <err.h>
 #include <stdarg.h>
 #include <sys/mman.h>
