@@ -8,8 +8,8 @@ dir=$top/build-check/$arch
 
 # qemu-user 7.2 lacks SO_PEEK_OFF, which these programs need.
 unsupported_programs='listen-channel|listen-dial'
-# It also lacks IP_MULTICAST_IF, and drops surplus descriptors of a message without MSG_CTRUNC.
-unsupported_cases='datagram::comes_from_the_address_that_it_names|bus_filter::a_call_has_the_descriptors_that_belong_to_it'
+# It also lacks IP_MULTICAST_IF and PR_SET_CHILD_SUBREAPER, and drops surplus descriptors of a message without MSG_CTRUNC.
+unsupported_cases='datagram::comes_from_the_address_that_it_names|worker::dies_with_its_executor|bus_filter::a_call_has_the_descriptors_that_belong_to_it'
 
 cross() {
         "$top/tools/cross" "$arch" "$@"
