@@ -82,6 +82,27 @@ static int check_group_name(Add *a) {
         return transaction_fail(&m->t, "The group's name seems to be missing: %s stands for a domain", name);
 }
 
+static bool is_domain_or_member(const Membership *m, const char *word) {
+        return domains_find(&m->domains, word) || group_file_member(&m->group, identity_of_word(word));
+}
+
+/* pcmk_host_map has the node first. So the word before "=" is never taken for a node: that would rename the node after its domain. */
+static int resolve_argument(Add *a, size_t i) {
+        const char *word = a->operands[i + 1], *node = a->nodes[i];
+        Membership *m = &a->m;
+
+        int r = membership_resolve(m, word, &a->domains[i]);
+        if (r < 0 || !node)
+                return r;
+        free(TAKE(a->domains[i], must(strdup(word))));
+        bool is_reversed = r > 0 || (!is_domain_or_member(m, word) && is_domain_or_member(m, node));
+        if (!is_reversed || a->exact)
+                return 0;
+        return transaction_fail(&m->t,
+                "%s=%s seems to begin with a node, but the order is DOMAIN=NODE. If %s is the domain, name all members and add --exact",
+                word, node, word);
+}
+
 static int check_presence(Add *a, const char *word) {
         Membership *m = &a->m;
         Suggestion closest = {};
@@ -248,7 +269,7 @@ static int edit_group(Add *a) {
         int r = membership_require_valid(&a->m);
 
         for (size_t i = 0; r >= 0 && i < a->n; i++)
-                r = membership_resolve(&a->m, a->operands[i + 1], &a->domains[i]);
+                r = resolve_argument(a, i);
         if (r >= 0)
                 r = check_group_name(a);
         for (size_t i = 0; r >= 0 && i < a->n; i++)
