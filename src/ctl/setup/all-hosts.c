@@ -81,7 +81,8 @@ static char *order_hosts(AllHosts *a) {
         return NULL;
 }
 
-static char *run_on(const AllHosts *a, const SiteHost *h, bool dry_run, Bytes *ret_output) {
+static char *run_on(
+        const AllHosts *a, const SiteHost *h, bool dry_run, Bytes *ret_output, bool *ret_refused) {
         _cleanup_free_ const char **argv = must(calloc((size_t) a->argc + 5, sizeof(*argv)));
         _cleanup_(bytes_done) Bytes key = {};
         size_t n = 0;
@@ -97,7 +98,7 @@ static char *run_on(const AllHosts *a, const SiteHost *h, bool dry_run, Bytes *r
                 argv[n++] = "--dry-run";
         for (int i = 1; i < a->argc; i++)
                 argv[n++] = a->argv[i];
-        return site_run(h, argv, key, ret_output);
+        return site_run_full(h, argv, key, ret_output, ret_refused);
 }
 
 static void record(AllHosts *a, const SiteHost *h, Bytes output) {
@@ -136,14 +137,17 @@ static int check_hosts(AllHosts *a) {
         /* This host first, since it finds mistakes in the arguments without ssh. */
         for (int local = 1; local >= 0; local--)
                 for (SiteHost *h = s->hosts; h < s->hosts + s->n; h++) {
-                        _cleanup_free_ char *why = h->local == local ? run_on(a, h, true, NULL) : NULL;
+                        bool refused = false;
+                        _cleanup_free_ char *why =
+                                h->local == local ? run_on(a, h, true, NULL, &refused) : NULL;
 
                         if (why)
                                 return site_fail(s, h,
                                         "No host was changed, because the check of %s failed: %s%s", h->name,
                                         why,
-                                        local ? ""
-                                              : " If that host is down, or has an older fence-virt, omit --all-hosts, and repeat the command there later.");
+                                        local || refused
+                                                ? ""
+                                                : " If that host is down, or has an older fence-virt, omit --all-hosts, and repeat the command there later.");
                 }
         return EXIT_SUCCESS;
 }
@@ -169,7 +173,7 @@ int all_hosts_run(const Transaction *options, int argc, char *argv[], const char
         for (size_t i = 0; i < s->n; i++) {
                 _cleanup_(bytes_done) Bytes output = {};
 
-                why = run_on(&a, &s->hosts[i], s->dry_run, &output);
+                why = run_on(&a, &s->hosts[i], s->dry_run, &output, &(bool){ false });
                 if (why)
                         return fail_halfway(s, i, why);
                 record(&a, &s->hosts[i], output);

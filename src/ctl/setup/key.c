@@ -131,6 +131,18 @@ static int activate_keys(Transaction *t) {
         return r < 0 ? r : transaction_reload(t, false);
 }
 
+/* The origin has finished this rotation alone, or has begun another. */
+static int refuse_second_rotation(KeyCommand *k, const char *path) {
+        _cleanup_free_ char *name = shell_quote(k->name), *file = shell_quote(path);
+
+        report_cure(&k->t, "If the guests have that key, finish its rotation on that host:");
+        report_cure(&k->t, "  fence-virtctl key rotate %s --finish", name);
+        report_cure(&k->t, "If no guest has it, run there:");
+        report_cure(&k->t, "  rm %s", file);
+        return transaction_fail(
+                &k->t, "An earlier rotation is unfinished: %s is another key, and is never replaced", path);
+}
+
 /* The part of a peer in --all-hosts. The origin's key is on stdin, or nothing in a dry run before that key exists. */
 static int receive_key(KeyCommand *k, bool next) {
         _cleanup_free_ char *path = key_path(k->name, next);
@@ -147,11 +159,13 @@ static int receive_key(KeyCommand *k, bool next) {
         if (!next && key_is_credential(k->name))
                 return transaction_fail(
                         &k->t, "The key %s is a credential here. Choose another name", k->name);
+        if (next && key_has_file(k->name, true))
+                return refuse_second_rotation(k, path);
         if (key_has_file(k->name, next))
                 return transaction_fail(&k->t,
-                        "%s is another key, and is never replaced. To keep it, run the command on this host. Otherwise delete it%s",
+                        "%s is another key, and is never replaced. To keep it, run the command on this host. If nothing uses it, delete it%s",
                         path,
-                        next || streq(k->name, KEY_AMQP)
+                        streq(k->name, KEY_AMQP)
                                 ? ""
                                 : ", or give all hosts a new one with key rotate --all-hosts");
         plan_creation(k, next);

@@ -8,7 +8,7 @@
 #include <netdb.h>
 #include <sys/wait.h>
 
-enum { SSH_FAILURE = 255, ERRORS_SHOWN_MAX = 700 };
+enum { SSH_FAILURE = 255, ERRORS_SHOWN_MAX = 1500 };
 
 DEFINE_CLEANUP(struct addrinfo *, freeaddrinfo)
 DEFINE_CLEANUP(struct ifaddrs *, freeifaddrs)
@@ -86,24 +86,26 @@ static int run_remote(
                 input, ret_output, ret_errors);
 }
 
-/* The end of the text, on one line and without a full stop. */
+/* The end of the text. Its lines stay apart, since some are commands. */
 static const char *tidy(Bytes errors) {
         size_t n = 0;
 
         for (size_t i = 0; i < errors.size; i++)
                 if (errors.data[i] != '\r')
-                        errors.data[n++] = (char) (errors.data[i] == '\n' ? ' ' : errors.data[i]);
-        while (n > 0 && strchr(" .", errors.data[n - 1]))
+                        errors.data[n++] = errors.data[i];
+        while (n > 0 && strchr(" \n", errors.data[n - 1]))
                 n--;
         errors.data[n] = '\0';
         return errors.data + (n > ERRORS_SHOWN_MAX ? n - ERRORS_SHOWN_MAX : 0);
 }
 
-char *site_run(const SiteHost *h, const char *const argv[], Bytes input, Bytes *ret_output) {
+char *site_run_full(
+        const SiteHost *h, const char *const argv[], Bytes input, Bytes *ret_output, bool *ret_refused) {
         _cleanup_(bytes_done) Bytes output = {}, errors = {};
         int status = h->local ? command_exchange(argv, input, &output, &errors)
                               : run_remote(h, argv, input, &output, &errors);
 
+        *ret_refused = status > 0 && WIFEXITED(status) && WEXITSTATUS(status) == EXIT_FAILURE;
         if (status < 0)
                 return text_format("Cannot run %s: %s.", h->local ? argv[0] : "ssh", strerror(-status));
         if (status == 0) {
@@ -113,12 +115,17 @@ char *site_run(const SiteHost *h, const char *const argv[], Bytes input, Bytes *
         }
         const char *why = tidy(errors);
         if (!h->local && WIFEXITED(status) && WEXITSTATUS(status) == SSH_FAILURE)
-                return text_format("%s. Make sure that this works: ssh root@%s true.",
-                        *why ? why : "The connection was lost", h->name);
+                return text_format("%s%s Make sure that this works: ssh root@%s true.",
+                        *why ? why : "The connection was lost",
+                        *why && why[strlen(why) - 1] == '.' ? "" : ".", h->name);
         if (*why)
-                return text_format("%s.", why);
+                return text_format("%s", why);
         return WIFEXITED(status) ? text_format("Exit status %d.", WEXITSTATUS(status))
                                  : text_format("Killed by signal %d.", WTERMSIG(status));
+}
+
+char *site_run(const SiteHost *h, const char *const argv[], Bytes input, Bytes *ret_output) {
+        return site_run_full(h, argv, input, ret_output, &(bool){ false });
 }
 
 json_object *site_parse_json(Bytes output) {
@@ -153,7 +160,10 @@ int site_fail(Site *s, SiteHost *h, const char *format, ...) {
         va_end(ap);
         if (h)
                 put_string(h->report, "result", "failed");
-        log_error("%s", message);
+        for (const char *line = message, *end; *line; line = end + (*end == '\n')) {
+                end = strchrnul(line, '\n');
+                log_error("%.*s", (int) (end - line), line);
+        }
         if (s->json) {
                 json_object *document = output_document(), *error = put_object(document, "error");
 

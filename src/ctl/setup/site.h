@@ -29,8 +29,11 @@ bool site_is_local(const char *name, const char *address);
 void site_add(Site *s, const char *name, const char *address);
 void site_done(Site *s);
 
-/* Returns NULL if the program succeeds, else why not, as a sentence that the caller frees. ret_output may be NULL. */
+/* Returns NULL if the program succeeds, else why not, as lines that the caller frees. ret_output may be NULL. */
 char *site_run(const SiteHost *h, const char *const argv[], Bytes input, Bytes *ret_output);
+/* *ret_refused: the program has run, and exited with 1. */
+char *site_run_full(
+        const SiteHost *h, const char *const argv[], Bytes input, Bytes *ret_output, bool *ret_refused);
 /* The JSON object in the last line of a program's output, or NULL. Login scripts may print something before it. */
 json_object *site_parse_json(Bytes output);
 
