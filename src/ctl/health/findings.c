@@ -122,10 +122,27 @@ static bool has_network(const Health *h) {
         return has_keys(h) && (health_has_ip_listener(h) || health_has_transport(h, "vsock"));
 }
 
-/* Requests of a source may also arrive at another host. */
+static bool has_stopped_network_listener(const Health *h) {
+        static const char *const units[] = { "fence-virt-listen@tcp.socket",
+                "fence-virt-listen@multicast.socket", "fence-virt-listen@vsock.socket" };
+
+        for (size_t i = 0; i < ELEMENTSOF(units); i++) {
+                UnitState state = health_unit_state(h, units[i]);
+
+                if (state.enabled && !state.active)
+                        return true;
+        }
+        return false;
+}
+
+/* The guests may ask another host, unless this one is set up to listen. This host cannot see the listeners of others. */
+static bool may_ask_peer(const Health *h, const HealthGroup *group) {
+        return group->has_network_sources && h->n_hosts > 1 && has_keys(h) &&
+               !has_stopped_network_listener(h);
+}
+
 static bool has_usable_source(const Health *h, const HealthGroup *group) {
-        return group->has_guest_sources ||
-               (group->has_network_sources && (has_network(h) || h->n_hosts > 1));
+        return group->has_guest_sources || (group->has_network_sources && has_network(h));
 }
 
 /* Without Sources=, a request counts only if it identifies the domain: by its channel, its CID, or a bridge port that is
@@ -166,10 +183,9 @@ bool health_channel_awaits_power_off(const char *name) {
 
 static void add_no_requester(
         Health *h, const HealthGroup *group, const HealthMember *asker, const HealthMember *mute) {
-        Problem *p = problem_add(&h->problems,
-                group->has_network_sources ? "no-requester/network" : "no-requester", group->name, "target",
-                asker ? asker->name : "its members", "member", mute->name, "obstacle",
-                has_keys(h) ? "no network listener is active" : "there is no key");
+        const char *network_key = has_keys(h) ? "no-requester/network" : "no-requester/no-key";
+        Problem *p = problem_add(&h->problems, group->has_network_sources ? network_key : "no-requester",
+                group->name, "target", asker ? asker->name : "its members", "member", mute->name);
 
         if (group->has_network_sources)
                 return;
@@ -203,6 +219,10 @@ static void check_group_requesters(Health *h, const HealthGroup *group, HealthMe
         }
         if (!mute)
                 return;
+        if (may_ask_peer(h, group)) {
+                problem_add(&h->problems, "no-requester/peer", group->name, "member", mute->name);
+                return;
+        }
         add_no_requester(h, group, asker, mute);
         for (HealthMember *member = members; member < members + n; member++)
                 if (!asker || member == asker)

@@ -71,9 +71,17 @@ static const ProblemType types[] = {
         { "no-requester", FAIL, "no requester of group {subject} can fence {target}",
                 "{member} has no connected channel, and the group has no Sources=",
                 "add a channel to each member, or name a key in Sources=" },
-        { "no-requester/network", FAIL, .cause = "{member} has no connected channel, and {obstacle}",
+        { "no-requester/network", FAIL,
+                .cause = "{member} has no connected channel, and no network listener is active",
                 .cure = "enable the socket of the guests' transport: tcp, multicast or vsock. Or add channels with fence-virtctl add",
                 .commands = "systemctl enable --now fence-virt-listen@tcp.socket" },
+        { "no-requester/no-key", FAIL, .cause = "{member} has no connected channel, and there is no key",
+                .cure = "copy the guests' key to " CONFDIR
+                        "/keys and reload, or add channels with fence-virtctl add" },
+        { "no-requester/peer", WARN, "this host accepts no requests for group {subject}",
+                "{member} has no connected channel, and no network listener is active here",
+                "unless the guests ask another host, enable the socket of their transport: tcp, multicast or vsock",
+                "systemctl enable --now fence-virt-listen@tcp.socket" },
 
         /* The findings of GetHealth. org.fencevirt1(5) describes {detail} and {hint}. */
         { "configuration-rejected", FAIL, "the old configuration is in force", "{detail}",
