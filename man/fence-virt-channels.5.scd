@@ -35,6 +35,8 @@ detects a missing host only by timeout.
 
 Without _relabel='no'_, libvirt gives the socket to root when the first domain stops, and the others cannot reconnect.
 _<reconnect>_ is required too: it lets a domain start while the listener is down, and reconnect when it returns.
+libvirt 9.0 ignores it in a hot-plug, until the domain's next start: after an upgrade or another restart of the listener,
+*fence-virtctl add* must attach such a channel again.
 
 ## Per-domain socket
 

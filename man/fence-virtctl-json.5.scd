@@ -274,9 +274,6 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 *channel-not-live*, *channel-not-persistent*
 	only its definition, or its instance, has one
 
-*channel-disconnected*
-	QEMU reaches no listener
-
 *firewall-blocks*
 	firewalld or iptables seems to block a port
 

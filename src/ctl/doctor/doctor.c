@@ -18,7 +18,8 @@ static bool is_about_another_group(const Doctor *d, const Problem *p) {
 
                 return g && !group_file_key_source(g, p->subject);
         }
-        return starts_with(p->id, "member-") && *p->subject && !doctor_find_member(d, p->subject);
+        return (starts_with(p->id, "member-") || streq(p->id, "channel-disconnected")) && *p->subject &&
+               !doctor_find_member(d, p->subject);
 }
 
 static bool is_superseded(const Doctor *d, const Problem *p) {

@@ -115,19 +115,14 @@ static void suggest_channel(const Doctor *d, Problem *p, const HealthMember *mem
 static void check_channel(Doctor *d, const HealthMember *member, const ProbedDomain *domain) {
         bool optional = has_other_path(d, member, domain),
              is_served = health_has_transport(&d->health, "serial");
-        bool disconnected = domain->live && domain->link == LINK_DISCONNECTED;
         bool harmless = optional || !domain->running, needs_new_channel = true;
         Problem *p;
 
         if (domain->live && !is_served) {
                 p = problem_add(&d->checks, "channel-disconnected/no-socket", member->name);
                 needs_new_channel = false;
-        } else if (disconnected && !domain->flaw) {
-                p = problem_add(&d->checks, "channel-disconnected", member->name);
-                needs_new_channel = false;
-        } else if (disconnected)
-                p = problem_add(
-                        &d->checks, "channel-disconnected/invalid", member->name, "flaw", domain->flaw);
+        } else if (problems_find(&d->health.problems, "channel-disconnected", member->name))
+                return;
         else if (domain->unserved || domain->flaw) {
                 p = problem_add(&d->checks, "channel-invalid", member->name, "flaw",
                         domain->unserved ?: domain->flaw);

@@ -145,21 +145,78 @@ static bool has_usable_source(const Health *h, const HealthGroup *group) {
         return group->has_guest_sources || (group->has_network_sources && has_network(h));
 }
 
+/* False if the member does not run here, or cannot be inspected. */
+static bool read_live_channel(
+        const HealthMember *member, char *const *bind_directories, DomainChannel *ret) {
+        _cleanup_free_ char *path = text_format(LIBVIRT_STATUS_DIR "/%s.xml", member->name), *xml = NULL;
+        ssize_t size = read_file_alloc(AT_FDCWD, path, DOMAIN_XML_MAX, &xml);
+        const char *reason;
+        Channels instance;
+
+        if (size < 0 || channels_parse(xml, (size_t) size, bind_directories, &instance, &reason) < 0)
+                return false;
+        *ret = (DomainChannel){ .live = channels_any(&instance), .instance = instance };
+        return true;
+}
+
 /* Without Sources=, a request counts only if it identifies the domain: by its channel, its CID, or a bridge port that is
  * protected against spoofing. */
-static bool can_ask(const Health *h, const HealthMember *member, char *const *bind_directories) {
-        _cleanup_free_ char *path = text_format(LIBVIRT_STATUS_DIR "/%s.xml", member->name), *xml = NULL;
-        DomainChannel channel = {};
-        const char *reason;
-        ssize_t size = streq(member->host, h->host) ? read_file_alloc(AT_FDCWD, path, DOMAIN_XML_MAX, &xml)
-                                                    : -ENOENT;
+static bool is_identified_without_channel(const Health *h, const Channels *instance) {
+        return (health_has_transport(h, "vsock") && instance->has_vsock) ||
+               (has_keys(h) && health_has_ip_listener(h) && instance->has_filter);
+}
 
-        if (size < 0 || channels_parse(xml, (size_t) size, bind_directories, &channel.instance, &reason) < 0)
+static bool can_ask(const Health *h, const HealthMember *member, char *const *bind_directories) {
+        DomainChannel channel;
+
+        if (!streq(member->host, h->host) || !read_live_channel(member, bind_directories, &channel))
                 return true;
-        channel.live = channels_any(&channel.instance);
         return (channel.live && domain_channel_link(member->name, &channel) != LINK_DISCONNECTED) ||
-               (health_has_transport(h, "vsock") && channel.instance.has_vsock) ||
-               (has_keys(h) && health_has_ip_listener(h) && channel.instance.has_filter);
+               is_identified_without_channel(h, &channel.instance);
+}
+
+/* True if one of the member's groups accepts only the requests that identify a member. */
+static bool needs_identity(const Health *h, const HealthMember *member) {
+        const HealthStorage *s = h->storage;
+
+        for (const HealthMember *m = h->members; m < h->members + h->n_members; m++)
+                for (size_t i = 0; streq(m->uuid, member->uuid) && i < s->n_groups; i++)
+                        if (streq(s->groups[i].name, m->group) && !has_usable_source(h, &s->groups[i]))
+                                return true;
+        return false;
+}
+
+/* The command names the member as the file does, so that the group stays the same. */
+static Problem *add_stuck_channel(Health *h, const HealthMember *member) {
+        const GroupFile *file = group_files_find(&h->storage->files, member->group);
+        const ConfWord *word =
+                file ? group_file_member(file, (Identity){ .name = member->name, .uuid = member->uuid })
+                     : NULL;
+        Problem *p = problem_add(&h->problems, "channel-disconnected/stuck", member->name);
+
+        if (word)
+                problem_command_add(p, file->name, word->text);
+        return p;
+}
+
+/* Even if two others can ask, this member may be the one that survives. */
+static void check_link(Health *h, const HealthMember *member, char *const *bind_directories) {
+        DomainChannel channel;
+        Problem *p;
+
+        if (!read_live_channel(member, bind_directories, &channel) ||
+                !streq(channel.instance.uuid, member->uuid) ||
+                problems_find(&h->problems, "channel-disconnected", member->name) ||
+                domain_channel_link(member->name, &channel) != LINK_DISCONNECTED)
+                return;
+        if (domain_channel_can_reattach(&channel))
+                p = add_stuck_channel(h, member);
+        else
+                p = problem_add(&h->problems,
+                        channel.instance.flaw ? "channel-disconnected/invalid" : "channel-disconnected",
+                        member->name, "flaw", channel.instance.flaw);
+        if (!needs_identity(h, member) || is_identified_without_channel(h, &channel.instance))
+                p->severity = SEVERITY_WARN;
 }
 
 /* A port can be attached only to a controller that the domain was started with. */
@@ -191,6 +248,8 @@ static void add_no_requester(
                 return;
         if (health_channel_awaits_power_off(mute->name))
                 problem_amend(p, "any/channel-pending", "member", mute->name);
+        else if (problems_find(&h->problems, "channel-disconnected", mute->name))
+                problem_amend(p, "no-requester/disconnected", "member", mute->name);
         else
                 problem_command_add(p, group->name, mute->name);
 }
@@ -237,6 +296,8 @@ void health_check_requesters(Health *h) {
                 mark_without_requester(h, &h->members[i]);
         if (h->n_transports == 0 || channels_conf_load(CHANNELS_PATH, &conf, &(ConfError){}) < 0)
                 return;
+        for (size_t i = 0; health_has_transport(h, "serial") && i < h->n_members; i++)
+                check_link(h, &h->members[i], conf.bind_directories);
         for (size_t first = 0, n; first < h->n_members; first += n) {
                 n = health_group_size(h, first);
                 for (const HealthGroup *group = s->groups; group && group < s->groups + s->n_groups; group++)

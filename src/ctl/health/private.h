@@ -59,7 +59,7 @@ void health_add_executor_problem(Health *h, int bus_error);
 void health_add_listener_problem(Health *h);
 void health_add_unit_problems(Health *h);
 void health_add_finding(Health *h, const Finding *finding);
-/* Marks the members that no requester could fence, because none can reach a listener. */
+/* Reports disconnected channels, and marks the members that no requester could fence, because none can reach a listener. */
 void health_check_requesters(Health *h);
 /* Warns of the members on other hosts that resemble a domain in no group, and clears the suggestion of the others. */
 void health_check_elsewhere(Health *h);

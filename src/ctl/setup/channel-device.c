@@ -252,6 +252,20 @@ static bool stays_disconnected(const Domain *d, const DomainChannel *c) {
         return false;
 }
 
+/* Returns 1 if the channel was attached again. One that connects by itself is left alone, since it would lose that ability. */
+static int reattach(Transaction *t, const Domain *d, const DomainChannel *c) {
+        if (!domain_channel_can_reattach(c) || domain_channel_link(d->name, c) != LINK_DISCONNECTED)
+                return 0;
+        int r = t->dry_run ? 0 : admit_qemu(t, d->handle);
+        if (r < 0 || !stays_disconnected(d, c))
+                return r;
+        r = detach(t, d, VIR_DOMAIN_AFFECT_LIVE, OURS);
+        if (r <= 0)
+                return r;
+        r = attach_live(t, d);
+        return r < 0 ? r : 1;
+}
+
 static const char *describe(Transaction *t, const Domain *d, const DomainChannel *c, bool *ret_pending) {
         *ret_pending = true;
         if (c->running && !c->live)
@@ -282,6 +296,11 @@ int channel_device_add(Transaction *t, const Domain *d, char *const *bind_direct
                 report_warning(t, "%s %s a channel that will stop working: %s.", d->name,
                         c.instance.flaw ? "runs with" : "is defined with",
                         c.instance.flaw ? c.instance.flaw : c.definition.flaw);
+        r = reattach(t, d, &c);
+        if (r < 0)
+                return r;
+        if (r > 0 && !done)
+                done = "attached again";
         /* libvirt cannot hot-plug the controller. */
         if (c.running && !c.live && c.instance.has_controller && !c.instance.has_name) {
                 r = attach_live(t, d);

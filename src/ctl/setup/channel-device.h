@@ -11,8 +11,8 @@ const char *channel_device_xml(const char *capabilities, const char *domain);
 /* Enables and starts the socket that channels connect to. */
 int channel_socket_enable(Transaction *t);
 
-/* Does nothing to a domain that has a working channel of any form. Returns 1 if the domain runs without a connected
- * channel afterwards. */
+/* Does nothing to a domain that has a working channel of any form, and attaches a disconnected one again. Returns 1 if the
+ * domain runs without a connected channel afterwards. */
 int channel_device_add(Transaction *t, const Domain *d, char *const *bind_directories);
 
 /* Removes only a channel of the form that channel_device_add() makes. */

@@ -2,14 +2,17 @@
 
 #include "util/domain-channel.h"
 #include "basic/file-io.h"
+#include "basic/names.h"
 #include "qemu/domain-files.h"
 #include "qemu/procfs.h"
 
 #include <dirent.h>
+#include <grp.h>
 #include <limits.h>
 #include <poll.h>
 #include <stdio.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/un.h>
 #include <sys/xattr.h>
@@ -97,4 +100,14 @@ ChannelLink domain_channel_link(const char *name, const DomainChannel *c) {
                         link = LINK_DISCONNECTED;
         }
         return link;
+}
+
+bool domain_channel_can_reattach(const DomainChannel *c) {
+        struct stat st;
+
+        if (!c->instance.has_name || c->instance.flaw || !channels_have(&c->instance, CHANNEL_SHARED) ||
+                stat(CHANNEL_SHARED, &st) < 0)
+                return false;
+        const struct group *qemu = getgrnam(QEMU_GROUP);
+        return S_ISSOCK(st.st_mode) && st.st_mode & S_IWGRP && qemu && qemu->gr_gid == st.st_gid;
 }

@@ -27,3 +27,7 @@ int domain_channel_inspect(virDomainPtr domain, char *const *bind_directories, D
 /* Asks the kernel whether the QEMU process of the domain with this name holds a connection on one of its channels.
  * libvirt does not know that. For qemu:///system only. */
 ChannelLink domain_channel_link(const char *name, const DomainChannel *c);
+
+/* True if the live channel has the form that `add` makes, and its socket is open to QEMU. If such a channel stays disconnected, it has to
+ * be attached again: libvirt 9.0 does not pass <reconnect> to QEMU in a hot-plug, so any exit of the listener ends the connection for good. */
+bool domain_channel_can_reattach(const DomainChannel *c);
