@@ -129,10 +129,14 @@ static void find_misnamed_groups(Doctor *d) {
         }
 }
 
+/* True if the message is about the file of a check, or about one in its directory. */
 static bool is_reported(const Doctor *d, size_t first, const char *message) {
-        for (size_t i = first; i < d->checks.n; i++)
-                if (starts_with(message, d->checks.list[i]->subject))
+        for (size_t i = first; i < d->checks.n; i++) {
+                const char *path = d->checks.list[i]->subject;
+
+                if (*path && starts_with(message, path) && strchr(":/", message[strlen(path)]))
                         return true;
+        }
         return false;
 }
 
@@ -148,10 +152,10 @@ void doctor_check_configuration(Doctor *d) {
         }
         if (r == 0) {
                 problem_add(&d->checks, "configuration", "");
-                for (char *rest = messages, *line; (line = strsep(&rest, "\n"));)
-                        if (*line)
-                                problem_add(&d->checks, "configuration-warning", "", "warning", line);
                 find_misnamed_groups(d);
+                for (char *rest = messages, *line; (line = strsep(&rest, "\n"));)
+                        if (*line && !is_reported(d, first, line))
+                                problem_add(&d->checks, "configuration-warning", "", "warning", line);
                 return;
         }
 

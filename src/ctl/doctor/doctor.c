@@ -26,6 +26,9 @@ static bool is_superseded(const Doctor *d, const Problem *p) {
         /* Their cure is a reload, which would fail. */
         if (streq(p->id, "configuration-rejected") || streq(p->id, "configuration-outdated"))
                 return d->configuration_is_invalid;
+        /* Its cure would create a second file. */
+        if (streq(p->id, "no-groups"))
+                return problems_find(&d->checks, "group-file-ignored", NULL);
         if (streq(p->id, "unit-failed"))
                 return problems_find(&d->checks, "socket-stopped", p->subject);
         /* Its cure would enable a transport that this host was not set up for. */
