@@ -10,10 +10,18 @@
 /* fence-virt-exec.service sets this credential to "none" if the host has no key of fence_virtd. */
 #define LEGACY_KEY_NONE "none"
 
+/* A name whose key is known by another one. */
+typedef struct Duplicate {
+        char name[WIRE_TARGET_MAX + 1];
+        size_t kept; /* index in Keyring.keys */
+} Duplicate;
+
 struct Keyring {
         unsigned n_ref;
         size_t n;
         KeyringKey keys[2 * KEYRING_MAX];
+        size_t n_duplicates;
+        Duplicate duplicates[2 * KEYRING_MAX];
 };
 
 /* Userdata for conf_each_file(). */
@@ -176,14 +184,18 @@ static void remove_duplicates(Keyring *k) {
         size_t n = 0;
 
         for (size_t i = 0; i < k->n; i++) {
-                bool known = false;
+                size_t first = 0;
 
-                for (size_t j = 0; j < n; j++)
-                        known = known || auth_key_equal(k->keys[j].auth, k->keys[i].auth);
-                if (known)
-                        auth_key_free(k->keys[i].auth);
-                else
+                while (first < n && !auth_key_equal(k->keys[first].auth, k->keys[i].auth))
+                        first++;
+                if (first == n) {
                         k->keys[n++] = k->keys[i];
+                        continue;
+                }
+                Duplicate *d = &k->duplicates[k->n_duplicates++];
+                memcpy(d->name, k->keys[i].name, sizeof(d->name));
+                d->kept = first;
+                auth_key_free(k->keys[i].auth);
         }
         k->n = n;
 }
@@ -306,6 +318,13 @@ const AuthKey *keyring_get(const Keyring *k, const char *name) {
 
 bool keyring_has(const Keyring *k, const char *name) {
         return keyring_get(k, name);
+}
+
+const char *keyring_known_as(const Keyring *k, const char *name) {
+        for (size_t i = 0; i < k->n_duplicates; i++)
+                if (streq(k->duplicates[i].name, name) && !keyring_has(k, name))
+                        return k->keys[k->duplicates[i].kept].name;
+        return NULL;
 }
 
 const char *keyring_names(const Keyring *k, char *buffer, size_t size) {

@@ -56,6 +56,9 @@ bool keyring_has(const Keyring *k, const char *name);
 /* NULL if there is no such key. Borrowed from the keyring. */
 const AuthKey *keyring_get(const Keyring *k, const char *name);
 
+/* If the ring lacks this name only because an earlier one has the same key, returns that one. Otherwise NULL. */
+const char *keyring_known_as(const Keyring *k, const char *name);
+
 /* Lists as many names as fit: "db web", or "none". Returns the buffer. */
 const char *keyring_names(const Keyring *k, char *buffer, size_t size);
 

@@ -150,6 +150,11 @@ Test(keyring, the_same_bytes_are_one_key_with_the_first_of_its_names) {
         cr_expect_eq(keyring_size(k), 2);
         cr_expect_str_eq(name_of(k, 1), "a");
         cr_expect_str_eq(name_of(k, 2), "d");
+
+        static const char *const known_as[][2] = { { "a", "" }, { "b", "a" }, { "c", "a" }, { "d", "" },
+                { "e", "" } };
+        for (size_t i = 0; i < ELEMENTSOF(known_as); i++)
+                cr_expect_str_eq(keyring_known_as(k, known_as[i][0]) ?: "", known_as[i][1]);
 }
 
 Test(keyring, two_keys_of_one_name_are_refused) {
