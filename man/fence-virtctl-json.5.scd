@@ -176,8 +176,11 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 *no-groups*, *no-domains*, *no-keys*
 	there is none
 
-*key-missing*, *never-unmatched*
+*key-missing*, *key-duplicate*, *never-unmatched*
 	a Sources= or Never= entry matches nothing
+
+*channel-disconnected*
+	QEMU reaches no listener
 
 *no-requester*
 	a group's requesters reach no listener

@@ -13,7 +13,7 @@ static bool is_about_another_group(const Doctor *d, const Problem *p) {
                 return false;
         if (streq(p->id, "no-requester"))
                 return !streq(p->subject, d->group);
-        if (streq(p->id, "key-missing")) {
+        if (streq(p->id, "key-missing") || streq(p->id, "key-duplicate")) {
                 const GroupFile *g = group_files_find(&d->groups, d->group);
 
                 return g && !group_file_key_source(g, p->subject);

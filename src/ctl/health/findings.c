@@ -92,6 +92,8 @@ static const char *finding_variant(const Health *h, const Finding *finding) {
                 return finding->hint;
         if (streq(finding->id, "hook-inactive"))
                 return finding->detail;
+        if (streq(finding->id, "key-duplicate") && streq(finding->hint, "fence_xvm"))
+                return "legacy";
         if (streq(finding->id, "never-unmatched") && finding->hint[0])
                 return "misspelled";
         if (streq(finding->id, "backend-unreachable"))

@@ -106,6 +106,15 @@ static const ProblemType types[] = {
         { "key-missing/misspelled", FAIL,
                 .cure = "if you meant key:{meant}, correct the name in {places}, then run " RELOAD_TEXT
                         ". Every holder of that key can then fence the group" },
+        { "key-duplicate", FAIL, "group {detail} names key:{subject}, which matches no request",
+                "the keys {hint} and {subject} are identical, so requests count as key:{hint}",
+                "write key:{hint} in Sources= of " GROUP_FILES_DIR "/{detail}.conf, then run " RELOAD_TEXT },
+        { "key-duplicate/legacy", FAIL,
+                .cause = LEGACY_KEY_PATH
+                " is identical to the key {subject}, so requests count as key:{hint}",
+                .cure = "write key:{hint} in Sources= of " GROUP_FILES_DIR
+                        "/{detail}.conf and reload. Or move " LEGACY_KEY_PATH
+                        " away and restart fence-virt-exec; an agent on this machine then needs key_file=" },
         { "never-unmatched", WARN, "Never={subject} protects nothing",
                 "no domain has that name, UUID or label",
                 "correct or remove the entry in " CONFDIR "/fence-virt.conf, then reload" },
