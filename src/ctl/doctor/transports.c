@@ -118,12 +118,12 @@ static void check_channel(Doctor *d, const HealthMember *member, const ProbedDom
         bool harmless = optional || !domain->running, needs_new_channel = true;
         Problem *p;
 
+        if (problems_find(&d->health.problems, "channel-disconnected", member->name))
+                return;
         if (domain->live && !is_served) {
                 p = problem_add(&d->checks, "channel-disconnected/no-socket", member->name);
                 needs_new_channel = false;
-        } else if (problems_find(&d->health.problems, "channel-disconnected", member->name))
-                return;
-        else if (domain->unserved || domain->flaw) {
+        } else if (domain->unserved || domain->flaw) {
                 p = problem_add(&d->checks, "channel-invalid", member->name, "flaw",
                         domain->unserved ?: domain->flaw);
                 harmless = harmless || domain->live;

@@ -189,34 +189,34 @@ static bool needs_identity(const Health *h, const HealthMember *member) {
 }
 
 /* The command names the member as the file does, so that the group stays the same. */
-static Problem *add_stuck_channel(Health *h, const HealthMember *member) {
+static void suggest_add(const Health *h, Problem *p, const HealthMember *member) {
         const GroupFile *file = group_files_find(&h->storage->files, member->group);
         const ConfWord *word =
                 file ? group_file_member(file, (Identity){ .name = member->name, .uuid = member->uuid })
                      : NULL;
-        Problem *p = problem_add(&h->problems, "channel-disconnected/stuck", member->name);
 
         if (word)
                 problem_command_add(p, file->name, word->text);
-        return p;
 }
 
 /* Even if two others can ask, this member may be the one that survives. */
 static void check_link(Health *h, const HealthMember *member, char *const *bind_directories) {
+        const char *key = "channel-disconnected";
         DomainChannel channel;
-        Problem *p;
 
         if (!read_live_channel(member, bind_directories, &channel) ||
                 !streq(channel.instance.uuid, member->uuid) ||
                 problems_find(&h->problems, "channel-disconnected", member->name) ||
                 domain_channel_link(member->name, &channel) != LINK_DISCONNECTED)
                 return;
-        if (domain_channel_can_reattach(&channel))
-                p = add_stuck_channel(h, member);
-        else
-                p = problem_add(&h->problems,
-                        channel.instance.flaw ? "channel-disconnected/invalid" : "channel-disconnected",
-                        member->name, "flaw", channel.instance.flaw);
+        if (channel.instance.flaw)
+                key = "channel-disconnected/invalid";
+        else if (domain_channel_can_reattach(&channel))
+                key = "channel-disconnected/stuck";
+
+        Problem *p = problem_add(&h->problems, key, member->name, "flaw", channel.instance.flaw);
+        if (p->n_commands == 0)
+                suggest_add(h, p, member);
         if (!needs_identity(h, member) || is_identified_without_channel(h, &channel.instance))
                 p->severity = SEVERITY_WARN;
 }
