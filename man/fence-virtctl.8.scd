@@ -14,7 +14,8 @@ The default command is *status*. Every command except *import* takes *--json*, s
 *help* [_COMMAND_] and *--help* print a help text, and *--version* the version. Completion for bash and zsh is installed.
 
 A node name from _Nodes=_ works wherever a domain does, unless a domain has that name. Commands that take a _GROUP_ consider
-only its nodes; the others refuse a node name that stands for different domains.
+only its nodes; the others refuse a node name that stands for different domains. *add* refuses _NODE_=_DOMAIN_, the order of
+pcmk_host_map, unless it has *--exact*.
 
 *status*, *explain* and *metrics* need root or the polkit action _org.fencevirt1.explain_. *history* needs read access to the
 system journal. The other commands need root.
