@@ -16,7 +16,8 @@ sets up both.
 
 Messages are authenticated with _/etc/corosync/authkey_ or, if that does not exist, with the _keyfile:_ or _key:_ of
 _corosync.conf_. _fence-virt-nodes.path_ reloads the executor when either file changes. A _keyfile:_ elsewhere is read again
-at a reload, and when a node joins with another key.
+at a reload, and when a node joins with another key. corosync itself keeps its old key until *corosync-cfgtool -R*, and
+would lose its peers at its next restart.
 
 The hosts may get a new key one after the other: connected hosts keep the previous one until both have the new one, and the
 status warns meanwhile. A host that restarts in between is rejected until the keys agree.

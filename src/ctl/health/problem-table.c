@@ -33,6 +33,8 @@
 #define REPLACE_CHANNEL  "replace the channel, then shut {subject} down and start it"
 #define CORRECT_HOST_MAP "on a cluster node{remark}: pcs stonith update {device} pcmk_host_map=\"{map}\""
 
+/* clang-format gives up on a table of this size. */
+/* clang-format off */
 static const ProblemType types[] = {
         /* The executor and the listeners */
         { "executor-not-running", FAIL, "{subject} is {state}. For details, run: systemctl status {subject}",
@@ -186,7 +188,8 @@ static const ProblemType types[] = {
                 " on both hosts, with mode 0600, and run on both: systemctl restart fence-virt-exec" },
         { "keys-differ/hosts", WARN, "{subject} still uses the previous key of the hosts",
                 "the key has changed only here. The two hosts lose each other when either restarts fence-virt",
-                "give all hosts the same {detail}, and run on each: " RELOAD_TEXT },
+                "give all hosts the same {detail}. With corosync, load it with corosync-cfgtool -R. "
+                "Then run on each: " RELOAD_TEXT },
         { "corosync-unsupported", FAIL, "the hosts cannot work with corosync's configuration", "{detail}",
                 "correct {subject} on every host, then restart corosync on each" },
         { "gate-closed", FAIL, "the start gate is closed, so fenced guests cannot be started here",
@@ -470,6 +473,7 @@ static const ProblemType types[] = {
         { "not-returned/off", WARN, "{subject} is still off", "{reason}", "start it" },
         { "fence-proven", OK, "{requester} can fence {subject}" },
 };
+/* clang-format on */
 
 const ProblemType *problem_type_find(const char *key) {
         for (size_t i = 0; i < ELEMENTSOF(types); i++)

@@ -233,8 +233,8 @@ static int key_new(KeyCommand *k) {
         advise_copies(&k->t, path, for_guests);
         if (for_guests)
                 report_advice(&k->t,
-                        "To let its holders fence a group: fence-virtctl add GROUP DOMAIN... --key=%s",
-                        quoted);
+                        "To let its holders fence a group: fence-virtctl add GROUP DOMAIN... --key=%s%s",
+                        quoted, role_of_process() == ROLE_ALONE ? "" : " --all-hosts");
         return 0;
 }
 
