@@ -66,8 +66,8 @@ foreach unit : ['fence-virt-dial@.service', 'fence-virt-vm@.service']
         endforeach
 endforeach
 
-configure_file(input: 'restart-units.in', output: 'restart-units', configuration: {'UNITDIR': unitdir}, install_dir: libexecdir,
-        install_mode: 'rwxr-xr-x')
+configure_file(input: 'restart-units.in', output: 'restart-units', configuration: {'UNITDIR': unitdir, 'SBINDIR': sbindir},
+        install_dir: libexecdir, install_mode: 'rwxr-xr-x')
 meson.add_install_script('sh', '-c', 'test -n "$DESTDIR" || echo "$0"',
         'To restart the running services and the changed sockets of fence-virt, run: ' +
         'systemd-sysusers && systemd-tmpfiles --create fence-virt.conf && ' + libexecdir / 'restart-units')
