@@ -183,7 +183,8 @@ static bool needs_identity(const Health *h, const HealthMember *member) {
 
         for (const HealthMember *m = h->members; m < h->members + h->n_members; m++)
                 for (size_t i = 0; streq(m->uuid, member->uuid) && i < s->n_groups; i++)
-                        if (streq(s->groups[i].name, m->group) && !has_usable_source(h, &s->groups[i]))
+                        if (streq(s->groups[i].name, m->group) && !has_usable_source(h, &s->groups[i]) &&
+                                !may_ask_peer(h, &s->groups[i]))
                                 return true;
         return false;
 }
