@@ -226,6 +226,32 @@ static bool is_unreadable_legacy_key(const char *key, const char *credentials) {
         return !credentials && streq(key, KEYRING_LEGACY) && access(LEGACY_KEY_PATH, F_OK) == 0;
 }
 
+static void warn_of_duplicate_key(const char *group, const char *key, const char *first) {
+        log_warning(
+                "groups.d/%s.conf names key:%s, which matches nothing: the key %s is identical, and requests "
+                "count as that. Write key:%s",
+                group, key, first, first);
+}
+
+AuthKey *legacy_key_read(void) {
+        _cleanup_close_ int fd =
+                getenv("CREDENTIALS_DIRECTORY") ? -1 : open_readonly(AT_FDCWD, LEGACY_KEY_PATH, 0);
+        AuthKey *key = NULL;
+
+        return fd >= 0 && auth_key_load_fd(fd, 0, &key, &(unsigned){ 0 }) >= 0 ? key : NULL;
+}
+
+void legacy_key_warn_of_duplicates(const AuthKey *legacy, const Configuration *c) {
+        const char *key, *group;
+
+        if (!legacy || getenv(DOCTOR_VARIABLE))
+                return;
+        for (size_t i = 0; policy_next_key(c->policy, &i, &key, &group);)
+                if (strcmp(KEYRING_LEGACY, key) < 0 && keyring_has(c->keyring, key) &&
+                        auth_key_equal(keyring_get(c->keyring, key), legacy))
+                        warn_of_duplicate_key(group, key, KEYRING_LEGACY);
+}
+
 /* A typo here would deny every guest of the group. */
 static void warn_of_missing_keys(const Policy *p, const Keyring *k, const char *credentials) {
         const char *key, *group;
@@ -233,10 +259,15 @@ static void warn_of_missing_keys(const Policy *p, const Keyring *k, const char *
 
         if (getenv(DOCTOR_VARIABLE))
                 return;
-        for (size_t i = 0; policy_next_key(p, &i, &key, &group);)
-                if (!keyring_has(k, key) && !is_unreadable_legacy_key(key, credentials))
+        for (size_t i = 0; policy_next_key(p, &i, &key, &group);) {
+                const char *first = keyring_known_as(k, key);
+
+                if (first)
+                        warn_of_duplicate_key(group, key, first);
+                else if (!keyring_has(k, key) && !is_unreadable_legacy_key(key, credentials))
                         log_warning("groups.d/%s.conf names key:%s, but there is no such key. There are: %s",
                                 group, key, keyring_names(k, names, sizeof(names)));
+        }
 }
 
 /* No fallback: another backend may know fewer hosts, and report a running guest as off. */

@@ -62,3 +62,8 @@ int configuration_reload(Configuration *ret, ConfError *ret_error);
 int configuration_load_last_good(Configuration *ret, ConfError *ret_error);
 
 void configuration_done(Configuration *c);
+
+/* For a check outside of the service, whose keyring lacks fence_virtd's key. Only root can read that key. NULL if there is none, or if it is
+ * a credential. */
+AuthKey *legacy_key_read(void);
+void legacy_key_warn_of_duplicates(const AuthKey *legacy, const Configuration *c);

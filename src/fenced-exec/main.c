@@ -271,6 +271,7 @@ static int check_configuration(const char *directory, bool start) {
         ConfError e = {}, key_error = {};
         /* Only root can read the original. */
         bool lacks_key = geteuid() == 0 && !start && cluster_key_check(&key_error) < 0;
+        _cleanup_(auth_key_freep) AuthKey *legacy = start ? NULL : legacy_key_read();
         OtherFiles others = {};
 
         if (!start && (directory || geteuid() == 0))
@@ -281,6 +282,8 @@ static int check_configuration(const char *directory, bool start) {
                 return -EPERM;
         int r = directory ? configuration_load(directory, getenv("CREDENTIALS_DIRECTORY"), &c, &e)
                           : configuration_load_current(&c, &e);
+        if (r >= 0)
+                legacy_key_warn_of_duplicates(legacy, &c);
         if (r >= 0 && lacks_key && c.settings->backend == BACKEND_CLUSTER) {
                 e = key_error;
                 r = -EBADMSG;

@@ -258,12 +258,31 @@ static void put_labels_flaw(HealthReply *h, const PolicyDomain *d, void *userdat
                 put_finding(h, "labels-invalid", d->name, labels_explain(d->labels), "");
 }
 
+static bool group_names_key(const Policy *policy, const char *group, const char *key) {
+        const char *entry, *owner;
+
+        for (size_t i = 0; policy_next_key(policy, &i, &entry, &owner);)
+                if (streq(owner, group) && streq(entry, key))
+                        return true;
+        return false;
+}
+
+static void put_missing_key(HealthReply *h, const char *key, const char *group) {
+        const Keyring *keyring = *h->executor->keyring;
+        const char *first = keyring_known_as(keyring, key);
+        char names[256];
+
+        if (!first)
+                put_finding(h, "key-missing", key, group, keyring_names(keyring, names, sizeof(names)));
+        else if (!group_names_key(h->survey->policy, group, first))
+                put_finding(h, "key-duplicate", key, group, first);
+}
+
 static void put_configuration(HealthReply *h) {
         const Rules *rules = &h->executor->dispatcher->rules;
         const Keyring *keyring = *h->executor->keyring;
         const Policy *policy = h->survey->policy;
         const char *entry, *group;
-        char names[256];
 
         if (h->executor->rejected[0])
                 put_finding(h, "configuration-rejected", "", h->executor->rejected, "");
@@ -277,8 +296,7 @@ static void put_configuration(HealthReply *h) {
                 put_finding(h, "no-keys", "", "", "");
         for (size_t i = 0; policy_next_key(policy, &i, &entry, &group);)
                 if (!keyring_has(keyring, entry))
-                        put_finding(h, "key-missing", entry, group,
-                                keyring_names(keyring, names, sizeof(names)));
+                        put_missing_key(h, entry, group);
         for (size_t i = 0;
                 all_have_answered(h->survey) && policy_next_never(policy, h->never_matched, &i, &entry);)
                 put_finding(h, "never-unmatched", entry, "", suggest(h, entry).name);
