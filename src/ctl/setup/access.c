@@ -73,7 +73,7 @@ static void add_uuid_source(Access *a, const char *word) {
 }
 
 static void add_keys(Access *a, const Keys *keys) {
-        for (const Key *key = keys->list; key < keys->list + keys->n; key++) {
+        for (const Key *key = keys->list; key && key < keys->list + keys->n; key++) {
                 const Key *first[] = { keys_first_equal(keys, key, BEFORE),
                         keys_first_equal(keys, key, AFTER) };
 
@@ -172,14 +172,19 @@ static Rights *find_rights(const Access *a, const Policy *before, const Policy *
         return all;
 }
 
+static AccessRow *find_row(const Access *a, AccessChange change, unsigned mask, const bool *targets) {
+        for (size_t i = 0; i < a->n_rows; i++)
+                if (a->rows[i].change == change && a->rows[i].actions == mask &&
+                        memcmp(a->rows[i].targets, targets, a->n_targets) == 0)
+                        return &a->rows[i];
+        return NULL;
+}
+
 static void add_to_row(
         Access *a, AccessChange change, unsigned mask, size_t requester, const bool *targets) {
-        AccessRow *row = a->rows;
+        AccessRow *row = find_row(a, change, mask, targets);
 
-        while (row < a->rows + a->n_rows && (row->change != change || row->actions != mask ||
-                                                    memcmp(row->targets, targets, a->n_targets) != 0))
-                row++;
-        if (row == a->rows + a->n_rows) {
+        if (!row) {
                 a->rows = must(array_grow(a->rows, a->n_rows, sizeof(*a->rows)));
                 row = &a->rows[a->n_rows++];
                 *row = (AccessRow){ change, mask, must(calloc(a->n_parties, sizeof(bool))),
@@ -241,7 +246,7 @@ int access_compare(const AccessRules rules[static _MOMENT_MAX], const NeverList 
         if (r < 0)
                 return r;
 
-        for (const Domain *d = domains->list; d < domains->list + domains->n; d++)
+        for (const Domain *d = domains->list; d && d < domains->list + domains->n; d++)
                 add_target(&a, PARTY_DOMAIN, d->name, d->uuid, d->labels);
         add_words(&a, rules, GROUP_MEMBERS, add_domain_word);
         add_words(&a, rules, GROUP_SOURCES, add_uuid_source);
