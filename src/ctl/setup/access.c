@@ -63,12 +63,8 @@ static void add_domain_word(Access *a, const char *word) {
                 add_target(a, PARTY_DOMAIN, word, wire_is_uuid(word) ? word : UNKNOWN_UUID, "");
 }
 
-static bool is_uuid_source(const char *word) {
-        return wire_is_uuid(word) || conf_list_dashless_uuid(word, (char[WIRE_UUID_SIZE + 1]){});
-}
-
 static void add_uuid_source(Access *a, const char *word) {
-        if (is_uuid_source(word))
+        if (conf_list_is_uuid(word))
                 add_domain_word(a, word);
 }
 

@@ -2,6 +2,7 @@
 
 #include "conf/conf-list.h"
 #include "basic/utf8.h"
+#include "protocol/wire.h"
 
 #include <ctype.h>
 
@@ -218,15 +219,6 @@ char *conf_list_quote(const char *word) {
         return quoted;
 }
 
-int conf_list_write(FILE *f, const char *word) {
-        if (!*word || !utf8_is_printable((const uint8_t *) word, strlen(word)))
-                return -EINVAL;
-        _cleanup_free_ char *quoted = conf_list_quote(word);
-        if (!quoted)
-                return -ENOMEM;
-        return fputs(quoted, f) < 0 ? -EIO : 0;
-}
-
 bool conf_list_dashless_uuid(const char *word, char ret[static 37]) {
         size_t n = 0;
 
@@ -239,6 +231,10 @@ bool conf_list_dashless_uuid(const char *word, char ret[static 37]) {
         }
         ret[n] = '\0';
         return true;
+}
+
+bool conf_list_is_uuid(const char *word) {
+        return wire_is_uuid(word) || conf_list_dashless_uuid(word, (char[WIRE_UUID_SIZE + 1]){});
 }
 
 const char *conf_scalar_clean(char *value) {

@@ -63,15 +63,14 @@ void conf_words_truncate(ConfWords *words, size_t n);
 /* False if the word is written as it is. */
 bool conf_list_needs_quotes(const char *word);
 
-/* Writes a word, quoted if necessary, so that conf_list_next() reads it back. The word must be printable UTF-8 and not
- * empty; otherwise nothing is written and the result is -EINVAL. */
-int conf_list_write(FILE *f, const char *word);
-
-/* The same as a new string. NULL if the word is invalid or memory is short. */
+/* The word, quoted if necessary, so that conf_list_next() reads it back. NULL if it is empty or not printable UTF-8, or if
+ * memory is short. */
 char *conf_list_quote(const char *word);
 
 /* True if the word is 32 hex digits. In a list of domains, it then means both this UUID and a name. */
 bool conf_list_dashless_uuid(const char *word, char ret[static 37]);
+/* True for a UUID with or without dashes. */
+bool conf_list_is_uuid(const char *word);
 
 /* Removes the trailing comment and the enclosing quotes of a single value, in place. Returns a warning, or NULL. */
 const char *conf_scalar_clean(char *value);

@@ -110,8 +110,7 @@ static int compare_domains(const void *a, const void *b) {
 }
 
 static bool is_name(const char *word) {
-        return !wire_is_uuid(word) && !conf_list_dashless_uuid(word, (char[WIRE_UUID_SIZE + 1]){}) &&
-               !policy_word_is_label(word);
+        return !conf_list_is_uuid(word) && !policy_word_is_label(word);
 }
 
 /* members: sorted. */

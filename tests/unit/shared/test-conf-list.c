@@ -90,10 +90,8 @@ Test(conf_list, a_single_value_loses_its_comment_and_quotes) {
 Test(conf_list, what_cannot_be_read_back_is_not_written) {
         static const char *const words[] = { "", "a\nb", "a\tb", "a\xff" };
 
-        for (size_t i = 0; i < ELEMENTSOF(words); i++) {
+        for (size_t i = 0; i < ELEMENTSOF(words); i++)
                 cr_expect_null(conf_list_quote(words[i]));
-                cr_expect_eq(conf_list_write(stdout, words[i]), -EINVAL);
-        }
 }
 
 static const char *pick(uint64_t *seed, const char *const *from, size_t n) {
