@@ -18,13 +18,10 @@
 #define FIREWALLD_PATH "/org/fedoraproject/FirewallD1"
 #define ZONES          FIREWALLD ".zone"
 
-#define MULTICAST_SOCKET  "fence-virt-listen@multicast.socket"
 #define MULTICAST_SERVICE "fence-virt-listen@multicast.service"
 
 /* Longer than the default lifetime of an IGMP membership. */
 #define RECENT_USEC (10 * 60 * USEC_PER_SEC)
-
-enum { DEFAULT_PORT = 1229 };
 
 typedef struct Port {
         const char *protocol;
@@ -134,7 +131,7 @@ static bool zone_lists_port(sd_bus *bus, const char *zone, const Port *port) {
 
         (void) sd_bus_call_method(bus, FIREWALLD, FIREWALLD_PATH, ZONES, "queryPort", NULL, &by_port, "sss",
                 zone, port->text, port->protocol);
-        if (port->number == DEFAULT_PORT)
+        if (port->number == WIRE_PORT)
                 (void) sd_bus_call_method(bus, FIREWALLD, FIREWALLD_PATH, ZONES, "queryService", NULL,
                         &by_service, "ss", zone, "fence-virt");
         return is_true(by_port) || is_true(by_service);
@@ -282,7 +279,7 @@ static void check_multicast(Doctor *d) {
                         doctor_if_masked(d, MULTICAST_SERVICE));
                 return;
         }
-        if (!health_socket_address(&d->health, MULTICAST_SOCKET, &address) ||
+        if (!health_socket_address(&d->health, MULTICAST_SOCKET_UNIT, &address) ||
                 inet_pton(AF_INET, address.host, &group) != 1)
                 return;
 

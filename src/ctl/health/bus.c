@@ -213,10 +213,30 @@ bool health_socket_address(const Health *h, const char *unit, ListenAddress *ret
 
                 if (colon && strchr("[0123456789", *address) &&
                         conf_parse_unsigned(colon + 1, &ret->port, &reason) >= 0) {
-                        (void) snprintf(
-                                ret->host, sizeof(ret->host), "%.*s", (int) (colon - address), address);
+                        int bracket = *address == '[';
+
+                        (void) snprintf(ret->host, sizeof(ret->host), "%.*s",
+                                (int) (colon - address) - 2 * bracket, address + bracket);
                         return true;
                 }
         }
         return false;
+}
+
+NetworkEndpoint health_network_endpoint(void) {
+        _cleanup_(sd_bus_close_unrefp) sd_bus *bus = NULL;
+        NetworkEndpoint e = { .transport = ENDPOINT_TCP, .address = { "::", WIRE_PORT } };
+
+        (void) sd_bus_open_system(&bus);
+        const Health systemd = { .bus = bus };
+        if (!health_unit_state(&systemd, TCP_SOCKET_UNIT).active) {
+                if (health_unit_state(&systemd, MULTICAST_SOCKET_UNIT).active)
+                        e.transport = ENDPOINT_MULTICAST;
+                else if (health_unit_state(&systemd, VSOCK_SOCKET_UNIT).active)
+                        return (NetworkEndpoint){ .transport = ENDPOINT_VSOCK };
+        }
+        (void) health_socket_address(
+                &systemd, e.transport == ENDPOINT_TCP ? TCP_SOCKET_UNIT : MULTICAST_SOCKET_UNIT, &e.address);
+        e.is_wildcard = streq(e.address.host, "::") || streq(e.address.host, "0.0.0.0");
+        return e;
 }

@@ -125,15 +125,10 @@ static bool has_network(const Health *h) {
 }
 
 static bool has_stopped_network_listener(const Health *h) {
-        static const char *const units[] = { "fence-virt-listen@tcp.socket",
-                "fence-virt-listen@multicast.socket", "fence-virt-listen@vsock.socket" };
-
-        for (size_t i = 0; i < ELEMENTSOF(units); i++) {
-                UnitState state = health_unit_state(h, units[i]);
-
-                if (state.enabled && !state.active)
+        for (const Transport *t = health_transports; t < health_transports + HEALTH_TRANSPORTS_MAX; t++)
+                if (t->has_port && !health_has_transport(h, t->name) &&
+                        health_unit_state(h, t->unit).enabled)
                         return true;
-        }
         return false;
 }
 
@@ -147,15 +142,22 @@ static bool has_usable_source(const Health *h, const HealthGroup *group) {
         return group->has_guest_sources || (group->has_network_sources && has_network(h));
 }
 
+/* False if the directory has no readable XML of this domain. */
+static bool read_channels(
+        const char *directory, const char *name, char *const *bind_directories, Channels *ret) {
+        _cleanup_free_ char *path = text_format("%s/%s.xml", directory, name), *xml = NULL;
+        ssize_t size = read_file_alloc(AT_FDCWD, path, DOMAIN_XML_MAX, &xml);
+        const char *reason;
+
+        return size >= 0 && channels_parse(xml, (size_t) size, bind_directories, ret, &reason) >= 0;
+}
+
 /* False if the member does not run here, or cannot be inspected. */
 static bool read_live_channel(
         const HealthMember *member, char *const *bind_directories, DomainChannel *ret) {
-        _cleanup_free_ char *path = text_format(LIBVIRT_STATUS_DIR "/%s.xml", member->name), *xml = NULL;
-        ssize_t size = read_file_alloc(AT_FDCWD, path, DOMAIN_XML_MAX, &xml);
-        const char *reason;
         Channels instance;
 
-        if (size < 0 || channels_parse(xml, (size_t) size, bind_directories, &instance, &reason) < 0)
+        if (!read_channels(LIBVIRT_STATUS_DIR, member->name, bind_directories, &instance))
                 return false;
         *ret = (DomainChannel){ .live = channels_any(&instance), .instance = instance };
         return true;
@@ -224,21 +226,14 @@ static void check_link(Health *h, const HealthMember *member, char *const *bind_
 
 /* A port can be attached only to a controller that the domain was started with. */
 bool health_channel_awaits_power_off(const char *name) {
-        _cleanup_free_ char *live_path = text_format(LIBVIRT_STATUS_DIR "/%s.xml", name), *live = NULL;
-        _cleanup_free_ char *path = text_format("/etc/libvirt/qemu/%s.xml", name), *definition = NULL;
         _cleanup_(channels_conf_done) ChannelsConf conf = {};
-        Channels defined = {}, running = {};
-        const char *reason;
+        Channels defined, running;
 
-        if (read_file_alloc(AT_FDCWD, live_path, DOMAIN_XML_MAX, &live) < 0 ||
-                read_file_alloc(AT_FDCWD, path, DOMAIN_XML_MAX, &definition) < 0 ||
-                channels_conf_load(CHANNELS_PATH, &conf, &(ConfError){}) < 0)
+        if (channels_conf_load(CHANNELS_PATH, &conf, &(ConfError){}) < 0 ||
+                !read_channels(LIBVIRT_STATUS_DIR, name, conf.bind_directories, &running) ||
+                !read_channels(LIBVIRT_DEFINITION_DIR, name, conf.bind_directories, &defined))
                 return false;
-        if (channels_parse(live, strlen(live), conf.bind_directories, &running, &reason) < 0 ||
-                channels_parse(definition, strlen(definition), conf.bind_directories, &defined, &reason) < 0)
-                return false;
-        return channels_any(&defined) && !channels_any(&running) &&
-               !strstr(live, "<controller type='virtio-serial'");
+        return channels_any(&defined) && !channels_any(&running) && !running.has_controller;
 }
 
 static void add_no_requester(

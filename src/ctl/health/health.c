@@ -8,9 +8,9 @@
 
 const Transport health_transports[HEALTH_TRANSPORTS_MAX] = {
         { "serial", SERIAL_SOCKET_UNIT, false },
-        { "vsock", "fence-virt-listen@vsock.socket", true },
-        { "tcp", "fence-virt-listen@tcp.socket", true },
-        { "multicast", "fence-virt-listen@multicast.socket", true },
+        { "vsock", VSOCK_SOCKET_UNIT, true },
+        { "tcp", TCP_SOCKET_UNIT, true },
+        { "multicast", MULTICAST_SOCKET_UNIT, true },
         { "corosync", "fence-virt-cluster.socket", false },
         { "AMQP", "fence-virt-amqp.socket", false },
 };

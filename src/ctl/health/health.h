@@ -166,9 +166,19 @@ typedef struct UnitState {
 UnitState health_unit_state(const Health *h, const char *unit);
 
 typedef struct ListenAddress {
-        char host[64]; /* such as "[::]" or "225.0.0.12" */
+        char host[64]; /* such as "::" or "225.0.0.12" */
         unsigned port;
 } ListenAddress;
 
 /* The first IP address of a socket unit. False if there is none. */
 bool health_socket_address(const Health *h, const char *unit, ListenAddress *ret);
+
+/* How a guest without a channel reaches this host. */
+typedef struct NetworkEndpoint {
+        enum { ENDPOINT_TCP, ENDPOINT_MULTICAST, ENDPOINT_VSOCK } transport;
+        ListenAddress address; /* of the first two */
+        bool is_wildcard;
+} NetworkEndpoint;
+
+/* The first of these transports that listens; TCP if none does, because "add" then advises to enable it. */
+NetworkEndpoint health_network_endpoint(void);

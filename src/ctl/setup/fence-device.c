@@ -12,13 +12,11 @@
 /* Pacemaker gives up after ten attempts, long before a person has confirmed the loss of a host. All of 2.1 and 3.0 take this name. */
 #define KEEP_TRYING "stonith-max-attempts=INFINITY"
 
-#define META_NAME           "failure-timeout"
-#define META_VALUE          "30s"
-#define LISTENER(transport) "fence-virt-listen@" transport ".socket"
+#define META_NAME  "failure-timeout"
+#define META_VALUE "30s"
 
-/* The agent's defaults. */
+/* The agent's default. */
 #define DEFAULT_GROUP "225.0.0.12"
-enum { DEFAULT_PORT = 1229 };
 
 enum { PARAMETERS_MAX = 3 };
 
@@ -184,41 +182,30 @@ static void find_host_address(const Membership *m, bool only_ipv4, char ret[stat
         freeifaddrs(all);
 }
 
-/* Without a channel, the agent finds vsock by itself. Multicast and TCP are chosen by the device. TCP is also the choice if nothing listens
- * yet, because "add" then advises to enable it. */
+/* Without a channel, the agent finds vsock by itself. Multicast and TCP are chosen by the device. */
 static void choose_transport(const Membership *m, Device *d) {
-        _cleanup_(sd_bus_close_unrefp) sd_bus *bus = NULL;
-        ListenAddress listening = { "[::]", DEFAULT_PORT };
         char address[NI_MAXHOST];
 
         if ((!m->no_channel && m->domains.has_qemu) ||
                 (m->group.words[GROUP_SOURCES].n == 0 && !m->settings->tcp_local_only))
                 return;
-        (void) sd_bus_open_system(&bus);
-        const Health systemd = { .bus = bus };
-        bool has_tcp = health_unit_state(&systemd, LISTENER("tcp")).active,
-             has_multicast = health_unit_state(&systemd, LISTENER("multicast")).active;
-        if (!has_tcp && !has_multicast && health_unit_state(&systemd, LISTENER("vsock")).active)
+        const NetworkEndpoint e = health_network_endpoint();
+        if (e.transport == ENDPOINT_VSOCK)
                 return;
 
         d->uses_network = true;
-        d->uses_tcp = has_tcp || !has_multicast;
-        (void) health_socket_address(
-                &systemd, d->uses_tcp ? LISTENER("tcp") : LISTENER("multicast"), &listening);
-        const char *bound = listening.host + (*listening.host == '[');
-        (void) snprintf(address, sizeof(address), "%.*s", (int) strcspn(bound, "]"), bound);
-        bool is_wildcard = streq(address, "::") || streq(address, "0.0.0.0");
+        d->uses_tcp = e.transport == ENDPOINT_TCP;
         if (d->uses_tcp) {
-                if (is_wildcard)
-                        find_host_address(m, !streq(address, "::"), address);
-                device_set(d, "ipaddr", address);
+                if (e.is_wildcard)
+                        find_host_address(m, !streq(e.address.host, "::"), address);
+                device_set(d, "ipaddr", e.is_wildcard ? address : e.address.host);
         } else {
                 d->agent = "fence_xvm";
-                if (!is_wildcard && !streq(address, DEFAULT_GROUP))
-                        device_set(d, "multicast_address", address);
+                if (!e.is_wildcard && !streq(e.address.host, DEFAULT_GROUP))
+                        device_set(d, "multicast_address", e.address.host);
         }
-        if (listening.port != DEFAULT_PORT)
-                device_set(d, "ipport", DECIMAL(listening.port));
+        if (e.address.port != WIRE_PORT)
+                device_set(d, "ipport", DECIMAL(e.address.port));
 }
 
 /* NAME=VALUE for each parameter. */

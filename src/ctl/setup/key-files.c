@@ -56,8 +56,8 @@ bool key_is_available(const char *name) {
 bool key_has_listener(void) {
         _cleanup_free_ char *states = NULL;
 
-        return command_run(COMMAND("systemctl", "is-active", "fence-virt-listen@tcp.socket",
-                                   "fence-virt-listen@multicast.socket", "fence-virt-listen@vsock.socket"),
+        return command_run(
+                COMMAND("systemctl", "is-active", TCP_SOCKET_UNIT, MULTICAST_SOCKET_UNIT, VSOCK_SOCKET_UNIT),
                 &states);
 }
 

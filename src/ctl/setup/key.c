@@ -282,23 +282,15 @@ static void report_progress(KeyCommand *k) {
 
 /* The command with which a guest reaches this host with its key. The caller frees it. */
 static char *request_command(void) {
-        _cleanup_(health_done) Health h = {};
-        ListenAddress address = { "0.0.0.0", WIRE_PORT };
+        const NetworkEndpoint e = health_network_endpoint();
 
-        (void) health_load(HEALTH_TIMEOUT_USEC, &h);
-        if (!health_has_ip_listener(&h) && health_has_transport(&h, "vsock"))
+        if (e.transport == ENDPOINT_VSOCK)
                 return text_format("fence_virt -S 2 -o monitor");
-        bool multicast = health_has_transport(&h, "multicast") && !health_has_transport(&h, "tcp");
-        (void) health_socket_address(&h,
-                multicast ? "fence-virt-listen@multicast.socket" : "fence-virt-listen@tcp.socket", &address);
-        const char *start = address.host + (address.host[0] == '[');
-        _cleanup_free_ char *host = must(strndup(start, strcspn(start, "]"))),
-                            *port = address.port == WIRE_PORT ? must(strdup(""))
-                                                              : text_format(" -p %u", address.port);
-        if (multicast)
-                return text_format("fence_xvm -a %s%s -o monitor", host, port);
-        return text_format("fence_virt -T %s%s -o monitor",
-                streq(host, "0.0.0.0") || streq(host, "::") ? ANY_HOST : host, port);
+        _cleanup_free_ char *port =
+                e.address.port == WIRE_PORT ? must(strdup("")) : text_format(" -p %u", e.address.port);
+        if (e.transport == ENDPOINT_MULTICAST)
+                return text_format("fence_xvm -a %s%s -o monitor", e.address.host, port);
+        return text_format("fence_virt -T %s%s -o monitor", e.is_wildcard ? ANY_HOST : e.address.host, port);
 }
 
 static const char *host_note(const char *request) {

@@ -5,21 +5,24 @@
 
 #include "config.h"
 
-#define AMQP_SOCKET_PATH     "/run/fence-virt/amqp.sock" /* link-protocol.h */
-#define CALLBACK_SOCKET_PATH "/run/fence-virt/callback.sock" /* callback-protocol.h */
-#define CLUSTER_SOCKET_PATH  "/run/fence-virt/cluster.sock" /* link-protocol.h */
-#define CHANGE_SOCKET_PATH   "/run/fence-virt/change.sock" /* change-protocol.h */
-#define DELEGATE_SOCKET_PATH "/run/fence-virt/delegate.sock" /* worker-protocol.h */
-#define MANAGER_SOCKET_PATH  "/run/fence-virt/manager.sock" /* worker-protocol.h */
-#define OUTAGE_SOCKET_PATH   "/run/fence-virt/outage.sock" /* outage-protocol.h */
-#define POWER_SOCKET_PATH    "/run/fence-virt/power.sock" /* power-protocol.h */
-#define EXEC_SOCKET_DIR      "/run/fence-virt"
-#define EXEC_SOCKET_NAME     "exec.sock"
-#define EXEC_SOCKET_PATH     EXEC_SOCKET_DIR "/" EXEC_SOCKET_NAME
-#define STATE_DIR            "/var/lib/fence-virt"
-#define EXECUTOR_UNIT        "fence-virt-exec.service"
-#define SERIAL_SOCKET_UNIT   "fence-virt-listen@serial.socket"
-#define STATUS_NOT_READY     "Not ready: " /* prefix of its STATUS= when it cannot start */
+#define AMQP_SOCKET_PATH      "/run/fence-virt/amqp.sock" /* link-protocol.h */
+#define CALLBACK_SOCKET_PATH  "/run/fence-virt/callback.sock" /* callback-protocol.h */
+#define CLUSTER_SOCKET_PATH   "/run/fence-virt/cluster.sock" /* link-protocol.h */
+#define CHANGE_SOCKET_PATH    "/run/fence-virt/change.sock" /* change-protocol.h */
+#define DELEGATE_SOCKET_PATH  "/run/fence-virt/delegate.sock" /* worker-protocol.h */
+#define MANAGER_SOCKET_PATH   "/run/fence-virt/manager.sock" /* worker-protocol.h */
+#define OUTAGE_SOCKET_PATH    "/run/fence-virt/outage.sock" /* outage-protocol.h */
+#define POWER_SOCKET_PATH     "/run/fence-virt/power.sock" /* power-protocol.h */
+#define EXEC_SOCKET_DIR       "/run/fence-virt"
+#define EXEC_SOCKET_NAME      "exec.sock"
+#define EXEC_SOCKET_PATH      EXEC_SOCKET_DIR "/" EXEC_SOCKET_NAME
+#define STATE_DIR             "/var/lib/fence-virt"
+#define EXECUTOR_UNIT         "fence-virt-exec.service"
+#define SERIAL_SOCKET_UNIT    "fence-virt-listen@serial.socket"
+#define VSOCK_SOCKET_UNIT     "fence-virt-listen@vsock.socket"
+#define TCP_SOCKET_UNIT       "fence-virt-listen@tcp.socket"
+#define MULTICAST_SOCKET_UNIT "fence-virt-listen@multicast.socket"
+#define STATUS_NOT_READY      "Not ready: " /* prefix of its STATUS= when it cannot start */
 #define PACEMAKER_SOCKET_PATH \
         "/run/fence-virt/pacemaker.sock" /* fence-virt-pacemaker@.service writes to it */
 #define EXEC_RUN_DIR           "/run/fence-virt-exec"
