@@ -8,6 +8,16 @@
 #include "guests/bus-filter.h"
 #include "guests/bus-server.h"
 
+typeof(limits_admit) real_admit __asm__("__real_limits_admit");
+typeof(limits_admit) admit_at_fixed_time __asm__("__wrap_limits_admit");
+
+/* The token buckets must not refill, however slow the machine is. */
+const char *admit_at_fixed_time(Limits *l, const LimitSettings *s, const Requester *requester,
+        unsigned class, Action action, uint64_t now_usec, LimitHold *ret_hold) {
+        (void) now_usec;
+        return real_admit(l, s, requester, class, action, USEC_PER_SEC, ret_hold);
+}
+
 static Fixture *limited(const char *limits) {
         Fixture *f = fixture();
         char conf[256];
