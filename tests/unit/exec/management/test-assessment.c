@@ -213,7 +213,7 @@ Test(assessment, the_failure_of_a_host_needs_accepted_fence_devices) {
         start(&t);
         Survey *s = survey(&t);
         Hosts *hosts = t.members[0].hosts;
-        Peer *p = hosts_find(hosts, 2);
+        Peer *p = known_peer(hosts, 2);
         cr_expect_eq(assess(s, hosts, "web2").if_host_dies, ANSWER_UNKNOWN);
         p->devices_checked = true;
         cr_expect_eq(assess(s, hosts, "web2").if_host_dies, ANSWER_YES);
@@ -329,7 +329,7 @@ Test(assessment, a_key_keeps_its_fingerprint) {
         start(&t);
         set_keys(&t.members[1], "web=a");
         survey_free(survey(&t));
-        const Digests *keys = &hosts_find(t.members[0].hosts, 2)->host->keys;
+        const Digests *keys = &known_peer(t.members[0].hosts, 2)->host->keys;
         cr_assert_eq(keys->n, 2);
         cr_expect(keys->list[0].name == 0x0fd9bc91 && keys->list[0].digest == 0xe11d547b6960c0b4);
         cr_expect(keys->list[1].name == 0x811c9dc5 && keys->list[1].digest == 0x4abca5708fd043ee);

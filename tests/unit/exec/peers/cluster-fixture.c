@@ -186,6 +186,13 @@ void stop_host(Member *m) {
         unlink(m->path);
 }
 
+Peer *known_peer(const Hosts *hosts, uint32_t node) {
+        Peer *p = hosts_find(hosts, node);
+
+        cr_assert_not_null(p, "no peer with the node ID %u", node);
+        return p;
+}
+
 size_t n_known(const Member *m) {
         size_t n = 0;
 

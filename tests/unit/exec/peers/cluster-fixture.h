@@ -70,6 +70,8 @@ void stop_host(Member *m);
 /* As a reload does after the key of the hosts has changed. */
 void set_key(const Member *m, const char *key);
 size_t n_known(const Member *m);
+/* Fails the test if there is none. */
+Peer *known_peer(const Hosts *hosts, uint32_t node);
 /* What fenced-outage reports from now on. */
 void set_outage(ClusterFixture *t, uint32_t node, OutageKind kind);
 void switch_off(ClusterFixture *t, uint32_t node);

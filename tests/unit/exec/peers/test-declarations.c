@@ -44,7 +44,7 @@ Test(declarations, down_covers_only_the_declared_members_also_after_a_restart) {
         lose(&t, 3);
         stop_host(&t.members[0]);
         start_host(&t, 1, 1, secret, POLICY_DEFAULT_ALLOW);
-        loop_until(t.event, peer_backend(hosts_find(t.members[0].hosts, 3))->off);
+        loop_until(t.event, peer_backend(known_peer(t.members[0].hosts, 3))->off);
         cr_expect_eq(ask(&t, ACTION_STATUS, "web3"), REPLY_OFF, "%s", t.members[0].record);
         t.members[0].domains[2] = (FakeDomain){ "new", VM("7"), POWER_NOT_HERE };
         cr_expect_eq(ask(&t, ACTION_STATUS, "new"), REPLY_FAILURE, "although it was never seen there");
@@ -62,7 +62,7 @@ Test(declarations, a_removed_member_is_held_until_every_peer_has_stored_that) {
         cr_expect(holds(&t.members[2], VM("3"), "renamed"));
         start_host(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
         loop_until(t.event, !holds(&t.members[2], VM("3"), "web3"));
-        cr_expect_not(peer_down_covers(hosts_find(t.members[1].hosts, 3), VM("3")));
+        cr_expect_not(peer_down_covers(known_peer(t.members[1].hosts, 3), VM("3")));
         fixture_stop(&t);
 }
 
@@ -78,7 +78,7 @@ Test(declarations, a_declaration_of_several_messages_arrives_whole) {
         cr_assert_eq(text_stream_close(f), 0);
         fixture_start(&t);
         set_groups(&t.members[2], list);
-        const Peer *p = hosts_find(t.members[0].hosts, 3);
+        const Peer *p = known_peer(t.members[0].hosts, 3);
         cr_expect_gt(strlen(p->declaration.text), 2 * (size_t) DECLARATION_PART_MAX);
         cr_expect(peer_down_covers(p, VM("3")));
         fixture_stop(&t);

@@ -59,7 +59,7 @@ Test(negotiation, a_wrong_version_and_a_wrong_key_are_told_apart) {
         fixture_start(&t);
         stop_host(&t.members[1]);
         loop_until(t.event, n_known(&t.members[0]) == 1);
-        const char *cause = peer_backend(hosts_find(t.members[0].hosts, 2))->last_error;
+        const char *cause = peer_backend(known_peer(t.members[0].hosts, 2))->last_error;
 
         message_begin(&m, &hello);
         message_put_extension(&m, PEER_TAG_VERSIONS, (uint8_t[]){ 199, 200 }, 2);
@@ -109,7 +109,7 @@ Test(key_change, the_hosts_stay_connected_in_any_order) {
                 ClusterFixture t;
 
                 fixture_start(&t);
-                uint64_t connected_usec = hosts_find(t.members[0].hosts, 2)->connected_usec;
+                uint64_t connected_usec = known_peer(t.members[0].hosts, 2)->connected_usec;
                 for (const char *step = orders[i]; *step; step++)
                         if (*step == ' ')
                                 expect_all_connected(&t, orders[i]);
@@ -118,7 +118,7 @@ Test(key_change, the_hosts_stay_connected_in_any_order) {
                 for (size_t k = 0; k < HOSTS; k++)
                         cr_expect(uses_own_key_only(&t.members[k]), "%s", orders[i]);
                 cr_expect_eq(
-                        hosts_find(t.members[0].hosts, 2)->connected_usec, connected_usec, "%s", orders[i]);
+                        known_peer(t.members[0].hosts, 2)->connected_usec, connected_usec, "%s", orders[i]);
                 fixture_stop(&t);
         }
 }
@@ -132,12 +132,12 @@ Test(key_change, the_previous_key_is_revoked_once_the_peer_has_the_new_one) {
         settle(&t);
         set_key(&t.members[0], new_secret);
         expect_all_connected(&t, "");
-        Peer *p = hosts_find(t.members[0].hosts, 2);
+        Peer *p = known_peer(t.members[0].hosts, 2);
         p->logged.wrong_key = false;
         message_begin(&m, &(MessageHeader){ .kind = MESSAGE_HELLO, .from = { { 2 } }, .boot = 77 });
         deliver_from_kvm2(&t, &m, secret);
         loop_until(t.event, p->logged.wrong_key);
-        cr_expect(peer_has_previous_key(hosts_find(t.members[0].hosts, 3)));
+        cr_expect(peer_has_previous_key(known_peer(t.members[0].hosts, 3)));
         fixture_stop(&t);
 }
 
@@ -147,7 +147,7 @@ Test(key_change, a_host_that_joins_with_another_key_is_named_and_connects_after_
         fixture_start(&t);
         stop_host(&t.members[1]);
         start_host(&t, 2, 2, new_secret, POLICY_DEFAULT_ALLOW);
-        const char *remedy = peer_backend(hosts_find(t.members[0].hosts, 2))->remedy;
+        const char *remedy = peer_backend(known_peer(t.members[0].hosts, 2))->remedy;
         loop_until(t.event, strstr(remedy, COROSYNC_KEY));
         cr_expect(strstr(remedy, "systemctl reload fence-virt-exec"), "it is not truncated: %s", remedy);
         cr_expect_eq(access(path_join(t.members[0].paths.gate_dir, "reload").text, F_OK), 0);

@@ -64,7 +64,7 @@ static Hosts *kvm1(const Site *s) {
 }
 
 static Peer *kvm2(const Site *s) {
-        return hosts_find(kvm1(s), 2);
+        return known_peer(kvm1(s), 2);
 }
 
 static void configure(Site *s, uint32_t node) {
@@ -145,7 +145,7 @@ Test(power, off_answers_a_waiting_request_and_reaches_the_third_host) {
         s.device.power = DEVICE_OFF;
         loop_until(s.t.event, o.done);
         cr_expect_eq(o.reply, REPLY_SUCCESS, "%s", s.t.members[0].record);
-        loop_until(s.t.event, peer_backend(hosts_find(s.t.members[2].hosts, 2))->off);
+        loop_until(s.t.event, peer_backend(known_peer(s.t.members[2].hosts, 2))->off);
         cr_expect_eq(s.n_offs + s.n_ons, 0);
         fixture_stop(&s.t);
 }
@@ -279,7 +279,7 @@ Test(power, a_system_uuid_that_two_hosts_share_identifies_neither) {
                 SYSTEM_UUID_SIZE);
         configure(&s, 3);
         loop_until(s.t.event, !s.last_job.system_uuid[0]);
-        cr_expect_str_empty(peer_system_uuid(hosts_find(kvm1(&s), 3)));
+        cr_expect_str_empty(peer_system_uuid(known_peer(kvm1(&s), 3)));
         fixture_stop(&s.t);
 }
 

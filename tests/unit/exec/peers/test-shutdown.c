@@ -10,7 +10,7 @@
 
 /* As release 0.1.0 does. */
 static void send_shutdown(ClusterFixture *t, uint32_t node) {
-        peer_write(hosts_find(t->members[1].hosts, 1)->host, MESSAGE_SHUTDOWN, &(PeerCall){},
+        peer_write(known_peer(t->members[1].hosts, 1)->host, MESSAGE_SHUTDOWN, &(PeerCall){},
                 &shutdown_layout, &(ShutdownNotice){ node, 0x1f });
         settle(t);
 }
@@ -45,7 +45,7 @@ Test(shutdown, all_hosts_learn_of_maintenance_and_keep_it_across_a_restart) {
         for (uint32_t node = 1; node <= 3; node += 2)
                 start_host(&t, node, (uint8_t) node, secret, POLICY_DEFAULT_ALLOW);
         for (size_t i = 0; i < 3; i += 2)
-                loop_until(t.event, peer_backend(hosts_find(t.members[i].hosts, 2))->off);
+                loop_until(t.event, peer_backend(known_peer(t.members[i].hosts, 2))->off);
         cr_expect_eq(ask(&t, ACTION_STATUS, "web2"), REPLY_OFF, "%s", t.members[0].record);
         fixture_stop(&t);
 }

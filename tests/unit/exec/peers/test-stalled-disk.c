@@ -97,7 +97,7 @@ Test(stalled_disk, a_new_member_is_declared_only_once_that_is_stored) {
 
         fixture_start(&t);
         Member *m = &t.members[2];
-        const Peer *p = hosts_find(t.members[0].hosts, 3);
+        const Peer *p = known_peer(t.members[0].hosts, 3);
         int stall = stall_disk(m);
         policy_unref(m->dispatcher.rules.policy);
         cr_assert_eq(policy_load("/nonexistent", POLICY_DEFAULT_ALLOW, NULL, &m->dispatcher.rules.policy,
