@@ -306,6 +306,28 @@ static int add_channels(Add *a) {
         return r;
 }
 
+static void put_absent(Add *a) {
+        Membership *m = &a->m;
+
+        if (!m->domains.complete_here) {
+                put_null(m->t.document, "absent");
+                return;
+        }
+        json_object *absent = put_array(m->t.document, "absent");
+        for (size_t i = 0; i < a->n; i++)
+                if (!policy_word_is_label(a->domains[i]) && !domains_find(&m->domains, a->domains[i]))
+                        put_string(absent, NULL, a->domains[i]);
+}
+
+static void put_keys(Membership *m) {
+        const ConfWords *sources = &m->group.words[GROUP_SOURCES];
+        json_object *keys = put_array(m->t.document, "keys");
+
+        for (size_t i = 0; i < sources->n; i++)
+                if (starts_with(sources->list[i].text, "key:"))
+                        put_string(keys, NULL, sources->list[i].text + strlen("key:"));
+}
+
 static void report_group(Add *a) {
         Membership *m = &a->m;
         const GroupFile *g = &m->group;
@@ -345,6 +367,8 @@ static int add_to_group(Add *a, const char *group) {
         r = membership_activate(&a->m, true);
         if (r < 0)
                 return r;
+        put_absent(a);
+        put_keys(&a->m);
         report_group(a);
         return 0;
 }

@@ -59,13 +59,12 @@ static bool is_local_qemu(const Settings *s, const char *uri) {
 }
 
 int domains_load(Transaction *t, const Settings *s, bool read_only, bool optional, Domains *ret) {
-        _cleanup_(domains_done) Domains all = { .complete = !backend_kind_has_peers(s->backend) &&
-                                                            !backend_kind_is_remote(s->backend) };
+        _cleanup_(domains_done) Domains all = { .complete_here = !backend_kind_is_remote(s->backend) };
 
         virSetErrorFunc(NULL, ignore_error);
         for (char *const *uri = s->uris; *uri; uri++) {
                 if (!is_local_qemu(s, *uri)) {
-                        all.complete = false;
+                        all.complete_here = false;
                         continue;
                 }
                 _cleanup_free_ char *error = list_domains(*uri, read_only, &all);
@@ -77,9 +76,10 @@ int domains_load(Transaction *t, const Settings *s, bool read_only, bool optiona
                 if (error && t)
                         report_warning(t, "Cannot list the domains of %s, so names are not checked: %s",
                                 *uri, error);
-                all.complete = all.complete && !error;
+                all.complete_here = all.complete_here && !error;
                 all.has_qemu = all.has_qemu || !error;
         }
+        all.complete = all.complete_here && !backend_kind_has_peers(s->backend);
         *ret = TAKE(all, (Domains){});
         return 0;
 }

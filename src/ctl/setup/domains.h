@@ -19,7 +19,8 @@ typedef struct Domains {
         Domain *list;
         size_t n;
         bool has_qemu; /* a driver answered */
-        bool complete; /* the executor can fence no domain beyond these */
+        bool complete_here; /* on this host, the executor can fence no domain beyond these */
+        bool complete; /* nor on another host */
 } Domains;
 
 /* optional: an unreachable libvirt is only a warning. */
