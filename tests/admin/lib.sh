@@ -4,6 +4,7 @@
 #
 #   machines_up HOSTS GUESTS       boots these machines without the product, and desk with their inventory
 #   play [OPTION...]               runs desk's /root/site.yml, and leaves the output in $scratch/play
+#   cut_off NAME                   makes a machine unreachable for Ansible, until its ssh.service is started
 #   describe_site                  writes that playbook, with the variables on standard input
 #   pasted VERB                    prints the arguments that a shell makes of the commands "pcs stonith VERB" of that run, one command a line
 #   changes                        prints how many tasks that run changed, or would have changed
@@ -22,9 +23,15 @@ machines_up() {
         put desk /root/.ssh/config <<<'StrictHostKeyChecking accept-new'
         printf '%s\n' '[fence_virt_hosts]' "${1// /$'\n'}" '[fence_virt_guests]' "${2// /$'\n'}" | put desk /root/inventory
         printf '%s\n' '[defaults]' inventory=/root/inventory interpreter_python=/usr/bin/python3 \
-                remote_user=root gather_subset=min '[ssh_connection]' pipelining=true | put desk /root/.ansible.cfg
+                remote_user=root gather_subset=min '[ssh_connection]' pipelining=true control_path=/root/.ssh/%%h | put desk /root/.ansible.cfg
         at_desk ansible-galaxy collection build "$top/ansible" --output-path /root >&2 || die "the collection does not build"
         at_desk sh -c 'ansible-galaxy collection install /root/fence_virt-fencing-*.tar.gz' >&2 || die "the collection does not install"
+}
+
+# The unit stops only the listener, and Ansible keeps its connections open.
+cut_off() { # NAME
+        at_desk ssh -q -O exit -o ControlPath=/root/.ssh/%h "root@$1"
+        host "$1" systemctl stop ssh || die "cannot stop the SSH server of $1"
 }
 
 at_desk() {

@@ -7,12 +7,21 @@
   changed_when: false
   check_mode: false
 
-- name: Remove groups
+# add refuses an invalid configuration. Otherwise the groups are removed last; see remove-groups.yml.
+- name: Check the configuration with the absent groups
+  ansible.builtin.command:
+    argv: [fence-virtctl, check]
+  register: __fence_virt_checked
+  changed_when: false
+  failed_when: false
+  check_mode: false
+  when: __fence_virt_absent | length > 0
+
+- name: Remove the absent groups from an invalid configuration
   ansible.builtin.command:
     argv: "{{ ['fence-virtctl', 'remove', '--json'] + __fence_virt_dry_run + ['--', item] }}"
-  loop: "{{ __fence_virt_absent }}"
-  register: __fence_virt_removed
-  changed_when: __fence_virt_removed.rc == 0 and (__fence_virt_removed.stdout | from_json).changed
+  loop: "{{ __fence_virt_absent if __fence_virt_checked.rc | default(0) != 0 else [] }}"
+  changed_when: true
   check_mode: false
 
 # Before add, which takes the address of the fence device from the listener.
@@ -28,7 +37,7 @@
   ansible.builtin.command:
     argv: >-
       {{ ['fence-virtctl', 'add', '--json', '--exact'] + __fence_virt_dry_run + item.options
-         + (['--key=' ~ item.name] if __fence_virt_gets_key else []) + ['--', item.name] + item.words }}
+         + (['--key=' ~ item.name] if __fence_virt_gets_key else []) + ['--'] + item.words }}
   vars:
     __fence_virt_own_key: "{{ __fence_virt_host_keys | selectattr('name', 'eq', item.name) }}"
     __fence_virt_gets_key: >-

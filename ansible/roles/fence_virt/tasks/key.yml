@@ -1,6 +1,7 @@
 ---
 # SPDX-License-Identifier: LGPL-2.1-or-later
-# All hosts are asked, also those outside --limit, so that a new or reinstalled host receives the key that is in use.
+# All hosts are asked, also those outside --limit, so that a new or reinstalled host receives the key that is in use. The guests get it
+# later, in guest-key.yml.
 - name: Distribute one key
   vars:
     __fence_virt_key_path: /etc/fence-virt/keys/{{ __fence_virt_key }}.key
@@ -19,26 +20,18 @@
       run_once: true # noqa: run-once[task]
       no_log: true
 
-    - name: Refuse to choose between versions of the key {{ __fence_virt_key }}
+    - name: Require one version of the key {{ __fence_virt_key }}
+      vars:
+        __fence_virt_refusal: >-
+          {%- if __fence_virt_found | selectattr('item.1', 'eq', __fence_virt_next_path) -%}
+            The key is being rotated. Finish that first, with: fence-virtctl key rotate {{ __fence_virt_key | quote }} --finish
+          {%- elif __fence_virt_found | map(attribute='stat.checksum') | unique | length > 1 -%}
+            The hosts have different versions of {{ __fence_virt_key_path }}. Delete the wrong copies.
+          {%- endif -%}
       ansible.builtin.assert:
-        that: __fence_virt_found | map(attribute='stat.checksum') | unique | length <= 1
-        fail_msg: >-
-          The hosts have different versions of {{ __fence_virt_key_path }}. Finish the key rotation, or delete the wrong copies.
+        that: not __fence_virt_refusal
+        fail_msg: "{{ __fence_virt_refusal | default('none', true) }}"
         quiet: true
-
-    - name: Look in other guests for the key {{ __fence_virt_key }}
-      ansible.builtin.stat:
-        path: /etc/cluster/fence_xvm.key
-        checksum_algorithm: sha256
-      register: __fence_virt_guest_key
-      no_log: true
-      when: not __fence_virt_is_host and not __fence_virt_own
-
-    - name: Take from removed members the key {{ __fence_virt_key }}
-      ansible.builtin.file:
-        path: /etc/cluster/fence_xvm.key
-        state: absent
-      when: __fence_virt_guest_key.stat.checksum | default('') in __fence_virt_found | map(attribute='stat.checksum')
 
     - name: Create the key {{ __fence_virt_key }}
       ansible.builtin.command:
@@ -81,21 +74,9 @@
           notify: Reload the executor
           when: __fence_virt_is_host and __fence_virt_installed
 
-        - name: Create /etc/cluster in the guests
-          ansible.builtin.file:
-            path: /etc/cluster
-            state: directory
-            mode: "0755"
-          when: __fence_virt_key in __fence_virt_own_keys
-
-        - name: Give the guests the key {{ __fence_virt_key }}
-          ansible.builtin.copy:
-            content: "{{ __fence_virt_secret.content | b64decode }}"
-            dest: /etc/cluster/fence_xvm.key
-            owner: root
-            group: root
-            mode: "0600"
-            backup: true
-          diff: false
-          no_log: true
-          when: __fence_virt_key in __fence_virt_own_keys
+    - name: Keep for the guests the key {{ __fence_virt_key }}
+      ansible.builtin.set_fact:
+        __fence_virt_key_sums: "{{ __fence_virt_key_sums | default([]) + __fence_virt_found | map(attribute='stat.checksum') }}"
+        __fence_virt_own_secret: >-
+          {{ __fence_virt_secret.content | default('') if __fence_virt_key in __fence_virt_own_keys else __fence_virt_own_secret | default('') }}
+      no_log: true

@@ -33,6 +33,9 @@
     - about: connect
       holds: "{{ __fence_virt_backend == 'cluster' or not fence_virt_connect }}"
       message: "fence_virt_connect needs fence_virt_backend: corosync."
+    - about: hosts to connect
+      holds: "{{ fence_virt_connect | length != 1 }}"
+      message: fence_virt_connect needs two or more hosts. To remove one, follow 'Removing a host' in runbook.md.
     - about: settings
       holds: "{{ (fence_virt_settings | default({})).values() | reject('mapping') | length == 0 }}"
       message: "fence_virt_settings takes sections, such as {Libvirt: {OnlyHost: true}}."
@@ -56,6 +59,27 @@
 - name: Install the packages
   ansible.builtin.import_tasks: packages.yml
 
+# A task with run_once ends the whole play if it cannot reach a host, even with ignore_unreachable.
+- name: Try the hosts that are not in the play
+  ansible.builtin.ping:
+  delegate_to: "{{ item }}"
+  loop: "{{ fence_virt_hosts | difference(ansible_play_batch) }}"
+  register: __fence_virt_pinged
+  ignore_unreachable: true
+
+- name: Require all hosts for the keys
+  ansible.builtin.assert:
+    that: __fence_virt_unreachable | length == 0 or __fence_virt_key_names | length == 0
+    fail_msg: >-
+      Cannot reach {{ __fence_virt_unreachable | join(', ') }} to compare the keys. Repeat the run when all hosts are up, and use fence-virtctl
+      until then. Take a host that is gone for good out of the inventory.
+    quiet: true
+
+# The hosts do not have a new URI yet.
+- name: Compare the members with the domains
+  ansible.builtin.import_tasks: domains.yml
+  when: __fence_virt_backend in ['libvirt', 'cluster', 'amqp'] and fence_virt_settings.Libvirt.URI is undefined
+
 - name: Open the firewall
   ansible.builtin.include_tasks: firewall.yml
   when: fence_virt_manage_firewall | bool
@@ -74,6 +98,18 @@
 
     - name: Set up the groups
       ansible.builtin.import_tasks: groups.yml
+
+- name: Complete the answers of the hosts
+  ansible.builtin.import_tasks: answers.yml
+
+- name: Set up the guest
+  ansible.builtin.import_tasks: guest-key.yml
+
+- name: Finish the host
+  when: __fence_virt_is_host and __fence_virt_installed
+  block:
+    - name: Remove the absent groups
+      ansible.builtin.import_tasks: remove-groups.yml
 
     - name: Remove what is no longer described
       ansible.builtin.import_tasks: retire.yml

@@ -1,15 +1,16 @@
 ---
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # Takes away the keys and listeners of an earlier description. A group whose channels wait for a power-off, on any host, still needs them.
+# The hosts must keep equal groups, so this waits for a run that includes all of them.
 - name: Retire keys and listeners
   vars:
-    __fence_virt_waiting: "{{ __fence_virt_answers | selectattr('pending') | map(attribute='group') }}"
-    __fence_virt_keyless: >-
-      {{ __fence_virt_present | selectattr('transport', 'eq', 'channel') | rejectattr('keeps_key') | map(attribute='name')
-         | difference(__fence_virt_waiting) + __fence_virt_absent }}
+    __fence_virt_waiting: >-
+      {{ __fence_virt_answers | selectattr('pending') | map(attribute='group') if fence_virt_hosts is subset(ansible_play_batch)
+         else __fence_virt_present | map(attribute='name') }}
+    __fence_virt_retired: "{{ __fence_virt_keyless | difference(__fence_virt_waiting) + __fence_virt_absent | difference(__fence_virt_kept | list) }}"
     __fence_virt_old_keys: >-
       {%- set keys = [] -%}
-      {%- for key in __fence_virt_host_keys if key.name in __fence_virt_keyless and key.name in key.groups -%}
+      {%- for key in __fence_virt_host_keys if key.name in __fence_virt_retired and key.name in key.groups -%}
         {{- keys.append(key) or '' -}}
       {%- endfor -%}
       {{- keys -}}

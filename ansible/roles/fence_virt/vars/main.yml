@@ -1,6 +1,7 @@
 ---
 # SPDX-License-Identifier: LGPL-2.1-or-later
 __fence_virt_is_host: "{{ inventory_hostname in fence_virt_hosts }}"
+__fence_virt_unreachable: "{{ __fence_virt_pinged.results | selectattr('ping', 'undefined') | map(attribute='item') }}"
 __fence_virt_backend: "{{ 'cluster' if fence_virt_backend == 'corosync' else fence_virt_backend }}"
 __fence_virt_has_peers: "{{ __fence_virt_backend in ['cluster', 'amqp'] }}"
 __fence_virt_independent: "{{ __fence_virt_backend == 'libvirt' and fence_virt_hosts | length > 1 }}"
@@ -18,8 +19,9 @@ __fence_virt_line_break: \\[nr](?!")
 __fence_virt_present: >-
   {%- set result = [] -%}
   {%- for group in fence_virt_groups if group.state | default('present') == 'present' -%}
-    {%- set nodes, words = [], [] -%}
+    {%- set domains, nodes, words = [], [], [group.name | string] -%}
     {%- for member in group.members | default([]) -%}
+      {{- domains.append(member.domain | string) or '' -}}
       {{- nodes.append(member.node | default(member.domain) | string) or '' -}}
       {{- words.append(member.domain ~ '=' ~ nodes[-1]) or '' -}}
     {%- endfor -%}
@@ -28,15 +30,19 @@ __fence_virt_present: >-
     {%- set options = ([] if transport == 'channel' else ['--no-channel'])
                       + (['--allow-absent'] if __fence_virt_independent and transport in ['tcp', 'multicast'] else [])
                       + (['--exact-keys'] if group.other_keys is defined else []) + ['--key='] | product(other_keys) | map('join') -%}
-    {{- result.append({'name': group.name | string, 'transport': transport, 'nodes': nodes, 'words': words, 'options': options,
-                       'keeps_key': group.name | string in other_keys}) or '' -}}
+    {{- result.append({'name': group.name | string, 'transport': transport, 'domains': domains, 'nodes': nodes, 'words': words,
+                       'options': options, 'keeps_key': group.name | string in other_keys}) or '' -}}
   {%- endfor -%}
   {{- result -}}
 __fence_virt_absent: >-
   {{ fence_virt_groups | selectattr('state', 'defined') | selectattr('state', 'eq', 'absent') | map(attribute='name') | map('string') }}
 __fence_virt_keyed: "{{ __fence_virt_present | rejectattr('transport', 'eq', 'channel') }}"
+# The groups that are not to have a key of their name.
+__fence_virt_keyless: "{{ __fence_virt_present | selectattr('transport', 'eq', 'channel') | rejectattr('keeps_key') | map(attribute='name') }}"
 __fence_virt_listeners: "{{ __fence_virt_keyed | map(attribute='transport') | unique }}"
 __fence_virt_own: "{{ __fence_virt_present | selectattr('nodes', 'contains', fence_virt_node) }}"
+# The groups that concern this machine. A removed member has none of its own.
+__fence_virt_mine: "{{ __fence_virt_present if __fence_virt_is_host or not __fence_virt_own else __fence_virt_own }}"
 __fence_virt_own_keys: "{{ __fence_virt_own | rejectattr('transport', 'eq', 'channel') | map(attribute='name') }}"
 __fence_virt_key_names: "{{ __fence_virt_keyed | map(attribute='name') + (['amqp'] if fence_virt_backend == 'amqp' else []) }}"
 __fence_virt_host_keys: "{{ (__fence_virt_listed.stdout | from_json)['keys'] }}"
@@ -51,6 +57,32 @@ __fence_virt_answers: >-
     {%- endfor -%}
   {%- endfor -%}
   {{- answers -}}
+# The same, with the dry runs of the other hosts.
+__fence_virt_all_answers: >-
+  {%- set answers = [] + __fence_virt_answers -%}
+  {%- for result in __fence_virt_asked.results if result.rc | default(1) == 0 -%}
+    {{- answers.append(result.stdout | from_json | combine({'host': result.item.host, 'group': result.item.group.name})) or '' -}}
+  {%- endfor -%}
+  {{- answers -}}
+# The other hosts that have answered, and lack a group as described.
+__fence_virt_lagging: >-
+  {%- set hosts = [] -%}
+  {%- for result in __fence_virt_asked.results if result.rc is defined and (result.rc != 0 or (result.stdout | from_json).changed) -%}
+    {{- hosts.append(result.item.host) or '' -}}
+  {%- endfor -%}
+  {{- hosts | unique -}}
+# The domains of the guests that need a key, and that have failed or are not in this run.
+__fence_virt_unserved: >-
+  {%- set nodes, domains = [], [] -%}
+  {%- for machine in groups.all | difference(ansible_play_batch) -%}
+    {{- nodes.append(hostvars[machine].fence_virt_node | default(machine) | string) or '' -}}
+  {%- endfor -%}
+  {%- for group in __fence_virt_keyed -%}
+    {%- for domain, node in group.domains | zip(group.nodes) if node in nodes -%}
+      {{- domains.append(domain) or '' -}}
+    {%- endfor -%}
+  {%- endfor -%}
+  {{- domains -}}
 # The nodes of members that no machine of the inventory has.
 __fence_virt_unmatched: >-
   {%- set nodes = [] -%}
