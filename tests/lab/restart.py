@@ -21,7 +21,7 @@ SPAN = 11.8         # duration of their reboot in seconds, ten of which libvirt 
 PAUSE = 1.0         # between two rounds
 HEALTHY, STEP = 16, 0.04    # healthy guests, whose reboot takes half a second, and seconds between two of them
 BACK = 60.0         # seconds allowed for a domain to run again and for its audit record to appear
-KILLS = ('rebooted', 'off-proven', 'off-start-failed')      # FENCE_RESULT values that mean a kill
+KILLS = ('rebooted', 'off-start-failed')      # FENCE_RESULT values that end a reboot; a slow start has off-proven first
 CONF = '''[Executor]
 WorkersMax=64
 [Limits]
@@ -129,7 +129,7 @@ class Machine:
                 break
             time.sleep(0.05)
         if self.pid() in (before, None) and not (self.hangs() and self.records.kills(self.name)[-1:] == ['off-start-failed']):
-            self.lies.append('does not run again')
+            self.lies.append(f'does not run again (last message: {self.records.last_message.get(self.name)})')
             hosts.run('virsh', '-q', 'start', self.name, check=False)
         elif self.n_starts() > n_starts + starts:
             self.lies.append('died twice')
