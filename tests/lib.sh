@@ -157,7 +157,7 @@ check_match() {
 }
 
 adopt() {
-        local line before=$((n_passed + n_failed))
+        local line before=$((n_passed + n_failed)) failed_before=$n_failed
         while IFS= read -r line; do
                 case $line in
                 "PASS "*) pass "${line#PASS }" ;;
@@ -167,6 +167,7 @@ adopt() {
                         ;;
                 esac
         done < <("$@" 2>"$scratch/adopted" || echo "FAIL $*: ended with $?: $(tail -n 1 "$scratch/adopted")")
+        [ $n_failed = $failed_before ] || cat "$scratch/adopted" >&2
         [ $((n_passed + n_failed)) != $before ] || fail "$*" "tested nothing"
 }
 
