@@ -152,6 +152,15 @@ int health_query(HealthStorage *s, uint64_t timeout_usec) {
         return r;
 }
 
+const Transport health_transports[HEALTH_TRANSPORTS_MAX] = {
+        { "serial", SERIAL_SOCKET_UNIT, false },
+        { "vsock", VSOCK_SOCKET_UNIT, true },
+        { "tcp", TCP_SOCKET_UNIT, true },
+        { "multicast", MULTICAST_SOCKET_UNIT, true },
+        { "corosync", "fence-virt-cluster.socket", false },
+        { "AMQP", "fence-virt-amqp.socket", false },
+};
+
 /* NULL if systemd does not answer. */
 static char *unit_path(const Health *h, const char *unit) {
         char *path = NULL;

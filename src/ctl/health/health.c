@@ -6,15 +6,6 @@
 #include "conf/conf.h"
 #include "health/private.h"
 
-const Transport health_transports[HEALTH_TRANSPORTS_MAX] = {
-        { "serial", SERIAL_SOCKET_UNIT, false },
-        { "vsock", VSOCK_SOCKET_UNIT, true },
-        { "tcp", TCP_SOCKET_UNIT, true },
-        { "multicast", MULTICAST_SOCKET_UNIT, true },
-        { "corosync", "fence-virt-cluster.socket", false },
-        { "AMQP", "fence-virt-amqp.socket", false },
-};
-
 static void read_transports(Health *h) {
         for (const Transport *t = health_transports; t < health_transports + HEALTH_TRANSPORTS_MAX; t++)
                 if (health_has_active_unit(h->storage, t->unit) ||
