@@ -143,7 +143,8 @@ if [ "$1" = 0 ]; then
         # Disable first, so that the executor tells its peers that the start gate is gone.
         systemctl --quiet disable fence-virt-amqp.socket fence-virt-cluster.socket fence-virt-listen@multicast.socket \
                 fence-virt-listen@serial.socket fence-virt-listen@tcp.socket fence-virt-listen@vsock.socket fence-virt-metrics.timer || :
-        [ ! -d /run/systemd/system ] || systemctl stop fence-virt.target fence-virt-cluster.socket fence-virt-metrics.timer fence-virt-seen.service || :
+        [ ! -d /run/systemd/system ] ||
+                systemctl stop fence-virt.target fence-virt-cluster.socket fence-virt-metrics.timer fence-virt-seen.service || :
 fi
 
 %postun
