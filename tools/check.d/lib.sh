@@ -34,7 +34,7 @@ build_programs() {
 }
 
 build_sanitize() {
-        CC=clang build sanitize -Doptimization=0 -Dtests=enabled -Db_sanitize=address,undefined -Db_lundef=false
+        CC=clang CC_LD=lld build sanitize -Doptimization=0 -Dtests=enabled -Db_sanitize=address,undefined -Db_lundef=false
 }
 
 # clang_tidy [OPTION...]: needs build_sanitize. tidy-exempt lists the tests that predate this check. On standard error, clang-tidy counts
