@@ -11,7 +11,7 @@
 #define EXECUTOR_PATH  SYSTEMD_PATH "/unit/fence_2dvirt_2dexec_2eservice"
 #define UNIT_SIGNATURE "(ssssssouso)"
 
-#define CALL_TIMEOUT_USEC (3 * USEC_PER_SEC) /* of the later, synchronous calls */
+#define CALL_TIMEOUT_USEC (3 * USEC_PER_SEC) /* of the synchronous calls */
 
 enum { RETRY_MSEC = 100 };
 
@@ -236,7 +236,8 @@ NetworkEndpoint health_network_endpoint(void) {
         _cleanup_(sd_bus_close_unrefp) sd_bus *bus = NULL;
         NetworkEndpoint e = { .transport = ENDPOINT_TCP, .address = { "::", WIRE_PORT } };
 
-        (void) sd_bus_open_system(&bus);
+        if (sd_bus_open_system(&bus) >= 0)
+                (void) sd_bus_set_method_call_timeout(bus, CALL_TIMEOUT_USEC);
         const Health systemd = { .bus = bus };
         if (!health_unit_state(&systemd, TCP_SOCKET_UNIT).active) {
                 if (health_unit_state(&systemd, MULTICAST_SOCKET_UNIT).active)
