@@ -216,15 +216,20 @@ static bool names_key(const Add *a, const char *name) {
         return false;
 }
 
+/* NULL if the source is not a key. */
+static const char *key_name_of(const char *source) {
+        return starts_with(source, "key:") ? source + strlen("key:") : NULL;
+}
+
 static int drop_unnamed_keys(Add *a) {
         const ConfWords *sources = &a->m.group.words[GROUP_SOURCES];
 
         for (size_t i = 0; i < sources->n; i++) {
-                const char *word = sources->list[i].text;
+                const char *key = key_name_of(sources->list[i].text);
 
-                if (!starts_with(word, "key:") || names_key(a, word + strlen("key:")))
+                if (!key || names_key(a, key))
                         continue;
-                _cleanup_free_ char *name = must(strdup(word + strlen("key:")));
+                _cleanup_free_ char *name = must(strdup(key));
                 int r = membership_drop_key(&a->m, name);
                 if (r < 0)
                         return r;
@@ -323,9 +328,12 @@ static void put_keys(Membership *m) {
         const ConfWords *sources = &m->group.words[GROUP_SOURCES];
         json_object *keys = put_array(m->t.document, "keys");
 
-        for (size_t i = 0; i < sources->n; i++)
-                if (starts_with(sources->list[i].text, "key:"))
-                        put_string(keys, NULL, sources->list[i].text + strlen("key:"));
+        for (size_t i = 0; i < sources->n; i++) {
+                const char *key = key_name_of(sources->list[i].text);
+
+                if (key)
+                        put_string(keys, NULL, key);
+        }
 }
 
 static void report_group(Add *a) {
