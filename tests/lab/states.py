@@ -187,10 +187,17 @@ class Trial:
         if done.returncode and 'not running' not in done.stderr and not self.crashed or not has_exited:
             self.problems.append(f'exit status {done.returncode}, QEMU has {"" if has_exited else "not "}exited: {done.stderr}')
 
-    def reason(self):
+    def recorded(self, field):
         hosts.run('journalctl', '--sync')
-        return hosts.run('journalctl', '-t', 'fence-virt', '-o', 'cat', '--output-fields=FENCE_REASON', f'FENCE_TARGET={self.guest.name}',
+        return hosts.run('journalctl', '-t', 'fence-virt', '-o', 'cat', f'--output-fields={field}', f'FENCE_TARGET={self.guest.name}',
                          f'FENCE_ACTION={self.action}').stdout.strip()
+
+    def reason(self):
+        return self.recorded('FENCE_REASON')
+
+    def was_running(self):
+        """On a busy machine, a healthy save may end the domain before the request does."""
+        return self.old and not (self.row.job == 'SAVE' and self.row.variant == HEALTHY and self.recorded('FENCE_RESULT') == 'already-off')
 
     def fence(self):
         row, guest = self.row, self.guest
@@ -218,7 +225,7 @@ class Trial:
         if guest.client:
             guest.client.wait(PATIENCE)
             guest.client = None
-        starts = self.action == 'reboot' and self.old       # a reboot leaves a domain off that was off
+        starts = self.action == 'reboot' and self.was_running()     # a reboot leaves a domain off that was off
         if starts:
             try:
                 guest.wait_for_state('RUNNING')
