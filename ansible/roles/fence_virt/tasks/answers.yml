@@ -7,7 +7,8 @@
       {%- set pairs = [] -%}
       {%- set answers = __fence_virt_answers -%}
       {%- for group in __fence_virt_mine -%}
-        {%- for host in fence_virt_hosts | difference(answers | selectattr('group', 'eq', group.name) | map(attribute='host')) -%}
+        {%- for host in fence_virt_hosts | difference(__fence_virt_unreachable)
+                      | difference(answers | selectattr('group', 'eq', group.name) | map(attribute='host')) -%}
           {{- pairs.append({'host': host, 'group': group}) or '' -}}
         {%- endfor -%}
       {%- endfor -%}

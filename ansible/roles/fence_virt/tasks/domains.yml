@@ -18,12 +18,18 @@
         {{- domains.append(domain) or '' -}}
       {%- endfor -%}
       {{- domains -}}
+    # The members of this host that another host has, or has not denied having. Check mode has not installed the packages.
     __fence_virt_shared: >-
-      {%- set domains = [] -%}
-      {%- for domain, has in __fence_virt_owners.items() if has.get(inventory_hostname) and has.values() | select | list | length > 1 -%}
-        {{- domains.append(domain) or '' -}}
+      {%- set shared = {} -%}
+      {%- for domain in __fence_virt_present | map(attribute='domains') | flatten -%}
+        {%- set has = __fence_virt_owners.get(domain, {}) -%}
+        {%- set hosts = has | dict2items | selectattr('value') | map(attribute='key') | list
+                        + ([] if ansible_check_mode else fence_virt_hosts | difference(has | list)) -%}
+        {%- if inventory_hostname in hosts and hosts | length > 1 -%}
+          {{- shared.update({domain: hosts | difference(has | list)}) or '' -}}
+        {%- endif -%}
       {%- endfor -%}
-      {{- domains -}}
+      {{- shared -}}
   block:
     - name: Ask every host for its domains
       ansible.builtin.command:
@@ -37,6 +43,7 @@
       changed_when: false
       failed_when: false
       check_mode: false
+      when: fence_virt_settings.Libvirt.URI is undefined # the hosts may not have it yet
 
     - name: Refuse a member that no host has
       ansible.builtin.assert:
@@ -45,7 +52,7 @@
         quiet: true
 
     # With OnlyHost=yes, a host confirms a stopped domain as off without knowing whether another host runs it.
-    - name: Refuse OnlyHost for a member that several hosts define
+    - name: Refuse OnlyHost for a member that several hosts may define
       when: __fence_virt_independent and __fence_virt_shared | length > 0
       block:
         - name: Look for OnlyHost in the files that the role does not replace
@@ -62,10 +69,14 @@
             __fence_virt_origins: >-
               {{ __fence_virt_only_host.files | map(attribute='path')
                  + (['fence_virt_settings'] if fence_virt_settings.Libvirt.OnlyHost | default(false) | bool else []) }}
+            __fence_virt_silent: "{{ __fence_virt_shared.values() | flatten | unique }}"
           ansible.builtin.assert:
             that: __fence_virt_origins | length == 0
             fail_msg: >-
-              Several hosts define {{ __fence_virt_shared | join(', ') }}, so with OnlyHost a running guest could be confirmed as off. Remove
-              OnlyHost from {{ __fence_virt_origins | join(' and ') }}; 'fence_virt_settings: {}' empties ansible.conf. Or undefine the domain
-              on the other hosts.
+              Several hosts may define {{ __fence_virt_shared | join(', ') }}, so with OnlyHost a running guest could be confirmed as off.
+              Remove OnlyHost from {{ __fence_virt_origins | join(' and ') }}; 'fence_virt_settings: {}' empties ansible.conf.
+              {% if fence_virt_settings.Libvirt.URI is defined %}Or move the URI from fence_virt_settings to a file in fence-virt.conf.d,
+              so that the role can compare the domains.
+              {% elif __fence_virt_silent %}Or run the playbook on all hosts, when 'fence-virtctl' works on {{ __fence_virt_silent | join(', ') }}.
+              {% else %}Or undefine the domain on the other hosts.{% endif %}
             quiet: true

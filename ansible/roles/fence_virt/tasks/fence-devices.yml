@@ -41,6 +41,7 @@
              + __fence_virt_retry + ['Or, if they exist:'] + __fence_virt_resources | map(attribute='change') }}
       when:
         - (__fence_virt_present if __fence_virt_is_host else __fence_virt_own) | length > 0
+        - not __fence_virt_unreachable
         - __fence_virt_asked.results | map(attribute='rc', default=1) | select | length == 0
         - ansible_check_mode or not __fence_virt_lagging
         - not __fence_virt_switching

@@ -17,10 +17,11 @@
   check_mode: false
   when: __fence_virt_absent | length > 0
 
-- name: Remove the absent groups from an invalid configuration
+- name: Remove the absent groups that are invalid
   ansible.builtin.command:
     argv: "{{ ['fence-virtctl', 'remove', '--json'] + __fence_virt_dry_run + ['--', item] }}"
-  loop: "{{ __fence_virt_absent if __fence_virt_checked.rc | default(0) != 0 else [] }}"
+  loop: "{{ __fence_virt_absent }}"
+  when: __fence_virt_checked.rc != 0 and '/groups.d/' ~ item ~ '.conf' in __fence_virt_checked.stdout ~ __fence_virt_checked.stderr
   changed_when: true
   check_mode: false
 

@@ -75,10 +75,9 @@
       until then. Take a host that is gone for good out of the inventory.
     quiet: true
 
-# The hosts do not have a new URI yet.
 - name: Compare the members with the domains
   ansible.builtin.import_tasks: domains.yml
-  when: __fence_virt_backend in ['libvirt', 'cluster', 'amqp'] and fence_virt_settings.Libvirt.URI is undefined
+  when: __fence_virt_backend in ['libvirt', 'cluster', 'amqp']
 
 - name: Open the firewall
   ansible.builtin.include_tasks: firewall.yml

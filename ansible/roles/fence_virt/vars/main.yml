@@ -71,12 +71,16 @@ __fence_virt_lagging: >-
     {{- hosts.append(result.item.host) or '' -}}
   {%- endfor -%}
   {{- hosts | unique -}}
+# The node name of each machine of the inventory.
+__fence_virt_nodes: >-
+  {%- set nodes = {} -%}
+  {%- for machine in groups.all -%}
+    {{- nodes.update({machine: hostvars[machine].fence_virt_node | default(machine) | string}) or '' -}}
+  {%- endfor -%}
+  {{- nodes -}}
 # The domains of the guests that need a key, and that have failed or are not in this run.
 __fence_virt_unserved: >-
-  {%- set nodes, domains = [], [] -%}
-  {%- for machine in groups.all | difference(ansible_play_batch) -%}
-    {{- nodes.append(hostvars[machine].fence_virt_node | default(machine) | string) or '' -}}
-  {%- endfor -%}
+  {%- set nodes, domains = groups.all | difference(ansible_play_batch) | map('extract', __fence_virt_nodes) | list, [] -%}
   {%- for group in __fence_virt_keyed -%}
     {%- for domain, node in group.domains | zip(group.nodes) if node in nodes -%}
       {{- domains.append(domain) or '' -}}
@@ -84,12 +88,7 @@ __fence_virt_unserved: >-
   {%- endfor -%}
   {{- domains -}}
 # The nodes of members that no machine of the inventory has.
-__fence_virt_unmatched: >-
-  {%- set nodes = [] -%}
-  {%- for machine in groups.all -%}
-    {{- nodes.append(hostvars[machine].fence_virt_node | default(machine) | string) or '' -}}
-  {%- endfor -%}
-  {{- __fence_virt_present | map(attribute='nodes') | flatten | difference(nodes) -}}
+__fence_virt_unmatched: "{{ __fence_virt_present | map(attribute='nodes') | flatten | difference(__fence_virt_nodes.values() | list) }}"
 __fence_virt_packages: >-
   {{ (['fence-virt-host'] if __fence_virt_is_host else [])
      + (['fence-virt-cockpit'] if __fence_virt_is_host and fence_virt_cockpit | bool else [])
