@@ -120,8 +120,9 @@ static bool has_keys(const Health *h) {
         return !problems_find(&h->problems, "no-keys", NULL);
 }
 
+/* vsock does not count: it reaches only the domains that have the device, so can_ask() decides for each member. */
 static bool has_network(const Health *h) {
-        return has_keys(h) && (health_has_ip_listener(h) || health_has_transport(h, "vsock"));
+        return has_keys(h) && health_has_ip_listener(h);
 }
 
 static bool has_stopped_network_listener(const Health *h) {
@@ -167,7 +168,7 @@ static bool read_live_channel(
  * protected against spoofing. */
 static bool is_identified_without_channel(const Health *h, const Channels *instance) {
         return (health_has_transport(h, "vsock") && instance->has_vsock) ||
-               (has_keys(h) && health_has_ip_listener(h) && instance->has_filter);
+               (has_network(h) && instance->has_filter);
 }
 
 static bool can_ask(const Health *h, const HealthMember *member, char *const *bind_directories) {
@@ -236,11 +237,18 @@ bool health_channel_awaits_power_off(const char *name) {
         return channels_any(&defined) && !channels_any(&running) && !running.has_controller;
 }
 
+static const char *no_requester_key(const Health *h, const HealthGroup *group) {
+        if (!group->has_network_sources)
+                return "no-requester";
+        if (!has_keys(h))
+                return "no-requester/no-key";
+        return health_has_transport(h, "vsock") ? "no-requester/vsock" : "no-requester/network";
+}
+
 static void add_no_requester(
         Health *h, const HealthGroup *group, const HealthMember *asker, const HealthMember *mute) {
-        const char *network_key = has_keys(h) ? "no-requester/network" : "no-requester/no-key";
-        Problem *p = problem_add(&h->problems, group->has_network_sources ? network_key : "no-requester",
-                group->name, "target", asker ? asker->name : "its members", "member", mute->name);
+        Problem *p = problem_add(&h->problems, no_requester_key(h, group), group->name, "target",
+                asker ? asker->name : "its members", "member", mute->name);
 
         if (group->has_network_sources)
                 return;

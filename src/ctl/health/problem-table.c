@@ -79,11 +79,15 @@ static const ProblemType types[] = {
                 .cause = "{member} has no connected channel, and no network listener is active",
                 .cure = "enable the socket of the guests' transport: tcp, multicast or vsock. Or add channels with fence-virtctl add",
                 .commands = "systemctl enable --now fence-virt-listen@tcp.socket" },
+        { "no-requester/vsock", FAIL,
+                .cause = "{member} has no connected channel, and runs without a <vsock> device",
+                .cure = "attach <vsock model='virtio'/> to each member, or add channels with fence-virtctl add. "
+                        "If the guests use tcp or multicast, enable that socket" },
         { "no-requester/no-key", FAIL, .cause = "{member} has no connected channel, and there is no key",
                 .cure = "copy the guests' key to " CONFDIR
                         "/keys and reload, or add channels with fence-virtctl add" },
         { "no-requester/peer", WARN, "this host accepts no requests for group {subject}",
-                "{member} has no connected channel, and no network listener is active here",
+                "{member} has no connected channel, and cannot reach a network listener here",
                 "unless the guests ask another host, enable the socket of their transport: tcp, multicast or vsock",
                 "systemctl enable --now fence-virt-listen@tcp.socket" },
 
