@@ -56,9 +56,6 @@
     gather_subset: [min]
   when: ansible_facts.os_family is undefined or ansible_facts.pkg_mgr is undefined
 
-- name: Install the packages
-  ansible.builtin.import_tasks: packages.yml
-
 # A task with run_once ends the whole play if it cannot reach a host, even with ignore_unreachable.
 - name: Try the hosts that are not in the play
   ansible.builtin.ping:
@@ -74,6 +71,13 @@
       Cannot reach {{ __fence_virt_unreachable | join(', ') }} to compare the keys. Repeat the run when all hosts are up, and use fence-virtctl
       until then. Take a host that is gone for good out of the inventory.
     quiet: true
+
+- name: Refuse OnlyHost beside other hosts
+  ansible.builtin.import_tasks: only-host.yml
+  when: __fence_virt_independent or __fence_virt_has_peers
+
+- name: Install the packages
+  ansible.builtin.import_tasks: packages.yml
 
 - name: Compare the members with the domains
   ansible.builtin.import_tasks: domains.yml
