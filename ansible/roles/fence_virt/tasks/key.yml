@@ -13,6 +13,7 @@
     - name: Look on every host for the key {{ __fence_virt_key }}
       ansible.builtin.stat:
         path: "{{ item.1 }}"
+        checksum_algorithm: sha256
       delegate_to: "{{ item.0 }}"
       loop: "{{ fence_virt_hosts | product([__fence_virt_key_path, __fence_virt_next_path]) }}"
       register: __fence_virt_stats

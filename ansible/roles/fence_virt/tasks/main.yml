@@ -83,6 +83,10 @@
   ansible.builtin.import_tasks: domains.yml
   when: __fence_virt_backend in ['libvirt', 'cluster', 'amqp']
 
+- name: Protect the groups that are not listed
+  ansible.builtin.import_tasks: unlisted-groups.yml
+  when: __fence_virt_key_names | length > 0
+
 - name: Open the firewall
   ansible.builtin.include_tasks: firewall.yml
   when: fence_virt_manage_firewall | bool

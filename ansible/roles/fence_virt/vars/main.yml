@@ -2,6 +2,8 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 __fence_virt_is_host: "{{ inventory_hostname in fence_virt_hosts }}"
 __fence_virt_unreachable: "{{ __fence_virt_pinged.results | selectattr('ping', 'undefined') | map(attribute='item') }}"
+# The hosts that answer, but are not in the play.
+__fence_virt_outside: "{{ fence_virt_hosts | difference(ansible_play_batch) | difference(__fence_virt_unreachable) }}"
 __fence_virt_backend: "{{ 'cluster' if fence_virt_backend == 'corosync' else fence_virt_backend }}"
 __fence_virt_has_peers: "{{ __fence_virt_backend in ['cluster', 'amqp'] }}"
 __fence_virt_independent: "{{ __fence_virt_backend == 'libvirt' and fence_virt_hosts | length > 1 }}"
@@ -16,6 +18,7 @@ __fence_virt_file_values: >-
            fence_virt_ovirt_password | default(''), fence_virt_delegate] | to_json | replace(__fence_virt_backslash * 2, '') }}
 __fence_virt_backslash: \
 __fence_virt_line_break: \\[nr](?!")
+__fence_virt_only_host_line: ^\s*OnlyHost\s*=\s*["']?(1|yes|true|on)\b
 __fence_virt_present: >-
   {%- set result = [] -%}
   {%- for group in fence_virt_groups if group.state | default('present') == 'present' -%}
