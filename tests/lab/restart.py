@@ -21,7 +21,8 @@ SPAN = 11.8         # duration of their reboot in seconds, ten of which libvirt 
 PAUSE = 1.0         # between two rounds
 HEALTHY, STEP = 16, 0.04    # healthy guests, whose reboot takes half a second, and seconds between two of them
 BACK = 60.0         # seconds allowed for a domain to run again and for its audit record to appear
-KILLS = ('rebooted', 'off-start-failed')      # FENCE_RESULT values that end a reboot; a slow start has off-proven first
+REBOOTS = ('rebooted', 'off-start-failed')    # FENCE_RESULT values that end a reboot; a slow start has off-proven first
+KILLS = ('off-proven', *REBOOTS)
 CONF = '''[Executor]
 WorkersMax=64
 [Limits]
@@ -63,6 +64,9 @@ class Records:
     def kills(self, name):
         with self.lock:
             return [result for result in self.results.get(name, []) if result in KILLS]
+
+    def reboots(self, name):
+        return [result for result in self.kills(name) if result in REBOOTS]
 
 
 class Machine:
@@ -113,7 +117,7 @@ class Machine:
 
     def reboot(self, is_stuck, starts=1):
         """Requests a reboot and waits for all its effects. Returns the time of the reply."""
-        before, kills, n_starts = self.pid(), self.records.kills(self.name), self.n_starts()
+        before, reboots, n_starts = self.pid(), self.records.reboots(self.name), self.n_starts()
         if is_stuck:
             os.kill(before, signal.SIGSTOP)
         self.n_asked += 1
@@ -121,14 +125,14 @@ class Machine:
         answered = time.monotonic()
         if status == 0 and self.pid() == before:
             self.lies.append('was told that it was rebooted, and was never off')
-        while self.records.kills(self.name) == kills:
+        while self.records.reboots(self.name) == reboots:
             if status != 0 and self.is_spared(before):
                 return answered
             if time.monotonic() > answered + BACK:
                 self.lies.append(f'died without a record (last message: {self.records.last_message.get(self.name)})')
                 break
             time.sleep(0.05)
-        if self.pid() in (before, None) and not (self.hangs() and self.records.kills(self.name)[-1:] == ['off-start-failed']):
+        if self.pid() in (before, None) and not (self.hangs() and self.records.reboots(self.name)[-1:] == ['off-start-failed']):
             self.lies.append(f'does not run again (last message: {self.records.last_message.get(self.name)})')
             hosts.run('virsh', '-q', 'start', self.name, check=False)
         elif self.n_starts() > n_starts + starts:
