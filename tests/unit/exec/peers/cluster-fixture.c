@@ -48,22 +48,48 @@ static void tell(const Member *m, LinkKind kind, uint32_t node) {
                           errno == EPIPE);
 }
 
-static void deliver(ClusterFixture *t, Packet *p, size_t n) {
-        uint32_t from = p->header.node >> 16, to = p->header.node & 0xffff;
+static void deliver(const ClusterFixture *t, const RelayedPacket *p) {
+        const Member *to = &t->members[p->to - 1];
 
-        p->header.node = from;
-        if (t->members[to - 1].relay >= 0 && !t->members[to - 1].deaf)
-                cr_assert(
-                        send(t->members[to - 1].relay, p, n, MSG_NOSIGNAL) == (ssize_t) n || errno == EPIPE);
+        if (to->relay >= 0 && !to->deaf)
+                cr_assert(send(to->relay, &p->packet, p->size, MSG_NOSIGNAL) == (ssize_t) p->size ||
+                          errno == EPIPE);
+}
+
+static bool is_behind_held(const ClusterFixture *t, const RelayedPacket *p) {
+        for (size_t i = 0; i < t->n_queued; i++)
+                if (t->queue[i].from == p->from && t->queue[i].to == p->to)
+                        return true;
+        return false;
+}
+
+static void enqueue(ClusterFixture *t, const RelayedPacket *p) {
+        t->queue = array_grow(t->queue, t->n_queued, sizeof(*p));
+        cr_assert_not_null(t->queue);
+        t->queue[t->n_queued++] = *p;
+        t->n_held += p->is_held;
+}
+
+static void relay_packet(ClusterFixture *t, RelayedPacket *p) {
+        p->is_held = t->held_kind && p->packet.message[KIND_OFFSET] == t->held_kind;
+        if (p->is_held || (is_behind_held(t, p) && !t->members[p->to - 1].deaf))
+                enqueue(t, p);
+        else
+                deliver(t, p);
 }
 
 /* Delivers the held messages, and holds those of the next kind. */
 void release_and_hold(ClusterFixture *t, MessageType next) {
-        size_t n = TAKE(t->n_held, 0);
+        _cleanup_free_ RelayedPacket *queue = TAKE(t->queue, NULL);
+        size_t n = TAKE(t->n_queued, 0);
 
+        t->n_held = 0;
         t->held_kind = next;
         for (size_t i = 0; i < n; i++)
-                deliver(t, &t->held[i], t->held_sizes[i]);
+                if (queue[i].is_held && !is_behind_held(t, &queue[i]))
+                        deliver(t, &queue[i]);
+                else
+                        relay_packet(t, &queue[i]);
 }
 
 void release(ClusterFixture *t) {
@@ -79,21 +105,17 @@ void hang_up(Member *m) {
 
 static int on_message(sd_event_source *s, int fd, uint32_t events, void *userdata) {
         Member *m = userdata;
-        ClusterFixture *t = m->fixture;
-        static Packet p;
+        static RelayedPacket p;
 
-        ssize_t n = recv(fd, &p, sizeof(p), 0);
+        ssize_t n = recv(fd, &p.packet, sizeof(p.packet), 0);
         if (n <= 0) {
                 hang_up(m);
                 return 0;
         }
-        p.header.node |= m->node << 16;
-        if (t->held_kind && p.message[KIND_OFFSET] == t->held_kind) {
-                cr_assert_lt(t->n_held, ELEMENTSOF(t->held));
-                t->held[t->n_held] = p;
-                t->held_sizes[t->n_held++] = (size_t) n;
-        } else
-                deliver(t, &p, (size_t) n);
+        p.size = (size_t) n;
+        p.from = m->node;
+        p.to = TAKE(p.packet.header.node, m->node);
+        relay_packet(m->fixture, &p);
         return 0;
 }
 
@@ -255,14 +277,6 @@ static bool is_settled(const Hosts *all) {
 void settle(ClusterFixture *t) {
         loop_until(t->event, sd_event_run(t->event, 0) == 0 && is_settled(t->members[0].hosts) &&
                                      is_settled(t->members[1].hosts) && is_settled(t->members[2].hosts));
-        /* A ping that is left over from the set-up would overtake a held message, which its receiver then drops. */
-        for (const Member *m = t->members; m < t->members + HOSTS; m++)
-                for (size_t i = 0; m->hosts && i < m->hosts->n; i++) {
-                        const PeerBackend *h = m->hosts->peers[i]->host;
-
-                        if (LIST_EMPTY(&h->tasks))
-                                cr_assert_geq(sd_event_source_set_enabled(h->watch, SD_EVENT_OFF), 0);
-                }
 }
 
 void allow_all(Member *m) {
@@ -310,6 +324,7 @@ void fixture_stop(ClusterFixture *t) {
                 if (t->members[i].hosts)
                         stop_host(&t->members[i]);
         cr_expect_eq(nftw(t->directory, remove_file, 4, FTW_DEPTH | FTW_PHYS), 0);
+        free(t->queue);
         sd_event_unref(t->event);
 }
 

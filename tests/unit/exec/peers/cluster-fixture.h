@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Three hosts in one process, each with a domain, plus a fake relay that can hold messages and a fake fenced-outage. */
+/* Three hosts in one process, each with a domain, plus a fake relay that can hold messages and a fake fenced-outage. Like the real
+ * relays, it keeps the order of the messages from one host to another: later ones wait behind a held one. */
 
 #include "fake-backend.h"
 
@@ -37,6 +38,13 @@ typedef struct Packet {
         uint8_t message[LINK_MESSAGE_MAX];
 } Packet;
 
+typedef struct RelayedPacket {
+        Packet packet;
+        size_t size;
+        uint32_t from, to;
+        bool is_held; /* otherwise it only waits behind one that is */
+} RelayedPacket;
+
 struct ClusterFixture {
         sd_event *event;
         char directory[32];
@@ -49,8 +57,8 @@ struct ClusterFixture {
         OutageQuery shutdown_notice; /* the last one reported to fenced-outage */
         size_t n_shutdown_notices;
         MessageType held_kind; /* the relay holds messages of this kind */
-        Packet held[2];
-        size_t held_sizes[2], n_held;
+        RelayedPacket *queue;
+        size_t n_queued, n_held;
 };
 
 typedef struct Outcome {

@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-/* Nothing reaches kvm2 meanwhile: after a newer message, it would drop the held one as a replay. */
+/* What is sent to kvm2 meanwhile is lost. */
 static void outlast_grant(ClusterFixture *t) {
         uint64_t end = now_monotonic() + 1100 * USEC_PER_MSEC;
 

@@ -345,9 +345,7 @@ Test(inbound, the_other_host_knows_when_the_guest_asked) {
         fixture_start(&t);
         request_and_hold(&t, MESSAGE_REQUEST, ACTION_OFF, "web2", &o);
         uint64_t begin = now_monotonic();
-        t.members[1].deaf = true; /* after a ping, it would drop the older request as a replay */
         loop_until(t.event, now_monotonic() > begin + USEC_PER_SEC); /* the request is delayed */
-        t.members[1].deaf = false;
         release(&t);
         loop_until(t.event, o.done);
         cr_expect_eq(o.reply, REPLY_SUCCESS);
@@ -425,11 +423,11 @@ Test(inbound, a_request_expires_in_transit) {
 
         fixture_start(&t);
         t.held_kind = MESSAGE_REQUEST;
-        /* A busy machine may need more time to send the request at all. */
-        for (uint64_t usec = 300 * USEC_PER_MSEC; t.n_held == 0; usec *= 2) {
+        /* Long enough for a ping to follow the request. A busy machine may need more time to send the request at all. */
+        for (uint64_t usec = 600 * USEC_PER_MSEC; t.n_held == 0; usec *= 2) {
                 cr_assert_lt(usec, LOOP_LIMIT_USEC);
                 request(&t, ACTION_OFF, "web2", usec, &o);
-                loop_until(t.event, o.done);
+                loop_until(t.event, o.done && sd_event_run(t.event, 0) == 0);
                 cr_expect_eq(o.reply, REPLY_FAILURE);
         }
         expect_record(&t.members[0], "kvm2 did not answer in time");
