@@ -6,10 +6,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "channel/channels-conf.h"
+#include "fuzz-file.h"
 #include "import/translate.h"
 #include "policy/policy-data.h"
-
-#define check(x) ((x) ? (void) 0 : __builtin_trap())
+#include "policy/settings.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -22,13 +23,7 @@ static int parse_any(const char *value, void *target, const char **reason) {
         return 0;
 }
 
-static const ConfItem items[] = {
-        { "Libvirt", "URI", parse_word, 0, CONF_REPEATABLE },
-        { "Policy", "Default", parse_word },
-        { "Authentication", "MinimumHash", parse_word },
-        { "Authentication", "MulticastChallenge", parse_word },
-        { "Multicast", "LocalGuestsOnly", parse_word },
-        { "Channels", "BindDirectory", parse_word },
+static const ConfItem unit_items[] = {
         { "Unit", "After", parse_word },
         { "Unit", "Conflicts", parse_word },
         { "Socket", "ListenStream", parse_any, 0, CONF_REPEATABLE },
@@ -38,15 +33,24 @@ static const ConfItem items[] = {
 };
 
 static void check_file(Policy *p, const PlanFile *file) {
-        bool is_group = strncmp(file->path, GROUPS_DIR, strlen(GROUPS_DIR)) == 0;
+        _cleanup_(settings_freep) Settings *settings = NULL;
+        _cleanup_(channels_conf_done) ChannelsConf channels = {};
         size_t size = strlen(file->text);
         ConfError e;
         char nothing;
+        int r;
 
-        if (is_group)
-                check(policy_parse_group(p, "group", file->path, file->text, size, &e) == 0);
+        if (starts_with(file->path, GROUPS_DIR))
+                r = policy_parse_group(p, "group", file->path, file->text, size, &e);
+        else if (streq(file->path, IMPORTED_CONF))
+                r = settings_load(
+                        fuzz_write("imported.conf", file->text, size), "/nonexistent", &settings, &e);
+        else if (streq(file->path, CHANNELS_PATH))
+                r = channels_conf_read(fuzz_write("channels.conf", file->text, size), &channels, &e);
         else
-                check(conf_parse(file->path, file->text, size, items, ELEMENTSOF(items), &nothing, &e) == 0);
+                r = conf_parse(
+                        file->path, file->text, size, unit_items, ELEMENTSOF(unit_items), &nothing, &e);
+        check(r == 0);
 }
 
 static void check_plan(const Plan *plan) {

@@ -9,7 +9,7 @@ if want_host
                 'domain-xml': channel_dep,
                 'domain-status': domain_files_dep,
                 'frame': listen_dep,
-                'import': [ctl_dep, exec_core_dep],
+                'import': [channel_dep, ctl_dep, exec_core_dep],
                 'peer-message': exec_core_dep,
                 'mounts': worker_dep,
                 'neighbour': exec_shell_dep,

@@ -2,9 +2,11 @@
 
 #include "import/translate.h"
 
+#include "channel/unit-name.h"
 #include "conf/conf-list.h"
 #include "conf/corosync-conf.h"
 #include "policy/policy.h"
+#include "policy/settings.h"
 #include "protocol/wire.h"
 #include "util/output.h"
 
@@ -272,8 +274,9 @@ static int translate_vsock(Translation *t, const LegacyNode *listener, const Leg
 
 static int translate_serial(Translation *t, const LegacyNode *listener, const LegacyNode *block) {
         const LegacyNode *path = translation_find(t, block, "path");
+        char directory[SOCKET_PATH_SIZE];
 
-        if (path && *path->value == '/') {
+        if (path && path_normalize(path->value, strlen(path->value), directory) >= 0) {
                 _cleanup_free_ char *word = must(conf_list_quote(path->value));
 
                 plan_write(t->plan, CHANNELS_PATH, "[Channels]\nBindDirectory=%s\n", word);
@@ -566,6 +569,9 @@ static int translate_backend(Translation *t, const LegacyNode *daemon) {
                 if (i == 1)
                         translation_section(t, "Libvirt");
                 n_usable += translate_uri(t, uri);
+                if (n_usable > URIS_MAX)
+                        return conf_refuse(t->error, t->path, uri->line,
+                                "fence-virt takes at most %d URIs; remove the others", URIS_MAX);
                 (void) snprintf(name, sizeof(name), "uri%u", i);
         }
         /* Without any URI=, fence-virt would default to the domains of this host. */

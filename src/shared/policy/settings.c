@@ -10,7 +10,7 @@
 #include <glob.h>
 #include <stdio.h>
 
-enum { URIS_MAX = 16, WORKERS_MIN = 2, WORKERS_MAX = 64 };
+enum { WORKERS_MIN = 2, WORKERS_MAX = 64 };
 
 static const char *const backend_names[_BACKEND_KIND_MAX] = {
         [BACKEND_AUTO] = "auto",

@@ -7,6 +7,8 @@
 #include "policy/policy.h"
 #include "protocol/wire.h"
 
+enum { URIS_MAX = 16 };
+
 /* Backend= selects the domains that guests can fence. */
 typedef enum BackendKind {
         BACKEND_AUTO, /* until settings_choose_backend() */
