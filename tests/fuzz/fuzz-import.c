@@ -3,7 +3,6 @@
 /* Fuzzes the importer with all legacy formats. It must either fail with a printable message or generate only files that
  * fence-virt accepts. */
 
-#include <stdio.h>
 #include <string.h>
 
 #include "channel/channels-conf.h"
@@ -11,8 +10,6 @@
 #include "import/translate.h"
 #include "policy/policy-data.h"
 #include "policy/settings.h"
-
-int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static int parse_word(const char *value, void *target, const char **reason) {
         return *value && !strpbrk(value, " \t") ? 0 : -EINVAL;
