@@ -281,12 +281,12 @@ and members may always fence each other over a channel or vsock, without a key.
 :  files in _groups.d_, _Members=_, _Sources=_
 |  _key_file_
 :  a copy in _keys_; _/etc/cluster/fence_xvm.key_ is used in place
-|  _hash_, _auth_, _uri_
+|  _hash_, _auth_, _uri_, _uri1_... (up to 16, only local ones)
 :  _[Authentication]_ and _URI=_ in _fence-virt.conf.d/imported.conf_
 |  _listener_, _address_, _port_, _interface_
 :  drop-ins for the listener's units
 |  _path_ of the serial listener
-:  _BindDirectory=_ in _channels.conf_
+:  _BindDirectory=_ in _channels.conf_. Without a usable _path_, set it before the swap: *--verify* does not check it.
 
 # EXIT STATUS
 

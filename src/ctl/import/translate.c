@@ -282,8 +282,9 @@ static int translate_serial(Translation *t, const LegacyNode *listener, const Le
                 plan_write(t->plan, CHANNELS_PATH, "[Channels]\nBindDirectory=%s\n", word);
         } else
                 plan_note(t->plan, path ? path->line : listener->line,
-                        "%s: set the directory of the guests' sockets in " CHANNELS_PATH
-                        ", see fence-virt-channels(5)",
+                        "%s: guests cannot fence until BindDirectory= in " CHANNELS_PATH
+                        " names the directory of their sockets (absolute, without \"..\", short enough for a "
+                        "socket). Set it before the swap, see fence-virt-channels(5)",
                         path ? path->name : listener->name);
         return 0;
 }
@@ -577,8 +578,9 @@ static int translate_backend(Translation *t, const LegacyNode *daemon) {
         /* Without any URI=, fence-virt would default to the domains of this host. */
         return i == 1 || n_usable > 0
                        ? 0
-                       : conf_refuse(t->error, t->path, daemon->line,
-                                 "no uri in this file is usable; install fence-virt on the hosts that they refer to");
+                       : conf_refuse(t->error, t->path, legacy_conf_find(t->old, block, "uri")->line,
+                                 "no uri in this file is usable; write a local one without spaces, such as "
+                                 "qemu:///system, or install fence-virt on the hosts that they refer to");
 }
 
 static const char *why_dropped(const Translation *t, const LegacyNode *node) {
