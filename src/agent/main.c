@@ -202,6 +202,7 @@ int main(int argc, char *argv[]) {
         unsigned n_errors;
         Options o;
 
+        log_parse_environment();
         /* For a static agent, the guest's openssl.cnf and provider modules belong to a different build of OpenSSL. */
         auth_init(!STATIC_AGENT);
         (void) signal(SIGPIPE, SIG_IGN);

@@ -78,6 +78,7 @@ static int verb_help(int argc, char *argv[]) {
 int main(int argc, char *argv[]) {
         const char *verb = argc > 1 ? argv[1] : "status";
 
+        log_parse_environment();
         if (streq(verb, "--help") || streq(verb, "-h")) {
                 print_help();
                 return EXIT_SUCCESS;

@@ -265,6 +265,7 @@ static int run(Relay *relay) {
 int main(int argc, char **argv) {
         static Relay relay = { .backoff_msec = BACKOFF_MIN_MSEC };
 
+        log_parse_environment();
         if (argc == 3 && streq(argv[1], "--check"))
                 return settings_check(argv[2]);
         /* Keep the password out of core dumps: librabbitmq and OpenSSL do not wipe their copies. */

@@ -162,6 +162,7 @@ static int take_sockets(Server *s) {
 int main(int argc, char *argv[]) {
         Server s = { .fds = { { .fd = -1 } }, .n_fds = 1, .netlink_fd = -1 };
 
+        log_parse_environment();
         s.allow_local = argc == 2 && streq(argv[1], "--allow-local");
         if (argc > 1 && !s.allow_local) {
                 log_error("Expected no arguments, or only --allow-local");

@@ -177,5 +177,6 @@ static int run(Relay *c) {
 int main(void) {
         Relay c = {};
 
+        log_parse_environment();
         return run(&c) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 }

@@ -326,6 +326,7 @@ static int prepare_as_root(bool starting) {
 }
 
 int main(int argc, char *argv[]) {
+        log_parse_environment();
         if (argc <= 1)
                 return run_executor() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
         if (argc <= 3 && streq(argv[1], "--check"))

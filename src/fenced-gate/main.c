@@ -94,6 +94,7 @@ static int run(const char *verb) {
 }
 
 int main(int argc, char *argv[]) {
+        log_parse_environment();
         (void) signal(SIGPIPE, SIG_IGN);
         return run(argc == 2 ? argv[1] : "") < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 }

@@ -2,6 +2,7 @@
 
 /* Executes fence requests through an oVirt engine. */
 
+#include "basic/log.h"
 #include "engine.h"
 #include "settings.h"
 #include "worker/serve.h"
@@ -71,6 +72,7 @@ static const WorkerBackend backend_manager = {
 };
 
 int main(int argc, char **argv) {
+        log_parse_environment();
         if (argc == 3 && streq(argv[1], "--check"))
                 return settings_check(argv[2]);
         return serve_socket(&backend_manager, "fence-virt-manager.socket");

@@ -307,7 +307,8 @@ static int run(Watch *w) {
 
 int main(void) {
         Watch w = { .state.version = STATE_VERSION, .is_first = true, .pacemaker = -1 };
-        int r = run(&w);
 
+        log_parse_environment();
+        int r = run(&w);
         return r < 0 && r != -ECONNRESET ? EXIT_FAILURE : EXIT_SUCCESS;
 }

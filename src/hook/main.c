@@ -210,6 +210,7 @@ static int start_all_channels(void) {
 int main(int argc, char *argv[]) {
         const HookPhase *phase;
 
+        log_parse_environment();
         if (argc == 2 && streq(argv[1], "--arm"))
                 return start_all_channels() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
         if (argc == 2 && streq(argv[1], "--watch"))

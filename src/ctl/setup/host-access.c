@@ -54,9 +54,9 @@ char *host_access_compare(const AccessPlan *plan, Access *ret) {
 
         if (host_settings_load(&settings, &error) < 0)
                 return text_format(UNKNOWN, error);
-        log_set_max_level(LOG_ERR); /* "check" shows the warnings */
+        int level = log_mute_warnings(); /* "check" shows the warnings */
         int r = compare(plan, settings, ret, &why);
-        log_set_max_level(LOG_INFO);
+        log_set_max_level(level);
         if (r >= 0)
                 return NULL;
         return text_format(

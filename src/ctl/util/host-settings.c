@@ -9,9 +9,9 @@ int host_settings_load(Settings **ret, char **ret_error) {
         char text[CONF_ERROR_SIZE];
         ConfError error = {};
 
-        log_set_max_level(LOG_ERR);
+        int level = log_mute_warnings();
         int r = settings_load_directory(CONFDIR, ret, &error);
-        log_set_max_level(LOG_INFO);
+        log_set_max_level(level);
         if (r < 0)
                 *ret_error = must(strdup(
                         r == -EBADMSG ? conf_error_format(&error, text, sizeof(text)) : strerror(-r)));

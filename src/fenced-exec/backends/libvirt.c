@@ -56,14 +56,18 @@ static void request_client_slot(Backend *b, sd_event_source **ret) {
 static int spawn_process(const char *path, const char *uri, bool events, int fd, pid_t *ret) {
         const char *journal = getenv("JOURNAL_STREAM");
         _cleanup_free_ char *uri_option = NULL, *journal_variable = NULL;
+        char level_variable[sizeof(LOG_LEVEL_VARIABLE "=0")];
 
         if (asprintf(&uri_option, "--uri=%s", uri) < 0 ||
                 asprintf(&journal_variable, "JOURNAL_STREAM=%s", journal ? journal : "") < 0)
                 return -ENOMEM;
+        /* A worker may outlast the level debug, so each job tells it whether to trace. */
+        (void) snprintf(level_variable, sizeof(level_variable), LOG_LEVEL_VARIABLE "=%c",
+                '0' + (log_get_max_level() < LOG_INFO ? log_get_max_level() : LOG_INFO));
         const char *const argv[] = { path, "--backend=libvirt", uri_option, events ? "--events" : NULL,
                 NULL };
         char *environment[] = { (char *) "PATH=/usr/bin:/bin", (char *) "LANG=C.UTF-8", (char *) "HOME=/",
-                journal ? journal_variable : NULL, NULL };
+                level_variable, journal ? journal_variable : NULL, NULL };
 
         return subprocess_spawn(
                 argv, environment, (const int[]){ -1, -1, -1, [WORKER_FD] = fd }, SPAWN_UNBLOCKED, ret);

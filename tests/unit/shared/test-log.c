@@ -147,3 +147,44 @@ Test(log, does_not_wait_for_a_journal_that_hangs, .timeout = 60) {
         close(pair[0]);
         close(pair[1]);
 }
+
+Test(log, reads_the_level_from_the_environment_and_hides_it_from_children) {
+        static const struct {
+                const char *value;
+                int level;
+                bool warns;
+        } rows[] = {
+                { "debug", LOG_DEBUG },
+                { "err", LOG_ERR },
+                { "0", LOG_EMERG },
+                { "7", LOG_DEBUG },
+                { "console:info,debug", LOG_DEBUG },
+                { "kmsg:debug", LOG_INFO },
+                { "", LOG_INFO },
+                { "8", LOG_INFO, true },
+                { "77", LOG_INFO, true },
+                { "Debug", LOG_INFO, true },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                Capture c;
+
+                log_set_max_level(LOG_INFO);
+                cr_assert_eq(setenv("SYSTEMD_LOG_LEVEL", rows[i].value, 1), 0);
+                capture_start(&c);
+                log_parse_environment();
+                cr_expect_eq(strstr(capture_end(&c), "expected emerg") != NULL, rows[i].warns, "%s",
+                        rows[i].value);
+                cr_expect_eq(log_get_max_level(), rows[i].level, "%s", rows[i].value);
+                cr_expect_null(getenv("SYSTEMD_LOG_LEVEL"));
+        }
+}
+
+Test(log, muting_warnings_returns_the_previous_level_and_never_raises_it) {
+        log_set_max_level(LOG_DEBUG);
+        cr_expect_eq(log_mute_warnings(), LOG_DEBUG);
+        cr_expect_eq(log_get_max_level(), LOG_ERR);
+        log_set_max_level(LOG_CRIT);
+        cr_expect_eq(log_mute_warnings(), LOG_CRIT);
+        cr_expect_eq(log_get_max_level(), LOG_CRIT);
+}
