@@ -113,3 +113,7 @@ int write_file_atomic(const char *path, const FileContents *c) {
         dir = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         return dir < 0 || fsync(dir) < 0 ? -errno : 0;
 }
+
+bool path_may_exist(const char *path) {
+        return access(path, F_OK) == 0 || (errno != ENOENT && errno != ENOTDIR);
+}

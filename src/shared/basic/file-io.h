@@ -41,3 +41,6 @@ typedef struct FileContents {
 
 /* Replaces a file through PATH~, so that readers see the old or the new contents. One writer at a time. */
 int write_file_atomic(const char *path, const FileContents *c);
+
+/* False only if the file system says that there is no such file. */
+bool path_may_exist(const char *path);

@@ -19,12 +19,8 @@
 
 #define DOMAIN "(/domain|/domstatus/domain)"
 
-static bool may_exist(const char *path) {
-        return access(path, F_OK) == 0 || (errno != ENOENT && errno != ENOTDIR);
-}
-
 static bool socket_is_enabled(void) {
-        return may_exist(CLUSTER_ENABLED_PATH) || may_exist(AMQP_ENABLED_PATH);
+        return path_may_exist(CLUSTER_ENABLED_PATH) || path_may_exist(AMQP_ENABLED_PATH);
 }
 
 static void load_stored(Gate *gate) {
@@ -41,9 +37,9 @@ static void load_stored(Gate *gate) {
 static void load_lists(Gate *gate, Rules *rules) {
         load_stored(gate);
         /* The executor reports the mistakes in these files. */
-        log_set_max_level(LOG_ERR);
+        int level = log_mute_warnings();
         (void) rules_load(CONFDIR, rules, &(ConfError){});
-        log_set_max_level(LOG_INFO);
+        log_set_max_level(level);
         gate->groups = TAKE(rules->policy, NULL);
 }
 
@@ -61,10 +57,10 @@ bool gate_load(Gate *ret) {
         if (!socket_is_enabled())
                 return false;
         load_lists(ret, &rules);
-        if (ret->old_list || may_exist(STATE_DIR "/" GATE_DECLARATION))
+        if (ret->old_list || path_may_exist(STATE_DIR "/" GATE_DECLARATION))
                 return true;
         /* This host is new or reinstalled, so its peers may treat it as down. Nothing would open the gate of one without peers. */
-        return rules.settings && backend_kind_has_peers(rules.settings->backend) &&
+        return rules.settings && settings_may_have_peers(rules.settings, "") &&
                access(EXEC_RUN_DIR "/" OLD_INVENTORY_NAME, F_OK) < 0;
 }
 

@@ -2,6 +2,7 @@
 
 #include "policy/settings.h"
 
+#include "basic/file-io.h"
 #include "basic/names.h"
 #include "ipc/outage-protocol.h"
 #include "policy/policy-data.h"
@@ -39,6 +40,7 @@ static const struct DetectionRule {
         { BACKEND_OVIRT, MANAGER_CONF, {}, MANAGER_CONF " exists" },
         { BACKEND_CLUSTER, CLUSTER_SOCKET_PATH, {}, "fence-virt-cluster.socket is active" },
         /* A stopped socket does not turn a cluster into a single host. */
+        { BACKEND_CLUSTER, CLUSTER_ENABLED_PATH, {}, "fence-virt-cluster.socket is enabled" },
         { BACKEND_CLUSTER, "/etc/systemd/system/*.wants/fence-virt-cluster.socket", {},
                 "fence-virt-cluster.socket is enabled" },
         { BACKEND_AMQP, AMQP_CONF, {}, AMQP_CONF " exists" },
@@ -129,6 +131,25 @@ BackendKind backend_kind_detect(const char *root, bool only_host, const char **r
                 }
         *ret_why = only_host ? "of OnlyHost=yes" : "nothing else is set up";
         return BACKEND_LIBVIRT;
+}
+
+bool settings_may_have_peers(const Settings *s, const char *root) {
+        char path[4096];
+
+        if (backend_kind_has_peers(s->backend))
+                return true;
+        if (!s->backend_why || s->only_host)
+                return false;
+        for (const struct DetectionRule *rule = detection_rules;
+                rule < detection_rules + ELEMENTSOF(detection_rules) && rule->backend != s->backend;
+                rule++) {
+                if (!backend_kind_has_peers(rule->backend))
+                        continue;
+                (void) snprintf(path, sizeof(path), "%s%s", root, rule->path);
+                if (path_may_exist(path))
+                        return true;
+        }
+        return false;
 }
 
 /* rhevm is valid only on RHEV and RHV hosts. */

@@ -101,6 +101,8 @@ int settings_load(const char *conf_path, const char *dropin_dir, Settings **ret,
 
 /* Resolves Backend=auto; root as for backend_kind_detect(). -EBADMSG if the configured backend is not valid on this host. */
 int settings_choose_backend(Settings *s, const char *root, const char *conf_path, ConfError *ret_error);
+/* Afterwards: also true if Backend=auto chose a backend without peers only because a file could not be checked. */
+bool settings_may_have_peers(const Settings *s, const char *root);
 
 /* Both of these for a configuration directory. */
 int settings_load_directory(const char *directory, Settings **ret, ConfError *ret_error);

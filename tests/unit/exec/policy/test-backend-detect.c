@@ -103,3 +103,37 @@ Test(backend_detect, what_the_configuration_names_counts) {
                         error.message);
         }
 }
+
+/* A link to itself fails for root too, as a file does that SELinux hides. */
+Test(backend_detect, a_file_that_cannot_be_checked_does_not_rule_out_peers) {
+        static const struct {
+                const char *hidden, *present;
+                BackendKind named;
+                bool only_host, may_have_peers;
+        } rows[] = {
+                { CLUSTER_SOCKET_PATH, .may_have_peers = true },
+                { CLUSTER_ENABLED_PATH, .may_have_peers = true },
+                { AMQP_CONF, .may_have_peers = true },
+                { AMQP_CONF, DELEGATE_CONF, .may_have_peers = true },
+                { AMQP_CONF, MANAGER_CONF },
+                { AMQP_CONF, .named = BACKEND_LIBVIRT },
+                { AMQP_CONF, .only_host = true },
+                { "/etc/vdsm/vdsm.id" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                Settings s = { .backend = rows[i].named, .only_host = rows[i].only_host };
+                char root[8], path[256];
+
+                (void) snprintf(root, sizeof(root), "%zu", i);
+                if (rows[i].present)
+                        make(root, rows[i].present, "");
+                make(root, rows[i].hidden, "");
+                (void) snprintf(path, sizeof(path), "%s%s", scratch_path(root), rows[i].hidden);
+                cr_assert_eq(unlink(path), 0);
+                cr_assert_eq(symlink(path, path), 0);
+                cr_assert_eq(settings_choose_backend(&s, scratch_path(root), "", &(ConfError){}), 0);
+                cr_expect_eq(
+                        settings_may_have_peers(&s, scratch_path(root)), rows[i].may_have_peers, "%zu", i);
+        }
+}
