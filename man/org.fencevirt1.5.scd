@@ -76,10 +76,15 @@ _findings_ has the problems that concern no single member: ID, subject, detail a
 *fence-virtctl-json*(5). The hint of _backend-unreachable_ may be _engine-login_, _engine-certificate_ or
 _engine-connection_. Later releases may add keys, causes and IDs.
 
+# LOG LEVEL
+
+The object _/org/freedesktop/LogControl1_ implements *org.freedesktop.LogControl1*(5), for *systemctl service-log-level*. Only
+_LogLevel_ can be set. See LOGGING in *fence-virt-journal*(7).
+
 # ACCESS CONTROL
 
-root and the user fence-virt may call all methods. Other users need the polkit action _org.fencevirt1.explain_, which is
-granted to authenticated administrators.
+root and the user fence-virt may call all methods, and set the log level. Other users need the polkit actions
+_org.fencevirt1.explain_ and _org.fencevirt1.set-log-level_, which are granted to authenticated administrators.
 
 dbus-daemon ignores the rules for a user that does not exist yet, so _restart-units_ (*fenced-exec*(8)) reloads it after an
 installation. The executor retries at least every five minutes.
@@ -88,7 +93,7 @@ installation. The executor retries at least every five minutes.
 
 _org.fencevirt1.Error.Unreached_ (a hypervisor is unresponsive), _org.freedesktop.DBus.Error.InvalidArgs_, _AccessDenied_
 (also if 8 other calls are waiting for polkit), _Timeout_ (after two minutes), and _org.fencevirt1.Error.Busy_ (16 calls are
-in progress; for GetHealth, also 4 dry runs or a quarter of _WorkersMax=_).
+in progress; for GetHealth, also 4 dry runs or a quarter of _WorkersMax=_; for the log level, 64 calls).
 
 # EXAMPLE
 

@@ -4,6 +4,7 @@
 #include "basic/log.h"
 #include "basic/names.h"
 #include "management/explain.h"
+#include "management/log-control.h"
 
 #define PAUSE_MIN_USEC USEC_PER_SEC
 #define PAUSE_MAX_USEC (5 * 60 * USEC_PER_SEC)
@@ -12,6 +13,7 @@ struct BusManager {
         Dispatcher *dispatcher;
         Explains explains;
         HealthCalls health;
+        LogControl log_control;
         sd_bus *bus; /* NULL between two attempts */
         sd_event_source *retry;
         uint64_t pause_usec;
@@ -51,6 +53,7 @@ static const sd_bus_vtable manager_vtable[] = {
 static void disconnect_bus(BusManager *b) {
         explains_clear(&b->explains);
         health_calls_clear(&b->health);
+        log_control_clear(&b->log_control);
         b->bus = sd_bus_close_unref(b->bus);
 }
 
@@ -101,6 +104,9 @@ static int connect_bus(BusManager *b) {
         if (r < 0)
                 return r;
         r = sd_bus_add_object_vtable(b->bus, NULL, BUS_PATH, MANAGER_INTERFACE, manager_vtable, b);
+        if (r < 0)
+                return r;
+        r = log_control_attach(&b->log_control, b->bus);
         if (r < 0)
                 return r;
         r = sd_bus_match_signal(b->bus, NULL, NULL, "/org/freedesktop/DBus/Local",

@@ -4,10 +4,8 @@
 #include "basic/names.h"
 #include "management/polkit.h"
 
-/* May include a password prompt. */
-#define AUTHORIZATION_USEC (2 * 60 * USEC_PER_SEC)
-#define TIMEOUT_MIN_USEC   (10 * USEC_PER_MSEC)
-#define TIMEOUT_MAX_USEC   (60 * USEC_PER_SEC)
+#define TIMEOUT_MIN_USEC (10 * USEC_PER_MSEC)
+#define TIMEOUT_MAX_USEC (60 * USEC_PER_SEC)
 /* The longest that writing the reply delays a fence request at a time, apart from one member. */
 #define STEP_USEC (2 * USEC_PER_MSEC)
 

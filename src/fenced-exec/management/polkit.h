@@ -11,6 +11,9 @@
 /* The limit on concurrent polkit queries. Further users are denied; root does not need polkit. */
 enum { AUTHORIZATIONS_MAX = 8 };
 
+/* For that timeout. May include a password prompt. */
+#define AUTHORIZATION_USEC (2 * 60 * USEC_PER_SEC)
+
 typedef struct Authorization Authorization;
 
 /* Called once. The authorization is freed when this returns. */

@@ -105,9 +105,10 @@
 /* The management interface on the system bus, for root and users authorized by polkit; see org.fencevirt1(5).
  *
  *   Explain (s requester, s action, s target) -> (b allowed, s group, s reason, s name, s uuid) */
-#define MANAGER_NAME          "org.fencevirt1"
-#define MANAGER_INTERFACE     "org.fencevirt1.Manager"
-#define POLKIT_ACTION_EXPLAIN "org.fencevirt1.explain"
+#define MANAGER_NAME            "org.fencevirt1"
+#define MANAGER_INTERFACE       "org.fencevirt1.Manager"
+#define POLKIT_ACTION_EXPLAIN   "org.fencevirt1.explain"
+#define POLKIT_ACTION_LOG_LEVEL "org.fencevirt1.set-log-level"
 
 #define ORIGIN_TRANSPORT "transport"
 #define ORIGIN_SOURCE    "source"
