@@ -281,8 +281,8 @@ static bool is_rate_limited(RequestContext *request) {
 
         if (request->fence.action == ACTION_ON || operation_exists(dispatcher->operations, &request->fence))
                 return false;
-        FenceLimitVerdict verdict = fence_limit_check(dispatcher->fence_limit,
-                &dispatcher->rules.settings->fence_limit, &request->fence.requester, now);
+        FenceLimitVerdict verdict = fence_limit_check(
+                dispatcher->fence_limit, &dispatcher->rules.settings->fence_limit, &request->fence, now);
         if (verdict == FENCE_LIMIT_OK)
                 return false;
         const char *reason = fence_limit_reason(verdict);

@@ -123,12 +123,17 @@ void audit_id_text(const uint8_t id[static 16], char ret[static AUDIT_ID_SIZE]) 
                 (void) snprintf(ret + 2 * i, 3, "%02x", id[i]);
 }
 
-static void add_request_id(JournalFields *f, const uint8_t id[static 16]) {
+bool audit_id_is_null(const uint8_t id[static 16]) {
         static const uint8_t none[16] = {};
+
+        return memcmp(id, none, sizeof(none)) == 0;
+}
+
+static void add_request_id(JournalFields *f, const uint8_t id[static 16]) {
         char text[AUDIT_ID_SIZE];
 
         audit_id_text(id, text);
-        if (memcmp(id, none, sizeof(none)) != 0)
+        if (!audit_id_is_null(id))
                 add_field(f, "FENCE_REQUEST_ID", text, sizeof(text));
 }
 

@@ -22,6 +22,7 @@ typedef enum AuditKind {
 /* Formats a request ID as in FENCE_REQUEST_ID. */
 enum { AUDIT_ID_SIZE = 2 * 16 + 1 };
 void audit_id_text(const uint8_t id[static 16], char ret[static AUDIT_ID_SIZE]);
+bool audit_id_is_null(const uint8_t id[static 16]);
 
 /* NULL, "" and 0 omit the field. The reason is truncated to AUDIT_REASON_MAX bytes and other strings to
  * AUDIT_VALUE_MAX; unprintable bytes become '?'. */

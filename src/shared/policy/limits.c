@@ -109,6 +109,7 @@ void limits_release(LimitHold *hold) {
 
 typedef struct FenceEvent {
         uint64_t usec;
+        uint8_t request_id[16];
         char key[sizeof(((Requester *) NULL)->key)];
         char source_id[sizeof(((Requester *) NULL)->source)];
 } FenceEvent;
@@ -137,16 +138,31 @@ static const char *source_id_of(const Requester *requester) {
         return requester->uuid[0] ? requester->uuid : requester->source;
 }
 
-/* Counts the events of the last minute, newest first. */
+/* The events of the last minute, newest first. NULL after the last one. */
+static const FenceEvent *recent_event(const FenceLimit *limit, size_t i, uint64_t now_usec) {
+        if (i >= limit->n)
+                return NULL;
+        const FenceEvent *e = &limit->ring[(limit->next + FENCE_LIMIT_MAX - 1 - i) % FENCE_LIMIT_MAX];
+        return e->usec + FENCE_LIMIT_USEC > now_usec ? e : NULL;
+}
+
+static bool was_counted(const FenceLimit *limit, const FenceRequest *request, uint64_t now_usec) {
+        const FenceEvent *e;
+
+        if (audit_id_is_null(request->id))
+                return false;
+        for (size_t i = 0; (e = recent_event(limit, i, now_usec)); i++)
+                if (memcmp(e->request_id, request->id, sizeof(e->request_id)) == 0)
+                        return true;
+        return false;
+}
+
 static FenceLimitSettings count_recent(
         const FenceLimit *limit, const Requester *requester, uint64_t now_usec) {
         FenceLimitSettings n = {};
+        const FenceEvent *e;
 
-        for (size_t i = 1; i <= limit->n; i++) {
-                const FenceEvent *e = &limit->ring[(limit->next + FENCE_LIMIT_MAX - i) % FENCE_LIMIT_MAX];
-
-                if (e->usec + FENCE_LIMIT_USEC <= now_usec)
-                        break;
+        for (size_t i = 0; (e = recent_event(limit, i, now_usec)); i++) {
                 bool same_key = streq(e->key, requester->key);
                 n.host++;
                 n.key += same_key && e->key[0];
@@ -160,9 +176,12 @@ static bool is_over(unsigned n, unsigned limit) {
 }
 
 FenceLimitVerdict fence_limit_check(
-        FenceLimit *limit, const FenceLimitSettings *s, const Requester *requester, uint64_t now_usec) {
-        FenceLimitSettings n = count_recent(limit, requester, now_usec);
+        FenceLimit *limit, const FenceLimitSettings *s, const FenceRequest *request, uint64_t now_usec) {
+        const Requester *requester = &request->requester;
 
+        if (was_counted(limit, request, now_usec))
+                return FENCE_LIMIT_OK;
+        FenceLimitSettings n = count_recent(limit, requester, now_usec);
         if (is_over(n.requester, s->requester))
                 return FENCE_LIMIT_REQUESTER;
         if (is_over(n.key, s->key))
@@ -172,6 +191,7 @@ FenceLimitVerdict fence_limit_check(
 
         FenceEvent *e = &limit->ring[limit->next];
         *e = (FenceEvent){ .usec = now_usec };
+        memcpy(e->request_id, request->id, sizeof(e->request_id));
         memcpy(e->key, requester->key, sizeof(e->key));
         memcpy(e->source_id, source_id_of(requester), strlen(source_id_of(requester)));
         limit->next = (limit->next + 1) % FENCE_LIMIT_MAX;

@@ -17,12 +17,27 @@ static Requester identity(const char *key, const char *uuid, unsigned number) {
         return who;
 }
 
+static FenceLimitVerdict check_request(
+        FenceLimit *b, const FenceLimitSettings *s, const Requester *who, unsigned id, uint64_t now) {
+        FenceRequest request = { .requester = *who };
+
+        memcpy(request.id, &id, sizeof(id));
+        return fence_limit_check(b, s, &request, now);
+}
+
+static FenceLimitVerdict check(
+        FenceLimit *b, const FenceLimitSettings *s, const Requester *who, uint64_t now) {
+        static unsigned id;
+
+        return check_request(b, s, who, ++id, now);
+}
+
 static unsigned n_free(
         FenceLimit *b, const FenceLimitSettings *s, const Requester *who, uint64_t now, unsigned n) {
         unsigned free_ones = 0;
 
         while (n-- > 0)
-                free_ones += fence_limit_check(b, s, who, now) == FENCE_LIMIT_OK;
+                free_ones += check(b, s, who, now) == FENCE_LIMIT_OK;
         return free_ones;
 }
 
@@ -51,7 +66,7 @@ Test(fence_limit, each_limit_holds_what_is_over_it_and_nothing_else) {
                 cr_expect_eq(n_free(b, s, &own, START, 1000), table[i].own, "%zu", i);
                 cr_expect_eq(n_free(b, s, &neighbour, START, 1000), table[i].neighbour, "%zu", i);
                 cr_expect_eq(n_free(b, s, &outsider, START, 1000), table[i].outsider, "%zu", i);
-                cr_expect_eq(fence_limit_check(b, s, &outsider, START), table[i].verdict, "%zu", i);
+                cr_expect_eq(check(b, s, &outsider, START), table[i].verdict, "%zu", i);
         }
 }
 
@@ -64,7 +79,7 @@ Test(fence_limit, no_minute_has_more_than_the_limit) {
 
         cr_assert_eq(fence_limit_new(&b), 0);
         for (uint64_t t = 0; t < 300 * USEC_PER_SEC; t += USEC_PER_SEC / 3)
-                if (fence_limit_check(b, &s, &who, START + t) == FENCE_LIMIT_OK)
+                if (check(b, &s, &who, START + t) == FENCE_LIMIT_OK)
                         begun[n++] = t;
         cr_expect_eq(n, 50);
         for (size_t i = 10; i < n; i++)
@@ -100,9 +115,9 @@ Test(fence_limit, works_after_the_ring_wraps) {
 
         cr_assert_eq(fence_limit_new(&b), 0);
         cr_expect_eq(n_free(b, &none, &who, START, FENCE_LIMIT_MAX + 7), FENCE_LIMIT_MAX + 7);
-        cr_expect_eq(fence_limit_check(b, &s, &who, START), FENCE_LIMIT_HOST);
-        cr_expect_eq(fence_limit_check(b, &s, &who, START + FENCE_LIMIT_USEC - 1), FENCE_LIMIT_HOST);
-        cr_expect_eq(fence_limit_check(b, &s, &who, START + FENCE_LIMIT_USEC), FENCE_LIMIT_OK);
+        cr_expect_eq(check(b, &s, &who, START), FENCE_LIMIT_HOST);
+        cr_expect_eq(check(b, &s, &who, START + FENCE_LIMIT_USEC - 1), FENCE_LIMIT_HOST);
+        cr_expect_eq(check(b, &s, &who, START + FENCE_LIMIT_USEC), FENCE_LIMIT_OK);
 }
 
 Test(fence_limit, is_reported_once_a_minute_for_each_limit) {
@@ -117,4 +132,19 @@ Test(fence_limit, is_reported_once_a_minute_for_each_limit) {
                 cr_expect_not_null(strstr(fence_limit_reason(v), "FencesPerMinute"));
         }
         cr_expect_null(fence_limit_reason(FENCE_LIMIT_OK));
+}
+
+Test(fence_limit, a_request_counts_once_however_often_its_operation_is_retried) {
+        const FenceLimitSettings s = { .requester = 2 };
+        const Requester who = identity("web", "", 1);
+        _cleanup_(fence_limit_freep) FenceLimit *b = NULL;
+
+        cr_assert_eq(fence_limit_new(&b), 0);
+        for (unsigned i = 0; i < 50; i++)
+                cr_expect_eq(check_request(b, &s, &who, 1, START + i), FENCE_LIMIT_OK);
+        cr_expect_eq(check_request(b, &s, &who, 2, START + 50), FENCE_LIMIT_OK);
+        cr_expect_eq(check_request(b, &s, &who, 3, START + 50), FENCE_LIMIT_REQUESTER);
+        cr_expect_eq(
+                check_request(b, &s, &who, 3, START + 51), FENCE_LIMIT_REQUESTER, "it was not admitted");
+        cr_expect_eq(check_request(b, &s, &who, 1, START + 52), FENCE_LIMIT_OK, "nor is it stopped halfway");
 }
