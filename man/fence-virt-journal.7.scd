@@ -2,7 +2,7 @@ fence-virt-journal(7)
 
 # NAME
 
-fence-virt-journal - audit records of fence-virt
+fence-virt-journal - audit records and traces of fence-virt
 
 # SYNOPSIS
 
@@ -32,7 +32,7 @@ Empty fields are omitted.
 	priority "critical" while a fence rate limit is exceeded. *journalctl --list-catalog* lists the IDs.
 
 *FENCE_REQUEST_ID*
-	A random 128-bit ID, in hexadecimal.
+	A random 128-bit ID, in hexadecimal. It is the same on all hosts, and in the lines of the request's trace.
 
 *FENCE_LISTENER*
 	The transport: _tcp_, _multicast_, _serial_ or _vsock_.
@@ -122,12 +122,37 @@ ID, source, key and target are those of the request that caused it, if any.
 The action _host-off_ has the result _begun_, then _off_, _already-off_ or _failed_ (the power may be off nevertheless).
 _host-on_ has _on_ or _failed_.
 
+# LOGGING
+
+Every program reads its log level from *SYSTEMD_LOG_LEVEL*: _emerg_, _alert_, _crit_, _err_, _warning_, _notice_, _info_ (the
+default) or _debug_, or 0 to 7. *systemctl service-log-level fence-virt-exec* shows or sets that of the running executor. The
+level does not affect the audit records.
+
+At level _debug_, the executor traces each request: it logs each step, and what the request waits for. The workers,
+fenced-change, fenced-manager, fenced-delegate, fenced-power and the other hosts then trace their part of that request too,
+whatever their own level is. These lines have *FENCE_REQUEST_ID*, the identifier of their program, and the priority "debug"
+("notice" for fenced-power, whose unit drops lower ones). Their text is not a stable interface. A trace has no keys or passwords, and these limits:
+
+- It begins once the request has passed the signature check and the rate limits. A refused request has only its audit record.
+- A job that a worker or another host already has when the level is raised is not traced there.
+- The listeners, fenced-callback, the relays and the hook do not know the ID.
+- Of several requests that wait for the power-off of one host, one has those lines.
+- A line that repeats the process's previous one is omitted.
+- Lines are dropped when journald has about 64 unread ones from a process. Its next line has their number. If journald hangs,
+  those unread lines leave less room for audit records.
+
 # EXAMPLES
 
 Show who fenced web2:
 
 ```
 journalctl -t fence-virt FENCE_TARGET=web2 FENCE_RESULT={off-proven,rebooted}
+```
+
+Show the trace and the records of one request:
+
+```
+journalctl FENCE_REQUEST_ID=5d0c8a1f3b6e4792a4c1e07b9f28d356
 ```
 
 Show today's denied and refused requests:

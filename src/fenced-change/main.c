@@ -14,15 +14,11 @@
 
 enum { CONNECT_SEC = 60 };
 
-/* The requests that are logged. */
-static const char *const logged_changes[_CHANGE_KIND_MAX] = {
-        [CHANGE_KILL] = "kill",
-        [CHANGE_KILL_FOR_REBOOT] = "kill for a reboot",
-        [CHANGE_ABORT_MIGRATION] = "abort the migration of",
-        [CHANGE_REMOVE_MANAGED_SAVE] = "remove the managed save image of",
-        [CHANGE_START] = "start",
-        [CHANGE_RESTART] = "restart",
-};
+/* The other requests only prepare or inspect. */
+static bool is_logged(uint32_t kind) {
+        return kind == CHANGE_KILL || kind == CHANGE_KILL_FOR_REBOOT || kind == CHANGE_ABORT_MIGRATION ||
+               kind == CHANGE_REMOVE_MANAGED_SAVE || kind == CHANGE_START || kind == CHANGE_RESTART;
+}
 
 static bool request_is_valid(const ChangeRequest *request) {
         bool has_uri = request->kind == CHANGE_CONNECT || request->kind == CHANGE_FREE_SLOT ||
@@ -43,15 +39,26 @@ static ChangeReply connect_to(const char *uri, virConnectPtr *connection) {
         return *connection ? (ChangeReply){} : change_libvirt_failed();
 }
 
-static ChangeReply execute_request(
-        const ChangeRequest *request, IpcFraming framing, virConnectPtr *connection) {
+static ChangeReply execute_change(const ChangeRequest *request, virConnectPtr connection) {
         uint64_t budget_usec =
                 request->budget > 0 ? (request->budget - 1U) * CHANGE_BUDGET_UNIT_USEC : KILL_BUDGET_USEC;
+        ChangeKind kind = (ChangeKind) request->kind;
+
+        trace_log(request->trace, "Waiting for libvirt to %s the domain %s.", change_describe(kind),
+                request->uuid);
+        ChangeReply reply = change_domain(
+                connection, DEFINITIONS_DIR, kind, request->uuid, now_monotonic() + budget_usec);
+        trace_log(request->trace, "%s%s%s.", reply.error == 0 ? "Done" : "Failed",
+                reply.message[0] ? ": " : "", reply.message);
+        return reply;
+}
+
+static ChangeReply execute_request(
+        const ChangeRequest *request, IpcFraming framing, virConnectPtr *connection) {
         DaemonUri uri = {};
 
         if (request->uuid[0] != '\0')
-                return *connection ? change_domain(*connection, DEFINITIONS_DIR, (ChangeKind) request->kind,
-                                             request->uuid, now_monotonic() + budget_usec)
+                return *connection ? execute_change(request, *connection)
                                    : change_refuse(VIR_ERR_INVALID_ARG, "Not connected to libvirt yet");
         if (!daemon_uri_parse(request->uri, &uri))
                 return change_refuse(VIR_ERR_INVALID_ARG, "This is not the URI of a daemon on this host");
@@ -80,9 +87,9 @@ static int serve_request(const ChangeRequest *request, IpcFraming framing, virCo
         if (request->kind == CHANGE_OPEN_READ_ONLY)
                 return send_read_only_socket(request->uri);
         ChangeReply reply = execute_request(request, framing, connection);
-        if (logged_changes[request->kind])
-                log_info("Asked to %s domain %s: %s", logged_changes[request->kind], request->uuid,
-                        reply.message[0] ? reply.message : "done");
+        if (is_logged(request->kind))
+                log_info("Asked to %s domain %s: %s", change_describe((ChangeKind) request->kind),
+                        request->uuid, reply.message[0] ? reply.message : "done");
         if (reply.error != 0 && *connection && virConnectIsAlive(*connection) != 1)
                 return -ENOTCONN; /* the worker retries with a new process and connection */
         return ipc_send(STDIN_FILENO, framing, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0);
@@ -93,6 +100,7 @@ int main(void) {
         ChangeRequest request;
         IpcFraming framing;
 
+        log_parse_environment();
         if (libvirt_initialize() < 0) {
                 log_error("Cannot set up libvirt");
                 return EXIT_FAILURE;

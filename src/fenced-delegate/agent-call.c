@@ -12,8 +12,10 @@ int agent_call(Delegate *delegate, Job *job, const Agent *agent, const char *act
                 .plug = plug,
                 .deadline_usec = deadline_usec,
                 .watch = job->granted ? -1 : job->fd };
-        int status = agent_run(&run, ret_output);
 
+        job_trace(job, "Waiting for %s (%s%s%s).", agent->name, action, *plug ? " " : "", plug);
+        int status = agent_run(&run, ret_output);
+        job_trace(job, "%s.", status == 0 ? "The agent has succeeded" : run.message);
         delegate->stuck = delegate->stuck || status == -EDEADLK;
         if (status != 0)
                 job_set_message(job, "%s", run.message);

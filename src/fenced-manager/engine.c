@@ -38,8 +38,11 @@ static int call_url(Engine *engine, Job *job, const char *path, const char *cons
         };
 
         (void) snprintf(url, sizeof(url), "%s%s", engine->settings.url, path);
+        job_trace(job, "Waiting for the engine: %s %s", body ? "POST" : "GET", path);
         engine->received_usec = now_boottime();
         int r = http_call(engine->http, &call, &engine->response);
+        if (r >= 0)
+                job_trace(job, "The engine replied with the status %ld.", engine->response.status);
         if (r == -ECANCELED) {
                 /* This process is about to exit. The engine expires the session. */
                 secret_cleanse(&engine->login->token);

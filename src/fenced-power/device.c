@@ -59,6 +59,7 @@ bool device_verify(Device *d, uint64_t deadline_usec) {
                         s->host);
                 return false;
         }
+        trace_request(&d->job->request, "Waiting for the power device of %s to identify itself.", s->host);
         if ((s->protocol == PROTOCOL_IPMI && !ipmi_identify(&i)) ||
                 (s->protocol == PROTOCOL_REDFISH && !redfish_identify(&i))) {
                 device_set_message(d, "%s", i.message);
@@ -104,6 +105,7 @@ int device_run(Device *d, const char *action, uint64_t deadline_usec, char **ret
                 .deadline_usec = deadline_usec,
                 .watch = d->watch };
 
+        trace_request(&d->job->request, "Waiting for %s (%s) for %s.", run.name, action, d->settings->host);
         make_options(d, options);
         int status = agent_run(&run, ret_output);
         explicit_bzero(options, sizeof(options));
@@ -133,7 +135,17 @@ static DevicePower read_power(Device *d, uint64_t deadline_usec) {
 }
 
 void device_read(Device *d, uint64_t deadline_usec) {
+        static const char *const powers[] = {
+                [DEVICE_UNKNOWN] = "unknown", [DEVICE_ON] = "on", [DEVICE_OFF] = "off"
+        };
+        static const char *const probes[] = { [PROBE_FAILED] = "could not be sent",
+                [PROBE_ANSWERED] = "was answered",
+                [PROBE_SILENT] = "was not answered" };
+
         probe_begin(&d->probe);
         d->reply.power = read_power(d, deadline_usec);
         d->reply.probe = probe_end(&d->probe, PROBE_USEC, d->reply.message);
+        trace_request(&d->job->request, "The power of %s is %s, and the probe %s%s%s.", d->settings->host,
+                powers[d->reply.power], probes[d->reply.probe], d->reply.power == DEVICE_UNKNOWN ? ": " : "",
+                d->reply.power == DEVICE_UNKNOWN ? d->reply.message : "");
 }

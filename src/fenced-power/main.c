@@ -111,6 +111,8 @@ static int serve(void) {
 }
 
 int main(int argc, char *argv[]) {
+        log_parse_environment();
+        trace_set_priority(LOG_NOTICE); /* see LogLevelMax= in the unit */
         if (argc == 3 && streq(argv[1], "--check"))
                 return secret_file_check(&file, argv[2], &(PowerConf *){ NULL });
         if (argc > 1 && getenv("IPMI_PASSWORD"))

@@ -154,6 +154,7 @@ static void await_permission(Operation *o) {
         uint64_t end_usec = now_monotonic() + POWER_STAY_OFF_USEC;
         struct pollfd caller = { .fd = o->fd, .events = POLLIN };
 
+        trace_request(&o->device.job->request, "Waiting for the executor to allow the power-on.");
         for (uint64_t now; (now = now_monotonic()) < end_usec;) {
                 if (poll(&caller, 1, (int) ((end_usec - now) / USEC_PER_MSEC) + 1) <= 0)
                         continue;

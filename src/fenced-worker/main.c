@@ -50,6 +50,7 @@ static int (*const handlers[_WORKER_JOB_MAX])(Libvirt *libvirt, Job *job) = {
 static void backend_run(void *state, Job *job) {
         Libvirt *libvirt = state;
 
+        libvirt->trace = fence_request_trace(&job->input.request);
         for (int tries = 0; tries < 2; tries++) {
                 job_reset(job);
                 libvirt->budget_end_usec = now_monotonic() + KILL_BUDGET_USEC;
@@ -133,6 +134,7 @@ int main(int argc, char *argv[]) {
         _cleanup_(audit_freep) Audit *audit = NULL;
         int r;
 
+        log_parse_environment();
         if (parse_argv(argc, argv) < 0)
                 return EXIT_FAILURE;
         if (!streq(arg_backend, backend.name)) {

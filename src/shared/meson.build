@@ -39,7 +39,8 @@ libauth = static_library('auth', 'protocol/auth.c', dependencies: [shared_dep, l
 auth_dep = declare_dependency(link_with: libauth, dependencies: [shared_dep, libcrypto])
 
 audit_dep = declare_dependency(dependencies: shared_dep, link_with: static_library('audit',
-        'audit/audit.c', 'audit/fence-request.c', 'worker/intent-log.c', 'worker/outcome.c', dependencies: shared_dep))
+        'audit/audit.c', 'audit/fence-request.c', 'audit/trace.c', 'worker/describe.c', 'worker/intent-log.c', 'worker/outcome.c',
+        dependencies: shared_dep))
 
 job_dep = declare_dependency(dependencies: audit_dep, link_with: static_library('job',
         'worker/job.c', 'worker/job-wait.c', 'worker/remote-operation.c', 'worker/serve.c', dependencies: shared_dep))

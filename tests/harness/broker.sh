@@ -7,10 +7,7 @@
 #   site_with_guests MEMBER...     the broker mq; kvm1 with web1, kvm2 with web2, kvm3 with web3; and node, which may ask kvm1 by tcp to fence the
 #                                  members
 [ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
-
-code_block() { # FILE HEADING N: prints the Nth code block after that heading
-        sed -n "/^$2\$/,\$p" "$top/$1" | awk -v n="$3" '/^```/ { i++; next } i == 2 * n - 1' | grep '' || echo false
-}
+. "$top/tests/harness/manual.sh"
 
 amqp_step() { code_block docs/several-hosts.md '## AMQP' "$1"; }
 

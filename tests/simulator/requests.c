@@ -279,7 +279,8 @@ static void prove_absence(World *w, SimRequest *r) {
         for (unsigned i = 0; i < VARIANTS; i++)
                 if (r->proven & 1U << i)
                         memcpy(uuids[n++], r->domain->uuids[i], sizeof(*uuids));
-        if (absence_new(&r->host->backends, uuids, n, ABSENCE, NULL, on_absence, r, &r->absence) < 0)
+        if (absence_new(&r->host->backends, (Trace){}, uuids, n, ABSENCE, NULL, on_absence, r, &r->absence) <
+                0)
                 on_absence("busy", r);
 }
 
@@ -343,8 +344,8 @@ static void start(World *w, SimRequest *r, Host *h, StartLock lock) {
         b->starter = r;
         const FenceRequest request = fence_request_of(r->domain, h);
         const LockSet set = inventory_lock_set(&locker->inventory, &request);
-        if (absence_new_locked(where, where->list[h->number], set.uuids, set.n, lock == START_LOCK_ALL_HOSTS,
-                    ABSENCE, NULL, on_locked, r, &r->absence) < 0)
+        if (absence_new_locked(where, (Trace){}, where->list[h->number], set.uuids, set.n,
+                    lock == START_LOCK_ALL_HOSTS, ABSENCE, NULL, on_locked, r, &r->absence) < 0)
                 on_locked("busy", r);
 }
 

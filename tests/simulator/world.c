@@ -15,7 +15,7 @@ typedef struct Line {
         const char *what;
 } Line;
 
-struct Trace {
+struct EventTrace {
         Line lines[TRACE_SIZE];
         size_t n;
 };
@@ -39,7 +39,7 @@ World *world_new(uint64_t seed, unsigned n_hosts, unsigned n_domains, WorldKind 
                 .n_hosts = n_hosts,
                 .n_domains = n_domains,
                 .domains = xzalloc(n_domains * sizeof(Domain)),
-                .trace = xzalloc(sizeof(Trace)),
+                .trace = xzalloc(sizeof(EventTrace)),
                 .requests = requests_new(),
                 .probes = probes_new(),
                 .fault_free = kind == WORLD_FAULT_FREE,

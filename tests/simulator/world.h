@@ -155,7 +155,7 @@ typedef enum Count {
         _COUNT_MAX,
 } Count;
 
-typedef struct Trace Trace;
+typedef struct EventTrace EventTrace;
 typedef struct SimRequest SimRequest;
 typedef struct Probe Probe;
 
@@ -173,7 +173,7 @@ typedef struct World {
         bool old_peers; /* each host sees the others as release 0.1.0: no reports, and libvirt waits for quorum */
         bool administered; /* see admin.c. Otherwise every guest is a member by UUID, and writes take no time */
         Host *voter; /* runs no guests and takes no requests, or NULL */
-        Trace *trace;
+        EventTrace *trace;
         SimRequest *requests;
         Probe *probes;
         uint64_t counts[_COUNT_MAX];

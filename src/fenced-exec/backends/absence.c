@@ -15,6 +15,7 @@ typedef struct AbsenceProbe {
  * Only a proof without a `ready` callback is queued. The first probe that fails ends the proof. */
 struct Absence {
         Backends *backends;
+        Trace trace;
         Absence *next; /* in Backends.queued_absences */
         sd_event_source *queue_timer; /* expires while the proof is queued; NULL once it runs */
         uint64_t deadline_usec;
@@ -98,6 +99,7 @@ static void on_probe_ready(Task *task, void *userdata) {
         AbsenceProbe *probe = userdata;
         Absence *absence = probe->absence;
 
+        trace_log(absence->trace, "%s does not run it, and waits to check again.", probe->backend->address);
         probe->ready = true;
         if (++absence->n_ready < absence->n)
                 return;
@@ -116,7 +118,8 @@ static int start_probes(Absence *absence) {
                 .target = absence->uuids[absence->n_uuids - 1],
                 .deadline_usec = absence->deadline_usec,
                 .lock_start = absence->lock_start,
-                .needs_reply = absence->needs_reply };
+                .needs_reply = absence->needs_reply,
+                .trace = absence->trace };
 
         absence->n_ready = absence->n_done = 0;
         absence->is_confirming = false;
@@ -179,6 +182,7 @@ static int on_queue_timeout(sd_event_source *s, uint64_t usec, void *userdata) {
 static void enqueue(Absence *absence) {
         Absence **link = &absence->backends->queued_absences;
 
+        trace_log(absence->trace, "Waiting for the proofs of other requests to end.");
         while (*link)
                 link = &(*link)->next;
         *link = absence;
@@ -215,9 +219,10 @@ static int absence_start(const Absence *parameters, const char (*uuids)[WORKER_U
         return 0;
 }
 
-int absence_new(Backends *backends, const char (*uuids)[WORKER_UUID_SIZE], size_t n, uint64_t deadline_usec,
-        AbsenceReady ready, AbsenceDone done, void *userdata, Absence **ret) {
+int absence_new(Backends *backends, Trace trace, const char (*uuids)[WORKER_UUID_SIZE], size_t n,
+        uint64_t deadline_usec, AbsenceReady ready, AbsenceDone done, void *userdata, Absence **ret) {
         const Absence parameters = { .backends = backends,
+                .trace = trace,
                 .n_uuids = n,
                 .deadline_usec = deadline_usec,
                 .ready = ready,
@@ -227,10 +232,11 @@ int absence_new(Backends *backends, const char (*uuids)[WORKER_UUID_SIZE], size_
         return absence_start(&parameters, uuids, ret);
 }
 
-int absence_new_locked(Backends *backends, const Backend *starter, const char (*uuids)[WORKER_UUID_SIZE],
-        size_t n, bool needs_reply, uint64_t deadline_usec, AbsenceReady ready, AbsenceDone done,
-        void *userdata, Absence **ret) {
+int absence_new_locked(Backends *backends, Trace trace, const Backend *starter,
+        const char (*uuids)[WORKER_UUID_SIZE], size_t n, bool needs_reply, uint64_t deadline_usec,
+        AbsenceReady ready, AbsenceDone done, void *userdata, Absence **ret) {
         const Absence parameters = { .backends = backends,
+                .trace = trace,
                 .lock_start = true,
                 .needs_reply = needs_reply,
                 .starter = starter,

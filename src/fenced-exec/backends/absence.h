@@ -20,15 +20,15 @@ enum { ABSENCES_MAX = 12 /* summed over all hosts */ };
 
 /* Checks one domain after the other. ready: if set, the second check waits for absence_continue(). Never invokes a
  * callback before it returns. Fails with -EBUSY or -ENOMEM. */
-int absence_new(Backends *backends, const char (*uuids)[WORKER_UUID_SIZE], size_t n, uint64_t deadline_usec,
-        AbsenceReady ready, AbsenceDone done, void *userdata, Absence **ret);
+int absence_new(Backends *backends, Trace trace, const char (*uuids)[WORKER_UUID_SIZE], size_t n,
+        uint64_t deadline_usec, AbsenceReady ready, AbsenceDone done, void *userdata, Absence **ret);
 void absence_continue(Absence *absence);
 
 /* Also takes the start lock for some seconds, on every UUID that the domain has on any host. starter: the backend that
  * will start it, which is skipped; NULL for a peer. needs_reply: see TaskRequest. -EOPNOTSUPP: no other backend. */
-int absence_new_locked(Backends *backends, const Backend *starter, const char (*uuids)[WORKER_UUID_SIZE],
-        size_t n, bool needs_reply, uint64_t deadline_usec, AbsenceReady ready, AbsenceDone done,
-        void *userdata, Absence **ret);
+int absence_new_locked(Backends *backends, Trace trace, const Backend *starter,
+        const char (*uuids)[WORKER_UUID_SIZE], size_t n, bool needs_reply, uint64_t deadline_usec,
+        AbsenceReady ready, AbsenceDone done, void *userdata, Absence **ret);
 
 /* Invokes no callback. Accepts NULL, returns NULL. */
 Absence *absence_free(Absence *absence);

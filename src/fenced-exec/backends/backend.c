@@ -2,6 +2,7 @@
 
 #include "backends/backend.h"
 #include "basic/hash.h"
+#include "worker/describe.h"
 
 int backend_init(Backend *b, const BackendType *type, sd_event *event, const char *address) {
         *b = (Backend){ .type = type, .n_ref = 1, .event = sd_event_ref(event), .address = strdup(address) };
@@ -29,23 +30,35 @@ int task_new(
 
         if (!backend_supports(b, request->kind))
                 return -EOPNOTSUPP;
+        trace_job(request->trace, b->address, request->kind, request->target, request->request);
         int r = b->type->submit(b, request, &t);
         if (r < 0)
                 return r;
         *t = (Task){ .backend = backend_ref(b),
                 .handler = handler,
                 .userdata = userdata,
-                .granted = request->granted };
+                .granted = request->granted,
+                .trace = request->trace };
         *ret = t;
         return 0;
 }
 
+void task_report(Task *t, const WorkerEvent *result, const WorkerRecord *records) {
+        const TaskHandler *handler = TAKE(t->handler, NULL);
+
+        trace_result(t->trace, t->backend->address, result);
+        if (handler)
+                handler->done(t, result, records, t->userdata);
+}
+
 void task_grant(Task *t) {
+        trace_log(t->trace, "Granting %s its next step.", t->backend->address);
         t->granted = true;
         t->backend->type->grant(t);
 }
 
 void task_restart(Task *t, Restart restart) {
+        trace_log(t->trace, "The domain %s.", restart_describe(restart));
         t->backend->type->restart(t, restart);
 }
 
@@ -55,6 +68,7 @@ void task_let_wait(Task *t) {
 
 Task *task_cancel(Task *t) {
         if (t) {
+                trace_log(t->trace, "No longer waiting for %s.", t->backend->address);
                 t->handler = NULL;
                 t->backend->type->cancel(t);
         }

@@ -28,6 +28,7 @@ typedef struct TaskRequest {
         /* ABSENCE: take the start lock, because the domain is about to be started elsewhere */
         bool lock_start;
         bool needs_reply; /* ABSENCE: the host must reply; being down is not enough */
+        Trace trace; /* of the request that it serves */
 } TaskRequest;
 
 typedef struct TaskHandler {
@@ -73,6 +74,7 @@ struct Task {
         const TaskHandler *handler; /* NULL: cancelled or finished */
         void *userdata;
         bool granted;
+        Trace trace;
 };
 
 /* Copies the address. Each task holds a reference, too. */
@@ -87,6 +89,9 @@ static inline bool backend_supports(const Backend *b, WorkerJobKind kind) {
 
 /* Never calls the handler before it returns. -EBUSY: the queue is full. -EOPNOTSUPP: unsupported kind of task. */
 int task_new(Backend *b, const TaskRequest *request, const TaskHandler *handler, void *userdata, Task **ret);
+
+/* For backends: passes the result to the handler, unless the task was cancelled. */
+void task_report(Task *t, const WorkerEvent *result, const WorkerRecord *records);
 
 /* Allows the task to change the domain. */
 void task_grant(Task *t);

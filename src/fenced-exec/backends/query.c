@@ -242,6 +242,7 @@ static void on_unresponsive(Task *t, void *userdata) {
         QueryPart *part = userdata;
         Query *q = part->query;
 
+        trace_log(t->trace, "%s has become unresponsive.", part->backend->address);
         q->lookups[part - q->parts].unresponsive = true;
         q->has_unreachable = true;
         set_unresponsive_error(q, part->backend);

@@ -24,6 +24,7 @@ typedef struct QueuedJob {
         bool late; /* overdue: the job and its worker no longer count against the limits */
         bool is_notified; /* its handler knows that the backend is unresponsive */
         bool awaits_restart;
+        bool was_passed_over; /* no worker was free when it was submitted */
         unsigned attempts;
         TAILQ_ENTRY(QueuedJob) entry; /* of `waiting` or `active` */
 } QueuedJob;
@@ -120,10 +121,7 @@ static void job_free(QueuedJob *job) {
 }
 
 static void job_finish(QueuedJob *job, const WorkerEvent *event, const WorkerRecord *records) {
-        const TaskHandler *handler = TAKE(job->task.handler, NULL);
-
-        if (handler)
-                handler->done(&job->task, event, records, job->task.userdata);
+        task_report(&job->task, event, records);
         job_free(job);
 }
 
@@ -153,6 +151,7 @@ static unsigned attempts_max(const QueuedJob *job) {
 static void job_worker_lost(QueuedJob *job, const char *why) {
         WorkerQueue *q = queue_of(job);
 
+        trace_log(job->task.trace, "Lost the worker for %s: %s.", q->backend.address, why);
         job_detach(job);
         if (!job->task.handler && !job->task.granted)
                 job_free(job);
@@ -313,6 +312,7 @@ static bool dispatch_one(WorkerQueue *q, QueuedJob *job, uint64_t now) {
                 q->activity_usec = now; /* the timeout counts from this job */
                 event_arm(q->watchdog, now + q->connect_timeout_usec / 2);
         }
+        fence_request_set_trace(&job->message.request, trace_pass_on(job->task.trace));
         if (worker_send(slot->worker, IPC_WORKER_JOB, &job->message, sizeof(job->message)) < 0) {
                 if (slot->idle_since_usec > 0)
                         job->attempts--; /* the worker died before this job */
@@ -320,6 +320,18 @@ static bool dispatch_one(WorkerQueue *q, QueuedJob *job, uint64_t now) {
                 job_worker_lost(job, "failed to send the job to the worker");
         }
         return true;
+}
+
+/* New jobs are at the end of the list. */
+static void trace_waiting_jobs(WorkerQueue *q) {
+        QueuedJob *job;
+
+        TAILQ_FOREACH_REVERSE(job, &q->waiting, JobList, entry) {
+                if (TAKE(job->was_passed_over, true))
+                        break;
+                trace_log(job->task.trace, "Waiting for a free worker for %s; see WorkersMax=.",
+                        q->backend.address);
+        }
 }
 
 /* Reserves a quarter of the workers for read-only jobs. */
@@ -336,6 +348,7 @@ static int on_dispatch(sd_event_source *source, void *userdata) {
                 if (!job_needs_grant(job) || q->n_acting < acting_max)
                         busy = !dispatch_one(q, job, now);
         }
+        trace_waiting_jobs(q);
         if (q->n_slots > 0 && sd_event_source_get_enabled(q->idle, NULL) == 0)
                 event_arm(q->idle, now + WORKER_IDLE_USEC);
         backend_unref(&q->backend);

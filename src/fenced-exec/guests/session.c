@@ -181,6 +181,10 @@ static const char *answer_open(Session *session) {
 
         if (calls_back && call < 0)
                 return "cannot connect back to the guest: restart fence-virt-callback.socket";
+        trace_request(&session->request, "Waiting for %s.",
+                calls_back         ? "fenced-callback to connect to the guest, and for its challenge"
+                : session->keyless ? "the listener to commit the request"
+                                   : "the guest's challenge");
         session->phase = session->keyless ? PHASE_PROVED : PHASE_OPENED;
         (void) (call < 0 ? sd_bus_reply_method_return(session->call, "t", session->id)
                          : sd_bus_reply_method_return(session->call, "th", session->id, call));
@@ -222,7 +226,8 @@ static int multicast_delay_start(Session *session) {
         const TaskRequest lookup = { .kind = WORKER_JOB_RESOLVE,
                 .target = session->request.target,
                 .labels = policy_uses_labels(session->policy),
-                .deadline_usec = session->opened_usec + UNKNOWN_USEC };
+                .deadline_usec = session->opened_usec + UNKNOWN_USEC,
+                .trace = fence_request_trace(&session->request) };
         bool has_peers = backends_have_peers(&dispatcher->backends);
         /* only the guest's own host replies, and it can reach the domains of the other hosts */
         bool is_alone =
@@ -234,6 +239,8 @@ static int multicast_delay_start(Session *session) {
                 is_alone ? session->opened_usec : lookup.deadline_usec, 1, on_delay_elapsed, session);
         if (r < 0 || is_alone)
                 return r;
+        trace_log(
+                lookup.trace, "Delaying the callback, so that the host that runs the domain answers first.");
         return query_new(delay->where, &lookup, false, on_target_resolved, session, &delay->query);
 }
 
@@ -302,6 +309,7 @@ static int session_new(Guests *guests, Origin *origin, Session **ret) {
         int r = random_bytes(session->request.id, sizeof(session->request.id));
         if (r < 0)
                 return r;
+        session->identify.trace = fence_request_trace(&session->request);
         r = random_bytes(&session->id, sizeof(session->id));
         if (r < 0)
                 return r;
@@ -394,6 +402,11 @@ int session_open(Guests *guests, Origin *origin, const uint8_t *bytes, Session *
                 session_free(session);
                 return -EALREADY;
         }
+        /* Not earlier, or any client could fill the journal. */
+        trace_request(&session->request, "Received \"%s%s%s\" from %s over %s.",
+                action_to_string((Action) session->request.action), session->request.target[0] ? " " : "",
+                session->request.target, session->request.requester.source,
+                session->request.requester.transport);
         *ret = session;
         return 0;
 }
@@ -455,6 +468,7 @@ const char *session_prove(
                 sd_bus_message_append_array(m, 'y', challenge, sizeof(challenge)) < 0 ||
                 sd_bus_send(NULL, m, NULL) < 0)
                 return "cannot send our challenge to the listener";
+        trace_request(&session->request, "Waiting for the guest to answer our challenge.");
         session->phase = PHASE_PROVED;
         session->call = sd_bus_message_unref(session->call);
         return NULL;
@@ -589,6 +603,7 @@ void session_abort(Session *session, const char *reason) {
 
         session->hangup = sd_event_source_disable_unref(session->hangup);
         if (session->context && request_has_started(session->context)) {
+                trace_request(&session->request, "Finishing the operation, although %s.", reason);
                 request_revoke(session->context);
                 session->phase = PHASE_DETACHED;
                 leave_listener(session);

@@ -243,6 +243,7 @@ static void on_port(const QueryResult *result, void *userdata) {
 
 static IdentifyStatus query_port(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {
         const TaskRequest request = { .kind = WORKER_JOB_IDENTIFY_PORT,
+                .trace = i->trace,
                 .target = i->port.name,
                 .domain = port_cache_find(&i->all->ports.ports, i->port.name),
                 .labels = labels,
@@ -276,6 +277,7 @@ IdentifyStatus identify(Identify *i, bool labels, uint64_t deadline_usec, const 
         bool is_frame = i->format == FORMAT_FRAME;
         const TaskRequest request = {
                 .kind = is_frame ? WORKER_JOB_IDENTIFY_PROCESS : WORKER_JOB_IDENTIFY_CID,
+                .trace = i->trace,
                 .target = is_frame ? i->process.path : NULL,
                 .subject = is_frame ? (uint64_t) i->process.pid : i->requester->cid,
                 .domain = is_frame ? NULL : port_cache_find(&i->all->cids, i->requester->source),

@@ -81,6 +81,7 @@ typedef struct Identify {
         PeerProcess process; /* FORMAT_FRAME only; owns the pidfd */
         bool domain_required; /* the request is unsigned: refuse if no domain is found */
         Requester *requester; /* receives the result */
+        Trace trace;
 
         bool local_only; /* LocalGuestsOnly= was on at Open */
         Neighbour port; /* zero if not known yet */

@@ -183,6 +183,18 @@ static const char *why_no_device(const Peer *p) {
         return "no power device that may cut its power, and is fast enough for TurnSec=, has reported it on";
 }
 
+/* For the verdicts that cannot last. */
+static const char *verdict_to_wait(PowerVerdict verdict) {
+        static const char *const waits[POWER_GO + 1] = {
+                [POWER_NO_DEVICE] = "waiting for a reading of its power device",
+                [POWER_TOO_EARLY] = "it has not been silent for long enough",
+                [POWER_AWAITS_WITNESSES] = "waiting for the other hosts to confirm its silence",
+                [POWER_AWAITS_TURN] = "waiting for the turn of this host",
+        };
+
+        return waits[verdict];
+}
+
 /* NULL for a verdict that cannot last. */
 static const char *verdict_to_reason(const Peer *p, PowerVerdict verdict) {
         static const char *const reasons[POWER_GO + 1] = {
@@ -219,6 +231,13 @@ static void record_verdict(Peer *p, PowerVerdict verdict) {
                 return;
         p->logged.verdicts |= 1U << verdict;
         log_notice("Not powering %s off: %s. %s", peer_state(p)->name, reason, peer_backend(p)->remedy);
+}
+
+static void trace_verdict(const Peer *p, PowerVerdict verdict, Trace trace) {
+        const char *reason = verdict_to_reason(p, verdict) ?: verdict_to_wait(verdict);
+
+        if (reason && trace_has_request(trace))
+                trace_log(trace, "Not powering %s off now: %s.", peer_state(p)->name, reason);
 }
 
 /* Jobs */
@@ -319,6 +338,7 @@ static int send_job(PeerDevice *device, const PowerJob *job) {
 static void start_job(PeerDevice *device, DeviceStep step, PowerJob job, uint64_t now_usec) {
         cancel_job(device);
         job.device = (uint32_t) index_of(device);
+        job.request.traced = trace_is_on(fence_request_trace(&job.request));
         device->step = step;
         device->reading.ticket = power_begin_reading(peer_state(device->peer), now_usec);
         if (send_job(device, &job) >= 0)
@@ -375,7 +395,15 @@ static void check_devices(Peer *p, uint64_t now_usec) {
 
 /* While the peer is lost */
 
-static void read_devices(Peer *p, bool is_requested, uint64_t now_usec) {
+/* trace: of the request that waits, if there is one. */
+static void start_reading(PeerDevice *device, Trace trace, uint64_t now_usec) {
+        PowerJob job = peer_power_job(device->peer);
+
+        fence_request_set_trace(&job.request, trace);
+        start_job(device, DEVICE_READING, job, now_usec);
+}
+
+static void read_devices(Peer *p, bool is_requested, Trace trace, uint64_t now_usec) {
         const HostState *h = peer_state(p);
         bool is_urgent = is_requested || !p->hosts->states.gate_open || now_usec < p->up_usec + URGENT_USEC;
 
@@ -390,7 +418,7 @@ static void read_devices(Peer *p, bool is_requested, uint64_t now_usec) {
                 if (device->step == DEVICE_IDLE &&
                         (last_usec == 0 ||
                                 now_usec >= last_usec + (is_urgent ? URGENT_READ_USEC : READ_USEC)))
-                        start_job(device, DEVICE_READING, peer_power_job(p), now_usec);
+                        start_reading(device, trace, now_usec);
         }
 }
 
@@ -403,6 +431,7 @@ static void power_off(Peer *p, const PowerOrder *order, const FenceRequest *requ
         job.request = *request;
         log_warning("Powering %s off: it shows no sign of life, and a request waits to fence %s.", job.host,
                 request->name);
+        trace_request(request, "Waiting for fenced-power to power %s off.", job.host);
         power_begin_off(peer_state(p), now_usec);
         hosts_save(p->hosts);
         /* Another attempt needs another reading. */
@@ -436,7 +465,7 @@ static void decide_power(Peer *p, uint64_t now_usec) {
         HostState *h = peer_state(p);
         bool is_lost = power_peer_is_lost(&hosts->states, h, now_usec);
         bool knows_membership = !hosts->paths->outage || hosts->ring != 0;
-        FenceRequest request;
+        FenceRequest request = {};
         PowerOrder order;
         const PowerConditions conditions = {
                 .is_requested = is_lost && dispatcher_find_waiting(hosts->dispatcher, h->record.node,
@@ -447,13 +476,16 @@ static void decide_power(Peer *p, uint64_t now_usec) {
                 .peer_turn_usec = p->declaration.declaration.turn_usec,
         };
         PowerVerdict verdict = power_decide(&hosts->states, h, &conditions, now_usec, &order);
+        const Trace trace = fence_request_trace(&request);
 
         if (verdict == POWER_GO)
                 power_off(p, &order, &request, now_usec);
-        else if (!watch_power_off(p, now_usec))
+        else if (!watch_power_off(p, now_usec)) {
                 record_verdict(p, verdict);
+                trace_verdict(p, verdict, trace);
+        }
         if (power_peer_is_lost(&hosts->states, h, now_usec))
-                read_devices(p, conditions.is_requested, now_usec);
+                read_devices(p, conditions.is_requested, trace, now_usec);
 }
 
 /* If the power-off has not become evidence, the service switches the host on after POWER_STAY_OFF_USEC. */

@@ -28,6 +28,7 @@ struct InboundRequest {
         bool ready_due;
         Absence *absence;
         RequestContext *context;
+        Trace trace; /* of that request */
         uint64_t grant_expiry_usec; /* of the grant inside the request (CLOCK_BOOTTIME); 0: none */
         /* When the request was sent: by our clock at the earliest, and by the peer's */
         uint64_t sent_usec, sent_peer_usec;
@@ -147,11 +148,11 @@ static int prove_absence(InboundRequest *inbound, const TaskRequest *request) {
                 return -EBADMSG;
         memcpy(uuid[0], request->target, sizeof(uuid[0]));
         if (request->lock_start)
-                return absence_new_locked(local, NULL, uuid, 1, false, request->deadline_usec,
-                        on_absence_ready, on_absence, inbound, &inbound->absence);
+                return absence_new_locked(local, request->trace, NULL, uuid, 1, false,
+                        request->deadline_usec, on_absence_ready, on_absence, inbound, &inbound->absence);
 
-        return absence_new(local, uuid, 1, request->deadline_usec, on_absence_ready, on_absence, inbound,
-                &inbound->absence);
+        return absence_new(local, request->trace, uuid, 1, request->deadline_usec, on_absence_ready,
+                on_absence, inbound, &inbound->absence);
 }
 
 static int start_query(InboundRequest *inbound, PeerMessage *m) {
@@ -163,6 +164,7 @@ static int start_query(InboundRequest *inbound, PeerMessage *m) {
                 return -EBADMSG;
         inbound->survey = message_get_extension(m, PEER_TAG_SURVEY, &(uint8_t){ 0 }, 0) > 0;
         const TaskRequest request = { .kind = (WorkerJobKind) query.kind,
+                .trace = message_get_trace(m),
                 .target = query.kind == WORKER_JOB_LIST ? NULL : query.target,
                 .labels = query.labels ||
                           (query.kind == WORKER_JOB_LIST && policy_uses_labels(dispatcher->rules.policy)),
@@ -170,6 +172,7 @@ static int start_query(InboundRequest *inbound, PeerMessage *m) {
                 .lock_start = query.lock_start,
                 .deadline_usec =
                         now + (query.left_usec < QUERY_USEC_MAX ? query.left_usec : QUERY_USEC_MAX) };
+        trace_log(request.trace, "Received a query from %s.", inbound->peer->backend.address);
         switch (query.kind) {
         case WORKER_JOB_RESOLVE:
                 return query_new(&dispatcher->local, &request, false, on_resolved, inbound, &inbound->query);
@@ -241,6 +244,7 @@ static void on_ready(void *userdata) {
         request_grant(inbound->context, inbound->grant_expiry_usec);
         if (request_has_started(inbound->context))
                 return;
+        trace_log(inbound->trace, "Waiting for the grant of %s.", inbound->peer->backend.address);
         inbound->ready_usec = now_boottime();
         send_ready(inbound);
         inbound->grant_timer = sd_event_source_disable_unref(inbound->grant_timer);
@@ -265,6 +269,11 @@ static int start_request(InboundRequest *inbound, const MessageHeader *head, Pee
                 !action_changes_power((Action) forwarded.request.action) ||
                 !wire_is_uuid(forwarded.request.uuid))
                 return -EBADMSG;
+        forwarded.request.traced = message_get_trace(m).forced;
+        inbound->trace = fence_request_trace(&forwarded.request);
+        trace_log(inbound->trace, "Received \"%s %s\" from the host %s.",
+                action_to_string((Action) forwarded.request.action), forwarded.request.uuid,
+                inbound->peer->backend.address);
         uint64_t now = now_boottime(),
                  deadline = lease_deadline(&forwarded.lease, inbound->owner->incarnation);
         if (deadline <= now)

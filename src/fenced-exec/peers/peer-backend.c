@@ -145,10 +145,7 @@ static void task_free(PeerTask *t) {
 }
 
 static void task_finish(PeerTask *t, const WorkerEvent *event) {
-        const TaskHandler *handler = TAKE(t->task.handler, NULL);
-
-        if (handler)
-                handler->done(&t->task, event, t->records, t->task.userdata);
+        task_report(&t->task, event, t->records);
         task_free(t);
 }
 
@@ -247,6 +244,7 @@ static void send_query(PeerBackend *peer, PeerTask *t) {
                 message_put(&m, &query_layout, &t->query);
                 if (t->survey)
                         message_put_extension(&m, PEER_TAG_SURVEY, "", 0);
+                message_put_trace(&m, trace_pass_on(t->task.trace));
                 peer_link_send(peer->link, peer->backend.node, &m);
         }
         event_arm(t->timer, t->deadline_usec);
@@ -255,14 +253,18 @@ static void send_query(PeerBackend *peer, PeerTask *t) {
 /* In the peer's clock, the deadline is rounded down and the time of receipt is rounded up. Otherwise an instance that
  * was already running could be mistaken for a later one and spared. */
 static void send_request(PeerBackend *peer, PeerTask *t, const TaskRequest *request) {
-        const PeerCall call = { .number = t->number };
         ForwardedRequest forwarded = { .granted = request->granted, .request = *request->request };
+        PeerMessage m;
 
         t->sent_usec = now_boottime();
         forwarded.lease = (Lease){ peer->incarnation, clocks_earliest(&peer->clocks, t->sent_usec),
                 time_left(t->deadline_usec) };
         forwarded.request.received_usec = clocks_latest(&peer->clocks, request->request->received_usec);
-        peer_write(peer, MESSAGE_REQUEST, &call, &forwarded_request_layout, &forwarded);
+        if (begin_message(peer, MESSAGE_REQUEST, &(PeerCall){ t->number }, &m)) {
+                message_put(&m, &forwarded_request_layout, &forwarded);
+                message_put_trace(&m, trace_pass_on(t->task.trace));
+                peer_link_send(peer->link, peer->backend.node, &m);
+        }
         event_arm(t->timer, t->deadline_usec + (request->granted ? LATE_USEC : 0));
 }
 
@@ -291,7 +293,8 @@ static int submit_task(Backend *b, const TaskRequest *request, Task **ret) {
 
         if (!t)
                 return -ENOMEM;
-        *t = (PeerTask){ .is_request = request->kind == WORKER_JOB_ACT,
+        *t = (PeerTask){ .task.trace = request->trace,
+                .is_request = request->kind == WORKER_JOB_ACT,
                 .told_unresponsive = b->unresponsive,
                 .needs_reply = request->needs_reply,
                 .survey = request->survey,
@@ -317,6 +320,10 @@ static int submit_task(Backend *b, const TaskRequest *request, Task **ret) {
                 send_request(peer, t, request);
         else if (b->off)
                 schedule_down_answers(peer);
+        if (!peer->connected)
+                trace_log(request->trace, "%s is %s.", b->address,
+                        b->off ? "down, so this host answers for it"
+                               : "not connected; waiting for it to return or to be down");
         watch_peer(peer);
         *ret = &TAKE(t, NULL)->task;
         return 0;
@@ -520,6 +527,7 @@ static void answer_down(PeerBackend *peer, PeerTask *t) {
                 task_finish(t, &(WorkerEvent){ .kind = WORKER_EVENT_RESULT, .result = WORKER_NOT_FOUND });
                 break;
         case OFF_PENDING:
+                trace_log(t->task.trace, "Waiting for the fence record to be written to " STATE_DIR ".");
                 t->awaits_disk = true;
                 break;
         default:

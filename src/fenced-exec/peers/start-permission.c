@@ -100,7 +100,7 @@ static void take_lock(StartPermission *p) {
                 }
         }
         p->expiry_usec = now_boottime() + START_LOCK_USEC;
-        int r = absence_new_locked(&p->answering, NULL, p->set.uuids, p->set.n, true,
+        int r = absence_new_locked(&p->answering, (Trace){}, NULL, p->set.uuids, p->set.n, true,
                 now_monotonic() + STEP_USEC, NULL, on_locked, p, &p->absence);
         if (r == -EOPNOTSUPP) /* there is no lock that could expire */
                 p->expiry_usec = 0;

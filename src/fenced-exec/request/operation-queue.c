@@ -199,8 +199,12 @@ static void watch_start(Operation *op) {
 static void try_to_grant(Operation *op) {
         Waiter *waiter;
 
-        if (!op->awaits_grant || requester_is_being_fenced(op))
+        if (!op->awaits_grant)
                 return;
+        if (requester_is_being_fenced(op)) {
+                trace_request(&op->request, "Waiting, because the requester is itself being fenced.");
+                return;
+        }
         if (op->revoked) {
                 op->awaits_grant = false;
                 task_let_wait(op->task);
@@ -264,8 +268,11 @@ static void on_restart_lock_done(const char *why, void *userdata) {
 static int on_restart_lock_timer(sd_event_source *s, uint64_t usec, void *userdata) {
         Operation *op = userdata;
         const LockSet set = inventory_lock_set(op->queue->inventory, &op->request);
-        int r = absence_new_locked(op->queue->backends, op->backend, set.uuids, set.n, false,
-                op->restart_lock_deadline_usec, NULL, on_restart_lock_done, op, &op->restart_lock);
+
+        trace_request(&op->request, "Taking the start lock on the other hosts.");
+        int r = absence_new_locked(op->queue->backends, fence_request_trace(&op->request), op->backend,
+                set.uuids, set.n, false, op->restart_lock_deadline_usec, NULL, on_restart_lock_done, op,
+                &op->restart_lock);
 
         if (r < 0)
                 on_restart_lock_done(r == -EOPNOTSUPP ? NULL : "too many requests", op);
@@ -376,7 +383,8 @@ static int submit_task(Operation *op) {
                 .request = &op->request,
                 .granted = op->backend->type->is_peer && is_permitted(op) && !requester_is_being_fenced(op),
                 .labels = op->labels,
-                .deadline_usec = op->request.deadline_usec };
+                .deadline_usec = op->request.deadline_usec,
+                .trace = fence_request_trace(&op->request) };
 
         return task_new(op->backend, &request, &handler, op, &op->task);
 }
@@ -458,9 +466,16 @@ static void add_waiter(Operation *op, Waiter *waiter) {
                 event_arm(op->slow_start_timer, 0);
 }
 
+static void trace_other_operation(const FenceRequest *request, const char *what, const Operation *other) {
+        char id[AUDIT_ID_SIZE];
+
+        audit_id_text(other->request.id, id);
+        trace_request(request, "%s the operation of request %s.", what, id);
+}
+
 static int operation_new(
         OperationQueue *queue, const FenceRequest *request, Backend *backend, bool labels, Waiter *waiter) {
-        bool must_wait = !backend->type->is_peer && find_first_queued(queue, request->uuid);
+        const Operation *earlier = backend->type->is_peer ? NULL : find_first_queued(queue, request->uuid);
         sd_event *event = backend->event;
 
         if (queue->n >= OPERATIONS_MAX)
@@ -485,7 +500,9 @@ static int operation_new(
         r = event_add_timer(event, &op->slow_start_timer, 10 * USEC_PER_MSEC, on_slow_start, op);
         if (r < 0)
                 return r;
-        r = must_wait ? 0 : submit_task(op);
+        if (earlier)
+                trace_other_operation(request, "Waiting for", earlier);
+        r = earlier ? 0 : submit_task(op);
         if (r < 0)
                 return r;
         TAKE(op, NULL);
@@ -502,8 +519,10 @@ int operation_join(OperationQueue *queue, const FenceRequest *request, Backend *
         int r = op ? 0 : operation_new(queue, request, backend, labels, waiter);
         if (r < 0)
                 return r;
-        if (op)
+        if (op) {
+                trace_other_operation(request, "Joining", op);
                 add_waiter(op, waiter);
+        }
         *ret = TAKE(waiter, NULL);
         return 0;
 }

@@ -157,12 +157,13 @@ static int on_retry_timer(sd_event_source *s, uint64_t usec, void *userdata) {
         return 0;
 }
 
-static int retry_at(RequestContext *request, uint64_t usec) {
+static int retry_at(RequestContext *request, uint64_t usec, const char *reason) {
+        trace_request(&request->fence, "Trying again shortly: %s.", reason);
         return sd_event_add_time(request->dispatcher->event, &request->retry_timer, CLOCK_MONOTONIC, usec, 1,
                 on_retry_timer, request);
 }
 
-/* Executes the steps that need no lookup result. why: for STEP_FAIL_BLOCKED. */
+/* Executes the steps that need no lookup result. why: for STEP_FAIL_BLOCKED and STEP_RETRY, or NULL. */
 static void execute_step(RequestContext *request, Step step, const char *why) {
         int r = 0;
 
@@ -170,7 +171,8 @@ static void execute_step(RequestContext *request, Step step, const char *why) {
         if (step == STEP_LOCATE || step == STEP_VERIFY)
                 r = start_query(request);
         else if (step == STEP_RETRY)
-                r = retry_at(request, request->decision.retry_usec);
+                r = retry_at(request, request->decision.retry_usec,
+                        why ? why : "the domain is migrating, or has just moved");
         else if (step == STEP_REPLY_OFF)
                 request_reply_off(request);
         else
@@ -219,8 +221,9 @@ static void prove_absence(RequestContext *request, const QueryResult *result) {
         for (size_t i = 0; i < result->n_asked; i++)
                 if (result->lookups[i].kind == LOOKUP_FOUND)
                         n = add_uuid(uuids, n, result->lookups[i].uuid);
-        if (may_be_incomplete || absence_new(request->backends, uuids, n, deadline, NULL, on_absence_done,
-                                         request, &request->absence) < 0)
+        trace_request(&request->fence, "Proving that the domain runs on no host.");
+        if (may_be_incomplete || absence_new(request->backends, fence_request_trace(&request->fence), uuids,
+                                         n, deadline, NULL, on_absence_done, request, &request->absence) < 0)
                 execute_blocked(request, NULL);
 }
 
@@ -267,7 +270,9 @@ static void on_ready_to_start(void *userdata) {
         RequestContext *request = userdata;
         const LockSet set = inventory_lock_set(&request->dispatcher->inventory, &request->fence);
 
-        if (absence_new_locked(request->backends, waiter_backend(request->waiter), set.uuids, set.n,
+        trace_request(&request->fence, "Taking the start lock on the other hosts.");
+        if (absence_new_locked(request->backends, fence_request_trace(&request->fence),
+                    waiter_backend(request->waiter), set.uuids, set.n,
                     request->decision.lock == START_LOCK_ALL_HOSTS,
                     deadline_within(request, START_LOCK_TIMEOUT_USEC), NULL, on_start_lock_done, request,
                     &request->absence) == -EOPNOTSUPP)
@@ -412,7 +417,20 @@ static bool waits_for_earlier_attempt(RequestContext *request, const QueryResult
         uint64_t next = now_usec(request) + INTENT_LOG_POLL_USEC;
 
         return request->decision.has_peers && next < request->fence.deadline_usec &&
-               has_unrecorded_kill(request, result) && retry_at(request, next) >= 0;
+               has_unrecorded_kill(request, result) &&
+               retry_at(request, next, "an earlier attempt has yet to record its kill") >= 0;
+}
+
+static void retry_lookup(RequestContext *request, const QueryResult *result) {
+        size_t i = request->decision.index;
+        bool waits_for_host = result->outcome != RESOLVE_TWICE && i < result->n_asked &&
+                              lookup_is_missing(&result->lookups[i]);
+        char why[WORKER_MESSAGE_SIZE];
+
+        if (waits_for_host)
+                (void) snprintf(why, sizeof(why), "waiting for %.120s to answer, or to be confirmed as down",
+                        result->backends[i]->address);
+        execute_step(request, STEP_RETRY, waits_for_host ? why : NULL);
 }
 
 static void on_resolved(const QueryResult *result, void *userdata) {
@@ -435,6 +453,8 @@ static void on_resolved(const QueryResult *result, void *userdata) {
                 return;
         }
         if (result->domain) {
+                trace_request(&request->fence, "Authorized for %s (%s): %s.", result->domain->name,
+                        result->domain->uuid, reason.text);
                 request->allowed = true;
                 memcpy(request->fence.group, reason.group, sizeof(request->fence.group));
         }
@@ -446,6 +466,9 @@ static void on_resolved(const QueryResult *result, void *userdata) {
                 break;
         case STEP_PROVE:
                 prove_absence(request, result);
+                break;
+        case STEP_RETRY:
+                retry_lookup(request, result);
                 break;
         case STEP_REPLY_STATUS:
                 request_reply_status(request, result, reason.text);
@@ -481,15 +504,16 @@ static void on_cached_status(const QueryResult *result, void *userdata) {
 
 static TaskRequest task_request_of(const RequestContext *request) {
         const FenceRequest *fence = &request->fence;
+        const Trace trace = fence_request_trace(fence);
 
         if (fence->action == ACTION_MONITOR)
-                return (TaskRequest){ WORKER_JOB_PING, fence->deadline_usec };
+                return (TaskRequest){ WORKER_JOB_PING, fence->deadline_usec, .trace = trace };
         if (fence->action == ACTION_LIST)
-                return (TaskRequest){ WORKER_JOB_LIST, fence->deadline_usec,
-                        .labels = wants_labels(request) };
+                return (TaskRequest){ WORKER_JOB_LIST, fence->deadline_usec, .labels = wants_labels(request),
+                        .trace = trace };
         return (TaskRequest){ WORKER_JOB_RESOLVE, fence->deadline_usec,
                 .target = request->decision.step == STEP_VERIFY ? fence->uuid : fence->target,
-                .labels = wants_labels(request) };
+                .labels = wants_labels(request), .trace = trace };
 }
 
 /* With peers, a status request first asks only the host where the domain was found last. */
@@ -541,7 +565,7 @@ static int request_start(RequestContext *request) {
         if (action == ACTION_NULL)
                 return request_reply_at(request, REPLY_FAILURE, request->start_usec);
         if (find_earlier_attempt(request, &(CompletedRequest){}, &reason))
-                return retry_at(request, 0);
+                return retry_at(request, 0, "an earlier attempt has terminated the domain");
         if (start_cached_status_query(request) || start_query(request) >= 0)
                 return 0;
         request_record(request, AUDIT_FAILED, "allow", too_many_requests, "failed", NULL);
@@ -570,6 +594,8 @@ static int request_create(Dispatcher *dispatcher, Backends *backends, const Fenc
                 .deadline_usec = fence->deadline_usec,
                 .jitter_usec = fence->id[1] * USEC_PER_MSEC };
         LIST_INSERT_HEAD(&dispatcher->requests, request, entry);
+        trace_request(fence, "The requester is authenticated. The deadline is in %.1f s.",
+                ((double) fence->deadline_usec - (double) request->start_usec) / USEC_PER_SEC);
         int r = request_start(request);
         if (r < 0)
                 return r;

@@ -81,6 +81,22 @@ static bool has_fenced(const RequestContext *request, const RequestResult *resul
                (request->fence.action == ACTION_REBOOT && result->event->result == WORKER_ALREADY_FENCED);
 }
 
+static const char *describe_reply(Reply reply) {
+        switch (reply) {
+        case REPLY_SUCCESS:
+                return "success";
+        case REPLY_OFF:
+                return "off";
+        case REPLY_DENIED:
+                return "denied";
+        case REPLY_LIST:
+                return "the list";
+        case REPLY_FAILURE:
+                break;
+        }
+        return "failure";
+}
+
 /* Only replies to power operations are cached. Any other reply is stale at once. */
 void request_reply_with(RequestContext *request, RequestResult *result) {
         Dispatcher *dispatcher = request->dispatcher;
@@ -88,6 +104,7 @@ void request_reply_with(RequestContext *request, RequestResult *result) {
         if (has_fenced(request, result))
                 completed_request_write(
                         dispatcher->completed_requests, &request->fence, result->event, true);
+        trace_request(&request->fence, "Replying: %s.", describe_reply(result->reply));
         result->request = &request->fence;
         bool delivered = request->done(result, request->userdata);
 
@@ -294,6 +311,7 @@ void request_reply_monitor(const QueryResult *result, void *userdata) {
         uint64_t now = event_now(request->dispatcher->event),
                  half = request->fence.deadline_usec > now ? (request->fence.deadline_usec - now) / 2 : 0;
         const TaskRequest list = { .kind = WORKER_JOB_LIST,
+                .trace = fence_request_trace(&request->fence),
                 .labels = policy_uses_labels(request->dispatcher->rules.policy),
                 .deadline_usec = now + (half < MONITOR_LIST_MAX_USEC ? half : MONITOR_LIST_MAX_USEC) };
 

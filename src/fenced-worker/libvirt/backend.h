@@ -34,6 +34,7 @@ typedef struct Libvirt {
         int opener_fd; /* to the fenced-change that opened `connection` (restricted-socket.h), or -1 */
         /* By the last job. Freed after the reply is sent, since that takes as long as listing them. */
         DomainList listed;
+        Trace trace; /* of the current job */
         uint64_t budget_end_usec; /* see KILL_BUDGET_USEC */
         TimedCall *job_query; /* unanswered, or NULL */
         bool has_stuck_call; /* so the connection is replaced after this job */

@@ -34,6 +34,7 @@ static ChangeReply change_reconnect(Libvirt *libvirt) {
         ChangeRequest request = { .kind = CHANGE_CONNECT };
         ChangeReply reply;
 
+        trace_log(libvirt->trace, "Waiting for fenced-change to connect to %s.", libvirt->uri);
         safe_close(libvirt->change_fd);
         libvirt->change_fd = unix_connect(CHANGE_SOCKET_PATH, SOCK_SEQPACKET);
         if (libvirt->change_fd < 0)
@@ -94,8 +95,11 @@ ChangeReply libvirt_change(Libvirt *libvirt, const char *uuid, ChangeKind kind) 
         ChangeRequest request = { .kind = kind };
         ChangeReply reply;
 
-        if (!libvirt->is_read_only)
+        if (!libvirt->is_read_only) {
+                trace_log(libvirt->trace, "Waiting for libvirt to %s the domain.", change_describe(kind));
                 return change_domain(libvirt->connection, NULL, kind, uuid, libvirt->budget_end_usec);
+        }
+        request.trace = trace_pass_on(libvirt->trace);
         COPY_STRING(request.uuid, uuid);
         reply = change_connect(libvirt);
         if (reply.error != 0)
@@ -103,6 +107,7 @@ ChangeReply libvirt_change(Libvirt *libvirt, const char *uuid, ChangeKind kind) 
         uint64_t now = now_monotonic(),
                  left = now < libvirt->budget_end_usec ? libvirt->budget_end_usec - now : 0;
         request.budget = (uint8_t) (1 + left / CHANGE_BUDGET_UNIT_USEC);
+        trace_log(libvirt->trace, "Waiting for fenced-change to %s the domain.", change_describe(kind));
         return change_call(libvirt, &request);
 }
 
@@ -243,6 +248,7 @@ int libvirt_connect(Libvirt *libvirt, Job *job) {
 
         if (libvirt->connection)
                 return 0;
+        job_trace(job, "Waiting for a connection to %s.", libvirt->uri);
         do
                 if (connect_once(libvirt, &daemon_runs))
                         return 0;

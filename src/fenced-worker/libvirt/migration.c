@@ -341,6 +341,7 @@ int libvirt_settle(Libvirt *libvirt, Job *job, virDomainPtr domain, DomainWatch 
                         job->result.result = WORKER_FAILED; /* the message is set */
                         return SETTLED_FAILED;
                 }
+                job_trace(job, "Waiting for the state of the domain to settle. %s", job->result.message);
                 (void) loop_wait(-1, &watch->got_event, now + POLL_USEC);
                 /* The wait for a migration is needed for the proof, and is not charged to the budget. */
                 libvirt->budget_end_usec = now_monotonic() + KILL_BUDGET_USEC;

@@ -54,6 +54,8 @@ static bool all_have_exited(const Kill *kill) {
                 kill->domain ? virDomainGetName(kill->domain) : kill->request->name, kill->request->uuid);
         uint64_t deadline = kill->job->input.deadline_usec;
         pid_t pid = kill->process.instance.pid;
+
+        job_trace(kill->job, "Waiting for QEMU (process %d) and all its threads to exit.", (int) pid);
         QemuFound found = has_exited(kill, deadline) ? qemu_wait_for_exit(&qemu, &kill->process, deadline,
                                                                &pid, &(bool){ false })
                                                      : QEMU_RUNNING;
@@ -126,11 +128,13 @@ static int conclude_kill(Kill *kill, const char *proof) {
                 return job_fail(kill->job,
                         "Destroyed here, but a migration of the paused domain was not ruled out. Check that it runs on no other host");
         }
+        job_trace(kill->job, "The domain has terminated; the proof is \"%s\".", proof);
         COPY_STRING(kill->job->result.proof, proof);
         return OFF_TERMINATED;
 }
 
 static void wait_for_stop_event(Kill *kill, uint64_t timeout_usec) {
+        job_trace(kill->job, "Waiting for libvirt to report why the domain has stopped.");
         (void) loop_wait(
                 -1, &kill->watch.stopped, now_monotonic() + (kill->watch.id >= 0 ? timeout_usec : 0));
 }
@@ -347,6 +351,7 @@ static int verify_already_off(Kill *kill) {
         bool is_exclusive_off = kill->request->action == ACTION_OFF && kill->request->exclusive;
         pid_t pid = 0;
 
+        job_trace(kill->job, "The domain is not running; waiting for any QEMU process that it has left.");
         if (kill->job->result.power == POWER_OFF && kill->libvirt->proof_method == PROOF_BY_PIDFD)
                 found = qemu_wait_for_exit(&qemu, NULL, kill->job->input.deadline_usec, &pid, &waited);
         if (found != QEMU_NONE)

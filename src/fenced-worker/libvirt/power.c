@@ -166,6 +166,7 @@ static bool start_with_retries(Libvirt *libvirt, Job *job, const IntentFile *int
                 if (r == -ESTALE)
                         return false;
                 if (r == -EINPROGRESS && now_monotonic() < job->input.deadline_usec) {
+                        job_trace(job, "Waiting for a start of the domain that is in progress.");
                         job_set_message(job, "its start does not end");
                         maybe_started = true;
                         loop_sleep(TRY_AGAIN_USEC);
@@ -394,7 +395,7 @@ static int resume_kill(Libvirt *libvirt, Job *job, IntentFile *intent) {
 
 /* Finishes the operation of a worker that died; it has already been granted. Returns -ENOTCONN if libvirtd is
  * unreachable and the operation remains unfinished, otherwise 0. */
-static int finish_abandoned(Libvirt *libvirt, const Job *job, IntentFile *intent) {
+static int resume_operation(Libvirt *libvirt, const Job *job, IntentFile *intent) {
         const IntentRecord *record = &intent->content;
         Job resumed = { .input = job->input, .fd = -1, .audit = job->audit, .granted = true };
 
@@ -405,6 +406,7 @@ static int finish_abandoned(Libvirt *libvirt, const Job *job, IntentFile *intent
         resumed.lock_expiry_usec =
                 record->request.exclusive ? record->request.received_usec + START_LOCK_USEC : 0;
         resumed.input.request = record->request;
+        resumed.input.request.traced = libvirt->trace.forced;
         resumed.input.deadline_usec = now_monotonic() + JOB_FINISH_USEC;
         resumed.result = (WorkerEvent){ .kind = WORKER_EVENT_RESULT, .id = job->input.id };
         COPY_STRING(resumed.result.name, record->request.name);
@@ -418,6 +420,18 @@ static int finish_abandoned(Libvirt *libvirt, const Job *job, IntentFile *intent
                 return -ENOTCONN;
         record_completion(&resumed, intent);
         return 0;
+}
+
+/* The same, under the trace of the request that began it. */
+static int finish_abandoned(Libvirt *libvirt, const Job *job, IntentFile *intent) {
+        Trace trace = fence_request_trace(&intent->content.request);
+
+        trace.forced = trace.forced || libvirt->trace.forced;
+        const Trace own = TAKE(libvirt->trace, trace);
+        trace_log(trace, "Resuming the operation of a worker that was lost.");
+        int r = resume_operation(libvirt, job, intent);
+        libvirt->trace = own;
+        return r;
 }
 
 typedef struct Finishing {

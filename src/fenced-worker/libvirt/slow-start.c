@@ -117,6 +117,7 @@ LockResult libvirt_lock_domain(Libvirt *libvirt, Job *job, IntentFile *ret) {
         LockResult result = LOCK_TAKEN;
         int r;
 
+        job_trace(job, "Taking the lock of the domain, which another worker may hold.");
         while ((r = intent_open(INTENT_LOG_DIR, request->uuid, request->action == ACTION_ON, ret)) ==
                 -EAGAIN) {
                 IntentRecord *other = &ret->content;

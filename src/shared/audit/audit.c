@@ -10,13 +10,12 @@
 #include <sys/time.h>
 #include <sys/un.h>
 
-#define JOURNAL_SOCKET_PATH "/run/systemd/journal/socket"
-
 enum {
         MESSAGE_MAX = 1024 + AUDIT_REASON_MAX,
         NAME_MAX_SIZE = 32, /* of "FENCE_DURATION_USEC=" and the like */
         REASON_SIZE = 96,
         SEND_BUFFER = 8 * 1024 * 1024, /* for bursts; the kernel may cap it */
+        LOSSY_SEND_BUFFER = 32 * 1024, /* about 64 short records */
 };
 
 /* Rate limit state for one reason. */
@@ -296,9 +295,8 @@ struct Journal {
         struct sockaddr_un address;
 };
 
-int journal_new(const char *socket_path, Journal **ret) {
+static int journal_open(const char *socket_path, int flags, int buffer, Journal **ret) {
         static const struct timeval send_timeout = { .tv_usec = JOURNAL_TIMEOUT_USEC };
-        static const int buffer = SEND_BUFFER;
         _cleanup_(journal_freep) Journal *j = NULL;
 
         if (strlen(socket_path) >= sizeof(j->address.sun_path))
@@ -308,13 +306,21 @@ int journal_new(const char *socket_path, Journal **ret) {
                 return -ENOMEM;
         j->address.sun_family = AF_UNIX;
         memcpy(j->address.sun_path, socket_path, strlen(socket_path));
-        j->fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+        j->fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | flags, 0);
         if (j->fd < 0 ||
                 setsockopt(j->fd, SOL_SOCKET, SO_SNDTIMEO, &send_timeout, sizeof(send_timeout)) < 0 ||
                 setsockopt(j->fd, SOL_SOCKET, SO_SNDBUF, &buffer, sizeof(buffer)) < 0)
                 return -errno;
         *ret = TAKE(j, NULL);
         return 0;
+}
+
+int journal_new(const char *socket_path, Journal **ret) {
+        return journal_open(socket_path, 0, SEND_BUFFER, ret);
+}
+
+int journal_new_lossy(const char *socket_path, Journal **ret) {
+        return journal_open(socket_path, SOCK_NONBLOCK, LOSSY_SEND_BUFFER, ret);
 }
 
 Journal *journal_free(Journal *j) {

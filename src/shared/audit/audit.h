@@ -84,7 +84,11 @@ void audit_write(Audit *a, const AuditRecord *r, uint64_t now_usec);
  * hangs, and so delay fencing. */
 typedef struct Journal Journal;
 
+#define JOURNAL_SOCKET_PATH "/run/systemd/journal/socket"
+
 int journal_new(const char *socket_path, Journal **ret);
+/* This one never waits. It also leaves few records unread, because all senders share journald's queue with the audit records. */
+int journal_new_lossy(const char *socket_path, Journal **ret);
 Journal *journal_free(Journal *j);
 DEFINE_CLEANUP(Journal *, journal_free)
 

@@ -2,6 +2,18 @@
 
 #include "audit/fence-request.h"
 
+Trace fence_request_trace(const FenceRequest *request) {
+        Trace trace = { .forced = request->traced };
+
+        memcpy(trace.id, request->id, sizeof(trace.id));
+        return trace;
+}
+
+void fence_request_set_trace(FenceRequest *request, Trace trace) {
+        memcpy(request->id, trace.id, sizeof(request->id));
+        request->traced = trace.forced;
+}
+
 const char *requester_uuid(const Requester *r) {
         return r->likely_uuid[0] ? r->likely_uuid : r->uuid;
 }

@@ -6,6 +6,7 @@
  * request was received, never to a later one. */
 
 #include "audit/audit.h"
+#include "audit/trace.h"
 #include "protocol/action.h"
 #include "protocol/wire.h"
 
@@ -58,8 +59,14 @@ typedef struct FenceRequest {
         char backend[16];
         char group[64]; /* the group that allows the request; "": Default=allow */
 
+        uint8_t traced; /* Trace.forced. Padding before release 0.4.0 */
+
         Requester requester;
 } FenceRequest;
+
+Trace fence_request_trace(const FenceRequest *request);
+void fence_request_set_trace(FenceRequest *request, Trace trace);
+#define trace_request(request, ...) trace_log(fence_request_trace(request), __VA_ARGS__)
 
 /* The UUID of the requester's domain, even if it is only likely. */
 const char *requester_uuid(const Requester *r);

@@ -48,7 +48,13 @@ typedef enum ChangeKind {
 typedef struct ChangeRequest {
         uint32_t kind; /* ChangeKind */
         char uuid[DOMAIN_UUID_SIZE]; /* of the domain; "" if the request has a `uri` */
-        char uri[256]; /* CONNECT, FREE_SLOT, OPEN_READ_ONLY: see daemon-uri.h; else "" */
+        union {
+                char uri[256]; /* CONNECT, FREE_SLOT, OPEN_READ_ONLY: see daemon-uri.h; else "" */
+                struct {
+                        char empty_uri;
+                        Trace trace; /* with `uuid`. Zero before release 0.4.0 */
+                };
+        };
         /* KILL_FOR_REBOOT, KEEP_DEFINITION, ABORT_MIGRATION: what is left of KILL_BUDGET_USEC, in 10 ms plus one; 0: all of it */
         uint8_t budget;
         char reserved[2];

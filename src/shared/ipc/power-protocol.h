@@ -42,7 +42,8 @@ typedef struct PowerJob {
 
         /* POWER_JOB_OFF */
         uint64_t digest, send_by_usec;
-        FenceRequest request; /* the cause, with the name and UUID of its target */
+        FenceRequest
+                request; /* the cause, with the name and UUID of its target. A reading has only its trace */
 } PowerJob;
 
 typedef enum DevicePower {

@@ -77,7 +77,7 @@ typedef struct WorkerJob {
         char target[WORKER_NAME_SIZE];
         /* IDENTIFY_PORT, IDENTIFY_CID: the UUID of the domain to try first, or "" */
         char domain[WORKER_UUID_SIZE];
-        FenceRequest request; /* ACT */
+        FenceRequest request; /* ACT; for the other kinds, only its trace */
 } WorkerJob;
 
 /* Whether a reboot starts the domain again. */

@@ -495,6 +495,23 @@ static ChangeReply restart_domain(
         return reply;
 }
 
+const char *change_describe(ChangeKind kind) {
+        static const char *const texts[_CHANGE_KIND_MAX] = {
+                [CHANGE_KILL] = "kill",
+                [CHANGE_KILL_FOR_REBOOT] = "kill for a reboot",
+                [CHANGE_ABORT_MIGRATION] = "abort the migration of",
+                [CHANGE_REMOVE_MANAGED_SAVE] = "remove the managed save image of",
+                [CHANGE_START] = "start",
+                [CHANGE_FORGET_DEFINITION] = "forget the saved definition of",
+                [CHANGE_RESTART] = "restart",
+                [CHANGE_READ_JOB] = "report the job of",
+                [CHANGE_KEEP_DEFINITION] = "save the definition of",
+        };
+
+        assert(kind < _CHANGE_KIND_MAX && texts[kind]);
+        return texts[kind];
+}
+
 ChangeReply change_domain(virConnectPtr connection, const char *directory, ChangeKind kind, const char *uuid,
         uint64_t budget_end_usec) {
         if (kind == CHANGE_FORGET_DEFINITION) {

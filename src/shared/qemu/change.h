@@ -25,6 +25,8 @@ ChangeReply change_libvirt_failed(void);
  * the kill of a hung QEMU either (HungQemu). budget_end_usec: see KILL_BUDGET_USEC (CLOCK_MONOTONIC). */
 ChangeReply change_domain(virConnectPtr connection, const char *directory, ChangeKind kind, const char *uuid,
         uint64_t budget_end_usec);
+/* The verb for a change of a domain, such as "kill". */
+const char *change_describe(ChangeKind kind);
 
 /* The flags of timed_call_get_xml() for the definition that a domain runs with, including display passwords. */
 #define LIVE_DEFINITION_FLAGS (VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_MIGRATABLE)

@@ -206,6 +206,8 @@ static int ask_executor(Job *job, WorkerEventKind kind, PowerState power) {
         WorkerEvent event = { .kind = kind, .id = job->input.id, .power = power };
         WorkerGrant grant;
 
+        job_trace(job, "Waiting for the executor to %s.",
+                kind == WORKER_EVENT_DEAD ? "allow the restart" : "grant the next step");
         memcpy(event.proof, job->result.proof, sizeof(event.proof));
         memcpy(event.labels, job->result.labels, sizeof(event.labels));
         int r = ipc_send(job->fd, job->framing, IPC_WORKER_EVENT, &event, sizeof(event), 0);

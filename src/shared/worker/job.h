@@ -31,6 +31,8 @@ int job_wait(int fd);
  * truncated job or a socket error. */
 int job_read(int fd, Job *ret);
 
+#define job_trace(job, ...) trace_request(&(job)->input.request, __VA_ARGS__)
+
 /* Clears the result. */
 void job_reset(Job *job);
 

@@ -228,6 +228,7 @@ void remote_act(const RemoteBackend *backend, Job *job) {
         const FenceRequest *request = &job->input.request;
         _cleanup_(operation_close) RemoteOperation op = { .fd = -1 };
         /* A request that waits here too long is no longer granted. */
+        job_trace(job, "Taking the lock of the machine, which an earlier operation may hold.");
         int r = operation_open(backend->directory, request->uuid, LOCK_EX, &op);
 
         if (r < 0) {

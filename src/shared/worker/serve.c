@@ -3,6 +3,7 @@
 #include "worker/serve.h"
 
 #include "basic/log.h"
+#include "worker/describe.h"
 
 #include <signal.h>
 #include <sys/prctl.h>
@@ -28,10 +29,14 @@ int serve(const WorkerBackend *backend, void *state, Audit *audit) {
                 if (r == 0)
                         return 0;
                 job.audit = audit;
+                const Trace trace = fence_request_trace(&job.input.request);
                 if (job_check(&job)) {
+                        trace_job(trace, NULL, (WorkerJobKind) job.input.kind, job.input.target,
+                                &job.input.request);
                         mask_sigterm(backend, SIG_BLOCK);
                         backend->run(state, &job);
                 }
+                trace_result(trace, "Finished", &job.result);
                 r = job_send_result(&job);
                 job_done(&job);
                 backend->idle(state);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "audit/audit.h"
+#include "audit/trace.h"
+#include "basic/log.h"
 #include "scratch.h"
 
 #include <sys/socket.h>
@@ -128,4 +130,55 @@ Test(journal, an_overlong_socket_path_is_refused) {
         cr_expect_eq(journal_new(path, &j), -ENAMETOOLONG);
         cr_expect_null(j);
         cr_expect_null(journal_free(NULL));
+}
+
+static const char *receive_text(int fd) {
+        static char buffer[4096];
+        ssize_t n = recv(fd, buffer, sizeof(buffer) - 1, 0);
+
+        buffer[n < 0 ? 0 : n] = '\0';
+        return buffer;
+}
+
+Test(journal, a_trace_has_the_id_of_its_request_and_is_not_an_audit_record) {
+        _cleanup_close_ int fd = bind_socket();
+        _cleanup_(journal_freep) Journal *j = NULL;
+        uint64_t n_lost = 0;
+
+        cr_assert_eq(journal_new_lossy(scratch_path("socket"), &j), 0);
+        trace_send(j, &n_lost, (Trace){ { 0xab, [15] = 1 } }, "one\nSYSLOG_IDENTIFIER=fence-virt");
+        const char *text = receive_text(fd);
+        cr_expect(starts_with(text, "MESSAGE=one?SYSLOG_IDENTIFIER=fence-virt\nPRIORITY=7\n"), "%s", text);
+        cr_expect_not_null(
+                strstr(text, "\nFENCE_REQUEST_ID=ab000000000000000000000000000001\n"), "%s", text);
+        cr_expect_null(strstr(text, "\nSYSLOG_IDENTIFIER=fence-virt\n"));
+        trace_send(j, &n_lost, (Trace){}, "two");
+        text = receive_text(fd);
+        cr_expect(starts_with(text, "MESSAGE=two\n") && !strstr(text, "FENCE_REQUEST_ID"), "%s", text);
+}
+
+Test(journal, a_trace_that_is_not_read_is_dropped_and_counted) {
+        _cleanup_close_ int fd = bind_socket();
+        _cleanup_(journal_freep) Journal *j = NULL;
+        uint64_t n_lost = 0, n_queued = 0;
+        char expected[80];
+
+        cr_assert_eq(journal_new_lossy(scratch_path("socket"), &j), 0);
+        for (unsigned i = 0; i < 1000; i++)
+                trace_send(j, &n_lost, (Trace){ { 1 } }, "step");
+        while (*receive_text(fd))
+                n_queued++;
+        cr_expect(n_queued > 0 && n_queued < 128, "journald's queue has 512 places");
+        (void) snprintf(expected, sizeof(expected), "MESSAGE=next (%u earlier lines were lost)\n",
+                (unsigned) (1000 - n_queued));
+        trace_send(j, &n_lost, (Trace){ { 1 } }, "next");
+        cr_expect(starts_with(receive_text(fd), expected));
+        cr_expect_eq(n_lost, 0);
+}
+
+Test(journal, a_trace_is_passed_on_while_the_level_is_debug_or_the_sender_traces) {
+        cr_expect_not(trace_pass_on((Trace){ { 1 } }).forced);
+        cr_expect(trace_pass_on((Trace){ { 1 }, true }).forced);
+        log_set_max_level(LOG_DEBUG);
+        cr_expect(trace_pass_on((Trace){ { 1 } }).forced);
 }

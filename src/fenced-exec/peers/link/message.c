@@ -208,6 +208,21 @@ int negotiation_accept(PeerMessage *hello) {
         return version >= range[0] && version >= PEER_VERSION_MIN ? version : -EPROTONOSUPPORT;
 }
 
+/* Traces */
+
+static_assert(sizeof(Trace) == 17, "the struct is the value of its extension field");
+
+void message_put_trace(PeerMessage *m, Trace trace) {
+        if (trace_has_request(trace))
+                message_put_extension(m, PEER_TAG_TRACE, &trace, sizeof(trace));
+}
+
+Trace message_get_trace(PeerMessage *m) {
+        Trace trace = {};
+
+        return message_get_extension(m, PEER_TAG_TRACE, &trace, sizeof(trace)) > 0 ? trace : (Trace){};
+}
+
 /* Bodies */
 
 static const Field shutdown_fields[] = {

@@ -80,13 +80,24 @@ int message_get_extension(PeerMessage *m, uint16_t tag, void *ret, size_t size);
 enum { PEER_VERSION_MIN = 1, PEER_VERSION_STATES = 3, PEER_VERSION_DECLARATIONS = 4, PEER_VERSION_MAX = 4 };
 
 /* Tags of extension fields */
-enum { PEER_TAG_VERSIONS = 1, PEER_TAG_SURVEY = 2, PEER_TAG_GROUPS = 3, PEER_TAG_KEYS = 4 };
+enum {
+        PEER_TAG_VERSIONS = 1,
+        PEER_TAG_SURVEY = 2,
+        PEER_TAG_GROUPS = 3,
+        PEER_TAG_KEYS = 4,
+        PEER_TAG_TRACE = 5
+};
 
 /* Adds the range of versions that this host supports to a HELLO. */
 void negotiation_offer(PeerMessage *hello);
 
 /* Returns the highest version that both the sender of this HELLO and this host support, or -EPROTONOSUPPORT. */
 int negotiation_accept(PeerMessage *hello);
+
+/* For a QUERY or a REQUEST. Adds nothing if the call belongs to no request. */
+void message_put_trace(PeerMessage *m, Trace trace);
+/* Zero if the message has none. */
+Trace message_get_trace(PeerMessage *m);
 
 /* Bodies. Numbers are little-endian, and strings are length-prefixed. */
 

@@ -35,8 +35,8 @@ Test(absence, fails_at_the_deadline_without_a_grant) {
 
         Backend *list[] = { fake_backend_new(event, domains) };
         backends_replace(&all, list, 1);
-        cr_assert_eq(absence_new(&all, uuids, 1, now_monotonic() + 100 * USEC_PER_MSEC, on_ready, on_done,
-                             &o, &a),
+        cr_assert_eq(absence_new(&all, (Trace){}, uuids, 1, now_monotonic() + 100 * USEC_PER_MSEC, on_ready,
+                             on_done, &o, &a),
                 0);
         loop_until(event, o.done);
         cr_expect(o.ready);

@@ -126,3 +126,21 @@ Test(message, an_oversized_message_is_refused) {
         cr_expect_eq(message_sign(&l, key), -EMSGSIZE);
         auth_key_free(key);
 }
+
+Test(message, a_trace_is_an_extension_field_that_may_be_absent_or_malformed) {
+        static const uint8_t field[] = { 5, 0, 17, 0, 0xab, [19] = 0xcd, 1 };
+        static PeerMessage m;
+
+        message_put_trace(&m, (Trace){ .forced = true });
+        cr_expect_eq(m.n, 0, "it belongs to no request");
+        cr_expect_not(trace_has_request(message_get_trace(&m)));
+
+        message_put_trace(&m, (Trace){ { 0xab, [15] = 0xcd }, true });
+        cr_assert_eq(m.n, sizeof(field));
+        cr_expect_eq(memcmp(m.bytes, field, sizeof(field)), 0);
+        const Trace trace = message_get_trace(&m);
+        cr_expect_eq(memcmp(&trace, field + 4, sizeof(trace)), 0);
+
+        message_put_trace(&m, trace);
+        cr_expect_not(message_get_trace(&m).forced, "it is repeated");
+}
