@@ -6,6 +6,7 @@ set -euo pipefail
 top=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 cd "$top"
 export LAB_TAG=${LAB_TAG:-chk}
+. tools/check.d/resume.sh
 
 # build NAME MESON-OPTION...: builds build-check/NAME, with the compiler of $CC. Two stages may ask for the same one.
 # $targets: a regular expression, to build only some targets.
@@ -37,11 +38,15 @@ build_sanitize() {
         CC=clang CC_LD=lld build sanitize -Doptimization=0 -Dtests=enabled -Db_sanitize=address,undefined -Db_lundef=false
 }
 
-# clang_tidy [OPTION...]: needs build_sanitize. tidy-exempt lists the tests that predate this check. On standard error, clang-tidy counts
-# what it does not show.
-clang_tidy() {
-        find src tests -name '*.c' | sort | grep -vxFf tools/check.d/tidy-exempt |
-                xargs -d '\n' -n 8 -P "$(nproc)" clang-tidy --quiet -p build-check/sanitize "$@" 2>/dev/null
+# clang_tidy_files [OPTION...]: checks the files named on standard input; needs build_sanitize. tidy-exempt lists the tests that predate
+# this check. On standard error, clang-tidy counts what it does not show.
+clang_tidy_files() {
+        { grep -vxFf tools/check.d/tidy-exempt || :; } |
+                xargs -r -d '\n' -n "${tidy_batch:-8}" -P "$(nproc)" clang-tidy --quiet -p build-check/sanitize "$@" 2>/dev/null
+}
+
+clang_tidy() { # [OPTION...]
+        find src tests -name '*.c' | sort | clang_tidy_files "$@"
 }
 
 # meson_test NAME SUITE [OPTION...]: one line for each case, as far as the tests name their cases.
@@ -61,6 +66,10 @@ unit_tests() { # NAME; they mostly wait
 # run_script FILE [INTERPRETER]: a script is one test, whose assertions print PASS NAME or FAIL NAME: WHY. It passes if it exits with 0,
 # has passed an assertion and has failed none.
 run_script() {
+        resumable "$1${VARIANT:+@$VARIANT}" judge_script "$@"
+}
+
+judge_script() {
         local name=${1#tests/}${VARIANT:+@$VARIANT} log rc=0 start=$SECONDS
         log=build-check/logs/${name//\//-}.log
         mkdir -p build-check/logs
