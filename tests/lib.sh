@@ -55,7 +55,8 @@
 #   domain_define HOST NAME ...    does that and defines it; domain_start HOST NAME ... also starts it
 #   domain_state HOST NAME         as virsh says it: "running", "shut off", ...
 #   qemu_pid HOST NAME             pid of its QEMU as seen in HOST; 1 when there is none, 2 when that is unknown
-#   qemu_gone HOST PID             succeeds when no such process is there, or only its zombie; 1 when it runs, 2 when that is unknown
+#   qemu_gone HOST PID             succeeds when no such process is there, or only a zombie without other threads; 1 when it runs,
+#                                  2 when that is unknown
 #   libvirt_lock HOST              as vdsm does on hosts of oVirt: to change a domain now takes a password. /run/vdsm/auth.conf
 #                                  has it, in libvirt's format. Read-only access (virsh -r) needs none
 #   late_kills HOST MSEC SEED [PROCEDURE...]   delays "destroy" calls to libvirtd by up to MSEC, as on a busy host; or these procedures
@@ -355,7 +356,8 @@ qemu_gone() {
         local status
         [[ $2 =~ ^[1-9][0-9]*$ ]] || return 2
         status=$(host_file "$1" "/proc/$2/status") || return $(($? == 1 ? 0 : 2))
-        [[ $status = *$'\nState:\t'[ZX]* ]]
+        # The state is that of the main thread. Another one may still write, or wait for its storage.
+        [[ $status = *$'\nState:\t'[ZX]*$'\nThreads:\t'[01]$'\n'* ]]
 }
 
 libvirt_lock() {

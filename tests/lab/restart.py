@@ -77,12 +77,14 @@ class Machine:
         self.n_asked, self.n_hit, self.lies = 0, 0, []
 
     def pid(self):
-        """Of its QEMU; None when there is none that lives."""
+        """Of its QEMU; None when there is none that lives. A zombie lives while it has other threads."""
         try:
             with open(f'/run/libvirt/qemu/{self.name}.pid', encoding='ascii') as file:
                 pid = int(file.read())
             with open(f'/proc/{pid}/stat', encoding='ascii') as file:
-                return pid if file.read().rsplit(')', 1)[1].split()[0] != 'Z' else None
+                fields = file.read().rsplit(')', 1)[1].split()
+            state, n_threads = fields[0], int(fields[17])
+            return pid if state not in 'ZX' or n_threads > 1 else None
         except (OSError, ValueError):
             return None
 

@@ -135,8 +135,11 @@ beats_beyond() { # NAME N
         [ "$(beats "$1")" -gt "$2" ]
 }
 
+# Searches the threads, because a process whose main thread has exited has no command line.
 pids() {
-        pgrep -f "^[^ ]*/qemu-system-[^ ]* .*-uuid $(uuid "$1") "
+        local threads
+        threads=$(ps -eLww -o pid=,args=) || return 2
+        grep -aE "^ *[0-9]+ [^ ]*/qemu-system-[^ ]* .*-uuid $(uuid "$1") " <<<"$threads" | awk '!seen[$1]++ { print $1 }'
 }
 
 lives() {
