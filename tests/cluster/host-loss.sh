@@ -26,18 +26,24 @@ set_power() { # HOST PEER OWNER-OF-THE-BMC [OPTION]
         echo secret | host "$1" fence-virtctl host "$2" power "${@:4}" "${device[@]}" "ip=$(bmc_address "$3")" username=fence
 }
 
-fence() { # HOST DOMAIN [ATTEMPTS]: repeats a failed request, as Pacemaker does
-        local attempt
+# Repeats a failed request, as Pacemaker does. Has the exit status of the last attempt.
+fence() { # HOST DOMAIN [ATTEMPTS]
+        local attempt rc
         for ((attempt = 0; attempt < ${3:-4}; attempt++)); do
-                ! host "$1" fence_virt -T 127.0.0.1 -k /etc/fence-virt/keys/default.key -o reboot -n "$2" -t 60 || return 0
+                host "$1" fence_virt -T 127.0.0.1 -k /etc/fence-virt/keys/default.key -o reboot -n "$2" -t 60 && return
+                rc=$?
         done
-        return 1
+        return "$rc"
 }
 
-n_offs() { cat <(bmc_commands kvm1) <(bmc_commands kvm2) | grep -c off; }
-
-has_lost_power() { # PID: the host's leader before the fault
-        [ ! -e "/proc/$1/root" ]
+# Prints "unknown" if a log is missing, which fails in arithmetic as well as in a comparison.
+n_offs() {
+        local commands
+        if ! commands=$(bmc_commands kvm1 && bmc_commands kvm2); then
+                echo unknown
+                return 2
+        fi
+        grep -c off <<<"$commands" || :
 }
 
 # Brings both hosts and guests back, and empties the BMCs' logs.
