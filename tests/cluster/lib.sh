@@ -22,7 +22,6 @@ hosts_up() { # HOST...
                 libvirt_up "$h"
                 host "$h" systemctl -q enable libvirtd.socket libvirtd 2>/dev/null
                 printf '[Group]\nMembers=web1 web2 web3 web4\nSources=key:default\n' | put "$h" /etc/fence-virt/groups.d/test.conf
-                printf '%s\n' '[Limits]' FencesPerMinute{Requester,Key,Host}=0 | put "$h" /etc/fence-virt/fence-virt.conf
         done
         host kvm1 systemctl -q enable --now fence-virt-listen@tcp.socket
 }

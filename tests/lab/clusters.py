@@ -66,8 +66,7 @@ def states():
 def set_group(name, members, never='protected'):
     hosts.write(f'/etc/fence-virt/groups.d/{name}.conf', f'[Group]\nMembers={" ".join(members)}\nSources=key:{name}\n')
     hosts.write('/etc/fence-virt/fence-virt.conf',
-                f'[Libvirt]\nURI={hosts.URI}\nURI={OTHER}\n[Policy]\nNever={never}\n'
-                '[Limits]\nQuestionsPerSec=0\nActionsPerSec=0\n')
+                f'[Libvirt]\nURI={hosts.URI}\nURI={OTHER}\n[Policy]\nNever={never}\n')
     hosts.run('systemctl', 'reload-or-restart', 'fence-virt-exec.service')
 
 

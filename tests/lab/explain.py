@@ -16,9 +16,7 @@ URIS = {'test': hosts.URI, 'other': hosts.QEMU_URI}
 METADATA = 'https://fence-virt.org/xmlns/libvirt/1'
 ACTIONS = {'off': wire.OFF, 'reboot': wire.REBOOT, 'on': wire.ON, 'status': wire.STATUS}
 SUCCESS, FAILURE, OFF, DENIED = range(4)
-NO_LIMITS = ''.join(f'{key}=0\n' for key in (
-    'QuestionsPerSec', 'ActionsPerSec', 'ListenerPerSec', 'FencesPerMinuteRequester', 'FencesPerMinuteKey',
-    'FencesPerMinuteHost'))
+LIMITS = '[Limits]\nActionsPerSec=0\n'      # each key sends more actions in a row than ActionsBurst= allows
 
 
 def check(name, failures, n):
@@ -58,7 +56,7 @@ def set_up(table):
     define(table)
     hosts.write('/etc/fence-virt/fence-virt.conf',
                 '[Libvirt]\n' + ''.join(f'URI={uri}\n' for uri in URIS.values()) +
-                '[Policy]\n' + ''.join(f'Never={word}\n' for word in table['never']) + '[Limits]\n' + NO_LIMITS)
+                '[Policy]\n' + ''.join(f'Never={word}\n' for word in table['never']) + LIMITS)
     for name, group in table['groups'].items():
         hosts.write(f'/etc/fence-virt/groups.d/{name}.conf', policy_table.group_text(group))
     keys = {}

@@ -23,14 +23,11 @@ HEALTHY, STEP = 16, 0.04    # healthy guests, whose reboot takes half a second, 
 BACK = 60.0         # seconds allowed for a domain to run again and for its audit record to appear
 REBOOTS = ('rebooted', 'off-start-failed')    # FENCE_RESULT values that end a reboot; a slow start has off-proven first
 KILLS = ('off-proven', *REBOOTS)
+# All guests are rebooted at once and by one requester, more than 120 times in the last minute.
 CONF = '''[Executor]
 WorkersMax=64
 [Limits]
 FencesPerMinuteRequester=0
-FencesPerMinuteKey=0
-FencesPerMinuteHost=0
-ActionsPerSec=0
-QuestionsPerSec=0
 '''
 
 

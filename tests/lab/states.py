@@ -29,8 +29,6 @@ KILL_DELAY = 10                     # seconds between libvirt's SIGTERM and its 
 REFUSAL_TIMEOUT = 8                 # OperationTimeoutSec= for refusals, which may wait that long for a migration to end
 HEALTHY_DELAY = 0.3                 # seconds
 NUMBERS = itertools.count(1)        # of domains
-LIMITS = '[Limits]\n' + ''.join(f'{name}=0\n' for name in (
-    'FencesPerMinuteRequester', 'FencesPerMinuteKey', 'FencesPerMinuteHost', 'ActionsPerSec', 'QuestionsPerSec'))
 
 # Variants of a row
 HEALTHY = 'healthy'                     # what holds up the job ends just after the request
@@ -298,7 +296,7 @@ def check_lists(trials):
 
 
 def fence_all(controls, peer, settings):
-    hosts.Ours('tcp', uri=[hosts.QEMU_URI], conf=LIMITS + settings).start()
+    hosts.Ours('tcp', uri=[hosts.QEMU_URI], conf=settings).start()
     for action in 'off', 'reboot':
         for control, trial in zip(controls, run([control.row for control in controls], action, peer, BATCH)):
             needed = control.seconds - KILL_DELAY if control.seconds >= KILL_DELAY else control.seconds

@@ -25,8 +25,7 @@ key=/etc/fence-virt/keys/default.key
 fencing_up() {
         local name=$1
         shift
-        printf '%s\n' '[Policy]' Default=allow '[Limits]' FencesPerMinute{Requester,Key,Host}=0 ActionsPerSec=0 QuestionsPerSec=0 \
-                '[Multicast]' LocalGuestsOnly=no "$@" | put "$name" /etc/fence-virt/fence-virt.conf
+        printf '%s\n' '[Policy]' Default=allow '[Multicast]' LocalGuestsOnly=no "$@" | put "$name" /etc/fence-virt/fence-virt.conf
         [ ! -e "$scratch/key" ] || host "$name" install -o fence-virt -m 0600 /dev/stdin $key <"$scratch/key"
         host "$name" systemctl start fence-virt-listen@{tcp,multicast}.socket || die "no listeners on $name"
         host "$name" systemctl reload-or-restart fence-virt-exec.service

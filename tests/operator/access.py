@@ -162,7 +162,7 @@ def check_status(domain):
 
 def reset(rng):
     run('sh', '-c', f'rm -f {ETC}/groups.d/* {ETC}/keys/* {ETC}/fence-virt.conf.d/* {LEGACY}')
-    (ETC / 'fence-virt.conf').write_text('[Limits]\nQuestionsPerSec=0\n')
+    (ETC / 'fence-virt.conf').write_text('[Limits]\nQuestionsPerSec=0\n')      # a guest asks about every domain ten times a second
     key = rng.choice([LEGACY, pathlib.Path('/etc/old.key')])
     key.parent.mkdir(exist_ok=True)
     key.write_bytes(rng.randbytes(64))
