@@ -8,6 +8,7 @@
 #   debian_up HOST                 Debian's fence_virtd instead, by tcp, multicast and serial port: one for each, debian@TRANSPORT.service
 #   debian_start HOST NAME...      one for each /etc/debian-NAME.conf: debian@NAME.service
 #   ask HOST ACTION NAME [OPTION...]   prints the exit status of our agent, run on HOST against HOST
+#   check_ask_refused CHECK REGEX HOST ACTION NAME [OPTION...]   that request fails, and HOST records a reason that matches
 #   reason HOST NAME               FENCE_REASON of HOST's newest record about NAME
 #
 #   vm_define HOST NAME [PIECES]   defines a domain that has a pulse; PIECES of 64 KiB of its memory change all the time [0]
@@ -65,6 +66,10 @@ ask() {
         shift 3
         host "$name" fence_virt -T 127.0.0.1 -k $key "$@" -o "$action" -n "$domain" >/dev/null 2>&1 </dev/null
         echo $?
+}
+
+check_ask_refused() {
+        check_refused "$1" "$3" "$2" host "$3" fence_virt -T 127.0.0.1 -k $key "${@:6}" -o "$4" -n "$5" </dev/null
 }
 
 reason() {
