@@ -17,6 +17,7 @@
 #   check_refused NAME HOST REGEX CMD...   the agent CMD exits with 1, and HOST writes an audit record whose reason matches
 #   not CMD...                     succeeds when CMD exits with 1. Unlike `!`, it fails when CMD could not answer
 #   prints_nothing CMD...          succeeds when CMD does, without output
+#   output_lacks REGEX CMD...      succeeds when CMD does, with output, and no line matches
 #   check_equal NAME WANT GOT
 #   check_match NAME REGEX TEXT    a line of TEXT matches
 #   adopt CMD...                   forwards and counts the PASS and FAIL lines that CMD prints; fails if there are none
@@ -139,6 +140,12 @@ prints_nothing() {
         output=$("$@") || return 2
         printf %s "$output"
         [ -z "$output" ]
+}
+
+output_lacks() {
+        local output
+        output=$("${@:2}") && [ -n "$output" ] || return 2
+        not grep -aE -- "$1" <<<"$output"
 }
 
 check_equal() {
