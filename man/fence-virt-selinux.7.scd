@@ -17,8 +17,8 @@ fence-virt and restart its running units. Domains keep running.
 Without the module, no domain is harmed, but an enforcing policy lets no channel connect, and *fence-virt-hook*(8) counts as
 absent.
 
-The module is tested on a single Debian 13 host, without a peer, power device, Pacemaker, engine or broker. Check such a
-site with *fence-virtctl test* _GROUP_ *--real*. With the policy of Fedora and RHEL, it is untested, and its domains are
+The module is tested on a single Debian 13 host, which reads simulated BMCs but switches none, and has no peer, Pacemaker, engine
+or broker. Check such a site with *fence-virtctl test* _GROUP_ *--real*. With the policy of Fedora and RHEL, it is untested, and its domains are
 permissive.
 
 # DOMAINS

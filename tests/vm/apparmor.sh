@@ -5,6 +5,8 @@
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 vm_up "${release:?}" security=apparmor
+check_fails "a denial is provoked" 1 'Permission denied' vm 'echo "profile fence-control { /** rmix, audit deny /etc/hostname r, }" |
+        apparmor_parser -r && aa-exec -p fence-control cat /etc/hostname'
 check "domains start" vm 'modprobe vhost_vsock && start web2 "$(channel bind)" &&
         guest_start "$(channel shared)<vsock model=\"virtio\"><cid auto=\"yes\"/></vsock>"'
 check_match "libvirtd is confined" '^libvirtd \(enforce\)' "$(vm 'label $(pidof libvirtd)')"
@@ -30,5 +32,5 @@ check_match "the host knows who asked, and how" '0001 vsock|vsock .*0001$' "$(la
 running=$(vm domains)
 check "the packages are purged" vm 'dpkg -P fence-virt-{agent,host}'
 unharmed purged
-check_equal "nothing of ours was denied" "" "$(vm "denials | grep -E 'fence|serial.sock'")"
+nothing_denied "the whole time" "denials | grep -E 'fence|serial.sock'"
 finish

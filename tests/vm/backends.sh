@@ -58,9 +58,34 @@ amqp() {
         fence-virt-keygen --fx2 $conf/keys/amqp.key && systemctl start fence-virt-amqp.socket && systemctl restart fence-virt-exec
 }
 
+# Only amqp.conf shows the hook that such a host has peers.
+as_new_amqp_host() { # CMD...
+        systemctl stop fence-virt-exec.{socket,service} && systemctl -q enable fence-virt-amqp.socket &&
+                rm -f /var/lib/fence-virt/{declaration,fenceable} /run/fence-virt-gate/open && "$@"
+}
+
+# The executor reads only the devices of a host that it has seen, so power-job.py asks in its place.
+read_bmcs() {
+        local uuid=0a1b2c3d-4e5f-4061-8273-000000000002
+        mkdir -p /run/bmc/state && cp /mnt/ca.pem /run/bmc/cert.pem && cp /mnt/ca.key /run/bmc/key.pem &&
+                printf '#!/bin/sh\necho power:1\n' | install /dev/stdin /run/bmc/chassis || return
+        timeout 600 ipmi_sim -n -c /mnt/lan.conf -f /mnt/commands.emu -s /run/bmc/state </dev/null &>/run/bmc/ipmi.log &
+        timeout 600 python3 /mnt/redfish.py 127.0.0.1 /run/bmc $uuid /run/bmc/chassis </dev/null &>/run/bmc/redfish.log &
+        printf '%s\n' '[Power]' Host=other Agent=fence_ipmilan Option={ip=127.0.0.1,username=fence,password=secret,lanplus=1,cipher=3} \
+                Host=third Agent=fence_redfish Option={ip=127.0.0.1,username=fence,password=secret,ssl_insecure=1} | secret power.conf
+        retry 20 sh -c 'ss -ltn | grep -q :443' && systemctl reload-or-restart fence-virt-exec &&
+                python3 /mnt/power-job.py other $uuid && python3 /mnt/power-job.py third $uuid
+}
+
+# The executor may not read a file with this label.
+provoke_denial() {
+        local file=$conf/groups.d/fence-control.conf
+        touch $file && chcon -t var_log_t $file && ! systemctl reload fence-virt-exec && rm $file && systemctl reload fence-virt-exec
+}
+
 back_to_libvirt() {
         systemctl disable --now fence-virt-{amqp,cluster}.socket
-        rm -f $conf/{amqp,delegate,manager}.conf $conf/fence-virt.conf.d/hosts.conf $conf/keys/amqp.key
+        rm -f $conf/{amqp,delegate,manager,power}.conf $conf/fence-virt.conf.d/hosts.conf $conf/keys/amqp.key
         systemctl restart fence-virt-exec
 }
 

@@ -7,6 +7,7 @@
 #   vm COMMAND                         runs a shell command there, with the functions of inside.sh
 #   vm_configure                       lets all domains fence each other, and starts the listeners
 #   unharmed WHEN                      restarts libvirtd, and checks that the processes in $running still are the domains
+#   nothing_denied WHEN COMMAND        the denials that COMMAND prints there include the provoked one, which names "fence-control", and no other
 #   last_fence TARGET                  prints the requester's UUID and the listener of its last "off"
 . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 
@@ -66,6 +67,13 @@ vm_configure() {
 unharmed() {
         [ -n "$running" ] || die "no domain runs"
         check_equal "$1, the domains survive a restart of libvirtd" "$running" "$(vm 'systemctl restart libvirtd && domains')"
+}
+
+nothing_denied() { # WHEN COMMAND
+        local denied
+        denied=$(vm "$2")
+        check_match "$1: control: the provoked denial is reported" fence-control "$denied"
+        check_equal "$1: nothing else of ours was denied" "" "$(grep -v fence-control <<<"$denied")"
 }
 
 last_fence() { # TARGET
