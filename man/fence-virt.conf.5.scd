@@ -214,7 +214,8 @@ A request over one of these limits gets no reply, and a _refuse_ record names th
 	Pending queries, and pending actions, per requester, up to 4096. Default: _64_.
 
 The remaining settings, up to 10000, stop fence storms by limiting the _off_ and _reboot_ operations that start within any
-60 seconds. A request over such a limit fails, and a _deny_ record names the limit.
+60 seconds. A request counts once, even if its operation is retried. One over such a limit fails, and a _deny_ record names the
+limit.
 
 *FencesPerMinuteRequester=*
 	Per requester, or per requesting domain if that is known. Default: _120_, enough to fence 31 nodes three times.
