@@ -77,7 +77,6 @@ corosync_site() {
 rolling_upgrade() {
         local n socket
         for n in 1 2 3; do
-                printf '%s\n' '[Limits]' FencesPerMinute{Requester,Key,Host}=0 ActionsPerSec=0 | put kvm$n /etc/fence-virt/fence-virt.conf.d/limits.conf
                 host kvm$n systemctl start fence-virt-listen@tcp.socket
                 for socket in fence-virt-{cluster,amqp}.socket; do
                         ! host kvm$n systemctl -q is-active "$socket" || host kvm$n systemctl -q enable "$socket"
