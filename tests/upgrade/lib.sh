@@ -7,8 +7,10 @@
 #   configure HOST [VERSION]       runs the package's postinst, as for an upgrade from that version [0.1.0]
 #   fences HOST OWNER DOMAIN       a request to HOST kills the domain on OWNER, and another one starts it again
 #   rolling_upgrade COMMIT VERSION PEER-VERSION   upgrades kvm1 to kvm3, which run web1 to web3 on that release
-#   upgrade_beside_a_lost_host VERSION            the same, after the loss of kvm3
+#   confirm_lost_host                             after the loss of kvm3: kvm1 confirms that, and fences web3
+#   upgrade_beside_a_lost_host VERSION            then upgrades kvm1 and kvm2
 #   corosync_site                  sets these hosts up as a corosync cluster; needs tests/harness/cluster.sh
+#   state_is HOST PEER REGEX       "fence-virtctl host" on HOST shows that state and detail
 [ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 
 release_build() {
@@ -44,6 +46,37 @@ agent() { # HOST OPTION...
 fences() {
         local pid
         pid=$(qemu_pid "$2" "$3") && agent "$1" -o off -n "$3" && qemu_gone "$2" "$pid" && agent "$1" -o on -n "$3" && qemu_pid "$2" "$3"
+}
+
+workers() { # HOST
+        local pid
+        pid=$(host "$1" systemctl show -P MainPID fence-virt-exec.service) && [ "$pid" -gt 0 ] && host "$1" pgrep -P "$pid" -x fenced-worker
+}
+
+# Succeeds if the executor has workers, and all of them run the installed program.
+workers_are_new() { # HOST
+        local pids pid
+        pids=$(workers "$1") || return
+        for pid in $pids; do
+                host "$1" cmp "/proc/$pid/exe" /usr/lib/fence-virt/fenced-worker || return
+        done
+}
+
+# The version that the running executor has logged last for this peer.
+peer_version() { # HOST PEER
+        local id
+        id=$(host "$1" systemctl show -P InvocationID fence-virt-exec.service) && host "$1" journalctl --sync &&
+                host "$1" journalctl -o cat "_SYSTEMD_INVOCATION_ID=$id" | sed -n "s/.*peer protocol version \([0-9]*\) with $2\.$/\1/p" | tail -n 1
+}
+
+# Succeeds if "fence-virtctl host" answers, and has no warning.
+warns_of_no_peer() { # HOST
+        local output
+        output=$(host "$1" fence-virtctl host) && grep -E '^kvm[0-9] +[0-9]+ +up' <<<"$output" && not grep Warning <<<"$output"
+}
+
+state_is() { # HOST PEER REGEX
+        host "$1" fence-virtctl host | grep -E "^$2 +[0-9]+ +$3"
 }
 
 site_works() { # STEP
@@ -86,37 +119,47 @@ rolling_upgrade() {
         site_works "$1"
         for n in 1 2 3; do
                 unpack kvm$n
-                host kvm$n pkill -P "$(host kvm$n systemctl show -P MainPID fence-virt-exec.service)" -KILL
-                check "kvm$n unpacked: the old executor fences with new workers" fences kvm$n kvm$n web$n
+                workers kvm$n | host kvm$n xargs -r kill -KILL
+                check "kvm$n unpacked: the old executor fences" fences kvm$n kvm$n web$n
+                check "kvm$n unpacked: with new workers" workers_are_new kvm$n
                 check "kvm$n is upgraded" configure kvm$n "$2"
                 site_works "$n upgraded"
                 check_fails "$n upgraded: the status of kvm1 is ready, and covers kvm3" 0 ' web3 +on .* kvm3 .* yes$' host kvm1 fence-virtctl
-        done
-        for n in $(printf '%s\n' "$3" 4 | uniq); do
-                check "kvm1 has negotiated version $n with kvm3" host kvm1 journalctl -g "peer protocol version $n with kvm3"
+                check_equal "$n upgraded: the peer protocol version of kvm1 and kvm3" $((n < 3 ? $3 : 4)) "$(peer_version kvm1 kvm3)"
         done
         for n in 1 2 3; do
                 check "kvm$n has rejected no message" journal_lacks kvm$n 'wrong seal|failed authentication|incompatible peer'
                 check "kvm$n has read its state files" journal_lacks kvm$n 'Failed to read /(run|var/lib)/fence-virt'
                 check "the start gate of kvm$n is open" host kvm$n test -e /run/fence-virt-gate/open
                 check "kvm$n has declared its members" host kvm$n grep -x "name web$n" /var/lib/fence-virt/declaration
-                check "kvm$n warns of no peer" prints_nothing host kvm$n sh -c 'fence-virtctl host | sed -n /Warning/p'
+                check "kvm$n warns of no peer" warns_of_no_peer kvm$n
                 check "kvm$n has no failed unit" prints_nothing host kvm$n systemctl list-units --failed --no-legend 'fence-virt*'
         done
 }
 
-# The third host is lost before the other two are upgraded, so all that they know of it comes from the files of the old release.
+confirm_lost_host() {
+        wait_until 60 host kvm1 fence-virtctl host kvm3 off || die "kvm3 cannot be confirmed"
+        check "the old release confirms the lost guest off" wait_until 60 agent kvm1 -o off -n web3
+}
+
+# kvm3 is down, and web3 was fenced. All that the upgraded kvm1 knows of that must come from the files of the old release, so it is checked
+# before kvm2 can tell it, and before a request can record the fence again.
 upgrade_beside_a_lost_host() { # VERSION
         local n
-        wait_until 60 host kvm1 grep -q web3 /var/lib/fence-virt/inventory || die "web3 is not listed"
-        lab kill kvm3
-        wait_until 60 host kvm1 fence-virtctl host kvm3 off >&2 || die "kvm3 cannot be confirmed"
-        check "the old release confirms the lost guest off" wait_until 60 agent kvm1 -o off -n web3
+        host kvm2 systemctl stop fence-virt-exec.{socket,service} || die "the executor of kvm2 does not stop"
+        unpack kvm1
+        check "kvm1 is upgraded" configure kvm1 "$1"
+        # The executor has rewritten this file at its start. Without a majority, it does not show kvm3 as down.
+        check "it still has the lasting confirmation" host kvm1 grep -E '^3 ([0-9]+ ){4}3 1 .* kvm3$' /var/lib/fence-virt/hosts
+        check "and the record of the fence" host kvm1 grep -E '^3 ([0-9]+ ){10}[1-9].* kvm3$' /var/lib/fence-virt/hosts
+        host kvm2 systemctl start fence-virt-{exec.socket,listen@tcp.socket,exec.service} || die "the executor of kvm2 does not start"
         for n in 1 2; do
-                unpack kvm$n
-                check "kvm$n is upgraded" configure kvm$n "$1"
-                check "$n upgraded: kvm3 is still down" wait_until 60 host kvm1 sh -c 'fence-virtctl host | grep -E "^kvm3 +[0-9]+ +down"'
+                if [ $n = 2 ]; then
+                        unpack kvm2
+                        check "kvm2 is upgraded" configure kvm2 "$1"
+                fi
+                check "$n upgraded: kvm2 is up" wait_until 60 state_is kvm1 kvm2 up
+                check "$n upgraded: kvm3 is still down" wait_until 60 state_is kvm$n kvm3 down
                 check "$n upgraded: its guest is still known, and off" agent kvm1 -o off -n web3
         done
-        check "the fence is still recorded for it" host kvm1 grep -E '^3 ([0-9]+ ){10}[1-9].* kvm3$' /var/lib/fence-virt/hosts
 }
