@@ -1,10 +1,14 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Access to the files of one release: GOLDEN_DIR is its directory in tests/vectors. */
+/* Access to the files in tests/vectors. Names are relative to GOLDEN_DIR, the directory of the oldest release that the test reads. */
 
+#include "basic/file-io.h"
 #include "samples.h"
 #include "scratch.h"
+
+/* The prefix for the files of a later release. */
+#define AF47F23F "../af47f23f/"
 
 /* Returns the size of the file, which must fit into the buffer. */
 static inline size_t golden_read(const char *name, void *buffer, size_t size) {
@@ -23,6 +27,20 @@ static inline void golden_expect(const char *name, const void *bytes, size_t siz
 
         cr_assert_eq(golden_read(name, golden, sizeof(golden)), size, "%s", name);
         cr_expect_arr_eq(bytes, golden, size, "%s", name);
+}
+
+static inline void golden_expect_text(const char *name, const char *text) {
+        cr_assert(text, "%s", name);
+        golden_expect(name, text, strlen(text));
+}
+
+/* Compares a file that the test has written. */
+static inline void golden_expect_file(const char *name, const char *path) {
+        uint8_t written[8192];
+        ssize_t n = read_file(AT_FDCWD, path, 0, written, sizeof(written));
+
+        cr_assert_gt(n, 0, "%s", path);
+        golden_expect(name, written, (size_t) n);
 }
 
 /* Copies the file to the scratch directory, with the mode of a state file. */

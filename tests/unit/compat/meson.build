@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-# A row: name of the file test-NAME.c -> the release whose vectors it reads, and what it links.
+# A row: name of the file test-NAME.c -> the oldest release whose vectors it reads, and what it links.
 compat_tests = {
-        'gate-files': ['da320ab4', [exec_core_dep, change_dep, gate_dep]],
+        'ctl-files': ['da320ab4', ctl_dep],
+        'gate-files': ['da320ab4', [exec_core_dep, change_dep, gate_dep, hook_dep]],
         'peer': ['0303184', exec_core_dep],
         'peer-3': ['da320ab4', exec_shell_dep],
-        'proofs': ['da320ab4', ctl_dep],
-        'text-state': ['da320ab4', [exec_shell_dep, change_dep]],
+        'text-state': ['da320ab4', [exec_shell_dep, change_dep, libvirt_admin, backends['delegate'] ? power_dep : []]],
 }
 if backends['amqp']
         compat_tests += {'amqp': ['0303184', amqp_dep]}

@@ -11,6 +11,10 @@
 #define SAMPLE_UUID(n)   "00000000-0000-4000-8000-00000000000" #n
 #define SAMPLE_CLOCK_SEC 1000
 
+/* Of kvm2 */
+#define SAMPLE_SYSTEM_UUID "0a1b2c3d-4e5f-4061-8273-000000000012"
+#define SAMPLE_ADDRESS     "10.77.0.12"
+
 /* groups.d/web.conf */
 #define SAMPLE_GROUP \
         "[Group]\nMembers=web1 " SAMPLE_UUID(2) " metadata:web db1\nSources=key:web 192.0.2.0/24\n"

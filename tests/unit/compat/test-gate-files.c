@@ -1,18 +1,25 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The hook and fenced-gate read the files that the executor of release da320ab4 has written. They do so from the moment when
+/* The hook and fenced-gate read the files that releases da320ab4 and af47f23f have written. They do so from the moment when
  * a new package is unpacked. */
 
 #include "golden.h"
 
 #include "../../../src/fenced-gate/verbs.h"
+#include "gate/start-lock.h"
+#include "hook.h"
 #include "qemu/change.h"
 #include "qemu/domain-files.h"
+#include "qemu/hook-state.h"
 
 static const char installed_paths[] =
         STATE_DIR "/" GATE_FENCEABLE "\n" GATE_DIR "/" GATE_OPEN "\n" GATE_DIR "/" GATE_PERMIT "\n" GATE_DIR
                   "/" GATE_REASON "\n" GATE_DIR "/" GATE_FINAL "\n" GATE_HELD_DIR "\n" GATE_STARTING_DIR
                   "\n" GATE_HOOK_ACTIVE "\n";
+
+static const char *const paths_of_af47f23f[] = { STATE_DIR "/" GATE_DECLARATION, GATE_DIR "/" GATE_FENCED,
+        GATE_HELD_ONCE_DIR, GATE_OUTDATED_DIR, GATE_BOOTED_DIR, GATE_LEASE_DIR, GATE_GUESTS_PATH,
+        HOOK_REPORT_PATH, STARTING_DIR, COMPLETED_REQUESTS_DIR, POLKIT_UNUSABLE_PATH, ROOT_ACCEPTED_DIR };
 
 /* The modules have fixed paths, so they are compiled here with paths below the working directory. libvirt's test driver has one domain,
  * and no files. */
@@ -22,8 +29,8 @@ static const char installed_paths[] =
 #undef LIBVIRT_DEFINITION_DIR
 #undef LIBVIRT_SAVE_DIR
 #define GATE_DIR                                  "gate"
-#define HOOK_RUN_DIR                              "."
-#define HOOK_STATE_DIR                            "."
+#define HOOK_RUN_DIR                              "hook-run"
+#define HOOK_STATE_DIR                            "hook-lib"
 #define LIBVIRT_DEFINITION_DIR                    "definitions"
 #define LIBVIRT_SAVE_DIR                          "save"
 #define virConnectOpen(uri)                       (libvirt_answers ? virConnectOpen("test:///default") : NULL)
@@ -41,6 +48,8 @@ static bool libvirt_answers = true;
 static void set_up(void) {
         scratch_set_up();
         cr_assert_eq(chdir(scratch), 0);
+        scratch_mkdir(HOOK_RUN_DIR);
+        scratch_mkdir(HOOK_STATE_DIR);
 }
 
 TestSuite(gate, .init = set_up, .fini = scratch_tear_down);
@@ -142,4 +151,143 @@ Test(gate, a_fence_does_not_apply_to_the_image_of_a_later_boot) {
         cr_expect_not(image_is_outdated("web1", &web1));
         cr_assert_eq(text_file_write(GATE_DIR "/" GATE_FENCED, FENCED_ALL, false), 0);
         cr_expect(image_is_outdated("web1", &web1));
+}
+
+Test(gate, the_files_that_af47f23f_added_keep_their_names) {
+        char text[1024] = "";
+
+        for (size_t i = 0; i < ELEMENTSOF(paths_of_af47f23f); i++)
+                (void) snprintf(
+                        text + strlen(text), sizeof(text) - strlen(text), "%s\n", paths_of_af47f23f[i]);
+        golden_expect_text(AF47F23F "gate/paths", text);
+}
+
+Test(gate, a_declaration_holds_the_same_domains) {
+        static const struct {
+                const char *file, *name, *xml;
+                bool want;
+        } rows[] = {
+                { AF47F23F "state/declaration", "web1", XML(SAMPLE_UUID(5), ""), true },
+                { AF47F23F "state/declaration", "other", XML(SAMPLE_UUID(2), ""), true },
+                { AF47F23F "state/declaration", "db1", XML(SAMPLE_UUID(4), ""), false },
+                { AF47F23F "state/declaration-all", "other", XML(SAMPLE_UUID(5), ""), true },
+                { AF47F23F "state/declaration-all", "db1", XML(SAMPLE_UUID(5), ""), false },
+                { AF47F23F "state/declaration-all", "other", XML(SAMPLE_UUID(4), ""), false },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_(gate_done) Gate gate = {};
+                char text[1024] = "";
+
+                (void) golden_read(rows[i].file, text, sizeof(text));
+                cr_assert_eq(declaration_parse(text, &gate.declaration), 0);
+                cr_expect_eq(gate_match(&gate, rows[i].name, rows[i].xml, strlen(rows[i].xml)).fenceable,
+                        rows[i].want, "row %zu", i);
+        }
+}
+
+Test(gate, the_list_of_fenced_domains_outdates_their_images) {
+        const GateDomain web1 = { SAMPLE_UUID(1), true }, web2 = { SAMPLE_UUID(2), true },
+                         web3 = { SAMPLE_UUID(3), true };
+
+        scratch_mkdir(GATE_DIR);
+        golden_install(AF47F23F "gate/fenced", GATE_DIR "/" GATE_FENCED);
+        cr_expect(image_is_outdated("web1", &web1) && image_is_outdated("web3", &web3));
+        cr_expect_not(image_is_outdated("web2", &web2));
+        golden_install(AF47F23F "gate/fenced-all", GATE_DIR "/" GATE_FENCED);
+        cr_expect(image_is_outdated("web2", &web2));
+}
+
+/* This marker names an inode, so it cannot be recorded. It is written here in the format of af47f23f. */
+Test(gate, the_marker_of_a_boot_keeps_its_format) {
+        const struct timespec times[] = { { SAMPLE_CLOCK_SEC }, { SAMPLE_CLOCK_SEC, 5000 } };
+        struct stat st;
+        char text[64];
+
+        scratch_mkdir(GATE_DIR);
+        scratch_mkdir(HOOK_RUN_DIR "/booted");
+        golden_install(AF47F23F "gate/fenced", GATE_DIR "/" GATE_FENCED);
+        cr_assert_eq(utimensat(AT_FDCWD, GATE_DIR "/" GATE_FENCED, times, 0), 0);
+        cr_assert_eq(stat(GATE_DIR "/" GATE_FENCED, &st), 0);
+        (void) snprintf(text, sizeof(text), "%" PRIu64 " 1000000005", (uint64_t) st.st_ino);
+        scratch_write_text(HOOK_RUN_DIR "/booted/web1.save", text);
+        cr_expect_not(image_is_outdated("web1", &(GateDomain){ SAMPLE_UUID(1), true }));
+}
+
+Test(gate, held_starts_and_outdated_images_are_marked_as_by_af47f23f) {
+        static const char *const markers[] = { "hook-run/held/" SAMPLE_UUID(1),
+                "hook-run/held/" SAMPLE_UUID(2), "hook-lib/held/" SAMPLE_UUID(2),
+                "hook-lib/outdated/my vm.save" };
+
+        cr_assert_eq(held_add(SAMPLE_UUID(1), false), 0);
+        cr_assert_eq(held_add(SAMPLE_UUID(2), true), 0);
+        cr_assert_eq(image_mark_outdated("my vm"), 0);
+        for (size_t i = 0; i < ELEMENTSOF(markers); i++)
+                cr_expect_eq(access(markers[i], F_OK), 0, "%s", markers[i]);
+
+        cr_assert_eq(chdir(GOLDEN_DIR "/" AF47F23F "gate"), 0);
+        cr_expect(held_exists(SAMPLE_UUID(1)) && !held_is_once(SAMPLE_UUID(1)));
+        cr_expect(held_exists(SAMPLE_UUID(2)) && held_is_once(SAMPLE_UUID(2)));
+        cr_expect_not(held_exists(SAMPLE_UUID(3)));
+        cr_expect(image_is_outdated("my vm", &(GateDomain){}));
+        cr_expect_not(image_is_outdated("web1", &(GateDomain){}));
+}
+
+Test(gate, an_override_is_recognized) {
+        _cleanup_(gate_done) Gate gate = {};
+
+        scratch_mkdir(GATE_DIR);
+        scratch_mkdir(LIBVIRT_DEFINITION_DIR);
+        cr_assert_eq(gate_open(&gate, true), 0);
+        golden_expect_file(AF47F23F "gate/open-overridden", GATE_DIR "/" GATE_OPEN);
+        golden_install(AF47F23F "gate/open-overridden", GATE_DIR "/" GATE_OPEN);
+        cr_expect(gate_is_open() && gate_is_overridden());
+}
+
+Test(gate, a_start_lease_keeps_its_expiry) {
+        static const struct {
+                const char *file;
+                uint64_t expiry_sec;
+                StartLease want;
+        } rows[] = {
+                { AF47F23F "gate/lease", SAMPLE_CLOCK_SEC + 1, LEASE_VALID },
+                { AF47F23F "gate/lease-expired", SAMPLE_CLOCK_SEC, LEASE_EXPIRED },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                start_lease_write(GATE_LEASE_DIR, SAMPLE_UUID(1), rows[i].expiry_sec * USEC_PER_SEC);
+                golden_expect_file(rows[i].file, GATE_LEASE_DIR "/" SAMPLE_UUID(1));
+                golden_install(rows[i].file, GATE_LEASE_DIR "/" SAMPLE_UUID(1));
+                cr_expect_eq(start_lease_check(GATE_LEASE_DIR, SAMPLE_UUID(1)), rows[i].want);
+        }
+}
+
+Test(gate, the_report_of_the_hook_is_read) {
+        const HookReport sample = { HOOK_ACTIVE,
+                " 801:11:1000.000000001 801:12:1000.000000002 801:13:1000.000000003" };
+
+        cr_assert_eq(hook_report_write("report", &sample), 0);
+        golden_expect_file(AF47F23F "gate/hook-state", "report");
+        const HookReport report = hook_report_read(GOLDEN_DIR "/" AF47F23F "gate/hook-state");
+        cr_expect_eq(report.state, HOOK_ACTIVE);
+        cr_expect_str_eq(report.fingerprint, sample.fingerprint);
+}
+
+Test(gate, an_instance_stays_bound_to_its_job) {
+        static const char file[] = "job-" SAMPLE_UUID(1);
+        DomainStatus status = {
+                .state = "paused", .has_job = true, .job = "snapshot", .job_id = "1000000", .complete = true
+        };
+
+        cr_assert_eq(job_instance_bind(".", SAMPLE_UUID(1), &status), 0);
+        golden_expect_file(AF47F23F "gate/job", file);
+        cr_assert_eq(job_instance_abandon(".", SAMPLE_UUID(1), &status), 0);
+        golden_expect_file(AF47F23F "gate/job-abandoned", file);
+
+        golden_install(AF47F23F "gate/job", file);
+        cr_expect_eq(job_instance_stop_kind(".", SAMPLE_UUID(1), &status), STOP_BEFORE_START);
+        COPY_STRING(status.job_id, "2000000");
+        cr_expect_eq(job_instance_stop_kind(".", SAMPLE_UUID(1), &status), STOP_HERE);
+        golden_install(AF47F23F "gate/job-abandoned", file);
+        cr_expect_eq(job_instance_stop_kind(".", SAMPLE_UUID(1), &status), STOP_BEFORE_START);
 }

@@ -1,12 +1,22 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Messages of version 3 are encoded and decoded exactly as by release da320ab4. */
+/* Messages of version 3 are encoded and decoded exactly as by release da320ab4, and those of version 4 as by af47f23f. */
 
 #include "golden.h"
 
+#include "peers/hosts-private.h"
 #include "peers/link/message.h"
 
+/* The module asks a live link for the key of the hosts. */
+static const AuthKey *sample_key(void);
+#define peer_link_key(link, node) sample_key()
+#include "peers/hosts-keys.c" /* NOLINT(bugprone-suspicious-include) */
+
 static AuthKey *key;
+
+static const AuthKey *sample_key(void) {
+        return key;
+}
 
 static void set_up(void) {
         scratch_set_up();
@@ -62,16 +72,16 @@ static void round_trip(const char *name, MessageType kind, const Layout *layout,
         expect_message(name, &again);
 }
 
-static void report_round_trip(const char *name, MessageType kind, const HostReport *report) {
+static void report_round_trip(const char *name, MessageType kind, int version, const HostReport *report) {
         HostReport decoded = {};
         PeerMessage m;
 
         begin(&m, kind);
-        message_put_report(&m, 3, report);
+        message_put_report(&m, version, report);
         expect_message(name, &m);
-        cr_assert(message_get_report(&m, 3, &decoded) && message_is_read(&m), "%s", name);
+        cr_assert(message_get_report(&m, version, &decoded) && message_is_read(&m), "%s", name);
         begin(&m, kind);
-        message_put_report(&m, 3, &decoded);
+        message_put_report(&m, version, &decoded);
         expect_message(name, &m);
 }
 
@@ -140,13 +150,13 @@ Test(peer, messages_with_a_report) {
                                 .evidence = EVIDENCE_CONFIRMED,
                                 .until_usec = 1600000000 } } };
 
-        report_round_trip("peer/ready", MESSAGE_READY, &report);
+        report_round_trip("peer/ready", MESSAGE_READY, 3, &report);
         report.gate_open = 0;
         report.wants_reply = 1;
         report.fenced = (FencedSet){ 2, { 0x61626364, 0x71727374 } };
-        report_round_trip("peer/state", MESSAGE_STATE, &report);
+        report_round_trip("peer/state", MESSAGE_STATE, 3, &report);
         report.fenced.n = FENCED_MAX + 1;
-        report_round_trip("peer/state-all-fenced", MESSAGE_STATE, &report);
+        report_round_trip("peer/state-all-fenced", MESSAGE_STATE, 3, &report);
 }
 
 Test(peer, a_list_query_for_the_status_has_its_extension_field) {
@@ -189,4 +199,165 @@ Test(peer, the_enumerations_of_a_report_keep_their_wire_numbers) {
                 EVIDENCE_FENCED, EVIDENCE_MAINTENANCE, EVIDENCE_CONFIRMED, EVIDENCE_FORGOTTEN };
 
         golden_expect("peer/enumerations", numbers, sizeof(numbers));
+}
+
+static void view_round_trip(const char *name, MessageType kind, const PowerView *view) {
+        PowerView decoded = {};
+        PeerMessage m;
+
+        begin(&m, kind);
+        message_put_view(&m, view);
+        expect_message(name, &m);
+        cr_assert(message_get_view(&m, &decoded) && message_is_read(&m), "%s", name);
+        cr_expect_arr_eq(&decoded, view, sizeof(decoded), "%s", name);
+}
+
+TestSuite(peer_4, .init = set_up, .fini = tear_down);
+
+Test(peer_4, a_hello_of_af47f23f_negotiates_version_4) {
+        PeerMessage m;
+
+        /* A later release offers a wider range, in the same field. */
+        begin(&m, MESSAGE_HELLO);
+        message_put_extension(&m, PEER_TAG_VERSIONS, (const uint8_t[]){ 1, 4 }, 2);
+        expect_message(AF47F23F "peer/hello", &m);
+        cr_expect_eq(negotiation_accept(&m), 4);
+}
+
+Test(peer_4, messages_without_a_body) {
+        round_trip(AF47F23F "peer/ping", MESSAGE_PING, NULL, NULL, 0, 0);
+        round_trip(AF47F23F "peer/pong", MESSAGE_PONG, NULL, NULL, 0, 0);
+        round_trip(AF47F23F "peer/grant", MESSAGE_GRANT, NULL, NULL, 0, 0);
+        round_trip(AF47F23F "peer/cancel", MESSAGE_CANCEL, NULL, NULL, 0, 0);
+}
+
+Test(peer_4, messages_with_a_view) {
+        static const PowerView view = { 2, { { 2, VIEW_HEARS | VIEW_READS | VIEW_SWITCHES },
+                                                   { 0x01020304, VIEW_CLAIMS | VIEW_SPENT } } };
+
+        view_round_trip(AF47F23F "peer/ping-view", MESSAGE_PING, &view);
+        view_round_trip(AF47F23F "peer/pong-view", MESSAGE_PONG, &view);
+}
+
+Test(peer_4, messages_with_a_body) {
+        static const WorkerRecord records[] = {
+                { .name = "web1", .uuid = SAMPLE_UUID(1), .state = WORKER_STATE_RUNNING, .transient = 1 },
+                { .name = "a b  too-long", .state = WORKER_STATE_LABELS },
+                { .name = "my vm", .uuid = SAMPLE_UUID(2), .state = WORKER_STATE_SHUTOFF, .ungated = 1 },
+                { .name = "web3", .uuid = SAMPLE_UUID(3), .state = WORKER_STATE_SHUTOFF, .saved = 1 },
+        };
+        static const DeclarationPart part = {
+                .epoch = 11, .serial = 12, .size = 40000, .offset = 39986, .text = "name web1\nend\n"
+        };
+        const PeerQuery query = {
+                .kind = WORKER_JOB_ABSENCE, .lock_start = 1, .left_usec = 5000000, .target = SAMPLE_UUID(1)
+        };
+        const ForwardedRequest request = { .lease = { .incarnation = 7, .written_usec = 8, .left_usec = 9 },
+                .granted = 1,
+                .request = sample_request };
+
+        round_trip(AF47F23F "peer/query", MESSAGE_QUERY, &query_layout, &query, sizeof(query), 1);
+        round_trip(AF47F23F "peer/request", MESSAGE_REQUEST, &forwarded_request_layout, &request,
+                sizeof(request), 1);
+        round_trip(AF47F23F "peer/result", MESSAGE_RESULT, &event_layout, &sample_result,
+                sizeof(sample_result), 1);
+        round_trip(AF47F23F "peer/records", MESSAGE_RECORDS, record_layout(4), records, sizeof(*records),
+                ELEMENTSOF(records));
+        round_trip(
+                AF47F23F "peer/domain", MESSAGE_DOMAIN, record_layout(4), &records[3], sizeof(*records), 1);
+        round_trip(AF47F23F "peer/declaration", MESSAGE_DECLARATION, &declaration_part_layout, &part,
+                sizeof(part), 1);
+}
+
+Test(peer_4, messages_with_a_report) {
+        HostReport report = { .gate_open = 1,
+                .generation = 0x5152535455565758,
+                .wants_declaration = 1,
+                .fenced_serial = 41,
+                .fenced_cleared = 42,
+                .own = { .node = 1,
+                        .gate = GATE_HOOK,
+                        .epoch = 11,
+                        .boot = 0x0102030405060708,
+                        .serial = 14,
+                        .digest = 0x8182838485868788 },
+                .n = 2,
+                .peers = { { .node = 2,
+                                   .gate = GATE_HOOK,
+                                   .epoch = 21,
+                                   .boot = 22,
+                                   .version = 23,
+                                   .evidence = EVIDENCE_POWERED_OFF,
+                                   .lasting = 1,
+                                   .serial = 24,
+                                   .digest = 25 },
+                        { .node = 3,
+                                .gate = GATE_NONE,
+                                .epoch = 31,
+                                .boot = 32,
+                                .version = 33,
+                                .evidence = EVIDENCE_CONFIRMED,
+                                .until_usec = 1600000000 } } };
+
+        report_round_trip(AF47F23F "peer/ready", MESSAGE_READY, 4, &report);
+        report.gate_open = report.wants_declaration = 0;
+        report.wants_reply = 1;
+        report.fenced = (FencedSet){ 2, { 0x61626364, 0x71727374 } };
+        report_round_trip(AF47F23F "peer/state", MESSAGE_STATE, 4, &report);
+        report.fenced.n = FENCED_MAX + 1;
+        report.wants_reply = 0;
+        report.fenced_unknown = 1;
+        report_round_trip(AF47F23F "peer/state-all-fenced", MESSAGE_STATE, 4, &report);
+}
+
+Test(peer_4, a_list_query_for_the_status_has_its_extension_field) {
+        const PeerQuery query = { .kind = WORKER_JOB_LIST, .labels = 1, .left_usec = 5000000 };
+        PeerQuery decoded = {};
+        PeerMessage m;
+
+        begin(&m, MESSAGE_QUERY);
+        message_put(&m, &query_layout, &query);
+        message_put_extension(&m, PEER_TAG_SURVEY, "", 0);
+        expect_message(AF47F23F "peer/survey", &m);
+        cr_assert(message_get(&m, &query_layout, &decoded));
+        cr_expect(decoded.kind == WORKER_JOB_LIST && decoded.labels);
+        cr_expect_eq(message_get_extension(&m, PEER_TAG_SURVEY, &(uint8_t){ 0 }, 0), 1);
+}
+
+/* Otherwise hosts of different releases report that their identical keys differ. */
+Test(peer_4, keys_keep_their_fingerprints) {
+        static const char raw[] = "fedcba9876543210fedcba9876543210",
+                          fx2[] = "FENCE-FX2-KEY\n" SAMPLE_KEY SAMPLE_KEY "\n";
+        _cleanup_(policy_unrefp) Policy *policy = NULL;
+        _cleanup_(keyring_unrefp) Keyring *keyring = NULL;
+        WorkerEvent result = { .result = WORKER_OK };
+        Digests digests = {};
+        ConfError e = {};
+        PeerMessage m;
+
+        scratch_write_text("web.conf", SAMPLE_GROUP);
+        scratch_write("web.key", raw, strlen(raw), 0600);
+        scratch_write("web.next.key", fx2, strlen(fx2), 0600);
+        cr_assert_geq(policy_load(scratch, POLICY_DEFAULT_DENY, NULL, &policy, &e), 0, "%s", e.message);
+        cr_assert_geq(keyring_load(scratch, NULL, &keyring, &e), 0, "%s", e.message);
+        Hosts hosts = { .keyring = keyring };
+        const Peer peer = { .hosts = &hosts };
+
+        begin(&m, MESSAGE_RESULT);
+        message_put(&m, &event_layout, &result);
+        group_digests_put(&m, policy);
+        peer_put_keys(&peer, &m);
+        expect_message(AF47F23F "peer/survey-result", &m);
+
+        cr_assert(message_get(&m, &event_layout, &result));
+        message_get_digests(&m, PEER_TAG_KEYS, &digests);
+        cr_expect_eq(digests.n, 3, "the key of the hosts, and both keys of web");
+        free(digests.list);
+}
+
+Test(peer_4, the_new_enumerations_keep_their_wire_numbers) {
+        static const uint8_t numbers[] = { EVIDENCE_POWERED_OFF, VIEW_HEARS, VIEW_CLAIMS, VIEW_SPENT,
+                VIEW_READS, VIEW_SWITCHES };
+
+        golden_expect(AF47F23F "peer/enumerations", numbers, sizeof(numbers));
 }

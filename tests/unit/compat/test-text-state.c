@@ -1,13 +1,24 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The host states, the inventory and the saved definitions that release da320ab4 has left. */
+/* The host states, the inventory and the other text files that releases da320ab4 and af47f23f have left. */
 
 #include "golden.h"
 
+#include "agents/power-conf.h"
+#include "config.h"
+#include "configuration.h"
 #include "peers/inventory-file.h"
 #include "peers/states/fence-records.h"
 #include "peers/states/host-states.h"
 #include "qemu/change.h"
+
+#if HAVE_DELEGATE
+#include "device.h"
+#endif
+
+/* For their static writers and readers. */
+#include "../../../src/fenced-change/client-slots.c" /* NOLINT(bugprone-suspicious-include) */
+#include "peers/hosts-gate.c" /* NOLINT(bugprone-suspicious-include) */
 
 TestSuite(state, .init = scratch_set_up, .fini = scratch_tear_down);
 
@@ -85,4 +96,299 @@ Test(state, a_reboot_finds_the_saved_definition) {
         cr_expect_str_eq(transient, "<domain><name>web1</name></domain>\n");
         cr_expect_str_eq(persistent, "<domain><name>web2</name></domain>\n");
         cr_expect_null(definition_find(scratch, false, SAMPLE_UUID(2)), "undefined during its reboot");
+}
+
+static void expect_states(const char *name, const HostStates *s) {
+        _cleanup_free_ char *text = NULL;
+
+        cr_assert_eq(host_states_format(s, &text), 0);
+        golden_expect_text(name, text);
+}
+
+/* Once the writer is known to be right, the parser is right if its output is written the same. */
+static void states_round_trip(const char *name, const HostStates *sample, HostStates *ret) {
+        char text[4096] = "";
+
+        expect_states(name, sample);
+        (void) golden_read(name, text, sizeof(text));
+        cr_assert_eq(host_states_parse(text, ret), 0);
+        expect_states(name, ret);
+}
+
+Test(state, the_host_states_of_af47f23f_are_restored) {
+        HostStates s, sample = {
+                .own = { .node = 1, .gate = GATE_HOOK, .epoch = 11, .boot = 0x0102030405060708, .serial = 14, .digest = 0x8182838485868788 },
+                .records_lost = true,
+                .n = 3,
+                .peers = {
+                        { .record = { .node = 2, .gate = GATE_HOOK, .epoch = 21, .boot = 22, .version = 23, .evidence = EVIDENCE_POWERED_OFF,
+                                  .lasting = 1, .serial = 24, .digest = 25 },
+                                .name = "kvm2", .seen = true, .fenced_unknown = true,
+                                .power = { .devices = { { .verified = 51, .disabled = 52 }, { .verified = 53, .disabled = 54 } },
+                                        .off_epoch = 21, .off_usec = 55, .clocks = { -56, 57, 58 }, .clocks_boot = 22 } },
+                        { .record = { .node = 3, .gate = GATE_NONE, .epoch = 31, .boot = 32, .version = 33, .evidence = EVIDENCE_CONFIRMED,
+                                  .until_usec = 1600000000 },
+                                .name = "kvm3.example.com", .seen = true, .fence_used = true, .fenced.n = FENCED_MAX + 1 },
+                        { .record.node = 4, .name = "kvm4", .awaits_report = true },
+                },
+        };
+
+        fence_records_add(&sample.peers[0], SAMPLE_UUID(1));
+        states_round_trip(AF47F23F "state/hosts", &sample, &s);
+        cr_expect(s.own.serial == 14 && s.own.digest == 0x8182838485868788 && s.records_lost && !s.is_new);
+        cr_assert_eq(s.n, 3);
+
+        const HostState *h = host_states_find(&s, 2);
+        cr_assert(h);
+        cr_expect(h->record.evidence == EVIDENCE_POWERED_OFF && h->record.serial == 24 &&
+                  h->record.digest == 25);
+        cr_expect(h->fenced_unknown && !h->awaits_report && h->fenced.n == 1 &&
+                  fenced_set_has(&h->fenced, SAMPLE_UUID(1)));
+        cr_expect(h->power.devices[0].verified == 51 && h->power.devices[1].disabled == 54);
+        cr_expect(h->power.off_epoch == 21 && h->power.off_usec == 55 && h->power.clocks.ahead_least == -56);
+        h = host_states_find(&s, 4);
+        cr_expect(h && h->awaits_report && !h->fenced_unknown && h->power.devices[0].verified == 0);
+
+        states_round_trip(AF47F23F "state/hosts-new",
+                &(HostStates){ .own = { .node = 1, .epoch = 11 }, .is_new = true }, &s);
+        cr_expect(s.is_new && !s.records_lost && s.n == 0);
+}
+
+Test(state, the_inventory_of_af47f23f_has_the_saved_domains) {
+        static char web1[] = "web1", my_vm[] = "my vm", labels[] = "a b  too-long", none[] = "";
+        static const KnownDomain sample[] = {
+                { .uuid = SAMPLE_UUID(1),
+                        .node = INVENTORY_LOCAL,
+                        .flags = DOMAIN_PRESENT | DOMAIN_RUNNING | DOMAIN_TRANSIENT,
+                        .seen_sec = 901,
+                        .name = web1,
+                        .labels = labels },
+                { .uuid = SAMPLE_UUID(2),
+                        .node = 2,
+                        .flags = DOMAIN_PRESENT | DOMAIN_UNGATED | DOMAIN_SAVED,
+                        .seen_sec = 902,
+                        .name = my_vm,
+                        .labels = none },
+        };
+        _cleanup_(inventory_done) Inventory written = {}, c = {};
+
+        for (size_t i = 0; i < ELEMENTSOF(sample); i++)
+                cr_assert_geq(inventory_put(&written, &sample[i]), 0);
+        inventory_set_complete(&written, 2, true);
+        cr_assert_eq(inventory_save(&written, scratch_path("inventory")), 0);
+        golden_expect_file(AF47F23F "state/inventory", scratch_path("inventory"));
+
+        cr_assert_geq(inventory_load(&c, GOLDEN_DIR "/" AF47F23F "state/inventory"), 0);
+        cr_assert_eq(c.n, ELEMENTSOF(sample));
+        for (size_t i = 0; i < c.n; i++) {
+                const KnownDomain *d = &c.list[i];
+
+                cr_expect_str_eq(d->uuid, sample[i].uuid);
+                cr_expect_str_eq(d->name, sample[i].name);
+                cr_expect_str_eq(d->labels, sample[i].labels);
+                cr_expect(d->node == sample[i].node && d->flags == sample[i].flags &&
+                                  d->seen_sec == sample[i].seen_sec,
+                        "entry %zu", i);
+        }
+        cr_expect(inventory_is_complete(&c, 2) && !inventory_is_complete(&c, INVENTORY_LOCAL));
+}
+
+/* Peers identify a declaration by its digest, so the same groups and domains must give the same text. */
+static void declaration_round_trip(const char *name, const char *group, uint64_t digest) {
+        static const DeclaredDomain domains[] = {
+                { { "web1", SAMPLE_UUID(1), "" }, true },
+                { { "my vm", SAMPLE_UUID(3), "web" }, false },
+                { { "db1", SAMPLE_UUID(4), "" }, true },
+        };
+        char db1[] = "db1", text[1024] = "";
+        _cleanup_(declaration_done) Declaration sample = {}, d = {};
+        _cleanup_(policy_unrefp) Policy *policy = NULL;
+        _cleanup_free_ char *written = NULL, *again = NULL;
+        ConfError e = {};
+
+        cr_assert_geq(policy_parse(&(GroupText){ "web", "web.conf", group }, group ? 1 : 0,
+                              group ? POLICY_DEFAULT_DENY : POLICY_DEFAULT_ALLOW, (char *[]){ db1, NULL },
+                              &policy, &e),
+                0, "%s", e.message);
+        cr_assert_eq(declaration_build(policy, domains, ELEMENTSOF(domains), &sample), 0);
+        COPY_STRING(sample.machine, SAMPLE_KEY);
+        COPY_STRING(sample.system_uuid, SAMPLE_SYSTEM_UUID);
+        sample.turn_usec = 15 * USEC_PER_SEC;
+        sample.hosts = (HostSet){ { 1, 2, 0x01020304 }, 3 };
+        sample.hosts_changed = !group;
+        cr_assert_eq(declaration_format(&sample, &written), 0);
+        golden_expect_text(name, written);
+
+        (void) golden_read(name, text, sizeof(text));
+        cr_expect_eq(declaration_digest(text), digest, "%s: %#" PRIx64, name, declaration_digest(text));
+        cr_assert_eq(declaration_parse(text, &d), 0);
+        cr_expect_str_eq(d.system_uuid, SAMPLE_SYSTEM_UUID);
+        cr_expect(d.turn_usec == sample.turn_usec && host_set_equal(&d.hosts, &sample.hosts) &&
+                  d.all == !group);
+        cr_assert_eq(declaration_format(&d, &again), 0);
+        golden_expect_text(name, again);
+}
+
+Test(state, a_declaration_keeps_its_text_and_digest) {
+        declaration_round_trip(AF47F23F "state/declaration", SAMPLE_GROUP, 0x846b6397cf3a650e);
+        declaration_round_trip(AF47F23F "state/declaration-all", NULL, 0x433b8346852f79f7);
+}
+
+/* test-gate-files.c reads them. */
+Test(state, the_fenced_domains_are_listed_as_by_af47f23f) {
+        const HostsPaths paths = { .gate_dir = scratch };
+        HostState h = {};
+
+        fence_records_add(&h, SAMPLE_UUID(1));
+        fence_records_add(&h, SAMPLE_UUID(3));
+        cr_assert_eq(write_fenced(&paths, &h.fenced), 0);
+        golden_expect_file(AF47F23F "gate/fenced", scratch_path(GATE_FENCED));
+        cr_assert_eq(write_fenced(&paths, &(FencedSet){ .n = FENCED_MAX + 1 }), 0);
+        golden_expect_file(AF47F23F "gate/fenced-all", scratch_path(GATE_FENCED));
+}
+
+Test(state, a_raised_limit_of_libvirt_is_read) {
+        const LimitRecord sample = { .configured = 20,
+                .raised = 5000,
+                .uri = "libvirtd:///system?socket=/run/libvirt/libvirt-admin-sock" };
+        _cleanup_close_ int written = open_locked(AT_FDCWD, scratch_path("limit"), O_CREAT);
+        LimitRecord record = {};
+
+        cr_assert_eq(limit_record_write(written, &sample), 0);
+        golden_expect_file(AF47F23F "state/limit", scratch_path("limit"));
+
+        _cleanup_close_ int fd = open_readonly(AT_FDCWD, GOLDEN_DIR "/" AF47F23F "state/limit", 0);
+        cr_assert_eq(read_record(fd, &record), 1);
+        cr_expect(record.configured == 20 && record.raised == 5000);
+        cr_expect_str_eq(record.uri, sample.uri);
+}
+
+typedef struct ConfigurationFile {
+        const char *vector, *target;
+} ConfigurationFile;
+
+/* Copies the files to the scratch directory, and loads that. */
+static void load_configuration(const ConfigurationFile *files, size_t n, Configuration *ret) {
+        ConfError e = {};
+
+        scratch_mkdir("fence-virt.conf.d");
+        scratch_mkdir("groups.d");
+        scratch_mkdir("keys");
+        for (size_t i = 0; i < n; i++)
+                golden_install(files[i].vector, files[i].target);
+        cr_assert_eq(configuration_load(scratch, NULL, ret, &e), 0, "%s", e.message);
+}
+
+static bool may_fence(const Configuration *c, const char *sources, const char *name, const char *uuid) {
+        const char *reason;
+        Requester requester;
+
+        cr_assert_geq(requester_parse(sources, &requester, &reason), 0, "%s", sources);
+        return policy_check(c->policy, &requester, ACTION_OFF, &(PolicyDomain){ name, uuid, "" }, NULL) ==
+               VERDICT_ALLOW;
+}
+
+TestSuite(configuration, .init = scratch_set_up, .fini = scratch_tear_down);
+
+Test(configuration, the_groups_and_keys_of_af47f23f_load) {
+        static const ConfigurationFile files[] = {
+                { AF47F23F "site/group", "groups.d/web.conf" },
+                { AF47F23F "site/keys/db.key", "keys/db.key" },
+                { AF47F23F "site/keys/default.key", "keys/default.key" },
+                { AF47F23F "site/keys/web.key", "keys/web.key" },
+                { AF47F23F "site/keys/web.next.key", "keys/web.next.key" },
+        };
+        static const struct {
+                const char *name, *file;
+                bool is_fx2_only;
+        } want[] = { { "db", "db", true }, { "default", "default", false }, { "web", "web", false },
+                { "web", "web.next", true } };
+        _cleanup_(configuration_done) Configuration c = {};
+
+        load_configuration(files, ELEMENTSOF(files), &c);
+        cr_expect(may_fence(&c, "key:web", "web3", ""));
+        cr_expect_not(may_fence(&c, "key:db", "web3", ""));
+        cr_expect(policy_allows_absent(c.policy, "web", "web3"));
+        cr_assert_eq(keyring_size(c.keyring), ELEMENTSOF(want));
+        for (size_t i = 0; i < ELEMENTSOF(want); i++) {
+                const KeyringKey *key = keyring_at(c.keyring, i);
+
+                cr_expect_str_eq(key->name, want[i].name);
+                cr_expect_str_eq(key->file, want[i].file);
+                cr_expect_eq(auth_key_is_fx2_only(key->auth), want[i].is_fx2_only, "%s", key->file);
+        }
+}
+
+Test(configuration, what_af47f23f_has_imported_loads) {
+        static const ConfigurationFile files[] = {
+                { AF47F23F "import/settings", "fence-virt.conf.d/imported.conf" },
+                { AF47F23F "import/cluster1", "groups.d/cluster1.conf" },
+                { AF47F23F "import/cluster2", "groups.d/cluster2.conf" },
+        };
+        _cleanup_(configuration_done) Configuration c = {};
+
+        load_configuration(files, ELEMENTSOF(files), &c);
+        cr_expect_str_eq(c.settings->uris[0], "qemu:///system");
+        cr_expect_not(c.settings->multicast_local_only);
+        cr_expect(may_fence(&c, "key:fence_xvm 192.168.122.21", "", "a1b2c3d4-0000-4000-8000-000000000022"));
+        cr_expect_not(
+                may_fence(&c, "key:fence_xvm 192.168.122.11", "", "a1b2c3d4-0000-4000-8000-000000000022"));
+}
+
+static PowerConf *load_power_conf(void) {
+        PowerConf *c = NULL;
+        ConfError e = {};
+        char text[1024];
+        size_t size = golden_read(AF47F23F "site/power", text, sizeof(text));
+
+        cr_assert_eq(power_conf_parse("power.conf", text, size, &c, &e), 0, "%s", e.message);
+        cr_assert_eq(power_conf_count(c, "kvm2"), 2);
+        return c;
+}
+
+Test(configuration, a_device_that_af47f23f_has_tested_stays_tested) {
+        _cleanup_(power_conf_freep) PowerConf *c = load_power_conf();
+        const HostDevice *bmc = power_conf_find(c, "kvm2", 0), *pdu = power_conf_find(c, "kvm2", 1);
+        char value[POWER_VALUE_SIZE];
+
+        cr_expect_str_eq(bmc->agent, "fence_ipmilan");
+        cr_expect(bmc->protocol == PROTOCOL_IPMI && bmc->may_power_off &&
+                  bmc->probe_port == POWER_PROBE_PORT && bmc->tested == 0);
+        cr_expect(host_device_option(bmc, "password", value) && streq(value, "secret"));
+        cr_expect_str_eq(pdu->agent, "fence_netio");
+        cr_expect_str_eq(pdu->plug, "1");
+        cr_expect_str_eq(pdu->probe_address, SAMPLE_ADDRESS);
+        cr_expect(!pdu->may_power_off && pdu->probe_port == 2222);
+        cr_expect_eq(pdu->tested, host_device_binding(pdu, SAMPLE_SYSTEM_UUID));
+}
+
+/* While its host is down, a device cannot be verified again. */
+Test(configuration, the_peer_of_af47f23f_keeps_its_declaration_and_its_trusted_devices) {
+        _cleanup_(declaration_done) Declaration d = {};
+        char states[1024] = "", declaration[1024] = "";
+        HostStates s;
+
+        (void) golden_read(AF47F23F "site/hosts", states, sizeof(states));
+        (void) golden_read(AF47F23F "site/declaration.2", declaration, sizeof(declaration));
+        cr_assert_eq(host_states_parse(states, &s), 0);
+        cr_assert_eq(declaration_parse(declaration, &d), 0);
+        const HostState *h = host_states_find(&s, 2);
+        cr_assert(h);
+        cr_expect_eq(h->record.digest, declaration_digest(declaration));
+        cr_expect_str_eq(d.system_uuid, SAMPLE_SYSTEM_UUID);
+
+#if HAVE_DELEGATE
+        _cleanup_(power_conf_freep) PowerConf *c = load_power_conf();
+        const PowerJob job = {
+                .host = "kvm2", .system_uuid = SAMPLE_SYSTEM_UUID, .addresses = { SAMPLE_ADDRESS }
+        };
+
+        for (size_t i = 0; i < POWER_DEVICES_MAX; i++) {
+                Device device = { .job = &job, .settings = power_conf_find(c, "kvm2", i) };
+
+                cr_assert_eq(device_init(&device), 0);
+                cr_expect(
+                        power_device_is_trusted(&h->power.devices[i], device.reply.digest), "device %zu", i);
+        }
+#endif
 }

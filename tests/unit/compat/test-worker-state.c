@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Workers read the state that the workers and the hook of release 0303184 have left. */
+/* Workers read the state that the workers and the hook of releases 0303184 and af47f23f have left. */
 
 #include "golden.h"
 #include "qemu/hook-state.h"
@@ -91,4 +91,32 @@ Test(state, markers_that_name_inodes_keep_their_format) {
         scratch_mkdir("refuted");
         scratch_write_text("refuted/" SAMPLE_UUID(1), text);
         cr_expect(stale_marker_is_recorded(scratch_path("refuted"), &p, SAMPLE_UUID(1)));
+}
+
+Test(state, a_request_that_af47f23f_has_completed_is_not_repeated) {
+        static const char file[] = "6964656d706f74656e63792d6b657931"; /* the idempotency key */
+        FenceRequest request = sample_request;
+        CompletedRequest written, c;
+
+        COPY_STRING(request.name, "web1");
+        COPY_STRING(request.backend, "libvirt");
+        completed_request_write(scratch, &request, &sample_result, true);
+        cr_assert(completed_request_find(scratch, &sample_request, &written));
+
+        golden_install(AF47F23F "state/completed-request", file);
+        cr_assert(completed_request_find(scratch, &sample_request, &c));
+        cr_expect(c.is_final && c.usec == SAMPLE_CLOCK_SEC * USEC_PER_SEC);
+        cr_expect_arr_eq(c.id, sample_request.id, sizeof(c.id));
+        cr_expect_str_eq(c.backend, "libvirt");
+        cr_expect(c.result.result == WORKER_OFF_PROVEN && c.result.migration == WORKER_MIGRATION_RECENT);
+        cr_expect_str_eq(c.result.name, "web1");
+        cr_expect_str_eq(c.result.uuid, SAMPLE_UUID(1));
+        cr_expect_str_eq(c.result.labels, "a b");
+        cr_expect_str_eq(c.result.proof, "pidfd");
+
+        /* The padding after these two members is not defined. */
+        cr_expect_arr_eq((const char *) &written, (const char *) &c,
+                offsetof(CompletedRequest, backend) + sizeof(c.backend));
+        cr_expect_arr_eq((const char *) &written.result, (const char *) &c.result,
+                offsetof(WorkerEvent, message) + sizeof(c.result.message));
 }
