@@ -4,7 +4,7 @@
 %global programs %{_libexecdir}/fence-virt
 
 Name:           fence-virt-host
-Version:        0.3.0
+Version:        0.4.0
 Release:        1%{?dist}
 Summary:        Fencing for virtual machines: host services
 Group:          System Environment/Daemons
@@ -180,6 +180,9 @@ fi
 %files -n fence-virt-cockpit -f cockpit.files
 
 %changelog
+* Tue Dec 29 2026 fence-virt maintainers <maintainers@fence-virt.org> - 0.4.0-1
+- See NEWS.
+
 * Sat Dec 26 2026 fence-virt maintainers <maintainers@fence-virt.org> - 0.3.0-1
 - See NEWS.
 
