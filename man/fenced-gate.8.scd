@@ -37,7 +37,8 @@ is down, only these count as off. A request for any other member, such as one ad
 answers or is confirmed off again. That confirmation lasts ten minutes.
 
 The gate holds the declared domains even if they are renamed, lose their label or leave their group, until all other hosts have
-acknowledged that. It also holds whatever the current groups make fenceable.
+acknowledged that. It also holds whatever the current groups make fenceable. If the configuration is invalid and there is no
+valid declaration either, it holds the members that the group files name before their first errors.
 
 # MANAGED SAVE IMAGES
 

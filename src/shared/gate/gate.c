@@ -23,22 +23,35 @@ static bool socket_is_enabled(void) {
         return path_may_exist(CLUSTER_ENABLED_PATH) || path_may_exist(AMQP_ENABLED_PATH);
 }
 
-static void load_stored(Gate *gate) {
+/* False if there is no valid list. */
+static bool load_stored(Gate *gate) {
         _cleanup_free_ char *declaration = NULL, *old_list = NULL;
+        bool is_valid = false;
 
         if (text_file_read(STATE_DIR "/" GATE_DECLARATION, &declaration) >= 0) {
-                (void) declaration_parse(declaration, &gate->declaration);
+                is_valid = declaration_parse(declaration, &gate->declaration) >= 0;
                 gate->digest = declaration_digest(declaration);
         }
         if (text_file_read(STATE_DIR "/" GATE_FENCEABLE, &old_list) >= 0)
                 (void) policy_parse_fenceable(old_list, &gate->old_list);
+        return is_valid || gate->old_list;
 }
 
-static void load_lists(Gate *gate, Rules *rules) {
-        load_stored(gate);
+/* Leaves rules->settings NULL if they are invalid. */
+static void load_readable_rules(Rules *rules) {
+        (void) settings_load_directory(CONFDIR, &rules->settings, &(ConfError){});
+        const Settings *s = rules->settings;
+        (void) policy_load_readable(CONFDIR "/groups.d", s ? s->policy_default : POLICY_DEFAULT_DENY,
+                s ? s->never.entries.words : NULL, &rules->policy);
+}
+
+/* One invalid file must not let all domains pass. It does not if there is a stored list. */
+static void load_lists(Gate *gate, Rules *rules, bool may_be_enforced) {
+        bool has_stored_list = load_stored(gate);
         /* The executor reports the mistakes in these files. */
         int level = log_mute_warnings();
-        (void) rules_load(CONFDIR, rules, &(ConfError){});
+        if (rules_load(CONFDIR, rules, &(ConfError){}) < 0 && !has_stored_list && may_be_enforced)
+                load_readable_rules(rules);
         log_set_max_level(level);
         gate->groups = TAKE(rules->policy, NULL);
 }
@@ -47,7 +60,7 @@ void gate_load_lists(Gate *ret) {
         _cleanup_(rules_done) Rules rules = {};
 
         *ret = (Gate){};
-        load_lists(ret, &rules);
+        load_lists(ret, &rules, false);
 }
 
 bool gate_load(Gate *ret) {
@@ -56,11 +69,11 @@ bool gate_load(Gate *ret) {
         *ret = (Gate){};
         if (!socket_is_enabled())
                 return false;
-        load_lists(ret, &rules);
+        load_lists(ret, &rules, true);
         if (ret->old_list || path_may_exist(STATE_DIR "/" GATE_DECLARATION))
                 return true;
         /* This host is new or reinstalled, so its peers may treat it as down. Nothing would open the gate of one without peers. */
-        return rules.settings && settings_may_have_peers(rules.settings, "") &&
+        return (!rules.settings || settings_may_have_peers(rules.settings, "")) &&
                access(EXEC_RUN_DIR "/" OLD_INVENTORY_NAME, F_OK) < 0;
 }
 

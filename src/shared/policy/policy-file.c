@@ -425,6 +425,26 @@ int policy_load(const char *groups_dir, PolicyDefault policy_default, char *cons
         return 0;
 }
 
+static int load_group_leniently(const char *path, const char *name, void *userdata) {
+        return policy_parse_group(userdata, name, path, NULL, 0, &(ConfError){}) == -ENOMEM ? -ENOMEM : 0;
+}
+
+int policy_load_readable(
+        const char *groups_dir, PolicyDefault policy_default, char *const *never, Policy **ret) {
+        _cleanup_(policy_unrefp) Policy *p = policy_new(policy_default);
+
+        if (!p || conf_each_file(groups_dir, ".conf", load_group_leniently, p) == -ENOMEM)
+                return -ENOMEM;
+        for (size_t i = 0; i < p->n_groups; i++)
+                if (p->groups[i].actions == 0)
+                        p->groups[i].actions = all_actions;
+        int r = finish_policy(p, never, groups_dir, &(ConfError){});
+        if (r < 0)
+                return r;
+        *ret = TAKE(p, NULL);
+        return 0;
+}
+
 int policy_parse(const GroupText *groups, size_t n_groups, PolicyDefault policy_default, char *const *never,
         Policy **ret, ConfError *ret_error) {
         _cleanup_(policy_unrefp) Policy *p = policy_new(policy_default);

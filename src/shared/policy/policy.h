@@ -46,6 +46,9 @@ typedef struct Reason {
  * missing directory means no groups. never: words that policy_check_member_word() accepts, or NULL. */
 int policy_load(const char *groups_dir, PolicyDefault policy_default, char *const *never, Policy **ret,
         ConfError *ret_error);
+/* The same, but takes each file as far as it is valid. Only to learn which domains may be members: never authorize with it. */
+int policy_load_readable(
+        const char *groups_dir, PolicyDefault policy_default, char *const *never, Policy **ret);
 
 typedef struct GroupText {
         const char *name, *path, *text;
