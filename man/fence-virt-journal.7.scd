@@ -138,8 +138,9 @@ whatever their own level is. These lines have *FENCE_REQUEST_ID*, the identifier
 - The listeners, fenced-callback, the relays and the hook do not know the ID.
 - Of several requests that wait for the power-off of one host, one has those lines.
 - A line that repeats the process's previous one is omitted.
-- Lines are dropped when journald has about 64 unread ones from a process. Its next line has their number. If journald hangs,
-  those unread lines leave less room for audit records.
+- A process drops its lines, and has no helper trace, once journald is 250 ms or 40 to 90 lines behind it. Its next line has
+  their number. That leaves room in journald's queue for libvirtd and the audit records. A helper whose own level is _debug_
+  still adds a few lines at each start, so keep that setting only as long as you need it.
 
 # EXAMPLES
 

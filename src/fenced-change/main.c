@@ -88,8 +88,9 @@ static int serve_request(const ChangeRequest *request, IpcFraming framing, virCo
                 return send_read_only_socket(request->uri);
         ChangeReply reply = execute_request(request, framing, connection);
         if (is_logged(request->kind))
-                log_info("Asked to %s domain %s: %s", change_describe((ChangeKind) request->kind),
-                        request->uuid, reply.message[0] ? reply.message : "done");
+                log_info("Asked to %s domain %s%s: %s", change_describe((ChangeKind) request->kind),
+                        request->uuid, request->kind == CHANGE_KILL_FOR_REBOOT ? " for a reboot" : "",
+                        reply.message[0] ? reply.message : "done");
         if (reply.error != 0 && *connection && virConnectIsAlive(*connection) != 1)
                 return -ENOTCONN; /* the worker retries with a new process and connection */
         return ipc_send(STDIN_FILENO, framing, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0);

@@ -338,7 +338,7 @@ static int send_job(PeerDevice *device, const PowerJob *job) {
 static void start_job(PeerDevice *device, DeviceStep step, PowerJob job, uint64_t now_usec) {
         cancel_job(device);
         job.device = (uint32_t) index_of(device);
-        job.request.traced = trace_is_on(fence_request_trace(&job.request));
+        job.request.traced = trace_pass_on(fence_request_trace(&job.request)).forced;
         device->step = step;
         device->reading.ticket = power_begin_reading(peer_state(device->peer), now_usec);
         if (send_job(device, &job) >= 0)

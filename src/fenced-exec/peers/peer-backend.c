@@ -244,7 +244,7 @@ static void send_query(PeerBackend *peer, PeerTask *t) {
                 message_put(&m, &query_layout, &t->query);
                 if (t->survey)
                         message_put_extension(&m, PEER_TAG_SURVEY, "", 0);
-                message_put_trace(&m, trace_pass_on(t->task.trace));
+                message_put_trace(&m, t->task.trace);
                 peer_link_send(peer->link, peer->backend.node, &m);
         }
         event_arm(t->timer, t->deadline_usec);
@@ -262,7 +262,7 @@ static void send_request(PeerBackend *peer, PeerTask *t, const TaskRequest *requ
         forwarded.request.received_usec = clocks_latest(&peer->clocks, request->request->received_usec);
         if (begin_message(peer, MESSAGE_REQUEST, &(PeerCall){ t->number }, &m)) {
                 message_put(&m, &forwarded_request_layout, &forwarded);
-                message_put_trace(&m, trace_pass_on(t->task.trace));
+                message_put_trace(&m, t->task.trace);
                 peer_link_send(peer->link, peer->backend.node, &m);
         }
         event_arm(t->timer, t->deadline_usec + (request->granted ? LATE_USEC : 0));

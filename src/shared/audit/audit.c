@@ -4,8 +4,10 @@
 #include "basic/log.h"
 #include "protocol/wire.h"
 
+#include <linux/sockios.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/time.h>
 #include <sys/un.h>
@@ -15,7 +17,7 @@ enum {
         NAME_MAX_SIZE = 32, /* of "FENCE_DURATION_USEC=" and the like */
         REASON_SIZE = 96,
         SEND_BUFFER = 8 * 1024 * 1024, /* for bursts; the kernel may cap it */
-        LOSSY_SEND_BUFFER = 32 * 1024, /* about 64 short records */
+        LOSSY_SEND_BUFFER = 32 * 1024, /* 40 to 90 records */
 };
 
 /* Rate limit state for one reason. */
@@ -328,6 +330,12 @@ Journal *journal_free(Journal *j) {
                 j->fd = safe_close(j->fd);
         free(j);
         return NULL;
+}
+
+bool journal_has_unread(const Journal *j) {
+        int size = 0;
+
+        return ioctl(j->fd, SIOCOUTQ, &size) < 0 || size > 0;
 }
 
 /* The socket is not connected, because a restarted journald has a new one. */

@@ -87,10 +87,13 @@ typedef struct Journal Journal;
 #define JOURNAL_SOCKET_PATH "/run/systemd/journal/socket"
 
 int journal_new(const char *socket_path, Journal **ret);
-/* This one never waits. It also leaves few records unread, because all senders share journald's queue with the audit records. */
+/* This one never waits, and has room for few unread records. */
 int journal_new_lossy(const char *socket_path, Journal **ret);
 Journal *journal_free(Journal *j);
 DEFINE_CLEANUP(Journal *, journal_free)
+
+/* Whether journald has yet to read one of our records. */
+bool journal_has_unread(const Journal *j);
 
 /* Sends 1 to JOURNAL_FIELDS_MAX "NAME=value" fields without newlines (else -EINVAL). userdata is the Journal. Returns
  * the error of sendmsg(2); -EAGAIN if journald did not read within JOURNAL_TIMEOUT_USEC, after which calls do not block

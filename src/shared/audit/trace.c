@@ -12,14 +12,11 @@
 enum { TEXT_SIZE = 1024 };
 
 /* Like the log level, these belong to the process. */
-static struct {
-        int priority;
-        Journal *journal;
-        uint64_t n_lost, last_hash;
-} output = { .priority = LOG_DEBUG };
+static TraceOutput own_output = { .priority = LOG_DEBUG };
+static uint64_t last_hash;
 
 void trace_set_priority(int priority) {
-        output.priority = priority;
+        own_output.priority = priority;
 }
 
 bool trace_is_on(Trace trace) {
@@ -31,7 +28,7 @@ bool trace_has_request(Trace trace) {
 }
 
 Trace trace_pass_on(Trace trace) {
-        trace.forced = trace_is_on(trace);
+        trace.forced = trace_is_on(trace) && !trace_output_is_behind(&own_output, now_monotonic());
         return trace;
 }
 
@@ -39,24 +36,39 @@ static struct iovec field_of(const char *text) {
         return (struct iovec){ (char *) text, strlen(text) };
 }
 
-void trace_send(Journal *journal, uint64_t *n_lost, Trace trace, const char *text) {
+static int send_line(const TraceOutput *output, Trace trace, const char *text) {
         char message[TEXT_SIZE + 128], identifier[64], request[64], id[AUDIT_ID_SIZE], lost[64] = "";
         char priority[sizeof("PRIORITY=0")];
 
-        if (*n_lost > 0)
-                (void) snprintf(lost, sizeof(lost), " (%" PRIu64 " earlier lines were lost)", *n_lost);
+        if (output->n_lost > 0)
+                (void) snprintf(
+                        lost, sizeof(lost), " (%" PRIu64 " earlier lines were lost)", output->n_lost);
         (void) snprintf(message, sizeof(message), "MESSAGE=%.*s%s", TEXT_SIZE, text, lost);
         utf8_make_printable(message, strlen(message));
         (void) snprintf(
                 identifier, sizeof(identifier), "SYSLOG_IDENTIFIER=%s", program_invocation_short_name);
-        (void) snprintf(priority, sizeof(priority), "PRIORITY=%c", '0' + output.priority);
+        (void) snprintf(priority, sizeof(priority), "PRIORITY=%c", '0' + output->priority);
         audit_id_text(trace.id, id);
         (void) snprintf(request, sizeof(request), "FENCE_REQUEST_ID=%s", id);
 
         const struct iovec fields[] = { field_of(message), field_of(priority), field_of(identifier),
                 field_of(request) };
-        int r = journal_send(fields, trace_has_request(trace) ? 4 : 3, journal);
-        *n_lost = r < 0 ? *n_lost + 1 : 0;
+        return journal_send(fields, trace_has_request(trace) ? 4 : 3, output->journal);
+}
+
+bool trace_output_is_behind(const TraceOutput *output, uint64_t now_usec) {
+        bool is_late = output->n_lost > 0 || now_usec >= output->read_usec + TRACE_BEHIND_USEC;
+
+        return is_late && output->journal && journal_has_unread(output->journal);
+}
+
+void trace_output_send(TraceOutput *output, Trace trace, const char *text, uint64_t now_usec) {
+        if (!journal_has_unread(output->journal))
+                output->read_usec = now_usec;
+        if (trace_output_is_behind(output, now_usec) || send_line(output, trace, text) < 0)
+                output->n_lost++;
+        else
+                output->n_lost = 0;
 }
 
 static void write_line(Trace trace, const char *text) {
@@ -64,14 +76,14 @@ static void write_line(Trace trace, const char *text) {
 
         audit_id_text(trace.id, id);
         uint64_t hash = hash64_add(hash64_add(HASH64_INIT, id), text);
-        if (TAKE(output.last_hash, hash) == hash)
+        if (TAKE(last_hash, hash) == hash)
                 return;
         if (!log_is_to_journal())
                 log_unfiltered(LOG_DEBUG, "%s: %s", id, text);
-        else if (output.journal || journal_new_lossy(JOURNAL_SOCKET_PATH, &output.journal) >= 0)
-                trace_send(output.journal, &output.n_lost, trace, text);
+        else if (own_output.journal || journal_new_lossy(JOURNAL_SOCKET_PATH, &own_output.journal) >= 0)
+                trace_output_send(&own_output, trace, text, now_monotonic());
         else
-                output.n_lost++;
+                own_output.n_lost++;
 }
 
 void trace_log(Trace trace, const char *format, ...) {

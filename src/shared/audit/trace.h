@@ -14,7 +14,7 @@ typedef struct Trace {
 
 bool trace_is_on(Trace trace);
 bool trace_has_request(Trace trace);
-/* What another process must get in order to continue the trace. */
+/* What another process of this host must get in order to continue the trace. */
 Trace trace_pass_on(Trace trace);
 
 /* Writes one line if the trace is on, unless it repeats the last one, so a polling loop may call this. Never blocks, and preserves errno.
@@ -24,5 +24,16 @@ void trace_log(Trace trace, const char *format, ...) _printf_(2, 3);
 /* The journal priority of the lines, for a program whose unit drops LOG_DEBUG. */
 void trace_set_priority(int priority);
 
-/* The journal part of trace_log(). *n_lost counts the lines that journald did not take, until the next line reports them. */
-void trace_send(Journal *journal, uint64_t *n_lost, Trace trace, const char *text);
+/* The journal part of trace_log(). journald has one short queue for the whole host, and libvirtd blocks when that is full. So a process
+ * adds nothing while journald is behind, and has no other process add anything. */
+#define TRACE_BEHIND_USEC (250 * USEC_PER_MSEC)
+
+typedef struct TraceOutput {
+        Journal *journal;
+        int priority;
+        uint64_t n_lost; /* since the last line that was sent */
+        uint64_t read_usec; /* when a line was last sent with all earlier ones read */
+} TraceOutput;
+
+bool trace_output_is_behind(const TraceOutput *output, uint64_t now_usec);
+void trace_output_send(TraceOutput *output, Trace trace, const char *text, uint64_t now_usec);

@@ -498,7 +498,7 @@ static ChangeReply restart_domain(
 const char *change_describe(ChangeKind kind) {
         static const char *const texts[_CHANGE_KIND_MAX] = {
                 [CHANGE_KILL] = "kill",
-                [CHANGE_KILL_FOR_REBOOT] = "kill for a reboot",
+                [CHANGE_KILL_FOR_REBOOT] = "kill",
                 [CHANGE_ABORT_MIGRATION] = "abort the migration of",
                 [CHANGE_REMOVE_MANAGED_SAVE] = "remove the managed save image of",
                 [CHANGE_START] = "start",

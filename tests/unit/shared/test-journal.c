@@ -143,16 +143,16 @@ static const char *receive_text(int fd) {
 Test(journal, a_trace_has_the_id_of_its_request_and_is_not_an_audit_record) {
         _cleanup_close_ int fd = bind_socket();
         _cleanup_(journal_freep) Journal *j = NULL;
-        uint64_t n_lost = 0;
 
         cr_assert_eq(journal_new_lossy(scratch_path("socket"), &j), 0);
-        trace_send(j, &n_lost, (Trace){ { 0xab, [15] = 1 } }, "one\nSYSLOG_IDENTIFIER=fence-virt");
+        TraceOutput output = { j, LOG_DEBUG };
+        trace_output_send(&output, (Trace){ { 0xab, [15] = 1 } }, "one\nSYSLOG_IDENTIFIER=fence-virt", 0);
         const char *text = receive_text(fd);
         cr_expect(starts_with(text, "MESSAGE=one?SYSLOG_IDENTIFIER=fence-virt\nPRIORITY=7\n"), "%s", text);
         cr_expect_not_null(
                 strstr(text, "\nFENCE_REQUEST_ID=ab000000000000000000000000000001\n"), "%s", text);
         cr_expect_null(strstr(text, "\nSYSLOG_IDENTIFIER=fence-virt\n"));
-        trace_send(j, &n_lost, (Trace){}, "two");
+        trace_output_send(&output, (Trace){}, "two", 0);
         text = receive_text(fd);
         cr_expect(starts_with(text, "MESSAGE=two\n") && !strstr(text, "FENCE_REQUEST_ID"), "%s", text);
 }
@@ -160,20 +160,21 @@ Test(journal, a_trace_has_the_id_of_its_request_and_is_not_an_audit_record) {
 Test(journal, a_trace_that_is_not_read_is_dropped_and_counted) {
         _cleanup_close_ int fd = bind_socket();
         _cleanup_(journal_freep) Journal *j = NULL;
-        uint64_t n_lost = 0, n_queued = 0;
+        uint64_t n_queued = 0;
         char expected[80];
 
         cr_assert_eq(journal_new_lossy(scratch_path("socket"), &j), 0);
+        TraceOutput output = { j, LOG_DEBUG };
         for (unsigned i = 0; i < 1000; i++)
-                trace_send(j, &n_lost, (Trace){ { 1 } }, "step");
+                trace_output_send(&output, (Trace){ { 1 } }, "step", 0);
         while (*receive_text(fd))
                 n_queued++;
         cr_expect(n_queued > 0 && n_queued < 128, "journald's queue has 512 places");
         (void) snprintf(expected, sizeof(expected), "MESSAGE=next (%u earlier lines were lost)\n",
                 (unsigned) (1000 - n_queued));
-        trace_send(j, &n_lost, (Trace){ { 1 } }, "next");
+        trace_output_send(&output, (Trace){ { 1 } }, "next", 0);
         cr_expect(starts_with(receive_text(fd), expected));
-        cr_expect_eq(n_lost, 0);
+        cr_expect_eq(output.n_lost, 0);
 }
 
 Test(journal, a_trace_is_passed_on_while_the_level_is_debug_or_the_sender_traces) {
@@ -181,4 +182,24 @@ Test(journal, a_trace_is_passed_on_while_the_level_is_debug_or_the_sender_traces
         cr_expect(trace_pass_on((Trace){ { 1 }, true }).forced);
         log_set_max_level(LOG_DEBUG);
         cr_expect(trace_pass_on((Trace){ { 1 } }).forced);
+}
+
+Test(journal, a_trace_stops_while_journald_is_behind) {
+        _cleanup_close_ int fd = bind_socket();
+        _cleanup_(journal_freep) Journal *j = NULL;
+        const uint64_t first = 1000 * USEC_PER_SEC, late = first + TRACE_BEHIND_USEC;
+
+        cr_assert_eq(journal_new_lossy(scratch_path("socket"), &j), 0);
+        TraceOutput output = { j, LOG_DEBUG };
+        trace_output_send(&output, (Trace){}, "one", first);
+        trace_output_send(&output, (Trace){}, "two", late - 1);
+        cr_expect_not(trace_output_is_behind(&output, late - 1));
+        cr_expect(trace_output_is_behind(&output, late));
+        trace_output_send(&output, (Trace){}, "three", late);
+        cr_expect(starts_with(receive_text(fd), "MESSAGE=one\n"));
+        cr_expect(starts_with(receive_text(fd), "MESSAGE=two\n"));
+        cr_expect_str_eq(receive_text(fd), "");
+        cr_expect_not(trace_output_is_behind(&output, 2 * late), "it has read everything");
+        trace_output_send(&output, (Trace){}, "four", 2 * late);
+        cr_expect(starts_with(receive_text(fd), "MESSAGE=four (1 earlier lines were lost)\n"));
 }

@@ -213,6 +213,7 @@ int negotiation_accept(PeerMessage *hello) {
 static_assert(sizeof(Trace) == 17, "the struct is the value of its extension field");
 
 void message_put_trace(PeerMessage *m, Trace trace) {
+        trace.forced = trace_is_on(trace);
         if (trace_has_request(trace))
                 message_put_extension(m, PEER_TAG_TRACE, &trace, sizeof(trace));
 }

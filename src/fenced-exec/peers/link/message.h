@@ -94,7 +94,7 @@ void negotiation_offer(PeerMessage *hello);
 /* Returns the highest version that both the sender of this HELLO and this host support, or -EPROTONOSUPPORT. */
 int negotiation_accept(PeerMessage *hello);
 
-/* For a QUERY or a REQUEST. Adds nothing if the call belongs to no request. */
+/* Has the receiver of a QUERY or a REQUEST trace it if we do. Adds nothing if the call belongs to no request. */
 void message_put_trace(PeerMessage *m, Trace trace);
 /* Zero if the message has none. */
 Trace message_get_trace(PeerMessage *m);

@@ -27,9 +27,7 @@ static FenceLimitVerdict check_request(
 
 static FenceLimitVerdict check(
         FenceLimit *b, const FenceLimitSettings *s, const Requester *who, uint64_t now) {
-        static unsigned id;
-
-        return check_request(b, s, who, ++id, now);
+        return check_request(b, s, who, 0, now); /* without an ID, each call counts */
 }
 
 static unsigned n_free(
