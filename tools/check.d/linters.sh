@@ -78,9 +78,9 @@ select_files() { # reads their names from standard input
 
 licensed() {
         local file
-        for file in "${code_files[@]}" $(selected_like '((^|/)meson\.build|\.(in|socket|target|conf|rules|catalog))$'); do
+        while read -r file; do
                 [ ! -s "$file" ] || head -n 3 "$file" | grep -q 'SPDX-License-Identifier: LGPL-2.1-or-later' || echo "$file has no SPDX line"
-        done
+        done < <(lines "${code_files[@]}"; selected_like '((^|/)meson\.build|\.(in|socket|target|conf|rules|catalog))$')
 }
 
 short_files() {
@@ -92,7 +92,7 @@ no_marks() {
         ! {
                 lines /dev/null "${code_files[@]}"
                 selected_like '((^|/)meson\.build|\.(in|scd|md))$'
-        } | xargs grep -nE '\b(TO[D]O|FI[X]ME|XX[X])\b'
+        } | xargs -d '\n' grep -nE '\b(TO[D]O|FI[X]ME|XX[X])\b'
 }
 
 python_syntax() {
@@ -114,9 +114,9 @@ lint_selected() {
         check shellcheck each shellcheck -f gcc < <(lines "${shell_files[@]}")
         check "Python syntax" python_syntax "${python_files[@]}"
         check flake8 each flake8 --max-line-length=150 < <(lines "${python_files[@]}" | without tools/check.d/flake8-exempt)
-        for file in $(lines "${python_files[@]}" | sed '/^tests\//d' | without tools/check.d/mypy-exempt); do
+        while read -r file; do
                 check "mypy $file" mypy --strict --no-error-summary --cache-dir build-check/mypy "$file"
-        done
+        done < <(lines "${python_files[@]}" | sed '/^tests\//d' | without tools/check.d/mypy-exempt)
         if [ -n "$(selected_like ^cockpit/)" ]; then
                 check eslint env NODE_PATH=/usr/share/nodejs eslint -f unix cockpit
                 check "types of the Cockpit page" tsc -p cockpit

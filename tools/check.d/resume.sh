@@ -9,22 +9,29 @@ tree_files() { # FIND-EXPRESSION...
 
 tree_hash() {
         {
-                echo "$FUZZ_SECONDS"
                 tree_files -printf '%p %m %l\n' | LC_ALL=C sort
                 tree_files -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum
         } | sha256sum | cut -c 1-32
 }
 
+# The variables of our environment that a test or a tool reads with a default, such as FUZZ_SECONDS or SEED.
+settings_hash() {
+        local name
+        for name in $(grep -rIhoE '(\$\{|environ\.get\(.)[A-Z][A-Z_]+' tests tools | grep -oE '[A-Z_]+$' | LC_ALL=C sort -u); do
+                [[ " HOME PASSED PATH PWD RESUME RUN_BEGAN TAKEN " = *" $name "* ]] || ! printenv "$name" || echo "is $name"
+        done | cksum | cut -d ' ' -f 1
+}
+
 resume_begin() {
         export RUN_BEGAN=$PWD/build-check/logs/began PASSED
         touch "$RUN_BEGAN"
-        PASSED=$PWD/build-check/passed/$(tree_hash)
+        PASSED=$PWD/build-check/passed/$(settings_hash)-$(tree_hash)
         mkdir -p "$PASSED"
 }
 
 # A test may have seen a file that was edited during the run, even if the edit was undone.
 tree_is_untouched() {
-        [ -z "$(tree_files -cnewer "$RUN_BEGAN" -print)" ] && [ "$(tree_hash)" = "${PASSED##*/}" ]
+        [ -z "$(tree_files -cnewer "$RUN_BEGAN" -print)" ] && [ "$(tree_hash)" = "${PASSED##*-}" ]
 }
 
 # Prints a SKIP line for each test of NAME, if that may be skipped. Otherwise NAME runs now, and an earlier pass no longer counts.
