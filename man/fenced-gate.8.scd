@@ -37,8 +37,8 @@ is down, only these count as off. A request for any other member, such as one ad
 answers or is confirmed off again. That confirmation lasts ten minutes.
 
 The gate holds the declared domains even if they are renamed, lose their label or leave their group, until all other hosts have
-acknowledged that. It also holds whatever the current groups make fenceable. If the configuration is invalid and there is no
-valid declaration either, it holds the members that the group files name before their first errors.
+acknowledged that. It also holds whatever the current groups make fenceable. Without a valid declaration, it can go only by
+the group files that are valid, and holds nothing if the settings are invalid.
 
 # MANAGED SAVE IMAGES
 
@@ -96,7 +96,8 @@ A running guest can be reported off, or started twice, if one of these rules is 
 - Confirm a host as off only if it is, and use only fence devices that do what they report; see *fenced-outage*(8) and
   *fenced-power*(8).
 - While a host counts as down, do not override or disable its gate. Its hook must not crash.
-- If a host has lost _/var/lib/fence-virt_, enable its socket and restore its groups before its guests.
+- If a host has lost _/var/lib/fence-virt_, enable its socket, restore its groups and pass *fence-virtctl check* before
+  you restore its guests.
 - Run no fenceable guest on a host that was removed, forgotten or declared voting-only.
 - The other hosts know only the domains that a host has reported. While it is unreachable, do not give it a second instance
   of a guest, a renamed copy of a new guest, or a guest with local disks that it has not had within a day.

@@ -286,7 +286,7 @@ static int check_backend_is_built(const Settings *s, const char *path, ConfError
 static int load_rules(const char *directory, Configuration *c, ConfError *ret_error) {
         char conf[4096];
         Rules rules;
-        int r = rules_load(directory, &rules, ret_error);
+        int r = rules_load(directory, INVALID_GROUPS_FAIL, &rules, ret_error);
 
         if (r < 0)
                 return r;

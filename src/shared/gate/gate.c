@@ -37,21 +37,13 @@ static bool load_stored(Gate *gate) {
         return is_valid || gate->old_list;
 }
 
-/* Leaves rules->settings NULL if they are invalid. */
-static void load_readable_rules(Rules *rules) {
-        (void) settings_load_directory(CONFDIR, &rules->settings, &(ConfError){});
-        const Settings *s = rules->settings;
-        (void) policy_load_readable(CONFDIR "/groups.d", s ? s->policy_default : POLICY_DEFAULT_DENY,
-                s ? s->never.entries.words : NULL, &rules->policy);
-}
+/* Without a stored list, one invalid group must not let the members of the others pass. */
+static void load_lists(Gate *gate, Rules *rules) {
+        InvalidGroups invalid = load_stored(gate) ? INVALID_GROUPS_FAIL : INVALID_GROUPS_SKIP;
 
-/* One invalid file must not let all domains pass. It does not if there is a stored list. */
-static void load_lists(Gate *gate, Rules *rules, bool may_be_enforced) {
-        bool has_stored_list = load_stored(gate);
         /* The executor reports the mistakes in these files. */
         int level = log_mute_warnings();
-        if (rules_load(CONFDIR, rules, &(ConfError){}) < 0 && !has_stored_list && may_be_enforced)
-                load_readable_rules(rules);
+        (void) rules_load(CONFDIR, invalid, rules, &(ConfError){});
         log_set_max_level(level);
         gate->groups = TAKE(rules->policy, NULL);
 }
@@ -60,7 +52,7 @@ void gate_load_lists(Gate *ret) {
         _cleanup_(rules_done) Rules rules = {};
 
         *ret = (Gate){};
-        load_lists(ret, &rules, false);
+        load_lists(ret, &rules);
 }
 
 bool gate_load(Gate *ret) {
@@ -69,11 +61,11 @@ bool gate_load(Gate *ret) {
         *ret = (Gate){};
         if (!socket_is_enabled())
                 return false;
-        load_lists(ret, &rules, true);
+        load_lists(ret, &rules);
         if (ret->old_list || path_may_exist(STATE_DIR "/" GATE_DECLARATION))
                 return true;
         /* This host is new or reinstalled, so its peers may treat it as down. Nothing would open the gate of one without peers. */
-        return (!rules.settings || settings_may_have_peers(rules.settings, "")) &&
+        return rules.settings && settings_may_have_peers(rules.settings, "") &&
                access(EXEC_RUN_DIR "/" OLD_INVENTORY_NAME, F_OK) < 0;
 }
 

@@ -383,11 +383,20 @@ int policy_parse_group(
 typedef struct PolicyLoader {
         Policy *policy;
         ConfError *error;
+        InvalidGroups invalid;
 } PolicyLoader;
+
+static bool group_is_valid(const char *path, const char *name) {
+        _cleanup_(policy_unrefp) Policy *p = policy_new(POLICY_DEFAULT_DENY);
+
+        return p && policy_parse_group(p, name, path, NULL, 0, &(ConfError){}) >= 0;
+}
 
 static int load_group(const char *path, const char *name, void *userdata) {
         const PolicyLoader *l = userdata;
 
+        if (l->invalid == INVALID_GROUPS_SKIP && !group_is_valid(path, name))
+                return 0;
         return policy_parse_group(l->policy, name, path, NULL, 0, l->error);
 }
 
@@ -409,36 +418,21 @@ static int finish_policy(Policy *p, char *const *never, const char *path, ConfEr
 
 int policy_load(const char *groups_dir, PolicyDefault policy_default, char *const *never, Policy **ret,
         ConfError *ret_error) {
+        return policy_load_full(groups_dir, policy_default, never, INVALID_GROUPS_FAIL, ret, ret_error);
+}
+
+int policy_load_full(const char *groups_dir, PolicyDefault policy_default, char *const *never,
+        InvalidGroups invalid, Policy **ret, ConfError *ret_error) {
         _cleanup_(policy_unrefp) Policy *p = policy_new(policy_default);
 
         if (!p)
                 return -ENOMEM;
-        int r = conf_each_file(groups_dir, ".conf", load_group, &(PolicyLoader){ p, ret_error });
+        int r = conf_each_file(groups_dir, ".conf", load_group, &(PolicyLoader){ p, ret_error, invalid });
         if (r == -EBADMSG || r == -ENOMEM)
                 return r;
         if (r < 0)
                 return conf_refuse_access(ret_error, groups_dir, "the directory cannot be read", r);
         r = finish_policy(p, never, groups_dir, ret_error);
-        if (r < 0)
-                return r;
-        *ret = TAKE(p, NULL);
-        return 0;
-}
-
-static int load_group_leniently(const char *path, const char *name, void *userdata) {
-        return policy_parse_group(userdata, name, path, NULL, 0, &(ConfError){}) == -ENOMEM ? -ENOMEM : 0;
-}
-
-int policy_load_readable(
-        const char *groups_dir, PolicyDefault policy_default, char *const *never, Policy **ret) {
-        _cleanup_(policy_unrefp) Policy *p = policy_new(policy_default);
-
-        if (!p || conf_each_file(groups_dir, ".conf", load_group_leniently, p) == -ENOMEM)
-                return -ENOMEM;
-        for (size_t i = 0; i < p->n_groups; i++)
-                if (p->groups[i].actions == 0)
-                        p->groups[i].actions = all_actions;
-        int r = finish_policy(p, never, groups_dir, &(ConfError){});
         if (r < 0)
                 return r;
         *ret = TAKE(p, NULL);

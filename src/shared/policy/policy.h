@@ -46,9 +46,11 @@ typedef struct Reason {
  * missing directory means no groups. never: words that policy_check_member_word() accepts, or NULL. */
 int policy_load(const char *groups_dir, PolicyDefault policy_default, char *const *never, Policy **ret,
         ConfError *ret_error);
-/* The same, but takes each file as far as it is valid. Only to learn which domains may be members: never authorize with it. */
-int policy_load_readable(
-        const char *groups_dir, PolicyDefault policy_default, char *const *never, Policy **ret);
+
+/* Skipping is only for learning which domains are members. Never authorize with such a policy. */
+typedef enum InvalidGroups { INVALID_GROUPS_FAIL = 0, INVALID_GROUPS_SKIP } InvalidGroups;
+int policy_load_full(const char *groups_dir, PolicyDefault policy_default, char *const *never,
+        InvalidGroups invalid, Policy **ret, ConfError *ret_error);
 
 typedef struct GroupText {
         const char *name, *path, *text;

@@ -565,7 +565,7 @@ int settings_load_directory(const char *directory, Settings **ret, ConfError *re
         return 0;
 }
 
-int rules_load(const char *directory, Rules *ret, ConfError *ret_error) {
+int rules_load(const char *directory, InvalidGroups invalid, Rules *ret, ConfError *ret_error) {
         _cleanup_(rules_done) Rules rules = {};
         char groups[4096];
 
@@ -574,8 +574,8 @@ int rules_load(const char *directory, Rules *ret, ConfError *ret_error) {
         if (r < 0)
                 return r;
         const NeverList *never = &rules.settings->never;
-        r = policy_load(
-                groups, rules.settings->policy_default, never->entries.words, &rules.policy, ret_error);
+        r = policy_load_full(groups, rules.settings->policy_default, never->entries.words, invalid,
+                &rules.policy, ret_error);
         if (r < 0)
                 return r;
         r = policy_add_never_aliases(rules.policy, never->aliases.words);

@@ -108,7 +108,7 @@ bool settings_may_have_peers(const Settings *s, const char *root);
 int settings_load_directory(const char *directory, Settings **ret, ConfError *ret_error);
 
 /* The same, and its groups. */
-int rules_load(const char *directory, Rules *ret, ConfError *ret_error);
+int rules_load(const char *directory, InvalidGroups invalid, Rules *ret, ConfError *ret_error);
 void rules_done(Rules *rules);
 
 Settings *settings_free(Settings *s);

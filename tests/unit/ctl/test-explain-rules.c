@@ -74,7 +74,8 @@ static Rules load(const char *name, const char *section, const char *lines) {
 
         (void) snprintf(text, sizeof(text), "[%s]\n%s\n", section, lines);
         scratch_write_text(name, text);
-        cr_assert_eq(rules_load(scratch, &rules, &error), 0, "%s: %s", lines, error.message);
+        cr_assert_eq(
+                rules_load(scratch, INVALID_GROUPS_FAIL, &rules, &error), 0, "%s: %s", lines, error.message);
         return rules;
 }
 

@@ -390,7 +390,8 @@ Test(settings, a_likely_slip_loads_with_one_warning) {
                 FILE *f = fmemopen(said, sizeof(said), "w");
 
                 scratch_write_text(table[i].file, table[i].text);
-                cr_expect_eq(rules_load(scratch, &rules, &(ConfError){}), 0, "row %zu", i);
+                cr_expect_eq(
+                        rules_load(scratch, INVALID_GROUPS_FAIL, &rules, &(ConfError){}), 0, "row %zu", i);
                 slips_find(scratch, print_slip, f);
                 cr_assert_eq(fclose(f), 0);
                 cr_expect(
