@@ -60,17 +60,20 @@ amqp() {
 
 # Only amqp.conf shows the hook that such a host has peers.
 as_new_amqp_host() { # CMD...
-        systemctl stop fence-virt-exec.{socket,service} && systemctl -q enable fence-virt-amqp.socket &&
+        systemctl -q enable fence-virt-amqp.socket && systemctl -q mask --runtime --now fence-virt-exec.service &&
                 rm -f /var/lib/fence-virt/{declaration,fenceable} /run/fence-virt-gate/open && "$@"
+        local rc=$?
+        systemctl -q unmask --runtime fence-virt-exec.service && systemctl reset-failed 'fence-virt*' && systemctl start fence-virt-exec.socket
+        return $rc
 }
 
 # The executor reads only the devices of a host that it has seen, so power-job.py asks in its place.
 read_bmcs() {
         local uuid=0a1b2c3d-4e5f-4061-8273-000000000002
         mkdir -p /run/bmc/state && cp /mnt/ca.pem /run/bmc/cert.pem && cp /mnt/ca.key /run/bmc/key.pem &&
-                printf '#!/bin/sh\necho power:1\n' | install /dev/stdin /run/bmc/chassis || return
+                echo 'echo power:1' >/run/bmc/chassis || return
         timeout 600 ipmi_sim -n -c /mnt/lan.conf -f /mnt/commands.emu -s /run/bmc/state </dev/null &>/run/bmc/ipmi.log &
-        timeout 600 python3 /mnt/redfish.py 127.0.0.1 /run/bmc $uuid /run/bmc/chassis </dev/null &>/run/bmc/redfish.log &
+        timeout 600 python3 /mnt/redfish.py 127.0.0.1 /run/bmc $uuid sh /run/bmc/chassis </dev/null &>/run/bmc/redfish.log &
         printf '%s\n' '[Power]' Host=other Agent=fence_ipmilan Option={ip=127.0.0.1,username=fence,password=secret,lanplus=1,cipher=3} \
                 Host=third Agent=fence_redfish Option={ip=127.0.0.1,username=fence,password=secret,ssl_insecure=1} | secret power.conf
         retry 20 sh -c 'ss -ltn | grep -q :443' && systemctl reload-or-restart fence-virt-exec &&

@@ -4,7 +4,7 @@ import socket
 import struct
 import sys
 
-MAGIC, VERSION, IPC_POWER_JOB, POWER_JOB_READ, DEVICE_ON, JOB_SIZE = 0xf5a7, 1, 15, 1, 1, 1848
+MAGIC, VERSION, IPC_POWER_JOB, POWER_JOB_READ, DEVICE_ON, JOB_SIZE = 0xf5a7, 1, 15, 1, 1, 1840
 
 job = struct.pack("II64s40s64s", POWER_JOB_READ, 0, sys.argv[1].encode(), sys.argv[2].encode(), b"127.0.0.1").ljust(JOB_SIZE, b"\0")
 with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as service:
