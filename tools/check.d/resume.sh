@@ -17,7 +17,7 @@ tree_hash() {
 # The variables of our environment that a test or a tool reads with a default, such as FUZZ_SECONDS or SEED.
 settings_hash() {
         local name
-        for name in $(grep -rIhoE '(\$\{|(environ\.get|getenv)\(.)[A-Z][A-Z_]+' tests tools | grep -oE '[A-Z_]+$' | LC_ALL=C sort -u); do
+        grep -rIhoE '(\$\{|(environ\.get|getenv)\(.)[A-Z][A-Z_]+' tests tools | grep -oE '[A-Z_]+$' | LC_ALL=C sort -u | while read -r name; do
                 [[ " HOME PASSED PATH PWD RESUME RUN_BEGAN TAKEN TERM " = *" $name "* ]] || ! printenv "$name" || echo "is $name"
         done | cksum | cut -d ' ' -f 1
 }
