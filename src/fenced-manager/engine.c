@@ -29,7 +29,7 @@ static int call_url(Engine *engine, Job *job, const char *path, const char *cons
                 .url = url,
                 .body = body,
                 .headers = headers,
-                .is_list = is_list,
+                .size_max = is_list ? HTTP_LIST_MAX : HTTP_BODY_MAX,
                 .token = engine->login->token.text[0] ? engine->login->token.text : NULL,
                 .user = engine->is_legacy ? engine->login->user : NULL,
                 .password = engine->login->password.text,

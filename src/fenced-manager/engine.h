@@ -3,7 +3,7 @@
 
 /* Client for the oVirt engine's REST API. A function that returns a negative errno has set the job's result. */
 
-#include "http.h"
+#include "basic/http.h"
 #include "reply.h"
 #include "settings.h"
 #include "worker/remote-operation.h"

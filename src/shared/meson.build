@@ -39,7 +39,8 @@ libauth = static_library('auth', 'protocol/auth.c', dependencies: [shared_dep, l
 auth_dep = declare_dependency(link_with: libauth, dependencies: [shared_dep, libcrypto])
 
 audit_dep = declare_dependency(dependencies: shared_dep, link_with: static_library('audit',
-        'audit/audit.c', 'audit/fence-request.c', 'audit/trace.c', 'worker/describe.c', 'worker/intent-log.c', 'worker/outcome.c',
+        'audit/audit.c', 'audit/fence-request.c', 'audit/host-power.c', 'audit/trace.c',
+        'worker/describe.c', 'worker/intent-log.c', 'worker/outcome.c',
         dependencies: shared_dep))
 
 job_dep = declare_dependency(dependencies: audit_dep, link_with: static_library('job',
@@ -55,6 +56,10 @@ policy_dep = declare_dependency(dependencies: audit_dep, link_with: static_libra
 
 xml_dep = declare_dependency(dependencies: libxml2, link_with: static_library('xml', 'basic/xml.c', 'qemu/labels-xml.c',
         dependencies: [shared_dep, libxml2]))
+
+if libcurl.found()
+        http_dep = declare_dependency(dependencies: libcurl, link_with: static_library('http', 'basic/http.c', dependencies: [shared_dep, libcurl]))
+endif
 
 domain_files_dep = declare_dependency(dependencies: [shared_dep, xml_dep], link_with: static_library('domain-files',
         'qemu/domain-files.c', 'qemu/domain-status.c', dependencies: [shared_dep, xml_dep]))

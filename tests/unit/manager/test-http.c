@@ -3,7 +3,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "http.h"
+#include "basic/http.h"
 
 Test(http, escapes_reserved_characters) {
         static const struct {

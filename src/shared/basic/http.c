@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "http.h"
+#include "basic/http.h"
 
+#include <assert.h>
 #include <curl/curl.h>
 #include <stdio.h>
+#include <sys/socket.h>
 
 struct Http {
         CURLM *multi;
@@ -12,7 +14,7 @@ struct Http {
         char *body;
         size_t size, size_max;
         bool too_large;
-        int64_t date;
+        char date[HTTP_HEADER_SIZE], location[HTTP_HEADER_SIZE], auth_token[HTTP_HEADER_SIZE];
         char error[CURL_ERROR_SIZE];
 };
 
@@ -25,6 +27,7 @@ Http *http_free(Http *h) {
         if (h->multi)
                 (void) curl_multi_cleanup(h->multi);
         free(h->body);
+        explicit_bzero(h->auth_token, sizeof(h->auth_token));
         free(h);
         return NULL;
 }
@@ -55,16 +58,37 @@ static size_t on_body(char *data, size_t one, size_t n, void *userdata) {
         return n;
 }
 
-static size_t on_header(char *data, size_t one, size_t n, void *userdata) {
-        static const char name[] = "Date:";
-        Http *h = userdata;
-        char value[64];
+/* Copies the value if the line is this header, and the value is printable ASCII. name: with its colon. */
+static void take_header(const char *line, size_t n, const char *name, char ret[static HTTP_HEADER_SIZE]) {
+        size_t start = strlen(name);
 
-        if (n > strlen(name) && strncasecmp(data, name, strlen(name)) == 0) {
-                (void) snprintf(value, sizeof(value), "%.*s", (int) (n - strlen(name)), data + strlen(name));
-                h->date = curl_getdate(value, NULL);
-        }
+        if (n < start || strncasecmp(line, name, start) != 0)
+                return;
+        while (start < n && (line[start] == ' ' || line[start] == '\t'))
+                start++;
+        while (n > start && (uint8_t) line[n - 1] <= ' ')
+                n--;
+        for (size_t i = start; i < n; i++)
+                if (line[i] < ' ' || line[i] > '~')
+                        return;
+        if (n - start < HTTP_HEADER_SIZE)
+                *(char *) mempcpy(ret, line + start, n - start) = '\0';
+}
+
+static size_t on_header(char *data, size_t one, size_t n, void *userdata) {
+        Http *h = userdata;
+
+        take_header(data, n, "Date:", h->date);
+        take_header(data, n, "Location:", h->location);
+        take_header(data, n, "X-Auth-Token:", h->auth_token);
         return n;
+}
+
+static int reset_on_close(void *userdata, curl_socket_t fd, curlsocktype purpose) {
+        const struct linger at_once = { .l_onoff = 1 };
+
+        return setsockopt(fd, SOL_SOCKET, SO_LINGER, &at_once, sizeof(at_once)) < 0 ? CURL_SOCKOPT_ERROR
+                                                                                    : CURL_SOCKOPT_OK;
 }
 
 #define SET(option, value) (curl_easy_setopt(h->easy, option, value) == CURLE_OK)
@@ -80,11 +104,17 @@ static bool set_versioned_options(Http *h) {
 #endif
 }
 
-static bool prepare_transfer(Http *h, const HttpCall *call, struct curl_slist *headers) {
+static bool prepare_transfer(
+        Http *h, const HttpCall *call, struct curl_slist *headers, struct curl_slist *address) {
         curl_easy_reset(h->easy);
         return SET(CURLOPT_URL, call->url) && set_versioned_options(h) && SET(CURLOPT_PROXY, "") &&
-               SET(CURLOPT_FOLLOWLOCATION, 0L) && SET(CURLOPT_SSL_VERIFYPEER, 1L) &&
-               SET(CURLOPT_SSL_VERIFYHOST, 2L) &&
+               SET(CURLOPT_FOLLOWLOCATION, 0L) &&
+               SET(CURLOPT_SSL_VERIFYPEER, call->skips_verification ? 0L : 1L) &&
+               SET(CURLOPT_SSL_VERIFYHOST, call->skips_verification ? 0L : 2L) &&
+               SET(CURLOPT_CONNECT_TO, address) &&
+               SET(CURLOPT_CONNECTTIMEOUT_MS, (long) (call->connect_usec / USEC_PER_MSEC)) &&
+               SET(CURLOPT_CUSTOMREQUEST, call->method) &&
+               (!call->is_repeatable || SET(CURLOPT_SOCKOPTFUNCTION, reset_on_close)) &&
                /* A configured CA replaces the system's trust store. */
                (!h->ca_file || (SET(CURLOPT_CAINFO, h->ca_file) && SET(CURLOPT_CAPATH, NULL))) &&
                SET(CURLOPT_HTTPHEADER, headers) && SET(CURLOPT_ERRORBUFFER, h->error) &&
@@ -96,7 +126,8 @@ static bool prepare_transfer(Http *h, const HttpCall *call, struct curl_slist *h
                (!call->user || (SET(CURLOPT_HTTPAUTH, CURLAUTH_BASIC) && SET(CURLOPT_USERNAME, call->user) &&
                                        SET(CURLOPT_PASSWORD, call->password))) &&
                /* On a reused connection, curl might resend the POST. */
-               (!call->body || (SET(CURLOPT_POSTFIELDS, call->body) && SET(CURLOPT_FRESH_CONNECT, 1L)));
+               (!call->body || (SET(CURLOPT_POSTFIELDS, call->body) &&
+                                       SET(CURLOPT_FRESH_CONNECT, call->is_repeatable ? 0L : 1L)));
 }
 
 /* Runs the transfer to completion. Returns 0, -ECANCELED, -ETIME or -EIO. */
@@ -125,7 +156,7 @@ static int errno_of(CURLcode code) {
         if (code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_CACERT_BADFILE)
                 return -EKEYREJECTED;
         if (code == CURLE_COULDNT_RESOLVE_HOST || code == CURLE_COULDNT_CONNECT ||
-                code == CURLE_SSL_CONNECT_ERROR)
+                code == CURLE_SSL_CONNECT_ERROR || code == CURLE_OPERATION_TIMEDOUT /* only connect_usec */)
                 return -EHOSTUNREACH;
         return -EIO;
 }
@@ -134,7 +165,11 @@ static int finish_transfer(Http *h, HttpResponse *ret) {
         int left;
         const CURLMsg *m = curl_multi_info_read(h->multi, &left);
         CURLcode code = m ? m->data.result : CURLE_FAILED_INIT;
-        HttpResponse response = { .date = h->date, .body = h->body, .size = h->size };
+        HttpResponse response = { .date = curl_getdate(h->date, NULL),
+                .body = h->body,
+                .size = h->size,
+                .location = h->location,
+                .auth_token = h->auth_token };
 
         if (code != CURLE_OK && !h->error[0])
                 COPY_STRING(h->error, curl_easy_strerror(code));
@@ -149,14 +184,14 @@ static int finish_transfer(Http *h, HttpResponse *ret) {
 }
 
 int http_call(Http *h, const HttpCall *call, HttpResponse *ret) {
-        _cleanup_(curl_slist_free_allp) struct curl_slist *headers = NULL;
+        _cleanup_(curl_slist_free_allp) struct curl_slist *headers = NULL, *address = NULL;
         int r = -ENOMEM;
 
+        assert(call->size_max <= HTTP_LIST_MAX);
         h->size = 0;
-        h->size_max = call->is_list ? HTTP_LIST_MAX : HTTP_BODY_MAX;
+        h->size_max = call->size_max ? call->size_max : HTTP_BODY_MAX;
         h->too_large = false;
-        h->date = -1;
-        h->error[0] = '\0';
+        h->error[0] = h->date[0] = h->location[0] = h->auth_token[0] = '\0';
         for (const char *const *s = call->headers; *s; s++) {
                 struct curl_slist *l = curl_slist_append(headers, *s);
 
@@ -164,7 +199,17 @@ int http_call(Http *h, const HttpCall *call, HttpResponse *ret) {
                         return -ENOMEM;
                 headers = l;
         }
-        if (prepare_transfer(h, call, headers) && curl_multi_add_handle(h->multi, h->easy) == CURLM_OK) {
+        if (call->address) {
+                char rule[128]; /* for any name and port */
+
+                (void) snprintf(
+                        rule, sizeof(rule), strchr(call->address, ':') ? "::[%s]:" : "::%s:", call->address);
+                address = curl_slist_append(NULL, rule);
+                if (!address)
+                        return -ENOMEM;
+        }
+        if (prepare_transfer(h, call, headers, address) &&
+                curl_multi_add_handle(h->multi, h->easy) == CURLM_OK) {
                 r = transfer(h, call);
                 if (r == 0)
                         r = finish_transfer(h, ret);
@@ -177,6 +222,10 @@ int http_call(Http *h, const HttpCall *call, HttpResponse *ret) {
 
 const char *http_error(const Http *h) {
         return h->error[0] ? h->error : "out of memory, or libcurl lacks a feature";
+}
+
+bool http_was_too_large(const Http *h) {
+        return h->too_large;
 }
 
 bool http_escape(const char *text, char *ret, size_t size) {
