@@ -28,6 +28,8 @@ interface Problem {
 interface PowerDevice {
     agent: string;
     state: string;
+    may_power_off?: boolean;
+    tested?: boolean;
 }
 
 interface Host {

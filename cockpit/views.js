@@ -9,7 +9,7 @@ const NONE = "–";
 /** @type {Record<string, string | undefined>} */
 const COLOURS = {
     up: "ok", on: "ok", working: "ok",
-    unknown: "warn", maintenance: "warn", down: "warn", failing: "warn",
+    unknown: "warn", maintenance: "warn", down: "warn", failing: "warn", untested: "warn",
     unresponsive: "fail", absent: "fail", failed: "fail", ambiguous: "fail", disabled: "fail",
 };
 
@@ -85,10 +85,13 @@ function outlookView({ state, if_lost: outcome, if_lost_reason: reason }) {
     return (OUTLOOKS[outcome] || outcome) + (reason ? `: ${reason}` : "");
 }
 
+/** @type {(device: PowerDevice) => string} */
+const deviceState = device => device.state === "working" && device.may_power_off && device.tested === false ? "untested" : device.state;
+
 /** @type {(devices?: PowerDevice[]) => Node | string} */
 const devicesView = (devices = []) => devices.length === 0
     ? NONE
-    : element("div", {}, ...devices.map(device => element("div", {}, label(device.state), device.agent)));
+    : element("div", {}, ...devices.map(device => element("div", {}, label(deviceState(device)), device.agent)));
 
 /**
  * @param {Host[]} hosts

@@ -32,7 +32,7 @@ if backends['amqp']
 endif
 if backends['delegate']
         units += ['backends/delegate.socket', 'backends/delegate@.service.d', 'backends/delegate@.service.in', 'peers/power.socket',
-                  'peers/power@.service.in']
+                  'peers/power@.service.d', 'peers/power@.service.in']
         helper_sockets += ['fence-virt-delegate.socket', 'fence-virt-power.socket']
         install_data('backends/fence-virt-delegate@.service.d/10-network.conf', install_dir: unitdir / 'fence-virt-power@.service.d')
 endif

@@ -20,7 +20,7 @@ int verb_status(int argc, char *argv[]);
 int verb_test(int argc, char *argv[]);
 
 typedef struct PowerOptions {
-        bool json, dry_run, may_power_off, remove, test, force;
+        bool json, dry_run, may_power_off, remove, test, force, cancel;
         const char *probe;
 } PowerOptions;
 

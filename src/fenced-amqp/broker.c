@@ -13,6 +13,7 @@
 #include <amqp_framing.h>
 #include <amqp_ssl_socket.h>
 #endif
+#include <netinet/in.h>
 #include <stdio.h>
 
 #define EXCHANGE "fence-virt"
@@ -210,6 +211,22 @@ int broker_connect(const Settings *settings, Broker **ret, char why[static BROKE
 }
 
 /* --- messages --- */
+
+bool broker_is_local(const Broker *b) {
+        union {
+                struct sockaddr_in6 ipv6;
+                struct sockaddr_in ipv4;
+                struct sockaddr any;
+        } own = {}, peer = {};
+
+        if (getsockname(broker_fd(b), &own.any, &(socklen_t){ sizeof(own) }) < 0 ||
+                getpeername(broker_fd(b), &peer.any, &(socklen_t){ sizeof(peer) }) < 0)
+                return false;
+        if (peer.any.sa_family == AF_INET6)
+                return IN6_ARE_ADDR_EQUAL(&own.ipv6.sin6_addr, &peer.ipv6.sin6_addr);
+        return own.ipv4.sin_addr.s_addr == peer.ipv4.sin_addr.s_addr ||
+               ntohl(peer.ipv4.sin_addr.s_addr) >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET;
+}
 
 int broker_fd(const Broker *b) {
         return amqp_get_sockfd(b->connection);

@@ -32,6 +32,8 @@ int broker_connect(const Settings *settings, Broker **ret, char why[static BROKE
 Broker *broker_free(Broker *b);
 
 int broker_fd(const Broker *b);
+/* True if it runs on this host. */
+bool broker_is_local(const Broker *b);
 /* Milliseconds after which broker_read() must be called even without input. */
 int broker_poll_timeout(const Broker *b);
 

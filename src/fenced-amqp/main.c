@@ -127,7 +127,10 @@ static int mark_established(Relay *relay) {
         relay->conflict_usec = 0;
         relay->backoff_msec = BACKOFF_MIN_MSEC;
         log_info("Connected to %s as %s, node %u.", relay->settings.url, relay->settings.name, relay->self);
-        return report_no_peers(relay, "");
+        int r = report_no_peers(relay, "");
+        if (r < 0 || !broker_is_local(relay->broker))
+                return r;
+        return notify_executor(relay, LINK_BROKER_IS_LOCAL, 0, NULL, 0);
 }
 
 /* Processes all pending events. */

@@ -2,13 +2,18 @@
 
 #include "device.h"
 #include "basic/hash.h"
+#include "conf/system-uuid.h"
 #include "config.h"
-#include "identity.h"
 
 #include <stdarg.h>
 #include <stdio.h>
 
-#define PROBE_USEC (2 * USEC_PER_SEC)
+/* A check waits for the third SYN, since its silence is a fault. */
+#define PROBE_USEC       (2 * USEC_PER_SEC)
+#define CHECK_PROBE_USEC (4 * USEC_PER_SEC)
+/* For the name in ip=: long enough for a second name server; and shorter, if the address of the last check can be used instead. */
+#define RESOLVE_USEC       (12 * USEC_PER_SEC)
+#define QUICK_RESOLVE_USEC (500 * USEC_PER_MSEC)
 
 void device_set_message(Device *d, const char *format, ...) {
         va_list ap;
@@ -18,120 +23,147 @@ void device_set_message(Device *d, const char *format, ...) {
         va_end(ap);
 }
 
-int device_init(Device *d) {
-        const HostDevice *s = d->settings;
-        const char(*names)[POWER_NAME_SIZE] = s->probe_address[0] ? &s->probe_address : d->job->addresses;
-        size_t n_names = s->probe_address[0] ? 1 : POWER_ADDRESSES_MAX;
-        uint64_t digest = host_device_binding(s, d->job->system_uuid) + s->probe_port;
+typedef struct ProbeNames {
+        const char (*list)[POWER_NAME_SIZE];
+        size_t n;
+} ProbeNames;
+
+static ProbeNames probe_names(const HostDevice *s, const PowerJob *job) {
+        return s->probe_address[0] ? (ProbeNames){ &s->probe_address, 1 }
+                                   : (ProbeNames){ job->addresses, POWER_ADDRESSES_MAX };
+}
+
+uint64_t device_digest(const HostDevice *settings, const PowerJob *job) {
+        const ProbeNames names = probe_names(settings, job);
+        uint64_t digest = host_device_binding(settings, job->system_uuid) + settings->probe_port;
 
         /* Names rather than their addresses: a reading must still count when the DNS server was lost with the host. */
-        for (size_t i = 0; i < n_names; i++)
-                digest += names[i][0] ? hash64_add(HASH64_INIT, names[i]) : 0;
-        d->reply.digest = digest ? digest : 1;
-        d->reply.may_power_off = s->may_power_off;
-        memcpy(d->reply.agent, s->agent, sizeof(d->reply.agent));
-        probe_init(&d->probe, names, n_names, s->probe_port);
-        return s->protocol == PROTOCOL_IPMI ? ipmi_export_password(s) : 0;
+        for (size_t i = 0; i < names.n; i++)
+                digest += names.list[i][0] ? hash64_add(HASH64_INIT, names.list[i]) : 0;
+        return digest ? digest : 1;
 }
 
-static bool was_tested(Device *d) {
-        const HostDevice *s = d->settings;
+static const Driver *find_driver(DeviceProtocol protocol) {
+        switch (protocol) {
+        case PROTOCOL_IPMI:
+                return &ipmi_driver;
+        case PROTOCOL_REDFISH:
+#if HAVE_LIBCURL
+                return &redfish_driver;
+#else
+                return NULL;
+#endif
+        default:
+                return &agent_driver;
+        }
+}
 
-        if (s->tested == host_device_binding(s, d->job->system_uuid))
+static bool host_is_up(const PowerJob *job) {
+        return job->kind == POWER_JOB_CHECK || job->kind == POWER_JOB_TEST;
+}
+
+void device_init(
+        Device *d, const HostDevice *settings, const PowerJob *job, const EchoSockets *echo, int watch) {
+        uint64_t digest = device_digest(settings, job);
+        const ProbeNames names = probe_names(settings, job);
+
+        d->driver = find_driver(settings->protocol);
+        d->learned = learned_load(settings, digest);
+        d->connection =
+                (Connection){ .job = job, .settings = settings, .learned = &d->learned, .watch = watch };
+        d->probe = (Probe){ echo, &d->learned, host_is_up(job), settings->probe_port };
+        probe_init(&d->probe, names.list, names.n);
+        probe_read_carrier(&d->probe, &d->reply);
+
+        d->reply.digest = digest;
+        d->reply.may_power_off = settings->may_power_off;
+        d->reply.is_outlet = settings->plug[0] != '\0';
+        d->reply.is_tested = connection_is_tested(&d->connection);
+        d->reply.delay_msec = d->reply.is_tested ? settings->tested_delay_msec : 0;
+        memcpy(d->reply.agent, settings->agent, sizeof(d->reply.agent));
+}
+
+void device_done(Device *d) {
+        if (d->driver && d->driver->done)
+                d->driver->done(&d->connection);
+}
+
+/* Prefers an address that this host has a route to. */
+static bool resolve(const char *name, uint64_t deadline_usec, Address *ret) {
+        Address found[8];
+        size_t n = address_resolve(name, deadline_usec, found, ELEMENTSOF(found));
+
+        for (size_t i = 0; i < n && i < ELEMENTSOF(found); i++)
+                if (address_find_route(&found[i], &(Route){}) >= 0) {
+                        *ret = found[i];
+                        return true;
+                }
+        if (n > 0)
+                *ret = found[0];
+        return n > 0;
+}
+
+static bool look_up(Device *d) {
+        Connection *c = &d->connection;
+        const Endpoint at = device_endpoint(c->settings);
+        bool is_known = d->learned.device.any.sa_family != AF_UNSPEC;
+        uint64_t end_usec =
+                now_monotonic() + (is_known && !host_is_up(c->job) ? QUICK_RESOLVE_USEC : RESOLVE_USEC);
+
+        if (d->has_looked_up || !at.host[0])
                 return true;
-        device_set_message(d,
-                "The device of %s reports no system UUID, so it counts only after a real test%s. Move the guests off %s, and run: "
-                "fence-virtctl host %s power --test-by-power-off%s %s OPTION=VALUE...",
-                s->agent, s->tested ? ", and its options or the host have changed since the last one" : "",
-                s->host, s->host, s->may_power_off ? " --may-power-off" : "", s->agent);
-        return false;
+        bool is_resolved = resolve(
+                at.host, end_usec < c->deadline_usec ? end_usec : c->deadline_usec, &d->learned.device);
+        c->avoids_name = is_known && !is_resolved;
+        /* An agent may understand more in ip= than a name. */
+        d->has_looked_up = is_resolved || is_known || c->settings->protocol == PROTOCOL_OTHER;
+        return d->has_looked_up ||
+               connection_fail(c, DEVICE_FAILURE_NOT_ASKED,
+                       "The BMC's name %.64s cannot be resolved. Correct ip=, or give its address", at.host);
 }
 
-bool device_verify(Device *d, uint64_t deadline_usec) {
-        const HostDevice *s = d->settings;
-        Identity i = { .device = s, .deadline_usec = deadline_usec, .watch = d->watch };
+static bool begin_request(Device *d, uint64_t deadline_usec) {
+        Connection *c = &d->connection;
 
-        d->reply.message[0] = '\0';
-        if (!system_uuid_is_usable(d->job->system_uuid)) {
-                device_set_message(d,
+        c->deadline_usec = deadline_usec;
+        c->failure = DEVICE_FAILURE_NONE;
+        c->message[0] = '\0';
+        if (!d->driver)
+                return connection_fail(c, DEVICE_FAILURE_NOT_ASKED,
+                        "This build of fence-virt cannot use Redfish. Build it with libcurl, or use fence_ipmilan");
+        if (!system_uuid_is_usable(c->job->system_uuid))
+                return connection_fail(c, DEVICE_FAILURE_NOT_ASKED,
                         "%s has declared no system UUID that identifies it. Write the one that its BMC shows to " CONFDIR
                         "/system-uuid there, and run: systemctl reload fence-virt-exec",
-                        s->host);
-                return false;
-        }
-        trace_request(&d->job->request, "Waiting for the power device of %s to identify itself.", s->host);
-        if ((s->protocol == PROTOCOL_IPMI && !ipmi_identify(&i)) ||
-                (s->protocol == PROTOCOL_REDFISH && !redfish_identify(&i))) {
-                device_set_message(d, "%s", i.message);
-                return false;
-        }
-        memcpy(d->system_uri, i.system_uri, sizeof(d->system_uri));
-        if (!system_uuid_is_usable(i.uuid))
-                return was_tested(d);
-        if (system_uuid_matches(i.uuid, d->job->system_uuid))
-                return true;
-        device_set_message(d,
-                "The BMC belongs to another machine: its system UUID is %s, and that of %s is %s. Set ip= to the BMC of %s%s",
-                i.uuid, s->host, d->job->system_uuid, s->host,
-                i.has_other_systems ? ", or choose one of this BMC's systems with systems_uri=" : "");
-        return false;
+                        c->settings->host);
+        return look_up(d);
 }
 
-/* An IPMI agent gets no password (see identity.h), and fence_redfish is bound to the resource that was verified. */
-static void make_options(const Device *d, char ret[static OPTIONS_SIZE]) {
-        DeviceProtocol protocol = d->settings->protocol;
-        const char *replaced = protocol == PROTOCOL_IPMI ? "password=" : "systems_uri=", *end;
-        char *p = ret;
-
-        for (const char *line = d->settings->options; *line; line = end) {
-                end = strchr(line, '\n') + 1;
-                if (protocol == PROTOCOL_OTHER || !starts_with(line, replaced))
-                        p = mempcpy(p, line, (size_t) (end - line));
-        }
-        *p = '\0';
-        /* These fit, since a BMC has only a few options. */
-        if (protocol == PROTOCOL_IPMI)
-                (void) stpcpy(p, "ipmitool_path=" LIBEXECDIR "/fenced-power\n");
-        else if (protocol == PROTOCOL_REDFISH)
-                (void) stpcpy(stpcpy(stpcpy(p, replaced), d->system_uri), "\n");
+static void end_request(Device *d) {
+        d->reply.failure = d->connection.failure;
+        d->reply.command_msec = (uint32_t) (d->connection.command_usec / USEC_PER_MSEC);
+        COPY_STRING(d->reply.message, d->connection.message);
 }
 
-int device_run(Device *d, const char *action, uint64_t deadline_usec, char **ret_output) {
-        char options[OPTIONS_SIZE];
-        AgentRun run = { .name = d->settings->agent,
-                .options = options,
-                .action = action,
-                .plug = d->settings->plug,
-                .deadline_usec = deadline_usec,
-                .watch = d->watch };
+DevicePower device_read_power(Device *d, uint64_t deadline_usec) {
+        DevicePower power =
+                begin_request(d, deadline_usec) ? d->driver->read(&d->connection) : DEVICE_UNKNOWN;
 
-        trace_request(&d->job->request, "Waiting for %s (%s) for %s.", run.name, action, d->settings->host);
-        make_options(d, options);
-        int status = agent_run(&run, ret_output);
-        explicit_bzero(options, sizeof(options));
-        if (status > 0 || status == -ETIMEDOUT)
-                device_set_message(d,
-                        "%.400s. Check the device's address, user name, password and other options",
-                        run.message);
-        else if (status < 0)
-                device_set_message(d, "%s", run.message);
-        return status;
+        assert((power == DEVICE_UNKNOWN) == (d->connection.failure != DEVICE_FAILURE_NONE));
+        end_request(d);
+        d->reply.power = power;
+        return power;
 }
 
-static DevicePower read_power(Device *d, uint64_t deadline_usec) {
-        _cleanup_free_ char *output = NULL;
+CommandResult device_command(Device *d, DevicePower wanted, uint64_t deadline_usec,
+        bool (*may_send)(void *userdata), void *userdata) {
+        CommandResult result = begin_request(d, deadline_usec)
+                                       ? d->driver->command(&d->connection, wanted, may_send, userdata)
+                                       : COMMAND_NOT_SENT;
 
-        if (!device_verify(d, deadline_usec))
-                return DEVICE_UNKNOWN;
-        uint64_t began_usec = now_monotonic();
-        int status = device_run(d, "status", deadline_usec, &output);
-        d->reply.status_msec = (uint32_t) ((now_monotonic() - began_usec) / USEC_PER_MSEC);
-        if (status == 0)
-                return DEVICE_ON;
-        if (!agent_reports_off(status, output))
-                return DEVICE_UNKNOWN;
-        d->reply.message[0] = '\0';
-        return DEVICE_OFF;
+        end_request(d);
+        d->reply.power = DEVICE_UNKNOWN;
+        return result;
 }
 
 void device_read(Device *d, uint64_t deadline_usec) {
@@ -140,12 +172,32 @@ void device_read(Device *d, uint64_t deadline_usec) {
         };
         static const char *const probes[] = { [PROBE_FAILED] = "could not be sent",
                 [PROBE_ANSWERED] = "was answered",
-                [PROBE_SILENT] = "was not answered" };
+                [PROBE_SILENT] = "was not answered",
+                [PROBE_ECHOED] = "was answered only by ARP or ICMP" };
+        const Connection *c = &d->connection;
 
         probe_begin(&d->probe);
-        d->reply.power = read_power(d, deadline_usec);
-        d->reply.probe = probe_end(&d->probe, PROBE_USEC, d->reply.message);
-        trace_request(&d->job->request, "The power of %s is %s, and the probe %s%s%s.", d->settings->host,
-                powers[d->reply.power], probes[d->reply.probe], d->reply.power == DEVICE_UNKNOWN ? ": " : "",
-                d->reply.power == DEVICE_UNKNOWN ? d->reply.message : "");
+        bool is_unknown = device_read_power(d, deadline_usec) == DEVICE_UNKNOWN;
+        d->reply.probe = probe_end(&d->probe,
+                c->job->kind == POWER_JOB_CHECK ? CHECK_PROBE_USEC : PROBE_USEC, d->reply.message);
+        probe_read_carrier(&d->probe, &d->reply);
+        trace_request(&c->job->request, "The power of %s is %s, and the probe %s%s%s.", c->settings->host,
+                powers[d->reply.power], probes[d->reply.probe], is_unknown ? ": " : "",
+                is_unknown ? d->reply.message : "");
+}
+
+void device_store_learned(Device *d) {
+        if (d->reply.power != DEVICE_ON || d->reply.probe != PROBE_ANSWERED)
+                return;
+        int r = learned_store(d->connection.settings, &d->learned);
+        if (r < 0)
+                device_set_message(d,
+                        "Failed to store its addresses in " LEARNED_DIR
+                        ": %s. Free some space there, or run: systemd-tmpfiles --create fence-virt.conf",
+                        strerror(-r));
+        else if (d->probe.echo_error != 0 && d->reply.may_power_off)
+                device_set_message(d,
+                        "Cannot probe the host by ARP or ICMP: %s. fence-virt-power@.service needs CAP_NET_RAW; remove any drop-in that takes it away",
+                        strerror(d->probe.echo_error));
+        d->reply.is_unprepared = d->reply.message[0] != '\0';
 }

@@ -1,30 +1,37 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Reads and switches the device of one job. All deadlines are CLOCK_MONOTONIC. */
+/* Reads and switches the device of one job, and fills in the reply. All deadlines are CLOCK_MONOTONIC. */
 
-#include "agents/power-conf.h"
+#include "driver.h"
 #include "probe.h"
 
 typedef struct Device {
-        const PowerJob *job;
-        const HostDevice *settings;
-        int watch; /* a program is killed when this becomes readable; -1: never */
+        const Driver *driver; /* NULL if this build has none for it */
+        Connection connection;
+        Learned learned;
+        bool has_looked_up; /* the name in ip= */
         Probe probe;
-        char system_uri[POWER_VALUE_SIZE]; /* the Redfish resource that was verified last */
         PowerReply reply;
 } Device;
 
-/* Fills the fields of the reply that describe the device, and resolves the names to probe. */
-int device_init(Device *d);
+/* For PowerReply. The executor stores it, so it must not change. */
+uint64_t device_digest(const HostDevice *settings, const PowerJob *job);
 
-/* True if the device belongs to the job's host. Sets or clears the reply's message. */
-bool device_verify(Device *d, uint64_t deadline_usec);
+/* The device must not be moved afterwards. watch: as in Connection. */
+void device_init(
+        Device *d, const HostDevice *settings, const PowerJob *job, const EchoSockets *echo, int watch);
+void device_done(Device *d);
 
-/* agent_run() for a device that was just verified. Sets the reply's message unless the result is 0. */
-int device_run(Device *d, const char *action, uint64_t deadline_usec, char **ret_output);
-
+/* Reads only the power. */
+DevicePower device_read_power(Device *d, uint64_t deadline_usec);
 /* POWER_JOB_READ */
 void device_read(Device *d, uint64_t deadline_usec);
+/* After a device_read() while the host is up. */
+void device_store_learned(Device *d);
+
+/* See Driver. */
+CommandResult device_command(Device *d, DevicePower wanted, uint64_t deadline_usec,
+        bool (*may_send)(void *userdata), void *userdata);
 
 void device_set_message(Device *d, const char *format, ...) _printf_(2, 3);

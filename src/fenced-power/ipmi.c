@@ -1,88 +1,72 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "basic/log.h"
+/* IPMI, through ipmitool. That gets the password and the BMC key in its environment. */
+
 #include "basic/subprocess.h"
-#include "identity.h"
+#include "bmc-reply.h"
+#include "driver.h"
+
+#include <stdio.h>
 
 #define IPMITOOL "/usr/bin/ipmitool"
 
-enum { ARGUMENTS_MAX = 32 };
+/* A power-off takes the GUID, the status and the command. */
+enum { ARGUMENTS_MAX = 40, REQUESTS_FOR_COMMAND = 3 };
 
-typedef enum Failure {
-        FAILURE_OTHER = 0,
-        FAILURE_NO_COMMAND,
-        FAILURE_NAME,
-        FAILURE_SILENCE,
-        FAILURE_LOGIN,
-        FAILURE_CIPHER
-} Failure;
+/* Without a suite, ipmitool asks the BMC for its list, and waits ten seconds or more for those that have none. */
+static const char *const ciphers[] = { "17", "3" };
 
-/* What ipmitool -v writes. The first match counts. */
-static const struct {
-        const char *text;
-        Failure failure;
-} symptoms[] = {
-        { "cmd=0x37 rsp=0xc1", FAILURE_NO_COMMAND },
-        { "Address lookup for", FAILURE_NAME },
-        { "Get Auth Capabilities", FAILURE_SILENCE },
-        { "RAKP 2", FAILURE_LOGIN },
-        { "Invalid user name", FAILURE_LOGIN },
-        { "Activate Session", FAILURE_LOGIN },
-        { "password is longer", FAILURE_LOGIN },
-        { "Set Session Privilege", FAILURE_LOGIN },
-        { "open session response", FAILURE_CIPHER },
-        { "Unsupported cipher suite", FAILURE_CIPHER },
-        { "Authentication type", FAILURE_CIPHER },
-};
+/* The network function, the command and its data. */
+typedef const char *const IpmiRequest[4];
 
-int ipmi_export_password(const HostDevice *d) {
-        char password[POWER_VALUE_SIZE];
+static IpmiRequest get_system_guid = { "6", "0x37" }, get_chassis_status = { "0", "1" },
+                   power_down = { "0", "2", "0" }, power_up = { "0", "2", "1" };
 
-        (void) host_device_option(d, "password", password);
-        int r = setenv("IPMI_PASSWORD", password, 1) < 0 ? -errno : 0;
-        explicit_bzero(password, sizeof(password));
-        return r;
-}
+typedef struct Call {
+        Subprocess tool;
+        int status; /* of subprocess_run() */
+        IpmiError error; /* unless that is 0 */
+} Call;
 
-int ipmi_exec_tool(char *argv[]) {
-        char **to = argv + 1;
-
-        for (char **from = to; *from; from++)
-                if (streq(*from, "-P") && from[1] && !from[1][0]) {
-                        *to++ = (char *) "-E";
-                        from++;
-                } else
-                        *to++ = *from;
-        *to = NULL;
-        argv[0] = (char *) IPMITOOL;
-        (void) execv(IPMITOOL, argv);
-        (void) log_error_errno(errno, "Failed to run " IPMITOOL ": %m");
-        return EXIT_FAILURE;
+static void call_done(Call *call) {
+        subprocess_done(&call->tool);
 }
 
 static bool uses_lanplus(const HostDevice *d) {
-        char value[POWER_VALUE_SIZE];
-        bool lanplus = starts_with(d->agent, "fence_ilo") || streq(d->agent, "fence_ipmilanplus");
-
-        if (host_device_option(d, "lanplus", value))
-                (void) conf_parse_bool(value, &lanplus, &(const char *){ NULL });
-        return lanplus;
+        return host_device_flag(
+                d, "lanplus", starts_with(d->agent, "fence_ilo") || streq(d->agent, "fence_ipmilanplus"));
 }
 
-/* Get System GUID. cipher: use it, and lanplus, instead of the device's settings; or NULL. Returns like subprocess_run(). */
-static int ask(const Identity *i, const char *cipher, Subprocess *ret) {
-        static const char *const flags[][2] = { { "ip", "-H" }, { "ipport", "-p" }, { "target", "-t" },
-                { "username", "-U" }, { "auth", "-A" }, { "privlvl", "-L" }, { "ipmitool_timeout", "-N" },
-                { "cipher", "-C" } };
-        const char *argv[ARGUMENTS_MAX] = { IPMITOOL, "-v", "-E", "-R", "2", "-I",
-                cipher || uses_lanplus(i->device) ? "lanplus" : "lan" },
+/* Returns whether there is a BMC key. */
+static bool export_secrets(const HostDevice *d) {
+        char value[POWER_VALUE_SIZE], key[IPMI_KEY_SIZE] = "";
+
+        (void) host_device_option(d, "password", value);
+        (void) setenv("IPMI_PASSWORD", value, 1);
+        bool has_key = host_device_option(d, "hexadecimal_kg", value) && ipmi_key_parse(value, key);
+        (void) setenv("IPMI_KGKEY", key, 1);
+        explicit_bzero(value, sizeof(value));
+        explicit_bzero(key, sizeof(key));
+        return has_key;
+}
+
+/* cipher: use it, and lanplus, instead of the device's settings; or NULL. */
+static void run_tool(Connection *c, IpmiRequest request, const char *cipher, Call *ret) {
+        static const char *const flags[][2] = { { "ipport", "-p" }, { "target", "-t" }, { "username", "-U" },
+                { "auth", "-A" }, { "privlvl", "-L" }, { "ipmitool_timeout", "-N" }, { "cipher", "-C" } };
+        const AddressText address = address_format(&c->learned->device);
+        const char *argv[ARGUMENTS_MAX] = { IPMITOOL, "-v", "-E", "-R", "2", "-H", address.text, "-I",
+                cipher || uses_lanplus(c->settings) ? "lanplus" : "lan" },
                    **next = argv;
         char values[ELEMENTSOF(flags)][POWER_VALUE_SIZE];
+        uint64_t began_usec = now_monotonic();
 
         while (*next)
                 next++;
+        if (export_secrets(c->settings))
+                *next++ = "-K";
         for (size_t k = 0; k < ELEMENTSOF(flags); k++) {
-                (void) host_device_option(i->device, flags[k][0], values[k]);
+                (void) host_device_option(c->settings, flags[k][0], values[k]);
                 const char *value = cipher && streq(flags[k][0], "cipher") ? cipher : values[k];
                 if (!*value)
                         continue;
@@ -90,60 +74,68 @@ static int ask(const Identity *i, const char *cipher, Subprocess *ret) {
                 *next++ = value;
         }
         *next++ = "raw";
-        *next++ = "6";
-        *next = "0x37";
-        *ret = (Subprocess){ .path = IPMITOOL,
+        for (size_t k = 0; request[k]; k++)
+                *next++ = request[k];
+
+        trace_request(&c->job->request, "Waiting for ipmitool (raw %s %s) for %s.", request[0], request[1],
+                c->settings->host);
+        call_done(ret);
+        ret->tool = (Subprocess){ .path = IPMITOOL,
                 .argv = argv,
                 .input = "",
-                .deadline_usec = i->deadline_usec,
-                .watch = i->watch };
-        int status = subprocess_run(ret);
-        ret->argv = NULL;
-        return status;
+                .deadline_usec = c->deadline_usec,
+                .watch = c->watch };
+        ret->status = subprocess_run(&ret->tool);
+        ret->tool.argv = NULL;
+        ret->error = ret->status > 0 ? ipmi_parse_error(ret->tool.errors) : IPMI_ERROR_OTHER;
+        c->command_usec = REQUESTS_FOR_COMMAND * (now_monotonic() - began_usec);
 }
 
-/* The output is 16 bytes like " 0a 1b". */
-static bool parse_uuid(const char *output, char ret[static SYSTEM_UUID_SIZE]) {
-        char uuid[SYSTEM_UUID_SIZE] = "";
-        size_t n = 0;
-
-        for (; n < SYSTEM_UUID_SIZE - 1; output += 2, n += 2) {
-                output += strspn(output, " \n");
-                if (strspn(output, "0123456789abcdef") != 2)
-                        return false;
-                if (n == 8 || n == 13 || n == 18 || n == 23)
-                        uuid[n++] = '-';
-                memcpy(uuid + n, output, 2);
-        }
-        if (output[strspn(output, " \n")])
-                return false;
-        memcpy(ret, uuid, sizeof(uuid));
-        return true;
+static bool suite_is_accepted(const Call *call) {
+        return call->status == 0 || call->error >= IPMI_ERROR_LOGIN;
 }
 
-static Failure classify(int status, const char *errors) {
-        for (size_t k = 0; status > 0 && k < ELEMENTSOF(symptoms); k++)
-                if (strstr(errors, symptoms[k].text))
-                        return symptoms[k].failure;
-        return status == -ETIMEDOUT ? FAILURE_SILENCE : FAILURE_OTHER;
-}
-
-static bool explain_cipher(Identity *i, const char *address) {
-        static const char *const ciphers[] = { "17", "3" };
-
+/* Makes the first request with each suite until the BMC accepts one, and returns that. A refused suite is not a failed login. */
+static const char *find_cipher(Connection *c, Call *ret) {
         for (size_t k = 0; k < ELEMENTSOF(ciphers); k++) {
-                _cleanup_(subprocess_done) Subprocess tool = {};
-                int status = ask(i, ciphers[k], &tool);
-                Failure failure = classify(status, tool.errors);
-
-                if (status == 0 || failure == FAILURE_LOGIN || failure == FAILURE_NO_COMMAND)
-                        return identity_fail(i,
-                                "The BMC at %.64s refuses this cipher suite or IPMI version. It accepts lanplus=1 cipher=%s; use these options",
-                                address, ciphers[k]);
+                run_tool(c, get_system_guid, ciphers[k], ret);
+                if (suite_is_accepted(ret))
+                        return ciphers[k];
+                if (ret->status < 0 || ret->error == IPMI_ERROR_SILENCE)
+                        break;
         }
-        return identity_fail(i,
-                "The BMC at %.64s refuses this cipher suite, and also 17 and 3. Enable one of them in the BMC, and set lanplus=1 and cipher=",
-                address);
+        return NULL;
+}
+
+static bool chooses_cipher(const HostDevice *d) {
+        return uses_lanplus(d) && !host_device_option(d, "cipher", (char[POWER_VALUE_SIZE]){});
+}
+
+static void call_bmc(Connection *c, IpmiRequest request, Call *ret) {
+        char *cipher = c->learned->cipher;
+
+        if (!chooses_cipher(c->settings) || *cipher) {
+                run_tool(c, request, *cipher ? cipher : NULL, ret);
+                /* New firmware may have dropped the suite. */
+                if (!*cipher || request != get_system_guid || ret->error != IPMI_ERROR_CIPHER)
+                        return;
+        }
+        assert(request == get_system_guid);
+        copy_string_sized(cipher, CIPHER_SIZE, find_cipher(c, ret) ?: "");
+}
+
+static bool explain_cipher(Connection *c, const char *host) {
+        _cleanup_(call_done) Call call = {};
+        const char *cipher = chooses_cipher(c->settings) ? NULL : find_cipher(c, &call);
+
+        if (cipher)
+                return connection_fail(c,
+                        call.error == IPMI_ERROR_LOGIN ? DEVICE_FAILURE_LOGIN : DEVICE_FAILURE_BAD_REPLY,
+                        "The BMC at %.64s refuses this cipher suite or IPMI version. It accepts lanplus=1 cipher=%s; use these options",
+                        host, cipher);
+        return connection_fail(c, DEVICE_FAILURE_BAD_REPLY,
+                "The BMC at %.64s refuses the cipher suites 17 and 3. Enable one of them in the BMC, or name another with lanplus=1 cipher=",
+                host);
 }
 
 static const char *last_line(char *text) {
@@ -155,40 +147,87 @@ static const char *last_line(char *text) {
         return newline ? newline + 1 : text;
 }
 
-bool ipmi_identify(Identity *i) {
-        _cleanup_(subprocess_done) Subprocess tool = {};
-        char address[POWER_VALUE_SIZE];
-        int status = ask(i, NULL, &tool);
+/* For a call that has failed. Returns false. */
+static bool explain(Connection *c, const Call *call) {
+        const Endpoint at = device_endpoint(c->settings);
 
-        (void) host_device_option(i->device, "ip", address);
-        if (status == 0)
-                return parse_uuid(tool.output, i->uuid) ||
-                       identity_fail(i,
-                               "The BMC at %.64s reports a malformed system UUID. Update its firmware, or use fence_redfish",
-                               address);
-        switch (classify(status, tool.errors)) {
-        case FAILURE_NO_COMMAND:
-                return true;
-        case FAILURE_NAME:
-                return identity_fail(i,
-                        "The BMC's name %.64s cannot be resolved. Correct ip=, or give its address",
-                        address);
-        case FAILURE_SILENCE:
-                return identity_fail(i,
+        if (call->status == -ETIMEDOUT || call->error == IPMI_ERROR_SILENCE)
+                return connection_fail(c, DEVICE_FAILURE_SILENT,
                         "No BMC answers at %.64s. Check the address in ip= and ipport=, and that IPMI over LAN is enabled%s",
-                        address, uses_lanplus(i->device) ? "" : "; most BMCs also need lanplus=1");
-        case FAILURE_LOGIN:
-                return identity_fail(i,
+                        at.host, uses_lanplus(c->settings) ? "" : "; most BMCs also need lanplus=1");
+        if (call->status < 0)
+                return connection_fail(c, DEVICE_FAILURE_NOT_ASKED, "Failed to run " IPMITOOL ": %s%s",
+                        strerror(-call->status), call->status == -ENOENT ? ". Install ipmitool" : "");
+        switch (call->error) {
+        case IPMI_ERROR_LOGIN:
+                return connection_fail(c, DEVICE_FAILURE_LOGIN,
                         "The BMC at %.64s refuses the user name or password. Correct them, or set privlvl=operator if the user is no administrator",
-                        address);
-        case FAILURE_CIPHER:
-                return explain_cipher(i, address);
+                        at.host);
+        case IPMI_ERROR_CIPHER:
+                return explain_cipher(c, at.host);
+        case IPMI_ERROR_BUSY:
+                return connection_fail(c, DEVICE_FAILURE_BUSY, "The BMC at %.64s is busy: %.200s", at.host,
+                        last_line(call->tool.errors));
+        case IPMI_ERROR_REFUSED:
+                return connection_fail(c, DEVICE_FAILURE_BAD_REPLY,
+                        "The BMC at %.64s refuses the command: %.200s. Give the user the privilege Operator, and remove privlvl=user",
+                        at.host, last_line(call->tool.errors));
         default:
-                if (status < 0)
-                        return identity_fail(i, "Failed to run " IPMITOOL ": %s%s", strerror(-status),
-                                status == -ENOENT ? ". Install ipmitool" : "");
-                return identity_fail(i,
-                        "Failed to read the system UUID from the BMC at %.64s: %.200s. Check the device's options",
-                        address, last_line(tool.errors));
+                return connection_fail(c, DEVICE_FAILURE_BAD_REPLY,
+                        "Failed to query the BMC at %.64s: %.200s. Check the device's options", at.host,
+                        last_line(call->tool.errors));
         }
 }
+
+static bool refuse_malformed(Connection *c, const char *what) {
+        return connection_fail(c, DEVICE_FAILURE_BAD_REPLY,
+                "The BMC at %.64s reports a malformed %s. Update its firmware, or use fence_redfish",
+                device_endpoint(c->settings).host, what);
+}
+
+static bool identify(Connection *c) {
+        _cleanup_(call_done) Call call = {};
+        char uuid[SYSTEM_UUID_SIZE] = "";
+
+        call_bmc(c, get_system_guid, &call);
+        /* OpenBMC gives an unspecified error if it has no GUID stored. */
+        bool has_none = call.error == IPMI_ERROR_REFUSED || call.error == IPMI_ERROR_UNSPECIFIED;
+        if (call.status != 0 && !has_none)
+                return explain(c, &call);
+        if (call.status == 0 && !ipmi_parse_guid(call.tool.output, uuid))
+                return refuse_malformed(c, "system UUID");
+        return connection_verify(c, uuid);
+}
+
+static DevicePower ipmi_read(Connection *c) {
+        _cleanup_(call_done) Call call = {};
+
+        if (!identify(c))
+                return DEVICE_UNKNOWN;
+        call_bmc(c, get_chassis_status, &call);
+        DevicePower power = call.status == 0 ? ipmi_parse_chassis_status(call.tool.output) : DEVICE_UNKNOWN;
+        if (power == DEVICE_UNKNOWN)
+                (void) (call.status == 0 ? refuse_malformed(c, "chassis status") : explain(c, &call));
+        return power;
+}
+
+static CommandResult ipmi_command(
+        Connection *c, DevicePower wanted, bool (*may_send)(void *userdata), void *userdata) {
+        _cleanup_(call_done) Call call = {};
+        DevicePower power = ipmi_read(c);
+
+        if (power == wanted)
+                return COMMAND_NEEDLESS;
+        if (power == DEVICE_UNKNOWN || (may_send && !may_send(userdata)))
+                return COMMAND_NOT_SENT;
+        call_bmc(c, wanted == DEVICE_ON ? power_up : power_down, &call);
+        if (call.status == 0)
+                return COMMAND_ACCEPTED;
+        (void) explain(c, &call);
+        if (call.error == IPMI_ERROR_REFUSED)
+                return COMMAND_REFUSED;
+        return call.error == IPMI_ERROR_OTHER || call.error == IPMI_ERROR_UNSPECIFIED ? COMMAND_UNCERTAIN
+                                                                                      : COMMAND_NOT_SENT;
+}
+
+const Driver ipmi_driver = { ipmi_read, ipmi_command };

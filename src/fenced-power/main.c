@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Reads and switches the power of other hosts, through fence agents. One process serves one job. */
+/* Reads and switches the power of other hosts. One process serves one job. */
 
 #include "basic/file-io.h"
 #include "basic/log.h"
 #include "basic/names.h"
 #include "conf/secret-file.h"
-#include "identity.h"
 #include "power-job.h"
 
 #include <poll.h>
@@ -28,8 +27,9 @@ static int read_source(const SecretSource *source, void *ret, ConfError *ret_err
 static int verify(const void *settings, ConfError *ret_error) {
         const PowerConf *c = *(PowerConf *const *) settings;
 
-        for (size_t i = 0; i < c->n_devices; i++)
-                if (agent_verify(c->devices[i].agent, POWER_USER, "power.conf", ret_error) < 0)
+        for (const HostDevice *d = c->devices; d < c->devices + c->n_devices; d++)
+                if (d->protocol == PROTOCOL_OTHER &&
+                        agent_verify(d->agent, POWER_USER, "power.conf", ret_error) < 0)
                         return -EBADMSG;
         return 0;
 }
@@ -71,7 +71,7 @@ static int receive_job(PowerJob *job, int *candidate) {
         int r = ipc_recv_with_fd(CONNECTION_FD, IPC_POWER_JOB, job, sizeof(*job), candidate);
         if (r < 0)
                 return r;
-        if (job->kind < POWER_JOB_READ || job->kind > POWER_JOB_TEST)
+        if (job->kind == 0 || job->kind >= _POWER_JOB_MAX)
                 return -EOPNOTSUPP;
         if (*candidate >= 0 ? !caller_is_root() : job->kind == POWER_JOB_TEST)
                 return -EPERM;
@@ -79,11 +79,11 @@ static int receive_job(PowerJob *job, int *candidate) {
         return 0;
 }
 
-static int refuse(const ConfError *error) {
-        PowerReply reply = { .off = POWER_OFF_NOT_BEGUN };
+static int refuse(const PowerCall *call, const ConfError *error) {
+        PowerReply reply = { .off = POWER_OFF_NOT_SENT };
 
         (void) conf_error_format(error, reply.message, sizeof(reply.message));
-        return ipc_send(CONNECTION_FD, IPC_FRAMED, IPC_POWER_REPLY, &reply, sizeof(reply), MSG_DONTWAIT);
+        return power_job_reply(call, reply);
 }
 
 static int serve(void) {
@@ -91,23 +91,30 @@ static int serve(void) {
         _cleanup_(audit_freep) Audit *audit = NULL;
         _cleanup_close_ int candidate = -1;
         const char *credentials = getenv("CREDENTIALS_DIRECTORY");
+        EchoSockets echo;
+        PowerCall call = { .fd = CONNECTION_FD, .echo = &echo };
         ConfError error = {};
-        PowerJob job;
 
-        /* Keeps the passwords from the agents, and out of core dumps. */
-        if (prctl(PR_SET_DUMPABLE, 0) < 0)
-                return -errno;
-        int r = receive_job(&job, &candidate);
+        int r = echo_open(&echo);
         if (r < 0)
                 return r;
-        r = candidate >= 0 ? power_conf_read(candidate, POWER_CONF, &conf, &error)
-                           : secret_file_load(&file, credentials ? credentials : "", &conf, &error);
+        /* Keeps the passwords and the raw sockets from the agents, and the former out of core dumps. */
+        if (prctl(PR_SET_DUMPABLE, 0) < 0)
+                return -errno;
+        r = receive_job(&call.job, &candidate);
         if (r < 0)
-                return r == -EBADMSG ? refuse(&error) : r;
+                return r;
+        call.has_candidate = candidate >= 0;
+        r = call.has_candidate ? power_conf_read(candidate, POWER_CONF, &conf, &error)
+                               : secret_file_load(&file, credentials ? credentials : "", &conf, &error);
+        if (r < 0)
+                return r == -EBADMSG ? refuse(&call, &error) : r;
         r = audit_new(NULL, NULL, &audit);
         if (r < 0)
                 return r;
-        return power_job_run(CONNECTION_FD, &job, conf, audit);
+        call.conf = conf;
+        call.audit = audit;
+        return power_job_run(&call);
 }
 
 int main(int argc, char *argv[]) {
@@ -115,8 +122,6 @@ int main(int argc, char *argv[]) {
         trace_set_priority(LOG_NOTICE); /* see LogLevelMax= in the unit */
         if (argc == 3 && streq(argv[1], "--check"))
                 return secret_file_check(&file, argv[2], &(PowerConf *){ NULL });
-        if (argc > 1 && getenv("IPMI_PASSWORD"))
-                return ipmi_exec_tool(argv);
         if (getsockopt(CONNECTION_FD, SOL_SOCKET, SO_TYPE, &(int){ 0 }, &(socklen_t){ sizeof(int) }) < 0) {
                 log_error("No socket was passed. This program must be started by fence-virt-power.socket");
                 return EXIT_FAILURE;

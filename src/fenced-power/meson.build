@@ -1,6 +1,13 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # All but main() is a library, for the unit tests.
-libpower = static_library('power', 'device.c', 'ipmi.c', 'power-job.c', 'probe.c', 'redfish.c', dependencies: [audit_dep, jsonc])
-power_dep = declare_dependency(link_with: libpower, include_directories: include_directories('.'), dependencies: [audit_dep, jsonc])
+power_sources = ['address.c', 'agent.c', 'bmc-reply.c', 'carrier.c', 'device.c', 'driver.c', 'echo.c', 'ipmi.c', 'learned.c', 'power-job.c',
+                 'probe.c']
+power_deps = [audit_dep, jsonc]
+if libcurl.found()
+        power_sources += 'redfish.c'
+        power_deps += http_dep
+endif
+libpower = static_library('power', power_sources, dependencies: power_deps)
+power_dep = declare_dependency(link_with: libpower, include_directories: include_directories('.'), dependencies: power_deps)
 
 fenced_power = executable('fenced-power', 'main.c', dependencies: power_dep, install: true, install_dir: libexecdir)

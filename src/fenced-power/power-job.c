@@ -1,25 +1,29 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "power-job.h"
+#include "audit/host-power.h"
 #include "basic/utf8.h"
 #include "device.h"
 
 #include <poll.h>
 #include <signal.h>
-#include <stdio.h>
 
-/* Of a job's time, for killing an agent and replying. */
+/* Of a job's time, for killing an agent, ending the probe and replying. */
 #define RESERVE_USEC (8 * USEC_PER_SEC)
 /* The caller has probed at length. This probe only catches a host that has just returned, and must not use up the turn. */
 #define LAST_PROBE_USEC (200 * USEC_PER_MSEC)
-#define AWAIT_OFF_USEC  (30 * USEC_PER_SEC)
-#define SWITCH_ON_USEC  (30 * USEC_PER_SEC)
-enum { SWITCH_ON_ATTEMPTS = 3, PAUSE_MSEC = 1000 };
+/* Until a command has taken effect. For "off", the executor then reads on, and is ready for its next turn. */
+#define AWAIT_USEC (12 * USEC_PER_SEC)
+/* For the real test, which has no executor to go on. A BMC that shares the host's port may be unreachable for a while. */
+#define TEST_SWITCH_ON_USEC (100 * USEC_PER_SEC)
+#define SWITCH_ON_USEC      (30 * USEC_PER_SEC)
+enum { PAUSE_MSEC = 500 };
 
 typedef struct Operation {
-        int fd;
-        Audit *audit;
-        uint64_t end_usec; /* of the time until the reply; CLOCK_MONOTONIC */
+        const PowerCall *call;
+        uint64_t end_usec; /* of the time until the reply; CLOCK_MONOTONIC, like the next */
+        uint64_t sent_usec; /* when "off" was last cleared to be sent; 0: never */
+        const char *objection; /* why it was not */
         Device device;
 } Operation;
 
@@ -27,197 +31,268 @@ static uint64_t earlier(uint64_t a, uint64_t b) {
         return a < b ? a : b;
 }
 
-/* Converts a time of the job, and limits it to the job's own. */
-static uint64_t deadline_of(const Operation *o, uint64_t boottime_usec) {
-        uint64_t now = now_boottime(), left = boottime_usec > now ? boottime_usec - now : 0;
-
-        return earlier(now_monotonic() + earlier(left, POWER_OFF_USEC), o->end_usec);
-}
-
 static bool is_test(const Operation *o) {
-        return o->device.job->kind == POWER_JOB_TEST;
+        return o->call->job.kind == POWER_JOB_TEST;
 }
 
-static int send_reply(Operation *o) {
-        PowerReply *reply = &o->device.reply;
+static void record(const Operation *o, HostPowerStep step, const char *detail) {
+        const HostDevice *s = o->device.connection.settings;
 
-        utf8_make_printable(reply->message, strlen(reply->message));
-        return ipc_send(o->fd, IPC_FRAMED, IPC_POWER_REPLY, reply, sizeof(*reply), MSG_DONTWAIT);
+        audit_host_power(o->call->audit, &o->call->job.request, s->host, s->agent, step, detail);
 }
 
-/* what: the words before the host's name. */
-static void record(Operation *o, const char *action, const char *result, const char *what, const char *why) {
-        const FenceRequest *request = &o->device.job->request;
-        const HostDevice *s = o->device.settings;
-        char reason[2 * POWER_MESSAGE_SIZE];
-        AuditRecord r = { .kind = AUDIT_HOST_POWER,
-                .source = request->requester.source,
-                .source_uuid = requester_uuid(&request->requester),
-                .key = request->requester.key,
-                .action = action,
-                .target = request->name[0] ? request->name : request->target,
-                .target_uuid = request->uuid,
-                .reason = reason,
-                .result = result,
-                .host = s->host,
-                .agent = s->agent };
+int power_job_reply(const PowerCall *call, PowerReply reply) {
+        bool is_old = call->job.kind == POWER_JOB_READ_0_3 || call->job.kind == POWER_JOB_OFF_0_3;
 
-        memcpy(r.request_id, request->id, sizeof(r.request_id));
-        (void) snprintf(reason, sizeof(reason), "%s %s with %s%s%s%s", what, s->host, s->agent,
-                *why ? " (" : "", why, *why ? ")" : "");
-        audit_write(o->audit, &r, now_monotonic());
+        utf8_make_printable(reply.message, strlen(reply.message));
+        if (is_old && reply.probe == PROBE_ECHOED)
+                reply.probe = PROBE_FAILED;
+        return ipc_send(call->fd, IPC_FRAMED, IPC_POWER_REPLY, &reply,
+                is_old ? POWER_REPLY_SIZE_0_3 : sizeof(reply), MSG_DONTWAIT);
 }
 
-static const char *find_objection(Operation *o) {
+/* Another attempt with a refused password could lock the account. */
+static bool may_ask_again(const Device *d) {
+        return d->reply.failure != DEVICE_FAILURE_LOGIN &&
+               d->reply.failure != DEVICE_FAILURE_LOGIN_OR_SILENT;
+}
+
+/* Returns when the first reading began that reports this power, or 0. */
+static uint64_t await_power(Device *d, DevicePower wanted, uint64_t end_usec, uint64_t deadline_usec) {
+        for (;;) {
+                uint64_t began_usec = now_monotonic();
+
+                if (device_read_power(d, deadline_usec) == wanted)
+                        return began_usec;
+                if (now_monotonic() >= end_usec || !may_ask_again(d))
+                        return 0;
+                (void) poll(NULL, 0, PAUSE_MSEC);
+        }
+}
+
+/* Off */
+
+static const char *find_objection(const Operation *o) {
+        const PowerJob *job = &o->call->job;
         const Device *d = &o->device;
 
-        if (!is_test(o) && !d->settings->may_power_off)
+        if (job->kind == POWER_JOB_OFF_0_3)
+                return "The executor is of an older release. Run: systemctl restart fence-virt-exec";
+        if (!is_test(o) && !d->reply.may_power_off)
                 return "The device lacks MayPowerOff=yes";
-        if (d->job->digest != d->reply.digest)
+        if (job->digest != d->reply.digest)
                 return "The device's settings have changed since it was checked";
-        if (now_boottime() >= d->job->send_by_usec)
-                return "The turn ended before the device was verified. If this recurs, raise TurnSec= on all hosts";
-        if (poll(&(struct pollfd){ .fd = o->fd, .events = POLLIN }, 1, 0) != 0)
+        if (now_boottime() >= job->send_by_usec)
+                return "The turn ended before the command could be sent. If this recurs, raise TurnSec= on all hosts";
+        if (poll(&(struct pollfd){ .fd = o->call->fd, .events = POLLIN }, 1, 0) != 0)
                 return "The power-off was withdrawn";
         return NULL;
 }
 
-static bool may_begin(Operation *o) {
-        Device *d = &o->device;
-
+static const char *probe_again(Device *d) {
         probe_begin(&d->probe);
-        bool is_verified = device_verify(d, deadline_of(o, d->job->send_by_usec));
         d->reply.probe = probe_end(&d->probe, LAST_PROBE_USEC, d->reply.message);
-        const char *objection = find_objection(o);
-        if (!objection && !is_test(o) && d->reply.probe == PROBE_ANSWERED)
-                objection = "The host answers the probe";
-        if (objection)
-                device_set_message(d, "%s", objection);
-        return is_verified && !objection && (is_test(o) || d->reply.probe == PROBE_SILENT);
+        if (d->reply.probe == PROBE_SILENT)
+                return NULL;
+        return d->reply.probe == PROBE_FAILED ? "The probe could not be sent" : "The host answers the probe";
 }
 
-/* Reads until the power is off. Returns whether the device has reported "on" every time. */
-static bool await_off(Operation *o) {
-        uint64_t end_usec = earlier(now_monotonic() + AWAIT_OFF_USEC, o->end_usec);
-        Device *d = &o->device;
-        bool stayed_on = true, was_off = false;
+/* Called just before the command is sent. */
+static bool may_send_off(void *userdata) {
+        Operation *o = userdata;
 
-        do {
-                device_read(d, o->end_usec);
-                stayed_on = stayed_on && d->reply.power == DEVICE_ON;
-                /* The host may have answered just before the power went, so that takes a second reading. */
-                if (d->reply.power == DEVICE_OFF && (was_off || d->reply.probe != PROBE_ANSWERED))
-                        break;
-                was_off = d->reply.power == DEVICE_OFF;
-                if (!was_off && d->reply.probe != PROBE_SILENT)
-                        (void) poll(NULL, 0, PAUSE_MSEC);
-        } while (was_off || now_monotonic() < end_usec);
-        return stayed_on;
-}
-
-/* Sets the reply. Returns whether the host must be switched on afterwards. */
-static bool switch_off(Operation *o) {
-        _cleanup_free_ char *output = NULL;
-        char failure[POWER_MESSAGE_SIZE];
-        Device *d = &o->device;
-
-        record(o, "host-off", "begun", "Powering off", "");
-        int status = device_run(d, "off", deadline_of(o, d->job->send_by_usec), &output);
-        if (status == -ETIMEDOUT && !is_test(o))
-                device_set_message(
-                        d, "The agent took too long. If this recurs, raise TurnSec= on all hosts");
-        memcpy(failure, d->reply.message, sizeof(failure));
-        if (status == 0 && strcasestr(output, "already off")) {
-                device_read(d, o->end_usec);
-                d->reply.off = POWER_OFF_FOUND_OFF;
-                record(o, "host-off", "already-off", "Found no power at", "");
+        o->objection = (is_test(o) ? NULL : probe_again(&o->device)) ?: find_objection(o);
+        if (o->objection)
                 return false;
-        }
-        bool stayed_on = await_off(o);
-        if (d->reply.power == DEVICE_OFF) {
-                d->reply.off = POWER_OFF_DONE;
-                record(o, "host-off", "off", "Powered off",
-                        status == 0 ? "" : "the agent did not confirm that this was its doing");
-                return true;
-        }
-        /* An agent that has succeeded has seen the power off. One that cannot be killed may still send its command. */
-        d->reply.off =
-                stayed_on && status != 0 && status != -EDEADLK ? POWER_OFF_STILL_ON : POWER_OFF_UNKNOWN;
-        if (d->reply.power == DEVICE_ON)
-                device_set_message(d, "The device still reports \"on\". %s",
-                        status != 0 ? failure : "Check whether something else switches the host on");
-        record(o, "host-off", "failed", "Failed to confirm the power-off of", d->reply.message);
-        return status == 0 || is_test(o);
-}
-
-static void await_permission(Operation *o) {
-        uint64_t end_usec = now_monotonic() + POWER_STAY_OFF_USEC;
-        struct pollfd caller = { .fd = o->fd, .events = POLLIN };
-
-        trace_request(&o->device.job->request, "Waiting for the executor to allow the power-on.");
-        for (uint64_t now; (now = now_monotonic()) < end_usec;) {
-                if (poll(&caller, 1, (int) ((end_usec - now) / USEC_PER_MSEC) + 1) <= 0)
-                        continue;
-                if (ipc_recv(o->fd, IPC_POWER_ON, &(char){ 0 }, 0, MSG_DONTWAIT, NULL) >= 0 || is_test(o))
-                        return;
-                /* The executor's successor needs the time to read the "off" itself. */
-                caller.fd = -1;
-        }
-}
-
-static void switch_on(Operation *o) {
-        Device *d = &o->device;
-
-        for (unsigned attempt = 0; attempt < SWITCH_ON_ATTEMPTS; attempt++) {
-                uint64_t deadline_usec = now_monotonic() + SWITCH_ON_USEC;
-
-                if (device_verify(d, deadline_usec) && device_run(d, "on", deadline_usec, NULL) == 0) {
-                        d->reply.power = DEVICE_ON;
-                        record(o, "host-on", "on", "Powered on", "");
-                        return;
-                }
-                (void) poll(NULL, 0, PAUSE_MSEC);
-        }
-        d->reply.power = DEVICE_UNKNOWN;
-        record(o, "host-on", "failed", "Failed to power on", d->reply.message);
-}
-
-static int run_off(Operation *o) {
-        if (!may_begin(o)) {
-                o->device.reply.off = POWER_OFF_NOT_BEGUN;
-                return send_reply(o);
-        }
         /* From here on, neither the caller nor a stop of the unit ends the job. */
         (void) signal(SIGTERM, SIG_IGN);
-        o->device.watch = -1;
-        bool is_ours = switch_off(o);
-        int r = send_reply(o);
-        if (!is_ours)
-                return r;
-        await_permission(o);
-        switch_on(o);
-        return is_test(o) ? send_reply(o) : r;
+        o->device.connection.watch = -1;
+        if (TAKE(o->sent_usec, now_monotonic()) == 0)
+                record(o, HOST_POWER_OFF_BEGUN, "");
+        return true;
 }
 
-int power_job_run(int fd, const PowerJob *job, const PowerConf *conf, Audit *audit) {
-        Operation o = { .fd = fd,
-                .audit = audit,
-                .end_usec = now_monotonic() +
-                            (job->kind == POWER_JOB_READ ? POWER_READ_USEC : POWER_OFF_USEC) - RESERVE_USEC,
-                .device = { .job = job,
-                        .settings = power_conf_find(conf, job->host, job->device),
-                        .watch = fd,
-                        .reply = { .n_devices = (uint32_t) power_conf_count(conf, job->host) } } };
+static CommandResult send_off(Operation *o) {
+        uint64_t now = now_boottime(), send_by_usec = o->call->job.send_by_usec,
+                 left_usec = send_by_usec > now ? earlier(send_by_usec - now, POWER_SWITCH_USEC) : 0,
+                 deadline_usec = earlier(now_monotonic() + left_usec, o->end_usec);
+        Device *d = &o->device;
 
-        if (!o.device.settings) {
-                o.device.reply.off = POWER_OFF_NOT_BEGUN;
-                return send_reply(&o);
+        o->objection = find_objection(o);
+        if (o->objection)
+                return COMMAND_NOT_SENT;
+        for (;;) {
+                CommandResult result = device_command(d, DEVICE_OFF, deadline_usec, may_send_off, o);
+
+                if (result != COMMAND_NOT_SENT || d->reply.failure != DEVICE_FAILURE_BUSY ||
+                        now_monotonic() + (uint64_t) 2 * PAUSE_MSEC * USEC_PER_MSEC >= deadline_usec)
+                        return result;
+                (void) poll(NULL, 0, PAUSE_MSEC);
         }
-        int r = device_init(&o.device);
-        if (r < 0)
+}
+
+/* Returns when the host was first found off and silent, or 0. A device may report "off" a little before the power has gone. */
+static uint64_t await_off(Operation *o) {
+        uint64_t end_usec = is_test(o) ? o->end_usec : earlier(now_monotonic() + AWAIT_USEC, o->end_usec);
+        Device *d = &o->device;
+        uint64_t off_usec = await_power(d, DEVICE_OFF, end_usec, o->end_usec);
+
+        d->probe.is_learning = false;
+        while (off_usec != 0) {
+                device_read(d, o->end_usec);
+                if (d->reply.probe != PROBE_ANSWERED || now_monotonic() >= end_usec)
+                        break;
+                (void) poll(NULL, 0, 4 * PAUSE_MSEC);
+                off_usec = now_monotonic();
+        }
+        return off_usec;
+}
+
+static PowerOffResult confirm_off(Operation *o, CommandResult result, uint64_t began_usec) {
+        Device *d = &o->device;
+        uint64_t answered_usec = now_monotonic();
+        char failure[POWER_MESSAGE_SIZE];
+
+        memcpy(failure, d->reply.message, sizeof(failure));
+        uint64_t off_usec = await_off(o);
+        if (off_usec == 0) {
+                if (d->reply.power == DEVICE_ON)
+                        device_set_message(
+                                d, "The device still reports \"on\"%s%s", *failure ? ". " : "", failure);
+                record(o, HOST_POWER_OFF_FAILED, d->reply.message);
+                return POWER_OFF_UNCONFIRMED;
+        }
+        if (is_test(o)) {
+                d->reply.command_msec = (uint32_t) ((answered_usec - began_usec) / USEC_PER_MSEC);
+                d->reply.delay_msec = (uint32_t) ((off_usec - answered_usec) / USEC_PER_MSEC);
+        }
+        record(o, HOST_POWER_OFF,
+                result == COMMAND_ACCEPTED ? "" : "the device did not confirm the command");
+        return POWER_OFF_DONE;
+}
+
+static PowerOffResult switch_off(Operation *o) {
+        Device *d = &o->device;
+        char failure[POWER_MESSAGE_SIZE];
+
+        /* The test measures a device whose address, cipher suite and system are known, as they will be. */
+        if (is_test(o))
+                device_read(d, o->end_usec);
+        uint64_t began_usec = now_monotonic();
+        CommandResult result = send_off(o);
+        if (result == COMMAND_ACCEPTED || result == COMMAND_UNCERTAIN)
+                return confirm_off(o, result, began_usec);
+
+        COPY_STRING(failure, o->objection ? o->objection : d->reply.message);
+        if (result != COMMAND_NOT_SENT)
+                device_read(d, o->end_usec);
+        /* Some BMCs refuse the command for a host that has just gone off. */
+        if (result == COMMAND_NEEDLESS || d->reply.power == DEVICE_OFF) {
+                record(o, HOST_POWER_FOUND_OFF, "");
+                return POWER_OFF_FOUND_OFF;
+        }
+        device_set_message(d, "%s", failure);
+        if (o->sent_usec != 0)
+                record(o, HOST_POWER_OFF_FAILED, failure);
+        return result == COMMAND_REFUSED ? POWER_OFF_REFUSED : POWER_OFF_NOT_SENT;
+}
+
+/* On */
+
+static bool switch_on(Operation *o) {
+        uint64_t deadline_usec = now_monotonic() + SWITCH_ON_USEC;
+        Device *d = &o->device;
+        CommandResult result = device_command(d, DEVICE_ON, deadline_usec, NULL, NULL);
+
+        if (result == COMMAND_NEEDLESS) {
+                d->reply.power = DEVICE_ON;
+                return true;
+        }
+        if (result != COMMAND_ACCEPTED && result != COMMAND_UNCERTAIN)
+                return false;
+        if (await_power(d, DEVICE_ON, now_monotonic() + AWAIT_USEC, deadline_usec + SWITCH_ON_USEC) != 0) {
+                record(o, HOST_POWER_ON, "");
+                return true;
+        }
+        if (d->reply.power == DEVICE_OFF)
+                device_set_message(d, "The device still reports \"off\"");
+        return false;
+}
+
+static int run_on(Operation *o) {
+        Device *d = &o->device;
+
+        if (!d->reply.may_power_off)
+                device_set_message(d, "The device lacks MayPowerOff=yes");
+        else if (!switch_on(o) && o->call->job.kind == POWER_JOB_ON)
+                record(o, HOST_POWER_ON_FAILED, d->reply.message);
+        /* Without a probe, this is no reading that could become evidence. */
+        if (d->reply.power == DEVICE_OFF)
+                d->reply.power = DEVICE_UNKNOWN;
+        return power_job_reply(o->call, d->reply);
+}
+
+/* The real test */
+
+static int run_test(Operation *o) {
+        struct pollfd caller = { .fd = o->call->fd, .events = POLLIN };
+        Device *d = &o->device;
+
+        d->reply.off = switch_off(o);
+        int r = power_job_reply(o->call, d->reply);
+        if (d->reply.off != POWER_OFF_DONE && d->reply.off != POWER_OFF_UNCONFIRMED)
                 return r;
-        if (job->kind != POWER_JOB_READ)
-                return run_off(&o);
-        device_read(&o.device, o.end_usec);
-        return send_reply(&o);
+        (void) poll(&caller, 1, (int) (POWER_STAY_OFF_USEC / USEC_PER_MSEC));
+        (void) ipc_recv(caller.fd, IPC_POWER_ON, &(char){ 0 }, 0, MSG_DONTWAIT, NULL);
+
+        uint64_t end_usec = now_monotonic() + TEST_SWITCH_ON_USEC;
+        while (!switch_on(o)) {
+                if (now_monotonic() >= end_usec || d->reply.failure == DEVICE_FAILURE_LOGIN) {
+                        record(o, HOST_POWER_ON_FAILED, d->reply.message);
+                        break;
+                }
+                (void) poll(NULL, 0, 10 * PAUSE_MSEC);
+        }
+        return power_job_reply(o->call, d->reply);
+}
+
+static int run(Operation *o) {
+        Device *d = &o->device;
+
+        switch ((PowerJobKind) o->call->job.kind) {
+        case POWER_JOB_TEST:
+                return run_test(o);
+        case POWER_JOB_ON:
+        case POWER_JOB_ON_AGAIN:
+                return run_on(o);
+        case POWER_JOB_OFF:
+        case POWER_JOB_OFF_0_3:
+                d->reply.off = switch_off(o);
+                break;
+        default:
+                device_read(d, o->end_usec);
+                if (o->call->job.kind == POWER_JOB_CHECK && !o->call->has_candidate)
+                        device_store_learned(d);
+        }
+        return power_job_reply(o->call, d->reply);
+}
+
+int power_job_run(const PowerCall *call) {
+        const PowerJob *job = &call->job;
+        const HostDevice *settings = power_conf_find(call->conf, job->host, job->device);
+        bool sends_off = job->kind == POWER_JOB_OFF || job->kind == POWER_JOB_TEST;
+        Operation o = { .call = call,
+                .end_usec =
+                        now_monotonic() + (sends_off ? POWER_SWITCH_USEC : POWER_READ_USEC) - RESERVE_USEC,
+                .device.reply = { .n_devices = (uint32_t) power_conf_count(call->conf, job->host),
+                        .off = POWER_OFF_NOT_SENT } };
+
+        if (!settings) {
+                o.device.reply.failure = DEVICE_FAILURE_NONE;
+                return power_job_reply(call, o.device.reply);
+        }
+        device_init(&o.device, settings, job, call->echo, call->fd);
+        int r = run(&o);
+        device_done(&o.device);
+        return r;
 }

@@ -1,9 +1,19 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Executes a job of power-protocol.h. */
-
 #include "agents/power-conf.h"
+#include "audit/audit.h"
+#include "echo.h"
 
-/* Replies on fd, and returns once everything that the job has begun is finished. */
-int power_job_run(int fd, const PowerJob *job, const PowerConf *conf, Audit *audit);
+typedef struct PowerCall {
+        int fd; /* the caller */
+        PowerJob job;
+        bool has_candidate;
+        const PowerConf *conf;
+        const EchoSockets *echo;
+        Audit *audit;
+} PowerCall;
+
+/* Executes a job of power-protocol.h, and replies. */
+int power_job_run(const PowerCall *call);
+int power_job_reply(const PowerCall *call, PowerReply reply);

@@ -1,58 +1,58 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "probe.h"
-#include "basic/subprocess.h"
+#include "carrier.h"
 
 #include <linux/errqueue.h>
-#include <netdb.h>
 #include <netinet/ip_icmp.h>
 #include <poll.h>
 #include <stdio.h>
 
-#define GETENT       "/usr/bin/getent"
-#define RESOLVE_USEC (3 * USEC_PER_SEC)
+#define RESOLVE_USEC (8 * USEC_PER_SEC)
+/* Between two echo requests, and how long the last one is waited for. */
+#define ECHO_USEC (200 * USEC_PER_MSEC)
 #define PROBE_ADVICE \
         "Name an address and a TCP port of that host that no firewall blocks, with --probe=ADDRESS:PORT or Probe="
 
-/* False unless the address is numeric. */
-static bool add_target(Probe *p, const char *address) {
-        const struct addrinfo hints = { .ai_flags = AI_NUMERICHOST | AI_NUMERICSERV,
-                .ai_socktype = SOCK_STREAM };
-        struct addrinfo *found;
-        char port[16];
+/* Read at a time from one socket, so that a flood cannot keep the probe from ending. */
+enum { PACKETS_MAX = 1024 };
 
-        (void) snprintf(port, sizeof(port), "%u", p->port);
-        if (getaddrinfo(address, port, &hints, &found) != 0)
-                return false;
-        if (p->n < PROBE_TARGETS_MAX)
-                memcpy(&p->targets[p->n++], found->ai_addr, found->ai_addrlen);
+/* Targets */
+
+static ProbeTarget *find_target(Learned *l, const Address *address) {
+        for (ProbeTarget *t = l->targets; t < l->targets + l->n_targets; t++)
+                if (address_equal(&t->address, address))
+                        return t;
+        return NULL;
+}
+
+static void add_target(Probe *p, const ProbeTarget *target) {
+        Learned *l = p->learned;
+
+        if (find_target(l, &target->address))
+                return;
+        if (l->n_targets < PROBE_TARGETS_MAX)
+                l->targets[l->n_targets++] = *target;
         else
                 COPY_STRING(p->unusable, "the host has too many addresses");
-        freeaddrinfo(found);
-        return true;
 }
 
-/* In another process, because getaddrinfo() has no deadline. Its lines look like "10.0.0.2 STREAM kvm2". */
-static bool resolve(Probe *p, const char *name, uint64_t deadline_usec) {
-        Subprocess getent = { .path = GETENT,
-                .argv = (const char *const[]){ GETENT, "--", "ahosts", name, NULL },
-                .input = "",
-                .deadline_usec = deadline_usec,
-                .watch = -1 };
-        bool found = false;
+static bool add_name(Probe *p, const char *name, Learned *before, uint64_t deadline_usec) {
+        Address found[PROBE_TARGETS_MAX + 1];
+        size_t n = address_resolve(name, deadline_usec, found, ELEMENTSOF(found));
 
-        char *rest = subprocess_run(&getent) == 0 ? getent.output : NULL;
-        for (char *line; (line = strsep(&rest, "\n"));)
-                if (strstr(line, " STREAM") && add_target(p, strsep(&line, " ")))
-                        found = true;
-        subprocess_done(&getent);
-        return found;
+        for (size_t i = 0; i < n && i < ELEMENTSOF(found); i++)
+                add_target(p, find_target(before, &found[i]) ?: &(ProbeTarget){ .address = found[i] });
+        return n > 0;
 }
 
-void probe_init(Probe *p, const char (*names)[POWER_NAME_SIZE], size_t n_names, unsigned port) {
+void probe_init(Probe *p, const char (*names)[POWER_NAME_SIZE], size_t n_names) {
         uint64_t deadline_usec = now_monotonic() + RESOLVE_USEC;
+        bool resolves = p->is_learning || p->learned->n_targets == 0;
+        Learned before = *p->learned;
 
-        *p = (Probe){ .port = port };
+        if (resolves)
+                p->learned->n_targets = 0;
         for (size_t i = 0; i < n_names; i++) {
                 size_t used = strlen(p->names);
 
@@ -60,46 +60,63 @@ void probe_init(Probe *p, const char (*names)[POWER_NAME_SIZE], size_t n_names, 
                         continue;
                 (void) snprintf(
                         p->names + used, sizeof(p->names) - used, "%s%s", used > 0 ? ", " : "", names[i]);
-                if (!add_target(p, names[i]) && !resolve(p, names[i], deadline_usec))
-                        (void) snprintf(p->unusable, sizeof(p->unusable), "the name %s cannot be resolved",
-                                names[i]);
+                if (!resolves || add_name(p, names[i], &before, deadline_usec))
+                        continue;
+                (void) snprintf(
+                        p->unusable, sizeof(p->unusable), "the name %s cannot be resolved", names[i]);
+                for (size_t k = 0; k < before.n_targets; k++)
+                        add_target(p, &before.targets[k]);
         }
         if (!p->names[0])
                 COPY_STRING(p->unusable, "no address of the host is known");
 }
 
-/* Such a connection is answered whatever the other host does. */
-static bool leads_to_this_host(int fd, const ProbeAddress *target) {
-        ProbeAddress source = {};
+/* An address that cannot be probed from here, such as 127.0.1.1, would later veto every power-off. */
+static void learn_targets(Probe *p) {
+        Learned *l = p->learned;
+        size_t n = 0;
 
-        if (getsockname(fd, &source.any, &(socklen_t){ sizeof(source) }) < 0)
-                return false;
-        if (target->any.sa_family == AF_INET)
-                return source.ipv4.sin_addr.s_addr == target->ipv4.sin_addr.s_addr;
-        return memcmp(&source.ipv6.sin6_addr, &target->ipv6.sin6_addr, sizeof(struct in6_addr)) == 0;
+        for (size_t i = 0; i < l->n_targets; i++) {
+                if (!p->attempts[i].was_sent)
+                        continue;
+                memcpy(l->targets[i].interface, p->attempts[i].route.interface, IFNAMSIZ);
+                p->attempts[n] = p->attempts[i];
+                l->targets[n++] = l->targets[i];
+        }
+        l->n_targets = n;
+        p->unusable[0] = '\0';
 }
 
-static int start_connection(const ProbeAddress *target) {
-        _cleanup_close_ int fd =
-                socket(target->any.sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-        bool is_ipv4 = target->any.sa_family == AF_INET;
+void probe_read_carrier(const Probe *p, PowerReply *reply) {
+        Ports ports = {};
 
+        /* Without a carrier, the route may be gone, or lead through another interface. */
+        for (size_t i = 0; i < p->learned->n_targets; i++) {
+                const char *learned = p->learned->targets[i].interface,
+                           *interface = *learned ? learned : p->attempts[i].route.interface;
+
+                if (*interface)
+                        ports_add(&ports, SYSFS_NET, interface);
+        }
+        reply->carrier = ports.n == 0               ? CARRIER_UNKNOWN
+                         : ports.n_with_carrier > 0 ? CARRIER_ANY
+                                                    : CARRIER_NONE;
+        reply->carrier_changes = ports.changes;
+}
+
+/* TCP */
+
+static int start_connection(Address target, unsigned port) {
+        _cleanup_close_ int fd = socket(target.any.sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+        bool is_ipv4 = target.any.sa_family == AF_INET;
+
+        *(is_ipv4 ? &target.ipv4.sin_port : &target.ipv6.sin6_port) = htons((uint16_t) port);
         if (fd < 0 || setsockopt(fd, is_ipv4 ? SOL_IP : SOL_IPV6, is_ipv4 ? IP_RECVERR : IPV6_RECVERR,
                               &(int){ 1 }, sizeof(int)) < 0)
                 return -errno;
-        if (connect(fd, &target->any, sizeof(*target)) < 0 && errno != EINPROGRESS)
+        if (connect(fd, &target.any, sizeof(target)) < 0 && errno != EINPROGRESS)
                 return -errno;
-        return leads_to_this_host(fd, target) ? -ELOOP : TAKE(fd, -1);
-}
-
-void probe_begin(Probe *p) {
-        p->began_usec = now_monotonic();
-        for (size_t i = 0; i < p->n; i++) {
-                int fd = start_connection(&p->targets[i]);
-
-                p->fds[i] = fd < 0 ? -1 : fd;
-                p->errors[i] = fd < 0 ? -fd : 0;
-        }
+        return TAKE(fd, -1);
 }
 
 /* EHOSTUNREACH stands both for a host that does not answer ARP, and for the "prohibited" of a live host's firewall. */
@@ -120,8 +137,8 @@ static bool was_rejected(int fd) {
 }
 
 /* For a socket that has an event. True if it is an answer. */
-static bool collect(Probe *p, size_t i) {
-        _cleanup_close_ int fd = TAKE(p->fds[i], -1);
+static bool collect_connection(ProbeAttempt *attempt) {
+        _cleanup_close_ int fd = TAKE(attempt->fd, -1);
         int error = 0;
 
         if (getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &(socklen_t){ sizeof(error) }) < 0)
@@ -129,26 +146,119 @@ static bool collect(Probe *p, size_t i) {
         if (error == 0 || error == ECONNREFUSED || error == ECONNRESET || error == EPIPE)
                 return true;
         if (error == EHOSTUNREACH)
-                p->errors[i] = was_rejected(fd) ? EACCES : 0;
+                attempt->error = was_rejected(fd) ? EACCES : 0;
         else if (error != ETIMEDOUT)
-                p->errors[i] = error;
+                attempt->error = error;
         return false;
 }
 
-static bool await_answer(Probe *p, uint64_t end_usec) {
+/* Echoes */
+
+static void send_echo_requests(Probe *p) {
+        for (size_t i = 0; i < p->learned->n_targets; i++) {
+                const ProbeAttempt *attempt = &p->attempts[i];
+                int r = attempt->was_sent && !attempt->has_echo
+                                ? echo_send(p->echo, &p->learned->targets[i].address, &attempt->route)
+                                : 0;
+
+                if (r < 0)
+                        p->echo_error = -r;
+        }
+}
+
+/* Another machine may have taken the address, and a proxy may answer for it. */
+static void accept_echo(Probe *p, const Echo *echo) {
+        ProbeTarget *target = find_target(p->learned, &echo->from);
+
+        if (!target)
+                return;
+        ProbeAttempt *attempt = &p->attempts[target - p->learned->targets];
+        if (p->is_learning && echo->has_mac && !attempt->has_echo) {
+                target->has_mac = true;
+                target->mac = echo->mac;
+        }
+        if (!echo->has_mac || !target->has_mac || memcmp(&echo->mac, &target->mac, ETH_ALEN) == 0)
+                attempt->has_echo = true;
+}
+
+static void collect_echoes(Probe *p, bool are_fresh) {
+        for (EchoKind kind = 0; kind < _ECHO_MAX; kind++)
+                for (unsigned i = 0; i < PACKETS_MAX; i++) {
+                        Echo echo;
+                        int r = echo_receive(p->echo, kind, &echo);
+
+                        if (r < 0)
+                                break;
+                        if (r > 0 && are_fresh)
+                                accept_echo(p, &echo);
+                }
+}
+
+static size_t count_echoes(const Probe *p) {
+        size_t n = 0;
+
+        for (size_t i = 0; i < p->learned->n_targets; i++)
+                n += p->attempts[i].has_echo;
+        return n;
+}
+
+/* The probe */
+
+void probe_begin(Probe *p) {
+        p->began_usec = now_monotonic();
+        p->echo_error = 0;
+        collect_echoes(p, false);
+        for (size_t i = 0; i < p->learned->n_targets; i++) {
+                const Address *address = &p->learned->targets[i].address;
+                ProbeAttempt *attempt = &p->attempts[i];
+
+                *attempt = (ProbeAttempt){ .fd = -1 };
+                int r = address_find_route(address, &attempt->route);
+                if (r >= 0)
+                        r = start_connection(*address, p->port);
+                attempt->was_sent = r >= 0;
+                if (r >= 0)
+                        attempt->fd = r;
+                else
+                        attempt->error = -r;
+        }
+        send_echo_requests(p);
+}
+
+/* Returns whether the kernel has answered before that time. */
+static bool await_connections(Probe *p, uint64_t end_usec) {
+        size_t n = p->learned->n_targets;
+
         for (;;) {
                 struct pollfd events[PROBE_TARGETS_MAX];
                 uint64_t now = now_monotonic();
 
-                for (size_t i = 0; i < p->n; i++)
-                        events[i] = (struct pollfd){ .fd = p->fds[i], .events = POLLOUT };
-                (void) poll(events, p->n, now < end_usec ? (int) ((end_usec - now) / USEC_PER_MSEC) + 1 : 0);
-                for (size_t i = 0; i < p->n; i++)
-                        if (events[i].revents && collect(p, i))
+                for (size_t i = 0; i < n; i++)
+                        events[i] = (struct pollfd){ .fd = p->attempts[i].fd, .events = POLLOUT };
+                (void) poll(events, n, now < end_usec ? (int) ((end_usec - now) / USEC_PER_MSEC) + 1 : 0);
+                for (size_t i = 0; i < n; i++)
+                        if (events[i].revents && collect_connection(&p->attempts[i]))
                                 return true;
                 if (now >= end_usec)
                         return false;
         }
+}
+
+/* The echo requests are repeated at least once: the first may be older than a long reading. */
+static bool await_answer(Probe *p, uint64_t end_usec) {
+        bool answered;
+
+        do {
+                collect_echoes(p, true);
+                send_echo_requests(p);
+                answered = await_connections(p, now_monotonic() + ECHO_USEC);
+        } while (!answered && now_monotonic() < end_usec);
+        collect_echoes(p, true);
+        if (answered && p->is_learning && count_echoes(p) < p->learned->n_targets) {
+                (void) poll(NULL, 0, (int) (ECHO_USEC / USEC_PER_MSEC));
+                collect_echoes(p, true);
+        }
+        return answered;
 }
 
 static const char *describe_error(int error) {
@@ -157,22 +267,32 @@ static const char *describe_error(int error) {
         return error == EACCES ? "a firewall or router rejects the connection" : strerror(error);
 }
 
-ProbeResult probe_end(Probe *p, uint64_t duration_usec, char message[static POWER_MESSAGE_SIZE]) {
-        bool answered = p->n > 0 && await_answer(p, p->began_usec + duration_usec);
-        const char *failure = p->unusable;
-
-        for (size_t i = 0; i < p->n; i++) {
-                p->fds[i] = safe_close(p->fds[i]);
-                if (p->errors[i] != 0)
-                        failure = describe_error(p->errors[i]);
-        }
-        if (answered)
-                return PROBE_ANSWERED;
-        if (!*message && *failure)
+static void describe_silence(const Probe *p, const char *failure, char message[static POWER_MESSAGE_SIZE]) {
+        if (*failure)
                 (void) snprintf(message, POWER_MESSAGE_SIZE, "Cannot probe the host: %.255s. " PROBE_ADVICE,
                         failure);
-        else if (!*message)
+        else
                 (void) snprintf(message, POWER_MESSAGE_SIZE,
                         "The host does not answer on port %u of %s. " PROBE_ADVICE, p->port, p->names);
-        return *failure ? PROBE_FAILED : PROBE_SILENT;
+}
+
+ProbeResult probe_end(Probe *p, uint64_t duration_usec, char message[static POWER_MESSAGE_SIZE]) {
+        bool answered = p->learned->n_targets > 0 && await_answer(p, p->began_usec + duration_usec);
+        const char *failure = p->unusable;
+
+        for (size_t i = 0; i < p->learned->n_targets; i++) {
+                p->attempts[i].fd = safe_close(p->attempts[i].fd);
+                if (p->attempts[i].error != 0)
+                        failure = describe_error(p->attempts[i].error);
+        }
+        if (answered) {
+                if (p->is_learning)
+                        learn_targets(p);
+                return PROBE_ANSWERED;
+        }
+        if (!*message)
+                describe_silence(p, failure, message);
+        if (count_echoes(p) > 0)
+                return PROBE_ECHOED;
+        return *failure || p->echo_error != 0 ? PROBE_FAILED : PROBE_SILENT;
 }

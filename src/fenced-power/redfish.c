@@ -1,162 +1,381 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Runs curl rather than linking libcurl, which is optional, and cannot always abandon a name lookup. */
+/* Redfish. Once the host's system is known, a reading is one GET, and a command that and one POST. */
 
-#include "basic/subprocess.h"
-#include "identity.h"
-#include "protocol/wire.h"
+#include "basic/http.h"
+#include "bmc-reply.h"
+#include "driver.h"
 
 #include <json-c/json.h>
 #include <stdio.h>
 
-#define CURL           "/usr/bin/curl"
-#define URI_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-:%~+"
+#define CONNECT_USEC (10 * USEC_PER_SEC)
+#define LOG_OUT_USEC (3 * USEC_PER_SEC)
+#define SESSIONS     "/SessionService/Sessions"
 
-enum {
-        CURL_NO_NAME = 6,
-        CURL_NO_CONNECTION = 7,
-        CURL_TIMEOUT = 28,
-        CURL_BAD_CERTIFICATE = 60,
-        CURL_NO_TRUST_STORE = 77
-};
-enum { HTTP_CODE_LENGTH = 3, CONFIG_SIZE = 4 * POWER_VALUE_SIZE + 64 };
+enum { URL_SIZE = 4 * POWER_VALUE_SIZE };
+
+typedef struct Redfish {
+        Http *http;
+        Endpoint at;
+        char origin[3 * POWER_VALUE_SIZE]; /* https://HOST[:PORT] */
+        char root[POWER_VALUE_SIZE];
+        char token[HTTP_HEADER_SIZE + 16]; /* with auth=session: the header, or "" */
+        char session[POWER_VALUE_SIZE]; /* its path, or "" */
+        uint64_t request_usec; /* how long the last request took */
+        HttpResponse response; /* to that */
+        RedfishSystem system; /* as last read */
+} Redfish;
 
 DEFINE_CLEANUP(json_object *, json_object_put)
 
-static char *append_escaped(char *to, const HostDevice *d, const char *option) {
+static bool uses_session(const HostDevice *d) {
+        char value[POWER_VALUE_SIZE];
+
+        return host_device_option(d, "auth", value) && strcasecmp(value, "session") == 0;
+}
+
+static Redfish *redfish_new(const HostDevice *d) {
+        _cleanup_free_ Redfish *r = calloc(1, sizeof(*r));
+
+        if (!r || http_new(NULL, &r->http) < 0)
+                return NULL;
+        r->at = device_endpoint(d);
+        bool is_ipv6 = strchr(r->at.host, ':');
+        (void) snprintf(r->origin, sizeof(r->origin), "https://%s%s%s%s%s", is_ipv6 ? "[" : "", r->at.host,
+                is_ipv6 ? "]" : "", r->at.port[0] ? ":" : "", r->at.port);
+        if (!host_device_option(d, "redfish_uri", r->root))
+                COPY_STRING(r->root, "/redfish/v1");
+        return TAKE(r, NULL);
+}
+
+/* Requests */
+
+/* Returns like http_call(). method: NULL for GET, or for POST if there is a body. */
+static int send_once(Connection *c, const char *method, const char *path, const char *body) {
+        Redfish *r = c->state;
+        char url[URL_SIZE], user[POWER_VALUE_SIZE], password[POWER_VALUE_SIZE];
+        const char *headers[] = { "Accept: application/json", "OData-Version: 4.0",
+                body ? "Content-Type: application/json" : "Content-Type:", r->token[0] ? r->token : NULL,
+                NULL };
+        const AddressText address = address_format(&c->learned->device);
+        uint64_t began_usec = now_monotonic();
+
+        (void) snprintf(url, sizeof(url), "%s%.511s", r->origin, path);
+        (void) host_device_option(c->settings, "username", user);
+        (void) host_device_option(c->settings, "password", password);
+        const HttpCall call = { .url = url,
+                .method = method,
+                .body = body,
+                .headers = headers,
+                .user = uses_session(c->settings) ? NULL : user,
+                .password = password,
+                .address = streq(address.text, r->at.host) ? NULL : address.text,
+                .skips_verification = host_device_flag(c->settings, "ssl_insecure", false),
+                .is_repeatable = true,
+                .size_max = REDFISH_BODY_MAX,
+                .connect_usec = CONNECT_USEC,
+                .deadline_usec = c->deadline_usec,
+                .watch = c->watch };
+        trace_request(&c->job->request, "Waiting for the BMC of %s: %s %s", c->settings->host,
+                method ? method
+                : body ? "POST"
+                       : "GET",
+                path);
+        r->response = (HttpResponse){};
+        int result = http_call(r->http, &call, &r->response);
+        explicit_bzero(password, sizeof(password));
+        r->request_usec = now_monotonic() - began_usec;
+        return result;
+}
+
+/* NULL unless the Location header names a path on the same server. */
+static const char *find_location(const Redfish *r) {
+        const char *location = r->response.location;
+
+        if (starts_with(location, r->origin))
+                location += strlen(r->origin);
+        return redfish_is_path(location) ? location : NULL;
+}
+
+static size_t length_without_slash(const char *path) {
+        size_t n = strlen(path);
+
+        return path[n - 1] == '/' ? n - 1 : n;
+}
+
+/* No redirect is followed. But some BMCs insist on a final slash, or on its absence, which is still the same resource. */
+static int send_request(Connection *c, const char *path, const char *body) {
+        const Redfish *r = c->state;
+        char respelled[POWER_VALUE_SIZE];
+        int result = send_once(c, NULL, path, body);
+
+        if (result < 0 || r->response.status / 100 != 3 || !find_location(r))
+                return result;
+        COPY_STRING(respelled, find_location(r));
+        size_t n = length_without_slash(path);
+        bool is_same = length_without_slash(respelled) == n && strncmp(respelled, path, n) == 0;
+        return is_same ? send_once(c, NULL, respelled, body) : result;
+}
+
+static bool explain_error(Connection *c, int error) {
+        const Redfish *r = c->state;
+
+        if (http_was_too_large(r->http))
+                return connection_fail(c, DEVICE_FAILURE_BAD_REPLY,
+                        "The reply of the BMC at %.64s is larger than 1 MiB. Check ip= and ipport=",
+                        r->at.host);
+        switch (error) {
+        case -EKEYREJECTED:
+                return connection_fail(c, DEVICE_FAILURE_BAD_REPLY,
+                        "The certificate of the BMC at %.64s is not trusted, has expired, or is for another name. Add it to this host's "
+                        "trust store and use its name in ip=, or skip the check with ssl_insecure=1",
+                        r->at.host);
+        case -ECANCELED:
+        case -ENOMEM:
+                return connection_fail(c, DEVICE_FAILURE_NOT_ASKED, "Failed to query the BMC at %.64s: %s",
+                        r->at.host, strerror(-error));
+        default:
+                return connection_fail(c, DEVICE_FAILURE_SILENT,
+                        "No BMC answers at %.64s (%.200s). Check the address in ip= and ipport=, and that Redfish is enabled",
+                        r->at.host, http_error(r->http));
+        }
+}
+
+static bool is_busy(long status) {
+        return status == 429 || status == 503;
+}
+
+static bool explain_status(Connection *c, const char *path) {
+        const Redfish *r = c->state;
+        long status = r->response.status;
+
+        if (status == 401)
+                return connection_fail(c, DEVICE_FAILURE_LOGIN,
+                        "The BMC at %.64s refuses the user name or password. Correct them, and check that the account is not locked%s",
+                        r->at.host,
+                        uses_session(c->settings) ? ""
+                                                  : ". If the BMC allows only sessions, add auth=session");
+        if (status == 403)
+                return connection_fail(c, DEVICE_FAILURE_BAD_REPLY,
+                        "The BMC at %.64s does not allow this account to use %.128s (HTTP status 403). Give the account the role Operator",
+                        r->at.host, path);
+        if (is_busy(status))
+                return connection_fail(c, DEVICE_FAILURE_BUSY, "The BMC at %.64s is busy (HTTP status %ld)",
+                        r->at.host, status);
+        if (status / 100 == 3)
+                return connection_fail(c, DEVICE_FAILURE_BAD_REPLY,
+                        "The BMC at %.64s redirects %.128s, and the password follows no redirect. Set ip= and redfish_uri= to where it leads",
+                        r->at.host, path);
+        return connection_fail(c, DEVICE_FAILURE_BAD_REPLY,
+                "The BMC at %.64s answers %.128s with HTTP status %ld. Check ip=, redfish_uri= and systems_uri=",
+                r->at.host, path, status);
+}
+
+/* True for a reply that reports success. */
+static bool request(Connection *c, const char *path, const char *body) {
+        const Redfish *r = c->state;
+        int result = send_request(c, path, body);
+
+        if (result < 0)
+                return explain_error(c, result);
+        return r->response.status / 100 == 2 || explain_status(c, path);
+}
+
+static bool refuse_reply(Connection *c, const char *path, const char *expected) {
+        const Redfish *r = c->state;
+
+        return connection_fail(c, DEVICE_FAILURE_BAD_REPLY,
+                "The reply of the server at %.64s to %.128s is not %s. Check ip= and ipport=, or set systems_uri=",
+                r->at.host, path, expected);
+}
+
+/* Sessions */
+
+static bool add_option(json_object *o, const char *key, const HostDevice *d, const char *option) {
         char value[POWER_VALUE_SIZE];
 
         (void) host_device_option(d, option, value);
-        for (const char *p = value; *p; p++) {
-                if (*p == '"' || *p == '\\')
-                        *to++ = '\\';
-                *to++ = *p;
-        }
+        json_object *string = json_object_new_string(value);
         explicit_bzero(value, sizeof(value));
-        return to;
+        return o && string && json_object_object_add(o, key, string) == 0;
 }
 
-/* The credentials go to curl's standard input. */
-static void write_config(const HostDevice *d, char ret[static CONFIG_SIZE]) {
-        char value[POWER_VALUE_SIZE], *p = append_escaped(stpcpy(ret, "user = \""), d, "username");
+static bool log_in(Connection *c) {
+        _cleanup_(json_object_putp) json_object *login = json_object_new_object();
+        char path[POWER_VALUE_SIZE + sizeof(SESSIONS)];
+        Redfish *r = c->state;
 
-        p = append_escaped(stpcpy(p, ":"), d, "password");
-        (void) stpcpy(p, host_device_option(d, "ssl_insecure", value) ? "\"\ninsecure\n" : "\"\n");
+        if (!add_option(login, "UserName", c->settings, "username") ||
+                !add_option(login, "Password", c->settings, "password"))
+                return explain_error(c, -ENOMEM);
+        (void) snprintf(path, sizeof(path), "%.*s" SESSIONS, (int) length_without_slash(r->root), r->root);
+        if (!request(c, path, json_object_to_json_string_ext(login, JSON_C_TO_STRING_PLAIN)))
+                return false;
+        if (!r->response.auth_token[0])
+                return refuse_reply(c, path, "a session");
+        (void) snprintf(r->token, sizeof(r->token), "X-Auth-Token: %s", r->response.auth_token);
+        COPY_STRING(r->session, find_location(r) ?: "");
+        return true;
 }
 
-static bool explain_curl(Identity *i, const char *address, int status, char *errors) {
-        switch (status) {
-        case CURL_NO_NAME:
-                return identity_fail(i,
-                        "The BMC's name %.64s cannot be resolved. Correct ip=, or give its address",
-                        address);
-        case CURL_NO_CONNECTION:
-        case CURL_TIMEOUT:
-        case -ETIMEDOUT:
-                return identity_fail(i,
-                        "No BMC answers at %.64s. Check the address in ip= and ipport=, and that Redfish is enabled",
-                        address);
-        case CURL_BAD_CERTIFICATE:
-        case CURL_NO_TRUST_STORE:
-                return identity_fail(i,
-                        "The certificate of the BMC at %.64s is not trusted, has expired, or is for another name. Add it to this host's "
-                        "trust store and use its name in ip=, or skip the check with ssl_insecure=1",
-                        address);
-        default:
-                if (status < 0)
-                        return identity_fail(i, "Failed to run " CURL ": %s%s", strerror(-status),
-                                status == -ENOENT ? ". Install curl" : "");
-                return identity_fail(i,
-                        "Failed to query the BMC at %.64s: %.200s. Check ip= and ipport=", address,
-                        strsep(&errors, "\n"));
+static bool open_connection(Connection *c) {
+        if (!c->state)
+                c->state = redfish_new(c->settings);
+        const Redfish *r = c->state;
+        if (!r)
+                return connection_fail(c, DEVICE_FAILURE_NOT_ASKED, "Failed to initialize libcurl");
+        return r->token[0] || !uses_session(c->settings) || log_in(c);
+}
+
+/* A BMC has only a few sessions, and keeps an abandoned one for half an hour. */
+static void redfish_done(Connection *c) {
+        Redfish *r = c->state;
+
+        if (!r)
+                return;
+        c->deadline_usec = now_monotonic() + LOG_OUT_USEC;
+        c->watch = -1;
+        if (r->session[0])
+                (void) send_once(c, "DELETE", r->session, NULL);
+        (void) http_free(r->http);
+        explicit_bzero(r, sizeof(*r));
+        free(TAKE(c->state, NULL));
+}
+
+/* Systems */
+
+static bool get_system(Connection *c, const char *path) {
+        Redfish *r = c->state;
+
+        if (!request(c, path, NULL))
+                return false;
+        return redfish_parse_system(r->response.body, r->response.size, &r->system) ||
+               refuse_reply(c, path, "a computer system");
+}
+
+static bool list_systems(Connection *c, RedfishSystems *ret) {
+        const Redfish *r = c->state;
+        char path[POWER_VALUE_SIZE];
+
+        if (!request(c, r->root, NULL))
+                return false;
+        if (!redfish_parse_root(r->response.body, r->response.size, path))
+                return refuse_reply(c, r->root, "a Redfish service with computer systems");
+        if (!request(c, path, NULL))
+                return false;
+        return redfish_parse_systems(r->response.body, r->response.size, ret) ||
+               refuse_reply(c, path, "a list of computer systems");
+}
+
+/* GPU boards and hypervisors are listed as systems, too. The UUID decides, and then the reset action. */
+static unsigned rank_system(const Connection *c, const RedfishSystem *s) {
+        unsigned identity = system_uuid_matches(s->uuid, c->job->system_uuid) ? 2 : 0;
+
+        return 1 + identity + (s->reset[0] ? 1 : 0);
+}
+
+/* Of equals, it takes the last, as fence_redfish does: a real test may have been made with that. */
+static bool find_system(Connection *c) {
+        enum { BEST_RANK = 4 };
+        Redfish *r = c->state;
+        RedfishSystems systems;
+        RedfishSystem best = {};
+        unsigned best_rank = 0;
+        const char *best_path = NULL;
+
+        if (!list_systems(c, &systems))
+                return false;
+        for (size_t i = 0; i < systems.n && best_rank < BEST_RANK; i++) {
+                if (!get_system(c, systems.paths[i])) {
+                        if (c->failure != DEVICE_FAILURE_BAD_REPLY)
+                                return false;
+                        continue;
+                }
+                if (rank_system(c, &r->system) < best_rank)
+                        continue;
+                best_rank = rank_system(c, &r->system);
+                best = r->system;
+                best_path = systems.paths[i];
         }
-}
-
-/* The output is the body, followed by the status code. */
-static bool parse_response(
-        Identity *i, const char *address, const char *uri, char *output, json_object **ret) {
-        size_t n = strlen(output);
-        char *code = output + (n < HTTP_CODE_LENGTH ? 0 : n - HTTP_CODE_LENGTH);
-
-        if (streq(code, "401") || streq(code, "403"))
-                return identity_fail(
-                        i, "The BMC at %.64s refuses the user name or password. Correct them", address);
-        if (!streq(code, "200"))
-                return identity_fail(i,
-                        "The BMC at %.64s answers %.128s with HTTP status %.3s. Check ip=, redfish_uri= and systems_uri=",
-                        address, uri, code);
-        *code = '\0';
-        *ret = json_tokener_parse(output);
-        return *ret || identity_fail(i,
-                               "The server at %.64s does not speak Redfish. Check ip= and ipport=", address);
-}
-
-static bool get(Identity *i, const char *uri, json_object **ret) {
-        char address[POWER_VALUE_SIZE], port[POWER_VALUE_SIZE], url[4 * POWER_VALUE_SIZE],
-                config[CONFIG_SIZE];
-        _cleanup_(subprocess_done) Subprocess curl = { .path = CURL,
-                .argv = (const char *const[]){ CURL, "--disable", "--config", "-", "--silent",
-                        "--show-error", "--globoff", "--location", "--proto", "=https", "--connect-timeout",
-                        "10", "--header", "Accept: application/json", "--header", "OData-Version: 4.0",
-                        "--write-out", "%{http_code}", url, NULL },
-                .input = config,
-                .deadline_usec = i->deadline_usec,
-                .watch = i->watch };
-
-        (void) host_device_option(i->device, "ip", address);
-        if (!uri || *uri != '/' || uri[strspn(uri, URI_CHARACTERS)] || strlen(uri) >= POWER_VALUE_SIZE)
-                return identity_fail(i,
-                        "The BMC at %.64s lists no computer system. Check ip=, or set systems_uri=",
-                        address);
-        /* For the agent, the port of ip=NAME:PORT overrides ipport=. */
-        const char *colon = strchr(address, ':');
-        bool adds_port =
-                !(colon && colon == strrchr(address, ':')) && host_device_option(i->device, "ipport", port);
-        (void) snprintf(url, sizeof(url), "https://%s%s%s%.511s", address, adds_port ? ":" : "",
-                adds_port ? port : "", uri);
-        write_config(i->device, config);
-        int status = subprocess_run(&curl);
-        explicit_bzero(config, sizeof(config));
-        return status == 0 ? parse_response(i, address, uri, curl.output, ret)
-                           : explain_curl(i, address, status, curl.errors);
-}
-
-static json_object *member(json_object *o, const char *key, json_type type) {
-        json_object *value = NULL;
-
-        return json_object_object_get_ex(o, key, &value) && json_object_is_type(value, type) ? value : NULL;
-}
-
-static const char *string_member(json_object *o, const char *key) {
-        return json_object_get_string(member(o, key, json_type_string));
-}
-
-/* Of several systems, fence_redfish takes the last. */
-static bool find_system(Identity *i) {
-        _cleanup_(json_object_putp) json_object *root = NULL, *systems = NULL;
-        char uri[POWER_VALUE_SIZE];
-
-        if (!get(i, host_device_option(i->device, "redfish_uri", uri) ? uri : "/redfish/v1", &root) ||
-                !get(i, string_member(member(root, "Systems", json_type_object), "@odata.id"), &systems))
+        /* Only the UUID shows that a system which could not be read is not the host. */
+        bool is_complete = c->failure == DEVICE_FAILURE_NONE;
+        if (!best_path || (!is_complete && !system_uuid_matches(best.uuid, c->job->system_uuid)))
                 return false;
-        json_object *members = member(systems, "Members", json_type_array);
-        size_t n = members ? json_object_array_length(members) : 0;
-        const char *last =
-                n > 0 ? string_member(json_object_array_get_idx(members, n - 1), "@odata.id") : NULL;
-        i->has_other_systems = n > 1;
-        COPY_STRING(i->system_uri, last ? last : "");
+        c->failure = DEVICE_FAILURE_NONE;
+        c->message[0] = '\0';
+        r->system = best;
+        COPY_STRING(c->learned->system, best_path);
         return true;
 }
 
-bool redfish_identify(Identity *i) {
-        _cleanup_(json_object_putp) json_object *system = NULL;
+static bool read_system(Connection *c) {
+        const Redfish *r = c->state;
+        char path[POWER_VALUE_SIZE];
 
-        if (!host_device_option(i->device, "systems_uri", i->system_uri) && !find_system(i))
-                return false;
-        if (!get(i, i->system_uri, &system))
-                return false;
-        const char *uuid = string_member(system, "UUID");
-        if (uuid && wire_is_uuid(uuid))
-                memcpy(i->uuid, uuid, sizeof(i->uuid));
-        return true;
+        if (host_device_option(c->settings, "systems_uri", path))
+                return get_system(c, path);
+        if (!c->learned->system[0])
+                return find_system(c);
+        /* New firmware may have moved the system. */
+        bool is_read = get_system(c, c->learned->system);
+        bool has_moved = is_read ? system_uuid_is_usable(r->system.uuid) &&
+                                           !system_uuid_matches(r->system.uuid, c->job->system_uuid)
+                                 : r->response.status == 404;
+        if (!has_moved)
+                return is_read;
+        c->failure = DEVICE_FAILURE_NONE;
+        c->message[0] = '\0';
+        return find_system(c);
 }
+
+static DevicePower redfish_read(Connection *c) {
+        if (!open_connection(c) || !read_system(c))
+                return DEVICE_UNKNOWN;
+        const Redfish *r = c->state;
+        if (!connection_verify(c, r->system.uuid))
+                return DEVICE_UNKNOWN;
+        c->command_usec = (uses_session(c->settings) ? 3 : 2) * r->request_usec;
+        if (r->system.power == DEVICE_UNKNOWN)
+                (void) connection_fail(c, DEVICE_FAILURE_BAD_REPLY,
+                        "The BMC at %.64s reports no PowerState that is known. Update its firmware, or use fence_ipmilan",
+                        r->at.host);
+        return r->system.power;
+}
+
+static CommandResult redfish_command(
+        Connection *c, DevicePower wanted, bool (*may_send)(void *userdata), void *userdata) {
+        DevicePower power = redfish_read(c);
+        const Redfish *r = c->state;
+        char body[64];
+
+        if (power == wanted)
+                return COMMAND_NEEDLESS;
+        if (power == DEVICE_UNKNOWN || (may_send && !may_send(userdata)))
+                return COMMAND_NOT_SENT;
+        if (!r->system.reset[0]) {
+                (void) connection_fail(c, DEVICE_FAILURE_BAD_REPLY,
+                        "The BMC at %.64s has no reset action for this system. Set systems_uri=, or use fence_ipmilan",
+                        r->at.host);
+                return COMMAND_REFUSED;
+        }
+        (void) snprintf(body, sizeof(body), "{\"ResetType\":\"%s\"}",
+                wanted == DEVICE_ON ? r->system.on_type : "ForceOff");
+        int result = send_request(c, r->system.reset, body);
+        if (result < 0) {
+                (void) explain_error(c, result);
+                return result == -EHOSTUNREACH || result == -EKEYREJECTED ? COMMAND_NOT_SENT
+                                                                          : COMMAND_UNCERTAIN;
+        }
+        long status = r->response.status;
+        if (status / 100 == 2)
+                return COMMAND_ACCEPTED;
+        (void) explain_status(c, r->system.reset);
+        if (status == 409) /* another change of the power is in progress */
+                c->failure = DEVICE_FAILURE_BUSY;
+        if (c->failure == DEVICE_FAILURE_BUSY || c->failure == DEVICE_FAILURE_LOGIN)
+                return COMMAND_NOT_SENT;
+        return status / 100 == 5 ? COMMAND_UNCERTAIN : COMMAND_REFUSED;
+}
+
+const Driver redfish_driver = { redfish_read, redfish_command, redfish_done };

@@ -24,6 +24,10 @@ static const char *find_property(const Health *h, const char *prefix, const char
         return "";
 }
 
+static HealthAnswer answer_of(const char *text) {
+        return streq(text, "yes") ? HEALTH_YES : streq(text, "no") ? HEALTH_NO : HEALTH_UNKNOWN;
+}
+
 static void read_outlook(Health *h, size_t number) {
         _cleanup_free_ char *prefix = text_format("hosts.%zu.", number);
         HealthHost *host = &h->hosts[number];
@@ -31,11 +35,14 @@ static void read_outlook(Health *h, size_t number) {
         host->if_lost = find_property(h, prefix, "if_lost");
         host->why = find_property(h, prefix, "reason");
         host->needs_device = streq(find_property(h, prefix, "needs_device"), "yes");
+        host->switching = find_property(h, prefix, "switching");
+        host->switch_error = find_property(h, prefix, "switch_error");
         while (host->n_devices < POWER_DEVICES_MAX) {
                 _cleanup_free_ char *device = text_format("%sdevices.%zu.", prefix, host->n_devices);
                 const HealthDevice d = { find_property(h, device, "agent"),
                         find_property(h, device, "state"), find_property(h, device, "reason"),
-                        streq(find_property(h, device, "may_power_off"), "yes") };
+                        streq(find_property(h, device, "may_power_off"), "yes"),
+                        answer_of(find_property(h, device, "tested")) };
 
                 if (!d.state[0])
                         return;
@@ -80,10 +87,6 @@ static int read_group(Health *h, sd_bus_message *m) {
                 s->groups[s->n_groups++] = (HealthGroup){ name, network, guests };
         }
         return r;
-}
-
-static HealthAnswer answer_of(const char *text) {
-        return streq(text, "yes") ? HEALTH_YES : streq(text, "no") ? HEALTH_NO : HEALTH_UNKNOWN;
 }
 
 static int read_member(Health *h, sd_bus_message *m) {
@@ -304,6 +307,9 @@ char *health_host_outlook(const HealthHost *host) {
         };
         const char *text = host->if_lost;
 
+        if (host->switching[0])
+                return text_format(
+                        "it is being switched %s", streq(host->switching, "on") ? "on again" : "off");
         for (size_t i = 0; i < ELEMENTSOF(texts); i++)
                 if (streq(host->if_lost, texts[i][0]))
                         text = texts[i][1];
@@ -321,6 +327,7 @@ json_object *health_hosts_to_json(const Health *h) {
                 put_bool(object, "local", host->local);
                 put_string(object, "if_lost", or_null(host->if_lost));
                 put_string(object, "if_lost_reason", host->why);
+                put_string(object, "switching", or_null(host->switching));
                 json_object *devices = put_array(object, "power_devices");
                 for (const HealthDevice *device = host->devices; device < host->devices + host->n_devices;
                         device++) {
@@ -329,6 +336,7 @@ json_object *health_hosts_to_json(const Health *h) {
                         put_string(entry, "agent", device->agent);
                         put_string(entry, "state", device->state);
                         put_bool(entry, "may_power_off", device->may_power_off);
+                        put_bool(entry, "tested", device->tested == HEALTH_YES);
                         put_string(entry, "reason", device->problem);
                 }
         }

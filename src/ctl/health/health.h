@@ -45,7 +45,12 @@ typedef struct HealthDevice {
         const char *state; /* "unchecked", "working", "failing" or "disabled" */
         const char *problem; /* why it is failing or disabled */
         bool may_power_off;
+        HealthAnswer tested; /* by a real power-off */
 } HealthDevice;
+
+static inline bool health_device_is_untested(const HealthDevice *device) {
+        return device->may_power_off && device->tested == HEALTH_NO && streq(device->state, "working");
+}
 
 typedef struct HealthHost {
         const char *name;
@@ -53,10 +58,12 @@ typedef struct HealthHost {
         bool local;
         /* "needs-person", "read-power", "power-off" or "pacemaker"; "" without peers, or if the executor does not say */
         const char *if_lost;
-        const char *why; /* the cause of the first two */
+        const char *why; /* the cause of the first two, or what a power-off waits for */
         bool needs_device; /* the remedy is a power device */
         HealthDevice devices[POWER_DEVICES_MAX]; /* that this host has for it */
         size_t n_devices;
+        const char *switching; /* "off" or "on" while this host repeats that command; else "" */
+        const char *switch_error; /* of its last attempt, or "" */
 } HealthHost;
 
 typedef struct Transport {

@@ -7,227 +7,19 @@
 #include "basic/log.h"
 #include "basic/names.h"
 #include "basic/text-file.h"
-#include "basic/unix-connect.h"
-#include "gate/gate.h"
-#include "ipc/host-command.h"
-#include "ipc/power-protocol.h"
 #include "policy/settings.h"
-#include "setup/transaction.h"
+#include "setup/power-test.h"
+#include "setup/power-words.h"
 #include "util/command.h"
 #include "verbs.h"
 
 #include <inttypes.h>
 #include <limits.h>
-#include <poll.h>
 #include <stdio.h>
-#include <sys/mman.h>
 #include <sys/prctl.h>
-#include <sys/socket.h>
 
-/* What "host NAME power" asks the executor and fenced-power. Functions with a Transaction fail through it. */
-
-#define DECLARATION_USEC (10 * USEC_PER_SEC)
-enum { COMMAND_SEC = 10, CHECK_SEC = 70, REPLY_MSEC = 120 * 1000, POLL_MSEC = 200 };
-
-static int ask_executor(Transaction *t, HostVerb verb, uint32_t flags, const char *name,
-        unsigned timeout_sec, HostReply *ret) {
-        HostCommand command = { .verb = verb, .flags = flags };
-
-        COPY_STRING(command.name, name);
-        int r = host_command(&command, timeout_sec, ret);
-        if (r < 0)
-                return transaction_fail(t,
-                        "Failed to ask " EXECUTOR_UNIT
-                        " about %s: it does not answer, or this host is not connected to other hosts. See fence-virtctl host",
-                        name);
-        return ret->error == 0 || ret->error == EIO ? 0 : transaction_fail(t, "%s", ret->text);
-}
-
-/* name: anything that names a host in "fence-virtctl host". */
-static int power_peer_describe(Transaction *t, const char *name, PeerDescription *ret) {
-        HostReply reply;
-        int r = ask_executor(t, HOST_DESCRIBE, 0, name, COMMAND_SEC, &reply);
-
-        static_assert(sizeof(*ret) < sizeof(reply.text), "it fits into the reply");
-        if (r < 0)
-                return r;
-        memcpy(ret, reply.text, sizeof(*ret));
-        return 0;
-}
-
-/* The same for a peer that must be up, and have declared a system UUID. Waits a little for that. */
-static int power_peer_await(Transaction *t, const char *name, PeerDescription *ret) {
-        uint64_t end_usec = now_monotonic() + DECLARATION_USEC;
-
-        do {
-                int r = power_peer_describe(t, name, ret);
-
-                if (r < 0 || (ret->boot != 0 && ret->job.system_uuid[0]))
-                        return r;
-                (void) poll(NULL, 0, POLL_MSEC);
-        } while (now_monotonic() < end_usec);
-        if (ret->boot == 0)
-                return transaction_fail(t,
-                        "A power device of %s can be verified only while that host is up; see fence-virtctl host. "
-                        "To change only the password of a lost host's device, edit " POWER_CONF
-                        " and reload fence-virt-exec",
-                        name);
-        return transaction_fail(t,
-                "%s has declared no system UUID that only it has. Upgrade fence-virt there if it is older. Otherwise write the UUID that its BMC shows "
-                "(for a PDU, any new one) to " CONFDIR
-                "/system-uuid there, and run: systemctl reload fence-virt-exec",
-                name);
-}
-
-/* Has the executor check the peer's devices. ret->error is EIO if one does not work. */
-static int power_peer_check(Transaction *t, const char *name, CheckPowerFlags flags, HostReply *ret) {
-        int r = ask_executor(t, HOST_CHECK_POWER, CHECK_POWER_BEGIN | flags, name, COMMAND_SEC, ret);
-
-        return r < 0 ? r : ask_executor(t, HOST_CHECK_POWER, 0, name, CHECK_SEC, ret);
-}
-
-static int make_memfd(const char *text) {
-        _cleanup_close_ int fd = memfd_create("power.conf", MFD_CLOEXEC);
-        int r = fd < 0 ? -errno : write_all(fd, text, strlen(text));
-
-        if (r < 0)
-                return r;
-        return lseek(fd, 0, SEEK_SET) < 0 ? -errno : TAKE(fd, -1);
-}
-
-/* Returns the connection. candidate: the text that replaces power.conf for this job, or NULL. */
-static int power_job_send(Transaction *t, const PowerJob *job, const char *candidate) {
-        _cleanup_close_ int fd = unix_connect(POWER_SOCKET_PATH, SOCK_SEQPACKET),
-                            attached = candidate ? make_memfd(candidate) : -1;
-
-        if (fd < 0)
-                return transaction_fail(t,
-                        "Failed to connect to " POWER_SOCKET_PATH
-                        ": %s. Run: systemctl start fence-virt-power.socket",
-                        strerror(-fd));
-        int r = candidate && attached < 0 ? attached
-                                          : ipc_send_with_fd(fd, IPC_POWER_JOB, job, sizeof(*job), attached);
-        return r < 0 ? transaction_fail(t, "Failed to send a job to fenced-power: %s", strerror(-r))
-                     : TAKE(fd, -1);
-}
-
-static int power_job_receive(Transaction *t, int fd, PowerReply *ret) {
-        int r = poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, REPLY_MSEC) <= 0
-                        ? -ETIMEDOUT
-                        : ipc_recv(fd, IPC_POWER_REPLY, ret, sizeof(*ret), 0, NULL);
-
-        if (r < 0)
-                return transaction_fail(t,
-                        "fenced-power gave no result: %s. See: journalctl -u 'fence-virt-power@*'",
-                        strerror(-r));
-        ret->message[sizeof(ret->message) - 1] = '\0';
-        return 0;
-}
-
-/* Reads a device, and fails unless it reports "on" and the probe is answered. */
-static int power_job_verify(Transaction *t, const PowerJob *job, const char *candidate, PowerReply *ret) {
-        _cleanup_close_ int fd = power_job_send(t, job, candidate);
-        int r = fd < 0 ? fd : power_job_receive(t, fd, ret);
-
-        if (r < 0)
-                return r;
-        if (ret->power == DEVICE_OFF)
-                return transaction_fail(t,
-                        "The device reports \"off\" while %s is up, so it belongs to another machine. Correct its address or plug=",
-                        job->host);
-        if (ret->power != DEVICE_ON || ret->probe != PROBE_ANSWERED)
-                return transaction_fail(t, "%s", ret->message);
-        return 0;
-}
-
-/* The real test of a power device: powers the peer off and on, and watches it go and return. */
-
-#define SEND_USEC   (45 * USEC_PER_SEC)
-#define LOSS_USEC   (POWER_STAY_OFF_USEC - 5 * USEC_PER_SEC)
-#define RETURN_USEC (20 * 60 * USEC_PER_SEC)
-enum { TEST_POLL_MSEC = 500 };
-
-static int refuse_guests(Transaction *t, const char *host, uint32_t node) {
-        int n = inventory_count_running(node);
-
-        if (n < 0)
-                return transaction_fail(t,
-                        "The test would cut the power of %s, whose guests are not known here. Check that it runs none, and add --force",
-                        host);
-        if (n > 0)
-                return transaction_fail(t,
-                        "The test would cut the power of %s, which runs %d guest%s. Migrate or shut down its guests, or add --force",
-                        host, n, n == 1 ? "" : "s");
-        return 0;
-}
-
-/* Waits until the peer is connected with a boot ID other than its old one or, without `returns`, is disconnected. */
-static bool await_peer(Transaction *t, const PeerDescription *before, bool returns) {
-        uint64_t end_usec = now_monotonic() + (returns ? RETURN_USEC : LOSS_USEC);
-
-        while (now_monotonic() < end_usec) {
-                PeerDescription now = {};
-
-                if (power_peer_describe(t, before->job.host, &now) >= 0 &&
-                        (returns ? now.boot != 0 : now.boot == 0))
-                        return now.boot != before->boot;
-                (void) poll(NULL, 0, TEST_POLL_MSEC);
-        }
-        return false;
-}
-
-/* Returns whether the device has cut the power of this very host. */
-static bool has_silenced(Transaction *t, const PeerDescription *peer, const PowerReply *off) {
-        return off->off == POWER_OFF_DONE && off->probe == PROBE_SILENT && await_peer(t, peer, false);
-}
-
-/* candidate and digest: of a device that power_job_verify() has accepted. force: although the peer runs guests. */
-static int power_test(
-        Transaction *t, const PeerDescription *peer, const char *candidate, uint64_t digest, bool force) {
-        const char *host = peer->job.host;
-        PowerJob job = peer->job;
-        PowerReply off = {}, on = {};
-        int r = force ? 0 : refuse_guests(t, host, peer->node);
-
-        if (r < 0)
-                return r;
-        log_notice("Powering %s off. It is switched on again even if you interrupt this command.", host);
-        job.kind = POWER_JOB_TEST;
-        job.digest = digest;
-        job.send_by_usec = now_boottime() + SEND_USEC;
-        _cleanup_close_ int fd = power_job_send(t, &job, candidate);
-        r = fd < 0 ? fd : power_job_receive(t, fd, &off);
-        if (r < 0)
-                return r;
-        if (off.off == POWER_OFF_NOT_BEGUN || off.off == POWER_OFF_FOUND_OFF)
-                return transaction_fail(t, "The test did not begin: %s",
-                        off.off == POWER_OFF_FOUND_OFF ? "the device was off already. Check plug="
-                                                       : off.message);
-
-        bool passed = has_silenced(t, peer, &off);
-        (void) ipc_send(fd, IPC_FRAMED, IPC_POWER_ON, "", 0, 0);
-        r = power_job_receive(t, fd, &on);
-        if (r < 0 || on.power != DEVICE_ON)
-                return transaction_fail(t, "Failed to switch the power of %s on again; do that yourself. %s",
-                        host, r < 0 ? t->error : on.message);
-        if (off.off != POWER_OFF_DONE)
-                return transaction_fail(t, "Failed to power %s off: %s", host, off.message);
-        if (!passed)
-                return transaction_fail(t,
-                        "The device switched off and on again, but %s did not fall silent. The outlet feeds another machine, or the host has a second feed. "
-                        "Correct plug=; for two outlets of one PDU, write plug=1,2",
-                        host);
-        log_notice("%s fell silent, and has power again. Waiting up to 20 minutes for it to boot.", host);
-        if (!await_peer(t, peer, true))
-                return transaction_fail(t,
-                        "%s has not returned from a new boot. Check that the outlet feeds this host rather than a switch, and that its firmware "
-                        "starts it when the power returns",
-                        host);
-        report_change(t, host, "powered off and on");
-        return 0;
-}
-
-/* The command */
+/* A shorter delay matters for no TurnSec=, and is not saved. */
+enum { NOTABLE_DELAY_MSEC = 2000 };
 
 typedef struct Arguments {
         PowerOptions flags;
@@ -258,51 +50,36 @@ static _printf_(1, 2) int refuse_usage(const char *format, ...) {
         return -EINVAL;
 }
 
-static bool is_from_input(const char *option) {
-        return streq(strchr(option, '='), "=-");
-}
-
-/* No message shows a value, which may be a password. */
-static int check_options(char **options) {
-        for (char **o = options; *o; o++) {
-                int n_name = (int) strcspn(*o, "=");
-
-                if (!(*o)[n_name] || strpbrk(*o, "\r\n"))
-                        return refuse_usage(
-                                "Argument %d after the agent is not one line of the form OPTION=VALUE",
-                                (int) (o - options) + 1);
-                if (power_option_is_secret(*o) && !is_from_input(*o))
-                        return refuse_usage(
-                                "Other users can see a secret on the command line. Write %.*s=- and give its value on standard input or the terminal",
-                                n_name, *o);
-        }
-        return 0;
+static bool tests_saved_device(const Arguments *a) {
+        return a->flags.test && !*a->options && !a->flags.may_power_off && !a->flags.probe;
 }
 
 static int check_arguments(Arguments *a, const char *agent) {
         if (agent && agent_parse_name(agent, a->agent) && !a->agent[0])
                 return refuse_usage(
                         "Expected a fence agent after \"power\", such as fence_ipmilan or fence_redfish");
-        if ((a->flags.remove || !agent) &&
-                (a->flags.may_power_off || a->flags.probe || a->flags.test || *a->options))
-                return refuse_usage(a->flags.remove ? "--remove takes only an agent"
-                                                    : "These options need the agent and all of its options");
+        bool sets_device = a->flags.may_power_off || a->flags.probe || *a->options;
+        if (a->flags.cancel &&
+                (agent || sets_device || a->flags.test || a->flags.remove || a->flags.dry_run))
+                return refuse_usage("--cancel takes no agent and no other option");
+        if (a->flags.remove && (sets_device || a->flags.test))
+                return refuse_usage("--remove takes only an agent");
+        if (!agent && sets_device)
+                return refuse_usage("These options need the agent and all of its options");
         if (a->flags.force && !a->flags.test)
                 return refuse_usage("--force applies only to --test-by-power-off");
         if (a->flags.dry_run && a->flags.test)
                 return refuse_usage("--test-by-power-off has no dry run");
         if (a->flags.probe && strpbrk(a->flags.probe, "\r\n\\"))
                 return refuse_usage("--probe takes ADDRESS, ADDRESS:PORT or :PORT");
-        return check_options(a->options);
+        return 0;
 }
 
-/* Agents strip the quotation marks, which keep blanks and backslashes from the parser. */
 static void write_option(FILE *f, const char *option, const char *value) {
-        size_t n = strlen(value);
-        const char *quote =
-                n > 0 && (strpbrk(value, " \t\"\\") || (uint8_t) value[n - 1] >= 0x80) ? "\"" : "";
+        _cleanup_free_ char *setting = power_word_to_setting(option, value);
 
-        (void) fprintf(f, "Option=%.*s=%s%s%s\n", (int) strcspn(option, "="), option, quote, value, quote);
+        (void) fputs(setting, f);
+        explicit_bzero(setting, strlen(setting));
 }
 
 /* An empty line sets nothing. */
@@ -331,11 +108,12 @@ static char *format_settings(const Arguments *a) {
 
         (void) fprintf(f, "Agent=%s\n", a->agent);
         for (char **o = a->options; *o; o++) {
-                if (is_from_input(*o))
+                if (power_word_is_from_input(*o))
                         write_secret(f, a, *o);
                 else
                         write_option(f, *o, strchr(*o, '=') + 1);
-                has_password = has_password || is_from_input(*o) || starts_with(*o, "passw");
+                has_password = has_password || starts_with(*o, "passw") ||
+                               (power_word_is_from_input(*o) && !starts_with(*o, "hexadecimal"));
         }
         if (!has_password)
                 write_secret(f, a, "password");
@@ -405,6 +183,11 @@ static size_t find_index(const PowerConf *c, const char *host, const char *agent
         return i;
 }
 
+static char *format_delay(uint32_t msec) {
+        return msec < NOTABLE_DELAY_MSEC ? must(strdup(""))
+                                         : text_format("TestedDelaySec=%" PRIu32 "ms\n", msec);
+}
+
 /* Returns the device's settings, with Tested= if the test is to come or still counts. NULL if they are invalid. */
 static char *complete_settings(
         Transaction *t, const Arguments *a, const PowerFile *f, const PowerJob *job, const char *settings) {
@@ -420,34 +203,45 @@ static char *complete_settings(
                 return NULL;
         }
         uint64_t binding = host_device_binding(power_conf_find(conf, job->host, index), job->system_uuid);
-        if (a->flags.test || (old && old->tested == binding))
-                return text_format("%sTested=%016" PRIx64 "\n", device, binding);
-        return TAKE(device, NULL);
+        bool test_still_counts = !a->flags.test && old && old->tested == binding;
+        if (!a->flags.test && !test_still_counts)
+                return TAKE(device, NULL);
+        _cleanup_free_ char *delay = format_delay(test_still_counts ? old->tested_delay_msec : 0);
+        return text_format("%sTested=%016" PRIx64 "\n%s", device, binding, delay);
 }
 
 static void warn_if_slow(
-        Transaction *t, const Arguments *a, const PeerDescription *peer, const PowerReply *reading) {
-        /* Leaves a margin, and time for a power-off that is ordered late in the turn. */
-        unsigned turn_sec = 3 * reading->status_msec / 1000 + 1;
+        Transaction *t, const Arguments *a, const PeerDescription *peer, const PowerReply *times) {
+        uint64_t needed_usec = power_shortest_turn(times->command_msec, times->delay_msec);
+        /* Leaves a margin. */
+        unsigned turn_sec = (unsigned) (needed_usec * 5 / 4 / USEC_PER_SEC) + 1;
 
-        if (!a->flags.may_power_off || reading->status_msec * USEC_PER_MSEC < peer->send_usec)
+        if (!a->flags.may_power_off || needed_usec <= peer->send_usec * TURN_PARTS / TURN_SEND_PARTS)
                 return;
+        if (turn_sec > TURN_SEC_MAX && needed_usec <= TURN_SEC_MAX * USEC_PER_SEC)
+                turn_sec = TURN_SEC_MAX;
         _cleanup_free_ char *remedy =
                 turn_sec > TURN_SEC_MAX
-                        ? text_format("use a faster device")
-                        : text_format("set [Power] TurnSec=%u in fence-virt.conf on all hosts", turn_sec);
-        report_warning(t,
-                "%s takes %.1f s to read the power, which is too slow to power the host off in a turn. "
-                "For IPMI, try cipher=17 or cipher=3. Otherwise %s.",
-                a->agent, reading->status_msec / 1000.0, remedy);
+                        ? text_format("Use a faster device")
+                        : text_format("Set [Power] TurnSec=%u in fence-virt.conf on all hosts", turn_sec);
+        if (power_shortest_turn(0, times->delay_msec) == needed_usec)
+                report_warning(t,
+                        "The power goes %.1f s after the command of %s, which is too slow for a turn: a split could power both hosts off. "
+                        "So it only reads the power. %s.",
+                        times->delay_msec / 1000.0, a->agent, remedy);
+        else
+                report_warning(t,
+                        "%s takes %.1f s to send its command, which is too slow to power the host off in a turn. %s.",
+                        a->agent, times->command_msec / 1000.0, remedy);
 }
 
 /* The executor trusts the device after its own check. A failure of the host's other device must not prevent the repair of this one. */
-static int enable_device(Transaction *t, const PeerDescription *peer, size_t index) {
+static int enable_device(Transaction *t, const PeerDescription *peer, size_t index, bool was_tested) {
         PowerJob other = peer->job;
         PowerReply reading = {};
         HostReply check;
-        int r = power_peer_check(t, peer->job.host, CHECK_POWER_ENABLE << index, &check);
+        int r = power_peer_check(t, peer->job.host,
+                (CHECK_POWER_ENABLE | (was_tested ? CHECK_POWER_TESTED : 0)) << index, &check);
 
         if (r < 0 || check.error == 0)
                 return r;
@@ -456,6 +250,42 @@ static int enable_device(Transaction *t, const PeerDescription *peer, size_t ind
                 return transaction_fail(t, "The executor's check failed: %s", check.text);
         report_warning(t, "The other power device of %s does not work: %s", peer->job.host, t->error);
         return 0;
+}
+
+/* Adds what it has measured to the device's settings, and to the reading. */
+static int test_device(Transaction *t, const Arguments *a, const PeerDescription *peer, char **device,
+        PowerReply *reading) {
+        _cleanup_free_ char *candidate = must(power_conf_replace("", NULL, *device));
+        PowerReply measured = {};
+        int r = power_test(t, peer, candidate, reading->digest, a->flags.force, &measured);
+
+        if (r < 0)
+                return r;
+        _cleanup_free_ char *delay = format_delay(measured.delay_msec);
+        text_append(device, "", delay);
+        reading->delay_msec = measured.delay_msec;
+        /* An agent's time includes its wait for the effect. */
+        if (power_agent_protocol(a->agent) != PROTOCOL_OTHER)
+                reading->command_msec = measured.command_msec;
+        report_state(t, peer->job.host, "the command took %.1f s, and the power went %.1f s later",
+                measured.command_msec / 1000.0, measured.delay_msec / 1000.0);
+        return 0;
+}
+
+static void report_device(
+        Transaction *t, const Arguments *a, const char *host, const HostDevice *old, bool is_tested) {
+        report_state(t, host, "%s works, and %s", a->agent,
+                a->flags.may_power_off ? "may power it off" : "only reads its power");
+        if (old && old->may_power_off && !a->flags.may_power_off)
+                report_warning(t,
+                        "%s may no longer power %s off. To keep that, repeat the command with --may-power-off.",
+                        a->agent, host);
+        if (!a->flags.may_power_off || is_tested)
+                return;
+        report_advice(t,
+                "Only a real test shows that the account may switch the power, and how fast. When %s runs no guests:",
+                host);
+        report_advice(t, "  fence-virtctl host %s power --test-by-power-off %s", host, a->agent);
 }
 
 static int set_device(Transaction *t, const Arguments *a, const PowerFile *f, const char *settings) {
@@ -468,30 +298,65 @@ static int set_device(Transaction *t, const Arguments *a, const PowerFile *f, co
         _cleanup_free_ char *device = complete_settings(t, a, f, &peer.job, settings);
         if (!device)
                 return -ECANCELED;
-        size_t index = find_index(f->conf, peer.job.host, a->agent);
-        const HostDevice *old = power_conf_find(f->conf, peer.job.host, index);
-        _cleanup_free_ char *candidate = must(power_conf_replace("", NULL, device)),
-                            *text = must(power_conf_replace(f->text, old, device));
+        _cleanup_free_ char *candidate = must(power_conf_replace("", NULL, device));
         r = power_job_verify(t, &peer.job, candidate, &reading);
         if (r < 0)
                 return r;
-        r = a->flags.test ? power_test(t, &peer, candidate, reading.digest, a->flags.force) : 0;
+        r = a->flags.test ? test_device(t, a, &peer, &device, &reading) : 0;
         if (r < 0)
                 return r;
+
+        size_t index = find_index(f->conf, peer.job.host, a->agent);
+        const HostDevice *old = power_conf_find(f->conf, peer.job.host, index);
+        _cleanup_free_ char *text = must(power_conf_replace(f->text, old, device));
         if (!streq(text, f->text)) {
                 r = store_power_conf(t, f, text);
                 if (r < 0)
                         return r;
                 report_change(t, peer.job.host, "saved in " POWER_CONF);
         }
-        report_state(t, peer.job.host, "%s works, and %s", a->agent,
-                a->flags.may_power_off ? "may power it off" : "only reads its power");
-        if (old && old->may_power_off && !a->flags.may_power_off)
-                report_warning(t,
-                        "%s may no longer power %s off. To keep that, repeat the command with --may-power-off.",
-                        a->agent, peer.job.host);
+        report_device(t, a, peer.job.host, old, reading.is_tested);
         warn_if_slow(t, a, &peer, &reading);
-        return t->dry_run ? 0 : enable_device(t, &peer, index);
+        return t->dry_run ? 0 : enable_device(t, &peer, index, a->flags.test);
+}
+
+/* Its lines in the file, but for Host= and the results of an earlier test. */
+static char *copy_settings(const PowerFile *f, const HostDevice *d) {
+        char *settings = NULL;
+
+        for (size_t i = 1; i < d->n_settings; i++) {
+                _cleanup_free_ char *line = must(
+                        strndup(f->text + d->settings[i].start, d->settings[i].end - d->settings[i].start));
+
+                if (starts_with(line + strspn(line, " \t"), "Tested"))
+                        continue;
+                text_append(&settings, "", line);
+                if (line[strlen(line) - 1] != '\n')
+                        text_append(&settings, "", "\n");
+        }
+        return settings;
+}
+
+static int test_saved_device(Transaction *t, Arguments a, const PowerFile *f) {
+        PeerDescription peer = {};
+        int r = power_peer_describe(t, a.host, &peer);
+
+        if (r < 0)
+                return r;
+        if (!a.agent[0] && power_conf_count(f->conf, peer.job.host) > 1)
+                return transaction_fail(
+                        t, "%s has two power devices. Add the agent of the one to test", peer.job.host);
+        const HostDevice *d = power_conf_find(
+                f->conf, peer.job.host, a.agent[0] ? find_index(f->conf, peer.job.host, a.agent) : 0);
+        if (!d)
+                return transaction_fail(t,
+                        "%s has no such power device in " POWER_CONF
+                        ". Add the agent and all of its options",
+                        peer.job.host);
+        _cleanup_free_ char *settings = copy_settings(f, d);
+        COPY_STRING(a.agent, d->agent);
+        a.flags.may_power_off = d->may_power_off;
+        return set_device(t, &a, f, settings);
 }
 
 static int remove_devices(Transaction *t, const Arguments *a, const PowerFile *f) {
@@ -519,32 +384,42 @@ static int remove_devices(Transaction *t, const Arguments *a, const PowerFile *f
         return 0;
 }
 
-static int change_devices(const Arguments *a) {
+static int change_devices(const Arguments *a, const PowerWords *words) {
+        bool has_settings = !a->flags.remove && !tests_saved_device(a) && !words->refusal;
         /* Before the lock is taken: the terminal may wait for long. */
-        _cleanup_free_ char *settings = !a->flags.remove && geteuid() == 0 ? format_settings(a) : NULL;
+        _cleanup_free_ char *settings = has_settings && geteuid() == 0 ? format_settings(a) : NULL;
         _cleanup_(power_file_done) PowerFile f = {};
         Transaction t = { .json = a->flags.json, .dry_run = a->flags.dry_run };
 
         if (transaction_begin(&t) < 0 || load_power_conf(&t, &f) < 0)
                 return transaction_end(&t, -ECANCELED);
-        return transaction_end(&t, settings ? set_device(&t, a, &f, settings) : remove_devices(&t, a, &f));
+        if (words->refusal)
+                return transaction_end(&t, transaction_fail(&t, "%s", words->refusal));
+        if (words->ignored)
+                report_warning(&t, "Ignored, since it does not apply here: %s.", words->ignored);
+        if (a->flags.remove)
+                return transaction_end(&t, remove_devices(&t, a, &f));
+        return transaction_end(
+                &t, settings ? set_device(&t, a, &f, settings) : test_saved_device(&t, *a, &f));
 }
 
-static int list_devices(const Arguments *a) {
+/* The commands that the executor executes and answers. */
+static int list_or_cancel(const Arguments *a) {
         Transaction t = {};
         HostReply check;
 
         if (geteuid() != 0)
                 return output_error(
                         a->flags.json, "permission-denied", "Permission denied. Run this command as root.");
-        int r = power_peer_check(&t, a->host, 0, &check);
+        int r = a->flags.cancel ? power_peer_cancel(&t, a->host, &check)
+                                : power_peer_check(&t, a->host, 0, &check);
         _cleanup_free_ char *error = t.error;
         if (r < 0 || (a->flags.json && check.error != 0))
                 return output_error(a->flags.json, "failed", "%s", r < 0 ? error : check.text);
         if (a->flags.json) {
                 json_object *document = output_document();
 
-                put_bool(document, "changed", false);
+                put_bool(document, "changed", a->flags.cancel);
                 put_string(document, "message", check.text);
                 output_print(document);
         }
@@ -558,10 +433,18 @@ int host_power(const PowerOptions *flags, const char *host, char **words) {
 
         if (check_arguments(&a, *words) < 0)
                 return EXIT_USAGE;
+        _cleanup_(power_words_done) PowerWords sorted = {};
+        power_words_sort(a.agent, a.options, &sorted);
+        if (sorted.is_usage_error) {
+                (void) refuse_usage("%s", sorted.refusal);
+                return EXIT_USAGE;
+        }
+        a.options = sorted.options;
         if (!HAVE_DELEGATE)
                 return output_error(flags->json, "failed",
                         "This build of fence-virt has no fenced-power. Build it with -Ddelegate=enabled.");
         /* A core dump would contain the passwords. */
         (void) prctl(PR_SET_DUMPABLE, 0);
-        return a.agent[0] || a.flags.remove ? change_devices(&a) : list_devices(&a);
+        return a.agent[0] || a.flags.remove || a.flags.test ? change_devices(&a, &sorted)
+                                                            : list_or_cancel(&a);
 }

@@ -100,10 +100,12 @@ int verb_host(int argc, char *argv[]) {
                 { "probe", "ADDRESS[:PORT]",
                         "where its kernel answers TCP. Default: its cluster addresses, port 22",
                         .string = &power.probe },
-                { "test-by-power-off", NULL, "really power the host off and on now; a PDU needs this once",
+                { "test-by-power-off", NULL,
+                        "really power the host off and on now, which proves the device; a PDU needs this",
                         .flag = &power.test },
                 { "force", NULL, "do that although it runs guests", .flag = &power.force },
                 { "remove", NULL, "remove the device with this agent, or all", .flag = &power.remove },
+                { "cancel", NULL, "stop repeating a power-off or power-on", .flag = &power.cancel },
                 { "dry-run", NULL, "verify the device, but save or remove nothing", .flag = &power.dry_run },
                 OPTION_JSON(&power.json),
                 {},
@@ -130,7 +132,7 @@ int verb_host(int argc, char *argv[]) {
         if (n >= 2 && streq(operands[1], "power"))
                 return host_power(&power, operands[0], operands + 2);
         bool has_power_options = power.may_power_off || power.probe || power.test || power.force ||
-                                 power.remove || power.dry_run;
+                                 power.remove || power.cancel || power.dry_run;
         if (has_power_options || !parse_command(operands, n, &command))
                 return options_usage_error(&syntax);
         return send_command(&command, power.json);

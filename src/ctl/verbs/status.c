@@ -54,12 +54,14 @@ static void print_hosts(const Health *h) {
                 _cleanup_free_ char *devices = NULL, *outlook = health_host_outlook(host);
 
                 for (size_t i = 0; i < host->n_devices; i++) {
-                        _cleanup_free_ char *device =
-                                text_format("%s (%s)", host->devices[i].agent, host->devices[i].state);
+                        _cleanup_free_ char *device = text_format("%s (%s)", host->devices[i].agent,
+                                health_device_is_untested(&host->devices[i]) ? "untested"
+                                                                             : host->devices[i].state);
                         text_append(&devices, ", ", device);
                 }
-                table_add_row(&table, (const char *const[]){ host->name, host->state, devices,
-                                              health_host_is_down(host) ? NULL : outlook });
+                table_add_row(
+                        &table, (const char *const[]){ host->name, host->state, devices,
+                                        health_host_is_down(host) && !host->switching[0] ? NULL : outlook });
         }
         (void) puts("");
         table_print(&table);

@@ -419,12 +419,15 @@ static void put_outlook(HealthReply *h, unsigned number, uint32_t node) {
         put_host_property(h, prefix, "if_lost", outcomes[outlook.outcome]);
         put_host_property(h, prefix, "reason", outlook.why);
         put_host_property(h, prefix, "needs_device", outlook.needs_device ? "yes" : "no");
+        put_host_property(h, prefix, "switching", outlook.switching);
+        put_host_property(h, prefix, "switch_error", outlook.switch_error);
         for (size_t i = 0; i < outlook.n_devices; i++) {
                 (void) snprintf(prefix, sizeof(prefix), "hosts.%u.devices.%zu", number, i);
                 put_host_property(h, prefix, "agent", outlook.devices[i].agent);
                 put_host_property(h, prefix, "state", states[outlook.devices[i].state]);
                 put_host_property(
                         h, prefix, "may_power_off", outlook.devices[i].may_power_off ? "yes" : "no");
+                put_host_property(h, prefix, "tested", outlook.devices[i].is_tested ? "yes" : "no");
                 put_host_property(h, prefix, "reason", outlook.devices[i].problem);
         }
 }

@@ -7,6 +7,7 @@
 #include "gate/gate.h"
 #include "ipc/host-command.h"
 #include "peers/hosts-private.h"
+#include "peers/power/control.h"
 
 #include <stdarg.h>
 #include <sys/socket.h>
@@ -67,6 +68,8 @@ static int list_hosts(const Hosts *hosts, FILE *f) {
         for (size_t i = 0; i < hosts->n; i++)
                 if (hosts->peers[i]->warning[0])
                         (void) fprintf(f, "\nWarning: %s.", hosts->peers[i]->warning);
+        for (size_t i = 0; i < hosts->n; i++)
+                peer_power_print_wanted(hosts->peers[i], f);
         return 0;
 }
 
@@ -126,6 +129,8 @@ static int confirm_off(Peer *p, FILE *f) {
                 print_expiry(f, &h->record);
                 (void) fprintf(f, ", because %s.", why_evidence_expires(&p->hosts->states, h));
         }
+        if (h->power.wanted != WANT_NOTHING)
+                (void) fprintf(f, "\nThis host will not switch %s on again; do that yourself.", h->name);
         return 0;
 }
 
@@ -146,56 +151,6 @@ static int withdraw_evidence(Peer *p, FILE *f) {
         host_states_withdraw(h);
         h->fence_used = true; /* also a verdict of Pacemaker that could not be applied yet */
         return print_reply(f, 0, "%s does not count as down any more.", h->name);
-}
-
-static int describe_peer(const Peer *p, FILE *f) {
-        const HostState *h = peer_state(p);
-        const PeerDescription description = { peer_power_job(p), h->synced ? h->record.boot : 0,
-                power_time_to_send(p->turn_usec), h->record.node };
-
-        (void) fwrite(&description, sizeof(description), 1, f);
-        return 0;
-}
-
-static int list_devices(const Peer *p, FILE *f) {
-        DeviceHealth devices[POWER_DEVICES_MAX];
-        size_t n = peer_device_health(p, devices);
-        int error = 0;
-
-        if (n == 0)
-                (void) fprintf(f, "This host has no power device for %s.", peer_state(p)->name);
-        for (const DeviceHealth *device = devices; device < devices + n; device++) {
-                (void) fprintf(f, "%s%s ", device > devices ? "\n" : "", device->agent);
-                if (device->state != DEVICE_STATE_WORKING) {
-                        (void) fprintf(f, "does not work: %s.", device->problem);
-                        error = EIO;
-                } else
-                        (void) fprintf(f, "works, and %s %s.",
-                                device->may_power_off ? "may power off" : "only reads the power of",
-                                peer_state(p)->name);
-        }
-        return error;
-}
-
-static int check_power(Peer *p, uint32_t flags, FILE *f) {
-        HostState *h = peer_state(p);
-
-        if (!h->connected)
-                return print_reply(
-                        f, ENOTCONN, "The power devices of %s can be checked only while it is up.", h->name);
-        if (flags & CHECK_POWER_BEGIN) {
-                for (size_t i = 0; i < POWER_DEVICES_MAX; i++)
-                        if (flags & CHECK_POWER_ENABLE << i && h->power.devices[i].disabled != 0)
-                                h->power.devices[i] = (PowerDevice){};
-                hosts_power_find_configuration(p->hosts);
-                peer_check_devices(p);
-                return 0;
-        }
-        for (size_t i = 0; p->hosts->power.is_configured && i < POWER_DEVICES_MAX; i++)
-                if (p->devices[i].check_usec == 0)
-                        return print_reply(
-                                f, EAGAIN, "The check of the power devices of %s has not ended.", h->name);
-        return list_devices(p, f);
 }
 
 static Peer *find_by_name(const Hosts *hosts, const char *name) {
@@ -221,9 +176,11 @@ static int execute_for_peer(Hosts *hosts, const HostCommand *command, FILE *f) {
                         "%s has no host \"%s\". To list the hosts, run: fence-virtctl host",
                         hosts->cluster->kind->nodes, command->name);
         if (command->verb == HOST_DESCRIBE)
-                return describe_peer(p, f);
+                return peer_power_describe(p, f);
         if (command->verb == HOST_CHECK_POWER)
-                return check_power(p, command->flags, f);
+                return peer_power_check(p, (CheckPowerFlags) command->flags, f);
+        if (command->verb == HOST_CANCEL_POWER)
+                return peer_power_cancel(p, f);
         int error = command->verb == HOST_OFF      ? confirm_off(p, f)
                     : command->verb == HOST_FORGET ? forget_peer(p, f)
                                                    : withdraw_evidence(p, f);
@@ -292,6 +249,7 @@ static int execute_command(Hosts *hosts, const HostCommand *command, FILE *f) {
         case HOST_FORGET:
         case HOST_DESCRIBE:
         case HOST_CHECK_POWER:
+        case HOST_CANCEL_POWER:
                 return execute_for_peer(hosts, command, f);
         case HOST_LEAVE:
                 return enter_maintenance(hosts, command, f);

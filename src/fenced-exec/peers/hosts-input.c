@@ -6,6 +6,7 @@
 #include "basic/log.h"
 #include "basic/text-file.h"
 #include "peers/hosts-private.h"
+#include "peers/power/control.h"
 
 /* In the gate's directory. Writing it makes fence-virt-nodes.path reload the executor. */
 #define RELOAD_REQUEST_NAME "reload"
@@ -117,7 +118,7 @@ static void hosts_identify(Peer *p, const HostId *id) {
 static void lose_peer(Peer *p) {
         host_states_disconnect(peer_state(p));
         p->has_replied = false;
-        peer_check_devices(p);
+        peer_power_disconnect(p);
         inventory_sync_cancel(&p->inventory);
         peer_backend_disconnect(p->host);
         inbound_requests_drop(&p->hosts->inbound, p->host);

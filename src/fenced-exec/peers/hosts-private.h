@@ -11,7 +11,6 @@
 #include "peers/states/declarations.h"
 #include "peers/states/fence-records.h"
 #include "peers/states/host-states.h"
-#include "peers/states/power-rules.h"
 
 #include <limits.h>
 #include <stdio.h>
@@ -19,7 +18,6 @@
 typedef struct Logged {
         bool wrong_key, wrong_version;
         int version;
-        uint32_t verdicts; /* 1 << PowerVerdict */
 } Logged;
 
 /* The parts of a declaration that have arrived. */
@@ -32,34 +30,10 @@ typedef struct IncomingDeclaration {
 /* What has become of the HELLO that a peer owes once the transport has reported it. */
 typedef enum Greeting { GREETING_NONE_DUE = 0, GREETING_AWAITED, GREETING_WRONG_KEY } Greeting;
 
+typedef struct HostsPower HostsPower;
 typedef struct Peer Peer;
+typedef struct PeerControl PeerControl;
 typedef struct StartPermission StartPermission;
-
-/* A check is CHECKING and then AWAITS_PONG, which proves that the peer was up meanwhile. */
-typedef enum DeviceStep {
-        DEVICE_IDLE = 0,
-        DEVICE_CHECKING,
-        DEVICE_AWAITS_PONG,
-        DEVICE_READING,
-        DEVICE_POWERING_OFF
-} DeviceStep;
-
-/* One of the places for a peer's power devices in power.conf. */
-typedef struct PeerDevice {
-        Peer *peer;
-        DeviceStep step;
-        sd_event_source *io, *timer; /* of its job in fenced-power */
-        bool has_reply;
-        PowerReply reply; /* to the last job */
-        PowerReading reading;
-        uint64_t check_usec; /* when the next check is due; 0 until the current one has ended */
-
-        bool is_checked; /* the following fields are the result of the last check */
-        bool exists, may_power_off;
-        uint64_t status_usec; /* how long its agent took */
-        DeviceState state;
-        char agent[POWER_NAME_SIZE], problem[POWER_MESSAGE_SIZE];
-} PeerDevice;
 
 struct Peer {
         Hosts *hosts;
@@ -76,18 +50,7 @@ struct Peer {
         bool devices_checked; /* likewise */
         char warning[400];
         Logged logged; /* so that forged or replayed messages cannot flood the log */
-
-        /* See hosts-power.c. Times are CLOCK_BOOTTIME */
-        PeerDevice devices[POWER_DEVICES_MAX];
-        char checked_uuid[SYSTEM_UUID_SIZE];
-        uint64_t connected_usec, pinged_usec; /* its HELLO; our last PING */
-        uint64_t up_usec; /* when it was last connected */
-        uint64_t turn_usec; /* this host's setting at up_usec */
-        bool pacemaker_fences; /* it did at up_usec or since: a failed poll must not allow a power-off */
-        char why_unresolved[POWER_MESSAGE_SIZE]; /* what last kept it from being powered off in this loss */
-        uint64_t send_by_usec; /* of the last power-off */
-        sd_event_source *powered_off; /* the connection of the job that waits to switch it on */
-        uint64_t switch_on_usec;
+        PeerControl *control; /* of its power */
 };
 
 typedef struct Path {
@@ -168,12 +131,7 @@ struct Hosts {
         bool report_withheld; /* in whole or in part, until the states are on disk */
         uint64_t heartbeat_usec, inventory_saved_usec;
 
-        struct {
-                bool is_configured; /* power.conf exists */
-                PowerView view; /* as last sent */
-                sd_event_source *timer;
-                uint64_t wake_usec; /* CLOCK_BOOTTIME */
-        } power;
+        HostsPower *power;
 
         bool can_gate, gate_permitted;
         uint64_t admitted_usec, resume_usec;
@@ -283,26 +241,6 @@ void hosts_remove_peers(Hosts *hosts);
 void hosts_rebuild(Hosts *hosts);
 /* Applies all consequences of changed states. */
 void hosts_update(Hosts *hosts);
-
-/* hosts-power.c */
-
-int hosts_power_init(Hosts *hosts);
-/* Looks for power.conf. Without it, no job is started and no PING sent. */
-void hosts_power_find_configuration(Hosts *hosts);
-void hosts_power_update(Hosts *hosts);
-/* A reading of its first device. */
-PowerJob peer_power_job(const Peer *p);
-void peer_power_init(Peer *p);
-void peer_power_done(Peer *p);
-void peer_power_connect(Peer *p);
-/* Discards the checks in progress, and schedules new ones. */
-void peer_check_devices(Peer *p);
-void peer_receive_ping(Peer *p, const MessageHeader *head, PeerMessage *m);
-void peer_receive_pong(Peer *p, const MessageHeader *head, PeerMessage *m);
-bool peer_device_is_too_slow(const PeerDevice *device);
-/* VIEW_READS and VIEW_SWITCHES, for this host's devices. */
-uint32_t peer_own_abilities(const Peer *p);
-size_t peer_device_health(const Peer *p, DeviceHealth ret[static POWER_DEVICES_MAX]);
 
 /* hosts-command.c */
 

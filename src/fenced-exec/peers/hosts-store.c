@@ -9,6 +9,7 @@
 #include "gate/gate.h"
 #include "peers/hosts-private.h"
 #include "peers/inventory-file.h"
+#include "peers/power/rules.h"
 #include "qemu/hook-state.h"
 
 #include <glob.h>

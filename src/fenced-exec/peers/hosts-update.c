@@ -4,6 +4,7 @@
 
 #include "basic/log.h"
 #include "peers/hosts-private.h"
+#include "peers/power/control.h"
 
 /* Repairs lost reports and events. Its size does not depend on the number of domains. */
 #define HEARTBEAT_USEC (15 * USEC_PER_SEC)
@@ -110,7 +111,7 @@ static void put_keys(PeerMessage *m, void *userdata) {
 }
 
 static void peer_free(Peer *p) {
-        peer_power_done(p);
+        peer_control_free(p->control);
         inventory_sync_done(&p->inventory);
         peer_declaration_drop(&p->declaration, NULL);
         free(p->incoming.text);
@@ -135,9 +136,11 @@ static int add_peer(Hosts *hosts, HostState *h) {
         if (!p)
                 return -ENOMEM;
         p->hosts = hosts;
-        peer_power_init(p);
+        int r = peer_control_new(p, &p->control);
+        if (r < 0)
+                return r;
         h->fenced_serial = now_boottime(); /* above those of earlier executors */
-        int r = peer_backend_new(
+        r = peer_backend_new(
                 hosts->dispatcher->event, hosts->link, &owner, p, h->record.node, h->name, &p->host);
         if (r < 0)
                 return r;

@@ -4,6 +4,7 @@
 
 #include "basic/log.h"
 #include "gate/gate.h"
+#include "peers/power/control.h"
 
 #include <libgen.h>
 #include <sys/inotify.h>
@@ -111,7 +112,7 @@ int hosts_new(Dispatcher *dispatcher, const HostsPaths *paths, Cluster *cluster,
         r = hosts_listen(hosts);
         if (r < 0)
                 return r;
-        r = hosts_power_init(hosts);
+        r = hosts_power_new(hosts, &hosts->power);
         if (r < 0)
                 return r;
         r = peer_backend_new(
@@ -156,7 +157,7 @@ Hosts *hosts_free(Hosts *hosts) {
         ipc_server_done(&hosts->commands);
         sd_event_source_disable_unref(hosts->update);
         sd_event_source_disable_unref(hosts->tick);
-        sd_event_source_disable_unref(hosts->power.timer);
+        hosts_power_free(hosts->power);
         for (size_t i = 0; i < ELEMENTSOF(hosts->watches); i++)
                 sd_event_source_disable_unref(hosts->watches[i]);
         own_declaration_done(&hosts->declaration);
@@ -220,9 +221,7 @@ void hosts_configure(Hosts *hosts) {
                 peer_link_reset(hosts->link);
         }
         hosts_gate_configure(hosts);
-        hosts_power_find_configuration(hosts);
-        for (size_t i = 0; i < hosts->n; i++)
-                peer_check_devices(hosts->peers[i]);
+        hosts_power_configure(hosts);
         /* The gate is declared only with its declaration on disk. */
         if (first) {
                 hosts_update_declaration(hosts);

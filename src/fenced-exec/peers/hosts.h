@@ -43,7 +43,7 @@ void hosts_domain_changed(Hosts *hosts, const WorkerRecord *record);
 const char *hosts_gate_reason(const Hosts *hosts);
 const char *hosts_warning(const Hosts *hosts);
 
-/* hosts-health.c: describes the hosts for the health model. Strings are valid until the event loop continues. */
+/* hosts-health.c and power/outlook.c: describe the hosts for the health model. Strings are valid until the event loop continues. */
 
 typedef enum Answer { ANSWER_UNKNOWN = 0, ANSWER_NO, ANSWER_YES } Answer;
 
@@ -89,16 +89,19 @@ typedef struct DeviceHealth {
         const char *agent;
         DeviceState state;
         bool may_power_off;
+        bool is_tested; /* by a real power-off, and it has refused none since */
         const char *problem; /* with the remedy; "" unless it is failing or disabled */
 } DeviceHealth;
 
 typedef struct LossOutlook {
         LossOutcome outcome;
-        /* What keeps it from being LOSS_POWER_OFF or LOSS_PACEMAKER, as a clause without a remedy; else "" */
+        /* What keeps it from being LOSS_POWER_OFF or LOSS_PACEMAKER, or what the power-off of a lost host waits for; as a clause, or "" */
         const char *why;
         bool needs_device; /* the remedy is to set up a power device for it, on the other hosts */
         size_t n_devices; /* that this host has for that peer; 0 for this host itself */
         DeviceHealth devices[POWER_DEVICES_MAX];
+        const char *switching; /* "off" or "on" while this host repeats that command; else "" */
+        const char *switch_error; /* why its last attempt has failed, or "" */
 } LossOutlook;
 
 /* node: INVENTORY_LOCAL for this host, which is judged by what its peers have said. */

@@ -37,6 +37,14 @@ static bool has_missing(const Located *located, Listed at_least) {
         return find_missing(located, at_least) < located->n;
 }
 
+static size_t count_missing(const Located *located) {
+        size_t n = 0;
+
+        for (size_t i = 0; i < located->n; i++)
+                n += lookup_is_missing(&located->lookups[i]);
+        return n;
+}
+
 /* Local disks prove "off" only if no other host has a copy of the domain, under any name. */
 static bool is_off_by_disks(const Located *located) {
         const Lookup *owner = &located->lookups[located->index];
@@ -64,6 +72,8 @@ static Step decide_unreachable(Decision *d, const Located *located, uint64_t now
                 d->index = find_missing(located, (Listed) listed);
         if (!waits_for_evidence(d, &located->lookups[d->index], now_usec))
                 return enter_step(d, STEP_FAIL_UNREACHABLE);
+        if (count_missing(located) == 1)
+                d->blocking_node = located->lookups[d->index].node;
         d->retry_usec = now_usec + EVIDENCE_RETRY_USEC;
         d->first_retry_usec = 0;
         return enter_step(d, STEP_RETRY);
@@ -152,6 +162,7 @@ Step decision_located(Decision *d, const Located *located, uint64_t now_usec) {
                          located->lookups[located->index].power == POWER_ON;
         d->lock = START_LOCK_NONE;
         d->discards = false;
+        d->blocking_node = 0;
         if (d->step == STEP_VERIFY && !d->was_running && located->outcome != RESOLVE_TWICE)
                 return termination_suffices(d, located, now_usec) ? enter_step(d, STEP_REPLY_OFF)
                                                                   : decide_not_running(d, located, now_usec);

@@ -58,6 +58,7 @@ typedef struct Decision {
         StartLock lock;
         bool discards; /* the operation only removes a managed save image */
         uint64_t retry_usec;
+        uint32_t blocking_node; /* the lost host that alone keeps an off or reboot waiting, or 0 */
 
         uint64_t first_retry_usec;
         bool was_running, killed;

@@ -647,9 +647,11 @@ bool dispatcher_find_waiting(const Dispatcher *dispatcher, uint32_t node, Domain
         LIST_FOREACH(request, &dispatcher->requests, entry)
                 for (size_t i = 0; is_waiting_fence(request) && i < dispatcher->inventory.n; i++) {
                         const KnownDomain *known = &dispatcher->inventory.list[i];
+                        bool ran_there = known->node == node && known->flags & DOMAIN_RUNNING;
 
-                        if (known->node != node || !(known->flags & DOMAIN_RUNNING) ||
-                                !may_fence(request, known, &reason) || !filter(known->uuid, userdata))
+                        if (!ran_there && request->decision.blocking_node != node)
+                                continue;
+                        if (!may_fence(request, known, &reason) || !filter(known->uuid, userdata))
                                 continue;
                         *ret = request->fence;
                         COPY_STRING(ret->name, known->name);

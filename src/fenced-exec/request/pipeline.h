@@ -84,8 +84,8 @@ int request_new_forwarded(Dispatcher *dispatcher, const FenceRequest *fence, Req
 /* See waiter_grant(). */
 void request_grant(RequestContext *request, uint64_t expiry_usec);
 
-/* Finds an authorized off or reboot that waits for a domain which was last seen running on this peer, and which the filter accepts. *ret
- * gets the name and UUID of that domain. */
+/* Finds an authorized off or reboot that waits for this peer: its domain was last seen running there, or no other host blocks it. The
+ * filter must accept the domain. *ret gets its name and UUID. */
 typedef bool (*DomainFilter)(const char *uuid, void *userdata);
 bool dispatcher_find_waiting(
         const Dispatcher *dispatcher, uint32_t node, DomainFilter filter, void *userdata, FenceRequest *ret);

@@ -12,7 +12,6 @@ static const FenceAgent agents[] = {
         { "fence_apc", AGENT_POWER },
         { "fence_bladecenter", AGENT_POWER },
         { "fence_cdu", AGENT_POWER },
-        { "fence_cyberpower_ssh", AGENT_POWER },
         { "fence_drac", AGENT_POWER },
         { "fence_drac5", AGENT_POWER },
         { "fence_eaton_snmp", AGENT_POWER },
@@ -77,7 +76,9 @@ static const FenceAgent agents[] = {
 
         { "fence_ecloud", AGENT_UNTRUSTED, "offline" },
         { "fence_skalar", AGENT_UNTRUSTED, "suspended or unreachable" },
-        { "fence_apc_snmp", AGENT_UNTRUSTED, .flaw = unknown_is_off },
+        { "fence_apc_snmp", AGENT_UNTRUSTED, .flaw = unknown_is_off, .counts_after_test = true },
+        { "fence_cyberpower_ssh", AGENT_UNTRUSTED, .flaw = "takes outlets 10 to 19 for outlet 1",
+                .counts_after_test = true },
         { "fence_cisco_ucs", AGENT_UNTRUSTED, .flaw = unknown_is_off },
         { "fence_emerson", AGENT_UNTRUSTED, .flaw = unknown_is_off },
         { "fence_ibmblade", AGENT_UNTRUSTED, .flaw = unknown_is_off },

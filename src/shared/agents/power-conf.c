@@ -16,21 +16,22 @@ typedef enum Key {
         KEY_AGENT = 1,
         KEY_MAY_POWER_OFF = 2,
         KEY_PROBE = 4,
-        KEY_TESTED = 8
+        KEY_TESTED = 8,
+        KEY_TESTED_DELAY = 16,
 } Key;
 
-/* The identity check must reach the same BMC as the agent, so these agents may have only the options that it understands. */
+/* These agents are not run: fenced-power speaks their protocols, and ignores their timeouts. */
 #define COMMON_OPTIONS \
         " ip ipport username password login_timeout power_timeout power_wait retry_on shell_timeout stonith_status_sleep "
 static const struct {
         const char *agents, *options, *refusal;
 } protocols[] = {
         [PROTOCOL_IPMI] = { " fence_idrac fence_ilo3 fence_ilo4 fence_ilo5 fence_imm fence_ipmilan fence_ipmilanplus ",
-                COMMON_OPTIONS "auth cipher ipmitool_timeout lanplus method privlvl target ",
-                "an IPMI device takes ip, ipport, username, password, lanplus, cipher, privlvl, auth, target and timeouts; remove this option" },
+                COMMON_OPTIONS "auth cipher hexadecimal_kg ipmitool_timeout lanplus method privlvl target ",
+                "an IPMI device takes ip, ipport, username, password, lanplus, cipher, privlvl, auth, target, hexadecimal_kg and timeouts; remove this option" },
         [PROTOCOL_REDFISH] = { " fence_redfish ",
-                COMMON_OPTIONS "redfish_uri ssl ssl_insecure ssl_secure systems_uri ",
-                "a Redfish device takes ip, ipport, username, password, ssl_insecure, redfish_uri, systems_uri and timeouts; remove this option" },
+                COMMON_OPTIONS "auth redfish_uri ssl ssl_insecure ssl_secure systems_uri ",
+                "a Redfish device takes ip, ipport, username, password, auth, ssl_insecure, redfish_uri, systems_uri and timeouts; remove this option" },
 };
 
 /* words begins and ends with a space. */
@@ -39,6 +40,13 @@ static bool is_among(const char *word, const char *words) {
 
         (void) snprintf(spaced, sizeof(spaced), " %.63s ", word);
         return strstr(words, spaced);
+}
+
+DeviceProtocol power_agent_protocol(const char *agent) {
+        for (DeviceProtocol p = PROTOCOL_IPMI; p <= PROTOCOL_REDFISH; p++)
+                if (is_among(agent, protocols[p].agents))
+                        return p;
+        return PROTOCOL_OTHER;
 }
 
 static int refuse(const char **reason, const char *why) {
@@ -101,19 +109,18 @@ static int parse_agent(const char *value, void *target, const char **reason) {
 
         if (!d)
                 return -EINVAL;
-        if (agent_parse_name(scalar(value, name), d->agent) ||
-                fence_agent_find(d->agent)->kind != AGENT_POWER)
+        const FenceAgent *agent =
+                agent_parse_name(scalar(value, name), d->agent) ? NULL : fence_agent_find(d->agent);
+        if (!agent || (agent->kind != AGENT_POWER && !agent->counts_after_test))
                 return refuse(reason,
-                        "expected an agent whose \"off\" proves that the power is off, such as fence_ipmilan or fence_redfish; "
+                        "expected an agent whose \"off\" proves that the power is off, such as fence_ipmilan, fence_redfish or fence_apc_snmp; "
                         "see fenced-power(8)");
-        for (DeviceProtocol p = PROTOCOL_IPMI; p <= PROTOCOL_REDFISH; p++)
-                if (is_among(d->agent, protocols[p].agents))
-                        d->protocol = p;
+        d->protocol = power_agent_protocol(d->agent);
         return 0;
 }
 
 /* Agents accept '-' for '_', and older names. */
-static void take_option_name(const char *option, char ret[static AGENT_NAME_SIZE]) {
+void power_option_name(const char *option, char ret[static AGENT_NAME_SIZE]) {
         static const char *const renamed[][2] = { { "ipaddr", "ip" }, { "login", "username" },
                 { "passwd", "password" }, { "port", "plug" } };
 
@@ -132,18 +139,59 @@ static void unquote(const char *value, size_t n, char ret[static POWER_VALUE_SIZ
         (void) snprintf(ret, POWER_VALUE_SIZE, "%.*s", (int) n - 2 * is_quoted, value + is_quoted);
 }
 
+/* Agents ignore the case. */
+static bool parse_flag(const char *value, bool *ret) {
+        static const char *const words[] = { "0", "1", "no", "yes", "off", "on", "false", "true" };
+
+        for (size_t i = 0; i < ELEMENTSOF(words); i++)
+                if (strcasecmp(value, words[i]) == 0) {
+                        *ret = i % 2;
+                        return true;
+                }
+        return false;
+}
+
+bool ipmi_key_parse(const char *hexadecimal, char ret[static IPMI_KEY_SIZE]) {
+        const char *digits = hexadecimal + (starts_with(hexadecimal, "0x") ? 2 : 0);
+        size_t n = strlen(digits) / 2;
+
+        if (n == 0 || n >= IPMI_KEY_SIZE || strspn(digits, "0123456789abcdefABCDEF") != 2 * n ||
+                digits[2 * n])
+                return false;
+        memset(ret, 0, IPMI_KEY_SIZE);
+        for (size_t i = 0; i < n; i++) {
+                ret[i] = (char) strtoul((char[]){ digits[2 * i], digits[2 * i + 1], '\0' }, NULL, 16);
+                if (ret[i] && i > 0 && !ret[i - 1])
+                        return false;
+        }
+        return true;
+}
+
+static const char *check_ipmi_key(const char *value) {
+        char key[IPMI_KEY_SIZE];
+        bool is_valid = ipmi_key_parse(value, key);
+
+        explicit_bzero(key, sizeof(key));
+        return is_valid
+                       ? NULL
+                       : "expected up to 40 hexadecimal digits, with the byte 00 only at the end; change the key in the BMC otherwise";
+}
+
 static const char *check_bmc_option(const HostDevice *d, const char *name, const char *value) {
         if (!is_among(name, protocols[d->protocol].options))
                 return protocols[d->protocol].refusal;
         if (is_among(name, " username password "))
                 return NULL;
-        /* The agents paste these into a command line or a URL. */
+        if (streq(name, "hexadecimal_kg"))
+                return check_ipmi_key(value);
+        /* These become part of a command line or a URL. */
         if (!*value || *value == '-' || value[strspn(value, NAME_CHARACTERS ":[]/%")])
                 return "expected a single word as the option's value; put a comment on a line of its own";
-        if (streq(name, "lanplus") && !is_among(value, " 1 yes on true 0 no off false "))
-                return "expected lanplus=1 or lanplus=0";
-        if (streq(name, "ssl_insecure") && !is_among(value, " 1 yes on true "))
-                return "the agent skips the certificate check even with ssl_insecure=0; write ssl_insecure=1, or remove the option";
+        if (is_among(name, " lanplus ssl_insecure ") && !parse_flag(value, &(bool){ false }))
+                return "expected 1 or 0 as the option's value";
+        if (d->protocol == PROTOCOL_REDFISH && streq(name, "auth") && strcasecmp(value, "session") != 0 &&
+                strcasecmp(value, "basic") != 0)
+                return "expected auth=basic or auth=session";
         if (strstr(name, "_uri") && *value != '/')
                 return "expected a path, such as /redfish/v1/Systems/1";
         return NULL;
@@ -180,7 +228,7 @@ static int parse_option(const char *option, void *target, const char **reason) {
                 return refuse(reason, "write Option=NAME=VALUE, with a name from the agent's man page");
         if (strlen(equals) >= POWER_VALUE_SIZE)
                 return refuse(reason, "the option's value is longer than 510 bytes");
-        take_option_name(option, name);
+        power_option_name(option, name);
         unquote(equals + 1, strlen(equals + 1), value);
         (void) snprintf(line, sizeof(line), "%s%s", name, equals);
         *reason = check_option(d, name, value);
@@ -242,6 +290,20 @@ static int parse_tested(const char *value, void *target, const char **reason) {
         return 0;
 }
 
+static int parse_tested_delay(const char *value, void *target, const char **reason) {
+        HostDevice *d = add_setting(target, KEY_TESTED_DELAY, reason);
+        char word[POWER_VALUE_SIZE];
+        uint64_t usec = 0;
+
+        if (!d)
+                return -EINVAL;
+        if (conf_parse_sec(scalar(value, word), &usec, reason) < 0 || usec > POWER_SWITCH_USEC)
+                return refuse(reason,
+                        "expected the time that --test-by-power-off writes, of at most 90s; remove the line");
+        d->tested_delay_msec = (uint32_t) (usec / USEC_PER_MSEC);
+        return 0;
+}
+
 static const ConfItem items[] = {
         { "Power", "Host", parse_host, 0, CONF_LOCATED | CONF_REPEATABLE },
         { "Power", "Agent", parse_agent, 0, CONF_LOCATED | CONF_REPEATABLE },
@@ -249,6 +311,7 @@ static const ConfItem items[] = {
         { "Power", "MayPowerOff", parse_may_power_off, 0, CONF_LOCATED | CONF_REPEATABLE },
         { "Power", "Probe", parse_probe, 0, CONF_LOCATED | CONF_REPEATABLE },
         { "Power", "Tested", parse_tested, 0, CONF_LOCATED | CONF_REPEATABLE },
+        { "Power", "TestedDelaySec", parse_tested_delay, 0, CONF_LOCATED | CONF_REPEATABLE },
 };
 
 static int check_device(const PowerConf *c, const HostDevice *d, const char *path, ConfError *ret_error) {
@@ -354,6 +417,15 @@ bool host_device_option(const HostDevice *d, const char *name, char ret[static P
         return false;
 }
 
+bool host_device_flag(const HostDevice *d, const char *name, bool by_default) {
+        char value[POWER_VALUE_SIZE];
+        bool flag = by_default;
+
+        (void) host_device_option(d, name, value);
+        (void) parse_flag(value, &flag);
+        return flag;
+}
+
 uint64_t host_device_binding(const HostDevice *d, const char *system_uuid) {
         uint64_t hash = hash64_add(
                 hash64_add(hash64_add(hash64_add(HASH64_INIT, system_uuid), d->agent), "="), d->plug);
@@ -364,7 +436,7 @@ uint64_t host_device_binding(const HostDevice *d, const char *system_uuid) {
 
                 if (power_option_is_secret(line))
                         continue;
-                take_option_name(line, name);
+                power_option_name(line, name);
                 (void) host_device_option(d, name, value);
                 hash += hash64_add(hash64_add(hash64_add(HASH64_INIT, name), "="), value);
         }
@@ -375,7 +447,7 @@ bool power_option_is_secret(const char *option) {
         static const char *const parts[] = { "pass", "secret", "token", "community", "key", "_kg" };
         char name[AGENT_NAME_SIZE];
 
-        take_option_name(option, name);
+        power_option_name(option, name);
         if (strstr(name, "script") || strstr(name, "file") || strstr(name, "path"))
                 return false;
         for (size_t i = 0; i < ELEMENTSOF(parts); i++)

@@ -22,6 +22,7 @@ typedef struct HostDevice {
         char probe_address[POWER_NAME_SIZE]; /* "": those of the job */
         unsigned probe_port;
         uint64_t tested; /* host_device_binding() at its real test, or 0 */
+        uint32_t tested_delay_msec; /* from the command to the loss of power, in that test */
 
         unsigned line; /* of Host= */
         unsigned seen; /* a bit for each key that it may have only once */
@@ -54,8 +55,18 @@ char *power_conf_replace(const char *text, const HostDevice *old, const char *se
 /* Copies the value as the agent reads it. False, and "", if the option is not set. */
 bool host_device_option(const HostDevice *d, const char *name, char ret[static POWER_VALUE_SIZE]);
 
+/* For an option that is on or off. */
+bool host_device_flag(const HostDevice *d, const char *name, bool by_default);
+
 /* A hash of the host's system UUID, the agent, and the options that are not secret. Never 0. power.conf stores it, so it must not change. */
 uint64_t host_device_binding(const HostDevice *d, const char *system_uuid);
 
-/* `option` is "NAME=VALUE". */
+/* The BMC key of IPMI 2.0, from hexadecimal_kg=. False unless ipmitool can take it from its environment, as a string. */
+enum { IPMI_KEY_SIZE = 21 };
+bool ipmi_key_parse(const char *hexadecimal, char ret[static IPMI_KEY_SIZE]);
+
+DeviceProtocol power_agent_protocol(const char *agent);
+
+/* In these, `option` is "NAME=VALUE". The name is returned in its current spelling. */
+void power_option_name(const char *option, char ret[static AGENT_NAME_SIZE]);
 bool power_option_is_secret(const char *option);

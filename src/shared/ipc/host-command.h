@@ -20,6 +20,7 @@ typedef enum HostVerb {
         HOST_DESCRIBE, /* the reply has a PeerDescription in place of the text */
         /* Checks the peer's power devices. EAGAIN until the check has ended. Then the text describes each, and EIO says that one does not work */
         HOST_CHECK_POWER,
+        HOST_CANCEL_POWER, /* stop switching the peer off or on */
 } HostVerb;
 
 typedef enum LeaveFlags {
@@ -29,9 +30,11 @@ typedef enum LeaveFlags {
 
 typedef enum CheckPowerFlags {
         CHECK_POWER_BEGIN = 1 << 0, /* begin a new check, and reply 0 at once */
-        CHECK_POWER_ENABLE =
-                1
-                << 1, /* with that, and shifted left by its index: trust a disabled device again if it passes */
+        /* These go with that. The first two are shifted left by the index of a device. */
+        CHECK_POWER_ENABLE = 1 << 1, /* trust a disabled device again if it passes */
+        CHECK_POWER_TESTED =
+                1 << 3, /* it has passed the real test, so an earlier refusal no longer counts */
+        CHECK_POWER_LOG_IN = 1 << 5, /* also ask a device that has just refused the login */
 } CheckPowerFlags;
 
 typedef struct HostCommand {
@@ -45,9 +48,9 @@ typedef struct HostReply {
 } HostReply;
 
 typedef struct PeerDescription {
-        PowerJob job; /* POWER_JOB_READ for its first device */
+        PowerJob job; /* for its first device */
         uint64_t boot; /* 0 unless it is connected */
-        uint64_t send_usec; /* how long an agent may take to send "off" */
+        uint64_t send_usec; /* the first TURN_SEND_PARTS of a turn */
         uint32_t node;
 } PeerDescription;
 

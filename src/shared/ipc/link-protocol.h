@@ -17,6 +17,7 @@ typedef enum LinkKind {
         LINK_JOINED, /* the executor of this node can be reached */
         LINK_LEFT, /* `node` 0: no peer is reachable; a reason string may follow */
         LINK_MESSAGE, /* to or from this node */
+        LINK_BROKER_IS_LOCAL, /* after the connection to a broker that runs on this host. Older executors ignore it */
         _LINK_MAX,
 } LinkKind;
 

@@ -9,26 +9,47 @@
 
 enum { POWER_DEVICES_MAX = 2, POWER_NAME_SIZE = 64, POWER_ADDRESSES_MAX = 8, POWER_MESSAGE_SIZE = 512 };
 
-/* A job replies within this time, whatever the device does. */
-#define POWER_READ_USEC (40 * USEC_PER_SEC)
-#define POWER_OFF_USEC  (90 * USEC_PER_SEC)
-/* After POWER_JOB_OFF, the host is switched on again after this time at the latest. */
+/* A job replies within this time, whatever the device does. The second is for the jobs that send a command. */
+#define POWER_READ_USEC   (40 * USEC_PER_SEC)
+#define POWER_SWITCH_USEC (90 * USEC_PER_SEC)
+/* A host that was powered off stays off for this long at most, so that its peers can read that. */
 #define POWER_STAY_OFF_USEC (60 * USEC_PER_SEC)
 
+/* In fifths of a turn: a power-off is ordered in the first, its command is sent by the third, and the rest is for the power to go. */
+enum { TURN_PARTS = 5, TURN_BEGIN_PARTS = 1, TURN_SEND_PARTS = 3 };
+/* From the start of a turn until fenced-power runs. */
+#define POWER_START_USEC (500 * USEC_PER_MSEC)
+
+/* The shortest turn in which a device can power a host off. The arguments are those of PowerReply. */
+static inline uint64_t power_shortest_turn(uint32_t command_msec, uint32_t delay_msec) {
+        uint64_t to_send = (POWER_START_USEC + command_msec * USEC_PER_MSEC) * TURN_PARTS / TURN_SEND_PARTS,
+                 to_act = delay_msec * USEC_PER_MSEC * TURN_PARTS / (TURN_PARTS - TURN_SEND_PARTS);
+
+        return to_send > to_act ? to_send : to_act;
+}
+
 typedef enum PowerJobKind {
-        /* Verifies the device's identity, reads its status, and probes the host for at least two seconds unless it answers. */
-        POWER_JOB_READ = 1,
-        /* Verifies the identity again, and runs the agent's "off", unless the digest differs, the probe is answered, send_by_usec has passed or
-         * the caller has disconnected. Kills the agent at send_by_usec, then reads as above until the power is off, or for 30 s.
-         *
-         * If it was this job that cut the power, it waits after its reply for IPC_POWER_ON, or for POWER_STAY_OFF_USEC even if the caller
-         * disconnects, and switches the host on. It writes the audit records. */
-        POWER_JOB_OFF = 2,
-        /* The operator's real test. As POWER_JOB_OFF, but for a host that answers the probe. It switches the host on as soon as the caller
-         * disconnects, and sends a second reply after that attempt.
+        /* From an executor of release 0.3.0, until the upgrade restarts it. It gets POWER_REPLY_SIZE_0_3 bytes. Its power-off is refused,
+         * because it would not switch the host on again. */
+        POWER_JOB_READ_0_3 = 1,
+        POWER_JOB_OFF_0_3 = 2,
+        /* The operator's real test. As POWER_JOB_OFF, but for a host that answers the probe, and it measures the device. After its reply,
+         * it waits for IPC_POWER_ON, the end of the connection or POWER_STAY_OFF_USEC. It then switches the host on, and replies again.
          *
          * It needs a candidate: root may attach to any job a memfd whose text replaces power.conf. */
         POWER_JOB_TEST = 3,
+        /* As POWER_JOB_READ, for a host that is up. Unless it has a candidate, it stores what the later jobs need: see learned.h. */
+        POWER_JOB_CHECK = 4,
+        /* Verifies the device's identity, reads its status, and probes the host for at least two seconds unless its kernel answers. */
+        POWER_JOB_READ = 5,
+        /* Verifies the identity again, and sends "off", unless the digest differs, anything answers the probe, or the caller has
+         * disconnected. It repeats the command while the device is busy, but sends nothing after send_by_usec. Then it reads until the power
+         * is off, for a few seconds. It writes the audit records. */
+        POWER_JOB_OFF = 6,
+        /* Verifies the identity, and sends "on" unless the device reports that already. The second kind records no failure. */
+        POWER_JOB_ON = 7,
+        POWER_JOB_ON_AGAIN = 8,
+        _POWER_JOB_MAX,
 } PowerJobKind;
 
 typedef struct PowerJob {
@@ -52,18 +73,37 @@ typedef enum DevicePower {
         DEVICE_OFF,
 } DevicePower;
 
+/* Why the power is unknown. */
+typedef enum DeviceFailure {
+        DEVICE_FAILURE_NOT_ASKED = 0, /* this host could not ask the device */
+        DEVICE_FAILURE_NONE,
+        DEVICE_FAILURE_SILENT,
+        DEVICE_FAILURE_BUSY,
+        DEVICE_FAILURE_BAD_REPLY,
+        DEVICE_FAILURE_LOGIN, /* the device has refused the user name or password */
+        DEVICE_FAILURE_LOGIN_OR_SILENT, /* its agent does not say which */
+        DEVICE_FAILURE_IDENTITY, /* it is not known to belong to the host */
+        _DEVICE_FAILURE_MAX,
+} DeviceFailure;
+
 typedef enum ProbeResult {
         PROBE_FAILED = 0, /* this host could not send it */
-        PROBE_ANSWERED, /* accepted or refused, at any address */
+        PROBE_ANSWERED, /* by the kernel: a TCP connection was accepted or refused, at any address */
         PROBE_SILENT, /* at every address */
+        PROBE_ECHOED, /* only ARP, neighbor discovery or ICMP echo was answered, which a network card or a proxy can do as well */
+        _PROBE_MAX,
 } ProbeResult;
 
+/* Of this host's physical ports that lead to the other. */
+typedef enum Carrier { CARRIER_UNKNOWN = 0, CARRIER_ANY, CARRIER_NONE, _CARRIER_MAX } Carrier;
+
 typedef enum PowerOffResult {
-        POWER_OFF_UNKNOWN = 0, /* the command may have reached the device */
-        POWER_OFF_NOT_BEGUN,
-        POWER_OFF_STILL_ON, /* the device never ceased to report "on" */
-        POWER_OFF_FOUND_OFF,
-        POWER_OFF_DONE, /* the job now waits to switch the host on */
+        POWER_OFF_UNCONFIRMED = 0, /* the command may have reached the device, and may still take effect */
+        POWER_OFF_NOT_SENT = 1, /* or the device was too busy to take it */
+        POWER_OFF_REFUSED = 2, /* the account may not switch the power, or the device cannot */
+        POWER_OFF_FOUND_OFF = 3,
+        POWER_OFF_DONE = 4,
+        _POWER_OFF_MAX,
 } PowerOffResult;
 
 typedef struct PowerReply {
@@ -75,8 +115,21 @@ typedef struct PowerReply {
         uint32_t power; /* DevicePower */
         uint32_t probe; /* ProbeResult */
         uint32_t off; /* PowerOffResult */
-        uint32_t status_msec; /* how long the agent's "status" took */
+        uint32_t
+                command_msec; /* how long it takes to send "off": estimated by a reading, and measured by POWER_JOB_TEST */
         char agent[POWER_NAME_SIZE];
         /* Why the power is unknown, else why the probe was not answered, with the remedy; no secrets and no final period */
         char message[POWER_MESSAGE_SIZE];
+
+        uint32_t failure; /* DeviceFailure */
+        uint32_t carrier; /* Carrier */
+        uint32_t carrier_changes; /* of those ports, since this host has booted */
+        uint32_t delay_msec; /* from the command to the loss of power, in the real test; 0 without one */
+        uint32_t is_outlet; /* the device feeds the host, rather than being a part of it */
+        uint32_t is_tested;
+        uint32_t
+                is_unprepared; /* POWER_JOB_CHECK: the device works now, but may not once the host is lost. The message says why */
 } PowerReply;
+
+enum { POWER_REPLY_SIZE_0_3 = offsetof(PowerReply, failure) };
+static_assert(POWER_REPLY_SIZE_0_3 == 608, "see IPC_VERSION");

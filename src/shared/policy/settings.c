@@ -392,6 +392,10 @@ static int parse_turn(const char *value, void *target, const char **reason) {
                 "expected 10s to 1min", target, reason);
 }
 
+static int parse_power_delay(const char *value, void *target, const char **reason) {
+        return parse_sec_between(value, 0, 3600 * USEC_PER_SEC, "expected 0 to 1h", target, reason);
+}
+
 static int parse_unsigned_between(const char *value, unsigned minimum, unsigned maximum, const char *range,
         void *target, const char **reason) {
         unsigned n = 0;
@@ -436,6 +440,8 @@ static const ConfItem items[] = {
                 CONF_LIST | CONF_REPEATABLE },
         { "Cluster", "VotingOnly", conf_parse_list, offsetof(Settings, voting_only),
                 CONF_LIST | CONF_REPEATABLE },
+        { "Power", "IsolationDelaySec", parse_power_delay, offsetof(Settings, isolation_usec), CONF_SCALAR },
+        { "Power", "KdumpSec", parse_power_delay, offsetof(Settings, kdump_usec), CONF_SCALAR },
         { "Power", "TurnSec", parse_turn, offsetof(Settings, turn_usec), CONF_SCALAR },
         { "Libvirt", "URI", parse_uri, offsetof(Settings, uris), CONF_SCALAR | CONF_REPEATABLE },
         { "Libvirt", "OnlyHost", conf_parse_bool, offsetof(Settings, only_host), CONF_SCALAR },
@@ -516,6 +522,7 @@ int settings_load(const char *conf_path, const char *dropin_dir, Settings **ret,
                 .operation_timeout_usec = 28 * USEC_PER_SEC,
                 .connect_timeout_usec = 900 * USEC_PER_MSEC,
                 .turn_usec = 15 * USEC_PER_SEC,
+                .isolation_usec = 300 * USEC_PER_SEC,
                 .workers_max = 16,
                 .limits = LIMIT_SETTINGS_DEFAULT,
                 .fence_limit = FENCE_LIMIT_SETTINGS_DEFAULT,

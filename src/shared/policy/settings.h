@@ -68,7 +68,8 @@ typedef struct Settings {
 
         ConfList power_agents; /* [Cluster] PowerAgents= */
         ConfList voting_only; /* [Cluster] VotingOnly= */
-        uint64_t turn_usec; /* [Power] TurnSec= */
+        uint64_t turn_usec, isolation_usec,
+                kdump_usec; /* [Power] TurnSec=, IsolationDelaySec= and KdumpSec= */
         PolicyDefault policy_default; /* [Policy] Default= */
         NeverList never; /* [Policy] Never= */
 

@@ -8,6 +8,7 @@
 #include "config.h"
 #include "configuration.h"
 #include "peers/inventory-file.h"
+#include "peers/power/rules.h"
 #include "peers/states/fence-records.h"
 #include "peers/states/host-states.h"
 #include "qemu/change.h"
@@ -383,12 +384,9 @@ Test(configuration, the_peer_of_af47f23f_keeps_its_declaration_and_its_trusted_d
                 .host = "kvm2", .system_uuid = SAMPLE_SYSTEM_UUID, .addresses = { SAMPLE_ADDRESS }
         };
 
-        for (size_t i = 0; i < POWER_DEVICES_MAX; i++) {
-                Device device = { .job = &job, .settings = power_conf_find(c, "kvm2", i) };
-
-                cr_assert_eq(device_init(&device), 0);
-                cr_expect(
-                        power_device_is_trusted(&h->power.devices[i], device.reply.digest), "device %zu", i);
-        }
+        for (size_t i = 0; i < POWER_DEVICES_MAX; i++)
+                cr_expect(power_device_is_trusted(
+                                  &h->power.devices[i], device_digest(power_conf_find(c, "kvm2", i), &job)),
+                        "device %zu", i);
 #endif
 }

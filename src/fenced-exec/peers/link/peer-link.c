@@ -49,7 +49,7 @@ struct PeerLink {
         uint64_t incarnation;
         uint64_t last_usec; /* timestamp of the last message */
         int fd; /* -1: not connected */
-        bool is_up;
+        bool is_up, has_broker;
         sd_event_source *io, *reconnect;
         STAILQ_HEAD(, QueuedMessage) waiting;
         size_t n_waiting;
@@ -98,6 +98,10 @@ const char *peer_link_last_error(const PeerLink *link) {
 
 bool peer_link_is_up(const PeerLink *link) {
         return link->is_up;
+}
+
+bool peer_link_has_broker(const PeerLink *link) {
+        return link->has_broker;
 }
 
 static void close_connection(PeerLink *link) {
@@ -183,10 +187,11 @@ static void on_membership(PeerLink *link, const LinkHeader *header, const PeerMe
         (void) snprintf(link->last_error, sizeof(link->last_error), "%.*s", is_all ? (int) reason->n : 0,
                 (const char *) reason->bytes);
         /* fenced-amqp names this host before it has reached the broker. Once it has, it reports that no peer is known, without a reason. */
-        if (is_all)
+        if (is_all) {
                 link->is_up = reason->n == 0;
-        else if (header->kind == LINK_JOINED ||
-                 (header->kind == LINK_SELF && link->cluster->kind == &cluster_corosync))
+                link->has_broker = link->has_broker && !link->is_up;
+        } else if (header->kind == LINK_JOINED ||
+                   (header->kind == LINK_SELF && link->cluster->kind == &cluster_corosync))
                 link->is_up = true;
         revoke_previous_key(link, header->node);
         link->handler->changed((LinkKind) header->kind, header->node, link->userdata);
@@ -208,6 +213,8 @@ static int receive_packet(PeerLink *link) {
         packet.message.n = (size_t) n - sizeof(packet.header);
         if (packet.header.kind == LINK_MESSAGE)
                 read_message(link, packet.header.node, &packet.message);
+        else if (packet.header.kind == LINK_BROKER_IS_LOCAL)
+                link->has_broker = true;
         else
                 on_membership(link, &packet.header, &packet.message);
         return 1;

@@ -30,6 +30,8 @@ uint64_t peer_link_incarnation(const PeerLink *link);
 
 /* True while this host is a member of corosync, or connected to the broker. */
 bool peer_link_is_up(const PeerLink *link);
+/* True if the broker ran on this host when the relay last connected to it. */
+bool peer_link_has_broker(const PeerLink *link);
 
 /* Why all peers are unreachable; "" if they are not, or if the reason is unknown. */
 const char *peer_link_last_error(const PeerLink *link);

@@ -7,12 +7,13 @@
 #include <inttypes.h>
 
 #define HEADER_1 "fence-virt hosts 1"
-#define HEADER   "fence-virt hosts 2"
+#define HEADER_2 "fence-virt hosts 2"
+#define HEADER   "fence-virt hosts 3"
 #define POWER    "power "
 #define TRAILER  "end\n"
 
 enum { N_FIELDS_1 = 12, N_FIELDS = 16 }; /* the numbers before the hashes */
-enum { N_POWER_FIELDS = 10 };
+enum { N_POWER_FIELDS_2 = 10, N_POWER_FIELDS = 21 };
 static_assert(POWER_DEVICES_MAX == 2, "the line has two devices");
 
 static void format_host(FILE *f, const HostState *h) {
@@ -33,7 +34,10 @@ static void format_power(FILE *f, const HostState *h) {
         const uint64_t numbers[N_POWER_FIELDS] = { p->devices[0].verified, p->devices[0].disabled,
                 p->devices[1].verified, p->devices[1].disabled, p->off_epoch, p->off_usec,
                 (uint64_t) p->clocks.ahead_least, (uint64_t) p->clocks.ahead_most, p->clocks.compared_usec,
-                p->clocks_boot };
+                p->clocks_boot, p->wanted, p->wanted_epoch, p->on_usec, p->struck_usec,
+                p->carrier_changed_usec, p->devices[0].refused, p->devices[0].commanded_usec,
+                p->devices[0].carrier_mark, p->devices[1].refused, p->devices[1].commanded_usec,
+                p->devices[1].carrier_mark };
 
         if (memcmp(numbers, (const uint64_t[N_POWER_FIELDS]){}, sizeof(numbers)) == 0)
                 return;
@@ -86,37 +90,60 @@ static bool parse_host(char *line, size_t n_fields, HostState *ret) {
         return *line && (size_t) snprintf(ret->name, sizeof(ret->name), "%s", line) < sizeof(ret->name);
 }
 
-static bool parse_power(char *line, PeerPower *ret) {
-        uint64_t v[N_POWER_FIELDS];
+static bool parse_power(char *line, size_t n_fields, PeerPower *ret) {
+        uint64_t v[N_POWER_FIELDS] = {};
 
         line += strlen(POWER);
-        for (size_t i = 0; i < ELEMENTSOF(v); i++)
+        for (size_t i = 0; i < n_fields; i++)
                 if (!text_take_number(&line, UINT64_MAX, &v[i]))
                         return false;
-        *ret = (PeerPower){ .devices = { { v[0], v[1] }, { v[2], v[3] } },
+        if (*line || v[10] > WANT_ON || (v[10] == WANT_NOTHING && (v[16] != 0 || v[19] != 0)))
+                return false;
+        *ret = (PeerPower){ .devices = { { v[0], v[1], v[15], v[16], v[17] },
+                                    { v[2], v[3], v[18], v[19], v[20] } },
                 .off_epoch = v[4],
                 .off_usec = v[5],
                 .clocks = { (int64_t) v[6], (int64_t) v[7], v[8] },
-                .clocks_boot = v[9] };
-        return !*line;
+                .clocks_boot = v[9],
+                .wanted = (WantedPower) v[10],
+                .wanted_epoch = v[11],
+                .on_usec = v[12],
+                .struck_usec = v[13],
+                .carrier_changed_usec = v[14] };
+        return true;
+}
+
+typedef struct Format {
+        const char *header;
+        size_t n_fields, n_power_fields;
+} Format;
+
+static const Format *find_format(const char *header) {
+        static const Format formats[] = { { HEADER_1, N_FIELDS_1, N_POWER_FIELDS_2 },
+                { HEADER_2, N_FIELDS, N_POWER_FIELDS_2 }, { HEADER, N_FIELDS, N_POWER_FIELDS } };
+
+        for (size_t i = 0; i < ELEMENTSOF(formats); i++)
+                if (streq(header, formats[i].header))
+                        return &formats[i];
+        return NULL;
 }
 
 int host_states_parse(char *text, HostStates *ret) {
-        const char *header = strsep(&text, "\n");
-        size_t n_fields = streq(header, HEADER) ? N_FIELDS : streq(header, HEADER_1) ? N_FIELDS_1 : 0;
+        const Format *format = find_format(strsep(&text, "\n"));
         HostStates s = {};
         HostState h;
 
-        if (n_fields == 0 || !parse_host(strsep(&text, "\n"), n_fields, &h))
+        if (!format || !parse_host(strsep(&text, "\n"), format->n_fields, &h))
                 return -EBADMSG;
         s.own = h.record;
         s.is_new = h.awaits_report;
         s.records_lost = h.fenced_unknown;
         while (!text || !streq(text, TRAILER)) {
-                if (!parse_host(strsep(&text, "\n"), n_fields, &h) || host_states_find(&s, h.record.node) ||
-                        !host_states_add(&s, h.record.node))
+                if (!parse_host(strsep(&text, "\n"), format->n_fields, &h) ||
+                        host_states_find(&s, h.record.node) || !host_states_add(&s, h.record.node))
                         return -EBADMSG;
-                if (text && starts_with(text, POWER) && !parse_power(strsep(&text, "\n"), &h.power))
+                if (text && starts_with(text, POWER) &&
+                        !parse_power(strsep(&text, "\n"), format->n_power_fields, &h.power))
                         return -EBADMSG;
                 s.peers[s.n - 1] = h;
         }

@@ -5,8 +5,7 @@
  * tests/model/hosts.pml models it. docs/host-states.md explains why the rules are safe. Times are CLOCK_BOOTTIME. */
 
 #include "conf/corosync-conf.h"
-#include "ipc/power-protocol.h"
-#include "peers/states/clocks.h"
+#include "peers/states/power-state.h"
 #include "policy/declaration.h"
 
 /* Lifetime of a confirmation that cannot rely on a start gate. */
@@ -68,63 +67,6 @@ typedef struct HostReport {
 typedef struct RecordDelivery {
         uint64_t received, handed, cleared;
 } RecordDelivery;
-
-/* The part of a peer's state that power-rules.h works on. A time of 0 is "never". */
-
-/* What was known of the peer when a reading began. The reading is void once any of it has changed. */
-typedef struct PowerTicket {
-        uint64_t epoch, signs_of_life, began_usec;
-} PowerTicket;
-
-/* See PowerReply. */
-typedef struct PowerReading {
-        uint64_t digest;
-        DevicePower power;
-        ProbeResult probe;
-        bool may_power_off;
-        PowerTicket ticket;
-        uint64_t ended_usec;
-} PowerReading;
-
-typedef struct PowerDevice {
-        /* Stored: its digest when the peer was up, and it said "on" with an answered probe; and when it said "off" */
-        uint64_t verified, disabled;
-        PowerReading reading; /* the last one while the peer was lost */
-        bool found_off; /* it has said "off" since the peer was lost, and not "on" after that */
-} PowerDevice;
-
-/* These values are wire numbers. */
-typedef enum PowerViewFlags {
-        VIEW_HEARS = 1 << 0, /* the sender has a sign of life from that host */
-        VIEW_CLAIMS = 1 << 1, /* it waits for its turn to power that host off */
-        VIEW_SPENT = 1 << 2, /* it has done so in this epoch, or in the last ten minutes */
-        VIEW_READS = 1 << 3, /* for the status only: it could read that host's power */
-        VIEW_SWITCHES = 1 << 4, /* likewise, and cut it */
-} PowerViewFlags;
-
-/* What a host tells its peers about each of them, in every PING and PONG. */
-typedef struct PowerView {
-        uint32_t n;
-        struct {
-                uint32_t node, flags;
-        } hosts[NODES_MAX];
-} PowerView;
-
-typedef struct PeerPower {
-        PowerDevice devices[POWER_DEVICES_MAX];
-        uint64_t off_epoch, off_usec; /* stored: of this host's last power-off of the peer */
-        Clocks clocks; /* stored until this host reboots: from the best round trip */
-        uint64_t clocks_boot; /* likewise: the peer's boot ID then */
-
-        uint64_t signs_of_life; /* only its changes matter */
-        uint64_t lost_usec; /* since when there has been none */
-        uint64_t lost_signs; /* signs_of_life then */
-        uint64_t claim_usec; /* since when this host has claimed the power-off */
-        size_t n_revoked; /* power-offs that failed since the peer was lost */
-
-        PowerView view; /* the peer's latest */
-        uint64_t view_asked_usec; /* that view is newer than this time, at which an answered PING was sent */
-} PeerPower;
 
 /* The state of each peer, and of the set */
 
@@ -217,7 +159,7 @@ void host_states_receive(HostStates *s, HostState *from, const HostReport *repor
 
 /* Applies Pacemaker's verdict, which must be newer than the peer's epoch. */
 void host_states_set_fenced(HostStates *s, HostState *h, bool fenced);
-/* Applies a reading of "off" that power-rules.c has accepted. */
+/* Applies a reading of "off" that peers/power/rules.c has accepted. */
 void host_states_set_powered_off(HostStates *s, HostState *h);
 /* -EBUSY: the peer is evidently running. */
 int host_states_confirm(HostStates *s, HostState *h, uint64_t now_usec);

@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "setup/power-test.h"
+#include "basic/log.h"
+#include "gate/gate.h"
+
+#include <poll.h>
+
+#define SEND_USEC   (45 * USEC_PER_SEC)
+#define LOSS_USEC   (POWER_STAY_OFF_USEC - 5 * USEC_PER_SEC)
+#define RETURN_USEC (20 * 60 * USEC_PER_SEC)
+enum { TEST_POLL_MSEC = 500 };
+
+static int refuse_guests(Transaction *t, const char *host, uint32_t node) {
+        int n = inventory_count_running(node);
+
+        if (n < 0)
+                return transaction_fail(t,
+                        "The test would cut the power of %s, whose guests are not known here. Check that it runs none, and add --force",
+                        host);
+        if (n > 0)
+                return transaction_fail(t,
+                        "The test would cut the power of %s, which runs %d guest%s. Migrate or shut down its guests, or add --force",
+                        host, n, n == 1 ? "" : "s");
+        return 0;
+}
+
+/* Waits until the peer is connected with a boot ID other than its old one or, without `returns`, is disconnected. */
+static bool await_peer(Transaction *t, const PeerDescription *before, bool returns) {
+        uint64_t end_usec = now_monotonic() + (returns ? RETURN_USEC : LOSS_USEC);
+
+        while (now_monotonic() < end_usec) {
+                PeerDescription now = {};
+
+                if (power_peer_describe(t, before->job.host, &now) >= 0 &&
+                        (returns ? now.boot != 0 : now.boot == 0))
+                        return now.boot != before->boot;
+                (void) poll(NULL, 0, TEST_POLL_MSEC);
+        }
+        return false;
+}
+
+/* Returns whether the device has cut the power of this very host. */
+static bool has_silenced(Transaction *t, const PeerDescription *peer, const PowerReply *off) {
+        return off->off == POWER_OFF_DONE && off->probe != PROBE_ANSWERED && await_peer(t, peer, false);
+}
+
+int power_test(Transaction *t, const PeerDescription *peer, const char *candidate, uint64_t digest,
+        bool force, PowerReply *ret) {
+        const char *host = peer->job.host;
+        PowerJob job = peer->job;
+        PowerReply off = {}, on = {};
+        int r = force ? 0 : refuse_guests(t, host, peer->node);
+
+        if (r < 0)
+                return r;
+        log_notice("Powering %s off. It is switched on again even if you interrupt this command.", host);
+        job.kind = POWER_JOB_TEST;
+        job.digest = digest;
+        job.send_by_usec = now_boottime() + SEND_USEC;
+        _cleanup_close_ int fd = power_job_send(t, &job, candidate);
+        r = fd < 0 ? fd : power_job_receive(t, fd, &off);
+        if (r < 0)
+                return r;
+        if (off.off == POWER_OFF_FOUND_OFF)
+                return transaction_fail(
+                        t, "The test did not begin: the device was off already. Check plug=");
+        if (off.off == POWER_OFF_NOT_SENT)
+                return transaction_fail(t, "The test did not begin: %s", off.message);
+        if (off.off == POWER_OFF_REFUSED)
+                return transaction_fail(t, "Failed to power %s off: %s", host, off.message);
+
+        bool passed = has_silenced(t, peer, &off);
+        (void) ipc_send(fd, IPC_FRAMED, IPC_POWER_ON, "", 0, 0);
+        r = power_job_receive(t, fd, &on);
+        if (r < 0 || on.power != DEVICE_ON)
+                return transaction_fail(t, "Failed to switch the power of %s on again; do that yourself. %s",
+                        host, r < 0 ? t->error : on.message);
+        if (off.off != POWER_OFF_DONE)
+                return transaction_fail(t,
+                        "Failed to power %s off: %s. If it still goes off, switch it on yourself", host,
+                        off.message);
+        if (!passed)
+                return transaction_fail(t,
+                        "The device switched off and on again, but %s did not fall silent. The outlet feeds another machine, or the host has a second feed. "
+                        "Correct plug=; for two outlets of one PDU, write plug=1,2",
+                        host);
+        log_notice("%s fell silent, and has power again. Waiting up to 20 minutes for it to boot.", host);
+        if (!await_peer(t, peer, true))
+                return transaction_fail(t,
+                        "%s has not returned from a new boot. Check that the outlet feeds this host rather than a switch, and that its firmware "
+                        "starts it when the power returns",
+                        host);
+        report_change(t, host, "powered off and on");
+        *ret = off;
+        return 0;
+}

@@ -1,0 +1,195 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Checks a peer's devices while it is up, and keeps the result for the log and the health model. */
+
+#include "basic/log.h"
+#include "basic/names.h"
+#include "peers/power/private.h"
+
+/* Between checks of a device that works, and of one that does not. */
+#define CHECK_USEC        (3600 * USEC_PER_SEC)
+#define FAILED_CHECK_USEC (60 * USEC_PER_SEC)
+/* Instead, if its agent does not say whether the login was refused. */
+#define DOUBTFUL_LOGIN_CHECK_USEC (600 * USEC_PER_SEC)
+
+static bool is_disabled(const PeerDevice *device) {
+        return device->reply.digest != 0 && device_state(device)->disabled == device->reply.digest;
+}
+
+static bool has_passed_check(const PeerDevice *device) {
+        const PowerReply *reply = &device->reply;
+
+        return reply->power == DEVICE_ON && reply->probe == PROBE_ANSWERED && !reply->is_unprepared;
+}
+
+static void describe_problem(const PeerDevice *device, char *text, size_t size) {
+        const Peer *p = device->peer;
+        const char *name = peer_state(p)->name;
+
+        if (is_disabled(device))
+                (void) snprintf(text, size,
+                        "it said \"off\" while %s was up, and is not used. Repair it, and repeat the command \"fence-virtctl host %s power\" with its agent and options",
+                        name, name);
+        else if (device->has_reply && !peer_system_uuid(p)[0])
+                (void) snprintf(text, size,
+                        "%s has declared no system UUID of its own. Upgrade fence-virt there, or write its BMC's UUID to " CONFDIR
+                        "/system-uuid there and run: systemctl reload fence-virt-exec",
+                        name);
+        else if (!has_passed_check(device))
+                (void) snprintf(text, size, "%s", device_error(device));
+}
+
+/* Sets and logs the result of a check. */
+static void judge_device(PeerDevice *device) {
+        const char *name = peer_state(device->peer)->name;
+        char problem[sizeof(device->problem)] = "";
+
+        if (device->has_reply) {
+                device->exists = device->reply.digest != 0;
+                device->checked = device->reply;
+        } else if (!device->exists && (device->index == 0 || device_state(device)->verified != 0)) {
+                device->exists = true;
+                COPY_STRING(device->checked.agent, "fenced-power");
+        }
+        if (device->exists)
+                describe_problem(device, problem, sizeof(problem));
+        device->is_checked = true;
+        device->state = is_disabled(device)        ? DEVICE_STATE_DISABLED
+                        : has_passed_check(device) ? DEVICE_STATE_WORKING
+                                                   : DEVICE_STATE_FAILING;
+        if (problem[0] && !streq(problem, device->problem))
+                log_warning("Warning: the power device %s of %s does not work: %s.", device->checked.agent,
+                        name, problem);
+        else if (!problem[0] && device->problem[0] && device->exists)
+                log_notice("The power device %s of %s works again.", device->checked.agent, name);
+        memcpy(device->problem, problem, sizeof(problem));
+}
+
+static uint64_t time_to_next_check(const PeerDevice *device) {
+        if (device->reply.failure == DEVICE_FAILURE_LOGIN_OR_SILENT)
+                return DOUBTFUL_LOGIN_CHECK_USEC;
+        bool works = device->has_reply && (!device->exists || device->state == DEVICE_STATE_WORKING);
+        return works ? CHECK_USEC : FAILED_CHECK_USEC;
+}
+
+static void finish_check(PeerDevice *device, uint64_t now_usec) {
+        Peer *p = device->peer;
+
+        if (device->has_reply)
+                power_verify(&p->hosts->states, peer_state(p), device->index, &device->reading);
+        device->step = DEVICE_IDLE;
+        judge_device(device);
+        device->check_usec = now_usec + time_to_next_check(device);
+}
+
+static void await_pong(PeerDevice *device) {
+        device->step = DEVICE_AWAITS_PONG;
+}
+
+void peer_restart_checks(Peer *p) {
+        FOR_EACH_PEER_DEVICE(device, p) {
+                if (device->step == DEVICE_CHECKING || device->step == DEVICE_AWAITS_PONG)
+                        device_cancel_job(device);
+                device->check_usec = 0;
+        }
+        hosts_changed(p->hosts);
+}
+
+static bool has_declared(const HostState *h) {
+        return h->synced && !h->copy_is_outdated && (h->record.digest == 0 || host_has_current_copy(h));
+}
+
+static bool peer_was_up_for_check(const PeerDevice *device) {
+        const Peer *p = device->peer;
+
+        /* An older release does not answer PINGs by number, and has no system UUID to be verified. */
+        return peer_state(p)->power.view_asked_usec > device->reading.ended_usec ||
+               peer_version(p) < PEER_VERSION_DECLARATIONS;
+}
+
+static void update_check(PeerDevice *device, uint64_t now_usec) {
+        uint64_t paused_usec = device_state(device)->paused_usec;
+
+        if (device->step == DEVICE_AWAITS_PONG && peer_was_up_for_check(device))
+                finish_check(device, now_usec);
+        if (device->step != DEVICE_IDLE && device->step != DEVICE_READING)
+                return;
+        if (device->check_usec < paused_usec && now_usec < paused_usec) {
+                /* The pause may have begun with a reading of the lost host. */
+                if (device->check_usec == 0 && device->reply.power == DEVICE_UNKNOWN)
+                        judge_device(device);
+                device->check_usec = paused_usec;
+        }
+        if (now_usec < device->check_usec)
+                power_wake_at(device->peer->hosts, device->check_usec);
+        else
+                device_start_job(
+                        device, DEVICE_CHECKING, peer_power_job(device->peer, POWER_JOB_CHECK), await_pong);
+}
+
+void peer_update_checks(Peer *p, uint64_t now_usec) {
+        if (!has_declared(peer_state(p)))
+                return;
+        if (!streq(p->control->checked_uuid, peer_system_uuid(p))) {
+                COPY_STRING(p->control->checked_uuid, peer_system_uuid(p));
+                peer_restart_checks(p);
+        }
+        FOR_EACH_PEER_DEVICE(device, p)
+                update_check(device, now_usec);
+}
+
+/* The results */
+
+/* Before the first check, that is what an earlier executor has found. */
+bool device_is_usable(const PeerDevice *device) {
+        const PowerDevice *state = device_state(device);
+
+        if (!power_device_is_trusted(state, state->verified))
+                return false;
+        return device->is_checked ? device->exists && device->state == DEVICE_STATE_WORKING
+                                  : device->peer->hosts->power->is_configured;
+}
+
+bool device_has_refused(const PeerDevice *device) {
+        const PowerDevice *state = device_state(device);
+
+        return state->refused != 0 && state->refused == state->verified;
+}
+
+static bool can_switch(const PeerDevice *device) {
+        return device->checked.may_power_off && peer_turn_suffices(device->peer, &device->checked) &&
+               !device_has_refused(device);
+}
+
+uint32_t peer_own_abilities(const Peer *p) {
+        bool may_switch = !p->devices_checked && !power_is_rate_limited(peer_state(p), now_boottime()) &&
+                          p->control->turn_usec == p->declaration.declaration.turn_usec;
+        uint32_t flags = 0;
+
+        FOR_EACH_PEER_DEVICE(device, p) {
+                if (!device_is_usable(device))
+                        continue;
+                flags |= VIEW_READS;
+                if (may_switch && can_switch(device))
+                        flags |= VIEW_SWITCHES;
+        }
+        return flags;
+}
+
+size_t peer_device_health(const Peer *p, DeviceHealth ret[static POWER_DEVICES_MAX]) {
+        size_t n = 0;
+
+        FOR_EACH_PEER_DEVICE(device, p) {
+                bool is_known = device->is_checked && device->exists;
+                const PowerReply *reply = is_known ? &device->checked : &device->reply;
+
+                if (!is_known && !device_is_usable(device))
+                        continue;
+                ret[n++] = (DeviceHealth){ .agent = reply->agent,
+                        .state = is_known ? device->state : DEVICE_STATE_UNCHECKED,
+                        .may_power_off = reply->may_power_off,
+                        .is_tested = reply->is_tested && !device_has_refused(device),
+                        .problem = is_known ? device->problem : "" };
+        }
+        return n;
+}

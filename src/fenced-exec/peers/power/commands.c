@@ -1,0 +1,113 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The commands behind "fence-virtctl host NAME power". */
+
+#include "basic/log.h"
+#include "peers/power/private.h"
+
+int peer_power_describe(const Peer *p, FILE *f) {
+        const HostState *h = peer_state(p);
+        const PeerDescription description = { peer_power_job(p, POWER_JOB_CHECK),
+                h->synced ? h->record.boot : 0, p->control->turn_usec * TURN_SEND_PARTS / TURN_PARTS,
+                h->record.node };
+
+        (void) fwrite(&description, sizeof(description), 1, f);
+        return 0;
+}
+
+static int list_devices(const Peer *p, FILE *f) {
+        DeviceHealth devices[POWER_DEVICES_MAX];
+        size_t n = peer_device_health(p, devices);
+        const char *name = peer_state(p)->name;
+        int error = 0;
+
+        if (n == 0)
+                (void) fprintf(f, "This host has no power device for %s.", name);
+        for (const DeviceHealth *device = devices; device < devices + n; device++) {
+                (void) fprintf(f, "%s%s ", device > devices ? "\n" : "", device->agent);
+                if (device->state != DEVICE_STATE_WORKING) {
+                        (void) fprintf(f, "does not work: %s.", device->problem);
+                        error = EIO;
+                } else if (device->may_power_off)
+                        (void) fprintf(f, "works, and may power off %s.%s", name,
+                                device->is_tested ? "" : " That is untested.");
+                else
+                        (void) fprintf(f, "works, and only reads the power of %s.", name);
+        }
+        return error;
+}
+
+static void begin_check(Peer *p, CheckPowerFlags flags) {
+        HostState *h = peer_state(p);
+
+        for (size_t i = 0; i < POWER_DEVICES_MAX; i++) {
+                PowerDevice *state = &h->power.devices[i];
+
+                if (flags & CHECK_POWER_ENABLE << i && state->disabled != 0)
+                        state->verified = state->disabled = 0;
+                if (flags & CHECK_POWER_TESTED << i)
+                        state->refused = 0;
+        }
+        if (flags & CHECK_POWER_LOG_IN)
+                power_end_pauses(h);
+        if (!p->hosts->power->is_configured)
+                hosts_power_configure(p->hosts);
+        peer_restart_checks(p);
+}
+
+int peer_power_check(Peer *p, CheckPowerFlags flags, FILE *f) {
+        const HostState *h = peer_state(p);
+
+        if (!h->connected) {
+                (void) fprintf(f, "The power devices of %s can be checked only while it is up.", h->name);
+                if (flags & CHECK_POWER_LOG_IN)
+                        power_end_pauses(peer_state(p));
+                peer_power_print_wanted(p, f);
+                return ENOTCONN;
+        }
+        if (flags & CHECK_POWER_BEGIN) {
+                begin_check(p, flags);
+                return 0;
+        }
+        FOR_EACH_PEER_DEVICE(device, p)
+                if (p->hosts->power->is_configured && device->check_usec == 0) {
+                        (void) fprintf(f, "The check of the power devices of %s has not ended.", h->name);
+                        return EAGAIN;
+                }
+        return list_devices(p, f);
+}
+
+int peer_power_cancel(Peer *p, FILE *f) {
+        HostState *h = peer_state(p);
+
+        switch (h->power.wanted) {
+        case WANT_NOTHING:
+                (void) fprintf(f, "This host is not switching the power of %s.", h->name);
+                return 0;
+        case WANT_ON:
+                (void) fprintf(f, "This host will not switch %s on again.", h->name);
+                break;
+        case WANT_OFF:
+        case WANT_OFF_WITHDRAWN:
+                (void) fprintf(f,
+                        "This host no longer powers %s off, and will not switch it on. A request that needs that host off begins another power-off.",
+                        h->name);
+                break;
+        }
+        log_notice("An operator has cancelled the switching of %s.", h->name);
+        power_cancel(h);
+        return 0;
+}
+
+void peer_power_print_wanted(const Peer *p, FILE *f) {
+        const HostState *h = peer_state(p);
+        const char *error = p->control->switch_error;
+
+        if (h->power.wanted != WANT_OFF && h->power.wanted != WANT_ON)
+                return;
+        (void) fprintf(f, "\nThis host is switching %s %s, and tries until its power device confirms that.",
+                h->name, h->power.wanted == WANT_ON ? "on again" : "off");
+        if (error[0])
+                (void) fprintf(f, " The last attempt failed: %s.", error);
+        (void) fprintf(f, " To stop that, run: fence-virtctl host %s power --cancel", h->name);
+}

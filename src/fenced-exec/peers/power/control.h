@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Connects rules.h to fenced-power, the peers and the operator: checks each peer's devices while it is up, reads them while it is lost,
+ * and switches its power. This header is all that the rest of peers/ uses. */
+
+#include "ipc/host-command.h"
+#include "peers/hosts-private.h"
+
+int hosts_power_new(Hosts *hosts, HostsPower **ret);
+HostsPower *hosts_power_free(HostsPower *power);
+/* After a reload. Without power.conf, no job is started and no PING sent. */
+void hosts_power_configure(Hosts *hosts);
+void hosts_power_update(Hosts *hosts);
+
+int peer_control_new(Peer *p, PeerControl **ret);
+PeerControl *peer_control_free(PeerControl *c);
+/* These discard the checks in progress, and schedule new ones. */
+void peer_power_connect(Peer *p);
+void peer_power_disconnect(Peer *p);
+
+/* views.c */
+
+void peer_receive_ping(Peer *p, const MessageHeader *head, PeerMessage *m);
+void peer_receive_pong(Peer *p, const MessageHeader *head, PeerMessage *m);
+
+/* commands.c: these write the text of the reply, and return its errno. */
+
+int peer_power_describe(const Peer *p, FILE *f);
+int peer_power_check(Peer *p, CheckPowerFlags flags, FILE *f);
+int peer_power_cancel(Peer *p, FILE *f);
+/* Adds a line if this host is still switching the peer off or on. */
+void peer_power_print_wanted(const Peer *p, FILE *f);

@@ -1,0 +1,267 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Reads the devices of a lost peer, sends the commands for its wanted power, and says why it is not powered off. */
+
+#include "audit/host-power.h"
+#include "basic/log.h"
+#include "peers/power/private.h"
+
+#define TICK_USEC (250 * USEC_PER_MSEC)
+/* For this long after the loss or the power-off, the devices are asked often even if nothing waits. */
+#define URGENT_USEC (120 * USEC_PER_SEC)
+
+/* Verdicts */
+
+/* NULL while an "off" is on its way to become evidence. */
+static const char *why_no_device(const Peer *p) {
+        if (power_was_found_off(peer_state(p)))
+                return NULL;
+        FOR_EACH_PEER_DEVICE(device, p)
+                if (device_is_usable(device) && device->reply.power == DEVICE_UNKNOWN &&
+                        device->reply.message[0])
+                        return device->reply.message;
+        return "no power device that may cut its power, and is fast enough for TurnSec=, has reported it on";
+}
+
+/* For the verdicts that last a few seconds. */
+static const char *verdict_to_wait(PowerVerdict verdict) {
+        static const char *const waits[POWER_GO + 1] = {
+                [POWER_NO_DEVICE] = "waiting for a reading of its power device",
+                [POWER_TOO_EARLY] = "it has not been silent for long enough",
+                [POWER_AWAITS_WITNESSES] = "waiting for the other hosts to confirm its silence",
+                [POWER_AWAITS_TURN] = "waiting for the turn of this host",
+        };
+
+        return waits[verdict];
+}
+
+/* NULL for those. */
+static const char *verdict_to_reason(const Peer *p, PowerVerdict verdict) {
+        static const char *const reasons[POWER_GO + 1] = {
+                [POWER_LEFT_TO_PACEMAKER] = "Pacemaker fences the hosts",
+                [POWER_GATE_CLOSED] = "the start gate of this host is closed",
+                [POWER_TRANSPORT_DOWN] = "this host is not connected to corosync or the broker",
+                [POWER_CANNOT_LAST] = "this host lacks a majority, or cannot rely on that host's start gate",
+                [POWER_SPENT] =
+                        "one of the two hosts has powered the other off in the last ten minutes, or that host has not connected since",
+                [POWER_PROBE_NOT_SILENT] = "its kernel answers, or this host cannot send the probe",
+                [POWER_TURNS_UNKNOWN] =
+                        "the two hosts differ in TurnSec=, or have not compared their clocks lately",
+                [POWER_NO_QUORUM] =
+                        "this host has no quorum, so the fault may be its own, and it waits longer than IsolationDelaySec=",
+                [POWER_NO_CARRIER] =
+                        "this host has no carrier, so the fault may be its own, and it waits for IsolationDelaySec=",
+                [POWER_CARRIER_CHANGED] =
+                        "the carrier of this host has changed, and it waits a minute for the switch to forward again",
+                [POWER_AWAITS_DUMP] = "it may be writing a crash dump, and this host waits for KdumpSec=",
+                [POWER_LEFT_TO_WITNESS] = "another host does that, or has done it",
+        };
+        const PeerDevice *first = &p->control->devices[0];
+        bool has_read = first->reading.ticket.began_usec > p->control->up_usec && first->step == DEVICE_IDLE;
+
+        return verdict == POWER_NO_DEVICE && has_read ? why_no_device(p) : reasons[verdict];
+}
+
+/* Keeps the reason for the health model, and logs each once during a loss. */
+static void record_verdict(Peer *p, PowerVerdict verdict) {
+        const char *reason = verdict_to_reason(p, verdict);
+        PeerControl *c = p->control;
+
+        if (verdict == POWER_NOT_LOST)
+                c->logged_verdicts = 0;
+        if (verdict == POWER_NOT_LOST || verdict == POWER_IN_PROGRESS || verdict >= POWER_TOO_EARLY)
+                c->reason[0] = '\0';
+        else if (reason && verdict != POWER_LEFT_TO_PACEMAKER) {
+                COPY_STRING(c->reason, reason);
+                c->verdict = verdict;
+        }
+        if (!reason || c->logged_verdicts & 1U << verdict || !(peer_own_abilities(p) & VIEW_READS))
+                return;
+        c->logged_verdicts |= 1U << verdict;
+        log_notice("Not powering %s off: %s. %s", peer_state(p)->name, reason, peer_backend(p)->remedy);
+}
+
+static void trace_verdict(const Peer *p, PowerVerdict verdict, Trace trace) {
+        const char *reason = verdict_to_reason(p, verdict) ?: verdict_to_wait(verdict);
+
+        if (reason && trace_has_request(trace))
+                trace_log(trace, "Not powering %s off now: %s.", peer_state(p)->name, reason);
+}
+
+static void log_wanted(Peer *p) {
+        const HostState *h = peer_state(p);
+        WantedPower before = TAKE(p->control->logged_wanted, h->power.wanted);
+
+        if (before == h->power.wanted)
+                return;
+        p->control->switch_error[0] = '\0';
+        switch (h->power.wanted) {
+        case WANT_OFF:
+                log_info("%s is to be powered off.", h->name);
+                break;
+        case WANT_OFF_WITHDRAWN:
+                log_notice(
+                        "No longer powering %s off. If an earlier command still takes effect, it is switched on again.",
+                        h->name);
+                break;
+        case WANT_ON:
+                log_notice("%s was powered off, and is to be switched on again.", h->name);
+                break;
+        case WANT_NOTHING:
+                log_info("No longer switching the power of %s.", h->name);
+                break;
+        }
+}
+
+/* Jobs */
+
+static void record_reading(PeerDevice *device) {
+        Peer *p = device->peer;
+        HostState *h = peer_state(p);
+        bool was_confirmed = h->power.wanted == WANT_ON, was_trusted = device_is_usable(device);
+
+        power_record(&p->hosts->states, h, device->index, &device->reading);
+        if (!was_confirmed && h->power.wanted == WANT_ON)
+                audit_host_power(p->hosts->dispatcher->audit, &p->control->cause, h->name,
+                        device->reply.agent, HOST_POWER_OFF, "the device confirmed it late");
+        if (was_trusted && !device_is_usable(device))
+                log_warning(
+                        "Warning: %s reports %s as off, but its BMC reports it as on. It may have a second power supply, so that device is disabled.",
+                        device->reply.agent, h->name);
+}
+
+static void record_switch_error(PeerDevice *device, const char *action) {
+        PeerControl *c = device->peer->control;
+
+        log_wanted(device->peer);
+        if (!streq(c->switch_error, device_error(device)))
+                log_warning("Failed to power %s %s: %s.", peer_state(device->peer)->name, action,
+                        device_error(device));
+        COPY_STRING(c->switch_error, device_error(device));
+}
+
+static void finish_off(PeerDevice *device) {
+        PowerOffResult result = (PowerOffResult) device->reply.off;
+
+        power_finish_off(
+                peer_state(device->peer), device->index, device->reply.digest, result, now_boottime());
+        if (result != POWER_OFF_DONE && result != POWER_OFF_FOUND_OFF)
+                record_switch_error(device, "off");
+        record_reading(device);
+}
+
+static void finish_on(PeerDevice *device) {
+        power_finish_on(peer_state(device->peer));
+        if (device->reply.power != DEVICE_ON)
+                record_switch_error(device, "on");
+        record_reading(device);
+}
+
+static void start_off(Peer *p, const PowerOrder *order, uint64_t now_usec) {
+        PowerJob job = peer_power_job(p, POWER_JOB_OFF);
+        HostState *h = peer_state(p);
+
+        job.digest = order->digest;
+        job.send_by_usec = p->control->send_by_usec = order->send_by_usec;
+        job.request = p->control->cause;
+        if (h->power.wanted != WANT_OFF)
+                log_warning("Powering %s off: it shows no sign of life, and a request waits to fence %s.",
+                        job.host, job.request.name);
+        trace_request(&job.request, "Waiting for fenced-power to power %s off.", job.host);
+        power_begin_off(h, order->device, now_usec);
+        hosts_save(p->hosts);
+        device_start_job(&p->control->devices[order->device], DEVICE_POWERING_OFF, job, finish_off);
+}
+
+static void start_on(PeerDevice *device) {
+        const Peer *p = device->peer;
+        PowerJob job =
+                peer_power_job(p, peer_state(p)->power.has_tried_on ? POWER_JOB_ON_AGAIN : POWER_JOB_ON);
+
+        job.request = p->control->cause;
+        device_start_job(device, DEVICE_POWERING_ON, job, finish_on);
+}
+
+static void start_reading(PeerDevice *device, Trace trace) {
+        PowerJob job = peer_power_job(device->peer, POWER_JOB_READ);
+
+        fence_request_set_trace(&job.request, trace);
+        device_start_job(device, DEVICE_READING, job, record_reading);
+}
+
+static bool is_urgent(const Peer *p, bool is_requested, uint64_t now_usec) {
+        const PeerPower *power = &peer_state(p)->power;
+
+        if (is_requested || !p->hosts->states.gate_open || power->wanted == WANT_OFF)
+                return true;
+        return now_usec < p->control->up_usec + URGENT_USEC ||
+               (power->wanted == WANT_ON && now_usec < power->off_usec + URGENT_USEC);
+}
+
+/* trace: of the request that waits, if there is one. */
+static void update_device(PeerDevice *device, bool urgent, Trace trace, uint64_t now_usec) {
+        const Peer *p = device->peer;
+        const HostState *h = peer_state(p);
+        const PowerDevice *state = device_state(device);
+        bool is_due = now_usec >= power_next_reading(state, urgent),
+             is_read = power_awaits_effect(h, device->index) ||
+                       (power_peer_is_lost(&p->hosts->states, h, now_usec) &&
+                               power_device_is_trusted(state, state->verified));
+
+        if (is_read || h->power.wanted == WANT_ON)
+                power_wake_at(p->hosts, now_usec + TICK_USEC);
+        if (device->step != DEVICE_IDLE)
+                return;
+        if (power_on_is_due(h, device->index, now_usec)) {
+                if (is_due || (!h->power.has_tried_on && now_usec >= state->paused_usec))
+                        start_on(device);
+        } else if (is_read && is_due)
+                start_reading(device, trace);
+}
+
+/* The job's own probe does not notice what the transport or another host hears. */
+static void withdraw_needless_off(const Peer *p, uint64_t now_usec) {
+        FOR_EACH_PEER_DEVICE(device, p)
+                if (device->step == DEVICE_POWERING_OFF && peer_state(p)->power.wanted != WANT_OFF &&
+                        now_usec < p->control->send_by_usec)
+                        device_withdraw_job(device);
+}
+
+static bool is_covered(const char *uuid, void *userdata) {
+        return peer_down_covers(userdata, uuid);
+}
+
+void peer_update_loss(Peer *p, uint64_t now_usec) {
+        Hosts *hosts = p->hosts;
+        const Settings *settings = hosts->dispatcher->rules.settings;
+        HostState *h = peer_state(p);
+        bool is_lost = power_peer_is_lost(&hosts->states, h, now_usec);
+        bool knows_membership = !hosts->paths->outage || hosts->ring != 0;
+        FenceRequest request = {};
+        PowerOrder order;
+        const PowerConditions conditions = {
+                .is_requested = is_lost && dispatcher_find_waiting(hosts->dispatcher, h->record.node,
+                                                   is_covered, p, &request),
+                .transport_is_up = hosts->link && peer_link_is_up(hosts->link) && knows_membership,
+                .lacks_quorum = hosts->paths->outage && !hosts->states.quorate,
+                .pacemaker_fences = p->control->pacemaker_fences,
+                .own_turn_usec = p->control->turn_usec,
+                .peer_turn_usec = p->declaration.declaration.turn_usec,
+                .isolation_usec = settings->isolation_usec,
+                .kdump_usec = settings->kdump_usec,
+        };
+        PowerVerdict verdict = power_decide(&hosts->states, h, &conditions, now_usec, &order);
+        const Trace trace = fence_request_trace(&request);
+
+        if (verdict == POWER_GO) {
+                if (conditions.is_requested)
+                        p->control->cause = request;
+                start_off(p, &order, now_usec);
+        }
+        record_verdict(p, verdict);
+        trace_verdict(p, verdict, trace);
+        log_wanted(p);
+        withdraw_needless_off(p, now_usec);
+        FOR_EACH_PEER_DEVICE(device, p)
+                update_device(device, is_urgent(p, conditions.is_requested, now_usec), trace, now_usec);
+}

@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Shared by the files behind control.h. Times are CLOCK_BOOTTIME. */
+
+#include "peers/power/control.h"
+#include "peers/power/rules.h"
+
+/* A check is CHECKING and then AWAITS_PONG, which proves that the peer was up meanwhile. */
+typedef enum DeviceStep {
+        DEVICE_IDLE = 0,
+        DEVICE_CHECKING,
+        DEVICE_AWAITS_PONG,
+        DEVICE_READING,
+        DEVICE_POWERING_OFF,
+        DEVICE_POWERING_ON,
+} DeviceStep;
+
+typedef struct PeerDevice PeerDevice;
+/* The step is DEVICE_IDLE again, and the reply and the reading are set. */
+typedef void (*DeviceJobDone)(PeerDevice *device);
+
+/* One of the places for a peer's power devices in power.conf. */
+struct PeerDevice {
+        Peer *peer;
+        size_t index;
+
+        /* jobs.c */
+        DeviceStep step;
+        DeviceJobDone done;
+        sd_event_source *io, *timer;
+        bool has_reply; /* otherwise the service has failed, which says nothing about the device */
+        PowerReply reply; /* to the last job */
+        PowerReading reading;
+
+        /* checks.c */
+        uint64_t check_usec; /* when the next check is due; 0 until the current one has ended */
+        bool is_checked; /* the following fields are the result of the last check */
+        bool exists;
+        PowerReply checked;
+        DeviceState state;
+        char problem[POWER_MESSAGE_SIZE];
+};
+
+struct PeerControl {
+        PeerDevice devices[POWER_DEVICES_MAX];
+        char checked_uuid[SYSTEM_UUID_SIZE];
+        uint64_t connected_usec, pinged_usec; /* its HELLO; our last PING */
+        uint64_t up_usec; /* when it was last connected */
+        uint64_t turn_usec; /* this host's setting at up_usec */
+        bool pacemaker_fences; /* it did at up_usec or since: a failed poll must not allow a power-off */
+
+        /* loss.c */
+        PowerVerdict verdict; /* the latest that has a reason, in this loss */
+        char reason[POWER_MESSAGE_SIZE];
+        uint32_t logged_verdicts; /* 1 << PowerVerdict */
+        WantedPower logged_wanted;
+        FenceRequest cause; /* of the wanted power; empty after a restart */
+        uint64_t send_by_usec; /* of the last power-off */
+        char switch_error[POWER_MESSAGE_SIZE]; /* of the last command for the wanted power, or "" */
+};
+
+struct HostsPower {
+        bool is_configured; /* power.conf exists */
+        PowerView view; /* as last sent */
+        sd_event_source *timer;
+        uint64_t wake_usec;
+};
+
+#define FOR_EACH_PEER_DEVICE(device, p)                     \
+        for (PeerDevice * (device) = (p)->control->devices; \
+                (device) < (p)->control->devices + POWER_DEVICES_MAX; (device)++)
+
+static inline PowerDevice *device_state(const PeerDevice *device) {
+        return &peer_state(device->peer)->power.devices[device->index];
+}
+
+static inline void power_wake_at(const Hosts *hosts, uint64_t usec) {
+        if (usec < hosts->power->wake_usec)
+                hosts->power->wake_usec = usec;
+}
+
+/* jobs.c */
+
+PowerJob peer_power_job(const Peer *p, PowerJobKind kind);
+/* Replaces the device's job. If the new one cannot be sent, `done` is called before this returns. */
+void device_start_job(PeerDevice *device, DeviceStep step, PowerJob job, DeviceJobDone done);
+void device_cancel_job(PeerDevice *device);
+/* The reply still comes, and tells whether the job had begun. */
+void device_withdraw_job(const PeerDevice *device);
+/* Why its last job has failed. */
+const char *device_error(const PeerDevice *device);
+bool peer_turn_suffices(const Peer *p, const PowerReply *reply);
+
+/* checks.c */
+
+void peer_update_checks(Peer *p, uint64_t now_usec);
+void peer_restart_checks(Peer *p);
+bool device_is_usable(const PeerDevice *device);
+/* True if it has refused its last power-off. */
+bool device_has_refused(const PeerDevice *device);
+/* VIEW_READS and VIEW_SWITCHES, for this host's devices. */
+uint32_t peer_own_abilities(const Peer *p);
+size_t peer_device_health(const Peer *p, DeviceHealth ret[static POWER_DEVICES_MAX]);
+
+/* loss.c */
+
+void peer_update_loss(Peer *p, uint64_t now_usec);
+
+/* views.c */
+
+void hosts_send_pings(Hosts *hosts);

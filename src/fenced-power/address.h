@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* IP addresses, name lookups with a deadline, and routes. */
+
+#include "basic/base.h"
+
+#include <net/ethernet.h>
+#include <net/if.h>
+#include <netinet/in.h>
+
+enum { ADDRESS_TEXT_SIZE = INET6_ADDRSTRLEN + IFNAMSIZ };
+
+/* The family is AF_UNSPEC for none. */
+typedef union Address {
+        struct sockaddr_in6 ipv6;
+        struct sockaddr_in ipv4;
+        struct sockaddr any;
+} Address;
+
+typedef struct AddressText {
+        char text[ADDRESS_TEXT_SIZE];
+} AddressText;
+
+/* False unless the text is numeric. */
+bool address_parse(const char *text, Address *ret);
+AddressText address_format(const Address *a);
+/* Ignores the ports. */
+bool address_equal(const Address *a, const Address *b);
+
+/* Takes a number or a name. Returns how many addresses it has, of which at most n_max are stored. The deadline is CLOCK_MONOTONIC. */
+size_t address_resolve(const char *name, uint64_t deadline_usec, Address *ret, size_t n_max);
+
+typedef struct Route {
+        char interface[IFNAMSIZ];
+        unsigned index;
+        Address source;
+        bool is_neighbor; /* on an Ethernet of this host, without a router */
+        struct ether_addr own_mac; /* for a neighbor */
+} Route;
+
+/* -ELOOP: the address belongs to this host. */
+int address_find_route(const Address *a, Route *ret);

@@ -1,0 +1,175 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "bmc-reply.h"
+#include "protocol/wire.h"
+
+#include <json-c/json.h>
+#include <stdio.h>
+
+#define PATH_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-:%~+"
+
+DEFINE_CLEANUP(json_object *, json_object_put)
+DEFINE_CLEANUP(json_tokener *, json_tokener_free)
+
+/* Redfish */
+
+bool redfish_is_path(const char *text) {
+        return text && *text == '/' && !text[strspn(text, PATH_CHARACTERS)] &&
+               strlen(text) < POWER_VALUE_SIZE;
+}
+
+static json_object *parse_object(const char *body, size_t size) {
+        _cleanup_(json_tokener_freep) json_tokener *tokener = json_tokener_new();
+
+        if (!tokener || size > REDFISH_BODY_MAX)
+                return NULL;
+        _cleanup_(json_object_putp) json_object *o = json_tokener_parse_ex(tokener, body, (int) size);
+        bool is_whole = o && json_tokener_get_parse_end(tokener) == size;
+        return is_whole && json_object_is_type(o, json_type_object) ? TAKE(o, NULL) : NULL;
+}
+
+static json_object *member(json_object *o, const char *key, json_type type) {
+        json_object *value = NULL;
+
+        return json_object_object_get_ex(o, key, &value) && json_object_is_type(value, type) ? value : NULL;
+}
+
+/* "" for any other value, and for a string that contains a NUL. */
+static const char *string_of(json_object *value) {
+        const char *text = json_object_is_type(value, json_type_string) ? json_object_get_string(value) : "";
+
+        return strlen(text) == (size_t) json_object_get_string_len(value) ? text : "";
+}
+
+static const char *string_member(json_object *o, const char *key) {
+        return string_of(member(o, key, json_type_string));
+}
+
+static bool take_path(json_object *o, const char *key, char ret[static POWER_VALUE_SIZE]) {
+        const char *path = string_member(o, key);
+
+        if (!redfish_is_path(path))
+                return false;
+        copy_string_sized(ret, POWER_VALUE_SIZE, path);
+        return true;
+}
+
+bool redfish_parse_root(const char *body, size_t size, char ret[static POWER_VALUE_SIZE]) {
+        _cleanup_(json_object_putp) json_object *root = parse_object(body, size);
+
+        return take_path(member(root, "Systems", json_type_object), "@odata.id", ret);
+}
+
+bool redfish_parse_systems(const char *body, size_t size, RedfishSystems *ret) {
+        _cleanup_(json_object_putp) json_object *collection = parse_object(body, size);
+        json_object *members = member(collection, "Members", json_type_array);
+
+        ret->n = 0;
+        for (size_t i = 0; members && i < json_object_array_length(members) && ret->n < REDFISH_SYSTEMS_MAX;
+                i++)
+                ret->n += take_path(json_object_array_get_idx(members, i), "@odata.id", ret->paths[ret->n]);
+        return ret->n > 0;
+}
+
+/* A system that is on its way from one state to the other may be running. */
+static DevicePower parse_power_state(const char *state) {
+        static const char *const on[] = { "On", "PoweringOn", "PoweringOff", "Paused" };
+
+        for (size_t i = 0; i < ELEMENTSOF(on); i++)
+                if (strcasecmp(state, on[i]) == 0)
+                        return DEVICE_ON;
+        return strcasecmp(state, "Off") == 0 ? DEVICE_OFF : DEVICE_UNKNOWN;
+}
+
+static bool allows(json_object *action, const char *type) {
+        json_object *types = member(action, "ResetType@Redfish.AllowableValues", json_type_array);
+
+        for (size_t i = 0; types && i < json_object_array_length(types); i++)
+                if (streq(string_of(json_object_array_get_idx(types, i)), type))
+                        return true;
+        return false;
+}
+
+bool redfish_parse_system(const char *body, size_t size, RedfishSystem *ret) {
+        _cleanup_(json_object_putp) json_object *system = parse_object(body, size);
+        json_object *action = member(
+                member(system, "Actions", json_type_object), "#ComputerSystem.Reset", json_type_object);
+        const char *uuid = string_member(system, "UUID");
+
+        if (!system)
+                return false;
+        *ret = (RedfishSystem){ .power = parse_power_state(string_member(system, "PowerState")),
+                .on_type = allows(action, "ForceOn") && !allows(action, "On") ? "ForceOn" : "On" };
+        if (wire_is_uuid(uuid))
+                COPY_STRING(ret->uuid, uuid);
+        (void) take_path(action, "target", ret->reset);
+        return true;
+}
+
+/* IPMI */
+
+/* The output is bytes like " 0a 1b". Returns their number, or 0 if there is anything else, or more than fit. */
+static size_t parse_bytes(const char *output, uint8_t *ret, size_t n_max) {
+        size_t n = 0;
+
+        for (; *(output += strspn(output, " \n")); output += 2) {
+                if (n == n_max || strspn(output, "0123456789abcdef") != 2)
+                        return 0;
+                ret[n++] = (uint8_t) strtoul((char[]){ output[0], output[1], '\0' }, NULL, 16);
+        }
+        return n;
+}
+
+bool ipmi_parse_guid(const char *output, char ret[static SYSTEM_UUID_SIZE]) {
+        uint8_t bytes[16];
+
+        if (parse_bytes(output, bytes, sizeof(bytes)) != sizeof(bytes))
+                return false;
+        for (size_t i = 0; i < sizeof(bytes); i++)
+                ret += snprintf(ret, 4, i == 4 || i == 6 || i == 8 || i == 10 ? "-%02x" : "%02x", bytes[i]);
+        return true;
+}
+
+/* The reply has three bytes and an optional fourth. The lowest bit of the first is the power. */
+DevicePower ipmi_parse_chassis_status(const char *output) {
+        uint8_t bytes[16];
+
+        if (parse_bytes(output, bytes, sizeof(bytes)) < 3)
+                return DEVICE_UNKNOWN;
+        return bytes[0] & 1 ? DEVICE_ON : DEVICE_OFF;
+}
+
+IpmiError ipmi_parse_error(const char *errors) {
+        /* The first match counts. */
+        static const struct {
+                const char *text;
+                IpmiError error;
+        } symptoms[] = {
+                { " rsp=0xc0)", IPMI_ERROR_BUSY },
+                { " rsp=0xd1)", IPMI_ERROR_BUSY }, /* updating its firmware */
+                { " rsp=0xd2)", IPMI_ERROR_BUSY }, /* initializing */
+                { " rsp=0xd5)", IPMI_ERROR_BUSY }, /* not in the present state */
+                { " rsp=0xc1)", IPMI_ERROR_REFUSED }, /* invalid command */
+                { " rsp=0xcc)", IPMI_ERROR_REFUSED }, /* invalid data */
+                { " rsp=0xd4)", IPMI_ERROR_REFUSED }, /* insufficient privilege */
+                { " rsp=0xd6)", IPMI_ERROR_REFUSED }, /* disabled */
+                { " rsp=0xff)", IPMI_ERROR_UNSPECIFIED },
+                { "Get Auth Capabilities", IPMI_ERROR_SILENCE },
+                { "no response from RAKP", IPMI_ERROR_OTHER },
+                { "insufficient resources", IPMI_ERROR_BUSY }, /* it has no free session */
+                { "RAKP 2", IPMI_ERROR_LOGIN },
+                { "RAKP 4", IPMI_ERROR_LOGIN }, /* the BMC key */
+                { "Invalid user name", IPMI_ERROR_LOGIN },
+                { "Activate Session", IPMI_ERROR_LOGIN },
+                { "password is longer", IPMI_ERROR_LOGIN },
+                { "Set Session Privilege", IPMI_ERROR_LOGIN },
+                { "open session response", IPMI_ERROR_CIPHER },
+                { "Unsupported cipher suite", IPMI_ERROR_CIPHER },
+                { "Authentication type", IPMI_ERROR_CIPHER },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(symptoms); i++)
+                if (strstr(errors, symptoms[i].text))
+                        return symptoms[i].error;
+        return IPMI_ERROR_OTHER;
+}

@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Parses what BMCs reply, which is untrusted. No I/O. */
+
+#include "agents/power-conf.h"
+#include "conf/system-uuid.h"
+
+/* Of one Redfish reply, and of the systems that a BMC may list. */
+enum { REDFISH_BODY_MAX = 1024 * 1024, REDFISH_SYSTEMS_MAX = 16 };
+
+/* A path on the same server, which can be put into a URL and a message as it is. */
+bool redfish_is_path(const char *text);
+
+/* The three parsers return false for anything but a complete JSON object that has what they look for. */
+
+/* The service root. *ret: the path of its systems. */
+bool redfish_parse_root(const char *body, size_t size, char ret[static POWER_VALUE_SIZE]);
+
+typedef struct RedfishSystems {
+        size_t n; /* those beyond REDFISH_SYSTEMS_MAX are left out */
+        char paths[REDFISH_SYSTEMS_MAX][POWER_VALUE_SIZE];
+} RedfishSystems;
+
+bool redfish_parse_systems(const char *body, size_t size, RedfishSystems *ret);
+
+typedef struct RedfishSystem {
+        char uuid[SYSTEM_UUID_SIZE]; /* "" if it has none */
+        DevicePower power;
+        char reset[POWER_VALUE_SIZE]; /* the path of its reset action; "" if it has none */
+        const char *on_type; /* the ResetType that switches it on */
+} RedfishSystem;
+
+bool redfish_parse_system(const char *body, size_t size, RedfishSystem *ret);
+
+/* These take the output of "ipmitool raw". */
+bool ipmi_parse_guid(const char *output, char ret[static SYSTEM_UUID_SIZE]);
+DevicePower ipmi_parse_chassis_status(const char *output);
+
+typedef enum IpmiError {
+        IPMI_ERROR_OTHER = 0,
+        IPMI_ERROR_SILENCE, /* to the first packet */
+        IPMI_ERROR_CIPHER,
+        IPMI_ERROR_LOGIN,
+        /* The BMC has answered the command with a completion code. */
+        IPMI_ERROR_BUSY,
+        IPMI_ERROR_REFUSED, /* not supported, or not allowed */
+        IPMI_ERROR_UNSPECIFIED,
+} IpmiError;
+
+/* For the standard error of an "ipmitool -v raw" that has failed. */
+IpmiError ipmi_parse_error(const char *errors);

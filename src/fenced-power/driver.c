@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "driver.h"
+#include "conf/system-uuid.h"
+#include "config.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+
+bool connection_fail(Connection *c, DeviceFailure failure, const char *format, ...) {
+        va_list ap;
+
+        c->failure = failure;
+        va_start(ap, format);
+        (void) vsnprintf(c->message, sizeof(c->message), format, ap);
+        va_end(ap);
+        return false;
+}
+
+bool connection_is_tested(const Connection *c) {
+        return c->settings->tested == host_device_binding(c->settings, c->job->system_uuid);
+}
+
+bool connection_verify(Connection *c, const char *uuid) {
+        const HostDevice *s = c->settings;
+
+        if (system_uuid_matches(uuid, c->job->system_uuid))
+                return true;
+        if (system_uuid_is_usable(uuid))
+                return connection_fail(c, DEVICE_FAILURE_IDENTITY,
+                        "The BMC belongs to another machine: its system UUID is %s, and that of %s is %s. Set ip= to the BMC of %s. "
+                        "If this is its BMC, write the former UUID to " CONFDIR
+                        "/system-uuid on that host, and run there: systemctl reload fence-virt-exec",
+                        uuid, s->host, c->job->system_uuid, s->host);
+        return connection_is_tested(c) ||
+               connection_fail(c, DEVICE_FAILURE_IDENTITY,
+                       "The device of %s reports no system UUID, so it counts only after a real test%s. Move the guests off %s, and run: "
+                       "fence-virtctl host %s power --test-by-power-off%s %s OPTION=VALUE...",
+                       s->agent,
+                       s->tested ? ", and its options or the host have changed since the last one" : "",
+                       s->host, s->host, s->may_power_off ? " --may-power-off" : "", s->agent);
+}
+
+Endpoint device_endpoint(const HostDevice *d) {
+        char value[POWER_VALUE_SIZE], *host = value;
+        Endpoint e;
+
+        (void) host_device_option(d, "ip", value);
+        (void) host_device_option(d, "ipport", e.port);
+        char *colon = strrchr(value, ':'), *bracket = strchr(value, ']');
+        if (colon && (bracket ? colon > bracket : colon == strchr(value, ':'))) {
+                *colon = '\0';
+                COPY_STRING(e.port, colon + 1);
+        }
+        if (*value == '[' && bracket) {
+                *bracket = '\0';
+                host++;
+        }
+        COPY_STRING(e.host, host);
+        return e;
+}
