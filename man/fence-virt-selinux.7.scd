@@ -40,7 +40,7 @@ Units that run a shell, systemctl, Pacemaker's tools or fence-virtctl use the po
 |  fence_virt_callback_t, fence_virt_amqp_t, fence_virt_manager_t
 :  connect to any TCP port
 |  fence_virt_delegate_t, fence_virt_power_t
-:  the same, and execute any program; also for their fence agents
+:  the same, and execute any program; also for their fence agents. The latter may also send ARP and ICMP
 |  fence_virt_hook_t
 :  write its markers, and start and stop the units of fence-virt
 |  fence_virt_gate_t
@@ -58,6 +58,8 @@ Units that run a shell, systemctl, Pacemaker's tools or fence-virtctl use the po
 :  the keys, their copies, and the files with passwords
 |  fence_virt_state_t
 :  _/var/lib/fence-virt_, _/var/lib/fence-virt-accepted_
+|  fence_virt_power_state_t
+:  _/var/lib/fence-virt-power_
 |  fence_virt_marker_t
 :  _/var/lib/fence-virt-hook_, _/run/fence-virt-hook_
 |  fence_virt_socket_t
