@@ -38,12 +38,10 @@ Requires:       util-linux
 Requires:       (fence-virt-selinux = %{version}-%{release} if selinux-policy-targeted)
 Requires(post): systemd
 Requires(preun): systemd
-Recommends:     curl
 Recommends:     libvirt-daemon-kvm
 Recommends:     polkit
 Suggests:       corosync
-Suggests:       fence-agents-ipmilan
-Suggests:       fence-agents-redfish
+Suggests:       ipmitool
 
 %description
 When a cluster node fails, the cluster must fence it before recovering its
