@@ -29,6 +29,8 @@ void peer_power_connect(Peer *p) {
         p->control->pinged_usec = 0;
         peer_state(p)->power.view = (PowerView){};
         peer_state(p)->power.view_asked_usec = 0;
+        if (!p->hosts->power->is_configured)
+                power_cancel(peer_state(p));
         peer_restart_checks(p);
 }
 
@@ -61,6 +63,7 @@ HostsPower *hosts_power_free(HostsPower *power) {
         return NULL;
 }
 
+/* The file may be missing only for a moment, so a power-on stays wanted until the peer returns. */
 static void forget_devices(Peer *p) {
         HostState *h = peer_state(p);
 
@@ -68,12 +71,14 @@ static void forget_devices(Peer *p) {
                 device_cancel_job(device);
                 *device = (PeerDevice){ .peer = p, .index = device->index };
         }
-        if (power_has_commanded(h))
-                log_warning(
-                        "Warning: %s may have been powered off, and has no power device any more. Switch it on yourself.",
-                        h->name);
-        power_cancel(h);
         h->power.is_switching = false;
+        power_withdraw_off(h);
+        if (power_has_commanded(h) && !h->connected) {
+                COPY_STRING(p->control->switch_error, "it has no power device any more");
+                log_warning("Warning: %s may have been powered off, and %s. Switch it on yourself.", h->name,
+                        p->control->switch_error);
+        } else
+                power_cancel(h);
         h->power.claim_usec = 0;
 }
 
