@@ -25,6 +25,7 @@ if criterion.found()
         endif
         if backends['delegate']
                 subdir('unit/delegate')
+                subdir('unit/power')
         endif
         if backends['ovirt']
                 subdir('unit/manager')

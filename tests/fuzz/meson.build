@@ -43,7 +43,7 @@ if backends['ovirt']
         fuzz_targets += {'manager-conf': manager_dep, 'ovirt': manager_dep}
 endif
 if backends['delegate']
-        fuzz_targets += {'agent-output': delegate_dep, 'delegate-conf': delegate_dep}
+        fuzz_targets += {'agent-output': delegate_dep, 'bmc-reply': power_dep, 'delegate-conf': delegate_dep, 'probe': power_dep}
 endif
 if want_agent
         fuzz_targets += {'reply': agent_dep, 'options': agent_dep}

@@ -99,21 +99,15 @@ Test(state, a_reboot_finds_the_saved_definition) {
         cr_expect_null(definition_find(scratch, false, SAMPLE_UUID(2)), "undefined during its reboot");
 }
 
-static void expect_states(const char *name, const HostStates *s) {
-        _cleanup_free_ char *text = NULL;
-
-        cr_assert_eq(host_states_format(s, &text), 0);
-        golden_expect_text(name, text);
-}
-
-/* Once the writer is known to be right, the parser is right if its output is written the same. */
+/* The parser is right if its output is written the same as the sample that the file was recorded from. */
 static void states_round_trip(const char *name, const HostStates *sample, HostStates *ret) {
+        _cleanup_free_ char *expected = NULL, *found = NULL;
         char text[4096] = "";
 
-        expect_states(name, sample);
         (void) golden_read(name, text, sizeof(text));
         cr_assert_eq(host_states_parse(text, ret), 0);
-        expect_states(name, ret);
+        cr_assert(host_states_format(sample, &expected) == 0 && host_states_format(ret, &found) == 0);
+        cr_expect_str_eq(found, expected);
 }
 
 Test(state, the_host_states_of_af47f23f_are_restored) {

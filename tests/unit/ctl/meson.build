@@ -13,6 +13,7 @@ ctl_tests = {
         'import-forms': [ctl_dep, exec_core_dep],
         'legacy-tree': [ctl_dep],
         'output': [ctl_dep],
+        'power-words': [ctl_dep],
         'program': [shared_dep],
         'rights': [ctl_dep, exec_core_dep],
 }

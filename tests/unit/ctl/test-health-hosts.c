@@ -5,8 +5,11 @@
 #include "doctor/doctor.h"
 #include "health/private.h"
 
-#define HOST(n, its_state, outcome, ...) \
-        { .name = "kvm" #n, .state = (its_state), .local = (n) == 1, .if_lost = (outcome), __VA_ARGS__ }
+#define HOST(n, its_state, outcome, ...)                                                         \
+        {                                                                                        \
+                .name = "kvm" #n, .state = (its_state), .local = (n) == 1, .if_lost = (outcome), \
+                .switching = "", .switch_error = "", __VA_ARGS__                                 \
+        }
 #define SAFE(n, outcome) HOST(n, "up", outcome, .why = "")
 #define BARE(n, state)   HOST(n, state, "needs-person", .why = "no device", .needs_device = true)
 #define STUCK(n, cause)  HOST(n, "up", "needs-person", .why = (cause))
@@ -87,6 +90,43 @@ Test(health_hosts, the_warning_names_its_hosts_and_quotes_the_one_in_its_remedy)
         cr_assert_eq(h.problems.n, 2);
         cr_expect(starts_with(h.problems.list[0]->summary, "the loss of kvm1 or kvm2 needs a person"));
         cr_expect(strstr(h.problems.list[1]->cure, "fence-virtctl host 'a;b' power "));
+        problems_done(&h.problems);
+}
+
+Test(health_hosts, an_untested_device_and_a_failing_command_are_warnings) {
+        HealthHost hosts[] = { SAFE(1, "power-off"), WITH(2, "up", "power-off", "working"),
+                WITH(3, "down", "read-power", "working") };
+        Health h = { .hosts = hosts, .n_hosts = ELEMENTSOF(hosts) };
+
+        for (size_t i = 1; i < 3; i++)
+                hosts[i].devices[0] = (HealthDevice){ "fence_x", "working", "", true, HEALTH_NO };
+        hosts[2].switching = "on";
+        hosts[2].switch_error = "No BMC answers";
+        health_add_host_problems(&h);
+        _cleanup_free_ char *found = describe(&h.problems);
+        cr_expect_str_eq(found, "warn power-device-untested kvm2;warn power-switch-failing kvm3;");
+        problems_done(&h.problems);
+}
+
+Test(health_hosts, a_group_whose_requesters_would_all_be_lost_with_one_host_is_a_warning) {
+        HealthHost hosts[] = { SAFE(1, "read-power"), SAFE(2, "power-off") };
+        HealthGroup groups[] = { { "apart" }, { "keyed", .has_network_sources = true }, { "read" },
+                { "together" } };
+        HealthMember members[] = { { "apart", .host = "kvm1", .state = "on" },
+                { "apart", .host = "kvm2", .state = "on" }, { "keyed", .host = "kvm2", .state = "on" },
+                { "keyed", .host = "kvm2", .state = "on" }, { "read", .host = "kvm1", .state = "on" },
+                { "read", .host = "kvm1", .state = "on" }, { "together", .host = "kvm2", .state = "on" },
+                { "together", .host = "kvm1", .state = "off" },
+                { "together", .host = "kvm2", .state = "on" } };
+        Health h = { .hosts = hosts,
+                .n_hosts = ELEMENTSOF(hosts),
+                .members = members,
+                .n_members = ELEMENTSOF(members),
+                .storage = &(HealthStorage){ .groups = groups, .n_groups = ELEMENTSOF(groups) } };
+
+        health_add_host_problems(&h);
+        _cleanup_free_ char *found = describe(&h.problems);
+        cr_expect_str_eq(found, "warn group-on-one-host together;");
         problems_done(&h.problems);
 }
 

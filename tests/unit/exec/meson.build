@@ -67,6 +67,7 @@ shell_tests = {
         'peers/grant': ['fake-backend.c', 'peers/cluster-fixture.c'],
         'peers/negotiation': ['fake-backend.c', 'peers/cluster-fixture.c'],
         'peers/power': ['fake-backend.c', 'peers/cluster-fixture.c'],
+        'peers/power-rules': [],
         'peers/start': ['fake-backend.c', 'peers/cluster-fixture.c'],
         'identity/channel': ['bus-fixture.c', 'fake-manager.c'],
         'identity/local': ['bus-fixture.c', 'fake-kernel.c'],

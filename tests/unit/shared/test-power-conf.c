@@ -60,6 +60,31 @@ Test(power_conf, an_option_is_read_as_the_agent_reads_it) {
         cr_expect_not(host_device_option(c->devices, "ssl", value));
 }
 
+Test(power_conf, a_flag_has_any_case_and_certificates_are_verified_unless_it_is_on) {
+        _cleanup_(power_conf_freep) PowerConf *c = parse(REDFISH
+                "Option=ssl_insecure=0\nHost=kvm3\nAgent=fence_ilo4\nOption=ip=bmc3\nOption=lanplus=False\n");
+
+        cr_expect_not(host_device_flag(&c->devices[0], "ssl_insecure", true));
+        cr_expect_not(host_device_flag(&c->devices[1], "lanplus", true));
+        cr_expect(host_device_flag(&c->devices[1], "ssl_insecure", true));
+}
+
+Test(power_conf, a_bmc_key_is_padded_with_zeros) {
+        char key[IPMI_KEY_SIZE];
+
+        cr_assert(ipmi_key_parse("0x41ff0000", key));
+        cr_expect_str_eq(key, "A\xff");
+        cr_expect_not(ipmi_key_parse("414", key));
+        cr_expect_not(ipmi_key_parse("414141414141414141414141414141414141414141", key));
+}
+
+Test(power_conf, a_pdu_whose_agent_has_a_flaw_that_the_real_test_reveals_is_accepted) {
+        _cleanup_(power_conf_freep) PowerConf *c =
+                parse("[Power]\nHost=kvm2\nAgent=fence_apc_snmp\nHost=kvm2\nAgent=fence_cyberpower_ssh\n");
+
+        cr_expect_eq(c->n_devices, 2);
+}
+
 Test(power_conf, a_probe_has_an_address_or_a_port_or_both) {
         static const struct {
                 const char *value, *address;
@@ -102,7 +127,11 @@ Test(power_conf, an_error_names_its_line_and_remedy_but_no_password) {
                 { IPMI "Option=ipmitool_path=/bin/true\n", 5, "an IPMI device takes" },
                 { IPMI "Option=cipher=3 -H other\n", 5, "a single word" },
                 { IPMI "Option=method=cycle\n", 5, "before the power is off" },
-                { REDFISH "Option=ssl_insecure=0\n", 5, "even with ssl_insecure=0" },
+                { REDFISH "Option=ssl_insecure=maybe\n", 5, "1 or 0" },
+                { REDFISH "Option=auth=md5\n", 5, "auth=session" },
+                { IPMI "Option=hexadecimal_kg=s3cret\n", 5, "hexadecimal digits" },
+                { IPMI "Option=hexadecimal_kg=010002\n", 5, "00 only at the end" },
+                { PDU "TestedDelaySec=2h\n", 5, "at most 90s" },
                 { PDU "Option=delay=5\n", 5, "take turns" },
                 { PDU "Option=action=off\n", 5, "sets this itself" },
                 { PDU "Option=missing-as-off=1\n", 5, "may still run" },

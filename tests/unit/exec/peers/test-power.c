@@ -4,6 +4,7 @@
 
 #include "basic/text-file.h"
 #include "cluster-fixture.h"
+#include "peers/power/private.h"
 
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -14,7 +15,8 @@ typedef struct Site {
         ClusterFixture t;
         char path[64];
         PowerReply device; /* what a job for kvm2's first device returns */
-        bool holds_replies;
+        PowerOffResult off_result;
+        bool ignores_on, holds_replies;
         int held; /* the connection of a reading that has not been answered */
         PowerJob last_job, off_job;
         unsigned n_readings, n_offs, n_ons;
@@ -33,15 +35,17 @@ static int on_message(sd_event_source *source, int fd, uint32_t events, void *us
 
         if (recv(fd, &packet, sizeof(packet), 0) <= 0)
                 return sd_event_source_set_enabled(source, SD_EVENT_OFF);
-        if (packet.header.type == IPC_POWER_ON)
-                s->n_ons++;
-        else if (packet.job.device != 0 || strcmp(packet.job.host, "kvm2") != 0)
-                reply(fd, &(PowerReply){});
+        if (packet.job.device != 0 || strcmp(packet.job.host, "kvm2") != 0)
+                reply(fd, &(PowerReply){ .failure = DEVICE_FAILURE_NONE });
         else if (packet.job.kind == POWER_JOB_OFF) {
                 s->off_job = packet.job;
                 s->n_offs++;
-                s->device.power = DEVICE_OFF;
-                s->device.off = POWER_OFF_DONE;
+                s->device.power = s->off_result == POWER_OFF_DONE ? DEVICE_OFF : DEVICE_ON;
+                s->device.off = s->off_result;
+                reply(fd, &s->device);
+        } else if (packet.job.kind == POWER_JOB_ON || packet.job.kind == POWER_JOB_ON_AGAIN) {
+                s->n_ons++;
+                s->device.power = s->ignores_on ? DEVICE_UNKNOWN : DEVICE_ON;
                 reply(fd, &s->device);
         } else {
                 s->last_job = packet.job;
@@ -72,7 +76,7 @@ static void configure(Site *s, uint32_t node) {
 
         m->dispatcher.rules.settings->turn_usec = USEC_PER_SEC * 3 / 2;
         for (size_t i = 0; i < m->hosts->n; i++)
-                m->hosts->peers[i]->turn_usec = m->dispatcher.rules.settings->turn_usec;
+                m->hosts->peers[i]->control->turn_usec = m->dispatcher.rules.settings->turn_usec;
         if (node == 2)
                 memcpy(m->hosts->cluster->system_uuid, SYSTEM_UUID, SYSTEM_UUID_SIZE);
         if (node == 1)
@@ -82,16 +86,17 @@ static void configure(Site *s, uint32_t node) {
 
 static void check(Site *s) {
         settle(&s->t);
-        peer_check_devices(kvm2(s));
-        loop_until(s->t.event, kvm2(s)->devices[0].check_usec != 0);
+        peer_restart_checks(kvm2(s));
+        loop_until(s->t.event, kvm2(s)->control->devices[0].check_usec != 0);
 }
 
 static void site_start(Site *s, bool may_power_off) {
         struct sockaddr_un sa = { .sun_family = AF_UNIX };
         int fd = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
 
-        *s = (Site){ .device = {
-                             77, 1, may_power_off, DEVICE_ON, PROBE_ANSWERED, .agent = "fence_ipmilan" } };
+        *s = (Site){ .device = { 77, 1, may_power_off, DEVICE_ON, PROBE_ANSWERED, .agent = "fence_ipmilan",
+                             .failure = DEVICE_FAILURE_NONE, .carrier = CARRIER_ANY },
+                .off_result = POWER_OFF_DONE };
         fixture_start(&s->t);
         (void) snprintf(s->path, sizeof(s->path), "%s/power", s->t.directory);
         (void) snprintf(sa.sun_path, sizeof(sa.sun_path), "%s", s->path);
@@ -229,16 +234,6 @@ Test(power, off_for_a_connected_peer_disables_the_device_also_after_a_restart) {
         fixture_stop(&s.t);
 }
 
-Test(power, a_disabled_device_stays_disabled_in_another_place) {
-        HostState h = {};
-
-        power_verify(&h, 1, &(PowerReading){ 77, DEVICE_OFF, PROBE_ANSWERED });
-        power_verify(&h, 0, &(PowerReading){ 77, DEVICE_ON, PROBE_ANSWERED });
-        cr_expect_not(power_device_is_trusted(&h.power.devices[0], 77));
-        power_verify(&h, 0, &(PowerReading){ 78, DEVICE_ON, PROBE_ANSWERED });
-        cr_expect(power_device_is_trusted(&h.power.devices[0], 78));
-}
-
 Test(power, the_clocks_are_stored_while_the_peer_is_still_connected) {
         _cleanup_free_ char *text = NULL;
         HostStates stored;
@@ -258,13 +253,13 @@ Test(power, a_device_that_is_slower_than_its_turn_powers_nothing_off) {
         Site s;
 
         site_start(&s, true);
-        s.device.status_msec = 1000;
+        s.device.command_msec = 1000;
         check(&s);
         cr_expect_eq(peer_own_abilities(kvm2(&s)), VIEW_READS);
         cr_expect(strstr(hosts_loss_outlook(kvm1(&s), 2).why, "too slow"));
         lose_kvm2(&s, DEVICE_ON, PROBE_SILENT);
         request(&s.t, ACTION_OFF, "web2", LOOP_LIMIT_USEC, &o);
-        loop_until(s.t.event, strstr(kvm2(&s)->why_unresolved, "fast enough"));
+        loop_until(s.t.event, strstr(kvm2(&s)->control->reason, "fast enough"));
         s.device.power = DEVICE_OFF;
         loop_until(s.t.event, o.done);
         cr_expect_eq(s.n_offs, 0);
@@ -284,7 +279,7 @@ Test(power, a_system_uuid_that_two_hosts_share_identifies_neither) {
 }
 
 Test(power, a_hung_host_is_powered_off_only_for_a_fence_of_its_guest_and_then_switched_on) {
-        Outcome status, stopped, unknown, o;
+        Outcome status, unknown, o;
         Site s;
 
         site_start(&s, true);
@@ -294,7 +289,6 @@ Test(power, a_hung_host_is_powered_off_only_for_a_fence_of_its_guest_and_then_sw
         wait_for_readings(&s, 1);
         restart_kvm1(&s);
         request(&s.t, ACTION_STATUS, "web2", LOOP_LIMIT_USEC, &status);
-        request(&s.t, ACTION_OFF, "spare", LOOP_LIMIT_USEC, &stopped);
         request(&s.t, ACTION_OFF, "nosuch", LOOP_LIMIT_USEC, &unknown);
         wait_for_readings(&s, 6);
         cr_expect_eq(s.n_offs, 0);
@@ -306,9 +300,76 @@ Test(power, a_hung_host_is_powered_off_only_for_a_fence_of_its_guest_and_then_sw
         cr_expect_eq(s.off_job.digest, s.device.digest);
         cr_expect_str_eq(s.off_job.request.uuid, VM("2"));
         cr_expect_str_eq(s.off_job.request.requester.uuid, VM("1"));
-        loop_until(s.t.event, s.n_ons == 1 && stopped.done && unknown.done);
+        loop_until(s.t.event, s.n_ons == 1 && unknown.done);
         cr_expect_eq(s.n_offs, 1);
         cr_expect_eq(peer_own_abilities(kvm2(&s)), VIEW_READS, "not again for ten minutes");
+        fixture_stop(&s.t);
+}
+
+Test(power, a_fence_of_a_stopped_guest_that_only_the_lost_host_blocks_powers_it_off) {
+        Outcome o;
+        Site s;
+
+        site_start(&s, true);
+        lose_kvm2(&s, DEVICE_ON, PROBE_SILENT);
+        request(&s.t, ACTION_OFF, "spare", LOOP_LIMIT_USEC, &o);
+        loop_until(s.t.event, o.done);
+        cr_expect_eq(o.reply, REPLY_SUCCESS, "%s", s.t.members[0].record);
+        cr_expect_eq(s.n_offs, 1);
+        fixture_stop(&s.t);
+}
+
+Test(power, the_power_on_is_repeated_after_a_restart_until_the_device_confirms_it) {
+        Outcome o;
+        Site s;
+
+        site_start(&s, true);
+        s.ignores_on = true;
+        lose_kvm2(&s, DEVICE_ON, PROBE_SILENT);
+        request(&s.t, ACTION_OFF, "web2", LOOP_LIMIT_USEC, &o);
+        loop_until(s.t.event, o.done && hosts_loss_outlook(kvm1(&s), 2).switch_error[0]);
+        cr_expect_str_eq(hosts_loss_outlook(kvm1(&s), 2).switching, "on");
+        s.ignores_on = false;
+        restart_kvm1(&s);
+        loop_until(s.t.event, peer_state(kvm2(&s))->power.wanted == WANT_NOTHING);
+        cr_expect_eq(s.device.power, DEVICE_ON);
+        cr_expect_eq(s.n_offs, 1);
+        fixture_stop(&s.t);
+}
+
+Test(power, a_refused_power_off_is_repeated_but_no_longer_promised) {
+        Outcome o;
+        Site s;
+
+        site_start(&s, true);
+        s.device.is_tested = true;
+        check(&s);
+        cr_expect(hosts_loss_outlook(kvm1(&s), 2).devices[0].is_tested);
+        s.off_result = POWER_OFF_REFUSED;
+        lose_kvm2(&s, DEVICE_ON, PROBE_SILENT);
+        request(&s.t, ACTION_OFF, "web2", LOOP_LIMIT_USEC, &o);
+        loop_until(s.t.event, hosts_loss_outlook(kvm1(&s), 2).switch_error[0]);
+        cr_expect_eq(peer_own_abilities(kvm2(&s)), VIEW_READS);
+        cr_expect_not(hosts_loss_outlook(kvm1(&s), 2).devices[0].is_tested);
+        s.off_result = POWER_OFF_DONE;
+        loop_until(s.t.event, o.done);
+        cr_expect_eq(o.reply, REPLY_SUCCESS, "%s", s.t.members[0].record);
+        fixture_stop(&s.t);
+}
+
+Test(power, a_refused_login_is_repeated_only_after_a_reload) {
+        Site s;
+
+        site_start(&s, true);
+        s.device.power = DEVICE_UNKNOWN;
+        s.device.failure = DEVICE_FAILURE_LOGIN;
+        check(&s);
+        unsigned before = s.n_readings;
+        check(&s);
+        cr_expect_eq(s.n_readings, before);
+        cr_expect_eq(hosts_loss_outlook(kvm1(&s), 2).devices[0].state, DEVICE_STATE_FAILING);
+        configure(&s, 1);
+        wait_for_readings(&s, 1);
         fixture_stop(&s.t);
 }
 
@@ -320,11 +381,11 @@ Test(power, a_failed_poll_of_pacemaker_does_not_allow_a_power_off) {
         lose_kvm2(&s, DEVICE_ON, PROBE_SILENT);
         wait_for_readings(&s, 1);
         set_outage(&s.t, 2, OUTAGE_PENDING);
-        loop_until(s.t.event, kvm2(&s)->pacemaker_fences);
+        loop_until(s.t.event, kvm2(&s)->control->pacemaker_fences);
         set_outage(&s.t, 2, OUTAGE_ABSENT);
         loop_until(s.t.event, !kvm2(&s)->fencing_pending);
         request(&s.t, ACTION_OFF, "web2", LOOP_LIMIT_USEC, &o);
-        loop_until(s.t.event, kvm2(&s)->logged.verdicts & 1U << POWER_LEFT_TO_PACEMAKER);
+        loop_until(s.t.event, kvm2(&s)->control->logged_verdicts & 1U << POWER_LEFT_TO_PACEMAKER);
         cr_expect_eq(s.n_offs, 0);
         s.device.power = DEVICE_OFF;
         loop_until(s.t.event, o.done);

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Input: the body of a Redfish reply, or the output of ipmitool. Whatever is taken from it can go into a URL and a message. */
+
+#include "bmc-reply.h"
+#include "fuzz.h"
+#include "protocol/wire.h"
+
+static void check_redfish(const char *body, size_t size) {
+        char path[POWER_VALUE_SIZE];
+        RedfishSystems systems;
+        RedfishSystem system;
+
+        check(!redfish_parse_root(body, size, path) || redfish_is_path(path));
+        if (redfish_parse_systems(body, size, &systems))
+                for (size_t i = 0; i < systems.n; i++)
+                        check(i < REDFISH_SYSTEMS_MAX && redfish_is_path(systems.paths[i]));
+        if (!redfish_parse_system(body, size, &system))
+                return;
+        check(!system.uuid[0] || wire_is_uuid(system.uuid));
+        check(!system.reset[0] || redfish_is_path(system.reset));
+        check(streq(system.on_type, "On") || streq(system.on_type, "ForceOn"));
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+        char uuid[SYSTEM_UUID_SIZE];
+
+        check_redfish((const char *) data, size);
+        _cleanup_free_ char *output = fuzz_take_string(&data, &size);
+        check(!ipmi_parse_guid(output, uuid) || wire_is_uuid(uuid));
+        check(ipmi_parse_chassis_status(output) == DEVICE_UNKNOWN ||
+                !output[strspn(output, "0123456789abcdef \n")]);
+        (void) ipmi_parse_error(output);
+        return 0;
+}

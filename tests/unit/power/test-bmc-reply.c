@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include <criterion/criterion.h>
+
+#include "bmc-reply.h"
+#include "driver.h"
+
+#include <stdio.h>
+
+#define UUID "0a1b2c3d-4e5f-4061-8273-000000000002"
+
+static bool parse_system(const char *body, RedfishSystem *ret) {
+        return redfish_parse_system(body, strlen(body), ret);
+}
+
+Test(bmc_reply, only_the_power_state_off_is_off) {
+        static const struct {
+                const char *body;
+                DevicePower power;
+        } rows[] = { { "{\"PowerState\":\"Off\"}\r\n", DEVICE_OFF },
+                { "{\"PowerState\":\"On\"}", DEVICE_ON }, { "{\"PowerState\":\"PoweringOff\"}", DEVICE_ON },
+                { "{\"PowerState\":\"Paused\"}", DEVICE_ON }, { "{\"PowerState\":\"Off\\u0000x\"}" },
+                { "{\"PowerState\":\"Offline\"}" }, { "{\"PowerState\":null}" },
+                { "{\"PowerState\":[\"Off\"]}" }, { "{\"Oem\":{\"PowerState\":\"Off\"}}" } };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                RedfishSystem s;
+
+                cr_assert(parse_system(rows[i].body, &s), "%s", rows[i].body);
+                cr_expect_eq(s.power, rows[i].power, "%s", rows[i].body);
+        }
+}
+
+Test(bmc_reply, anything_but_one_whole_object_is_refused) {
+        static const char *const bodies[] = { "", "<html>", "[]", "\"Off\"", "{\"PowerState\":\"Off\"",
+                "{\"PowerState\":\"Off\"}{\"PowerState\":\"On\"}" };
+
+        for (size_t i = 0; i < ELEMENTSOF(bodies); i++)
+                cr_expect_not(parse_system(bodies[i], &(RedfishSystem){}), "%s", bodies[i]);
+}
+
+Test(bmc_reply, a_system_names_its_uuid_and_how_it_is_switched_on) {
+        RedfishSystem s;
+
+        cr_assert(parse_system("{\"UUID\":\"" UUID
+                               "\",\"Actions\":{\"#ComputerSystem.Reset\":{\"target\":\"/reset\","
+                               "\"ResetType@Redfish.AllowableValues\":[\"ForceOff\",1,\"ForceOn\"]}}}",
+                &s));
+        cr_expect_str_eq(s.uuid, UUID);
+        cr_expect_str_eq(s.reset, "/reset");
+        cr_expect_str_eq(s.on_type, "ForceOn");
+}
+
+Test(bmc_reply, a_link_cannot_lead_to_another_server) {
+        static const char body[] =
+                "{\"Members\":[{\"@odata.id\":\"https://other/x\"},{\"@odata.id\":\"@other/x\"},"
+                "{\"@odata.id\":\"/a b\"},7,{\"@odata.id\":\"/redfish/v1/Systems/1\"}]}";
+        RedfishSystems systems;
+
+        cr_assert(redfish_parse_systems(body, strlen(body), &systems));
+        cr_assert_eq(systems.n, 1);
+        cr_expect_str_eq(systems.paths[0], "/redfish/v1/Systems/1");
+}
+
+Test(bmc_reply, ipmi_needs_whole_replies) {
+        char uuid[SYSTEM_UUID_SIZE];
+
+        cr_assert(ipmi_parse_guid(" 0a 1b 2c 3d 4e 5f 40 61 82 73 00 00 00 00 00 02\n", uuid));
+        cr_expect_str_eq(uuid, UUID);
+        cr_expect_not(ipmi_parse_guid(" 0a 1b 2c 3d 4e 5f 40 61 82 73 00 00 00 00 00\n", uuid));
+        cr_expect_not(ipmi_parse_guid(" 0a 1b 2c 3d 4e 5f 40 61 82 73 00 00 00 00 00 02\n 03\n", uuid));
+        cr_expect_eq(ipmi_parse_chassis_status(" 21 10 40 70\n"), DEVICE_ON);
+        cr_expect_eq(ipmi_parse_chassis_status(" 20 10 40\n"), DEVICE_OFF);
+        cr_expect_eq(ipmi_parse_chassis_status(" 20\n"), DEVICE_UNKNOWN);
+        cr_expect_eq(ipmi_parse_chassis_status("\n"), DEVICE_UNKNOWN);
+        cr_expect_eq(ipmi_parse_chassis_status(" 20 10 40 error\n"), DEVICE_UNKNOWN);
+}
+
+Test(bmc_reply, a_lost_packet_or_a_lack_of_sessions_is_no_refused_login) {
+        static const struct {
+                const char *errors;
+                IpmiError error;
+        } rows[] = {
+                { "Unable to send RAW command (channel=0x0 netfn=0x0 lun=0x0 cmd=0x2 rsp=0xd4): Insufficient privilege level",
+                        IPMI_ERROR_REFUSED },
+                { "Unable to send RAW command (channel=0x0 netfn=0x0 lun=0x0 cmd=0x2 rsp=0xc0): Node busy",
+                        IPMI_ERROR_BUSY },
+                { "Unable to send RAW command (channel=0x0 netfn=0x0 lun=0x0 cmd=0x2)", IPMI_ERROR_OTHER },
+                { "> RAKP 2 HMAC is invalid", IPMI_ERROR_LOGIN },
+                { "> Error: no response from RAKP 1 message", IPMI_ERROR_OTHER },
+                { "RAKP 2 message indicates an error : insufficient resources for session",
+                        IPMI_ERROR_BUSY },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++)
+                cr_expect_eq(ipmi_parse_error(rows[i].errors), rows[i].error, "%s", rows[i].errors);
+}
+
+Test(bmc_reply, the_address_of_a_device_may_have_brackets_and_a_port) {
+        static const char *const rows[][3] = { { "bmc", "bmc", "1" }, { "bmc:8443", "bmc", "8443" },
+                { "fd00::2", "fd00::2", "1" }, { "[fd00::2]", "fd00::2", "1" },
+                { "[fd00::2]:8443", "fd00::2", "8443" } };
+        static HostDevice d;
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                (void) snprintf(d.options, sizeof(d.options), "ip=%s\nipport=1\n", rows[i][0]);
+                const Endpoint at = device_endpoint(&d);
+                cr_expect(streq(at.host, rows[i][1]) && streq(at.port, rows[i][2]), "%s", rows[i][0]);
+        }
+}
