@@ -120,7 +120,8 @@ _denied_, _cancelled_
 ID, source, key and target are those of the request that caused it, if any.
 
 The action _host-off_ has the result _begun_, then _off_, _already-off_ or _failed_ (the power may be off nevertheless).
-_host-on_ has _on_ or _failed_.
+A repeated power-off has these for each attempt, and _off_ may follow _failed_. _host-on_ has _failed_ for its first attempt at
+most, and then _on_.
 
 # LOGGING
 

@@ -49,8 +49,8 @@ fence_virtd.
 	Until then, requests for them wait and fail, and their resources stay down. See ASSUMPTIONS in *fenced-gate*(8).
 
 *No connected host is powered off*
-	A power-off needs *--may-power-off*, a request for one of the host's guests, and a host that answers neither its peers
-	nor a probe. In a split, one host survives. See RISKS in *fenced-power*(8).
+	A power-off needs *--may-power-off*, a request that waits for the host, and a host that answers neither its peers
+	nor a probe. In a split, one host survives: the one with quorum and a carrier, if only one has them. See RISKS in *fenced-power*(8).
 
 *No late fence*
 	A request that has not started when its requester gives up is cancelled; on another host, within one second. An

@@ -189,6 +189,14 @@ Use the same values on all hosts.
 	The length of the turns in which hosts may power each other off, see *fenced-power*(8); 10 s to 1 min. Hosts with
 	different values do not power each other off. Default: _15_.
 
+*IsolationDelaySec=*
+	How long this host waits before it powers another off, if it has no carrier or no quorum itself; up to 1 h. Keep it
+	longer than a reboot of your switch, and the same on all hosts. Default: _5min_.
+
+*KdumpSec=*
+	How long another host must have been silent before this one powers it off; up to 1 h. Set it to the time that a crash
+	dump takes. Every hang and split then delays fencing by that much. Default: _0_.
+
 # [Limits]
 
 These limits protect other guests from a misbehaving one. 0 disables a limit, except for the burst settings.

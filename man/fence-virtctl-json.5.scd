@@ -39,8 +39,9 @@ Printed by a command that fails before it has a result. *error* has a *message*,
 *hosts*
 	Each has *name*, *state* (_up_, _unresponsive_, _down_ or _maintenance_), and *local* (true for this one).
 	*if_lost* is _needs-person_, _read-power_, _power-off_ or _pacemaker_, as under *status* in *fence-virtctl*(8); null
-	without peers, or if unknown. *if_lost_reason* is the cause of the first two. *power_devices* are this
-	host's devices for it, each with *agent*, *may_power_off*, *state* (_unchecked_, _working_, _failing_ or _disabled_), and
+	without peers, or if unknown. *if_lost_reason* is the cause of the first two, or what a power-off waits for. *switching* is
+	_off_ or _on_ while this host repeats that command, else null. *power_devices* are this host's devices for it, each with
+	*agent*, *may_power_off*, *tested* (by a real power-off), *state* (_unchecked_, _working_, _failing_ or _disabled_), and
 	the *reason* for the last two.
 
 *groups*
@@ -78,7 +79,7 @@ The list has *hosts* as in status, and *gate*: _open_, _closed_, or null without
 ## host-power
 
 Setting up or removing a device prints *changed*, *changes* and *warnings*, like add. A check prints *changed* (false)
-and *message*, a line per device; or an error if one fails.
+and *message*, a line per device; or an error if one fails. *--cancel* prints *changed* (true) and *message*.
 
 ## doctor, test
 
@@ -227,6 +228,15 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 
 *power-device-disabled*
 	it reported "off" for a running host; a failure in doctor
+
+*power-device-untested*
+	a device that may cut the power has passed no real test, or has refused a power-off since
+
+*power-switch-failing*
+	a power-off or power-on has failed, and is being repeated
+
+*group-on-one-host*
+	if that host hangs, no member is left to ask for its power-off
 
 *groups-differ*
 	a host has other groups

@@ -244,7 +244,11 @@ Access: key:web may no longer fence web3.
 	*--may-power-off* and *--probe*=_ADDRESS_[:_PORT_] set _MayPowerOff=_ and _Probe=_. *--dry-run* saves nothing.
 
 	*--test-by-power-off* *powers the host off and on now*, and waits up to 20 minutes for its return. It refuses while
-	the host runs guests, unless *--force* is given.
+	the host runs guests, unless *--force* is given. Without _NAME=VALUE_, it tests the saved device; _AGENT_ is then needed
+	only to choose between two.
+
+*host* _NAME_ power --cancel
+	Stop repeating a power-off or power-on of that host. Its power stays as it is.
 
 *host* _NAME_ power [--remove [--dry-run] [_AGENT_]]
 	Check and list the power devices of that host, and fail if one does not work. Or remove one of them, or all.

@@ -95,6 +95,8 @@ fence_ibmblade fence_ilo_mp fence_ilo_ssh fence_ilo3_ssh
 fence_ilo4_ssh fence_ilo5_ssh fence_intelmodular fence_ipdu
 fence_tripplite_snmp
                    any state except on, or a missing blade
+fence_cyberpower_ssh
+                   outlet 1, if one of the outlets 10 to 19 is off
 fence_ecloud       any state except online
 fence_skalar       suspended, starting, or on a node that is offline
 fence_raritan_px3  does not read the state again after switching

@@ -41,7 +41,7 @@ Each fence is evaluated against the configuration when it is first seen. Devices
 The known power agents are, with the prefix "fence\_":
 
 ```
-alom amt_ws apc bladecenter cdu cyberpower_ssh docker drac drac5
+alom amt_ws apc bladecenter cdu docker drac drac5
 eaton_snmp eaton_ssh eps epsr2 gce hds_cb hetzner_cloud hpblade
 ibm_powervs ibm_vpc idrac ilo ilo2 ilo3 ilo4 ilo5 ilo_moonshot imm
 ipmilan ipmilanplus ironic kubevirt ldom lindypdu netio openstack
