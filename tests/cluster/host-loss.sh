@@ -46,9 +46,18 @@ n_offs() {
         grep -c off <<<"$commands" || :
 }
 
+# With "off", the switch passes nothing between the hosts, but both keep their carrier.
+forwarding() { # on|off
+        local h
+        for h in kvm1 kvm2; do
+                bridge -n "$LAB_TAG-sw" link set dev p-$h isolated "$([ "$1" = on ] && echo off || echo on)"
+        done
+}
+
 # Brings both hosts and guests back, and empties the BMCs' logs.
 recover() {
         local n
+        forwarding on
         for n in 1 2; do
                 lab heal kvm$n
                 has_power kvm$n || power_return kvm$n

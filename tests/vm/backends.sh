@@ -67,18 +67,21 @@ as_new_amqp_host() { # CMD...
         return $rc
 }
 
-# The executor reads only the devices of a host that it has seen, so power-job.py asks in its place. The namespace of multicast() stands
+# The executor reads only the devices of a host that it has seen, so power_job.py asks in its place. The namespace of multicast() stands
 # for that host.
 read_bmcs() {
-        local uuid=0a1b2c3d-4e5f-4061-8273-000000000002
+        local job uuid=0a1b2c3d-4e5f-4061-8273-000000000002
         mkdir -p /run/bmc/state && cp /mnt/ca.pem /run/bmc/cert.pem && cp /mnt/ca.key /run/bmc/key.pem &&
                 echo 'echo power:1' >/run/bmc/chassis || return
         timeout 600 ipmi_sim -n -c /mnt/lan.conf -f /mnt/commands.emu -s /run/bmc/state </dev/null &>/run/bmc/ipmi.log &
         timeout 600 python3 /mnt/redfish.py 127.0.0.1 /run/bmc $uuid sh /run/bmc/chassis </dev/null &>/run/bmc/redfish.log &
         printf '%s\n' '[Power]' Host=other Agent=fence_ipmilan Option={ip=127.0.0.1,username=fence,password=secret,lanplus=1,cipher=3} \
                 Host=third Agent=fence_redfish Option={ip=127.0.0.1,username=fence,password=secret,ssl_insecure=1} | secret power.conf
-        retry 20 sh -c 'ss -ltn | grep -q :443' && systemctl reload-or-restart fence-virt-exec &&
-                python3 /mnt/power-job.py other $uuid 10.9.0.2 && python3 /mnt/power-job.py third $uuid 10.9.0.2
+        retry 20 sh -c 'ss -ltn | grep -q :443' && systemctl reload-or-restart fence-virt-exec || return
+        for job in {check,read-0.3}' '{other,third}; do
+                # shellcheck disable=SC2086
+                python3 /mnt/power_job.py $job $uuid 10.9.0.2 | tee /dev/stderr | grep -qx 'on answered ' || return
+        done
 }
 
 # The executor may not read a file with this label.
