@@ -4,6 +4,8 @@
 
 /* How many turns longer an isolated host waits than one that is better connected. That one then has two of its own. */
 enum { RANK_TURNS = 4 };
+/* How often a lack of quorum is noted, because each change is written to disk. */
+#define NOTE_QUORUM_USEC (10 * USEC_PER_SEC)
 
 bool power_peer_is_lost(const HostStates *s, const HostState *h, uint64_t now_usec) {
         return !host_is_running(h) && !(h->record.lasting && host_states_is_down(s, h, now_usec));
@@ -142,6 +144,17 @@ static bool carrier_has_just_changed(const HostState *h, uint64_t now_usec) {
                now_usec < h->power.carrier_changed_usec + POWER_CARRIER_USEC;
 }
 
+/* Quorum can return before the peer's switch port forwards, so its return counts as a change of the carrier. The time is noted while quorum
+ * is still lacking, so that it survives a restart; but not once that would prolong the isolation delay. */
+static void note_lack_of_quorum(HostState *h, const PowerConditions *conditions, uint64_t now_usec) {
+        PeerPower *p = &h->power;
+
+        if (conditions->lacks_quorum && conditions->transport_is_up && p->isolated_usec != 0 &&
+                now_usec + POWER_CARRIER_USEC < p->isolated_usec + conditions->isolation_usec &&
+                now_usec >= p->carrier_changed_usec + NOTE_QUORUM_USEC)
+                p->carrier_changed_usec = now_usec;
+}
+
 static void track_isolation(HostState *h, const PowerConditions *conditions, uint64_t now_usec) {
         bool is_isolated =
                 conditions->lacks_quorum || lacks_carrier(h) || carrier_has_just_changed(h, now_usec);
@@ -150,6 +163,7 @@ static void track_isolation(HostState *h, const PowerConditions *conditions, uin
                 h->power.isolated_usec = 0;
         else if (h->power.isolated_usec == 0 || h->power.isolated_usec < h->power.lost_usec)
                 h->power.isolated_usec = now_usec;
+        note_lack_of_quorum(h, conditions, now_usec);
 }
 
 /* POWER_TOO_EARLY if this host need not wait. */

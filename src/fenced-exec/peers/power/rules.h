@@ -16,7 +16,7 @@
 #define POWER_OFF_INTERVAL_USEC (600 * USEC_PER_SEC)
 /* How long a peer must have been without a sign of life before it is powered off. */
 #define POWER_SILENCE_USEC (5 * USEC_PER_SEC)
-/* After a change of the carrier, until the switch can be expected to forward again. */
+/* After a change of the carrier or the return of quorum, until the switch can be expected to forward again. */
 #define POWER_CARRIER_USEC (60 * USEC_PER_SEC)
 /* How long a witness's view counts. */
 #define POWER_VIEW_USEC (3 * USEC_PER_SEC)
