@@ -184,12 +184,22 @@ const PowerDevice *power_find_off(const HostState *h, uint64_t now_usec) {
         return NULL;
 }
 
+/* Only a BMC can tell that the host is off while its outlet is on. */
+static bool awaits_bmc(const HostState *h, uint64_t now_usec) {
+        FOR_EACH_POWER_DEVICE(bmc, h)
+                if (!bmc->reading.is_outlet && power_device_is_trusted(bmc, bmc->verified) &&
+                        bmc->reading.ticket.began_usec == 0 && now_usec >= bmc->paused_usec)
+                        return true;
+        return false;
+}
+
 /* After each failure, the next device is preferred. */
 const PowerDevice *power_find_switch(const HostState *h, uint64_t now_usec) {
         for (size_t i = 0; i < POWER_DEVICES_MAX; i++) {
                 const PowerDevice *d = &h->power.devices[(h->power.n_failed_offs + i) % POWER_DEVICES_MAX];
 
-                if (d->reading.may_power_off && reports(h, d, DEVICE_ON, now_usec))
+                if (d->reading.may_power_off && reports(h, d, DEVICE_ON, now_usec) &&
+                        !(d->reading.is_outlet && awaits_bmc(h, now_usec)))
                         return d;
         }
         return NULL;

@@ -28,7 +28,7 @@ void power_end_pauses(HostState *h);
 bool power_probe_was(const HostState *h, ProbeResult result, uint64_t now_usec);
 /* A trusted device whose "off" is current, and not in doubt; or NULL. */
 const PowerDevice *power_find_off(const HostState *h, uint64_t now_usec);
-/* A trusted device that has just said "on", and may power the peer off; or NULL. */
+/* A trusted device that has just said "on", and may power the peer off; or NULL. An outlet waits until the BMC has been asked. */
 const PowerDevice *power_find_switch(const HostState *h, uint64_t now_usec);
 /* Also by a reading that is no evidence. */
 bool power_was_found_off(const HostState *h);
