@@ -295,7 +295,8 @@ void power_after_boot(HostState *h, uint64_t now_usec) {
         restart_time(&p->on_usec, now_usec + POWER_STAY_OFF_USEC);
         FOR_EACH_POWER_DEVICE(d, h) {
                 d->carrier_mark = 0;
-                restart_time(&d->commanded_usec, now_usec);
+                if (d->commanded_usec != POWER_EXECUTED)
+                        restart_time(&d->commanded_usec, now_usec);
         }
         /* The request has ended with this host's guests. */
         power_withdraw_off(h);

@@ -39,11 +39,17 @@ static void set_wanted(HostState *h, WantedPower wanted) {
         p->has_tried_on = false;
 }
 
-static void confirm_off(HostState *h, uint64_t now_usec) {
+static void confirm_off(HostState *h, PowerDevice *d, uint64_t now_usec) {
         set_wanted(h, WANT_ON);
+        d->commanded_usec = POWER_EXECUTED;
         h->power.on_usec = now_usec + POWER_STAY_OFF_USEC;
         h->power.off_epoch = h->record.epoch;
         h->power.off_usec = now_usec;
+}
+
+/* Also after another device has cut the power, and the peer has been switched on again. */
+static bool may_execute_after(const PowerDevice *d, uint64_t usec) {
+        return d->commanded_usec > POWER_EXECUTED && usec < d->commanded_usec + POWER_LATE_USEC;
 }
 
 static bool wants_off(const HostState *h) {
@@ -84,7 +90,7 @@ void power_finish_off(
         if (d->commanded_usec == 0) /* cancelled meanwhile */
                 return;
         if (result == POWER_OFF_DONE && wants_off(h))
-                confirm_off(h, now_usec);
+                confirm_off(h, d, now_usec);
         else if (result == POWER_OFF_UNCONFIRMED)
                 d->commanded_usec = now_usec;
         else if (result != POWER_OFF_DONE)
@@ -100,11 +106,10 @@ void power_reconcile_reading(HostState *h, size_t device) {
         if (d->commanded_usec == 0)
                 return;
         bool is_removed = reading->digest == 0 && reading->failure == DEVICE_FAILURE_NONE;
-        bool has_power =
-                reading->power == DEVICE_ON &&
-                began_usec >= (wants_off(h) ? d->commanded_usec + POWER_LATE_USEC : h->power.off_usec);
+        bool has_power = reading->power == DEVICE_ON && !may_execute_after(d, began_usec) &&
+                         (wants_off(h) || began_usec >= h->power.off_usec);
         if (wants_off(h) && reading->power == DEVICE_OFF)
-                confirm_off(h, reading->ended_usec);
+                confirm_off(h, d, reading->ended_usec);
         else if (is_removed || has_power)
                 d->commanded_usec = 0;
         end_if_uncommanded(h);
@@ -124,7 +129,7 @@ static bool is_meant_to_be_off(const HostStates *s, const HostState *h, uint64_t
 
 static void forget_ineffective_commands(HostState *h) {
         FOR_EACH_POWER_DEVICE(d, h)
-                if (h->connected && h->power.view_asked_usec > d->commanded_usec + POWER_LATE_USEC)
+                if (h->connected && !may_execute_after(d, h->power.view_asked_usec))
                         d->commanded_usec = 0;
         end_if_uncommanded(h);
 }
@@ -135,7 +140,10 @@ static void reconcile_on(const HostStates *s, HostState *h, uint64_t now_usec) {
 
         /* One attempt is made in any case: an outlet may be off although the host runs. */
         if (has_returned && p->has_tried_on) {
-                set_wanted(h, WANT_NOTHING);
+                FOR_EACH_POWER_DEVICE(d, h)
+                        if (!may_execute_after(d, p->view_asked_usec))
+                                d->commanded_usec = 0;
+                end_if_uncommanded(h);
                 return;
         }
         bool is_resolved = has_returned || (h->record.lasting && host_states_is_down(s, h, now_usec));
@@ -143,7 +151,7 @@ static void reconcile_on(const HostStates *s, HostState *h, uint64_t now_usec) {
                 p->on_usec = now_usec + ANSWER_USEC;
         /* The BMC has contradicted the outlet, so the host has kept its power, and may be powered off again. */
         FOR_EACH_POWER_DEVICE(d, h)
-                if (d->commanded_usec != 0 && d->disabled != 0 && d->disabled == d->verified) {
+                if (d->commanded_usec == POWER_EXECUTED && d->disabled != 0 && d->disabled == d->verified) {
                         p->off_epoch = p->off_usec = 0;
                         p->on_usec = p->on_usec < now_usec ? p->on_usec : now_usec;
                 }

@@ -14,6 +14,8 @@
 
 /* A device that still says "on" this long after a command will not execute it. */
 #define POWER_LATE_USEC (120 * USEC_PER_SEC)
+/* The commanded_usec of a device that has executed its command. */
+enum { POWER_EXECUTED = 1 };
 
 /* Call this, and store the state, before POWER_JOB_OFF is sent. */
 void power_begin_off(HostState *h, size_t device, uint64_t now_usec);
