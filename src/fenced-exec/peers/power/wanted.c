@@ -138,14 +138,18 @@ static void reconcile_on(const HostStates *s, HostState *h, uint64_t now_usec) {
         PeerPower *p = &h->power;
         bool has_returned = p->view_asked_usec > p->off_usec || h->record.epoch != p->wanted_epoch;
 
-        /* One attempt is made in any case: an outlet may be off although the host runs. */
-        if (has_returned && p->has_tried_on) {
-                FOR_EACH_POWER_DEVICE(d, h)
-                        if (!may_execute_after(d, p->view_asked_usec))
-                                d->commanded_usec = 0;
-                end_if_uncommanded(h);
-                return;
+        /* One attempt is made in any case: an outlet may be off although the host runs. But not with a refused login, whose pause each check
+         * of a connected peer begins again. */
+        FOR_EACH_POWER_DEVICE(d, h) {
+                bool needs_attempt = !p->has_tried_on && !(h->connected && now_usec < d->paused_usec);
+
+                if (has_returned && !needs_attempt && !may_execute_after(d, p->view_asked_usec))
+                        d->commanded_usec = 0;
         }
+        end_if_uncommanded(h);
+        if (p->wanted != WANT_ON)
+                return;
+
         bool is_resolved = has_returned || (h->record.lasting && host_states_is_down(s, h, now_usec));
         if (is_resolved && p->on_usec > now_usec + ANSWER_USEC)
                 p->on_usec = now_usec + ANSWER_USEC;
