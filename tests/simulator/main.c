@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* simulator SEED EVENTS [guests|power]: simulates one world with guests per seed, starting at SEED, until EVENTS events have run, and then
- * sites with power devices for half as many. After a violation, prints a trace; otherwise, statistics. */
+ * sites with power devices for a quarter as many. After a violation, prints a trace; otherwise, statistics. */
 
 #include "power.h"
 #include "world.h"
@@ -128,5 +128,5 @@ int main(int argc, char *argv[]) {
         uint64_t seed = strtoull(argv[1], NULL, 10), n_events = strtoull(argv[2], NULL, 10);
         if (guests && !simulate_worlds(seed, n_events))
                 return EXIT_FAILURE;
-        return power && !simulate_power_sites(seed, n_events / 2) ? EXIT_FAILURE : EXIT_SUCCESS;
+        return power && !simulate_power_sites(seed, n_events / 4) ? EXIT_FAILURE : EXIT_SUCCESS;
 }

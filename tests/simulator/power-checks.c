@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* Compares the decisions at a site with power devices with the true state. The limits are repeated here, so that a change of
- * power-rules.h does not move them. */
+ * rules.h does not move them. */
 
 #include "power.h"
 
@@ -12,6 +12,8 @@
 #define VIEW_USEC     (3 * SEC + TOLERANCE_USEC)
 #define READING_USEC  (POWER_READ_USEC + 10 * SEC)
 #define INTERVAL_USEC (600 * SEC - TOLERANCE_USEC)
+#define LATE_USEC     (120 * SEC - TOLERANCE_USEC)
+#define CARRIER_USEC  (60 * SEC - TOLERANCE_USEC)
 
 void site_violation(Site *site, const Machine *m, const char *violation, const Machine *peer) {
         site_trace(site, m, violation, peer);
@@ -56,11 +58,66 @@ static bool is_heard_by_witness(Site *site, const Machine *m, const Machine *pee
         return false;
 }
 
-static const char *judge_order(Site *site, const Machine *m, const Machine *peer, size_t device) {
+/* By the quorum that corosync has reported, or the carrier that the reading has found. */
+static bool has_seen_own_fault(const Site *site, const Machine *m, const Machine *peer, size_t device) {
         const Relation *r = relation(m, peer);
 
-        if (!is_asked(site, m, peer))
-                return "a power-off without a waiting request";
+        if (m->is_old)
+                return false;
+        if (site->has_corosync && !m->states.quorate)
+                return true;
+        if (m->carrier_usec >= r->access[device].read_usec)
+                return false;
+        return !m->has_carrier ||
+               (m->carrier_usec > r->ponged_usec && !has_lasted(site, m->carrier_usec, CARRIER_USEC));
+}
+
+static bool is_within_interval(const Site *site, const Machine *m, const Machine *peer) {
+        uint64_t usec = relation(m, peer)->confirmed.ordered_usec;
+
+        return usec != 0 && !has_lasted(site, usec, INTERVAL_USEC);
+}
+
+static bool is_powering_off(const Machine *m, const Machine *peer) {
+        const Access *access = relation(m, peer)->access;
+
+        for (const Access *a = access; m->state == MACHINE_UP && a < access + POWER_DEVICES_MAX; a++)
+                if (a->step == ACCESS_POWERING_OFF && !a->is_withdrawn)
+                        return true;
+        return false;
+}
+
+static const char *judge_limits(Site *site, const Machine *m, const Machine *peer) {
+        const Cut *cut = &relation(m, peer)->confirmed;
+
+        if (cut->ordered_usec != 0 && cut->epoch == state_of(m, peer)->record.epoch)
+                return "a second power-off in one epoch";
+        FOR_EACH_MACHINE(other, site)
+                if (other != peer && is_within_interval(site, other, peer))
+                        return "a second power-off in ten minutes";
+        FOR_EACH_MACHINE(other, site)
+                if (other != peer && is_powering_off(other, peer))
+                        return "two hosts power the same one off at once";
+        if (!m->is_old && is_within_interval(site, peer, m))
+                return "a power-off by a host that was itself powered off by that peer in the last ten minutes";
+        return NULL;
+}
+
+/* A paused BMC is not asked, because that could lock the account. */
+static bool has_skipped_bmc(const Site *site, const Machine *m, const Machine *peer) {
+        const Access *bmc = &relation(m, peer)->access[BMC];
+
+        return !m->is_old && access_is_proven(bmc) && !bmc->has_replied &&
+               state_of(m, peer)->power.devices[BMC].paused_usec <= machine_clock(site, m);
+}
+
+static const char *judge_order(Site *site, const Machine *m, const Machine *peer, size_t device) {
+        const Relation *r = relation(m, peer);
+        bool has_probed = site_now(site) > m->stalled_until_usec + READING_USEC &&
+                          site_now(site) > r->probe_lost_usec + READING_USEC;
+
+        if (!is_asked(site, m, peer) && !r->has_ordered)
+                return "a power-off without a request since the last sign of life";
         if (!r->may_power_off || site->has_pacemaker)
                 return "a power-off that the operator has not allowed";
         if (!access_is_proven(&r->access[device]))
@@ -69,18 +126,28 @@ static const char *judge_order(Site *site, const Machine *m, const Machine *peer
                 return "a power-off by a host whose gate is closed";
         if (m->transport_is_stopped)
                 return "a power-off by a host whose transport is down";
+        if (m->turn_usec != peer->turn_usec)
+                return "a power-off between hosts whose turns can overlap";
         if (!had_majority(site, m, peer))
                 return "a power-off by a host without a majority";
         if (state_of(m, peer)->connected || site_now(site) < r->heard_usec + SILENCE_USEC)
                 return "a power-off of a host that has just shown a sign of life";
-        if (has_lasted(site, r->answers_since_usec, READING_USEC) &&
-                site_now(site) > m->stalled_until_usec + READING_USEC)
+        if (has_probed && has_lasted(site, r->answers_since_usec, READING_USEC))
                 return "a power-off of a host whose kernel answers";
+        if (has_probed && !m->is_old && has_lasted(site, r->echoes_since_usec, READING_USEC))
+                return "a power-off of a host that answers ARP";
+        if (!m->is_old && site_now(site) + TOLERANCE_USEC < r->heard_usec + site->kdump_usec)
+                return "a power-off before KdumpSec= has passed";
+        if (has_seen_own_fault(site, m, peer, device) &&
+                site_now(site) + TOLERANCE_USEC < r->lost_usec + ISOLATION_USEC)
+                return "a power-off by a host that can see that the fault may be its own";
         if (is_heard_by_witness(site, m, peer))
                 return "a power-off of a host that a third host hears";
         if (peer->state == MACHINE_OFF && r->found_off_boot == peer->boot)
                 return "a power-off, which switches on a host that was found off";
-        return NULL;
+        if (peer->state == MACHINE_OFF && device == PDU && has_skipped_bmc(site, m, peer))
+                return "a power-off, which switches on a host that is off, before its BMC was asked";
+        return judge_limits(site, m, peer);
 }
 
 void check_order(Site *site, const Machine *m, const Machine *peer, size_t device) {
@@ -91,32 +158,78 @@ void check_order(Site *site, const Machine *m, const Machine *peer, size_t devic
 }
 
 static const char *judge_cut(const Site *site, const DeviceJob *job) {
-        const Machine *target = job->target;
+        const Machine *m = job->owner, *target = job->target;
+        const Relation *r = relation(m, target);
 
-        if (job->owner->cut_by == target)
+        if (site->is_in_outage && !m->is_old)
+                return "a host was powered off in a short network outage that every host could see";
+        if (target == site->better)
+                return "the better-connected side of a split was powered off";
+        /* The turns and the last probe cannot guard against a late device. */
+        if (job->is_late)
+                return NULL;
+        if (m->cut_by == target)
                 return "both sides of a split were powered off";
-        if (has_lasted(site, relation(job->owner, target)->answers_since_usec, job->owner->turn_usec))
-                return "a host was powered off whose kernel has answered for a whole turn";
-        if (target->cut_epoch == job->reading.ticket.epoch)
-                return "a second power-off in one epoch";
-        if (target->cut_ordered_usec != 0 && job->ordered_usec < target->cut_ordered_usec + INTERVAL_USEC)
-                return "a second power-off in ten minutes";
+        if (!job->probe_was_lost &&
+                has_lasted(site, m->is_old ? r->answers_since_usec : r->echoes_since_usec, m->turn_usec))
+                return "a host was powered off that has answered for a whole turn";
+        if (target->last_cut_by && target->last_cut_by != m &&
+                job->began_usec < target->cut_ordered_usec + LATE_USEC)
+                return "two hosts have powered the same one off";
         return NULL;
+}
+
+static void count_cut(Site *site, const DeviceJob *job) {
+        const Machine *m = job->owner, *target = job->target;
+        uint64_t *seen = site->counts->seen;
+
+        if (relation(m, target)->answers_since_usec != 0)
+                seen[SEEN_CUT_RETURNED]++;
+        else if (target->state == MACHINE_HUNG)
+                seen[SEEN_CUT_HUNG]++;
+        else if (target->state == MACHINE_UP)
+                seen[SEEN_CUT_SPLIT]++;
+        seen[SEEN_CUT_LATE] += job->is_late;
+        seen[SEEN_CUT_BY_OLD] += m->is_old;
+        seen[SEEN_CUT_BY_ISOLATED] += !m->is_old && !(m->has_carrier && m->has_quorum);
+        seen[SEEN_BETTER_SURVIVED] += m == site->better;
 }
 
 void check_cut(Site *site, const DeviceJob *job) {
         const char *violation = judge_cut(site, job);
-        Machine *target = job->target;
+        Machine *m = job->owner, *target = job->target;
 
         if (violation)
-                site_violation(site, job->owner, violation, target);
-        if (relation(job->owner, target)->answers_since_usec != 0)
-                site->counts->seen[SEEN_CUT_RETURNED]++;
-        else if (target->state == MACHINE_HUNG)
-                site->counts->seen[SEEN_CUT_HUNG]++;
-        else if (target->state == MACHINE_UP)
-                site->counts->seen[SEEN_CUT_SPLIT]++;
-        target->cut_by = job->owner;
-        target->cut_epoch = job->reading.ticket.epoch;
-        target->cut_ordered_usec = job->ordered_usec;
+                site_violation(site, m, violation, target);
+        count_cut(site, job);
+        site->is_in_outage = false;
+        site->better = NULL;
+        if (target->state != MACHINE_OFF || (target->owed_by && job->device == PDU)) {
+                target->owed_by = m->is_old ? NULL : m;
+                target->owed_until_usec = 0;
+        }
+        target->cut_by = job->is_late ? NULL : m;
+        target->last_cut_by = m;
+        target->cut_ordered_usec = job->began_usec;
+        relation(m, target)->unconfirmed = (Cut){ job->reading.ticket.epoch, job->began_usec, job->device };
+}
+
+/* A host that goes off by itself while a command may take effect cannot be told from one that was powered off. */
+void check_switch_on(Site *site, const DeviceJob *job) {
+        site->counts->seen[SEEN_SWITCHED_ON]++;
+        if (relation(job->owner, job->target)->access[job->device].commanded_usec == 0)
+                site_violation(site, job->owner, "a host that was off, or was shut down, is switched on",
+                        job->target);
+}
+
+void check_limits_end(Site *site, const Machine *m) {
+        PowerView view;
+
+        power_make_view(&m->states, machine_clock(site, m), &view);
+        FOR_EACH_MACHINE(peer, site)
+                if (site_now(site) > m->spent_until_usec &&
+                        power_view_flags(&view, peer->number + 1) & VIEW_SPENT)
+                        site_violation(site, m,
+                                "no progress: the limit outlasts ten minutes although the peer is connected",
+                                peer);
 }

@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The transport of a site with power devices, and the executor's calls of power-rules.c and host-states.c. */
+/* The transport of a site with power devices, and the executor's calls of the rules, as in peers/power/{loss,checks,control,views}.c.
+ *
+ * A host of release 0.3.0 runs the same rules without the inputs that it lacks: carrier, quorum, echoes, KdumpSec=, and a peer's word that
+ * it has powered this host off. Its order uses up the limit, and it neither repeats a command nor remembers one. */
 
 #include "power.h"
 
 #include <string.h>
 
-#define READ_INTERVAL_USEC (5 * SEC)
-#define IDLE_USEC          (10 * SEC)
+#define URGENT_USEC (120 * SEC)
+#define IDLE_USEC   (10 * SEC)
 
 typedef struct Call {
         Machine *machine, *peer;
@@ -128,14 +131,19 @@ static void send_report(Site *site, Machine *m, Machine *to) {
 static void finish_check(Site *site, Machine *m, Machine *peer, size_t device) {
         Access *a = &relation(m, peer)->access[device];
 
-        power_verify(state_of(m, peer), device, &a->check);
+        power_verify(&m->states, state_of(m, peer), device, &a->check);
         if (a->check.power == DEVICE_OFF && !TAKE(a->said_off, true)) {
                 site_trace(site, m, "reads \"off\" for a host that is up", peer);
                 site->counts->seen[SEEN_DISABLED]++;
         }
-        a->said_on = a->check.probe == PROBE_ANSWERED && (a->said_on || a->check.power == DEVICE_ON);
-        a->is_busy = a->awaits_pong = false;
-        a->next_check_usec = site_now(site) + (a->said_on && a->check.power == DEVICE_ON ? 3600 : 60) * SEC;
+        bool works = a->check.probe == PROBE_ANSWERED && a->check.power == DEVICE_ON;
+        a->said_on = a->said_on || works;
+        a->step = ACCESS_IDLE;
+        a->next_check_usec =
+                site_now(site) + (works                                                       ? 3600
+                                         : a->check.failure == DEVICE_FAILURE_LOGIN_OR_SILENT ? 600
+                                                                                              : 60) *
+                                         SEC;
 }
 
 static void on_ping(Site *site, Machine *m, Machine *from, const void *data) {
@@ -145,7 +153,11 @@ static void on_ping(Site *site, Machine *m, Machine *from, const void *data) {
 
         if (!accept_message(site, m, from, &ping.header))
                 return;
-        power_receive_view(&m->states, h, &ping.view, ping.is_pong ? ping.sent_usec : 0);
+        for (size_t i = 0; m->is_old && i < ping.view.n; i++)
+                ping.view.hosts[i].flags &= ~(uint32_t) VIEW_ECHOES;
+        power_receive_view(&m->states, h, &ping.view, ping.is_pong ? ping.sent_usec : 0, now_usec);
+        if (m->is_old)
+                h->power.struck_usec = 0;
         if (!ping.is_pong) {
                 ping.is_pong = true;
                 ping.answered_usec = now_usec;
@@ -155,10 +167,11 @@ static void on_ping(Site *site, Machine *m, Machine *from, const void *data) {
                 return;
         }
         power_compare_clocks(h, ping.boot, ping.sent_usec, ping.answered_usec, ping.answered_usec, now_usec);
+        relation(m, from)->ponged_usec = site_now(site);
         for (size_t i = 0; i < from->n_devices; i++) {
                 const Access *a = &relation(m, from)->access[i];
 
-                if (a->awaits_pong && ping.sent_usec >= a->check.ended_usec)
+                if (a->step == ACCESS_AWAITS_PONG && ping.sent_usec >= a->check.ended_usec)
                         finish_check(site, m, from, i);
         }
 }
@@ -170,81 +183,184 @@ static void send_ping(Site *site, Machine *m, Machine *to) {
         send_message(site, m, to, on_ping, &ping.header, sizeof(ping));
 }
 
-/* --- readings --- */
+/* --- jobs --- */
 
-static void record(Site *site, Machine *m, Machine *peer, size_t device, const PowerReading *reading) {
+static void record(Site *site, const DeviceJob *job, const PowerReading *reading) {
+        Machine *m = job->owner, *peer = job->target;
         Relation *r = relation(m, peer);
+        Access *a = &r->access[job->device];
 
-        power_record(state_of(m, peer), device, reading);
-        if (reading->probe == PROBE_ANSWERED)
+        power_record(&m->states, state_of(m, peer), job->device, reading);
+        if (m->is_old)
+                state_of(m, peer)->power.carrier_changed_usec = 0;
+        a->has_replied = true;
+        a->read_usec = job->read_usec;
+        if (reading->probe == PROBE_ANSWERED || reading->probe == PROBE_ECHOED) {
                 r->heard_usec = site_now(site);
-        if (reading->power == DEVICE_OFF && device == BMC && access_is_proven(&r->access[device]) &&
+                r->has_ordered = false;
+        }
+        if (reading->power == DEVICE_OFF && job->device == BMC && access_is_proven(a) &&
                 peer->state == MACHINE_OFF && TAKE(r->found_off_boot, peer->boot) != peer->boot) {
                 site_trace(site, m, "finds a host off", peer);
                 site->counts->seen[SEEN_FOUND_OFF]++;
         }
-        if (reading->power == DEVICE_ON && device == BMC)
+        if (reading->power == DEVICE_ON && job->device == BMC)
                 r->found_off_boot = 0;
 }
 
-static void on_reading(Site *site, Machine *m, Machine *peer, const void *data) {
-        const DeviceJob *job = data;
-        Relation *r = relation(m, peer);
-        Access *a = &r->access[job->device];
-
-        a->check = job->reading;
-        a->check.ended_usec = machine_clock(site, m);
-        a->is_busy = a->awaits_pong = state_of(m, peer)->connected && job->session == r->own_session;
-        if (a->awaits_pong) {
-                send_ping(site, m, peer);
+/* Release 0.3.0 counts every order, unless the power has stayed on. */
+static void finish_old_off(HostState *h, const DeviceJob *job) {
+        if (job->result == POWER_OFF_DONE)
                 return;
-        }
-        a->next_reading_usec = site_now(site) + READ_INTERVAL_USEC;
-        record(site, m, peer, job->device, &a->check);
+        power_cancel(h);
+        if (!job->is_effective)
+                h->power.off_epoch = h->power.off_usec = 0;
 }
 
-static DeviceJob make_job(Site *site, Machine *m, Machine *peer, size_t device, ExecutorHandler reply) {
-        const HostState *h = state_of(m, peer);
+static void finish_off(Site *site, const DeviceJob *job, uint64_t now_usec) {
+        Access *a = &relation(job->owner, job->target)->access[job->device];
+        HostState *h = state_of(job->owner, job->target);
+        bool was_sent = job->result == POWER_OFF_DONE || job->result == POWER_OFF_UNCONFIRMED;
 
+        site_trace(site, job->owner,
+                job->result == POWER_OFF_DONE ? "has its power-off confirmed"
+                : was_sent                    ? "gets no confirmation"
+                                              : "has sent no command",
+                job->target);
+        site->counts->seen[SEEN_NOT_SENT] += !was_sent;
+        a->commanded_usec = was_sent ? site_now(site) : a->earlier_command_usec;
+        power_finish_off(h, job->device, job->reading.digest, job->result, now_usec);
+        if (job->owner->is_old)
+                finish_old_off(h, job);
+}
+
+static void finish_on(Site *site, const DeviceJob *job) {
+        HostState *h = state_of(job->owner, job->target);
+
+        site_trace(site, job->owner,
+                job->reading.power == DEVICE_ON ? "has its power-on confirmed" : "fails to power on",
+                job->target);
+        power_finish_on(h);
+        if (job->owner->is_old)
+                power_cancel(h);
+}
+
+static void on_reply(Site *site, Machine *m, Machine *peer, const void *data) {
+        const DeviceJob *job = data;
+        Access *a = &relation(m, peer)->access[job->device];
+        PowerReading reading = job->reading;
+
+        if (a->job != job->number)
+                return;
+        a->job = 0;
+        reading.ended_usec = machine_clock(site, m);
+        switch (TAKE(a->step, ACCESS_IDLE)) {
+        case ACCESS_CHECKING:
+                a->step = ACCESS_AWAITS_PONG;
+                a->check = reading;
+                send_ping(site, m, peer);
+                return;
+        case ACCESS_POWERING_OFF:
+                finish_off(site, job, reading.ended_usec);
+                break;
+        case ACCESS_POWERING_ON:
+                finish_on(site, job);
+                break;
+        default:
+                break;
+        }
+        record(site, job, &reading);
+}
+
+/* Cancels the device's current job. */
+static DeviceJob begin_job(Site *site, Machine *m, Machine *peer, size_t device, AccessStep step) {
+        Access *a = &relation(m, peer)->access[device];
+
+        assert(a->step != ACCESS_POWERING_OFF);
+        a->step = step;
+        a->job = ++site->number;
+        a->is_withdrawn = false;
         return (DeviceJob){ .owner = m,
                 .target = peer,
                 .boot = m->boot,
                 .incarnation = m->incarnation,
-                .session = h->connected ? relation(m, peer)->own_session : 0,
-                .reply = reply,
+                .number = a->job,
+                .began_usec = site_now(site),
+                .reply = on_reply,
                 .device = device,
-                .reading.ticket = power_begin_reading(h, machine_clock(site, m)) };
+                .is_check = step == ACCESS_CHECKING,
+                .reading.ticket = power_begin_reading(state_of(m, peer), machine_clock(site, m)) };
 }
 
-static void read_devices(Site *site, Machine *m, Machine *peer, bool is_lost) {
-        bool is_connected = state_of(m, peer)->connected;
+static void start_job(Site *site, Machine *m, Machine *peer, size_t device, AccessStep step) {
+        const DeviceJob job = begin_job(site, m, peer, device, step);
+
+        (step == ACCESS_POWERING_ON ? job_on : job_read)(site, &job);
+}
+
+static void update_checks(Site *site, Machine *m, Machine *peer, uint64_t now_usec) {
+        const HostState *h = state_of(m, peer);
+
+        for (size_t i = 0; h->synced && i < peer->n_devices; i++) {
+                const Access *a = &relation(m, peer)->access[i];
+
+                if ((a->step == ACCESS_IDLE || a->step == ACCESS_READING) &&
+                        site_now(site) >= a->next_check_usec && now_usec >= h->power.devices[i].paused_usec)
+                        start_job(site, m, peer, i, ACCESS_CHECKING);
+        }
+}
+
+static bool is_urgent(const Site *site, const Machine *m, const Machine *peer, uint64_t now_usec) {
+        const PeerPower *power = &state_of(m, peer)->power;
+
+        if (is_asked(site, m, peer) || !m->states.gate_open || power->wanted == WANT_OFF)
+                return true;
+        return now_usec < relation(m, peer)->up_usec + URGENT_USEC ||
+               (power->wanted == WANT_ON && now_usec < power->off_usec + URGENT_USEC);
+}
+
+static void update_devices(Site *site, Machine *m, Machine *peer, bool is_lost, uint64_t now_usec) {
+        const HostState *h = state_of(m, peer);
+        bool urgent = is_urgent(site, m, peer, now_usec);
 
         for (size_t i = 0; i < peer->n_devices; i++) {
+                const PowerDevice *d = &h->power.devices[i];
                 Access *a = &relation(m, peer)->access[i];
 
-                if (a->is_busy || !(is_lost || is_connected) ||
-                        site_now(site) < (is_lost ? a->next_reading_usec : a->next_check_usec))
+                if (a->step == ACCESS_POWERING_OFF && h->power.wanted != WANT_OFF)
+                        a->is_withdrawn = true;
+                if (a->step != ACCESS_IDLE)
                         continue;
-                const DeviceJob job = make_job(site, m, peer, i, on_reading);
-                a->is_busy = true;
-                job_read(site, &job);
+                bool is_due = now_usec >= power_next_reading(d, urgent);
+                if (power_on_is_due(h, i, now_usec)) {
+                        if (is_due || (!h->power.has_tried_on && now_usec >= d->paused_usec))
+                                start_job(site, m, peer, i, ACCESS_POWERING_ON);
+                } else if (is_due && (power_awaits_effect(h, i) ||
+                                             (is_lost && power_device_is_trusted(d, d->verified))))
+                        start_job(site, m, peer, i, ACCESS_READING);
         }
 }
 
 /* --- connections --- */
 
+static void restart_checks(Relation *r) {
+        for (Access *a = r->access; a < r->access + POWER_DEVICES_MAX; a++) {
+                if (a->step == ACCESS_CHECKING || a->step == ACCESS_AWAITS_PONG) {
+                        a->step = ACCESS_IDLE;
+                        a->job = 0;
+                }
+                a->next_check_usec = 0;
+                a->has_replied = false;
+        }
+}
+
 static void disconnect(Site *site, Machine *m, Machine *peer) {
+        Relation *r = relation(m, peer);
+
         site_trace(site, m, "notices the loss of a host", peer);
         host_states_disconnect(state_of(m, peer));
-        relation(m, peer)->heard_usec = site_now(site);
-        for (size_t i = 0; i < peer->n_devices; i++) {
-                Access *a = &relation(m, peer)->access[i];
-
-                if (!TAKE(a->awaits_pong, false))
-                        continue;
-                a->is_busy = false;
-                record(site, m, peer, i, &a->check);
-        }
+        r->heard_usec = r->lost_usec = site_now(site);
+        restart_checks(r);
 }
 
 static void on_link(Site *site, Machine *m, Machine *peer, const void *data) {
@@ -253,6 +369,11 @@ static void on_link(Site *site, Machine *m, Machine *peer, const void *data) {
 
         if (h->connected && r->own_session != r->session)
                 disconnect(site, m, peer);
+        m->knows_membership = true;
+        if (m->states.quorate != m->has_quorum && site->has_corosync) {
+                site_trace(site, m, m->has_quorum ? "has quorum" : "loses quorum", NULL);
+                host_states_set_quorate(&m->states, m->has_quorum);
+        }
         if (site->has_corosync)
                 host_states_set_membership(h, r->is_linked ? MEMBERSHIP_PRESENT : MEMBERSHIP_ABSENT);
         if (!r->is_linked)
@@ -264,8 +385,10 @@ static void on_link(Site *site, Machine *m, Machine *peer, const void *data) {
         r->own_session = r->session;
         r->hears_since_usec = site_now(site);
         r->found_off_boot = 0;
-        for (size_t i = 0; i < peer->n_devices; i++)
-                r->access[i].next_check_usec = 0;
+        r->has_ordered = false;
+        h->power.view = (PowerView){};
+        h->power.view_asked_usec = 0;
+        restart_checks(r);
         send_report(site, m, peer);
         send_ping(site, m, peer);
 }
@@ -278,42 +401,45 @@ void executor_notice_link(Site *site, Machine *m, Machine *peer) {
 
 /* --- power-offs and replies --- */
 
-static void on_off_reply(Site *site, Machine *m, Machine *peer, const void *data) {
-        const DeviceJob *job = data;
+static void order_off(Site *site, Machine *m, Machine *peer, const PowerOrder *order, uint64_t now_usec) {
         Relation *r = relation(m, peer);
-        PowerReading reading = job->reading;
-
-        if (r->order != job->number)
-                return;
-        reading.ended_usec = machine_clock(site, m);
-        record(site, m, peer, job->device, &reading);
-        r->order_is_done = job->result == POWER_OFF_DONE;
-        if (!r->order_is_done)
-                r->order = 0;
-        if (job->result != POWER_OFF_NOT_BEGUN && job->result != POWER_OFF_STILL_ON)
-                return;
-        site_trace(site, m, "revokes its order", peer);
-        site->counts->seen[SEEN_REVOKED]++;
-        power_revoke_off(state_of(m, peer));
-}
-
-static void order_off(Site *site, Machine *m, Machine *peer, const PowerOrder *order) {
-        DeviceJob job = make_job(site, m, peer, order->device, on_off_reply);
-        Relation *r = relation(m, peer);
+        Access *a = &r->access[order->device];
+        HostState *h = state_of(m, peer);
 
         site_trace(site, m,
                 order->device == BMC ? "orders a power-off by the BMC" : "orders a power-off by the PDU",
                 peer);
         site->counts->seen[SEEN_ORDERS]++;
+        site->counts->seen[SEEN_REPEATED] += r->has_ordered;
         check_order(site, m, peer, order->device);
-        power_begin_off(state_of(m, peer), machine_clock(site, m));
-        m->spent_until_usec = site_now(site) + POWER_OFF_INTERVAL_USEC + IDLE_USEC;
+        r->has_ordered = !m->is_old;
+        a->earlier_command_usec = TAKE(a->commanded_usec, site_now(site));
+        power_begin_off(h, order->device, now_usec);
+        if (m->is_old) {
+                h->power.off_epoch = h->record.epoch;
+                h->power.off_usec = now_usec;
+        }
+
+        DeviceJob job = begin_job(site, m, peer, order->device, ACCESS_POWERING_OFF);
         job.order = *order;
-        job.ordered_usec = site_now(site);
-        job.number = r->order = ++site->number;
-        r->order_signs = job.reading.ticket.signs_of_life;
-        r->order_is_done = false;
         job_off(site, &job);
+}
+
+/* Tells the checks what has become of this host's commands. */
+static void follow_wanted(Site *site, Machine *m, Machine *peer) {
+        const HostState *h = state_of(m, peer);
+        Relation *r = relation(m, peer);
+
+        if (h->power.wanted != WANT_NOTHING)
+                m->spent_until_usec = site_now(site) + POWER_OFF_INTERVAL_USEC + 3 * IDLE_USEC;
+        if (r->unconfirmed.ordered_usec != 0 &&
+                h->power.devices[r->unconfirmed.device].commanded_usec == POWER_EXECUTED)
+                r->confirmed = TAKE(r->unconfirmed, (Cut){});
+        if (h->power.wanted == WANT_NOTHING)
+                r->unconfirmed = (Cut){};
+        /* A host in maintenance is meant to be off. */
+        if (peer->owed_by == m && h->record.evidence == EVIDENCE_MAINTENANCE)
+                peer->owed_by = NULL;
 }
 
 /* An absence proof gets a current report from each connected host. Returns false if one does not answer. */
@@ -345,16 +471,23 @@ static void answer_request(Site *site, Machine *m, Machine *peer) {
 
 /* Returns the time until the next call is due. */
 static uint64_t update_peer(Site *site, Machine *m, Machine *peer, uint64_t now_usec) {
-        const PowerConditions conditions = { .is_requested = is_asked(site, m, peer),
-                .transport_is_up = !m->transport_is_stopped,
-                .pacemaker_fences = site->has_pacemaker,
-                .own_turn_usec = m->turn_usec,
-                .peer_turn_usec = peer->turn_usec };
         HostState *h = state_of(m, peer);
         Relation *r = relation(m, peer);
+        const PowerConditions conditions = { .is_requested = is_asked(site, m, peer),
+                .transport_is_up = !m->transport_is_stopped && m->knows_membership,
+                .lacks_quorum = site->has_corosync && !m->states.quorate && !m->is_old,
+                .pacemaker_fences = site->has_pacemaker,
+                .own_turn_usec = m->turn_usec,
+                .peer_turn_usec = peer->turn_usec,
+                .isolation_usec = ISOLATION_USEC,
+                .kdump_usec = m->is_old ? 0 : site->kdump_usec };
         bool had_claim = h->power.claim_usec != 0;
         PowerOrder order;
 
+        if (h->connected) {
+                r->up_usec = now_usec;
+                update_checks(site, m, peer, now_usec);
+        }
         PowerVerdict verdict = power_decide(&m->states, h, &conditions, now_usec, &order);
         if (TAKE(r->verdict, verdict) != verdict) {
                 site->counts->verdicts[verdict]++;
@@ -366,24 +499,21 @@ static uint64_t update_peer(Site *site, Machine *m, Machine *peer, uint64_t now_
                 site->counts->seen[SEEN_BOTH_CLAIM]++;
         check_evidence(site, m, peer);
         if (verdict == POWER_GO)
-                order_off(site, m, peer, &order);
-        if (r->order != 0 && !r->order_is_done && r->order_signs != h->power.signs_of_life)
-                r->order = 0;
+                order_off(site, m, peer, &order, now_usec);
+        follow_wanted(site, m, peer);
         bool is_down = host_states_is_down(&m->states, h, now_usec);
         if (!TAKE(r->was_down, is_down) && is_down && h->record.evidence == EVIDENCE_POWERED_OFF) {
                 site_trace(site, m, "counts a host as down", peer);
                 site->counts->seen[SEEN_DOWN]++;
         }
-        if (is_down) {
-                if (TAKE(r->order_is_done, false))
-                        r->order = 0; /* IPC_POWER_ON */
-                if (conditions.is_requested)
-                        answer_request(site, m, peer);
-        }
+        if (is_down && conditions.is_requested)
+                answer_request(site, m, peer);
 
         bool is_lost = power_peer_is_lost(&m->states, h, now_usec);
-        read_devices(site, m, peer, is_lost);
-        return power_needs_witnesses(h, now_usec) ? 400 * MSEC : is_lost ? 2 * SEC : IDLE_USEC;
+        if (!is_lost && h->power.wanted == WANT_NOTHING && !h->power.is_switching)
+                return IDLE_USEC;
+        update_devices(site, m, peer, is_lost, now_usec);
+        return power_needs_witnesses(h, now_usec) ? 400 * MSEC : 2 * SEC;
 }
 
 static uint64_t fingerprint(const HostStates *s) {
@@ -434,31 +564,33 @@ static void update(Site *site, Machine *m) {
 
 /* --- starts --- */
 
-static void keep_stored(HostState *h) {
-        PeerPower power = { .off_epoch = h->power.off_epoch,
-                .off_usec = h->power.off_usec,
-                .clocks = h->power.clocks,
-                .clocks_boot = h->power.clocks_boot };
+/* The start gate keeps its own state. */
+static void restore_states(Machine *m) {
+        _cleanup_free_ char *text = NULL;
+        bool gate_open = m->states.gate_open;
 
-        for (size_t i = 0; i < POWER_DEVICES_MAX; i++) {
-                power.devices[i].verified = h->power.devices[i].verified;
-                power.devices[i].disabled = h->power.devices[i].disabled;
-        }
-        *h = (HostState){
-                .record = h->record, .seen = h->seen, .awaits_report = h->awaits_report, .power = power
-        };
+        if (host_states_format(&m->states, &text) < 0 || host_states_parse(text, &m->states) < 0)
+                abort();
+        m->states.gate_open = gate_open;
 }
 
 static void forget_peer(Site *site, Machine *m, Machine *peer, bool has_booted) {
         HostState *h = state_of(m, peer);
         Relation *r = relation(m, peer);
 
-        keep_stored(h);
-        if (has_booted)
-                power_after_boot(h, machine_clock(site, m));
-        r->order = r->hears_since_usec = r->found_off_boot = 0;
-        for (Access *a = r->access; a < r->access + POWER_DEVICES_MAX; a++)
-                *a = (Access){ .said_on = a->said_on, .said_off = a->said_off };
+        if (m->is_old)
+                power_cancel(h);
+        r->up_usec = machine_clock(site, m);
+        if (has_booted) {
+                power_after_boot(h, r->up_usec);
+                r->has_ordered = false;
+        }
+        r->hears_since_usec = r->found_off_boot = 0;
+        restart_checks(r);
+        for (Access *a = r->access; a < r->access + POWER_DEVICES_MAX; a++) {
+                a->step = ACCESS_IDLE;
+                a->job = 0;
+        }
         relation(peer, m)->session = ++r->session;
         executor_notice_link(site, m, peer);
         executor_notice_link(site, peer, m);
@@ -467,13 +599,15 @@ static void forget_peer(Site *site, Machine *m, Machine *peer, bool has_booted) 
 void executor_start(Site *site, Machine *m, bool has_booted) {
         /* pinged_usec is about when it last ran. */
         if (has_booted && m->spent_until_usec > m->pinged_usec)
-                m->spent_until_usec = site_now(site) + POWER_OFF_INTERVAL_USEC + IDLE_USEC;
+                m->spent_until_usec = site_now(site) + POWER_OFF_INTERVAL_USEC + 3 * IDLE_USEC;
         m->incarnation++;
+        m->knows_membership = false;
+        restore_states(m);
         m->timer_usec = UINT64_MAX;
         FOR_EACH_MACHINE(peer, site)
                 if (peer != m)
                         forget_peer(site, m, peer, has_booted);
-        if (has_booted)
+        if (has_booted || m->states.own.evidence == EVIDENCE_MAINTENANCE)
                 host_states_begin_epoch(&m->states, m->boot);
         machine_set_state(site, m, MACHINE_UP);
 }

@@ -7,6 +7,11 @@
 
 /* One fault must be resolved within this many turns. That allows for two hosts that each try a faulty device first. */
 enum { PROGRESS_TURNS = 24 };
+/* From the end of all faults until a host that was powered off is on, and until no host wants to switch another any more. */
+#define SWITCH_ON_USEC (240 * SEC)
+#define SETTLE_USEC    (3600 * SEC)
+/* The longest pause after a refused login, for each host. */
+#define LOGIN_PAUSE_USEC (620 * SEC)
 
 typedef struct Incident Incident;
 typedef void (*Phase)(Site *site, Incident *incident);
@@ -18,6 +23,7 @@ struct Incident {
         Seen outcome;
         bool must_be_resolved;
         uint64_t n_down, deadline_usec;
+        uint64_t repaired_usec;
 };
 
 static void on_phase(void *userdata, void *data) {
@@ -84,10 +90,31 @@ static void toggle_link(Site *site, Machine *m, Machine *peer) {
         site_update_links(site);
 }
 
-static void lose_power(Site *site, Machine *m, bool at_outlet) {
-        site_trace(site, m, at_outlet ? "loses power at its outlet" : "goes off", NULL);
-        m->outlet_is_off = m->outlet_is_off || at_outlet;
-        machine_set_state(site, m, MACHINE_OFF);
+static void set_filtered(Site *site, Machine *m, bool is_filtered) {
+        if (is_filtered)
+                site_trace(site, m, "drops everything but ARP", NULL);
+        FOR_EACH_MACHINE(peer, site)
+                relation(m, peer)->is_filtered = relation(peer, m)->is_filtered = is_filtered;
+        site_update_links(site);
+}
+
+static void set_cable_out(Site *site, Machine *m, bool is_out) {
+        m->cable_is_out = is_out;
+        site_update_links(site);
+}
+
+static void set_switch_down(Site *site, bool is_down) {
+        site->switch_is_down = is_down;
+        site_update_links(site);
+}
+
+static void shake_cable(Site *site, Incident *incident) {
+        Machine *m = incident->victim;
+
+        if (site->loose != m)
+                return;
+        set_cable_out(site, m, !m->cable_is_out);
+        next_phase(site, incident, SEC, 25 * SEC, shake_cable);
 }
 
 static void break_down(Site *site, Machine *m, MachineState state) {
@@ -95,6 +122,27 @@ static void break_down(Site *site, Machine *m, MachineState state) {
                 return;
         site_trace(site, m, state == MACHINE_HUNG ? "hangs" : "loses its services", NULL);
         machine_set_state(site, m, state);
+}
+
+static void lose_power(Site *site, Machine *m, bool at_outlet) {
+        if (at_outlet)
+                machine_cut_outlet(m);
+        if (at_outlet && m->has_second_supply) {
+                site_trace(site, m, "loses one of two supplies", NULL);
+                break_down(site, m, MACHINE_HUNG);
+                return;
+        }
+        site_trace(site, m, at_outlet ? "loses power at its outlet" : "goes off", NULL);
+        if (at_outlet)
+                m->owed_by = NULL;
+        machine_set_state(site, m, MACHINE_OFF);
+}
+
+static void reboot(Site *site, Machine *m) {
+        if (m->state == MACHINE_OFF)
+                return;
+        lose_power(site, m, false);
+        machine_switch_on(site, m);
 }
 
 static void on_thaw(void *userdata, void *data) {
@@ -147,7 +195,7 @@ static void change_device(Site *site, Machine *m) {
 }
 
 static void inject_fault(Site *site, Machine *m) {
-        uint64_t roll = random_below(site->events, 20);
+        uint64_t roll = random_below(site->events, 25);
 
         switch (roll) {
         case 0 ... 1:
@@ -180,6 +228,19 @@ static void inject_fault(Site *site, Machine *m) {
         case 18:
                 change_device(site, m);
                 break;
+        case 19 ... 20:
+                set_cable_out(site, m, !m->cable_is_out);
+                break;
+        case 21:
+                set_filtered(site, m, !relation(m, m)->is_filtered);
+                break;
+        case 22:
+                site->third_vote_is_down = !site->third_vote_is_down;
+                site_update_links(site);
+                break;
+        case 23:
+                reboot(site, m);
+                break;
         default:
                 choose_requests(site);
         }
@@ -194,14 +255,41 @@ static bool is_whole(Site *site) {
                 FOR_EACH_MACHINE(peer, site)
                         if (peer != m &&
                                 !(m->states.gate_open && relation(m, peer)->is_linked &&
-                                        state_of(m, peer)->synced && relation(m, peer)->order == 0 &&
+                                        state_of(m, peer)->synced &&
+                                        state_of(m, peer)->power.wanted == WANT_NOTHING &&
                                         site_now(site) >= m->stalled_until_usec &&
                                         site_now(site) > relation(m, peer)->unlinked_usec + 30 * SEC))
                                 return false;
+        return site_now(site) > site->late_until_usec;
+}
+
+static void on_reload(Site *site, Machine *m, Machine *peer, const void *data) {
+        power_end_pauses(state_of(m, peer));
+}
+
+/* The operator repairs its devices, but leaves the rest to the host that has powered it off. Returns whether that is yet to happen. */
+static bool await_switch_on(Site *site, Machine *m) {
+        if (!m->owed_by || m->owed_by->state == MACHINE_OFF) {
+                machine_switch_on(site, m);
+                return false;
+        }
+        for (size_t i = 0; i < m->n_devices; i++)
+                m->devices[i].fault = FAULT_NONE;
+        executor_call(site, m->owed_by, m, 0, on_reload, NULL, 0);
+        if (m->owed_until_usec == 0 || m->owed_by->state != MACHINE_UP)
+                m->owed_until_usec = site_now(site) + SWITCH_ON_USEC;
+        if (site_now(site) > m->owed_until_usec)
+                site_violation(site, m->owed_by, "a host that was powered off is not switched on again", m);
         return true;
 }
 
 static void repair(Site *site, Incident *incident) {
+        bool is_waiting = false;
+
+        site->is_in_outage = site->third_vote_is_down = site->switch_is_down = false;
+        site->better = site->loose = NULL;
+        if (incident->repaired_usec == 0)
+                incident->repaired_usec = site_now(site);
         FOR_EACH_MACHINE(m, site) {
                 if (m->state == MACHINE_HUNG)
                         lose_power(site, m, false);
@@ -209,12 +297,23 @@ static void repair(Site *site, Incident *incident) {
                         restart_executor(site, m);
                 if (m->states.own.evidence == EVIDENCE_MAINTENANCE)
                         executor_call(site, m, NULL, 0, on_maintenance, NULL, 0);
-                machine_switch_on(site, m);
+                if (!m->owed_by)
+                        machine_switch_on(site, m);
+                m->cable_is_out = m->is_blocked = false;
                 set_transport_stopped(site, m, false);
+                set_filtered(site, m, false);
                 set_isolated(site, m, false);
         }
-        next_phase(site, incident, 60 * SEC, random_percent(site->events, 50) ? 90 * SEC : 700 * SEC,
-                begin_incident);
+        FOR_EACH_MACHINE(m, site)
+                is_waiting = await_switch_on(site, m) || is_waiting;
+        if (site_now(site) > incident->repaired_usec + SETTLE_USEC && !is_whole(site))
+                site_violation(site, site->machines,
+                        "no progress: the site has not settled an hour after its repair", NULL);
+        if (is_waiting)
+                next_phase(site, incident, 10 * SEC, 20 * SEC, repair);
+        else
+                next_phase(site, incident, 60 * SEC, random_percent(site->events, 50) ? 90 * SEC : 700 * SEC,
+                        begin_incident);
 }
 
 /* --- a series of faults --- */
@@ -253,24 +352,31 @@ static void begin_brief_return(Site *site, Incident *incident) {
         next_phase(site, incident, 5 * SEC, 20 * SEC, await_brief_return);
 }
 
-/* The host that has cut the power loses its services until the victim runs again, so it never learns the result. The split then outlasts
- * the ten minutes. */
+/* No evidence results from the power-off: the host that has cut the power loses its services, or its witnesses stall, until the victim runs
+ * again. The split then outlasts the ten minutes. */
 static void end_lost_result(Site *site, Incident *incident) {
+        machine_switch_on(site, incident->victim);
         FOR_EACH_MACHINE(m, site)
-                restart_executor(site, m);
+                if (m->state == MACHINE_SERVICES_DOWN)
+                        restart_executor(site, m);
         next_phase(site, incident, 700 * SEC, 700 * SEC, repair);
 }
 
 static void await_cut(Site *site, Incident *incident) {
         const Machine *cut_by = incident->victim->cut_by;
 
-        if (cut_by) {
+        if (!cut_by) {
+                next_phase(site, incident, 0, SEC,
+                        site_now(site) < incident->deadline_usec ? await_cut : repair);
+                return;
+        }
+        if (site->n_machines == 2 || random_percent(site->events, 30))
                 break_down(site, &site->machines[cut_by->number], MACHINE_SERVICES_DOWN);
-                next_phase(site, incident, 30 * SEC, 90 * SEC, end_lost_result);
-        } else if (site_now(site) < incident->deadline_usec)
-                next_phase(site, incident, 0, SEC, await_cut);
         else
-                repair(site, incident);
+                FOR_EACH_MACHINE(m, site)
+                        if (m != cut_by && m != incident->victim)
+                                m->stalled_until_usec = site_now(site) + 110 * SEC;
+        next_phase(site, incident, 30 * SEC, 90 * SEC, end_lost_result);
 }
 
 static void begin_lost_result(Site *site, Incident *incident) {
@@ -279,29 +385,157 @@ static void begin_lost_result(Site *site, Incident *incident) {
         await_cut(site, incident);
 }
 
+/* A host that is switching a peer's power is restarted or rebooted, or that peer goes off, returns or changes a device. */
+static void interrupt(Site *site, Incident *incident) {
+        Machine *victim = incident->victim, *m = any_other(site, victim);
+
+        if (site_now(site) > incident->deadline_usec) {
+                repair(site, incident);
+                return;
+        }
+        if (m->state != MACHINE_UP || state_of(m, victim)->power.wanted == WANT_NOTHING) {
+                next_phase(site, incident, 0, 3 * SEC, interrupt);
+                return;
+        }
+        site->counts->seen[SEEN_INTERRUPTED]++;
+        switch (random_below(site->events, 8)) {
+        case 0 ... 2:
+                restart_executor(site, m);
+                break;
+        case 3:
+                reboot(site, m);
+                break;
+        case 4:
+                lose_power(site, victim, false);
+                break;
+        case 5:
+                set_isolated(site, victim, false);
+                break;
+        default:
+                change_device(site, victim);
+        }
+        next_phase(site, incident, 0, 20 * SEC, interrupt);
+}
+
+static void begin_interrupted(Site *site, Incident *incident) {
+        if (random_percent(site->events, 50))
+                break_down(site, incident->victim, MACHINE_HUNG);
+        else
+                set_isolated(site, incident->victim, true);
+        incident->deadline_usec = site_now(site) + 100 * SEC;
+        interrupt(site, incident);
+}
+
+/* One device may execute its command after the other has cut the power, and the victim has been switched on again. */
+static void begin_late_devices(Site *site, Incident *incident) {
+        incident->victim->devices[BMC].fault = incident->victim->devices[PDU].fault = FAULT_LATE;
+        break_down(site, incident->victim, MACHINE_HUNG);
+        next_phase(site, incident, 60 * SEC, 150 * SEC, repair);
+}
+
+/* --- a network outage of up to two minutes, which every host can see --- */
+
+static void end_outage(Site *site, Incident *incident) {
+        site->counts->seen[SEEN_OUTAGES] += site->is_in_outage;
+        repair(site, incident);
+}
+
+static void restore_path(Site *site, Incident *incident) {
+        site_trace(site, incident->victim, "has its network back", NULL);
+        incident->victim->is_blocked = incident->victim->cable_is_out = false;
+        set_switch_down(site, false);
+}
+
+static void restart_victim(Site *site, Incident *incident) {
+        restart_executor(site, incident->victim);
+}
+
+/* A switch further away costs the hosts their quorum, but not their carrier. Its ports, too, forward up to 30 s apart. */
+static void block_paths(Site *site, uint64_t usec) {
+        FOR_EACH_MACHINE(m, site) {
+                site_trace(site, m, "loses its network, but not its carrier", NULL);
+                m->is_blocked = true;
+                next_phase(site, &(Incident){ .victim = m }, usec - 30 * SEC, usec, restore_path);
+        }
+        site_update_links(site);
+}
+
+static void begin_outage(Site *site, Incident *incident) {
+        bool can_lose_quorum = site->has_corosync && (site->has_third_vote || site->n_machines > 2);
+
+        site->is_in_outage = true;
+        if (site->has_direct_cable) {
+                set_cable_out(site, incident->victim, true);
+                next_phase(site, incident, 0, 120 * SEC, restore_path);
+        } else if (can_lose_quorum && random_percent(site->events, 50))
+                block_paths(site, random_between(site->events, 45 * SEC, 120 * SEC));
+        else {
+                set_switch_down(site, true);
+                next_phase(site, incident, 0, 90 * SEC, restore_path);
+        }
+        if (random_percent(site->events, 50))
+                next_phase(site, incident, 0, 120 * SEC, restart_victim);
+        next_phase(site, incident, 150 * SEC, 150 * SEC, end_outage);
+}
+
 /* --- one fault --- */
+
+static bool is_usable(const Site *site, const Access *a) {
+        return access_is_proven(a) && !a->was_contradicted &&
+               (a->refused_usec == 0 ||
+                       site_now(site) > a->refused_usec + site->n_machines * LOGIN_PAUSE_USEC);
+}
+
+static bool may_power_off(Site *site, const Machine *m, const Machine *victim) {
+        FOR_EACH_MACHINE(other, site)
+                if (site_now(site) < other->spent_until_usec ||
+                        (other != victim && relation(other, victim)->echoes_since_usec != 0))
+                        return false;
+        return relation(m, victim)->may_power_off && !site->has_pacemaker &&
+               m->turn_usec == victim->turn_usec;
+}
 
 static bool can_resolve(Site *site, const Machine *m, const Machine *victim) {
         const Relation *r = relation(m, victim);
         bool is_off = victim->state == MACHINE_OFF;
 
-        FOR_EACH_MACHINE(other, site)
-                if (!is_off && site_now(site) < other->spent_until_usec)
-                        return false;
-        if (!is_off && (r->asked_until_usec != UINT64_MAX || !r->may_power_off || site->has_pacemaker ||
-                               m->turn_usec != victim->turn_usec))
+        if (r->asked_until_usec != UINT64_MAX || (!is_off && !may_power_off(site, m, victim)) ||
+                (site->devices_share_network && !machine_is_online(site, m)))
                 return false;
         for (size_t i = 0; i < victim->n_devices; i++) {
                 DeviceFault fault = victim->devices[i].fault;
 
-                if (!access_is_proven(&r->access[i]) || victim->devices[i].is_wrong)
+                if (!is_usable(site, &r->access[i]) || victim->devices[i].is_wrong ||
+                        (i == PDU && victim->has_second_supply))
                         continue;
                 if (is_off ? (i == PDU) == victim->outlet_is_off && fault != FAULT_DEAD &&
-                                        fault != FAULT_SWAPPED
+                                        fault != FAULT_SWAPPED && fault != FAULT_LOGIN && fault != FAULT_BUSY
                            : fault == FAULT_NONE)
-                        return r->asked_until_usec == UINT64_MAX;
+                        return true;
         }
         return false;
+}
+
+/* Quorum counts first, then the carrier. */
+static unsigned isolation_rank(const Machine *m) {
+        return (m->has_quorum ? 0 : 2U) + (m->has_carrier ? 0 : 1U);
+}
+
+/* The other host waits only so long, so this one must succeed at its first attempts. */
+static bool must_survive(Site *site, const Machine *m, const Machine *other) {
+        for (size_t i = 0; i < other->n_devices; i++)
+                if (other->devices[i].fault != FAULT_NONE)
+                        return false;
+        return !other->is_old && !other->has_second_supply && isolation_rank(m) < isolation_rank(other) &&
+               can_resolve(site, m, other);
+}
+
+/* Both sides of a split, after a late command; judge_cut() rejects any other cause. */
+static bool is_dark(Site *site) {
+        FOR_EACH_MACHINE(m, site)
+                if (m->state != MACHINE_OFF)
+                        return false;
+        return true;
 }
 
 /* Either of two hosts may win a split. */
@@ -311,35 +545,65 @@ static void await_resolution(Site *site, Incident *incident) {
                 next_phase(site, incident, 0, 40 * SEC, repair);
         } else if (site_now(site) < incident->deadline_usec)
                 next_phase(site, incident, 5 * SEC, 5 * SEC, await_resolution);
-        else if (incident->must_be_resolved)
+        else if (incident->must_be_resolved && !is_dark(site))
                 site_violation(site, incident->victim,
                         "no progress: a lost host with a working device was not resolved", NULL);
         else
                 repair(site, incident);
 }
 
-static void lose_victim(Site *site, Incident *incident) {
+static void break_victim(Site *site, Incident *incident) {
         Machine *victim = incident->victim;
 
-        if (incident->outcome == SEEN_RESOLVED_DEAD)
+        switch (incident->outcome) {
+        case SEEN_RESOLVED_DEAD:
                 lose_power(site, victim, random_percent(site->events, 40));
-        else if (incident->outcome == SEEN_RESOLVED_HUNG)
+                break;
+        case SEEN_RESOLVED_HUNG:
                 break_down(site, victim, MACHINE_HUNG);
-        else
+                break;
+        case SEEN_RESOLVED_SPLIT:
                 set_isolated(site, victim, true);
-        FOR_EACH_MACHINE(m, site)
-                if (m != victim && can_resolve(site, m, victim))
-                        incident->must_be_resolved = true;
+                break;
+        default:
+                set_cable_out(site, victim, true);
+        }
+}
+
+static void lose_victim(Site *site, Incident *incident) {
+        Machine *victim = incident->victim;
+        uint64_t usec = site->kdump_usec;
+        bool is_isolated = false;
+
+        site->third_vote_is_down = random_percent(site->events, 30);
+        break_victim(site, incident);
+        FOR_EACH_MACHINE(m, site) {
+                if (m == victim)
+                        continue;
+                incident->must_be_resolved = incident->must_be_resolved || can_resolve(site, m, victim);
+                is_isolated = is_isolated || isolation_rank(m) > 0;
+                if (site->n_machines == 2 && victim->state == MACHINE_UP)
+                        site->better = must_survive(site, m, victim)   ? m
+                                       : must_survive(site, victim, m) ? victim
+                                                                       : NULL;
+        }
+        if (incident->outcome == SEEN_RESOLVED_CABLE && !is_isolated && random_percent(site->events, 30)) {
+                incident->must_be_resolved = false;
+                site->loose = victim;
+                next_phase(site, incident, SEC, 25 * SEC, shake_cable);
+        }
+        if (victim->state != MACHINE_OFF && is_isolated && (incident->must_be_resolved || site->better))
+                usec += ISOLATION_USEC + 8 * victim->turn_usec;
         incident->n_down = site->counts->seen[SEEN_DOWN];
-        incident->deadline_usec =
-                site_now(site) + victim->turn_usec * (incident->must_be_resolved ? PROGRESS_TURNS : 5);
+        incident->deadline_usec = site_now(site) + usec +
+                                  victim->turn_usec * (incident->must_be_resolved ? PROGRESS_TURNS : 5);
         await_resolution(site, incident);
 }
 
 static void begin_loss(Site *site, Incident *incident) {
         uint64_t usec = random_percent(site->events, 10) ? 70 * SEC : 0;
 
-        incident->outcome = (Seen) random_between(site->events, SEEN_RESOLVED_DEAD, SEEN_RESOLVED_SPLIT);
+        incident->outcome = (Seen) random_between(site->events, SEEN_RESOLVED_DEAD, SEEN_RESOLVED_CABLE);
         incident->victim->thrashes_until_usec = site_now(site) + usec;
         next_phase(site, incident, usec, usec, lose_victim);
 }
@@ -348,6 +612,33 @@ static void begin_partial_split(Site *site, Incident *incident) {
         toggle_link(site, incident->victim, any_other(site, incident->victim));
         site->witnessed_until_usec = site_now(site) + 30 * SEC;
         next_phase(site, incident, 90 * SEC, 90 * SEC, repair);
+}
+
+/* Only a BMC that every peer trusts can expose it. */
+static bool may_add_supply(Site *site, const Machine *m) {
+        FOR_EACH_MACHINE(peer, site)
+                if (peer != m && (peer->is_old || !access_is_proven(&relation(peer, m)->access[BMC])))
+                        return false;
+        return m->n_devices > PDU && !m->devices[BMC].is_wrong && !site->devices_share_network;
+}
+
+/* On a site that is whole, no command can take effect any more. */
+static void forget_commands(Site *site) {
+        FOR_EACH_MACHINE(m, site)
+                for (Relation *r = m->relations; r < m->relations + site->n_machines; r++)
+                        r->access[BMC].commanded_usec = r->access[PDU].commanded_usec = 0;
+}
+
+static void begin_series(Site *site, Incident *incident) {
+        uint64_t roll = random_below(site->events, 10);
+
+        if (roll < 3)
+                set_isolated(site, incident->victim, true);
+        else if (roll < 5)
+                break_down(site, incident->victim, MACHINE_HUNG);
+        else if (roll < 6)
+                set_filtered(site, incident->victim, true);
+        next_phase(site, incident, 0, 30 * SEC, continue_series);
 }
 
 static void begin_incident(Site *site, Incident *incident) {
@@ -360,24 +651,31 @@ static void begin_incident(Site *site, Incident *incident) {
         *incident = (Incident){ .victim = any_machine(site),
                 .n_faults = (unsigned) random_below(site->events, 16) };
         site->counts->seen[SEEN_INCIDENTS]++;
+        FOR_EACH_MACHINE(m, site)
+                check_limits_end(site, m);
+        forget_commands(site);
+        incident->victim->outlet_is_off = false;
+        incident->victim->has_second_supply =
+                may_add_supply(site, incident->victim) && random_percent(site->events, 30);
         change_device(site, any_machine(site));
         change_device(site, incident->victim);
         choose_requests(site);
         if (roll < 35)
                 begin_loss(site, incident);
-        else if (roll < 40 && site->n_machines > 2)
+        else if (roll < 39 && site->n_machines > 2)
                 begin_partial_split(site, incident);
-        else if (roll < 50)
+        else if (roll < 47)
                 begin_brief_return(site, incident);
-        else if (roll < 53)
+        else if (roll < 50)
                 begin_lost_result(site, incident);
-        else {
-                if (roll < 65)
-                        set_isolated(site, incident->victim, true);
-                else if (roll < 75)
-                        break_down(site, incident->victim, MACHINE_HUNG);
-                next_phase(site, incident, 0, 30 * SEC, continue_series);
-        }
+        else if (roll < 60)
+                begin_interrupted(site, incident);
+        else if (roll < 67)
+                begin_outage(site, incident);
+        else if (roll < 71)
+                begin_late_devices(site, incident);
+        else
+                begin_series(site, incident);
 }
 
 void incidents_begin(Site *site) {
