@@ -430,7 +430,7 @@ static void begin_interrupted(Site *site, Incident *incident) {
 static void begin_late_devices(Site *site, Incident *incident) {
         incident->victim->devices[BMC].fault = incident->victim->devices[PDU].fault = FAULT_LATE;
         break_down(site, incident->victim, MACHINE_HUNG);
-        next_phase(site, incident, 60 * SEC, 150 * SEC, repair);
+        next_phase(site, incident, 150 * SEC, 180 * SEC, repair);
 }
 
 /* --- a network outage of up to two minutes, which every host can see --- */
@@ -672,7 +672,7 @@ static void begin_incident(Site *site, Incident *incident) {
                 begin_interrupted(site, incident);
         else if (roll < 67)
                 begin_outage(site, incident);
-        else if (roll < 71)
+        else if (roll < 77 && incident->victim->n_devices > PDU)
                 begin_late_devices(site, incident);
         else
                 begin_series(site, incident);
