@@ -608,6 +608,14 @@ static void begin_loss(Site *site, Incident *incident) {
         next_phase(site, incident, usec, usec, lose_victim);
 }
 
+/* With a third vote, both hosts can be isolated, but unequally. */
+static void begin_dead_cable(Site *site, Incident *incident) {
+        FOR_EACH_MACHINE(m, site)
+                m->devices[BMC].fault = m->devices[PDU].fault = FAULT_NONE;
+        incident->outcome = SEEN_RESOLVED_CABLE;
+        next_phase(site, incident, 620 * SEC, 700 * SEC, lose_victim);
+}
+
 static void begin_partial_split(Site *site, Incident *incident) {
         toggle_link(site, incident->victim, any_other(site, incident->victim));
         site->witnessed_until_usec = site_now(site) + 30 * SEC;
@@ -674,6 +682,8 @@ static void begin_incident(Site *site, Incident *incident) {
                 begin_outage(site, incident);
         else if (roll < 77 && incident->victim->n_devices > PDU)
                 begin_late_devices(site, incident);
+        else if (roll < 90 && site->has_third_vote)
+                begin_dead_cable(site, incident);
         else
                 begin_series(site, incident);
 }
