@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* simulator SEED EVENTS [guests|power]: simulates one world with guests per seed, starting at SEED, until EVENTS events have run, and then
- * sites with power devices for a quarter as many. After a violation, prints a trace; otherwise, statistics. */
+ * sites with power devices for half as many; for a quarter in a long run. After a violation, prints a trace; otherwise, statistics. */
 
 #include "power.h"
 #include "world.h"
@@ -11,6 +11,8 @@
 #include <string.h>
 
 enum { WORLD_EVENTS = 50000, SMALL_WORLDS = 100, SMALL_WORLD_EVENTS = 20000 };
+/* A quarter of such a run would not reach every case at the sites with power devices. */
+enum { SHORT_RUN_EVENTS = 20000000 };
 
 typedef struct Generator {
         void (*generate)(World *w);
@@ -128,5 +130,6 @@ int main(int argc, char *argv[]) {
         uint64_t seed = strtoull(argv[1], NULL, 10), n_events = strtoull(argv[2], NULL, 10);
         if (guests && !simulate_worlds(seed, n_events))
                 return EXIT_FAILURE;
-        return power && !simulate_power_sites(seed, n_events / 4) ? EXIT_FAILURE : EXIT_SUCCESS;
+        uint64_t n_power_events = n_events / (n_events > SHORT_RUN_EVENTS ? 4 : 2);
+        return power && !simulate_power_sites(seed, n_power_events) ? EXIT_FAILURE : EXIT_SUCCESS;
 }
