@@ -88,7 +88,7 @@ host has another supply, and the PDU is disabled.
 
 [[ *This host*
 :< *Waits*
-|  has had a change of its carrier
+|  has had a change of its carrier, or has regained quorum
 :  a minute, until the switch forwards again
 |  has no carrier
 :  _IsolationDelaySec=_, five minutes by default
@@ -165,6 +165,8 @@ MayPowerOff=yes
 - A guest that can saturate the network between the hosts can cause the silence, and then have the other host powered off.
 - If a host goes off by itself, or by hand, after an unconfirmed command and before its device has reported "on" two minutes
   later, it is switched on again.
+- While the BMC is silent, a PDU is believed. A host with a second supply that is not in _plug_ can then count as off
+  although it runs, and a host that was shut down can be started.
 - Only the host that has cut the power switches it on again.
 - A hibernated host reads as off, but resumes its guests. Hosts must not hibernate.
 - A PDU that is recabled after its test switches the wrong machine, and can report a running host as off. Test it again.

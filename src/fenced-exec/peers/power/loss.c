@@ -52,7 +52,7 @@ static const char *verdict_to_reason(const Peer *p, PowerVerdict verdict) {
                 [POWER_NO_CARRIER] =
                         "this host has no carrier, so the fault may be its own, and it waits for IsolationDelaySec=",
                 [POWER_CARRIER_CHANGED] =
-                        "the carrier of this host has changed, and it waits a minute for the switch to forward again",
+                        "the carrier or quorum of this host has changed, and it waits a minute for the switch to forward again",
                 [POWER_AWAITS_DUMP] = "it may be writing a crash dump, and this host waits for KdumpSec=",
                 [POWER_LEFT_TO_WITNESS] = "another host does that, or has done it",
         };
