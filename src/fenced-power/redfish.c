@@ -279,7 +279,7 @@ static unsigned rank_system(const Connection *c, const RedfishSystem *s) {
 static bool find_system(Connection *c) {
         enum { BEST_RANK = 4 };
         Redfish *r = c->state;
-        RedfishSystems systems;
+        RedfishSystems systems = {};
         RedfishSystem best = {};
         unsigned best_rank = 0;
         const char *best_path = NULL;

@@ -83,7 +83,8 @@ typedef struct PeerPower {
         /* Stored until this host reboots */
         Clocks clocks; /* from the best round trip */
         uint64_t clocks_boot; /* the peer's boot ID then */
-        uint64_t carrier_changed_usec; /* when this host last found its carrier changed, or its quorum missing */
+        uint64_t
+                carrier_changed_usec; /* when this host last found its carrier changed, or its quorum missing */
 
         /* Only their changes matter. Echoes veto a power-off, but unlike signs of life, no evidence */
         uint64_t signs_of_life, echoes;
