@@ -279,11 +279,16 @@ def boot(begin, end, host='b'):
     return {'kind': 'boot', 'begin': begin, 'end': end, 'host': host}
 
 
+def cable(fault, host):
+    return {**episode(10, 60, fault, 'a', 'b'), 'host': host}
+
+
 def power_off(moment, target='b', by='a', guest='vm', since=0):
     """A complete and correct power-off. The keys let a case replace a part."""
     return {'boot': boot(since, moment + 1, target), 'process': process(since + 1, moment + 1, host=target, guest=guest),
             'request': request(moment - 20, moment + 3, 'reboot', 0, host=by, guest=guest), 'off': bmc('command', moment, 'off', target),
             'reading': bmc('reading', moment + 2, 'off', target), 'on': bmc('command', moment + 4, 'on', target),
+            'next_boot': boot(moment + 4.5, moment + 4.9, target),
             'record': entry('power-record', moment - 1, moment - 1, host=by, target=target, guest=guest, action='host-off', source='g', request='1')}
 
 
@@ -292,10 +297,17 @@ def hang(moment=40, since=0, **changes):
     return [part for part in parts.values() if part]
 
 
+def hang_of_a(moment, by):
+    return [{**episode(moment - 30, moment + 10, 'hang', 'a'), 'host': 'a'}, *power_off(moment, 'a', by, 'other').values()]
+
+
 HUNG = [episode(10, 50, 'hang', 'b'), boot(0, None), process(1, None, host='b')]
 DARK = [episode(10, 50, 'lose_power', 'b'), boot(0, 10.1), process(1, 10.1, host='b')]
 READ_OFF = [bmc('reading', 18, 'off'), request(15, 19, 'off', 0)]
 SPLIT = episode(10, 60, 'split', 'a', 'b')
+SWITCH = episode(10, 60, 'reboot_switch', 'a', 'b')
+GIVEN_UP = request(5, 12, 'reboot', 1)
+LEFT_OFF, BETTER = ['hosts left off'], ['better connected hosts powered off']
 NO_REQUEST, NO_RECORD = ['power offs without request'], ['power offs without record']
 
 POWER_CASES = {
@@ -318,14 +330,52 @@ POWER_CASES = {
     'a split that costs one host': (hang(episode=SPLIT), []),
     'a split that costs both hosts': (hang(episode=SPLIT) + list(power_off(40.5, 'a', 'b', 'other').values()), ['both sides powered off']),
     'a split that costs both hosts, a turn apart': (hang(episode=SPLIT) + list(power_off(55, 'a', 'b', 'other').values()),
-                                                    ['both sides powered off']),
+                                                    ['both sides powered off', 'power offs in return']),
+    **{f'a power-off of the faulty host after {fault}': (hang(episode=cable(fault, 'b')), []) for fault in power_rules.CABLES},
+    **{f'a power-off of the other host after {fault}': (hang(episode=cable(fault, 'a')), BETTER) for fault in power_rules.CABLES},
+    'a power-off of the better-connected host that its BMC refuses': (
+        [cable('cut_cable', 'a'), request(15, 43, 'off', 1), bmc('refusal', 40, 'off')], BETTER),
+    'a power-off long after the cable of the other host was repaired': (hang(200) + [cable('cut_cable', 'a')], []),
+    'a switch reboot that all hosts survive': ([SWITCH, *HUNG[1:], request(15, 43, 'off', 1), bmc('reading', 20, 'on')], []),
+    'a power-off in a switch reboot': (hang(episode=SWITCH), ['power offs in switch reboots']),
+    'a power-off just after a switch reboot': (hang(episode={**SWITCH, 'end': 35}), ['power offs in switch reboots']),
+    'a power-off in a switch reboot that the BMC refuses': (
+        [SWITCH, request(15, 43, 'off', 1), bmc('refusal', 40, 'off')], ['power offs in switch reboots']),
+    'a power-off of a host that hangs after a switch reboot': (hang(200) + [SWITCH], []),
+    'a refused power-off of a host whose kernel answers': (
+        [episode(10, 50, 'stop_services'), request(15, 43, 'off', 1), bmc('refusal', 40, 'off')], ['healthy hosts powered off']),
     'a power-off without a request': (hang(request=None), NO_REQUEST),
     'a power-off for a request that was given up': (hang(request=request(20, 22, 'reboot', 1)), NO_REQUEST),
     'a power-off for a status request': (hang(request=request(20, 43, 'status', 1)), NO_REQUEST),
     'a power-off for a forbidden request': (hang() + [entry('unrelated', 0, None)], NO_REQUEST),
-    'a power-off for a guest of another host': (hang(process=process(1, 5, host='c')), NO_REQUEST),
+    'a power-off for a guest that runs on another host': (hang(process=process(1, 42, host='c')), NO_REQUEST),
+    'a power-off for a guest that the request has killed on another host': (
+        hang(process=process(1, 35, host='a'), request=request(34, 35.1, 'off', 0)), NO_REQUEST),
+    'a power-off for a guest that ran last on another host': (hang(process=process(1, 5, host='c')), []),
+    'a refused power-off without a request': (HUNG + [bmc('refusal', 40, 'off')], NO_REQUEST),
+    'a refused power-off that is repeated after its request has gone': (hang(request=GIVEN_UP) + [bmc('refusal', 11, 'off')], []),
+    'an ignored power-off that is repeated after its request has gone': (
+        hang(request=GIVEN_UP) + [bmc('command', 11, 'off'), power_off(11)['record']], []),
+    'a repeated power-off whose record names another request': (
+        hang(request=GIVEN_UP, record={**power_off(40)['record'], 'guest': 'other'}) + [bmc('refusal', 11, 'off')], NO_RECORD),
+    'a power-off that is repeated after the BMC has said off': (
+        hang(request=GIVEN_UP) + [bmc('refusal', 11, 'off'), bmc('reading', 20, 'off')], NO_REQUEST),
+    'a power-off that is repeated after the host had returned': (
+        hang(request=GIVEN_UP, episode=episode(25, 50, 'hang', 'b')) + [episode(0, 15, 'hang', 'b'), bmc('refusal', 11, 'off')], NO_REQUEST),
     'two power-offs in ten minutes': (hang() + hang(500, since=45), ['repeated power offs']),
     'two power-offs in eleven minutes': (hang() + hang(700, since=45), []),
+    'a host that strikes back within ten minutes': (hang() + hang_of_a(500, 'b'), ['power offs in return']),
+    'a host that strikes back after eleven minutes': (hang() + hang_of_a(700, 'b'), []),
+    'a host that has powered one off, and is powered off by a third': (hang() + hang_of_a(500, 'c'), []),
+    'a host that is left off': (hang(on=None, next_boot=None), LEFT_OFF),
+    'a host that only its administrator switches on': (hang(on=None), LEFT_OFF),
+    'a host whose BMC refuses the only "on"': (hang(on=bmc('refusal', 44, 'on')), LEFT_OFF),
+    'a host that stays off after an "on"': (hang(next_boot=None), LEFT_OFF),
+    'a host that is switched on at the second attempt': (hang() + [bmc('refusal', 43, 'on')], []),
+    'a host that is left off the second time': (hang() + hang(700, since=45, on=None), LEFT_OFF),
+    'a host that is left off only the first time': (hang(on=None) + hang(700, since=45), LEFT_OFF),
+    'a host that had no power, gets an "off", and stays off': (
+        DARK + [request(15, 43, 'off', 1), bmc('command', 40, 'off'), power_off(40)['record']], []),
     'a command that is repeated until the power goes': (hang() + [bmc('command', 39, 'off')], []),
     'a host that is found off and switched on': (DARK + READ_OFF + [bmc('command', 20, 'on')], ['hosts found off switched on']),
     'a host that is switched on for an earlier power-off': (hang() + [boot(45, 70), bmc('command', 80, 'on')], ['hosts found off switched on']),
