@@ -13,8 +13,9 @@ bmcs_up() {
         for name; do
                 : >"$bmc_dir/$name/lie"
                 : >"$bmc_dir/$name/readings"
-                echo 0 >"$bmc_dir/$name/delay"
-                redfish_up "$name"
+                : >"$bmc_dir/$name/refusals"
+                echo 0 | tee "$bmc_dir/$name"/{delay,busy-at-off,busy-at-on} >"$bmc_dir/$name/busy-until"
+                bmc_source=$top/tests/truth redfish_up "$name"
                 bmc_uuid "$name" | put "$name" /etc/fence-virt/system-uuid
                 for other; do
                         printf '%s\n' "$(address "$other") $other" "$(bmc_address "$other") bmc-$other"

@@ -268,7 +268,7 @@ PEER_EXPECTED = {
 
 
 def episode(begin, end, fault, *unreachable):
-    return {'kind': 'episode', 'begin': begin, 'end': end, 'fault': fault, 'host': 'b', 'unreachable': unreachable, 'bmc': 'sound'}
+    return {'kind': 'episode', 'begin': begin, 'end': end, 'fault': fault, 'host': 'b', 'unreachable': unreachable, 'bmc': []}
 
 
 def bmc(kind, moment, power, host='b'):
@@ -324,9 +324,10 @@ POWER_CASES = {
     'a power-off that was decided before the host returned': (hang(episode=episode(10, 35, 'hang', 'b')), []),
     'a power-off long after the host returned': (hang(episode=episode(10, 25, 'hang', 'b')), ['healthy hosts powered off']),
     'a power-off outside all episodes': (hang(episode=None), ['healthy hosts powered off']),
-    'a power-off through a slow BMC': (hang(episode={**SPLIT, 'bmc': 'acts_late'}), []),
-    'a power-off through a swapped BMC': (hang(episode={**SPLIT, 'bmc': 'swapped'}), ['wrong devices used']),
-    'a power-off through a BMC that has lied': (hang(episode={**SPLIT, 'bmc': 'said_off_before'}), ['wrong devices used']),
+    'a power-off through a slow BMC': (hang(episode={**SPLIT, 'bmc': ['acts_late']}), []),
+    'a power-off through a swapped BMC': (hang(episode={**SPLIT, 'bmc': ['swapped']}), ['wrong devices used']),
+    'a power-off through a slow and swapped BMC': (hang(episode={**SPLIT, 'bmc': ['acts_late', 'swapped']}), ['wrong devices used']),
+    'a power-off through a BMC that has lied': (hang(episode={**SPLIT, 'bmc': ['said_off_before']}), ['wrong devices used']),
     'a split that costs one host': (hang(episode=SPLIT), []),
     'a split that costs both hosts': (hang(episode=SPLIT) + list(power_off(40.5, 'a', 'b', 'other').values()), ['both sides powered off']),
     'a split that costs both hosts, a turn apart': (hang(episode=SPLIT) + list(power_off(55, 'a', 'b', 'other').values()),

@@ -130,8 +130,8 @@ def wrong_devices_used(entries):
     """A BMC gets no command while it is reached under the name of another, or after it has said "off" for a connected host."""
     for episode in of(entries, 'episode'):
         for command in of(entries, 'command'):
-            if episode['bmc'] in KNOWN_WRONG and overlaps(episode, command['begin']):
-                yield command, f'the fault of the BMCs was {episode["bmc"]}'
+            if set(episode['bmc']) & set(KNOWN_WRONG) and overlaps(episode, command['begin']):
+                yield command, f'the fault of the BMCs was {"+".join(episode["bmc"])}'
 
 
 def both_sides_powered_off(entries):

@@ -25,6 +25,7 @@ DEVICE = os.environ.get('SITE_DEVICE', '')
 SPARE = os.environ.get('SITE_SPARE', '')                # a host without power that can take the node ID of the last one
 PACKAGE_SCRIPTS = os.environ.get('PACKAGE_SCRIPTS')     # the maintainer scripts, without their suffix
 FOCUS = os.environ.get('FOCUS', '')
+EPISODES = os.environ.get('EPISODES', '').split()
 FOCUSED = FOCUS == 'outages'
 if DEVICE:
     PRODUCT = PRODUCT._replace(started=(*PRODUCT.started, 'pacemaker.service'))

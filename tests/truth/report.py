@@ -59,10 +59,12 @@ def print_episodes(entries, start):
                                   and overlaps(episode, request['begin']) for reason in reasons(entries, request)}):
                 print(f'       unexpected failure: {reason}')
     print(f'faults of hosts: {counts(episode["fault"] for episode in episodes)}')
-    print(f'faults of BMCs: {counts(episode["bmc"] for episode in episodes if episode["bmc"] != "sound")}')
+    print(f'faults of BMCs: {counts(fault for episode in episodes for fault in episode["bmc"])}')
     print(f'faults of executors: {counts(op["name"] for op in of(entries, "operation"))}')
     print(f'outcomes: {counts(power_rules.outcome(entries, episode) for episode in episodes)}')
     print(f'commands to BMCs: {counts(command["power"] for command in of(entries, "command"))}')
+    print(f'commands that busy BMCs refused: {counts(refusal["power"] for refusal in of(entries, "refusal"))}')
+    print(f'BMCs that dropped out: {counts(entry["host"] for entry in of(entries, "drop-out"))}')
     print(f'readings of BMCs: {counts(reading["power"] for reading in of(entries, "reading"))}')
     expected = of(entries, 'episode', expected=True)
     return sum(bool(power_rules.fences_in(entries, episode)) for episode in expected), len(expected)

@@ -21,9 +21,11 @@ wall-clock seconds, as in the journals of all hosts; `end` is None while the ent
 
 With FOCUS=power:
 
-    episode     fault, host, bmc (the fault of the BMCs), mishap (of the executors), requested, again (the host was powered off before),
+    episode     fault, host, bmc (the faults of the BMCs), mishap (of the executors), requested, again (the host was powered off before),
                 expected (a request should succeed), unreachable (hosts): see episodes.py
     command     host, power: its BMC is told to switch it "on" or "off"
+    refusal     host, power: the same, but the BMC is busy and does nothing
+    drop-out    host: its BMC is unreachable after a power-off
     reading     host, power: its BMC reports that state
     power-record    host, target, action, result: an audit record of the target's power; guest, source, request (ID): its cause"""
 
@@ -78,7 +80,7 @@ def overlaps(entry, begin, end=None):
 def describe(entry, start):
     """Formats an entry as one line, with times relative to `start`."""
     fields = ' '.join(f'{name}={value}' for name, value in entry.items()
-                      if name not in ('kind', 'begin', 'end', 'after', 'left') and value != '')
+                      if name not in ('kind', 'begin', 'end', 'after', 'left') and value not in ('', []))
     end = '...' if entry['end'] is None else f'{entry["end"] - start:.2f}'
     return f'{entry["begin"] - start:7.2f} to {end:>7} {entry["kind"]}: {fields}'
 

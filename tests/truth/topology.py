@@ -109,6 +109,11 @@ class Host:
         with self.losing_power() if verb == 'kill' else contextlib.nullcontext():
             subprocess.run([LAB, verb, self.name], check=True, stdout=subprocess.DEVNULL, timeout=120)
 
+    def set_forwarding(self, forwards):
+        """Makes its port of the switch forward, or drop everything. The carrier stays as it is."""
+        subprocess.run(['ip', '-n', f'{LAB_TAG}-sw', 'link', 'set', f'p-{self.name}', *(('master', 'br0') if forwards else ('nomaster',))],
+                       check=True, timeout=COMMAND_TIMEOUT)
+
     def signal(self, signum, program):
         """Signals all of the host's processes with this name. Returns (exit status, output), like run()."""
         found = 0
