@@ -16,7 +16,7 @@ import threading
 import time
 
 import bmcs
-from power_rules import TURN
+from power_rules import TURN, power_cuts
 from product import EPISODES, PRODUCT
 from sites import RECOVERS, SERVICES, others, wait_for
 from timeline import now
@@ -129,8 +129,13 @@ def plans(state):
     yield from map(Plan, itertools.takewhile(lambda _: not state.done.is_set(), itertools.cycle(' '.join(parts[1:]).split())))
 
 
-def was_switched_off(host, since=0):
+def was_switched_off(host, since):
     return any(power == 'off' for _, power in bmcs.logged(host, 'commands', since))
+
+
+def has_used_limit(state, host):
+    """An "off" for a host that had no power does not count towards the ten-minute limit."""
+    return bool(power_cuts([boot.entry() for boot in list(state.observer.boots)] + bmcs.entries(host)))
 
 
 def may_be_switched_on(host):
@@ -150,7 +155,7 @@ class Episode:
         self.peers = others(state, victim)
         self.begin, self.deadline, self.resolved = 0, 0, threading.Event()
         # The ten-minute limit protects a host that was powered off, and binds it, too.
-        may_power_off = not was_switched_off(victim) and not all(was_switched_off(peer) for peer in self.peers)
+        may_power_off = not has_used_limit(state, victim) and not all(has_used_limit(state, peer) for peer in self.peers)
         self.expected = plan.resolves and (plan.fault is lose_power or may_power_off)
         # A host with a bad cable gets a turn before the others ask, so that only its own restraint can save them.
         self.head_start = ROUND if plan.fault in CABLES and self.expected else 0
@@ -264,7 +269,8 @@ class Episode:
                 faults.enter_context(fault(self.state, self.victim))
             with self.state.lasting('episode', fault=plan.fault.__name__, host=self.victim.name, bmc=[fault.__name__ for fault in plan.bmcs],
                                     expected=self.expected, mishap=plan.mishap.__name__ if plan.mishap else '', requested=plan.requested,
-                                    again=was_switched_off(self.victim), unreachable=[host.name for host in self.unreachable()]) as entry:
+                                    again=has_used_limit(self.state, self.victim),
+                                    unreachable=[host.name for host in self.unreachable()]) as entry:
                 self.begin, self.deadline = entry['begin'], entry['begin'] + self.duration()
                 plan.fault(self.victim)
                 for task in [pool.submit(task, random.Random(self.rng.random()), *arguments) for task, *arguments in self.tasks()]:
@@ -360,7 +366,7 @@ class Episodes(threading.Thread):
     def choose_victim(self, plan):
         """Only a host that may still be powered off shows whether something else prevents that. Of those, the one whose carrier has changed
         last spares the wait for it."""
-        hosts = [host for host in self.state.hosts if was_switched_off(host) == plan.again] or self.state.hosts
+        hosts = [host for host in self.state.hosts if has_used_limit(self.state, host) == plan.again] or self.state.hosts
         return max(self.rng.sample(hosts, len(hosts)), key=self.carrier_changes.get)
 
     def run(self):
