@@ -41,7 +41,7 @@ _fence-virt-exec.service_ there.
 
 Devices are checked when their host connects, after a reload, and hourly. Each check stores the addresses of all names, so
 that the loss of a host needs no name server. A device that reports "off" for a connected host is disabled until it is set up
-again. One whose probe is not answered in three checks in a row is not used until it passes a check.
+again, and a PDU until it passes the real test. One whose probe is not answered in three checks in a row is not used until it passes a check.
 
 A device that has refused the login is left alone for ten minutes for each other host, so that the account is not locked. A
 reload or *fence-virtctl host* _NAME_ *power* ends that pause. Most agents do not tell a refused login from a device that does
@@ -57,7 +57,7 @@ fence-virtctl host kvm2 power --test-by-power-off
 ```
 
 If the power goes more than two fifths of a turn after the command, the device only reads from then on. The command names the
-_TurnSec=_ that it needs.
+_TurnSec=_ that it needs. If the host keeps running while the saved device is off, that device is disabled.
 
 A device without a UUID, such as a PDU, is not used at all before the test, nor after any change but that of its password.
 Let the host's firmware start it when the power returns, and name the outlets of all its power supplies:
@@ -166,8 +166,9 @@ MayPowerOff=yes
 - If a host goes off by itself, or by hand, after an unconfirmed command and before its device has reported "on" two minutes
   later, it is switched on again.
 - While the BMC is silent, a PDU is believed. A host with a second supply that is not in _plug_ can then count as off
-  although it runs, and a host that was shut down can be started.
-- Only the host that has cut the power switches it on again.
+  although it runs. While the BMC cannot be read, a PDU can start a host that was shut down.
+- Only the host that has cut the power switches it on again. After the real test, it tries for two minutes, and not after its own
+  reboot.
 - A hibernated host reads as off, but resumes its guests. Hosts must not hibernate.
 - A PDU that is recabled after its test switches the wrong machine, and can report a running host as off. Test it again.
 - _fence_apc_snmp_ reports any state but "on" as off. _fence_cyberpower_ssh_ cannot read outlet 1 of a PDU with ten or more.

@@ -78,8 +78,8 @@ void device_init(
         d->reply.digest = digest;
         d->reply.may_power_off = settings->may_power_off;
         d->reply.is_outlet = settings->plug[0] != '\0';
-        d->reply.is_tested = connection_is_tested(&d->connection);
-        d->reply.delay_msec = d->reply.is_tested ? settings->tested_delay_msec : 0;
+        d->reply.is_tested = host_device_is_tested(settings, job->system_uuid);
+        d->reply.delay_msec = settings->tested_delay_msec;
         memcpy(d->reply.agent, settings->agent, sizeof(d->reply.agent));
 }
 
@@ -141,6 +141,7 @@ static bool begin_request(Device *d, uint64_t deadline_usec) {
 
 static void end_request(Device *d) {
         d->reply.failure = d->connection.failure;
+        d->reply.has_uuid = d->connection.has_uuid;
         d->reply.command_msec = (uint32_t) (d->connection.command_usec / USEC_PER_MSEC);
         COPY_STRING(d->reply.message, d->connection.message);
 }

@@ -17,14 +17,11 @@ bool connection_fail(Connection *c, DeviceFailure failure, const char *format, .
         return false;
 }
 
-bool connection_is_tested(const Connection *c) {
-        return c->settings->tested == host_device_binding(c->settings, c->job->system_uuid);
-}
-
 bool connection_verify(Connection *c, const char *uuid) {
         const HostDevice *s = c->settings;
 
-        if (system_uuid_matches(uuid, c->job->system_uuid))
+        c->has_uuid = system_uuid_matches(uuid, c->job->system_uuid);
+        if (c->has_uuid)
                 return true;
         if (system_uuid_is_usable(uuid))
                 return connection_fail(c, DEVICE_FAILURE_IDENTITY,
@@ -32,7 +29,12 @@ bool connection_verify(Connection *c, const char *uuid) {
                         "If this is its BMC, write the former UUID to " CONFDIR
                         "/system-uuid on that host, and run there: systemctl reload fence-virt-exec",
                         uuid, s->host, c->job->system_uuid, s->host);
-        return connection_is_tested(c) ||
+        if (s->tested == host_device_test_mark(s, c->job->system_uuid, true))
+                return connection_fail(c, DEVICE_FAILURE_BAD_REPLY,
+                        "The device of %s reports no system UUID, although it did in its real test. If that lasts, check its address, and "
+                        "run: fence-virtctl host %s power --test-by-power-off %s",
+                        s->agent, s->host, s->agent);
+        return s->tested == host_device_test_mark(s, c->job->system_uuid, false) ||
                connection_fail(c, DEVICE_FAILURE_IDENTITY,
                        "The device of %s reports no system UUID, so it counts only after a real test%s. Move the guests off %s, and run: "
                        "fence-virtctl host %s power --test-by-power-off%s %s OPTION=VALUE...",

@@ -15,6 +15,7 @@ typedef struct Connection {
         void *state; /* of the driver */
 
         /* Results */
+        bool has_uuid;
         uint64_t
                 command_usec; /* how long a power-off would take until its command is sent, by the last reading */
         DeviceFailure failure;
@@ -45,7 +46,6 @@ extern const Driver agent_driver, ipmi_driver, redfish_driver;
 bool connection_fail(Connection *c, DeviceFailure failure, const char *format, ...) _printf_(3, 4);
 /* uuid: as the device reports it; "" if it has none, which a real test makes up for. */
 bool connection_verify(Connection *c, const char *uuid);
-bool connection_is_tested(const Connection *c);
 
 /* The option ip=, without brackets, and the port that it or ipport= names, or "". */
 typedef struct Endpoint {

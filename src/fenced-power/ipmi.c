@@ -52,9 +52,10 @@ static bool export_secrets(const HostDevice *d) {
 
 /* cipher: use it, and lanplus, instead of the device's settings; or NULL. */
 static void run_tool(Connection *c, IpmiRequest request, const char *cipher, Call *ret) {
-        static const char *const flags[][2] = { { "ipport", "-p" }, { "target", "-t" }, { "username", "-U" },
-                { "auth", "-A" }, { "privlvl", "-L" }, { "ipmitool_timeout", "-N" }, { "cipher", "-C" } };
+        static const char *const flags[][2] = { { "target", "-t" }, { "username", "-U" }, { "auth", "-A" },
+                { "privlvl", "-L" }, { "ipmitool_timeout", "-N" }, { "cipher", "-C" } };
         const AddressText address = address_format(&c->learned->device);
+        const Endpoint at = device_endpoint(c->settings);
         const char *argv[ARGUMENTS_MAX] = { IPMITOOL, "-v", "-E", "-R", "2", "-H", address.text, "-I",
                 cipher || uses_lanplus(c->settings) ? "lanplus" : "lan" },
                    **next = argv;
@@ -63,6 +64,10 @@ static void run_tool(Connection *c, IpmiRequest request, const char *cipher, Cal
 
         while (*next)
                 next++;
+        if (at.port[0]) {
+                *next++ = "-p";
+                *next++ = at.port;
+        }
         if (export_secrets(c->settings))
                 *next++ = "-K";
         for (size_t k = 0; k < ELEMENTSOF(flags); k++) {

@@ -24,6 +24,8 @@ typedef struct Operation {
         uint64_t end_usec; /* of the time until the reply; CLOCK_MONOTONIC, like the next */
         uint64_t sent_usec; /* when "off" was last cleared to be sent; 0: never */
         const char *objection; /* why it was not */
+        /* The device has said that it is busy after that. It may be busy with this very command, if a packet was repeated. */
+        bool may_have_begun;
         Device device;
 } Operation;
 
@@ -123,10 +125,13 @@ static CommandResult send_off(Operation *o) {
                 return COMMAND_NOT_SENT;
         for (;;) {
                 CommandResult result = device_command(d, DEVICE_OFF, deadline_usec, may_send_off, o);
+                bool is_busy = result == COMMAND_NOT_SENT && d->reply.failure == DEVICE_FAILURE_BUSY;
+                bool has_time = now_monotonic() + (uint64_t) 2 * PAUSE_MSEC * USEC_PER_MSEC < deadline_usec;
 
-                if (result != COMMAND_NOT_SENT || d->reply.failure != DEVICE_FAILURE_BUSY ||
-                        now_monotonic() + (uint64_t) 2 * PAUSE_MSEC * USEC_PER_MSEC >= deadline_usec)
-                        return result;
+                if (is_busy && o->sent_usec != 0)
+                        o->may_have_begun = true;
+                if (!is_busy || !has_time)
+                        return o->may_have_begun && result != COMMAND_ACCEPTED ? COMMAND_UNCERTAIN : result;
                 (void) poll(NULL, 0, PAUSE_MSEC);
         }
 }

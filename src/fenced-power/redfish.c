@@ -72,7 +72,7 @@ static int send_once(Connection *c, const char *method, const char *path, const 
                 .password = password,
                 .address = streq(address.text, r->at.host) ? NULL : address.text,
                 .skips_verification = host_device_flag(c->settings, "ssl_insecure", false),
-                .is_repeatable = true,
+                .resets = true,
                 .size_max = REDFISH_BODY_MAX,
                 .connect_usec = CONNECT_USEC,
                 .deadline_usec = c->deadline_usec,
@@ -147,9 +147,15 @@ static bool is_busy(long status) {
 }
 
 static bool explain_status(Connection *c, const char *path) {
-        const Redfish *r = c->state;
+        Redfish *r = c->state;
         long status = r->response.status;
 
+        /* Some BMCs end all sessions when the power changes. The next request logs in again. */
+        if (status == 401 && r->token[0]) {
+                r->token[0] = r->session[0] = '\0';
+                return connection_fail(
+                        c, DEVICE_FAILURE_BUSY, "The BMC at %.64s has ended the session", r->at.host);
+        }
         if (status == 401)
                 return connection_fail(c, DEVICE_FAILURE_LOGIN,
                         "The BMC at %.64s refuses the user name or password. Correct them, and check that the account is not locked%s",

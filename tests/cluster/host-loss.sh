@@ -26,6 +26,11 @@ set_power() { # HOST PEER OWNER-OF-THE-BMC [OPTION]
         echo secret | host "$1" fence-virtctl host "$2" power "${@:4}" "${device[@]}" "ip=$(bmc_address "$3")" username=fence
 }
 
+# Gives kvm1 outlet 1 of the PDU of kvm2.
+set_pdu() { # OPTION...
+        echo secret | host kvm1 fence-virtctl host kvm2 power "$@" fence_netio "ip=$(bmc_address kvm2)" username=fence plug=1
+}
+
 # Repeats a failed request, as Pacemaker does. Has the exit status of the last attempt.
 fence() { # HOST DOMAIN [ATTEMPTS]
         local attempt rc

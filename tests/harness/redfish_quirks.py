@@ -6,7 +6,9 @@ slow        each request takes two seconds          busy-once   the first comman
 read-only   a command gets 403                      locked      every login gets 401
 boards      other systems come before and after     sessions    basic authentication gets 401
 slash       a path without a final slash gets 308   moved       the system redirects to another server
-html        the system is no JSON                   huge        the system has 2 MiB"""
+html        the system is no JSON                   huge        the system has 2 MiB
+anonymous   the system is off, and has no UUID      forgetful   a power-off ends all sessions
+mute        a power-off is executed, but the connection closes without a reply"""
 import base64
 import http.server
 import json
@@ -28,6 +30,10 @@ def has(quirk):
     return quirk in pathlib.Path(directory, "quirks").read_text().split()
 
 
+def has_power():
+    return b"power:1" in subprocess.check_output([*chassis, "get", "power"])
+
+
 def system(path, its_uuid, is_on):
     return {"UUID": its_uuid, "PowerState": "On" if is_on else "Off", "Actions": {"#ComputerSystem.Reset": {"target": path + RESET}}}
 
@@ -37,8 +43,10 @@ def get(path):
         return 307, {}, {"Location": "https://10.78.0.1" + SYSTEM}
     if path == SYSTEM and (has("html") or has("huge")):
         return 200, b"<html>" if has("html") else {"Name": "x" * 2 * 1024 * 1024, **system(SYSTEM, uuid, False)}, {}
+    if path == SYSTEM and has("anonymous"):
+        return 200, {"PowerState": "Off"}, {}
     if path == SYSTEM:
-        return 200, system(SYSTEM, uuid, b"power:1" in subprocess.check_output([*chassis, "get", "power"])), {}
+        return 200, system(SYSTEM, uuid, has_power()), {}
     documents = {ROOT: {"Systems": {"@odata.id": SYSTEMS}},
                  SYSTEMS: {"Members": [{"@odata.id": member} for member in ([BOARD, SYSTEM, HYPERVISOR] if has("boards") else [SYSTEM])]},
                  BOARD: {"PowerState": "Off"},
@@ -52,7 +60,15 @@ def command(path, document):
         return 403, {}, {}
     if path != SYSTEM + RESET or value is None:
         return 400, {}, {}
+    if has_power() == (value == "1"):
+        return 409, {}, {}
     subprocess.check_call([*chassis, "set", "power", value])
+    if value == "0" and has("forgetful"):
+        tokens.clear()
+    if value == "0" and has("mute"):
+        while has_power():
+            time.sleep(0.1)
+        return None, {}, {}
     return 200, {}, {}
 
 
@@ -96,6 +112,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
         status, document, headers = self.answer(body)
         with open(directory + "/requests", "a") as log:
             print(self.command, self.path, status, file=log)
+        if status is None:
+            self.close_connection = True
+            return
         text = document if isinstance(document, bytes) else json.dumps(document).encode()
         self.send_response(status)
         for name, value in {"Content-Length": len(text), **headers}.items():

@@ -183,31 +183,65 @@ static size_t find_index(const PowerConf *c, const char *host, const char *agent
         return i;
 }
 
-static char *format_delay(uint32_t msec) {
-        return msec < NOTABLE_DELAY_MSEC ? must(strdup(""))
-                                         : text_format("TestedDelaySec=%" PRIu32 "ms\n", msec);
+/* A device in the form in which it will be saved. */
+typedef struct Candidate {
+        char *settings; /* without the results of a real test */
+        const HostDevice *old; /* which it replaces, or NULL */
+        size_t index;
+        bool is_same; /* as that one, but for its password, probe and permission */
+        uint64_t marks[2]; /* host_device_test_mark(), without and with a UUID */
+        uint64_t tested;
+        uint32_t delay_msec;
+} Candidate;
+
+static void candidate_done(Candidate *c) {
+        free(c->settings);
 }
 
-/* Returns the device's settings, with Tested= if the test is to come or still counts. NULL if they are invalid. */
-static char *complete_settings(
-        Transaction *t, const Arguments *a, const PowerFile *f, const PowerJob *job, const char *settings) {
-        size_t index = find_index(f->conf, job->host, a->agent);
-        const HostDevice *old = power_conf_find(f->conf, job->host, index);
-        _cleanup_free_ char *device = text_format("Host=%s\n%s", job->host, settings),
-                            *text = must(power_conf_replace(f->text, old, device));
+static char *format_candidate(const Candidate *c) {
+        char *text = must(strdup(c->settings));
+
+        if (c->tested != 0)
+                free(TAKE(text, text_format("%sTested=%016" PRIx64 "\n", text, c->tested)));
+        if (c->delay_msec >= NOTABLE_DELAY_MSEC)
+                free(TAKE(text, text_format("%sTestedDelaySec=%" PRIu32 "ms\n", text, c->delay_msec)));
+        return text;
+}
+
+static bool has_same_address(const HostDevice *a, const HostDevice *b) {
+        char first[POWER_VALUE_SIZE], second[POWER_VALUE_SIZE];
+
+        (void) host_device_option(a, "ip", first);
+        (void) host_device_option(b, "ip", second);
+        return streq(first, second);
+}
+
+/* Keeps the results of an earlier test that still count. One that is to come counts in advance, since a PDU is not even read without it. */
+static int make_candidate(Transaction *t, const Arguments *a, const PowerFile *f, const PowerJob *job,
+        const char *settings, Candidate *ret) {
+        ret->index = find_index(f->conf, job->host, a->agent);
+        ret->old = power_conf_find(f->conf, job->host, ret->index);
+        ret->settings = text_format("Host=%s\n%s", job->host, settings);
+
+        _cleanup_free_ char *text = must(power_conf_replace(f->text, ret->old, ret->settings));
         _cleanup_(power_conf_freep) PowerConf *conf = NULL;
         ConfError e = {};
+        if (power_conf_parse(POWER_CONF, text, strlen(text), &conf, &e) < 0)
+                return transaction_fail(t, "Cannot use this device: %s", e.message);
 
-        if (power_conf_parse(POWER_CONF, text, strlen(text), &conf, &e) < 0) {
-                (void) transaction_fail(t, "Cannot use this device: %s", e.message);
-                return NULL;
-        }
-        uint64_t binding = host_device_binding(power_conf_find(conf, job->host, index), job->system_uuid);
-        bool test_still_counts = !a->flags.test && old && old->tested == binding;
-        if (!a->flags.test && !test_still_counts)
-                return TAKE(device, NULL);
-        _cleanup_free_ char *delay = format_delay(test_still_counts ? old->tested_delay_msec : 0);
-        return text_format("%sTested=%016" PRIx64 "\n%s", device, binding, delay);
+        const HostDevice *d = power_conf_find(conf, job->host, ret->index), *old = ret->old;
+        ret->marks[false] = host_device_test_mark(d, job->system_uuid, false);
+        ret->marks[true] = host_device_test_mark(d, job->system_uuid, true);
+        ret->is_same = old && host_device_binding(old, job->system_uuid) ==
+                                      host_device_binding(d, job->system_uuid);
+        if (a->flags.test)
+                ret->tested = ret->marks[false];
+        else if (old && (old->tested == ret->marks[false] || old->tested == ret->marks[true]))
+                ret->tested = old->tested;
+        /* Another account makes a device no faster. */
+        if (old && has_same_address(old, d))
+                ret->delay_msec = old->tested_delay_msec;
+        return 0;
 }
 
 static void warn_if_slow(
@@ -252,17 +286,35 @@ static int enable_device(Transaction *t, const PeerDescription *peer, size_t ind
         return 0;
 }
 
-/* Adds what it has measured to the device's settings, and to the reading. */
-static int test_device(Transaction *t, const Arguments *a, const PeerDescription *peer, char **device,
-        PowerReply *reading) {
-        _cleanup_free_ char *candidate = must(power_conf_replace("", NULL, *device));
-        PowerReply measured = {};
-        int r = power_test(t, peer, candidate, reading->digest, a->flags.force, &measured);
+/* The saved device must not stay trusted when a test of the same options has failed. Keeps the error of that test. */
+static void record_fault(Transaction *t, const char *host, const Candidate *c, CheckPowerFlags fault) {
+        Transaction inner = {};
+        HostReply check;
 
-        if (r < 0)
+        if (fault == 0 || !c->is_same)
+                return;
+        if (power_peer_check(&inner, host, fault << c->index, &check) < 0)
+                t->kept = "The saved device may still be trusted; remove it with --remove.";
+        else if (fault == CHECK_POWER_MISWIRED)
+                t->kept = "The saved device is disabled until it passes this test.";
+        else
+                t->kept = "The saved device counts as unable to switch until it passes this test.";
+        free(inner.error);
+}
+
+/* Adds what it has measured to the candidate, and to the reading. */
+static int test_device(Transaction *t, const Arguments *a, const PeerDescription *peer, const char *text,
+        Candidate *c, PowerReply *reading) {
+        PowerTestResult result = {};
+        int r = power_test(t, peer, text, reading->digest, a->flags.force, &result);
+
+        if (r < 0) {
+                record_fault(t, peer->job.host, c, result.fault);
                 return r;
-        _cleanup_free_ char *delay = format_delay(measured.delay_msec);
-        text_append(device, "", delay);
+        }
+        const PowerReply measured = result.measured;
+        c->tested = c->marks[reading->has_uuid != 0];
+        c->delay_msec = measured.delay_msec;
         reading->delay_msec = measured.delay_msec;
         /* An agent's time includes its wait for the effect. */
         if (power_agent_protocol(a->agent) != PROTOCOL_OTHER)
@@ -295,29 +347,30 @@ static int set_device(Transaction *t, const Arguments *a, const PowerFile *f, co
 
         if (r < 0)
                 return r;
-        _cleanup_free_ char *device = complete_settings(t, a, f, &peer.job, settings);
-        if (!device)
-                return -ECANCELED;
-        _cleanup_free_ char *candidate = must(power_conf_replace("", NULL, device));
-        r = power_job_verify(t, &peer.job, candidate, &reading);
+        _cleanup_(candidate_done) Candidate c = {};
+        r = make_candidate(t, a, f, &peer.job, settings, &c);
         if (r < 0)
                 return r;
-        r = a->flags.test ? test_device(t, a, &peer, &device, &reading) : 0;
+        _cleanup_free_ char *tried = format_candidate(&c),
+                            *alone = must(power_conf_replace("", NULL, tried));
+        r = power_job_verify(t, &peer.job, alone, &reading);
+        if (r < 0)
+                return r;
+        r = a->flags.test ? test_device(t, a, &peer, alone, &c, &reading) : 0;
         if (r < 0)
                 return r;
 
-        size_t index = find_index(f->conf, peer.job.host, a->agent);
-        const HostDevice *old = power_conf_find(f->conf, peer.job.host, index);
-        _cleanup_free_ char *text = must(power_conf_replace(f->text, old, device));
+        _cleanup_free_ char *device = format_candidate(&c),
+                            *text = must(power_conf_replace(f->text, c.old, device));
         if (!streq(text, f->text)) {
                 r = store_power_conf(t, f, text);
                 if (r < 0)
                         return r;
                 report_change(t, peer.job.host, "saved in " POWER_CONF);
         }
-        report_device(t, a, peer.job.host, old, reading.is_tested);
+        report_device(t, a, peer.job.host, c.old, reading.is_tested);
         warn_if_slow(t, a, &peer, &reading);
-        return t->dry_run ? 0 : enable_device(t, &peer, index, a->flags.test);
+        return t->dry_run ? 0 : enable_device(t, &peer, c.index, a->flags.test);
 }
 
 /* Its lines in the file, but for Host= and the results of an earlier test. */

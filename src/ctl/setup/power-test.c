@@ -46,7 +46,7 @@ static bool has_silenced(Transaction *t, const PeerDescription *peer, const Powe
 }
 
 int power_test(Transaction *t, const PeerDescription *peer, const char *candidate, uint64_t digest,
-        bool force, PowerReply *ret) {
+        bool force, PowerTestResult *ret) {
         const char *host = peer->job.host;
         PowerJob job = peer->job;
         PowerReply off = {}, on = {};
@@ -67,10 +67,14 @@ int power_test(Transaction *t, const PeerDescription *peer, const char *candidat
                         t, "The test did not begin: the device was off already. Check plug=");
         if (off.off == POWER_OFF_NOT_SENT)
                 return transaction_fail(t, "The test did not begin: %s", off.message);
-        if (off.off == POWER_OFF_REFUSED)
+        if (off.off == POWER_OFF_REFUSED) {
+                ret->fault = CHECK_POWER_REFUSED;
                 return transaction_fail(t, "Failed to power %s off: %s", host, off.message);
+        }
 
         bool passed = has_silenced(t, peer, &off);
+        if (off.off == POWER_OFF_DONE && !passed)
+                ret->fault = CHECK_POWER_MISWIRED;
         (void) ipc_send(fd, IPC_FRAMED, IPC_POWER_ON, "", 0, 0);
         r = power_job_receive(t, fd, &on);
         if (r < 0 || on.power != DEVICE_ON)
@@ -86,12 +90,17 @@ int power_test(Transaction *t, const PeerDescription *peer, const char *candidat
                         "Correct plug=; for two outlets of one PDU, write plug=1,2",
                         host);
         log_notice("%s fell silent, and has power again. Waiting up to 20 minutes for it to boot.", host);
-        if (!await_peer(t, peer, true))
+        if (!await_peer(t, peer, true)) {
+                PeerDescription now = {};
+
+                if (power_peer_describe(t, host, &now) >= 0 && now.boot == peer->boot)
+                        ret->fault = CHECK_POWER_MISWIRED;
                 return transaction_fail(t,
                         "%s has not returned from a new boot. Check that the outlet feeds this host rather than a switch, and that its firmware "
                         "starts it when the power returns",
                         host);
+        }
         report_change(t, host, "powered off and on");
-        *ret = off;
+        ret->measured = off;
         return 0;
 }

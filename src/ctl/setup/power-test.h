@@ -5,7 +5,12 @@
 
 #include "setup/power-client.h"
 
-/* candidate and digest: of a device that power_job_verify() has accepted. force: although the peer runs guests. *ret has the times that
- * were measured. */
+typedef struct PowerTestResult {
+        PowerReply measured; /* after a success */
+        CheckPowerFlags
+                fault; /* after a failure: CHECK_POWER_REFUSED, CHECK_POWER_MISWIRED, or 0 if it shows no fault of the device */
+} PowerTestResult;
+
+/* candidate and digest: of a device that power_job_verify() has accepted. force: although the peer runs guests. *ret is also set after a failure. */
 int power_test(Transaction *t, const PeerDescription *peer, const char *candidate, uint64_t digest,
-        bool force, PowerReply *ret);
+        bool force, PowerTestResult *ret);

@@ -272,7 +272,8 @@ static int roll_back(Transaction *t) {
         size_t n = error ? strlen(error) : 0;
         _cleanup_free_ char *message = text_format("%s%s %s", error ? error : "Failed",
                 n > 0 && strchr(".?", error[n - 1]) ? "" : ".",
-                undone ? "Nothing was changed." : "Some changes remain; run fence-virtctl doctor.");
+                undone ? t->kept ?: "Nothing was changed."
+                       : "Some changes remain; run fence-virtctl doctor.");
         return print_error(t, &message);
 }
 

@@ -35,6 +35,7 @@ struct Transaction {
         json_object *document; /* for further fields */
         int lock;
         bool denied, blocks_signals;
+        const char *kept; /* a sentence on what a failure has changed nevertheless, or NULL */
         sigset_t signals_before;
         char *error;
         Undo *undos;

@@ -91,6 +91,7 @@ typedef struct DeviceHealth {
         bool may_power_off;
         bool is_tested; /* by a real power-off, and it has refused none since */
         const char *problem; /* with the remedy; "" unless it is failing or disabled */
+        const char *obstacle; /* why it cannot power off although it may, with the remedy; or "" */
 } DeviceHealth;
 
 typedef struct LossOutlook {

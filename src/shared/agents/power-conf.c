@@ -443,6 +443,17 @@ uint64_t host_device_binding(const HostDevice *d, const char *system_uuid) {
         return hash ? hash : 1;
 }
 
+uint64_t host_device_test_mark(const HostDevice *d, const char *system_uuid, bool has_uuid) {
+        uint64_t binding = host_device_binding(d, system_uuid);
+
+        return has_uuid ? hash64_add(binding, "uuid") : binding;
+}
+
+bool host_device_is_tested(const HostDevice *d, const char *system_uuid) {
+        return d->tested == host_device_test_mark(d, system_uuid, false) ||
+               d->tested == host_device_test_mark(d, system_uuid, true);
+}
+
 bool power_option_is_secret(const char *option) {
         static const char *const parts[] = { "pass", "secret", "token", "community", "key", "_kg" };
         char name[AGENT_NAME_SIZE];

@@ -21,7 +21,7 @@ typedef struct HostDevice {
         bool may_power_off;
         char probe_address[POWER_NAME_SIZE]; /* "": those of the job */
         unsigned probe_port;
-        uint64_t tested; /* host_device_binding() at its real test, or 0 */
+        uint64_t tested; /* host_device_test_mark() at its real test, or 0 */
         uint32_t tested_delay_msec; /* from the command to the loss of power, in that test */
 
         unsigned line; /* of Host= */
@@ -60,6 +60,10 @@ bool host_device_flag(const HostDevice *d, const char *name, bool by_default);
 
 /* A hash of the host's system UUID, the agent, and the options that are not secret. Never 0. power.conf stores it, so it must not change. */
 uint64_t host_device_binding(const HostDevice *d, const char *system_uuid);
+
+/* The value of Tested=. A test makes up for a missing system UUID only if the device had none then. */
+uint64_t host_device_test_mark(const HostDevice *d, const char *system_uuid, bool has_uuid);
+bool host_device_is_tested(const HostDevice *d, const char *system_uuid);
 
 /* The BMC key of IPMI 2.0, from hexadecimal_kg=. False unless ipmitool can take it from its environment, as a string. */
 enum { IPMI_KEY_SIZE = 21 };

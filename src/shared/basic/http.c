@@ -114,7 +114,7 @@ static bool prepare_transfer(
                SET(CURLOPT_CONNECT_TO, address) &&
                SET(CURLOPT_CONNECTTIMEOUT_MS, (long) (call->connect_usec / USEC_PER_MSEC)) &&
                SET(CURLOPT_CUSTOMREQUEST, call->method) &&
-               (!call->is_repeatable || SET(CURLOPT_SOCKOPTFUNCTION, reset_on_close)) &&
+               (!call->resets || SET(CURLOPT_SOCKOPTFUNCTION, reset_on_close)) &&
                /* A configured CA replaces the system's trust store. */
                (!h->ca_file || (SET(CURLOPT_CAINFO, h->ca_file) && SET(CURLOPT_CAPATH, NULL))) &&
                SET(CURLOPT_HTTPHEADER, headers) && SET(CURLOPT_ERRORBUFFER, h->error) &&
@@ -126,8 +126,7 @@ static bool prepare_transfer(
                (!call->user || (SET(CURLOPT_HTTPAUTH, CURLAUTH_BASIC) && SET(CURLOPT_USERNAME, call->user) &&
                                        SET(CURLOPT_PASSWORD, call->password))) &&
                /* On a reused connection, curl might resend the POST. */
-               (!call->body || (SET(CURLOPT_POSTFIELDS, call->body) &&
-                                       SET(CURLOPT_FRESH_CONNECT, call->is_repeatable ? 0L : 1L)));
+               (!call->body || (SET(CURLOPT_POSTFIELDS, call->body) && SET(CURLOPT_FRESH_CONNECT, 1L)));
 }
 
 /* Runs the transfer to completion. Returns 0, -ECANCELED, -ETIME or -EIO. */

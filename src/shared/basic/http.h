@@ -19,9 +19,7 @@ typedef struct HttpCall {
         const char *user, *password; /* basic authentication, or NULL */
         const char *address; /* numeric; where to connect instead of resolving the name, or NULL */
         bool skips_verification; /* of the certificate */
-        /* The request may be sent twice, but not after the deadline. So a POST reuses the connection, and closing that discards what the
-         * kernel has yet to deliver. */
-        bool is_repeatable;
+        bool resets; /* closing the connection discards what the kernel has yet to deliver, so nothing is sent after the deadline */
         size_t size_max; /* of the response; at most HTTP_LIST_MAX. 0: HTTP_BODY_MAX */
         uint64_t connect_usec; /* 0: until the deadline */
         uint64_t deadline_usec; /* CLOCK_MONOTONIC; must be near */

@@ -30,11 +30,13 @@ typedef enum LeaveFlags {
 
 typedef enum CheckPowerFlags {
         CHECK_POWER_BEGIN = 1 << 0, /* begin a new check, and reply 0 at once */
-        /* These go with that. The first two are shifted left by the index of a device. */
-        CHECK_POWER_ENABLE = 1 << 1, /* trust a disabled device again if it passes */
+        /* These go with that. All but the last are shifted left by the index of a device. */
+        CHECK_POWER_ENABLE = 1 << 1, /* trust a disabled BMC again if it passes */
         CHECK_POWER_TESTED =
-                1 << 3, /* it has passed the real test, so an earlier refusal no longer counts */
-        CHECK_POWER_LOG_IN = 1 << 5, /* also ask a device that has just refused the login */
+                1 << 3, /* it has passed the real test, which also enables an outlet, and voids a refusal */
+        CHECK_POWER_REFUSED = 1 << 5, /* it has refused the power-off of the real test */
+        CHECK_POWER_MISWIRED = 1 << 7, /* the host has kept running while the device was off */
+        CHECK_POWER_LOG_IN = 1 << 9, /* also ask a device that has just refused the login */
 } CheckPowerFlags;
 
 typedef struct HostCommand {

@@ -99,7 +99,7 @@ typedef enum Carrier { CARRIER_UNKNOWN = 0, CARRIER_ANY, CARRIER_NONE, _CARRIER_
 
 typedef enum PowerOffResult {
         POWER_OFF_UNCONFIRMED = 0, /* the command may have reached the device, and may still take effect */
-        POWER_OFF_NOT_SENT = 1, /* or the device was too busy to take it */
+        POWER_OFF_NOT_SENT = 1,
         POWER_OFF_REFUSED = 2, /* the account may not switch the power, or the device cannot */
         POWER_OFF_FOUND_OFF = 3,
         POWER_OFF_DONE = 4,
@@ -124,9 +124,11 @@ typedef struct PowerReply {
         uint32_t failure; /* DeviceFailure */
         uint32_t carrier; /* Carrier */
         uint32_t carrier_changes; /* of those ports, since this host has booted */
-        uint32_t delay_msec; /* from the command to the loss of power, in the real test; 0 without one */
+        uint32_t
+                delay_msec; /* from the command to the loss of power, in the last real test; 0 without one */
         uint32_t is_outlet; /* the device feeds the host, rather than being a part of it */
         uint32_t is_tested;
+        uint32_t has_uuid; /* the device has shown the host's system UUID */
         uint32_t
                 is_unprepared; /* POWER_JOB_CHECK: the device works now, but may not once the host is lost. The message says why */
 } PowerReply;

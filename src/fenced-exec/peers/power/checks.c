@@ -26,7 +26,12 @@ static void describe_problem(const PeerDevice *device, char *text, size_t size) 
         const Peer *p = device->peer;
         const char *name = peer_state(p)->name;
 
-        if (is_disabled(device))
+        if (is_disabled(device) && device->reply.is_outlet)
+                (void) snprintf(text, size,
+                        "it said \"off\" while %s was up, and is not used. The outlet feeds another machine, or the host has a second supply. "
+                        "Name all its outlets in plug=, and repeat the command \"fence-virtctl host %s power\" with --test-by-power-off",
+                        name, name);
+        else if (is_disabled(device))
                 (void) snprintf(text, size,
                         "it said \"off\" while %s was up, and is not used. Repair it, and repeat the command \"fence-virtctl host %s power\" with its agent and options",
                         name, name);
@@ -150,15 +155,33 @@ bool device_is_usable(const PeerDevice *device) {
                                   : device->peer->hosts->power->is_configured;
 }
 
-bool device_has_refused(const PeerDevice *device) {
+static bool has_refused(const PeerDevice *device) {
         const PowerDevice *state = device_state(device);
 
         return state->refused != 0 && state->refused == state->verified;
 }
 
-static bool can_switch(const PeerDevice *device) {
-        return device->checked.may_power_off && peer_turn_suffices(device->peer, &device->checked) &&
-               !device_has_refused(device);
+const char *device_obstacle(const PeerDevice *device) {
+        if (!device->checked.may_power_off)
+                return "";
+        if (has_refused(device))
+                return "its power device has refused the last power-off; let the account switch the power, and test the device";
+        if (!peer_turn_suffices(device->peer, &device->checked))
+                return "its power device is too slow for TurnSec=; setting it up again names the value that it needs";
+        return "";
+}
+
+/* The "off" of an outlet counts only after the BMC has been asked. */
+static bool is_held_by_bmc(const PeerDevice *outlet) {
+        FOR_EACH_PEER_DEVICE(bmc, outlet->peer) {
+                const PowerDevice *state = device_state(bmc);
+
+                if (outlet->checked.is_outlet && !bmc->checked.is_outlet && bmc->is_checked && bmc->exists &&
+                        power_device_is_trusted(state, state->verified) &&
+                        bmc->checked.failure == DEVICE_FAILURE_NOT_ASKED)
+                        return true;
+        }
+        return false;
 }
 
 uint32_t peer_own_abilities(const Peer *p) {
@@ -167,10 +190,10 @@ uint32_t peer_own_abilities(const Peer *p) {
         uint32_t flags = 0;
 
         FOR_EACH_PEER_DEVICE(device, p) {
-                if (!device_is_usable(device))
+                if (!device_is_usable(device) || is_held_by_bmc(device))
                         continue;
                 flags |= VIEW_READS;
-                if (may_switch && can_switch(device))
+                if (may_switch && device->checked.may_power_off && !device_obstacle(device)[0])
                         flags |= VIEW_SWITCHES;
         }
         return flags;
@@ -188,8 +211,9 @@ size_t peer_device_health(const Peer *p, DeviceHealth ret[static POWER_DEVICES_M
                 ret[n++] = (DeviceHealth){ .agent = reply->agent,
                         .state = is_known ? device->state : DEVICE_STATE_UNCHECKED,
                         .may_power_off = reply->may_power_off,
-                        .is_tested = reply->is_tested && !device_has_refused(device),
-                        .problem = is_known ? device->problem : "" };
+                        .is_tested = reply->is_tested && !has_refused(device),
+                        .problem = is_known ? device->problem : "",
+                        .obstacle = device_obstacle(device) };
         }
         return n;
 }

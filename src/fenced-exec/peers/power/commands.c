@@ -28,7 +28,10 @@ static int list_devices(const Peer *p, FILE *f) {
                 if (device->state != DEVICE_STATE_WORKING) {
                         (void) fprintf(f, "does not work: %s.", device->problem);
                         error = EIO;
-                } else if (device->may_power_off)
+                } else if (device->obstacle[0])
+                        (void) fprintf(f, "reads the power of %s, but cannot power it off: %s.", name,
+                                device->obstacle);
+                else if (device->may_power_off)
                         (void) fprintf(f, "works, and may power off %s.%s", name,
                                 device->is_tested ? "" : " That is untested.");
                 else
@@ -37,17 +40,25 @@ static int list_devices(const Peer *p, FILE *f) {
         return error;
 }
 
+/* flags: as for the first device. An outlet has no identity, so only a test can show that it was repaired. */
+static void apply_results(const PeerDevice *device, uint32_t flags) {
+        PowerDevice *state = device_state(device);
+        bool is_repaired =
+                flags & CHECK_POWER_TESTED || (flags & CHECK_POWER_ENABLE && !device->checked.is_outlet);
+
+        if (is_repaired && state->disabled != 0)
+                state->verified = state->disabled = 0;
+        if (flags & CHECK_POWER_TESTED)
+                state->refused = 0;
+        if (flags & CHECK_POWER_REFUSED)
+                state->refused = state->verified;
+        if (flags & CHECK_POWER_MISWIRED && state->verified != 0)
+                state->disabled = state->verified;
+}
+
 static void begin_check(Peer *p, CheckPowerFlags flags) {
         HostState *h = peer_state(p);
 
-        for (size_t i = 0; i < POWER_DEVICES_MAX; i++) {
-                PowerDevice *state = &h->power.devices[i];
-
-                if (flags & CHECK_POWER_ENABLE << i && state->disabled != 0)
-                        state->verified = state->disabled = 0;
-                if (flags & CHECK_POWER_TESTED << i)
-                        state->refused = 0;
-        }
         if (flags & CHECK_POWER_LOG_IN)
                 power_end_pauses(h);
         if (!p->hosts->power->is_configured)
@@ -58,6 +69,8 @@ static void begin_check(Peer *p, CheckPowerFlags flags) {
 int peer_power_check(Peer *p, CheckPowerFlags flags, FILE *f) {
         const HostState *h = peer_state(p);
 
+        FOR_EACH_PEER_DEVICE(device, p)
+                apply_results(device, (uint32_t) flags >> device->index);
         if (!h->connected) {
                 (void) fprintf(f, "The power devices of %s can be checked only while it is up.", h->name);
                 if (flags & CHECK_POWER_LOG_IN)

@@ -118,13 +118,22 @@ static void log_wanted(Peer *p) {
 static void record_reading(PeerDevice *device) {
         Peer *p = device->peer;
         HostState *h = peer_state(p);
-        bool was_confirmed = h->power.wanted == WANT_ON, was_trusted = device_is_usable(device);
+        bool was_confirmed = h->power.wanted == WANT_ON, had_commanded = power_has_commanded(h);
+        uint64_t disabled = device_state(device)->disabled;
 
         power_record(&p->hosts->states, h, device->index, &device->reading);
         if (!was_confirmed && h->power.wanted == WANT_ON)
                 audit_host_power(p->hosts->dispatcher->audit, &p->control->cause, h->name,
                         device->reply.agent, HOST_POWER_OFF, "the device confirmed it late");
-        if (was_trusted && !device_is_usable(device))
+        if (had_commanded && !power_has_commanded(h) && device->reply.digest == 0)
+                log_warning(
+                        "Warning: %s may have been powered off, and has no power device any more. Switch it on yourself.",
+                        h->name);
+        /* power.conf has changed since the check. */
+        if (device->has_reply && device->reply.digest != device->checked.digest &&
+                device->reply.failure != DEVICE_FAILURE_NOT_ASKED)
+                device->is_checked = false;
+        if (device->reply.power == DEVICE_OFF && device_state(device)->disabled != disabled)
                 log_warning(
                         "Warning: %s reports %s as off, but its BMC reports it as on. It may have a second power supply, so that device is disabled.",
                         device->reply.agent, h->name);
@@ -206,7 +215,7 @@ static void update_device(PeerDevice *device, bool urgent, Trace trace, uint64_t
         bool is_due = now_usec >= power_next_reading(state, urgent),
              is_read = power_awaits_effect(h, device->index) ||
                        (power_peer_is_lost(&p->hosts->states, h, now_usec) &&
-                               power_device_is_trusted(state, state->verified));
+                               power_device_is_read(h, device->index));
 
         if (is_read || h->power.wanted == WANT_ON)
                 power_wake_at(p->hosts, now_usec + TICK_USEC);

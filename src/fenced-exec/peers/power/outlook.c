@@ -72,14 +72,9 @@ static const char *why_only_read(const Hosts *hosts, const Peer *p) {
                 return "it was powered off in the last ten minutes";
         if (power_is_rate_limited(peer_state(p), now_boottime()))
                 return "it has powered this host off in the last ten minutes";
-        FOR_EACH_PEER_DEVICE(device, p) {
-                if (peer_own_abilities(p) & VIEW_SWITCHES || !device->checked.may_power_off)
-                        continue;
-                if (device_has_refused(device))
-                        return "its power device has refused the last power-off; let the account switch the power, and test the device";
-                if (!peer_turn_suffices(p, &device->checked))
-                        return "its power device is too slow for TurnSec=; setting it up again names the value that it needs";
-        }
+        FOR_EACH_PEER_DEVICE(device, p)
+                if (!(peer_own_abilities(p) & VIEW_SWITCHES) && device_obstacle(device)[0])
+                        return device_obstacle(device);
         return "not every other host may power it off";
 }
 

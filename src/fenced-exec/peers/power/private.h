@@ -97,8 +97,8 @@ bool peer_turn_suffices(const Peer *p, const PowerReply *reply);
 void peer_update_checks(Peer *p, uint64_t now_usec);
 void peer_restart_checks(Peer *p);
 bool device_is_usable(const PeerDevice *device);
-/* True if it has refused its last power-off. */
-bool device_has_refused(const PeerDevice *device);
+/* See DeviceHealth. */
+const char *device_obstacle(const PeerDevice *device);
 /* VIEW_READS and VIEW_SWITCHES, for this host's devices. */
 uint32_t peer_own_abilities(const Peer *p);
 size_t peer_device_health(const Peer *p, DeviceHealth ret[static POWER_DEVICES_MAX]);

@@ -105,7 +105,10 @@ void power_reconcile_reading(HostState *h, size_t device) {
 
         if (d->commanded_usec == 0)
                 return;
-        bool is_removed = reading->digest == 0 && reading->failure == DEVICE_FAILURE_NONE;
+        bool is_removed = power_reading_is_of_no_device(reading);
+        /* The device may have moved to the first place. If not, the one there is the last that can switch the peer on. */
+        if (is_removed && device > 0 && h->power.devices[0].commanded_usec < d->commanded_usec)
+                h->power.devices[0].commanded_usec = d->commanded_usec;
         bool has_power = reading->power == DEVICE_ON && !may_execute_after(d, began_usec) &&
                          (wants_off(h) || began_usec >= h->power.off_usec);
         if (wants_off(h) && reading->power == DEVICE_OFF)

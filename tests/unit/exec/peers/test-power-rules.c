@@ -197,6 +197,25 @@ Test(power_rules, a_host_is_switched_on_only_if_a_command_may_have_reached_its_d
         }
 }
 
+Test(power_rules, an_outlet_keeps_its_trust_and_its_duty_when_the_bmc_is_removed_during_the_loss) {
+        Loss l;
+
+        lose_peer(&l, true);
+        l.readings[BMC].power = DEVICE_UNKNOWN;
+        l.readings[BMC].failure = DEVICE_FAILURE_NOT_ASKED;
+        send_off(&l, POWER_OFF_DONE);
+        cr_assert_eq(l.order.device, OUTLET);
+        l.readings[OUTLET].power = DEVICE_OFF;
+        cr_expect_eq(run(&l, 10), 0);
+        cr_expect_not(is_down(&l));
+
+        power_record(&l.states, peer(&l), 1, &(PowerReading){ .failure = DEVICE_FAILURE_NONE });
+        l.readings[0] = TAKE(l.readings[OUTLET], (PowerReading){});
+        cr_expect_eq(run(&l, 10), 0);
+        cr_expect(is_down(&l));
+        cr_expect(power_on_is_due(peer(&l), 0, l.now_usec));
+}
+
 Test(power_rules, a_host_that_an_operator_has_confirmed_off_stays_off) {
         Loss l;
 
