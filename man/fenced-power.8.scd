@@ -41,7 +41,7 @@ _fence-virt-exec.service_ there.
 
 Devices are checked when their host connects, after a reload, and hourly. Each check stores the addresses of all names, so
 that the loss of a host needs no name server. A device that reports "off" for a connected host is disabled until it is set up
-again, and a PDU until it passes the real test. One whose probe is not answered in three checks in a row is not used until it passes a check.
+again, and one without a UUID until it passes the real test. One whose probe is not answered in three checks in a row is not used until it passes a check.
 
 A device that has refused the login is left alone for ten minutes for each other host, so that the account is not locked. A
 reload or *fence-virtctl host* _NAME_ *power* ends that pause. Most agents do not tell a refused login from a device that does
@@ -57,7 +57,8 @@ fence-virtctl host kvm2 power --test-by-power-off
 ```
 
 If the power goes more than two fifths of a turn after the command, the device only reads from then on. The command names the
-_TurnSec=_ that it needs. If the host keeps running while the saved device is off, that device is disabled.
+_TurnSec=_ that it needs. If the host keeps running while the saved device is off, that device is disabled
+until it passes the test.
 
 A device without a UUID, such as a PDU, is not used at all before the test, nor after any change but that of its password.
 Let the host's firmware start it when the power returns, and name the outlets of all its power supplies:

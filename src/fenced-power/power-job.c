@@ -292,6 +292,12 @@ int power_job_run(const PowerCall *call) {
                 .device.reply = { .n_devices = (uint32_t) power_conf_count(call->conf, job->host),
                         .off = POWER_OFF_NOT_SENT } };
 
+        for (size_t i = 0; i < o.device.reply.n_devices; i++) {
+                const HostDevice *listed = power_conf_find(call->conf, job->host, i);
+
+                o.device.reply.listed[i] = (ListedDevice){ device_digest(listed, job),
+                        host_device_binding(listed, job->system_uuid) };
+        }
         if (!settings) {
                 o.device.reply.failure = DEVICE_FAILURE_NONE;
                 return power_job_reply(call, o.device.reply);

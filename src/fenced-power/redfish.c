@@ -22,6 +22,7 @@ typedef struct Redfish {
         char root[POWER_VALUE_SIZE];
         char token[HTTP_HEADER_SIZE + 16]; /* with auth=session: the header, or "" */
         char session[POWER_VALUE_SIZE]; /* its path, or "" */
+        bool token_has_worked;
         uint64_t request_usec; /* how long the last request took */
         HttpResponse response; /* to that */
         RedfishSystem system; /* as last read */
@@ -147,15 +148,9 @@ static bool is_busy(long status) {
 }
 
 static bool explain_status(Connection *c, const char *path) {
-        Redfish *r = c->state;
+        const Redfish *r = c->state;
         long status = r->response.status;
 
-        /* Some BMCs end all sessions when the power changes. The next request logs in again. */
-        if (status == 401 && r->token[0]) {
-                r->token[0] = r->session[0] = '\0';
-                return connection_fail(
-                        c, DEVICE_FAILURE_BUSY, "The BMC at %.64s has ended the session", r->at.host);
-        }
         if (status == 401)
                 return connection_fail(c, DEVICE_FAILURE_LOGIN,
                         "The BMC at %.64s refuses the user name or password. Correct them, and check that the account is not locked%s",
@@ -180,12 +175,22 @@ static bool explain_status(Connection *c, const char *path) {
 
 /* True for a reply that reports success. */
 static bool request(Connection *c, const char *path, const char *body) {
-        const Redfish *r = c->state;
+        Redfish *r = c->state;
         int result = send_request(c, path, body);
 
         if (result < 0)
                 return explain_error(c, result);
-        return r->response.status / 100 == 2 || explain_status(c, path);
+        if (r->response.status / 100 == 2) {
+                r->token_has_worked = r->token[0];
+                return true;
+        }
+        /* Some BMCs end all sessions when the power changes. The next request logs in again. */
+        if (r->response.status == 401 && TAKE(r->token_has_worked, false)) {
+                r->token[0] = r->session[0] = '\0';
+                return connection_fail(
+                        c, DEVICE_FAILURE_BUSY, "The BMC at %.64s has ended the session", r->at.host);
+        }
+        return explain_status(c, path);
 }
 
 static bool refuse_reply(Connection *c, const char *path, const char *expected) {
@@ -376,10 +381,17 @@ static CommandResult redfish_command(
         long status = r->response.status;
         if (status / 100 == 2)
                 return COMMAND_ACCEPTED;
+        /* The same credentials have just read the system. */
+        if (status == 401) {
+                (void) connection_fail(c, DEVICE_FAILURE_BAD_REPLY,
+                        "The BMC at %.64s does not allow this account to switch the power (HTTP status 401). Give the account the role Operator",
+                        r->at.host);
+                return COMMAND_REFUSED;
+        }
         (void) explain_status(c, r->system.reset);
         if (status == 409) /* another change of the power is in progress */
                 c->failure = DEVICE_FAILURE_BUSY;
-        if (c->failure == DEVICE_FAILURE_BUSY || c->failure == DEVICE_FAILURE_LOGIN)
+        if (c->failure == DEVICE_FAILURE_BUSY)
                 return COMMAND_NOT_SENT;
         return status / 100 == 5 ? COMMAND_UNCERTAIN : COMMAND_REFUSED;
 }

@@ -431,8 +431,11 @@ static int remove_devices(Transaction *t, const Arguments *a, const PowerFile *f
                 text = must(power_conf_replace(before, d, ""));
                 report_change(t, host, "removed %s", d->agent);
         }
-        if (!streq(text, f->text))
+        if (!streq(text, f->text)) {
+                report_advice(t,
+                        "If a removed device has just powered %s off, switch that host on yourself.", host);
                 return store_power_conf(t, f, text);
+        }
         report_state(t, host, "has no such power device in " POWER_CONF);
         return 0;
 }

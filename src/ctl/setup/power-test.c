@@ -73,8 +73,8 @@ int power_test(Transaction *t, const PeerDescription *peer, const char *candidat
         }
 
         bool passed = has_silenced(t, peer, &off);
-        if (off.off == POWER_OFF_DONE && !passed)
-                ret->fault = CHECK_POWER_MISWIRED;
+        if (!passed)
+                ret->fault = off.off == POWER_OFF_DONE ? CHECK_POWER_MISWIRED : CHECK_POWER_REFUSED;
         (void) ipc_send(fd, IPC_FRAMED, IPC_POWER_ON, "", 0, 0);
         r = power_job_receive(t, fd, &on);
         if (r < 0 || on.power != DEVICE_ON)
@@ -86,8 +86,8 @@ int power_test(Transaction *t, const PeerDescription *peer, const char *candidat
                         off.message);
         if (!passed)
                 return transaction_fail(t,
-                        "The device switched off and on again, but %s did not fall silent. The outlet feeds another machine, or the host has a second feed. "
-                        "Correct plug=; for two outlets of one PDU, write plug=1,2",
+                        "The device switched off and on again, but %s did not fall silent. It switches another machine, or the host has a second feed. "
+                        "Correct its address or plug=; for two outlets of one PDU, write plug=1,2",
                         host);
         log_notice("%s fell silent, and has power again. Waiting up to 20 minutes for it to boot.", host);
         if (!await_peer(t, peer, true)) {

@@ -106,6 +106,12 @@ typedef enum PowerOffResult {
         _POWER_OFF_MAX,
 } PowerOffResult;
 
+/* A device in power.conf. Both are 0 for none. */
+typedef struct ListedDevice {
+        uint64_t digest; /* as in PowerReply */
+        uint64_t binding; /* the same without the probe */
+} ListedDevice;
+
 typedef struct PowerReply {
         /* Identifies the device and the probe: a hash of the agent, the options that are not secret, the system UUID, and the probed addresses.
          * 0: there is no such device */
@@ -131,6 +137,8 @@ typedef struct PowerReply {
         uint32_t has_uuid; /* the device has shown the host's system UUID */
         uint32_t
                 is_unprepared; /* POWER_JOB_CHECK: the device works now, but may not once the host is lost. The message says why */
+        ListedDevice listed
+                [POWER_DEVICES_MAX]; /* all of the host, unless the digest is 0 and the failure DEVICE_FAILURE_NOT_ASKED */
 } PowerReply;
 
 enum { POWER_REPLY_SIZE_0_3 = offsetof(PowerReply, failure) };

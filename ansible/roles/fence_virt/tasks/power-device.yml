@@ -48,6 +48,7 @@
           {% if __fence_virt_state == 'disabled' and not __fence_virt_enables -%}
             The device said 'off' while {{ __fence_virt_device.host }} was up, and stays disabled. Correct its address or outlet, then run the
             playbook once with: -e {{ ('fence_virt_power_enable=' ~ __fence_virt_device.host) | quote }}
+            A PDU, or a device that has failed its real test, needs fence-virtctl host NAME power --test-by-power-off instead.
           {%- elif __fence_virt_last.rc != 0 -%}
             {{ __fence_virt_result.error.message | default(__fence_virt_last.stderr) }}
           {%- else -%}

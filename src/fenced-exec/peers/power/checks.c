@@ -22,14 +22,23 @@ static bool has_passed_check(const PeerDevice *device) {
         return reply->power == DEVICE_ON && reply->probe == PROBE_ANSWERED && !reply->is_unprepared;
 }
 
+/* A reading shows that a BMC works again, but neither that a device without a UUID feeds this host, nor that a failed test would pass. */
+bool device_needs_test(const PeerDevice *device) {
+        const PowerReply *reply = &device->check.reply;
+        const PowerDevice *state = device_state(device);
+
+        return reply->is_outlet || (reply->power != DEVICE_UNKNOWN && !reply->has_uuid) ||
+               state->refused == state->disabled;
+}
+
 static void describe_problem(const PeerDevice *device, char *text, size_t size) {
         const Peer *p = device->peer;
         const char *name = peer_state(p)->name;
 
-        if (is_disabled(device) && device->reply.is_outlet)
+        if (is_disabled(device) && device_needs_test(device))
                 (void) snprintf(text, size,
-                        "it said \"off\" while %s was up, and is not used. The outlet feeds another machine, or the host has a second supply. "
-                        "Name all its outlets in plug=, and repeat the command \"fence-virtctl host %s power\" with --test-by-power-off",
+                        "it said \"off\" while %s was up, and is not used. It switches another machine, or the host has a second supply. "
+                        "Correct its address, or name all outlets in plug=, and repeat the command \"fence-virtctl host %s power\" with --test-by-power-off",
                         name, name);
         else if (is_disabled(device))
                 (void) snprintf(text, size,
@@ -47,33 +56,34 @@ static void describe_problem(const PeerDevice *device, char *text, size_t size) 
 /* Sets and logs the result of a check. */
 static void judge_device(PeerDevice *device) {
         const char *name = peer_state(device->peer)->name;
-        char problem[sizeof(device->problem)] = "";
+        char problem[sizeof(device->check.problem)] = "";
 
         if (device->has_reply) {
-                device->exists = device->reply.digest != 0;
-                device->checked = device->reply;
-        } else if (!device->exists && (device->index == 0 || device_state(device)->verified != 0)) {
-                device->exists = true;
-                COPY_STRING(device->checked.agent, "fenced-power");
+                device->check.exists = device->reply.digest != 0;
+                device->check.reply = device->reply;
+        } else if (!device->check.exists && (device->index == 0 || device_state(device)->verified != 0)) {
+                device->check.exists = true;
+                COPY_STRING(device->check.reply.agent, "fenced-power");
         }
-        if (device->exists)
+        if (device->check.exists)
                 describe_problem(device, problem, sizeof(problem));
-        device->is_checked = true;
-        device->state = is_disabled(device)        ? DEVICE_STATE_DISABLED
-                        : has_passed_check(device) ? DEVICE_STATE_WORKING
-                                                   : DEVICE_STATE_FAILING;
-        if (problem[0] && !streq(problem, device->problem))
-                log_warning("Warning: the power device %s of %s does not work: %s.", device->checked.agent,
-                        name, problem);
-        else if (!problem[0] && device->problem[0] && device->exists)
-                log_notice("The power device %s of %s works again.", device->checked.agent, name);
-        memcpy(device->problem, problem, sizeof(problem));
+        device->check.is_done = true;
+        device->check.state = is_disabled(device)        ? DEVICE_STATE_DISABLED
+                              : has_passed_check(device) ? DEVICE_STATE_WORKING
+                                                         : DEVICE_STATE_FAILING;
+        if (problem[0] && !streq(problem, device->check.problem))
+                log_warning("Warning: the power device %s of %s does not work: %s.",
+                        device->check.reply.agent, name, problem);
+        else if (!problem[0] && device->check.problem[0] && device->check.exists)
+                log_notice("The power device %s of %s works again.", device->check.reply.agent, name);
+        memcpy(device->check.problem, problem, sizeof(problem));
 }
 
 static uint64_t time_to_next_check(const PeerDevice *device) {
         if (device->reply.failure == DEVICE_FAILURE_LOGIN_OR_SILENT)
                 return DOUBTFUL_LOGIN_CHECK_USEC;
-        bool works = device->has_reply && (!device->exists || device->state == DEVICE_STATE_WORKING);
+        bool works =
+                device->has_reply && (!device->check.exists || device->check.state == DEVICE_STATE_WORKING);
         return works ? CHECK_USEC : FAILED_CHECK_USEC;
 }
 
@@ -151,8 +161,8 @@ bool device_is_usable(const PeerDevice *device) {
 
         if (!power_device_is_trusted(state, state->verified))
                 return false;
-        return device->is_checked ? device->exists && device->state == DEVICE_STATE_WORKING
-                                  : device->peer->hosts->power->is_configured;
+        return device->check.is_done ? device->check.exists && device->check.state == DEVICE_STATE_WORKING
+                                     : device->peer->hosts->power->is_configured;
 }
 
 static bool has_refused(const PeerDevice *device) {
@@ -161,27 +171,29 @@ static bool has_refused(const PeerDevice *device) {
         return state->refused != 0 && state->refused == state->verified;
 }
 
-const char *device_obstacle(const PeerDevice *device) {
-        if (!device->checked.may_power_off)
-                return "";
-        if (has_refused(device))
-                return "its power device has refused the last power-off; let the account switch the power, and test the device";
-        if (!peer_turn_suffices(device->peer, &device->checked))
-                return "its power device is too slow for TurnSec=; setting it up again names the value that it needs";
-        return "";
-}
-
 /* The "off" of an outlet counts only after the BMC has been asked. */
 static bool is_held_by_bmc(const PeerDevice *outlet) {
         FOR_EACH_PEER_DEVICE(bmc, outlet->peer) {
                 const PowerDevice *state = device_state(bmc);
 
-                if (outlet->checked.is_outlet && !bmc->checked.is_outlet && bmc->is_checked && bmc->exists &&
-                        power_device_is_trusted(state, state->verified) &&
-                        bmc->checked.failure == DEVICE_FAILURE_NOT_ASKED)
+                if (outlet->check.reply.is_outlet && !bmc->check.reply.is_outlet && bmc->check.is_done &&
+                        bmc->check.exists && power_device_is_trusted(state, state->verified) &&
+                        bmc->check.reply.failure == DEVICE_FAILURE_NOT_ASKED)
                         return true;
         }
         return false;
+}
+
+const char *device_obstacle(const PeerDevice *device) {
+        if (is_held_by_bmc(device))
+                return "the off of its outlet counts only after its BMC was asked, which is not possible; repair or remove the BMC";
+        if (!device->check.reply.may_power_off)
+                return "";
+        if (has_refused(device))
+                return "its power device has refused the last power-off; let the account switch the power, and test the device";
+        if (!peer_turn_suffices(device->peer, &device->check.reply))
+                return "its power device is too slow for TurnSec=; setting it up again names the value that it needs";
+        return "";
 }
 
 uint32_t peer_own_abilities(const Peer *p) {
@@ -193,7 +205,7 @@ uint32_t peer_own_abilities(const Peer *p) {
                 if (!device_is_usable(device) || is_held_by_bmc(device))
                         continue;
                 flags |= VIEW_READS;
-                if (may_switch && device->checked.may_power_off && !device_obstacle(device)[0])
+                if (may_switch && device->check.reply.may_power_off && !device_obstacle(device)[0])
                         flags |= VIEW_SWITCHES;
         }
         return flags;
@@ -203,16 +215,16 @@ size_t peer_device_health(const Peer *p, DeviceHealth ret[static POWER_DEVICES_M
         size_t n = 0;
 
         FOR_EACH_PEER_DEVICE(device, p) {
-                bool is_known = device->is_checked && device->exists;
-                const PowerReply *reply = is_known ? &device->checked : &device->reply;
+                bool is_known = device->check.is_done && device->check.exists;
+                const PowerReply *reply = is_known ? &device->check.reply : &device->reply;
 
                 if (!is_known && !device_is_usable(device))
                         continue;
                 ret[n++] = (DeviceHealth){ .agent = reply->agent,
-                        .state = is_known ? device->state : DEVICE_STATE_UNCHECKED,
+                        .state = is_known ? device->check.state : DEVICE_STATE_UNCHECKED,
                         .may_power_off = reply->may_power_off,
                         .is_tested = reply->is_tested && !has_refused(device),
-                        .problem = is_known ? device->problem : "",
+                        .problem = is_known ? device->check.problem : "",
                         .obstacle = device_obstacle(device) };
         }
         return n;

@@ -29,8 +29,7 @@ static int list_devices(const Peer *p, FILE *f) {
                         (void) fprintf(f, "does not work: %s.", device->problem);
                         error = EIO;
                 } else if (device->obstacle[0])
-                        (void) fprintf(f, "reads the power of %s, but cannot power it off: %s.", name,
-                                device->obstacle);
+                        (void) fprintf(f, "reads the power of %s, but %s.", name, device->obstacle);
                 else if (device->may_power_off)
                         (void) fprintf(f, "works, and may power off %s.%s", name,
                                 device->is_tested ? "" : " That is untested.");
@@ -40,11 +39,11 @@ static int list_devices(const Peer *p, FILE *f) {
         return error;
 }
 
-/* flags: as for the first device. An outlet has no identity, so only a test can show that it was repaired. */
+/* flags: as for the first device. */
 static void apply_results(const PeerDevice *device, uint32_t flags) {
         PowerDevice *state = device_state(device);
         bool is_repaired =
-                flags & CHECK_POWER_TESTED || (flags & CHECK_POWER_ENABLE && !device->checked.is_outlet);
+                flags & CHECK_POWER_TESTED || (flags & CHECK_POWER_ENABLE && !device_needs_test(device));
 
         if (is_repaired && state->disabled != 0)
                 state->verified = state->disabled = 0;
@@ -53,7 +52,7 @@ static void apply_results(const PeerDevice *device, uint32_t flags) {
         if (flags & CHECK_POWER_REFUSED)
                 state->refused = state->verified;
         if (flags & CHECK_POWER_MISWIRED && state->verified != 0)
-                state->disabled = state->verified;
+                state->disabled = state->refused = state->verified;
 }
 
 static void begin_check(Peer *p, CheckPowerFlags flags) {

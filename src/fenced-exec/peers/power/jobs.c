@@ -2,6 +2,7 @@
 
 /* Runs the jobs of power-protocol.h, one at a time for each device. */
 
+#include "basic/log.h"
 #include "basic/unix-connect.h"
 #include "peers/power/private.h"
 
@@ -45,9 +46,27 @@ void device_withdraw_job(const PeerDevice *device) {
         (void) shutdown(sd_event_source_get_io_fd(device->io), SHUT_WR);
 }
 
+/* The results of the checks move with their devices, too. */
+static void arrange_devices(Peer *p, const ListedDevice listed[static POWER_DEVICES_MAX]) {
+        PeerDevice *devices = p->control->devices;
+        const DeviceCheck before[] = { devices[0].check, devices[1].check };
+
+        if (power_arrange_devices(peer_state(p), listed))
+                log_warning(
+                        "Warning: %s may have been powered off by a device that was removed. Switch it on yourself.",
+                        peer_state(p)->name);
+        for (size_t i = 0; i < POWER_DEVICES_MAX; i++)
+                if (listed[i].digest == 0)
+                        devices[i].check = (DeviceCheck){ .is_done = true };
+                else if (before[1 - i].reply.digest == listed[i].digest)
+                        devices[i].check = before[1 - i];
+}
+
 static void finish_job(PeerDevice *device, bool has_reply, const PowerReply *reply) {
         Peer *p = device->peer;
 
+        if (reply->digest != 0 || reply->failure != DEVICE_FAILURE_NOT_ASKED)
+                arrange_devices(p, reply->listed);
         device->has_reply = has_reply;
         device->reply = *reply;
         device->reading = (PowerReading){ .digest = reply->digest,

@@ -14,8 +14,13 @@
 
 /* NULL while an "off" is on its way to become evidence. */
 static const char *why_no_device(const Peer *p) {
+        const HostStates *s = &p->hosts->states;
+
         if (power_was_found_off(peer_state(p)))
                 return NULL;
+        for (const HostState *witness = s->peers; witness < s->peers + s->n; witness++)
+                if (witness->connected && power_view_flags(&witness->power.view, peer_node(p)) & VIEW_HEARS)
+                        return "another host still hears it";
         FOR_EACH_PEER_DEVICE(device, p)
                 if (device_is_usable(device) && device->reply.power == DEVICE_UNKNOWN &&
                         device->reply.message[0])
@@ -118,21 +123,13 @@ static void log_wanted(Peer *p) {
 static void record_reading(PeerDevice *device) {
         Peer *p = device->peer;
         HostState *h = peer_state(p);
-        bool was_confirmed = h->power.wanted == WANT_ON, had_commanded = power_has_commanded(h);
+        bool was_confirmed = h->power.wanted == WANT_ON;
         uint64_t disabled = device_state(device)->disabled;
 
         power_record(&p->hosts->states, h, device->index, &device->reading);
         if (!was_confirmed && h->power.wanted == WANT_ON)
                 audit_host_power(p->hosts->dispatcher->audit, &p->control->cause, h->name,
                         device->reply.agent, HOST_POWER_OFF, "the device confirmed it late");
-        if (had_commanded && !power_has_commanded(h) && device->reply.digest == 0)
-                log_warning(
-                        "Warning: %s may have been powered off, and has no power device any more. Switch it on yourself.",
-                        h->name);
-        /* power.conf has changed since the check. */
-        if (device->has_reply && device->reply.digest != device->checked.digest &&
-                device->reply.failure != DEVICE_FAILURE_NOT_ASKED)
-                device->is_checked = false;
         if (device->reply.power == DEVICE_OFF && device_state(device)->disabled != disabled)
                 log_warning(
                         "Warning: %s reports %s as off, but its BMC reports it as on. It may have a second power supply, so that device is disabled.",
@@ -215,7 +212,7 @@ static void update_device(PeerDevice *device, bool urgent, Trace trace, uint64_t
         bool is_due = now_usec >= power_next_reading(state, urgent),
              is_read = power_awaits_effect(h, device->index) ||
                        (power_peer_is_lost(&p->hosts->states, h, now_usec) &&
-                               power_device_is_read(h, device->index));
+                               power_device_is_trusted(state, state->verified));
 
         if (is_read || h->power.wanted == WANT_ON)
                 power_wake_at(p->hosts, now_usec + TICK_USEC);

@@ -61,6 +61,13 @@ static bool has_older_witness(const Hosts *hosts, const Peer *lost) {
         return false;
 }
 
+static const char *find_device_obstacle(const Peer *p) {
+        FOR_EACH_PEER_DEVICE(device, p)
+                if (device_is_usable(device) && device_obstacle(device)[0])
+                        return device_obstacle(device);
+        return NULL;
+}
+
 static const char *why_only_read(const Hosts *hosts, const Peer *p) {
         if (p ? p->devices_checked : hosts->own_devices_checked)
                 return "only Pacemaker may power it off";
@@ -72,9 +79,8 @@ static const char *why_only_read(const Hosts *hosts, const Peer *p) {
                 return "it was powered off in the last ten minutes";
         if (power_is_rate_limited(peer_state(p), now_boottime()))
                 return "it has powered this host off in the last ten minutes";
-        FOR_EACH_PEER_DEVICE(device, p)
-                if (!(peer_own_abilities(p) & VIEW_SWITCHES) && device_obstacle(device)[0])
-                        return device_obstacle(device);
+        if (!(peer_own_abilities(p) & VIEW_SWITCHES) && find_device_obstacle(p))
+                return find_device_obstacle(p);
         return "not every other host may power it off";
 }
 
@@ -86,6 +92,8 @@ static LossOutlook find_outcome(const Hosts *hosts, const Peer *p) {
                 return (LossOutlook){ LOSS_NEEDS_PERSON, obstacle };
         if (!rejection[0] && (p ? p->devices_checked : hosts->own_devices_checked))
                 return (LossOutlook){ LOSS_PACEMAKER, "" };
+        if (!(abilities & VIEW_READS) && p && find_device_obstacle(p))
+                return (LossOutlook){ LOSS_NEEDS_PERSON, find_device_obstacle(p) };
         if (!(abilities & VIEW_READS))
                 return (LossOutlook){ LOSS_NEEDS_PERSON,
                         rejection[0] ? rejection : "no other host has a working power device for it",

@@ -16,6 +16,14 @@ typedef enum DeviceStep {
         DEVICE_POWERING_ON,
 } DeviceStep;
 
+typedef struct DeviceCheck {
+        bool is_done; /* otherwise nothing is known */
+        bool exists;
+        PowerReply reply;
+        DeviceState state;
+        char problem[POWER_MESSAGE_SIZE];
+} DeviceCheck;
+
 typedef struct PeerDevice PeerDevice;
 /* The step is DEVICE_IDLE again, and the reply and the reading are set. */
 typedef void (*DeviceJobDone)(PeerDevice *device);
@@ -35,11 +43,7 @@ struct PeerDevice {
 
         /* checks.c */
         uint64_t check_usec; /* when the next check is due; 0 until the current one has ended */
-        bool is_checked; /* the following fields are the result of the last check */
-        bool exists;
-        PowerReply checked;
-        DeviceState state;
-        char problem[POWER_MESSAGE_SIZE];
+        DeviceCheck check; /* the last one */
 };
 
 struct PeerControl {
@@ -97,6 +101,8 @@ bool peer_turn_suffices(const Peer *p, const PowerReply *reply);
 void peer_update_checks(Peer *p, uint64_t now_usec);
 void peer_restart_checks(Peer *p);
 bool device_is_usable(const PeerDevice *device);
+/* For one that is disabled. */
+bool device_needs_test(const PeerDevice *device);
 /* See DeviceHealth. */
 const char *device_obstacle(const PeerDevice *device);
 /* VIEW_READS and VIEW_SWITCHES, for this host's devices. */

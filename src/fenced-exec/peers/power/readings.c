@@ -32,13 +32,6 @@ static uint64_t carrier_mark(const PowerReading *reading) {
 void power_verify(const HostStates *s, HostState *h, size_t device, const PowerReading *reading) {
         PowerDevice *d = &h->power.devices[device];
 
-        /* A device changes its place when an earlier one is removed. */
-        FOR_EACH_POWER_DEVICE(other, h) {
-                if (reading->digest != 0 && other->disabled == reading->digest)
-                        d->disabled = TAKE(other->disabled, 0);
-                if (reading->digest != 0 && other->refused == reading->digest)
-                        d->refused = TAKE(other->refused, 0);
-        }
         if (reading->power == DEVICE_OFF)
                 d->disabled = reading->digest;
         if (reading->failure == DEVICE_FAILURE_LOGIN || reading->failure == DEVICE_FAILURE_LOGIN_OR_SILENT)
@@ -84,40 +77,10 @@ static void compare_with_outlets(HostState *h, const PowerReading *bmc) {
         }
 }
 
-/* power.conf was edited during the loss, and the device has taken the place of one that was removed. */
-static void follow_device(HostState *h, PowerDevice *d, uint64_t digest) {
-        FOR_EACH_POWER_DEVICE(other, h) {
-                if (digest == 0 || d->verified == digest || other->verified != digest)
-                        continue;
-                *d = (PowerDevice){ .verified = TAKE(other->verified, 0),
-                        .disabled = other->disabled,
-                        .refused = other->refused,
-                        .commanded_usec = d->commanded_usec,
-                        .carrier_mark = other->carrier_mark };
-        }
-}
-
-bool power_reading_is_of_no_device(const PowerReading *reading) {
-        return reading->digest == 0 && reading->failure == DEVICE_FAILURE_NONE;
-}
-
-bool power_device_is_read(const HostState *h, size_t device) {
-        for (const PowerDevice *d = &h->power.devices[device]; d < h->power.devices + POWER_DEVICES_MAX;
-                d++) {
-                bool is_here = d == &h->power.devices[device],
-                     may_have_moved = power_reading_is_of_no_device(&d->reading);
-
-                if (power_device_is_trusted(d, d->verified) && (is_here || may_have_moved))
-                        return true;
-        }
-        return false;
-}
-
 void power_store_reading(const HostStates *s, HostState *h, size_t device, const PowerReading *reading) {
         PowerDevice *d = &h->power.devices[device];
         bool is_outlet = d->reading.is_outlet;
 
-        follow_device(h, d, reading->digest);
         d->reading = *reading;
         if (reading->digest == 0)
                 d->reading.is_outlet = is_outlet;

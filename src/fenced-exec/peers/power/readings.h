@@ -19,10 +19,6 @@ void power_verify(const HostStates *s, HostState *h, size_t device, const PowerR
 void power_store_reading(const HostStates *s, HostState *h, size_t device, const PowerReading *reading);
 bool power_device_is_trusted(const PowerDevice *device, uint64_t digest);
 
-/* True if power.conf has no device in that place any more. */
-bool power_reading_is_of_no_device(const PowerReading *reading);
-/* Whether this place is read while the peer is lost: its device is trusted, or a trusted one may have moved there. */
-bool power_device_is_read(const HostState *h, size_t device);
 /* When the device of a lost peer is to be read next. is_urgent: something waits for the result. */
 uint64_t power_next_reading(const PowerDevice *device, bool is_urgent);
 /* The operator may have corrected a password. */

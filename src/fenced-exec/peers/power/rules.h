@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* When a power device's "off" is evidence, and when this host may power a peer off. No I/O, here and in the three headers below: the
+/* When a power device's "off" is evidence, and when this host may power a peer off. No I/O, here and in the four headers below: the
  * simulator runs this code, and tests/model/power.pml models it. docs/host-states.md has the rules. Times are CLOCK_BOOTTIME.
  *
  *   up:    read --> PING, PONG --> power_verify()
  *   lost:  read --> power_record() --> "off" --> witnesses --> evidence
  *                                 `--> "on" --> claim --> witnesses --> turn --> power_begin_off() --> power_finish_off()        */
 
+#include "peers/power/places.h"
 #include "peers/power/readings.h"
 #include "peers/power/turns.h"
 #include "peers/power/wanted.h"

@@ -105,15 +105,11 @@ void power_reconcile_reading(HostState *h, size_t device) {
 
         if (d->commanded_usec == 0)
                 return;
-        bool is_removed = power_reading_is_of_no_device(reading);
-        /* The device may have moved to the first place. If not, the one there is the last that can switch the peer on. */
-        if (is_removed && device > 0 && h->power.devices[0].commanded_usec < d->commanded_usec)
-                h->power.devices[0].commanded_usec = d->commanded_usec;
         bool has_power = reading->power == DEVICE_ON && !may_execute_after(d, began_usec) &&
                          (wants_off(h) || began_usec >= h->power.off_usec);
         if (wants_off(h) && reading->power == DEVICE_OFF)
                 confirm_off(h, d, reading->ended_usec);
-        else if (is_removed || has_power)
+        else if (has_power)
                 d->commanded_usec = 0;
         end_if_uncommanded(h);
 }
@@ -167,6 +163,7 @@ static void reconcile_on(const HostStates *s, HostState *h, uint64_t now_usec) {
 void power_reconcile(const HostStates *s, HostState *h, bool is_alive, uint64_t now_usec) {
         if (is_meant_to_be_off(s, h, now_usec))
                 power_cancel(h);
+        end_if_uncommanded(h);
         switch (h->power.wanted) {
         case WANT_NOTHING:
                 break;

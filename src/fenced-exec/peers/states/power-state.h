@@ -33,6 +33,7 @@ typedef struct PowerDevice {
         uint64_t
                 commanded_usec; /* stored: of the last "off" that may have reached it, until that needs no "on" any more */
         uint64_t carrier_mark; /* stored until this host reboots: 1 + the last carrier_changes */
+        uint64_t binding; /* stored: of the device that `disabled` and `refused` are about */
 
         PowerReading reading; /* the last one while the peer was lost */
         uint64_t

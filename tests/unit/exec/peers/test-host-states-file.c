@@ -48,7 +48,7 @@ Test(host_states_file, version_2_is_read_whole) {
         cr_expect_str_eq(text, "fence-virt hosts 3\n"
                                "1 3 7 99 0 0 0 0 0 0 0 0 4 44 0 0 -\n"
                                "2 3 5 88 4 3 1 600 1 1 5 1 6 66 1 1 11 node 2\n"
-                               "power 1 2 3 4 5 6 18446744073709551609 8 9 10 0 0 0 0 0 0 0 0 0 0 0 \n"
+                               "power 1 2 3 4 5 6 18446744073709551609 8 9 10 0 0 0 0 0 0 0 0 0 0 0 0 0 \n"
                                "end\n");
 }
 
@@ -56,7 +56,7 @@ Test(host_states_file, version_3_is_read_and_written) {
         static const char version_3[] = "fence-virt hosts 3\n"
                                         "1 3 7 99 0 0 0 0 0 0 0 0 4 44 0 0 -\n"
                                         "2 3 5 88 4 3 1 600 1 1 5 1 6 66 1 1 11 node 2\n"
-                                        "power 1 2 3 4 5 6 7 8 9 10 3 12 13 14 15 16 17 18 19 20 21 \n"
+                                        "power 1 2 3 4 5 6 7 8 9 10 3 12 13 14 15 16 17 18 19 20 21 22 23 \n"
                                         "end\n";
         _cleanup_free_ char *copy = strdup(version_3), *text = NULL;
         HostStates s;

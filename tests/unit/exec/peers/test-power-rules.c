@@ -123,15 +123,25 @@ Test(power_rules, only_three_unanswered_checks_in_a_row_revoke_the_trust) {
         cr_expect_not(power_device_is_trusted(&peer(&l)->power.devices[BMC], 77));
 }
 
-Test(power_rules, a_disabled_device_stays_disabled_in_another_place) {
+Test(power_rules, a_disabled_device_stays_disabled_in_another_place_and_with_another_probe) {
+        static const struct {
+                ListedDevice listed[POWER_DEVICES_MAX];
+                bool is_trusted;
+        } rows[] = { { { { 77, 7 } } }, { { { 78, 7 } } }, { { { 88, 8 }, { 77, 7 } }, true },
+                { { { 77, 7 }, { 88, 8 } } }, { { { 99, 9 } }, true }, { { { 79, 7 } } } };
         const HostStates s = {};
         HostState h = {};
 
+        (void) power_arrange_devices(&h, (ListedDevice[]){ { 88, 8 }, { 77, 7 } });
         power_verify(&s, &h, 1, &(PowerReading){ 77, DEVICE_OFF, PROBE_ANSWERED });
-        power_verify(&s, &h, 0, &(PowerReading){ 77, DEVICE_ON, PROBE_ANSWERED });
-        cr_expect_not(power_device_is_trusted(&h.power.devices[0], 77));
-        power_verify(&s, &h, 0, &(PowerReading){ 78, DEVICE_ON, PROBE_ANSWERED });
-        cr_expect(power_device_is_trusted(&h.power.devices[0], 78));
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                uint64_t digest = rows[i].listed[0].digest;
+
+                cr_expect_not(power_arrange_devices(&h, rows[i].listed));
+                power_verify(&s, &h, 0, &(PowerReading){ digest, DEVICE_ON, PROBE_ANSWERED });
+                cr_expect_eq(power_device_is_trusted(&h.power.devices[0], digest), rows[i].is_trusted,
+                        "row %zu", i);
+        }
 }
 
 Test(power_rules, an_outlet_counts_only_if_the_bmc_is_silent_or_agrees) {
@@ -209,11 +219,23 @@ Test(power_rules, an_outlet_keeps_its_trust_and_its_duty_when_the_bmc_is_removed
         cr_expect_eq(run(&l, 10), 0);
         cr_expect_not(is_down(&l));
 
-        power_record(&l.states, peer(&l), 1, &(PowerReading){ .failure = DEVICE_FAILURE_NONE });
+        cr_expect_not(power_arrange_devices(peer(&l), (ListedDevice[]){ { 78, 8 }, {} }));
         l.readings[0] = TAKE(l.readings[OUTLET], (PowerReading){});
         cr_expect_eq(run(&l, 10), 0);
         cr_expect(is_down(&l));
         cr_expect(power_on_is_due(peer(&l), 0, l.now_usec));
+}
+
+Test(power_rules, the_removal_of_the_device_that_has_cut_the_power_is_reported) {
+        Loss l;
+
+        lose_peer(&l, true);
+        send_off(&l, POWER_OFF_DONE);
+        cr_assert_eq(l.order.device, BMC);
+        cr_expect_not(power_arrange_devices(peer(&l), (ListedDevice[]){ { 78, 8 }, { 77, 7 } }));
+        cr_expect(power_on_is_due(peer(&l), 1, UINT64_MAX) && !power_on_is_due(peer(&l), 0, UINT64_MAX));
+        cr_expect(power_arrange_devices(peer(&l), (ListedDevice[]){ { 78, 8 }, {} }));
+        cr_expect(power_device_is_trusted(&peer(&l)->power.devices[0], 78));
 }
 
 Test(power_rules, a_host_that_an_operator_has_confirmed_off_stays_off) {

@@ -35,8 +35,11 @@ static int on_message(sd_event_source *source, int fd, uint32_t events, void *us
 
         if (recv(fd, &packet, sizeof(packet), 0) <= 0)
                 return sd_event_source_set_enabled(source, SD_EVENT_OFF);
-        if (packet.job.device != 0 || strcmp(packet.job.host, "kvm2") != 0)
+        if (strcmp(packet.job.host, "kvm2") != 0)
                 reply(fd, &(PowerReply){ .failure = DEVICE_FAILURE_NONE });
+        else if (packet.job.device != 0)
+                reply(fd,
+                        &(PowerReply){ .failure = DEVICE_FAILURE_NONE, .listed = { s->device.listed[0] } });
         else if (packet.job.kind == POWER_JOB_OFF) {
                 s->off_job = packet.job;
                 s->n_offs++;
@@ -95,7 +98,8 @@ static void site_start(Site *s, bool may_power_off) {
         int fd = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
 
         *s = (Site){ .device = { 77, 1, may_power_off, DEVICE_ON, PROBE_ANSWERED, .agent = "fence_ipmilan",
-                             .failure = DEVICE_FAILURE_NONE, .carrier = CARRIER_ANY },
+                             .failure = DEVICE_FAILURE_NONE, .carrier = CARRIER_ANY,
+                             .listed = { { 77, 7 } } },
                 .off_result = POWER_OFF_DONE };
         fixture_start(&s->t);
         (void) snprintf(s->path, sizeof(s->path), "%s/power", s->t.directory);
