@@ -160,6 +160,7 @@ upgrade_beside_a_lost_host() { # VERSION
                 fi
                 check "$n upgraded: kvm2 is up" wait_until 60 state_is kvm1 kvm2 up
                 check "$n upgraded: kvm3 is still down" wait_until 60 state_is kvm$n kvm3 down
+                wait_until 60 agent kvm2 -o monitor || die "kvm2 does not reach its libvirt"
                 check "$n upgraded: its guest is still known, and off" agent kvm1 -o off -n web3
         done
 }
