@@ -13,7 +13,7 @@ from cluster import publish, row
 STEPS = 'loss noticed', 'command at the BMC', 'reply'
 # The name, the goal, and the time from the loss to the command if the hang has met the worst phase: the silence and the wait for the turn.
 CASES = {'power-loss': ('power loss', 15, None), 'own-turn': ('hang, own turn first', 30, 5 + 12),
-         'other-turn': ('hang, other turn first', 45, 5 + 27), 'slow-redfish': ('hang, own turn first, Redfish with 2 s a request', 45, 5 + 12)}
+         'other-turn': ('hang, other turn first', 45, 5 + 27), 'slow-redfish': ('hang, own turn first, slow Redfish', 45, 5 + 12)}
 TOLERANCE = 2   # seconds by which a hang may miss that phase
 
 
