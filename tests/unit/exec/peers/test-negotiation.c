@@ -3,6 +3,7 @@
 #include "cluster-fixture.h"
 
 #include "peers/link/message.h"
+#include "peers/power/private.h"
 
 #include <string.h>
 #include <sys/socket.h>
@@ -109,7 +110,7 @@ Test(key_change, the_hosts_stay_connected_in_any_order) {
                 ClusterFixture t;
 
                 fixture_start(&t);
-                uint64_t connected_usec = known_peer(t.members[0].hosts, 2)->connected_usec;
+                uint64_t connected_usec = known_peer(t.members[0].hosts, 2)->control->connected_usec;
                 for (const char *step = orders[i]; *step; step++)
                         if (*step == ' ')
                                 expect_all_connected(&t, orders[i]);
@@ -117,8 +118,8 @@ Test(key_change, the_hosts_stay_connected_in_any_order) {
                                 set_key(&t.members[*step - '1'], new_secret);
                 for (size_t k = 0; k < HOSTS; k++)
                         cr_expect(uses_own_key_only(&t.members[k]), "%s", orders[i]);
-                cr_expect_eq(
-                        known_peer(t.members[0].hosts, 2)->connected_usec, connected_usec, "%s", orders[i]);
+                cr_expect_eq(known_peer(t.members[0].hosts, 2)->control->connected_usec, connected_usec,
+                        "%s", orders[i]);
                 fixture_stop(&t);
         }
 }
