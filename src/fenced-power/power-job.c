@@ -21,8 +21,8 @@ enum { PAUSE_MSEC = 500 };
 
 typedef struct Operation {
         const PowerCall *call;
-        uint64_t end_usec; /* of the time until the reply; CLOCK_MONOTONIC, like the next */
-        uint64_t sent_usec; /* when "off" was last cleared to be sent; 0: never */
+        uint64_t end_usec; /* of the time until the reply; CLOCK_MONOTONIC */
+        bool was_cleared; /* "off" was cleared to be sent, at least once */
         const char *objection; /* why it was not */
         /* The device has said that it is busy after that. It may be busy with this very command, if a packet was repeated. */
         bool may_have_begun;
@@ -109,7 +109,7 @@ static bool may_send_off(void *userdata) {
         /* From here on, neither the caller nor a stop of the unit ends the job. */
         (void) signal(SIGTERM, SIG_IGN);
         o->device.connection.watch = -1;
-        if (TAKE(o->sent_usec, now_monotonic()) == 0)
+        if (!TAKE(o->was_cleared, true))
                 record(o, HOST_POWER_OFF_BEGUN, "");
         return true;
 }
@@ -128,7 +128,7 @@ static CommandResult send_off(Operation *o) {
                 bool is_busy = result == COMMAND_NOT_SENT && d->reply.failure == DEVICE_FAILURE_BUSY;
                 bool has_time = now_monotonic() + (uint64_t) 2 * PAUSE_MSEC * USEC_PER_MSEC < deadline_usec;
 
-                if (is_busy && o->sent_usec != 0)
+                if (is_busy && o->was_cleared)
                         o->may_have_begun = true;
                 if (!is_busy || !has_time)
                         return o->may_have_begun && result != COMMAND_ACCEPTED ? COMMAND_UNCERTAIN : result;
@@ -197,7 +197,7 @@ static PowerOffResult switch_off(Operation *o) {
                 return POWER_OFF_FOUND_OFF;
         }
         device_set_message(d, "%s", failure);
-        if (o->sent_usec != 0)
+        if (o->was_cleared)
                 record(o, HOST_POWER_OFF_FAILED, failure);
         return result == COMMAND_REFUSED ? POWER_OFF_REFUSED : POWER_OFF_NOT_SENT;
 }

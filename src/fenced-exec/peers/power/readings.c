@@ -29,15 +29,19 @@ static uint64_t carrier_mark(const PowerReading *reading) {
         return (uint64_t) reading->carrier_changes + 1;
 }
 
+static void pause_after_failed_login(const HostStates *s, PowerDevice *d, const PowerReading *reading) {
+        if (reading->failure == DEVICE_FAILURE_LOGIN)
+                d->paused_usec = reading->ended_usec + s->n * LOGIN_PAUSE_USEC;
+        else if (reading->failure == DEVICE_FAILURE_LOGIN_OR_SILENT)
+                d->paused_usec = reading->ended_usec + DOUBTFUL_LOGIN_PAUSE_USEC;
+}
+
 void power_verify(const HostStates *s, HostState *h, size_t device, const PowerReading *reading) {
         PowerDevice *d = &h->power.devices[device];
 
         if (reading->power == DEVICE_OFF)
                 d->disabled = reading->digest;
-        if (reading->failure == DEVICE_FAILURE_LOGIN || reading->failure == DEVICE_FAILURE_LOGIN_OR_SILENT)
-                d->paused_usec = reading->ended_usec + (reading->failure == DEVICE_FAILURE_LOGIN
-                                                                       ? s->n * LOGIN_PAUSE_USEC
-                                                                       : DOUBTFUL_LOGIN_PAUSE_USEC);
+        pause_after_failed_login(s, d, reading);
         if (reading->carrier != CARRIER_UNKNOWN)
                 d->carrier_mark = carrier_mark(reading);
 
@@ -92,10 +96,7 @@ void power_store_reading(const HostStates *s, HostState *h, size_t device, const
                 d->carrier_mark = carrier_mark(reading);
                 h->power.carrier_changed_usec = reading->ended_usec;
         }
-        if (reading->failure == DEVICE_FAILURE_LOGIN)
-                d->paused_usec = reading->ended_usec + s->n * LOGIN_PAUSE_USEC;
-        else if (reading->failure == DEVICE_FAILURE_LOGIN_OR_SILENT)
-                d->paused_usec = reading->ended_usec + DOUBTFUL_LOGIN_PAUSE_USEC;
+        pause_after_failed_login(s, d, reading);
 
         if (reading->power == DEVICE_ON)
                 d->found_off_usec = d->contradicted_usec = 0;
