@@ -79,7 +79,7 @@ The list has *hosts* as in status, and *gate*: _open_, _closed_, or null without
 ## host-power
 
 Setting up or removing a device prints *changed*, *changes* and *warnings*, like add. A check prints *changed* (false)
-and *message*, a line per device; or an error if one fails. *--cancel* prints *changed* (true) and *message*.
+and *message*, a line per device; or an error if one fails. *--cancel* prints *changed* and *message*.
 
 ## doctor, test
 

@@ -470,18 +470,18 @@ static int list_or_cancel(const Arguments *a) {
         int r = a->flags.cancel ? power_peer_cancel(&t, a->host, &check)
                                 : power_peer_check(&t, a->host, 0, &check);
         _cleanup_free_ char *error = t.error;
-        if (r < 0 || (a->flags.json && check.error != 0))
+        if (r < 0 || (a->flags.json && check.error == EIO))
                 return output_error(a->flags.json, "failed", "%s", r < 0 ? error : check.text);
         if (a->flags.json) {
                 json_object *document = output_document();
 
-                put_bool(document, "changed", a->flags.cancel);
+                put_bool(document, "changed", a->flags.cancel && check.error != EALREADY);
                 put_string(document, "message", check.text);
                 output_print(document);
         }
         for (char *rest = check.text, *line; !a->flags.json && (line = strsep(&rest, "\n"));)
                 output_line("%s", line);
-        return check.error == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+        return check.error == EIO ? EXIT_FAILURE : EXIT_SUCCESS;
 }
 
 int host_power(const PowerOptions *flags, const char *host, char **words) {

@@ -23,7 +23,8 @@ static int ask_executor(Transaction *t, HostVerb verb, uint32_t flags, const cha
                         "Failed to ask " EXECUTOR_UNIT
                         " about %s: it does not answer, or this host is not connected to other hosts. See fence-virtctl host",
                         name);
-        return ret->error == 0 || ret->error == EIO ? 0 : transaction_fail(t, "%s", ret->text);
+        bool is_answer = ret->error == 0 || ret->error == EIO || ret->error == EALREADY;
+        return is_answer ? 0 : transaction_fail(t, "%s", ret->text);
 }
 
 int power_peer_describe(Transaction *t, const char *name, PeerDescription *ret) {

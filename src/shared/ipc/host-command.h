@@ -20,7 +20,7 @@ typedef enum HostVerb {
         HOST_DESCRIBE, /* the reply has a PeerDescription in place of the text */
         /* Checks the peer's power devices. EAGAIN until the check has ended. Then the text describes each, and EIO says that one does not work */
         HOST_CHECK_POWER,
-        HOST_CANCEL_POWER, /* stop switching the peer off or on */
+        HOST_CANCEL_POWER, /* stop switching the peer off or on. EALREADY: this host does neither */
 } HostVerb;
 
 typedef enum LeaveFlags {

@@ -55,30 +55,26 @@ static void apply_results(const PeerDevice *device, uint32_t flags) {
                 state->disabled = state->refused = state->verified;
 }
 
-static void begin_check(Peer *p, CheckPowerFlags flags) {
-        HostState *h = peer_state(p);
-
-        if (flags & CHECK_POWER_LOG_IN)
-                power_end_pauses(h);
+static void begin_check(Peer *p) {
         if (!p->hosts->power->is_configured)
                 hosts_power_configure(p->hosts);
         peer_restart_checks(p);
 }
 
 int peer_power_check(Peer *p, CheckPowerFlags flags, FILE *f) {
-        const HostState *h = peer_state(p);
+        HostState *h = peer_state(p);
 
         FOR_EACH_PEER_DEVICE(device, p)
                 apply_results(device, (uint32_t) flags >> device->index);
+        if (flags & CHECK_POWER_LOG_IN)
+                power_end_pauses(h);
         if (!h->connected) {
                 (void) fprintf(f, "The power devices of %s can be checked only while it is up.", h->name);
-                if (flags & CHECK_POWER_LOG_IN)
-                        power_end_pauses(peer_state(p));
                 peer_power_print_wanted(p, f);
                 return ENOTCONN;
         }
         if (flags & CHECK_POWER_BEGIN) {
-                begin_check(p, flags);
+                begin_check(p);
                 return 0;
         }
         FOR_EACH_PEER_DEVICE(device, p)
@@ -95,7 +91,7 @@ int peer_power_cancel(Peer *p, FILE *f) {
         switch (h->power.wanted) {
         case WANT_NOTHING:
                 (void) fprintf(f, "This host is not switching the power of %s.", h->name);
-                return 0;
+                return EALREADY;
         case WANT_ON:
                 (void) fprintf(f, "This host will not switch %s on again.", h->name);
                 break;
