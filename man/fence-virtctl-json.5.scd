@@ -227,7 +227,7 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	a device fails its check
 
 *power-device-disabled*
-	it reported "off" for a running host; a failure in doctor
+	it reported "off" for a running host, or has not passed its last real test; a failure in doctor
 
 *power-device-untested*
 	a device that may cut the power has passed no real test, or has refused a power-off since

@@ -41,7 +41,11 @@ _fence-virt-exec.service_ there.
 
 Devices are checked when their host connects, after a reload, and hourly. Each check stores the addresses of all names, so
 that the loss of a host needs no name server. A device that reports "off" for a connected host is disabled until it is set up
-again, and one without a UUID until it passes the real test. One whose probe is not answered in three checks in a row is not used until it passes a check.
+again or gets other options, and one without a UUID until it passes the real test. One whose probe is not answered in three
+checks in a row is not used until it passes a check.
+
+While a host is lost, change only the passwords of its devices. A device with other options or another probe is not used
+until you undo that, and one that was removed is not used again until the host has returned.
 
 A device that has refused the login is left alone for ten minutes for each other host, so that the account is not locked. A
 reload or *fence-virtctl host* _NAME_ *power* ends that pause. Most agents do not tell a refused login from a device that does
@@ -57,8 +61,11 @@ fence-virtctl host kvm2 power --test-by-power-off
 ```
 
 If the power goes more than two fifths of a turn after the command, the device only reads from then on. The command names the
-_TurnSec=_ that it needs. If the host keeps running while the saved device is off, that device is disabled
-until it passes the test.
+_TurnSec=_ that it needs.
+
+If the test fails or is interrupted, any device with the same _ip_ and _plug_ is disabled until it passes the test, whatever
+its other options. The exception is a test that has switched nothing, for example because the account may not. The last four
+such addresses of each host are remembered.
 
 A device without a UUID, such as a PDU, is not used at all before the test, nor after any change but that of its password.
 Let the host's firmware start it when the power returns, and name the outlets of all its power supplies:

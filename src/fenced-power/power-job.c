@@ -296,7 +296,7 @@ int power_job_run(const PowerCall *call) {
                 const HostDevice *listed = power_conf_find(call->conf, job->host, i);
 
                 o.device.reply.listed[i] = (ListedDevice){ device_digest(listed, job),
-                        host_device_binding(listed, job->system_uuid) };
+                        power_agent_key(listed->agent), host_device_target(listed) };
         }
         if (!settings) {
                 o.device.reply.failure = DEVICE_FAILURE_NONE;

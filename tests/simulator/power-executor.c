@@ -229,7 +229,7 @@ static void finish_off(Site *site, const DeviceJob *job, uint64_t now_usec) {
                 job->target);
         site->counts->seen[SEEN_NOT_SENT] += !was_sent;
         a->commanded_usec = was_sent ? site_now(site) : a->earlier_command_usec;
-        power_finish_off(h, job->device, job->reading.digest, job->result, now_usec);
+        power_finish_off(h, job->device, job->result, now_usec);
         if (job->owner->is_old)
                 finish_old_off(h, job);
 }

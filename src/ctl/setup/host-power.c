@@ -188,6 +188,7 @@ typedef struct Candidate {
         char *settings; /* without the results of a real test */
         const HostDevice *old; /* which it replaces, or NULL */
         size_t index;
+        DeviceNote note; /* names it for the executor */
         bool is_same; /* as that one, but for its password, probe and permission */
         uint64_t marks[2]; /* host_device_test_mark(), without and with a UUID */
         uint64_t tested;
@@ -230,6 +231,7 @@ static int make_candidate(Transaction *t, const Arguments *a, const PowerFile *f
                 return transaction_fail(t, "Cannot use this device: %s", e.message);
 
         const HostDevice *d = power_conf_find(conf, job->host, ret->index), *old = ret->old;
+        ret->note = (DeviceNote){ .key = power_agent_key(d->agent), .target = host_device_target(d) };
         ret->marks[false] = host_device_test_mark(d, job->system_uuid, false);
         ret->marks[true] = host_device_test_mark(d, job->system_uuid, true);
         ret->is_same = old && host_device_binding(old, job->system_uuid) ==
@@ -270,49 +272,39 @@ static void warn_if_slow(
 }
 
 /* The executor trusts the device after its own check. A failure of the host's other device must not prevent the repair of this one. */
-static int enable_device(Transaction *t, const PeerDescription *peer, size_t index, bool was_tested) {
+static int enable_device(Transaction *t, const PeerDescription *peer, const Candidate *c, bool was_tested) {
         PowerJob other = peer->job;
         PowerReply reading = {};
         HostReply check;
-        int r = power_peer_check(t, peer->job.host,
-                (CHECK_POWER_ENABLE | (was_tested ? CHECK_POWER_TESTED : 0)) << index, &check);
+        int r = power_peer_note(
+                t, peer->job.host, c->note, was_tested ? DEVICE_EVENT_TEST_PASSED : DEVICE_EVENT_SET_UP);
 
+        if (r < 0)
+                return r;
+        r = power_peer_check(t, peer->job.host, CHECK_POWER_LOG_IN, &check);
         if (r < 0 || check.error == 0)
                 return r;
-        other.device = index == 0;
+        other.device = c->index == 0;
         if (power_job_verify(t, &other, NULL, &reading) >= 0 || reading.digest == 0)
                 return transaction_fail(t, "The executor's check failed: %s", check.text);
         report_warning(t, "The other power device of %s does not work: %s", peer->job.host, t->error);
         return 0;
 }
 
-/* The saved device must not stay trusted when a test of the same options has failed. Keeps the error of that test. */
-static void record_fault(Transaction *t, const char *host, const Candidate *c, CheckPowerFlags fault) {
-        Transaction inner = {};
-        HostReply check;
-
-        if (fault == 0 || !c->is_same)
-                return;
-        if (power_peer_check(&inner, host, fault << c->index, &check) < 0)
-                t->kept = "The saved device may still be trusted; remove it with --remove.";
-        else if (fault == CHECK_POWER_MISWIRED)
-                t->kept = "The saved device is disabled until it passes this test.";
-        else
-                t->kept = "The saved device counts as unable to switch until it passes this test.";
-        free(inner.error);
-}
-
 /* Adds what it has measured to the candidate, and to the reading. */
 static int test_device(Transaction *t, const Arguments *a, const PeerDescription *peer, const char *text,
         Candidate *c, PowerReply *reading) {
-        PowerTestResult result = {};
-        int r = power_test(t, peer, text, reading->digest, a->flags.force, &result);
+        const PowerTest test = { .peer = peer,
+                .candidate = text,
+                .digest = reading->digest,
+                .note = c->note,
+                .is_saved = c->is_same,
+                .force = a->flags.force };
+        PowerReply measured;
+        int r = power_test(t, &test, &measured);
 
-        if (r < 0) {
-                record_fault(t, peer->job.host, c, result.fault);
+        if (r < 0)
                 return r;
-        }
-        const PowerReply measured = result.measured;
         c->tested = c->marks[reading->has_uuid != 0];
         c->delay_msec = measured.delay_msec;
         reading->delay_msec = measured.delay_msec;
@@ -370,7 +362,7 @@ static int set_device(Transaction *t, const Arguments *a, const PowerFile *f, co
         }
         report_device(t, a, peer.job.host, c.old, reading.is_tested);
         warn_if_slow(t, a, &peer, &reading);
-        return t->dry_run ? 0 : enable_device(t, &peer, c.index, a->flags.test);
+        return t->dry_run ? 0 : enable_device(t, &peer, &c, a->flags.test);
 }
 
 /* Its lines in the file, but for Host= and the results of an earlier test. */
@@ -468,7 +460,7 @@ static int list_or_cancel(const Arguments *a) {
                 return output_error(
                         a->flags.json, "permission-denied", "Permission denied. Run this command as root.");
         int r = a->flags.cancel ? power_peer_cancel(&t, a->host, &check)
-                                : power_peer_check(&t, a->host, 0, &check);
+                                : power_peer_check(&t, a->host, CHECK_POWER_LOG_IN, &check);
         _cleanup_free_ char *error = t.error;
         if (r < 0 || (a->flags.json && check.error == EIO))
                 return output_error(a->flags.json, "failed", "%s", r < 0 ? error : check.text);

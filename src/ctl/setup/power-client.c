@@ -12,19 +12,24 @@
 #define DECLARATION_USEC (10 * USEC_PER_SEC)
 enum { COMMAND_SEC = 10, CHECK_SEC = 70, REPLY_MSEC = 240 * 1000, POLL_MSEC = 200 };
 
+static int send_command(Transaction *t, const HostCommand *command, unsigned timeout_sec, HostReply *ret) {
+        int r = host_command(command, timeout_sec, ret);
+
+        if (r < 0)
+                return transaction_fail(t,
+                        "Failed to ask " EXECUTOR_UNIT
+                        " about %s: it does not answer, or this host is not connected to other hosts. See fence-virtctl host",
+                        command->name);
+        bool is_answer = ret->error == 0 || ret->error == EIO || ret->error == EALREADY;
+        return is_answer ? 0 : transaction_fail(t, "%s", ret->text);
+}
+
 static int ask_executor(Transaction *t, HostVerb verb, uint32_t flags, const char *name,
         unsigned timeout_sec, HostReply *ret) {
         HostCommand command = { .verb = verb, .flags = flags };
 
         COPY_STRING(command.name, name);
-        int r = host_command(&command, timeout_sec, ret);
-        if (r < 0)
-                return transaction_fail(t,
-                        "Failed to ask " EXECUTOR_UNIT
-                        " about %s: it does not answer, or this host is not connected to other hosts. See fence-virtctl host",
-                        name);
-        bool is_answer = ret->error == 0 || ret->error == EIO || ret->error == EALREADY;
-        return is_answer ? 0 : transaction_fail(t, "%s", ret->text);
+        return send_command(t, &command, timeout_sec, ret);
 }
 
 int power_peer_describe(Transaction *t, const char *name, PeerDescription *ret) {
@@ -63,10 +68,20 @@ int power_peer_await(Transaction *t, const char *name, PeerDescription *ret) {
 }
 
 int power_peer_check(Transaction *t, const char *name, CheckPowerFlags flags, HostReply *ret) {
-        int r = ask_executor(
-                t, HOST_CHECK_POWER, CHECK_POWER_BEGIN | CHECK_POWER_LOG_IN | flags, name, COMMAND_SEC, ret);
+        int r = ask_executor(t, HOST_CHECK_POWER, CHECK_POWER_BEGIN | flags, name, COMMAND_SEC, ret);
 
         return r < 0 ? r : ask_executor(t, HOST_CHECK_POWER, 0, name, CHECK_SEC, ret);
+}
+
+int power_peer_note(Transaction *t, const char *name, DeviceNote note, DeviceEvent event) {
+        HostCommand command = { .verb = HOST_NOTE_DEVICE };
+        HostReply reply;
+
+        COPY_STRING(command.host, name);
+        command.note = note;
+        command.note.event = event;
+        int r = send_command(t, &command, COMMAND_SEC, &reply);
+        return r < 0 ? r : reply.error != EALREADY;
 }
 
 int power_peer_cancel(Transaction *t, const char *name, HostReply *ret) {

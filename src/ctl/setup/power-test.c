@@ -45,36 +45,33 @@ static bool has_silenced(Transaction *t, const PeerDescription *peer, const Powe
         return off->off == POWER_OFF_DONE && off->probe != PROBE_ANSWERED && await_peer(t, peer, false);
 }
 
-int power_test(Transaction *t, const PeerDescription *peer, const char *candidate, uint64_t digest,
-        bool force, PowerTestResult *ret) {
+/* *ret_off is also set after a failure, unless the job has not replied. */
+static int cycle_power(Transaction *t, const PowerTest *test, PowerReply *ret_off) {
+        const PeerDescription *peer = test->peer;
         const char *host = peer->job.host;
         PowerJob job = peer->job;
         PowerReply off = {}, on = {};
-        int r = force ? 0 : refuse_guests(t, host, peer->node);
 
-        if (r < 0)
-                return r;
-        log_notice("Powering %s off. It is switched on again even if you interrupt this command.", host);
+        log_notice(
+                "Powering %s off. If you interrupt this command, the host is still switched on again, but the device is not used until it passes the test.",
+                host);
         job.kind = POWER_JOB_TEST;
-        job.digest = digest;
+        job.digest = test->digest;
         job.send_by_usec = now_boottime() + SEND_USEC;
-        _cleanup_close_ int fd = power_job_send(t, &job, candidate);
-        r = fd < 0 ? fd : power_job_receive(t, fd, &off);
+        _cleanup_close_ int fd = power_job_send(t, &job, test->candidate);
+        int r = fd < 0 ? fd : power_job_receive(t, fd, &off);
         if (r < 0)
                 return r;
+        *ret_off = off;
         if (off.off == POWER_OFF_FOUND_OFF)
                 return transaction_fail(
                         t, "The test did not begin: the device was off already. Check plug=");
         if (off.off == POWER_OFF_NOT_SENT)
                 return transaction_fail(t, "The test did not begin: %s", off.message);
-        if (off.off == POWER_OFF_REFUSED) {
-                ret->fault = CHECK_POWER_REFUSED;
+        if (off.off == POWER_OFF_REFUSED)
                 return transaction_fail(t, "Failed to power %s off: %s", host, off.message);
-        }
 
         bool passed = has_silenced(t, peer, &off);
-        if (!passed)
-                ret->fault = off.off == POWER_OFF_DONE ? CHECK_POWER_MISWIRED : CHECK_POWER_REFUSED;
         (void) ipc_send(fd, IPC_FRAMED, IPC_POWER_ON, "", 0, 0);
         r = power_job_receive(t, fd, &on);
         if (r < 0 || on.power != DEVICE_ON)
@@ -90,17 +87,56 @@ int power_test(Transaction *t, const PeerDescription *peer, const char *candidat
                         "Correct its address or plug=; for two outlets of one PDU, write plug=1,2",
                         host);
         log_notice("%s fell silent, and has power again. Waiting up to 20 minutes for it to boot.", host);
-        if (!await_peer(t, peer, true)) {
-                PeerDescription now = {};
-
-                if (power_peer_describe(t, host, &now) >= 0 && now.boot == peer->boot)
-                        ret->fault = CHECK_POWER_MISWIRED;
+        if (!await_peer(t, peer, true))
                 return transaction_fail(t,
                         "%s has not returned from a new boot. Check that the outlet feeds this host rather than a switch, and that its firmware "
                         "starts it when the power returns",
                         host);
-        }
         report_change(t, host, "powered off and on");
-        ret->measured = off;
+        return 0;
+}
+
+/* Keeps the error of the test. was_trusted: the device needed no test before this one. */
+static void record_failure(Transaction *t, const PowerTest *test, const PowerReply *off, bool was_trusted) {
+        const char *host = test->peer->job.host;
+        bool has_replied = off->digest != 0,
+             has_refused =
+                     has_replied && (off->off == POWER_OFF_REFUSED || off->off == POWER_OFF_UNCONFIRMED),
+             is_void = has_refused || off->off == POWER_OFF_NOT_SENT;
+        Transaction inner = {};
+        HostReply check;
+
+        if (has_refused && test->is_saved &&
+                power_peer_note(&inner, host, test->note, DEVICE_EVENT_REFUSED) >= 0)
+                t->kept = "The saved device counts as unable to switch until it passes this test.";
+        if (is_void && was_trusted && power_peer_note(&inner, host, test->note, DEVICE_EVENT_TEST_VOID) >= 0)
+                (void) power_peer_check(&inner, host, 0, &check);
+        else
+                t->kept = "The device is disabled until it passes this test.";
+        free(inner.error);
+}
+
+int power_test(Transaction *t, const PowerTest *test, PowerReply *ret_measured) {
+        const char *host = test->peer->job.host;
+        PowerReply off = {};
+        HostReply check;
+        int r = test->force ? 0 : refuse_guests(t, host, test->peer->node);
+
+        if (r < 0)
+                return r;
+        int was_trusted = power_peer_note(t, host, test->note, DEVICE_EVENT_TEST_BEGUN);
+        if (was_trusted < 0)
+                return was_trusted;
+        /* So that the status shows it, even if this command is interrupted. */
+        r = power_peer_check(t, host, 0, &check);
+        if (r < 0)
+                off.off = POWER_OFF_NOT_SENT;
+        else
+                r = cycle_power(t, test, &off);
+        if (r < 0) {
+                record_failure(t, test, &off, was_trusted);
+                return r;
+        }
+        *ret_measured = off;
         return 0;
 }

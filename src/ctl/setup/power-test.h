@@ -5,12 +5,16 @@
 
 #include "setup/power-client.h"
 
-typedef struct PowerTestResult {
-        PowerReply measured; /* after a success */
-        CheckPowerFlags
-                fault; /* after a failure: CHECK_POWER_REFUSED, CHECK_POWER_MISWIRED, or 0 if it shows no fault of the device */
-} PowerTestResult;
+typedef struct PowerTest {
+        const PeerDescription *peer;
+        /* Of a device that power_job_verify() has accepted */
+        const char *candidate;
+        uint64_t digest;
+        DeviceNote note;
+        bool is_saved; /* with the same options, but for its password, probe and permission */
+        bool force; /* although the peer runs guests */
+} PowerTest;
 
-/* candidate and digest: of a device that power_job_verify() has accepted. force: although the peer runs guests. *ret is also set after a failure. */
-int power_test(Transaction *t, const PeerDescription *peer, const char *candidate, uint64_t digest,
-        bool force, PowerTestResult *ret);
+/* From the beginning of the test, the executor does not use the device. After a success, the caller ends that with DEVICE_EVENT_TEST_PASSED.
+ * After a failure, it ends only if the device has switched nothing. */
+int power_test(Transaction *t, const PowerTest *test, PowerReply *ret_measured);

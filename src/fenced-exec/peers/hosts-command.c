@@ -179,6 +179,8 @@ static int execute_for_peer(Hosts *hosts, const HostCommand *command, FILE *f) {
                 return peer_power_describe(p, f);
         if (command->verb == HOST_CHECK_POWER)
                 return peer_power_check(p, (CheckPowerFlags) command->flags, f);
+        if (command->verb == HOST_NOTE_DEVICE)
+                return peer_power_note(p, &command->note, f);
         if (command->verb == HOST_CANCEL_POWER)
                 return peer_power_cancel(p, f);
         int error = command->verb == HOST_OFF      ? confirm_off(p, f)
@@ -250,6 +252,7 @@ static int execute_command(Hosts *hosts, const HostCommand *command, FILE *f) {
         case HOST_DESCRIBE:
         case HOST_CHECK_POWER:
         case HOST_CANCEL_POWER:
+        case HOST_NOTE_DEVICE:
                 return execute_for_peer(hosts, command, f);
         case HOST_LEAVE:
                 return enter_maintenance(hosts, command, f);

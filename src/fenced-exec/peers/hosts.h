@@ -82,7 +82,7 @@ typedef enum DeviceState {
         DEVICE_STATE_UNCHECKED = 0, /* the first check has not ended, or the host has not been up for one */
         DEVICE_STATE_WORKING,
         DEVICE_STATE_FAILING, /* it does not answer, belongs to another machine, or the probe does not work */
-        DEVICE_STATE_DISABLED, /* it said "off" while the host was up */
+        DEVICE_STATE_DISABLED, /* it said "off" while the host was up, or has not passed its real test */
 } DeviceState;
 
 typedef struct DeviceHealth {

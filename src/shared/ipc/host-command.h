@@ -21,6 +21,7 @@ typedef enum HostVerb {
         /* Checks the peer's power devices. EAGAIN until the check has ended. Then the text describes each, and EIO says that one does not work */
         HOST_CHECK_POWER,
         HOST_CANCEL_POWER, /* stop switching the peer off or on. EALREADY: this host does neither */
+        HOST_NOTE_DEVICE, /* see DeviceNote */
 } HostVerb;
 
 typedef enum LeaveFlags {
@@ -30,18 +31,33 @@ typedef enum LeaveFlags {
 
 typedef enum CheckPowerFlags {
         CHECK_POWER_BEGIN = 1 << 0, /* begin a new check, and reply 0 at once */
-        /* These go with that. All but the last are shifted left by the index of a device. */
-        CHECK_POWER_ENABLE = 1 << 1, /* trust a disabled BMC again if it passes */
-        CHECK_POWER_TESTED =
-                1 << 3, /* it has passed the real test, which also enables an outlet, and voids a refusal */
-        CHECK_POWER_REFUSED = 1 << 5, /* it has refused the power-off of the real test */
-        CHECK_POWER_MISWIRED = 1 << 7, /* the host has kept running while the device was off */
         CHECK_POWER_LOG_IN = 1 << 9, /* also ask a device that has just refused the login */
 } CheckPowerFlags;
 
+/* What the operator has done with a power device. The next check shows the effect. */
+typedef enum DeviceEvent {
+        DEVICE_EVENT_SET_UP = 1, /* trust it again if it passes the check. EPERM: it needs the real test */
+        /* It needs the real test from now on, so that it is not trusted if nobody sees the result. EALREADY: it did before */
+        DEVICE_EVENT_TEST_BEGUN,
+        DEVICE_EVENT_TEST_VOID, /* undoes that: the test has switched nothing */
+        DEVICE_EVENT_TEST_PASSED,
+        DEVICE_EVENT_REFUSED, /* it has not executed the power-off of the test */
+} DeviceEvent;
+
+typedef struct DeviceNote {
+        uint64_t key, target; /* see ListedDevice */
+        uint64_t event; /* DeviceEvent */
+} DeviceNote;
+
 typedef struct HostCommand {
         uint32_t verb, flags;
-        char name[256];
+        union {
+                char name[256];
+                struct {
+                        char host[POWER_NAME_SIZE]; /* the name, which is short for this verb */
+                        DeviceNote note;
+                };
+        };
 } HostCommand;
 
 typedef struct HostReply {

@@ -5,6 +5,7 @@
  * service reports what the device and the host's kernel answer; the caller decides what follows from that. Times are CLOCK_BOOTTIME. */
 
 #include "audit/fence-request.h"
+#include "basic/hash.h"
 #include "ipc/ipc.h"
 
 enum { POWER_DEVICES_MAX = 2, POWER_NAME_SIZE = 64, POWER_ADDRESSES_MAX = 8, POWER_MESSAGE_SIZE = 512 };
@@ -106,11 +107,17 @@ typedef enum PowerOffResult {
         _POWER_OFF_MAX,
 } PowerOffResult;
 
-/* A device in power.conf. Both are 0 for none. */
+/* A device in power.conf. All are 0 for none. */
 typedef struct ListedDevice {
         uint64_t digest; /* as in PowerReply */
-        uint64_t binding; /* the same without the probe */
+        uint64_t key; /* identifies it among those of its host, whatever its place and options */
+        uint64_t target; /* identifies what it switches: a hash of its address and outlets */
 } ListedDevice;
+
+/* The devices of a host have different agents. The key is stored, so it must not change. */
+static inline uint64_t power_agent_key(const char *agent) {
+        return hash64_add(HASH64_INIT, agent);
+}
 
 typedef struct PowerReply {
         /* Identifies the device and the probe: a hash of the agent, the options that are not secret, the system UUID, and the probed addresses.

@@ -22,23 +22,24 @@ static bool has_passed_check(const PeerDevice *device) {
         return reply->power == DEVICE_ON && reply->probe == PROBE_ANSWERED && !reply->is_unprepared;
 }
 
-/* A reading shows that a BMC works again, but neither that a device without a UUID feeds this host, nor that a failed test would pass. */
-bool device_needs_test(const PeerDevice *device) {
-        const PowerReply *reply = &device->check.reply;
-        const PowerDevice *state = device_state(device);
+/* A reading shows that a BMC works again, but not that a device without a UUID feeds this host. */
+void device_doubt_if_disabled(const PeerDevice *device) {
+        const PowerReply *reply = &device->reply;
+        bool lacks_uuid = reply->is_outlet || (reply->power != DEVICE_UNKNOWN && !reply->has_uuid);
 
-        return reply->is_outlet || (reply->power != DEVICE_UNKNOWN && !reply->has_uuid) ||
-               state->refused == state->disabled;
+        if (is_disabled(device) && lacks_uuid)
+                power_doubt_target(peer_state(device->peer), device_state(device)->target);
 }
 
 static void describe_problem(const PeerDevice *device, char *text, size_t size) {
         const Peer *p = device->peer;
         const char *name = peer_state(p)->name;
 
-        if (is_disabled(device) && device_needs_test(device))
+        if (is_disabled(device) && power_target_is_doubted(peer_state(p), device_state(device)->target))
                 (void) snprintf(text, size,
-                        "it said \"off\" while %s was up, and is not used. It switches another machine, or the host has a second supply. "
-                        "Correct its address, or name all outlets in plug=, and repeat the command \"fence-virtctl host %s power\" with --test-by-power-off",
+                        "it has not passed its last real test, or has said \"off\" while %s was up, and is not used. It may switch another machine, or "
+                        "the host may have a second supply. Check its address, name all outlets in plug=, and repeat the command "
+                        "\"fence-virtctl host %s power\" with --test-by-power-off",
                         name, name);
         else if (is_disabled(device))
                 (void) snprintf(text, size,
@@ -92,6 +93,7 @@ static void finish_check(PeerDevice *device, uint64_t now_usec) {
 
         if (device->has_reply)
                 power_verify(&p->hosts->states, peer_state(p), device->index, &device->reading);
+        device_doubt_if_disabled(device);
         device->step = DEVICE_IDLE;
         judge_device(device);
         device->check_usec = now_usec + time_to_next_check(device);
@@ -155,20 +157,26 @@ void peer_update_checks(Peer *p, uint64_t now_usec) {
 
 /* The results */
 
+/* The reply that describes its settings. After a restart during a loss, there has been no check. */
+static const PowerReply *known_reply(const PeerDevice *device) {
+        return device->check.is_done && device->check.exists ? &device->check.reply : &device->reply;
+}
+
+/* Its new settings cannot be verified until the peer returns. */
+static bool was_edited_during_loss(const PeerDevice *device) {
+        uint64_t verified = device_state(device)->verified, digest = device->reply.digest;
+
+        return !peer_state(device->peer)->connected && verified != 0 && digest != 0 && digest != verified;
+}
+
 /* Before the first check, that is what an earlier executor has found. */
 bool device_is_usable(const PeerDevice *device) {
         const PowerDevice *state = device_state(device);
 
-        if (!power_device_is_trusted(state, state->verified))
+        if (!power_device_is_trusted(state, state->verified) || was_edited_during_loss(device))
                 return false;
         return device->check.is_done ? device->check.exists && device->check.state == DEVICE_STATE_WORKING
                                      : device->peer->hosts->power->is_configured;
-}
-
-static bool has_refused(const PeerDevice *device) {
-        const PowerDevice *state = device_state(device);
-
-        return state->refused != 0 && state->refused == state->verified;
 }
 
 /* The "off" of an outlet counts only after the BMC has been asked. */
@@ -187,11 +195,11 @@ static bool is_held_by_bmc(const PeerDevice *outlet) {
 const char *device_obstacle(const PeerDevice *device) {
         if (is_held_by_bmc(device))
                 return "the off of its outlet counts only after its BMC was asked, which is not possible; repair or remove the BMC";
-        if (!device->check.reply.may_power_off)
+        if (!known_reply(device)->may_power_off)
                 return "";
-        if (has_refused(device))
+        if (device_state(device)->has_refused)
                 return "its power device has refused the last power-off; let the account switch the power, and test the device";
-        if (!peer_turn_suffices(device->peer, &device->check.reply))
+        if (!peer_turn_suffices(device->peer, known_reply(device)))
                 return "its power device is too slow for TurnSec=; setting it up again names the value that it needs";
         return "";
 }
@@ -205,7 +213,7 @@ uint32_t peer_own_abilities(const Peer *p) {
                 if (!device_is_usable(device) || is_held_by_bmc(device))
                         continue;
                 flags |= VIEW_READS;
-                if (may_switch && device->check.reply.may_power_off && !device_obstacle(device)[0])
+                if (may_switch && known_reply(device)->may_power_off && !device_obstacle(device)[0])
                         flags |= VIEW_SWITCHES;
         }
         return flags;
@@ -215,17 +223,24 @@ size_t peer_device_health(const Peer *p, DeviceHealth ret[static POWER_DEVICES_M
         size_t n = 0;
 
         FOR_EACH_PEER_DEVICE(device, p) {
-                bool is_known = device->check.is_done && device->check.exists;
-                const PowerReply *reply = is_known ? &device->check.reply : &device->reply;
+                bool is_checked = device->check.is_done && device->check.exists,
+                     was_edited = was_edited_during_loss(device);
+                const PowerReply *reply = known_reply(device);
 
-                if (!is_known && !device_is_usable(device))
+                if (!reply->agent[0] || (!is_checked && !was_edited && !device_is_usable(device)))
                         continue;
-                ret[n++] = (DeviceHealth){ .agent = reply->agent,
-                        .state = is_known ? device->check.state : DEVICE_STATE_UNCHECKED,
+                DeviceHealth *health = &ret[n++];
+                *health = (DeviceHealth){ .agent = reply->agent,
+                        .state = is_checked ? device->check.state : DEVICE_STATE_UNCHECKED,
                         .may_power_off = reply->may_power_off,
-                        .is_tested = reply->is_tested && !has_refused(device),
-                        .problem = is_known ? device->check.problem : "",
+                        .is_tested = reply->is_tested && !device_state(device)->has_refused,
+                        .problem = is_checked ? device->check.problem : "",
                         .obstacle = device_obstacle(device) };
+                if (was_edited) {
+                        health->state = DEVICE_STATE_FAILING;
+                        health->problem =
+                                "its options or probe have changed, and can be verified only while the host is up. To use it now, undo that change in power.conf";
+                }
         }
         return n;
 }

@@ -39,20 +39,43 @@ static int list_devices(const Peer *p, FILE *f) {
         return error;
 }
 
-/* flags: as for the first device. */
-static void apply_results(const PeerDevice *device, uint32_t flags) {
-        PowerDevice *state = device_state(device);
-        bool is_repaired =
-                flags & CHECK_POWER_TESTED || (flags & CHECK_POWER_ENABLE && !device_needs_test(device));
+int peer_power_note(Peer *p, const DeviceNote *note, FILE *f) {
+        HostState *h = peer_state(p);
+        PowerDevice *device = power_find_device(h, note->key);
+        bool is_doubted = power_target_is_doubted(h, note->target);
 
-        if (is_repaired && state->disabled != 0)
-                state->verified = state->disabled = 0;
-        if (flags & CHECK_POWER_TESTED)
-                state->refused = 0;
-        if (flags & CHECK_POWER_REFUSED)
-                state->refused = state->verified;
-        if (flags & CHECK_POWER_MISWIRED && state->verified != 0)
-                state->disabled = state->refused = state->verified;
+        switch (note->event) {
+        case DEVICE_EVENT_SET_UP:
+                if (is_doubted) {
+                        (void) fprintf(f,
+                                "This device may switch another machine, or %s may have a second supply. It must pass the real test: add --test-by-power-off",
+                                h->name);
+                        return EPERM;
+                }
+                if (device)
+                        power_enable_device(device);
+                return 0;
+        case DEVICE_EVENT_TEST_BEGUN:
+                power_doubt_target(h, note->target);
+                return is_doubted ? EALREADY : 0;
+        case DEVICE_EVENT_TEST_VOID:
+                power_clear_target(h, note->target);
+                return 0;
+        case DEVICE_EVENT_REFUSED:
+                if (device)
+                        device->has_refused = true;
+                return 0;
+        case DEVICE_EVENT_TEST_PASSED:
+                power_clear_target(h, note->target);
+                if (device) {
+                        power_enable_device(device);
+                        device->has_refused = false;
+                }
+                return 0;
+        default:
+                (void) fputs("Unknown event of a power device.", f);
+                return EINVAL;
+        }
 }
 
 static void begin_check(Peer *p) {
@@ -64,8 +87,6 @@ static void begin_check(Peer *p) {
 int peer_power_check(Peer *p, CheckPowerFlags flags, FILE *f) {
         HostState *h = peer_state(p);
 
-        FOR_EACH_PEER_DEVICE(device, p)
-                apply_results(device, (uint32_t) flags >> device->index);
         if (flags & CHECK_POWER_LOG_IN)
                 power_end_pauses(h);
         if (!h->connected) {

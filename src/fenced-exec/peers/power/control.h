@@ -28,6 +28,7 @@ void peer_receive_pong(Peer *p, const MessageHeader *head, PeerMessage *m);
 
 int peer_power_describe(const Peer *p, FILE *f);
 int peer_power_check(Peer *p, CheckPowerFlags flags, FILE *f);
+int peer_power_note(Peer *p, const DeviceNote *note, FILE *f);
 int peer_power_cancel(Peer *p, FILE *f);
 /* Adds a line if this host is still switching the peer off or on. */
 void peer_power_print_wanted(const Peer *p, FILE *f);

@@ -46,20 +46,34 @@ void device_withdraw_job(const PeerDevice *device) {
         (void) shutdown(sd_event_source_get_io_fd(device->io), SHUT_WR);
 }
 
-/* The results of the checks move with their devices, too. */
+static bool describes(const PowerReply *reply, const ListedDevice *listed) {
+        return reply->digest != 0 && power_agent_key(reply->agent) == listed->key;
+}
+
+/* The last replies and the results of the checks move with their devices, too. */
 static void arrange_devices(Peer *p, const ListedDevice listed[static POWER_DEVICES_MAX]) {
         PeerDevice *devices = p->control->devices;
-        const DeviceCheck before[] = { devices[0].check, devices[1].check };
+        const PeerDevice before[] = { devices[0], devices[1] };
 
         if (power_arrange_devices(peer_state(p), listed))
                 log_warning(
                         "Warning: %s may have been powered off by a device that was removed. Switch it on yourself.",
                         peer_state(p)->name);
-        for (size_t i = 0; i < POWER_DEVICES_MAX; i++)
+        for (size_t i = 0; i < POWER_DEVICES_MAX; i++) {
+                const PeerDevice *other = &before[1 - i];
+
                 if (listed[i].digest == 0)
                         devices[i].check = (DeviceCheck){ .is_done = true };
-                else if (before[1 - i].reply.digest == listed[i].digest)
-                        devices[i].check = before[1 - i];
+                else if (describes(&other->check.reply, &listed[i]))
+                        devices[i].check = other->check;
+                else if (devices[i].check.reply.digest != 0 &&
+                         !describes(&devices[i].check.reply, &listed[i]))
+                        devices[i].check = (DeviceCheck){};
+                if (describes(&other->reply, &listed[i]))
+                        devices[i].reply = other->reply;
+                else if (devices[i].reply.digest != 0 && !describes(&devices[i].reply, &listed[i]))
+                        devices[i].reply = (PowerReply){};
+        }
 }
 
 static void finish_job(PeerDevice *device, bool has_reply, const PowerReply *reply) {

@@ -130,6 +130,7 @@ static void record_reading(PeerDevice *device) {
         if (!was_confirmed && h->power.wanted == WANT_ON)
                 audit_host_power(p->hosts->dispatcher->audit, &p->control->cause, h->name,
                         device->reply.agent, HOST_POWER_OFF, "the device confirmed it late");
+        device_doubt_if_disabled(device);
         if (device->reply.power == DEVICE_OFF && device_state(device)->disabled != disabled)
                 log_warning(
                         "Warning: %s reports %s as off, but its BMC reports it as on. It may have a second power supply, so that device is disabled.",
@@ -149,8 +150,7 @@ static void record_switch_error(PeerDevice *device, const char *action) {
 static void finish_off(PeerDevice *device) {
         PowerOffResult result = (PowerOffResult) device->reply.off;
 
-        power_finish_off(
-                peer_state(device->peer), device->index, device->reply.digest, result, now_boottime());
+        power_finish_off(peer_state(device->peer), device->index, result, now_boottime());
         if (result != POWER_OFF_DONE && result != POWER_OFF_FOUND_OFF)
                 record_switch_error(device, "off");
         record_reading(device);

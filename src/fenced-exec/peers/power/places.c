@@ -1,22 +1,80 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "peers/power/places.h"
+#include "peers/power/readings.h"
 
-static bool is_same(const PowerDevice *d, const ListedDevice *listed) {
-        return listed->digest != 0 && (d->verified == listed->digest || d->disabled == listed->digest ||
-                                              d->binding == listed->binding);
+bool power_target_is_doubted(const HostState *h, uint64_t target) {
+        for (size_t i = 0; target != 0 && i < POWER_DOUBTED_MAX; i++)
+                if (h->power.doubted[i] == target)
+                        return true;
+        return false;
 }
 
-/* Another probe changes the digest, but does not repair the device. */
-static void keep_faults(PowerDevice *d, const ListedDevice *listed) {
-        bool has_none = d->disabled == 0 && d->refused == 0;
+static bool is_in_use(const HostState *h, uint64_t target) {
+        FOR_EACH_POWER_DEVICE(d, h)
+                if (d->target == target)
+                        return true;
+        return false;
+}
 
-        if (has_none || d->disabled == listed->digest || d->refused == listed->digest)
-                d->binding = listed->binding;
-        else if (d->binding == listed->binding) {
-                d->disabled = d->disabled != 0 ? listed->digest : 0;
-                d->refused = d->refused != 0 ? listed->digest : 0;
+/* Closes the gap, so that the list stays in the order of age, with its free places last. */
+static void remove_doubted(uint64_t doubted[static POWER_DOUBTED_MAX], size_t i) {
+        memmove(doubted + i, doubted + i + 1, (POWER_DOUBTED_MAX - 1 - i) * sizeof(*doubted));
+        doubted[POWER_DOUBTED_MAX - 1] = 0;
+}
+
+void power_doubt_target(HostState *h, uint64_t target) {
+        uint64_t *doubted = h->power.doubted;
+        size_t i = 0;
+
+        static_assert(
+                (int) POWER_DOUBTED_MAX > POWER_DEVICES_MAX, "a full list has a target that is not in use");
+        if (target == 0 || power_target_is_doubted(h, target))
+                return;
+        if (doubted[POWER_DOUBTED_MAX - 1] != 0) {
+                while (i < POWER_DEVICES_MAX && is_in_use(h, doubted[i]))
+                        i++;
+                remove_doubted(doubted, i);
         }
+        while (doubted[i] != 0)
+                i++;
+        doubted[i] = target;
+}
+
+void power_clear_target(HostState *h, uint64_t target) {
+        if (!power_target_is_doubted(h, target))
+                return;
+        for (size_t i = POWER_DOUBTED_MAX; i-- > 0;)
+                if (h->power.doubted[i] == target)
+                        remove_doubted(h->power.doubted, i);
+        FOR_EACH_POWER_DEVICE(d, h)
+                if (d->target == target)
+                        power_enable_device(d);
+}
+
+PowerDevice *power_find_device(HostState *h, uint64_t key) {
+        FOR_EACH_POWER_DEVICE(d, h)
+                if (d->key == key)
+                        return d;
+        return NULL;
+}
+
+/* Release 0.3.0 stored no key. */
+static bool is_same(const PowerDevice *d, const ListedDevice *listed) {
+        if (listed->digest == 0)
+                return false;
+        return d->key != 0 ? d->key == listed->key
+                           : d->verified == listed->digest || d->disabled == listed->digest;
+}
+
+/* A device that replaces another inherits its duty to switch the peer on. */
+static void update_device(HostState *h, PowerDevice *d, const ListedDevice *listed) {
+        if (d->key != listed->key)
+                d->has_refused = false;
+        d->key = listed->key;
+        d->target = listed->target;
+        if (power_target_is_doubted(h, listed->target))
+                d->disabled = listed->digest;
 }
 
 bool power_arrange_devices(HostState *h, const ListedDevice listed[static POWER_DEVICES_MAX]) {
@@ -24,24 +82,21 @@ bool power_arrange_devices(HostState *h, const ListedDevice listed[static POWER_
         bool has_lost_command = false;
 
         static_assert(POWER_DEVICES_MAX == 2, "a device that moves takes the place of the other");
-        bool first_has_moved = is_same(&devices[0], &listed[1]) && !is_same(&devices[1], &listed[1]),
-             second_has_moved = is_same(&devices[1], &listed[0]) && !is_same(&devices[0], &listed[0]);
-        if (first_has_moved || second_has_moved) {
+        if (is_same(&devices[0], &listed[1]) || is_same(&devices[1], &listed[0])) {
                 const PowerDevice first = devices[0];
 
                 devices[0] = devices[1];
                 devices[1] = first;
         }
-        /* A device whose options were corrected keeps its place, and with it the duty to switch the peer on. */
         for (size_t i = 0; i < POWER_DEVICES_MAX; i++) {
+                PowerDevice *d = &devices[i];
+
                 if (listed[i].digest != 0) {
-                        keep_faults(&devices[i], &listed[i]);
+                        update_device(h, d, &listed[i]);
                         continue;
                 }
-                has_lost_command = has_lost_command || devices[i].commanded_usec != 0;
-                devices[i] = (PowerDevice){ .disabled = devices[i].disabled,
-                        .refused = devices[i].refused,
-                        .binding = devices[i].binding };
+                has_lost_command = has_lost_command || d->commanded_usec != 0;
+                *d = (PowerDevice){ .key = d->key, .disabled = d->disabled, .has_refused = d->has_refused };
         }
         return has_lost_command;
 }

@@ -101,8 +101,8 @@ bool peer_turn_suffices(const Peer *p, const PowerReply *reply);
 void peer_update_checks(Peer *p, uint64_t now_usec);
 void peer_restart_checks(Peer *p);
 bool device_is_usable(const PeerDevice *device);
-/* For one that is disabled. */
-bool device_needs_test(const PeerDevice *device);
+/* After a reading that may have disabled it. */
+void device_doubt_if_disabled(const PeerDevice *device);
 /* See DeviceHealth. */
 const char *device_obstacle(const PeerDevice *device);
 /* VIEW_READS and VIEW_SWITCHES, for this host's devices. */

@@ -25,6 +25,11 @@ bool power_device_is_trusted(const PowerDevice *device, uint64_t digest) {
         return digest != 0 && device->verified == digest && device->disabled != digest;
 }
 
+void power_enable_device(PowerDevice *device) {
+        if (device->disabled != 0)
+                device->verified = device->disabled = 0;
+}
+
 static uint64_t carrier_mark(const PowerReading *reading) {
         return (uint64_t) reading->carrier_changes + 1;
 }

@@ -18,6 +18,8 @@ void power_verify(const HostStates *s, HostState *h, size_t device, const PowerR
 /* For any other reading. power_record() calls this. */
 void power_store_reading(const HostStates *s, HostState *h, size_t device, const PowerReading *reading);
 bool power_device_is_trusted(const PowerDevice *device, uint64_t digest);
+/* A disabled device is trusted again once it passes a check. */
+void power_enable_device(PowerDevice *device);
 
 /* When the device of a lost peer is to be read next. is_urgent: something waits for the result. */
 uint64_t power_next_reading(const PowerDevice *device, bool is_urgent);

@@ -75,16 +75,15 @@ void power_begin_off(HostState *h, size_t device, uint64_t now_usec) {
         d->reading.power = DEVICE_UNKNOWN; /* another attempt needs another reading */
 }
 
-void power_finish_off(
-        HostState *h, size_t device, uint64_t digest, PowerOffResult result, uint64_t now_usec) {
+void power_finish_off(HostState *h, size_t device, PowerOffResult result, uint64_t now_usec) {
         PowerDevice *d = &h->power.devices[device];
 
         assert(h->power.is_switching);
         h->power.is_switching = false;
         if (result == POWER_OFF_REFUSED)
-                d->refused = digest;
+                d->has_refused = true;
         else if (result == POWER_OFF_DONE)
-                d->refused = 0;
+                d->has_refused = false;
         if (result != POWER_OFF_DONE)
                 h->power.n_failed_offs++;
         if (d->commanded_usec == 0) /* cancelled meanwhile */

@@ -19,9 +19,8 @@ enum { POWER_EXECUTED = 1 };
 
 /* Call this, and store the state, before POWER_JOB_OFF is sent. */
 void power_begin_off(HostState *h, size_t device, uint64_t now_usec);
-/* With the job's result, before its reading is recorded. digest: of the device. */
-void power_finish_off(
-        HostState *h, size_t device, uint64_t digest, PowerOffResult result, uint64_t now_usec);
+/* With the job's result, before its reading is recorded. */
+void power_finish_off(HostState *h, size_t device, PowerOffResult result, uint64_t now_usec);
 /* The devices for which POWER_JOB_ON is due, or which are read because they may still execute a command. */
 bool power_on_is_due(const HostState *h, size_t device, uint64_t now_usec);
 bool power_awaits_effect(const HostState *h, size_t device);

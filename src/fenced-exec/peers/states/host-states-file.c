@@ -13,8 +13,8 @@
 #define TRAILER  "end\n"
 
 enum { N_FIELDS_1 = 12, N_FIELDS = 16 }; /* the numbers before the hashes */
-enum { N_POWER_FIELDS_2 = 10, N_POWER_FIELDS = 23 };
-static_assert(POWER_DEVICES_MAX == 2, "the line has two devices");
+enum { N_POWER_FIELDS_2 = 10, N_POWER_FIELDS = 27 };
+static_assert(POWER_DEVICES_MAX == 2 && POWER_DOUBTED_MAX == 4, "the line has that many");
 
 static void format_host(FILE *f, const HostState *h) {
         const HostRecord *r = &h->record;
@@ -35,9 +35,10 @@ static void format_power(FILE *f, const HostState *h) {
                 p->devices[1].verified, p->devices[1].disabled, p->off_epoch, p->off_usec,
                 (uint64_t) p->clocks.ahead_least, (uint64_t) p->clocks.ahead_most, p->clocks.compared_usec,
                 p->clocks_boot, p->wanted, p->wanted_epoch, p->on_usec, p->struck_usec,
-                p->carrier_changed_usec, p->devices[0].refused, p->devices[0].commanded_usec,
-                p->devices[0].carrier_mark, p->devices[1].refused, p->devices[1].commanded_usec,
-                p->devices[1].carrier_mark, p->devices[0].binding, p->devices[1].binding };
+                p->carrier_changed_usec, p->devices[0].has_refused, p->devices[0].commanded_usec,
+                p->devices[0].carrier_mark, p->devices[1].has_refused, p->devices[1].commanded_usec,
+                p->devices[1].carrier_mark, p->devices[0].key, p->devices[1].key, p->doubted[0],
+                p->doubted[1], p->doubted[2], p->doubted[3] };
 
         if (memcmp(numbers, (const uint64_t[N_POWER_FIELDS]){}, sizeof(numbers)) == 0)
                 return;
@@ -99,8 +100,9 @@ static bool parse_power(char *line, size_t n_fields, PeerPower *ret) {
                         return false;
         if (*line || v[10] > WANT_ON || (v[10] == WANT_NOTHING && (v[16] != 0 || v[19] != 0)))
                 return false;
-        *ret = (PeerPower){ .devices = { { v[0], v[1], v[15], v[16], v[17], v[21] },
-                                    { v[2], v[3], v[18], v[19], v[20], v[22] } },
+        *ret = (PeerPower){ .devices = { { v[21], v[0], v[1], v[15] != 0, v[16], v[17] },
+                                    { v[22], v[2], v[3], v[18] != 0, v[19], v[20] } },
+                .doubted = { v[23], v[24], v[25], v[26] },
                 .off_epoch = v[4],
                 .off_usec = v[5],
                 .clocks = { (int64_t) v[6], (int64_t) v[7], v[8] },

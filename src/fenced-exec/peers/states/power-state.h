@@ -27,14 +27,15 @@ typedef struct PowerReading {
 } PowerReading;
 
 typedef struct PowerDevice {
-        /* Stored: its digest when the peer was up, and it said "on" with an answered probe; when it said "off" wrongly; and when it refused
-         * a power-off */
-        uint64_t verified, disabled, refused;
+        uint64_t key; /* stored: see ListedDevice */
+        /* Stored: its digest when the peer was up, and it said "on" with an answered probe; and when it said "off" wrongly, or needed a test */
+        uint64_t verified, disabled;
+        bool has_refused; /* stored: the last power-off */
         uint64_t
                 commanded_usec; /* stored: of the last "off" that may have reached it, until that needs no "on" any more */
         uint64_t carrier_mark; /* stored until this host reboots: 1 + the last carrier_changes */
-        uint64_t binding; /* stored: of the device that `disabled` and `refused` are about */
 
+        uint64_t target; /* see ListedDevice */
         PowerReading reading; /* the last one while the peer was lost */
         uint64_t
                 found_off_usec; /* when it first said "off" since the peer was lost, unless it has said "on" after that */
@@ -71,10 +72,13 @@ typedef enum WantedPower {
         WANT_ON = 3,
 } WantedPower;
 
+enum { POWER_DOUBTED_MAX = 4 };
+
 typedef struct PeerPower {
         PowerDevice devices[POWER_DEVICES_MAX];
 
         /* Stored */
+        uint64_t doubted[POWER_DOUBTED_MAX]; /* the targets that need a real test; see places.h */
         WantedPower wanted;
         uint64_t wanted_epoch; /* the peer's, when `wanted` was set */
         uint64_t on_usec; /* WANT_ON: when "on" is due */

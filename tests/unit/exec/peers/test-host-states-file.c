@@ -45,26 +45,28 @@ Test(host_states_file, version_2_is_read_whole) {
         cr_expect(s.own.serial == 4 && s.peers[0].record.digest == 66 && s.peers[0].awaits_report);
         cr_expect(s.peers[0].power.devices[1].disabled == 4 && s.peers[0].power.clocks.ahead_least == -7);
         cr_assert_eq(host_states_format(&s, &text), 0);
-        cr_expect_str_eq(text, "fence-virt hosts 3\n"
-                               "1 3 7 99 0 0 0 0 0 0 0 0 4 44 0 0 -\n"
-                               "2 3 5 88 4 3 1 600 1 1 5 1 6 66 1 1 11 node 2\n"
-                               "power 1 2 3 4 5 6 18446744073709551609 8 9 10 0 0 0 0 0 0 0 0 0 0 0 0 0 \n"
-                               "end\n");
+        cr_expect_str_eq(text,
+                "fence-virt hosts 3\n"
+                "1 3 7 99 0 0 0 0 0 0 0 0 4 44 0 0 -\n"
+                "2 3 5 88 4 3 1 600 1 1 5 1 6 66 1 1 11 node 2\n"
+                "power 1 2 3 4 5 6 18446744073709551609 8 9 10 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 \n"
+                "end\n");
 }
 
 Test(host_states_file, version_3_is_read_and_written) {
-        static const char version_3[] = "fence-virt hosts 3\n"
-                                        "1 3 7 99 0 0 0 0 0 0 0 0 4 44 0 0 -\n"
-                                        "2 3 5 88 4 3 1 600 1 1 5 1 6 66 1 1 11 node 2\n"
-                                        "power 1 2 3 4 5 6 7 8 9 10 3 12 13 14 15 16 17 18 19 20 21 22 23 \n"
-                                        "end\n";
+        static const char version_3[] =
+                "fence-virt hosts 3\n"
+                "1 3 7 99 0 0 0 0 0 0 0 0 4 44 0 0 -\n"
+                "2 3 5 88 4 3 1 600 1 1 5 1 6 66 1 1 11 node 2\n"
+                "power 1 2 3 4 5 6 7 8 9 10 3 12 13 14 15 1 17 18 0 20 21 22 23 24 25 26 27 \n"
+                "end\n";
         _cleanup_free_ char *copy = strdup(version_3), *text = NULL;
         HostStates s;
 
         cr_assert_eq(host_states_parse(copy, &s), 0);
         const PeerPower *p = &s.peers[0].power;
         cr_expect(p->wanted == WANT_ON && p->on_usec == 13 && p->carrier_changed_usec == 15);
-        cr_expect(p->devices[0].refused == 16 && p->devices[1].commanded_usec == 20);
+        cr_expect(p->devices[0].has_refused && p->devices[1].commanded_usec == 20 && p->doubted[3] == 27);
         cr_assert_eq(host_states_format(&s, &text), 0);
         cr_expect_str_eq(text, version_3);
 }

@@ -69,7 +69,7 @@ static unsigned run(Loss *l, unsigned seconds) {
 static void send_off(Loss *l, PowerOffResult result) {
         cr_assert_neq(run(l, 40), 0, "verdict %d", l->verdict);
         power_begin_off(peer(l), l->order.device, l->now_usec);
-        power_finish_off(peer(l), l->order.device, l->order.digest, result, l->now_usec);
+        power_finish_off(peer(l), l->order.device, result, l->now_usec);
 }
 
 static bool is_down(Loss *l) {
@@ -123,17 +123,19 @@ Test(power_rules, only_three_unanswered_checks_in_a_row_revoke_the_trust) {
         cr_expect_not(power_device_is_trusted(&peer(&l)->power.devices[BMC], 77));
 }
 
-Test(power_rules, a_disabled_device_stays_disabled_in_another_place_and_with_another_probe) {
+/* The PDU has the key 7, and its doubted outlet the target 70. */
+Test(power_rules, a_doubted_outlet_stays_disabled_whatever_is_edited) {
         static const struct {
                 ListedDevice listed[POWER_DEVICES_MAX];
-                bool is_trusted;
-        } rows[] = { { { { 77, 7 } } }, { { { 78, 7 } } }, { { { 88, 8 }, { 77, 7 } }, true },
-                { { { 77, 7 }, { 88, 8 } } }, { { { 99, 9 } }, true }, { { { 79, 7 } } } };
+                bool is_trusted; /* the first */
+        } rows[] = { { { { 77, 7, 70 } } }, { { { 78, 7, 70 } } },
+                { { { 88, 8, 80 }, { 77, 7, 70 } }, true }, { { { 77, 7, 70 }, { 88, 8, 80 } } },
+                { { { 99, 9, 90 }, { 88, 8, 80 } }, true }, { { { 79, 7, 70 } } },
+                { { { 76, 7, 71 } }, true }, { { { 66, 6, 70 } } } };
         const HostStates s = {};
         HostState h = {};
 
-        (void) power_arrange_devices(&h, (ListedDevice[]){ { 88, 8 }, { 77, 7 } });
-        power_verify(&s, &h, 1, &(PowerReading){ 77, DEVICE_OFF, PROBE_ANSWERED });
+        power_doubt_target(&h, 70);
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 uint64_t digest = rows[i].listed[0].digest;
 
@@ -142,6 +144,35 @@ Test(power_rules, a_disabled_device_stays_disabled_in_another_place_and_with_ano
                 cr_expect_eq(power_device_is_trusted(&h.power.devices[0], digest), rows[i].is_trusted,
                         "row %zu", i);
         }
+        power_clear_target(&h, 70);
+        cr_expect_not(power_device_is_trusted(&h.power.devices[0], 66), "it needs a check first");
+        (void) power_arrange_devices(&h, (ListedDevice[]){ { 66, 6, 70 }, {} });
+        power_verify(&s, &h, 0, &(PowerReading){ 66, DEVICE_ON, PROBE_ANSWERED });
+        cr_expect(power_device_is_trusted(&h.power.devices[0], 66));
+}
+
+Test(power_rules, more_failed_tests_do_not_displace_a_saved_device) {
+        HostState h = {};
+
+        (void) power_arrange_devices(&h, (ListedDevice[]){ { 77, 7, 1 }, { 88, 8, 2 } });
+        for (uint64_t target = 1; target <= 9; target++)
+                power_doubt_target(&h, target);
+        for (uint64_t target = 1; target <= 9; target++)
+                cr_expect_eq(
+                        power_target_is_doubted(&h, target), target <= 2 || target >= 8, "%d", (int) target);
+}
+
+Test(power_rules, the_fault_of_a_bmc_ends_with_its_options) {
+        const HostStates s = {};
+        HostState h = {};
+
+        (void) power_arrange_devices(&h, (ListedDevice[]){ { 77, 7, 70 }, {} });
+        power_verify(&s, &h, 0, &(PowerReading){ 77, DEVICE_OFF, PROBE_ANSWERED });
+        h.power.devices[0].has_refused = true;
+        (void) power_arrange_devices(&h, (ListedDevice[]){ { 88, 8, 80 }, { 78, 7, 70 } });
+        power_verify(&s, &h, 1, &(PowerReading){ 78, DEVICE_ON, PROBE_ANSWERED });
+        cr_expect(power_device_is_trusted(&h.power.devices[1], 78));
+        cr_expect(h.power.devices[1].has_refused && !h.power.devices[0].has_refused);
 }
 
 Test(power_rules, an_outlet_counts_only_if_the_bmc_is_silent_or_agrees) {
@@ -236,6 +267,18 @@ Test(power_rules, the_removal_of_the_device_that_has_cut_the_power_is_reported) 
         cr_expect(power_on_is_due(peer(&l), 1, UINT64_MAX) && !power_on_is_due(peer(&l), 0, UINT64_MAX));
         cr_expect(power_arrange_devices(peer(&l), (ListedDevice[]){ { 78, 8 }, {} }));
         cr_expect(power_device_is_trusted(&peer(&l)->power.devices[0], 78));
+}
+
+Test(power_rules, a_device_that_moves_and_changes_in_one_edit_still_switches_on) {
+        Loss l;
+
+        lose_peer(&l, true);
+        (void) power_arrange_devices(peer(&l), (ListedDevice[]){ { 77, 7 }, { 78, 8 } });
+        send_off(&l, POWER_OFF_DONE);
+        cr_assert_eq(l.order.device, BMC);
+        cr_expect_not(power_arrange_devices(peer(&l), (ListedDevice[]){ { 78, 8 }, { 77, 7 } }));
+        cr_expect_not(power_arrange_devices(peer(&l), (ListedDevice[]){ { 79, 7 }, {} }));
+        cr_expect(power_on_is_due(peer(&l), 0, UINT64_MAX));
 }
 
 Test(power_rules, a_host_that_an_operator_has_confirmed_off_stays_off) {

@@ -99,7 +99,7 @@ static void site_start(Site *s, bool may_power_off) {
 
         *s = (Site){ .device = { 77, 1, may_power_off, DEVICE_ON, PROBE_ANSWERED, .agent = "fence_ipmilan",
                              .failure = DEVICE_FAILURE_NONE, .carrier = CARRIER_ANY,
-                             .listed = { { 77, 7 } } },
+                             .listed = { { 77, power_agent_key("fence_ipmilan"), 70 } } },
                 .off_result = POWER_OFF_DONE };
         fixture_start(&s->t);
         (void) snprintf(s->path, sizeof(s->path), "%s/power", s->t.directory);
@@ -358,6 +358,37 @@ Test(power, a_refused_power_off_is_repeated_but_no_longer_promised) {
         s.off_result = POWER_OFF_DONE;
         loop_until(s.t.event, o.done);
         cr_expect_eq(o.reply, REPLY_SUCCESS, "%s", s.t.members[0].record);
+        fixture_stop(&s.t);
+}
+
+Test(power, a_device_that_is_edited_during_the_loss_is_not_promised) {
+        Outcome o;
+        Site s;
+
+        site_start(&s, true);
+        s.device.digest = s.device.listed[0].digest = 78;
+        lose_kvm2(&s, DEVICE_OFF, PROBE_SILENT);
+        request(&s.t, ACTION_OFF, "web2", LOOP_LIMIT_USEC, &o);
+        loop_until(s.t.event, peer_own_abilities(kvm2(&s)) == 0);
+        const LossOutlook outlook = hosts_loss_outlook(kvm1(&s), 2);
+        cr_expect(outlook.outcome == LOSS_NEEDS_PERSON &&
+                  strstr(outlook.devices[0].problem, "undo that change"));
+        cr_expect_not(o.done);
+        s.device.digest = s.device.listed[0].digest = 77;
+        loop_until(s.t.event, o.done);
+        cr_expect_eq(o.reply, REPLY_SUCCESS, "%s", s.t.members[0].record);
+        fixture_stop(&s.t);
+}
+
+Test(power, a_restart_during_the_loss_keeps_what_is_promised) {
+        Site s;
+
+        site_start(&s, true);
+        lose_kvm2(&s, DEVICE_ON, PROBE_SILENT);
+        restart_kvm1(&s);
+        loop_until(s.t.event, hosts_loss_outlook(kvm1(&s), 2).n_devices == 1);
+        cr_expect_str_eq(hosts_loss_outlook(kvm1(&s), 2).devices[0].agent, "fence_ipmilan");
+        cr_expect_eq(peer_own_abilities(kvm2(&s)), VIEW_READS | VIEW_SWITCHES);
         fixture_stop(&s.t);
 }
 
