@@ -63,9 +63,8 @@ fence-virtctl host kvm2 power --test-by-power-off
 If the power goes more than two fifths of a turn after the command, the device only reads from then on. The command names the
 _TurnSec=_ that it needs.
 
-If the test fails or is interrupted, any device with the same _ip_ and _plug_ is disabled until it passes the test, whatever
-its other options. The exception is a test that has switched nothing, for example because the account may not. The last four
-such addresses of each host are remembered.
+If the test fails or is interrupted, the host's device with that agent is disabled until it passes the test, whatever its
+options, and even if it is removed and added again. The exception is a command that was refused or never sent.
 
 A device without a UUID, such as a PDU, is not used at all before the test, nor after any change but that of its password.
 Let the host's firmware start it when the power returns, and name the outlets of all its power supplies:

@@ -295,8 +295,8 @@ int power_job_run(const PowerCall *call) {
         for (size_t i = 0; i < o.device.reply.n_devices; i++) {
                 const HostDevice *listed = power_conf_find(call->conf, job->host, i);
 
-                o.device.reply.listed[i] = (ListedDevice){ device_digest(listed, job),
-                        power_agent_key(listed->agent), host_device_target(listed) };
+                o.device.reply.listed[i] =
+                        (ListedDevice){ device_digest(listed, job), power_agent_key(listed->agent) };
         }
         if (!settings) {
                 o.device.reply.failure = DEVICE_FAILURE_NONE;

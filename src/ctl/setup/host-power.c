@@ -188,7 +188,6 @@ typedef struct Candidate {
         char *settings; /* without the results of a real test */
         const HostDevice *old; /* which it replaces, or NULL */
         size_t index;
-        DeviceNote note; /* names it for the executor */
         bool is_same; /* as that one, but for its password, probe and permission */
         uint64_t marks[2]; /* host_device_test_mark(), without and with a UUID */
         uint64_t tested;
@@ -231,7 +230,6 @@ static int make_candidate(Transaction *t, const Arguments *a, const PowerFile *f
                 return transaction_fail(t, "Cannot use this device: %s", e.message);
 
         const HostDevice *d = power_conf_find(conf, job->host, ret->index), *old = ret->old;
-        ret->note = (DeviceNote){ .key = power_agent_key(d->agent), .target = host_device_target(d) };
         ret->marks[false] = host_device_test_mark(d, job->system_uuid, false);
         ret->marks[true] = host_device_test_mark(d, job->system_uuid, true);
         ret->is_same = old && host_device_binding(old, job->system_uuid) ==
@@ -272,19 +270,19 @@ static void warn_if_slow(
 }
 
 /* The executor trusts the device after its own check. A failure of the host's other device must not prevent the repair of this one. */
-static int enable_device(Transaction *t, const PeerDescription *peer, const Candidate *c, bool was_tested) {
+static int enable_device(Transaction *t, const Arguments *a, const PeerDescription *peer, size_t index) {
         PowerJob other = peer->job;
         PowerReply reading = {};
         HostReply check;
         int r = power_peer_note(
-                t, peer->job.host, c->note, was_tested ? DEVICE_EVENT_TEST_PASSED : DEVICE_EVENT_SET_UP);
+                t, peer->job.host, a->agent, a->flags.test ? DEVICE_EVENT_TEST_PASSED : DEVICE_EVENT_SET_UP);
 
         if (r < 0)
                 return r;
         r = power_peer_check(t, peer->job.host, CHECK_POWER_LOG_IN, &check);
         if (r < 0 || check.error == 0)
                 return r;
-        other.device = c->index == 0;
+        other.device = index == 0;
         if (power_job_verify(t, &other, NULL, &reading) >= 0 || reading.digest == 0)
                 return transaction_fail(t, "The executor's check failed: %s", check.text);
         report_warning(t, "The other power device of %s does not work: %s", peer->job.host, t->error);
@@ -297,7 +295,7 @@ static int test_device(Transaction *t, const Arguments *a, const PeerDescription
         const PowerTest test = { .peer = peer,
                 .candidate = text,
                 .digest = reading->digest,
-                .note = c->note,
+                .agent = a->agent,
                 .is_saved = c->is_same,
                 .force = a->flags.force };
         PowerReply measured;
@@ -362,7 +360,7 @@ static int set_device(Transaction *t, const Arguments *a, const PowerFile *f, co
         }
         report_device(t, a, peer.job.host, c.old, reading.is_tested);
         warn_if_slow(t, a, &peer, &reading);
-        return t->dry_run ? 0 : enable_device(t, &peer, &c, a->flags.test);
+        return t->dry_run ? 0 : enable_device(t, a, &peer, c.index);
 }
 
 /* Its lines in the file, but for Host= and the results of an earlier test. */

@@ -73,13 +73,12 @@ int power_peer_check(Transaction *t, const char *name, CheckPowerFlags flags, Ho
         return r < 0 ? r : ask_executor(t, HOST_CHECK_POWER, 0, name, CHECK_SEC, ret);
 }
 
-int power_peer_note(Transaction *t, const char *name, DeviceNote note, DeviceEvent event) {
+int power_peer_note(Transaction *t, const char *name, const char *agent, DeviceEvent event) {
         HostCommand command = { .verb = HOST_NOTE_DEVICE };
         HostReply reply;
 
         COPY_STRING(command.host, name);
-        command.note = note;
-        command.note.event = event;
+        command.note = (DeviceNote){ power_agent_key(agent), event };
         int r = send_command(t, &command, COMMAND_SEC, &reply);
         return r < 0 ? r : reply.error != EALREADY;
 }

@@ -12,8 +12,8 @@ int power_peer_describe(Transaction *t, const char *name, PeerDescription *ret);
 int power_peer_await(Transaction *t, const char *name, PeerDescription *ret);
 /* Has the executor check the peer's devices. ret->error is EIO if one does not work. */
 int power_peer_check(Transaction *t, const char *name, CheckPowerFlags flags, HostReply *ret);
-/* note: names the device. Returns 0 if the event was known already, and otherwise 1. */
-int power_peer_note(Transaction *t, const char *name, DeviceNote note, DeviceEvent event);
+/* Returns 0 if the event was known already, and otherwise 1. */
+int power_peer_note(Transaction *t, const char *name, const char *agent, DeviceEvent event);
 int power_peer_cancel(Transaction *t, const char *name, HostReply *ret);
 
 /* Returns the connection. candidate: the text that replaces power.conf for this job, or NULL. */

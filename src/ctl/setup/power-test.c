@@ -99,20 +99,20 @@ static int cycle_power(Transaction *t, const PowerTest *test, PowerReply *ret_of
 /* Keeps the error of the test. was_trusted: the device needed no test before this one. */
 static void record_failure(Transaction *t, const PowerTest *test, const PowerReply *off, bool was_trusted) {
         const char *host = test->peer->job.host;
-        bool has_replied = off->digest != 0,
-             has_refused =
-                     has_replied && (off->off == POWER_OFF_REFUSED || off->off == POWER_OFF_UNCONFIRMED),
+        bool has_refused = off->off == POWER_OFF_REFUSED,
              is_void = has_refused || off->off == POWER_OFF_NOT_SENT;
         Transaction inner = {};
         HostReply check;
 
         if (has_refused && test->is_saved &&
-                power_peer_note(&inner, host, test->note, DEVICE_EVENT_REFUSED) >= 0)
+                power_peer_note(&inner, host, test->agent, DEVICE_EVENT_REFUSED) >= 0)
                 t->kept = "The saved device counts as unable to switch until it passes this test.";
-        if (is_void && was_trusted && power_peer_note(&inner, host, test->note, DEVICE_EVENT_TEST_VOID) >= 0)
+        if (is_void && was_trusted &&
+                power_peer_note(&inner, host, test->agent, DEVICE_EVENT_TEST_VOID) >= 0)
                 (void) power_peer_check(&inner, host, 0, &check);
         else
-                t->kept = "The device is disabled until it passes this test.";
+                t->kept =
+                        "The device of this agent is disabled, whatever its options, until it passes this test.";
         free(inner.error);
 }
 
@@ -124,7 +124,7 @@ int power_test(Transaction *t, const PowerTest *test, PowerReply *ret_measured) 
 
         if (r < 0)
                 return r;
-        int was_trusted = power_peer_note(t, host, test->note, DEVICE_EVENT_TEST_BEGUN);
+        int was_trusted = power_peer_note(t, host, test->agent, DEVICE_EVENT_TEST_BEGUN);
         if (was_trusted < 0)
                 return was_trusted;
         /* So that the status shows it, even if this command is interrupted. */

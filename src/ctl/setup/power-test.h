@@ -8,13 +8,12 @@
 typedef struct PowerTest {
         const PeerDescription *peer;
         /* Of a device that power_job_verify() has accepted */
-        const char *candidate;
+        const char *candidate, *agent;
         uint64_t digest;
-        DeviceNote note;
         bool is_saved; /* with the same options, but for its password, probe and permission */
         bool force; /* although the peer runs guests */
 } PowerTest;
 
 /* From the beginning of the test, the executor does not use the device. After a success, the caller ends that with DEVICE_EVENT_TEST_PASSED.
- * After a failure, it ends only if the device has switched nothing. */
+ * After a failure, it ends only if the command was refused or not sent. */
 int power_test(Transaction *t, const PowerTest *test, PowerReply *ret_measured);

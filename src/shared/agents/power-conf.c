@@ -443,13 +443,6 @@ uint64_t host_device_binding(const HostDevice *d, const char *system_uuid) {
         return hash ? hash : 1;
 }
 
-uint64_t host_device_target(const HostDevice *d) {
-        char address[POWER_VALUE_SIZE];
-
-        (void) host_device_option(d, "ip", address);
-        return hash64_add(hash64_add(hash64_add(HASH64_INIT, address), "="), d->plug) ?: 1;
-}
-
 uint64_t host_device_test_mark(const HostDevice *d, const char *system_uuid, bool has_uuid) {
         uint64_t binding = host_device_binding(d, system_uuid);
 

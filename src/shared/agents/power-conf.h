@@ -61,9 +61,6 @@ bool host_device_flag(const HostDevice *d, const char *name, bool by_default);
 /* A hash of the host's system UUID, the agent, and the options that are not secret. Never 0. power.conf stores it, so it must not change. */
 uint64_t host_device_binding(const HostDevice *d, const char *system_uuid);
 
-/* See ListedDevice. Never 0, and stored. */
-uint64_t host_device_target(const HostDevice *d);
-
 /* The value of Tested=. A test makes up for a missing system UUID only if the device had none then. */
 uint64_t host_device_test_mark(const HostDevice *d, const char *system_uuid, bool has_uuid);
 bool host_device_is_tested(const HostDevice *d, const char *system_uuid);

@@ -45,7 +45,7 @@ typedef enum DeviceEvent {
 } DeviceEvent;
 
 typedef struct DeviceNote {
-        uint64_t key, target; /* see ListedDevice */
+        uint64_t key; /* see ListedDevice */
         uint64_t event; /* DeviceEvent */
 } DeviceNote;
 

@@ -107,11 +107,10 @@ typedef enum PowerOffResult {
         _POWER_OFF_MAX,
 } PowerOffResult;
 
-/* A device in power.conf. All are 0 for none. */
+/* A device in power.conf. Both are 0 for none. */
 typedef struct ListedDevice {
         uint64_t digest; /* as in PowerReply */
         uint64_t key; /* identifies it among those of its host, whatever its place and options */
-        uint64_t target; /* identifies what it switches: a hash of its address and outlets */
 } ListedDevice;
 
 /* The devices of a host have different agents. The key is stored, so it must not change. */

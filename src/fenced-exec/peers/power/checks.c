@@ -28,14 +28,14 @@ void device_doubt_if_disabled(const PeerDevice *device) {
         bool lacks_uuid = reply->is_outlet || (reply->power != DEVICE_UNKNOWN && !reply->has_uuid);
 
         if (is_disabled(device) && lacks_uuid)
-                power_doubt_target(peer_state(device->peer), device_state(device)->target);
+                power_doubt_device(peer_state(device->peer), device_state(device)->key);
 }
 
 static void describe_problem(const PeerDevice *device, char *text, size_t size) {
         const Peer *p = device->peer;
         const char *name = peer_state(p)->name;
 
-        if (is_disabled(device) && power_target_is_doubted(peer_state(p), device_state(device)->target))
+        if (is_disabled(device) && power_device_is_doubted(peer_state(p), device_state(device)->key))
                 (void) snprintf(text, size,
                         "it has not passed its last real test, or has said \"off\" while %s was up, and is not used. It may switch another machine, or "
                         "the host may have a second supply. Check its address, name all outlets in plug=, and repeat the command "
@@ -157,9 +157,11 @@ void peer_update_checks(Peer *p, uint64_t now_usec) {
 
 /* The results */
 
-/* The reply that describes its settings. After a restart during a loss, there has been no check. */
+/* The reply that describes its settings. While the peer is lost, there are no checks, but the settings can change. */
 static const PowerReply *known_reply(const PeerDevice *device) {
-        return device->check.is_done && device->check.exists ? &device->check.reply : &device->reply;
+        bool has_reading = !peer_state(device->peer)->connected && device->reply.digest != 0;
+
+        return has_reading || !device->check.exists ? &device->reply : &device->check.reply;
 }
 
 /* Its new settings cannot be verified until the peer returns. */
@@ -240,6 +242,9 @@ size_t peer_device_health(const Peer *p, DeviceHealth ret[static POWER_DEVICES_M
                         health->state = DEVICE_STATE_FAILING;
                         health->problem =
                                 "its options or probe have changed, and can be verified only while the host is up. To use it now, undo that change in power.conf";
+                } else if (reply->failure == DEVICE_FAILURE_LOGIN && !health->problem[0]) {
+                        health->state = DEVICE_STATE_FAILING;
+                        health->problem = reply->message;
                 }
         }
         return n;

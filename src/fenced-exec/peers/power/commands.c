@@ -42,7 +42,7 @@ static int list_devices(const Peer *p, FILE *f) {
 int peer_power_note(Peer *p, const DeviceNote *note, FILE *f) {
         HostState *h = peer_state(p);
         PowerDevice *device = power_find_device(h, note->key);
-        bool is_doubted = power_target_is_doubted(h, note->target);
+        bool is_doubted = power_device_is_doubted(h, note->key);
 
         switch (note->event) {
         case DEVICE_EVENT_SET_UP:
@@ -56,21 +56,19 @@ int peer_power_note(Peer *p, const DeviceNote *note, FILE *f) {
                         power_enable_device(device);
                 return 0;
         case DEVICE_EVENT_TEST_BEGUN:
-                power_doubt_target(h, note->target);
+                power_doubt_device(h, note->key);
                 return is_doubted ? EALREADY : 0;
         case DEVICE_EVENT_TEST_VOID:
-                power_clear_target(h, note->target);
+                power_end_doubt(h, note->key);
                 return 0;
         case DEVICE_EVENT_REFUSED:
                 if (device)
                         device->has_refused = true;
                 return 0;
         case DEVICE_EVENT_TEST_PASSED:
-                power_clear_target(h, note->target);
-                if (device) {
-                        power_enable_device(device);
+                power_end_doubt(h, note->key);
+                if (device)
                         device->has_refused = false;
-                }
                 return 0;
         default:
                 (void) fputs("Unknown event of a power device.", f);

@@ -3,18 +3,18 @@
 #include "peers/power/places.h"
 #include "peers/power/readings.h"
 
-bool power_target_is_doubted(const HostState *h, uint64_t target) {
-        for (size_t i = 0; target != 0 && i < POWER_DOUBTED_MAX; i++)
-                if (h->power.doubted[i] == target)
+bool power_device_is_doubted(const HostState *h, uint64_t key) {
+        for (size_t i = 0; key != 0 && i < POWER_DOUBTED_MAX; i++)
+                if (h->power.doubted[i] == key)
                         return true;
         return false;
 }
 
-static bool is_in_use(const HostState *h, uint64_t target) {
+PowerDevice *power_find_device(HostState *h, uint64_t key) {
         FOR_EACH_POWER_DEVICE(d, h)
-                if (d->target == target)
-                        return true;
-        return false;
+                if (d->key == key)
+                        return d;
+        return NULL;
 }
 
 /* Closes the gap, so that the list stays in the order of age, with its free places last. */
@@ -23,40 +23,32 @@ static void remove_doubted(uint64_t doubted[static POWER_DOUBTED_MAX], size_t i)
         doubted[POWER_DOUBTED_MAX - 1] = 0;
 }
 
-void power_doubt_target(HostState *h, uint64_t target) {
+void power_doubt_device(HostState *h, uint64_t key) {
         uint64_t *doubted = h->power.doubted;
         size_t i = 0;
 
         static_assert(
-                (int) POWER_DOUBTED_MAX > POWER_DEVICES_MAX, "a full list has a target that is not in use");
-        if (target == 0 || power_target_is_doubted(h, target))
+                (int) POWER_DOUBTED_MAX > POWER_DEVICES_MAX, "a full list has a device without a place");
+        if (key == 0 || power_device_is_doubted(h, key))
                 return;
         if (doubted[POWER_DOUBTED_MAX - 1] != 0) {
-                while (i < POWER_DEVICES_MAX && is_in_use(h, doubted[i]))
+                while (i < POWER_DEVICES_MAX && power_find_device(h, doubted[i]))
                         i++;
                 remove_doubted(doubted, i);
         }
         while (doubted[i] != 0)
                 i++;
-        doubted[i] = target;
+        doubted[i] = key;
 }
 
-void power_clear_target(HostState *h, uint64_t target) {
-        if (!power_target_is_doubted(h, target))
-                return;
+void power_end_doubt(HostState *h, uint64_t key) {
+        PowerDevice *d = power_find_device(h, key);
+
         for (size_t i = POWER_DOUBTED_MAX; i-- > 0;)
-                if (h->power.doubted[i] == target)
+                if (h->power.doubted[i] == key)
                         remove_doubted(h->power.doubted, i);
-        FOR_EACH_POWER_DEVICE(d, h)
-                if (d->target == target)
-                        power_enable_device(d);
-}
-
-PowerDevice *power_find_device(HostState *h, uint64_t key) {
-        FOR_EACH_POWER_DEVICE(d, h)
-                if (d->key == key)
-                        return d;
-        return NULL;
+        if (d)
+                power_enable_device(d);
 }
 
 /* Release 0.3.0 stored no key. */
@@ -72,8 +64,7 @@ static void update_device(HostState *h, PowerDevice *d, const ListedDevice *list
         if (d->key != listed->key)
                 d->has_refused = false;
         d->key = listed->key;
-        d->target = listed->target;
-        if (power_target_is_doubted(h, listed->target))
+        if (power_device_is_doubted(h, listed->key))
                 d->disabled = listed->digest;
 }
 

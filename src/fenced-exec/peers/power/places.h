@@ -12,8 +12,8 @@ bool power_arrange_devices(HostState *h, const ListedDevice listed[static POWER_
 /* NULL if the peer has never had this agent, or another has taken its place. */
 PowerDevice *power_find_device(HostState *h, uint64_t key);
 
-/* A target (see ListedDevice) that may not control the peer's power is disabled until it passes the real test, whatever happens to its
- * device in power.conf meanwhile. Of more than POWER_DOUBTED_MAX, the oldest that is not in use is forgotten. */
-void power_doubt_target(HostState *h, uint64_t target);
-void power_clear_target(HostState *h, uint64_t target);
-bool power_target_is_doubted(const HostState *h, uint64_t target);
+/* A device that may not control the peer's power is disabled until it passes the real test, whatever its options, and also if it is removed
+ * and added again. Of more than POWER_DOUBTED_MAX, the oldest that has no place is forgotten. */
+void power_doubt_device(HostState *h, uint64_t key);
+void power_end_doubt(HostState *h, uint64_t key);
+bool power_device_is_doubted(const HostState *h, uint64_t key);

@@ -35,7 +35,6 @@ typedef struct PowerDevice {
                 commanded_usec; /* stored: of the last "off" that may have reached it, until that needs no "on" any more */
         uint64_t carrier_mark; /* stored until this host reboots: 1 + the last carrier_changes */
 
-        uint64_t target; /* see ListedDevice */
         PowerReading reading; /* the last one while the peer was lost */
         uint64_t
                 found_off_usec; /* when it first said "off" since the peer was lost, unless it has said "on" after that */
@@ -78,7 +77,8 @@ typedef struct PeerPower {
         PowerDevice devices[POWER_DEVICES_MAX];
 
         /* Stored */
-        uint64_t doubted[POWER_DOUBTED_MAX]; /* the targets that need a real test; see places.h */
+        uint64_t
+                doubted[POWER_DOUBTED_MAX]; /* the keys of the devices that need a real test; see places.h */
         WantedPower wanted;
         uint64_t wanted_epoch; /* the peer's, when `wanted` was set */
         uint64_t on_usec; /* WANT_ON: when "on" is due */

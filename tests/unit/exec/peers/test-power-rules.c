@@ -123,19 +123,17 @@ Test(power_rules, only_three_unanswered_checks_in_a_row_revoke_the_trust) {
         cr_expect_not(power_device_is_trusted(&peer(&l)->power.devices[BMC], 77));
 }
 
-/* The PDU has the key 7, and its doubted outlet the target 70. */
+/* The PDU has the key 7. */
 Test(power_rules, a_doubted_outlet_stays_disabled_whatever_is_edited) {
         static const struct {
                 ListedDevice listed[POWER_DEVICES_MAX];
                 bool is_trusted; /* the first */
-        } rows[] = { { { { 77, 7, 70 } } }, { { { 78, 7, 70 } } },
-                { { { 88, 8, 80 }, { 77, 7, 70 } }, true }, { { { 77, 7, 70 }, { 88, 8, 80 } } },
-                { { { 99, 9, 90 }, { 88, 8, 80 } }, true }, { { { 79, 7, 70 } } },
-                { { { 76, 7, 71 } }, true }, { { { 66, 6, 70 } } } };
+        } rows[] = { { { { 77, 7 } } }, { { { 78, 7 } } }, { { { 88, 8 }, { 77, 7 } }, true },
+                { { { 77, 7 }, { 88, 8 } } }, { { { 99, 9 }, { 88, 8 } }, true }, { { { 66, 7 } } } };
         const HostStates s = {};
         HostState h = {};
 
-        power_doubt_target(&h, 70);
+        power_doubt_device(&h, 7);
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 uint64_t digest = rows[i].listed[0].digest;
 
@@ -144,9 +142,9 @@ Test(power_rules, a_doubted_outlet_stays_disabled_whatever_is_edited) {
                 cr_expect_eq(power_device_is_trusted(&h.power.devices[0], digest), rows[i].is_trusted,
                         "row %zu", i);
         }
-        power_clear_target(&h, 70);
+        power_end_doubt(&h, 7);
         cr_expect_not(power_device_is_trusted(&h.power.devices[0], 66), "it needs a check first");
-        (void) power_arrange_devices(&h, (ListedDevice[]){ { 66, 6, 70 }, {} });
+        (void) power_arrange_devices(&h, (ListedDevice[]){ { 66, 7 }, {} });
         power_verify(&s, &h, 0, &(PowerReading){ 66, DEVICE_ON, PROBE_ANSWERED });
         cr_expect(power_device_is_trusted(&h.power.devices[0], 66));
 }
@@ -154,22 +152,21 @@ Test(power_rules, a_doubted_outlet_stays_disabled_whatever_is_edited) {
 Test(power_rules, more_failed_tests_do_not_displace_a_saved_device) {
         HostState h = {};
 
-        (void) power_arrange_devices(&h, (ListedDevice[]){ { 77, 7, 1 }, { 88, 8, 2 } });
-        for (uint64_t target = 1; target <= 9; target++)
-                power_doubt_target(&h, target);
-        for (uint64_t target = 1; target <= 9; target++)
-                cr_expect_eq(
-                        power_target_is_doubted(&h, target), target <= 2 || target >= 8, "%d", (int) target);
+        (void) power_arrange_devices(&h, (ListedDevice[]){ { 77, 1 }, { 88, 2 } });
+        for (uint64_t key = 1; key <= 9; key++)
+                power_doubt_device(&h, key);
+        for (uint64_t key = 1; key <= 9; key++)
+                cr_expect_eq(power_device_is_doubted(&h, key), key <= 2 || key >= 8, "%d", (int) key);
 }
 
 Test(power_rules, the_fault_of_a_bmc_ends_with_its_options) {
         const HostStates s = {};
         HostState h = {};
 
-        (void) power_arrange_devices(&h, (ListedDevice[]){ { 77, 7, 70 }, {} });
+        (void) power_arrange_devices(&h, (ListedDevice[]){ { 77, 7 }, {} });
         power_verify(&s, &h, 0, &(PowerReading){ 77, DEVICE_OFF, PROBE_ANSWERED });
         h.power.devices[0].has_refused = true;
-        (void) power_arrange_devices(&h, (ListedDevice[]){ { 88, 8, 80 }, { 78, 7, 70 } });
+        (void) power_arrange_devices(&h, (ListedDevice[]){ { 88, 8 }, { 78, 7 } });
         power_verify(&s, &h, 1, &(PowerReading){ 78, DEVICE_ON, PROBE_ANSWERED });
         cr_expect(power_device_is_trusted(&h.power.devices[1], 78));
         cr_expect(h.power.devices[1].has_refused && !h.power.devices[0].has_refused);

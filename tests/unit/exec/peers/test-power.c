@@ -99,7 +99,7 @@ static void site_start(Site *s, bool may_power_off) {
 
         *s = (Site){ .device = { 77, 1, may_power_off, DEVICE_ON, PROBE_ANSWERED, .agent = "fence_ipmilan",
                              .failure = DEVICE_FAILURE_NONE, .carrier = CARRIER_ANY,
-                             .listed = { { 77, power_agent_key("fence_ipmilan"), 70 } } },
+                             .listed = { { 77, power_agent_key("fence_ipmilan") } } },
                 .off_result = POWER_OFF_DONE };
         fixture_start(&s->t);
         (void) snprintf(s->path, sizeof(s->path), "%s/power", s->t.directory);
@@ -377,6 +377,17 @@ Test(power, a_device_that_is_edited_during_the_loss_is_not_promised) {
         s.device.digest = s.device.listed[0].digest = 77;
         loop_until(s.t.event, o.done);
         cr_expect_eq(o.reply, REPLY_SUCCESS, "%s", s.t.members[0].record);
+        fixture_stop(&s.t);
+}
+
+Test(power, a_permission_that_is_withdrawn_during_the_loss_is_not_promised) {
+        Site s;
+
+        site_start(&s, true);
+        s.device.may_power_off = false;
+        lose_kvm2(&s, DEVICE_ON, PROBE_SILENT);
+        loop_until(s.t.event, peer_own_abilities(kvm2(&s)) == VIEW_READS);
+        cr_expect_not(hosts_loss_outlook(kvm1(&s), 2).devices[0].may_power_off);
         fixture_stop(&s.t);
 }
 
