@@ -50,7 +50,7 @@ not predicted: a QEMU process that does not exit, a missing permission on the en
 _executor_ has the keys _status_ (the unit's status line), _backend_, _host_ (its name) and _gate_ (_open_, _closed_, or
 empty). With peers, it also has _hosts.N.if_lost_, _.reason_, _.needs_device_ (the remedy is a power device),
 _.switching_ and _.switch_error_ (of its last attempt), and for each power device _hosts.N.devices.M.agent_, _.state_,
-_.may_power_off_, _.tested_ and _.reason_. N is 0 for this host, and counts _peers_
+_.may_power_off_, _.tested_, _.needs_test_ and _.reason_. N is 0 for this host, and counts _peers_
 from 1; M counts from 0. The values are those of *fence-virtctl-json*(5), with _yes_ and _no_ for booleans.
 
 _peers_ has the name and state of each. _groups_ has the name of each, whether _Sources=_ has a key or an address, and whether

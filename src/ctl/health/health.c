@@ -42,7 +42,8 @@ static void read_outlook(Health *h, size_t number) {
                 const HealthDevice d = { find_property(h, device, "agent"),
                         find_property(h, device, "state"), find_property(h, device, "reason"),
                         streq(find_property(h, device, "may_power_off"), "yes"),
-                        answer_of(find_property(h, device, "tested")) };
+                        answer_of(find_property(h, device, "tested")),
+                        streq(find_property(h, device, "needs_test"), "yes") };
 
                 if (!d.state[0])
                         return;

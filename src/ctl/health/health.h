@@ -46,6 +46,7 @@ typedef struct HealthDevice {
         const char *problem; /* why it is failing or disabled */
         bool may_power_off;
         HealthAnswer tested; /* by a real power-off */
+        bool needs_test; /* only that enables it again */
 } HealthDevice;
 
 static inline bool health_device_is_untested(const HealthDevice *device) {

@@ -12,7 +12,8 @@ static void add_device_problem(Health *h, const HealthHost *host, const HealthDe
         if (streq(device->state, "disabled"))
                 problem_add(&h->problems, "power-device-disabled", host->name, "agent", device->agent,
                         "effect", effect, "error", device->problem, "options",
-                        device->may_power_off ? " --may-power-off" : "");
+                        device->may_power_off ? " --may-power-off" : "", "test",
+                        device->needs_test ? " --test-by-power-off" : "");
         else if (streq(device->state, "failing") && !health_host_is_down(host))
                 problem_add(&h->problems, "power-device-failing", host->name, "agent", device->agent,
                         "effect", effect, "error", device->problem);

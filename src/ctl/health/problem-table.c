@@ -270,7 +270,7 @@ static const ProblemType types[] = {
                 "remove that cause, then check the device: fence-virtctl host {subject:q} power" },
         { "power-device-disabled", WARN, "the power device {agent} of {subject} is disabled{effect}",
                 "{error}",
-                "correct its address or outlet. When {subject} runs no guests, set it up again and test it: fence-virtctl host {subject:q} power{options} --test-by-power-off {agent} OPTION=VALUE..." },
+                "correct its address or outlet, and set it up again: fence-virtctl host {subject:q} power{options}{test} {agent} OPTION=VALUE..." },
         { "power-device-untested", WARN, "the power device {agent} of {subject} is untested",
                 "it reads the power, but only a real power-off shows that its account may switch, and that it is fast enough",
                 "when {subject} runs no guests: fence-virtctl host {subject:q} power --test-by-power-off {agent}" },

@@ -428,6 +428,7 @@ static void put_outlook(HealthReply *h, unsigned number, uint32_t node) {
                 put_host_property(
                         h, prefix, "may_power_off", outlook.devices[i].may_power_off ? "yes" : "no");
                 put_host_property(h, prefix, "tested", outlook.devices[i].is_tested ? "yes" : "no");
+                put_host_property(h, prefix, "needs_test", outlook.devices[i].needs_test ? "yes" : "no");
                 put_host_property(h, prefix, "reason", outlook.devices[i].problem);
         }
 }

@@ -90,6 +90,7 @@ typedef struct DeviceHealth {
         DeviceState state;
         bool may_power_off;
         bool is_tested; /* by a real power-off, and it has refused none since */
+        bool needs_test; /* only that enables it again */
         const char *problem; /* with the remedy; "" unless it is failing or disabled */
         const char *obstacle; /* why it cannot power off although it may, with the remedy; or "" */
 } DeviceHealth;

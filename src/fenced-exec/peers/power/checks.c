@@ -236,6 +236,7 @@ size_t peer_device_health(const Peer *p, DeviceHealth ret[static POWER_DEVICES_M
                         .state = is_checked ? device->check.state : DEVICE_STATE_UNCHECKED,
                         .may_power_off = reply->may_power_off,
                         .is_tested = reply->is_tested && !device_state(device)->has_refused,
+                        .needs_test = power_device_is_doubted(peer_state(p), device_state(device)->key),
                         .problem = is_checked ? device->check.problem : "",
                         .obstacle = device_obstacle(device) };
                 if (was_edited) {
