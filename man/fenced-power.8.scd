@@ -17,7 +17,8 @@ device_, that host's BMC or a switched PDU, the other hosts find this out withou
 also power it off if it hangs or is cut off. A stalled host whose kernel still answers needs a person.
 
 *A pulled power cord also silences the BMC, and a silent BMC proves nothing.* That needs a manual confirmation, or a PDU as
-a second device with *--may-power-off*: its outlet counts only once it is switched off.
+a second device with *--may-power-off*: its outlet counts only once it is switched off. Pacemaker with sbd on the
+hosts resolves it too; see _/usr/share/doc/fence-virt-host/docs/several-hosts.md_.
 
 # DEVICES
 
