@@ -58,8 +58,8 @@ managedsave-remove*.
 
 The hook refuses every start of a fenceable domain by autostart, autostart-once or libvirt-guests, even if the gate is open.
 _fence-virt-start.service_ starts the domain instead, once the gate is open and no other host runs it. It waits for an
-unresponsive host that is known to have the domain, or whose domains are unknown, and logs why. *virsh start* does not wait
-for that host.
+unresponsive host that is known to have the domain, or has not listed its domains since this host's boot or maintenance, and
+logs why. *virsh start* does not wait for that host.
 
 Held starts stay pending across a reboot. _BYPASS_CACHE_, _START_DELAY_ and _SYNC_TIME_ do not apply to them. A drop-in keeps
 _libvirt-guests.service_ active, so that it saves the guests at shutdown. Refused starts by an administrator or Pacemaker

@@ -176,6 +176,8 @@ void hosts_gate_update(Hosts *hosts) {
                 host_states_begin_epoch(s, s->own.boot);
         if (s->gate_open != is_open)
                 hosts->report_due = true;
+        if (!is_open)
+                hosts_distrust_absent_lists(hosts);
         host_states_set_gate_open(s, is_open);
         if ((is_open || !files->enabled) && was_lifted(paths))
                 fenced_set_add_all(&s->fenced);

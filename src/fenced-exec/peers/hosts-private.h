@@ -184,6 +184,9 @@ int hosts_restore(Hosts *hosts);
 /* Writes the states to /run if they have changed, and schedules their write to disk. */
 void hosts_save(Hosts *hosts);
 void hosts_save_inventory(Hosts *hosts);
+/* While this host counts as down, its guests may be recovered on any other. So the lists of the peers that are not connected now no
+ * longer count as complete. */
+void hosts_distrust_absent_lists(Hosts *hosts);
 /* Schedules a check of the GateFiles. */
 void hosts_check_files(Hosts *hosts);
 /* Blocks until everything that is due is on disk. Only for starting and stopping to use peers. */

@@ -100,7 +100,7 @@ static int copy_inventory(const HostsPaths *paths) {
         int r = text_file_read(path_join(paths->run_dir, PENDING_INVENTORY_NAME).text, &text);
 
         if (r >= 0)
-                r = text_file_write(path.text, text, false);
+                r = text_file_write(path.text, text, true);
         /* An outdated list could lack a domain. Without a list, an unresponsive peer vetoes every domain. */
         if (r < 0)
                 (void) unlink(path.text);
@@ -195,6 +195,12 @@ void hosts_save_inventory(Hosts *hosts) {
                 return;
         log_warning_errno(r, "Failed to write %s, removing it: %m", path.text);
         (void) unlink(path.text);
+}
+
+void hosts_distrust_absent_lists(Hosts *hosts) {
+        for (const HostState *h = hosts->states.peers; h < hosts->states.peers + hosts->states.n; h++)
+                if (!h->connected)
+                        inventory_set_complete(&hosts->dispatcher->inventory, h->record.node, false);
 }
 
 void hosts_check_files(Hosts *hosts) {
@@ -483,9 +489,11 @@ int hosts_restore(Hosts *hosts) {
         }
         if (s->own.epoch == 0)
                 host_states_begin_generation(s, clock_usec(CLOCK_REALTIME) / USEC_PER_SEC);
-        if (!restarted || s->own.boot != hosts->cluster->boot || s->own.evidence == EVIDENCE_MAINTENANCE)
-                host_states_begin_epoch(s, hosts->cluster->boot);
         load_inventory(hosts);
+        if (!restarted || s->own.boot != hosts->cluster->boot || s->own.evidence == EVIDENCE_MAINTENANCE) {
+                host_states_begin_epoch(s, hosts->cluster->boot);
+                hosts_distrust_absent_lists(hosts);
+        }
 
         int r = event_add_timer(event, &hosts->inventory_timer, USEC_PER_MSEC, on_inventory_timer, hosts);
         if (r < 0)

@@ -31,9 +31,11 @@ static void on_listed(const QueryResult *result, void *userdata) {
         bool listed = result->n_answered == result->n_asked;
 
         s->query = NULL;
-        if (listed)
+        if (listed) {
                 inventory_replace(&s->dispatcher->inventory, s->peer ? s->peer->node : INVENTORY_LOCAL,
                         result->records, result->n_records, s->serial);
+                inventory_expire(&s->dispatcher->inventory, s->dispatcher->rules.policy);
+        }
         finish_listing(s, listed);
 }
 

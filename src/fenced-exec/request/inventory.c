@@ -90,7 +90,7 @@ static KnownDomain *insert_entry(Inventory *inventory, const KnownDomain *entry)
         return &list[i];
 }
 
-static void set_flags(Inventory *inventory, KnownDomain *entry, uint32_t flags) {
+void inventory_set_flags(Inventory *inventory, KnownDomain *entry, uint32_t flags) {
         if ((entry->flags ^ flags) & DOMAIN_PRESENT)
                 entry->seen_sec = now_sec();
         inventory->changed = inventory->changed || entry->flags != flags;
@@ -115,7 +115,7 @@ int inventory_put(Inventory *inventory, const KnownDomain *entry) {
                 free(TAKE(known->labels, labels));
                 inventory->changed = true;
         }
-        set_flags(inventory, known, entry->flags);
+        inventory_set_flags(inventory, known, entry->flags);
         known->serial = entry->serial;
         return 0;
 }
@@ -142,8 +142,7 @@ static uint32_t flags_of(const WorkerRecord *record) {
 
 void inventory_replace(
         Inventory *inventory, uint32_t node, const WorkerRecord *records, size_t n, uint64_t serial) {
-        uint64_t now = now_sec(), listed = ++inventory->serial;
-        size_t kept = 0;
+        uint64_t listed = ++inventory->serial;
 
         inventory_set_complete(inventory, node, true);
         for (ListCursor c = { records, n }; list_next(&c);) {
@@ -159,13 +158,8 @@ void inventory_replace(
                 KnownDomain *entry = &inventory->list[i];
 
                 if (entry->node == node && entry->serial <= serial)
-                        set_flags(inventory, entry, entry->flags & DOMAIN_TRANSIENT);
-                if (!(entry->flags & DOMAIN_PRESENT) && entry->seen_sec + EXPIRY_SEC < now)
-                        entry_done(entry);
-                else
-                        inventory->list[kept++] = *entry;
+                        inventory_set_flags(inventory, entry, entry->flags & DOMAIN_TRANSIENT);
         }
-        inventory->n = kept;
 }
 
 void inventory_event(Inventory *inventory, uint32_t node, const WorkerRecord *record) {
@@ -204,7 +198,8 @@ void inventory_record_lookup(Inventory *inventory, const Lookup *domain, uint64_
 void inventory_clear(Inventory *inventory, uint32_t node, DomainFlags flags) {
         for (size_t i = 0; i < inventory->n; i++)
                 if (inventory->list[i].node == node)
-                        set_flags(inventory, &inventory->list[i], inventory->list[i].flags & ~flags);
+                        inventory_set_flags(
+                                inventory, &inventory->list[i], inventory->list[i].flags & ~flags);
 }
 
 size_t inventory_count(const Inventory *inventory, uint32_t node, const char *uuid, DomainFlags flags) {
@@ -324,6 +319,37 @@ static bool is_newer(const KnownDomain *a, const KnownDomain *b) {
         if ((a->flags ^ b->flags) & DOMAIN_PRESENT)
                 return a->flags & DOMAIN_PRESENT;
         return a->seen_sec != b->seen_sec ? a->seen_sec > b->seen_sec : a->serial > b->serial;
+}
+
+static bool is_latest_of_member(const Inventory *inventory, const Policy *policy, const KnownDomain *entry) {
+        const PolicyGroupSet groups =
+                policy_groups_of(policy, &(PolicyDomain){ entry->name, entry->uuid, entry->labels });
+        const char *group;
+
+        if (!policy_next_group(policy, &groups, &(size_t){ 0 }, &group))
+                return false;
+        for (const KnownDomain *other = inventory->list; other < inventory->list + inventory->n; other++)
+                if (other->name && streq(other->name, entry->name) && is_newer(other, entry))
+                        return false;
+        return true;
+}
+
+void inventory_expire(Inventory *inventory, const Policy *policy) {
+        uint64_t now = now_sec();
+        size_t kept = 0;
+
+        for (KnownDomain *entry = inventory->list; entry < inventory->list + inventory->n; entry++) {
+                bool is_old = !(entry->flags & DOMAIN_PRESENT) && entry->seen_sec + EXPIRY_SEC < now;
+
+                if (is_old && !is_latest_of_member(inventory, policy, entry)) {
+                        entry_done(entry);
+                        *entry = (KnownDomain){};
+                }
+        }
+        for (size_t i = 0; i < inventory->n; i++)
+                if (inventory->list[i].name)
+                        inventory->list[kept++] = inventory->list[i];
+        inventory->n = kept;
 }
 
 bool inventory_find(const Inventory *inventory, const char *text, CachedLocation *ret) {

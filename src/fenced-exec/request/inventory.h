@@ -5,6 +5,7 @@
  * down, and the UUIDs behind a name whose host is down or whose transient domain has stopped. No I/O; peers/inventory-sync.c keeps it current. */
 
 #include "backends/query.h"
+#include "policy/policy.h"
 #include "request/decision.h"
 
 /* Node IDs of this host, and of the entries that release 0.1.0 stored without a host. */
@@ -13,7 +14,7 @@
 
 /* These values are stored. */
 typedef enum DomainFlags {
-        DOMAIN_PRESENT = 1 << 0, /* without it, the entry only records the name, and expires after a day */
+        DOMAIN_PRESENT = 1 << 0, /* without it, the entry only records the name; see inventory_expire() */
         DOMAIN_RUNNING = 1 << 1,
         DOMAIN_TRANSIENT = 1 << 2,
         DOMAIN_UNGATED = 1 << 3, /* the host's groups cannot fence it */
@@ -45,10 +46,14 @@ int inventory_put(Inventory *inventory, const KnownDomain *entry);
 /* Applies a complete list of one node. serial: inventory->serial when it was requested; later updates take precedence. */
 void inventory_replace(
         Inventory *inventory, uint32_t node, const WorkerRecord *records, size_t n, uint64_t serial);
+/* Removes the entries of domains that have been gone for a day. The latest of each member of a group stays, since a transient domain has
+ * nothing else by which it can be confirmed off. */
+void inventory_expire(Inventory *inventory, const Policy *policy);
 /* A lifecycle event. A state of 0 means that the definition was added or removed. */
 void inventory_event(Inventory *inventory, uint32_t node, const WorkerRecord *record);
 /* The result of a lookup that began at this serial. */
 void inventory_record_lookup(Inventory *inventory, const Lookup *domain, uint64_t serial);
+void inventory_set_flags(Inventory *inventory, KnownDomain *entry, uint32_t flags);
 /* Removes these flags from the node's entries. */
 void inventory_clear(Inventory *inventory, uint32_t node, DomainFlags flags);
 

@@ -3,6 +3,7 @@
 #include "scratch.h"
 
 #include "peers/inventory-file.h"
+#include "policy/policy-data.h"
 
 #include <string.h>
 
@@ -77,16 +78,44 @@ Test(inventory, a_late_list_does_not_undo_an_event) {
         cr_expect_not(is_undefined("web1"), "a transient domain that no list ever had");
 }
 
+/* Lets a day pass. The entries keep their order of age. */
+static void expire(const char *members) {
+        _cleanup_(policy_unrefp) Policy *policy = policy_new(POLICY_DEFAULT_DENY);
+        ConfError e = {};
+        char text[100];
+
+        (void) snprintf(text, sizeof(text), "[Group]\nMembers=%s\n", members);
+        cr_assert_eq(policy_parse_group(policy, "g", "g.conf", text, strlen(text), &e), 0, "%s", e.message);
+        policy_sort(policy);
+        for (size_t i = 0; i < c.n; i++)
+                c.list[i].seen_sec = c.list[i].serial;
+        inventory_expire(&c, policy);
+}
+
 Test(inventory, only_entries_that_a_host_no_longer_lists_expire) {
         CachedLocation p;
 
         list(4);
         list(2);
-        for (size_t i = 0; i < c.n; i++)
-                c.list[i].seen_sec = 1;
-        inventory_replace(&c, 3, NULL, 0, c.serial);
+        expire("db1 db2");
         cr_expect(inventory_find(&c, "web1", &p));
         cr_expect_not(inventory_find(&c, "web3", &p));
+}
+
+Test(inventory, the_latest_entry_of_a_member_does_not_expire) {
+        const WorkerRecord again = {
+                .name = "web3", .uuid = VM("4"), .state = WORKER_STATE_RUNNING, .transient = 1
+        };
+        CachedLocation p;
+
+        list(4);
+        inventory_replace(&c, 2, &again, 1, c.serial);
+        list(0);
+        expire("web3 db1");
+        cr_assert_eq(c.n, 1);
+        cr_assert(inventory_find(&c, "web3", &p));
+        cr_expect_str_eq(p.domain.uuid, VM("4"));
+        cr_expect_not(is_undefined("web3"));
 }
 
 Test(inventory, knows_which_domains_were_undefined) {
