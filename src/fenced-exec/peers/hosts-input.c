@@ -40,8 +40,7 @@ static void keep_former_host(Hosts *hosts, const Peer *p) {
                 domain.node = former->record.node;
                 (void) inventory_put(inventory, &domain);
         }
-        log_warning(
-                "Node %u has another name now. %s may still run guests, so it stays in the set of hosts.",
+        log_warning("Node %u is another host now. %s may still run guests, so it stays in the set of hosts.",
                 h->record.node, h->name);
 }
 
@@ -55,6 +54,15 @@ static void reassign_node_id(Hosts *hosts, HostState *h) {
                 keep_former_host(hosts, p);
         host_states_doubt(h);
         inventory_set_complete(inventory, h->record.node, false);
+}
+
+/* corosync may only have been started with a wrong file. */
+static void take_node_id(Hosts *hosts, HostState *h) {
+        const Peer *p = hosts_find(hosts, h->record.node);
+
+        if (p && host_has_reported(h) && !host_states_is_down(&hosts->states, h, now_boottime()))
+                keep_former_host(hosts, p);
+        remove_host(hosts, h);
 }
 
 static void add_node(Hosts *hosts, const Node *node) {
@@ -79,11 +87,13 @@ void hosts_apply_nodes(Hosts *hosts) {
         for (size_t i = s->n; i-- > 0;) {
                 HostState *h = &s->peers[i];
                 uint32_t node = h->record.node, named = nodes_find(nodes, h->name);
-                bool is_renumbered = named != 0 && named != node && !h->connected;
+                bool is_renumbered = named != 0 && named != node && named != s->own.node && !h->connected;
 
                 h->configured = nodes->n == 0;
                 h->voting_only = hosts_is_voting_only(hosts, node);
-                if (node == s->own.node || is_renumbered || (h->voting_only && !host_has_reported(h)))
+                if (node == s->own.node)
+                        take_node_id(hosts, h);
+                else if (is_renumbered || (h->voting_only && !host_has_reported(h)))
                         remove_host(hosts, h);
         }
         for (size_t i = 0; i < nodes->n; i++)

@@ -96,6 +96,26 @@ void hosts_record_kill(const FenceRequest *request, void *userdata) {
         hosts_save(hosts);
 }
 
+static bool down_covers(const char *target, void *userdata) {
+        const Peer *p = userdata;
+        const Dispatcher *dispatcher = p->hosts->dispatcher;
+
+        return peer_declaration_covers_target(&p->declaration, peer_state(p), dispatcher->rules.policy,
+                &dispatcher->inventory, target, now_boottime());
+}
+
+static void explain_uncovered(const char *target, char ret[static WORKER_MESSAGE_SIZE], void *userdata) {
+        const Peer *p = userdata;
+        Lookup lookup = { .kind = LOOKUP_NOT_FOUND, .other_host = true, .node = peer_node(p) };
+
+        inventory_annotate(&p->hosts->dispatcher->inventory, target, target, &lookup, 1);
+        (void) snprintf(ret, WORKER_MESSAGE_SIZE,
+                "it has not declared that its start gate holds this domain%s. %.150s",
+                lookup.listed == LISTED_SAVED ? ", and could resume it" : "",
+                lookup.listed == LISTED_SAVED ? "Let it rejoin, or remove it from the cluster"
+                                              : peer_backend(p)->remedy);
+}
+
 static OffRecord record_off(const char *uuid, void *userdata) {
         Peer *p = userdata;
 
@@ -128,6 +148,8 @@ DEFINE_CLEANUP(Peer *, peer_free)
 static int add_peer(Hosts *hosts, HostState *h) {
         static const PeerOwner owner = { .is_down = is_down,
                 .needed = on_needed,
+                .down_covers = down_covers,
+                .explain_uncovered = explain_uncovered,
                 .record_off = record_off,
                 .make_report = make_report,
                 .put_keys = put_keys };
@@ -295,16 +317,18 @@ const char *peer_state_to_string(const Peer *p) {
 }
 
 static void update_peer(Peer *p) {
-        Inventory *inventory = &p->hosts->dispatcher->inventory;
+        Dispatcher *dispatcher = p->hosts->dispatcher;
         const HostState *h = peer_state(p);
         const Backend *b = peer_backend(p);
         bool down = is_down(p);
 
-        if (down && !b->off) {
+        if (down)
+                peer_declaration_stop_covered(&p->declaration, h, dispatcher->rules.policy,
+                        &dispatcher->inventory, now_boottime());
+        if (down && !b->off)
                 log_notice("Host %s is down (%s); treating its guests as off.", h->name,
                         evidence_to_string((Evidence) h->record.evidence));
-                inventory_clear(inventory, b->node, DOMAIN_RUNNING);
-        } else if (!down && b->off)
+        else if (!down && b->off)
                 log_notice("Host %s no longer counts as down.", h->name);
         set_warning(p, h);
         bool fence_will_count = p->fencing_pending && !p->rejection[0] && h->record.gate >= GATE_QUORUM;

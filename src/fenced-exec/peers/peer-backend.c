@@ -522,7 +522,10 @@ static void answer_down(PeerBackend *peer, PeerTask *t) {
                 become_ready(t);
                 return;
         }
-        switch (absence ? peer->owner->record_off(t->query.target, peer->userdata) : OFF_STORED) {
+        OffRecord record = absence ? peer->owner->record_off(t->query.target, peer->userdata)
+                           : peer->owner->down_covers(t->query.target, peer->userdata) ? OFF_STORED
+                                                                                       : OFF_NOT_COVERED;
+        switch (record) {
         case OFF_STORED:
                 task_finish(t, &(WorkerEvent){ .kind = WORKER_EVENT_RESULT, .result = WORKER_NOT_FOUND });
                 break;
@@ -531,9 +534,7 @@ static void answer_down(PeerBackend *peer, PeerTask *t) {
                 t->awaits_disk = true;
                 break;
         default:
-                (void) snprintf(why, sizeof(why),
-                        "it has not declared that its start gate holds this domain. %.180s",
-                        peer->backend.remedy);
+                peer->owner->explain_uncovered(t->query.target, why, peer->userdata);
                 task_give_up(t, why);
         }
 }

@@ -23,6 +23,10 @@ typedef struct PeerOwner {
         bool (*is_down)(void *userdata);
         /* A query is waiting for the host, which is neither connected nor down. */
         void (*needed)(void *userdata);
+        /* The host is down. False if that says nothing about a domain with this name or UUID. */
+        bool (*down_covers)(const char *target, void *userdata);
+        /* Why not, and the remedy. */
+        void (*explain_uncovered)(const char *target, char ret[static WORKER_MESSAGE_SIZE], void *userdata);
         /* The host is down, and this domain is about to be reported off. */
         OffRecord (*record_off)(const char *uuid, void *userdata);
         /* False if no report may be sent yet. */

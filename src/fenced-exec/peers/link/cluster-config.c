@@ -6,6 +6,8 @@
 #include "basic/hash.h"
 #include "basic/log.h"
 #include "basic/names.h"
+#include "basic/text-file.h"
+#include "peers/states/host-states.h"
 
 #include <ctype.h>
 #include <fcntl.h>
@@ -175,6 +177,16 @@ static int identify_this_host(Cluster *c, ConfError *ret_error) {
         return 0;
 }
 
+/* Up to release 0.3.0, a cluster could shrink to one node. Such a host has no peer left that it could overlook. */
+static bool has_shrunk_to_one(void) {
+        _cleanup_free_ char *text = NULL;
+        HostStates s;
+
+        return (text_file_read(EXEC_RUN_DIR "/hosts", &text) >= 0 ||
+                       text_file_read(STATE_DIR "/hosts", &text) >= 0) &&
+               host_states_parse(text, &s) >= 0 && s.n == 0 && !s.is_new;
+}
+
 int cluster_load(const char *path, const char *credentials, Cluster **ret, ConfError *ret_error) {
         _cleanup_(cluster_freep) Cluster *c = calloc(1, sizeof(*c));
 
@@ -183,11 +195,10 @@ int cluster_load(const char *path, const char *credentials, Cluster **ret, ConfE
         int r = nodes_read(path, &c->nodes, NULL, ret_error);
         if (r < 0)
                 return r;
-        /* A cluster may shrink to one node. A new one with one node is the example file of the distribution. */
-        bool had_peers = access(EXEC_RUN_DIR "/hosts", F_OK) == 0 || access(STATE_DIR "/hosts", F_OK) == 0;
-        if (c->nodes.n == 0 || (c->nodes.n == 1 && !had_peers))
-                return conf_refuse(
-                        ret_error, path, 0, "Backend=cluster needs a nodelist with several nodes");
+        /* The distribution's example file has one node, and an upgrade can put it back. */
+        if (c->nodes.n == 0 || (c->nodes.n == 1 && !has_shrunk_to_one()))
+                return conf_refuse(ret_error, path, 0,
+                        "Backend=cluster needs a nodelist with several nodes. If this is the last host, run: systemctl disable --now fence-virt-cluster.socket");
         c->kind = &cluster_corosync;
         r = identify_this_host(c, ret_error);
         if (r < 0)

@@ -196,10 +196,36 @@ static bool covers_uuid(const Declaration *declaration, uint32_t node, const Pol
 
 bool peer_declaration_covers(const PeerDeclaration *copy, const HostState *h, const Policy *policy,
         const Inventory *inventory, const char *uuid, uint64_t now_usec) {
-        if (now_usec < h->record.until_usec)
+        /* Once the host boots, nothing would keep it from restoring an undeclared domain. */
+        if (now_usec < h->record.until_usec &&
+                inventory_count(inventory, h->record.node, uuid, DOMAIN_SAVED) == 0)
                 return true;
         if (h->record.digest == 0) /* an older release */
                 return inventory_count(inventory, h->record.node, uuid, DOMAIN_UNGATED) == 0;
         return host_has_current_copy(h) &&
                covers_uuid(&copy->declaration, h->record.node, policy, inventory, uuid);
+}
+
+bool peer_declaration_covers_target(const PeerDeclaration *copy, const HostState *h, const Policy *policy,
+        const Inventory *inventory, const char *target, uint64_t now_usec) {
+        for (size_t i = 0; i < inventory->n; i++) {
+                const KnownDomain *known = &inventory->list[i];
+                bool is_target = streq(known->name, target) || uuid_equal(known->uuid, target);
+
+                if (is_target && known->flags & DOMAIN_PRESENT &&
+                        !peer_declaration_covers(copy, h, policy, inventory, known->uuid, now_usec))
+                        return false;
+        }
+        return true;
+}
+
+void peer_declaration_stop_covered(const PeerDeclaration *copy, const HostState *h, const Policy *policy,
+        Inventory *inventory, uint64_t now_usec) {
+        for (size_t i = 0; i < inventory->n; i++) {
+                KnownDomain *known = &inventory->list[i];
+
+                if (known->node == h->record.node && known->flags & DOMAIN_RUNNING &&
+                        peer_declaration_covers(copy, h, policy, inventory, known->uuid, now_usec))
+                        inventory_set_flags(inventory, known, known->flags & ~DOMAIN_RUNNING);
+        }
 }

@@ -48,6 +48,12 @@ int peer_declaration_receive(
 /* For a peer that is down: whether that proves that the domain does not run there. */
 bool peer_declaration_covers(const PeerDeclaration *copy, const HostState *h, const Policy *policy,
         const Inventory *inventory, const char *uuid, uint64_t now_usec);
+/* The same for a lookup, with every domain that a host lists under this name or UUID. */
+bool peer_declaration_covers_target(const PeerDeclaration *copy, const HostState *h, const Policy *policy,
+        const Inventory *inventory, const char *target, uint64_t now_usec);
+/* For a peer that is down: its covered domains no longer count as running. The others may, as on an unresponsive host. */
+void peer_declaration_stop_covered(const PeerDeclaration *copy, const HostState *h, const Policy *policy,
+        Inventory *inventory, uint64_t now_usec);
 
 /* What this host should declare. The caller sets the machine. */
 int declaration_of_host(
