@@ -12,6 +12,8 @@ check "domains start" vm 'modprobe vhost_vsock && start web2 "$(channel bind)" &
 check_match "libvirtd is confined" '^libvirtd \(enforce\)' "$(vm 'label $(pidof libvirtd)')"
 check_match "QEMU is confined" '^libvirt-.* \(enforce\)' "$(vm 'label $(pid web1)')"
 running=$(vm domains)
+# The emulated guests would leave no processor time for dpkg.
+vm 'systemctl set-property --runtime machine.slice CPUWeight=1'
 
 check "the packages install" vm 'dpkg -i /mnt/old/{agent,host}.deb'
 unharmed installed
