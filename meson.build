@@ -117,6 +117,7 @@ if want_host
         subdir('src/fenced-exec')
         subdir('src/fenced-worker')
         subdir('src/ctl')
+        subdir('src/fenced-gate')
         subdir('src/hook')
         subdir('src/keygen')
         subdir('units')
@@ -130,9 +131,6 @@ endif
 if backends['corosync']
         subdir('src/fenced-cluster')
         subdir('src/fenced-outage')
-endif
-if backends['corosync'] or backends['amqp']
-        subdir('src/fenced-gate')
 endif
 if backends['amqp']
         subdir('src/fenced-amqp')

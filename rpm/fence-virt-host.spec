@@ -129,15 +129,21 @@ systemd-tmpfiles --create fence-virt.conf || :
         echo "Failed to restart fence-virt. See fence-virtctl, then run %{programs}/restart-units." >&2
 
 %preun
+# After an upgrade, the files are already those of the other release.
 if [ "$1" = 0 ]; then
-        # A closed gate means that the other hosts may count this one as down, and cannot be told.
-        for socket in fence-virt-amqp.socket fence-virt-cluster.socket; do
-                if [ ! -e /run/fence-virt-gate/open ] && systemctl --quiet is-enabled $socket 2>/dev/null; then
-                        echo "Warning: removing the closed start gate. The other hosts may still report this host's guests as off." >&2
-                        echo "On each of them, run \"fence-virtctl host NAME unknown\" with the name of this host." >&2
-                        break
-                fi
-        done
+        what="removing the closed start gate"
+elif fence-virtctl --version 2>/dev/null | grep -qE ' 0\.[12]\.'; then
+        what="the older release does not hold all guests that the closed start gate holds now"
+fi
+# A closed gate means that the other hosts may count this one as down, and cannot be told.
+for socket in fence-virt-amqp.socket fence-virt-cluster.socket; do
+        if [ -n "${what:-}" ] && [ ! -e /run/fence-virt-gate/open ] && systemctl --quiet is-enabled $socket 2>/dev/null; then
+                echo "Warning: $what. The other hosts may still report this host's guests as off." >&2
+                echo "On each of them, run \"fence-virtctl host NAME unknown\" with the name of this host." >&2
+                break
+        fi
+done
+if [ "$1" = 0 ]; then
         # Disable first, so that the executor tells its peers that the start gate is gone.
         systemctl --quiet disable fence-virt-amqp.socket fence-virt-cluster.socket fence-virt-listen@multicast.socket \
                 fence-virt-listen@serial.socket fence-virt-listen@tcp.socket fence-virt-listen@vsock.socket fence-virt-metrics.timer || :

@@ -11,6 +11,8 @@ units += ['listen/arm.path', 'listen/arm.service.in', 'listen/callback.service.d
           'listen/dial@.service.in', 'listen/listen@.service.d', 'listen/listen@.service.in', 'listen/listen@multicast.service.d',
           'listen/listen@multicast.socket', 'listen/listen@serial.service.d', 'listen/listen@serial.socket', 'listen/listen@tcp.socket',
           'listen/listen@vsock.socket', 'listen/vm@.service.in', 'listen/vm@.socket']
+units += ['peers/gate.path', 'peers/gate.service.d', 'peers/gate.service.in', 'peers/start.path', 'peers/start.service.in']
+gate_units = ['fence-virt-start.service']
 helper_sockets = ['fence-virt-change.socket']
 if backends['corosync']
         units += ['peers/cluster.service.d', 'peers/cluster.service.in', 'peers/cluster.socket', 'peers/nodes.path',
@@ -20,13 +22,13 @@ if backends['corosync']
         install_data('peers/fence-virt-cluster.service.d/10-corosync.conf', install_dir: unitdir / 'fence-virt-seen.service.d')
 endif
 if backends['corosync'] or backends['amqp']
-        units += ['peers/gate.path', 'peers/gate.service.d', 'peers/gate.service.in', 'peers/leave.service.in',
-                  'peers/seen.service.in', 'peers/start.path', 'peers/start.service.in']
+        units += ['peers/leave.service.in', 'peers/seen.service.in']
+        gate_units += ['fence-virt-leave.service', 'fence-virt-seen.service']
         install_subdir('peers/libvirt-guests.service.d', install_dir: unitdir)
-        foreach unit : ['fence-virt-leave.service', 'fence-virt-seen.service', 'fence-virt-start.service']
-                install_symlink('10-gate.conf', install_dir: unitdir / unit + '.d', pointing_to: '../fence-virt-gate.service.d/10-gate.conf')
-        endforeach
 endif
+foreach unit : gate_units
+        install_symlink('10-gate.conf', install_dir: unitdir / unit + '.d', pointing_to: '../fence-virt-gate.service.d/10-gate.conf')
+endforeach
 if backends['amqp']
         units += ['peers/amqp.service.d', 'peers/amqp.service.in', 'peers/amqp.socket']
 endif

@@ -30,6 +30,8 @@ static const Verb verbs[] = {
         { "check", "", "Check the configuration in " CONFDIR, verb_check },
         { "host", "[NAME VERB]", "List the other hosts, or mark one: off (no power), unknown, forget",
                 verb_host },
+        { "gate", "[VERB [DOMAIN]]", "List the held starts, or decide: boot, resume, cancel, open",
+                verb_gate },
         { "metrics", "", "Print the status as OpenMetrics text", verb_metrics },
         { "import", "FILE [--apply]", "Import the configuration of fence_virtd or fence_xvmd", verb_import },
         { "help", "[VERB]", "Show this text, or the options of a verb", verb_help },

@@ -10,6 +10,7 @@ int verb_check(int argc, char *argv[]);
 int verb_connect(int argc, char *argv[]);
 int verb_doctor(int argc, char *argv[]);
 int verb_explain(int argc, char *argv[]);
+int verb_gate(int argc, char *argv[]);
 int verb_history(int argc, char *argv[]);
 int verb_host(int argc, char *argv[]);
 int verb_import(int argc, char *argv[]);

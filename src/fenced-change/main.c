@@ -3,14 +3,13 @@
 /* Privileged helper that changes domains for read-only workers (change-protocol.h). Serves one connection on stdin. */
 
 #include "basic/log.h"
+#include "basic/names.h"
 #include "basic/unix-connect.h"
 #include "client-slots.h"
 #include "protocol/wire.h"
 #include "qemu/change.h"
 
 #include <sys/socket.h>
-
-#define DEFINITIONS_DIR "/run/fence-virt-change" /* RuntimeDirectory= of the unit */
 
 enum { CONNECT_SEC = 60 };
 

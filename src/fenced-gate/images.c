@@ -8,6 +8,7 @@
 
 #include <limits.h>
 #include <stdio.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 
 /* A reboot on another host waits three seconds for the image to go. */
@@ -16,31 +17,55 @@ enum { FIRST_ATTEMPT_SEC = 2, RETRY_SEC = 10 };
 /* Also the exit status of the child. */
 typedef enum Removal { REMOVAL_UNANSWERED = 0, REMOVAL_FAILED, REMOVAL_DONE } Removal;
 
+typedef enum RemovalScope {
+        SCOPE_OUTDATED_FILE = 0,
+        SCOPE_OUTDATED, /* also libvirt's flag, if the file is gone */
+        SCOPE_ANY,
+} RemovalScope;
+
 typedef struct Sweep {
-        const Gate *gate;
         const FenceList *list;
         bool unanswered; /* libvirt is not asked about the remaining domains */
 } Sweep;
 
 /* A mount may be missing until libvirt has started, and our sandbox hides some link targets. */
-static bool is_plainly_absent(const char *name) {
-        return access(LIBVIRT_STATUS_DIR "/autostarted", F_OK) == 0 && access(LIBVIRT_SAVE_DIR, F_OK) == 0 &&
-               !image_may_exist(name);
+static bool directory_is_libvirts(void) {
+        return access(LIBVIRT_STATUS_DIR "/autostarted", F_OK) == 0 && access(LIBVIRT_SAVE_DIR, F_OK) == 0;
 }
 
-/* libvirt reports a cached flag, but restores whatever file it finds. */
-static bool has_image(virDomainPtr domain, const char *image) {
-        if (access(image, F_OK) == 0)
+static GateDomain read_definition(const char *name, int fd) {
+        _cleanup_free_ char *xml = NULL;
+        size_t size = 0;
+
+        if (fd >= 0)
+                (void) domain_file_read(fd, &xml, &size);
+        return gate_match(&(Gate){}, name, xml ?: "", size);
+}
+
+static bool is_outdated(const char *name) {
+        _cleanup_close_ int fd = domain_file_open(LIBVIRT_DEFINITION_DIR, name, ".xml");
+        const GateDomain domain = read_definition(name, fd);
+
+        return image_state(name, &domain) == IMAGE_OUTDATED;
+}
+
+/* A link lets libvirt remove the file, which it does with the domain's lock, so that no restore has it open. */
+static int keep_data(const char *image, const char *aside) {
+        if (link(image, aside) >= 0 || (errno == EEXIST && unlink(aside) >= 0 && link(image, aside) >= 0))
+                return 0;
+        return rename(image, aside) < 0 ? -errno : 0;
+}
+
+/* libvirt caches whether there is an image, and forgets that only when it removes a file. It ignores an empty one. */
+static bool remove_through_libvirt(virDomainPtr domain, const char *image) {
+        if (access(image, F_OK) < 0 && virDomainHasManagedSaveImage(domain, 0) == 0)
                 return true;
-        return !(errno == ENOENT && access(LIBVIRT_SAVE_DIR, F_OK) == 0) &&
-               virDomainHasManagedSaveImage(domain, 0) != 0;
+        safe_close(open(image, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
+        return virDomainManagedSaveRemove(domain, 0) >= 0 ||
+               (access(image, F_OK) < 0 && virDomainHasManagedSaveImage(domain, 0) == 0);
 }
 
-static bool keep_data(const char *image, const char *aside) {
-        return link(image, aside) >= 0 || (errno == EEXIST && unlink(aside) >= 0 && link(image, aside) >= 0);
-}
-
-/* The peers discard their record of the fence next. */
+/* A fence is reported next. */
 static void sync_directory(void) {
         _cleanup_close_ int dir = open(LIBVIRT_SAVE_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
@@ -48,90 +73,138 @@ static void sync_directory(void) {
                 sync();
 }
 
-/* Only libvirt removes the file: it holds the domain's lock for that, so no restore has the image open. */
-static Removal remove_image(const char *name) {
+/* The only function that takes an image away. */
+static Removal set_aside(const char *name, RemovalScope scope) {
         _cleanup_(virConnectClosep) virConnectPtr connection = virConnectOpen("qemu:///system");
         _cleanup_domain_ virDomainPtr domain = connection ? virDomainLookupByName(connection, name) : NULL;
         char image[PATH_MAX], aside[PATH_MAX];
+        struct stat st;
 
         if (!domain && (!connection || virGetLastErrorCode() != VIR_ERR_NO_DOMAIN))
                 return REMOVAL_UNANSWERED;
         if (!domain)
                 return image_may_exist(name) ? REMOVAL_FAILED : REMOVAL_DONE;
+        /* libvirt would delete a file that this process cannot see. */
+        if (access(LIBVIRT_SAVE_DIR, F_OK) < 0)
+                return virDomainHasManagedSaveImage(domain, 0) == 0 ? REMOVAL_DONE : REMOVAL_FAILED;
         (void) snprintf(image, sizeof(image), LIBVIRT_SAVE_DIR "/%s" IMAGE_SUFFIX, name);
         (void) snprintf(aside, sizeof(aside), LIBVIRT_SAVE_DIR "/%s.fenced", name);
-        if (!has_image(domain, image))
+        bool has_data = stat(image, &st) < 0 ? errno != ENOENT : st.st_size > 0;
+        if (has_data && scope != SCOPE_ANY && !is_outdated(name))
                 return REMOVAL_DONE;
-        bool kept = keep_data(image, aside);
-        /* A worker may remove it first. */
-        if (virDomainManagedSaveRemove(domain, 0) < 0 && has_image(domain, image))
+        /* A save is about to write to the file. */
+        if (!has_data && scope != SCOPE_ANY && virDomainIsActive(domain) != 0)
+                return REMOVAL_DONE;
+        int r = has_data ? keep_data(image, aside) : 0;
+        if (r < 0 && r != -ENOENT) {
+                log_error_errno(r, "Failed to keep the managed save image of %s as %s: %m", name, aside);
                 return REMOVAL_FAILED;
-        log_warning(
-                "%s may have been reported as fenced, so it will boot instead of resuming. Its managed save image %s%s.",
-                name, kept ? "is now " : "was removed", kept ? aside : "");
-        sync_directory();
+        }
+        if (!remove_through_libvirt(domain, image))
+                return REMOVAL_FAILED;
+        if (has_data && r >= 0) {
+                log_warning(
+                        "%s will boot instead of resuming. Its managed save image is now %s.", name, aside);
+                sync_directory();
+        }
         return REMOVAL_DONE;
 }
 
+static bool needs_libvirt(const char *name, RemovalScope scope) {
+        if (scope == SCOPE_ANY)
+                return true;
+        if (image_may_exist(name))
+                return is_outdated(name);
+        /* Before libvirt has started, it has no flag. If the image appears later, the hook refuses it. */
+        return scope == SCOPE_OUTDATED && directory_is_libvirts();
+}
+
 /* In a child, because neither libvirt's calls nor the storage have a timeout. */
-static Removal remove_within(const char *name, unsigned seconds, bool ask_libvirt) {
+static Removal remove_within(const char *name, RemovalScope scope, unsigned seconds, bool ask_libvirt) {
         pid_t child = fork();
         int status;
 
         if (child == 0) {
                 (void) alarm(seconds);
-                _exit(is_plainly_absent(name) ? REMOVAL_DONE
-                        : ask_libvirt         ? (int) remove_image(name)
-                                              : REMOVAL_UNANSWERED);
+                _exit(!needs_libvirt(name, scope) ? REMOVAL_DONE
+                        : ask_libvirt             ? (int) set_aside(name, scope)
+                                                  : REMOVAL_UNANSWERED);
         }
         if (child < 0 || waitpid(child, &status, 0) < 0 || !WIFEXITED(status))
                 return REMOVAL_UNANSWERED;
+        if (WEXITSTATUS(status) == REMOVAL_DONE)
+                image_unmark(name);
+        else if (WEXITSTATUS(status) == REMOVAL_FAILED)
+                log_error(
+                        "Failed to set aside the managed save image of %s, which must not be restored. Check " LIBVIRT_SAVE_DIR
+                        ", or delete the image: virsh managedsave-remove %s",
+                        name, name);
         return (Removal) WEXITSTATUS(status);
 }
 
-static int set_aside(const char *name, int fd, void *userdata) {
-        Sweep *sweep = userdata;
-        _cleanup_free_ char *xml = NULL;
-        size_t size = 0;
+/* Leaves an image for which libvirt does not answer to fence-virt-start.service. */
+static Removal sweep_one(Sweep *sweep, const char *name, RemovalScope scope) {
+        bool is_awaited = scope == SCOPE_ANY;
+        Removal removal = remove_within(
+                name, scope, is_awaited ? RETRY_SEC : FIRST_ATTEMPT_SEC, is_awaited || !sweep->unanswered);
 
-        (void) domain_file_read(fd, &xml, &size);
-        const GateDomain domain = gate_match(sweep->gate, name, xml ?: "", size);
-        if (!fence_list_has(sweep->list, name, &domain))
-                return 0;
-        Removal removal = remove_within(name, FIRST_ATTEMPT_SEC, !sweep->unanswered);
-        if (removal == REMOVAL_DONE) {
-                image_unmark(name);
-                return 0;
-        }
-        if (removal == REMOVAL_FAILED)
-                log_error(
-                        "Failed to set aside the managed save image of %s, which must not be restored. Run: virsh managedsave-remove %s",
-                        name, name);
-        else if (!TAKE(sweep->unanswered, true))
+        if (removal == REMOVAL_UNANSWERED && !TAKE(sweep->unanswered, true))
                 log_notice(
                         "libvirt does not answer. Outdated managed save images are set aside once it does, and not restored until then.");
-        int r = image_mark_outdated(name);
-        return r < 0 ? log_error_errno(
-                               r, "Failed to mark the image of %s in " GATE_OUTDATED_DIR ": %m", name)
-                     : 0;
-}
-
-int images_set_aside(const Gate *gate, const FenceList *list) {
-        Sweep sweep = { gate, list };
-
-        return domain_files_each(LIBVIRT_DEFINITION_DIR, set_aside, &sweep);
-}
-
-static Removal retry(const char *name) {
-        Removal removal = remove_within(name, RETRY_SEC, true);
-
-        if (removal == REMOVAL_DONE)
-                image_unmark(name);
+        if (removal == REMOVAL_UNANSWERED || (removal == REMOVAL_FAILED && is_awaited))
+                (void) image_mark_outdated(name);
         return removal;
 }
 
-bool images_retry(const char *name) {
-        return retry(name) == REMOVAL_DONE;
+static int on_definition(const char *name, int fd, void *userdata) {
+        Sweep *sweep = userdata;
+        const GateDomain domain = read_definition(name, fd);
+
+        if (fence_list_has(sweep->list, &domain))
+                (void) sweep_one(sweep, name, SCOPE_OUTDATED);
+        return 0;
+}
+
+int images_apply_list(const FenceList *list) {
+        int r = fence_list_store(list);
+
+        if (r < 0)
+                return log_error_errno(r, "Failed to write to " FENCE_TIMES_DIR ": %m");
+        (void) domain_files_each(LIBVIRT_DEFINITION_DIR, on_definition, &(Sweep){ list });
+        return 0;
+}
+
+static int run_job(Sweep *sweep, const ImageJob *job) {
+        int r = job->kind == IMAGE_JOB_TIDY ? 0 : fence_time_store(job->uuid, job->usec);
+
+        if (r < 0)
+                return log_error_errno(r, "Failed to write to " FENCE_TIMES_DIR ": %m");
+        RemovalScope scope = job->kind == IMAGE_JOB_DISCARD ? SCOPE_ANY : SCOPE_OUTDATED_FILE;
+        image_job_finish(job, !job->name[0] || sweep_one(sweep, job->name, scope) == REMOVAL_DONE);
+        return 0;
+}
+
+int images_run_jobs(void) {
+        _cleanup_(closedirp) DIR *dir = opendir(IMAGE_QUEUE_DIR);
+        Sweep sweep = {};
+        ImageJob job;
+        int r = 0;
+
+        for (const struct dirent *entry; dir && (entry = readdir(dir));) {
+                const char *file = entry->d_name;
+
+                if (image_job_read(file, &job))
+                        r = run_job(&sweep, &job) ?: r;
+                else if (file[0] != '.' &&
+                         file[strlen(file) - 1] != '~') /* it would start this service for ever */
+                        (void) unlinkat(dirfd(dir), file, 0);
+        }
+        return r;
+}
+
+bool images_set_aside(const char *name, bool discard) {
+        return remove_within(name, discard ? SCOPE_ANY : SCOPE_OUTDATED_FILE, RETRY_SEC, true) ==
+               REMOVAL_DONE;
 }
 
 bool images_retry_all(void) {
@@ -144,7 +217,7 @@ bool images_retry_all(void) {
                 if (!suffix || !streq(suffix, IMAGE_SUFFIX))
                         continue;
                 *suffix = '\0';
-                if (image_is_marked(entry->d_name) && retry(entry->d_name) == REMOVAL_UNANSWERED)
+                if (remove_within(entry->d_name, SCOPE_OUTDATED, RETRY_SEC, true) == REMOVAL_UNANSWERED)
                         return false;
         }
         return true;

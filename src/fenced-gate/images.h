@@ -1,18 +1,22 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Sets aside managed save images that are older than a fence (gate.h). These functions log their errors. */
+/* Sets aside managed save images that are older than a fence (saved-image.h). These functions log their errors, and return within
+ * seconds. */
 
-#include "gate/gate.h"
+#include "gate/saved-image.h"
 #include "qemu/change.h"
 
 DEFINE_CLEANUP(virConnectPtr, virConnectClose)
 
-/* Removes or marks the image of every listed domain, within seconds. Fails if one of them is neither. */
-int images_set_aside(const Gate *gate, const FenceList *list);
+/* Stores the list, and sets aside or marks the images of its domains. */
+int images_apply_list(const FenceList *list);
 
-/* Tries again for one marked image. True if it is gone. */
-bool images_retry(const char *name);
+/* Executes the jobs of the workers. */
+int images_run_jobs(void);
 
-/* The same for all. Returns false if libvirt did not answer, so that another attempt is worthwhile. */
+/* Sets aside the image of a domain if it is outdated; with `discard`, in any case. True unless such an image remains. */
+bool images_set_aside(const char *name, bool discard);
+
+/* The same for all marked images. Returns false if libvirt did not answer, so that another attempt is worthwhile. */
 bool images_retry_all(void);

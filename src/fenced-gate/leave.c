@@ -5,6 +5,7 @@
 #include "basic/file-io.h"
 #include "basic/log.h"
 #include "basic/text-file.h"
+#include "gate/saved-image.h"
 #include "ipc/host-command.h"
 #include "qemu/domain-files.h"
 #include "qemu/hook-state.h"
@@ -166,6 +167,8 @@ int gate_leave(const Gate *gate, Systemd *systemd) {
         }
         if (why)
                 return refuse(why);
+        if (reply.text[0])
+                log_warning("Warning: %s", reply.text);
         if (host_command(&(HostCommand){ HOST_SETTLED }, REPLY_SEC, &reply) < 0 || reply.error != 0)
                 log_warning("Announced maintenance, but not every connected host has acknowledged it.");
         else

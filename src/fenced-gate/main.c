@@ -2,6 +2,7 @@
 
 /* The privileged part of the start gate; see fenced-gate(8). */
 
+#include "basic/file-io.h"
 #include "basic/log.h"
 #include "verbs.h"
 
@@ -12,14 +13,6 @@
 #define TIMEOUT_USEC (590 * USEC_PER_SEC)
 enum { QUEUEING_MSEC = 300 };
 
-/* Images are set aside also while the gate is not enforced. */
-static int open_gate(bool override) {
-        _cleanup_(gate_done) Gate gate = {};
-
-        gate_load_lists(&gate);
-        return gate_open(&gate, override);
-}
-
 /* fence-virt-start.path sees only the domains that were held in this boot. */
 static void hand_over(void) {
         _cleanup_(systemd_freep) Systemd *systemd = NULL;
@@ -29,32 +22,11 @@ static void hand_over(void) {
                 (void) systemd_start(systemd, "fence-virt-start.service", false);
 }
 
-/* As by: systemctl stop 'fence-virt-*'. That queues one job after the other, in no particular order. */
-static bool is_stopped_with_others(Systemd *systemd) {
-        uint64_t ours, theirs;
-
-        (void) poll(NULL, 0, QUEUEING_MSEC);
-        return systemd_has_job(systemd, "fence-virt-gate.path", "stop") > 0 ||
-               (systemd_stop_time(systemd, "fence-virt-seen.service", &ours) >= 0 &&
-                       systemd_stop_time(systemd, "fence-virt-gate.path", &theirs) >= 0 &&
-                       theirs + USEC_PER_SEC > ours);
-}
-
-/* ExecStop= also runs for a restart and at shutdown. */
-static int override(const Gate *gate, Systemd *systemd) {
-        if (systemd_has_job(systemd, "fence-virt-seen.service", "stop") <= 0 ||
-                systemd_has_job(systemd, "shutdown.target", "start") != 0)
-                return 0;
-        if (gate && is_stopped_with_others(systemd)) {
-                if (!gate_is_open())
-                        log_notice(
-                                "Not opening the start gate, because fence-virt-seen.service was stopped together with other units. To override it, start that unit and stop it alone.");
-                return 0;
-        }
+static int open_by_override(const Gate *gate) {
         if (gate && !gate_is_open()) {
                 log_warning(
                         "Opening the start gate by override. If another host treats this one as down, run there now: fence-virtctl host NAME unknown");
-                int r = open_gate(true);
+                int r = gate_open(true);
                 if (r < 0)
                         return r;
         }
@@ -63,19 +35,57 @@ static int override(const Gate *gate, Systemd *systemd) {
         return 0;
 }
 
+/* True unless the executor and the socket of its transport are meant to run. */
+static bool others_are_stopped(Systemd *systemd) {
+        const char *transport = path_may_exist(CLUSTER_ENABLED_PATH) ? "fence-virt-cluster.socket"
+                                                                     : "fence-virt-amqp.socket";
+
+        /* systemctl queues the jobs of a pattern one after the other, in no particular order. */
+        (void) poll(NULL, 0, QUEUEING_MSEC);
+        return systemd_is_stopped(systemd, transport) != 0 ||
+               systemd_is_stopped(systemd, EXECUTOR_UNIT) != 0;
+}
+
+/* The override of earlier releases. ExecStop= also runs for a restart and at shutdown. */
+static int on_unit_stop(const Gate *gate, Systemd *systemd) {
+        if (systemd_has_job(systemd, "fence-virt-seen.service", "stop") <= 0 ||
+                systemd_has_job(systemd, "shutdown.target", "start") != 0)
+                return 0;
+        if (!gate || !others_are_stopped(systemd))
+                return open_by_override(gate);
+        if (!gate_is_open())
+                log_notice(
+                        "Not opening the start gate, because other units of fence-virt are stopped too. To override it, run: fence-virtctl gate open");
+        return 0;
+}
+
+static int announce(const Gate *gate) {
+        if (!gate || gate_is_open())
+                return 0;
+        log_notice(
+                "Waiting for the other hosts to acknowledge this one before fenceable domains start; see fence-virtctl host. " GATE_OVERRIDE_HINT);
+        return gate_doubt_images();
+}
+
+static int usage(void) {
+        return log_error_errno(
+                EINVAL, "This program is run by systemd and fence-virtctl; see fenced-gate(8).");
+}
+
+static int run_for_domain(const char *verb, const char *name) {
+        if (streq(verb, "boot"))
+                return gate_boot_domain(name);
+        if (streq(verb, "resume"))
+                return gate_resume_domain(name);
+        return streq(verb, "cancel") ? gate_cancel_start(name) : usage();
+}
+
 static int run(const char *verb) {
         _cleanup_(systemd_freep) Systemd *systemd = NULL;
         _cleanup_(gate_done) Gate loaded = {};
-        const Gate *gate = gate_load(&loaded) ? &loaded : NULL;
 
-        if (streq(verb, "announce")) {
-                if (gate && !gate_is_open())
-                        log_notice(
-                                "Waiting for the other hosts to acknowledge this one before fenceable domains start; see fence-virtctl host. " GATE_OVERRIDE_HINT);
-                return 0;
-        }
         if (streq(verb, "open")) {
-                int r = open_gate(false);
+                int r = gate_open(false);
 
                 hand_over();
                 return r;
@@ -84,17 +94,22 @@ static int run(const char *verb) {
                 gate_start_held();
                 return 0;
         }
+        const Gate *gate = gate_load(&loaded) ? &loaded : NULL;
+        if (streq(verb, "announce"))
+                return announce(gate);
+        if (streq(verb, "force"))
+                return open_by_override(gate);
         if (!streq(verb, "override") && !streq(verb, "leave"))
-                return log_error_errno(EINVAL,
-                        "Usage: fenced-gate announce|open|start|override|leave (started by systemd; see fenced-gate(8))");
+                return usage();
         int r = systemd_connect(SYSTEMD_SOCKET, now_monotonic() + TIMEOUT_USEC, &systemd);
         if (r < 0)
                 return r;
-        return streq(verb, "leave") ? gate_leave(gate, systemd) : override(gate, systemd);
+        return streq(verb, "leave") ? gate_leave(gate, systemd) : on_unit_stop(gate, systemd);
 }
 
 int main(int argc, char *argv[]) {
         log_parse_environment();
         (void) signal(SIGPIPE, SIG_IGN);
-        return run(argc == 2 ? argv[1] : "") < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+        int r = argc == 3 ? run_for_domain(argv[1], argv[2]) : run(argc == 2 ? argv[1] : "");
+        return r < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 }

@@ -1,56 +1,75 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Acts on the executor's files: sets aside the images of fenced domains, and opens the start gate. */
+/* Acts on the files of the executor and its workers: applies fences, and opens the start gate. */
 
+#include "basic/file-io.h"
 #include "basic/log.h"
+#include "basic/marker.h"
 #include "basic/text-file.h"
-#include "gate/gate.h"
+#include "gate/held-start.h"
 #include "images.h"
 #include "verbs.h"
 
 #include <fcntl.h>
 #include <sys/file.h>
 
-static int consume_fenced(const Gate *gate) {
+/* The autostart of a host that was down begins when its gate opens, and so after the fences of that time. */
+static void cancel_if_fenced(const HeldStart *held, void *userdata) {
+        GateDomain domain = {};
+
+        COPY_STRING(domain.uuid, held->uuid);
+        if (!fence_list_has(userdata, &domain) || (held->kind != HELD_RESTART && !gate_is_open()))
+                return;
+        int r = held_remove(held->uuid);
+        if (r < 0)
+                log_error_errno(r, "Failed to cancel the held start of %s: %m",
+                        held->name[0] ? held->name : held->uuid);
+        else
+                log_notice("Cancelled the held start of %s, which another host has fenced.",
+                        held->name[0] ? held->name : held->uuid);
+}
+
+static int consume_fenced(void) {
         _cleanup_(fence_list_done) FenceList list = {};
 
-        if (!fence_list_read(GATE_DIR "/" GATE_FENCED, &list))
+        if (!fence_list_read(GATE_FENCED, &list))
                 return 0;
-        int r = images_set_aside(gate, &list);
+        held_each(cancel_if_fenced, &list);
+        int r = images_apply_list(&list);
         if (r < 0)
                 return r;
-        if (unlink(GATE_DIR "/" GATE_FENCED) < 0 && errno != ENOENT)
-                return log_error_errno(errno, "Failed to remove " GATE_DIR "/" GATE_FENCED ": %m");
-        return 0;
+        r = marker_remove(GATE_DIR, GATE_FENCED, false);
+        return r < 0 ? log_error_errno(r, "Failed to remove " GATE_DIR "/" GATE_FENCED ": %m") : 0;
 }
 
-/* If an image can be neither removed nor marked, GATE_FENCED keeps the hook from restoring it, and causes another attempt. */
-static int protect_images(const Gate *gate, const FenceList *list) {
-        if (images_set_aside(gate, list) >= 0)
-                return 0;
-        int r = text_file_write(GATE_DIR "/" GATE_FENCED, FENCED_ALL, false);
-        return r < 0 ? log_error_errno(r, "Failed to write " GATE_DIR "/" GATE_FENCED ": %m") : 0;
-}
-
-static int use_permit(const Gate *gate) {
+static int use_permit(void) {
         _cleanup_(fence_list_done) FenceList permit = {}, current = {};
 
-        if (!fence_list_read(GATE_DIR "/" GATE_PERMIT, &permit))
+        if (!fence_list_read(GATE_PERMIT, &permit))
                 return 0;
-        int r = protect_images(gate, &permit);
+        int r = permit.text && !permit.text[0] ? 0 : images_apply_list(&permit);
         if (r < 0)
                 return r;
         /* The executor may have revoked or replaced it. */
-        if (!fence_list_read(GATE_DIR "/" GATE_PERMIT, &current) || !streq(current.id, permit.id))
+        if (!fence_list_read(GATE_PERMIT, &current) || current.usec != permit.usec)
                 return 0;
+        /* It writes the list first. */
+        (void) consume_fenced();
         if (rename(GATE_DIR "/" GATE_PERMIT, GATE_DIR "/" GATE_OPEN) < 0)
                 return errno == ENOENT ? 0 : log_error_errno(errno, "Failed to open the start gate: %m");
         log_info("The start gate is open.");
         return 0;
 }
 
-static int open_regardless(const Gate *gate) {
-        int r = protect_images(gate, &(FenceList){ .all = true });
+int gate_doubt_images(void) {
+        /* Without that file, this host knows of no peer. */
+        int r = path_may_exist(STATE_DIR "/hosts") ? doubt_write(GATE_DIR, NULL) : 0;
+
+        return r < 0 ? log_error_errno(r, "Failed to write " GATE_DIR "/" GATE_DOUBT ": %m") : 0;
+}
+
+static int open_regardless(void) {
+        int r = gate_doubt_images();
 
         if (r < 0)
                 return r;
@@ -61,12 +80,13 @@ static int open_regardless(const Gate *gate) {
         return 0;
 }
 
-int gate_open(const Gate *gate, bool override) {
+int gate_open(bool override) {
         /* Otherwise the slower of two processes could remove a GATE_FENCED that it has not read. */
-        _cleanup_close_ int lock = open(GATE_BOOTED_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        _cleanup_close_ int lock = open(FENCE_TIMES_RUN_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
         if (lock >= 0)
                 (void) flock(lock, LOCK_EX);
-        int fenced = consume_fenced(gate), opened = override ? open_regardless(gate) : use_permit(gate);
-        return opened < 0 || override ? opened : fenced;
+        int jobs = images_run_jobs(), fenced = consume_fenced(),
+            opened = override ? open_regardless() : use_permit();
+        return opened < 0 || override ? opened : fenced ?: jobs;
 }

@@ -1,34 +1,36 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Makes up for the starts that the hook has refused (gate.h). Runs apart from open.c, since a start can take minutes. */
+/* Makes the held starts (held-start.h). Runs apart from open.c, since a start can take minutes. */
 
 #include "basic/ellipsize.h"
 #include "basic/file-io.h"
 #include "basic/log.h"
 #include "basic/text-file.h"
-#include "gate/gate.h"
+#include "gate/held-start.h"
 #include "gate/start-lock.h"
 #include "images.h"
 #include "ipc/host-command.h"
 #include "protocol/wire.h"
 #include "qemu/domain-files.h"
+#include "qemu/migration-state.h"
 #include "verbs.h"
+#include "worker/intent-log.h"
 
 #include <poll.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 
 #define RETRY_USEC (2 * USEC_PER_SEC)
-enum { POLL_MSEC = 200, PERMISSION_SEC = 15, REFUSALS_MAX = 5, HELD_MAX = 16384 };
+/* After each start that libvirt fails, the pause doubles up to this. */
+#define RETRY_MAX_USEC (64 * USEC_PER_SEC)
+enum { POLL_MSEC = 200, PERMISSION_SEC = 15, HELD_MAX = 16384 };
 
 typedef enum NextStep { STEP_LATER = 0, STEP_START, STEP_FINISHED } NextStep;
 
 typedef struct Held {
-        char uuid[WIRE_UUID_SIZE + 1], name[256];
-        char reason[600]; /* why it waits, as last logged */
-        uint64_t retry_usec;
-        unsigned n_refusals;
-        bool presumed_fenced;
+        HeldStart start;
+        uint64_t retry_usec, pause_usec;
+        bool is_listed; /* in this round */
         bool stuck; /* finished, but its marker cannot be removed */
 } Held;
 
@@ -38,46 +40,57 @@ typedef struct Starter {
         bool override; /* do not ask the executor */
 } Starter;
 
+static const char *name_of(const Held *held) {
+        return held->start.name[0] ? held->start.name : held->start.uuid;
+}
+
+static const char *kind_of(const Held *held) {
+        return held->start.kind == HELD_RESTART ? "rebooted" : "autostart";
+}
+
+static void set_reason(Held *held, const char *reason) {
+        if (strncmp(held->start.reason, reason, sizeof(held->start.reason) - 1) == 0)
+                return;
+        log_notice("Not starting the domain %s yet: %s", name_of(held), reason);
+        COPY_STRING(held->start.reason, reason);
+        held_set_reason(&held->start);
+}
+
 static NextStep postpone(Held *held, const char *reason) {
-        if (strncmp(held->reason, reason, sizeof(held->reason) - 1) != 0)
-                log_notice("Not starting the domain %s yet: %s", held->name[0] ? held->name : held->uuid,
-                        reason);
-        COPY_STRING(held->reason, reason);
+        set_reason(held, reason);
         /* Two hosts that have locked each other out must not try again together. */
         held->retry_usec = now_monotonic() + RETRY_USEC + clock_usec(CLOCK_REALTIME) * 7919 % RETRY_USEC;
         return STEP_LATER;
 }
 
-static NextStep seen_elsewhere(const Held *held) {
-        log_warning("Not starting the autostart domain %s: it was last seen running on another host.",
-                held->name);
+static NextStep abandon(const Held *held, const char *reason) {
+        log_warning("Not starting the %s domain %s: %s", kind_of(held), name_of(held), reason);
         return STEP_FINISHED;
 }
 
+static NextStep seen_elsewhere(const Held *held) {
+        return abandon(held, "it was last seen running on another host.");
+}
+
 static NextStep use_last_knowledge(const Held *held) {
-        return held_was_seen_elsewhere(held->uuid, held->name) ? seen_elsewhere(held) : STEP_START;
+        return held_was_seen_elsewhere(held->start.uuid, held->start.name) ? seen_elsewhere(held)
+                                                                           : STEP_START;
 }
 
 static NextStep ask_executor(Held *held, uint64_t *ret_expiry_usec) {
         HostCommand command = { HOST_START };
         HostReply reply;
 
-        if (snprintf(command.name, sizeof(command.name), "%s %s", held->uuid, held->name) >=
-                (int) sizeof(command.name)) {
-                log_warning(
-                        "Not starting the autostart domain %s: its name is too long. Start it with virsh.",
-                        held->name);
-                return STEP_FINISHED;
-        }
+        if (snprintf(command.name, sizeof(command.name), "%s %s", held->start.uuid, held->start.name) >=
+                (int) sizeof(command.name))
+                return abandon(held, "its name is too long. Start it with virsh.");
         if (host_command(&command, PERMISSION_SEC, &reply) < 0)
                 return postpone(
                         held, EXECUTOR_UNIT " does not reply. Start that unit, or the domain with virsh.");
         if (reply.error == EOPNOTSUPP) /* the executor of an earlier release */
                 return use_last_knowledge(held);
-        if (reply.error == EEXIST) {
-                log_warning("Not starting the autostart domain %s: %s", held->name, reply.text);
-                return STEP_FINISHED;
-        }
+        if (reply.error == EEXIST)
+                return abandon(held, reply.text);
         if (reply.error != 0)
                 return postpone(held, reply.text);
         if (!text_take_number(&(char *){ reply.text }, UINT64_MAX, ret_expiry_usec))
@@ -89,98 +102,163 @@ static NextStep ask_executor(Held *held, uint64_t *ret_expiry_usec) {
 static bool is_locked_by_peer(const Held *held) {
         _cleanup_close_ int dir = open(INTENT_LOG_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
-        return dir >= 0 && start_lock_is_held(dir, held->uuid);
+        return dir >= 0 && start_lock_is_held(dir, held->start.uuid);
+}
+
+static NextStep check_image(Held *held) {
+        GateDomain domain = { .fenceable = true };
+        char doubt[DOUBT_TEXT_SIZE];
+
+        COPY_STRING(domain.uuid, held->start.uuid);
+        ImageState state = image_state(held->start.name, &domain);
+        if (state == IMAGE_OUTDATED && !images_set_aside(held->start.name, false))
+                return postpone(held,
+                        "its managed save image is outdated, and cannot be set aside. Delete it with virsh managedsave-remove.");
+        if (state != IMAGE_IN_DOUBT)
+                return STEP_START;
+        image_explain_doubt(doubt);
+        return postpone(held, doubt);
+}
+
+/* The override lets this host's own domains start without the other hosts. A reboot needs its lock as long as there are any. */
+static bool asks_peers(const Starter *starter, const Held *held) {
+        _cleanup_(gate_done) Gate gate = {};
+
+        if (held->start.kind == HELD_RESTART &&
+                (path_may_exist(CLUSTER_SOCKET_PATH) || path_may_exist(AMQP_SOCKET_PATH)))
+                return true;
+        return gate_load(&gate) &&
+               (held->start.kind == HELD_RESTART || !(starter->override || gate_is_overridden()));
 }
 
 static NextStep decide(const Starter *starter, Held *held, uint64_t *ret_expiry_usec) {
-        _cleanup_(gate_done) Gate gate = {};
         _cleanup_free_ char *permit = NULL;
-        bool enforced = gate_load(&gate);
 
-        /* Disabling the socket is an override, and may come to our notice before the executor's GATE_FENCED. */
-        if (!enforced && !gate_is_open() && !held->presumed_fenced) {
-                if (image_mark_outdated(held->name) < 0)
-                        return postpone(held, "writing to " GATE_OUTDATED_DIR " fails. Check its storage.");
-                held->presumed_fenced = true;
-        }
-        if (image_is_marked(held->name) && !images_retry(held->name))
-                return postpone(held,
-                        "its managed save image is outdated. Remove it with virsh managedsave-remove.");
+        if (check_image(held) != STEP_START)
+                return STEP_LATER;
         if (text_file_read(GATE_DIR "/" GATE_OPEN, &permit) >= 0 &&
-                text_has_line(permit, "running ", held->uuid))
+                text_has_line(permit, "running ", held->start.uuid))
                 return seen_elsewhere(held);
         if (is_locked_by_peer(held))
                 return postpone(held, "another host holds its start lock.");
-        if (starter->override || !enforced || gate_is_overridden())
-                return use_last_knowledge(held);
-        return ask_executor(held, ret_expiry_usec);
+        NextStep step =
+                asks_peers(starter, held) ? ask_executor(held, ret_expiry_usec) : use_last_knowledge(held);
+        if (step == STEP_START && migration_state_is_unaccounted(&marker_paths, held->start.uuid))
+                return abandon(held,
+                        "it has migrated away, and no connected host has reported its arrival. If it runs nowhere, use virsh start.");
+        return step;
 }
 
-static NextStep start(Held *held, virDomainPtr domain, uint64_t expiry_usec) {
-        char error[sizeof(held->reason)];
+static NextStep start(Held *held, virConnectPtr connection, uint64_t expiry_usec) {
+        const char *uuid = held->start.uuid;
+        char reason[sizeof(held->start.reason)];
 
-        start_lease_write(GATE_LEASE_DIR, held->uuid, expiry_usec);
-        int r = virDomainCreate(domain);
-        start_lease_remove(GATE_LEASE_DIR, held->uuid);
-        if (r >= 0) {
-                log_info("Started the autostart domain %s.", held->name);
+        int lease = start_lease_begin(GATE_LEASE_DIR, uuid, expiry_usec);
+        ChangeReply reply = held->start.kind == HELD_RESTART
+                                    ? change_domain(connection, DEFINITIONS_DIR, CHANGE_RESTART, uuid, 0)
+                                    : change_domain(connection, NULL, CHANGE_START, uuid, 0);
+        start_lease_end(GATE_LEASE_DIR, uuid, lease);
+        if (reply.error == 0) {
+                log_info("Started the %s domain %s.", kind_of(held), name_of(held));
                 return STEP_FINISHED;
         }
-        ellipsize(error, sizeof(error), "%s", virGetLastErrorMessage());
-        /* Our hook removes the marker when it admits a start. */
-        if (virGetLastErrorCode() == VIR_ERR_HOOK_SCRIPT_FAILED && held_exists(held->uuid) &&
-                ++held->n_refusals < REFUSALS_MAX)
-                return postpone(held, error);
-        if (virDomainIsActive(domain) != 1)
-                log_error("Failed to start the autostart domain %s: %s. Start it with virsh.", held->name,
-                        error);
-        return STEP_FINISHED;
+        if (!held_exists(uuid)) /* it was cancelled, or someone else has started it */
+                return STEP_LATER;
+        if (reply.error == VIR_ERR_NO_DOMAIN)
+                return abandon(held, reply.message);
+        ellipsize(reason, sizeof(reason), "the last attempt has failed: %s", reply.message);
+        (void) postpone(held, reason);
+        held->retry_usec += held->pause_usec;
+        held->pause_usec = held->pause_usec == 0               ? RETRY_USEC
+                           : held->pause_usec < RETRY_MAX_USEC ? 2 * held->pause_usec
+                                                               : RETRY_MAX_USEC;
+        return STEP_LATER;
+}
+
+/* A worker is killing or starting the domain, and decides whether its start stays held. */
+static bool is_being_changed(const Held *held) {
+        IntentRecord record;
+
+        intent_log_peek(INTENT_LOG_DIR, held->start.uuid, &record);
+        return record.phase == INTENT_KILL || record.phase == INTENT_START;
 }
 
 static NextStep try_to_start(const Starter *starter, Held *held) {
-        _cleanup_(virConnectClosep) virConnectPtr connection = virConnectOpen("qemu:///system");
-        _cleanup_domain_ virDomainPtr domain =
-                connection ? virDomainLookupByUUIDString(connection, held->uuid) : NULL;
         uint64_t expiry_usec = 0;
         int autostart = 1;
 
-        if (!domain && connection && virGetLastErrorCode() == VIR_ERR_NO_DOMAIN)
+        if (is_being_changed(held))
+                return postpone(held, "a fence request for it is in progress.");
+        _cleanup_(virConnectClosep) virConnectPtr connection = virConnectOpen("qemu:///system");
+        _cleanup_domain_ virDomainPtr domain =
+                connection ? virDomainLookupByUUIDString(connection, held->start.uuid) : NULL;
+        bool is_undefined = !domain && connection && virGetLastErrorCode() == VIR_ERR_NO_DOMAIN;
+
+        if (is_undefined && held->start.kind != HELD_RESTART)
                 return STEP_FINISHED;
-        if (!domain || (!held_is_once(held->uuid) && virDomainGetAutostart(domain, &autostart) < 0))
+        if (!is_undefined && (!domain || (held->start.kind == HELD_AUTOSTART &&
+                                                 virDomainGetAutostart(domain, &autostart) < 0)))
                 return postpone(held, "libvirt does not answer.");
-        COPY_STRING(held->name, virDomainGetName(domain));
-        if (!autostart || virDomainIsActive(domain) == 1)
-                return STEP_FINISHED;
+        if (domain)
+                COPY_STRING(held->start.name, virDomainGetName(domain));
+        if (!autostart || (domain && virDomainIsActive(domain) == 1))
+                return is_being_changed(held) ? STEP_LATER : STEP_FINISHED;
         NextStep step = decide(starter, held, &expiry_usec);
-        return step == STEP_START && held_exists(held->uuid) ? start(held, domain, expiry_usec) : step;
+        return step == STEP_START && held_exists(held->start.uuid) ? start(held, connection, expiry_usec)
+                                                                   : step;
 }
 
-static void remember(Starter *starter, const char *uuid) {
+static Held *find_held(const Starter *starter, const char *uuid) {
         for (size_t i = 0; i < starter->n; i++)
-                if (streq(starter->list[i].uuid, uuid))
-                        return;
-        Held *list = starter->n < HELD_MAX ? array_grow(starter->list, starter->n, sizeof(*list)) : NULL;
-        if (!list)
-                return;
-        starter->list = list;
-        list[starter->n] = (Held){};
-        memcpy(list[starter->n++].uuid, uuid, WIRE_UUID_SIZE);
+                if (streq(starter->list[i].start.uuid, uuid))
+                        return &starter->list[i];
+        return NULL;
 }
 
-/* Returns false if the directory is empty. Any file there makes fence-virt-start.path start us again. */
-static bool collect(Starter *starter, const char *directory) {
-        _cleanup_(closedirp) DIR *dir = opendir(directory);
-        const struct dirent *entry;
-        bool any = false;
+static void remember(const HeldStart *start, void *userdata) {
+        Starter *starter = userdata;
+        Held *held = find_held(starter, start->uuid);
 
-        while (dir && (entry = readdir(dir))) {
-                any = any || entry->d_name[0] != '.';
-                if (wire_is_uuid(entry->d_name))
-                        remember(starter, entry->d_name);
-                else if (entry->d_name[0] != '.')
-                        (void) unlinkat(dirfd(dir), entry->d_name, 0);
+        if (held && held->start.kind == start->kind) {
+                held->is_listed = true;
+                return;
         }
-        return any;
+        if (!held) {
+                Held *list =
+                        starter->n < HELD_MAX ? array_grow(starter->list, starter->n, sizeof(*list)) : NULL;
+                if (!list)
+                        return;
+                starter->list = list;
+                held = &list[starter->n++];
+        }
+        /* The worker has just tried a restart, and its request may still be checking the other hosts. */
+        *held = (Held){ *start, .retry_usec = start->kind == HELD_RESTART ? now_monotonic() + RETRY_USEC : 0,
+                .is_listed = true };
+        int r = held_store(start);
+        if (r < 0)
+                log_warning_errno(r,
+                        "Failed to write to " GATE_HELD_ONCE_DIR
+                        ": %m. A boot would cancel the restart of %s.",
+                        start->name);
+}
+
+static void collect(Starter *starter) {
+        size_t n = 0;
+
+        held_each(remember, starter);
+        for (size_t i = 0; i < starter->n; i++)
+                if (TAKE(starter->list[i].is_listed, false))
+                        starter->list[n++] = starter->list[i];
+        starter->n = n;
+}
+
+/* Any file makes fence-virt-start.path start us again. */
+static void remove_strays(void) {
+        _cleanup_(closedirp) DIR *dir = opendir(GATE_HELD_DIR);
+
+        for (const struct dirent *entry; dir && (entry = readdir(dir));)
+                if (entry->d_name[0] != '.' && !wire_is_uuid(entry->d_name) && !strchr(entry->d_name, '~'))
+                        (void) unlinkat(dirfd(dir), entry->d_name, 0);
 }
 
 static bool may_start(void) {
@@ -192,31 +270,26 @@ static bool may_start(void) {
 /* Returns false if no domain is held. */
 static bool start_due(Starter *starter) {
         /* The override runs beside fence-virt-start.service. */
-        _cleanup_close_ int lock = open(GATE_HELD_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        _cleanup_close_ int lock = open(GATE_LEASE_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
         if (lock >= 0)
                 (void) flock(lock, LOCK_EX);
-        bool any = collect(starter, GATE_HELD_DIR);
-        any = collect(starter, GATE_HELD_ONCE_DIR) || any;
+        collect(starter);
         for (size_t i = 0; i < starter->n && may_start(); i++) {
                 Held *held = &starter->list[i];
 
-                if (held->stuck || now_monotonic() < held->retry_usec || !held_exists(held->uuid) ||
+                if (held->stuck || now_monotonic() < held->retry_usec || !held_exists(held->start.uuid) ||
                         try_to_start(starter, held) != STEP_FINISHED)
                         continue;
-                held_remove(held->uuid);
-                held->stuck = held_exists(held->uuid);
+                held->stuck = held_remove(held->start.uuid) < 0;
         }
-        return any;
+        return starter->n > 0;
 }
-
-/* The reasons are logged once by us, instead of by libvirt for every attempt. */
-static void ignore_error(void *userdata, virErrorPtr error) {}
 
 void gate_start_by_override(void) {
         Starter starter = { .override = true };
 
-        virSetErrorFunc(NULL, ignore_error);
+        (void) libvirt_initialize();
         (void) images_retry_all();
         (void) start_due(&starter);
         free(starter.list);
@@ -232,7 +305,8 @@ void gate_start_held(void) {
         uint64_t retried_usec = 0, retry_usec = 0;
         Starter starter = {};
 
-        virSetErrorFunc(NULL, ignore_error);
+        (void) libvirt_initialize();
+        remove_strays();
         for (;;) {
                 uint64_t changed_usec = marks_changed_usec();
 

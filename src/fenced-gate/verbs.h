@@ -6,14 +6,21 @@
 
 /* The verbs of fenced-gate. They log their errors. */
 
-/* Sets aside the managed save images of fenced domains, and opens the gate if the executor permits it, or by override. */
-int gate_open(const Gate *gate, bool override);
+/* Applies the fences of this host and of others to images and held starts. Opens the gate if the executor permits it, or by override. */
+int gate_open(bool override);
+/* For a closed gate, in case the executor does not run. It ends the doubt if there is no cause. */
+int gate_doubt_images(void);
 
 /* Starts the held domains once they may start, and sets aside the marked images. Returns when nothing is left to wait for. */
 void gate_start_held(void);
 bool gate_has_unfinished_work(void);
 /* One attempt of the same, without the executor. */
 void gate_start_by_override(void);
+
+/* The operator's decisions about the domain with this name. */
+int gate_boot_domain(const char *name);
+int gate_resume_domain(const char *name);
+int gate_cancel_start(const char *name);
 
 /* If corosync or the host is being stopped and no fenceable domain is running, has the executor announce maintenance.
  * gate: NULL if it is not enforced. */

@@ -137,11 +137,11 @@ static int write_marker(int dir, const char *uuid, const char *suffix) {
 }
 
 int intent_take_start_lock(const IntentFile *intent) {
-        return write_marker(intent->dir, intent->uuid, START_LOCK_SUFFIX);
+        return start_lock_take(intent->dir, intent->uuid);
 }
 
 void intent_drop_start_lock(const IntentFile *intent) {
-        remove_marker(intent->dir, intent->uuid, START_LOCK_SUFFIX);
+        start_lock_release(intent->dir, intent->uuid, UINT64_MAX);
 }
 
 int intent_cancel_start(const char *directory, const char *uuid) {

@@ -79,8 +79,5 @@ StopKind job_instance_stop_kind(const char *directory, const char *uuid, const D
  * to three seconds for the gate to open. For "prepare" only. xml: NULL if it cannot be read. */
 bool start_gate_admits(const char *name, const char *xml, size_t size);
 
-/* For a start that was admitted. */
-void start_gate_begin_start(const char *name);
-
 /* For every other operation: the domain has a QEMU process now, or will get none. */
 void start_gate_end_start(const char *uuid);

@@ -4,6 +4,7 @@
 #include "basic/log.h"
 #include "basic/names.h"
 #include "basic/text-file.h"
+#include "gate/held-start.h"
 #include "gate/start-lock.h"
 #include "hook.h"
 #include "qemu/domain-files.h"
@@ -111,11 +112,9 @@ int lifecycle_prepare(const char *name, const char *uuid) {
 int lifecycle_migrate(const char *name, const char *uuid) {
         _cleanup_close_ int intent_dir =
                 open(INTENT_LOG_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC | O_NOFOLLOW);
-        char lock[64];
 
-        (void) snprintf(lock, sizeof(lock), "%.36s" START_LOCK_SUFFIX, uuid);
         if (intent_dir >= 0)
-                (void) unlinkat(intent_dir, lock, 0);
+                start_lock_release(intent_dir, uuid, UINT64_MAX);
         return 0;
 }
 
@@ -131,9 +130,11 @@ int lifecycle_started(const char *name, const char *uuid) {
         if (start == START_UNDECIDED)
                 return log_marker_error(name, job_instance_bind(HOOK_RUN_DIR, uuid, &status));
         job_instance_forget(HOOK_RUN_DIR, uuid);
+        (void) held_remove(uuid);
         if (start == START_BOOT)
-                return log_marker_error(name, migration_marker_remove(&marker_paths, uuid,
-                                                      MARKER_OTHER_HOST | MARKER_SPLIT_BRAIN));
+                return log_marker_error(
+                        name, migration_marker_remove(&marker_paths, uuid,
+                                      MARKER_OTHER_HOST | MARKER_SPLIT_BRAIN | MARKER_DEPARTED));
         /* libvirt calls no hook when the migration completes; lifecycle_stopped() learns the outcome. */
         r = migration_marker_write(&marker_paths, uuid, MARKER_OTHER_HOST,
                 "It came from another host; whether it arrived is not known.");
@@ -164,7 +165,9 @@ static int write_stop_markers(const char *uuid, StopKind stop, const char *why) 
                 if (r < 0) /* needs no disk, and is equivalent for a stopped domain */
                         (void) migration_marker_write(&marker_paths, uuid, MARKER_SPLIT_BRAIN, why);
         } else if (stop != STOP_BEFORE_START)
-                r = migration_marker_remove(&marker_paths, uuid, MARKER_OTHER_HOST);
+                r = migration_marker_remove(&marker_paths, uuid, MARKER_OTHER_HOST | MARKER_DEPARTED);
+        if (r >= 0 && stop == STOP_MIGRATED)
+                r = migration_marker_write(&marker_paths, uuid, MARKER_DEPARTED | MARKER_DURABLE, why);
         if (r < 0)
                 return r;
         r = migration_marker_remove(&marker_paths, uuid, MARKER_SPLIT_BRAIN);
@@ -331,5 +334,7 @@ int lifecycle_daemon_start(void) {
         k = expire_markers(HOOK_STATE_DIR);
         if (k >= 0)
                 k = expire_markers(HOOK_STATE_DIR "/moved");
+        if (k >= 0)
+                k = expire_markers(DEPARTED_DIR);
         return r < 0 ? r : k;
 }

@@ -165,8 +165,6 @@ static int domain_hook(const char *name, const HookPhase *phase) {
 
         limit_time(start + (phase->msec + GRACE_MSEC) * USEC_PER_MSEC, on_alarm_too_early);
         send_output_to_journal();
-        if (is_prepare)
-                start_gate_begin_start(name);
         load_conf(&conf);
         r = xml ? channel_units_parse(&conf, name, xml, size, &channels)
                 : channel_units_read(&conf, name, STDIN_FILENO, &channels);
@@ -177,8 +175,6 @@ static int domain_hook(const char *name, const HookPhase *phase) {
         r = phase->record ? phase->record(name, channels.uuid) : 0;
         if (r == -EALREADY)
                 return r;
-        if (is_prepare)
-                held_remove(channels.uuid);
         if (channels.unserved && phase->units & UNITS_DIAL && !(phase->units & UNITS_STOP))
                 log_warning("Domain %s: a fence channel is not served: %s", name, channels.unserved);
         update_access(name, phase, &channels);

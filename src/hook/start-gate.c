@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "gate/held-start.h"
+#include "gate/saved-image.h"
 #include "hook.h"
 
 #include "basic/file-io.h"
@@ -146,10 +148,6 @@ static GateDomain identify_domain(const Gate *gate, const char *name, const char
         return stored;
 }
 
-static bool is_outdated(const char *name, const GateDomain *domain) {
-        return image_may_exist(name) && image_is_outdated(name, domain);
-}
-
 /* Keeps libvirt-guests.service from failing; see its drop-in. */
 static void excuse_libvirt_guests(void) {
         _cleanup_close_ int fd = open(GATE_GUESTS_PATH, O_WRONLY | O_CLOEXEC | O_NOFOLLOW);
@@ -161,9 +159,9 @@ static void excuse_libvirt_guests(void) {
 /* The hook must not delay the boot by asking the other hosts, so it leaves these starts to fenced-gate even if the gate is open. After
  * the override, that program may not run. */
 static bool admits_at_boot(const char *name, const GateDomain *domain, StartOrigin origin) {
-        bool gate_open = is_open_and_unlocked(), outdated = is_outdated(name, domain);
+        bool gate_open = is_open_and_unlocked();
 
-        if (gate_open && !outdated && gate_is_overridden())
+        if (gate_open && gate_is_overridden() && image_state(name, domain) >= IMAGE_CURRENT)
                 return !held_was_seen_elsewhere(domain->uuid, name) ||
                        refuse_start(
                                "the domain was last seen running on another host. To start it regardless, use virsh start.");
@@ -183,34 +181,53 @@ static bool admits_member(const char *name, const GateDomain *domain, bool is_ou
                 excuse_libvirt_guests();
         if (origin != ORIGIN_CLIENT && !is_ours)
                 return admits_at_boot(name, domain, origin);
+        if (is_open_and_unlocked())
+                return true;
         /* fenced-gate cannot remove the image while we wait. */
-        if (!is_open_and_unlocked() && (is_outdated(name, domain) || !wait_until_open()))
-                return refuse_closed(domain_has_autostart(name) && held_add(domain->uuid, false) >= 0);
-        return true;
+        if (image_state(name, domain) != IMAGE_OUTDATED && wait_until_open())
+                return true;
+        return refuse_closed(!is_ours && domain_has_autostart(name) && held_add(domain->uuid, false) >= 0);
 }
 
-static bool admits_domain(const char *name, const GateDomain *domain, bool enforced) {
-        StartLease lease = start_lease_check(STARTING_DIR, domain->uuid)
-                                   ?: start_lease_check(GATE_LEASE_DIR, domain->uuid);
+static bool admits_image(const char *name, const GateDomain *domain) {
+        ImageState state = image_state(name, domain);
+        char doubt[DOUBT_TEXT_SIZE];
 
-        if (lease == LEASE_EXPIRED)
-                return refuse_start(
-                        "the start lock on the other hosts has expired, because libvirt or another hook was slow. Use virsh start.");
-        if (enforced && domain->fenceable && !admits_member(name, domain, lease == LEASE_VALID))
-                return false;
-        if (!is_outdated(name, domain))
+        if (state >= IMAGE_CURRENT)
                 return true;
         if (start_origin(name, domain->uuid) == ORIGIN_LIBVIRT_GUESTS)
                 excuse_libvirt_guests();
-        return refuse_start(
-                "the managed save image may be older than a fence of this domain, and must not be restored. Remove it with virsh managedsave-remove.");
+        if (state == IMAGE_OUTDATED)
+                return refuse_start(
+                        "the managed save image is older than a fence of this domain, and must not be restored. To boot the domain and keep the image, run \"fence-virtctl gate boot DOMAIN\".");
+        image_explain_doubt(doubt);
+        (void) fprintf(stderr, "fence-virt: not resuming the domain: %s\n", doubt);
+        return false;
+}
+
+static bool admits_domain(const char *name, const GateDomain *domain, bool enforced) {
+        LeaseState of_request = start_lease_check(STARTING_DIR, domain->uuid),
+                   of_held_start = start_lease_check(GATE_LEASE_DIR, domain->uuid),
+                   lease = of_request ?: of_held_start;
+        bool is_held_start = of_request == LEASE_NONE && of_held_start != LEASE_NONE;
+
+        if (lease == LEASE_EXPIRED)
+                return refuse_start(
+                        "the start lock on the other hosts has expired, because it could not be renewed.");
+        /* First, because an off request removes the start before it looks for the domain. */
+        held_note_start(domain->uuid, is_held_start);
+        if (is_held_start && !held_exists(domain->uuid))
+                return refuse_start("the held start was cancelled.");
+        if (enforced && domain->fenceable && !admits_member(name, domain, lease == LEASE_VALID))
+                return false;
+        return admits_image(name, domain);
 }
 
 bool start_gate_admits(const char *name, const char *xml, size_t size) {
         _cleanup_(gate_done) Gate gate = {};
         bool enforced = gate_load(&gate);
 
-        /* For "fenced all". */
+        /* A doubt applies only to these domains. */
         if (!enforced && image_may_exist(name)) {
                 gate_done(&gate);
                 gate_load_lists(&gate);
@@ -223,9 +240,4 @@ bool start_gate_admits(const char *name, const char *xml, size_t size) {
                 return true;
         set_marker(GATE_STARTING_DIR, domain.uuid, false);
         return false;
-}
-
-void start_gate_begin_start(const char *name) {
-        if (!image_may_exist(name))
-                image_record_boot(name);
 }

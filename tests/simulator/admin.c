@@ -122,7 +122,7 @@ static void change_definition(World *w, Host *h, Domain *d) {
         Definition *definition = &d->definitions[h->number];
         unsigned roll = (unsigned) random_below(w->events, 6);
 
-        if (d->unrelated || h == w->voter || h->intents[d->number].starter)
+        if (d->unrelated || h == w->voter || h->intents[d->number].starter || d->left_from == h)
                 return;
         if (roll == 0) {
                 definition->labelled = !definition->labelled;
@@ -143,6 +143,7 @@ static void change_definition(World *w, Host *h, Domain *d) {
                 trace_add(w, d, h, "gets the definition of another host");
         }
         definition->since_usec = events_now(w->events);
+        drop_restart(d, h);
         peers_send_lists(w, h);
 }
 
@@ -164,7 +165,7 @@ static void lift_gate(World *w, Host *h, const char *how) {
         h->lifted_epoch = h->states.own.epoch;
         w->admitted_usec = events_now(w->events);
         if (!h->ready)
-                set_aside_all_images(w, h);
+                doubt_images(w, h);
 }
 
 static void change_gate(World *w, Host *h) {
@@ -220,6 +221,7 @@ static void reinstall(World *w, Host *h) {
                 if (image)
                         set_instance_state(w, d, image, INSTANCE_NONE);
                 groups.members[d->number] = WORDS_ALL;
+                drop_restart(d, h);
         }
         store_erase(h);
         if (random_percent(w->events, 70))

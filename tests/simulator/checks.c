@@ -26,6 +26,9 @@ static bool is_about(const Claim *claim, const Definition *definition) {
 void check_off(World *w, const Claim *claim) {
         const Domain *d = claim->domain;
 
+        /* Only its source knows of a migration to a host outside the cluster. */
+        if (d->left_from && claim->has_missed_source)
+                return;
         if (d->lives && d->lives_since <= claim->asked_usec && is_about(claim, running_definition(d)))
                 report_violation(w, d, claim->asked_usec,
                         "\"off\" was reported for a guest that ran throughout the request");
@@ -46,7 +49,8 @@ void check_fenced(World *w, const Claim *claim) {
                 if (!c->state || c->born_usec > claim->asked_usec || !is_about(claim, definition))
                         continue;
                 if (c->state == INSTANCE_RUNNING ||
-                        (c->state == INSTANCE_SAVED && gate_admits(w, &w->hosts[c->host], d, definition)))
+                        (c->state == INSTANCE_SAVED && gate_admits(w, &w->hosts[c->host], d, definition) &&
+                                image_state_of(&w->hosts[c->host], d, c) == IMAGE_CURRENT))
                         report_violation(w, d, claim->asked_usec,
                                 "\"fenced\" was reported, but the old instance or its saved image remains");
                 set_fenced(claim, definition->uuid);
@@ -60,6 +64,7 @@ void check_fenced(World *w, const Claim *claim) {
 void check_start(World *w, const Claim *claim) {
         const Domain *d = claim->domain;
 
-        if (d->lives && w->admitted_usec < claim->asked_usec && is_about(claim, running_definition(d)))
+        if (d->lives && !(d->left_from && claim->has_missed_source) &&
+                w->admitted_usec < claim->asked_usec && is_about(claim, running_definition(d)))
                 report_violation(w, d, claim->asked_usec, "a second instance was started");
 }

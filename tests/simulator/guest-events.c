@@ -21,8 +21,44 @@ static void on_confirmed(void *userdata, void *data) {
         const Migration *m = data;
         Instance *source = find_migration_end(m->domain, m->number, INSTANCE_MIGRATED);
 
-        if (source)
-                set_instance_state(userdata, m->domain, source, INSTANCE_NONE);
+        if (!source)
+                return;
+        Host *h = &((World *) userdata)->hosts[source->host];
+        set_instance_state(userdata, m->domain, source, INSTANCE_NONE);
+        h->stored[m->domain->number].has_departed = !((World *) userdata)->old_peers;
+        peers_update(userdata, h);
+}
+
+static void on_stopped_outside(void *userdata, void *data) {
+        Domain *d = ((const Migration *) data)->domain;
+
+        trace_add(userdata, d, d->left_from, "stops outside the cluster");
+        d->left_from = NULL;
+        update_lives(userdata, d);
+}
+
+/* The product takes a peer that is last known to run the guest for its destination. */
+static bool may_leave(const World *w, const Domain *d, const Host *h) {
+        for (const Instance *c = d->instances; c < d->instances + INSTANCES_MAX; c++)
+                if (c->state && c->host != h->number)
+                        return false;
+        for (const Host *peer = w->hosts; peer < w->hosts + w->n_hosts; peer++)
+                if (peer->intents[d->number].starter || restart_is_held(d, peer) ||
+                        (peer != h && inventory_count(&h->inventory, peer->number + 1, d->uuids[0],
+                                              DOMAIN_RUNNING) > 0))
+                        return false;
+        return !w->administered && !w->old_peers && !d->disks && h->configured;
+}
+
+static void migrate_outside(World *w, Domain *d, Instance *c) {
+        Host *h = &w->hosts[c->host];
+
+        trace_add(w, d, h, "migrates to a host outside the cluster");
+        d->left_from = h;
+        set_instance_state(w, d, c, INSTANCE_NONE);
+        h->stored[d->number].has_departed = true;
+        peers_update(w, h);
+        later(w, 3 * SEC, on_stopped_outside, d, 0);
 }
 
 static void migrate(World *w, Domain *d, Instance *c);
@@ -146,6 +182,7 @@ bool has_process(Domain *d, unsigned host) {
 
 bool may_start(World *w, const Domain *d, const Host *h) {
         return gate_admits(w, h, d, &d->definitions[h->number]) &&
+               !(restart_is_held(d, h) && h->intents[d->number].starter) &&
                h->intents[d->number].locked_until <= events_now(w->events);
 }
 
@@ -175,6 +212,15 @@ static void restore(World *w, Domain *d, Instance *c) {
         bool single = c->single;
         uint64_t born = c->born_usec, fenced_usec = d->fenced_usec[d->definitions[c->host].uuid];
 
+        ImageState state = image_state_of(h, d, c);
+        if (state == IMAGE_OUTDATED)
+                set_image_aside(w, d, c);
+        else if (state == IMAGE_IN_DOUBT && random_percent(w->events, 10)) {
+                trace_add(w, d, h, "has its image set aside by the operator");
+                set_instance_state(w, d, c, INSTANCE_NONE);
+        }
+        if (state != IMAGE_CURRENT)
+                return;
         trace_add(w, d, h, "is restored");
         if (born < fenced_usec)
                 report_violation(w, d, fenced_usec, "a fenced guest was restored");
@@ -219,6 +265,8 @@ static void change(World *w, Domain *d, Instance *c) {
                 restore(w, d, c);
         else if (c->state != INSTANCE_RUNNING)
                 return;
+        else if (roll == 9 && random_percent(w->events, 20) && may_leave(w, d, &w->hosts[c->host]))
+                migrate_outside(w, d, c);
         else if (roll > 2 && (!d->disks || d->number % 2))
                 migrate(w, d, c);
         else {
@@ -253,6 +301,13 @@ void inject_request(World *w) {
         request_begin(w, h, d, &d->definitions[any_host(w)->number], timeout_usec);
 }
 
+static bool waits_for_restart(const World *w, const Domain *d) {
+        for (const Host *h = w->hosts; !d->lives && h < w->hosts + w->n_hosts; h++)
+                if (restart_is_held(d, h))
+                        return true;
+        return false;
+}
+
 /* Never starts a domain that runs anywhere. */
 void inject_guest_event(World *w) {
         Domain *d = any_domain(w);
@@ -260,6 +315,8 @@ void inject_guest_event(World *w) {
         size_t n = 0;
         Host *h = interesting_host(w);
 
+        if (d->left_from || (waits_for_restart(w, d) && random_percent(w->events, 98)))
+                return;
         for (size_t i = 0; i < INSTANCES_MAX; i++)
                 if (d->instances[i].state)
                         instances[n++] = &d->instances[i];
@@ -276,7 +333,7 @@ void inject_guest_event(World *w) {
 }
 
 static bool may_save(World *w, const Instance *c) {
-        return w->administered && c->state == INSTANCE_RUNNING && !c->dying && !c->migration &&
+        return !w->old_peers && c->state == INSTANCE_RUNNING && !c->dying && !c->migration &&
                random_percent(w->events, 70);
 }
 

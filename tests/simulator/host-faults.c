@@ -59,7 +59,8 @@ static void start_its_domains(World *w, Host *h) {
 
                 for (size_t j = 0; j < INSTANCES_MAX; j++)
                         exists = exists || d->instances[j].state;
-                if (d->home == h->number && !exists && may_start(w, d, h) && random_percent(w->events, 70))
+                if (d->home == h->number && !exists && !d->left_from && may_start(w, d, h) &&
+                        random_percent(w->events, 70))
                         cold_start(w, d, h);
         }
 }
@@ -145,7 +146,9 @@ void host_boot(World *w, Host *h) {
         h->history = (FenceHistory){};
         memset(h->intents, 0, w->n_domains * sizeof(*h->intents));
         start_executor(w, h);
+        h->doubt_usec = 0;
         peers_start(w, h);
+        resume_restarts(w, h);
         change_ring(w, NULL);
 }
 
@@ -320,16 +323,29 @@ static void split(World *w) {
         change_ring(w, NULL);
 }
 
-static void heal(World *w) {
+void heal(World *w) {
         for (unsigned i = 0; i < w->n_hosts; i++)
                 w->hosts[i].partition = 0;
         trace_add(w, NULL, &w->hosts[0], "and all other hosts are reconnected");
         change_ring(w, NULL);
 }
 
+/* All hosts are shut down or lose power, and each takes its own time to boot. */
+static void cut_all(World *w) {
+        for (Host *h = w->hosts; h < w->hosts + w->n_hosts; h++) {
+                if (h->powered)
+                        stop_held_domains(w, h);
+                cut_power(w, h, NULL);
+        }
+}
+
 void inject_host_fault(World *w) {
         Host *h = &w->hosts[random_below(w->events, w->n_hosts)];
 
+        if (random_percent(w->events, 2)) {
+                cut_all(w);
+                return;
+        }
         switch (random_below(w->events, w->administered ? 13 : 10)) {
         case 0:
                 cut_power(w, h, NULL);

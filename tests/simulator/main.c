@@ -14,18 +14,23 @@ enum { WORLD_EVENTS = 50000, SMALL_WORLDS = 100, SMALL_WORLD_EVENTS = 20000 };
 /* A quarter of such a run would not reach every case at the sites with power devices. */
 enum { SHORT_RUN_EVENTS = 20000000 };
 
+/* Longer than an absence from the cluster and two slow starts. In larger worlds, the reports of that time would crowd out the faults. */
+#define SETTLE_USEC (130 * SEC)
+enum { SETTLED_HOSTS_MAX = 4 };
+
 typedef struct Generator {
         void (*generate)(World *w);
         uint64_t max_usec; /* longest interval between two calls */
         bool is_fault;
+        bool never_ends;
 } Generator;
 
 static const Generator generators[] = {
         { inject_guest_event, 20 * MSEC, false },
         { inject_request, 60 * MSEC, false },
         { fence_hosts, 200 * MSEC, true },
-        { poll_pacemaker, 100 * MSEC, false },
-        { peers_heartbeat, 200 * MSEC, false },
+        { poll_pacemaker, 100 * MSEC, false, true },
+        { peers_heartbeat, 200 * MSEC, false, true },
         { operate_site, 500 * MSEC, true },
         { administer, 200 * MSEC, true },
         { inject_host_fault, 3 * SEC, true },
@@ -34,11 +39,25 @@ static const Generator generators[] = {
 static void on_generate(void *userdata, void *data) {
         const Generator *r = data;
         World *w = userdata;
-        Generator *next = xzalloc(sizeof(*next));
 
+        if (w->is_settling && !r->never_ends)
+                return;
+        Generator *next = xzalloc(sizeof(*next));
         *next = *r;
         r->generate(w);
         events_add(w->events, random_between(w->events, 0, r->max_usec), on_generate, w, next);
+}
+
+/* Ends all faults. Returns the number of events run. */
+static uint64_t settle(World *w) {
+        uint64_t end_usec = events_now(w->events) + SETTLE_USEC, n = 0;
+
+        w->is_settling = true;
+        heal(w);
+        while (!w->violation && events_now(w->events) < end_usec && events_step(w->events))
+                n++;
+        check_progress(w);
+        return n;
 }
 
 /* Runs until the event limit or the first violation. Returns the number of events run. */
@@ -56,7 +75,9 @@ static uint64_t simulate(World *w, uint64_t n_events) {
         }
         while (n < n_events && !w->violation && events_step(w->events))
                 n++;
-        return n;
+        return w->violation || w->administered || w->old_peers || w->n_hosts > SETTLED_HOSTS_MAX
+                       ? n
+                       : n + settle(w);
 }
 
 static size_t violation_trace(const World *w, bool print) {
@@ -111,10 +132,12 @@ static bool simulate_worlds(uint64_t seed, uint64_t n_events) {
         }
         (void) printf("%" PRIu64 " requests: on %" PRIu64 ", off %" PRIu64 " (after a kill %" PRIu64
                       ", by its disks %" PRIu64 ", by absence %" PRIu64 ", with a host down %" PRIu64
-                      "), started %" PRIu64 ", spared %" PRIu64 ", given up %" PRIu64 ", lost %" PRIu64 "\n",
+                      "), started %" PRIu64 ", held and started %" PRIu64 ", spared %" PRIu64
+                      ", given up %" PRIu64 ", lost %" PRIu64 "\n",
                 counts[COUNT_REQUESTS], counts[COUNT_ON], counts[COUNT_OFF], counts[COUNT_OFF_AFTER_KILL],
                 counts[COUNT_OFF_BY_DISKS], counts[COUNT_OFF_BY_ABSENCE], counts[COUNT_OFF_WITH_HOST_STATE],
-                counts[COUNT_STARTED], counts[COUNT_SPARED], counts[COUNT_GIVEN_UP], counts[COUNT_LOST]);
+                counts[COUNT_STARTED], counts[COUNT_HELD_STARTED], counts[COUNT_SPARED],
+                counts[COUNT_GIVEN_UP], counts[COUNT_LOST]);
         (void) printf("PASS the simulator: no violations in %" PRIu64 " events\n", done);
         return true;
 }

@@ -51,6 +51,12 @@ bool down_covers(const World *w, const Host *h, const Host *peer, const char *uu
                 &h->inventory, uuid, local_clock(w, h));
 }
 
+bool down_covers_target(const World *w, const Host *h, const Host *peer, const char *target) {
+        return !peer_of(h, peer) ||
+               peer_declaration_covers_target(&h->links[peer->number].copy, peer_of(h, peer), h->policy,
+                       &h->inventory, target, local_clock(w, h));
+}
+
 /* --- the inventory --- */
 
 uint32_t inventory_node(const Host *h, const Host *peer) {
@@ -93,6 +99,7 @@ void peers_list(World *w, Host *h, const Host *peer) {
                 if (d->definitions[peer->number].labelled)
                         records[n++] = (WorkerRecord){ .name = LABEL, .state = WORKER_STATE_LABELS };
         }
+        h->links[peer->number].has_listed = true;
         inventory_replace(&h->inventory, inventory_node(h, peer), records, n, h->inventory.serial);
 }
 
@@ -110,8 +117,7 @@ void peers_record_kill(World *w, Host *h, const FenceRequest *request) {
         for (HostState *s = h->states.peers; s < h->states.peers + h->states.n; s++)
                 for (size_t i = 0; i < namesakes.n; i++)
                         if (!s->synced || !is_in_ring(h, &w->hosts[s->record.node - 1]) ||
-                                inventory_count(&h->inventory, s->record.node, namesakes.uuids[i],
-                                        DOMAIN_PRESENT) > 0)
+                                inventory_count(&h->inventory, s->record.node, namesakes.uuids[i], 0) > 0)
                                 fence_records_add(s, namesakes.uuids[i]);
         (void) store_save(w, h);
         for (unsigned i = 0; w->administered && i < w->n_hosts; i++)
@@ -204,10 +210,11 @@ static void update_peer(World *w, Host *h, const Host *peer) {
         withdraw_if_lifted(s, peer);
 
         bool down = host_states_is_down(&h->states, s, local_clock(w, h));
-        if (!TAKE(h->links[peer->number].was_down, down) && down) {
+        if (!TAKE(h->links[peer->number].was_down, down) && down)
                 trace_add(w, NULL, h, "counts another host as down");
-                inventory_clear(&h->inventory, s->record.node, DOMAIN_RUNNING);
-        }
+        if (down)
+                peer_declaration_stop_covered(
+                        &h->links[peer->number].copy, s, h->policy, &h->inventory, local_clock(w, h));
         if ((voting_only && !host_has_reported(s)) ||
                 host_states_may_remove(&h->states, s, true, local_clock(w, h)))
                 remove_peer(w, h, s);
@@ -238,6 +245,7 @@ void peers_update(World *w, Host *h) {
 
 void peers_start(World *w, Host *h) {
         store_load(w, h);
+        distrust_absent_lists(&h->states, &h->inventory);
         if (w->administered)
                 peers_list(w, h, h);
         h->declaration_is_outdated = true;

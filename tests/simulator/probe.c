@@ -25,6 +25,7 @@ struct Probe {
         char uuid[WORKER_UUID_SIZE];
         uint64_t deadline; /* true time */
         bool locks, needs_reply;
+        Action fence;
         bool answered, off; /* outcome of the first phase; off: the host is known to be down */
         uint64_t boot, incarnation, n_starts; /* of the probed host in the first phase */
 };
@@ -57,6 +58,8 @@ static void on_reply(World *w, Host *from, Host *to, const void *message) {
                 return;
         if (!a->second && !peers_send_report(w, from, to, true)) /* READY carries a report */
                 return;
+        if (l->number != a->number) /* a fence record in that report has cancelled the start */
+                return;
         l->answered = true;
         if (!a->absent)
                 end(l, WORKER_FAILED);
@@ -77,7 +80,11 @@ static void on_probe(World *w, Host *from, Host *to, const void *message) {
         IntentRecord *b = &to->intents[l->domain->number];
         uint64_t n_starts = b->n;
         bool has_uuid = strcmp(l->domain->uuids[l->domain->definitions[to->number].uuid], l->uuid) == 0;
-        a.absent = !b->starter && !(has_uuid && find_instance(l->domain, to->number)) &&
+        if (a.second && has_uuid && l->fence == ACTION_OFF)
+                cancel_restart(w, l->domain, to);
+        a.absent = !b->starter &&
+                   !(has_uuid && (find_instance(l->domain, to->number) ||
+                                         to->stored[l->domain->number].has_departed)) &&
                    (!a.second || l->n_starts == n_starts);
         if (a.absent && l->locks)
                 b->locked_until = events_now(w->events) + START_LOCK_USEC;
@@ -116,6 +123,8 @@ static void answer_down(World *w, const ProbeMessage *a) {
                 end(l, WORKER_UNREACHABLE);
                 return;
         }
+        if (l->domain->left_from == r->to)
+                l->domain->source_missed_usec = events_now(w->events);
         if (s) {
                 fence_records_add(s, l->uuid);
                 (void) store_save(w, r->from);
@@ -158,6 +167,7 @@ static int probe_submit(Backend *b, const TaskRequest *request, Task **ret) {
         *l = (Probe){ .task.backend = b,
                 .locks = request->lock_start,
                 .needs_reply = request->needs_reply,
+                .fence = request->fence,
                 .number = ++r->world->number,
                 .domain = domain_of_uuid(r->world, request->target),
                 .deadline = events_now(r->world->events) + request->deadline_usec };

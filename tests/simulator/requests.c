@@ -23,6 +23,7 @@ struct SimRequest {
         const char *target, *name; /* name: the last one that it has resolved to */
         unsigned uuid; /* likewise, as an index */
         unsigned proven; /* bit mask of the UUIDs in the last absence proof */
+        Action wish; /* what the requester asked for */
         Decision decision;
         Host *starter; /* it holds the domain, and waits for the start lock */
         uint64_t starter_boot;
@@ -58,6 +59,7 @@ typedef struct KillRequest {
         unsigned uuid;
         Lease lease;
         bool discards;
+        Action wish;
         uint64_t received_usec; /* by the receiving host's clock */
         uint64_t asked, deadline; /* true time, to check it */
 } KillRequest;
@@ -220,7 +222,8 @@ static void query_all(World *w, SimRequest *r) {
 /* --- replies --- */
 
 static Claim claim_of(const SimRequest *r) {
-        return (Claim){ r->domain, r->proven | 1U << r->uuid, r->target, r->host->policy, r->asked };
+        return (Claim){ r->domain, r->proven | 1U << r->uuid, r->target, r->host->policy, r->asked,
+                r->domain->source_missed_usec >= r->asked || r->decision.killed };
 }
 
 /* The product assumes that a second instance of a running guest does not appear on a host while that host is cut off. */
@@ -242,6 +245,8 @@ static void reply_off(World *w, SimRequest *r, Count how) {
                 r->decision.action == ACTION_STATUS ? "replies \"off\"" : "replies \"fenced\"");
         if (!is_outside_assumptions(r))
                 (r->decision.action == ACTION_STATUS ? check_off : check_fenced)(w, &claim);
+        if (r->wish == ACTION_OFF && r->domain->off_usec < r->asked)
+                r->domain->off_usec = r->asked;
         w->counts[how]++;
         end(w, r, COUNT_OFF);
 }
@@ -279,8 +284,13 @@ static void prove_absence(World *w, SimRequest *r) {
         for (unsigned i = 0; i < VARIANTS; i++)
                 if (r->proven & 1U << i)
                         memcpy(uuids[n++], r->domain->uuids[i], sizeof(*uuids));
-        if (absence_new(&r->host->backends, (Trace){}, uuids, n, ABSENCE, NULL, on_absence, r, &r->absence) <
-                0)
+        const AbsenceRequest proof = { .uuids = uuids,
+                .n_uuids = n,
+                .deadline_usec = ABSENCE,
+                .fence = r->wish,
+                .done = on_absence,
+                .userdata = r };
+        if (absence_new(&r->host->backends, &proof, &r->absence) < 0)
                 on_absence("busy", r);
 }
 
@@ -312,9 +322,11 @@ static void on_locked(const char *why, void *userdata) {
         const Definition *definition = &r->domain->definitions[h->number];
         bool starts = !why && h->boot == r->starter_boot && definition->uuid == r->uuid &&
                       definition->since_usec <= r->asked && gate_admits(w, h, r->domain, definition) &&
-                      !find_instance(r->domain, h->number);
+                      !find_instance(r->domain, h->number) && !h->stored[r->domain->number].has_departed &&
+                      (r->wish != ACTION_REBOOT || w->old_peers || restart_is_held(r->domain, h));
         if (starts) {
-                check_start(w, &(Claim){ r->domain, 1U << r->uuid, r->name, r->host->policy, r->asked });
+                check_start(w, &(Claim){ r->domain, 1U << r->uuid, r->name, r->host->policy, r->asked,
+                                       r->domain->source_missed_usec >= r->asked });
                 if (!r->domain->lives)
                         cold_start(w, r->domain, h);
                 w->counts[COUNT_STARTED]++;
@@ -344,8 +356,15 @@ static void start(World *w, SimRequest *r, Host *h, StartLock lock) {
         b->starter = r;
         const FenceRequest request = fence_request_of(r->domain, h);
         const LockSet set = inventory_lock_set(&locker->inventory, &request);
-        if (absence_new_locked(where, (Trace){}, where->list[h->number], set.uuids, set.n,
-                    lock == START_LOCK_ALL_HOSTS, ABSENCE, NULL, on_locked, r, &r->absence) < 0)
+        const AbsenceRequest start_lock = { .uuids = set.uuids,
+                .n_uuids = set.n,
+                .deadline_usec = ABSENCE,
+                .skipped = UINT64_C(1) << h->number,
+                .lock_start = true,
+                .needs_reply = lock == START_LOCK_ALL_HOSTS,
+                .done = on_locked,
+                .userdata = r };
+        if (absence_new(where, &start_lock, &r->absence) < 0)
                 on_locked("busy", r);
 }
 
@@ -429,12 +448,16 @@ static void work(void *userdata, void *data) {
                         return;
                 bool single = c->single;
                 set_instance_state(w, k->request.domain, c, INSTANCE_NONE);
+                if (k->request.wish == ACTION_REBOOT && !w->old_peers)
+                        hold_restart(w, k->request.domain, k->host, k->request.uuid);
                 report_kill(w, k, WORKER_OFF_PROVEN, POWER_OFF, !single);
                 return;
         }
         bool later = c && !c->arrived &&
                      c->born_usec + (uint64_t) k->host->offset > k->request.received_usec,
              late = lease_deadline(&k->request.lease, k->host->incarnation) < local_clock(w, k->host);
+        if (k->request.wish == ACTION_OFF && !late)
+                cancel_restart(w, k->request.domain, k->host);
         if (!c || c->state == INSTANCE_SAVED || later || late) {
                 if (later || late)
                         report_kill(w, k, later ? WORKER_FAILED : WORKER_CANCELLED, POWER_ON, false);
@@ -465,6 +488,7 @@ static void send_kill(World *w, SimRequest *r, Host *to) {
                 .domain = r->domain,
                 .uuid = r->uuid,
                 .discards = r->decision.discards,
+                .wish = r->wish,
                 .lease = { to->incarnation, clocks_earliest(c, now), r->deadline - events_now(w->events) },
                 .received_usec = clocks_latest(c, r->asked + (uint64_t) r->host->offset),
                 .asked = r->asked,
@@ -526,7 +550,10 @@ static void end_round(World *w, SimRequest *r) {
         for (unsigned i = 0; i < w->n_hosts; i++)
                 if (r->lookups[i].kind == LOOKUP_PENDING)
                         r->lookups[i].kind =
-                                is_down(w, r->host, &w->hosts[i]) ? LOOKUP_NOT_FOUND : LOOKUP_UNREACHABLE;
+                                is_down(w, r->host, &w->hosts[i]) &&
+                                                down_covers_target(w, r->host, &w->hosts[i], r->target)
+                                        ? LOOKUP_NOT_FOUND
+                                        : LOOKUP_UNREACHABLE;
         r->round++;
         l.outcome = resolve_decide(r->lookups, l.n, &l.index);
         if (w->administered && !identify(r, &l)) {
@@ -551,7 +578,7 @@ void request_begin(World *w, Host *h, Domain *d, const Definition *definition, u
 
         while (r < w->requests + REQUESTS_MAX && r->number)
                 r++;
-        if (r == w->requests + REQUESTS_MAX || !h->powered || h == w->voter)
+        if (r == w->requests + REQUESTS_MAX || !h->powered || h == w->voter || d->is_left_alone)
                 return;
         *r = (SimRequest){ .world = w,
                 .number = ++w->number,
@@ -564,6 +591,9 @@ void request_begin(World *w, Host *h, Domain *d, const Definition *definition, u
                 .deadline = events_now(w->events) + timeout_usec };
         r->target = w->administered && random_percent(w->events, 60) ? r->name : d->uuids[r->uuid];
         Action action = actions[random_below(w->events, ELEMENTSOF(actions) - (d->number % 4 == 3 ? 0 : 2))];
+        r->wish = action;
+        if (action == ACTION_OFF)
+                d->off_asked_usec = r->asked;
         r->decision = (Decision){ .action = action,
                 .has_peers = true,
                 .may_move = true,

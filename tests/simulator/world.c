@@ -55,6 +55,7 @@ World *world_new(uint64_t seed, unsigned n_hosts, unsigned n_domains, WorldKind 
                 w->domains[i] = (Domain){
                         .number = i, .home = home, .disks = random_percent(w->events, 30) ? 1U << home : 0
                 };
+                w->domains[i].is_left_alone = !w->administered && i % 8 == 5;
                 name_domain(&w->domains[i]);
         }
         for (unsigned i = 0; i < n_hosts; i++) {
@@ -62,6 +63,7 @@ World *world_new(uint64_t seed, unsigned n_hosts, unsigned n_domains, WorldKind 
 
                 *h = (Host){ .number = i,
                         .intents = xzalloc(n_domains * sizeof(IntentRecord)),
+                        .stored = xzalloc(n_domains * sizeof(Stored)),
                         .machine = ++w->number };
                 h->joined = h->configured = w->old_peers || w->voter || i < 2 || i + 1 < n_hosts ||
                                             random_percent(w->events, 70);
@@ -78,10 +80,14 @@ World *world_new(uint64_t seed, unsigned n_hosts, unsigned n_domains, WorldKind 
 
 World *world_free(World *w) {
         requests_end(w);
+        for (unsigned i = 0; i < w->n_hosts; i++)
+                for (unsigned k = 0; k < w->n_domains; k++)
+                        drop_restart(&w->domains[k], &w->hosts[i]);
         events_free(w->events);
         for (unsigned i = 0; i < w->n_hosts; i++) {
                 backends_close(&w->hosts[i]);
                 free(w->hosts[i].intents);
+                free(w->hosts[i].stored);
                 store_erase(&w->hosts[i]);
                 policy_unref(w->hosts[i].policy);
         }
@@ -153,21 +159,27 @@ const Definition *running_definition(const Domain *d) {
         for (size_t i = 0; i < INSTANCES_MAX; i++)
                 if (is_alive(&d->instances[i]))
                         return &d->definitions[d->instances[i].host];
-        return NULL;
+        return d->left_from ? &d->definitions[d->left_from->number] : NULL;
 }
 
-void set_instance_state(World *w, Domain *d, Instance *c, InstanceState state) {
-        const Host *h = &w->hosts[c->host];
-        bool lives = false;
+void update_lives(World *w, Domain *d) {
+        bool lives = d->left_from;
 
-        c->state = state;
-        if (state == INSTANCE_NONE)
-                *c = (Instance){};
         for (size_t i = 0; i < INSTANCES_MAX; i++)
                 lives = lives || is_alive(&d->instances[i]);
         if (lives && !d->lives)
                 d->lives_since = events_now(w->events);
         d->lives = lives;
+}
+
+void set_instance_state(World *w, Domain *d, Instance *c, InstanceState state) {
+        const Host *h = &w->hosts[c->host];
+
+        c->state = state;
+        c->saved_usec = events_now(w->events);
+        if (state == INSTANCE_NONE)
+                *c = (Instance){};
+        update_lives(w, d);
         peers_send_event(w, d, h);
 }
 
@@ -177,6 +189,8 @@ Instance *add_instance(World *w, Domain *d, Host *h, InstanceState state, uint64
         for (size_t i = 0; i < INSTANCES_MAX; i++)
                 if (!d->instances[i].state) {
                         b->n++;
+                        h->stored[d->number].has_departed = false;
+                        drop_restart(d, h);
                         d->instances[i] = (Instance){ .host = h->number,
                                 .born_usec = born_usec,
                                 .arrived = state == INSTANCE_INCOMING,

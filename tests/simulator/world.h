@@ -7,6 +7,7 @@
 #include "backends/backend.h"
 #include "events.h"
 #include "fence-history.h"
+#include "gate/image-rule.h"
 #include "peers/states/clocks.h"
 #include "peers/states/declarations.h"
 #include "peers/states/fence-records.h"
@@ -33,6 +34,7 @@ typedef struct Instance {
         InstanceState state;
         unsigned host;
         uint64_t born_usec; /* when this memory was booted */
+        uint64_t saved_usec;
         uint64_t migration; /* both ends have the same number; 0: none */
         bool arrived; /* by a migration */
         bool single; /* no duplicate of this memory can exist */
@@ -59,6 +61,12 @@ typedef struct Domain {
         unsigned disks; /* bit mask of the hosts that have them; 0: shared storage */
         Instance instances[INSTANCES_MAX];
         bool lives, has_migrated;
+        bool is_left_alone; /* a member about which nobody asks */
+        const struct Host
+                *left_from; /* it has migrated from there to a host outside the cluster, and runs; or NULL */
+        uint64_t source_missed_usec; /* when a proof last did without that host, which was down */
+        uint64_t off_asked_usec; /* of the last off request */
+        uint64_t off_usec; /* of the last one that has succeeded */
         bool was_duplicated; /* by a failed migration, since it was last started */
         uint64_t lives_since;
         uint64_t fenced_usec[VARIANTS]; /* per UUID: no memory from before this time may run again */
@@ -70,6 +78,23 @@ typedef struct IntentRecord {
         uint64_t locked_until; /* the start lock */
         const void *starter; /* the request that is about to start it here */
 } IntentRecord;
+
+/* What a host has on disk about a domain, and its held restart. */
+typedef struct Stored {
+        uint64_t fenced_usec[VARIANTS];
+        bool has_departed;
+
+        uint64_t held_usec; /* when the restart was accepted; 0: there is none */
+        unsigned uuid;
+        uint64_t attempt; /* its number, for the events that belong to it */
+        uint64_t locked_usec, expiry_usec; /* of the start lock. The second is 0 before the start */
+        uint64_t renewal_usec;
+        uint64_t skipped; /* the hosts that have not granted it */
+        struct Absence *lock;
+        struct World *world;
+        struct Host *host;
+        Domain *domain;
+} Stored;
 
 /* Bits for the words of Members= and Never= that name one guest. */
 enum { WORD_UUID = 1, WORD_NAME = 1 << VARIANTS, WORDS_ALL = (1 << 2 * VARIANTS) - 1 };
@@ -97,6 +122,7 @@ typedef struct Link {
         PeerDeclaration copy;
         uint64_t last_report, last_declaration;
         bool wants_declaration, report_withheld, was_down;
+        bool has_listed; /* since this host last counted as down */
 } Link;
 
 typedef struct Host {
@@ -106,6 +132,8 @@ typedef struct Host {
         bool corosync_stopped; /* corosync is stopped, but guests keep running */
         uint64_t boot; /* boot counter */
         IntentRecord *intents; /* one per domain */
+        Stored *stored; /* likewise */
+        uint64_t doubt_usec, lost_usec; /* GATE_DOUBT, and the stored "fenced all" */
         bool had_quorum; /* has had quorum since boot */
         bool ready; /* its start gate is open */
         bool joined, configured; /* it has been, and is, in the node list */
@@ -149,6 +177,7 @@ typedef enum Count {
         COUNT_OFF_BY_ABSENCE,
         COUNT_OFF_WITH_HOST_STATE, /* of those, with a host down */
         COUNT_STARTED,
+        COUNT_HELD_STARTED,
         COUNT_SPARED,
         COUNT_GIVEN_UP,
         COUNT_LOST, /* the receiving executor has exited */
@@ -168,6 +197,7 @@ typedef struct World {
         uint64_t number; /* last ID given to a migration, request, probe or report */
         uint64_t ring; /* corosync ring ID */
         bool fault_free; /* no faults */
+        bool is_settling; /* no further faults, requests or work of administrators */
         uint64_t admitted_usec; /* when a start gate opened last */
         bool wait_for_all, has_pacemaker;
         bool old_peers; /* each host sees the others as release 0.1.0: no reports, and libvirt waits for quorum */
@@ -206,6 +236,7 @@ Instance *find_instance(Domain *d, unsigned host); /* there is at most one; NULL
 Instance *find_migration_end(Domain *d, uint64_t migration, InstanceState state);
 /* Returns NULL if the domain has too many instances. */
 Instance *add_instance(World *w, Domain *d, Host *h, InstanceState state, uint64_t born_usec, bool single);
+void update_lives(World *w, Domain *d);
 void set_instance_state(World *w, Domain *d, Instance *c, InstanceState state);
 
 /* guest-events.c: starts, stops, saves and migrates domains, and asks for them to be fenced. */
@@ -225,6 +256,7 @@ void network_send(World *w, Host *from, Host *to, MessageHandler handler, const 
 /* host-faults.c: power loss, partitions, maintenance, corosync and Pacemaker. */
 void host_boot(World *w, Host *h);
 void inject_host_fault(World *w);
+void heal(World *w);
 void open_gate(World *w, Host *h);
 void change_ring(World *w, const Host *orderly);
 void leave_cluster(World *w, Host *h, const char *why);
@@ -255,7 +287,8 @@ void peers_start(World *w, Host *h);
 void peers_connect(World *w, Host *h, Host *peer);
 void peers_send_lists(World *w, const Host *h);
 void peers_record_kill(World *w, Host *h, const FenceRequest *request);
-/* For a peer that is down. */
+/* These two are for a peer that is down. */
+bool down_covers_target(const World *w, const Host *h, const Host *peer, const char *target);
 bool down_covers(const World *w, const Host *h, const Host *peer, const char *uuid);
 
 /* store.c: the executor's writes to /var/lib, which take time, and may fail or be lost with the power. */
@@ -272,8 +305,23 @@ uint64_t stored_serial(const Host *h, const HostState *peer);
 bool gate_is_enforced(const Host *h);
 bool gate_holds(const Host *h, const Domain *d, const Definition *definition);
 bool gate_admits(World *w, const Host *h, const Domain *d, const Definition *definition);
-void set_aside_all_images(World *w, const Host *h);
+/* What the hook makes of this managed save image. */
+ImageState image_state_of(const Host *h, const Domain *d, const Instance *image);
+void set_image_aside(World *w, Domain *d, Instance *image);
+/* For a gate that is opened or lifted without the executor. */
+void doubt_images(World *w, Host *h);
 void gate_update(World *w, Host *h);
+
+/* starts.c: the held restarts of reboots, with slow hooks and the renewal of their locks. */
+void hold_restart(World *w, Domain *d, Host *h, unsigned uuid);
+bool restart_is_held(const Domain *d, const Host *h);
+void drop_restart(const Domain *d, Host *h);
+/* The same for an off request. */
+void cancel_restart(World *w, const Domain *d, Host *h);
+/* After a boot. */
+void resume_restarts(World *w, Host *h);
+/* Once the faults have ended. */
+void check_progress(World *w);
 
 /* admin.c: the operators. */
 void set_up_groups(World *w);
@@ -289,6 +337,7 @@ typedef struct Claim {
         const char *target;
         const Policy *policy; /* of the host that replies */
         uint64_t asked_usec;
+        bool has_missed_source; /* Domain.left_from has not answered the proof for that UUID */
 } Claim;
 
 void report_violation(World *w, const Domain *d, uint64_t since, const char *violation);

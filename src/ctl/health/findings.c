@@ -332,6 +332,8 @@ static const MemberCause member_causes[] = {
         { "off-untrusted", "member-state-unknown/off-untrusted", "" },
         { "stray-process", "member-state-unknown/stray-process", "" },
         { "migrating", "member-migrating", "" },
+        { "migrated-away", "member-state-unknown/migrated-away",
+                "it has migrated away from this host, and no connected host has reported its arrival" },
         { "ungated", "member-ungated", "a host that is down has not declared that its start gate holds it" },
         { "unreachable", "member-unreachable", "it may run where there is no answer", true },
         { "shared-storage", "shared-storage", "once stopped, it may run on a host that shares its disks",

@@ -242,10 +242,12 @@ static int load_model(uint64_t timeout_usec, bool listeners, Health *ret) {
                 health_check_requesters(&h);
         }
         health_check_elsewhere(&h);
+        health_check_departures(&h);
         for (size_t i = 0; i < h.n_members; i++)
                 h.members[i].reason = health_member_reason(&h.members[i]);
         health_add_member_problems(&h);
         health_add_host_problems(&h);
+        health_add_held_starts(&h);
         summarize(&h);
         *ret = TAKE(h, (Health){});
         return 0;

@@ -5,6 +5,7 @@
  * run of an off request for every member (GetHealth in org.fencevirt1(5)); this adds the state of the units and channels,
  * and the cause and cure of each problem. status, doctor, test and metrics are views of it. */
 
+#include "gate/held-start.h"
 #include "health/problem.h"
 #include "ipc/power-protocol.h"
 #include "journal/history.h"
@@ -158,6 +159,9 @@ static inline bool health_host_needs_person(const HealthHost *host) {
 
 /* if_lost and its cause, in words. The caller frees it. */
 char *health_host_outlook(const HealthHost *host);
+
+/* What a held start waits for, as a clause. The caller frees it. */
+char *health_held_reason(const HeldStart *held, bool gate_is_closed);
 
 /* The "hosts" array of the JSON documents. */
 json_object *health_hosts_to_json(const Health *h);

@@ -68,3 +68,9 @@ char *health_member_reason(const HealthMember *member);
 void health_add_member_problems(Health *h);
 /* Call it after the findings have been added. */
 void health_add_host_problems(Health *h);
+
+/* held.c: these read the files of this host. */
+
+void health_add_held_starts(Health *h);
+/* Marks the stopped members that have migrated to an unknown host. Call it before their reasons are set. */
+void health_check_departures(Health *h);

@@ -21,7 +21,7 @@ struct Absence {
         uint64_t deadline_usec;
         bool needs_reply;
         bool lock_start; /* also take the start lock */
-        const Backend *starter; /* the backend that will start the domain */
+        Action fence;
         AbsenceReady ready;
         AbsenceDone done;
         void *userdata;
@@ -119,6 +119,7 @@ static int start_probes(Absence *absence) {
                 .deadline_usec = absence->deadline_usec,
                 .lock_start = absence->lock_start,
                 .needs_reply = absence->needs_reply,
+                .fence = absence->fence,
                 .trace = absence->trace };
 
         absence->n_ready = absence->n_done = 0;
@@ -188,18 +189,25 @@ static void enqueue(Absence *absence) {
         *link = absence;
 }
 
-static int absence_start(const Absence *parameters, const char (*uuids)[WORKER_UUID_SIZE], Absence **ret) {
-        Absence *absence = calloc(1, sizeof(*absence) + parameters->n_uuids * sizeof(*uuids));
-        Backends *backends = parameters->backends;
+int absence_new(Backends *backends, const AbsenceRequest *request, Absence **ret) {
+        Absence *absence = calloc(1, sizeof(*absence) + request->n_uuids * sizeof(*request->uuids));
         int r;
 
         if (!absence)
                 return -ENOMEM;
-        *absence = *parameters;
-        memcpy(absence->uuids, uuids, absence->n_uuids * sizeof(*uuids));
+        *absence = (Absence){ .backends = backends,
+                .trace = request->trace,
+                .deadline_usec = request->deadline_usec,
+                .needs_reply = request->needs_reply,
+                .lock_start = request->lock_start,
+                .fence = request->fence,
+                .ready = request->ready,
+                .done = request->done,
+                .userdata = request->userdata,
+                .n_uuids = request->n_uuids };
+        memcpy(absence->uuids, request->uuids, absence->n_uuids * sizeof(*request->uuids));
         for (size_t i = 0; i < backends->n; i++)
-                if (backends->list[i] != absence->starter &&
-                        backend_supports(backends->list[i], WORKER_JOB_ABSENCE))
+                if (!(request->skipped >> i & 1) && backend_supports(backends->list[i], WORKER_JOB_ABSENCE))
                         absence->probes[absence->n++] = (AbsenceProbe){ .absence = absence,
                                 .backend = backend_ref(backends->list[i]) };
         if (absence->n > 0 && is_at_limit(backends) && !absence->ready) {
@@ -217,34 +225,4 @@ static int absence_start(const Absence *parameters, const char (*uuids)[WORKER_U
         }
         *ret = absence;
         return 0;
-}
-
-int absence_new(Backends *backends, Trace trace, const char (*uuids)[WORKER_UUID_SIZE], size_t n,
-        uint64_t deadline_usec, AbsenceReady ready, AbsenceDone done, void *userdata, Absence **ret) {
-        const Absence parameters = { .backends = backends,
-                .trace = trace,
-                .n_uuids = n,
-                .deadline_usec = deadline_usec,
-                .ready = ready,
-                .done = done,
-                .userdata = userdata };
-
-        return absence_start(&parameters, uuids, ret);
-}
-
-int absence_new_locked(Backends *backends, Trace trace, const Backend *starter,
-        const char (*uuids)[WORKER_UUID_SIZE], size_t n, bool needs_reply, uint64_t deadline_usec,
-        AbsenceReady ready, AbsenceDone done, void *userdata, Absence **ret) {
-        const Absence parameters = { .backends = backends,
-                .trace = trace,
-                .lock_start = true,
-                .needs_reply = needs_reply,
-                .starter = starter,
-                .ready = ready,
-                .n_uuids = n,
-                .deadline_usec = deadline_usec,
-                .done = done,
-                .userdata = userdata };
-
-        return absence_start(&parameters, uuids, ret);
 }

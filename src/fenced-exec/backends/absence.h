@@ -18,17 +18,24 @@ typedef void (*AbsenceDone)(const char *why, void *userdata);
  * cannot deadlock on each other's workers. */
 enum { ABSENCES_MAX = 12 /* summed over all hosts */ };
 
-/* Checks one domain after the other. ready: if set, the second check waits for absence_continue(). Never invokes a
- * callback before it returns. Fails with -EBUSY or -ENOMEM. */
-int absence_new(Backends *backends, Trace trace, const char (*uuids)[WORKER_UUID_SIZE], size_t n,
-        uint64_t deadline_usec, AbsenceReady ready, AbsenceDone done, void *userdata, Absence **ret);
-void absence_continue(Absence *absence);
+typedef struct AbsenceRequest {
+        Trace trace;
+        const char (*uuids)[WORKER_UUID_SIZE]; /* checked one after the other */
+        size_t n_uuids;
+        uint64_t deadline_usec;
+        uint64_t skipped; /* a bit for each index of a backend that is not asked */
+        bool lock_start, needs_reply; /* like `fence`, see TaskRequest */
+        Action fence;
+        AbsenceReady ready; /* if set, the second check waits for absence_continue() */
+        AbsenceDone done;
+        void *userdata;
+} AbsenceRequest;
 
-/* Also takes the start lock for some seconds, on every UUID that the domain has on any host. starter: the backend that
- * will start it, which is skipped; NULL for a peer. needs_reply: see TaskRequest. -EOPNOTSUPP: no other backend. */
-int absence_new_locked(Backends *backends, Trace trace, const Backend *starter,
-        const char (*uuids)[WORKER_UUID_SIZE], size_t n, bool needs_reply, uint64_t deadline_usec,
-        AbsenceReady ready, AbsenceDone done, void *userdata, Absence **ret);
+static_assert(BACKENDS_MAX <= 64, "see AbsenceRequest.skipped");
+
+/* Copies the UUIDs. Never invokes a callback before it returns. Fails with -EBUSY, -ENOMEM, or -EOPNOTSUPP if no backend is asked. */
+int absence_new(Backends *backends, const AbsenceRequest *request, Absence **ret);
+void absence_continue(Absence *absence);
 
 /* Invokes no callback. Accepts NULL, returns NULL. */
 Absence *absence_free(Absence *absence);

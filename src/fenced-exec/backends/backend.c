@@ -153,3 +153,10 @@ int event_add_exit(sd_event *event, sd_event_source **source, pid_t pid, sd_even
         r = sd_event_source_set_enabled(*source, SD_EVENT_OFF);
         return r < 0 ? r : sd_event_source_set_enabled(*source, SD_EVENT_ON);
 }
+
+uint64_t backends_bit(const Backends *backends, const Backend *b) {
+        for (size_t i = 0; i < backends->n; i++)
+                if (backends->list[i] == b)
+                        return UINT64_C(1) << i;
+        return 0;
+}

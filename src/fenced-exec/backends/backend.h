@@ -28,6 +28,7 @@ typedef struct TaskRequest {
         /* ABSENCE: take the start lock, because the domain is about to be started elsewhere */
         bool lock_start;
         bool needs_reply; /* ABSENCE: the host must reply; being down is not enough */
+        Action fence; /* ABSENCE: ACTION_OFF or ACTION_REBOOT if the proof answers such a request */
         Trace trace; /* of the request that it serves */
 } TaskRequest;
 
@@ -143,6 +144,8 @@ typedef struct Backends {
 void backends_replace(Backends *backends, Backend *const *list, size_t n);
 
 bool backends_have_peers(const Backends *backends);
+/* 1 << the index of this backend, or 0 if it is not in the list. */
+uint64_t backends_bit(const Backends *backends, const Backend *b);
 
 /* CLOCK_MONOTONIC in microseconds, as of the current event loop iteration. */
 uint64_t event_now(sd_event *event);

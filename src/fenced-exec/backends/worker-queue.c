@@ -404,7 +404,9 @@ static int queue_submit(Backend *b, const TaskRequest *request, Task **ret) {
                          (request->survey ? WORKER_JOB_CHECK_CHANGE : 0) |
                          (q->only_host ? WORKER_JOB_ONLY_HOST : 0) |
                          (q->has_peers ? WORKER_JOB_HAS_PEERS : 0) |
-                         (request->lock_start ? WORKER_JOB_LOCK_START : 0),
+                         (request->lock_start ? WORKER_JOB_LOCK_START : 0) |
+                         (action_kills(request->fence) ? WORKER_JOB_FENCES : 0) |
+                         (request->fence == ACTION_OFF ? WORKER_JOB_CANCELS_START : 0),
                 .ended_here_usec = q->ended_here_usec,
         };
         if (request->request)

@@ -64,7 +64,7 @@ static int list_hosts(const Hosts *hosts, FILE *f) {
                 (void) fputs("\nThis host has no start gate; see fenced-gate(8).", f);
         else
                 (void) fprintf(f, "\nThe start gate of this host is %s%s",
-                        hosts->states.gate_open ? "open." : "closed: ", hosts->gate_reason);
+                        hosts->states.gate_open ? "open." : "closed: ", hosts_gate_reason(hosts));
         for (size_t i = 0; i < hosts->n; i++)
                 if (hosts->peers[i]->warning[0])
                         (void) fprintf(f, "\nWarning: %s.", hosts->peers[i]->warning);
@@ -216,21 +216,25 @@ static void notify_older_peers(const Hosts *hosts) {
 
 static int enter_maintenance(Hosts *hosts, const HostCommand *command, FILE *f) {
         uint32_t flags = command->flags;
-        bool connected = false;
+        size_t n_connected = 0;
 
         for (size_t i = 0; i < hosts->states.n; i++)
-                connected = connected || hosts->states.peers[i].connected;
+                n_connected += hosts->states.peers[i].connected;
         if (!hosts->paths->outage && !(flags & LEAVE_SHUTDOWN))
                 return print_reply(f, EINVAL, "the AMQP backend does not depend on corosync");
         if (hosts->states.own.gate == GATE_HOOK &&
                 strtoull(command->name, NULL, 10) != hosts->declaration.stored_digest)
                 return print_reply(f, ESTALE,
                         "the declaration of the start gate is being changed, or cannot be written");
-        const char *why = connected ? hosts_gate_close(hosts) : "no other host is connected";
+        const char *why = n_connected > 0 ? hosts_gate_close(hosts) : "no other host is connected";
         if (why)
                 return print_reply(f, EINVAL, "%s", why);
         if (flags == (LEAVE_SHUTDOWN | LEAVE_EMPTY) && hosts->ring > 0)
                 notify_older_peers(hosts);
+        if (hosts->states.n > 1 && 2 * n_connected <= hosts->states.n + 1)
+                (void) fprintf(f,
+                        "Only %zu of %zu hosts will be left, so the absent ones do not count as down, and stopped guests cannot be fenced. Let one of them rejoin. Or power them off, and confirm each every ten minutes with: fence-virtctl host NAME off",
+                        n_connected, hosts->states.n + 1);
         return 0;
 }
 
@@ -238,7 +242,7 @@ static int check_settled(const Hosts *hosts) {
         for (size_t i = 0; i < hosts->states.n; i++)
                 if (hosts->states.peers[i].connected && !hosts->states.peers[i].synced)
                         return EAGAIN;
-        return hosts->admitted_usec > 0 || !hosts_own_epoch_is_stored(hosts) ? EAGAIN : 0;
+        return hosts_gate_is_opening(hosts) || !hosts_own_epoch_is_stored(hosts) ? EAGAIN : 0;
 }
 
 /* Returns the errno for the reply. */

@@ -92,7 +92,7 @@ void hosts_update_declaration(Hosts *hosts) {
                 for (size_t i = 0; i < hosts->n; i++)
                         hosts->peers[i]->wants_declaration = true;
         if (own->held_digest != held_before)
-                hosts->store.check_due = true;
+                hosts_check_files(hosts);
 }
 
 /* After a reboot, this host must still know that it has to wait for the peer before its declaration shrinks. */
@@ -150,8 +150,7 @@ void peer_receive_declaration(Peer *p, PeerMessage *m) {
         if (!text ||
                 peer_declaration_receive(&p->declaration, peer_state(p), part.epoch, part.serial, text) < 0)
                 return;
-        p->hosts->store.copies_due = true;
-        hosts_changed(p->hosts);
+        hosts_save_copies(p->hosts);
 }
 
 bool peer_down_covers(const Peer *p, const char *uuid) {

@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The executor's part of the start gate (gate.h).
- *
- *   closed --> admitted by the peers --> settled --> permit written --> opened by fenced-gate --> closed for maintenance */
+/* The executor's part of the start gate (gate.h). */
 
 #include "basic/log.h"
 #include "basic/text-file.h"
 #include "gate/gate.h"
+#include "gate/saved-image.h"
 #include "peers/hosts-private.h"
 #include "qemu/daemon-uri.h"
 
@@ -17,6 +16,46 @@
 #define SETTLE_USEC (3 * USEC_PER_SEC)
 /* If the host is still connected after this time, the stop was cancelled. */
 #define MAINTENANCE_USEC (60 * USEC_PER_SEC)
+
+typedef enum GateStage {
+        STAGE_WAITING = 0, /* for the peers, or for the disk */
+        STAGE_SETTLING, /* the peers have admitted this host */
+        STAGE_PERMITTED, /* fenced-gate is to open it */
+        STAGE_OPEN,
+        STAGE_MAINTENANCE,
+        STAGE_FINAL, /* see GATE_FINAL */
+} GateStage;
+
+struct HostsGate {
+        GateStage stage;
+        uint64_t stage_usec; /* when it began (CLOCK_MONOTONIC) */
+        bool is_possible; /* with this configuration */
+        bool was_enabled; /* the socket, at the last update */
+        bool has_left; /* the cluster, during this maintenance */
+        char reason[500];
+};
+
+static void set_stage(Hosts *hosts, GateStage stage) {
+        static const char *const names[] = { [STAGE_WAITING] = "waiting",
+                [STAGE_SETTLING] = "settling",
+                [STAGE_PERMITTED] = "permitted",
+                [STAGE_OPEN] = "open",
+                [STAGE_MAINTENANCE] = "maintenance",
+                [STAGE_FINAL] = "final" };
+        HostsGate *gate = hosts->gate;
+
+        if (gate->stage == stage)
+                return;
+        assert(stage != STAGE_PERMITTED || gate->stage == STAGE_SETTLING);
+        log_debug("Start gate: %s -> %s.", names[gate->stage], names[stage]);
+        gate->stage = stage;
+        gate->stage_usec = event_now(hosts->dispatcher->event);
+        gate->has_left = false;
+}
+
+static bool stage_has_lasted(const Hosts *hosts, uint64_t usec) {
+        return event_now(hosts->dispatcher->event) >= hosts->gate->stage_usec + usec;
+}
 
 static bool has_file(const char *directory, const char *name) {
         return access(path_join(directory, name).text, F_OK) == 0;
@@ -32,21 +71,36 @@ static int write_gate_file(const HostsPaths *paths, const char *name, const char
         return 0;
 }
 
-/* True once after the socket was disabled while the gate was closed. That is an override, but does not open the gate. */
-static bool was_lifted(const HostsPaths *paths) {
-        if (unlink(path_join(paths->gate_dir, GATE_REASON).text) < 0 || has_file(paths->gate_dir, GATE_OPEN))
-                return false;
-        log_warning(
-                "The start gate is lifted while the socket is disabled. If another host treats this one as down, run there now: fence-virtctl host NAME unknown");
-        return true;
+static void remove_gate_file(const HostsPaths *paths, const char *name) {
+        (void) unlink(path_join(paths->gate_dir, name).text);
+}
+
+int hosts_gate_new(Hosts *hosts) {
+        hosts->gate = calloc(1, sizeof(*hosts->gate));
+        if (!hosts->gate)
+                return -ENOMEM;
+        hosts->gate->was_enabled = has_file(hosts->paths->gate_dir, GATE_REASON) ||
+                                   has_file(hosts->paths->gate_dir, GATE_DOUBT);
+        return 0;
+}
+
+/* The socket was disabled. For a closed gate that is an override, but does not open it. */
+static void note_lifting(const HostsPaths *paths) {
+        if (has_file(paths->gate_dir, GATE_REASON) && !has_file(paths->gate_dir, GATE_OPEN))
+                log_warning(
+                        "The start gate is lifted while the socket is disabled. If another host treats this one as down, run there now: fence-virtctl host NAME unknown");
+        remove_gate_file(paths, GATE_REASON);
 }
 
 void hosts_gate_remove(const HostsPaths *paths, const char *enabled_socket) {
         char reason[200];
 
         if (!enabled_socket) {
-                if (was_lifted(paths))
-                        (void) write_gate_file(paths, GATE_FENCED, FENCED_ALL);
+                note_lifting(paths);
+                /* No peer will send its records any more. If fenced-gate is still busy with a list, the doubt lasts for this boot. */
+                if (has_file(paths->gate_dir, GATE_DOUBT) && !has_file(paths->gate_dir, GATE_FENCED) &&
+                        write_gate_file(paths, GATE_FENCED, FENCED_ALL) >= 0)
+                        remove_gate_file(paths, GATE_DOUBT);
                 return;
         }
         if (!has_file(paths->state_dir, GATE_DECLARATION))
@@ -58,15 +112,15 @@ void hosts_gate_remove(const HostsPaths *paths, const char *enabled_socket) {
         (void) write_gate_file(paths, GATE_REASON, reason);
 }
 
-void hosts_gate_configure(Hosts *hosts) {
+void hosts_gate_configure(Hosts *hosts, bool uses_peers) {
         DaemonUri u;
 
-        hosts->can_gate = true;
+        hosts->gate->is_possible = uses_peers;
         hosts_changed(hosts);
         /* The hook sees only the local QEMU driver. */
         for (char **uri = hosts->dispatcher->rules.settings->uris; *uri; uri++)
                 if (!daemon_uri_parse(*uri, &u) || !streq(u.driver, "qemu"))
-                        hosts->can_gate = false;
+                        hosts->gate->is_possible = false;
 }
 
 static int write_fenced(const HostsPaths *paths, const FencedSet *fenced) {
@@ -81,8 +135,9 @@ static int write_fenced(const HostsPaths *paths, const FencedSet *fenced) {
 static bool concerns_this_host(const Hosts *hosts) {
         const Inventory *inventory = &hosts->dispatcher->inventory;
 
-        if (!hosts->states.gate_open || !inventory_is_complete(inventory, INVENTORY_LOCAL) ||
-                hosts->inventory.stale || hosts->inventory.query)
+        if (!hosts->states.gate_open || hosts->states.fenced.n > FENCED_MAX ||
+                !inventory_is_complete(inventory, INVENTORY_LOCAL) || hosts->inventory.stale ||
+                hosts->inventory.query)
                 return true;
         for (size_t i = 0; i < inventory->n; i++)
                 if (inventory->list[i].node == INVENTORY_LOCAL &&
@@ -101,7 +156,7 @@ static void hand_over_records(Hosts *hosts) {
         if (s->fenced.n > 0 && write_fenced(hosts->paths, &s->fenced) < 0)
                 return;
         fence_records_hand_over(s);
-        hosts->report_due = true;
+        hosts_report_soon(hosts);
         /* There is no event for the removal of an image. */
         if (inventory_count(&hosts->dispatcher->inventory, INVENTORY_LOCAL, NULL, DOMAIN_SAVED) > 0) {
                 hosts->generation++;
@@ -109,39 +164,76 @@ static void hand_over_records(Hosts *hosts) {
         }
 }
 
-static int write_permit(const Hosts *hosts) {
-        return write_gate_file(
-                hosts->paths, GATE_PERMIT, fence_records_are_complete(&hosts->states) ? "" : FENCED_ALL);
+/* Call this after the records that have arrived were handed over. */
+static void update_doubt(const Hosts *hosts, bool enabled) {
+        const HostStates *s = &hosts->states;
+        char names[128] = "";
+
+        if (!enabled || fence_records_are_complete(s)) {
+                if (s->fenced.n == 0)
+                        remove_gate_file(hosts->paths, GATE_DOUBT);
+                return;
+        }
+        for (size_t i = 0, n = 0; i < s->n && n < sizeof(names); i++)
+                if (s->peers[i].owes_records)
+                        n += (size_t) snprintf(
+                                names + n, sizeof(names) - n, "%s%s", n > 0 ? " or " : "", s->peers[i].name);
+        (void) doubt_write(hosts->paths->gate_dir, names);
 }
 
-static bool is_settled(Hosts *hosts, Admission admission) {
-        uint64_t now = event_now(hosts->dispatcher->event);
+static bool is_settled(const Hosts *hosts, Admission admission) {
         bool complete = admission != ADMISSION_MAJORITY;
 
-        if (hosts->admitted_usec == 0)
-                hosts->admitted_usec = now;
         for (size_t i = 0; i < hosts->n; i++)
                 if (hosts->peers[i]->inventory.query || hosts->peers[i]->inventory.stale)
                         complete = false;
-        return hosts->states.fenced.n == 0 && (complete || now >= hosts->admitted_usec + SETTLE_USEC);
+        return hosts->states.fenced.n == 0 && (complete || stage_has_lasted(hosts, SETTLE_USEC));
 }
 
-static void update_reason(Hosts *hosts, bool final) {
-        char reason[sizeof(hosts->gate_reason)];
+/* If GATE_DOUBT cannot be written, the doubt is stored for good instead. */
+static int write_permit(const Hosts *hosts) {
+        bool is_covered = !hosts->gate->was_enabled || fence_records_are_complete(&hosts->states) ||
+                          has_file(hosts->paths->gate_dir, GATE_DOUBT);
+
+        return write_gate_file(hosts->paths, GATE_PERMIT, is_covered ? "" : FENCED_ALL);
+}
+
+static void advance_closed_gate(Hosts *hosts) {
+        bool may_open = !hosts->unlisted->backend.unresponsive && hosts_own_epoch_is_stored(hosts);
+        Admission admission =
+                may_open ? host_states_admission(&hosts->states, now_boottime()) : ADMISSION_NONE;
+
+        if (has_file(hosts->paths->gate_dir, GATE_FINAL))
+                set_stage(hosts, STAGE_FINAL);
+        else if (hosts->states.own.evidence == EVIDENCE_MAINTENANCE)
+                set_stage(hosts, STAGE_MAINTENANCE);
+        else if (admission == ADMISSION_NONE)
+                set_stage(hosts, STAGE_WAITING);
+        else if (hosts->gate->stage != STAGE_PERMITTED)
+                set_stage(hosts, STAGE_SETTLING);
+
+        if (!hosts_gate_is_opening(hosts))
+                remove_gate_file(hosts->paths, GATE_PERMIT);
+        if (hosts->gate->stage == STAGE_SETTLING && is_settled(hosts, admission) && write_permit(hosts) >= 0)
+                set_stage(hosts, STAGE_PERMITTED);
+}
+
+static void update_reason(Hosts *hosts) {
+        char reason[sizeof(hosts->gate->reason)];
         const Backend *missing = NULL;
 
         for (size_t i = 0; i < hosts->n && !missing; i++)
                 if (!peer_state(hosts->peers[i])->acked && !peer_backend(hosts->peers[i])->off)
                         missing = peer_backend(hosts->peers[i]);
-        if (final)
+        if (hosts->gate->stage == STAGE_FINAL)
                 COPY_STRING(reason, "this host has announced its shutdown; reboot it");
-        else if (hosts->states.own.evidence == EVIDENCE_MAINTENANCE)
+        else if (hosts->gate->stage == STAGE_MAINTENANCE)
                 COPY_STRING(reason, "this host is in maintenance until it rejoins the cluster");
         else if (!hosts_own_epoch_is_stored(hosts))
                 (void) snprintf(reason, sizeof(reason),
                         "waiting for a write to %s. If this lasts, check its storage",
                         hosts->paths->state_dir);
-        else if (hosts->admitted_usec > 0)
+        else if (hosts_gate_is_opening(hosts))
                 COPY_STRING(reason, "waiting for fence-virt-gate.service to open it");
         else if (!missing || !hosts->link || hosts->cluster->nodes.n == 0)
                 (void) snprintf(reason, sizeof(reason),
@@ -155,48 +247,61 @@ static void update_reason(Hosts *hosts, bool final) {
                         hosts->paths->outage && hosts->ring == 0 ? "Make sure that corosync runs here. "
                                                                  : "",
                         missing->remedy);
-        if (streq(reason, hosts->gate_reason))
+        if (streq(reason, hosts->gate->reason))
                 return;
-        memcpy(hosts->gate_reason, reason, sizeof(reason));
+        memcpy(hosts->gate->reason, reason, sizeof(reason));
         log_notice("The start gate is closed: %s", reason);
         (void) write_gate_file(hosts->paths, GATE_REASON, reason);
 }
 
 void hosts_gate_update(Hosts *hosts) {
-        const HostsPaths *paths = hosts->paths;
+        const GateFiles files = hosts_gate_files(hosts);
+        HostsGate *gate = hosts->gate;
         HostStates *s = &hosts->states;
-        const GateFiles *files = &hosts->store.gate;
-        bool has_gate = hosts->can_gate && files->enabled && files->has_hook && files->has_declaration &&
+        bool has_gate = gate->is_possible && files.enabled && files.has_hook && files.has_declaration &&
                         s->own.digest != 0;
-        bool is_open = has_file(paths->gate_dir, GATE_OPEN), final = has_file(paths->gate_dir, GATE_FINAL);
+        bool is_open = has_file(hosts->paths->gate_dir, GATE_OPEN);
 
         host_states_declare(s, has_gate ? GATE_HOOK : GATE_NONE);
         if (s->own.evidence == EVIDENCE_MAINTENANCE &&
-                (is_open || event_now(hosts->dispatcher->event) >= hosts->resume_usec))
+                (is_open || gate->has_left || stage_has_lasted(hosts, MAINTENANCE_USEC)))
                 host_states_begin_epoch(s, s->own.boot);
         if (s->gate_open != is_open)
-                hosts->report_due = true;
+                hosts_report_soon(hosts);
         if (!is_open)
-                hosts_distrust_absent_lists(hosts);
+                distrust_absent_lists(s, &hosts->dispatcher->inventory);
         host_states_set_gate_open(s, is_open);
-        if ((is_open || !files->enabled) && was_lifted(paths))
-                fenced_set_add_all(&s->fenced);
+        if (TAKE(gate->was_enabled, files.enabled) && !files.enabled) {
+                note_lifting(hosts->paths);
+                /* The next boot would forget the doubt. */
+                if (!fence_records_are_complete(s))
+                        fenced_set_add_all(&s->fenced);
+        }
         hand_over_records(hosts);
+        update_doubt(hosts, files.enabled);
 
-        bool knows_all_hosts = !hosts->unlisted->backend.unresponsive;
-        bool may_open = !is_open && !final && knows_all_hosts && hosts_own_epoch_is_stored(hosts);
-        Admission admission = may_open ? host_states_admission(s, now_boottime()) : ADMISSION_NONE;
-        if (admission == ADMISSION_NONE) {
-                hosts->admitted_usec = 0;
-                hosts->gate_permitted = false;
-                if (!is_open)
-                        (void) unlink(path_join(paths->gate_dir, GATE_PERMIT).text);
-        } else if (!hosts->gate_permitted && is_settled(hosts, admission))
-                hosts->gate_permitted = write_permit(hosts) >= 0;
-        if (is_open || !files->enabled)
-                hosts->gate_reason[0] = '\0';
+        if (is_open)
+                set_stage(hosts, STAGE_OPEN);
         else
-                update_reason(hosts, final);
+                advance_closed_gate(hosts);
+        if (!is_open && files.enabled)
+                update_reason(hosts);
+        else {
+                gate->reason[0] = '\0';
+                remove_gate_file(hosts->paths, GATE_REASON);
+        }
+}
+
+const char *hosts_gate_reason(const Hosts *hosts) {
+        return hosts->gate->reason;
+}
+
+bool hosts_gate_is_opening(const Hosts *hosts) {
+        return hosts->gate->stage == STAGE_SETTLING || hosts->gate->stage == STAGE_PERMITTED;
+}
+
+void hosts_gate_end_maintenance(Hosts *hosts) {
+        hosts->gate->has_left = true;
 }
 
 const char *hosts_gate_close(Hosts *hosts) {
@@ -205,7 +310,7 @@ const char *hosts_gate_close(Hosts *hosts) {
         if (dir < 0 || hosts->states.own.gate != GATE_HOOK)
                 return "this host has no start gate";
         (void) unlinkat(dir, GATE_PERMIT, 0);
-        hosts->gate_permitted = false;
+        set_stage(hosts, STAGE_WAITING);
         bool was_open = unlinkat(dir, GATE_OPEN, 0) >= 0;
         if (!was_open && errno != ENOENT)
                 return "the start gate cannot be closed";
@@ -216,6 +321,6 @@ const char *hosts_gate_close(Hosts *hosts) {
                 return "the command arrived too late";
         }
         host_states_enter_maintenance(&hosts->states);
-        hosts->resume_usec = event_now(hosts->dispatcher->event) + MAINTENANCE_USEC;
+        set_stage(hosts, STAGE_MAINTENANCE);
         return NULL;
 }

@@ -111,7 +111,7 @@ static void hosts_identify(Peer *p, const HostId *id) {
 
         if (p->declaration.text && !streq(p->declaration.declaration.machine, machine.text)) {
                 peer_declaration_drop(&p->declaration, peer_state(p));
-                hosts->store.copies_due = true;
+                hosts_save_copies(hosts);
         }
         for (HostState *h = hosts->states.peers; h < hosts->states.peers + hosts->states.n; h++)
                 if (!h->configured && !host_has_reported(h) &&
@@ -136,7 +136,7 @@ static void lose_peer(Peer *p) {
 
 static void lose_all_peers(Hosts *hosts) {
         hosts->n_unlisted = 0;
-        hosts->resume_usec = 0;
+        hosts_gate_end_maintenance(hosts);
         for (size_t i = 0; i < hosts->n; i++) {
                 hosts->peers[i]->greeting = GREETING_NONE_DUE;
                 if (hosts->peers[i]->host->connected)
@@ -328,9 +328,13 @@ static void on_domain(Peer *p, const MessageHeader *head, PeerMessage *m) {
 }
 
 static void on_call(Peer *p, const MessageHeader *head, PeerMessage *m) {
+        LockRelease release;
+
         if (head->kind == MESSAGE_READY && peer_version(p) >= PEER_VERSION_STATES && !on_report(p, m))
                 return;
-        if (!peer_backend_receive(p->host, head, m))
+        if (head->kind == MESSAGE_CANCEL && message_get_release(m, &release))
+                start_locks_receive_release(p->hosts, &release);
+        else if (!peer_backend_receive(p->host, head, m))
                 inbound_requests_receive(&p->hosts->inbound, p->host, head, m);
         else if (!TAKE(p->has_replied, true))
                 hosts_changed(p->hosts);

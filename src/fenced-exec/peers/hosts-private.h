@@ -30,7 +30,10 @@ typedef struct IncomingDeclaration {
 /* What has become of the HELLO that a peer owes once the transport has reported it. */
 typedef enum Greeting { GREETING_NONE_DUE = 0, GREETING_AWAITED, GREETING_WRONG_KEY } Greeting;
 
+typedef struct HostsGate HostsGate;
 typedef struct HostsPower HostsPower;
+typedef struct HostsStore HostsStore;
+typedef struct StartLocks StartLocks;
 typedef struct Peer Peer;
 typedef struct PeerControl PeerControl;
 typedef struct StartPermission StartPermission;
@@ -62,35 +65,6 @@ typedef struct GateFiles {
         bool enabled, has_hook, has_declaration;
 } GateFiles;
 
-typedef struct DeclarationCopy {
-        uint32_t node;
-        const char *text; /* NULL: there is none */
-} DeclarationCopy;
-
-/* The declarations are borrowed until the job is run or forked. */
-typedef struct DiskJob {
-        char *states; /* the text to write durably, or NULL */
-        const char *declaration; /* likewise. Every job restores it if the file differs */
-        bool has_copies; /* replace all copies of the peers' declarations */
-        DeclarationCopy copies[NODES_MAX];
-        size_t n_copies;
-        bool inventory; /* copy the pending inventory. If that fails, the old one is removed */
-} DiskJob;
-
-/* One DiskJob runs at a time. What becomes due meanwhile goes into the next. */
-typedef struct Store {
-        bool states_due, copies_due, inventory_due;
-        bool check_due; /* every job checks the GateFiles and the declaration */
-        DiskJob job;
-        sd_event_source *child, *timer; /* timer: notices a stall, or repeats a job that could not run */
-        int pipe; /* valid with child */
-        uint64_t retry_usec;
-        HostStates stored, writing; /* either may be on disk. A write that has failed counts, too */
-        uint64_t declaration_digest; /* of the job */
-        bool stalled, states_failed, declaration_failed, copies_failed;
-        GateFiles gate;
-} Store;
-
 struct Hosts {
         Dispatcher *dispatcher;
         const HostsPaths *paths;
@@ -100,6 +74,7 @@ struct Hosts {
         OutageClient outage;
         IpcServer commands;
         StartPermission *start_permission;
+        StartLocks *start_locks;
         InboundRequests inbound;
         InventorySync inventory;
         uint64_t generation; /* of our domain list */
@@ -122,20 +97,16 @@ struct Hosts {
         size_t n_unlisted;
         Logged unlisted_logged;
 
-        sd_event_source *update, *tick, *inventory_timer, *post, *watches[4];
-        Store store;
-        char *saved; /* the states as last written to /run */
+        sd_event_source *update, *tick, *watches[4];
         bool is_configured;
         bool upgraded; /* from release 0.1.0, in this boot */
-        bool report_due;
-        bool report_withheld; /* in whole or in part, until the states are on disk */
-        uint64_t heartbeat_usec, inventory_saved_usec;
+        bool report_due; /* see hosts_report_soon() */
+        uint64_t heartbeat_usec;
 
+        /* Each is private to its file or folder. */
+        HostsStore *store;
+        HostsGate *gate;
         HostsPower *power;
-
-        bool can_gate, gate_permitted;
-        uint64_t admitted_usec, resume_usec;
-        char gate_reason[500];
 };
 
 static inline Backend *peer_backend(const Peer *p) {
@@ -170,6 +141,12 @@ static inline void hosts_changed(const Hosts *hosts) {
         (void) sd_event_source_set_enabled(hosts->update, SD_EVENT_ONESHOT);
 }
 
+/* The same, with a report to every peer. */
+static inline void hosts_report_soon(Hosts *hosts) {
+        hosts->report_due = true;
+        hosts_changed(hosts);
+}
+
 /* hosts-store.c */
 
 /* In /run, until the file in /var/lib has caught up with it. */
@@ -184,11 +161,17 @@ int hosts_restore(Hosts *hosts);
 /* Writes the states to /run if they have changed, and schedules their write to disk. */
 void hosts_save(Hosts *hosts);
 void hosts_save_inventory(Hosts *hosts);
-/* While this host counts as down, its guests may be recovered on any other. So the lists of the peers that are not connected now no
- * longer count as complete. */
-void hosts_distrust_absent_lists(Hosts *hosts);
-/* Schedules a check of the GateFiles. */
+/* Schedules the write of the peers' declarations. */
+void hosts_save_copies(Hosts *hosts);
+/* Schedules a check of the GateFiles, and the write of this host's declaration if it differs. */
 void hosts_check_files(Hosts *hosts);
+/* The same, and repeats the writes that have failed. */
+void hosts_retry_files(Hosts *hosts);
+/* As of the last check. */
+GateFiles hosts_gate_files(const Hosts *hosts);
+/* A report was withheld, in whole or in part. It is sent once the states are on disk. */
+void hosts_report_when_stored(Hosts *hosts);
+bool hosts_store_is_busy(const Hosts *hosts);
 /* Blocks until everything that is due is on disk. Only for starting and stopping to use peers. */
 void hosts_flush(Hosts *hosts);
 void hosts_store_done(Hosts *hosts);
@@ -221,12 +204,18 @@ const char *peer_system_uuid(const Peer *p);
 
 /* hosts-gate.c */
 
-void hosts_gate_configure(Hosts *hosts);
+int hosts_gate_new(Hosts *hosts);
+/* uses_peers: false while this host stops using them, which takes its gate away. */
+void hosts_gate_configure(Hosts *hosts, bool uses_peers);
 /* For a host without peers. enabled_socket: the path of its link, or NULL if none is enabled. */
 void hosts_gate_remove(const HostsPaths *paths, const char *enabled_socket);
 void hosts_gate_update(Hosts *hosts);
 /* Closes the gate and enters maintenance. Returns NULL, or why that is not possible. */
 const char *hosts_gate_close(Hosts *hosts);
+/* The transport has stopped, so the peers have seen this host leave. */
+void hosts_gate_end_maintenance(Hosts *hosts);
+/* True if the peers have admitted this host, and the gate will open shortly. */
+bool hosts_gate_is_opening(const Hosts *hosts);
 
 /* hosts-update.c */
 
@@ -267,3 +256,13 @@ int start_permission_poll(Hosts *hosts, const char *domain, FILE *reply);
 
 /* Accepts NULL, returns NULL. */
 StartPermission *start_permission_free(StartPermission *p);
+
+/* start-locks.c */
+
+/* Renews the start locks of this host's starts while they last, and releases them afterwards. */
+int start_locks_new(Hosts *hosts, StartLocks **ret);
+/* Accepts NULL, returns NULL. */
+StartLocks *start_locks_free(StartLocks *locks);
+/* Looks for starts, in case an event was missed. */
+void start_locks_poll(StartLocks *locks);
+void start_locks_receive_release(const Hosts *hosts, const LockRelease *release);

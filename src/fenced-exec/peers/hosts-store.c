@@ -5,6 +5,7 @@
 
 #include "basic/file-io.h"
 #include "basic/log.h"
+#include "basic/marker.h"
 #include "basic/text-file.h"
 #include "gate/gate.h"
 #include "peers/hosts-private.h"
@@ -27,6 +28,40 @@
 #define RETRY_USEC         USEC_PER_SEC
 
 /* Everything that the peers read from or write to /etc and /var while the executor runs. Any of it can stall. */
+
+typedef struct DeclarationCopy {
+        uint32_t node;
+        const char *text; /* NULL: there is none */
+} DeclarationCopy;
+
+/* The declarations are borrowed until the job is run or forked. */
+typedef struct DiskJob {
+        char *states; /* the text to write durably, or NULL */
+        const char *declaration; /* likewise. Every job restores it if the file differs */
+        bool has_copies; /* replace all copies of the peers' declarations */
+        DeclarationCopy copies[NODES_MAX];
+        size_t n_copies;
+        bool inventory; /* copy the pending inventory. If that fails, the old one is removed */
+        const Inventory *arrivals; /* confirms the departures of this host's domains */
+} DiskJob;
+
+/* One DiskJob runs at a time. What becomes due meanwhile goes into the next. */
+struct HostsStore {
+        bool states_due, copies_due, inventory_due;
+        bool check_due; /* every job checks the GateFiles and the declaration */
+        DiskJob job;
+        sd_event_source *child, *timer; /* timer: notices a stall, or repeats a job that could not run */
+        int pipe; /* valid with child */
+        uint64_t retry_usec;
+        HostStates stored, writing; /* either may be on disk. A write that has failed counts, too */
+        uint64_t declaration_digest; /* of the job */
+        bool stalled, states_failed, declaration_failed, copies_failed;
+        GateFiles gate;
+        sd_event_source *inventory_timer, *post;
+        uint64_t inventory_saved_usec;
+        char *saved; /* the states as last written to /run */
+        bool report_withheld;
+};
 
 typedef struct DiskResult {
         GateFiles gate;
@@ -107,6 +142,18 @@ static int copy_inventory(const HostsPaths *paths) {
         return r;
 }
 
+static void confirm_departures(const char *directory, const Inventory *inventory) {
+        _cleanup_(closedirp) DIR *dir = directory ? opendir(directory) : NULL;
+
+        for (const struct dirent *entry; dir && (entry = readdir(dir));) {
+                uint64_t departed_usec =
+                        wire_is_uuid(entry->d_name) ? marker_time(directory, entry->d_name) : 0;
+
+                if (departed_usec != 0 && inventory_has_arrived(inventory, entry->d_name, departed_usec))
+                        (void) marker_remove(directory, entry->d_name, true);
+        }
+}
+
 /* Without the lock file, /run is full or broken, and writing is still better than not. */
 static int take_lock(const HostsPaths *paths) {
         int fd = open(
@@ -123,6 +170,7 @@ static DiskResult disk_job_run(const HostsPaths *paths, const DiskJob *job) {
         DiskResult result = { .gate = { .enabled = access(paths->enabled, F_OK) == 0,
                                       .has_hook = hook_report_read(paths->hook).state == HOOK_ACTIVE } };
 
+        confirm_departures(paths->departures, job->arrivals);
         if (job->states)
                 result.states =
                         text_file_write(path_join(paths->state_dir, STATES_NAME).text, job->states, true);
@@ -171,14 +219,14 @@ void hosts_save(Hosts *hosts) {
         _cleanup_free_ char *text = NULL;
         int r = host_states_format(&hosts->states, &text);
 
-        if (r >= 0 && hosts->saved && streq(text, hosts->saved))
+        if (r >= 0 && hosts->store->saved && streq(text, hosts->store->saved))
                 return;
         if (r < 0 || text_file_write(runtime.text, text, false) < 0)
                 (void) unlink(runtime.text);
-        free(hosts->saved);
-        hosts->saved = TAKE(text, NULL);
-        hosts->store.states_due = hosts->report_due = true;
-        hosts_changed(hosts);
+        free(hosts->store->saved);
+        hosts->store->saved = TAKE(text, NULL);
+        hosts->store->states_due = true;
+        hosts_report_soon(hosts);
 }
 
 void hosts_save_inventory(Hosts *hosts) {
@@ -187,8 +235,8 @@ void hosts_save_inventory(Hosts *hosts) {
 
         if (!TAKE(inventory->changed, false))
                 return;
-        hosts->inventory_saved_usec = now_monotonic();
-        hosts->store.inventory_due = hosts->declaration_is_outdated = true;
+        hosts->store->inventory_saved_usec = now_monotonic();
+        hosts->store->inventory_due = hosts->declaration_is_outdated = true;
         hosts_changed(hosts);
         int r = inventory_save(inventory, path.text);
         if (r >= 0)
@@ -197,25 +245,46 @@ void hosts_save_inventory(Hosts *hosts) {
         (void) unlink(path.text);
 }
 
-void hosts_distrust_absent_lists(Hosts *hosts) {
-        for (const HostState *h = hosts->states.peers; h < hosts->states.peers + hosts->states.n; h++)
-                if (!h->connected)
-                        inventory_set_complete(&hosts->dispatcher->inventory, h->record.node, false);
-}
-
 void hosts_check_files(Hosts *hosts) {
-        hosts->store.check_due = true;
+        hosts->store->check_due = true;
         hosts_changed(hosts);
 }
 
+void hosts_save_copies(Hosts *hosts) {
+        if (!hosts->store) /* the peers are being freed */
+                return;
+        hosts->store->copies_due = true;
+        hosts_changed(hosts);
+}
+
+void hosts_retry_files(Hosts *hosts) {
+        HostsStore *store = hosts->store;
+
+        store->check_due = true;
+        store->states_due = store->states_due || store->states_failed;
+        store->copies_due = store->copies_due || store->copies_failed;
+}
+
+GateFiles hosts_gate_files(const Hosts *hosts) {
+        return hosts->store->gate;
+}
+
+void hosts_report_when_stored(Hosts *hosts) {
+        hosts->store->report_withheld = true;
+}
+
+bool hosts_store_is_busy(const Hosts *hosts) {
+        return hosts->store->child;
+}
+
 bool hosts_save_failed(const Hosts *hosts) {
-        const Store *store = &hosts->store;
+        const HostsStore *store = hosts->store;
 
         return store->stalled || store->states_failed || store->declaration_failed || store->copies_failed;
 }
 
 bool hosts_own_epoch_is_stored(const Hosts *hosts) {
-        return hosts->store.stored.own.epoch == hosts->states.own.epoch;
+        return hosts->store->stored.own.epoch == hosts->states.own.epoch;
 }
 
 /* uuid: NULL to compare only the epoch. */
@@ -227,27 +296,27 @@ static bool has_peer(const HostStates *s, const HostState *peer, const char *uui
 }
 
 bool hosts_epoch_is_stored(const Hosts *hosts, const HostState *peer) {
-        return has_peer(&hosts->store.stored, peer, NULL) && has_peer(&hosts->store.writing, peer, NULL);
+        return has_peer(&hosts->store->stored, peer, NULL) && has_peer(&hosts->store->writing, peer, NULL);
 }
 
 bool hosts_off_is_stored(const Hosts *hosts, const HostState *peer, const char *uuid) {
-        return has_peer(&hosts->store.stored, peer, uuid) && has_peer(&hosts->store.writing, peer, uuid);
+        return has_peer(&hosts->store->stored, peer, uuid) && has_peer(&hosts->store->writing, peer, uuid);
 }
 
 uint64_t hosts_stored_serial(const Hosts *hosts, const HostState *peer) {
-        if (hosts->store.states_failed || !hosts_epoch_is_stored(hosts, peer))
+        if (hosts->store->states_failed || !hosts_epoch_is_stored(hosts, peer))
                 return 0;
         /* Within an epoch it only grows, so the write in progress cannot lower it. */
-        return host_states_find(&hosts->store.stored, peer->record.node)->record.serial;
+        return host_states_find(&hosts->store->stored, peer->record.node)->record.serial;
 }
 
-static bool is_due(const Store *store) {
+static bool is_due(const HostsStore *store) {
         return store->states_due || store->copies_due || store->inventory_due || store->check_due;
 }
 
 static int prepare_job(Hosts *hosts) {
         OwnDeclaration *own = &hosts->declaration;
-        Store *store = &hosts->store;
+        HostsStore *store = hosts->store;
         int r = store->states_due ? host_states_format(&hosts->states, &store->job.states) : 0;
 
         if (r < 0)
@@ -264,12 +333,13 @@ static int prepare_job(Hosts *hosts) {
                         (DeclarationCopy){ peer_node(hosts->peers[i]), hosts->peers[i]->declaration.text };
         store->job.n_copies = hosts->n;
         store->job.inventory = store->inventory_due;
+        store->job.arrivals = &hosts->dispatcher->inventory;
         store->states_due = store->copies_due = store->inventory_due = store->check_due = false;
         return 0;
 }
 
 static void repeat_job(Hosts *hosts, int error) {
-        Store *store = &hosts->store;
+        HostsStore *store = hosts->store;
 
         if (!TAKE(store->stalled, true))
                 log_error_errno(error, "Failed to run the process that writes %s, retrying: %m",
@@ -284,18 +354,18 @@ static void repeat_job(Hosts *hosts, int error) {
 }
 
 static void apply_states(Hosts *hosts, int error) {
-        Store *store = &hosts->store;
+        HostsStore *store = hosts->store;
 
         if (error < 0 && !store->states_failed)
                 log_error_errno(error, "Failed to write %s/" STATES_NAME ": %m", hosts->paths->state_dir);
         store->states_failed = error < 0;
         store->stored = store->writing;
-        if (TAKE(hosts->report_withheld, false))
-                hosts->report_due = true;
+        if (TAKE(hosts->store->report_withheld, false))
+                hosts_report_soon(hosts);
 }
 
 static void apply_declaration(Hosts *hosts, int error) {
-        Store *store = &hosts->store;
+        HostsStore *store = hosts->store;
 
         if (error < 0 && !store->declaration_failed)
                 log_error_errno(error,
@@ -307,14 +377,14 @@ static void apply_declaration(Hosts *hosts, int error) {
 }
 
 static void apply_copies(Hosts *hosts, int error) {
-        if (error < 0 && !hosts->store.copies_failed)
+        if (error < 0 && !hosts->store->copies_failed)
                 log_error_errno(error, "Failed to write the declaration of another host to %s: %m",
                         hosts->paths->state_dir);
-        hosts->store.copies_failed = error < 0;
+        hosts->store->copies_failed = error < 0;
 }
 
 static void finish_job(Hosts *hosts, const DiskResult *result) {
-        Store *store = &hosts->store;
+        HostsStore *store = hosts->store;
 
         (void) sd_event_source_set_enabled(store->timer, SD_EVENT_OFF);
         if (TAKE(store->stalled, false))
@@ -337,7 +407,7 @@ static void finish_job(Hosts *hosts, const DiskResult *result) {
 
 /* Blocks unless the child has exited. */
 static void collect_child(Hosts *hosts) {
-        Store *store = &hosts->store;
+        HostsStore *store = hosts->store;
         DiskResult result;
         bool finished = read_all(store->pipe, &result, sizeof(result)) == sizeof(result);
 
@@ -356,7 +426,7 @@ static int on_child(sd_event_source *source, const siginfo_t *si, void *userdata
 
 static int start_child(Hosts *hosts) {
         sd_event *event = hosts->dispatcher->event;
-        Store *store = &hosts->store;
+        HostsStore *store = hosts->store;
         pid_t pid = 0;
         int r = prepare_job(hosts);
 
@@ -380,7 +450,7 @@ static int start_child(Hosts *hosts) {
 static int on_job_timer(sd_event_source *source, uint64_t usec, void *userdata) {
         Hosts *hosts = userdata;
 
-        if (hosts->store.child && !TAKE(hosts->store.stalled, true))
+        if (hosts->store->child && !TAKE(hosts->store->stalled, true))
                 log_warning(
                         "Access to %s or /etc is stalled. Until it completes, no host can rejoin, and the guests "
                         "of a host that is down cannot be confirmed off. Check the storage.",
@@ -389,7 +459,7 @@ static int on_job_timer(sd_event_source *source, uint64_t usec, void *userdata) 
 }
 
 void hosts_flush(Hosts *hosts) {
-        Store *store = &hosts->store;
+        HostsStore *store = hosts->store;
 
         if (store->child)
                 collect_child(hosts);
@@ -405,15 +475,18 @@ void hosts_flush(Hosts *hosts) {
 }
 
 void hosts_store_done(Hosts *hosts) {
-        if (hosts->saved)
+        if (!hosts->store)
+                return;
+        if (hosts->store->saved)
                 hosts_save(hosts);
         hosts_save_inventory(hosts);
-        hosts->store.check_due = false;
+        hosts->store->check_due = false;
         hosts_flush(hosts);
-        sd_event_source_disable_unref(hosts->store.timer);
-        sd_event_source_disable_unref(hosts->inventory_timer);
-        sd_event_source_disable_unref(hosts->post);
-        free(hosts->saved);
+        sd_event_source_disable_unref(hosts->store->timer);
+        sd_event_source_disable_unref(hosts->store->inventory_timer);
+        sd_event_source_disable_unref(hosts->store->post);
+        free(hosts->store->saved);
+        free(TAKE(hosts->store, NULL));
 }
 
 static int on_inventory_timer(sd_event_source *s, uint64_t usec, void *userdata) {
@@ -425,8 +498,9 @@ static int on_post(sd_event_source *s, void *userdata) {
         Hosts *hosts = userdata;
 
         if (hosts->dispatcher->inventory.changed)
-                event_arm(hosts->inventory_timer, hosts->inventory_saved_usec + SAVE_INTERVAL_USEC);
-        if (hosts->store.child || !is_due(&hosts->store) || now_monotonic() < hosts->store.retry_usec)
+                event_arm(hosts->store->inventory_timer,
+                        hosts->store->inventory_saved_usec + SAVE_INTERVAL_USEC);
+        if (hosts->store->child || !is_due(hosts->store) || now_monotonic() < hosts->store->retry_usec)
                 return 0;
         int r = start_child(hosts);
         if (r < 0)
@@ -479,8 +553,11 @@ static void load_inventory(Hosts *hosts) {
 int hosts_restore(Hosts *hosts) {
         sd_event *event = hosts->dispatcher->event;
         HostStates *s = &hosts->states;
-        bool restarted = load_states(hosts, hosts->paths->run_dir) >= 0;
 
+        hosts->store = calloc(1, sizeof(*hosts->store));
+        if (!hosts->store)
+                return -ENOMEM;
+        bool restarted = load_states(hosts, hosts->paths->run_dir) >= 0;
         if (!restarted)
                 (void) load_states(hosts, hosts->paths->state_dir);
         for (size_t i = 0; !restarted && i < s->n; i++) {
@@ -492,16 +569,17 @@ int hosts_restore(Hosts *hosts) {
         load_inventory(hosts);
         if (!restarted || s->own.boot != hosts->cluster->boot || s->own.evidence == EVIDENCE_MAINTENANCE) {
                 host_states_begin_epoch(s, hosts->cluster->boot);
-                hosts_distrust_absent_lists(hosts);
+                distrust_absent_lists(s, &hosts->dispatcher->inventory);
         }
 
-        int r = event_add_timer(event, &hosts->inventory_timer, USEC_PER_MSEC, on_inventory_timer, hosts);
+        int r = event_add_timer(
+                event, &hosts->store->inventory_timer, USEC_PER_MSEC, on_inventory_timer, hosts);
         if (r < 0)
                 return r;
-        r = event_add_timer(event, &hosts->store.timer, USEC_PER_MSEC, on_job_timer, hosts);
+        r = event_add_timer(event, &hosts->store->timer, USEC_PER_MSEC, on_job_timer, hosts);
         if (r < 0)
                 return r;
         hosts_check_files(hosts);
         hosts_flush(hosts);
-        return sd_event_add_post(event, &hosts->post, on_post, hosts);
+        return sd_event_add_post(event, &hosts->store->post, on_post, hosts);
 }

@@ -33,7 +33,7 @@ static bool make_report(HostReport *ret, void *userdata) {
 
         hosts_save(hosts);
         if (!hosts_own_epoch_is_stored(hosts)) {
-                hosts->report_withheld = true;
+                hosts_report_when_stored(hosts);
                 return false;
         }
         host_states_report(&hosts->states, to, p->host->offset_usec, ret);
@@ -41,9 +41,9 @@ static bool make_report(HostReport *ret, void *userdata) {
         HostRecord *acknowledgement = &ret->peers[to - hosts->states.peers];
         acknowledgement->serial = hosts_stored_serial(hosts, to);
         if (acknowledgement->serial != to->record.serial)
-                hosts->report_withheld = true;
+                hosts_report_when_stored(hosts);
         if (!hosts_epoch_is_stored(hosts, to)) {
-                hosts->report_withheld = true;
+                hosts_report_when_stored(hosts);
                 *acknowledgement = ret->peers[--ret->n];
         }
         return true;
@@ -68,7 +68,7 @@ static void on_needed(void *userdata) {
         outage_client_poll(&((Peer *) userdata)->hosts->outage);
 }
 
-/* A connected peer can have an image only of a domain in its list. An older release would keep the record until its next boot, and
+/* A connected peer can have an image or a held start only of a domain that it has listed. An older release would keep the record until its next boot, and
  * then apply it to a newer image. */
 static bool needs_record(const Peer *p, const char *uuid) {
         const Inventory *inventory = &p->hosts->dispatcher->inventory;
@@ -79,7 +79,7 @@ static bool needs_record(const Peer *p, const char *uuid) {
         if (peer_version(p) < PEER_VERSION_DECLARATIONS)
                 return !peer_state(p)->synced;
         return !peer_state(p)->synced || p->inventory.stale || p->inventory.query ||
-               peer_backend(p)->unresponsive || inventory_count(inventory, node, uuid, DOMAIN_PRESENT) > 0;
+               peer_backend(p)->unresponsive || inventory_count(inventory, node, uuid, 0) > 0;
 }
 
 void hosts_record_kill(const FenceRequest *request, void *userdata) {
@@ -90,8 +90,7 @@ void hosts_record_kill(const FenceRequest *request, void *userdata) {
                 for (size_t k = 0; k < namesakes.n; k++)
                         if (needs_record(hosts->peers[i], namesakes.uuids[k])) {
                                 fence_records_add(peer_state(hosts->peers[i]), namesakes.uuids[k]);
-                                hosts->report_due = true;
-                                hosts_changed(hosts);
+                                hosts_report_soon(hosts);
                         }
         hosts_save(hosts);
 }
@@ -106,14 +105,16 @@ static bool down_covers(const char *target, void *userdata) {
 
 static void explain_uncovered(const char *target, char ret[static WORKER_MESSAGE_SIZE], void *userdata) {
         const Peer *p = userdata;
-        Lookup lookup = { .kind = LOOKUP_NOT_FOUND, .other_host = true, .node = peer_node(p) };
+        FenceRequest request = {};
 
-        inventory_annotate(&p->hosts->dispatcher->inventory, target, target, &lookup, 1);
+        COPY_STRING(request.name, target);
+        COPY_STRING(request.uuid, target);
+        bool is_saved = inventory_listed_on_silent(
+                                &p->hosts->dispatcher->inventory, peer_node(p), &request) == LISTED_SAVED;
         (void) snprintf(ret, WORKER_MESSAGE_SIZE,
                 "it has not declared that its start gate holds this domain%s. %.150s",
-                lookup.listed == LISTED_SAVED ? ", and could resume it" : "",
-                lookup.listed == LISTED_SAVED ? "Let it rejoin, or remove it from the cluster"
-                                              : peer_backend(p)->remedy);
+                is_saved ? ", and could resume it" : "",
+                is_saved ? "Let it rejoin, or remove it from the cluster" : peer_backend(p)->remedy);
 }
 
 static OffRecord record_off(const char *uuid, void *userdata) {
@@ -185,7 +186,7 @@ void hosts_remove_peers(Hosts *hosts) {
                 if (peer_state(p))
                         continue;
                 hosts->peers[i] = hosts->peers[--hosts->n];
-                hosts->store.copies_due = true;
+                hosts_save_copies(hosts);
                 if (peer_node(p) == hosts->states.own.node)
                         peer_backend_set_local(p->host, true);
                 peer_free(p);
@@ -364,11 +365,9 @@ void hosts_update(Hosts *hosts) {
         hosts_gate_update(hosts);
         if (now >= hosts->heartbeat_usec) {
                 hosts->heartbeat_usec = now + HEARTBEAT_USEC;
-                hosts->report_due = hosts->store.check_due = true;
-                if (hosts->store.states_failed)
-                        hosts->store.states_due = true;
-                if (hosts->store.copies_failed)
-                        hosts->store.copies_due = true;
+                hosts->report_due = true;
+                hosts_retry_files(hosts);
+                start_locks_poll(hosts->start_locks);
         }
         hosts_save(hosts);
 

@@ -106,6 +106,12 @@ int hosts_new(Dispatcher *dispatcher, const HostsPaths *paths, Cluster *cluster,
         r = hosts_restore(hosts);
         if (r < 0)
                 return r;
+        r = hosts_gate_new(hosts);
+        if (r < 0)
+                return r;
+        r = start_locks_new(hosts, &hosts->start_locks);
+        if (r < 0)
+                return r;
         r = hosts_load_own_declaration(hosts);
         if (r < 0)
                 return r;
@@ -145,6 +151,7 @@ Hosts *hosts_free(Hosts *hosts) {
         operations_observe_kills(hosts->dispatcher->operations, NULL, NULL);
         hosts_store_done(hosts);
         start_permission_free(hosts->start_permission);
+        start_locks_free(hosts->start_locks);
         inbound_requests_done(&hosts->inbound);
         hosts->states.n = 0;
         hosts_remove_peers(hosts);
@@ -163,6 +170,7 @@ Hosts *hosts_free(Hosts *hosts) {
         own_declaration_done(&hosts->declaration);
         cluster_free(hosts->cluster);
         keyring_unref(hosts->keyring);
+        free(hosts->gate);
         free(hosts);
         return NULL;
 }
@@ -220,7 +228,7 @@ void hosts_configure(Hosts *hosts) {
                 hosts->has_ignored = false;
                 peer_link_reset(hosts->link);
         }
-        hosts_gate_configure(hosts);
+        hosts_gate_configure(hosts, true);
         hosts_power_configure(hosts);
         /* The gate is declared only with its declaration on disk. */
         if (first) {
@@ -247,7 +255,7 @@ static bool is_enabled(const HostsPaths *paths) {
 
 void hosts_remove_gate(Hosts *hosts, const HostsPaths *cluster, const HostsPaths *amqp) {
         if (hosts) {
-                hosts->can_gate = false;
+                hosts_gate_configure(hosts, false);
                 hosts_update(hosts);
                 hosts_flush(hosts);
         }
@@ -265,8 +273,7 @@ void hosts_domain_changed(Hosts *hosts, const WorkerRecord *record) {
         hosts->generation++;
         inventory_sync_request(&hosts->inventory, record ? INVENTORY_DELAY_USEC : 0);
         if (!record) {
-                hosts->report_due = true;
-                hosts_changed(hosts);
+                hosts_report_soon(hosts);
                 return;
         }
         /* An event has no labels. Those of a new domain arrive with the next list. */
@@ -283,10 +290,6 @@ void hosts_domain_changed(Hosts *hosts, const WorkerRecord *record) {
                 if (peer_version(hosts->peers[i]) >= PEER_VERSION_STATES)
                         peer_write(hosts->peers[i]->host, MESSAGE_DOMAIN, &(PeerCall){ hosts->generation },
                                 record_layout(peer_version(hosts->peers[i])), &event);
-}
-
-const char *hosts_gate_reason(const Hosts *hosts) {
-        return hosts->gate_reason;
 }
 
 const char *hosts_warning(const Hosts *hosts) {

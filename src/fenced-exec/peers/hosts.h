@@ -18,6 +18,7 @@ typedef struct HostsPaths {
         const char *hook; /* for hook_report_read() */
         const char *state_dir, *run_dir, *gate_dir;
         const char *power, *power_conf; /* the socket of fenced-power, and its configuration; may be NULL */
+        const char *departures, *gate_leases; /* DEPARTED_DIR and GATE_LEASE_DIR; may be NULL */
 } HostsPaths;
 
 /* Borrows the dispatcher and the paths. Takes over the cluster, also if it fails. hosts_configure() must follow.

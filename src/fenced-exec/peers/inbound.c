@@ -147,12 +147,16 @@ static int prove_absence(InboundRequest *inbound, const TaskRequest *request) {
         if (!wire_is_uuid(request->target))
                 return -EBADMSG;
         memcpy(uuid[0], request->target, sizeof(uuid[0]));
-        if (request->lock_start)
-                return absence_new_locked(local, request->trace, NULL, uuid, 1, false,
-                        request->deadline_usec, on_absence_ready, on_absence, inbound, &inbound->absence);
-
-        return absence_new(local, request->trace, uuid, 1, request->deadline_usec, on_absence_ready,
-                on_absence, inbound, &inbound->absence);
+        const AbsenceRequest proof = { .trace = request->trace,
+                .uuids = uuid,
+                .n_uuids = 1,
+                .deadline_usec = request->deadline_usec,
+                .lock_start = request->lock_start,
+                .fence = request->fence,
+                .ready = on_absence_ready,
+                .done = on_absence,
+                .userdata = inbound };
+        return absence_new(local, &proof, &inbound->absence);
 }
 
 static int start_query(InboundRequest *inbound, PeerMessage *m) {
@@ -170,6 +174,7 @@ static int start_query(InboundRequest *inbound, PeerMessage *m) {
                           (query.kind == WORKER_JOB_LIST && policy_uses_labels(dispatcher->rules.policy)),
                 .survey = inbound->survey,
                 .lock_start = query.lock_start,
+                .fence = message_get_fence(m),
                 .deadline_usec =
                         now + (query.left_usec < QUERY_USEC_MAX ? query.left_usec : QUERY_USEC_MAX) };
         trace_log(request.trace, "Received a query from %s.", inbound->peer->backend.address);
@@ -270,6 +275,7 @@ static int start_request(InboundRequest *inbound, const MessageHeader *head, Pee
                 !wire_is_uuid(forwarded.request.uuid))
                 return -EBADMSG;
         forwarded.request.traced = message_get_trace(m).forced;
+        forwarded.request.was_reboot = message_get_fence(m) == ACTION_REBOOT;
         inbound->trace = fence_request_trace(&forwarded.request);
         trace_log(inbound->trace, "Received \"%s %s\" from the host %s.",
                 action_to_string((Action) forwarded.request.action), forwarded.request.uuid,

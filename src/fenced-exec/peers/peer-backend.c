@@ -30,6 +30,7 @@ typedef struct PeerTask {
         bool told_unresponsive;
         bool awaits_disk; /* see OFF_PENDING */
         bool needs_reply, survey; /* see TaskRequest */
+        Action fence; /* likewise */
         uint64_t number;
         uint64_t sent_usec; /* CLOCK_BOOTTIME; 0: not sent yet */
         uint64_t deadline_usec; /* CLOCK_MONOTONIC */
@@ -89,6 +90,17 @@ void peer_write_view(PeerBackend *peer, MessageType kind, const PeerCall *call, 
         if (!begin_message(peer, kind, call, &m))
                 return;
         message_put_view(&m, view);
+        peer_link_send(peer->link, peer->backend.node, &m);
+}
+
+void peer_write_release(PeerBackend *peer, const char *uuid) {
+        LockRelease release = { .ended_usec = now_boottime() + (uint64_t) peer->offset_usec };
+        PeerMessage m;
+
+        if (!begin_message(peer, MESSAGE_CANCEL, &(PeerCall){}, &m))
+                return;
+        COPY_STRING(release.uuid, uuid);
+        message_put_release(&m, &release);
         peer_link_send(peer->link, peer->backend.node, &m);
 }
 
@@ -244,6 +256,7 @@ static void send_query(PeerBackend *peer, PeerTask *t) {
                 message_put(&m, &query_layout, &t->query);
                 if (t->survey)
                         message_put_extension(&m, PEER_TAG_SURVEY, "", 0);
+                message_put_fence(&m, t->fence);
                 message_put_trace(&m, t->task.trace);
                 peer_link_send(peer->link, peer->backend.node, &m);
         }
@@ -262,6 +275,8 @@ static void send_request(PeerBackend *peer, PeerTask *t, const TaskRequest *requ
         forwarded.request.received_usec = clocks_latest(&peer->clocks, request->request->received_usec);
         if (begin_message(peer, MESSAGE_REQUEST, &(PeerCall){ t->number }, &m)) {
                 message_put(&m, &forwarded_request_layout, &forwarded);
+                if (forwarded.request.was_reboot)
+                        message_put_fence(&m, ACTION_REBOOT);
                 message_put_trace(&m, t->task.trace);
                 peer_link_send(peer->link, peer->backend.node, &m);
         }
@@ -298,6 +313,7 @@ static int submit_task(Backend *b, const TaskRequest *request, Task **ret) {
                 .told_unresponsive = b->unresponsive,
                 .needs_reply = request->needs_reply,
                 .survey = request->survey,
+                .fence = request->fence,
                 .deadline_usec = request->deadline_usec,
                 .query = { .kind = request->kind,
                         .labels = request->labels,

@@ -94,6 +94,8 @@ void peer_write(
         PeerBackend *peer, MessageType kind, const PeerCall *call, const Layout *layout, const void *object);
 void peer_write_report(PeerBackend *peer, MessageType kind, const PeerCall *call, const HostReport *report);
 void peer_write_view(PeerBackend *peer, MessageType kind, const PeerCall *call, const PowerView *view);
+/* Releases the start lock of the domain there. */
+void peer_write_release(PeerBackend *peer, const char *uuid);
 /* READY includes our report, so that the transport cannot deliver the one and drop the other. False if nothing was
  * sent because the report must wait. */
 bool peer_write_ready(PeerBackend *peer, const PeerCall *call);

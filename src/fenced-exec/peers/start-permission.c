@@ -65,6 +65,13 @@ static void on_locked(const char *why, void *userdata) {
         StartPermission *p = userdata;
 
         p->absence = NULL;
+        /* The lock has brought the peers' reports. A record in them may cancel the start. */
+        if (!why && fence_records_are_pending(&p->hosts->states)) {
+                COPY_STRING(p->text,
+                        "fence-virt-gate.service has yet to apply the fence records of another host.");
+                permission_decide(p, EBUSY);
+                return;
+        }
         if (why)
                 ellipsize(p->text, sizeof(p->text), "the start lock was not granted: %s. " ANYWAY, why);
         else
@@ -77,13 +84,12 @@ static bool is_ruled_out(const StartPermission *p, const Backend *peer) {
 }
 
 static bool holds_back(StartPermission *p, const Backend *silent) {
-        Lookup lookup = { .kind = LOOKUP_UNREACHABLE, .other_host = true, .node = silent->node };
+        Listed listed = inventory_listed_on_silent(&p->dispatcher->inventory, silent->node, &p->request);
 
-        inventory_annotate(&p->dispatcher->inventory, p->request.name, p->request.uuid, &lookup, 1);
-        if (lookup.listed <= LISTED_FORMERLY)
+        if (listed < LISTED_UNKNOWN)
                 return false;
         ellipsize(p->text, sizeof(p->text), "%s does not answer, and %s. %s%s" ANYWAY, silent->address,
-                lookup.listed == LISTED_UNKNOWN ? "its domains are unknown" : "has this domain too",
+                listed == LISTED_UNKNOWN ? "its domains are unknown" : "has this domain too",
                 silent->unresponsive ? silent->remedy : "", silent->unresponsive ? ". " : "");
         return true;
 }
@@ -100,8 +106,14 @@ static void take_lock(StartPermission *p) {
                 }
         }
         p->expiry_usec = now_boottime() + START_LOCK_USEC;
-        int r = absence_new_locked(&p->answering, (Trace){}, NULL, p->set.uuids, p->set.n, true,
-                now_monotonic() + STEP_USEC, NULL, on_locked, p, &p->absence);
+        const AbsenceRequest lock = { .uuids = p->set.uuids,
+                .n_uuids = p->set.n,
+                .deadline_usec = now_monotonic() + STEP_USEC,
+                .lock_start = true,
+                .needs_reply = true,
+                .done = on_locked,
+                .userdata = p };
+        int r = absence_new(&p->answering, &lock, &p->absence);
         if (r == -EOPNOTSUPP) /* there is no lock that could expire */
                 p->expiry_usec = 0;
         if (r < 0)

@@ -9,6 +9,9 @@ enum { INSTANCE_FLAGS = DOMAIN_RUNNING | DOMAIN_SAVED };
 
 enum { EXPIRY_SEC = 24 * 3600, ENTRIES_MAX = 16 * WORKER_DOMAINS_MAX };
 
+/* The destination of a migration runs the guest, and can stop it again, before the source has finished its part. */
+#define HANDOVER_USEC (2 * USEC_PER_SEC)
+
 static uint64_t now_sec(void) {
         return clock_usec(CLOCK_REALTIME) / USEC_PER_SEC;
 }
@@ -93,6 +96,8 @@ static KnownDomain *insert_entry(Inventory *inventory, const KnownDomain *entry)
 void inventory_set_flags(Inventory *inventory, KnownDomain *entry, uint32_t flags) {
         if ((entry->flags ^ flags) & DOMAIN_PRESENT)
                 entry->seen_sec = now_sec();
+        if (entry->flags & ~flags & DOMAIN_RUNNING)
+                entry->stopped_usec = clock_usec(CLOCK_REALTIME);
         inventory->changed = inventory->changed || entry->flags != flags;
         entry->flags = flags;
 }
@@ -338,7 +343,8 @@ void inventory_expire(Inventory *inventory, const Policy *policy) {
         uint64_t now = now_sec();
         size_t kept = 0;
 
-        for (KnownDomain *entry = inventory->list; entry < inventory->list + inventory->n; entry++) {
+        for (KnownDomain *entry = inventory->list; entry && entry < inventory->list + inventory->n;
+                entry++) {
                 bool is_old = !(entry->flags & DOMAIN_PRESENT) && entry->seen_sec + EXPIRY_SEC < now;
 
                 if (is_old && !is_latest_of_member(inventory, policy, entry)) {
@@ -426,4 +432,38 @@ LockSet inventory_lock_set(const Inventory *inventory, const FenceRequest *reque
                         memcpy(set.uuids[set.n++], entry->uuid, sizeof(entry->uuid));
         }
         return set;
+}
+
+Listed inventory_listed_on_silent(const Inventory *inventory, uint32_t node, const FenceRequest *request) {
+        Lookup lookup = { .kind = LOOKUP_UNREACHABLE, .other_host = true, .node = node };
+
+        inventory_annotate(inventory, request->name, request->uuid, &lookup, 1);
+        return lookup.listed;
+}
+
+uint64_t inventory_lock_exempt(
+        const Inventory *inventory, const Backends *backends, const FenceRequest *request) {
+        uint64_t exempt = 0;
+
+        for (size_t i = 0; i < backends->n; i++) {
+                const Backend *b = backends->list[i];
+
+                if (b->type->is_peer && b->unresponsive && !b->off &&
+                        inventory_listed_on_silent(inventory, b->node, request) < LISTED_UNKNOWN)
+                        exempt |= UINT64_C(1) << i;
+        }
+        return exempt;
+}
+
+bool inventory_has_arrived(const Inventory *inventory, const char *uuid, uint64_t departed_usec) {
+        for (const KnownDomain *entry = inventory->list; entry && entry < inventory->list + inventory->n;
+                entry++) {
+                bool has_run =
+                        entry->flags & DOMAIN_RUNNING ||
+                        (entry->stopped_usec != 0 && entry->stopped_usec + HANDOVER_USEC >= departed_usec);
+
+                if (entry->node != INVENTORY_LOCAL && has_run && uuid_equal(entry->uuid, uuid))
+                        return true;
+        }
+        return false;
 }

@@ -25,6 +25,7 @@ typedef struct KnownDomain {
         char uuid[WORKER_UUID_SIZE];
         uint32_t node, flags;
         uint64_t seen_sec; /* when it appeared or disappeared (CLOCK_REALTIME) */
+        uint64_t stopped_usec; /* when it lost DOMAIN_RUNNING (CLOCK_REALTIME); not stored */
         uint64_t serial; /* of the last update */
         char *name, *labels;
 } KnownDomain;
@@ -90,3 +91,11 @@ typedef struct LockSet {
 
 /* The UUIDs that the start lock must cover: each host may define the name with a UUID of its own. */
 LockSet inventory_lock_set(const Inventory *inventory, const FenceRequest *request);
+/* What a host that does not answer is known to have of this domain. It delays a start from LISTED_UNKNOWN on. */
+Listed inventory_listed_on_silent(const Inventory *inventory, uint32_t node, const FenceRequest *request);
+/* For AbsenceRequest.skipped: the unresponsive peers that lack the domain, and so need not grant its start lock. */
+uint64_t inventory_lock_exempt(
+        const Inventory *inventory, const Backends *backends, const FenceRequest *request);
+
+/* True if a peer has had the domain running since it migrated away from this host (CLOCK_REALTIME). */
+bool inventory_has_arrived(const Inventory *inventory, const char *uuid, uint64_t departed_usec);

@@ -238,7 +238,7 @@ static bool is_wanted_off(const Operation *op) {
 
         TAILQ_FOREACH(other, &op->queue->list, entry)
                 if (other != op && has_target(other, op->request.uuid) &&
-                        other->request.action == ACTION_OFF)
+                        fence_request_wish(&other->request) == ACTION_OFF)
                         return true;
         return op->queue->wanted_off(&op->request, op->queue->userdata);
 }
@@ -270,9 +270,17 @@ static int on_restart_lock_timer(sd_event_source *s, uint64_t usec, void *userda
         const LockSet set = inventory_lock_set(op->queue->inventory, &op->request);
 
         trace_request(&op->request, "Taking the start lock on the other hosts.");
-        int r = absence_new_locked(op->queue->backends, fence_request_trace(&op->request), op->backend,
-                set.uuids, set.n, false, op->restart_lock_deadline_usec, NULL, on_restart_lock_done, op,
-                &op->restart_lock);
+        Backends *backends = op->queue->backends;
+        const AbsenceRequest lock = { .trace = fence_request_trace(&op->request),
+                .uuids = set.uuids,
+                .n_uuids = set.n,
+                .deadline_usec = op->restart_lock_deadline_usec,
+                .skipped = backends_bit(backends, op->backend) |
+                           inventory_lock_exempt(op->queue->inventory, backends, &op->request),
+                .lock_start = true,
+                .done = on_restart_lock_done,
+                .userdata = op };
+        int r = absence_new(backends, &lock, &op->restart_lock);
 
         if (r < 0)
                 on_restart_lock_done(r == -EOPNOTSUPP ? NULL : "too many requests", op);

@@ -1,14 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A request is always waiting for one of these, whose callback continues it with the next step of decision.h:
- *
- *   query        the lookup                        on_cached_status(), on_resolved()
- *   waiter       its operation                     on_operation_done(); before a start, `absence` takes the start lock
- *   absence      the proof that no host runs it    on_absence_done()
- *   retry_timer  the next lookup                   on_retry_timer()
- *   reply_timer  a delayed reply                   reply.c
- *
- * It begins in request_start(). Every reply frees it. */
+/* A request begins in request_start(), and passes through the states of RequestState. Every reply frees it. */
 
 #include "basic/names.h"
 #include "request/authorization.h"
@@ -33,8 +25,21 @@ static bool wants_labels(const RequestContext *request) {
                policy_uses_labels(request->dispatcher->rules.policy);
 }
 
+/* During a callback, `waiter` is gone before the state changes. */
+static bool has_operation(const RequestContext *request) {
+        return (request->state == REQUEST_OPERATING || request->state == REQUEST_LOCKING) && request->waiter;
+}
+
+/* A reboot that the decision has turned into an off still restarts the domain later. */
+static void follow_decided_action(RequestContext *request) {
+        if (request->fence.action == ACTION_REBOOT && request->decision.action == ACTION_OFF)
+                request->fence.was_reboot = true;
+        request->fence.action = request->decision.action;
+}
+
 bool request_has_started(const RequestContext *request) {
-        return request->termination.result != 0 || (request->waiter && waiter_started(request->waiter));
+        return request->termination.result != 0 ||
+               (has_operation(request) && waiter_started(request->waiter));
 }
 
 static int start_query(RequestContext *request);
@@ -158,6 +163,7 @@ static int on_retry_timer(sd_event_source *s, uint64_t usec, void *userdata) {
 }
 
 static int retry_at(RequestContext *request, uint64_t usec, const char *reason) {
+        request_set_state(request, REQUEST_PAUSED);
         trace_request(&request->fence, "Trying again shortly: %s.", reason);
         return sd_event_add_time(request->dispatcher->event, &request->retry_timer, CLOCK_MONOTONIC, usec, 1,
                 on_retry_timer, request);
@@ -167,7 +173,7 @@ static int retry_at(RequestContext *request, uint64_t usec, const char *reason) 
 static void execute_step(RequestContext *request, Step step, const char *why) {
         int r = 0;
 
-        request->fence.action = request->decision.action;
+        follow_decided_action(request);
         if (step == STEP_LOCATE || step == STEP_VERIFY)
                 r = start_query(request);
         else if (step == STEP_RETRY)
@@ -189,11 +195,13 @@ static void execute_blocked(RequestContext *request, const char *why) {
 static void on_absence_done(const char *why, void *userdata) {
         RequestContext *request = userdata;
 
-        request->absence = NULL;
-        if (why)
+        request->proof = NULL;
+        if (why) {
                 execute_blocked(request, why);
-        else
-                execute_step(request, decision_proven(&request->decision), NULL);
+                return;
+        }
+        request_set_state(request, REQUEST_PROVEN);
+        execute_step(request, decision_proven(&request->decision), NULL);
 }
 
 static size_t add_uuid(char (*uuids)[DOMAIN_UUID_SIZE], size_t n, const char *uuid) {
@@ -215,15 +223,21 @@ static void prove_absence(RequestContext *request, const QueryResult *result) {
         size_t n = inventory_uuids(
                 &request->dispatcher->inventory, request->fence.target, uuids, NAMESAKES_MAX);
         bool may_be_incomplete = n == NAMESAKES_MAX;
-        uint64_t deadline = deadline_within(request, ABSENCE_USEC);
 
         n = add_uuid(uuids, n, request->fence.uuid);
         for (size_t i = 0; i < result->n_asked; i++)
                 if (result->lookups[i].kind == LOOKUP_FOUND)
                         n = add_uuid(uuids, n, result->lookups[i].uuid);
+        request_set_state(request, REQUEST_PROVING);
         trace_request(&request->fence, "Proving that the domain runs on no host.");
-        if (may_be_incomplete || absence_new(request->backends, fence_request_trace(&request->fence), uuids,
-                                         n, deadline, NULL, on_absence_done, request, &request->absence) < 0)
+        const AbsenceRequest proof = { .trace = fence_request_trace(&request->fence),
+                .uuids = uuids,
+                .n_uuids = n,
+                .deadline_usec = deadline_within(request, ABSENCE_USEC),
+                .fence = fence_request_wish(&request->fence),
+                .done = on_absence_done,
+                .userdata = request };
+        if (may_be_incomplete || absence_new(request->backends, &proof, &request->proof) < 0)
                 execute_blocked(request, NULL);
 }
 
@@ -232,7 +246,7 @@ static void on_operation_done(const WorkerEvent *result, void *userdata) {
         Step step = decision_operated(&request->decision, result, now_usec(request));
 
         request->waiter = NULL;
-        request->absence = absence_free(request->absence);
+        request->start_lock = absence_free(request->start_lock);
         if (!result->recorded && (step == STEP_VERIFY || step == STEP_REPLY_RESULT))
                 outcome_record(request->dispatcher->audit, &request->fence, result);
         if (step == STEP_VERIFY) {
@@ -256,8 +270,9 @@ static void on_forwarded_ready(void *userdata) {
 static void on_start_lock_done(const char *why, void *userdata) {
         RequestContext *request = userdata;
 
-        request->absence = NULL;
+        request->start_lock = NULL;
         if (!why) {
+                request_set_state(request, REQUEST_OPERATING);
                 waiter_grant(request->waiter, UINT64_MAX);
                 return;
         }
@@ -271,32 +286,40 @@ static void on_ready_to_start(void *userdata) {
         const LockSet set = inventory_lock_set(&request->dispatcher->inventory, &request->fence);
 
         trace_request(&request->fence, "Taking the start lock on the other hosts.");
-        if (absence_new_locked(request->backends, fence_request_trace(&request->fence),
-                    waiter_backend(request->waiter), set.uuids, set.n,
-                    request->decision.lock == START_LOCK_ALL_HOSTS,
-                    deadline_within(request, START_LOCK_TIMEOUT_USEC), NULL, on_start_lock_done, request,
-                    &request->absence) == -EOPNOTSUPP)
+        const AbsenceRequest lock = { .trace = fence_request_trace(&request->fence),
+                .uuids = set.uuids,
+                .n_uuids = set.n,
+                .deadline_usec = deadline_within(request, START_LOCK_TIMEOUT_USEC),
+                .skipped = backends_bit(request->backends, waiter_backend(request->waiter)),
+                .lock_start = true,
+                .needs_reply = request->decision.lock == START_LOCK_ALL_HOSTS,
+                .done = on_start_lock_done,
+                .userdata = request };
+        int r = absence_new(request->backends, &lock, &request->start_lock);
+        if (r >= 0)
+                request_set_state(request, REQUEST_LOCKING);
+        else if (r == -EOPNOTSUPP)
                 waiter_grant(request->waiter, UINT64_MAX);
 }
 
-/* Applies the fence rate limit. The reply is a failure rather than a denial, because the requester may retry. */
-static bool is_rate_limited(RequestContext *request) {
+static FenceLimitVerdict charge_fence_limit(const RequestContext *request) {
         Dispatcher *dispatcher = request->dispatcher;
-        uint64_t now = event_now(dispatcher->event);
 
         if (request->fence.action == ACTION_ON || operation_exists(dispatcher->operations, &request->fence))
-                return false;
-        FenceLimitVerdict verdict = fence_limit_check(
-                dispatcher->fence_limit, &dispatcher->rules.settings->fence_limit, &request->fence, now);
-        if (verdict == FENCE_LIMIT_OK)
-                return false;
+                return FENCE_LIMIT_OK;
+        return fence_limit_check(dispatcher->fence_limit, &dispatcher->rules.settings->fence_limit,
+                &request->fence, now_usec(request));
+}
+
+/* The reply is a failure rather than a denial, because the requester may retry. */
+static void reply_rate_limited(RequestContext *request, FenceLimitVerdict verdict) {
         const char *reason = fence_limit_reason(verdict);
-        if (fence_limit_should_report(dispatcher->fence_limit, verdict, now))
+
+        if (fence_limit_should_report(request->dispatcher->fence_limit, verdict, now_usec(request)))
                 request_record(request, AUDIT_STORM, NULL, reason, NULL, NULL);
         request_record(request, AUDIT_DENIED, "deny", reason, "denied", NULL);
         request->allowed = false;
         request_reply(request, REPLY_FAILURE);
-        return true;
 }
 
 static void submit_operation(RequestContext *request, Backend *backend) {
@@ -304,8 +327,14 @@ static void submit_operation(RequestContext *request, Backend *backend) {
         FenceRequest *fence = &request->fence;
         bool needs_lock = request->decision.lock != START_LOCK_NONE;
 
-        if (reply_from_cache(request) || is_rate_limited(request))
+        if (reply_from_cache(request))
                 return;
+        FenceLimitVerdict verdict = charge_fence_limit(request);
+        if (verdict != FENCE_LIMIT_OK) {
+                reply_rate_limited(request, verdict);
+                return;
+        }
+        request_set_state(request, REQUEST_OPERATING);
         /* A forwarded off or on keeps what the forwarding host has decided. */
         if (fence->action == ACTION_REBOOT)
                 fence->exclusive = !backend->type->is_peer &&
@@ -327,7 +356,8 @@ static bool wants_off(const RequestContext *request, const FenceRequest *reboot)
         const char *target = request->fence.target;
         bool is_same_target = uuid_equal(target, reboot->uuid) || streq(target, reboot->name);
 
-        if (!request->query || request->fence.action != ACTION_OFF || !is_same_target)
+        if (request->state != REQUEST_LOCATING || fence_request_wish(&request->fence) != ACTION_OFF ||
+                !is_same_target)
                 return false;
         const CachedLocation *location = location_cache_find(&request->backends->locations, target);
         const Lookup domain = location && uuid_equal(location->domain.uuid, reboot->uuid)
@@ -350,7 +380,8 @@ static RequestContext *find_unsubmitted_request_from(const Dispatcher *dispatche
         RequestContext *request;
 
         LIST_FOREACH(request, &dispatcher->requests, entry)
-                if (!request_has_started(request) && !request->waiter && !request->reply_timer &&
+                if (!request_has_started(request) && !has_operation(request) &&
+                        request->state < REQUEST_DELAYED &&
                         action_changes_power((Action) request->fence.action) &&
                         uuid_equal(requester_uuid(&request->fence.requester), uuid))
                         break;
@@ -408,17 +439,15 @@ static Step decide_after_lookup(
                 located.namesakes = find_namesakes(request);
         }
         Step step = decision_located(&request->decision, &located, now_usec(request));
-        fence->action = request->decision.action;
+        follow_decided_action(request);
         return step;
 }
 
 /* Without peers, the worker waits for that record. */
-static bool waits_for_earlier_attempt(RequestContext *request, const QueryResult *result) {
-        uint64_t next = now_usec(request) + INTENT_LOG_POLL_USEC;
-
-        return request->decision.has_peers && next < request->fence.deadline_usec &&
-               has_unrecorded_kill(request, result) &&
-               retry_at(request, next, "an earlier attempt has yet to record its kill") >= 0;
+static bool must_wait_for_earlier_attempt(const RequestContext *request, const QueryResult *result) {
+        return request->decision.has_peers &&
+               now_usec(request) + INTENT_LOG_POLL_USEC < request->fence.deadline_usec &&
+               has_unrecorded_kill(request, result);
 }
 
 static void retry_lookup(RequestContext *request, const QueryResult *result) {
@@ -441,7 +470,13 @@ static void on_resolved(const QueryResult *result, void *userdata) {
         CachedLocation known;
 
         request->query = NULL;
-        if (waits_for_earlier_attempt(request, result) || resume_earlier_attempt(request))
+        if (must_wait_for_earlier_attempt(request, result)) {
+                if (retry_at(request, now_usec(request) + INTENT_LOG_POLL_USEC,
+                            "an earlier attempt has yet to record its kill") < 0)
+                        request_fail(request, too_many_requests, "failed");
+                return;
+        }
+        if (resume_earlier_attempt(request))
                 return;
         record_lookup(request, result); /* before authorization, which uses the cache */
         LookupResult found = lookup_result_of(result, request->fence.target, &request->backends->locations);
@@ -520,6 +555,7 @@ static TaskRequest task_request_of(const RequestContext *request) {
 static bool start_cached_status_query(RequestContext *request) {
         const TaskRequest task = task_request_of(request);
 
+        request_set_state(request, REQUEST_LOCATING);
         request->inventory_serial = request->dispatcher->inventory.serial;
         return request->fence.action == ACTION_STATUS && request->decision.has_peers &&
                query_new_cached(request->backends, &task, on_cached_status, request, &request->query) >= 0;
@@ -535,6 +571,7 @@ static int start_query(RequestContext *request) {
                                                         : on_resolved;
 
         COPY_STRING(request->fence.backend, request->backends->list[0]->type->name);
+        request_set_state(request, REQUEST_LOCATING);
         request->inventory_serial = request->dispatcher->inventory.serial;
         int r = query_new(request->backends, &task, patient, done, request, &request->query);
         if (r < 0)
@@ -616,17 +653,17 @@ int request_new_forwarded(Dispatcher *dispatcher, const FenceRequest *fence, Req
 }
 
 void request_revoke(const RequestContext *request) {
-        if (request->waiter)
+        if (has_operation(request))
                 waiter_revoke(request->waiter);
 }
 
 void request_grant(RequestContext *request, uint64_t expiry_usec) {
-        if (request->waiter)
+        if (has_operation(request))
                 waiter_grant(request->waiter, expiry_usec);
 }
 
 static bool is_waiting_fence(const RequestContext *request) {
-        bool is_locating = request->query || request->retry_timer;
+        bool is_locating = request->state == REQUEST_LOCATING || request->state == REQUEST_PAUSED;
 
         return action_kills((Action) request->fence.action) && !request->is_forwarded && is_locating &&
                now_usec(request) < request->fence.deadline_usec;

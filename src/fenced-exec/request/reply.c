@@ -41,12 +41,33 @@ RequestContext *request_free(RequestContext *request) {
         LIST_REMOVE(request, entry);
         query_free(request->query);
         waiter_free(request->waiter);
-        absence_free(request->absence);
+        absence_free(request->proof);
+        absence_free(request->start_lock);
         sd_event_source_disable_unref(request->reply_timer);
         sd_event_source_disable_unref(request->retry_timer);
         policy_unref(request->initial_policy);
         free(request);
         return NULL;
+}
+
+void request_set_state(RequestContext *request, RequestState state) {
+        static const char *const names[] = { [REQUEST_NEW] = "new",
+                [REQUEST_LOCATING] = "locating",
+                [REQUEST_PAUSED] = "paused",
+                [REQUEST_OPERATING] = "operating",
+                [REQUEST_LOCKING] = "locking",
+                [REQUEST_PROVING] = "proving",
+                [REQUEST_PROVEN] = "proven",
+                [REQUEST_DELAYED] = "delayed",
+                [REQUEST_ANSWERED] = "answered" };
+        RequestState old = TAKE(request->state, state);
+
+        assert(old != REQUEST_ANSWERED);
+        assert(old != REQUEST_DELAYED || state == REQUEST_ANSWERED);
+        assert(state != REQUEST_LOCKING || old == REQUEST_OPERATING);
+        assert(state != REQUEST_PROVEN || old == REQUEST_PROVING);
+        if (state != old)
+                trace_request(&request->fence, "State: %s -> %s.", names[old], names[state]);
 }
 
 void request_record(const RequestContext *request, AuditKind kind, const char *decision, const char *reason,
@@ -67,7 +88,7 @@ void request_record_denial(const RequestContext *request, const Reason *reason) 
 }
 
 RequestContext *request_cancel(RequestContext *request, const char *reason) {
-        if (!request->reply_timer)
+        if (request->state != REQUEST_DELAYED)
                 request_record(request, AUDIT_CANCELLED, NULL, reason, "cancelled", NULL);
         return request_free(request);
 }
@@ -101,6 +122,7 @@ static const char *describe_reply(Reply reply) {
 void request_reply_with(RequestContext *request, RequestResult *result) {
         Dispatcher *dispatcher = request->dispatcher;
 
+        request_set_state(request, REQUEST_ANSWERED);
         if (has_fenced(request, result))
                 completed_request_write(
                         dispatcher->completed_requests, &request->fence, result->event, true);
@@ -126,6 +148,8 @@ static int on_reply_timer(sd_event_source *s, uint64_t usec, void *userdata) {
 }
 
 int request_reply_at(RequestContext *request, Reply reply, uint64_t usec) {
+        assert(reply == REPLY_FAILURE || reply == REPLY_DENIED);
+        request_set_state(request, REQUEST_DELAYED);
         request->reply = reply;
         return sd_event_add_time(request->dispatcher->event, &request->reply_timer, CLOCK_MONOTONIC, usec, 1,
                 on_reply_timer, request);
@@ -144,6 +168,7 @@ void request_reply_off(RequestContext *request) {
                 .message = "It runs on no host of the cluster" };
         const WorkerEvent *event = request->termination.result ? &request->termination : &off;
 
+        assert(request->state == REQUEST_PROVEN || request->termination.result != 0);
         if (request->fence.action == ACTION_STATUS) {
                 request_record(request, AUDIT_DONE, "allow", off.message, "status-off", off.proof);
                 request_reply(request, REPLY_OFF);

@@ -6,7 +6,21 @@
 #include "backends/absence.h"
 #include "request/pipeline.h"
 
+/* What a request waits for. The callback continues it with the next step of decision.h. */
+typedef enum RequestState {
+        REQUEST_NEW = 0,
+        REQUEST_LOCATING, /* `query`: on_cached_status(), on_resolved(), or the reply to a list or monitor request */
+        REQUEST_PAUSED, /* `retry_timer`: on_retry_timer() */
+        REQUEST_OPERATING, /* `waiter`: on_operation_done() */
+        REQUEST_LOCKING, /* also `start_lock`: on_start_lock_done() */
+        REQUEST_PROVING, /* `proof`: on_absence_done() */
+        REQUEST_PROVEN, /* nothing: no host runs the domain */
+        REQUEST_DELAYED, /* `reply_timer`. The record is written */
+        REQUEST_ANSWERED,
+} RequestState;
+
 struct RequestContext {
+        RequestState state;
         Dispatcher *dispatcher;
         Backends *backends; /* the backends to search */
         FenceRequest fence;
@@ -20,8 +34,8 @@ struct RequestContext {
         Query *query;
 
         Waiter *waiter;
-        Absence *absence; /* the proof, or the start lock */
-        sd_event_source *reply_timer; /* the record is written, and `reply` is delayed */
+        Absence *proof, *start_lock;
+        sd_event_source *reply_timer;
         sd_event_source *retry_timer;
         Reply reply;
 
@@ -33,6 +47,8 @@ struct RequestContext {
 };
 
 DEFINE_CLEANUP(RequestContext *, request_free)
+
+void request_set_state(RequestContext *request, RequestState state);
 
 void request_record(const RequestContext *request, AuditKind kind, const char *decision, const char *reason,
         const char *result, const char *proof);

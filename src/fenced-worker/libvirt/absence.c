@@ -4,6 +4,7 @@
  * and after that moment, and watches for new QEMU processes in between. */
 
 #include "basic/names.h"
+#include "gate/held-start.h"
 #include "libvirt/backend.h"
 #include "libvirt/event-loop.h"
 #include "qemu/procfs.h"
@@ -70,14 +71,14 @@ static int is_off(Libvirt *libvirt, Job *job, virDomainPtr domain) {
         if (r < 0 && libvirt_error_code() != VIR_ERR_NO_SUPPORT)
                 return libvirt_fail(libvirt, job, "Cannot query managed save");
         if (r > 0)
-                return job_fail(job,
-                        "Would resume from its managed save image. Try virsh managedsave-remove, and restart libvirtd if that finds no file");
+                return job_fail(
+                        job, "Would resume from its managed save image. An off request sets that aside");
         return 1;
 }
 
 /* Like is_off(), but also checks the process table. libvirt removes the PID file before it drops a domain, so the name
  * of a domain unknown to libvirt is not needed. */
-static int is_absent(Libvirt *libvirt, Job *job) {
+static int is_absent(Libvirt *libvirt, Job *job, bool is_final) {
         QemuDomain qemu = qemu_domain("", job->input.target);
         _cleanup_domain_ virDomainPtr domain = NULL;
         pid_t pid = 0;
@@ -90,21 +91,29 @@ static int is_absent(Libvirt *libvirt, Job *job) {
                 return r;
         if (libvirt->proof_method != PROOF_BY_PIDFD)
                 return 1;
+        if (libvirt_may_run_outside(libvirt, job, job->input.target))
+                return 0;
         if (domain)
                 qemu.name = virDomainGetName(domain);
+        if (domain && is_final && job->input.flags & WORKER_JOB_FENCES)
+                libvirt_note_fence(domain);
         QemuFound found = qemu_find(&qemu, &pid);
         return found == QEMU_NONE ? 1 : libvirt_fail_found(job, found, pid);
 }
 
 /* Like is_absent(), but checks both before and after the other hosts have done their first check. */
 static int check_twice(Libvirt *libvirt, Job *job) {
-        int r = is_absent(libvirt, job);
+        int r = is_absent(libvirt, job, false);
 
         if (r <= 0)
                 return r;
         if (!job_wait_for_peers(job))
                 return 0;
-        r = is_absent(libvirt, job);
+        /* Before the second check, which sees a start that the hook has already admitted. */
+        r = job->input.flags & WORKER_JOB_CANCELS_START ? held_remove(job->input.target) : 0;
+        if (r < 0)
+                return job_fail(job, "Cannot cancel the held start of the domain: %s", strerror(-r));
+        r = is_absent(libvirt, job, true);
         /* a retry would not cover the same interval */
         return r < 0 ? job_fail(job, "Lost the connection to libvirt during the check") : r;
 }

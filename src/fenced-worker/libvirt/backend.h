@@ -124,6 +124,17 @@ bool libvirt_is_shared(Libvirt *libvirt, virDomainPtr domain);
 /* The same for a definition, which may be NULL. */
 bool libvirt_definition_is_shared(const Libvirt *libvirt, const char *xml);
 
+/* For a domain that is not running here. True, with a message, if it has migrated to a host that may not be a peer. */
+bool libvirt_may_run_outside(const Libvirt *libvirt, Job *job, const char *uuid);
+
+/* images.c: the managed save images of this host's QEMU driver, which fenced-gate sets aside. */
+
+/* Keeps the hook from restoring any image that the domain has now. Does not wait for that image to go. */
+void libvirt_note_fence(virDomainPtr domain);
+/* These two wait for fenced-gate. They return 0, -ETIME if it does not answer, or another negative errno. */
+int libvirt_discard_image(Job *job, virDomainPtr domain);
+int libvirt_tidy_image(Job *job, virDomainPtr domain);
+
 /* absence.c */
 
 /* Sets WORKER_NOT_FOUND if the domain was not running here before, during or after job_wait_for_peers(). */
@@ -180,15 +191,15 @@ int libvirt_off(Libvirt *libvirt, Job *job, virDomainPtr domain, IntentFile *int
 
 /* slow-start.c */
 
-/* Bracket the start of a domain, so that other workers know of it. */
-void libvirt_start_begins(IntentFile *intent, uint64_t lock_expiry_usec);
-void libvirt_start_has_ended(IntentFile *intent);
+/* Bracket the start of a domain, so that other workers, the executor and the hook know of it. The first returns the lease for the second. */
+int libvirt_start_begins(IntentFile *intent, uint64_t lock_expiry_usec);
+void libvirt_start_has_ended(IntentFile *intent, int lease);
 
 /* Answers a lookup from the intent log if the target's start is slow. */
 bool libvirt_resolve_slow_start(const Libvirt *libvirt, Job *job);
 
-/* True if the instance began after the request was received. For an off request, the instance of a slow start by the
- * domain's last operation begins with that start, not with its process. */
+/* True if the instance began after the request was received. For an off request, one that fence-virt has started begins when that
+ * start was accepted. last: the domain's last operation. */
 bool instance_is_later(
         const DomainInstance *instance, const FenceRequest *request, const IntentRecord *last);
 

@@ -6,11 +6,12 @@
  *   begin     open the QEMU process, get the grant, and record INTENT_KILL. A resumed kill starts after this step
  *   kill      abort an outgoing migration and destroy; repeated after a change of state or a lost connection
  *   prove     all processes have exited, and the domain has not migrated away first
- *   clean up  remove the managed save image; back to "begin" if the domain has been restored from it */
+ *   clean up  set the managed save image aside; back to "begin" if the domain has been restored from it */
 
 #include "basic/names.h"
 #include "libvirt/backend.h"
 #include "libvirt/event-loop.h"
+#include "qemu/hook-state.h"
 #include "qemu/procfs.h"
 
 #include <sys/pidfd.h>
@@ -153,8 +154,9 @@ static int destroy_domain(Kill *kill) {
         if (kill->watch.state == VIR_DOMAIN_RUNNING &&
                 kill->watch.reason == VIR_DOMAIN_RUNNING_MIGRATION_CANCELED)
                 kill->split_brain = true;
+        assert(job->granted);
         ChangeReply reply = libvirt_change(kill->libvirt, kill->request->uuid,
-                kill->request->action == ACTION_REBOOT ? CHANGE_KILL_FOR_REBOOT : CHANGE_KILL);
+                fence_request_wish(kill->request) == ACTION_REBOOT ? CHANGE_KILL_FOR_REBOOT : CHANGE_KILL);
 
         if (reply.error != 0) {
                 job_fail(job, "Destroy failed: %s", reply.message);
@@ -265,12 +267,31 @@ static int fail_image_remains(Job *job, const char *why) {
                 why);
 }
 
-/* Removes the managed save image. Returns 1 if removed, 0 if there is none, or -EIO with the result set. */
+/* Returns like remove_managed_save(). */
+static int set_image_aside(Kill *kill) {
+        bool was_reported = virDomainHasManagedSaveImage(kill->domain, 0) != 0;
+        int r = libvirt_discard_image(kill->job, kill->domain);
+
+        if (r >= 0)
+                return was_reported;
+        /* The hook refuses an image that libvirt has yet to report. */
+        if (r == -ETIME && !was_reported && hook_report_read(HOOK_REPORT_PATH).state == HOOK_ACTIVE)
+                return 0;
+        return fail_image_remains(kill->job,
+                r == -ETIME ? "fence-virt-gate.service does not answer" : "see journalctl -t fenced-gate");
+}
+
+/* Returns 1 if libvirt had an image, 0 if not, or -EIO with the result set. libvirt reports a cached flag, but restores whatever file
+ * it finds, so the fence is noted in any case. */
 static int remove_managed_save(Kill *kill) {
+        bool is_local = kill->libvirt->proof_method == PROOF_BY_PIDFD;
+
         if (!kill->domain)
                 return 0;
         int has_image = may_have_unreported_image(kill) ? 1 : virDomainHasManagedSaveImage(kill->domain, 0);
 
+        if (has_image == 0 && is_local)
+                libvirt_note_fence(kill->domain);
         if (has_image == 0 || (has_image < 0 && means_no_image(libvirt_error_code())))
                 return 0;
         if (libvirt_is_lost(kill->libvirt))
@@ -279,6 +300,8 @@ static int remove_managed_save(Kill *kill) {
                 return fail_image_remains(kill->job, libvirt_error());
         if (libvirt_begin(kill->libvirt, kill->job) < 0)
                 return -EIO;
+        if (is_local)
+                return set_image_aside(kill);
         ChangeReply reply = libvirt_change(kill->libvirt, kill->request->uuid, CHANGE_REMOVE_MANAGED_SAVE);
 
         if (reply.error == 0)
@@ -401,7 +424,7 @@ static void keep_definition(Kill *kill, uint64_t deadline_usec) {
 static void query_definition(Kill *kill) {
         /* That of an earlier instance may have a disk that belongs to another domain by now. */
         intent_remove_xml(kill->intent);
-        if (kill->request->action == ACTION_REBOOT)
+        if (fence_request_wish(kill->request) == ACTION_REBOOT)
                 (void) libvirt_change(kill->libvirt, kill->request->uuid, CHANGE_FORGET_DEFINITION);
         kill->transient = virDomainIsPersistent(kill->domain) == 0;
         kill->intent->content.only_here = kill->transient && kill->job->input.flags & WORKER_JOB_ONLY_HOST;
@@ -526,6 +549,7 @@ int libvirt_off(Libvirt *libvirt, Job *job, virDomainPtr domain, IntentFile *int
         if (r == OFF_TERMINATED && kill.split_brain)
                 r = job_fail(job,
                         "Destroyed here, but a migration had failed after all memory was sent. Check for a second instance on the destination");
+        assert(r <= OFF_REPLIED || job->result.proof[0]);
         libvirt_unwatch(libvirt, &kill.watch);
         libvirt_abandon(libvirt, kill.definition);
         safe_close(kill.pidfd);

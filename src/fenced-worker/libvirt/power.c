@@ -3,6 +3,7 @@
 /* Executes off, on and reboot requests, and resumes those of workers that died. IntentPhase has the states. */
 
 #include "basic/names.h"
+#include "gate/held-start.h"
 #include "gate/start-lock.h"
 #include "libvirt/backend.h"
 #include "libvirt/event-loop.h"
@@ -19,7 +20,7 @@
  * QEMUs of the others. Where it finds no new QEMU, it is done in time. */
 #define STUCK_USEC        HUNG_QEMU_GRACE_USEC
 #define EXIT_HANDLER_USEC USEC_PER_SEC
-/* After this time the domain may have been started on another host, so it is only started here if no other host can run
+/* After this time the domain may have been started on another host, so a worker only starts it if no other host can run
  * it. */
 #define START_USEC (60 * USEC_PER_SEC)
 
@@ -110,6 +111,24 @@ static bool may_have_migrated(Libvirt *libvirt, Job *job, const IntentRecord *re
         return true;
 }
 
+static bool lock_has_expired(const Job *job) {
+        return job->lock_expiry_usec > 0 && now_boottime() >= job->lock_expiry_usec &&
+               start_lease_read(STARTING_DIR, job->input.request.uuid).state != LEASE_VALID;
+}
+
+/* The hook refuses an outdated image, of which libvirt may not know. */
+static ChangeReply start_without_outdated_image(
+        Libvirt *libvirt, Job *job, virDomainPtr domain, const char *xml) {
+        assert(job->granted);
+        ChangeReply reply = start_once(libvirt, &job->input.request, xml);
+
+        if (reply.error != VIR_ERR_HOOK_SCRIPT_FAILED || !domain ||
+                libvirt->proof_method != PROOF_BY_PIDFD || lock_has_expired(job) ||
+                libvirt_tidy_image(job, domain) < 0)
+                return reply;
+        return start_once(libvirt, &job->input.request, xml);
+}
+
 /* One start attempt. maybe_started: an earlier attempt may have succeeded. Returns 1 if the domain is running, 0 if it
  * cannot be started, -ENOTCONN if libvirtd is unreachable, -EAGAIN if QEMU is missing or has exited, -EINPROGRESS, or -ESTALE if the
  * domain must not be started again. The message is set for 0 and -ESTALE. */
@@ -129,12 +148,12 @@ static int try_to_start(
                 return 1;
         if (!is_active(domain) && maybe_started && may_have_migrated(libvirt, job, &intent->content, domain))
                 return -ESTALE;
-        if (!is_active(domain) && job->lock_expiry_usec > 0 && now_boottime() >= job->lock_expiry_usec) {
+        if (!is_active(domain) && lock_has_expired(job)) {
                 job_set_message(job, "the start lock on the other hosts has expired");
                 return -ESTALE;
         }
         if (!is_active(domain))
-                reply = start_once(libvirt, &job->input.request, intent->xml);
+                reply = start_without_outdated_image(libvirt, job, domain, intent->xml);
         if (!domain)
                 domain = virDomainLookupByUUIDString(libvirt->connection, uuid);
         if (domain && is_starting(libvirt, job, domain))
@@ -144,16 +163,21 @@ static int try_to_start(
         job_set_message(job, "%s", reply.message);
         if (libvirt_is_lost(libvirt) || (libvirt->is_read_only && libvirt->change_fd < 0))
                 return -ENOTCONN;
-        return is_active(domain); /* another client may have started it first */
+        if (is_active(domain)) /* another client has started it first */
+                return 1;
+        return reply.error == VIR_ERR_HOOK_SCRIPT_FAILED ? -ESTALE : 0;
 }
 
 static bool is_late(const Job *job) {
         return now_boottime() >= job->input.request.received_usec + START_USEC;
 }
 
+typedef enum StartResult { START_FAILED = 0, START_CANCELLED, START_DONE } StartResult;
+
 /* Starts the domain, waiting for libvirtd if it is restarting. Sets the message on failure. maybe_started: the worker
  * that was to start the domain died. */
-static bool start_with_retries(Libvirt *libvirt, Job *job, const IntentFile *intent, bool maybe_started) {
+static StartResult start_with_retries(
+        Libvirt *libvirt, Job *job, const IntentFile *intent, bool maybe_started) {
         uint64_t deadline = now_monotonic() + NO_QEMU_TIMEOUT_USEC;
         bool was_started = false;
 
@@ -162,9 +186,9 @@ static bool start_with_retries(Libvirt *libvirt, Job *job, const IntentFile *int
                 int r = try_to_start(libvirt, job, intent, maybe_started, was_started);
 
                 if (r > 0)
-                        return true;
+                        return START_DONE;
                 if (r == -ESTALE)
-                        return false;
+                        return START_FAILED;
                 if (r == -EINPROGRESS && now_monotonic() < job->input.deadline_usec) {
                         job_trace(job, "Waiting for a start of the domain that is in progress.");
                         job_set_message(job, "its start does not end");
@@ -175,24 +199,26 @@ static bool start_with_retries(Libvirt *libvirt, Job *job, const IntentFile *int
                 }
                 if (intent_take_start_cancellation(intent)) {
                         job_set_message(job, "an off request has ended the start");
-                        return false;
+                        return START_CANCELLED;
                 }
                 maybe_started = maybe_started || r == -ENOTCONN;
                 was_started = was_started || r == -EAGAIN;
                 /* libvirt's exit handler can also kill a starting QEMU, which looks like a failed start. */
                 if (r == 0 && (libvirt->version >= VERSION_EXIT_RACE_FIXED || ++n_failed >= TRIES_MAX))
-                        return false;
+                        return START_FAILED;
                 if (is_late(job) || (r == -EAGAIN && now_monotonic() >= deadline))
-                        return false;
+                        return START_FAILED;
                 loop_sleep(TRY_AGAIN_USEC);
         }
 }
 
-static bool start_domain(Libvirt *libvirt, Job *job, IntentFile *intent, bool maybe_started) {
-        libvirt_start_begins(intent, job->lock_expiry_usec);
-        intent->content.started = start_with_retries(libvirt, job, intent, maybe_started);
-        libvirt_start_has_ended(intent);
-        return intent->content.started;
+static StartResult start_domain(Libvirt *libvirt, Job *job, IntentFile *intent, bool maybe_started) {
+        int lease = libvirt_start_begins(intent, job->lock_expiry_usec);
+        StartResult result = start_with_retries(libvirt, job, intent, maybe_started);
+
+        intent->content.started = result == START_DONE;
+        libvirt_start_has_ended(intent, lease);
+        return result;
 }
 
 static void save_phase(IntentFile *intent, IntentPhase phase) {
@@ -223,18 +249,36 @@ static void wait_for_exit_handler(const Libvirt *libvirt, const IntentRecord *re
                 loop_sleep(handled_usec - now);
 }
 
-/* The last part of a reboot. */
-static int start_again(Libvirt *libvirt, Job *job, IntentFile *intent, bool maybe_started) {
+/* Leaves the restart of a reboot to fence-virt-start.service, which asks the other hosts first. A single host cannot know whether the
+ * domain has been started elsewhere by then. */
+static bool hold_restart(const Libvirt *libvirt, const Job *job) {
+        const FenceRequest *request = &job->input.request;
+
+        return job->input.flags & WORKER_JOB_HAS_PEERS && libvirt->proof_method == PROOF_BY_PIDFD &&
+               held_add_restart(request->uuid, request->name) >= 0;
+}
+
+/* The message says why. */
+static int reply_not_restarted(Job *job, bool is_held) {
         char why[WORKER_MESSAGE_SIZE];
 
-        wait_for_exit_handler(libvirt, &intent->content);
-        if ((!is_late(job) || may_start_late(libvirt, job)) &&
-                start_domain(libvirt, job, intent, maybe_started))
-                return reply_success(job, WORKER_REBOOTED);
         memcpy(why, job->result.message, sizeof(why));
         reply_success(job, WORKER_OFF_START_FAILED);
-        job_set_message(job, "The domain is off, but was not restarted: %s", why);
+        job_set_message(job, "The domain is off, %s: %s",
+                is_held ? "and its restart is held" : "but was not restarted", why);
         return 0;
+}
+
+/* The last part of a reboot. */
+static int start_again(Libvirt *libvirt, Job *job, IntentFile *intent, bool maybe_started) {
+        StartResult result = START_FAILED;
+
+        wait_for_exit_handler(libvirt, &intent->content);
+        if (!is_late(job) || may_start_late(libvirt, job))
+                result = start_domain(libvirt, job, intent, maybe_started);
+        if (result == START_DONE)
+                return reply_success(job, WORKER_REBOOTED);
+        return reply_not_restarted(job, result == START_FAILED && hold_restart(libvirt, job));
 }
 
 /* The start lock is needed if another host could also start the domain. */
@@ -269,15 +313,19 @@ static int after_termination(Libvirt *libvirt, Job *job, IntentFile *intent) {
                 intent_record_termination(intent, libvirt->uri, &job->input.request, job->result.proof,
                         reboot ? INTENT_START : INTENT_KILL);
         }
-        if (!reboot)
-                return reply_success(job, WORKER_OFF_PROVEN);
+        if (!reboot) {
+                reply_success(job, WORKER_OFF_PROVEN);
+                if (job->input.request.was_reboot && hold_restart(libvirt, job))
+                        job_set_message(
+                                job, "The domain is restarted once it is known to run on no other host");
+                return 0;
+        }
         bool needs_lock = needs_start_lock(libvirt, job, &intent->content);
         job->lock_expiry_usec = needs_lock ? now_boottime() + START_LOCK_USEC : 0;
         Restart restart = job_ask_restart(job, needs_lock);
         if (restart == RESTART_UNLOCKED) {
-                r = reply_success(job, WORKER_OFF_START_FAILED);
-                job_set_message(job,
-                        "The domain is off, but was not restarted: not every host granted the start lock. Use \"on\" or virsh start");
+                job_set_message(job, "not every host granted the start lock");
+                r = reply_not_restarted(job, hold_restart(libvirt, job));
         } else if (restart == RESTART_UNWANTED) {
                 r = reply_success(job, WORKER_OFF_PROVEN);
                 job_set_message(job, "The domain stays off because of a concurrent off request");
@@ -300,6 +348,30 @@ static int reply_already_fenced(Job *job, const IntentRecord *record) {
         return 0;
 }
 
+/* False, with the result set, if a held start remains. */
+static bool cancel_held_start(Libvirt *libvirt, Job *job) {
+        const FenceRequest *request = &job->input.request;
+
+        if (fence_request_wish(request) != ACTION_OFF || !(job->input.flags & WORKER_JOB_HAS_PEERS) ||
+                !held_exists(request->uuid))
+                return true;
+        if (libvirt_begin(libvirt, job) < 0)
+                return false;
+        int r = held_remove(request->uuid);
+        if (r < 0)
+                job_fail(job, "Nothing was done: cannot cancel the held start of the domain: %s",
+                        strerror(-r));
+        return r >= 0;
+}
+
+/* True if the domain was restarted for a reboot that this off request has followed. */
+static bool outlives_off(const IntentRecord *record, const FenceRequest *request) {
+        bool was_started = record->started || held_made_last_start(request->uuid);
+
+        return fence_request_wish(request) == ACTION_OFF && was_started &&
+               record->request.received_usec <= request->received_usec;
+}
+
 static int switch_off(Libvirt *libvirt, Job *job, virDomainPtr domain, IntentFile *intent) {
         const FenceRequest *request = &job->input.request;
         const IntentRecord *record = &intent->content;
@@ -307,7 +379,11 @@ static int switch_off(Libvirt *libvirt, Job *job, virDomainPtr domain, IntentFil
                 record->dead_usec > request->received_usec && streq(record->uri, libvirt->uri);
         int r;
 
-        if (died_after_request || intent_is_repeated(record, libvirt->uri, request))
+        if (intent_is_repeated(record, libvirt->uri, request))
+                return reply_already_fenced(job, record);
+        if (!cancel_held_start(libvirt, job))
+                return 0;
+        if (died_after_request && !outlives_off(record, request))
                 return reply_already_fenced(job, record);
         if (!domain && intent_was_killed(record, libvirt->uri) &&
                 !libvirt_has_migrated_away(libvirt, request->uuid))
@@ -326,7 +402,7 @@ static int switch_off(Libvirt *libvirt, Job *job, virDomainPtr domain, IntentFil
 }
 
 static void start_for_on(Libvirt *libvirt, Job *job, IntentFile *intent, bool maybe_started) {
-        if (start_domain(libvirt, job, intent, maybe_started))
+        if (start_domain(libvirt, job, intent, maybe_started) == START_DONE)
                 reply_success(job, WORKER_ON);
 }
 
@@ -344,7 +420,7 @@ static int switch_on(Libvirt *libvirt, Job *job, virDomainPtr domain, IntentFile
         bool may_start = job->result.power == POWER_OFF ||
                          (job->result.power == POWER_NOT_HERE && job->input.request.exclusive);
 
-        if (!may_start) {
+        if (!may_start || libvirt_may_run_outside(libvirt, job, job->input.request.uuid)) {
                 job->result.result = WORKER_FAILED; /* the message is set */
                 return 0;
         }
@@ -481,6 +557,8 @@ static int reply_not_run_since(Job *job, const IntentRecord *other) {
 
 /* The process table has to prove it, since the start may have had several processes. */
 static int prove_kill_during_start(Libvirt *libvirt, Job *job, IntentFile *intent) {
+        if (!cancel_held_start(libvirt, job))
+                return 0;
         intent->content.request = job->input.request;
         intent->content.run = (DomainInstance){};
         save_phase(intent, INTENT_KILL);

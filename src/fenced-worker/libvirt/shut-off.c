@@ -84,6 +84,17 @@ bool libvirt_has_migrated_away(const Libvirt *libvirt, const char *uuid) {
         return state == MIGRATION_OTHER_HOST || state == MIGRATION_SPLIT_BRAIN;
 }
 
+bool libvirt_may_run_outside(const Libvirt *libvirt, Job *job, const char *uuid) {
+        if (!(job->input.flags & WORKER_JOB_HAS_PEERS) || !libvirt_has_migrated_away(libvirt, uuid) ||
+                !migration_state_is_unaccounted(&marker_paths, uuid))
+                return false;
+        job_set_message(job,
+                "It has migrated away, and no connected host has reported its arrival. If it runs on no other host, run there: rm " HOOK_STATE_DIR
+                "/%s",
+                uuid);
+        return true;
+}
+
 void libvirt_check_shut_off(
         Libvirt *libvirt, Job *job, virDomainPtr domain, bool to_start, const IntentRecord *intent) {
         char why[STORAGE_WHY_SIZE];

@@ -5,6 +5,7 @@
 
 #include "basic/file-io.h"
 #include "basic/names.h"
+#include "gate/held-start.h"
 #include "gate/start-lock.h"
 #include "libvirt/backend.h"
 #include "libvirt/event-loop.h"
@@ -20,20 +21,20 @@ static int open_process(const IntentRecord *record, pid_t *ret_pid) {
         return qemu_pidfd_open(&qemu, ret_pid);
 }
 
-void libvirt_start_begins(IntentFile *intent, uint64_t lock_expiry_usec) {
+int libvirt_start_begins(IntentFile *intent, uint64_t lock_expiry_usec) {
         if (intent->content.run.pid != 0 || intent->content.run.started_usec == 0) /* unless it is resumed */
                 intent->content.run = (DomainInstance){ .started_usec = now_boottime() };
         intent_save(intent);
         (void) intent_take_start_cancellation(intent); /* of an earlier start */
-        start_lease_write(STARTING_DIR, intent->uuid, lock_expiry_usec);
+        return start_lease_begin(STARTING_DIR, intent->uuid, lock_expiry_usec);
 }
 
-void libvirt_start_has_ended(IntentFile *intent) {
+void libvirt_start_has_ended(IntentFile *intent, int lease) {
         pid_t pid = -1;
 
         safe_close(open_process(&intent->content, &pid));
         intent->content.run.pid = pid;
-        start_lease_remove(STARTING_DIR, intent->uuid);
+        start_lease_end(STARTING_DIR, intent->uuid, lease);
 }
 
 static bool is_being_started(const Libvirt *libvirt, const IntentRecord *record) {
@@ -67,12 +68,11 @@ bool libvirt_resolve_slow_start(const Libvirt *libvirt, Job *job) {
 
 bool instance_is_later(
         const DomainInstance *instance, const FenceRequest *request, const IntentRecord *last) {
-        const DomainInstance *start = &last->run;
-        bool is_ours = last->phase == INTENT_START || (last->started && start->pid == instance->pid);
-        bool began_before_request = start->started_usec > 0 && start->started_usec < request->received_usec;
-        bool was_slow = start->started_usec + SLOW_USEC < instance->started_usec;
+        bool is_of_last = last->phase == INTENT_START || (last->started && last->run.pid == instance->pid);
+        bool was_accepted_earlier = is_of_last ? last->request.received_usec <= request->received_usec
+                                               : held_made_last_start(request->uuid);
 
-        if (request->action == ACTION_OFF && is_ours && began_before_request && was_slow)
+        if (fence_request_wish(request) == ACTION_OFF && was_accepted_earlier)
                 return false;
         return instance->started_usec > request->received_usec + 20 * USEC_PER_MSEC;
 }

@@ -59,10 +59,18 @@ typedef struct FenceRequest {
         char backend[16];
         char group[64]; /* the group that allows the request; "": Default=allow */
 
-        uint8_t traced; /* Trace.forced. Padding before release 0.4.0 */
+        /* These two were padding before release 0.4.0. */
+        uint8_t traced; /* Trace.forced */
+        uint8_t was_reboot; /* off: the requester asked for a reboot, but other hosts must be checked before the restart */
 
         Requester requester;
 } FenceRequest;
+
+/* What the requester asked for. */
+static inline Action fence_request_wish(const FenceRequest *request) {
+        return request->action == ACTION_OFF && request->was_reboot ? ACTION_REBOOT
+                                                                    : (Action) request->action;
+}
 
 Trace fence_request_trace(const FenceRequest *request);
 void fence_request_set_trace(FenceRequest *request, Trace trace);

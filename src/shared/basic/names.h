@@ -53,8 +53,11 @@
 
 /* The hook's markers (migration-state.h). Not in STATE_DIR, where the user fence-virt could plant symlinks for root to
  * follow. */
-#define HOOK_STATE_DIR "/var/lib/fence-virt-hook"
-#define HOOK_RUN_DIR   "/run/fence-virt-hook"
+#define HOOK_STATE_DIR  "/var/lib/fence-virt-hook"
+#define HOOK_RUN_DIR    "/run/fence-virt-hook"
+#define GATE_HELD_DIR   HOOK_RUN_DIR "/held" /* gate/held-start.h */
+#define DEPARTED_DIR    HOOK_STATE_DIR "/departed" /* qemu/migration-state.h */
+#define DEFINITIONS_DIR "/run/fence-virt-change" /* RuntimeDirectory= of fenced-change */
 /* Namespace of our element in a domain's metadata. */
 #define METADATA_URI            "https://fence-virt.org/xmlns/libvirt/1"
 #define HOOK_SCRIPT_PATH        LIBVIRT_CONFDIR "/hooks/qemu.d/50-fence-virt"

@@ -3,7 +3,6 @@
 #include "gate/gate.h"
 
 #include "basic/file-io.h"
-#include "basic/hash.h"
 #include "basic/log.h"
 #include "basic/text-file.h"
 #include "basic/xml.h"
@@ -12,10 +11,6 @@
 #include "qemu/labels-xml.h"
 
 #include <fcntl.h>
-#include <inttypes.h>
-#include <libgen.h>
-#include <limits.h>
-#include <sys/stat.h>
 
 #define DOMAIN "(/domain|/domstatus/domain)"
 
@@ -79,28 +74,6 @@ bool gate_is_open(void) {
         return access(GATE_DIR "/" GATE_OPEN, F_OK) == 0;
 }
 
-/* True if the socket was disabled while the gate was closed, and the executor has yet to write GATE_FENCED for that. */
-static bool gate_lifting_is_unnoticed(void) {
-        return access(GATE_DIR "/" GATE_REASON, F_OK) == 0 && !gate_is_open() && !socket_is_enabled();
-}
-
-/* Creates an empty file, and its directory if necessary. Returns 0 or a negative errno. */
-static int gate_marker_create(const char *path, bool durable) {
-        _cleanup_free_ char *copy = strdup(path);
-
-        if (!copy)
-                return -ENOMEM;
-        const char *directory = dirname(copy);
-        (void) mkdir(directory, 0755);
-        _cleanup_close_ int fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0644);
-        if (fd < 0)
-                return -errno;
-        if (!durable)
-                return 0;
-        _cleanup_close_ int dir = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-        return dir < 0 || fsync(fd) < 0 || fsync(dir) < 0 ? -errno : 0;
-}
-
 GateDomain gate_match(const Gate *gate, const char *name, const char *xml, size_t size) {
         _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml_parse(xml, size);
         xmlNodePtr root = doc ? xmlDocGetRootElement(doc) : NULL;
@@ -123,40 +96,6 @@ GateDomain gate_match(const Gate *gate, const char *name, const char *xml, size_
 
 /* See "Files" in docs/host-states.md. */
 enum { INVENTORY_FLAG_RUNNING = 1 << 1 };
-
-static const char *held_path(const char *directory, const char *uuid, char ret[static PATH_MAX]) {
-        (void) snprintf(ret, PATH_MAX, "%s/%s", directory, uuid);
-        return ret;
-}
-
-int held_add(const char *uuid, bool once) {
-        char path[PATH_MAX];
-
-        if (!uuid[0])
-                return -EINVAL;
-        /* Without a sync, which would delay the boot. An orderly shutdown keeps the file. */
-        int r = once ? gate_marker_create(held_path(GATE_HELD_ONCE_DIR, uuid, path), false) : 0;
-        return r < 0 ? r : gate_marker_create(held_path(GATE_HELD_DIR, uuid, path), false);
-}
-
-void held_remove(const char *uuid) {
-        char path[PATH_MAX];
-
-        (void) unlink(held_path(GATE_HELD_DIR, uuid, path));
-        (void) unlink(held_path(GATE_HELD_ONCE_DIR, uuid, path));
-}
-
-bool held_is_once(const char *uuid) {
-        char path[PATH_MAX];
-
-        return access(held_path(GATE_HELD_ONCE_DIR, uuid, path), F_OK) == 0;
-}
-
-bool held_exists(const char *uuid) {
-        char path[PATH_MAX];
-
-        return access(held_path(GATE_HELD_DIR, uuid, path), F_OK) == 0 || held_is_once(uuid);
-}
 
 bool gate_is_overridden(void) {
         char text[sizeof(GATE_OVERRIDDEN)];
@@ -226,91 +165,4 @@ int inventory_count_running(uint32_t node) {
                 n += parse_running(line, &d) && d.node == node;
         }
         return -ENODATA;
-}
-
-static const char *image_path(const char *directory, const char *name, char ret[static PATH_MAX]) {
-        (void) snprintf(ret, PATH_MAX, "%s/%s" IMAGE_SUFFIX, directory, name);
-        return ret;
-}
-
-static bool may_have_file(const char *directory, const char *name) {
-        char path[PATH_MAX];
-
-        return access(image_path(directory, name, path), F_OK) == 0 || errno != ENOENT;
-}
-
-bool fence_list_read(const char *path, FenceList *ret) {
-        struct stat st;
-
-        *ret = (FenceList){};
-        if (lstat(path, &st) >= 0)
-                (void) snprintf(ret->id, sizeof(ret->id), "%" PRIu64 " %" PRIu64, (uint64_t) st.st_ino,
-                        timespec_usec(&st.st_mtim));
-        int r = text_file_read(path, &ret->text);
-        ret->all = r < 0 ? r != -ENOENT : text_has_line(ret->text, "fenced ", "all");
-        return r != -ENOENT;
-}
-
-void fence_list_done(FenceList *list) {
-        free(TAKE(list->text, NULL));
-}
-
-static bool has_booted_since(const FenceList *list, const char *name) {
-        char path[PATH_MAX], id[sizeof(list->id)];
-
-        return read_file_string(AT_FDCWD, image_path(GATE_BOOTED_DIR, name, path), 0, id, sizeof(id)) > 0 &&
-               streq(id, list->id);
-}
-
-bool fence_list_has(const FenceList *list, const char *name, const GateDomain *domain) {
-        const char *text = list->text ?: "";
-        char hash[16];
-
-        (void) snprintf(hash, sizeof(hash), "%u", node_number(domain->uuid));
-        /* Any hash may be that of a domain whose UUID is unknown. */
-        bool listed = (domain->fenceable && (list->all || (!domain->uuid[0] && strstr(text, "fenced ")))) ||
-                      (domain->uuid[0] && text_has_line(text, "fenced ", hash));
-        return listed && !has_booted_since(list, name);
-}
-
-bool image_may_exist(const char *name) {
-        return may_have_file(LIBVIRT_SAVE_DIR, name);
-}
-
-int image_mark_outdated(const char *name) {
-        char path[PATH_MAX];
-
-        return gate_marker_create(image_path(GATE_OUTDATED_DIR, name, path), true);
-}
-
-void image_unmark(const char *name) {
-        char path[PATH_MAX];
-
-        (void) unlink(image_path(GATE_OUTDATED_DIR, name, path));
-}
-
-bool image_is_marked(const char *name) {
-        return may_have_file(GATE_OUTDATED_DIR, name);
-}
-
-static bool is_listed(const char *path, const char *name, const GateDomain *domain) {
-        _cleanup_(fence_list_done) FenceList list = {};
-
-        return fence_list_read(path, &list) && fence_list_has(&list, name, domain);
-}
-
-/* In this order, because fenced-gate writes what comes later before it removes what comes earlier. */
-bool image_is_outdated(const char *name, const GateDomain *domain) {
-        return (domain->fenceable && gate_lifting_is_unnoticed()) ||
-               is_listed(GATE_DIR "/" GATE_PERMIT, name, domain) ||
-               is_listed(GATE_DIR "/" GATE_FENCED, name, domain) || image_is_marked(name);
-}
-
-void image_record_boot(const char *name) {
-        _cleanup_(fence_list_done) FenceList list = {};
-        char path[PATH_MAX];
-
-        if (fence_list_read(GATE_DIR "/" GATE_FENCED, &list))
-                (void) text_file_write(image_path(GATE_BOOTED_DIR, name, path), list.id, false);
-        image_unmark(name);
 }

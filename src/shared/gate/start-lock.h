@@ -1,23 +1,43 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The start lock. Before a host starts a domain that other hosts could start too, each of them creates a lock file, and
- * libvirt's hook refuses to start the domain there for a few seconds. By then it is running, and lookups find it. */
+/* The start lock. Before a host starts a domain that other hosts could start too, each of them creates a lock file, and libvirt's hook
+ * refuses to start the domain there. The starting host renews the lock until the start has ended, and then releases it. Times are
+ * CLOCK_BOOTTIME. */
 
 #include "basic/base.h"
+#include "basic/names.h"
 
 #define START_LOCK_SUFFIX ".claimed" /* appended to the UUID, in INTENT_LOG_DIR */
-#define START_LOCK_USEC   (10 * USEC_PER_SEC)
+/* The lock of a host that is lost expires after this time. */
+#define START_LOCK_USEC (10 * USEC_PER_SEC)
 
-/* dir: a descriptor of INTENT_LOG_DIR. */
+/* dir: a descriptor of INTENT_LOG_DIR. start_lock_take() returns 0 or a negative errno. */
+int start_lock_take(int dir, const char *uuid);
 bool start_lock_is_held(int dir, const char *uuid);
+/* Keeps a lock that was taken after until_usec, which belongs to a later start. */
+void start_lock_release(int dir, const char *uuid, uint64_t until_usec);
 
-/* Whoever starts a domain for fence-virt has a file in its directory meanwhile. The hook recognizes the start by it, and refuses one that
- * an earlier hook has delayed beyond the lock. */
-typedef enum StartLease { LEASE_NONE = 0, LEASE_VALID, LEASE_EXPIRED } StartLease;
+/* Whoever starts a domain for fence-virt has a lease meanwhile: a file with the expiry of the lock, in STARTING_DIR for a worker, and in
+ * GATE_LEASE_DIR for fenced-gate. The hook recognizes the start by it, and refuses one whose lock has expired. */
+#define GATE_LEASE_DIR HOOK_RUN_DIR "/leases"
+/* The executor's files, with the expiry of the last renewal. */
+#define START_RENEWAL_DIR EXEC_RUN_DIR "/renewed"
 
-/* expiry_usec: CLOCK_BOOTTIME, or 0 for a start without a lock. */
-void start_lease_write(const char *directory, const char *uuid, uint64_t expiry_usec);
-void start_lease_remove(const char *directory, const char *uuid);
-/* Removes an expired lease, so that one whose writer has died refuses a single start. */
-StartLease start_lease_check(const char *directory, const char *uuid);
+typedef enum LeaseState { LEASE_NONE = 0, LEASE_VALID, LEASE_EXPIRED } LeaseState;
+
+typedef struct StartLease {
+        LeaseState state;
+        uint64_t expiry_usec; /* 0: the start needs no lock */
+        bool is_held; /* its writer is still waiting for the start */
+} StartLease;
+
+/* Returns a descriptor for start_lease_end(), or -1. */
+int start_lease_begin(const char *directory, const char *uuid, uint64_t expiry_usec);
+void start_lease_end(const char *directory, const char *uuid, int fd);
+StartLease start_lease_read(const char *directory, const char *uuid);
+/* For the hook. Removes a lease whose writer has died, so that it applies to a single start. */
+LeaseState start_lease_check(const char *directory, const char *uuid);
+
+/* For the executor. expiry_usec: 0 once the start has ended. */
+void start_lease_renew(const char *uuid, uint64_t expiry_usec);

@@ -24,9 +24,9 @@ typedef enum ChangeKind {
         CHANGE_KILL_FOR_REBOOT,
         /* Aborts its outgoing migration. VIR_ERR_OPERATION_TIMEOUT: libvirt is still trying */
         CHANGE_ABORT_MIGRATION,
-        /* Removes its managed save image. The reply's message is CHANGE_NO_IMAGE if there was none */
+        /* Deletes its managed save image; for the drivers whose images fenced-gate cannot keep. The reply's message is CHANGE_NO_IMAGE if there was none */
         CHANGE_REMOVE_MANAGED_SAVE,
-        /* Boots it, discarding any managed save image; a transient domain from its saved definition */
+        /* Starts it; a transient domain from its saved definition */
         CHANGE_START,
         /* Unprivileged clients may occupy all connection slots of the daemon at `uri`. Keeps one free while this
          * connection is open, and replies each time after none was free */

@@ -11,7 +11,7 @@ typedef enum HostVerb {
         HOST_UNKNOWN,
         HOST_FORGET,
         /* Enter maintenance. name: the digest of the declaration whose domains are not running, in decimal. The caller holds the
-         * lock of gate.h until it has the reply */
+         * lock of gate.h until it has the reply. The text of a success is a warning, or empty */
         HOST_LEAVE,
         HOST_SETTLED, /* EAGAIN until connected peers have acknowledged our state, or while the gate is opening */
         /* May a held domain start? name: its UUID, a space, and its name. 0: yes, and the text is when the start lock expires

@@ -84,7 +84,8 @@ static int limit_call(Systemd *s) {
         return left > 0 ? sd_bus_set_method_call_timeout(s->bus, left) : -ETIMEDOUT;
 }
 
-int systemd_is_active(Systemd *s, const char *unit) {
+/* 1 when the property of the unit has this value, else 0. */
+static int has_state(Systemd *s, const char *unit, const char *property, const char *value) {
         _cleanup_(sd_bus_error_free) sd_bus_error error = SD_BUS_ERROR_NULL;
         _cleanup_free_ char *path = NULL, *state = NULL;
         int r = sd_bus_path_encode(MANAGER_PATH "/unit", unit, &path);
@@ -93,23 +94,28 @@ int systemd_is_active(Systemd *s, const char *unit) {
                 r = limit_call(s);
         if (r >= 0)
                 r = sd_bus_get_property_string(
-                        s->bus, NULL, path, "org.freedesktop.systemd1.Unit", "ActiveState", &error, &state);
+                        s->bus, NULL, path, "org.freedesktop.systemd1.Unit", property, &error, &state);
         if (r < 0)
                 return log_error_errno(
                         r, "Failed to query the state of %s: %s", unit, error.message ?: strerror(-r));
-        return streq(state, "active");
+        return streq(state, value);
 }
 
-int systemd_stop_time(Systemd *s, const char *unit, uint64_t *ret_usec) {
-        _cleanup_free_ char *path = NULL;
-        int r = sd_bus_path_encode(MANAGER_PATH "/unit", unit, &path);
+int systemd_is_active(Systemd *s, const char *unit) {
+        return has_state(s, unit, "ActiveState", "active");
+}
 
-        if (r >= 0)
-                r = limit_call(s);
-        if (r >= 0)
-                r = sd_bus_get_property_trivial(s->bus, NULL, path, "org.freedesktop.systemd1.Unit",
-                        "ActiveExitTimestampMonotonic", NULL, 't', ret_usec);
-        return r < 0 ? log_error_errno(r, "Failed to query the state of %s: %m", unit) : 0;
+/* The job comes first, because the state follows it. */
+int systemd_is_stopped(Systemd *s, const char *unit) {
+        int r = systemd_has_job(s, unit, "stop");
+
+        if (r != 0)
+                return r;
+        r = has_state(s, unit, "ActiveState", "inactive");
+        if (r <= 0)
+                return r;
+        r = has_state(s, unit, "LoadState", "masked") ?: systemd_has_job(s, unit, "start");
+        return r < 0 ? r : !r;
 }
 
 /* StartUnit or StopUnit. 1: s->job is queued. 0: there is no such unit. */

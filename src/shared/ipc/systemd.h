@@ -15,8 +15,8 @@ int systemd_connect(const char *socket_path, uint64_t deadline_usec, Systemd **r
 /* 1 when the unit is active. 0 for any other state, and for an unknown unit. */
 int systemd_is_active(Systemd *s, const char *unit);
 
-/* When the unit last began to stop (CLOCK_MONOTONIC), or 0. */
-int systemd_stop_time(Systemd *s, const char *unit, uint64_t *ret_usec);
+/* 1 when someone has stopped the unit or is stopping it, or it was never started. 0 if it runs, starts, has failed or is masked. */
+int systemd_is_stopped(Systemd *s, const char *unit);
 
 /* With `wait`, succeeds when the unit has started: use this for sockets, which start at once.
  * Without, succeeds when systemd has queued the job. */

@@ -5,6 +5,8 @@
 #include "basic/ellipsize.h"
 #include "basic/file-io.h"
 #include "basic/log.h"
+#include "basic/marker.h"
+#include "basic/names.h"
 #include "basic/xml.h"
 #include "protocol/wire.h"
 #include "qemu/domain-files.h"
@@ -135,15 +137,16 @@ void hung_qemu_kill_children(const HungQemu *hung) {
         }
 }
 
-/* If a reboot takes longer, the domain may be running on another host by then, so it is not restarted. */
+/* If a reboot takes longer, the domain may be running on another host by then. A held start asks the other hosts instead. */
 enum { KEEP_SEC = 600, SIZE_MAX_XML = 4 * 1024 * 1024 };
 
 static bool is_fresh(int directory, const char *name) {
         time_t now = time(NULL);
         struct stat st;
 
-        return fstatat(directory, name, &st, AT_SYMLINK_NOFOLLOW) >= 0 &&
-               (now > st.st_mtime ? now - st.st_mtime : st.st_mtime - now) < KEEP_SEC;
+        if (fstatat(directory, name, &st, AT_SYMLINK_NOFOLLOW) < 0)
+                return false;
+        return llabs(now - st.st_mtime) < KEEP_SEC || marker_exists(GATE_HELD_DIR, name);
 }
 
 static void definitions_path(const char *directory, bool persistent, char ret[static PATH_MAX]) {
@@ -431,15 +434,9 @@ static ChangeReply read_job(virDomainPtr domain) {
         return change_refuse(0, "%s", status.has_job ? status.job : "none");
 }
 
-/* FORCE_BOOT discards the managed save image, from which the guest would resume unaware that it was fenced. Some
- * drivers reject the flag; a normal start will do if there is no image. */
+/* An image that is older than a fence has been removed, or the hook refuses it. */
 static ChangeReply start_domain(virDomainPtr domain) {
-        ChangeReply reply = make_reply(virDomainCreateWithFlags(domain, VIR_DOMAIN_START_FORCE_BOOT));
-
-        if ((reply.error != VIR_ERR_INVALID_ARG && reply.error != VIR_ERR_NO_SUPPORT) ||
-                virDomainHasManagedSaveImage(domain, 0) > 0)
-                return reply;
-        return make_reply(virDomainCreateWithFlags(domain, 0));
+        return make_reply(virDomainCreate(domain));
 }
 
 /* libvirt unlinks the file whether or not it knows of an image. A missing one is a success: the domain may just have been
@@ -481,10 +478,20 @@ ChangeReply change_restart(virConnectPtr connection, const char *uuid, const cha
         return start_domain(domain);
 }
 
+/* A held restart can wait for days. Meanwhile the domain may get other disks. */
+static bool was_edited_since_kill(virDomainPtr domain, const char *directory, const char *uuid) {
+        char path[PATH_MAX];
+
+        definitions_path(directory, true, path);
+        return marker_exists(GATE_HELD_DIR, uuid) &&
+               stored_definition_has_changed(domain, marker_time(path, uuid) + 1);
+}
+
 /* domain: NULL if libvirt does not know the domain. */
 static ChangeReply restart_domain(
         virConnectPtr connection, virDomainPtr domain, const char *directory, const char *uuid) {
-        _cleanup_free_ char *xml = directory ? definition_find(directory, domain != NULL, uuid) : NULL;
+        bool is_usable = directory && !(domain && was_edited_since_kill(domain, directory, uuid));
+        _cleanup_free_ char *xml = is_usable ? definition_find(directory, domain != NULL, uuid) : NULL;
 
         if (!xml)
                 return domain ? start_domain(domain)

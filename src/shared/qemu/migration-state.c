@@ -31,8 +31,9 @@ static int marker_path(
                 return -EINVAL;
         if (marker & MARKER_OTHER_HOST)
                 n = snprintf(ret, PATH_MAX, "%s/%s", paths->state, uuid);
-        else if (marker & MARKER_MIGRATED)
-                n = snprintf(ret, PATH_MAX, "%s/moved/%s", paths->state, uuid);
+        else if (marker & (MARKER_MIGRATED | MARKER_DEPARTED))
+                n = snprintf(ret, PATH_MAX, "%s/%s/%s", paths->state,
+                        marker & MARKER_MIGRATED ? "moved" : "departed", uuid);
         else
                 n = snprintf(ret, PATH_MAX, "%s/%s/%s", paths->run,
                         marker & MARKER_SPLIT_BRAIN ? "torn" : "ended", uuid);
@@ -63,7 +64,7 @@ static uint64_t read_stop_time(const MarkerPaths *paths, const char *uuid) {
 }
 
 /* True if in doubt, which is safe because these markers only restrict. */
-static bool marker_exists(const MarkerPaths *paths, const char *uuid, MigrationMarker marker) {
+static bool has_marker(const MarkerPaths *paths, const char *uuid, MigrationMarker marker) {
         char path[PATH_MAX];
 
         return marker_path(paths, uuid, marker, path) < 0 || access(path, F_OK) == 0 || errno != ENOENT;
@@ -74,16 +75,20 @@ MigrationState migration_state_read(const MarkerPaths *paths, const char *uuid, 
 
         if (ret_usec)
                 *ret_usec = stopped_usec;
-        if (marker_exists(paths, uuid, MARKER_SPLIT_BRAIN))
+        if (has_marker(paths, uuid, MARKER_SPLIT_BRAIN))
                 return MIGRATION_SPLIT_BRAIN;
-        if (marker_exists(paths, uuid, MARKER_OTHER_HOST))
+        if (has_marker(paths, uuid, MARKER_OTHER_HOST))
                 return MIGRATION_OTHER_HOST;
         return stopped_usec > 0 ? MIGRATION_STOPPED_HERE : MIGRATION_UNKNOWN;
 }
 
 bool migration_state_has_migrated(const MarkerPaths *paths, const char *uuid) {
-        return marker_exists(paths, uuid, MARKER_MIGRATED) ||
+        return has_marker(paths, uuid, MARKER_MIGRATED) ||
                hook_report_read(paths->report).state != HOOK_ACTIVE;
+}
+
+bool migration_state_is_unaccounted(const MarkerPaths *paths, const char *uuid) {
+        return has_marker(paths, uuid, MARKER_DEPARTED) && has_marker(paths, uuid, MARKER_OTHER_HOST);
 }
 
 int migration_marker_stamp(const MarkerPaths *paths, const char *uuid, char ret[static MARKER_STAMP_SIZE]) {
@@ -160,7 +165,7 @@ int migration_marker_write(
                 return fd;
         /* Only the file's existence matters, so a full disk is not an error. */
         (void) dprintf(fd, "%s\n", text);
-        return marker & MARKER_DURABLE ? sync_marker(fd, paths->state) : 0;
+        return marker & MARKER_DURABLE && go_up(path) ? sync_marker(fd, path) : 0;
 }
 
 /* MARKER_OTHER_HOST becomes MARKER_MIGRATED, disk space permitting. */
@@ -180,7 +185,8 @@ static int remove_marker(const MarkerPaths *paths, const char *uuid, MigrationMa
 }
 
 int migration_marker_remove(const MarkerPaths *paths, const char *uuid, MigrationMarker markers) {
-        static const MigrationMarker each[] = { MARKER_OTHER_HOST, MARKER_SPLIT_BRAIN, MARKER_STOPPED };
+        static const MigrationMarker each[] = { MARKER_OTHER_HOST, MARKER_SPLIT_BRAIN, MARKER_STOPPED,
+                MARKER_DEPARTED };
         int r = 0;
 
         for (size_t i = 0; i < ELEMENTSOF(each); i++) {

@@ -6,6 +6,7 @@
  *
  *   state/UUID        the domain may be running on another host. Stays until it is booted here
  *   state/moved/UUID  that was the case earlier. The other host may still have a copy of its disks
+ *   state/departed/UUID  it has left for another host, and the executor has not seen it on a peer yet
  *   run/torn/UUID     split brain: it is also running here
  *   run/ended/UUID    its last instance here has stopped, and the hook has been in place ever since */
 
@@ -37,6 +38,9 @@ MigrationState migration_state_read(const MarkerPaths *paths, const char *uuid, 
  * disks, even without shared storage. Also true unless libvirt calls the hook, which would have recorded that. */
 bool migration_state_has_migrated(const MarkerPaths *paths, const char *uuid);
 
+/* True if the domain has migrated away, and no connected host is known to have received it. */
+bool migration_state_is_unaccounted(const MarkerPaths *paths, const char *uuid);
+
 /* Identifies the current MARKER_OTHER_HOST file: a later one has a different stamp. -ENOENT if there is none. */
 enum { MARKER_STAMP_SIZE = 80 };
 int migration_marker_stamp(const MarkerPaths *paths, const char *uuid, char ret[static MARKER_STAMP_SIZE]);
@@ -45,8 +49,9 @@ typedef enum MigrationMarker {
         MARKER_OTHER_HOST = 1 << 0,
         MARKER_SPLIT_BRAIN = 1 << 1,
         MARKER_STOPPED = 1 << 2,
-        MARKER_DURABLE = 1 << 3, /* with MARKER_OTHER_HOST: on disk when this returns */
+        MARKER_DURABLE = 1 << 3, /* with MARKER_OTHER_HOST or MARKER_DEPARTED: on disk when this returns */
         MARKER_MIGRATED = 1 << 4, /* replaces MARKER_OTHER_HOST when that is removed */
+        MARKER_DEPARTED = 1 << 5, /* counts only beside MARKER_OTHER_HOST */
 } MigrationMarker;
 
 /* For the hook, whose umask must let others read. text: one line; not used with MARKER_STOPPED. */

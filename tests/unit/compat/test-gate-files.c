@@ -3,6 +3,8 @@
 /* The hook and fenced-gate read the files that releases da320ab4 and af47f23f have written. They do so from the moment when
  * a new package is unpacked. */
 
+#include "gate/held-start.h"
+#include "gate/saved-image.h"
 #include "golden.h"
 
 #include "../../../src/fenced-gate/verbs.h"
@@ -18,7 +20,7 @@ static const char installed_paths[] =
                   "\n" GATE_HOOK_ACTIVE "\n";
 
 static const char *const paths_of_af47f23f[] = { STATE_DIR "/" GATE_DECLARATION, GATE_DIR "/" GATE_FENCED,
-        GATE_HELD_ONCE_DIR, GATE_OUTDATED_DIR, GATE_BOOTED_DIR, GATE_LEASE_DIR, GATE_GUESTS_PATH,
+        GATE_HELD_ONCE_DIR, GATE_OUTDATED_DIR, HOOK_RUN_DIR "/booted", GATE_LEASE_DIR, GATE_GUESTS_PATH,
         HOOK_REPORT_PATH, STARTING_DIR, COMPLETED_REQUESTS_DIR, POLKIT_UNUSABLE_PATH, ROOT_ACCEPTED_DIR };
 
 /* The modules have fixed paths, so they are compiled here with paths below the working directory. libvirt's test driver has one domain,
@@ -40,6 +42,8 @@ static bool libvirt_answers = true;
 #include "../../../src/fenced-gate/images.c" /* NOLINT(bugprone-suspicious-include) */
 #include "../../../src/fenced-gate/open.c" /* NOLINT(bugprone-suspicious-include) */
 #include "../../../src/shared/gate/gate.c" /* NOLINT(bugprone-suspicious-include) */
+#include "../../../src/shared/gate/held-start.c" /* NOLINT(bugprone-suspicious-include) */
+#include "../../../src/shared/gate/saved-image.c" /* NOLINT(bugprone-suspicious-include) */
 
 #define XML(uuid, labels)                                                                     \
         "<domain><uuid>" uuid "</uuid><metadata><f:labels xmlns:f='" METADATA_URI "'>" labels \
@@ -84,73 +88,84 @@ Test(gate, the_same_domains_are_fenceable) {
         }
 }
 
-/* web1 and web2 have a managed save image. */
-static void open_with(const char *permit) {
-        _cleanup_(gate_done) Gate gate = {};
-        char fenceable[512] = "";
+static const GateDomain web1 = { SAMPLE_UUID(1), true }, web2 = { SAMPLE_UUID(2), true },
+                        web3 = { SAMPLE_UUID(3), true };
 
-        scratch_mkdir(GATE_DIR);
-        scratch_mkdir(LIBVIRT_DEFINITION_DIR);
-        scratch_mkdir(LIBVIRT_SAVE_DIR);
-        scratch_write_text(LIBVIRT_DEFINITION_DIR "/web1.xml", XML(SAMPLE_UUID(1), ""));
-        scratch_write_text(LIBVIRT_DEFINITION_DIR "/web2.xml", XML(SAMPLE_UUID(2), ""));
-        scratch_write_text(LIBVIRT_SAVE_DIR "/web1.save", "");
-        scratch_write_text(LIBVIRT_SAVE_DIR "/web2.save", "");
-        golden_install(permit, GATE_DIR "/" GATE_PERMIT);
-        (void) golden_read("gate/fenceable", fenceable, sizeof(fenceable));
-        cr_assert_eq(policy_parse_fenceable(fenceable, &gate.old_list), 0);
-        cr_assert_eq(gate_open(&gate, false), 0);
-        cr_expect_eq(access(GATE_DIR "/" GATE_OPEN, F_OK), 0);
+/* offset_sec: from now, by the clock of the file system. */
+static void save_at(const char *image, time_t offset_sec) {
+        struct stat st;
+
+        (void) mkdir(LIBVIRT_SAVE_DIR, 0700);
+        scratch_write_text(image, "memory");
+        cr_assert_eq(stat(image, &st), 0);
+        st.st_mtim.tv_sec += offset_sec;
+        cr_assert_eq(utimensat(AT_FDCWD, image, (const struct timespec[]){ st.st_mtim, st.st_mtim }, 0), 0);
 }
 
-static bool can_resume(const char *image) {
-        return access(image, F_OK) == 0;
+static void save_all(void) {
+        scratch_mkdir(GATE_DIR);
+        scratch_mkdir(LIBVIRT_DEFINITION_DIR);
+        scratch_write_text(LIBVIRT_DEFINITION_DIR "/web1.xml", XML(SAMPLE_UUID(1), ""));
+        scratch_write_text(LIBVIRT_DEFINITION_DIR "/web2.xml", XML(SAMPLE_UUID(2), ""));
+        save_at(LIBVIRT_SAVE_DIR "/web1.save", -1);
+        save_at(LIBVIRT_SAVE_DIR "/web2.save", -1);
+        save_at(LIBVIRT_SAVE_DIR "/web3.save", -1);
+}
+
+static void open_with(const char *permit) {
+        save_all();
+        golden_install(permit, GATE_DIR "/" GATE_PERMIT);
+        cr_assert_eq(gate_open(false), 0);
+        cr_expect_eq(access(GATE_DIR "/" GATE_OPEN, F_OK), 0);
 }
 
 Test(gate, a_permit_names_the_fenced_and_the_running_domains) {
         char text[512] = "";
 
         open_with("gate/permit");
-        cr_expect_not(can_resume(LIBVIRT_SAVE_DIR "/web1.save"));
-        cr_expect(can_resume(LIBVIRT_SAVE_DIR "/web2.save"));
+        cr_expect_eq(image_state("web1", &web1), IMAGE_NONE);
+        cr_expect_eq(image_state("web2", &web2), IMAGE_CURRENT);
         (void) golden_read("gate/permit", text, sizeof(text));
         cr_expect(text_has_line(text, "running ", SAMPLE_UUID(2)));
 }
 
-Test(gate, a_permit_can_declare_all_domains_fenced) {
+Test(gate, a_permit_can_put_all_images_in_doubt) {
         open_with("gate/permit-all");
-        cr_expect_not(can_resume(LIBVIRT_SAVE_DIR "/web1.save"));
-        cr_expect_not(can_resume(LIBVIRT_SAVE_DIR "/web2.save"));
+        cr_expect_eq(image_state("web1", &web1), IMAGE_IN_DOUBT);
+        cr_expect_eq(image_state("web2", &web2), IMAGE_IN_DOUBT);
+        cr_expect_eq(image_state("web2", &(GateDomain){ SAMPLE_UUID(2) }), IMAGE_CURRENT,
+                "unless it cannot be fenced");
 }
 
 Test(gate, an_image_that_stays_is_marked_until_it_is_gone) {
-        const GateDomain web1 = { SAMPLE_UUID(1), true }, web2 = { SAMPLE_UUID(2), true };
-
         libvirt_answers = false;
         open_with("gate/permit");
-        cr_expect(image_is_outdated("web1", &web1));
-        cr_expect_not(image_is_outdated("web2", &web2));
+        cr_expect_eq(image_state("web1", &web1), IMAGE_OUTDATED);
+        cr_expect_eq(image_state("web2", &web2), IMAGE_CURRENT);
         cr_expect_not(images_retry_all());
         libvirt_answers = true;
         cr_expect(images_retry_all());
-        cr_expect_not(can_resume(LIBVIRT_SAVE_DIR "/web1.save"));
+        cr_expect_eq(image_state("web1", &web1), IMAGE_NONE);
         cr_expect_eq(access(LIBVIRT_SAVE_DIR "/web1.fenced", F_OK), 0);
-        cr_expect_not(image_is_outdated("web1", &web1));
+        cr_expect_lt(access(GATE_OUTDATED_DIR "/web1.save", F_OK), 0);
 }
 
-Test(gate, a_fence_does_not_apply_to_the_image_of_a_later_boot) {
-        const GateDomain web1 = { SAMPLE_UUID(1), true }, unreadable = { "", true };
+Test(gate, a_fence_applies_to_an_older_image_whenever_it_appears_but_not_to_a_later_one) {
+        open_with("gate/permit");
+        save_at(LIBVIRT_SAVE_DIR "/web1.save", -60);
+        cr_expect_eq(image_state("web1", &web1), IMAGE_OUTDATED);
+        save_at(LIBVIRT_SAVE_DIR "/web1.save", 60);
+        cr_expect_eq(image_state("web1", &web1), IMAGE_CURRENT);
+}
 
-        scratch_mkdir(GATE_DIR);
-        scratch_mkdir(GATE_BOOTED_DIR);
+/* The clock of this test is decades behind that of the files, as after a boot with an empty battery. */
+Test(gate, a_new_fence_also_applies_to_an_image_from_the_future) {
+        save_all();
+        save_at(LIBVIRT_SAVE_DIR "/web1.save", 3600);
         golden_install("gate/permit", GATE_DIR "/" GATE_FENCED);
-        cr_expect(image_is_outdated("web1", &web1));
-        cr_expect(image_is_outdated("web2", &unreadable));
-        cr_expect_not(image_is_outdated("dns", &(GateDomain){}));
-        image_record_boot("web1");
-        cr_expect_not(image_is_outdated("web1", &web1));
-        cr_assert_eq(text_file_write(GATE_DIR "/" GATE_FENCED, FENCED_ALL, false), 0);
-        cr_expect(image_is_outdated("web1", &web1));
+        cr_expect_eq(image_state("web1", &web1), IMAGE_OUTDATED);
+        cr_expect_eq(image_state("web2", &(GateDomain){ "", true }), IMAGE_IN_DOUBT, "its UUID is unknown");
+        cr_expect_eq(image_state("web2", &(GateDomain){}), IMAGE_CURRENT);
 }
 
 Test(gate, the_files_that_af47f23f_added_keep_their_names) {
@@ -187,31 +202,13 @@ Test(gate, a_declaration_holds_the_same_domains) {
 }
 
 Test(gate, the_list_of_fenced_domains_outdates_their_images) {
-        const GateDomain web1 = { SAMPLE_UUID(1), true }, web2 = { SAMPLE_UUID(2), true },
-                         web3 = { SAMPLE_UUID(3), true };
-
-        scratch_mkdir(GATE_DIR);
+        save_all();
         golden_install(AF47F23F "gate/fenced", GATE_DIR "/" GATE_FENCED);
-        cr_expect(image_is_outdated("web1", &web1) && image_is_outdated("web3", &web3));
-        cr_expect_not(image_is_outdated("web2", &web2));
+        cr_expect(image_state("web1", &web1) == IMAGE_OUTDATED &&
+                  image_state("web3", &web3) == IMAGE_OUTDATED);
+        cr_expect_eq(image_state("web2", &web2), IMAGE_CURRENT);
         golden_install(AF47F23F "gate/fenced-all", GATE_DIR "/" GATE_FENCED);
-        cr_expect(image_is_outdated("web2", &web2));
-}
-
-/* This marker names an inode, so it cannot be recorded. It is written here in the format of af47f23f. */
-Test(gate, the_marker_of_a_boot_keeps_its_format) {
-        const struct timespec times[] = { { SAMPLE_CLOCK_SEC }, { SAMPLE_CLOCK_SEC, 5000 } };
-        struct stat st;
-        char text[64];
-
-        scratch_mkdir(GATE_DIR);
-        scratch_mkdir(HOOK_RUN_DIR "/booted");
-        golden_install(AF47F23F "gate/fenced", GATE_DIR "/" GATE_FENCED);
-        cr_assert_eq(utimensat(AT_FDCWD, GATE_DIR "/" GATE_FENCED, times, 0), 0);
-        cr_assert_eq(stat(GATE_DIR "/" GATE_FENCED, &st), 0);
-        (void) snprintf(text, sizeof(text), "%" PRIu64 " 1000000005", (uint64_t) st.st_ino);
-        scratch_write_text(HOOK_RUN_DIR "/booted/web1.save", text);
-        cr_expect_not(image_is_outdated("web1", &(GateDomain){ SAMPLE_UUID(1), true }));
+        cr_expect_eq(image_state("web2", &web2), IMAGE_IN_DOUBT);
 }
 
 Test(gate, held_starts_and_outdated_images_are_marked_as_by_af47f23f) {
@@ -225,20 +222,22 @@ Test(gate, held_starts_and_outdated_images_are_marked_as_by_af47f23f) {
         for (size_t i = 0; i < ELEMENTSOF(markers); i++)
                 cr_expect_eq(access(markers[i], F_OK), 0, "%s", markers[i]);
 
+        save_at(LIBVIRT_SAVE_DIR "/my vm.save", -1);
+        save_at(LIBVIRT_SAVE_DIR "/web1.save", -1);
+        cr_expect_eq(image_state("my vm", &(GateDomain){}), IMAGE_OUTDATED);
+        cr_expect_eq(image_state("web1", &(GateDomain){}), IMAGE_CURRENT);
+
         cr_assert_eq(chdir(GOLDEN_DIR "/" AF47F23F "gate"), 0);
-        cr_expect(held_exists(SAMPLE_UUID(1)) && !held_is_once(SAMPLE_UUID(1)));
-        cr_expect(held_exists(SAMPLE_UUID(2)) && held_is_once(SAMPLE_UUID(2)));
-        cr_expect_not(held_exists(SAMPLE_UUID(3)));
-        cr_expect(image_is_outdated("my vm", &(GateDomain){}));
-        cr_expect_not(image_is_outdated("web1", &(GateDomain){}));
+        cr_expect_eq(held_read(SAMPLE_UUID(1)).kind, HELD_AUTOSTART);
+        cr_expect_eq(held_read(SAMPLE_UUID(2)).kind, HELD_ONCE);
+        cr_expect_eq(held_read(SAMPLE_UUID(3)).kind, HELD_NONE);
+        cr_expect(marker_exists(GATE_OUTDATED_DIR, image_file("my vm").text));
 }
 
 Test(gate, an_override_is_recognized) {
-        _cleanup_(gate_done) Gate gate = {};
-
         scratch_mkdir(GATE_DIR);
         scratch_mkdir(LIBVIRT_DEFINITION_DIR);
-        cr_assert_eq(gate_open(&gate, true), 0);
+        cr_assert_eq(gate_open(true), 0);
         golden_expect_file(AF47F23F "gate/open-overridden", GATE_DIR "/" GATE_OPEN);
         golden_install(AF47F23F "gate/open-overridden", GATE_DIR "/" GATE_OPEN);
         cr_expect(gate_is_open() && gate_is_overridden());
@@ -248,14 +247,15 @@ Test(gate, a_start_lease_keeps_its_expiry) {
         static const struct {
                 const char *file;
                 uint64_t expiry_sec;
-                StartLease want;
+                LeaseState want;
         } rows[] = {
                 { AF47F23F "gate/lease", SAMPLE_CLOCK_SEC + 1, LEASE_VALID },
                 { AF47F23F "gate/lease-expired", SAMPLE_CLOCK_SEC, LEASE_EXPIRED },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
-                start_lease_write(GATE_LEASE_DIR, SAMPLE_UUID(1), rows[i].expiry_sec * USEC_PER_SEC);
+                safe_close(start_lease_begin(
+                        GATE_LEASE_DIR, SAMPLE_UUID(1), rows[i].expiry_sec * USEC_PER_SEC));
                 golden_expect_file(rows[i].file, GATE_LEASE_DIR "/" SAMPLE_UUID(1));
                 golden_install(rows[i].file, GATE_LEASE_DIR "/" SAMPLE_UUID(1));
                 cr_expect_eq(start_lease_check(GATE_LEASE_DIR, SAMPLE_UUID(1)), rows[i].want);

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include <criterion/criterion.h>
+#include <fcntl.h>
 #include <string.h>
 
 #include "gate/gate.h"
+#include "gate/image-rule.h"
 #include "gate/start-lock.h"
 #include "scratch.h"
 
@@ -72,14 +74,50 @@ Test(gate, the_inventory_shows_other_instances_by_uuid_and_by_name) {
         cr_expect_not(inventory_text_runs_elsewhere(inventory, "b", "stopped"));
 }
 
-Test(gate, an_expired_lease_refuses_one_start, .init = scratch_set_up, .fini = scratch_tear_down) {
+Test(gate, an_expired_lease_refuses_every_attempt_of_its_starter, .init = scratch_set_up,
+        .fini = scratch_tear_down) {
         cr_expect_eq(start_lease_check(scratch, UUID), LEASE_NONE);
-        start_lease_write(scratch, UUID, 0);
-        cr_expect_eq(start_lease_check(scratch, UUID), LEASE_VALID);
-        start_lease_write(scratch, UUID, UINT64_MAX);
+        start_lease_end(scratch, UUID, start_lease_begin(scratch, UUID, 0));
+        cr_expect_eq(start_lease_check(scratch, UUID), LEASE_NONE);
+        int fd = start_lease_begin(scratch, UUID, UINT64_MAX);
         cr_expect_eq(start_lease_check(scratch, UUID), LEASE_VALID);
         cr_expect_eq(start_lease_check(scratch, ""), LEASE_NONE);
-        start_lease_write(scratch, UUID, now_boottime());
+        safe_close(fd);
+        fd = start_lease_begin(scratch, UUID, now_boottime());
         cr_expect_eq(start_lease_check(scratch, UUID), LEASE_EXPIRED);
+        cr_expect_eq(start_lease_check(scratch, UUID), LEASE_EXPIRED);
+        safe_close(fd);
+        cr_expect_eq(start_lease_check(scratch, UUID), LEASE_EXPIRED, "the start of a lost starter");
         cr_expect_eq(start_lease_check(scratch, UUID), LEASE_NONE);
+}
+
+Test(gate, a_release_keeps_the_lock_of_a_later_start, .init = scratch_set_up, .fini = scratch_tear_down) {
+        _cleanup_close_ int dir = open(scratch, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        uint64_t before_usec = now_boottime() - 1;
+
+        cr_assert_eq(start_lock_take(dir, UUID), 0);
+        start_lock_release(dir, UUID, before_usec);
+        cr_expect(start_lock_is_held(dir, UUID));
+        start_lock_release(dir, UUID, now_boottime());
+        cr_expect_not(start_lock_is_held(dir, UUID));
+}
+
+Test(gate, an_image_is_judged_by_the_last_fence_and_the_last_doubt) {
+        static const struct {
+                ImageTimes times;
+                ImageState want;
+        } rows[] = {
+                { { 0, 5, 5 }, IMAGE_NONE },
+                { { 5, 0, 0 }, IMAGE_CURRENT },
+                { { 5, 4, 4 }, IMAGE_CURRENT },
+                { { 5, 5, 0 }, IMAGE_OUTDATED },
+                { { 5, 6, 7 }, IMAGE_OUTDATED },
+                { { 5, 4, 5 }, IMAGE_IN_DOUBT },
+                { { 5, UINT64_MAX, 0 }, IMAGE_IN_DOUBT },
+                { { UINT64_MAX, 4, 0 }, IMAGE_IN_DOUBT },
+                { { UINT64_MAX, 0, 0 }, IMAGE_CURRENT },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++)
+                cr_expect_eq(image_judge(&rows[i].times), rows[i].want, "row %zu", i);
 }

@@ -130,9 +130,10 @@ Test(change, a_restart_never_leaves_a_managed_save_image_behind) {
         cr_assert_eq(change(CHANGE_KILL_FOR_REBOOT, WEB), 0);
         cr_assert_eq(virDomainCreate(d), 0);
         cr_assert_eq(virDomainManagedSave(d, 0), 0);
-        /* The test driver cannot discard an image at the start, and so refuses. */
-        cr_expect_neq(change(CHANGE_RESTART, WEB), 0);
-        cr_expect_eq(runs(WEB), 0);
+        /* It is newer than the kill, so the domain resumes from it. */
+        cr_expect_eq(change(CHANGE_RESTART, WEB), 0);
+        cr_expect_eq(runs(WEB), 1);
+        cr_expect_eq(virDomainHasManagedSaveImage(d, 0), 0);
 }
 
 Test(change, a_domain_that_is_undefined_during_its_reboot_stays_off) {

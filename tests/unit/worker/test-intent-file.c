@@ -220,6 +220,12 @@ Test(intent_file, a_start_lock_expires) {
         cr_expect(start_lock_is_held(dir, WEB1));
         cr_expect_not(start_lock_is_held(dir, WEB2));
         grow_old(scratch_path("orders/" WEB1 START_LOCK_SUFFIX), START_LOCK_USEC / USEC_PER_SEC);
+        cr_expect(start_lock_is_held(dir, WEB1), "a step of the clock changes nothing");
+        scratch_write_text("orders/" WEB1 START_LOCK_SUFFIX, "1");
+        cr_expect_not(start_lock_is_held(dir, WEB1));
+        scratch_write_text("orders/" WEB1 START_LOCK_SUFFIX, "");
+        cr_expect(start_lock_is_held(dir, WEB1), "as release 0.3.0 writes it");
+        grow_old(scratch_path("orders/" WEB1 START_LOCK_SUFFIX), START_LOCK_USEC / USEC_PER_SEC);
         cr_expect_not(start_lock_is_held(dir, WEB1));
         f = open_file(WEB1);
         cr_expect_eq(intent_take_start_lock(&f), 0, "a new one");

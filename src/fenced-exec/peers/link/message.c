@@ -224,6 +224,46 @@ Trace message_get_trace(PeerMessage *m) {
         return message_get_extension(m, PEER_TAG_TRACE, &trace, sizeof(trace)) > 0 ? trace : (Trace){};
 }
 
+void message_put_fence(PeerMessage *m, Action action) {
+        if (action_kills(action))
+                message_put_extension(m, PEER_TAG_FENCE, &(uint8_t){ (uint8_t) action }, 1);
+}
+
+Action message_get_fence(PeerMessage *m) {
+        uint8_t action = 0;
+
+        return message_get_extension(m, PEER_TAG_FENCE, &action, 1) > 0 &&
+                               (action == ACTION_OFF || action == ACTION_REBOOT)
+                       ? (Action) action
+                       : ACTION_NULL;
+}
+
+enum { RELEASE_SIZE = WIRE_UUID_SIZE + sizeof(uint64_t) };
+
+void message_put_release(PeerMessage *m, const LockRelease *release) {
+        const uint64_t ended_usec = htole64(release->ended_usec);
+        uint8_t value[RELEASE_SIZE];
+
+        memcpy(value, release->uuid, WIRE_UUID_SIZE);
+        memcpy(value + WIRE_UUID_SIZE, &ended_usec, sizeof(ended_usec));
+        message_put_extension(m, PEER_TAG_RELEASE, value, sizeof(value));
+}
+
+bool message_get_release(PeerMessage *m, LockRelease *ret) {
+        uint8_t value[RELEASE_SIZE];
+        LockRelease release = {};
+
+        if (message_get_extension(m, PEER_TAG_RELEASE, value, sizeof(value)) <= 0)
+                return false;
+        memcpy(release.uuid, value, WIRE_UUID_SIZE);
+        memcpy(&release.ended_usec, value + WIRE_UUID_SIZE, sizeof(release.ended_usec));
+        release.ended_usec = le64toh(release.ended_usec);
+        if (!wire_is_uuid(release.uuid))
+                return false;
+        *ret = release;
+        return true;
+}
+
 /* Bodies */
 
 static const Field shutdown_fields[] = {

@@ -85,7 +85,9 @@ enum {
         PEER_TAG_SURVEY = 2,
         PEER_TAG_GROUPS = 3,
         PEER_TAG_KEYS = 4,
-        PEER_TAG_TRACE = 5
+        PEER_TAG_TRACE = 5,
+        PEER_TAG_FENCE = 6,
+        PEER_TAG_RELEASE = 7,
 };
 
 /* Adds the range of versions that this host supports to a HELLO. */
@@ -98,6 +100,20 @@ int negotiation_accept(PeerMessage *hello);
 void message_put_trace(PeerMessage *m, Trace trace);
 /* Zero if the message has none. */
 Trace message_get_trace(PeerMessage *m);
+
+/* Tells the receiver of a QUERY or a REQUEST what the requester asked for. Adds nothing unless that is an off or a reboot. */
+void message_put_fence(PeerMessage *m, Action action);
+/* ACTION_NULL if the message does not say. */
+Action message_get_fence(PeerMessage *m);
+
+/* For a CANCEL without a call: the start of a domain has ended, by the receiver's clock at the earliest. */
+typedef struct LockRelease {
+        char uuid[WORKER_UUID_SIZE];
+        uint64_t ended_usec;
+} LockRelease;
+
+void message_put_release(PeerMessage *m, const LockRelease *release);
+bool message_get_release(PeerMessage *m, LockRelease *ret);
 
 /* Bodies. Numbers are little-endian, and strings are length-prefixed. */
 

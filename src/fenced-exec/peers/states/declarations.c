@@ -229,3 +229,9 @@ void peer_declaration_stop_covered(const PeerDeclaration *copy, const HostState 
                         inventory_set_flags(inventory, known, known->flags & ~DOMAIN_RUNNING);
         }
 }
+
+void distrust_absent_lists(const HostStates *s, Inventory *inventory) {
+        for (const HostState *h = s->peers; h < s->peers + s->n; h++)
+                if (!h->connected)
+                        inventory_set_complete(inventory, h->record.node, false);
+}

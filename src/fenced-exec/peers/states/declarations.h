@@ -58,3 +58,7 @@ void peer_declaration_stop_covered(const PeerDeclaration *copy, const HostState 
 /* What this host should declare. The caller sets the machine. */
 int declaration_of_host(
         const HostStates *s, const Policy *policy, const Inventory *inventory, Declaration *ret);
+
+/* While this host counts as down, its guests may be recovered on any other. So while its gate is closed, the lists of the peers that are
+ * not connected stop counting as complete. */
+void distrust_absent_lists(const HostStates *s, Inventory *inventory);

@@ -39,19 +39,24 @@ bool fence_records_have(const HostState *h, const char *uuid) {
         return h->fenced_epoch == h->record.epoch && fenced_set_has(&h->fenced, uuid);
 }
 
-/* The sender has lost its records if it takes this host for new although they have met. While the gate is open, they have all
- * arrived. */
+/* The sender has lost its records if it takes this host for new although they have met. Release 0.2.0 drops them once the gate is open. */
 static bool are_lost(const HostStates *s, const HostState *from, const HostReport *report) {
-        return report->fenced_unknown && !from->fenced_unknown && !s->gate_open;
+        if (s->gate_open && !from->owes_records)
+                return false;
+        return report->is_version_3 ? s->gate_open : report->fenced_unknown && !from->fenced_unknown;
 }
 
 static void receive_theirs(HostStates *s, HostState *from, const HostReport *report) {
         /* Release 0.2.0 only adds to its records, and repeats them until the gate has opened. */
         uint64_t serial = report->is_version_3 ? report->fenced.n : report->fenced_serial;
 
+        if (are_lost(s, from, report) && !from->delivery.is_lost) {
+                from->delivery.is_lost = true;
+                fenced_set_add_all(&s->fenced);
+        }
         if ((report->is_version_3 && s->gate_open) || TAKE(from->delivery.received, serial) == serial)
                 return;
-        if (report->fenced.n > FENCED_MAX || are_lost(s, from, report))
+        if (report->fenced.n > FENCED_MAX)
                 fenced_set_add_all(&s->fenced);
         else
                 for (size_t i = 0; i < report->fenced.n; i++)
@@ -79,6 +84,7 @@ void fence_records_hand_over(HostStates *s) {
                 delivery->handed = delivery->received;
         }
         s->fenced.n = 0;
+        s->records_lost = false;
 }
 
 bool fence_records_are_pending(const HostStates *s) {
@@ -88,14 +94,26 @@ bool fence_records_are_pending(const HostStates *s) {
         return s->fenced.n > 0;
 }
 
-bool fence_records_are_complete(const HostStates *s) {
-        for (size_t i = 0; i < s->n; i++) {
-                const HostState *h = &s->peers[i];
-                /* A reinstalled host knows of a peer's past only from other peers. */
-                bool may_have_records = h->seen || h->record.evidence != EVIDENCE_NONE;
+/* A reinstalled host knows of a peer's past only from other peers, or from its operator. */
+bool fence_records_may_exist(const HostState *h) {
+        return host_has_reported(h) || h->record.evidence != EVIDENCE_NONE;
+}
 
-                if (!h->acked && may_have_records)
+void fence_records_update(HostStates *s) {
+        for (HostState *h = s->peers; h < s->peers + s->n; h++)
+                if (h->acked)
+                        h->owes_records = false;
+                else if (!s->gate_open && fence_records_may_exist(h))
+                        h->owes_records = true;
+        if (s->records_lost)
+                fenced_set_add_all(&s->fenced);
+}
+
+bool fence_records_are_complete(const HostStates *s) {
+        for (const HostState *h = s->peers; h < s->peers + s->n; h++)
+                /* In maintenance, the peers already count this host as down. */
+                if (h->owes_records ||
+                        (s->own.evidence == EVIDENCE_MAINTENANCE && fence_records_may_exist(h)))
                         return false;
-        }
-        return !s->records_lost;
+        return true;
 }

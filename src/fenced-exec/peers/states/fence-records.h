@@ -24,5 +24,10 @@ void fence_records_hand_over(HostStates *s);
 /* True if a peer's records are not cleared yet. */
 bool fence_records_are_pending(const HostStates *s);
 
-/* Whether this host has received the records of every peer that may have any, since its gate closed. */
+/* Whether the peer can have reported a domain of this host off. */
+bool fence_records_may_exist(const HostState *h);
+/* Notes which peers owe their records. Those that will never arrive stand for all domains. */
+void fence_records_update(HostStates *s);
+/* Whether this host has received the records of every peer that may have any, since its gate closed. Until then, its images are in
+ * doubt. */
 bool fence_records_are_complete(const HostStates *s);

@@ -10,6 +10,7 @@
 #define HEADER_2 "fence-virt hosts 2"
 #define HEADER   "fence-virt hosts 3"
 #define POWER    "power "
+#define OWES     "owes-records\n"
 #define TRAILER  "end\n"
 
 enum { N_FIELDS_1 = 12, N_FIELDS = 16 }; /* the numbers before the hashes */
@@ -62,6 +63,8 @@ int host_states_format(const HostStates *s, char **ret) {
         for (size_t i = 0; i < s->n; i++) {
                 format_host(f, &s->peers[i]);
                 format_power(f, &s->peers[i]);
+                if (s->peers[i].owes_records)
+                        (void) fputs(OWES, f);
         }
         (void) fputs(TRAILER, f);
         return text_stream_close(f);
@@ -147,6 +150,9 @@ int host_states_parse(char *text, HostStates *ret) {
                 if (text && starts_with(text, POWER) &&
                         !parse_power(strsep(&text, "\n"), format->n_power_fields, &h.power))
                         return -EBADMSG;
+                h.owes_records = text && starts_with(text, OWES);
+                if (h.owes_records)
+                        text += strlen(OWES);
                 s.peers[s.n - 1] = h;
         }
         *ret = s;

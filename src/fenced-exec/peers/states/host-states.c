@@ -25,7 +25,7 @@ HostState *host_states_add(HostStates *s, uint32_t node) {
 }
 
 void host_states_remove(HostStates *s, HostState *h) {
-        if (!s->gate_open && !h->acked && host_has_reported(h))
+        if (h->owes_records && !h->acked)
                 s->records_lost = true;
         s->n--;
         memmove(h, h + 1, (size_t) (s->peers + s->n - h) * sizeof(*h));
@@ -94,6 +94,7 @@ void host_states_begin_epoch(HostStates *s, uint64_t boot) {
                 HostRecord *r = &s->peers[i].record;
 
                 s->peers[i].acked = false;
+                s->peers[i].owes_records = fence_records_may_exist(&s->peers[i]);
                 s->peers[i].power.signs_of_life++;
                 s->peers[i].delivery = (RecordDelivery){};
                 /* The lower version lets a peer that was up all the time supply the evidence again. */
@@ -148,7 +149,8 @@ void host_states_doubt(HostState *h) {
 void host_states_set_gate_open(HostStates *s, bool is_open) {
         s->gate_open = is_open;
         if (is_open)
-                s->is_new = s->records_lost = false;
+                s->is_new = false;
+        fence_records_update(s);
 }
 
 /* An older release starts its guests once it has quorum, which a host without quorum would not notice. */

@@ -66,6 +66,7 @@ typedef struct HostReport {
 /* The serial numbers of a peer's fence records for this host, at each step of fence-records.h. */
 typedef struct RecordDelivery {
         uint64_t received, handed, cleared;
+        bool is_lost; /* the peer no longer has the earlier ones, and that was noticed */
 } RecordDelivery;
 
 /* The state of each peer, and of the set */
@@ -95,6 +96,7 @@ typedef struct HostState {
         uint64_t fenced_epoch; /* its epoch at the last record */
         uint64_t fenced_serial; /* must not repeat within this host's epoch */
         RecordDelivery delivery;
+        bool owes_records; /* it may have some for this host, and has not sent them since this host's gate closed */
 
         PeerPower power;
 } HostState;
@@ -105,7 +107,7 @@ typedef struct HostStates {
         bool quorate; /* according to corosync; matters only for peers with GATE_QUORUM */
         bool hosts_changed; /* a peer may rely on a declaration with another set of hosts */
         bool is_new; /* its gate has not opened since it got or lost its state, so it cannot know which hosts its peers count */
-        bool records_lost; /* a peer was removed while the gate was closed, before it had sent its records */
+        bool records_lost; /* a peer was removed before it had sent its records, and fenced-gate has yet to learn that */
         FencedSet fenced; /* the peers' records that fenced-gate has yet to get */
         size_t n;
         HostState peers[NODES_MAX];

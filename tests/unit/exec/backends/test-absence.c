@@ -35,9 +35,13 @@ Test(absence, fails_at_the_deadline_without_a_grant) {
 
         Backend *list[] = { fake_backend_new(event, domains) };
         backends_replace(&all, list, 1);
-        cr_assert_eq(absence_new(&all, (Trace){}, uuids, 1, now_monotonic() + 100 * USEC_PER_MSEC, on_ready,
-                             on_done, &o, &a),
-                0);
+        const AbsenceRequest proof = { .uuids = uuids,
+                .n_uuids = 1,
+                .deadline_usec = now_monotonic() + 100 * USEC_PER_MSEC,
+                .ready = on_ready,
+                .done = on_done,
+                .userdata = &o };
+        cr_assert_eq(absence_new(&all, &proof, &a), 0);
         loop_until(event, o.done);
         cr_expect(o.ready);
         cr_expect_str_eq(o.why, "fake: the deadline passed");

@@ -270,7 +270,7 @@ static bool is_settled(const Hosts *all) {
                         (!peer_state(p)->synced || p->inventory.stale || p->inventory.query))
                         return false;
         }
-        return !all || !(all->inventory.stale || all->inventory.query || all->store.child ||
+        return !all || !(all->inventory.stale || all->inventory.query || hosts_store_is_busy(all) ||
                                all->dispatcher->inventory.changed);
 }
 

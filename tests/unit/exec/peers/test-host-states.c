@@ -277,7 +277,36 @@ Test(host_states, the_records_of_a_peer_that_is_removed_before_the_gate_opens_ar
         boot(2);
         host_states_remove(&hosts[2], peer(2, 1));
         cr_expect_eq(admission(2), ADMISSION_ALL);
-        cr_expect_not(fence_records_are_complete(&hosts[2]));
+        fence_records_update(&hosts[2]);
+        cr_expect_eq(hosts[2].fenced.n, FENCED_MAX + 1);
+}
+
+Test(host_states, images_are_in_doubt_until_the_last_peer_has_sent_its_records) {
+        char *text;
+
+        site(3, GATE_HOOK);
+        boot(3);
+        meet(2, 3);
+        host_states_set_gate_open(&hosts[3], true);
+        cr_expect_not(fence_records_are_complete(&hosts[3]));
+        cr_assert_eq(host_states_format(&hosts[3], &text), 0);
+        cr_assert_eq(host_states_parse(text, &hosts[3]), 0, "the executor restarts");
+        free(text);
+        host_states_set_gate_open(&hosts[3], true);
+        cr_expect(peer(3, 1)->owes_records && !peer(3, 2)->owes_records);
+        meet(1, 3);
+        host_states_set_gate_open(&hosts[3], true);
+        cr_expect(fence_records_are_complete(&hosts[3]));
+        cr_expect_eq(hosts[3].fenced.n, 0);
+}
+
+Test(host_states, a_peer_that_has_never_reported_casts_no_doubt) {
+        HostStates s = { .own.node = 1 };
+
+        host_states_add(&s, 2)->seen = true;
+        host_states_begin_epoch(&s, 1);
+        host_states_set_gate_open(&s, false);
+        cr_expect(fence_records_are_complete(&s));
 }
 
 Test(host_states, no_majority_opens_the_gate_of_a_reinstalled_host) {

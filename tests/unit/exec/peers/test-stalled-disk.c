@@ -4,6 +4,9 @@
 
 #include "cluster-fixture.h"
 
+/* A test kills the process that writes. */
+#include "peers/hosts-store.c" /* NOLINT(bugprone-suspicious-include) */
+
 #include <signal.h>
 #include <string.h>
 
@@ -76,7 +79,7 @@ Test(stalled_disk, a_guest_of_a_down_host_is_off_only_once_that_is_stored_even_i
         stop_host(&t.members[1]);
         settle(&t);
         switch_off(&t, 2);
-        const Store *store = &t.members[0].hosts->store;
+        const HostsStore *store = t.members[0].hosts->store;
         int stall = stall_disk(&t.members[0]);
         request(&t, ACTION_OFF, "web2", LOOP_LIMIT_USEC / 2, &o);
         loop_until(t.event, store->job.states && fence_records_have(state_of(&t, 0, 2), VM("2")));
@@ -127,9 +130,10 @@ Test(stalled_disk, a_restarted_executor_prefers_the_inventory_that_had_not_reach
         hosts_save_inventory(m->hosts);
         /* Leaves the files as a crash would. */
         cr_assert_eq(rename(pending.text, kept.text), 0);
-        m->hosts->store.inventory_due = false;
+        const Path stored = path_join(m->state_directory, "inventory"), old = path_join(m->directory, "old");
+        cr_assert_eq(rename(stored.text, old.text), 0);
         stop_host(m);
-        cr_assert_eq(rename(kept.text, pending.text), 0);
+        cr_assert(rename(kept.text, pending.text) == 0 && rename(old.text, stored.text) == 0);
 
         start_host(&t, 1, 1, secret, POLICY_DEFAULT_ALLOW);
         cr_expect_eq(inventory_count(&m->dispatcher.inventory, 2, VM("7"), DOMAIN_PRESENT), 1);

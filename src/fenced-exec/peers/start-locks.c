@@ -1,0 +1,204 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Makes a start lock last as long as its start (start-lock.h). The leases of the workers and of fenced-gate say what is being started, so
+ * this also continues after a restart of the executor. A renewal is a new lock. */
+
+#include "backends/absence.h"
+#include "basic/file-io.h"
+#include "basic/log.h"
+#include "gate/start-lock.h"
+#include "peers/hosts-private.h"
+
+#include <sys/inotify.h>
+#include <sys/stat.h>
+
+/* The age at which a lock is renewed, which leaves time for several attempts. */
+#define RENEW_USEC   (3 * USEC_PER_SEC)
+#define ATTEMPT_USEC (3 * USEC_PER_SEC)
+#define TICK_USEC    (500 * USEC_PER_MSEC)
+
+typedef struct Start {
+        StartLocks *locks;
+        const char *directory; /* of its lease */
+        FenceRequest request; /* only the name and the UUID */
+        Absence *renewal;
+        uint64_t renewal_usec; /* when that began (CLOCK_BOOTTIME) */
+        bool has_warned;
+        LIST_ENTRY(Start) entry;
+} Start;
+
+struct StartLocks {
+        Hosts *hosts;
+        Path worker_leases;
+        sd_event_source *timer, *watches[2];
+        LIST_HEAD(, Start) starts;
+};
+
+static void start_free(Start *start) {
+        LIST_REMOVE(start, entry);
+        absence_free(start->renewal);
+        free(start);
+}
+
+static void on_renewed(const char *why, void *userdata) {
+        Start *start = userdata;
+
+        start->renewal = NULL;
+        if (!why)
+                start_lease_renew(start->request.uuid, start->renewal_usec + START_LOCK_USEC);
+        else if (!TAKE(start->has_warned, true))
+                log_warning("Failed to renew the start lock of domain %s: %s", start->request.name, why);
+}
+
+/* The same hosts as for a held start. */
+static uint64_t find_exempt(const Hosts *hosts, const FenceRequest *request) {
+        const Dispatcher *dispatcher = hosts->dispatcher;
+        uint64_t exempt = inventory_lock_exempt(&dispatcher->inventory, &dispatcher->backends, request);
+
+        for (size_t i = 0; i < dispatcher->backends.n; i++) {
+                const Backend *b = dispatcher->backends.list[i];
+                bool is_ruled_out = b->off && (hosts_down_covers(hosts, b->node, request->uuid) ||
+                                                      inventory_listed_on_silent(&dispatcher->inventory,
+                                                              b->node, request) < LISTED_UNKNOWN);
+
+                if (!b->type->is_peer || is_ruled_out)
+                        exempt |= UINT64_C(1) << i;
+        }
+        return exempt;
+}
+
+static void renew(Start *start) {
+        Hosts *hosts = start->locks->hosts;
+        const LockSet set = inventory_lock_set(&hosts->dispatcher->inventory, &start->request);
+        const AbsenceRequest lock = { .uuids = set.uuids,
+                .n_uuids = set.n,
+                .deadline_usec = now_monotonic() + ATTEMPT_USEC,
+                .skipped = find_exempt(hosts, &start->request),
+                .lock_start = true,
+                .done = on_renewed,
+                .userdata = start };
+
+        start->renewal_usec = now_boottime();
+        if (absence_new(&hosts->dispatcher->backends, &lock, &start->renewal) == -EOPNOTSUPP)
+                on_renewed(NULL, start);
+}
+
+static void release(const Start *start) {
+        const Hosts *hosts = start->locks->hosts;
+        const LockSet set = inventory_lock_set(&hosts->dispatcher->inventory, &start->request);
+
+        start_lease_renew(start->request.uuid, 0);
+        for (size_t i = 0; i < hosts->n; i++)
+                for (size_t k = 0; k < set.n; k++)
+                        peer_write_release(hosts->peers[i]->host, set.uuids[k]);
+}
+
+static void update_start(Start *start) {
+        const StartLease lease = start_lease_read(start->directory, start->request.uuid);
+
+        if (lease.state == LEASE_NONE)
+                release(start);
+        /* libvirt may still be working for a starter that has died, so that lock is left to expire. */
+        if (!lease.is_held)
+                start_free(start);
+        else if (lease.expiry_usec != 0 && !start->renewal &&
+                 lease.expiry_usec + RENEW_USEC <= now_boottime() + START_LOCK_USEC)
+                renew(start);
+}
+
+static void add_start(StartLocks *locks, const char *directory, const char *uuid) {
+        CachedLocation known = {};
+        Start *start;
+
+        LIST_FOREACH(start, &locks->starts, entry)
+                if (start->directory == directory && streq(start->request.uuid, uuid))
+                        return;
+        start = calloc(1, sizeof(*start));
+        if (!start)
+                return;
+        *start = (Start){ locks, directory };
+        (void) inventory_find(&locks->hosts->dispatcher->inventory, uuid, &known);
+        COPY_STRING(start->request.uuid, uuid);
+        COPY_STRING(start->request.name, known.domain.name[0] ? known.domain.name : uuid);
+        LIST_INSERT_HEAD(&locks->starts, start, entry);
+}
+
+static void find_starts(StartLocks *locks, const char *directory) {
+        _cleanup_(closedirp) DIR *dir = directory ? opendir(directory) : NULL;
+
+        for (const struct dirent *entry; dir && (entry = readdir(dir));)
+                if (wire_is_uuid(entry->d_name) &&
+                        start_lease_read(directory, entry->d_name).expiry_usec != 0)
+                        add_start(locks, directory, entry->d_name);
+}
+
+static int on_timer(sd_event_source *s, uint64_t usec, void *userdata) {
+        StartLocks *locks = userdata;
+
+        find_starts(locks, locks->worker_leases.text);
+        find_starts(locks, locks->hosts->paths->gate_leases);
+        for (Start *start = LIST_FIRST(&locks->starts), *next; start; start = next) {
+                next = LIST_NEXT(start, entry);
+                update_start(start);
+        }
+        if (!LIST_EMPTY(&locks->starts))
+                event_arm(locks->timer, now_monotonic() + TICK_USEC);
+        return 0;
+}
+
+static int on_lease(sd_event_source *s, const struct inotify_event *event, void *userdata) {
+        event_arm(((StartLocks *) userdata)->timer, 0);
+        return 0;
+}
+
+static void watch_leases(StartLocks *locks, const char *directory, sd_event_source **ret) {
+        int r = directory ? sd_event_add_inotify(locks->hosts->dispatcher->event, ret, directory,
+                                    IN_MODIFY | IN_DELETE, on_lease, locks)
+                          : 0;
+
+        if (r < 0)
+                log_warning_errno(r,
+                        "Failed to watch %s: %m. The lock of a slow start will be renewed late.", directory);
+}
+
+void start_locks_poll(StartLocks *locks) {
+        event_arm(locks->timer, 0);
+}
+
+int start_locks_new(Hosts *hosts, StartLocks **ret) {
+        _cleanup_free_ StartLocks *locks = calloc(1, sizeof(*locks));
+
+        if (!locks)
+                return -ENOMEM;
+        *locks = (StartLocks){ hosts, path_join(hosts->paths->run_dir, basename(STARTING_DIR)) };
+        int r = event_add_timer(hosts->dispatcher->event, &locks->timer, USEC_PER_MSEC, on_timer, locks);
+        if (r < 0)
+                return r;
+        (void) mkdir(locks->worker_leases.text, 0700);
+        watch_leases(locks, locks->worker_leases.text, &locks->watches[0]);
+        watch_leases(locks, hosts->paths->gate_leases, &locks->watches[1]);
+        *ret = TAKE(locks, NULL);
+        return 0;
+}
+
+StartLocks *start_locks_free(StartLocks *locks) {
+        if (!locks)
+                return NULL;
+        for (Start *start = LIST_FIRST(&locks->starts), *next; start; start = next) {
+                next = LIST_NEXT(start, entry);
+                start_free(start);
+        }
+        sd_event_source_disable_unref(locks->timer);
+        for (size_t i = 0; i < ELEMENTSOF(locks->watches); i++)
+                sd_event_source_disable_unref(locks->watches[i]);
+        free(locks);
+        return NULL;
+}
+
+void start_locks_receive_release(const Hosts *hosts, const LockRelease *release) {
+        _cleanup_close_ int dir = open(path_join(hosts->paths->run_dir, basename(INTENT_LOG_DIR)).text,
+                O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+        if (dir >= 0)
+                start_lock_release(dir, release->uuid, release->ended_usec);
+}

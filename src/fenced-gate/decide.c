@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Executes what an operator decides about a domain that the gate holds back: fence-virtctl gate boot|resume|cancel. */
+
+#include "basic/log.h"
+#include "basic/marker.h"
+#include "gate/held-start.h"
+#include "images.h"
+#include "verbs.h"
+
+typedef struct Target {
+        virConnectPtr connection;
+        virDomainPtr domain;
+        GateDomain gate;
+} Target;
+
+static void target_done(Target *target) {
+        libvirt_domain_freep(&target->domain);
+        virConnectClosep(&target->connection);
+}
+
+static int find_domain(const char *name, Target *target) {
+        target->connection = libvirt_initialize() < 0 ? NULL : virConnectOpen("qemu:///system");
+        if (target->connection)
+                target->domain = virDomainLookupByName(target->connection, name);
+        if (!target->domain || virDomainGetUUIDString(target->domain, target->gate.uuid) < 0)
+                return log_error_errno(ENOENT, "Failed to look up %s: %s", name, virGetLastErrorMessage());
+        return 0;
+}
+
+/* Nothing is done to the image unless the start can follow. */
+static int find_startable(const char *name, Target *target) {
+        _cleanup_(gate_done) Gate gate = {};
+        int r = find_domain(name, target);
+
+        if (r < 0)
+                return r;
+        if (virDomainIsActive(target->domain) != 0)
+                return log_error_errno(EALREADY, "%s is already running.", name);
+        _cleanup_free_ char *xml = virDomainGetXMLDesc(target->domain, 0);
+        if (gate_load(&gate) && !gate_is_open() &&
+                (!xml || gate_match(&gate, name, xml, strlen(xml)).fenceable))
+                return log_error_errno(EBUSY,
+                        "Nothing was done, because the start gate is closed. For the cause, run: fence-virtctl gate");
+        if (held_was_seen_elsewhere(target->gate.uuid, name))
+                return log_error_errno(EBUSY,
+                        "Nothing was done, because %s was last seen running on another host. If it does not run there, use: virsh start --force-boot",
+                        name);
+        return 0;
+}
+
+static int start_domain(const char *name, const Target *target, const char *how) {
+        if (virDomainCreate(target->domain) < 0)
+                return log_error_errno(EIO, "Failed to start %s: %s", name, virGetLastErrorMessage());
+        log_notice("%s has %s.", name, how);
+        return 0;
+}
+
+int gate_boot_domain(const char *name) {
+        _cleanup_(target_done) Target before = {}, target = {};
+        int r = find_startable(name, &before);
+
+        if (r < 0)
+                return r;
+        /* The child that moves the image must not share a connection. */
+        target_done(&before);
+        before = (Target){};
+        if (!images_set_aside(name, true))
+                return log_error_errno(EIO,
+                        "%s was not started, because its managed save image could not be set aside.", name);
+        r = find_domain(name, &target);
+        return r < 0 ? r : start_domain(name, &target, "booted");
+}
+
+int gate_resume_domain(const char *name) {
+        _cleanup_(target_done) Target target = {};
+        int r = find_startable(name, &target);
+
+        if (r < 0)
+                return r;
+        ImageState state = image_state(name, &target.gate);
+        if (state == IMAGE_NONE || state == IMAGE_OUTDATED)
+                return log_error_errno(EINVAL, "%s %s. To boot it, run: fence-virtctl gate boot %s", name,
+                        state == IMAGE_NONE ? "has no managed save image"
+                                            : "was fenced after it was saved, and must not resume",
+                        name);
+        r = marker_touch(GATE_RESUMING_DIR, target.gate.uuid, false);
+        if (r < 0)
+                return log_error_errno(r, "Failed to write to " GATE_RESUMING_DIR ": %m");
+        r = start_domain(name, &target, "resumed");
+        (void) marker_remove(GATE_RESUMING_DIR, target.gate.uuid, false);
+        return r;
+}
+
+typedef struct Search {
+        const char *text;
+        char uuid[DOMAIN_UUID_SIZE];
+} Search;
+
+static void match_held(const HeldStart *held, void *userdata) {
+        Search *search = userdata;
+
+        if (streq(held->name, search->text) || uuid_equal(held->uuid, search->text))
+                COPY_STRING(search->uuid, held->uuid);
+}
+
+int gate_cancel_start(const char *name) {
+        Search search = { name };
+
+        held_each(match_held, &search);
+        if (!search.uuid[0])
+                return log_error_errno(
+                        ENOENT, "No start of %s is held. For a list, run: fence-virtctl gate", name);
+        int r = held_remove(search.uuid);
+        if (r < 0)
+                return log_error_errno(r, "Failed to cancel the start of %s: %m", name);
+        log_notice("The held start of %s is cancelled.", name);
+        return 0;
+}

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Hands managed save images to fenced-gate, since a worker can neither see nor move them. */
+
+#include "basic/log.h"
+#include "gate/saved-image.h"
+#include "libvirt/backend.h"
+#include "libvirt/event-loop.h"
+
+#define POLL_USEC    (10 * USEC_PER_MSEC)
+#define TIMEOUT_USEC (15 * USEC_PER_SEC)
+
+static int add_job(ImageJobKind kind, virDomainPtr domain, char ret_uuid[static VIR_UUID_STRING_BUFLEN]) {
+        const char *name = virDomainGetName(domain);
+
+        if (!name || virDomainGetUUIDString(domain, ret_uuid) < 0)
+                return -EINVAL;
+        int r = image_job_add(kind, ret_uuid, name);
+        return r < 0 ? log_warning_errno(r,
+                               "Failed to write to " IMAGE_QUEUE_DIR
+                               " for %s: %m. Run: systemd-tmpfiles --create fence-virt.conf",
+                               name)
+                     : 0;
+}
+
+void libvirt_note_fence(virDomainPtr domain) {
+        char uuid[VIR_UUID_STRING_BUFLEN];
+
+        (void) add_job(IMAGE_JOB_FENCED, domain, uuid);
+}
+
+static int run_job(Job *job, ImageJobKind kind, virDomainPtr domain) {
+        uint64_t deadline_usec = now_monotonic() + TIMEOUT_USEC;
+        char uuid[VIR_UUID_STRING_BUFLEN];
+        int r = add_job(kind, domain, uuid);
+
+        if (r < 0)
+                return r;
+        job_trace(job, "Waiting for fenced-gate to set the managed save image aside.");
+        while ((r = image_job_result(kind, uuid)) == -EINPROGRESS) {
+                if (now_monotonic() >= deadline_usec)
+                        return -ETIME;
+                loop_sleep(POLL_USEC);
+        }
+        return r;
+}
+
+int libvirt_discard_image(Job *job, virDomainPtr domain) {
+        assert(job->granted);
+        return run_job(job, IMAGE_JOB_DISCARD, domain);
+}
+
+int libvirt_tidy_image(Job *job, virDomainPtr domain) {
+        assert(job->granted);
+        return run_job(job, IMAGE_JOB_TIDY, domain);
+}

@@ -1,0 +1,274 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "gate/saved-image.h"
+
+#include "basic/file-io.h"
+#include "basic/hash.h"
+#include "basic/marker.h"
+#include "basic/text-file.h"
+#include "protocol/wire.h"
+
+#include <inttypes.h>
+#include <limits.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+
+#define LIST_PREFIX "fenced "
+#define ALL         "all"
+#define DISCARD     "discard "
+#define TIDY_SUFFIX ".tidy"
+
+typedef struct FileName {
+        char text[DOMAIN_NAME_SIZE + 16];
+} FileName;
+
+static FileName image_file(const char *name) {
+        FileName file;
+
+        (void) snprintf(file.text, sizeof(file.text), "%s" IMAGE_SUFFIX, name);
+        return file;
+}
+
+static FileName hash_file(const char *uuid) {
+        FileName file;
+
+        (void) snprintf(file.text, sizeof(file.text), "%u", node_number(uuid));
+        return file;
+}
+
+/* Lists of the executor */
+
+bool fence_list_read(const char *name, FenceList *ret) {
+        *ret = (FenceList){ .usec = marker_time(GATE_DIR, name) };
+        if (ret->usec == 0)
+                return false;
+        ret->text = marker_read(GATE_DIR, name);
+        if (!ret->text && marker_time(GATE_DIR, name) == 0)
+                return false;
+        ret->all = !ret->text || text_has_line(ret->text, LIST_PREFIX, ALL);
+        return true;
+}
+
+void fence_list_done(FenceList *list) {
+        free(TAKE(list->text, NULL));
+}
+
+bool fence_list_has(const FenceList *list, const GateDomain *domain) {
+        return list->text && domain->uuid[0] &&
+               text_has_line(list->text, LIST_PREFIX, hash_file(domain->uuid).text);
+}
+
+static int store_time(const char *file, uint64_t usec) {
+        if (usec == UINT64_MAX)
+                usec = clock_usec(CLOCK_REALTIME);
+        if (marker_advance(FENCE_TIMES_DIR, file, usec, true) >= 0)
+                return 0;
+        return marker_advance(FENCE_TIMES_RUN_DIR, file, usec, false);
+}
+
+int fence_time_store(const char *uuid, uint64_t usec) {
+        return store_time(hash_file(uuid).text, usec);
+}
+
+int fence_list_store(const FenceList *list) {
+        _cleanup_free_ char *copy = strdup(list->text ?: "");
+        int r = !copy ? -ENOMEM : list->all ? store_time(ALL, list->usec) : 0;
+
+        for (char *rest = copy, *line; r >= 0 && (line = strsep(&rest, "\n"));) {
+                const char *hash = starts_with(line, LIST_PREFIX) ? line + strlen(LIST_PREFIX) : "";
+
+                if (hash[0] && hash[strspn(hash, "0123456789")] == '\0')
+                        r = store_time(hash, list->usec);
+        }
+        return r;
+}
+
+/* GATE_DOUBT has the time at which it began, a space, and the hosts. That is CLOCK_BOOTTIME, since the other clock may still be wrong. */
+
+typedef struct Doubt {
+        uint64_t usec; /* 0: there is none */
+        char hosts[128];
+} Doubt;
+
+static Doubt doubt_read(const char *gate_directory) {
+        _cleanup_free_ char *text = marker_read(gate_directory, GATE_DOUBT);
+        char *hosts = text;
+        Doubt doubt = {};
+
+        if (text && text_take_number(&hosts, now_boottime(), &doubt.usec))
+                COPY_STRING(doubt.hosts, hosts);
+        else
+                doubt.usec = marker_time(gate_directory, GATE_DOUBT) != 0 ? now_boottime() : 0;
+        return doubt;
+}
+
+int doubt_write(const char *gate_directory, const char *hosts) {
+        const Doubt old = doubt_read(gate_directory);
+        char text[sizeof(old.hosts) + 32];
+
+        if (old.usec != 0 && (!hosts || strncmp(old.hosts, hosts, sizeof(old.hosts) - 1) == 0))
+                return 0;
+        (void) snprintf(text, sizeof(text), "%" PRIu64 " %s", old.usec ?: now_boottime(), hosts ?: "");
+        return marker_write(gate_directory, GATE_DOUBT, text, false);
+}
+
+void image_explain_doubt(char ret[static DOUBT_TEXT_SIZE]) {
+        Doubt doubt = doubt_read(GATE_DIR);
+
+        utf8_make_printable(doubt.hosts, strlen(doubt.hosts));
+        (void) snprintf(ret, DOUBT_TEXT_SIZE,
+                "it may have been fenced since it was saved, and %s%s. To boot it now and keep the image, run \"fence-virtctl gate boot DOMAIN\". "
+                "If it has neither been fenced nor run elsewhere since, run \"fence-virtctl gate resume DOMAIN\".",
+                doubt.usec == 0  ? "the records of that are incomplete"
+                : doubt.hosts[0] ? doubt.hosts
+                                 : "another host",
+                doubt.usec == 0 ? "" : " has yet to send its records");
+}
+
+/* The rule */
+
+static uint64_t saved_time(const char *name) {
+        char path[PATH_MAX];
+        struct stat st;
+
+        (void) snprintf(path, sizeof(path), LIBVIRT_SAVE_DIR "/%s", image_file(name).text);
+        if (stat(path, &st) < 0)
+                return errno == ENOENT || errno == ENAMETOOLONG ? 0 : UINT64_MAX;
+        return st.st_mtim.tv_sec > 0 ? timespec_usec(&st.st_mtim) : 1;
+}
+
+bool image_may_exist(const char *name) {
+        return saved_time(name) != 0;
+}
+
+static void take_later(uint64_t *usec, uint64_t other_usec) {
+        if (other_usec > *usec)
+                *usec = other_usec;
+}
+
+/* For a time that was taken a moment ago. If the image is from the future, the clock has gone back since it was saved. */
+static void take_recent(uint64_t *usec, uint64_t recent_usec, uint64_t saved_usec) {
+        take_later(usec, recent_usec);
+        if (recent_usec != 0 && saved_usec > clock_usec(CLOCK_REALTIME))
+                take_later(usec, saved_usec);
+}
+
+static void apply_list(const char *name, const GateDomain *domain, ImageTimes *times) {
+        _cleanup_(fence_list_done) FenceList list = {};
+
+        if (!fence_list_read(name, &list))
+                return;
+        if (fence_list_has(&list, domain))
+                take_recent(&times->fenced_usec, list.usec, times->saved_usec);
+        /* Any hash may be that of a domain whose UUID is unknown. */
+        if (list.all || (!domain->uuid[0] && strstr(list.text, LIST_PREFIX)))
+                take_recent(&times->doubt_usec, list.usec, times->saved_usec);
+}
+
+static void apply_stored(const char *file, uint64_t *usec) {
+        take_later(usec, marker_time(FENCE_TIMES_RUN_DIR, file));
+        take_later(usec, marker_time(FENCE_TIMES_DIR, file));
+}
+
+/* In this order, because what is read later is written before what is read earlier is removed. */
+ImageState image_state(const char *name, const GateDomain *domain) {
+        ImageTimes times = { .saved_usec = saved_time(name) };
+
+        if (times.saved_usec == 0)
+                return IMAGE_NONE;
+        uint64_t doubt_usec = doubt_read(GATE_DIR).usec;
+        if (doubt_usec != 0)
+                take_recent(&times.doubt_usec, clock_usec(CLOCK_REALTIME) - (now_boottime() - doubt_usec),
+                        times.saved_usec);
+        apply_list(GATE_PERMIT, domain, &times);
+        apply_list(GATE_FENCED, domain, &times);
+        apply_stored(ALL, &times.doubt_usec);
+        if (domain->uuid[0]) {
+                take_recent(
+                        &times.fenced_usec, marker_time(IMAGE_QUEUE_DIR, domain->uuid), times.saved_usec);
+                apply_stored(hash_file(domain->uuid).text, &times.fenced_usec);
+        }
+        take_later(&times.fenced_usec, marker_time(GATE_OUTDATED_DIR, image_file(name).text));
+        if (!domain->fenceable || (domain->uuid[0] && marker_exists(GATE_RESUMING_DIR, domain->uuid)))
+                times.doubt_usec = 0;
+        return image_judge(&times);
+}
+
+int image_mark_outdated(const char *name) {
+        return marker_touch(GATE_OUTDATED_DIR, image_file(name).text, true);
+}
+
+void image_unmark(const char *name) {
+        (void) marker_remove(GATE_OUTDATED_DIR, image_file(name).text, false);
+}
+
+/* The queue. A job's file has the domain's name. A hidden one remains after a failure; systemd ignores those. */
+
+static FileName job_file(ImageJobKind kind, const char *uuid, const char *prefix) {
+        FileName file;
+
+        (void) snprintf(file.text, sizeof(file.text), "%s%s%s", prefix, uuid,
+                kind == IMAGE_JOB_TIDY ? TIDY_SUFFIX : "");
+        return file;
+}
+
+static int lock_queue(void) {
+        int dir = open(IMAGE_QUEUE_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC | O_NOFOLLOW);
+
+        if (dir >= 0)
+                (void) TEMP_FAILURE_RETRY(flock(dir, LOCK_EX));
+        return dir;
+}
+
+int image_job_add(ImageJobKind kind, const char *uuid, const char *name) {
+        char text[sizeof(DISCARD) + DOMAIN_NAME_SIZE + 1];
+        int lock = lock_queue();
+
+        (void) snprintf(text, sizeof(text), "%s/%s", kind == IMAGE_JOB_DISCARD ? DISCARD : "", name);
+        (void) marker_remove(IMAGE_QUEUE_DIR, job_file(kind, uuid, ".").text, false);
+        int r = marker_write(IMAGE_QUEUE_DIR, job_file(kind, uuid, "").text, text, false);
+        /* The time alone needs no space in /run. */
+        if (r == -ENOSPC && kind == IMAGE_JOB_FENCED)
+                r = marker_touch(IMAGE_QUEUE_DIR, uuid, false);
+        safe_close(lock);
+        return r;
+}
+
+int image_job_result(ImageJobKind kind, const char *uuid) {
+        if (marker_exists(IMAGE_QUEUE_DIR, job_file(kind, uuid, "").text))
+                return -EINPROGRESS;
+        return marker_exists(IMAGE_QUEUE_DIR, job_file(kind, uuid, ".").text) ? -EIO : 0;
+}
+
+bool image_job_read(const char *file, ImageJob *ret) {
+        ImageJob job = { .kind = IMAGE_JOB_FENCED, .usec = marker_time(IMAGE_QUEUE_DIR, file) };
+
+        COPY_STRING(job.uuid, file);
+        if (!wire_is_uuid(job.uuid) || job.usec == 0)
+                return false;
+        _cleanup_free_ char *text = marker_read(IMAGE_QUEUE_DIR, file);
+        const char *slash = text ? strrchr(text, '/') : NULL;
+        if (streq(file + WIRE_UUID_SIZE, TIDY_SUFFIX))
+                job.kind = IMAGE_JOB_TIDY;
+        else if (file[WIRE_UUID_SIZE])
+                return false;
+        else if (text && starts_with(text, DISCARD "/"))
+                job.kind = IMAGE_JOB_DISCARD;
+        COPY_STRING(job.name, slash ? slash + 1 : "");
+        *ret = job;
+        return true;
+}
+
+void image_job_finish(const ImageJob *job, bool succeeded) {
+        const FileName file = job_file(job->kind, job->uuid, "");
+        int lock = lock_queue();
+        ImageJob current;
+
+        if (image_job_read(file.text, &current) && current.usec == job->usec && current.kind == job->kind) {
+                if (!succeeded)
+                        (void) marker_touch(
+                                IMAGE_QUEUE_DIR, job_file(job->kind, job->uuid, ".").text, false);
+                (void) marker_remove(IMAGE_QUEUE_DIR, file.text, false);
+        }
+        safe_close(lock);
+}

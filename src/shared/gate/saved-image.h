@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The files that say when a domain was last fenced, and so whether its managed save image may be restored. The executor lists the
+ * fences of other hosts in GATE_FENCED, and workers queue those of this host. fenced-gate stores their times, and sets the images
+ * aside. The hook reads all three places. Functions that write return 0 or a negative errno. */
+
+#include "audit/fence-request.h"
+#include "gate/gate.h"
+#include "gate/image-rule.h"
+
+/* Not configurable, but may be a link or a mount point. An image belongs to a name: libvirt renames no domain that has one. */
+#define LIBVIRT_SAVE_DIR "/var/lib/libvirt/qemu/save"
+#define IMAGE_SUFFIX     ".save"
+
+/* A file for each ImageJob. fence-virt-gate.path watches it. */
+#define IMAGE_QUEUE_DIR GATE_DIR "/images"
+/* The time of the file HASH, as in GATE_FENCED, is that of the domain's last fence. Until that of "all", fences may be unknown. */
+#define FENCE_TIMES_DIR HOOK_STATE_DIR "/fenced"
+/* The same, in case that directory cannot be written. */
+#define FENCE_TIMES_RUN_DIR HOOK_RUN_DIR "/fenced"
+/* NAME.save: the image could not be set aside yet. The time of this file counts as a fence. */
+#define GATE_OUTDATED_DIR HOOK_STATE_DIR "/outdated"
+/* UUID: the operator is resuming the domain in spite of a doubt. */
+#define GATE_RESUMING_DIR HOOK_RUN_DIR "/resuming"
+
+#define FENCED_ALL "fenced all\n"
+
+ImageState image_state(const char *name, const GateDomain *domain);
+/* False only if the directory shows that there is none. */
+bool image_may_exist(const char *name);
+/* For IMAGE_IN_DOUBT: the cause and the remedies, as a clause and further sentences. */
+enum { DOUBT_TEXT_SIZE = 600 };
+void image_explain_doubt(char ret[static DOUBT_TEXT_SIZE]);
+
+/* Creates GATE_DOUBT, or replaces only its list of hosts. hosts: NULL if unknown, which keeps an existing list. */
+int doubt_write(const char *gate_directory, const char *hosts);
+
+/* GATE_FENCED or GATE_PERMIT. */
+typedef struct FenceList {
+        char *text;
+        bool all;
+        uint64_t usec;
+} FenceList;
+
+/* False if there is no such file in GATE_DIR. One that cannot be read lists all domains. */
+bool fence_list_read(const char *name, FenceList *ret);
+void fence_list_done(FenceList *list);
+/* "fenced all" does not count here. */
+bool fence_list_has(const FenceList *list, const GateDomain *domain);
+
+/* These two are durable where possible. */
+int fence_list_store(const FenceList *list);
+int fence_time_store(const char *uuid, uint64_t usec);
+
+int image_mark_outdated(const char *name);
+void image_unmark(const char *name);
+
+/* The workers' requests to fenced-gate */
+
+typedef enum ImageJobKind {
+        IMAGE_JOB_TIDY = 0, /* set the image aside if it is outdated */
+        IMAGE_JOB_FENCED, /* the same, after a fence that has just taken place */
+        IMAGE_JOB_DISCARD, /* after such a fence, and whatever the time of the image */
+} ImageJobKind;
+
+typedef struct ImageJob {
+        ImageJobKind kind;
+        char uuid[DOMAIN_UUID_SIZE], name[DOMAIN_NAME_SIZE];
+        uint64_t usec; /* when it was queued */
+} ImageJob;
+
+int image_job_add(ImageJobKind kind, const char *uuid, const char *name);
+/* -EINPROGRESS, -EIO if the image could not be set aside, or 0. */
+int image_job_result(ImageJobKind kind, const char *uuid);
+
+/* For fenced-gate. file: in IMAGE_QUEUE_DIR. False if it is no job. */
+bool image_job_read(const char *file, ImageJob *ret);
+/* Leaves a later job for the same domain in the queue. */
+void image_job_finish(const ImageJob *job, bool succeeded);

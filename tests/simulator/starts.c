@@ -1,0 +1,257 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The held restarts of reboots, as fenced-gate, start-permission.c and start-locks.c make them. A hook of the site may delay each. */
+
+#include "backends/absence.h"
+#include "gate/start-lock.h"
+#include "world.h"
+
+#include <string.h>
+
+#define LOCK_TIMEOUT (3 * SEC)
+#define RENEW        (3 * SEC)
+#define REQUEST_MAX  (25 * SEC) /* how long after its receipt a request can act */
+
+typedef struct Attempt {
+        Stored *stored;
+        uint64_t number, boot;
+} Attempt;
+
+static void later(Stored *s, uint64_t delay, EventHandler handler) {
+        Attempt *a = xzalloc(sizeof(*a));
+
+        *a = (Attempt){ s, s->attempt, s->host->boot };
+        events_add(s->world->events, delay, handler, s->world, a);
+}
+
+/* NULL if the attempt has ended. */
+static Stored *stored_of(const Attempt *a) {
+        Stored *s = a->stored;
+
+        return s->attempt == a->number && s->host->powered && s->host->boot == a->boot ? s : NULL;
+}
+
+static void end_attempt(Stored *s) {
+        s->attempt++;
+        s->lock = absence_free(s->lock);
+        s->expiry_usec = 0;
+        if (s->host && s->host->intents[s->domain->number].starter == s)
+                s->host->intents[s->domain->number].starter = NULL;
+}
+
+static void on_due(void *userdata, void *data);
+
+static void postpone(Stored *s) {
+        end_attempt(s);
+        later(s, random_between(s->world->events, 100 * MSEC, SEC), on_due);
+}
+
+bool restart_is_held(const Domain *d, const Host *h) {
+        return h->stored[d->number].held_usec != 0;
+}
+
+void drop_restart(const Domain *d, Host *h) {
+        h->stored[d->number].held_usec = 0;
+        end_attempt(&h->stored[d->number]);
+}
+
+void cancel_restart(World *w, const Domain *d, Host *h) {
+        if (!restart_is_held(d, h))
+                return;
+        trace_add(w, d, h, "has its restart cancelled");
+        if (d->off_asked_usec == 0 || d->off_asked_usec + REQUEST_MAX < events_now(w->events))
+                report_violation(w, d, h->stored[d->number].held_usec,
+                        "a rebooted guest stays off, although nobody asked for that");
+        drop_restart(d, h);
+}
+
+void hold_restart(World *w, Domain *d, Host *h, unsigned uuid) {
+        Stored *s = &h->stored[d->number];
+
+        s->world = w;
+        s->host = h;
+        s->domain = d;
+        s->uuid = uuid;
+        s->held_usec = events_now(w->events);
+        postpone(s);
+}
+
+void resume_restarts(World *w, Host *h) {
+        for (Stored *s = h->stored; s < h->stored + w->n_domains; s++)
+                if (s->held_usec != 0)
+                        postpone(s);
+}
+
+static FenceRequest request_of(const Stored *s) {
+        const PolicyDomain here = describe(s->domain, &s->domain->definitions[s->host->number]);
+        FenceRequest request = {};
+
+        COPY_STRING(request.uuid, here.uuid);
+        COPY_STRING(request.name, here.name);
+        return request;
+}
+
+/* The hosts that need not grant the lock: this one, those that are down, and silent ones that lack the domain. */
+static uint64_t find_skipped(const Stored *s, const FenceRequest *request) {
+        const World *w = s->world;
+        Host *h = s->host;
+        uint64_t skipped = UINT64_C(1) << h->number;
+
+        for (const Host *peer = w->hosts; peer < w->hosts + w->n_hosts; peer++) {
+                Backend *b = h->backends.list[peer->number];
+
+                b->node = peer->number + 1;
+                b->unresponsive = peer != h && !is_in_ring(h, peer);
+                if (is_down(w, h, peer) && (!peer_of(h, peer) || down_covers(w, h, peer, request->uuid)))
+                        skipped |= UINT64_C(1) << peer->number;
+        }
+        return skipped | inventory_lock_exempt(&h->inventory, &h->backends, request);
+}
+
+static void take_lock(Stored *s, AbsenceDone done) {
+        const FenceRequest request = request_of(s);
+        const LockSet set = inventory_lock_set(&s->host->inventory, &request);
+        const AbsenceRequest lock = { .uuids = set.uuids,
+                .n_uuids = set.n,
+                .deadline_usec = LOCK_TIMEOUT,
+                .skipped = find_skipped(s, &request),
+                .lock_start = true,
+                .needs_reply = true,
+                .done = done,
+                .userdata = s };
+
+        s->skipped |= lock.skipped;
+        s->renewal_usec = events_now(s->world->events);
+        int r = absence_new(&s->host->backends, &lock, &s->lock);
+        if (r < 0)
+                done(r == -EOPNOTSUPP ? NULL : "busy", s);
+}
+
+/* The product assumes that a host is given no second instance of a guest while it is unreachable. */
+static bool was_acquired_unseen(const Stored *s, const Instance *c) {
+        const Host *h = s->host;
+
+        return s->skipped >> c->host & 1 && h->links[c->host].has_listed &&
+               inventory_count(&h->inventory, c->host + 1, s->domain->uuids[s->uuid], DOMAIN_PRESENT) == 0;
+}
+
+static void check_held_start(const Stored *s) {
+        World *w = s->world;
+        Domain *d = s->domain;
+        bool has_asked_all = s->skipped == UINT64_C(1) << s->host->number;
+
+        /* An administrator may remove hosts, or their records. */
+        if (s->held_usec < d->off_usec && has_asked_all && !w->administered &&
+                s->host->lost_usec < s->held_usec)
+                report_violation(
+                        w, d, s->held_usec, "a guest was started after \"off\", for an earlier request");
+        for (const Instance *c = d->instances; c < d->instances + INSTANCES_MAX; c++)
+                if (c->state > INSTANCE_SAVED && was_acquired_unseen(s, c))
+                        return;
+        check_start(w, &(Claim){ d, 1U << s->uuid, "", s->host->policy, s->locked_usec, !has_asked_all });
+}
+
+/* Our hook runs after that of the site. */
+static void on_hook(void *userdata, void *data) {
+        Stored *s = stored_of(data);
+        World *w = userdata;
+
+        if (!s)
+                return;
+        Domain *d = s->domain;
+        Host *h = s->host;
+        if (events_now(w->events) >= s->expiry_usec || !gate_admits(w, h, d, &d->definitions[h->number]) ||
+                find_instance(d, h->number)) {
+                postpone(s);
+                return;
+        }
+        check_held_start(s);
+        w->counts[COUNT_HELD_STARTED]++;
+        if (!d->lives)
+                cold_start(w, d, h);
+        drop_restart(d, h);
+}
+
+static void on_renewed(const char *why, void *userdata) {
+        Stored *s = userdata;
+
+        s->lock = NULL;
+        if (!why)
+                s->expiry_usec = s->renewal_usec + START_LOCK_USEC;
+}
+
+static void on_renewal_due(void *userdata, void *data) {
+        Stored *s = stored_of(data);
+
+        if (!s)
+                return;
+        if (!s->lock)
+                take_lock(s, on_renewed);
+        later(s, RENEW, on_renewal_due);
+}
+
+static void on_locked(const char *why, void *userdata) {
+        Stored *s = userdata;
+        Events *events = s->world->events;
+
+        s->lock = NULL;
+        if (why || !s->host->powered || s->host->intents[s->domain->number].starter) {
+                postpone(s);
+                return;
+        }
+        trace_add(s->world, s->domain, s->host, "begins its held start");
+        s->host->intents[s->domain->number].starter = s;
+        s->locked_usec = s->renewal_usec;
+        s->expiry_usec = s->locked_usec + START_LOCK_USEC;
+        later(s, RENEW, on_renewal_due);
+        later(s, random_between(events, 0, random_percent(events, 85) ? 50 * MSEC : 25 * SEC), on_hook);
+}
+
+static void on_due(void *userdata, void *data) {
+        Stored *s = stored_of(data);
+        World *w = userdata;
+
+        if (!s)
+                return;
+        Domain *d = s->domain;
+        Host *h = s->host;
+        for (unsigned i = 0; i < w->n_hosts; i++)
+                if (is_in_ring(h, &w->hosts[i]) && has_process(d, i)) {
+                        drop_restart(d, h);
+                        return;
+                }
+        s->skipped = 0;
+        if (!may_start(w, d, h) || h->intents[d->number].starter || s->has_departed)
+                postpone(s);
+        else
+                take_lock(s, on_locked);
+}
+
+static bool is_whole(const World *w) {
+        for (const Host *h = w->hosts; h < w->hosts + w->n_hosts; h++)
+                if (h->joined && (!h->configured || !is_in_ring(h, w->hosts)))
+                        return false;
+        return true;
+}
+
+/* These need the operator, and the status says so. */
+static bool has_obstacle(const World *w, const Domain *d) {
+        for (const Host *h = w->hosts; h < w->hosts + w->n_hosts; h++)
+                if (h->stored[d->number].has_departed || find_instance((Domain *) d, h->number))
+                        return true;
+        return false;
+}
+
+void check_progress(World *w) {
+        if (w->old_peers || w->administered || !is_whole(w))
+                return;
+        for (const Host *h = w->hosts; h < w->hosts + w->n_hosts; h++) {
+                if (h->joined && h->doubt_usec != 0)
+                        report_violation(w, NULL, events_now(w->events),
+                                "saved guests are still held after all faults have ended");
+                for (const Domain *d = w->domains; d < w->domains + w->n_domains; d++)
+                        if (restart_is_held(d, h) && !has_obstacle(w, d))
+                                report_violation(w, d, events_now(w->events),
+                                        "a rebooted guest is still off after all faults have ended");
+        }
+}
