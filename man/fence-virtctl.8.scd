@@ -13,9 +13,9 @@ fence-virtctl - set up, check and test fencing on a host
 The default command is *status*. Every command except *import* takes *--json*, see *fence-virtctl-json*(5).
 *help* [_COMMAND_] and *--help* print a help text, and *--version* the version. Completion for bash and zsh is installed.
 
-A node name from _Nodes=_ works wherever a domain does, unless a domain has that name. Commands that take a _GROUP_ consider
-only its nodes; the others refuse a node name that stands for different domains. *add* refuses _NODE_=_DOMAIN_, the order of
-pcmk_host_map, unless it has *--exact*.
+Except in *gate*, a node name from _Nodes=_ works wherever a domain does, unless a domain has that name. Commands that take a
+_GROUP_ consider only its nodes; the others refuse a node name that stands for different domains. *add* refuses _NODE_=_DOMAIN_,
+the order of pcmk_host_map, unless it has *--exact*.
 
 *status*, *explain* and *metrics* need root or the polkit action _org.fencevirt1.explain_. *history* needs read access to the
 system journal. The other commands need root.
@@ -253,6 +253,38 @@ Access: key:web may no longer fence web3.
 *host* _NAME_ power [--remove [--dry-run] [_AGENT_]]
 	Check and list the power devices of that host, and fail if one does not work. Or remove one of them, or all.
 
+# GATE COMMANDS
+
+These act on this host only, and work without the executor. *fenced-gate*(8) explains the start gate, held starts and images
+in doubt.
+
+*gate*
+	Show whether the start gate is open, and list the held starts with what each waits for. An autostart that has not been tried
+	yet is listed by its UUID.
+
+	```
+	The start gate is open.
+	DOMAIN  HELD START  WAITS BECAUSE
+	web2    restart     another host holds its start lock
+	```
+
+*gate* boot _DOMAIN_
+	Set aside the managed save image of the domain with this name, and boot it.
+
+*gate* resume _DOMAIN_
+	Resume it from an image that is in doubt. *If the guest has been fenced or has run elsewhere since it was saved, this can
+	corrupt its data.* An image that is known to be older than a fence is refused.
+
+	Like *virsh start*, *boot* and *resume* ask no other host. They refuse while the gate holds the domain, and if it was last
+	seen running on another host.
+
+*gate* cancel _DOMAIN_
+	Drop the held start that *gate* lists under this name or UUID. The domain's autostart setting stays.
+
+*gate* open [--force]
+	Open the gate without the other hosts. *A host that treats this one as down then reports its running guests as off*, so
+	follow OVERRIDE in *fenced-gate*(8). Without *--force*, the command only explains that, and fails.
+
 # IMPORT
 
 *import* _FILE_ [--apply] [--root=_DIR_]
@@ -315,4 +347,4 @@ fence-virtctl test web --real
 
 # SEE ALSO
 
-*fence-virt*(7), *fence-virtctl-json*(5), *fence-virt.conf*(5), *fence-virt-groups*(5), *fence-virt-keys*(5)
+*fence-virt*(7), *fence-virtctl-json*(5), *fence-virt.conf*(5), *fence-virt-groups*(5), *fence-virt-keys*(5), *fenced-gate*(8)

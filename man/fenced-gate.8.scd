@@ -2,7 +2,7 @@ fenced-gate(8)
 
 # NAME
 
-fenced-gate - block fenceable guests from starting while other hosts may treat this host as down
+fenced-gate - hold the starts of fenceable guests, and set aside the saved memory of fenced ones
 
 # SYNOPSIS
 
@@ -33,8 +33,8 @@ Otherwise their status shows a warning, fencing by Pacemaker does not count, and
 # DECLARATION
 
 Each host tells the others which domains its gate holds, and keeps that list in _/var/lib/fence-virt/declaration_. While it
-is down, only these count as off. A request for any other member, such as one added in the meantime, fails until the host
-answers or is confirmed off again. That confirmation lasts ten minutes.
+is down, only these count as off. For any other member, such as one added in the meantime, it counts as unresponsive until it
+answers or is confirmed off again. That confirmation lasts ten minutes, and does not cover a member that is saved on the host.
 
 The gate holds the declared domains even if they are renamed, lose their label or leave their group, until all other hosts have
 acknowledged that. It also holds whatever the current groups make fenceable. Without a valid declaration, it can go only by
@@ -42,36 +42,59 @@ the group files that are valid, and holds nothing if the settings are invalid.
 
 # MANAGED SAVE IMAGES
 
-A fenced guest must not resume from older memory. Its managed save image on any host is therefore renamed to
-_/var/lib/libvirt/qemu/save/NAME.fenced_, replacing any earlier one; delete it when no longer needed. If the directory allows
-no hard link, the image is removed. While a host that has an image
-neither answers nor is down, the guest is killed, but not reported as fenced.
+A fenced guest must not resume from older memory. Each host, also a single one, therefore stores when a domain was last fenced,
+and the hook refuses to restore an older image, whenever that appears. It goes by the file's modification time, so preserve that
+when you copy an image. _fence-virt-gate.service_ _sets aside_ an outdated image: it renames it to _NAME.fenced_, and the guest
+boots at its next start.
 
-A returning host does this for all fenceable domains if it cannot tell which were fenced: if its gate opens without an
-acknowledgement from every host, if one of them has lost its state, or if more than 64 were fenced.
+A fence of a saved guest waits up to 15 seconds for that service. While a host that has an image neither answers nor is down,
+the guest is killed, but not reported as fenced.
 
-If libvirt does not remove an image within two seconds, the domain is noted in _/var/lib/fence-virt-hook/outdated_, and
-_fence-virt-start.service_ tries again. The hook refuses to restore that image, even without a gate, until *virsh
-managedsave-remove*.
+## Images in doubt
+
+A returning host learns from the others' _fence records_ which of its guests were reported off meanwhile. Until every host that
+it has heard from or knows to be down has sent them, the images that fenceable domains had by then are _in doubt_. Such a guest
+neither resumes nor boots, since a boot would change the disks and make the image useless. The refusal names the missing host.
+
+The doubt lasts if the records cannot arrive any more: a host has lost its state or is removed before it has sent them, more
+than 64 domains were fenced, or this host's socket is disabled meanwhile. To decide without the records, use *gate boot* or *gate
+resume* of *fence-virtctl*(8).
 
 # HELD STARTS
 
-The hook refuses every start of a fenceable domain by autostart, autostart-once or libvirt-guests, even if the gate is open.
-_fence-virt-start.service_ starts the domain instead, once the gate is open and no other host runs it. It waits for an
-unresponsive host that is known to have the domain, or has not listed its domains since this host's boot or maintenance, and
-logs why. *virsh start* does not wait for that host.
+_fence-virt-start.service_ makes these starts, which are _held_ until then:
 
-Held starts stay pending across a reboot. _BYPASS_CACHE_, _START_DELAY_ and _SYNC_TIME_ do not apply to them. A drop-in keeps
-_libvirt-guests.service_ active, so that it saves the guests at shutdown. Refused starts by an administrator or Pacemaker
-are repeated only for autostart domains.
+- Every start of a fenceable domain by autostart, autostart-once or libvirt-guests. The hook refuses these even if the gate is
+  open. Refused starts by an administrator or Pacemaker are held only for autostart domains.
+- The restart of a _reboot_ that has failed, or has to wait for another host. Only a host with peers holds it, and only for
+  local QEMU domains: a single host cannot tell whether the domain has been started elsewhere since.
 
-The hook also refuses a start by fence-virt that an earlier hook has delayed beyond the ten seconds of its start lock.
+A held start waits for the gate, for an image in doubt, and while the domain is saved on another host. It also waits for an
+unresponsive host that is known to have the domain, or has not listed its domains since this host's boot or maintenance; *virsh
+start* does not wait for that host. A start that libvirt fails is repeated, with pauses that grow to about a minute.
+*fence-virtctl gate* and the status say what each start waits for.
+
+A held start stays pending across a reboot of the host. It is dropped if the domain runs, here or on another host, or has
+migrated to an unknown one. A successful _off_ on any host cancels it. A host that was down loses the held restarts of the guests
+that were reported off meanwhile, even to a _status_ request. Its autostart counts from the opening of its gate, so a guest that
+was fenced before then boots.
+
+_BYPASS_CACHE_, _START_DELAY_ and _SYNC_TIME_ do not apply to held starts. A drop-in keeps _libvirt-guests.service_ active, so
+that it saves the guests at shutdown.
+
+# START LOCK
+
+Before fence-virt starts a domain that other hosts could start too, they confirm that it is not running and take its _start lock_.
+Their hooks then refuse to start it. The starting host renews the lock until the start has ended, however slow libvirt or
+another hook is, and then releases it. A lock that is not renewed expires after ten seconds, and the starting host's hook then
+refuses the start if it has not admitted it yet.
 
 # MAINTENANCE
 
 When corosync is stopped or the host shuts down, _fence-virt-leave.service_ waits for Pacemaker and libvirt-guests to stop. If
 no fenceable domain is then running, it closes the gate and notifies the connected hosts, which treat this one as down once
-it has left. Otherwise it logs the reason. _/usr/lib/fence-virt/goodbye_ does the same.
+it has left. Otherwise it logs the reason. It warns if no majority of three or more hosts will be left, because the absent ones
+then do not count as down. _/usr/lib/fence-virt/goodbye_ does the same.
 
 # OVERRIDE
 
@@ -79,15 +102,15 @@ To open the gate of kvm2 without the other hosts, first run *fence-virtctl host 
 Then run on kvm2:
 
 ```
-systemctl stop fence-virt-seen
+fence-virtctl gate open --force
 ```
 
-If the unit is inactive, start it first. Stopping it within a second of _fence-virt-gate.path_, as a pattern would, is no
-override. Held domains start unless they were last seen running on another host. Disabling the socket has the same effect
-while it lasts.
+Held autostart domains start unless they were last seen running on another host. Held restarts and images in doubt still
+wait. Disabling the socket lifts the gate too, while it lasts.
 
-*touch /run/fence-virt-gate/open* works without any fence-virt program, but neither renames managed save images nor starts
-held domains.
+*systemctl stop fence-virt-seen* is also an override, if that unit is active. It is none while the executor or the socket is stopped
+or being stopped, as by a pattern. *touch /run/fence-virt-gate/open* works without any fence-virt program, but does not release
+held starts.
 
 # ASSUMPTIONS
 
@@ -102,7 +125,28 @@ A running guest can be reported off, or started twice, if one of these rules is 
 - The other hosts know only the domains that a host has reported. While it is unreachable, do not give it a second instance
   of a guest, a renamed copy of a new guest, or a guest with local disks that it has not had within a day.
 - Do not start a guest while fence-virt starts it elsewhere. The start lock prevents that only for known UUIDs, on hosts
-  that are up, for ten seconds.
+  that stay up and connected.
+
+# FILES
+
+_/run/fence-virt-gate/open_
+	Exists while the gate is open.
+
+_/run/fence-virt-gate/doubt_
+	Exists while fence records are awaited, and names the hosts.
+
+_/run/fence-virt-hook/held/UUID_, _/var/lib/fence-virt-hook/held/UUID_
+	A held start. The second is for those that libvirt would not repeat after a boot.
+
+_/var/lib/fence-virt-hook/fenced/HASH_
+	Its modification time is that of the last fence of the domain whose UUID has this hash. Images older than the file _all_ are
+	in doubt. If the directory cannot be written, _/run/fence-virt-hook/fenced_ is used.
+
+_/var/lib/fence-virt-hook/outdated/NAME.save_
+	libvirt did not answer or failed when this image was to be set aside. _fence-virt-start.service_ tries again.
+
+_/var/lib/libvirt/qemu/save/NAME.fenced_
+	An image that was set aside. It replaces any earlier one of that name. Delete it when it is no longer needed.
 
 # SEE ALSO
 
