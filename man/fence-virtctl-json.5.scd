@@ -81,6 +81,12 @@ The list has *hosts* as in status, and *gate*: _open_, _closed_, or null without
 Setting up or removing a device prints *changed*, *changes* and *warnings*, like add. A check prints *changed* (false)
 and *message*, a line per device; or an error if one fails. *--cancel* prints *changed* and *message*.
 
+## gate, gate-change
+
+The list has *gate* as for host, and *held_starts*. Each has the domain's *uuid* and *name* (null until an autostart has been
+tried), its *kind* (_autostart_ or _restart_), and the *reason* why it waits. boot, resume, cancel and open print *message*, but
+open prints the list unless the gate was closed.
+
 ## doctor, test
 
 *ok* is true if no *checks* fail; see PROBLEMS. test adds *group*.
@@ -203,7 +209,7 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	a member's or another domain's labels are invalid or unknown
 
 *member-state-unknown*, *member-unreachable*
-	its backend or host cannot tell its state
+	its backend or host cannot tell its state, or it has migrated to an unknown host
 
 *member-migrating*
 	it may run on a migration's other host
@@ -255,6 +261,9 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 
 *gate-closed*, *states-not-saved*
 	the start gate is closed; host states cannot be stored
+
+*start-held*
+	an autostart, or the restart of a reboot, is waiting on this host
 
 ## Reported by doctor and test
 
