@@ -39,6 +39,10 @@ running anywhere, you can remove it:
 rm /var/lib/fence-virt-hook/$(virsh domuuid web1)
 ```
 
+With connected hosts, a domain that has migrated away is not off until a peer has reported it running, since it may have gone
+to a host outside the cluster. Until then, requests for it fail, and so does the status on the source host. Only the source
+host knows of that migration: while it is down, the others report the domain as off.
+
 Snapshots are not migrations. With newer libvirt, such as 11.3, a revert that starts QEMU paused keeps an existing marker
 until the guest stops here.
 
@@ -92,8 +96,11 @@ reports. Then:
 
 # EXIT STATUS
 
-The hook refuses a start, and _virsh start_ shows the reason, if the start gate holds the domain, or if another host took
-its start lock within the last ten seconds.
+The hook refuses a start, and _virsh start_ shows the reason, in these cases; see *fenced-gate*(8):
+
+- The start gate holds the domain, or another host holds its start lock.
+- Its managed save image is older than a fence, or in doubt.
+- The start is fence-virt's own, and was cancelled or has lost its start lock.
 
 Otherwise it exits with 0, even if the program fails. Since events may then have been missed, it deletes the records of
 domains that stopped here.
@@ -102,6 +109,9 @@ domains that stopped here.
 
 _/var/lib/fence-virt-hook/UUID_
 	The migration marker, with its reason.
+
+_/var/lib/fence-virt-hook/departed/UUID_
+	The domain has migrated away, and no peer has reported it yet. Counts only beside the migration marker.
 
 _/var/lib/fence-virt-hook/moved/UUID_
 	The domain came from another host, which may start it from a copy of its disks. It counts as off only if all hosts

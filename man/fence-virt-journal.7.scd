@@ -87,8 +87,8 @@ Empty fields are omitted.
 # RESULTS
 
 _off-proven_, _on_, _rebooted_, _off-start-failed_
-	Success; with the last, the domain is off but failed to restart. A _reboot_ whose start is slow has _off-proven_, and a
-	second record when the start has ended.
+	Success; with the last, the domain is off but was not restarted. A _reboot_ whose start is slow has _off-proven_, and a
+	second record when the start has ended. A held restart, see *fenced-gate*(8), has no record of its own.
 
 _already-off_, _already-on_
 	Success: the domain was already in that state.

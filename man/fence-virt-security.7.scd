@@ -129,7 +129,8 @@ keys or MACs in the journal, or impersonate the host while the vsock listener is
 # COMPROMISED BROKER OR RELAY
 
 An attacker who controls the AMQP broker, *fenced-amqp*(8) or *fenced-cluster*(8) sees which guests are queried and fenced,
-and *can* block messages, so that fencing a guest on another host fails.
+and *can* block messages, so that fencing a guest on another host fails, held starts wait, and the start lock of a slow start
+expires.
 
 The attacker *cannot* fence a guest, have one reported as off, or replay a request: the relays have no key, and each message
 is authenticated and accepted once, before its deadline.
@@ -140,8 +141,9 @@ The executor has no network. It parses fixed-size guest packets, D-Bus and netli
 workers, which run as the same user, parse libvirt's XML.
 
 This attacker has the keys and read access to libvirt. It *can* report a running domain as off, and do what
-*fenced-change*(8) offers for every local domain. It *cannot* define or modify a domain, write files through libvirt, talk
-to QEMU, or have any process signalled but the QEMU of a domain that libvirt is destroying, or its wrapper.
+*fenced-change*(8) offers for every local domain. Through the files of *fenced-gate*(8), it can also open the start gate, add
+and cancel held starts, and have any managed save image set aside. It *cannot* define or modify a domain, write files through
+libvirt, talk to QEMU, or have any process signalled but the QEMU of a domain that libvirt is destroying, or its wrapper.
 
 # SEE ALSO
 

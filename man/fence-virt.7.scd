@@ -91,8 +91,9 @@ fence_virtd.
 :  the fence agent's status
 :  see *fenced-delegate*(8)
 
-A fence also removes the domain's managed save image, so that the guest cannot resume. *Images created with* _virsh save
-FILE_ *and snapshots are not removed.* Do not restore them after a fence: the guest would resume in its old state.
+A fence also sets aside the domain's managed save image, so that the guest cannot resume; see *fenced-gate*(8). With a
+remote libvirt or a driver other than QEMU, it deletes the image. *Images created with* _virsh save FILE_ *and snapshots are not
+touched.* Do not restore them after a fence: the guest would resume in its old state.
 
 ## On a single host
 
@@ -134,13 +135,14 @@ the running one is the target; if two run, the request fails.
 A domain that is not running counts as off once every host has reported so or is down. If only one host can access one of
 its disks, that host's reply suffices, unless another was last known to have the name or UUID. A domain that was undefined
 or renamed on all hosts is not off, since it may run under another name; a transient domain is off once it has stopped.
+Nor is a domain off that may have migrated to a host outside the cluster; see *fence-virt-hook*(8).
 
 A domain that an unresponsive host was last seen running may still run there: _list_ shows it as on, and destroying an
 instance elsewhere does not fence it.
 
-_on_ starts a domain where it last ran. First the other hosts confirm that it is not running, and take its _start lock_,
-which keeps them from starting it for ten seconds. _on_ fails if a host is down and the domain has shared disks. _reboot_
-needs that lock too, and leaves the domain off if a host is unresponsive.
+_on_ starts a domain where it last ran, once the other hosts have taken its _start lock_; see *fenced-gate*(8). It fails if a
+host is down and the domain has shared disks. _reboot_ needs that lock too. While a host that may have the domain is
+unresponsive, the restart is held.
 
 # UNITS
 
@@ -194,7 +196,7 @@ The names below have the prefix _fence-virt-_. Only the units of the first four 
 :  power devices
 |  gate, start, leave, seen
 :  *fenced-gate*(8)
-:  start gate
+:  start gate, held starts, saved images
 
 # FILES
 
@@ -202,7 +204,7 @@ _/etc/fence-virt_
 	Settings, groups and keys.
 
 _/var/lib/fence-virt_, _/var/lib/fence-virt-hook_
-	The last valid configuration, the states of hosts, and migration markers.
+	The last valid configuration, the states of hosts, migration markers, fence times and held starts.
 
 _/run/fence-virt_
 	The sockets of channels, and those between the services.

@@ -11,9 +11,9 @@ fence-virt-change.socket
 # DESCRIPTION
 
 Write access to libvirt is equivalent to root. The workers of *fenced-exec*(8) therefore have read-only access, and leave
-changes to fenced-change, which runs as root. Given a domain's UUID, it can destroy or start the domain, remove its managed
+changes to fenced-change, which runs as root. Given a domain's UUID, it can destroy or start the domain, delete its managed
 save image, abort its outgoing migration, tell its current job, or keep its live definition for a reboot. It accepts
-definitions only from libvirt.
+definitions only from libvirt. The images of local QEMU domains are left to *fenced-gate*(8), which keeps them.
 
 If the socket is masked, _status_ and _list_ work, but all power actions fail.
 
@@ -55,10 +55,11 @@ A persistent domain boots from its stored definition instead, and a transient on
 
 - libvirt refuses the live definition, for example because a hot-plugged disk no longer exists.
 - libvirt does not return it by the end of the destroy. Since libvirt 11.0, that happens if the domain's job is stuck.
-- the start comes more than ten minutes later.
+- the start comes more than ten minutes later, unless it is held (see *fenced-gate*(8)).
+- the host boots while the restart is held, since the live definition is kept in _/run_.
 
-A persistent domain also boots from its stored definition if that changes during the kill, as by an external snapshot. A
-transient or remote domain loses such a snapshot.
+A persistent domain also boots from its stored definition if that changes while its restart is held, or during the kill, as by
+an external snapshot. A transient or remote domain loses such a snapshot.
 
 When a transient domain stops, libvirt deletes the metadata of its snapshots and checkpoints, and *the state of its emulated
 TPM*. Set _persistent_state='yes'_ on the TPM's backend, or make the domain persistent.

@@ -23,8 +23,8 @@ The hosts may get a new key one after the other: connected hosts keep the previo
 status warns meanwhile. A host that restarts in between is rejected until the keys agree.
 
 The set of hosts consists of the nodes in _corosync.conf_, the cluster members, and every host seen before.
-The file needs _provider: corosync_votequorum_, and node names that differ in their first 63 bytes; otherwise a reload
-fails. A node needs a _nodeid:_, unless its _ring0_addr:_ is an IPv4 address.
+The file needs _provider: corosync_votequorum_, at least two nodes, and node names that differ in their first 63 bytes;
+otherwise a reload fails. A node needs a _nodeid:_, unless its _ring0_addr:_ is an IPv4 address.
 
 # SEE ALSO
 

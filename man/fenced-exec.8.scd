@@ -30,12 +30,16 @@ and _off_ waits for the process to exit.
 
 _reboot_ is a confirmed _off_ followed by a start; a domain that was off stays off. Since the node is fenced, the request
 succeeds even if the start fails or takes more than five seconds. During a slow start, _status_ is "on", another _reboot_
-succeeds at once, and _off_ destroys the new QEMU as soon as there is one.
+succeeds at once, and _off_ destroys the new QEMU as soon as there is one. A restart that fails may be held and repeated; see
+HELD STARTS in *fenced-gate*(8).
+
+_on_ resumes a saved domain unless it was fenced since, in which case it boots. It fails while the image is in doubt.
 
 # CONCURRENT REQUESTS
 
 A request applies to the instance of the domain that was running when it was made, never to a later one. Two concurrent
-reboot requests thus cause one reboot. If _reboot_ and _off_ coincide, the domain stays off.
+reboot requests thus cause one reboot. An _off_ also ends every start that fence-virt had accepted before it, so if _reboot_
+and _off_ coincide, the domain stays off.
 
 A repeated request joins the original. Once that has fenced, repetitions succeed for two minutes without fencing again, also
 after a restart of the executor.
