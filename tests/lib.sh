@@ -64,6 +64,9 @@
 #                                  of its protocol
 #   slow_kills HOST                takes CAP_KILL from fenced-change, so that the kill of a stopped QEMU lasts ten seconds. Call it
 #                                  before the first request
+#   slow_hook_up HOST              installs a libvirt hook of the site. After slow_hook_set HOST SECONDS|fail, it delays or fails each
+#                                  start; slow_hook_has_begun HOST DOMAIN succeeds once it has been called since
+#   started_as HOST NAME REASON    it runs, and was "booted" or "restored"
 #
 # Audit
 #   audit HOST [FIELD=VALUE...]    the records that match, oldest first, one JSON object a line
@@ -383,9 +386,33 @@ late_kills() { # HOST MSEC SEED [PROCEDURE...]
         host "$1" systemctl restart 'fence-virt-exec*.service' 'debian@*.service' # make the fencing daemons reconnect through the proxy
 }
 
+# A hook of the site, which libvirt calls before ours.
+slow_hook_up() { # HOST
+        put "$1" /etc/libvirt/hooks/qemu <<'END'
+#!/bin/sh
+[ "$2" = prepare ] && delay=$(cat /etc/slow-hook 2>/dev/null) || exit 0
+touch "/run/slow-hook-$1"
+[ "$delay" != fail ] && sleep "$delay"
+END
+        host "$1" chmod 0755 /etc/libvirt/hooks/qemu
+}
+
+slow_hook_set() { # HOST SECONDS|fail
+        put "$1" /etc/slow-hook <<<"$2"
+        host "$1" sh -c 'rm -f /run/slow-hook-*'
+}
+
+slow_hook_has_begun() { # HOST DOMAIN
+        test -e "$(root_of "$1")/run/slow-hook-$2"
+}
+
 slow_kills() {
         printf '[Service]\nCapabilityBoundingSet=\n' | put "$1" /etc/systemd/system/fence-virt-change@.service.d/slow-kills.conf
         host "$1" systemctl daemon-reload || die "cannot slow down kills on $1"
+}
+
+started_as() { # HOST DOMAIN REASON
+        host "$1" virsh -q domstate --reason "$2" | grep -Fx "running ($3)"
 }
 
 status_is() {

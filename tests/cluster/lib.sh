@@ -67,10 +67,23 @@ power_cycle() { # HOST
         lab kill "$1" && lab boot "$1" >&2
 }
 
-started_as() { # HOST DOMAIN REASON
-        [ "$(host "$1" virsh -q domstate --reason "$2")" = "running ($3)" ]
-}
-
 was_fenced() { # NODE
         host kvm1 crm_mon -1 --output-as=xml --fence-history=3 | grep "fence_event.*target=\"$1\"" | grep 'status="success"'
+}
+
+gate_opens() { # HOST
+        wait_until 90 host "$1" test -e /run/fence-virt-gate/open
+}
+
+# Prints the kind of the held start, and what it waits for.
+held_start() { # HOST DOMAIN
+        host "$1" fence-virtctl gate --json | jq -er --arg name "$2" '.held_starts[] | select(.name == $name) | "\(.kind): \(.reason)"'
+}
+
+waits_for() { # HOST DOMAIN REGEX
+        held_start "$1" "$2" | grep -E "$3"
+}
+
+holds_nothing() { # HOST
+        host "$1" fence-virtctl gate --json | jq -e '.held_starts == []'
 }

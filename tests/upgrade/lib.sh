@@ -9,6 +9,7 @@
 #   rolling_upgrade COMMIT VERSION PEER-VERSION   upgrades kvm1 to kvm3, which run web1 to web3 on that release
 #   confirm_lost_host                             after the loss of kvm3: kvm1 confirms that, and fences web3
 #   upgrade_beside_a_lost_host VERSION            then upgrades kvm1 and kvm2
+#   upgrade_with_pending_work COMMIT VERSION      upgrades a site in which that release has held starts and recorded a fence
 #   corosync_site                  sets these hosts up as a corosync cluster; needs tests/harness/cluster.sh
 #   state_is HOST PEER REGEX       "fence-virtctl host" on HOST shows that state and detail
 [ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
@@ -107,6 +108,19 @@ corosync_site() {
         done
 }
 
+# The restart of web1 fails on kvm1, which has been upgraded.
+hold_restart() {
+        slow_hook_up kvm1
+        slow_hook_set kvm1 fail
+        check "a reboot cannot start its guest" agent kvm1 -o reboot -n web1
+        check "so the restart is held" wait_until 30 host kvm1 sh -c 'fence-virtctl gate | grep "^web1  *restart"'
+}
+
+release_restart() {
+        slow_hook_set kvm1 0
+        check "the held restart is made" wait_until 120 started_as kvm1 web1 booted
+}
+
 rolling_upgrade() {
         local n socket
         for n in 1 2 3; do
@@ -122,7 +136,9 @@ rolling_upgrade() {
                 workers kvm$n | host kvm$n xargs -r kill -KILL
                 check "kvm$n unpacked: the old executor fences" fences kvm$n kvm$n web$n
                 check "kvm$n unpacked: with new workers" workers_are_new kvm$n
+                [ $n = 1 ] || hold_restart
                 check "kvm$n is upgraded" configure kvm$n "$2"
+                [ $n = 1 ] || release_restart
                 site_works "$n upgraded"
                 check_fails "$n upgraded: the status of kvm1 is ready, and covers kvm3" 0 ' web3 +on .* kvm3 .* yes$' host kvm1 fence-virtctl
                 check_equal "$n upgraded: the peer protocol version of kvm1 and kvm3" $((n < 3 ? $3 : 4)) "$(peer_version kvm1 kvm3)"
@@ -162,5 +178,41 @@ upgrade_beside_a_lost_host() { # VERSION
                 check "$n upgraded: kvm3 is still down" wait_until 60 state_is kvm$n kvm3 down
                 wait_until 60 agent kvm2 -o monitor || die "kvm2 does not reach its libvirt"
                 check "$n upgraded: its guest is still known, and off" agent kvm1 -o off -n web3
+        done
+}
+
+# kvm3 has saved web3 and dns, and returns in a partition after web3 was fenced.
+upgrade_with_pending_work() { # COMMIT VERSION
+        local n
+        release_build "$1"
+        BUILD=$release corosync_site
+        domain_start kvm3 dns
+        for n in 1 2 3; do
+                host kvm$n sed -i 's/^Members=.*/& dns/' /etc/fence-virt/groups.d/web.conf
+                host kvm$n systemctl -q enable corosync libvirtd.{socket,service} 2>/dev/null
+                host kvm$n systemctl -q enable --now fence-virt-cluster.socket fence-virt-listen@tcp.socket
+                host kvm$n systemctl reload-or-restart fence-virt-exec.service
+        done
+        for n in 1 2 3; do
+                wait_until 60 status_is kvm$n '^Ready.*cluster' || die "kvm$n is not ready"
+        done
+        wait_until 60 agent kvm1 -o status -n web3 || die "kvm1 does not find web3"
+        host kvm3 virsh -q 'autostart web3; autostart dns; managedsave web3; managedsave dns' >&2 || die "cannot save the guests"
+        lab kill kvm3
+        confirm_lost_host
+        lab cut kvm3
+        lab boot kvm3 >&2
+        check "the old release holds both starts" wait_until 60 host kvm3 sh -c '[ "$(ls /run/fence-virt-hook/held | wc -l)" = 2 ]'
+        for n in 1 3 2; do
+                unpack kvm$n
+                check "kvm$n is upgraded" configure kvm$n "$2"
+        done
+        check_equal "the starts are still held" 2 "$(host kvm3 fence-virtctl gate | grep -c ' autostart ')"
+        lab heal kvm3
+        check "the fenced guest boots" wait_until 90 started_as kvm3 web3 booted
+        check "its image is kept" host kvm3 test -s /var/lib/libvirt/qemu/save/web3.fenced
+        check "the other guest resumes" wait_until 90 started_as kvm3 dns restored
+        for n in 1 2 3; do
+                check "kvm$n has read its state files" journal_lacks kvm$n 'Failed to read /(run|var/lib)/fence-virt'
         done
 }
