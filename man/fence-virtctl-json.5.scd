@@ -83,9 +83,8 @@ and *message*, a line per device; or an error if one fails. *--cancel* prints *c
 
 ## gate, gate-change
 
-The list has *gate* as for host, and *held_starts*. Each has the domain's *uuid* and *name* (null until an autostart has been
-tried), its *kind* (_autostart_ or _restart_), and the *reason* why it waits. boot, resume, cancel and open print *message*, but
-open prints the list unless the gate was closed.
+The list has *gate* as for host, and *held_starts*. Each has the domain's *uuid* and *name* (null if an earlier release held it),
+its *kind* (_autostart_ or _restart_), and the *reason* why it waits. boot, resume, cancel and open print *message*.
 
 ## doctor, test
 

@@ -76,8 +76,9 @@ start* does not wait for that host. A start that libvirt fails is repeated, with
 
 A held start stays pending across a reboot of the host. It is dropped if the domain runs, here or on another host, or has
 migrated to an unknown one. A successful _off_ on any host cancels it. A host that was down loses the held restarts of the guests
-that were reported off meanwhile, even to a _status_ request. Its autostart counts from the opening of its gate: a fence record
-that arrives before then lets the guest boot, and a later one cancels the start.
+that were reported off meanwhile, even to a _status_ request. Such a request fails for a guest that is known to be saved there and
+has not been fenced. The host's autostart counts from the opening of its gate: a fence record
+that arrives before then, or while the guest has an image, lets it boot. Any other record cancels the start.
 
 _BYPASS_CACHE_, _START_DELAY_ and _SYNC_TIME_ do not apply to held starts. A drop-in keeps _libvirt-guests.service_ active, so
 that it saves the guests at shutdown.

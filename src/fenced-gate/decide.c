@@ -44,7 +44,8 @@ static int find_startable(const char *name, Target *target) {
                         "Nothing was done, because the start gate is closed. For the cause, run: fence-virtctl gate");
         if (held_was_seen_elsewhere(target->gate.uuid, name))
                 return log_error_errno(EBUSY,
-                        "Nothing was done, because %s was last seen running on another host. If it does not run there, use: virsh start --force-boot",
+                        "Nothing was done, because %s was last seen running on another host. If it does not run there, move its image out of " LIBVIRT_SAVE_DIR
+                        ", and use virsh start.",
                         name);
         return 0;
 }

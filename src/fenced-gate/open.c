@@ -13,12 +13,14 @@
 #include <fcntl.h>
 #include <sys/file.h>
 
-/* The autostart of a host that was down begins when its gate opens, and so after the fences of that time. */
+/* The autostart of a host that was down begins when its gate opens, and so after the fences of that time. With an image, it waits for the
+ * records of those fences. */
 static void cancel_if_fenced(const HeldStart *held, void *userdata) {
         GateDomain domain = {};
 
         COPY_STRING(domain.uuid, held->uuid);
-        if (!fence_list_has(userdata, &domain) || (held->kind != HELD_RESTART && !gate_is_open()))
+        if (!fence_list_has(userdata, &domain) ||
+                (held->kind != HELD_RESTART && (!gate_is_open() || image_may_exist(held->name))))
                 return;
         int r = held_remove(held->uuid);
         if (r < 0)

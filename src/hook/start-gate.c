@@ -165,7 +165,7 @@ static bool admits_at_boot(const char *name, const GateDomain *domain, StartOrig
                 return !held_was_seen_elsewhere(domain->uuid, name) ||
                        refuse_start(
                                "the domain was last seen running on another host. To start it regardless, use virsh start.");
-        bool held = held_add(domain->uuid, origin != ORIGIN_AUTOSTART) >= 0;
+        bool held = held_add(domain->uuid, name, origin != ORIGIN_AUTOSTART) >= 0;
         if (!gate_open)
                 return refuse_closed(held);
         return refuse_start(
@@ -186,7 +186,8 @@ static bool admits_member(const char *name, const GateDomain *domain, bool is_ou
         /* fenced-gate cannot remove the image while we wait. */
         if (image_state(name, domain) != IMAGE_OUTDATED && wait_until_open())
                 return true;
-        return refuse_closed(!is_ours && domain_has_autostart(name) && held_add(domain->uuid, false) >= 0);
+        return refuse_closed(
+                !is_ours && domain_has_autostart(name) && held_add(domain->uuid, name, false) >= 0);
 }
 
 static bool admits_image(const char *name, const GateDomain *domain) {

@@ -202,7 +202,7 @@ upgrade_with_pending_work() { # COMMIT VERSION
         confirm_lost_host
         lab cut kvm3
         lab boot kvm3 >&2
-        check "the old release holds both starts" wait_until 60 host kvm3 sh -c '[ "$(ls /run/fence-virt-hook/held | wc -l)" = 2 ]'
+        check "the old release holds both starts" wait_until 60 host kvm3 sh -c 'ls /run/fence-virt-hook/held | wc -l | grep -x 2'
         for n in 1 3 2; do
                 unpack kvm$n
                 check "kvm$n is upgraded" configure kvm$n "$2"

@@ -8,9 +8,9 @@
 #include "util/command.h"
 #include "verbs.h"
 
-#define RISK                                                                                                                        \
-        "Another host may treat this one as down. It would then report guests as off while they run here, and their cluster could " \
-        "destroy its data. On every other host that runs, first run \"fence-virtctl host NAME unknown\" with this host's name. "    \
+#define RISK                                                                                                                                                                                             \
+        "Another host may treat this one as down. It would then report guests as off while they run here, and their cluster could "                                                                      \
+        "destroy its data. A reinstalled host also resumes saved guests that may have been fenced. On every other host that runs, first run \"fence-virtctl host NAME unknown\" with this host's name. " \
         "Then run here: fence-virtctl gate open --force"
 
 typedef struct Listing {
@@ -68,12 +68,7 @@ static int list_starts(bool json) {
         return EXIT_SUCCESS;
 }
 
-/* domain: may be NULL. */
-static int run_gate(const char *verb, const char *domain, bool json) {
-        _cleanup_free_ char *messages = NULL;
-
-        if (!command_run(COMMAND(LIBEXECDIR "/fenced-gate", verb, domain), &messages))
-                return output_error(json, "failed", "%s", messages);
+static int print_messages(const char *messages, bool json) {
         if (json) {
                 json_object *document = output_document();
 
@@ -81,16 +76,27 @@ static int run_gate(const char *verb, const char *domain, bool json) {
                 output_print(document);
                 return EXIT_SUCCESS;
         }
-        for (char *rest = messages, *line; (line = strsep(&rest, "\n"));)
+        _cleanup_free_ char *copy = text_format("%s", messages);
+        for (char *rest = copy, *line; (line = strsep(&rest, "\n"));)
                 output_prose("%s", line);
         return EXIT_SUCCESS;
+}
+
+/* domain: may be NULL. */
+static int run_gate(const char *verb, const char *domain, bool json) {
+        _cleanup_free_ char *messages = NULL;
+
+        if (!command_run(COMMAND(LIBEXECDIR "/fenced-gate", verb, domain), &messages))
+                return output_error(json, "failed", "%s", messages);
+        return print_messages(messages, json);
 }
 
 static int open_gate(bool force, bool json) {
         const char *state = gate_state();
 
         if (!state || streq(state, "open"))
-                return list_starts(json);
+                return print_messages(
+                        state ? "The start gate is open." : "This host has no start gate.", json);
         if (!force)
                 return output_error(json, "failed", "The start gate stays closed. " RISK);
         return run_gate("force", NULL, json);

@@ -117,6 +117,14 @@ static void explain_uncovered(const char *target, char ret[static WORKER_MESSAGE
                 is_saved ? "Let it rejoin, or remove it from the cluster" : peer_backend(p)->remedy);
 }
 
+static bool has_image(const char *uuid, void *userdata) {
+        Peer *p = userdata;
+
+        return inventory_count(&p->hosts->dispatcher->inventory, peer_state(p)->record.node, uuid,
+                       DOMAIN_SAVED) > 0 &&
+               !fence_records_have(peer_state(p), uuid);
+}
+
 static OffRecord record_off(const char *uuid, void *userdata) {
         Peer *p = userdata;
 
@@ -151,6 +159,7 @@ static int add_peer(Hosts *hosts, HostState *h) {
                 .needed = on_needed,
                 .down_covers = down_covers,
                 .explain_uncovered = explain_uncovered,
+                .has_image = has_image,
                 .record_off = record_off,
                 .make_report = make_report,
                 .put_keys = put_keys };

@@ -538,6 +538,13 @@ static void answer_down(PeerBackend *peer, PeerTask *t) {
                 become_ready(t);
                 return;
         }
+        /* The record would cost a guest that nobody fences its saved memory. */
+        if (absence && !action_kills(t->fence) && !t->query.lock_start &&
+                peer->owner->has_image(t->query.target, peer->userdata)) {
+                task_give_up(t,
+                        "is down, and would resume the domain from its managed save image. An off request prevents that");
+                return;
+        }
         OffRecord record = absence ? peer->owner->record_off(t->query.target, peer->userdata)
                            : peer->owner->down_covers(t->query.target, peer->userdata) ? OFF_STORED
                                                                                        : OFF_NOT_COVERED;

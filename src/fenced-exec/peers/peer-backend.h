@@ -27,6 +27,8 @@ typedef struct PeerOwner {
         bool (*down_covers)(const char *target, void *userdata);
         /* Why not, and the remedy. */
         void (*explain_uncovered)(const char *target, char ret[static WORKER_MESSAGE_SIZE], void *userdata);
+        /* The host is known to have a managed save image of this domain, and no fence is recorded for it. */
+        bool (*has_image)(const char *uuid, void *userdata);
         /* The host is down, and this domain is about to be reported off. */
         OffRecord (*record_off)(const char *uuid, void *userdata);
         /* False if no report may be sent yet. */

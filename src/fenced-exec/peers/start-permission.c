@@ -13,7 +13,7 @@
 
 #define STEP_USEC (3 * USEC_PER_SEC) /* for the lookups, and for the lock */
 #define KEEP_USEC USEC_PER_SEC /* a result that was not fetched by then is outdated */
-#define ANYWAY    "To start it regardless, use virsh start."
+#define ANYWAY    "To start it regardless, use virsh start, or virsh create if it is transient."
 
 /* A lookup of the name or the UUID on one peer. */
 typedef struct Search {

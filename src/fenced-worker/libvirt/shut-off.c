@@ -89,7 +89,7 @@ bool libvirt_may_run_outside(const Libvirt *libvirt, Job *job, const char *uuid)
                 !migration_state_is_unaccounted(&marker_paths, uuid))
                 return false;
         job_set_message(job,
-                "It has migrated away, and no connected host has reported its arrival. If it runs on no other host, run there: rm " HOOK_STATE_DIR
+                "It has migrated away, and no connected host has reported its arrival. If it runs nowhere, run on its last host: rm " HOOK_STATE_DIR
                 "/%s",
                 uuid);
         return true;

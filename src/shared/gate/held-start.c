@@ -10,9 +10,11 @@
 /* The name follows. The files of the other kinds are empty. */
 #define RESTART "restart "
 
-int held_add(const char *uuid, bool once) {
+int held_add(const char *uuid, const char *name, bool once) {
         if (!wire_is_uuid(uuid))
                 return -EINVAL;
+        if (!marker_exists(GATE_WAITING_DIR, uuid))
+                (void) marker_write(GATE_WAITING_DIR, uuid, name, false);
         /* Without a sync, which would delay the boot. An orderly shutdown keeps the file. */
         int r = once ? marker_touch(GATE_HELD_ONCE_DIR, uuid, false) : 0;
         return r < 0 ? r : marker_touch(GATE_HELD_DIR, uuid, false);

@@ -29,7 +29,7 @@ typedef struct HeldStart {
 } HeldStart;
 
 /* These three return 0 or a negative errno. */
-int held_add(const char *uuid, bool once);
+int held_add(const char *uuid, const char *name, bool once);
 /* Writes only to /run, because a fence must not wait for a disk. */
 int held_add_restart(const char *uuid, const char *name);
 /* Lets a restart survive a boot. */

@@ -216,8 +216,8 @@ Test(gate, held_starts_and_outdated_images_are_marked_as_by_af47f23f) {
                 "hook-run/held/" SAMPLE_UUID(2), "hook-lib/held/" SAMPLE_UUID(2),
                 "hook-lib/outdated/my vm.save" };
 
-        cr_assert_eq(held_add(SAMPLE_UUID(1), false), 0);
-        cr_assert_eq(held_add(SAMPLE_UUID(2), true), 0);
+        cr_assert_eq(held_add(SAMPLE_UUID(1), "web1", false), 0);
+        cr_assert_eq(held_add(SAMPLE_UUID(2), "web2", true), 0);
         cr_assert_eq(image_mark_outdated("my vm"), 0);
         for (size_t i = 0; i < ELEMENTSOF(markers); i++)
                 cr_expect_eq(access(markers[i], F_OK), 0, "%s", markers[i]);

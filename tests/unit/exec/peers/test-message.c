@@ -127,6 +127,39 @@ Test(message, an_oversized_message_is_refused) {
         auth_key_free(key);
 }
 
+Test(message, the_requested_fence_is_an_extension_field) {
+        static const uint8_t field[] = { 6, 0, 1, 0, ACTION_REBOOT };
+        static PeerMessage m;
+
+        message_put_fence(&m, ACTION_STATUS);
+        cr_expect_eq(m.n, 0);
+        cr_expect_eq(message_get_fence(&m), ACTION_NULL);
+        message_put_fence(&m, ACTION_REBOOT);
+        cr_assert_eq(m.n, sizeof(field));
+        cr_expect_eq(memcmp(m.bytes, field, sizeof(field)), 0);
+        cr_expect_eq(message_get_fence(&m), ACTION_REBOOT);
+        m.bytes[4] = ACTION_ON;
+        cr_expect_eq(message_get_fence(&m), ACTION_NULL);
+}
+
+Test(message, the_release_of_a_start_lock_is_an_extension_field) {
+        static const char field[] = "\7\0\54\0"
+                                    "5b1f0c52-7a44-4d0e-9c11-000000000001"
+                                    "\2\1\0\0\0\0\0\0";
+        static PeerMessage m;
+        LockRelease release;
+
+        cr_expect_not(message_get_release(&m, &release));
+        message_put_release(&m, &(LockRelease){ "5b1f0c52-7a44-4d0e-9c11-000000000001", 0x102 });
+        cr_assert_eq(m.n, sizeof(field) - 1);
+        cr_expect_eq(memcmp(m.bytes, field, m.n), 0);
+        cr_assert(message_get_release(&m, &release));
+        cr_expect_str_eq(release.uuid, "5b1f0c52-7a44-4d0e-9c11-000000000001");
+        cr_expect_eq(release.ended_usec, 0x102);
+        m.bytes[4] = '/';
+        cr_expect_not(message_get_release(&m, &release), "it would become a file name");
+}
+
 Test(message, a_trace_is_an_extension_field_that_may_be_absent_or_malformed) {
         static const uint8_t field[] = { 5, 0, 17, 0, 0xab, [19] = 0xcd, 1 };
         static PeerMessage m;
