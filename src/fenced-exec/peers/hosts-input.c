@@ -58,8 +58,10 @@ static void reassign_node_id(Hosts *hosts, HostState *h) {
 
 /* corosync may only have been started with a wrong file. */
 static void take_node_id(Hosts *hosts, HostState *h) {
-        const Peer *p = hosts_find(hosts, h->record.node);
+        Peer *p = hosts_find(hosts, h->record.node);
 
+        if (p)
+                p->is_another_host = host_has_reported(h);
         if (p && host_has_reported(h) && !host_states_is_down(&hosts->states, h, now_boottime()))
                 keep_former_host(hosts, p);
         remove_host(hosts, h);

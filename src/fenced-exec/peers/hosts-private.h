@@ -48,6 +48,7 @@ struct Peer {
         bool wants_declaration; /* ours */
         Greeting greeting;
         bool has_replied; /* since its HELLO, which is therefore not a replay */
+        bool is_another_host; /* although this host has taken its node ID */
         bool fencing_pending;
         char rejection[REJECTION_SIZE]; /* see OutageNode */
         bool devices_checked; /* likewise */

@@ -196,7 +196,7 @@ void hosts_remove_peers(Hosts *hosts) {
                         continue;
                 hosts->peers[i] = hosts->peers[--hosts->n];
                 hosts_save_copies(hosts);
-                if (peer_node(p) == hosts->states.own.node)
+                if (peer_node(p) == hosts->states.own.node && !p->is_another_host)
                         peer_backend_set_local(p->host, true);
                 peer_free(p);
         }
