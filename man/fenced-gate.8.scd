@@ -43,8 +43,9 @@ the group files that are valid, and holds nothing if the settings are invalid.
 # MANAGED SAVE IMAGES
 
 A fenced guest must not resume from older memory. Each host, also a single one, therefore stores when a domain was last fenced,
-and the hook refuses to restore an older image, whenever that appears. It goes by the file's modification time, so preserve that
-when you copy an image. _fence-virt-gate.service_ _sets aside_ an outdated image: it renames it to _NAME.fenced_, and the guest
+and the hook refuses to restore an older image, whenever that appears. It goes by the earlier of the file's creation and modification
+times, so preserve the latter when you copy an image. If the clock is behind the image of a member that has ever been fenced, that
+image is in doubt. _fence-virt-gate.service_ _sets aside_ an outdated image: it renames it to _NAME.fenced_, and the guest
 boots at its next start.
 
 A fence of a saved guest waits up to 15 seconds for that service. While a host that has an image neither answers nor is down,
@@ -77,8 +78,9 @@ start* does not wait for that host. A start that libvirt fails is repeated, with
 A held start stays pending across a reboot of the host. It is dropped if the domain runs, here or on another host, or has
 migrated to an unknown one. A successful _off_ on any host cancels it. A host that was down loses the held restarts of the guests
 that were reported off meanwhile, even to a _status_ request. Such a request fails for a guest that is known to be saved there and
-has not been fenced. The host's autostart counts from the opening of its gate: a fence record
-that arrives before then, or while the guest has an image, lets it boot. Any other record cancels the start.
+has not been fenced. The host's autostart counts from the opening of its gate: a fence from
+before then lets the guest boot. Records that arrive late apply only to what was saved or held before the boot or maintenance, and
+a restart of that time waits for them.
 
 _BYPASS_CACHE_, _START_DELAY_ and _SYNC_TIME_ do not apply to held starts. A drop-in keeps _libvirt-guests.service_ active, so
 that it saves the guests at shutdown.

@@ -111,10 +111,12 @@ static Removal set_aside(const char *name, RemovalScope scope) {
 }
 
 static bool needs_libvirt(const char *name, RemovalScope scope) {
-        if (scope == SCOPE_ANY)
+        if (scope == SCOPE_ANY || is_outdated(name)) {
+                image_mark_if_ahead(name);
                 return true;
+        }
         if (image_may_exist(name))
-                return is_outdated(name);
+                return false;
         /* Before libvirt has started, it has no flag. If the image appears later, the hook refuses it. */
         return scope == SCOPE_OUTDATED && directory_is_libvirts();
 }

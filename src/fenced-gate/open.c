@@ -13,21 +13,26 @@
 #include <fcntl.h>
 #include <sys/file.h>
 
-/* The autostart of a host that was down begins when its gate opens, and so after the fences of that time. With an image, it waits for the
- * records of those fences. */
+/* The autostart of a host that was down begins when its gate opens, and so after the fences of that time. */
+static bool precedes(const HeldStart *held, const FenceList *list) {
+        if (held->kind != HELD_RESTART)
+                return gate_is_open() && !list->was_owed;
+        uint64_t usec = held_time(held->uuid);
+        return !list->was_owed || usec <= list->usec || usec > clock_usec(CLOCK_REALTIME);
+}
+
 static void cancel_if_fenced(const HeldStart *held, void *userdata) {
         GateDomain domain = {};
 
         COPY_STRING(domain.uuid, held->uuid);
-        if (!fence_list_has(userdata, &domain) ||
-                (held->kind != HELD_RESTART && (!gate_is_open() || image_may_exist(held->name))))
+        if (!fence_list_has(userdata, &domain) || !precedes(held, userdata))
                 return;
         int r = held_remove(held->uuid);
         if (r < 0)
                 log_error_errno(r, "Failed to cancel the held start of %s: %m",
                         held->name[0] ? held->name : held->uuid);
         else
-                log_notice("Cancelled the held start of %s, which another host has fenced.",
+                log_notice("Cancelled the held start of %s, which another host has reported off.",
                         held->name[0] ? held->name : held->uuid);
 }
 

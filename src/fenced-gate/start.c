@@ -116,8 +116,20 @@ static NextStep check_image(Held *held) {
                         "its managed save image is outdated, and cannot be set aside. Delete it with virsh managedsave-remove.");
         if (state != IMAGE_IN_DOUBT)
                 return STEP_START;
-        image_explain_doubt(doubt);
+        image_explain_doubt(held->start.name, doubt);
         return postpone(held, doubt);
+}
+
+/* An off request may have cancelled the restart while this host was down. */
+static NextStep check_records(Held *held) {
+        char hosts[DOUBT_HOSTS_SIZE], reason[sizeof(held->start.reason)];
+
+        if (held->start.kind != HELD_RESTART || !doubt_covers(held_time(held->start.uuid), hosts))
+                return STEP_START;
+        (void) snprintf(reason, sizeof(reason),
+                "it may have been switched off since, and %s has yet to send its records. To start it regardless, use virsh start.",
+                hosts);
+        return postpone(held, reason);
 }
 
 /* The override lets this host's own domains start without the other hosts. A reboot needs its lock as long as there are any. */
@@ -134,7 +146,7 @@ static bool asks_peers(const Starter *starter, const Held *held) {
 static NextStep decide(const Starter *starter, Held *held, uint64_t *ret_expiry_usec) {
         _cleanup_free_ char *permit = NULL;
 
-        if (check_image(held) != STEP_START)
+        if (check_image(held) != STEP_START || check_records(held) != STEP_START)
                 return STEP_LATER;
         if (text_file_read(GATE_DIR "/" GATE_OPEN, &permit) >= 0 &&
                 text_has_line(permit, "running ", held->start.uuid))

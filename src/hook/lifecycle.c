@@ -130,7 +130,9 @@ int lifecycle_started(const char *name, const char *uuid) {
         if (start == START_UNDECIDED)
                 return log_marker_error(name, job_instance_bind(HOOK_RUN_DIR, uuid, &status));
         job_instance_forget(HOOK_RUN_DIR, uuid);
-        (void) held_remove(uuid);
+        /* A later hook can still fail the start, so fenced-gate removes its own. */
+        if (!held_made_last_start(uuid))
+                (void) held_remove(uuid);
         if (start == START_BOOT)
                 return log_marker_error(
                         name, migration_marker_remove(&marker_paths, uuid,

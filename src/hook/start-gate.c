@@ -198,10 +198,13 @@ static bool admits_image(const char *name, const GateDomain *domain) {
                 return true;
         if (start_origin(name, domain->uuid) == ORIGIN_LIBVIRT_GUESTS)
                 excuse_libvirt_guests();
-        if (state == IMAGE_OUTDATED)
-                return refuse_start(
-                        "the managed save image is older than a fence of this domain, and must not be restored. To boot the domain and keep the image, run \"fence-virtctl gate boot DOMAIN\".");
-        image_explain_doubt(doubt);
+        if (state == IMAGE_OUTDATED) {
+                (void) fprintf(stderr,
+                        "fence-virt: the managed save image is older than a fence of this domain, and must not be restored. To boot the domain and keep the image, run \"fence-virtctl gate boot %s\".\n",
+                        domain_in_command(name));
+                return false;
+        }
+        image_explain_doubt(name, doubt);
         (void) fprintf(stderr, "fence-virt: not resuming the domain: %s\n", doubt);
         return false;
 }

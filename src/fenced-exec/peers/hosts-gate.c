@@ -10,6 +10,7 @@
 #include "qemu/daemon-uri.h"
 
 #include <fcntl.h>
+#include <inttypes.h>
 #include <sys/file.h>
 
 /* Once the gate may open, it waits this long for the remaining peers and for their domain lists. */
@@ -123,11 +124,18 @@ void hosts_gate_configure(Hosts *hosts, bool uses_peers) {
                         hosts->gate->is_possible = false;
 }
 
-static int write_fenced(const HostsPaths *paths, const FencedSet *fenced) {
-        char text[FENCED_MAX * sizeof("fenced 4294967295\n")] = FENCED_ALL;
+/* A record that a peer has owed for weeks says nothing about what was saved or rebooted here since. */
+static int write_fenced(const HostsPaths *paths, const HostStates *s) {
+        char text[(FENCED_MAX + 2) * sizeof("fenced 4294967295\n")];
+        uint64_t before_usec = s->fenced_were_owed ? doubt_began(paths->gate_dir) : 0;
+        size_t n = 0;
 
-        for (size_t i = 0, n = 0; fenced->n <= FENCED_MAX && i < fenced->n; i++)
-                n += (size_t) snprintf(text + n, sizeof(text) - n, "fenced %u\n", fenced->hashes[i]);
+        if (s->fenced.n > FENCED_MAX)
+                return write_gate_file(paths, GATE_FENCED, FENCED_ALL);
+        if (before_usec != 0)
+                n = (size_t) snprintf(text, sizeof(text), FENCED_BEFORE "%" PRIu64 "\n", before_usec);
+        for (size_t i = 0; i < s->fenced.n; i++)
+                n += (size_t) snprintf(text + n, sizeof(text) - n, "fenced %u\n", s->fenced.hashes[i]);
         return write_gate_file(paths, GATE_FENCED, text);
 }
 
@@ -153,7 +161,7 @@ static void hand_over_records(Hosts *hosts) {
                 return;
         if (s->fenced.n > 0 && !concerns_this_host(hosts))
                 s->fenced.n = 0;
-        if (s->fenced.n > 0 && write_fenced(hosts->paths, &s->fenced) < 0)
+        if (s->fenced.n > 0 && write_fenced(hosts->paths, s) < 0)
                 return;
         fence_records_hand_over(s);
         hosts_report_soon(hosts);

@@ -53,6 +53,10 @@ bool held_exists(const char *uuid) {
                (marker_exists(GATE_HELD_DIR, uuid) || marker_exists(GATE_HELD_ONCE_DIR, uuid));
 }
 
+uint64_t held_time(const char *uuid) {
+        return marker_time(GATE_HELD_DIR, uuid) ?: marker_time(GATE_HELD_ONCE_DIR, uuid);
+}
+
 static bool read_restart(const char *directory, HeldStart *held) {
         _cleanup_free_ char *text = marker_read(directory, held->uuid);
 

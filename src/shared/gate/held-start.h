@@ -38,6 +38,8 @@ int held_store(const HeldStart *held);
 /* On success, the start does not return even after a power cut. */
 int held_remove(const char *uuid);
 bool held_exists(const char *uuid);
+/* When it was held (CLOCK_REALTIME). */
+uint64_t held_time(const char *uuid);
 HeldStart held_read(const char *uuid);
 void held_set_reason(const HeldStart *held);
 /* Visits each held start once. */

@@ -8,6 +8,7 @@
 #include "basic/text-file.h"
 #include "protocol/wire.h"
 
+#include <fcntl.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <sys/file.h>
@@ -36,6 +37,10 @@ static FileName hash_file(const char *uuid) {
         return file;
 }
 
+static uint64_t realtime_of(uint64_t boottime_usec) {
+        return clock_usec(CLOCK_REALTIME) - (now_boottime() - boottime_usec);
+}
+
 /* Lists of the executor */
 
 bool fence_list_read(const char *name, FenceList *ret) {
@@ -45,6 +50,9 @@ bool fence_list_read(const char *name, FenceList *ret) {
         ret->text = marker_read(GATE_DIR, name);
         if (!ret->text && marker_time(GATE_DIR, name) == 0)
                 return false;
+        ret->was_owed = ret->text && starts_with(ret->text, FENCED_BEFORE);
+        if (ret->was_owed)
+                ret->usec = realtime_of(strtoull(ret->text + strlen(FENCED_BEFORE), NULL, 10));
         ret->all = !ret->text || text_has_line(ret->text, LIST_PREFIX, ALL);
         return true;
 }
@@ -87,7 +95,7 @@ int fence_list_store(const FenceList *list) {
 
 typedef struct Doubt {
         uint64_t usec; /* 0: there is none */
-        char hosts[128];
+        char hosts[DOUBT_HOSTS_SIZE];
 } Doubt;
 
 static Doubt doubt_read(const char *gate_directory) {
@@ -102,6 +110,17 @@ static Doubt doubt_read(const char *gate_directory) {
         return doubt;
 }
 
+bool doubt_covers(uint64_t usec, char ret_hosts[static DOUBT_HOSTS_SIZE]) {
+        const Doubt doubt = doubt_read(GATE_DIR);
+
+        (void) snprintf(ret_hosts, DOUBT_HOSTS_SIZE, "%s", doubt.hosts[0] ? doubt.hosts : "another host");
+        return doubt.usec != 0 && (usec <= realtime_of(doubt.usec) || usec > clock_usec(CLOCK_REALTIME));
+}
+
+uint64_t doubt_began(const char *gate_directory) {
+        return doubt_read(gate_directory).usec;
+}
+
 int doubt_write(const char *gate_directory, const char *hosts) {
         const Doubt old = doubt_read(gate_directory);
         char text[sizeof(old.hosts) + 32];
@@ -112,29 +131,45 @@ int doubt_write(const char *gate_directory, const char *hosts) {
         return marker_write(gate_directory, GATE_DOUBT, text, false);
 }
 
-void image_explain_doubt(char ret[static DOUBT_TEXT_SIZE]) {
+const char *domain_in_command(const char *name) {
+        static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
+        size_t n = strspn(name, plain);
+
+        return n > 0 && n <= NAME_IN_COMMAND_MAX && !name[n] && name[0] != '-' ? name : "DOMAIN";
+}
+
+void image_explain_doubt(const char *name, char ret[static DOUBT_TEXT_SIZE]) {
         Doubt doubt = doubt_read(GATE_DIR);
 
         utf8_make_printable(doubt.hosts, strlen(doubt.hosts));
         (void) snprintf(ret, DOUBT_TEXT_SIZE,
-                "it may have been fenced since it was saved, and %s%s. To boot it now and keep the image, run \"fence-virtctl gate boot DOMAIN\". "
-                "If it has neither been fenced nor run elsewhere since, run \"fence-virtctl gate resume DOMAIN\".",
+                "it may have been fenced since it was saved, and %s%s. To boot it now and keep the image, run \"fence-virtctl gate boot %s\". "
+                "If it has neither been fenced nor run elsewhere since, run \"fence-virtctl gate resume %s\".",
                 doubt.usec == 0  ? "the records of that are incomplete"
                 : doubt.hosts[0] ? doubt.hosts
                                  : "another host",
-                doubt.usec == 0 ? "" : " has yet to send its records");
+                doubt.usec == 0 ? "" : " has yet to send its records", domain_in_command(name),
+                domain_in_command(name));
 }
 
 /* The rule */
 
+static uint64_t statx_usec(const struct statx_timestamp *time) {
+        return time->tv_sec > 0 ? (uint64_t) time->tv_sec * USEC_PER_SEC + time->tv_nsec / 1000 : 1;
+}
+
+/* "virsh managedsave-edit" modifies the file, and a copy that keeps its times is created anew. */
 static uint64_t saved_time(const char *name) {
         char path[PATH_MAX];
-        struct stat st;
+        struct statx st;
 
         (void) snprintf(path, sizeof(path), LIBVIRT_SAVE_DIR "/%s", image_file(name).text);
-        if (stat(path, &st) < 0)
+        if (statx(AT_FDCWD, path, 0, STATX_MTIME | STATX_BTIME, &st) < 0)
                 return errno == ENOENT || errno == ENAMETOOLONG ? 0 : UINT64_MAX;
-        return st.st_mtim.tv_sec > 0 ? timespec_usec(&st.st_mtim) : 1;
+        uint64_t modified_usec = statx_usec(&st.stx_mtime);
+        bool has_birth = st.stx_mask & STATX_BTIME && st.stx_btime.tv_sec > 0;
+        return has_birth && statx_usec(&st.stx_btime) < modified_usec ? statx_usec(&st.stx_btime)
+                                                                      : modified_usec;
 }
 
 bool image_may_exist(const char *name) {
@@ -178,8 +213,7 @@ ImageState image_state(const char *name, const GateDomain *domain) {
                 return IMAGE_NONE;
         uint64_t doubt_usec = doubt_read(GATE_DIR).usec;
         if (doubt_usec != 0)
-                take_recent(&times.doubt_usec, clock_usec(CLOCK_REALTIME) - (now_boottime() - doubt_usec),
-                        times.saved_usec);
+                take_recent(&times.doubt_usec, realtime_of(doubt_usec), times.saved_usec);
         apply_list(GATE_PERMIT, domain, &times);
         apply_list(GATE_FENCED, domain, &times);
         apply_stored(ALL, &times.doubt_usec);
@@ -189,13 +223,25 @@ ImageState image_state(const char *name, const GateDomain *domain) {
                 apply_stored(hash_file(domain->uuid).text, &times.fenced_usec);
         }
         take_later(&times.fenced_usec, marker_time(GATE_OUTDATED_DIR, image_file(name).text));
+        /* The clock has gone back, so the fence may be the later of the two. */
+        if (times.fenced_usec != 0 && times.saved_usec > clock_usec(CLOCK_REALTIME))
+                take_later(&times.doubt_usec, times.saved_usec);
         if (!domain->fenceable || (domain->uuid[0] && marker_exists(GATE_RESUMING_DIR, domain->uuid)))
                 times.doubt_usec = 0;
         return image_judge(&times);
 }
 
 int image_mark_outdated(const char *name) {
+        if (marker_time(GATE_OUTDATED_DIR, image_file(name).text) > clock_usec(CLOCK_REALTIME))
+                return 0;
         return marker_touch(GATE_OUTDATED_DIR, image_file(name).text, true);
+}
+
+void image_mark_if_ahead(const char *name) {
+        uint64_t saved_usec = saved_time(name);
+
+        if (saved_usec != UINT64_MAX && saved_usec > clock_usec(CLOCK_REALTIME))
+                (void) marker_advance(GATE_OUTDATED_DIR, image_file(name).text, saved_usec, true);
 }
 
 void image_unmark(const char *name) {

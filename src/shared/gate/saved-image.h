@@ -25,21 +25,31 @@
 #define GATE_RESUMING_DIR HOOK_RUN_DIR "/resuming"
 
 #define FENCED_ALL "fenced all\n"
+/* Begins a list whose fences are older than its file. A time of CLOCK_BOOTTIME follows. */
+#define FENCED_BEFORE "before "
 
 ImageState image_state(const char *name, const GateDomain *domain);
 /* False only if the directory shows that there is none. */
 bool image_may_exist(const char *name);
 /* For IMAGE_IN_DOUBT: the cause and the remedies, as a clause and further sentences. */
-enum { DOUBT_TEXT_SIZE = 600 };
-void image_explain_doubt(char ret[static DOUBT_TEXT_SIZE]);
+enum { DOUBT_TEXT_SIZE = 600, DOUBT_HOSTS_SIZE = 128, NAME_IN_COMMAND_MAX = 64 };
+void image_explain_doubt(const char *name, char ret[static DOUBT_TEXT_SIZE]);
+
+/* "DOMAIN" for a name that is long, or that a shell would need quoted. */
+const char *domain_in_command(const char *name);
 
 /* Creates GATE_DOUBT, or replaces only its list of hosts. hosts: NULL if unknown, which keeps an existing list. */
 int doubt_write(const char *gate_directory, const char *hosts);
+/* True if a fence after that time (CLOCK_REALTIME) may still be unknown, because those hosts have yet to send their records. */
+bool doubt_covers(uint64_t usec, char ret_hosts[static DOUBT_HOSTS_SIZE]);
+/* CLOCK_BOOTTIME, or 0 if there is no doubt. */
+uint64_t doubt_began(const char *gate_directory);
 
 /* GATE_FENCED or GATE_PERMIT. */
 typedef struct FenceList {
         char *text;
         bool all;
+        bool was_owed; /* see FENCED_BEFORE */
         uint64_t usec;
 } FenceList;
 
@@ -54,6 +64,8 @@ int fence_list_store(const FenceList *list);
 int fence_time_store(const char *uuid, uint64_t usec);
 
 int image_mark_outdated(const char *name);
+/* For an outdated image. If it is dated ahead of the clock, the time of its fence would not keep it outdated. */
+void image_mark_if_ahead(const char *name);
 void image_unmark(const char *name);
 
 /* The workers' requests to fenced-gate */

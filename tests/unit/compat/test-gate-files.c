@@ -154,8 +154,26 @@ Test(gate, a_fence_applies_to_an_older_image_whenever_it_appears_but_not_to_a_la
         open_with("gate/permit");
         save_at(LIBVIRT_SAVE_DIR "/web1.save", -60);
         cr_expect_eq(image_state("web1", &web1), IMAGE_OUTDATED);
-        save_at(LIBVIRT_SAVE_DIR "/web1.save", 60);
-        cr_expect_eq(image_state("web1", &web1), IMAGE_CURRENT);
+
+        uint64_t earlier_usec = marker_time(FENCE_TIMES_DIR, hash_file(web1.uuid).text) - 30 * USEC_PER_SEC;
+        cr_assert_eq(marker_remove(FENCE_TIMES_DIR, hash_file(web1.uuid).text, false), 0);
+        cr_assert_eq(fence_time_store(web1.uuid, earlier_usec), 0);
+        save_at(LIBVIRT_SAVE_DIR "/web1.save", 0);
+        cr_expect_eq(image_state("web1", &(GateDomain){ SAMPLE_UUID(1), false }), IMAGE_CURRENT);
+        cr_expect_eq(
+                image_state("web1", &web1), IMAGE_IN_DOUBT, "a member, while the clock is behind the image");
+}
+
+Test(gate, an_image_from_the_future_stays_outdated_while_libvirt_does_not_answer) {
+        libvirt_answers = false;
+        save_all();
+        save_at(LIBVIRT_SAVE_DIR "/web1.save", 0);
+        scratch_write_text(GATE_DIR "/" GATE_FENCED, FENCED_BEFORE "1000000\n");
+        FILE *list = fopen(GATE_DIR "/" GATE_FENCED, "ae");
+        cr_assert(list && fprintf(list, "fenced %s\n", hash_file(web1.uuid).text) > 0 && fclose(list) == 0);
+        cr_assert_eq(gate_open(false), 0);
+        cr_expect_lt(access(GATE_DIR "/" GATE_FENCED, F_OK), 0);
+        cr_expect_eq(image_state("web1", &web1), IMAGE_OUTDATED);
 }
 
 /* The clock of this test is decades behind that of the files, as after a boot with an empty battery. */

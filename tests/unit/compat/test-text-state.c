@@ -236,9 +236,9 @@ Test(state, the_fenced_domains_are_listed_as_by_af47f23f) {
 
         fence_records_add(&h, SAMPLE_UUID(1));
         fence_records_add(&h, SAMPLE_UUID(3));
-        cr_assert_eq(write_fenced(&paths, &h.fenced), 0);
+        cr_assert_eq(write_fenced(&paths, &(HostStates){ .fenced = h.fenced }), 0);
         golden_expect_file(AF47F23F "gate/fenced", scratch_path(GATE_FENCED));
-        cr_assert_eq(write_fenced(&paths, &(FencedSet){ .n = FENCED_MAX + 1 }), 0);
+        cr_assert_eq(write_fenced(&paths, &(HostStates){ .fenced.n = FENCED_MAX + 1 }), 0);
         golden_expect_file(AF47F23F "gate/fenced-all", scratch_path(GATE_FENCED));
 }
 

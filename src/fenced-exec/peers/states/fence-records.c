@@ -56,6 +56,8 @@ static void receive_theirs(HostStates *s, HostState *from, const HostReport *rep
         }
         if ((report->is_version_3 && s->gate_open) || TAKE(from->delivery.received, serial) == serial)
                 return;
+        if (report->fenced.n > 0)
+                s->fenced_were_owed = from->owes_records && (s->fenced.n == 0 || s->fenced_were_owed);
         if (report->fenced.n > FENCED_MAX)
                 fenced_set_add_all(&s->fenced);
         else

@@ -109,6 +109,7 @@ typedef struct HostStates {
         bool is_new; /* its gate has not opened since it got or lost its state, so it cannot know which hosts its peers count */
         bool records_lost; /* a peer was removed before it had sent its records, and fenced-gate has yet to learn that */
         FencedSet fenced; /* the peers' records that fenced-gate has yet to get */
+        bool fenced_were_owed; /* all of them, so they are from before this host's boot or maintenance */
         size_t n;
         HostState peers[NODES_MAX];
 } HostStates;
