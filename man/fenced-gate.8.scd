@@ -44,8 +44,8 @@ the group files that are valid, and holds nothing if the settings are invalid.
 
 A fenced guest must not resume from older memory. Each host, also a single one, therefore stores when a domain was last fenced,
 and the hook refuses to restore an older image, whenever that appears. It goes by the earlier of the file's creation and modification
-times, so preserve the latter when you copy an image. If the clock is behind the image of a member that has ever been fenced, that
-image is in doubt. _fence-virt-gate.service_ _sets aside_ an outdated image: it renames it to _NAME.fenced_, and the guest
+times, so preserve the latter when you copy an image. If the clock has gone back behind a member's image or its last
+fence, so that their order is unknown, the image is in doubt. _fence-virt-gate.service_ _sets aside_ an outdated image: it renames it to _NAME.fenced_, and the guest
 boots at its next start.
 
 A fence of a saved guest waits up to 15 seconds for that service. While a host that has an image neither answers nor is down,
@@ -76,7 +76,8 @@ start* does not wait for that host. A start that libvirt fails is repeated, with
 *fence-virtctl gate* and the status say what each start waits for.
 
 A held start stays pending across a reboot of the host. It is dropped if the domain runs, here or on another host, or has
-migrated to an unknown one. A successful _off_ on any host cancels it. A host that was down loses the held restarts of the guests
+migrated to an unknown one. A restart is also dropped if this host is disconnected from the others.
+A successful _off_ on any host cancels it. A host that was down loses the held restarts of the guests
 that were reported off meanwhile, even to a _status_ request. Such a request fails for a guest that is known to be saved there and
 has not been fenced. The host's autostart counts from the opening of its gate: a fence from
 before then lets the guest boot. Records that arrive late apply only to what was saved or held before the boot or maintenance, and

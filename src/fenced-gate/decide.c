@@ -3,8 +3,8 @@
 /* Executes what an operator decides about a domain that the gate holds back: fence-virtctl gate boot|resume|cancel. */
 
 #include "basic/log.h"
-#include "basic/marker.h"
 #include "gate/held-start.h"
+#include "gate/start-lock.h"
 #include "images.h"
 #include "verbs.h"
 
@@ -85,11 +85,11 @@ int gate_resume_domain(const char *name) {
                         state == IMAGE_NONE ? "has no managed save image"
                                             : "was fenced after it was saved, and must not resume",
                         name);
-        r = marker_touch(GATE_RESUMING_DIR, target.gate.uuid, false);
-        if (r < 0)
-                return log_error_errno(r, "Failed to write to " GATE_RESUMING_DIR ": %m");
+        int lease = start_lease_begin(GATE_RESUMING_DIR, target.gate.uuid, 0);
+        if (lease < 0)
+                return log_error_errno(errno, "Failed to write to " GATE_RESUMING_DIR ": %m");
         r = start_domain(name, &target, "resumed");
-        (void) marker_remove(GATE_RESUMING_DIR, target.gate.uuid, false);
+        start_lease_end(GATE_RESUMING_DIR, target.gate.uuid, lease);
         return r;
 }
 

@@ -73,6 +73,9 @@ static NextStep seen_elsewhere(const Held *held) {
 }
 
 static NextStep use_last_knowledge(const Held *held) {
+        if (held->start.kind == HELD_RESTART)
+                return abandon(held,
+                        "this host cannot ask the others any more. If it runs nowhere, use virsh start.");
         return held_was_seen_elsewhere(held->start.uuid, held->start.name) ? seen_elsewhere(held)
                                                                            : STEP_START;
 }
@@ -136,11 +139,10 @@ static NextStep check_records(Held *held) {
 static bool asks_peers(const Starter *starter, const Held *held) {
         _cleanup_(gate_done) Gate gate = {};
 
-        if (held->start.kind == HELD_RESTART &&
-                (path_may_exist(CLUSTER_SOCKET_PATH) || path_may_exist(AMQP_SOCKET_PATH)))
-                return true;
-        return gate_load(&gate) &&
-               (held->start.kind == HELD_RESTART || !(starter->override || gate_is_overridden()));
+        if (held->start.kind == HELD_RESTART)
+                return path_may_exist(CLUSTER_SOCKET_PATH) || path_may_exist(AMQP_SOCKET_PATH) ||
+                       gate_load(&gate);
+        return gate_load(&gate) && !(starter->override || gate_is_overridden());
 }
 
 static NextStep decide(const Starter *starter, Held *held, uint64_t *ret_expiry_usec) {

@@ -88,9 +88,9 @@ static bool holds_back(StartPermission *p, const Backend *silent) {
 
         if (listed < LISTED_UNKNOWN)
                 return false;
-        ellipsize(p->text, sizeof(p->text), "%s does not answer, and %s. %s%s" ANYWAY, silent->address,
+        ellipsize(p->text, sizeof(p->text), "%s does not answer, and %s. %s. " ANYWAY, silent->address,
                 listed == LISTED_UNKNOWN ? "its domains are unknown" : "has this domain too",
-                silent->unresponsive ? silent->remedy : "", silent->unresponsive ? ". " : "");
+                silent->unresponsive ? silent->remedy : "Check libvirt there");
         return true;
 }
 

@@ -2,6 +2,7 @@
 
 /* Executes off, on and reboot requests, and resumes those of workers that died. IntentPhase has the states. */
 
+#include "basic/marker.h"
 #include "basic/names.h"
 #include "gate/held-start.h"
 #include "gate/start-lock.h"
@@ -352,8 +353,13 @@ static int reply_already_fenced(Job *job, const IntentRecord *record) {
 static bool cancel_held_start(Libvirt *libvirt, Job *job) {
         const FenceRequest *request = &job->input.request;
 
-        if (fence_request_wish(request) != ACTION_OFF || !(job->input.flags & WORKER_JOB_HAS_PEERS) ||
-                !held_exists(request->uuid))
+        /* A single host has a held start only if it was connected in this boot, and need not wait for its disk. */
+        bool is_held = job->input.flags & WORKER_JOB_HAS_PEERS
+                               ? held_exists(request->uuid)
+                               : libvirt->proof_method == PROOF_BY_PIDFD &&
+                                         marker_exists(GATE_HELD_DIR, request->uuid);
+
+        if (fence_request_wish(request) != ACTION_OFF || !is_held)
                 return true;
         if (libvirt_begin(libvirt, job) < 0)
                 return false;

@@ -6,6 +6,7 @@
 #include "basic/hash.h"
 #include "basic/marker.h"
 #include "basic/text-file.h"
+#include "gate/start-lock.h"
 #include "protocol/wire.h"
 
 #include <fcntl.h>
@@ -18,6 +19,8 @@
 #define ALL         "all"
 #define DISCARD     "discard "
 #define TIDY_SUFFIX ".tidy"
+/* A fence may be stored between two readings of the clock. */
+#define CLOCK_SLACK_USEC (5 * USEC_PER_SEC)
 
 typedef struct FileName {
         char text[DOMAIN_NAME_SIZE + 16];
@@ -205,6 +208,16 @@ static void apply_stored(const char *file, uint64_t *usec) {
         take_later(usec, marker_time(FENCE_TIMES_DIR, file));
 }
 
+/* A fence from the future was stored by a clock that was ahead, so it may be older than the image. */
+static void apply_last_fence(const GateDomain *domain, ImageTimes *times) {
+        uint64_t usec = 0, now_usec = clock_usec(CLOCK_REALTIME);
+
+        apply_stored(hash_file(domain->uuid).text, &usec);
+        bool is_unordered =
+                domain->fenceable && usec > now_usec + CLOCK_SLACK_USEC && times->saved_usec <= now_usec;
+        take_later(is_unordered ? &times->doubt_usec : &times->fenced_usec, usec);
+}
+
 /* In this order, because what is read later is written before what is read earlier is removed. */
 ImageState image_state(const char *name, const GateDomain *domain) {
         ImageTimes times = { .saved_usec = saved_time(name) };
@@ -220,13 +233,14 @@ ImageState image_state(const char *name, const GateDomain *domain) {
         if (domain->uuid[0]) {
                 take_recent(
                         &times.fenced_usec, marker_time(IMAGE_QUEUE_DIR, domain->uuid), times.saved_usec);
-                apply_stored(hash_file(domain->uuid).text, &times.fenced_usec);
+                apply_last_fence(domain, &times);
         }
         take_later(&times.fenced_usec, marker_time(GATE_OUTDATED_DIR, image_file(name).text));
         /* The clock has gone back, so the fence may be the later of the two. */
         if (times.fenced_usec != 0 && times.saved_usec > clock_usec(CLOCK_REALTIME))
                 take_later(&times.doubt_usec, times.saved_usec);
-        if (!domain->fenceable || (domain->uuid[0] && marker_exists(GATE_RESUMING_DIR, domain->uuid)))
+        if (!domain->fenceable ||
+                (domain->uuid[0] && start_lease_read(GATE_RESUMING_DIR, domain->uuid).is_held))
                 times.doubt_usec = 0;
         return image_judge(&times);
 }

@@ -21,7 +21,7 @@
 #define FENCE_TIMES_RUN_DIR HOOK_RUN_DIR "/fenced"
 /* NAME.save: the image could not be set aside yet. The time of this file counts as a fence. */
 #define GATE_OUTDATED_DIR HOOK_STATE_DIR "/outdated"
-/* UUID: the operator is resuming the domain in spite of a doubt. */
+/* A lease (start-lock.h) while the operator is resuming the domain in spite of a doubt. */
 #define GATE_RESUMING_DIR HOOK_RUN_DIR "/resuming"
 
 #define FENCED_ALL "fenced all\n"
