@@ -45,7 +45,8 @@ the group files that are valid, and holds nothing if the settings are invalid.
 A fenced guest must not resume from older memory. Each host, also a single one, therefore stores when a domain was last fenced,
 and the hook refuses to restore an older image, whenever that appears. It goes by the earlier of the file's creation and modification
 times, so preserve the latter when you copy an image. If the clock has gone back behind a member's image or its last
-fence, so that their order is unknown, the image is in doubt. _fence-virt-gate.service_ _sets aside_ an outdated image: it renames it to _NAME.fenced_, and the guest
+fence, so that their order is unknown, the image is in doubt. That lasts only until the clock has caught up, so a host must
+boot with a correct clock if its images are mounted late or its peers are absent. _fence-virt-gate.service_ _sets aside_ an outdated image: it renames it to _NAME.fenced_, and the guest
 boots at its next start.
 
 A fence of a saved guest waits up to 15 seconds for that service. While a host that has an image neither answers nor is down,

@@ -328,6 +328,9 @@ const char *hosts_gate_close(Hosts *hosts) {
                         (void) write_gate_file(hosts->paths, GATE_OPEN, "");
                 return "the command arrived too late";
         }
+        /* A doubt that has lasted since the boot would date the coming fences before what was saved meanwhile. */
+        (void) unlinkat(dir, GATE_DOUBT, 0);
+        (void) doubt_write(hosts->paths->gate_dir, NULL);
         host_states_enter_maintenance(&hosts->states);
         set_stage(hosts, STAGE_MAINTENANCE);
         return NULL;
