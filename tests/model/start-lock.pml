@@ -13,6 +13,9 @@
  *   GAP_FAILED_ATTEMPT  a failed attempt or renewal drops the lock of an earlier one
  *   GAP_OTHERS_RELEASE  a release removes the lock that another starter took before the release was sent
  *
+ * The starters are fenced-gate. With GAP_WORKER_DROPS_LOCK, the first is a worker, which holds its intent file, and takes a lock on its own host
+ * for the remains of a failed attempt.
+ *
  * At most FAULTS attempts without a reply, lost releases, and lost starters. Each MUTANT_* removes one rule. */
 
 #define N     3
@@ -45,6 +48,14 @@ bit has_failed;
 #define RELIES(s, host) ((s) != (host) && (HAS_LEASE(s) || granted[s] >> (host) & 1 || ready[s] >> (host) & 1))
 #define IS_RELIED_ON(host) (RELIES(0, host) || RELIES(STARTERS - 1, host))
 #define IS_BUSY(host)   ((ready[0] & ~granted[0] | ready[STARTERS - 1] & ~granted[STARTERS - 1]) >> (host) & 1) /* its intent file */
+
+#ifdef GAP_WORKER_DROPS_LOCK
+#define IS_WORKER(s) ((s) == 0)
+#else
+#define IS_WORKER(s) false
+#endif
+#define MAY_BEGIN(s)     (stage[s] == WAITING && !ANY_RUNS && (IS_WORKER(s) -> !IS_BUSY(s) : lock[s] == 0))
+#define IS_WORKING(host) (IS_WORKER(host) && (asking[0] || HAS_LEASE(0)))
 
 #ifdef MUTANT_NO_RENEWAL
 #define IS_DUE(s) false
@@ -93,7 +104,7 @@ inline start(host) {
 
 inline first_check(s, host) {
         if
-        :: IS_BUSY(host) || IS_ACTIVE(host) -> fail_attempt(s)
+        :: IS_BUSY(host) || IS_WORKING(host) || IS_ACTIVE(host) -> fail_attempt(s)
         :: else ->
                 lock[host] = LOCK; exposed[host] = 0; ready[s] = ready[s] | 1 << host;
                 for (i : 0 .. STARTERS - 1) {
@@ -166,10 +177,10 @@ inline send_release(s) {
 }
 
 #define STARTER(s) \
-        :: d_step { !asking[s] && ((stage[s] == WAITING && lock[s] == 0 && !ANY_RUNS) || IS_DUE(s)) -> asking[s] = 1; attempt[s] = LOCK } \
+        :: d_step { !asking[s] && (MAY_BEGIN(s) || IS_DUE(s)) -> asking[s] = 1; attempt[s] = LOCK } \
         :: d_step { asking[s] && granted[s] == PEERS(s) && stage[s] != ENDED -> take_lease(s) } \
         :: d_step { asking[s] && faults < FAULTS -> faults++; fail_attempt(s) } \
-        :: d_step { stage[s] == LEASED -> stage[s] = (runs[s] -> ENDED : IN_HOOK) } \
+        :: d_step { stage[s] == LEASED -> lock[s] = (IS_WORKER(s) -> 0 : lock[s]); stage[s] = (runs[s] -> ENDED : IN_HOOK) } \
         :: d_step { stage[s] == IN_HOOK -> hook(s) } \
         :: d_step { stage[s] == IN_HOOK -> stage[s] = ENDED /* the hook of the site refuses */ } \
         :: d_step { stage[s] == ENDED -> send_release(s) } \
