@@ -194,9 +194,10 @@ static void confirm(World *w, Host *at, Host *h) {
         if (!at->powered || h->powered || !s)
                 return;
         const HostState before = *s;
-        /* A confirmation that expires keeps the host off for most of a run, so it is rare. */
+        /* A confirmation that expires keeps the host off for most of a run, so it is rare, except where it matters most. */
+        unsigned odds = has_ungated_image(w, at, h) ? 2 : w->administered ? 1000 : 50;
         if (host_states_confirm(&at->states, s, local_clock(w, at)) < 0 ||
-                (!s->record.lasting && random_below(w->events, w->administered ? 1000 : 50) > 0)) {
+                (!s->record.lasting && random_below(w->events, odds) > 0)) {
                 *s = before;
                 return;
         }

@@ -34,6 +34,28 @@ void check_off(World *w, const Claim *claim) {
                         "\"off\" was reported for a guest that ran throughout the request");
 }
 
+void check_stopped(World *w, const Host *h, const Host *peer, Domain *d) {
+        const PolicyDomain there = describe(d, &d->definitions[peer->number]);
+        const Instance *c = find_instance(d, peer->number);
+
+        if (c && c->state == INSTANCE_RUNNING && policy_is_fenceable(h->policy, &there))
+                report_violation(w, d, events_now(w->events),
+                        "a running guest counts as stopped, because its host is down");
+}
+
+/* A confirmation that expires keeps the host off for longer than a run lasts, so this cannot wait for the restore. */
+void check_confirmed(World *w, const Host *h, const Host *peer, Domain *d, const char *uuid) {
+        const Definition *definition = &d->definitions[peer->number];
+        const Instance *c = find_instance(d, peer->number);
+        const PolicyDomain there = describe(d, definition);
+
+        if (c && c->state == INSTANCE_SAVED && strcmp(there.uuid, uuid) == 0 &&
+                !gate_holds(peer, d, definition) && policy_is_fenceable(h->policy, &there) &&
+                inventory_count(&h->inventory, peer->number + 1, uuid, DOMAIN_SAVED) > 0)
+                report_violation(w, d, events_now(w->events),
+                        "a guest counts as absent, but a host would resume it at its next boot");
+}
+
 static void set_fenced(const Claim *claim, unsigned uuid) {
         if (claim->domain->fenced_usec[uuid] < claim->asked_usec)
                 claim->domain->fenced_usec[uuid] = claim->asked_usec;

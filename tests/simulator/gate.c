@@ -26,6 +26,19 @@ bool gate_admits(World *w, const Host *h, const Domain *d, const Definition *def
         return false;
 }
 
+bool has_ungated_image(const World *w, const Host *asker, const Host *h) {
+        for (Domain *d = w->domains; w->administered && d < w->domains + w->n_domains; d++) {
+                const Definition *definition = &d->definitions[h->number];
+                const Instance *c = find_instance(d, h->number);
+                const PolicyDomain domain = describe(d, definition);
+
+                if (c && c->state == INSTANCE_SAVED && policy_is_fenceable(asker->policy, &domain) &&
+                        !gate_holds(h, d, definition))
+                        return true;
+        }
+        return false;
+}
+
 ImageState image_state_of(const Host *h, const Domain *d, const Instance *image) {
         const Definition *definition = &d->definitions[h->number];
         uint64_t doubt_usec = h->doubt_usec > h->lost_usec ? h->doubt_usec : h->lost_usec;
@@ -36,8 +49,11 @@ ImageState image_state_of(const Host *h, const Domain *d, const Instance *image)
 }
 
 void set_image_aside(World *w, Domain *d, Instance *image) {
+        const Stored *stored = &w->hosts[image->host].stored[d->number];
+
         trace_add(w, d, &w->hosts[image->host], "loses its image");
-        if (d->unrelated || d->is_left_alone)
+        if (d->unrelated || d->is_left_alone ||
+                image->saved_usec > stored->fenced_usec[d->definitions[image->host].uuid])
                 report_violation(
                         w, d, events_now(w->events), "a guest has lost its saved memory without a fence");
         set_instance_state(w, d, image, INSTANCE_NONE);

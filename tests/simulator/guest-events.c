@@ -202,6 +202,7 @@ static void copy_disks(World *w, Domain *d, Host *to) {
 
 void cold_start(World *w, Domain *d, Host *h) {
         trace_add(w, d, h, "is started");
+        w->hosts[d->home].stored[d->number].was_defined = true;
         d->home = h->number;
         d->was_duplicated = false;
         (void) add_instance(w, d, h, INSTANCE_RUNNING, events_now(w->events), true);

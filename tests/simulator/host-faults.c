@@ -148,6 +148,9 @@ void host_boot(World *w, Host *h) {
         start_executor(w, h);
         h->doubt_usec = 0;
         peers_start(w, h);
+        if (h->boot == 1 && h->doubt_usec != 0)
+                report_violation(w, NULL, events_now(w->events),
+                        "saved guests are held, although no peer has ever reported");
         resume_restarts(w, h);
         change_ring(w, NULL);
 }
@@ -380,4 +383,14 @@ void inject_host_fault(World *w) {
                         start_executor(w, h);
                 }
         }
+}
+
+void inject_ungated_loss(World *w) {
+        const Host *asker = &w->hosts[random_below(w->events, w->n_hosts)];
+        Host *h = &w->hosts[random_below(w->events, w->n_hosts)];
+
+        if (!h->powered || !has_ungated_image(w, asker, h))
+                return;
+        cut_power(w, h, NULL);
+        split(w);
 }

@@ -28,11 +28,13 @@ typedef struct Generator {
 static const Generator generators[] = {
         { inject_guest_event, 20 * MSEC, false },
         { inject_request, 60 * MSEC, false },
+        { inject_restart_event, 200 * MSEC, true },
         { fence_hosts, 200 * MSEC, true },
         { poll_pacemaker, 100 * MSEC, false, true },
         { peers_heartbeat, 200 * MSEC, false, true },
         { operate_site, 500 * MSEC, true },
         { administer, 200 * MSEC, true },
+        { inject_ungated_loss, 200 * MSEC, true },
         { inject_host_fault, 3 * SEC, true },
 };
 

@@ -191,6 +191,28 @@ static void remove_peer(World *w, Host *h, HostState *s) {
         h->declaration_is_outdated = h->store.copies_due = true;
 }
 
+static bool is_listed_running(const Host *h, const Host *peer, const Domain *d) {
+        const WorkerRecord record = record_of(d, peer);
+        const KnownDomain *known = inventory_get(&h->inventory, peer->number + 1, &record);
+
+        return known && known->flags & DOMAIN_RUNNING;
+}
+
+/* Lists and lookups then show these domains as off. */
+static void stop_covered(World *w, Host *h, const Host *peer) {
+        unsigned n = w->administered && peer->powered ? w->n_domains : 0;
+        bool was_running[ADMINISTERED_MAX];
+
+        for (unsigned i = 0; i < n; i++)
+                was_running[i] = has_process(&w->domains[i], peer->number) &&
+                                 is_listed_running(h, peer, &w->domains[i]);
+        peer_declaration_stop_covered(
+                &h->links[peer->number].copy, peer_of(h, peer), h->policy, &h->inventory, local_clock(w, h));
+        for (unsigned i = 0; i < n; i++)
+                if (was_running[i] && !is_listed_running(h, peer, &w->domains[i]))
+                        check_stopped(w, h, peer, &w->domains[i]);
+}
+
 static void update_peer(World *w, Host *h, const Host *peer) {
         bool voting_only = peer == w->voter && h->ignores_voter,
              configured = peer->configured && !voting_only;
@@ -213,8 +235,7 @@ static void update_peer(World *w, Host *h, const Host *peer) {
         if (!TAKE(h->links[peer->number].was_down, down) && down)
                 trace_add(w, NULL, h, "counts another host as down");
         if (down)
-                peer_declaration_stop_covered(
-                        &h->links[peer->number].copy, s, h->policy, &h->inventory, local_clock(w, h));
+                stop_covered(w, h, peer);
         if ((voting_only && !host_has_reported(s)) ||
                 host_states_may_remove(&h->states, s, true, local_clock(w, h)))
                 remove_peer(w, h, s);

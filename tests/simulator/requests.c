@@ -544,16 +544,23 @@ static bool identify(SimRequest *r, const Located *l) {
                 r->host->policy, &(PolicyDomain){ found->name, found->uuid, found->labels });
 }
 
+static LookupKind lookup_on_silent(World *w, const SimRequest *r, const Host *peer) {
+        if (!is_down(w, r->host, peer) || !down_covers_target(w, r->host, peer, r->target))
+                return LOOKUP_UNREACHABLE;
+        /* Only the absence proof finds a domain that the peer has not listed. */
+        const PolicyDomain there = describe(r->domain, &r->domain->definitions[peer->number]);
+        if (peer_of(r->host, peer) && strcmp(r->target, there.uuid) == 0 &&
+                inventory_count(&r->host->inventory, peer->number + 1, there.uuid, DOMAIN_PRESENT) > 0)
+                check_stopped(w, r->host, peer, r->domain);
+        return LOOKUP_NOT_FOUND;
+}
+
 static void end_round(World *w, SimRequest *r) {
         Located l = { .lookups = r->lookups, .n = w->n_hosts, .known = true };
 
         for (unsigned i = 0; i < w->n_hosts; i++)
                 if (r->lookups[i].kind == LOOKUP_PENDING)
-                        r->lookups[i].kind =
-                                is_down(w, r->host, &w->hosts[i]) &&
-                                                down_covers_target(w, r->host, &w->hosts[i], r->target)
-                                        ? LOOKUP_NOT_FOUND
-                                        : LOOKUP_UNREACHABLE;
+                        r->lookups[i].kind = lookup_on_silent(w, r, &w->hosts[i]);
         r->round++;
         l.outcome = resolve_decide(r->lookups, l.n, &l.index);
         if (w->administered && !identify(r, &l)) {
@@ -571,9 +578,8 @@ SimRequest *requests_new(void) {
         return xzalloc(REQUESTS_MAX * sizeof(SimRequest));
 }
 
-void request_begin(World *w, Host *h, Domain *d, const Definition *definition, uint64_t timeout_usec) {
-        static const Action actions[] = { ACTION_STATUS, ACTION_STATUS, ACTION_STATUS, ACTION_STATUS,
-                ACTION_OFF, ACTION_OFF, ACTION_REBOOT, ACTION_ON };
+static void receive(
+        World *w, Host *h, Domain *d, const Definition *definition, Action action, uint64_t timeout_usec) {
         SimRequest *r = w->requests;
 
         while (r < w->requests + REQUESTS_MAX && r->number)
@@ -590,7 +596,6 @@ void request_begin(World *w, Host *h, Domain *d, const Definition *definition, u
                 .asked = events_now(w->events),
                 .deadline = events_now(w->events) + timeout_usec };
         r->target = w->administered && random_percent(w->events, 60) ? r->name : d->uuids[r->uuid];
-        Action action = actions[random_below(w->events, ELEMENTSOF(actions) - (d->number % 4 == 3 ? 0 : 2))];
         r->wish = action;
         if (action == ACTION_OFF)
                 d->off_asked_usec = r->asked;
@@ -605,4 +610,16 @@ void request_begin(World *w, Host *h, Domain *d, const Definition *definition, u
                 : action != ACTION_STATUS ? "receives a fence request"
                                           : "receives a status request");
         query_all(w, r);
+}
+
+void request_begin(World *w, Host *h, Domain *d, const Definition *definition, uint64_t timeout_usec) {
+        static const Action actions[] = { ACTION_STATUS, ACTION_STATUS, ACTION_STATUS, ACTION_STATUS,
+                ACTION_OFF, ACTION_OFF, ACTION_REBOOT, ACTION_ON };
+        size_t n = ELEMENTSOF(actions) - (d->number % 4 == 3 ? 0 : 2);
+
+        receive(w, h, d, definition, actions[random_below(w->events, n)], timeout_usec);
+}
+
+void request_reboot(World *w, Host *h, Domain *d) {
+        receive(w, h, d, &d->definitions[h->number], ACTION_REBOOT, SEC);
 }

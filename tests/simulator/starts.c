@@ -108,6 +108,31 @@ static uint64_t find_skipped(const Stored *s, const FenceRequest *request) {
         return skipped | inventory_lock_exempt(&h->inventory, &h->backends, request);
 }
 
+static void check_delay(const Stored *s, uint64_t skipped) {
+        World *w = s->world;
+        const Host *h = s->host;
+
+        for (const Host *peer = w->hosts; !w->administered && peer < w->hosts + w->n_hosts; peer++)
+                if (!(skipped >> peer->number & 1) && !is_in_ring(h, peer) &&
+                        h->links[peer->number].has_listed && !peer->stored[s->domain->number].was_defined &&
+                        !is_defined(s->domain, peer->number))
+                        report_violation(w, s->domain, s->held_usec,
+                                "a restart waits for a silent peer that has never had the guest");
+}
+
+/* The product assumes that a host is given no second instance of a guest while it is unreachable. */
+static uint64_t find_lacking(const Stored *s, uint64_t skipped) {
+        const Host *h = s->host;
+        uint64_t lacking = 0;
+
+        for (unsigned i = 0; i < s->world->n_hosts; i++)
+                if (skipped >> i & 1 && h->links[i].has_listed &&
+                        inventory_count(&h->inventory, i + 1, s->domain->uuids[s->uuid], DOMAIN_PRESENT) ==
+                                0)
+                        lacking |= UINT64_C(1) << i;
+        return lacking;
+}
+
 static void take_lock(Stored *s, AbsenceDone done) {
         const FenceRequest request = request_of(s);
         const LockSet set = inventory_lock_set(&s->host->inventory, &request);
@@ -120,19 +145,13 @@ static void take_lock(Stored *s, AbsenceDone done) {
                 .done = done,
                 .userdata = s };
 
+        check_delay(s, lock.skipped);
         s->skipped |= lock.skipped;
+        s->lacking |= find_lacking(s, lock.skipped);
         s->renewal_usec = events_now(s->world->events);
         int r = absence_new(&s->host->backends, &lock, &s->lock);
         if (r < 0)
                 done(r == -EOPNOTSUPP ? NULL : "busy", s);
-}
-
-/* The product assumes that a host is given no second instance of a guest while it is unreachable. */
-static bool was_acquired_unseen(const Stored *s, const Instance *c) {
-        const Host *h = s->host;
-
-        return s->skipped >> c->host & 1 && h->links[c->host].has_listed &&
-               inventory_count(&h->inventory, c->host + 1, s->domain->uuids[s->uuid], DOMAIN_PRESENT) == 0;
 }
 
 static void check_held_start(const Stored *s) {
@@ -146,9 +165,17 @@ static void check_held_start(const Stored *s) {
                 report_violation(
                         w, d, s->held_usec, "a guest was started after \"off\", for an earlier request");
         for (const Instance *c = d->instances; c < d->instances + INSTANCES_MAX; c++)
-                if (c->state > INSTANCE_SAVED && was_acquired_unseen(s, c))
+                if (c->state > INSTANCE_SAVED && s->lacking >> c->host & 1)
                         return;
         check_start(w, &(Claim){ d, 1U << s->uuid, "", s->host->policy, s->locked_usec, !has_asked_all });
+}
+
+/* A start beside such an image is outside the assumption of find_lacking(). */
+static bool was_saved_unseen(const Stored *s) {
+        for (const Instance *c = s->domain->instances; c < s->domain->instances + INSTANCES_MAX; c++)
+                if (c->state == INSTANCE_SAVED && s->lacking >> c->host & 1)
+                        return true;
+        return false;
 }
 
 /* Our hook runs after that of the site. */
@@ -161,13 +188,13 @@ static void on_hook(void *userdata, void *data) {
         Domain *d = s->domain;
         Host *h = s->host;
         if (events_now(w->events) >= s->expiry_usec || !gate_admits(w, h, d, &d->definitions[h->number]) ||
-                find_instance(d, h->number)) {
+                events_now(w->events) < h->intents[d->number].locked_until || find_instance(d, h->number)) {
                 postpone(s);
                 return;
         }
         check_held_start(s);
         w->counts[COUNT_HELD_STARTED]++;
-        if (!d->lives)
+        if (!d->lives && !was_saved_unseen(s))
                 cold_start(w, d, h);
         drop_restart(d, h);
 }
@@ -220,11 +247,44 @@ static void on_due(void *userdata, void *data) {
                         drop_restart(d, h);
                         return;
                 }
-        s->skipped = 0;
+        s->skipped = s->lacking = 0;
         if (!may_start(w, d, h) || h->intents[d->number].starter || s->has_departed)
                 postpone(s);
         else
                 take_lock(s, on_locked);
+}
+
+static Host *find_silent_peer(World *w, const Host *h) {
+        unsigned first = (unsigned) random_below(w->events, w->n_hosts);
+
+        for (unsigned i = 0; i < w->n_hosts; i++) {
+                Host *peer = &w->hosts[(first + i) % w->n_hosts];
+
+                if (peer != h && peer_of(h, peer) && !is_in_ring(h, peer) && !is_down(w, h, peer))
+                        return peer;
+        }
+        return NULL;
+}
+
+static bool exists(const World *w, Domain *d) {
+        for (unsigned i = 0; i < w->n_hosts; i++)
+                if (find_instance(d, i))
+                        return true;
+        return d->left_from;
+}
+
+void inject_restart_event(World *w) {
+        Domain *d = &w->domains[random_below(w->events, w->n_domains)];
+
+        for (Host *h = w->hosts; !w->administered && !w->old_peers && h < w->hosts + w->n_hosts; h++) {
+                bool runs = has_process(d, h->number);
+                Host *silent = h->powered && (runs || restart_is_held(d, h)) ? find_silent_peer(w, h) : NULL;
+
+                if (silent && runs)
+                        request_reboot(w, h, d);
+                else if (silent && !d->disks && !exists(w, d) && may_start(w, d, silent))
+                        cold_start(w, d, silent);
+        }
 }
 
 static bool is_whole(const World *w) {
@@ -242,6 +302,13 @@ static bool has_obstacle(const World *w, const Domain *d) {
         return false;
 }
 
+static bool runs_on_any(const World *w, Domain *d) {
+        for (unsigned i = 0; i < w->n_hosts; i++)
+                if (has_process(d, i))
+                        return true;
+        return false;
+}
+
 void check_progress(World *w) {
         if (w->old_peers || w->administered || !is_whole(w))
                 return;
@@ -249,9 +316,13 @@ void check_progress(World *w) {
                 if (h->joined && h->doubt_usec != 0)
                         report_violation(w, NULL, events_now(w->events),
                                 "saved guests are still held after all faults have ended");
-                for (const Domain *d = w->domains; d < w->domains + w->n_domains; d++)
+                for (Domain *d = w->domains; d < w->domains + w->n_domains; d++) {
                         if (restart_is_held(d, h) && !has_obstacle(w, d))
                                 report_violation(w, d, events_now(w->events),
                                         "a rebooted guest is still off after all faults have ended");
+                        if (h->stored[d->number].has_departed && runs_on_any(w, d))
+                                report_violation(w, d, events_now(w->events),
+                                        "a guest that runs on a peer still counts as migrated to an unknown host");
+                }
         }
 }

@@ -190,6 +190,7 @@ Instance *add_instance(World *w, Domain *d, Host *h, InstanceState state, uint64
                 if (!d->instances[i].state) {
                         b->n++;
                         h->stored[d->number].has_departed = false;
+                        h->stored[d->number].was_defined = true;
                         drop_restart(d, h);
                         d->instances[i] = (Instance){ .host = h->number,
                                 .born_usec = born_usec,

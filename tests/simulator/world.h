@@ -83,6 +83,7 @@ typedef struct IntentRecord {
 typedef struct Stored {
         uint64_t fenced_usec[VARIANTS];
         bool has_departed;
+        bool was_defined; /* at some time; see also is_defined() */
 
         uint64_t held_usec; /* when the restart was accepted; 0: there is none */
         unsigned uuid;
@@ -90,6 +91,7 @@ typedef struct Stored {
         uint64_t locked_usec, expiry_usec; /* of the start lock. The second is 0 before the start */
         uint64_t renewal_usec;
         uint64_t skipped; /* the hosts that have not granted it */
+        uint64_t lacking; /* of those, the ones whose last list lacked the domain */
         struct Absence *lock;
         struct World *world;
         struct Host *host;
@@ -256,6 +258,8 @@ void network_send(World *w, Host *from, Host *to, MessageHandler handler, const 
 /* host-faults.c: power loss, partitions, maintenance, corosync and Pacemaker. */
 void host_boot(World *w, Host *h);
 void inject_host_fault(World *w);
+/* Cuts the power of a host that has an ungated image, and splits its peers, whose confirmations then expire. */
+void inject_ungated_loss(World *w);
 void heal(World *w);
 void open_gate(World *w, Host *h);
 void change_ring(World *w, const Host *orderly);
@@ -305,6 +309,8 @@ uint64_t stored_serial(const Host *h, const HostState *peer);
 bool gate_is_enforced(const Host *h);
 bool gate_holds(const Host *h, const Domain *d, const Definition *definition);
 bool gate_admits(World *w, const Host *h, const Domain *d, const Definition *definition);
+/* True if the gate would let a guest resume that the asker can fence. */
+bool has_ungated_image(const World *w, const Host *asker, const Host *h);
 /* What the hook makes of this managed save image. */
 ImageState image_state_of(const Host *h, const Domain *d, const Instance *image);
 void set_image_aside(World *w, Domain *d, Instance *image);
@@ -320,6 +326,8 @@ void drop_restart(const Domain *d, Host *h);
 void cancel_restart(World *w, const Domain *d, Host *h);
 /* After a boot. */
 void resume_restarts(World *w, Host *h);
+/* Reboots a guest while a peer is silent, and has such a peer start a guest whose restart is held. */
+void inject_restart_event(World *w);
 /* Once the faults have ended. */
 void check_progress(World *w);
 
@@ -341,12 +349,17 @@ typedef struct Claim {
 } Claim;
 
 void report_violation(World *w, const Domain *d, uint64_t since, const char *violation);
+/* For a domain that a host takes for stopped on a peer, because that is down. */
+void check_stopped(World *w, const Host *h, const Host *peer, Domain *d);
+/* For an absence proof that does without a peer, because that is confirmed down. */
+void check_confirmed(World *w, const Host *h, const Host *peer, Domain *d, const char *uuid);
 void check_off(World *w, const Claim *claim);
 void check_fenced(World *w, const Claim *claim);
 void check_start(World *w, const Claim *claim);
 
 /* requests.c: executes the steps of decision.c. */
 /* The target is the name or the UUID of this definition. */
+void request_reboot(World *w, Host *h, Domain *d);
 void request_begin(World *w, Host *h, Domain *d, const Definition *definition, uint64_t timeout_usec);
 SimRequest *requests_new(void);
 void requests_end(World *w);
