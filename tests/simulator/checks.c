@@ -44,7 +44,7 @@ void check_stopped(World *w, const Host *h, const Host *peer, Domain *d) {
 }
 
 /* A confirmation that expires keeps the host off for longer than a run lasts, so this cannot wait for the restore. */
-void check_confirmed(World *w, const Host *h, const Host *peer, Domain *d, const char *uuid) {
+static void check_confirmed(World *w, const Host *h, const Host *peer, Domain *d, const char *uuid) {
         const Definition *definition = &d->definitions[peer->number];
         const Instance *c = find_instance(d, peer->number);
         const PolicyDomain there = describe(d, definition);
@@ -54,6 +54,51 @@ void check_confirmed(World *w, const Host *h, const Host *peer, Domain *d, const
                 inventory_count(&h->inventory, peer->number + 1, uuid, DOMAIN_SAVED) > 0)
                 report_violation(w, d, events_now(w->events),
                         "a guest counts as absent, but a host would resume it at its next boot");
+}
+
+static bool is_known_as(const Host *h, const char *uuid, const char *name) {
+        for (size_t i = 0; i < h->inventory.n; i++)
+                if (strcmp(h->inventory.list[i].uuid, uuid) == 0 &&
+                        strcmp(h->inventory.list[i].name, name) == 0)
+                        return true;
+        return false;
+}
+
+/* The peer may rename the guest, but the product assumes that it uses a name that is known. */
+static bool could_run(World *w, const Host *h, const Host *peer, Domain *d) {
+        Definition definition = d->definitions[peer->number];
+        bool may_rename = !d->disks && !find_instance(d, peer->number);
+
+        if (d->disks && !(d->disks & 1U << peer->number))
+                return false;
+        for (definition.name = 0; definition.name < VARIANTS; definition.name++)
+                if ((may_rename || definition.name == d->definitions[peer->number].name) &&
+                        is_known_as(h, d->uuids[definition.uuid], d->names[definition.name]) &&
+                        (has_process(d, peer->number) || gate_admits(w, peer, d, &definition)))
+                        return true;
+        return false;
+}
+
+void check_coverage(World *w, const Host *h, const Host *peer) {
+        const HostState *s = peer_of(h, peer);
+
+        if (!s || !is_down(w, h, peer))
+                return;
+        for (Domain *d = w->domains; d < w->domains + w->n_domains; d++) {
+                const char *uuid = d->uuids[d->definitions[peer->number].uuid];
+                CachedLocation known;
+
+                if (d->unrelated || !down_covers(w, h, peer, uuid))
+                        continue;
+                /* Without a declaration, the product relies on DOMAIN_UNGATED, which is not simulated. */
+                if (!peer->powered && s->record.digest != 0)
+                        check_confirmed(w, h, peer, d, uuid);
+                if (could_run(w, h, peer, d) && inventory_find(&h->inventory, uuid, &known) &&
+                        policy_is_fenceable(
+                                h->policy, &(PolicyDomain){ known.domain.name, uuid, known.domain.labels }))
+                        report_violation(w, d, events_now(w->events),
+                                "a host that is down covers a guest that it could run");
+        }
 }
 
 static void set_fenced(const Claim *claim, unsigned uuid) {

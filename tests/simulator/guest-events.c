@@ -286,6 +286,10 @@ static Domain *any_domain(World *w) {
 void inject_request(World *w) {
         Domain *d = any_domain(w);
 
+        for (const Host *h = w->hosts; w->administered && h < w->hosts + w->n_hosts; h++)
+                for (unsigned i = 0; h->powered && h != w->voter && i < w->n_hosts; i++)
+                        if (h->links[i].was_down)
+                                check_coverage(w, h, &w->hosts[i]);
         for (const Instance *c = d->instances; w->administered && c < d->instances + INSTANCES_MAX; c++) {
                 Host *relying = c->state ? find_relying_host(w, &w->hosts[c->host]) : NULL;
 

@@ -384,13 +384,3 @@ void inject_host_fault(World *w) {
                 }
         }
 }
-
-void inject_ungated_loss(World *w) {
-        const Host *asker = &w->hosts[random_below(w->events, w->n_hosts)];
-        Host *h = &w->hosts[random_below(w->events, w->n_hosts)];
-
-        if (!h->powered || !has_ungated_image(w, asker, h))
-                return;
-        cut_power(w, h, NULL);
-        split(w);
-}

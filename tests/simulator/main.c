@@ -34,7 +34,6 @@ static const Generator generators[] = {
         { peers_heartbeat, 200 * MSEC, false, true },
         { operate_site, 500 * MSEC, true },
         { administer, 200 * MSEC, true },
-        { inject_ungated_loss, 200 * MSEC, true },
         { inject_host_fault, 3 * SEC, true },
 };
 

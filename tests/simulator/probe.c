@@ -123,9 +123,6 @@ static void answer_down(World *w, const ProbeMessage *a) {
                 end(l, WORKER_UNREACHABLE);
                 return;
         }
-        /* Without a declaration, the product relies on DOMAIN_UNGATED, which is not simulated. */
-        if (s && s->record.digest != 0 && !r->to->powered)
-                check_confirmed(w, r->from, r->to, l->domain, l->uuid);
         if (l->domain->left_from == r->to)
                 l->domain->source_missed_usec = events_now(w->events);
         if (s) {

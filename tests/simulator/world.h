@@ -258,8 +258,6 @@ void network_send(World *w, Host *from, Host *to, MessageHandler handler, const 
 /* host-faults.c: power loss, partitions, maintenance, corosync and Pacemaker. */
 void host_boot(World *w, Host *h);
 void inject_host_fault(World *w);
-/* Cuts the power of a host that has an ungated image, and splits its peers, whose confirmations then expire. */
-void inject_ungated_loss(World *w);
 void heal(World *w);
 void open_gate(World *w, Host *h);
 void change_ring(World *w, const Host *orderly);
@@ -351,8 +349,8 @@ typedef struct Claim {
 void report_violation(World *w, const Domain *d, uint64_t since, const char *violation);
 /* For a domain that a host takes for stopped on a peer, because that is down. */
 void check_stopped(World *w, const Host *h, const Host *peer, Domain *d);
-/* For an absence proof that does without a peer, because that is confirmed down. */
-void check_confirmed(World *w, const Host *h, const Host *peer, Domain *d, const char *uuid);
+/* What an absence proof would make of a peer that is down. The requests alone would rarely meet the moment at which that is wrong. */
+void check_coverage(World *w, const Host *h, const Host *peer);
 void check_off(World *w, const Claim *claim);
 void check_fenced(World *w, const Claim *claim);
 void check_start(World *w, const Claim *claim);
