@@ -23,6 +23,7 @@
 #define RETRY_USEC (2 * USEC_PER_SEC)
 /* After each start that libvirt fails, the pause doubles up to this. */
 #define RETRY_MAX_USEC (64 * USEC_PER_SEC)
+#define LOCKED_BY_PEER "another host holds its start lock."
 enum { POLL_MSEC = 200, PERMISSION_SEC = 15, HELD_MAX = 16384 };
 
 typedef enum NextStep { STEP_LATER = 0, STEP_START, STEP_FINISHED } NextStep;
@@ -154,7 +155,7 @@ static NextStep decide(const Starter *starter, Held *held, uint64_t *ret_expiry_
                 text_has_line(permit, "running ", held->start.uuid))
                 return seen_elsewhere(held);
         if (is_locked_by_peer(held))
-                return postpone(held, "another host holds its start lock.");
+                return postpone(held, LOCKED_BY_PEER);
         NextStep step =
                 asks_peers(starter, held) ? ask_executor(held, ret_expiry_usec) : use_last_knowledge(held);
         if (step == STEP_START && migration_state_is_unaccounted(&marker_paths, held->start.uuid))
@@ -168,6 +169,11 @@ static NextStep start(Held *held, virConnectPtr connection, uint64_t expiry_usec
         char reason[sizeof(held->start.reason)];
 
         int lease = start_lease_begin(GATE_LEASE_DIR, uuid, expiry_usec);
+        /* Again, for a lock that was taken before the lease could prevent that. */
+        if (is_locked_by_peer(held)) {
+                start_lease_end(GATE_LEASE_DIR, uuid, lease);
+                return postpone(held, LOCKED_BY_PEER);
+        }
         ChangeReply reply = held->start.kind == HELD_RESTART
                                     ? change_domain(connection, DEFINITIONS_DIR, CHANGE_RESTART, uuid, 0)
                                     : change_domain(connection, NULL, CHANGE_START, uuid, 0);

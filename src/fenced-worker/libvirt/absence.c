@@ -5,6 +5,7 @@
 
 #include "basic/names.h"
 #include "gate/held-start.h"
+#include "gate/start-lock.h"
 #include "libvirt/backend.h"
 #include "libvirt/event-loop.h"
 #include "qemu/procfs.h"
@@ -128,15 +129,19 @@ static int check_by_process(Libvirt *libvirt, Job *job) {
                 return job_fail(job, "Cannot watch " QEMU_PIDS_DIR ": %s", strerror(-watch));
         int r = intent_open(INTENT_LOG_DIR, job->input.target, false, &intent);
         if (r < 0 || intent_is_unfinished(&intent.content, libvirt->uri))
-                r = job_fail(job, "The domain is being destroyed or restarted");
-        else if (lock_start && (r = intent_take_start_lock(&intent)) < 0)
+                return job_fail(job, "The domain is being destroyed or restarted");
+        uint64_t locked_usec = start_lock_time(intent.dir, intent.uuid);
+        if (lock_start && (r = intent_take_start_lock(&intent)) < 0)
                 r = job_fail(job, "Cannot take the start lock: %s", strerror(-r));
+        /* fenced-gate writes its lease, and then looks for a lock. */
+        else if (lock_start && start_lease_read(GATE_LEASE_DIR, job->input.target).is_held)
+                r = job_fail(job, "The domain is being started");
         else
                 r = check_twice(libvirt, job);
         if (r > 0 && may_have_started(watch, job->input.target))
                 r = job_fail(job, "The domain may have been started during the check");
         if (r <= 0 && lock_start)
-                intent_drop_start_lock(&intent);
+                start_lock_restore(intent.dir, intent.uuid, locked_usec);
         return r;
 }
 

@@ -303,6 +303,15 @@ static void record_for_repetition(const Job *job, const IntentFile *intent, bool
         completed_request_write(COMPLETED_REQUESTS_DIR, &job->input.request, &result, is_final);
 }
 
+static bool runs_here(const Libvirt *libvirt, const Job *job) {
+        _cleanup_domain_ virDomainPtr domain =
+                libvirt->connection
+                        ? virDomainLookupByUUIDString(libvirt->connection, job->input.request.uuid)
+                        : NULL;
+
+        return is_active(domain);
+}
+
 static int after_termination(Libvirt *libvirt, Job *job, IntentFile *intent) {
         bool reboot = job->input.request.action == ACTION_REBOOT,
              maybe_started = intent->content.phase == INTENT_START;
@@ -324,7 +333,10 @@ static int after_termination(Libvirt *libvirt, Job *job, IntentFile *intent) {
         bool needs_lock = needs_start_lock(libvirt, job, &intent->content);
         job->lock_expiry_usec = needs_lock ? now_boottime() + START_LOCK_USEC : 0;
         Restart restart = job_ask_restart(job, needs_lock);
-        if (restart == RESTART_UNLOCKED) {
+        if (restart != RESTART_YES && maybe_started && runs_here(libvirt, job)) {
+                intent->content.started = true;
+                r = reply_success(job, WORKER_REBOOTED);
+        } else if (restart == RESTART_UNLOCKED) {
                 job_set_message(job, "not every host granted the start lock");
                 r = reply_not_restarted(job, hold_restart(libvirt, job));
         } else if (restart == RESTART_UNWANTED) {

@@ -18,7 +18,7 @@ static const char *lock_name(const char *uuid, char ret[static LOCK_NAME_SIZE]) 
         return ret;
 }
 
-int start_lock_take(int dir, const char *uuid) {
+static int write_lock(int dir, const char *uuid, uint64_t usec) {
         char name[LOCK_NAME_SIZE];
         /* A renewal must leave no moment without the file. */
         _cleanup_close_ int fd = openat(
@@ -26,12 +26,16 @@ int start_lock_take(int dir, const char *uuid) {
 
         if (fd < 0)
                 return -errno;
-        (void) dprintf(fd, "%" PRIu64, now_boottime());
+        (void) dprintf(fd, "%" PRIu64, usec);
         return 0;
 }
 
-/* 0 if there is no lock. The file is empty if /run is full, and before release 0.4.0; its time has to do then. */
-static uint64_t lock_time(int dir, const char *uuid) {
+int start_lock_take(int dir, const char *uuid) {
+        return write_lock(dir, uuid, now_boottime());
+}
+
+/* The file is empty if /run is full, and before release 0.4.0; its time has to do then. */
+uint64_t start_lock_time(int dir, const char *uuid) {
         char name[LOCK_NAME_SIZE], text[NUMBER_SIZE];
         struct stat st;
 
@@ -46,7 +50,7 @@ static uint64_t lock_time(int dir, const char *uuid) {
 }
 
 bool start_lock_is_held(int dir, const char *uuid) {
-        uint64_t taken_usec = lock_time(dir, uuid);
+        uint64_t taken_usec = start_lock_time(dir, uuid);
 
         return taken_usec != 0 && now_boottime() - taken_usec < START_LOCK_USEC;
 }
@@ -54,8 +58,15 @@ bool start_lock_is_held(int dir, const char *uuid) {
 void start_lock_release(int dir, const char *uuid, uint64_t until_usec) {
         char name[LOCK_NAME_SIZE];
 
-        if (lock_time(dir, uuid) <= until_usec)
+        if (start_lock_time(dir, uuid) <= until_usec)
                 (void) unlinkat(dir, lock_name(uuid, name), 0);
+}
+
+void start_lock_restore(int dir, const char *uuid, uint64_t usec) {
+        if (usec == 0 || now_boottime() - usec >= START_LOCK_USEC)
+                start_lock_release(dir, uuid, UINT64_MAX);
+        else
+                (void) write_lock(dir, uuid, usec);
 }
 
 /* Root uses the executor's directory, so no symlink is followed. */

@@ -15,6 +15,10 @@
 /* dir: a descriptor of INTENT_LOG_DIR. start_lock_take() returns 0 or a negative errno. */
 int start_lock_take(int dir, const char *uuid);
 bool start_lock_is_held(int dir, const char *uuid);
+/* When it was taken, or 0. */
+uint64_t start_lock_time(int dir, const char *uuid);
+/* After a failed attempt. usec: start_lock_time() before that; a start may still rely on that lock. */
+void start_lock_restore(int dir, const char *uuid, uint64_t usec);
 /* Keeps a lock that was taken after until_usec, which belongs to a later start. */
 void start_lock_release(int dir, const char *uuid, uint64_t until_usec);
 

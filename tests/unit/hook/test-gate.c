@@ -102,6 +102,18 @@ Test(gate, a_release_keeps_the_lock_of_a_later_start, .init = scratch_set_up, .f
         cr_expect_not(start_lock_is_held(dir, UUID));
 }
 
+Test(gate, a_failed_attempt_leaves_the_lock_as_it_was, .init = scratch_set_up, .fini = scratch_tear_down) {
+        _cleanup_close_ int dir = open(scratch, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+        cr_assert_eq(start_lock_take(dir, UUID), 0);
+        uint64_t earlier_usec = start_lock_time(dir, UUID) - USEC_PER_SEC;
+        start_lock_restore(dir, UUID, earlier_usec);
+        cr_expect_eq(start_lock_time(dir, UUID), earlier_usec);
+        cr_expect(start_lock_is_held(dir, UUID));
+        start_lock_restore(dir, UUID, 0);
+        cr_expect_not(start_lock_is_held(dir, UUID));
+}
+
 Test(gate, an_image_is_judged_by_the_last_fence_and_the_last_doubt) {
         static const struct {
                 ImageTimes times;
