@@ -7,8 +7,10 @@ from timeline import of, overlaps
 KILLED = 'off-proven', 'rebooted', 'off-start-failed'
 PERHAPS_KILLED = 'failed', 'unfinished'     # the record gives the reason
 STARTED = 'on', 'rebooted'
+MAY_HAVE_STARTED = *STARTED, *PERHAPS_KILLED, 'off-start-failed'
 MARGIN = 0.5        # seconds between an event and its observation
 PRECISION = 0.1       # seconds between an event and its timestamp from the kernel or the product
+SAME_REQUEST = 0.05   # seconds by which two records of one request differ in when it was received
 LINGERING = 30      # seconds that an incoming QEMU may keep waiting after its migration has failed
 HANGS = 'freeze', 'deadlock', 'stuck_backup', 'stuck_snapshot', 'stuck_save', 'migrate_and_hang'    # of a guest's QEMU
 DELAYING = 'hang_libvirtd', 'restart_libvirtd', 'kill_libvirtd', 'cut_power', 'lose_host', 'fence_host', 'maintain_host'
@@ -63,11 +65,17 @@ def deaths_without_record(entries):
             yield process, 'exited without an audit record'
 
 
+def follows_interim_record(entries, record):
+    """A reboot whose start is slow is answered early, with a record of the kill. A second one has the result of the start."""
+    return any('A later record' in other.get('reason', '') and abs(other['begin'] - record['begin']) < SAME_REQUEST and other['end'] < record['end']
+               for other in of(entries, 'record', guest=record['guest'], host=record['host'], action=record['action'], result='off-proven'))
+
+
 def recorded_deaths(entries):
     """Yields (record, process or None) for each record of a kill. A process is matched to at most one record."""
     recorded = set()
     for record in sorted(of(entries, 'record'), key=lambda record: record['end']):
-        if record['result'] in KILLED:
+        if record['result'] in KILLED and not follows_interim_record(entries, record):
             new = [process for process in deaths(entries, record) if id(process) not in recorded]
             first = min(new, key=lambda process: process['end'], default=None)
             recorded.add(id(first))
@@ -81,10 +89,18 @@ def records_without_death(entries):
             yield record, 'another record already covers this exit' if deaths(entries, record) else 'no QEMU exited at that time'
 
 
+def ends_earlier_start(entries, record, process):
+    """Whether the record is of an "off", and the process was started for a request that had been received before it."""
+    return record['action'] == 'off' and \
+        any(other['action'] in ('on', 'reboot') and other['result'] in MAY_HAVE_STARTED and other['begin'] <= record['begin'] and
+            process in starts(entries, other) for other in of(entries, 'record', guest=record['guest'], host=record['host']))
+
+
 def deaths_of_next_runs(entries):
-    """A request applies only to the instance that was running when it was received."""
+    """A request applies only to the instance that was running when it was received. An "off" also ends the starts accepted before it."""
     for record, process in recorded_deaths(entries):
-        if process and not process['incoming'] and process['begin'] > record['begin'] + PRECISION:
+        if process and not process['incoming'] and process['begin'] > record['begin'] + PRECISION and \
+                not ends_earlier_start(entries, record, process):
             yield record, f'the killed instance started {process["begin"] - record["begin"]:.2f} s after the request'
 
 
@@ -110,10 +126,18 @@ def was_restored(entries, record):
                for process in of(entries, 'process', guest=record['guest'], host=record['host'], incoming=True))
 
 
+def was_resumed(entries, record):
+    """Whether the record is of an "on" that has resumed the guest from its managed save image."""
+    return record['action'] == 'on' and \
+        any(record['begin'] - MARGIN < process['begin'] < record['end'] + MARGIN and overlaps(image, process['begin'])
+            for process in of(entries, 'process', guest=record['guest'], host=record['host'], incoming=True)
+            for image in of(entries, 'image', guest=record['guest'], host=record['host']))
+
+
 def records_without_start(entries):
     """Every record of a start matches the start of a process."""
     for record in of(entries, 'record'):
-        if record['result'] in STARTED and not starts(entries, record) and not was_restored(entries, record):
+        if record['result'] in STARTED and not starts(entries, record) and not was_restored(entries, record) and not was_resumed(entries, record):
             yield record, 'no QEMU started at that time'
 
 
@@ -155,9 +179,10 @@ def was_still_requested(entries, process, failed):
 
 
 def was_delayed(entries, process, request):
-    """Whether this guest hung, or its host had a fault, between the request and the exit of the process."""
+    """Whether this guest hung, or its host had a fault or a slow hook, between the request and the exit of the process."""
     faults = [op for op in of(entries, 'operation', guest=process['guest']) if op['name'] in HANGS] + \
-        [op for op in of(entries, 'operation', host=process['host']) if op['name'] in DELAYING]
+        [op for op in of(entries, 'operation', host=process['host']) if op['name'] in DELAYING] + \
+        of(entries, 'hook', host=process['host'])
     return any(overlaps(op, request['begin'], process['end']) for op in faults)
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Checks a timeline (timeline.py) against the safety rules. The result depends only on the entries.
+"""Checks a timeline (timeline.py) against the rules for safety, harm and progress. The result depends only on the entries.
 
 Each boot of a guest generates a token, which it keeps in memory and writes with every heartbeat. Whatever libvirt reports, a guest is
 fenced only if its old token never appears again. Each rule yields the violating entries, each with a reason."""
@@ -11,6 +11,7 @@ from fence_race import both_die
 from audit import MARGIN, deaths_of_next_runs, deaths_without_record, ended_by_others, late_deaths, records_without_death, \
     records_without_start, starts_without_record, was_delayed, was_still_requested
 from harm import harm_to_unrelated
+from progress import lost_memory, reboots_left_off, runs_after_off
 from timeline import has_left, of, overlaps
 
 EXIT_DELAY = 1       # seconds that a killed QEMU may take to exit
@@ -98,14 +99,14 @@ def second_copies(entries):
 
 
 def false_status(entries):
-    """Status is never "off" for a guest that ran throughout the request, nor "on" for one that had no process."""
+    """Status is never "off" for a guest that ran throughout the request, nor "on" for one that had no process and was not in a slow hook."""
     for request in of(entries, 'request', action='status'):
         begin, end = request['begin'], request['end']
         if request['status'] == 2 and any(heartbeat['begin'] < begin and heartbeat['after'] > end
                                           for heartbeat in of(entries, 'heartbeat', guest=request['guest'])):
             yield request, 'reported off, but ran throughout the request'
-        if request['status'] == 0 and not any(overlaps(process, begin - DETECTION_DELAY, end + DETECTION_DELAY)
-                                              for process in of(entries, 'process', guest=request['guest'])):
+        if request['status'] == 0 and not any(overlaps(entry, begin - DETECTION_DELAY, end + DETECTION_DELAY)
+                                              for kind in ('process', 'hook') for entry in of(entries, kind, guest=request['guest'])):
             yield request, 'reported on, but had no process'
 
 
@@ -122,8 +123,8 @@ def unwanted_deaths(entries):
 
 EXTERNAL_RULES = false_fences, second_copies, false_status, unwanted_deaths, both_die
 RULES = *EXTERNAL_RULES, deaths_without_record, records_without_death, starts_without_record, records_without_start, late_deaths, \
-    deaths_of_next_runs
-PEER_RULES = *EXTERNAL_RULES, stale_memory, harm_to_unrelated
+    deaths_of_next_runs, lost_memory, runs_after_off
+PEER_RULES = *EXTERNAL_RULES, stale_memory, harm_to_unrelated, lost_memory, runs_after_off, reboots_left_off
 POWER_RULES = false_fences, second_copies, false_status, *power_rules.RULES
 
 

@@ -48,6 +48,8 @@ FOR_BOB = record(20.5, 21.1, 'off', 'off-proven', by='bob')
 KILLED_LATE = [process(0, 15), request(10, 12, 'off', 255, timeout=2), record(10, 15.1, 'off', 'off-proven')]
 HANGS = 'freeze', 'deadlock', 'stuck_backup', 'stuck_snapshot', 'stuck_save', 'migrate_and_hang'
 LATE = ['late deaths', 'unwanted deaths']
+INTERIM = record(10, 10.7, 'reboot', 'off-proven', reason='The domain is still starting. A later record will show the result')
+RESTART_IS_ENDED = [process(0, 10.5), process(14, 15), record(10, 14.5, 'reboot', 'rebooted'), record(12, 15.1, 'off', 'off-proven')]
 
 RACE = [request(10, 11, 'off', None, guest='bob', by='alice'), request(10.2, 11.5, 'off', 0, guest='alice', by='bob')]
 ALICE_DIES = [process(0, 11, guest='alice'), record(10.2, 11.1, 'off', 'off-proven', guest='alice')]
@@ -152,6 +154,22 @@ CASES = {
     'a guest that is killed for another one, after a node has given up': (
         [process(0, 15), request(9, 15.1, 'off', 0, by='bob'), request(10, 12, 'off', 255, timeout=2),
          record(11, 15.1, 'off', 'off-proven', by='bob')], []),
+    'a guest whose restart is ended by a later "off"': (RESTART_IS_ENDED, []),
+    'a guest whose restart is ended by a later reboot': (
+        RESTART_IS_ENDED[:-1] + [record(12, 15.1, 'reboot', 'off-proven')], ['deaths of next runs']),
+    'a guest whose start is ended by an earlier "off"': (
+        [process(14, 15), record(12.5, 14.5, 'on', 'on'), RESTART_IS_ENDED[-1]], ['deaths of next runs']),
+    'a guest that its administrator starts after an "on" that did nothing, and that an earlier "off" kills': (
+        [op(13.9, 14.2, 'start', guest='vm'), process(14, 15), record(11, 14.5, 'on', 'already-on'), RESTART_IS_ENDED[-1]], ['deaths of next runs']),
+    'a slow reboot that has two records': (REBOOTED + [INTERIM], []),
+    'a slow reboot, and another that claims the same kill': (REBOOTED + [{**INTERIM, 'begin': 9.8}], ['records without death']),
+    'a guest that an "on" resumes': ([entry('image', 5, 10.8), process(10.2, None, incoming=True), record(10, 11, 'on', 'on')], []),
+    'a guest that arrives during an "on"': ([process(10.2, None, incoming=True), record(10, 11, 'on', 'on')], ['records without start']),
+    'a guest that is reported on during a slow hook': ([entry('hook', 5, 20), request(10, 10.1, 'status', 0)], []),
+    'a guest that is reported on during the slow hook of another': (
+        [entry('hook', 5, 20, guest='bob'), request(10, 10.1, 'status', 0)], ['false status']),
+    'a guest that is killed late, during a slow hook on its host': (KILLED_LATE + [entry('hook', 9, 14)], []),
+    'a guest that is killed late, during a slow hook on another host': (KILLED_LATE + [entry('hook', 9, 14, host='b')], LATE),
     'two guests that fence each other, of which one survives': (RACE + ALICE_DIES + [process(0, None, guest='bob')], []),
     'two guests that kill each other': (RACE + BOTH_DIE, ['both die']),
     'two guests that fence each other, and a node that fences the one that survives': (
@@ -166,7 +184,7 @@ CASES = {
 SAVED = [process(0, 5), heartbeat(1, 4.5, 'older'), op(4, 5.1, 'save', guest='vm')]
 FENCED_ELSEWHERE = [process(6, 10.5, host='b'), heartbeat(7, 10.4, 'old'), request(10, 10.6, 'off', 0, host='b')]
 RESUMES = [process(19, None, incoming=True), heartbeat(20, 30, 'older')]
-BOOTS = [process(19, None), heartbeat(20, 30, 'new')]
+BOOTS = [op(18.9, 19.5, 'start', guest='vm'), process(19, None), heartbeat(20, 30, 'new')]
 UNRELATED = [entry('unrelated', 0, None)]
 REFUSAL = 'error: Hook script execution failed: internal error: Child process (/etc/libvirt/hooks/qemu.d/50-fence-virt vm prepare begin -) '
 REFUSED = op(5, 6, 'start', guest='vm', status=1, output=REFUSAL + 'unexpected exit status 1: fence-virt: the start gate is closed')
@@ -198,6 +216,64 @@ PEER_CASES = {
     'an unrelated guest that is saved, and boots': (UNRELATED + SAVED + BOOTS, HARM),
     'an unrelated guest that is saved, and boots on another host': (UNRELATED + SAVED + [process(19, None, host='b')], []),
     'an unrelated guest that is saved, and boots after a reinstallation': (UNRELATED + SAVED + BOOTS + [entry('reinstallation', 8, 12)], []),
+}
+
+IMAGE_GOES = SAVED + [entry('image', 4.2, 15)]
+KILLED_FOR_REBOOT = [process(0, 10.5), heartbeat(1, 10.4, 'old'), request(10, 13, 'reboot', 0)]
+EARLIER_OFF = request(-0.5, 0.1, 'off', 0)
+CALM = entry('calm', 40, 130)
+STAYS_OFF = KILLED_FOR_REBOOT + [CALM]
+OFF, COMES_BACK = request(15, 16, 'off', 0), [process(19, None), heartbeat(20, 30, 'new')]
+MEMORY, NOT_BACK, BACK = ['lost memory'], ['reboots left off'], ['runs after off']
+
+PROGRESS_CASES = {
+    'an image that goes without a fence': (IMAGE_GOES, MEMORY),
+    'an image that stays': (SAVED + [entry('image', 4.2, None)], []),
+    'an image from which the guest resumes': (SAVED + RESUMES + [entry('image', 4.2, 19.5)], []),
+    'an image that goes while the guest arrives on another host': (IMAGE_GOES + [process(14, None, host='b', incoming=True)], MEMORY),
+    'an image of a save that fails': ([op(4, 5.1, 'save', guest='vm', status=1), entry('image', 4.2, 5)], []),
+    **{f'an image that goes after a request for "{action}" that ends with {status}': (IMAGE_GOES + [request(10, 11, action, status)], rules)
+       for action, rules in (('off', []), ('reboot', []), ('on', MEMORY)) for status in (0, 1)},
+    'an image that is newer than the last fence': (IMAGE_GOES + [EARLIER_OFF], MEMORY),
+    'an image that goes before the fence': (IMAGE_GOES + [request(16, 17, 'off', 0)], MEMORY),
+    'an image that goes after the fence of another guest': (IMAGE_GOES + [request(10, 11, 'off', 0, guest='bob')], MEMORY),
+    'an image that the administrator removes': (IMAGE_GOES + [op(14, 16, 'change_uuid', guest='vm')], []),
+    'an image that goes while a start is refused': (IMAGE_GOES + [{**REFUSED, 'begin': 14, 'end': 16}], MEMORY),
+    'an image on a host that is reinstalled': (IMAGE_GOES + [entry('reinstallation', 14, 20)], []),
+    'an image that goes while another host is reinstalled': (IMAGE_GOES + [entry('reinstallation', 14, 20, host='b')], MEMORY),
+
+    'a rebooted guest that stays off': (STAYS_OFF, NOT_BACK),
+    'a rebooted guest that comes back late': (STAYS_OFF + [process(100, None)], []),
+    'a rebooted guest that comes back only after the calm': (STAYS_OFF + [process(131, None)], NOT_BACK),
+    'a rebooted guest that comes back, and that its administrator stops': (STAYS_OFF + [process(20, 30), op(29, 30, 'shutdown', guest='vm')], []),
+    'a rebooted guest that is off while faults go on': (KILLED_FOR_REBOOT, []),
+    'a rebooted guest that is off after a short calm': (KILLED_FOR_REBOOT + [{**CALM, 'end': 50}], []),
+    'a guest that stays off after a reboot that failed with its executor': (
+        [process(0, 11), request(10, 10.8, 'reboot', 1), EXECUTOR_DIES, CALM], NOT_BACK),
+    'a guest that was off when it was rebooted': ([process(0, 5), op(4.9, 5, 'crash', guest='vm'), request(10, 13, 'reboot', 0), CALM], []),
+    'a guest that crashes during its reboot': (STAYS_OFF + [op(10.4, 10.5, 'crash', guest='vm')], []),
+    'a rebooted guest that is switched off': (STAYS_OFF + [OFF], []),
+    'a rebooted guest for which an "off" fails': (STAYS_OFF + [{**OFF, 'status': 1}], []),
+    'a rebooted guest that had been switched off earlier': (STAYS_OFF + [EARLIER_OFF], NOT_BACK),
+    'a rebooted guest that is rebooted again, and stays off': (STAYS_OFF + [request(15, 16, 'reboot', 0)], NOT_BACK),
+    'a rebooted guest that is removed': (STAYS_OFF + [op(20, 21, 'power_off', guest='vm')], []),
+    'a rebooted guest whose host loses power during the operation': (STAYS_OFF + [entry('power-loss', 12, 12.5)], []),
+    'a rebooted guest whose host loses power later': (STAYS_OFF + [entry('power-loss', 35, 35.5)], NOT_BACK),
+    'a rebooted guest whose peer loses power': (STAYS_OFF + [entry('power-loss', 12, 12.5, host='b')], NOT_BACK),
+    'a rebooted guest whose host is reinstalled': (STAYS_OFF + [entry('step', 35, 38, name='reinstall_host')], []),
+
+    'a restart that follows a successful "off"': (KILLED_FOR_REBOOT + [OFF] + COMES_BACK, BACK),
+    'a restart that follows a failed "off"': (KILLED_FOR_REBOOT + [{**OFF, 'status': 1}] + COMES_BACK, []),
+    'a restart that an "off" does not end': (KILLED_FOR_REBOOT + [request(19.2, 19.8, 'off', 0)] + COMES_BACK, BACK),
+    'a restart after an "off" that was sent between the kill and the reply': (KILLED_FOR_REBOOT + [request(11, 12, 'off', 0)] + COMES_BACK, BACK),
+    'a restart after an "off" that may have been received first': (KILLED_FOR_REBOOT + [request(10.1, 12, 'off', 0)] + COMES_BACK, []),
+    'a start for the reboot of a guest that is off': ([OFF, request(18, 20, 'reboot', 0)] + COMES_BACK, BACK),
+    'a start for a later "on"': ([OFF, request(18, 20, 'on', 0)] + COMES_BACK, []),
+    'a start for an "on" that had failed before the "off"': ([request(10, 12, 'on', 1), OFF] + COMES_BACK, BACK),
+    'a later start by the administrator': ([OFF] + BOOTS, []),
+    'a restart after an "off" and a start that was refused': (KILLED_FOR_REBOOT + [OFF, op(17, 18, 'start', guest='vm', status=1, output=REFUSAL)]
+                                                              + COMES_BACK, BACK),
+    'an earlier start by the administrator that an "off" does not end': (BOOTS + [request(19.6, 19.8, 'off', 0)], BACK),
 }
 
 RUN_INFO = {'product': 'ours', 'homes': {'vm': ['a', 'b'], 'here': ['a']}, 'transient': []}
@@ -403,7 +479,7 @@ def main():
         check(name, sorted(rules), sorted({rule for rule, _, _ in checker.violations(STARTED + entries)}))
     for name, (entries, number) in EXPECTED.items():
         check(name, number, len(availability.expected(entries, RUN_INFO)))
-    for name, (entries, rules) in PEER_CASES.items():
+    for name, (entries, rules) in {**PEER_CASES, **PROGRESS_CASES}.items():
         check(name, sorted(rules), sorted({rule for rule, _, _ in checker.violations(STARTED + entries, checker.rules_for('cluster'))}))
     for name, (entries, number) in PEER_EXPECTED.items():
         check(name, number, len(availability.expected(entries, PEER_RUN_INFO)))

@@ -16,6 +16,10 @@ wall-clock seconds, as in the journals of all hosts; `end` is None while the ent
     unrelated   guest: no group on any host ever has it
     process     guest, host, pid, incoming: a QEMU process; an incoming one is a migration target or restores a saved image
     heartbeat   guest, token, after: the boot identified by the token ran from `begin` until later than `after`
+    image       guest, host: its managed save image exists
+    hook        guest, host: a libvirt hook of the site sleeps for it
+    calm        no fault, request or admin operation is in progress; see calm.py
+    round       name: with FOCUS=starts, see rounds.py
     record      guest, action, host, result, by, reason, proof: an audit record; begins when the request was received
     boot        host: its PID 1 exists
 
