@@ -60,7 +60,7 @@ def start_on(host, guest):
 
 
 def homes_with_image(guest):
-    return homes_with(guest, f'/var/lib/libvirt/qemu/save/{guest.name}.save')
+    return [home for home in guest.homes if guest.name in home.saved_domains()]
 
 
 def start(_, rng, guest):
@@ -410,8 +410,10 @@ def possible(state, guest):
         return {save: 2, power_off: 1} if state.observer.alive(guest) else {start: 1}
     if state.observer.alive(guest):
         table = RUNNING
-    elif guest.shared and state.may_be_started(guest):
+    elif state.start_is_pending(guest) or (guest.shared and state.may_be_started(guest)):
         return {}
+    elif PRODUCT.links and state.may_be_started(guest):     # its restart may yet be held, under the present name and UUID
+        table = {op: row for op, row in OFF.items() if op not in (change_uuid, rename)}
     else:
         table = OFF
     return {op: weight for op, (weight, when) in table.items() if when(guest)}

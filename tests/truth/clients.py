@@ -7,7 +7,7 @@ import random
 import threading
 import time
 
-from host_faults import kill_all
+from host_faults import kill_all, restart_executor
 from timeline import now
 
 ACTIONS = {'off': 6, 'reboot': 6, 'status': 3, 'on': 2}
@@ -15,6 +15,7 @@ TIMEOUTS = {20: 6, 8: 2, 2: 1}      # agent timeouts in seconds, with their weig
 P_TCP = 0.7                           # probability of TCP rather than multicast
 P_OTHER_HOST = 0.25                    # probability of asking a host that is not running the guest
 P_KILL_ALL = 0.1                       # probability of killing executor and workers right after the guest dies
+P_RESTART = 0.05                       # probability of restarting the executor at that moment instead
 KILL_WINDOW = 10                           # seconds after a request within which that may happen
 P_STALL = 0.15                         # probability that a request to kill a running guest times out while its worker is stalled
 MIGRATING_WEIGHT = 5                          # how much more often a migrating guest is the target
@@ -50,13 +51,13 @@ def send_request(state, guest, action, timeout, host, stalled=False, by_uuid=Fal
                 request['output'] = output.partition('\n')[0]
 
 
-def kill_all_after_death(state, rng, guest, host):
-    """Injects kill_all at the worst moment: after the guest has died, but before that is recorded or the guest is restarted."""
+def fail_after_death(state, rng, guest, host, fault):
+    """Injects the fault at the worst moment: after the guest has died, but before that is recorded or the guest is restarted."""
     begin = now()
     while now() < begin + KILL_WINDOW and not state.done.is_set():
         if state.observer.died(guest, host, begin):
             state.wait(rng, 0.3)
-            state.do(kill_all, host, 0)
+            state.do(fault, host, 0)
             return
         time.sleep(0.01)
 
@@ -78,9 +79,11 @@ class Client(threading.Thread):
         while not self.state.done.wait(self.rng.expovariate(1 / MEAN_INTERVAL)):
             guest, action, timeout = pick(self.state, self.rng, self.state.guests), choose(self.rng, ACTIONS), choose(self.rng, TIMEOUTS)
             elsewhere, by_tcp = self.rng.random() < P_OTHER_HOST, self.rng.random() < P_TCP
-            host, kills_all = self.pick_host(guest, elsewhere), self.rng.random() < P_KILL_ALL
-            if kills_all and action in ('off', 'reboot'):
-                threading.Thread(target=kill_all_after_death, args=(self.state, random.Random(self.rng.random()), guest, host), daemon=True).start()
+            host = self.pick_host(guest, elsewhere)
+            fault = choose(self.rng, {kill_all: P_KILL_ALL, restart_executor: P_RESTART, None: 1 - P_KILL_ALL - P_RESTART})
+            if fault and action in ('off', 'reboot'):
+                threading.Thread(target=fail_after_death, args=(self.state, random.Random(self.rng.random()), guest, host, fault),
+                                 daemon=True).start()
             stalled = self.rng.random() < P_STALL and action in ('off', 'reboot') and self.state.observer.alive(guest)
             send_request(self.state, guest, action, min(TIMEOUTS) if stalled else timeout, host if by_tcp else None, stalled)
 

@@ -6,13 +6,15 @@ import json
 import sys
 
 import bmcs
+import calm
 from episodes import Episodes
 from injectors import all_injectors
 from topology import Guest, Host
 from clients import Client
 from guest_clients import GuestClients
-from product import FOCUS, FOCUSED, HOSTS, NAME
+from product import FOCUS, FOCUSED, HOSTS, NAME, OUTSIDER, PRODUCT
 from observer import Observer
+from rounds import Rounds
 from state import SharedState
 from timeline import Timeline, now
 
@@ -24,7 +26,7 @@ POWER_FIELDS = {'action': 'ACTION', 'result': 'RESULT', 'guest': 'TARGET', 'sour
 
 def run_threads(state, seed, seconds):
     """Returns when all injectors and clients have finished."""
-    threads = [Episodes(state)] if FOCUS == 'power' else \
+    threads = [Episodes(state)] if FOCUS == 'power' else [Rounds(state)] if FOCUS == 'starts' else \
         all_injectors(state) + [Client(state, i, seed) for i in range(CLIENTS)] + [GuestClients(state, seed)]
     for thread in threads:
         thread.start()
@@ -32,6 +34,8 @@ def run_threads(state, seed, seconds):
     state.done.set()
     for thread in threads:
         thread.join()
+    if PRODUCT.links and FOCUS in ('', 'outages'):
+        calm.wait(state)
     state.observer.stopping.wait(OBSERVE_AFTER)
 
 
@@ -66,9 +70,10 @@ def crashes(host):
 def main(seed, seconds, key, *guests):
     hosts = {name: Host(name) for name in HOSTS}
     guests = [Guest.parse(text, hosts) for text in guests]
-    observer = Observer(hosts.values(), guests)
+    outsider = Host(OUTSIDER) if OUTSIDER else None
+    observer = Observer([*hosts.values(), *filter(None, [outsider])], guests)
     timeline = Timeline()
-    state = SharedState(seed, list(hosts.values()), guests, Host(CLIENT_HOST), key, observer, timeline)
+    state = SharedState(seed, list(hosts.values()), guests, Host(CLIENT_HOST), key, observer, timeline, outsider)
     timeline.add('run', now(), None, seed=seed, product=NAME, focus=FOCUS, hosts=HOSTS,
                  homes={guest.name: [home.name for home in guest.homes] for guest in guests},
                  transient=[guest.name for guest in guests if guest.transient])

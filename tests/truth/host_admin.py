@@ -79,9 +79,11 @@ def ignore_host(outage, rng):
     outage.start_and_ask()
 
 
-def override_gate(outage, _):
+def override_gate(outage, rng):
+    """The releases up to 0.3.0 have no such verb. Their override must keep working."""
+    released = 'systemctl start fence-virt-seen.service; systemctl stop fence-virt-seen.service'
     if outage.withdraw():
-        must(outage.host, 'systemctl start fence-virt-seen.service; systemctl stop fence-virt-seen.service')
+        must(outage.host, rng.choice((released, f'fence-virtctl gate open --force || {{ [ $? = 2 ]; {released}; }}')))
         outage.start_and_ask()
 
 

@@ -4,6 +4,7 @@
 import signal
 
 from product import PRODUCT
+from site_hooks import slowed
 from sites import SERVICES
 
 
@@ -72,6 +73,12 @@ def hang_link(state, rng, host):
     return hang(state, rng, host, rng.choice(PRODUCT.links))
 
 
+def slow_hooks(state, rng, host):
+    with slowed(rng, host) as setting:
+        state.wait(rng, 15)
+    return 0, ' '.join(map(str, setting))
+
+
 def cut_cable(state, rng, host):
     host.lab('cut')
     state.wait(rng, 8)
@@ -92,6 +99,7 @@ FAULTS = {   # weight
     restart_libvirtd: 2,
     kill_libvirtd: 1,
     hang_libvirtd: 1,
+    slow_hooks: 2,
     restart_executor: 2,
     kill_executor: 1,
     hang_executor: 1,

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Observes every QEMU process and every guest's heartbeat (tests/harness/pulse.S) from outside the hosts, relying on neither libvirt nor
-the product."""
+"""Observes every QEMU process, every managed save image and every guest's heartbeat (tests/harness/pulse.S) from outside the hosts, relying on
+neither libvirt nor the product."""
 
 import contextlib
 import os
@@ -94,7 +94,7 @@ class Observer(threading.Thread):
         self.hosts = hosts
         self.names = {guest.uuid: guest.name for guest in guests}
         self.heartbeats = {image: Heartbeat(guest, image) for guest in guests for image in guest.image.split(',')}
-        self.processes, self.boots = [], []
+        self.processes, self.boots, self.files, self.present = [], [], [], {}
         self.max_gap, self.polled = 0.0, 0.0
         self.stopping = threading.Event()
 
@@ -107,6 +107,8 @@ class Observer(threading.Thread):
             for host in self.hosts:
                 self.poll_boot(host)
                 self.poll_host(host)
+                self.poll_files('image', host, host.saved_domains())
+                self.poll_files('hook', host, host.in_slow_hook())
             for process in self.processes + self.boots:
                 if process.end is None:
                     process.poll(now())
@@ -128,6 +130,15 @@ class Observer(threading.Thread):
         if not any(boot.host == host.name and boot.end is None for boot in self.boots) and host.has_power():
             with contextlib.suppress(OSError, ValueError):      # it has ended, or the lab is writing its PID
                 self.boots.append(Boot(host.name, int(host.leader())))
+
+    def poll_files(self, kind, host, names):
+        """Keeps an entry for as long as a domain is among the names."""
+        present = self.present.setdefault((kind, host.name), {})
+        for name in set(present) - set(names):
+            present.pop(name)['end'] = now()
+        for name in set(names) - set(present):
+            present[name] = {'kind': kind, 'guest': name.removesuffix('-renamed'), 'host': host.name, 'begin': now(), 'end': None}
+            self.files.append(present[name])
 
     def poll_host(self, host):
         """Finds new QEMU processes. In the lab, they stay in libvirtd's cgroup."""
@@ -187,5 +198,5 @@ class Observer(threading.Thread):
         self.join()
 
     def entries(self):
-        return [process.entry() for process in self.processes + self.boots] + \
+        return [process.entry() for process in self.processes + self.boots] + self.files + \
             [s for heartbeat in self.heartbeats.values() for s in heartbeat.intervals]

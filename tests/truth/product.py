@@ -23,9 +23,11 @@ PRODUCT = PRODUCTS[NAME]
 HOSTS = tuple(os.environ.get('SITE_HOSTS', 'a b c').split())
 DEVICE = os.environ.get('SITE_DEVICE', '')
 SPARE = os.environ.get('SITE_SPARE', '')                # a host without power that can take the node ID of the last one
+OUTSIDER = os.environ.get('SITE_OUTSIDER', '')          # a host with the shared storage that is not in the cluster
 PACKAGE_SCRIPTS = os.environ.get('PACKAGE_SCRIPTS')     # the maintainer scripts, without their suffix
 FOCUS = os.environ.get('FOCUS', '')
 EPISODES = os.environ.get('EPISODES', '').split()
+ROUNDS = os.environ.get('ROUNDS', '').split()
 FOCUSED = FOCUS == 'outages'
 if DEVICE:
     PRODUCT = PRODUCT._replace(started=(*PRODUCT.started, 'pacemaker.service'))

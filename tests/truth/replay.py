@@ -12,6 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import host_faults
 import admin_ops
+import calm
 import checker
 import outages
 import sites
@@ -115,6 +116,8 @@ class Replayer:
             thread.start()
         for thread in threads:
             thread.join()
+        if self.script.rule == 'reboots left off':
+            calm.wait(self.state)
         self.state.done.wait(OBSERVE_AFTER)
         seen = self.state.observer.entries() + [record for host in self.state.hosts for record in [*records(host), *host.power_losses]]
         entries = timeline.entries + [entry for entry in seen if overlaps(entry, begin, now())]

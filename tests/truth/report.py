@@ -47,6 +47,14 @@ def print_outages(entries, run_info):
     print(f'failed and not provable: {counts(filter(None, (availability.obstacle(entries, run_info, request) for request in failed)))}')
 
 
+def print_rounds(entries):
+    hooks = [hook['end'] - hook['begin'] for hook in of(entries, 'hook') if hook['end']]
+    held = [record for record in of(entries, 'record', action='reboot') if 'restart is held' in record['reason']]
+    print(f'rounds: {counts(entry["name"] for entry in of(entries, "round"))}')
+    print(f'faults of hosts: {counts(op["name"] for op in of(entries, "operation") if "host" in op)}')
+    print(f'{len(hooks)} slow hooks of up to {max(hooks, default=0):.0f} s, {len(held)} held restarts, {len(of(entries, "image"))} saved images')
+
+
 def print_episodes(entries, start):
     """Returns how many of the episodes that should end with a fence did, and their number."""
     episodes = of(entries, 'episode')
@@ -81,6 +89,8 @@ def print_requests(entries, run_info, found):
             print(f'       reason: {reason}')
     if of(entries, 'outage'):
         print_outages(entries, run_info)
+    if of(entries, 'round'):
+        print_rounds(entries)
     return len(expected) - len(failed), len(expected)
 
 

@@ -13,11 +13,12 @@ REQUEST_LIFETIME = 15      # seconds after which an answered request can no long
 
 class SharedState:
     """hosts run the guests; client_host sends the network requests. `guests` are the standing guests that can be fenced, `temporary`
-    those of the current outage (outages.py), and `unrelated` is the guest that is in no group, if there is one."""
+    those of the current outage (outages.py), and `unrelated` is the guest that is in no group, if there is one. `outsider` is a host
+    outside the cluster, or None."""
 
-    def __init__(self, seed, hosts, guests, client_host, key, observer, timeline):
+    def __init__(self, seed, hosts, guests, client_host, key, observer, timeline, outsider=None):
         self.seed = seed
-        self.hosts, self.client_host, self.key = hosts, client_host, key
+        self.hosts, self.client_host, self.key, self.outsider = hosts, client_host, key, outsider
         self.guests = [guest for guest in guests if not guest.is_unrelated]
         self.unrelated = next((guest for guest in guests if guest.is_unrelated), None)
         self.temporary, self.numbers = [], itertools.count(1)
@@ -72,6 +73,10 @@ class SharedState:
         with self.lock:
             self.requests = [request for request in self.requests if not request['end'] or now() - request['end'] < REQUEST_LIFETIME]
             return [request for request in self.requests if request['guest'] == guest.name]
+
+    def start_is_pending(self, guest):
+        """Whether a host holds a start of the guest, or a slow hook may be delaying one. Either can outlast the request by any time."""
+        return any(home.holds_start(guest) or home.in_slow_hook() for home in guest.homes)
 
     def may_be_started(self, guest):
         """Whether a reboot request may still start the guest. A careful administrator would not start it on another host meanwhile.

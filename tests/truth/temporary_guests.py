@@ -92,7 +92,7 @@ def start(outage, guest, host, *options):
     """Attempts to start the guest, unless that could create a second instance. If it starts, waits for its heartbeat."""
     state = outage.state
     define(outage, guest, host)
-    if may_be_started(state, guest):
+    if may_be_started(state, guest) or state.start_is_pending(guest):
         return
     state.observer.catch_up()
     if not state.observer.alive(guest) and virsh(outage, guest, 'start', host, 'start', *options, guest.name_on(host)):
@@ -108,9 +108,12 @@ def ask(outage, rng, guest, action=None):
 
 
 def remove(outage, guest):
-    """Stops and undefines the guest. A host that has no power keeps its definition."""
+    """Cancels its held starts, and stops and undefines the guest. A host that has no power keeps its definition."""
     state = outage.state
     with state.logged('power_off', guest):
+        for host in guest.homes:
+            if host.holds_start(guest):
+                host.run('fence-virtctl', 'gate', 'cancel', guest.uuid)
         for host in guest.homes:
             if host in guest.defined_on or host.name in state.observer.where(guest):
                 host.run('virsh', '-q', f'undefine --managed-save {guest.name_on(host)}; destroy {guest.name_on(host)}')

@@ -15,6 +15,8 @@ LAB_TAG = os.environ['LAB_TAG']
 LAB = os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', '..', 'tools', 'lab')
 ENVIRONMENT = ('HOME=/root', 'LANG=C.UTF-8', 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin')
 COMMAND_TIMEOUT = 60    # seconds, for a command on a host
+HOOK_MARKERS = '/run/slow-hook'     # see site_hooks.py
+SAVE_DIR = '/var/lib/libvirt/qemu/save'
 ACQUIRING = 'define', 'undefine', 'create', 'start', 'restore', 'snapshot-revert'     # undefine precedes define
 
 
@@ -30,6 +32,12 @@ def send(pid, signum, program):
         finally:
             os.close(descriptor)
     return False
+
+
+def names_in(directory, suffix):
+    with contextlib.suppress(OSError):
+        return [name.removesuffix(suffix) for name in os.listdir(directory) if name.endswith(suffix)]
+    return []
 
 
 class Host:
@@ -80,6 +88,25 @@ class Host:
         with contextlib.suppress(OSError):
             return os.path.exists(f'/proc/{self.leader()}/root/run/systemd/container')
         return False
+
+    def names_in_run(self, directory, suffix=''):
+        """The files of a directory below /run that have the suffix, without it."""
+        with contextlib.suppress(OSError):
+            return names_in(f'/proc/{self.leader()}/root{directory}', suffix)
+        return []
+
+    def in_slow_hook(self):
+        """The names of the domains for which the site's hook is sleeping."""
+        return self.names_in_run(HOOK_MARKERS, '.running')
+
+    def saved_domains(self):
+        """The names of the domains that have a managed save image."""
+        return names_in(self.path(SAVE_DIR), '.save')
+
+    def holds_start(self, guest):
+        """What `fence-virtctl gate` lists, or will list when the host has booted."""
+        return guest.uuid in self.names_in_run('/run/fence-virt-hook/held') or \
+            os.path.exists(self.path(f'/var/lib/fence-virt-hook/held/{guest.uuid}'))
 
     def run(self, *command, seconds=COMMAND_TIMEOUT):
         """Runs a command on the host and returns (exit status, output); the status is 124 after a timeout. Like `lab exec`, but avoids the

@@ -1,0 +1,256 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""FOCUS=starts: one round follows the other. A round obstructs starts, shuts the site down with saved guests, or migrates guests out of the
+cluster. It ends with a calm (calm.py), and then the administrator starts what is off. In other runs, the next request or admin operation
+soon hides a guest that has stayed off or has lost its memory."""
+
+import contextlib
+import itertools
+import random
+import re
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import admin_ops
+import calm
+import host_faults
+import sites
+from clients import send_request
+from product import ROUNDS
+from site_hooks import slowed
+from sites import RECOVERS, SERVICES, others, wait_for
+from timeline import now
+
+TIMEOUT = 20        # seconds, of a request that should succeed
+SHORT_TIMEOUT = 6   # seconds, of one that may wait in vain for a host
+LATE_STARTS = 6     # seconds after the last fault within which a start that should have been cancelled is made
+HOOK_MARGIN = 5     # seconds that a refused virsh start may take
+EXECUTOR_FAULTS = host_faults.restart_executor, host_faults.kill_executor, host_faults.kill_all, host_faults.kill_workers
+
+
+def together(rng, function, items):
+    """Calls the function for all items at once, each with an rng of its own."""
+    with ThreadPoolExecutor(max(1, len(items))) as pool:
+        for job in [pool.submit(function, random.Random(rng.random()), item) for item in items]:
+            job.result()
+
+
+def are_connected(hosts):
+    return all(re.search(rf'^{peer.name} +\d+ +up', table, re.MULTILINE)
+               for host in hosts for table in [host.run('fence-virtctl', 'host')[1]] for peer in hosts if peer is not host)
+
+
+def start_if_off(state, rng, guest):
+    state.observer.catch_up()
+    if not state.observer.alive(guest) and not state.start_is_pending(guest):
+        state.do(admin_ops.start, guest, rng.getrandbits(32))
+
+
+def start_guests(state, rng):
+    """Returns when the hosts are connected, and every guest runs."""
+    guests = [*state.guests, state.unrelated]
+
+    def all_run():
+        together(rng, lambda rng, guest: start_if_off(state, rng, guest), guests)
+        return wait_for(lambda: all(state.observer.beats(guest) for guest in guests), 3, 0.1)
+
+    if not wait_for(lambda: are_connected(state.hosts), RECOVERS) or not wait_for(all_run, RECOVERS):
+        off = ' '.join(guest.name for guest in guests if not state.observer.beats(guest))
+        raise TimeoutError(f'the site does not recover; off: {off or "none"}; ' +
+                           ' '.join(host.run('fence-virtctl', 'gate')[1].replace('\n', '; ') for host in state.hosts))
+    time.sleep(2)       # until the peers know where the guests run
+
+
+class Reboot:
+    """A guest is rebooted, or switched off and on, while its start is obstructed. Requests go to the hosts in `reachable`."""
+
+    def __init__(self, state, rng, guest, reachable, timeout=TIMEOUT):
+        self.state, self.rng, self.guest, self.reachable, self.timeout = state, rng, guest, reachable, timeout
+        self.host, self.begin = state.home(guest), now()
+
+    def ask(self, action):
+        send_request(self.state, self.guest, action, self.timeout, self.rng.choice((self.host, self.rng.choice(self.reachable))))
+
+    def await_kill(self):
+        return wait_for(lambda: self.state.observer.died(self.guest, self.host, self.begin), self.timeout, 0.01)
+
+    def run(self, *meanwhile, actions=('reboot',)):
+        with ThreadPoolExecutor() as pool:
+            jobs = [pool.submit(function) for function in meanwhile]
+            for action in actions:
+                self.ask(action)
+            for job in jobs:
+                job.result()
+
+    def ask_again(self, actions=(None, None, None, 'off', 'off', 'off', 'reboot', 'on')):
+        """Another client may ask after the kill: at once, or when the restart has been held."""
+        action, delay = self.rng.choice(actions), self.rng.uniform(0, self.rng.choice((1, 10)))
+        if action and self.await_kill():
+            time.sleep(delay)
+            self.ask(action)
+
+    def interrupt(self):
+        """The executor of its host or of a peer fails, around the kill or during the restart."""
+        fault, host = self.rng.choice(EXECUTOR_FAULTS), self.rng.choice((self.host, self.host, self.rng.choice(self.reachable)))
+        if self.rng.random() < 0.2 or self.await_kill():
+            time.sleep(self.rng.uniform(0, self.rng.choice((0.1, 0.5, 3))))
+            self.state.do(fault, host, self.rng.getrandbits(32))
+
+    def compete(self, seconds):
+        """The administrator tries to start the guest on another host. The attempts end while the hook still sleeps, so a second instance
+        can only be ours."""
+        other = self.rng.choice([home for home in self.guest.homes if home is not self.host])
+        if not wait_for(lambda: self.guest.name in self.host.in_slow_hook(), self.timeout, 0.05):
+            return
+        end = now() + seconds - HOOK_MARGIN
+        while now() < end and self.guest.name in self.host.in_slow_hook() and not self.state.observer.alive(self.guest):
+            with self.state.logged('start', self.guest, at=other.name) as entry:
+                entry['status'], output = other.virsh(*('create', admin_ops.xml_path(self.guest)) if self.guest.transient else
+                                                      ('start', self.guest.name))
+                entry['output'] = output.replace('\n', ' ')
+            self.state.observer.catch_up()
+            time.sleep(1)
+
+
+def slow_start(state, rng):
+    """A hook of the site delays a start, while another client asks, the administrator starts the guest elsewhere, or an executor fails."""
+    reboot = Reboot(state, rng, rng.choice(state.guests), state.hosts)
+    with state.logged('slow_hooks', reboot.host, status=0) as entry, slowed(rng, reboot.host, ('prepare', 'prepare', 'start')) as setting:
+        entry['output'] = ' '.join(map(str, setting))
+        if reboot.guest.shared and rng.random() < 0.3:
+            reboot.run(lambda: reboot.compete(setting[-1]))
+        elif not reboot.guest.transient and rng.random() < 0.2:
+            reboot.run(reboot.ask_again, actions=('off', 'on'))
+        else:
+            reboot.run(lambda: reboot.ask_again(('off', 'off', 'off', 'off', 'reboot', 'on', None)), *[reboot.interrupt] * (rng.random() < 0.3))
+
+
+def silent_peer(state, rng):
+    """The guests of the other hosts are rebooted while one host is cut off."""
+    silent = rng.choice(state.hosts)
+    reachable = others(state, silent)
+
+    def reboot_one(rng, guest):
+        reboot = Reboot(state, rng, guest, reachable, SHORT_TIMEOUT * 2)
+        reboot.run(reboot.ask_again, *[reboot.interrupt] * (rng.random() < 0.15))
+
+    with state.logged('isolate_host', silent, status=0):
+        silent.lab('cut')
+        time.sleep(rng.uniform(0, 8))
+        together(rng, reboot_one, [guest for guest in state.guests if state.home(guest) is not silent])
+        silent.lab('heal')
+
+
+def lost_executor(state, rng):
+    """An executor fails in the middle of a reboot, of one guest after the other."""
+    for guest in rng.sample(state.guests, 3):
+        reboot = Reboot(state, rng, guest, state.hosts)
+        reboot.run(reboot.interrupt, *[reboot.ask_again] * (rng.random() < 0.3))
+
+
+def save_by_service(state, rng, guests):
+    """libvirt-guests saves the guests, and tries to start them at the next boot."""
+    def save(_, host):
+        host.write('/etc/default/libvirt-guests', 'ON_BOOT=start\nON_SHUTDOWN=suspend\n')
+        host.run('sh', '-c', 'systemctl -q enable libvirtd.socket libvirtd-tcp.socket libvirt-guests; '
+                             'systemctl start libvirt-guests; systemctl stop libvirt-guests')
+
+    with contextlib.ExitStack() as stack:
+        saves = [(guest, stack.enter_context(state.logged('save', guest))) for guest in guests]
+        together(rng, save, state.hosts)
+        for guest, entry in saves:
+            entry['status'] = int(not admin_ops.homes_with_image(guest))
+
+
+def cold_start(state, rng):
+    """All hosts shut down with saved guests, and one boots late. libvirt-guests starts the guests. Or the administrator and clients try to,
+    and a client may fence one."""
+    late, by_service = rng.choice(state.hosts), rng.random() < 0.5
+    early, saved = others(state, late), [guest for guest in [*state.guests, state.unrelated] if not guest.transient]
+
+    def boot(_, host):
+        host.lab('boot')
+        host.run('systemctl', 'start', *SERVICES)
+
+    def use(rng, guest):
+        action = rng.choice(('start', 'on', 'on', 'status', 'off', None))
+        if action == 'start' and late not in admin_ops.homes_with_image(guest):
+            start_if_off(state, rng, guest)
+        elif action not in ('start', None):
+            send_request(state, guest, action, SHORT_TIMEOUT, rng.choice(early))
+
+    for guest in state.guests:
+        if guest.transient:
+            state.do(admin_ops.power_off, guest, 0)
+    if by_service:
+        save_by_service(state, rng, saved)
+    else:
+        together(rng, lambda _, guest: state.do(admin_ops.save, guest, 0), saved)
+    with contextlib.ExitStack() as stack:
+        for host in state.hosts:
+            stack.enter_context(state.logged('maintain_host', host, status=0, output='late' if host is late else ''))
+        together(rng, lambda _, host: sites.shut_down(host), state.hosts)
+        for host in rng.sample(early, len(early)):
+            boot(rng, host)
+        wait_for(lambda: are_connected(early), sites.NOTICED)
+        time.sleep(rng.uniform(5, 12))
+        if not by_service:
+            together(rng, use, [guest for guest in saved if not guest.is_unrelated])
+        boot(rng, late)
+        wait_for(lambda: are_connected(state.hosts), RECOVERS)
+    if by_service:
+        if not wait_for(lambda: all(state.observer.alive(guest) for guest in saved), RECOVERS):
+            raise TimeoutError('a guest that libvirt-guests has saved does not start after the boot')
+        for host in state.hosts:
+            host.write('/etc/default/libvirt-guests', 'ON_BOOT=ignore\nON_SHUTDOWN=suspend\n')
+            host.run('systemctl', '-q', 'disable', 'libvirt-guests')
+
+
+def migration_outside(state, rng):
+    """Two guests migrate to the host outside the cluster, and clients ask about them. Then each migrates back, or is stopped there."""
+    outsider = state.outsider
+
+    def migrate(guest, source, target):
+        return source.virsh('migrate', '--live', '--unsafe', guest.name, f'qemu+tcp://{target.address}/system', f'tcp://{target.address}')
+
+    def one_guest(rng, guest):
+        with state.logged('migrate_outside', guest) as entry:
+            entry['status'], entry['output'] = migrate(guest, state.home(guest), outsider)
+            for action in rng.sample(('off', 'reboot', 'status', 'on'), 3):
+                time.sleep(rng.uniform(0, 2))
+                send_request(state, guest, action, SHORT_TIMEOUT, rng.choice(state.hosts))
+            if rng.random() < 0.5 or migrate(guest, outsider, rng.choice(guest.homes))[0]:
+                outsider.virsh('destroy', guest.name)
+
+    together(rng, one_guest, rng.sample([guest for guest in state.guests if guest.shared], 2))
+
+
+SEQUENCE = slow_start, silent_peer, cold_start, lost_executor, slow_start, migration_outside, silent_peer, slow_start
+
+
+class Rounds(threading.Thread):
+    """The seed says where in SEQUENCE the run begins. Ends the run after the last round, which is always finished."""
+
+    def __init__(self, state):
+        super().__init__(name='rounds', daemon=True)
+        self.state, self.rng = state, random.Random(f'{state.seed} rounds')
+
+    def rounds(self):
+        if ROUNDS:
+            known = {function.__name__: function for function in SEQUENCE}
+            return [known[name] for name in ROUNDS]
+        cycle = itertools.islice(itertools.cycle(SEQUENCE), (int(self.state.seed) - 1) % len(SEQUENCE), None)
+        return itertools.takewhile(lambda _: not self.state.done.is_set(), cycle)
+
+    def run(self):
+        try:
+            for function in self.rounds():
+                rng = random.Random(self.rng.random())
+                start_guests(self.state, random.Random(rng.random()))
+                with self.state.lasting('round', name=function.__name__):
+                    function(self.state, rng)
+                    wait_for(lambda: are_connected(self.state.hosts), RECOVERS)
+                    calm.wait(self.state)
+                    time.sleep(LATE_STARTS)
+        finally:
+            self.state.done.set()

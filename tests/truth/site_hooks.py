@@ -1,0 +1,27 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""Slow libvirt hooks of the site. tests/truth/run installs the script slow-hook twice, so that libvirt calls it before and after ours."""
+
+import contextlib
+import time
+
+from timeline import now
+from topology import HOOK_MARKERS
+
+PATHS = '/etc/libvirt/hooks/qemu', '/etc/libvirt/hooks/qemu.d/90-site'
+PHASES = 'prepare', 'prepare', 'prepare', 'start', 'release'
+SECONDS = 2, 6, 12, 18, 25
+
+
+@contextlib.contextmanager
+def slowed(rng, host, phases=PHASES):
+    """The hook delays every domain in one phase. Yields the setting as (path, phase, seconds), and then waits for the hooks that sleep."""
+    setting = rng.choice(PATHS), rng.choice(phases), rng.choice(SECONDS)
+    host.run('sh', '-c', 'mkdir -p $0; echo "$@" >$0/setting', HOOK_MARKERS, *map(str, setting))
+    try:
+        yield setting
+    finally:
+        host.run('rm', '-f', f'{HOOK_MARKERS}/setting')
+        end = now() + setting[-1] + 1
+        while host.in_slow_hook() and now() < end:
+            time.sleep(0.1)
+        host.run('rm', '-rf', HOOK_MARKERS)     # a hook that was killed leaves its marker
