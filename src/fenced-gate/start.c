@@ -126,13 +126,14 @@ static NextStep check_image(Held *held) {
 
 /* An off request may have cancelled the restart while this host was down. */
 static NextStep check_records(Held *held) {
-        char hosts[DOUBT_HOSTS_SIZE], reason[sizeof(held->start.reason)];
+        char cause[DOUBT_CAUSE_SIZE], reason[sizeof(held->start.reason)];
 
-        if (held->start.kind != HELD_RESTART || !doubt_covers(held_time(held->start.uuid), hosts))
+        if (held->start.kind != HELD_RESTART || !doubt_covers(held->start.uuid, held_time(held->start.uuid)))
                 return STEP_START;
+        doubt_explain(cause);
         (void) snprintf(reason, sizeof(reason),
-                "it may have been switched off since, and %s has yet to send its records. To start it regardless, use virsh start.",
-                hosts);
+                "it may have been switched off since, and %s. To start it regardless, use virsh start.",
+                cause);
         return postpone(held, reason);
 }
 

@@ -130,11 +130,11 @@ static int write_fenced(const HostsPaths *paths, const HostStates *s) {
         uint64_t before_usec = s->fenced_were_owed ? doubt_began(paths->gate_dir) : 0;
         size_t n = 0;
 
-        if (s->fenced.n > FENCED_MAX)
-                return write_gate_file(paths, GATE_FENCED, FENCED_ALL);
         if (before_usec != 0)
                 n = (size_t) snprintf(text, sizeof(text), FENCED_BEFORE "%" PRIu64 "\n", before_usec);
-        for (size_t i = 0; i < s->fenced.n; i++)
+        if (s->fenced.n > FENCED_MAX)
+                (void) snprintf(text + n, sizeof(text) - n, FENCED_ALL);
+        for (size_t i = 0; s->fenced.n <= FENCED_MAX && i < s->fenced.n; i++)
                 n += (size_t) snprintf(text + n, sizeof(text) - n, "fenced %u\n", s->fenced.hashes[i]);
         return write_gate_file(paths, GATE_FENCED, text);
 }

@@ -9,6 +9,7 @@
  *   clean up  set the managed save image aside; back to "begin" if the domain has been restored from it */
 
 #include "basic/names.h"
+#include "gate/saved-image.h"
 #include "libvirt/backend.h"
 #include "libvirt/event-loop.h"
 #include "qemu/hook-state.h"
@@ -263,8 +264,8 @@ static bool means_no_image(int error) {
 
 static int fail_image_remains(Job *job, const char *why) {
         return job_fail_errno(job, -EIO,
-                "Shut off, but would resume from its managed save image, which cannot be removed (%s). Try virsh managedsave-remove",
-                why);
+                "Shut off, but would resume from its managed save image, which cannot be set aside (%s). To delete it, run: virsh managedsave-remove %s",
+                why, domain_in_command(job->input.request.name));
 }
 
 /* Returns like remove_managed_save(). */

@@ -15,6 +15,9 @@ int held_add(const char *uuid, const char *name, bool once) {
                 return -EINVAL;
         if (!marker_exists(GATE_WAITING_DIR, uuid))
                 (void) marker_write(GATE_WAITING_DIR, uuid, name, false);
+        /* This start replaces one from before the boot, which a fence of that time would cancel. */
+        if (!marker_exists(GATE_HELD_DIR, uuid) && held_read(uuid).kind == HELD_RESTART)
+                (void) marker_remove(GATE_HELD_ONCE_DIR, uuid, false);
         /* Without a sync, which would delay the boot. An orderly shutdown keeps the file. */
         int r = once ? marker_touch(GATE_HELD_ONCE_DIR, uuid, false) : 0;
         return r < 0 ? r : marker_touch(GATE_HELD_DIR, uuid, false);

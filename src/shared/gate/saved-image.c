@@ -98,7 +98,7 @@ int fence_list_store(const FenceList *list) {
 
 typedef struct Doubt {
         uint64_t usec; /* 0: there is none */
-        char hosts[DOUBT_HOSTS_SIZE];
+        char hosts[128];
 } Doubt;
 
 static Doubt doubt_read(const char *gate_directory) {
@@ -111,13 +111,6 @@ static Doubt doubt_read(const char *gate_directory) {
         else
                 doubt.usec = marker_time(gate_directory, GATE_DOUBT) != 0 ? now_boottime() : 0;
         return doubt;
-}
-
-bool doubt_covers(uint64_t usec, char ret_hosts[static DOUBT_HOSTS_SIZE]) {
-        const Doubt doubt = doubt_read(GATE_DIR);
-
-        (void) snprintf(ret_hosts, DOUBT_HOSTS_SIZE, "%s", doubt.hosts[0] ? doubt.hosts : "another host");
-        return doubt.usec != 0 && (usec <= realtime_of(doubt.usec) || usec > clock_usec(CLOCK_REALTIME));
 }
 
 uint64_t doubt_began(const char *gate_directory) {
@@ -141,18 +134,26 @@ const char *domain_in_command(const char *name) {
         return n > 0 && n <= NAME_IN_COMMAND_MAX && !name[n] && name[0] != '-' ? name : "DOMAIN";
 }
 
-void image_explain_doubt(const char *name, char ret[static DOUBT_TEXT_SIZE]) {
+void doubt_explain(char ret[static DOUBT_CAUSE_SIZE]) {
         Doubt doubt = doubt_read(GATE_DIR);
 
         utf8_make_printable(doubt.hosts, strlen(doubt.hosts));
+        if (doubt.usec == 0)
+                (void) snprintf(ret, DOUBT_CAUSE_SIZE,
+                        "the records of that are incomplete, or the clock has gone back");
+        else
+                (void) snprintf(ret, DOUBT_CAUSE_SIZE, "%s has yet to send its records",
+                        doubt.hosts[0] ? doubt.hosts : "another host");
+}
+
+void image_explain_doubt(const char *name, char ret[static DOUBT_TEXT_SIZE]) {
+        char cause[DOUBT_CAUSE_SIZE];
+
+        doubt_explain(cause);
         (void) snprintf(ret, DOUBT_TEXT_SIZE,
-                "it may have been fenced since it was saved, and %s%s. To boot it now and keep the image, run \"fence-virtctl gate boot %s\". "
+                "it may have been fenced since it was saved, and %s. To boot it now and keep the image, run \"fence-virtctl gate boot %s\". "
                 "If it has neither been fenced nor run elsewhere since, run \"fence-virtctl gate resume %s\".",
-                doubt.usec == 0  ? "the records of that are incomplete"
-                : doubt.hosts[0] ? doubt.hosts
-                                 : "another host",
-                doubt.usec == 0 ? "" : " has yet to send its records", domain_in_command(name),
-                domain_in_command(name));
+                cause, domain_in_command(name), domain_in_command(name));
 }
 
 /* The rule */
@@ -219,17 +220,31 @@ static void apply_last_fence(const GateDomain *domain, ImageTimes *times) {
 }
 
 /* In this order, because what is read later is written before what is read earlier is removed. */
+static void apply_records(const GateDomain *domain, ImageTimes *times) {
+        uint64_t doubt_usec = doubt_read(GATE_DIR).usec;
+
+        if (doubt_usec != 0)
+                take_recent(&times->doubt_usec, realtime_of(doubt_usec), times->saved_usec);
+        apply_list(GATE_PERMIT, domain, times);
+        apply_list(GATE_FENCED, domain, times);
+        apply_stored(ALL, &times->doubt_usec);
+}
+
+bool doubt_covers(const char *uuid, uint64_t usec) {
+        ImageTimes times = { .saved_usec = usec };
+        GateDomain domain = {};
+
+        COPY_STRING(domain.uuid, uuid);
+        apply_records(&domain, &times);
+        return times.doubt_usec != 0 && usec <= times.doubt_usec;
+}
+
 ImageState image_state(const char *name, const GateDomain *domain) {
         ImageTimes times = { .saved_usec = saved_time(name) };
 
         if (times.saved_usec == 0)
                 return IMAGE_NONE;
-        uint64_t doubt_usec = doubt_read(GATE_DIR).usec;
-        if (doubt_usec != 0)
-                take_recent(&times.doubt_usec, realtime_of(doubt_usec), times.saved_usec);
-        apply_list(GATE_PERMIT, domain, &times);
-        apply_list(GATE_FENCED, domain, &times);
-        apply_stored(ALL, &times.doubt_usec);
+        apply_records(domain, &times);
         if (domain->uuid[0]) {
                 take_recent(
                         &times.fenced_usec, marker_time(IMAGE_QUEUE_DIR, domain->uuid), times.saved_usec);

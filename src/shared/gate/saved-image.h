@@ -32,7 +32,7 @@ ImageState image_state(const char *name, const GateDomain *domain);
 /* False only if the directory shows that there is none. */
 bool image_may_exist(const char *name);
 /* For IMAGE_IN_DOUBT: the cause and the remedies, as a clause and further sentences. */
-enum { DOUBT_TEXT_SIZE = 600, DOUBT_HOSTS_SIZE = 128, NAME_IN_COMMAND_MAX = 64 };
+enum { DOUBT_TEXT_SIZE = 600, DOUBT_CAUSE_SIZE = 160, NAME_IN_COMMAND_MAX = 64 };
 void image_explain_doubt(const char *name, char ret[static DOUBT_TEXT_SIZE]);
 
 /* "DOMAIN" for a name that is long, or that a shell would need quoted. */
@@ -40,8 +40,10 @@ const char *domain_in_command(const char *name);
 
 /* Creates GATE_DOUBT, or replaces only its list of hosts. hosts: NULL if unknown, which keeps an existing list. */
 int doubt_write(const char *gate_directory, const char *hosts);
-/* True if a fence after that time (CLOCK_REALTIME) may still be unknown, because those hosts have yet to send their records. */
-bool doubt_covers(uint64_t usec, char ret_hosts[static DOUBT_HOSTS_SIZE]);
+/* True if a fence of the domain after that time (CLOCK_REALTIME) may be unknown here. */
+bool doubt_covers(const char *uuid, uint64_t usec);
+/* The cause, as a clause. */
+void doubt_explain(char ret[static DOUBT_CAUSE_SIZE]);
 /* CLOCK_BOOTTIME, or 0 if there is no doubt. */
 uint64_t doubt_began(const char *gate_directory);
 

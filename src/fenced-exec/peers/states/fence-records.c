@@ -107,8 +107,10 @@ void fence_records_update(HostStates *s) {
                         h->owes_records = false;
                 else if (!s->gate_open && fence_records_may_exist(h))
                         h->owes_records = true;
-        if (s->records_lost)
-                fenced_set_add_all(&s->fenced);
+        if (!s->records_lost)
+                return;
+        s->fenced_were_owed = s->fenced.n == 0 || s->fenced_were_owed;
+        fenced_set_add_all(&s->fenced);
 }
 
 bool fence_records_are_complete(const HostStates *s) {
