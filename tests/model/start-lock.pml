@@ -7,14 +7,11 @@
  *
  * Checked: there is no second instance; without a fault, a slow start keeps its lock, and leaves none behind; every lock ends.
  *
- * A host has one lock file for all starters, so it can lose a lock on which a lease still relies. No start is admitted on such a
- * host until it is locked again, except with these:
+ * A host has one lock file for all starters, so a release can remove the lock that another starter took before the release was sent. No start is
+ * admitted on such a host until it is locked again, except with GAP_OTHERS_RELEASE.
  *
- *   GAP_FAILED_ATTEMPT  a failed attempt or renewal drops the lock of an earlier one
- *   GAP_OTHERS_RELEASE  a release removes the lock that another starter took before the release was sent
- *
- * The starters are fenced-gate. With GAP_WORKER_DROPS_LOCK, the first is a worker, which holds its intent file, and takes a lock on its own host
- * for the remains of a failed attempt.
+ * The starters are fenced-gate. With WORKER, the first is a worker, which holds its intent file, and takes a lock on its own host for the
+ * remains of a failed attempt.
  *
  * At most FAULTS attempts without a reply, lost releases, and lost starters. Each MUTANT_* removes one rule. */
 
@@ -35,7 +32,7 @@ byte ready[STARTERS], granted[STARTERS]; /* bit masks of the hosts that have mad
 bit release[STARTERS * N]; /* on its way */
 bit is_later[STARTERS * N]; /* the host's lock is younger than that release */
 
-byte lock[N];
+byte lock[N], earlier_lock[N]; /* before the attempt that is between its two checks */
 bit runs[N];
 bit exposed[N]; /* by one of the gaps */
 
@@ -49,13 +46,22 @@ bit has_failed;
 #define IS_RELIED_ON(host) (RELIES(0, host) || RELIES(STARTERS - 1, host))
 #define IS_BUSY(host)   ((ready[0] & ~granted[0] | ready[STARTERS - 1] & ~granted[STARTERS - 1]) >> (host) & 1) /* its intent file */
 
-#ifdef GAP_WORKER_DROPS_LOCK
+#ifdef WORKER
 #define IS_WORKER(s) ((s) == 0)
 #else
 #define IS_WORKER(s) false
 #endif
 #define MAY_BEGIN(s)     (stage[s] == WAITING && !ANY_RUNS && (IS_WORKER(s) -> !IS_BUSY(s) : lock[s] == 0))
+#ifdef MUTANT_LEASE_IS_LOCKED
 #define IS_WORKING(host) (IS_WORKER(host) && (asking[0] || HAS_LEASE(0)))
+#else
+#define IS_WORKING(host) (IS_WORKER(host) && asking[0] || (host) < STARTERS && HAS_LEASE((host) % STARTERS))
+#endif
+#ifdef MUTANT_NO_LOOK_AFTER_LEASE
+#define GIVES_WAY(s) false
+#else
+#define GIVES_WAY(s) (!IS_WORKER(s) && lock[s] > 0)
+#endif
 
 #ifdef MUTANT_NO_RENEWAL
 #define IS_DUE(s) false
@@ -69,16 +75,18 @@ inline end_attempt(s) {
         asking[s] = 0; attempt[s] = 0; ready[s] = 0; granted[s] = 0
 }
 
-/* A worker that is cancelled between its two checks drops the lock. */
+/* A worker that is cancelled between its two checks restores the earlier lock. */
 inline cancel_attempt(s) {
         for (i : 0 .. N - 1) {
                 if
                 :: (ready[s] & ~granted[s]) >> i & 1 ->
                         ready[s] = ready[s] & ~(1 << i);
+#ifdef MUTANT_FAILURE_DROPS_LOCK
                         lock[i] = 0;
-#ifndef GAP_FAILED_ATTEMPT
-                        exposed[i] = IS_RELIED_ON(i)
+#else
+                        lock[i] = earlier_lock[i];
 #endif
+                        earlier_lock[i] = 0
                 :: else
                 fi
         }
@@ -106,7 +114,7 @@ inline first_check(s, host) {
         if
         :: IS_BUSY(host) || IS_WORKING(host) || IS_ACTIVE(host) -> fail_attempt(s)
         :: else ->
-                lock[host] = LOCK; exposed[host] = 0; ready[s] = ready[s] | 1 << host;
+                earlier_lock[host] = lock[host]; lock[host] = LOCK; ready[s] = ready[s] | 1 << host;
                 for (i : 0 .. STARTERS - 1) {
                         is_later[AT(i, host)] = release[AT(i, host)]
                 }
@@ -117,7 +125,7 @@ inline first_check(s, host) {
 inline second_check(s, host) {
         if
         :: IS_ACTIVE(host) -> fail_attempt(s)
-        :: else -> granted[s] = granted[s] | 1 << host
+        :: else -> granted[s] = granted[s] | 1 << host; earlier_lock[host] = 0; exposed[host] = exposed[host] && lock[host] == 0
         fi
 }
 
@@ -180,7 +188,7 @@ inline send_release(s) {
         :: d_step { !asking[s] && (MAY_BEGIN(s) || IS_DUE(s)) -> asking[s] = 1; attempt[s] = LOCK } \
         :: d_step { asking[s] && granted[s] == PEERS(s) && stage[s] != ENDED -> take_lease(s) } \
         :: d_step { asking[s] && faults < FAULTS -> faults++; fail_attempt(s) } \
-        :: d_step { stage[s] == LEASED -> lock[s] = (IS_WORKER(s) -> 0 : lock[s]); stage[s] = (runs[s] -> ENDED : IN_HOOK) } \
+        :: d_step { stage[s] == LEASED -> lock[s] = (IS_WORKER(s) -> 0 : lock[s]); stage[s] = (runs[s] || GIVES_WAY(s) -> ENDED : IN_HOOK) } \
         :: d_step { stage[s] == IN_HOOK -> hook(s) } \
         :: d_step { stage[s] == IN_HOOK -> stage[s] = ENDED /* the hook of the site refuses */ } \
         :: d_step { stage[s] == ENDED -> send_release(s) } \
@@ -211,7 +219,9 @@ active proctype hosts() {
         CLIENT(0) CLIENT(1) CLIENT(2)
         :: d_step { (ANY_LOCK_EXPIRES || IS_TIMED(0) || IS_TIMED(STARTERS - 1)) && !IS_URGENT(0) && !IS_URGENT(STARTERS - 1) ->
 #ifndef MUTANT_NO_EXPIRY
-                COUNT_DOWN(lock[0]); COUNT_DOWN(lock[1]); COUNT_DOWN(lock[2]);
+                for (i : 0 .. N - 1) {
+                        COUNT_DOWN(lock[i]); COUNT_DOWN(earlier_lock[i])
+                }
 #endif
                 for (i : 0 .. STARTERS - 1) {
                         COUNT_DOWN(lease[i]); COUNT_DOWN(attempt[i])

@@ -11,9 +11,6 @@
  * Not checked: a restart is lost if the host boots before fenced-gate has stored it. The host does not boot within held_store(), which could
  * bring back a cancelled restart. The off request waits for a worker's start instead of ending it.
  *
- * A worker is not lost between a successful start and the record of it, except with GAP_LOST_WORKER. Without a start lock, its successor then
- * takes the guest for off.
- *
  * At most FAULTS lost workers, restarts of the executor, periods in which the peer is silent, failed starts and boots. Each MUTANT_* removes
  * one rule. */
 
@@ -55,10 +52,10 @@ byte faults;
 #define OUTLIVES_OFF (started || made_up)
 #endif
 
-#ifdef GAP_LOST_WORKER
-#define MAY_LOSE_WORKER true
+#ifdef MUTANT_SUCCESSOR_TAKES_IT_FOR_OFF
+#define FINDS_IT_RUNNING false
 #else
-#define MAY_LOSE_WORKER (starter != WORKER || domain == OFF)
+#define FINDS_IT_RUNNING (domain == RUNNING)
 #endif
 
 inline held_remove() {
@@ -110,7 +107,8 @@ active proctype host() {
         :: d_step { worker == KILLED -> phase = START; died_after_off = off != IDLE; worker = ASKING }
         :: d_step { worker == ASKING && domain == RUNNING && executor_waits && !silent -> started = 1; worker = ENDING }
         :: d_step { worker == ASKING && domain == OFF && executor_waits && !silent -> begin_start(WORKER); worker = STARTING }
-        :: d_step { worker == ASKING && (!executor_waits || silent) -> worker = HOLDING }
+        :: d_step { worker == ASKING && (!executor_waits || silent) && LIBVIRT_ANSWERS ->
+                started = FINDS_IT_RUNNING; worker = (started -> ENDING : HOLDING) }
         :: d_step { worker == STARTING && LIBVIRT_ANSWERS -> started = domain == RUNNING; worker = (started -> ENDING : HOLDING) }
         :: d_step { worker == HOLDING ->
 #ifndef MUTANT_RESTART_NOT_HELD
@@ -217,7 +215,7 @@ active proctype host() {
                 peer_was_started = 1; runs_on_peer = 1; came_back = 1 }
 
         /* Faults. Another worker resumes the intent of one that is lost. */
-        :: d_step { MAY_FAIL && worker != BEGIN && worker != DONE && LIBVIRT_ANSWERS && MAY_LOSE_WORKER ->
+        :: d_step { MAY_FAIL && worker != BEGIN && worker != DONE && LIBVIRT_ANSWERS ->
                 faults++; started = 0; worker = (phase == KILL -> RECORDED : (phase == START -> ASKING : DONE)) }
         :: d_step { MAY_FAIL && executor_waits && worker != DONE -> faults++; executor_waits = 0 }
         :: d_step { MAY_FAIL && gate == LOOKED_UP -> faults++; postpone() }

@@ -61,8 +61,11 @@ void set_image_aside(World *w, Domain *d, Instance *image) {
 
 /* Like consume_fenced(). The directory of the images may not be mounted yet. */
 static void apply_records(World *w, Host *h, const FencedSet *fenced) {
+        uint64_t usec =
+                h->states.fenced_were_owed && h->doubt_usec != 0 ? h->doubt_usec : events_now(w->events);
+
         if (fenced->n > FENCED_MAX) {
-                h->lost_usec = events_now(w->events);
+                h->lost_usec = usec;
                 return;
         }
         for (Domain *d = w->domains; d < w->domains + w->n_domains; d++) {
@@ -70,9 +73,10 @@ static void apply_records(World *w, Host *h, const FencedSet *fenced) {
                 Instance *c = find_instance(d, h->number);
 
                 for (unsigned i = 0; i < VARIANTS; i++)
-                        if (fenced_set_has(fenced, d->uuids[i]))
-                                stored->fenced_usec[i] = events_now(w->events);
-                if (restart_is_held(d, h) && fenced_set_has(fenced, d->uuids[stored->uuid]))
+                        if (fenced_set_has(fenced, d->uuids[i]) && stored->fenced_usec[i] < usec)
+                                stored->fenced_usec[i] = usec;
+                if (restart_is_held(d, h) && stored->held_usec <= usec &&
+                        fenced_set_has(fenced, d->uuids[stored->uuid]))
                         drop_restart(d, h);
                 if (c && c->state == INSTANCE_SAVED && image_state_of(h, d, c) == IMAGE_OUTDATED &&
                         random_percent(w->events, 80))

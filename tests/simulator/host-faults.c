@@ -305,6 +305,7 @@ static void maintain(World *w, Host *h) {
         trace_add(w, NULL, h, "enters maintenance");
         stop_held_domains(w, h);
         h->ready = false;
+        h->doubt_usec = events_now(w->events);
         host_states_enter_maintenance(&h->states);
         peers_update(w, h);
         for (unsigned i = 0; i < w->n_hosts; i++)

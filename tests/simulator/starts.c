@@ -248,7 +248,8 @@ static void on_due(void *userdata, void *data) {
                         return;
                 }
         s->skipped = s->lacking = 0;
-        if (!may_start(w, d, h) || h->intents[d->number].starter || s->has_departed)
+        if (!may_start(w, d, h) || h->intents[d->number].starter || s->has_departed ||
+                s->held_usec <= h->doubt_usec)
                 postpone(s);
         else
                 take_lock(s, on_locked);
