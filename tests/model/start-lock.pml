@@ -11,7 +11,8 @@
  * admitted on such a host until it is locked again, except with GAP_OTHERS_RELEASE.
  *
  * The starters are fenced-gate. With WORKER, the first is a worker, which holds its intent file, and takes a lock on its own host for the
- * remains of a failed attempt.
+ * remains of a failed attempt. Its whole start and release take longer than fenced-gate needs from its last check to its lease, except with
+ * GAP_SLOW_GATE.
  *
  * At most FAULTS attempts without a reply, lost releases, and lost starters. Each MUTANT_* removes one rule. */
 
@@ -50,6 +51,11 @@ bit has_failed;
 #define IS_WORKER(s) ((s) == 0)
 #else
 #define IS_WORKER(s) false
+#endif
+#if defined(WORKER) && !defined(GAP_SLOW_GATE)
+#define MAY_ARRIVE(s, host) (!IS_WORKER(s) || host >= STARTERS || !asking[(host) % STARTERS] && stage[(host) % STARTERS] != LEASED)
+#else
+#define MAY_ARRIVE(s, host) true
 #endif
 #define MAY_BEGIN(s)     (stage[s] == WAITING && !ANY_RUNS && (IS_WORKER(s) -> !IS_BUSY(s) : lock[s] == 0))
 #ifdef MUTANT_LEASE_IS_LOCKED
@@ -107,7 +113,7 @@ inline start(host) {
 #define LINK(s, host) \
         :: d_step { asking[s] && !(ready[s] >> host & 1) -> first_check(s, host) } \
         :: d_step { asking[s] && ready[s] == PEERS(s) && !(granted[s] >> host & 1) -> second_check(s, host) } \
-        :: d_step { release[AT(s, host)] -> receive_release(s, host) } \
+        :: d_step { release[AT(s, host)] && MAY_ARRIVE(s, host) -> receive_release(s, host) } \
         :: d_step { release[AT(s, host)] && faults < FAULTS -> faults++; has_failed = 1; release[AT(s, host)] = 0; is_later[AT(s, host)] = 0 }
 
 inline first_check(s, host) {

@@ -127,7 +127,11 @@ active proctype host() {
 #endif
         :: d_step { domain == ADMITTED ->
                 assert(!runs_on_peer);
-                domain = RUNNING; came_back = 1; born_after_off = off != IDLE; held_remove();
+                domain = RUNNING; came_back = 1; born_after_off = off != IDLE;
+                if
+                :: !made_up -> held_remove()
+                :: else
+                fi;
                 started_in_proof = off == PROVING || off == PROOF_CANCELLED || off == PROOF_CHECKED }
 
         /* fence-virt-start.service */
