@@ -73,6 +73,7 @@ void hold_restart(World *w, Domain *d, Host *h, unsigned uuid) {
         s->domain = d;
         s->uuid = uuid;
         s->held_usec = events_now(w->events);
+        s->held_boot = h->boot;
         postpone(s);
 }
 
@@ -244,6 +245,11 @@ static void on_due(void *userdata, void *data) {
                 return;
         Domain *d = s->domain;
         Host *h = s->host;
+        /* The definition of a transient guest does not survive a boot. */
+        if (s->held_boot != h->boot && !is_defined(d, h->number)) {
+                drop_restart(d, h);
+                return;
+        }
         for (unsigned i = 0; i < w->n_hosts; i++)
                 if (is_in_ring(h, &w->hosts[i]) && has_process(d, i)) {
                         drop_restart(d, h);

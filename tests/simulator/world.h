@@ -86,6 +86,7 @@ typedef struct Stored {
         bool was_defined; /* at some time; see also is_defined() */
 
         uint64_t held_usec; /* when the restart was accepted; 0: there is none */
+        uint64_t held_boot;
         unsigned uuid;
         uint64_t attempt; /* its number, for the events that belong to it */
         uint64_t locked_usec, expiry_usec; /* of the start lock. The second is 0 before the start */
