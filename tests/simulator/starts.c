@@ -168,7 +168,8 @@ static void check_held_start(const Stored *s) {
         /* It may have migrated since it was started on such a host. */
         for (const Instance *c = d->instances; c < d->instances + INSTANCES_MAX; c++)
                 if (c->state > INSTANCE_SAVED &&
-                        (s->lacking >> c->host & 1 || (c->born_usec > s->held_usec && s->lacking >> d->home & 1)))
+                        (s->lacking >> c->host & 1 ||
+                                (c->born_usec > s->held_usec && s->lacking >> d->home & 1)))
                         return;
         check_start(w, &(Claim){ d, 1U << s->uuid, "", s->host->policy, s->locked_usec, !has_asked_all });
 }
