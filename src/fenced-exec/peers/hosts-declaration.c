@@ -160,6 +160,12 @@ bool peer_down_covers(const Peer *p, const char *uuid) {
                 &dispatcher->inventory, uuid, now_boottime());
 }
 
+bool hosts_down_covers(const Hosts *hosts, uint32_t node, const char *uuid) {
+        const Peer *p = hosts_find(hosts, node);
+
+        return !p || peer_down_covers(p, uuid);
+}
+
 static const char *declared_system_uuid(const Peer *p) {
         return host_has_current_copy(peer_state(p)) ? p->declaration.declaration.system_uuid : "";
 }

@@ -32,9 +32,3 @@ const char *hosts_objection(const Hosts *hosts) {
                 return hosts->cluster->nodes.objection;
         return "corosync was started without a quorum provider, so the loss of a host cannot be detected; restart it on every host";
 }
-
-bool hosts_down_covers(const Hosts *hosts, uint32_t node, const char *uuid) {
-        const Peer *p = hosts_find(hosts, node);
-
-        return !p || peer_down_covers(p, uuid);
-}

@@ -8,7 +8,6 @@
 #include "basic/marker.h"
 #include "basic/names.h"
 #include "basic/xml.h"
-#include "gate/held-start.h"
 #include "protocol/wire.h"
 #include "qemu/domain-files.h"
 #include "qemu/procfs.h"
@@ -468,13 +467,13 @@ ChangeReply change_restart(virConnectPtr connection, const char *uuid, const cha
         /* It was started and saved since the kill. Creating it would leave the image for a later start to resume. */
         if (domain && virDomainHasManagedSaveImage(domain, 0) > 0)
                 return start_domain(domain);
-        bool was_held = held_exists(uuid);
+        bool was_held = marker_exists(GATE_HELD_DIR, uuid);
         created = create_from(connection, xml);
         if (created)
                 return (ChangeReply){};
         ChangeReply refused = change_libvirt_failed();
         /* An off request has ended the start, and would have to wait for a second one. */
-        bool is_cancelled = was_held && !held_exists(uuid);
+        bool is_cancelled = was_held && !marker_exists(GATE_HELD_DIR, uuid);
         if (!domain || is_cancelled || virDomainIsActive(domain) != 0)
                 return refused;
         log_warning("Cannot restart domain %s from its live definition, trying the stored one: %s", uuid,
