@@ -327,14 +327,15 @@ static bool is_newer(const KnownDomain *a, const KnownDomain *b) {
 }
 
 static bool is_latest_of_member(const Inventory *inventory, const Policy *policy, const KnownDomain *entry) {
-        const PolicyGroupSet groups =
-                policy_groups_of(policy, &(PolicyDomain){ entry->name, entry->uuid, entry->labels });
-        const char *group;
+        const PolicyDomain domain = { entry->name, entry->uuid, entry->labels };
+        const PolicyGroupSet groups = policy_groups_of(policy, &domain);
+        const char *name = entry->name, *group;
 
+        assert(name);
         if (!policy_next_group(policy, &groups, &(size_t){ 0 }, &group))
                 return false;
         for (const KnownDomain *other = inventory->list; other < inventory->list + inventory->n; other++)
-                if (other->name && streq(other->name, entry->name) && is_newer(other, entry))
+                if (other->name && streq(other->name, name) && is_newer(other, entry))
                         return false;
         return true;
 }
@@ -343,8 +344,8 @@ void inventory_expire(Inventory *inventory, const Policy *policy) {
         uint64_t now = now_sec();
         size_t kept = 0;
 
-        for (KnownDomain *entry = inventory->list; entry && entry < inventory->list + inventory->n;
-                entry++) {
+        for (size_t i = 0; i < inventory->n; i++) {
+                KnownDomain *entry = &inventory->list[i];
                 bool is_old = !(entry->flags & DOMAIN_PRESENT) && entry->seen_sec + EXPIRY_SEC < now;
 
                 if (is_old && !is_latest_of_member(inventory, policy, entry)) {
