@@ -92,6 +92,6 @@ foreach path, sources : shell_tests # they mostly wait, so six at a time
                         dependencies: [exec_shell_dep, criterion], c_args: fake_worker_args,
                         include_directories: exec_test_inc,
                         link_args: ['-Wl,--no-gc-sections', name == 'exec-bus-limits' ? '-Wl,--wrap=limits_admit' : []]),
-                args: ['--tap', name == 'exec-answers' ? '--jobs=16' : '--jobs=6'], depends: fake_worker, protocol: 'tap', suite: 'unit',
+                args: ['--tap', '--jobs=6'], depends: fake_worker, protocol: 'tap', suite: 'unit',
                 timeout: 120, priority: path.startswith('peers/') ? 1 : 0)
 endforeach
