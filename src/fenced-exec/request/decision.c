@@ -8,15 +8,21 @@
 /* The same while a host is lost, until the deadline. */
 #define EVIDENCE_RETRY_USEC (500 * USEC_PER_MSEC)
 
+#define JITTER_USEC_MAX (256 * USEC_PER_MSEC)
+
 static Step enter_step(Decision *d, Step step) {
         d->step = step;
         return step;
 }
 
+/* Separates two hosts that compete for the start lock. It changes with each retry, or two similar values would collide every time. */
+static uint64_t next_jitter(Decision *d) {
+        return TAKE(d->jitter_usec, (d->jitter_usec * 73 + USEC_PER_MSEC) % JITTER_USEC_MAX);
+}
+
 /* Returns false if the domain cannot move, or if there is no time for another lookup. */
 static bool plan_retry(Decision *d, uint64_t now_usec) {
-        /* The jitter separates two hosts that compete for the start lock. */
-        d->retry_usec = now_usec + RETRY_USEC + (d->lock != START_LOCK_NONE ? d->jitter_usec : 0);
+        d->retry_usec = now_usec + RETRY_USEC + (d->lock != START_LOCK_NONE ? next_jitter(d) : 0);
         if (d->first_retry_usec == 0)
                 d->first_retry_usec = d->retry_usec;
         if (d->wait == WAIT_FOR_NONE)

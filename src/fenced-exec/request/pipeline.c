@@ -629,7 +629,7 @@ static int request_create(Dispatcher *dispatcher, Backends *backends, const Fenc
                 .has_peers = backends_have_peers(backends),
                 .may_move = backends->n > 1,
                 .deadline_usec = fence->deadline_usec,
-                .jitter_usec = fence->id[1] * USEC_PER_MSEC };
+                .jitter_usec = fence->id[1] * USEC_PER_MSEC + fence->id[2] };
         LIST_INSERT_HEAD(&dispatcher->requests, request, entry);
         trace_request(fence, "The requester is authenticated. The deadline is in %.1f s.",
                 ((double) fence->deadline_usec - (double) request->start_usec) / USEC_PER_SEC);
