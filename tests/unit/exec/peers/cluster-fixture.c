@@ -6,6 +6,7 @@
 #include "gate/gate.h"
 #include "peers/peer-backend.h"
 #include "qemu/hook-state.h"
+#include "virtual-clock.h"
 
 #include <fcntl.h>
 #include <ftw.h>
@@ -304,6 +305,7 @@ void switch_off(ClusterFixture *t, uint32_t node) {
 const char secret[] = "0123456789abcdef0123456789abcdef";
 
 void fixture_start(ClusterFixture *t) {
+        virtual_clock_start();
         *t = (ClusterFixture){ .event = loop_new(), .directory = "/tmp/test-peers-XXXXXX" };
         cr_assert_not_null(mkdtemp(t->directory));
         open_host_state(t);

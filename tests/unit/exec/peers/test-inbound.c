@@ -423,13 +423,10 @@ Test(inbound, a_request_expires_in_transit) {
 
         fixture_start(&t);
         t.held_kind = MESSAGE_REQUEST;
-        /* Long enough for a ping to follow the request. A busy machine may need more time to send the request at all. */
-        for (uint64_t usec = 600 * USEC_PER_MSEC; t.n_held == 0; usec *= 2) {
-                cr_assert_lt(usec, LOOP_LIMIT_USEC);
-                request(&t, ACTION_OFF, "web2", usec, &o);
-                loop_until(t.event, o.done && sd_event_run(t.event, 0) == 0);
-                cr_expect_eq(o.reply, REPLY_FAILURE);
-        }
+        request(&t, ACTION_OFF, "web2", 600 * USEC_PER_MSEC, &o); /* long enough for a ping to follow it */
+        loop_until(t.event, o.done && sd_event_run(t.event, 0) == 0);
+        cr_assert_gt(t.n_held, 0);
+        cr_expect_eq(o.reply, REPLY_FAILURE);
         expect_record(&t.members[0], "kvm2 did not answer in time");
         release(&t);
         loop_until(t.event, strstr(t.members[0].record, "the request expired in transit"));
