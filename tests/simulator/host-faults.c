@@ -134,6 +134,17 @@ static void start_executor(World *w, Host *h) {
         memset(h->clocks, 0, sizeof(h->clocks));
 }
 
+/* A host that counts the voting-only node has a majority with it, of which a peer that ignores that node knows nothing. */
+static void isolate_with_voter(World *w, Host *h) {
+        const Host *relying = w->voter && !w->is_settling ? find_relying_host(w, h) : NULL;
+
+        if (!relying || !relying->ignores_voter || h->ignores_voter || h == w->voter)
+                return;
+        trace_add(w, NULL, h, "is partitioned with the voting-only node");
+        for (Host *other = w->hosts; other < w->hosts + w->n_hosts; other++)
+                other->partition = other == h || other == w->voter;
+}
+
 void host_boot(World *w, Host *h) {
         if (!h->configured)
                 return;
@@ -152,6 +163,7 @@ void host_boot(World *w, Host *h) {
                 report_violation(w, NULL, events_now(w->events),
                         "saved guests are held, although no peer has ever reported");
         resume_restarts(w, h);
+        isolate_with_voter(w, h);
         change_ring(w, NULL);
 }
 
