@@ -39,6 +39,7 @@ bit exposed[N]; /* by one of the gaps */
 
 byte faults, i;
 bit has_failed;
+bit locked_in_lease; /* a host with a lease has granted a lock, which no timing excuses */
 
 #define ANY_RUNS        (runs[0] || runs[1] || runs[2])
 #define IS_ACTIVE(host) (runs[host] || ((host) < STARTERS && stage[(host) % STARTERS] == IN_HOOK))
@@ -53,7 +54,8 @@ bit has_failed;
 #define IS_WORKER(s) false
 #endif
 #if defined(WORKER) && !defined(GAP_SLOW_GATE)
-#define MAY_ARRIVE(s, host) (!IS_WORKER(s) || host >= STARTERS || !asking[(host) % STARTERS] && stage[(host) % STARTERS] != LEASED)
+#define MAY_ARRIVE(s, host) \
+        (!IS_WORKER(s) || host >= STARTERS || locked_in_lease || !asking[(host) % STARTERS] && stage[(host) % STARTERS] != LEASED)
 #else
 #define MAY_ARRIVE(s, host) true
 #endif
@@ -120,6 +122,7 @@ inline first_check(s, host) {
         if
         :: IS_BUSY(host) || IS_WORKING(host) || IS_ACTIVE(host) -> fail_attempt(s)
         :: else ->
+                locked_in_lease = locked_in_lease || host < STARTERS && HAS_LEASE(host % STARTERS);
                 earlier_lock[host] = lock[host]; lock[host] = LOCK; ready[s] = ready[s] | 1 << host;
                 for (i : 0 .. STARTERS - 1) {
                         is_later[AT(i, host)] = release[AT(i, host)]
