@@ -49,6 +49,7 @@ if want_agent
         fuzz_targets += {'reply': agent_dep, 'options': agent_dep}
 endif
 fuzz_run = find_program('run')
+replay = static_library('replay', 'replay.c', dependencies: shared_dep)
 foreach name, dep : fuzz_targets
         source = 'fuzz-@0@.c'.format(name)
         corpus = meson.current_source_dir() / 'corpus' / name
@@ -57,6 +58,6 @@ foreach name, dep : fuzz_targets
                         args: [executable('fuzz-' + name, source, dependencies: dep, link_args: '-fsanitize=fuzzer'), corpus],
                         suite: 'fuzz', timeout: 0)
         else
-                test('corpus-' + name, executable('corpus-' + name, source, 'replay.c', dependencies: dep), args: corpus, suite: 'corpus')
+                test('corpus-' + name, executable('corpus-' + name, source, link_whole: replay, dependencies: dep), args: corpus, suite: 'corpus')
         endif
 endforeach

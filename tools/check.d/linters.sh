@@ -47,7 +47,7 @@ compiles() { # NAME CMD...
 }
 
 # With its default of 225,000 steps for each function, the static analyzer takes a third of the gate's time. The stage analyzer runs that.
-shallow_analysis=(--extra-arg={-Xclang,-analyzer-config,-Xclang,max-nodes=40000})
+shallow_analysis=(--extra-arg={-Xclang,-analyzer-config,-Xclang,max-nodes=10000})
 
 lines() { # WORD...: nothing for no words
         [ $# = 0 ] || printf '%s\n' "$@"

@@ -21,9 +21,10 @@ if host_machine.cpu_family() in ['aarch64', 'x86_64'] and host_machine.endian() 
                 compat_tests += {'host-state': ['0303184', outage_dep]}
         endif
 endif
+fixed_clock = static_library('fixed-clock', 'fixed-clock.c', dependencies: [shared_dep, criterion], include_directories: unit_inc)
 foreach name, row : compat_tests
         test('compat-' + name,
-                executable('test-compat-' + name, 'test-' + name + '.c', 'fixed-clock.c', dependencies: [row[1], criterion],
+                executable('test-compat-' + name, 'test-' + name + '.c', link_whole: fixed_clock, dependencies: [row[1], criterion],
                         c_args: '-DGOLDEN_DIR="@0@"'.format(vectors_dir / row[0]), include_directories: unit_inc,
                         link_args: ['-Wl,--no-gc-sections', '-Wl,--wrap=clock_gettime']),
                 args: ['--tap'], protocol: 'tap', suite: 'unit')

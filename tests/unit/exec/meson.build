@@ -38,59 +38,75 @@ endforeach
 # The event-driven code is tested against a worker that hangs, dies, stops or misreports on demand.
 fake_worker = executable('fake-worker', 'fake-worker.c', dependencies: audit_dep)
 fake_worker_args = ['-DFAKE_WORKER="@0@"'.format(fake_worker.full_path())]
-cluster_fixture = ['fake-backend.c', 'peers/cluster-fixture.c', 'virtual-clock.c']
+# Each is compiled once, and linked whole, since some replace functions of libraries.
+fixtures = {}
+foreach name, sources : {
+        'backend': ['fake-backend.c'],
+        'bus': ['bus-fixture.c'],
+        'cluster': ['peers/cluster-fixture.c', 'virtual-clock.c'],
+        'kernel': ['fake-kernel.c'],
+        'manager': ['fake-manager.c'],
+}
+        fixtures += {name: declare_dependency(link_whole: static_library(name + '-fixture', sources,
+                dependencies: [exec_shell_dep, criterion], c_args: fake_worker_args, include_directories: exec_test_inc))}
+endforeach
+fixtures += {'policy-table': declare_dependency(sources: policy_table)}
 shell_tests = {
         'peers/cluster-config': [],
-        'backends/absence': ['fake-backend.c'],
+        'backends/absence': ['backend'],
         'backends/child-exit': [],
         'backends/hypervisor': [],
-        'backends/ovirt': ['fake-manager.c'],
+        'backends/ovirt': ['manager'],
         'backends/resolve': [],
         'peers/host-states': [],
         'peers/host-states-file': [],
-        'guests/bus': ['bus-fixture.c'],
-        'guests/bus-fx2': ['bus-fixture.c'],
+        'guests/bus': ['bus'],
+        'guests/bus-fx2': ['bus'],
         'guests/bus-filter': [],
-        'guests/bus-header': ['bus-fixture.c'],
-        'guests/bus-limits': ['bus-fixture.c'],
+        'guests/bus-header': ['bus'],
+        'guests/bus-limits': ['bus'],
         'guests/bus-process': [],
-        'guests/bus-prove': ['bus-fixture.c'],
-        'guests/callback': ['bus-fixture.c'],
+        'guests/bus-prove': ['bus'],
+        'guests/callback': ['bus'],
         'guests/delivery-check': [],
-        'guests/phases': ['bus-fixture.c'],
-        'guests/trust': ['bus-fixture.c'],
-        'guests/multicast-delay': ['bus-fixture.c'],
-        'peers/answers': cluster_fixture,
-        'peers/declarations': cluster_fixture,
-        'peers/inbound': cluster_fixture,
-        'peers/shutdown': cluster_fixture,
-        'peers/stalled-disk': cluster_fixture,
-        'peers/grant': cluster_fixture,
-        'peers/negotiation': cluster_fixture,
-        'peers/power': cluster_fixture,
+        'guests/phases': ['bus'],
+        'guests/trust': ['bus'],
+        'guests/multicast-delay': ['bus'],
+        'peers/answers': ['backend', 'cluster'],
+        'peers/declarations': ['backend', 'cluster'],
+        'peers/inbound': ['backend', 'cluster'],
+        'peers/shutdown': ['backend', 'cluster'],
+        'peers/stalled-disk': ['backend', 'cluster'],
+        'peers/grant': ['backend', 'cluster'],
+        'peers/negotiation': ['backend', 'cluster'],
+        'peers/power': ['backend', 'cluster'],
         'peers/power-rules': [],
-        'peers/start': cluster_fixture,
-        'identity/channel': ['bus-fixture.c', 'fake-manager.c'],
-        'identity/local': ['bus-fixture.c', 'fake-kernel.c'],
-        'identity/neighbour': ['fake-kernel.c'],
+        'peers/start': ['backend', 'cluster'],
+        'identity/channel': ['bus', 'manager'],
+        'identity/local': ['bus', 'kernel'],
+        'identity/neighbour': ['kernel'],
         'identity/peer-process': [],
         'identity/port-cache': [],
-        'management/bus-manager': ['bus-fixture.c'],
-        'management/assessment': cluster_fixture,
+        'management/bus-manager': ['bus'],
+        'management/assessment': ['backend', 'cluster'],
         'request/inventory': [],
-        'request/pipeline': ['fake-backend.c'],
+        'request/pipeline': ['backend'],
         'request/decision': [],
         'request/listing': [],
         'request/operation-queue': [],
         'request/reply-cache': [],
         'request/authorization': [],
-        'policy/policy-table': [policy_table],
+        'policy/policy-table': ['policy-table'],
 }
-foreach path, sources : shell_tests # they mostly wait, so six at a time
+foreach path, needed : shell_tests # they mostly wait, so six at a time
         name = 'exec-' + path.split('/')[1]
+        deps = [exec_shell_dep, criterion]
+        foreach fixture : needed
+                deps += fixtures[fixture]
+        endforeach
         test(name,
-                executable('test-' + name, path.split('/')[0] / 'test-@0@.c'.format(path.split('/')[1]), sources,
-                        dependencies: [exec_shell_dep, criterion], c_args: fake_worker_args,
+                executable('test-' + name, path.split('/')[0] / 'test-@0@.c'.format(path.split('/')[1]),
+                        dependencies: deps, c_args: fake_worker_args,
                         include_directories: exec_test_inc,
                         link_args: ['-Wl,--no-gc-sections', name == 'exec-bus-limits' ? '-Wl,--wrap=limits_admit' : []]),
                 args: ['--tap', '--jobs=6'], depends: fake_worker, protocol: 'tap', suite: 'unit',
