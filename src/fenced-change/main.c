@@ -8,20 +8,26 @@
 #include "client-slots.h"
 #include "protocol/wire.h"
 #include "qemu/change.h"
+#include "without-libvirt.h"
 
 #include <sys/socket.h>
 
 enum { CONNECT_SEC = 60 };
 
+static bool is_signal(uint32_t kind) {
+        return kind == CHANGE_SIGNAL || kind == CHANGE_SIGNAL_FOR_REBOOT;
+}
+
 /* The other requests only prepare or inspect. */
 static bool is_logged(uint32_t kind) {
-        return kind == CHANGE_KILL || kind == CHANGE_KILL_FOR_REBOOT || kind == CHANGE_ABORT_MIGRATION ||
-               kind == CHANGE_REMOVE_MANAGED_SAVE || kind == CHANGE_START || kind == CHANGE_RESTART;
+        return is_signal(kind) || kind == CHANGE_KILL || kind == CHANGE_KILL_FOR_REBOOT ||
+               kind == CHANGE_ABORT_MIGRATION || kind == CHANGE_REMOVE_MANAGED_SAVE ||
+               kind == CHANGE_START || kind == CHANGE_RESTART;
 }
 
 static bool request_is_valid(const ChangeRequest *request) {
         bool has_uri = request->kind == CHANGE_CONNECT || request->kind == CHANGE_FREE_SLOT ||
-                       request->kind == CHANGE_OPEN_READ_ONLY;
+                       request->kind == CHANGE_OPEN_READ_ONLY || request->kind == CHANGE_READ_FILES;
 
         return request->kind > 0 && request->kind < _CHANGE_KIND_MAX &&
                memchr(request->uri, '\0', sizeof(request->uri)) &&
@@ -38,15 +44,23 @@ static ChangeReply connect_to(const char *uri, virConnectPtr *connection) {
         return *connection ? (ChangeReply){} : change_libvirt_failed();
 }
 
+static void report_exit(void) {
+        const ChangeReply reply = { .message = CHANGE_EXITED };
+
+        (void) ipc_send(STDIN_FILENO, IPC_FRAMED, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0);
+}
+
 static ChangeReply execute_change(const ChangeRequest *request, virConnectPtr connection) {
         uint64_t budget_usec =
                 request->budget > 0 ? (request->budget - 1U) * CHANGE_BUDGET_UNIT_USEC : KILL_BUDGET_USEC;
         ChangeKind kind = (ChangeKind) request->kind;
+        const ChangeContext context = { DEFINITIONS_DIR, now_monotonic() + budget_usec,
+                request->reports_exit ? report_exit : NULL };
 
-        trace_log(request->trace, "Waiting for libvirt to %s the domain %s.", change_describe(kind),
-                request->uuid);
-        ChangeReply reply = change_domain(
-                connection, DEFINITIONS_DIR, kind, request->uuid, now_monotonic() + budget_usec);
+        trace_log(request->trace, "Waiting for %s to %s the domain %s.",
+                is_signal(kind) ? "the kernel" : "libvirt", change_describe(kind), request->uuid);
+        ChangeReply reply = is_signal(kind) ? signal_domain(request->uuid, kind == CHANGE_SIGNAL_FOR_REBOOT)
+                                            : change_domain(connection, &context, kind, request->uuid);
         trace_log(request->trace, "%s%s%s.", reply.error == 0 ? "Done" : "Failed",
                 reply.message[0] ? ": " : "", reply.message);
         return reply;
@@ -57,8 +71,9 @@ static ChangeReply execute_request(
         DaemonUri uri = {};
 
         if (request->uuid[0] != '\0')
-                return *connection ? execute_change(request, *connection)
-                                   : change_refuse(VIR_ERR_INVALID_ARG, "Not connected to libvirt yet");
+                return *connection || is_signal(request->kind)
+                               ? execute_change(request, *connection)
+                               : change_refuse(VIR_ERR_INVALID_ARG, "Not connected to libvirt yet");
         if (!daemon_uri_parse(request->uri, &uri))
                 return change_refuse(VIR_ERR_INVALID_ARG, "This is not the URI of a daemon on this host");
         if (request->kind == CHANGE_CONNECT)
@@ -81,14 +96,26 @@ static int send_read_only_socket(const char *path) {
         return ipc_send_with_fd(STDIN_FILENO, IPC_CHANGE_REPLY, &reply, sizeof(reply), fd);
 }
 
+static int send_domain_files(const ChangeRequest *request) {
+        _cleanup_close_ int fd = -1;
+        const ChangeReply reply = read_domain_files(request->uri, (ReadDepth) request->depth, &fd);
+
+        return ipc_send_with_fd(STDIN_FILENO, IPC_CHANGE_REPLY, &reply, sizeof(reply), fd);
+}
+
 /* Returns a negative errno if this process should exit. */
 static int serve_request(const ChangeRequest *request, IpcFraming framing, virConnectPtr *connection) {
         if (request->kind == CHANGE_OPEN_READ_ONLY)
                 return send_read_only_socket(request->uri);
+        if (request->kind == CHANGE_READ_FILES)
+                return send_domain_files(request);
         ChangeReply reply = execute_request(request, framing, connection);
         if (is_logged(request->kind))
                 log_info("Asked to %s domain %s%s: %s", change_describe((ChangeKind) request->kind),
-                        request->uuid, request->kind == CHANGE_KILL_FOR_REBOOT ? " for a reboot" : "",
+                        request->uuid,
+                        request->kind == CHANGE_KILL_FOR_REBOOT || request->kind == CHANGE_SIGNAL_FOR_REBOOT
+                                ? " for a reboot"
+                                : "",
                         reply.message[0] ? reply.message : "done");
         if (reply.error != 0 && *connection && virConnectIsAlive(*connection) != 1)
                 return -ENOTCONN; /* the worker retries with a new process and connection */

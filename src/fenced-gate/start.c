@@ -13,6 +13,7 @@
 #include "protocol/wire.h"
 #include "qemu/domain-files.h"
 #include "qemu/migration-state.h"
+#include "qemu/pid-file.h"
 #include "verbs.h"
 #include "worker/intent-log.h"
 
@@ -74,6 +75,11 @@ static NextStep seen_elsewhere(const Held *held) {
 }
 
 static NextStep use_last_knowledge(const Held *held) {
+        if (now_boottime() < held->start.alone_until_usec)
+                return STEP_START;
+        if (held->start.alone_until_usec > 0)
+                return abandon(held,
+                        "too much time has passed, and another host may have started it. If it runs nowhere, use virsh start.");
         if (held->start.kind == HELD_RESTART)
                 return abandon(held,
                         "this host cannot ask the others any more. If it runs nowhere, use virsh start.");
@@ -176,8 +182,9 @@ static NextStep start(Held *held, virConnectPtr connection, uint64_t expiry_usec
                 return postpone(held, LOCKED_BY_PEER);
         }
         ChangeReply reply = held->start.kind == HELD_RESTART
-                                    ? change_domain(connection, DEFINITIONS_DIR, CHANGE_RESTART, uuid, 0)
-                                    : change_domain(connection, NULL, CHANGE_START, uuid, 0);
+                                    ? change_domain(connection, &(ChangeContext){ DEFINITIONS_DIR },
+                                              CHANGE_RESTART, uuid)
+                                    : change_domain(connection, &(ChangeContext){}, CHANGE_START, uuid);
         start_lease_end(GATE_LEASE_DIR, uuid, lease);
         if (reply.error == 0) {
                 log_info("Started the %s domain %s.", kind_of(held), name_of(held));
@@ -204,6 +211,14 @@ static bool is_being_changed(const Held *held) {
         return record.phase == INTENT_KILL || record.phase == INTENT_START;
 }
 
+/* After a kill, libvirt takes a while to notice the exit. */
+static bool has_qemu(const Held *held) {
+        const QemuDomain qemu = qemu_domain(held->start.name, held->start.uuid);
+        _cleanup_close_ int pidfd = qemu_pidfd_open(&qemu, &(pid_t){ 0 });
+
+        return pidfd >= 0;
+}
+
 static NextStep try_to_start(const Starter *starter, Held *held) {
         uint64_t expiry_usec = 0;
         int autostart = 1;
@@ -222,7 +237,10 @@ static NextStep try_to_start(const Starter *starter, Held *held) {
                 return postpone(held, "libvirt does not answer.");
         if (domain)
                 COPY_STRING(held->start.name, virDomainGetName(domain));
-        if (!autostart || (domain && virDomainIsActive(domain) == 1))
+        bool is_active = domain && virDomainIsActive(domain) == 1;
+        if (is_active && !has_qemu(held))
+                return postpone(held, "libvirt reports it as running, but it has no QEMU.");
+        if (!autostart || is_active)
                 return is_being_changed(held) ? STEP_LATER : STEP_FINISHED;
         NextStep step = decide(starter, held, &expiry_usec);
         return step == STEP_START && held_exists(held->start.uuid) ? start(held, connection, expiry_usec)
@@ -241,6 +259,8 @@ static void remember(const HeldStart *start, void *userdata) {
         Held *held = find_held(starter, start->uuid);
 
         if (held && held->start.kind == start->kind) {
+                held->start.alone_until_usec =
+                        start->alone_until_usec; /* it may be that of a later reboot */
                 held->is_listed = true;
                 return;
         }

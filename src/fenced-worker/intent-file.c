@@ -206,8 +206,6 @@ void intent_record_termination(IntentFile *intent, const char *uri, const FenceR
         record->dead_usec = now_boottime();
         record->request = *request;
         record->started = false;
-        if (next == INTENT_START)
-                record->run = (DomainInstance){};
         memcpy(record->dead_request_id, request->id, sizeof(record->dead_request_id));
         memcpy(record->dead_idempotency_key, request->idempotency_key, sizeof(record->dead_idempotency_key));
         COPY_STRING(record->uri, uri);

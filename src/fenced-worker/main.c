@@ -22,45 +22,8 @@ static void backend_idle(void *state) {
                 libvirt_disconnect(libvirt);
 }
 
-static int libvirt_ping(Libvirt *libvirt, Job *job) {
-        unsigned long version;
-
-        if (virConnectGetLibVersion(libvirt->connection, &version) < 0)
-                return libvirt_fail(libvirt, job, "Cannot get the libvirt version");
-        job->result.result = WORKER_OK;
-        return 0;
-}
-
-static int (*const handlers[_WORKER_JOB_MAX])(Libvirt *libvirt, Job *job) = {
-        [WORKER_JOB_PING] = libvirt_ping,
-        [WORKER_JOB_RESOLVE] = libvirt_resolve,
-        [WORKER_JOB_ACT] = libvirt_act,
-        [WORKER_JOB_LIST] = libvirt_list,
-        [WORKER_JOB_IDENTIFY_PROCESS] = libvirt_identify_process,
-        [WORKER_JOB_IDENTIFY_CID] = libvirt_identify_cid,
-        [WORKER_JOB_IDENTIFY_PORT] = libvirt_identify_port,
-        [WORKER_JOB_LIST_PORTS] = libvirt_list_ports,
-        [WORKER_JOB_FINISH] = libvirt_finish,
-        [WORKER_JOB_LIST_SHARED] = libvirt_list_shared,
-        [WORKER_JOB_ABSENCE] = libvirt_absence,
-};
-
-/* After a libvirtd restart, an idle connection is only found to be dead when it is used. So if the connection is lost
- * before anything was changed, the handler is retried on a new one. */
 static void backend_run(void *state, Job *job) {
-        Libvirt *libvirt = state;
-
-        libvirt->trace = fence_request_trace(&job->input.request);
-        for (int tries = 0; tries < 2; tries++) {
-                job_reset(job);
-                libvirt->budget_end_usec = now_monotonic() + KILL_BUDGET_USEC;
-                if (libvirt_connect(libvirt, job) < 0 ||
-                        handlers[job->input.kind](libvirt, job) != -ENOTCONN)
-                        return;
-                domain_list_done(&libvirt->listed);
-                libvirt_disconnect(libvirt);
-        }
-        job->result.result = WORKER_UNREACHABLE;
+        libvirt_run(state, job);
 }
 
 static const char *arg_backend;

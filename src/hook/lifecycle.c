@@ -22,7 +22,7 @@
 #define ABANDONED   "abandoned"
 
 static const char *job_instance_path(const char *directory, const char *uuid, char ret[static PATH_MAX]) {
-        (void) snprintf(ret, PATH_MAX, "%s/job-%.36s", directory, uuid);
+        (void) snprintf(ret, PATH_MAX, "%s/" HOOK_JOB_PREFIX "%.36s", directory, uuid);
         return ret;
 }
 
@@ -69,10 +69,6 @@ StopKind job_instance_stop_kind(const char *directory, const char *uuid, const D
         return seems_to_have_run && belongs_to_job(directory, uuid, status) ? STOP_BEFORE_START : stop;
 }
 
-#define LIBVIRT_LOG_DIR "/var/log/libvirt/qemu"
-
-enum { LOG_TAIL_SIZE = 1024 * 1024 }; /* an unfinished migration is at the end of a log */
-
 static int read_status(const char *name, DomainStatus *ret) {
         int r = domain_status_read(name, ret);
 
@@ -82,14 +78,9 @@ static int read_status(const char *name, DomainStatus *ret) {
 /* log_has_open_migration() for the domain's log. */
 /* False without a log: libvirt can be configured not to write one. */
 static bool has_open_migration(const char *name) {
-        _cleanup_close_ int fd = domain_file_open(LIBVIRT_LOG_DIR, name, ".log");
-        _cleanup_free_ char *tail = malloc(LOG_TAIL_SIZE);
-        off_t end = fd >= 0 ? lseek(fd, 0, SEEK_END) : 0;
-        ssize_t n;
+        _cleanup_free_ char *tail = NULL;
+        ssize_t n = domain_log_read(name, &tail);
 
-        if (fd < 0 || !tail)
-                return false;
-        n = pread(fd, tail, LOG_TAIL_SIZE, end > LOG_TAIL_SIZE ? end - LOG_TAIL_SIZE : 0);
         return n > 0 && log_has_open_migration(tail, (size_t) n);
 }
 
@@ -97,15 +88,17 @@ static int log_marker_error(const char *name, int r) {
         return r < 0 ? log_error_errno(r, "Domain %s: cannot record its migration state: %m", name) : 0;
 }
 
-/* libvirt already reports the domain as active, so a host that takes the start lock later sees that. */
+/* A worker that takes the start lock later sees this start: libvirt already reports the domain as active, and the job's file comes first. */
 int lifecycle_prepare(const char *name, const char *uuid) {
         _cleanup_close_ int intent_dir = open(INTENT_LOG_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        int k = job_instance_prepare(HOOK_RUN_DIR, uuid);
 
-        if (intent_dir >= 0 && start_lock_is_held(intent_dir, uuid))
+        if (intent_dir >= 0 && start_lock_is_held(intent_dir, uuid)) {
+                job_instance_forget(HOOK_RUN_DIR, uuid);
                 return log_error_errno(EALREADY,
                         "Not starting domain %s: another host is starting it for a fence request", name);
-        int r = migration_marker_remove(&marker_paths, uuid, MARKER_STOPPED),
-            k = job_instance_prepare(HOOK_RUN_DIR, uuid);
+        }
+        int r = migration_marker_remove(&marker_paths, uuid, MARKER_STOPPED);
         return log_marker_error(name, r < 0 ? r : k);
 }
 

@@ -70,7 +70,8 @@ domain_files_dep = declare_dependency(dependencies: [shared_dep, xml_dep], link_
 
 # NAME_dep -> sources, external libraries
 foreach name, library : {
-        'change': [['qemu/change.c', 'qemu/pid-file.c', 'qemu/timed-call.c'], [domain_files_dep, libvirt, dependency('threads')]],
+        'change': [['qemu/activity.c', 'qemu/change.c', 'qemu/destroy.c', 'qemu/hung-qemu.c', 'qemu/pid-file.c', 'qemu/timed-call.c'],
+                [domain_files_dep, libvirt, dependency('threads')]],
         'channel': [['channel/channel.c', 'channel/channels-conf.c', 'channel/socket-access.c', 'channel/unit-name.c'], xml_dep],
         'gate': [['gate/gate.c', 'ipc/systemd.c'], [libsystemd, domain_files_dep, policy_dep]],
         'ipc_server': ['ipc/ipc-server.c', libsystemd],

@@ -3,6 +3,7 @@
 #include "backends/worker-queue.h"
 #include "backends/worker.h"
 #include "basic/log.h"
+#include "qemu/daemon-uri.h"
 
 #include <sys/queue.h>
 
@@ -48,6 +49,7 @@ struct WorkerQueue {
         unsigned workers_max;
         uint64_t connect_timeout_usec, ended_here_usec;
         bool only_host, has_peers;
+        bool is_direct; /* its workers can do without the daemon */
 
         JobList waiting, active;
         size_t n_jobs;
@@ -236,7 +238,9 @@ static void on_worker_event(const WorkerEvent *event, const WorkerRecord *record
         if (job->late)
                 slot_free(slot);
         job_detach(job);
-        COPY_STRING(q->backend.last_error, event->result == WORKER_UNREACHABLE ? event->message : "");
+        bool has_error = event->result == WORKER_UNREACHABLE ||
+                         (job->message.kind == WORKER_JOB_PING && q->is_direct);
+        COPY_STRING(q->backend.last_error, has_error ? event->message : "");
         job_finish(job, event, records);
 }
 
@@ -501,7 +505,8 @@ static int on_watchdog(sd_event_source *source, uint64_t usec, void *userdata) {
         backend_ref(&q->backend);
         if (quiet >= half && !q->ping)
                 send_ping(q, now);
-        else if (quiet >= q->connect_timeout_usec && !q->backend.unresponsive && q->ping->slot)
+        else if (quiet >= q->connect_timeout_usec + (q->is_direct ? 2 * CALL_LIMIT_USEC : 0) &&
+                 !q->backend.unresponsive && q->ping->slot)
                 mark_unresponsive(q, now);
         backend_unref(&q->backend);
         return 0;
@@ -526,6 +531,7 @@ int queue_new(sd_event *event, const QueueKind *kind, const char *path, const ch
                 return -ENOMEM;
         q->kind = kind;
         q->path = path;
+        q->is_direct = uri_is_local_qemu(address);
         q->type = (BackendType){ .name = kind->name,
                 .supported_jobs = kind->supported_jobs,
                 .submit = queue_submit,

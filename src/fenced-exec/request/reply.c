@@ -286,7 +286,7 @@ static bool may_fence(const FenceScope *scope, const PolicyDomain *domain) {
 }
 
 static void monitor_succeed(RequestContext *request) {
-        request_record(request, AUDIT_DONE, "allow", "every hypervisor answers", "ok", NULL);
+        request_record(request, AUDIT_DONE, "allow", "every hypervisor can fence", "ok", NULL);
         request_reply(request, REPLY_SUCCESS);
 }
 

@@ -3,11 +3,14 @@
 /* This host's part of proving that a domain is not running on any host at one common moment. Each host checks before
  * and after that moment, and watches for new QEMU processes in between. */
 
+#include "basic/file-io.h"
 #include "basic/names.h"
 #include "gate/held-start.h"
 #include "gate/start-lock.h"
 #include "libvirt/backend.h"
+#include "libvirt/call-limit.h"
 #include "libvirt/event-loop.h"
+#include "qemu/hook-state.h"
 #include "qemu/procfs.h"
 
 #include <fcntl.h>
@@ -47,6 +50,8 @@ static bool may_have_started(int watch, const char *uuid) {
         } buffer;
         ssize_t n;
 
+        if (watch == -ENOENT) /* libvirt had not run in this boot */
+                return path_may_exist(QEMU_PIDS_DIR);
         while ((n = read(watch, &buffer, sizeof(buffer))) > 0)
                 for (const char *p = buffer.bytes; p < buffer.bytes + n;) {
                         const struct inotify_event *event = (const void *) p;
@@ -97,14 +102,59 @@ static int is_absent(Libvirt *libvirt, Job *job, bool is_final) {
         if (domain)
                 qemu.name = virDomainGetName(domain);
         if (domain && is_final && job->input.flags & WORKER_JOB_FENCES)
-                libvirt_note_fence(domain);
+                (void) libvirt_note_fence(job->input.target, qemu.name);
         QemuFound found = qemu_find(&qemu, &pid);
         return found == QEMU_NONE ? 1 : libvirt_fail_found(job, found, pid);
 }
 
+/* Like is_absent(), without libvirt. */
+static int is_absent_directly(Libvirt *libvirt, Job *job, bool is_final) {
+        _cleanup_(direct_domains_done) DirectDomains domains = {};
+        bool fences = job->input.flags & WORKER_JOB_FENCES;
+        const char *uuid = job->input.target;
+        pid_t pid = 0;
+
+        if (job->input.flags & WORKER_JOB_LOCK_START &&
+                hook_report_read(HOOK_REPORT_PATH).state != HOOK_ACTIVE)
+                return direct_refuse(job, "libvirt does not call our hook, which would show a start");
+        if (direct_check_start(job, uuid) < 0)
+                return -ENOTCONN;
+        int r = direct_read(libvirt, uuid, READ_IMAGES, &domains);
+        if (r < 0)
+                return r;
+        if (libvirt_may_run_outside(libvirt, job, uuid))
+                return 0;
+        const DirectDomain *domain = direct_find(&domains, uuid);
+        if (!domain) {
+                const QemuDomain qemu = qemu_domain("", uuid);
+
+                return qemu_find(&qemu, &pid) == QEMU_NONE ? 1 : direct_refuse(job, "it may have a QEMU");
+        }
+        r = direct_describe(job, domain);
+        if (r < 0)
+                return r;
+        if (job->result.power == POWER_ON)
+                return job_fail(job, "The domain is running");
+        if (!fences && domain->report.image == PRESENCE_UNKNOWN)
+                return direct_refuse(job, "it may have a managed save image");
+        if (direct_check_image(job, domain) < 0)
+                return -ENOTCONN;
+        if (is_final && fences && libvirt_note_fence(uuid, domain->report.name) < 0 &&
+                domain->report.image != PRESENCE_NO)
+                return direct_refuse(job, "it may have a managed save image");
+        return 1;
+}
+
+static int check_once(Libvirt *libvirt, Job *job, bool is_final) {
+        int r = libvirt->is_direct ? is_absent_directly(libvirt, job, is_final)
+                                   : is_absent(libvirt, job, is_final);
+
+        return call_limit_is_exceeded() ? -ENOTCONN : r;
+}
+
 /* Like is_absent(), but checks both before and after the other hosts have done their first check. */
 static int check_twice(Libvirt *libvirt, Job *job) {
-        int r = is_absent(libvirt, job, false);
+        int r = check_once(libvirt, job, false);
 
         if (r <= 0)
                 return r;
@@ -114,7 +164,7 @@ static int check_twice(Libvirt *libvirt, Job *job) {
         r = job->input.flags & WORKER_JOB_CANCELS_START ? held_remove(job->input.target) : 0;
         if (r < 0)
                 return job_fail(job, "Cannot cancel the held start of the domain: %s", strerror(-r));
-        r = is_absent(libvirt, job, true);
+        r = check_once(libvirt, job, true);
         /* a retry would not cover the same interval */
         return r < 0 ? job_fail(job, "Lost the connection to libvirt during the check") : r;
 }
@@ -125,7 +175,7 @@ static int check_by_process(Libvirt *libvirt, Job *job) {
         _cleanup_close_ int watch = watch_pid_files();
         _cleanup_(intent_close) IntentFile intent = INTENT_FILE_CLOSED;
 
-        if (watch < 0)
+        if (watch < 0 && watch != -ENOENT)
                 return job_fail(job, "Cannot watch " QEMU_PIDS_DIR ": %s", strerror(-watch));
         int r = intent_open(INTENT_LOG_DIR, job->input.target, false, &intent);
         if (r < 0 || intent_is_unfinished(&intent.content, libvirt->uri))

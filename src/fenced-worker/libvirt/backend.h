@@ -2,10 +2,11 @@
 #pragma once
 
 /* Internal interface of the libvirt backend. A job handler executes one job and sets its result. If it returns
- * -ENOTCONN, the connection was lost before anything was changed, and the handler may be run once more. */
+ * -ENOTCONN, it needs a libvirt that answers, has changed nothing, and may be run once more. run.c chooses between the handlers. */
 
 #include "intent-file.h"
 #include "qemu-process.h"
+#include "qemu/activity.h"
 #include "qemu/change.h"
 #include "qemu/migration-state.h"
 #include "worker/job.h"
@@ -24,6 +25,13 @@ typedef struct DomainList {
         int n; /* negative if the call failed */
 } DomainList;
 
+/* What the fenced-change at the other end of Libvirt.change_fd is doing. */
+typedef enum HelperState {
+        HELPER_STARTED = 0, /* it has not connected to libvirt */
+        HELPER_CONNECTED,
+        HELPER_DESTROYING, /* it has reported an exit, and owes the reply to the destroy */
+} HelperState;
+
 typedef struct Libvirt {
         const char *uri;
         virConnectPtr connection; /* NULL: not connected */
@@ -31,6 +39,8 @@ typedef struct Libvirt {
         unsigned long version; /* of the libvirt daemon */
         bool is_read_only; /* changes go through fenced-change */
         int change_fd; /* a socket to fenced-change; -1: not connected */
+        HelperState helper;
+        bool is_direct; /* the job is served without libvirt: see direct.c */
         int opener_fd; /* to the fenced-change that opened `connection` (restricted-socket.h), or -1 */
         /* By the last job. Freed after the reply is sent, since that takes as long as listing them. */
         DomainList listed;
@@ -39,6 +49,11 @@ typedef struct Libvirt {
         TimedCall *job_query; /* unanswered, or NULL */
         bool has_stuck_call; /* so the connection is replaced after this job */
 } Libvirt;
+
+/* run.c */
+
+/* Executes a job through libvirt or, if that does not answer in time, without it. */
+void libvirt_run(Libvirt *libvirt, Job *job);
 
 /* connection.c */
 
@@ -72,6 +87,15 @@ void libvirt_check_change(Libvirt *libvirt, Job *job);
  * read-only. Only fenced-change saves live definitions. */
 ChangeReply libvirt_change(Libvirt *libvirt, const char *uuid, ChangeKind kind);
 
+/* The same for a kill of a quiet domain. Its reply may be CHANGE_EXITED, and is an error if none comes by the deadline. */
+ChangeReply libvirt_kill_quiet(Libvirt *libvirt, const char *uuid, ChangeKind kind, uint64_t deadline_usec);
+
+/* True once libvirt has returned from that destroy, or no longer will to this worker. */
+bool libvirt_await_destroy(Libvirt *libvirt, uint64_t deadline_usec);
+
+/* For the requests to fenced-change that need no libvirt. ret_fd is optional. */
+ChangeReply libvirt_ask_helper(Libvirt *libvirt, const ChangeRequest *request, int *ret_fd);
+
 /* lookup.c */
 
 /* Returns 1 and sets *ret, 0 if libvirt does not know the domain, or fails like libvirt_fail(). */
@@ -102,8 +126,51 @@ QemuDomain libvirt_qemu_domain(const Job *job);
 /* Sets WORKER_FAILED because libvirt reports the domain as off, but qemu_find() disagrees. Returns 0. */
 int libvirt_fail_found(Job *job, QemuFound found, pid_t pid);
 
+/* direct.c: knows the domains of qemu:///system from libvirt's files and the process table. */
+
+typedef struct DirectDomain {
+        DomainReport report;
+        const char *xml; /* "" if there is none */
+} DirectDomain;
+
+typedef struct DirectDomains {
+        char *buffer;
+        DirectDomain *list;
+        size_t n;
+        bool can_signal;
+} DirectDomains;
+
+/* Has fenced-change read the files; see CHANGE_READ_FILES. Returns 0, or -ENOTCONN without touching the result. */
+int direct_read(Libvirt *libvirt, const char *target, ReadDepth depth, DirectDomains *ret);
+void direct_domains_done(DirectDomains *domains);
+/* NULL if there is none. */
+const DirectDomain *direct_find(const DirectDomains *domains, const char *uuid);
+
+/* Sets WORKER_UNREACHABLE, and returns -ENOTCONN. why: a clause about the domain. */
+int direct_refuse(Job *job, const char *why);
+
+/* Like libvirt_describe(), but verified: POWER_ON with a process, POWER_OFF if the domain has none and has ended here. Else
+ * direct_refuse(). */
+int direct_describe(Job *job, const DirectDomain *domain);
+
+/* For a domain that is to be fenced: 0 if it cannot resume from a managed save image once the fence is noted, else direct_refuse(). */
+int direct_check_image(Job *job, const DirectDomain *domain);
+
+/* direct_refuse() if our hook has admitted a start that has no process yet, or fenced-gate is making one. Else 0. */
+int direct_check_start(Job *job, const char *uuid);
+
+/* cleanup.c */
+
+/* True if the domain's QEMU has exited, and libvirt has yet to clean up. It then blocks on the domain, or reports it as running. */
+bool cleanup_is_pending(const char *name);
+/* False if it is still pending at the deadline. */
+bool cleanup_await(const Job *job, const char *name, uint64_t deadline_usec);
+/* After a kill by this job: true once libvirt answers, and is ready to start the domain. */
+bool cleanup_await_own(Libvirt *libvirt, Job *job);
+
 /* resolve.c */
 int libvirt_resolve(Libvirt *libvirt, Job *job);
+int direct_resolve(Libvirt *libvirt, Job *job);
 
 /* shut-off.c */
 
@@ -112,6 +179,10 @@ int libvirt_resolve(Libvirt *libvirt, Job *job);
  * operation for an off request, otherwise NULL; if it is the only evidence, `result` is WORKER_ALREADY_FENCED. */
 void libvirt_check_shut_off(
         Libvirt *libvirt, Job *job, virDomainPtr domain, bool to_start, const IntentRecord *intent);
+
+/* The same for an off or status request without libvirt. */
+void direct_check_shut_off(
+        Libvirt *libvirt, Job *job, const DirectDomain *domain, const IntentRecord *intent);
 
 /* Like migration_state_read(), but ignores stale markers, and is MIGRATION_UNKNOWN where our hook does not run. */
 MigrationState libvirt_migration_state(const Libvirt *libvirt, const char *uuid, uint64_t *ret_usec);
@@ -129,8 +200,8 @@ bool libvirt_may_run_outside(const Libvirt *libvirt, Job *job, const char *uuid)
 
 /* images.c: the managed save images of this host's QEMU driver, which fenced-gate sets aside. */
 
-/* Keeps the hook from restoring any image that the domain has now. Does not wait for that image to go. */
-void libvirt_note_fence(virDomainPtr domain);
+/* Keeps the hook from restoring any image that the domain has now. Does not wait for that image to go. Logs a failure. */
+int libvirt_note_fence(const char *uuid, const char *name);
 /* These two wait for fenced-gate. They return 0, -ETIME if it does not answer, or another negative errno. */
 int libvirt_discard_image(Job *job, virDomainPtr domain);
 int libvirt_tidy_image(Job *job, virDomainPtr domain);
@@ -157,12 +228,16 @@ typedef struct DomainWatch {
 
 void libvirt_watch(Libvirt *libvirt, virDomainPtr domain, DomainWatch *ret);
 void libvirt_watch_reset(DomainWatch *watch);
+/* True if the state of the last libvirt_settle() is none of a migration, save, restore or snapshot. */
+bool watch_is_quiet(const DomainWatch *watch);
 void libvirt_unwatch(Libvirt *libvirt, DomainWatch *watch);
 
 typedef enum Settled {
         SETTLED_FAILED = 0, /* still migrating, or may run on another host; the result says why */
         SETTLED_ACTIVE, /* running here and, unless DomainWatch.may_migrate, nowhere else */
         SETTLED_INACTIVE, /* not running here; see power and message */
+        SETTLED_GONE, /* libvirt no longer knows it; the result is a failure */
+        SETTLED_LOST, /* so is it if the connection was lost */
 } Settled;
 
 /* True if this may be an incoming migration, still running on the source host. Call after libvirt_describe(). */
@@ -172,22 +247,23 @@ bool libvirt_is_incoming(Libvirt *libvirt, const Job *job, virDomainPtr domain, 
 const char *libvirt_migration_obstacle(Libvirt *libvirt, const Job *job, virDomainPtr domain, int reason);
 
 /* Waits for an incoming migration to complete. With may_stop, aborts an outgoing migration; without it, such a domain
- * counts as SETTLED_ACTIVE because the migration can still be aborted. Waits for no other job. Returns a Settled value,
- * -ENOTCONN, or -ENOENT with the result set if the domain no longer exists. */
-int libvirt_settle(Libvirt *libvirt, Job *job, virDomainPtr domain, DomainWatch *watch, bool may_stop);
+ * counts as SETTLED_ACTIVE because the migration can still be aborted. Waits for no other job. */
+Settled libvirt_settle(Libvirt *libvirt, Job *job, virDomainPtr domain, DomainWatch *watch, bool may_stop);
 
 /* off.c */
 
 typedef enum OffResult {
-        OFF_REPLIED = 0, /* not proven; the result says why */
+        OFF_FAILED = 0, /* not proven; the result says why */
+        OFF_NEEDS_LIBVIRT, /* nothing more was done, because libvirt does not answer */
+        OFF_VANISHED, /* nothing was done, because libvirt has just dropped the transient domain */
         OFF_TERMINATED, /* it was running, and its termination was observed */
         OFF_ALREADY, /* it was not running */
+        OFF_SUPERSEDED, /* it was off, and an instance that was started after the request is left alone */
 } OffResult;
 
-/* Ensures that the domain is terminated and has no managed save image. Resumes the kill of a worker that died. `domain` is
- * NULL if libvirt no longer knows it. Returns an OffResult with proof and message in job->result, or a negative
- * errno like a job handler. */
-int libvirt_off(Libvirt *libvirt, Job *job, virDomainPtr domain, IntentFile *intent);
+/* Ensures that the domain is terminated and cannot resume from a managed save image. Resumes the kill of a worker that died. `domain` is
+ * NULL if libvirt no longer knows it, or does not answer. Sets the proof and the message in job->result. */
+OffResult libvirt_off(Libvirt *libvirt, Job *job, virDomainPtr domain, IntentFile *intent);
 
 /* slow-start.c */
 
@@ -205,6 +281,7 @@ bool instance_is_later(
 
 typedef enum LockResult {
         LOCK_FAILED = 0, /* the result says why */
+        LOCK_NEEDS_LIBVIRT, /* another worker is starting the domain, and only libvirt can end that */
         LOCK_TAKEN,
         LOCK_AFTER_KILL, /* taken, after this off request has destroyed the domain during its start */
         LOCK_NOT_NEEDED, /* the guest has not run since the operation in ret->content found or left it off */
@@ -219,6 +296,7 @@ int libvirt_finish(Libvirt *libvirt, Job *job);
 
 /* list.c */
 int libvirt_list(Libvirt *libvirt, Job *job);
+int direct_list(Libvirt *libvirt, Job *job);
 int libvirt_list_shared(Libvirt *libvirt, Job *job);
 
 /* identify.c: the result is WORKER_NOT_FOUND unless the requester is certainly a running local domain. */
@@ -226,6 +304,9 @@ int libvirt_identify_process(Libvirt *libvirt, Job *job);
 int libvirt_identify_cid(Libvirt *libvirt, Job *job);
 int libvirt_identify_port(Libvirt *libvirt, Job *job);
 int libvirt_list_ports(Libvirt *libvirt, Job *job);
+int direct_identify_process(Libvirt *libvirt, Job *job);
+int direct_identify_cid(Libvirt *libvirt, Job *job);
+int direct_identify_port(Libvirt *libvirt, Job *job);
 
 /* events.c */
 

@@ -5,6 +5,7 @@
 #include "basic/names.h"
 #include "basic/unix-connect.h"
 #include "libvirt/backend.h"
+#include "libvirt/call-limit.h"
 #include "libvirt/event-loop.h"
 #include "libvirt/restricted-socket.h"
 #include "qemu/daemon-uri.h"
@@ -15,37 +16,79 @@
 /* Client of fenced-change. Workers have read-only access to the local libvirt, like any user, so fenced-change makes
  * their changes. On a remote connection, a worker has the identity given in the URI and makes changes itself. */
 
-/* Blocks until the change is done, usually 0.2 s for a kill. Events are dispatched in the meantime. */
-static ChangeReply change_call(Libvirt *libvirt, const ChangeRequest *request) {
-        ChangeReply reply;
-
-        if (ipc_send(libvirt->change_fd, IPC_FRAMED, IPC_CHANGE_REQUEST, request, sizeof(*request), 0) >=
-                        0 &&
-                loop_wait(libvirt->change_fd, NULL, UINT64_MAX) > 0 &&
-                ipc_recv(libvirt->change_fd, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0, NULL) >= 0) {
-                reply.message[sizeof(reply.message) - 1] = '\0';
-                return reply;
-        }
+static ChangeReply lose_helper(Libvirt *libvirt) {
         libvirt->change_fd = safe_close(libvirt->change_fd);
         return change_refuse(VIR_ERR_SYSTEM_ERROR, "Lost the connection to libvirt");
 }
 
-static ChangeReply change_reconnect(Libvirt *libvirt) {
-        ChangeRequest request = { .kind = CHANGE_CONNECT };
+/* Events are dispatched in the meantime. At the deadline, libvirt has exceeded its limit. */
+static ChangeReply change_receive(Libvirt *libvirt, uint64_t deadline_usec, int *ret_fd) {
+        _cleanup_close_ int fd = -1;
         ChangeReply reply;
+        int r = loop_wait(libvirt->change_fd, NULL, deadline_usec);
 
-        trace_log(libvirt->trace, "Waiting for fenced-change to connect to %s.", libvirt->uri);
+        if (r == 0)
+                call_limit_exceed();
+        if (r <= 0 || ipc_recv_with_fd(libvirt->change_fd, IPC_CHANGE_REPLY, &reply, sizeof(reply), &fd) < 0)
+                return lose_helper(libvirt);
+        reply.message[sizeof(reply.message) - 1] = '\0';
+        if (ret_fd)
+                *ret_fd = TAKE(fd, -1);
+        return reply;
+}
+
+static ChangeReply change_call(
+        Libvirt *libvirt, const ChangeRequest *request, uint64_t deadline_usec, int *ret_fd) {
+        if (ipc_send(libvirt->change_fd, IPC_FRAMED, IPC_CHANGE_REQUEST, request, sizeof(*request), 0) < 0)
+                return lose_helper(libvirt);
+        return change_receive(libvirt, deadline_usec, ret_fd);
+}
+
+bool libvirt_await_destroy(Libvirt *libvirt, uint64_t deadline_usec) {
+        if (libvirt->change_fd < 0 || libvirt->helper != HELPER_DESTROYING)
+                return true;
+        if (loop_wait(libvirt->change_fd, NULL, deadline_usec) == 0)
+                return false;
+        (void) change_receive(libvirt, UINT64_MAX, NULL); /* fenced-change logs it */
+        libvirt->helper = HELPER_CONNECTED;
+        return true;
+}
+
+/* Leaves a fenced-change that is still destroying to itself. The socket is readable if fenced-change has exited. */
+static ChangeReply change_open(Libvirt *libvirt) {
+        if (libvirt_await_destroy(libvirt, 0) && libvirt->change_fd >= 0 &&
+                loop_wait(libvirt->change_fd, NULL, 0) == 0)
+                return (ChangeReply){};
         safe_close(libvirt->change_fd);
+        libvirt->helper = HELPER_STARTED;
         libvirt->change_fd = unix_connect(CHANGE_SOCKET_PATH, SOCK_SEQPACKET);
         if (libvirt->change_fd < 0)
                 return change_refuse(VIR_ERR_SYSTEM_ERROR,
                         "cannot reach " CHANGE_SOCKET_PATH
                         ": %s. Try systemctl start fence-virt-change.socket",
                         strerror(-libvirt->change_fd));
+        return (ChangeReply){};
+}
+
+ChangeReply libvirt_ask_helper(Libvirt *libvirt, const ChangeRequest *request, int *ret_fd) {
+        ChangeReply reply = change_open(libvirt);
+
+        return reply.error != 0 ? reply : change_call(libvirt, request, UINT64_MAX, ret_fd);
+}
+
+static ChangeReply change_connect_once(Libvirt *libvirt) {
+        ChangeRequest request = { .kind = CHANGE_CONNECT };
+        ChangeReply reply = change_open(libvirt);
+
+        if (reply.error != 0 || libvirt->helper == HELPER_CONNECTED)
+                return reply;
+        trace_log(libvirt->trace, "Waiting for fenced-change to connect to %s.", libvirt->uri);
         COPY_STRING(request.uri, libvirt->uri);
-        reply = change_call(libvirt, &request);
+        reply = change_call(libvirt, &request, call_limit_deadline(), NULL);
         if (reply.error != 0)
                 libvirt->change_fd = safe_close(libvirt->change_fd);
+        else
+                libvirt->helper = HELPER_CONNECTED;
         return reply;
 }
 
@@ -55,15 +98,13 @@ static bool needs_password(const ChangeReply *reply) {
                reply->error == VIR_ERR_AUTH_UNAVAILABLE;
 }
 
-/* Connects if necessary. The socket is readable if fenced-change has exited. */
+/* Connects if necessary. */
 static ChangeReply change_connect(Libvirt *libvirt) {
         uint64_t first_try = now_monotonic();
         ChangeReply reply;
 
-        if (libvirt->change_fd >= 0 && loop_wait(libvirt->change_fd, NULL, 0) == 0)
-                return (ChangeReply){};
         do
-                reply = change_reconnect(libvirt);
+                reply = change_connect_once(libvirt);
         while (reply.error != 0 && !needs_password(&reply) && loop_wait_for_restart(first_try));
         return reply;
 }
@@ -81,9 +122,11 @@ static const char *password_hint(const ChangeReply *reply) {
 
 void libvirt_check_change(Libvirt *libvirt, Job *job) {
         int kept_fd = TAKE(libvirt->change_fd, -1); /* another worker would need a new connection */
-        ChangeReply reply = libvirt->is_read_only ? change_reconnect(libvirt) : (ChangeReply){};
+        HelperState kept_state = libvirt->helper;
+        ChangeReply reply = libvirt->is_read_only ? change_connect_once(libvirt) : (ChangeReply){};
 
         safe_close(TAKE(libvirt->change_fd, kept_fd));
+        libvirt->helper = kept_state;
         if (reply.error != 0)
                 job_set_message(job, "%s%s", reply.message, password_hint(&reply));
         else if (libvirt->proof_method == PROOF_UNAVAILABLE)
@@ -91,13 +134,15 @@ void libvirt_check_change(Libvirt *libvirt, Job *job) {
                         "Termination of its domains cannot be proven. Use this host's qemu:///system, or libvirt 11.3 there");
 }
 
-ChangeReply libvirt_change(Libvirt *libvirt, const char *uuid, ChangeKind kind) {
-        ChangeRequest request = { .kind = kind };
+static ChangeReply change_until(
+        Libvirt *libvirt, const char *uuid, ChangeKind kind, bool reports_exit, uint64_t deadline_usec) {
+        ChangeRequest request = { .kind = kind, .reports_exit = reports_exit };
         ChangeReply reply;
 
         if (!libvirt->is_read_only) {
                 trace_log(libvirt->trace, "Waiting for libvirt to %s the domain.", change_describe(kind));
-                return change_domain(libvirt->connection, NULL, kind, uuid, libvirt->budget_end_usec);
+                return change_domain(libvirt->connection,
+                        &(ChangeContext){ .budget_end_usec = libvirt->budget_end_usec }, kind, uuid);
         }
         request.trace = trace_pass_on(libvirt->trace);
         COPY_STRING(request.uuid, uuid);
@@ -108,15 +153,33 @@ ChangeReply libvirt_change(Libvirt *libvirt, const char *uuid, ChangeKind kind) 
                  left = now < libvirt->budget_end_usec ? libvirt->budget_end_usec - now : 0;
         request.budget = (uint8_t) (1 + left / CHANGE_BUDGET_UNIT_USEC);
         trace_log(libvirt->trace, "Waiting for fenced-change to %s the domain.", change_describe(kind));
-        return change_call(libvirt, &request);
+        return change_call(libvirt, &request, deadline_usec, NULL);
+}
+
+ChangeReply libvirt_change(Libvirt *libvirt, const char *uuid, ChangeKind kind) {
+        return change_until(libvirt, uuid, kind, false, call_limit_deadline());
+}
+
+ChangeReply libvirt_kill_quiet(Libvirt *libvirt, const char *uuid, ChangeKind kind, uint64_t deadline_usec) {
+        ChangeReply reply = change_until(libvirt, uuid, kind, true, deadline_usec);
+
+        if (reply.error == 0 && streq(reply.message, CHANGE_EXITED))
+                libvirt->helper = HELPER_DESTROYING;
+        return reply;
 }
 
 int libvirt_begin(Libvirt *libvirt, Job *job) {
-        ChangeReply reply = libvirt->is_read_only ? change_connect(libvirt) : (ChangeReply){};
+        ChangeReply reply =
+                libvirt->is_read_only && !libvirt->is_direct ? change_connect(libvirt) : (ChangeReply){};
 
-        if (reply.error == 0)
-                return job_begin(job);
-        return job_fail_errno(job, -EIO, "Nothing was done: %s%s", reply.message, password_hint(&reply));
+        if (reply.error != 0)
+                return job_fail_errno(
+                        job, -EIO, "Nothing was done: %s%s", reply.message, password_hint(&reply));
+        call_limit_end(); /* a granted job is finished in any case */
+        /* An answer may have been lost. */
+        if (call_limit_is_exceeded() && !job->granted)
+                return job_fail_errno(job, -EIO, "Nothing was done: libvirt does not answer");
+        return job_begin(job);
 }
 
 /* Connects to libvirt and selects the proof method for the connection. */
@@ -140,8 +203,8 @@ bool libvirt_is_lost(Libvirt *libvirt) {
         struct pollfd opener_exited = { .fd = libvirt->opener_fd, .events = POLLIN };
 
         /* No round trip: libvirt has already noticed a dead socket in the call that failed. */
-        return !libvirt->connection || virConnectIsAlive(libvirt->connection) != 1 ||
-               poll(&opener_exited, 1, 0) > 0;
+        return !libvirt->connection || call_limit_is_exceeded() ||
+               virConnectIsAlive(libvirt->connection) != 1 || poll(&opener_exited, 1, 0) > 0;
 }
 
 int libvirt_fail(Libvirt *libvirt, Job *job, const char *what) {
@@ -158,8 +221,7 @@ TimedCall *libvirt_abandon(Libvirt *libvirt, TimedCall *timed) {
 ProofMethod libvirt_proof_method(const char *driver, const char *uri, unsigned long version) {
         if (strcasecmp(driver, "QEMU") != 0)
                 return PROOF_BY_STATE;
-        /* other libvirt instances keep their processes or PID files where we cannot see them */
-        if (streq(uri, "qemu:///system") || streq(uri, "qemu+unix:///system"))
+        if (uri_is_local_qemu(uri))
                 return PROOF_BY_PIDFD;
         return version >= VERSION_REPORTS_FAILED_KILL ? PROOF_BY_STATE : PROOF_UNAVAILABLE;
 }
@@ -207,7 +269,7 @@ static bool open_read_only(Libvirt *libvirt, const DaemonUri *uri) {
                 return false;
         libvirt->connection = restricted_socket_open(read_only, &libvirt->opener_fd);
         daemon_uri_socket(uri, path);
-        if (libvirt->connection || access(path, F_OK) < 0)
+        if (libvirt->connection || call_limit_is_exceeded() || access(path, F_OK) < 0)
                 return false;
         bool activated = activate_daemon(libvirt);
         libvirt->connection = restricted_socket_open(read_only, &libvirt->opener_fd);
@@ -250,8 +312,10 @@ int libvirt_connect(Libvirt *libvirt, Job *job) {
                 return 0;
         job_trace(job, "Waiting for a connection to %s.", libvirt->uri);
         do
-                if (connect_once(libvirt, &daemon_runs))
+                if (connect_once(libvirt, &daemon_runs)) {
+                        call_limit_renew();
                         return 0;
+                }
         while (was_dropped() && loop_wait_for_restart(first_try));
         job_set_result(job, WORKER_UNREACHABLE, "Cannot connect to %s (%s): %s", libvirt->uri,
                 connect_advice(daemon_runs), libvirt_error());
@@ -260,6 +324,8 @@ int libvirt_connect(Libvirt *libvirt, Job *job) {
 }
 
 void libvirt_disconnect(Libvirt *libvirt) {
-        libvirt->change_fd = safe_close(libvirt->change_fd);
+        if (libvirt->helper != HELPER_STARTED)
+                libvirt->change_fd = safe_close(libvirt->change_fd);
         close_connection(libvirt);
+        call_limit_forget();
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "libvirt/event-loop.h"
+#include "libvirt/call-limit.h"
 #include "worker/job.h"
 
 #include <libvirt/libvirt.h>
@@ -44,9 +45,11 @@ int loop_wait(int fd, const bool *stop, uint64_t deadline_usec) {
 
         if (timer < 0 || watch < 0)
                 r = -EIO;
+        call_limit_pause();
         while (r == 0 && !wait.readable && !wait.timed_out && !(stop && *stop))
                 if (virEventRunDefaultImpl() < 0)
                         r = -EIO;
+        call_limit_renew();
         if (timer >= 0)
                 (void) virEventRemoveTimeout(timer);
         if (fd >= 0 && watch >= 0)
@@ -63,7 +66,7 @@ int job_wait(int fd) {
 }
 
 bool loop_wait_for_restart(uint64_t first_try_usec) {
-        if (now_monotonic() >= first_try_usec + RESTART_USEC)
+        if (call_limit_is_exceeded() || now_monotonic() >= first_try_usec + RESTART_USEC)
                 return false;
         loop_sleep(100 * USEC_PER_MSEC);
         return true;

@@ -7,11 +7,15 @@
 #include "channel/channel.h"
 #include "channel/channels-conf.h"
 #include "libvirt/backend.h"
+#include "libvirt/call-limit.h"
 #include "libvirt/domain-xml.h"
 #include "qemu/procfs.h"
 
 #include <dirent.h>
 #include <fcntl.h>
+
+#define NO_CID  "no domain has this CID"
+#define NO_PORT "LocalGuestsOnly=yes, and no running domain has its port on the bridge"
 
 /* Sets WORKER_NOT_FOUND. Returns 0. */
 static int refuse_requester(Job *job, const char *why) {
@@ -49,16 +53,37 @@ static bool find_pid_file(pid_t pid, char *ret_name, size_t size) {
         return found;
 }
 
-/* Only a running domain may send requests: the destination of a migration is paused and has the same UUID. Returns 1 if
- * it is running, 0 with the result set if not, or fails like libvirt_describe(). */
+/* Only a running domain may send requests: the destination of a migration is paused and has the same UUID. */
+static bool is_running(Job *job) {
+        if (job->result.state == VIR_DOMAIN_RUNNING)
+                return true;
+        return refuse_requester(job, "the requesting domain is not running (paused, or still migrating)");
+}
+
+/* Returns 1 if it is running, 0 with the result set if not, or fails like libvirt_describe(). */
 static int check_running(Libvirt *libvirt, Job *job, virDomainPtr domain) {
         int r = libvirt_describe(libvirt, job, domain, NULL);
 
         if (r < 0)
                 return r;
-        if (job->result.state == VIR_DOMAIN_RUNNING)
-                return 1;
-        return refuse_requester(job, "the requesting domain is not running (paused, or still migrating)");
+        return is_running(job);
+}
+
+/* The same without libvirt. */
+static int check_running_directly(Job *job, const DirectDomain *domain) {
+        int r = direct_describe(job, domain);
+
+        return r < 0 ? r : is_running(job);
+}
+
+static bool is_qemu_of_domain(Job *job, pid_t pid) {
+        const QemuDomain qemu = libvirt_qemu_domain(job);
+        pid_t holder = 0;
+        _cleanup_close_ int pidfd = qemu_pidfd_open(&qemu, &holder);
+
+        if (pidfd >= 0 && holder == pid)
+                return true;
+        return refuse_requester(job, "the peer process is not the domain's QEMU");
 }
 
 /* QEMU has other sockets, too. The peer of a console or of the guest agent is not the guest. */
@@ -81,7 +106,7 @@ static void check_channel(Job *job, const char *xml) {
 }
 
 int libvirt_identify_process(Libvirt *libvirt, Job *job) {
-        pid_t pid = (pid_t) job->input.subject, holder = 0;
+        pid_t pid = (pid_t) job->input.subject;
         _cleanup_domain_ virDomainPtr domain = NULL;
         char name[WORKER_NAME_SIZE];
         int r;
@@ -99,16 +124,28 @@ int libvirt_identify_process(Libvirt *libvirt, Job *job) {
         r = check_running(libvirt, job, domain);
         if (r <= 0)
                 return r;
-
-        QemuDomain qemu = libvirt_qemu_domain(job);
-        _cleanup_close_ int pidfd = qemu_pidfd_open(&qemu, &holder);
-        if (pidfd < 0 || holder != pid)
-                return refuse_requester(job, "the peer process is not the domain's QEMU");
+        if (!is_qemu_of_domain(job, pid))
+                return 0;
         _cleanup_free_ char *xml = virDomainGetXMLDesc(domain, 0);
         if (!xml)
                 return libvirt_fail(libvirt, job, "Cannot get the domain XML");
         check_channel(job, xml);
         return 0;
+}
+
+int direct_identify_process(Libvirt *libvirt, Job *job) {
+        _cleanup_(direct_domains_done) DirectDomains domains = {};
+        pid_t pid = (pid_t) job->input.subject;
+        char name[WORKER_NAME_SIZE];
+
+        if (!find_pid_file(pid, name, sizeof(name)))
+                return refuse_requester(job, "the peer process is not a domain of qemu:///system");
+        if (direct_read(libvirt, name, READ_STATUS, &domains) < 0 || domains.n == 0)
+                return -ENOTCONN;
+        int r = check_running_directly(job, &domains.list[0]);
+        if (r > 0 && is_qemu_of_domain(job, pid))
+                check_channel(job, domains.list[0].xml);
+        return r < 0 ? r : 0;
 }
 
 typedef bool (*DefinitionMatch)(const char *xml, const WorkerJob *input);
@@ -119,6 +156,7 @@ static bool domain_matches(
         _cleanup_free_ char *xml = ret_stuck ? libvirt_xml_unless_stuck(libvirt, domain, 0, ret_stuck)
                                              : virDomainGetXMLDesc(domain, 0);
 
+        call_limit_renew();
         return xml && match(xml, &job->input);
 }
 
@@ -178,10 +216,34 @@ static int identify_by_definition(Libvirt *libvirt, Job *job, DefinitionMatch ma
         return r;
 }
 
+/* The status of a domain that has ended may name a CID or port that another has by now. */
+static int identify_directly(Libvirt *libvirt, Job *job, DefinitionMatch match, const char *why_not) {
+        _cleanup_(direct_domains_done) DirectDomains domains = {};
+        int r = direct_read(libvirt, "", READ_DEFINITIONS, &domains);
+
+        if (r < 0)
+                return r;
+        for (const DirectDomain *domain = domains.list; domain && domain < domains.list + domains.n;
+                domain++) {
+                if (!domain->report.has_status || !match(domain->xml, &job->input) ||
+                        cleanup_is_pending(domain->report.name))
+                        continue;
+                r = check_running_directly(job, domain);
+                if (r > 0)
+                        job->result.result = WORKER_FOUND;
+                return r < 0 ? r : 0;
+        }
+        return refuse_requester(job, why_not);
+}
+
+int direct_identify_cid(Libvirt *libvirt, Job *job) {
+        return identify_directly(libvirt, job, has_cid, NO_CID);
+}
+
 int libvirt_identify_cid(Libvirt *libvirt, Job *job) {
         if (libvirt->proof_method != PROOF_BY_PIDFD)
                 return refuse_requester(job, "only a domain of qemu:///system can be identified by its CID");
-        return identify_by_definition(libvirt, job, has_cid, "no domain has this CID");
+        return identify_by_definition(libvirt, job, has_cid, NO_CID);
 }
 
 /* Maps bridge ports to domains. */
@@ -239,12 +301,16 @@ static bool is_listed(const Job *job, size_t n, const char *port) {
         return false;
 }
 
+/* No port counts as protected against spoofing, since only libvirt knows its filters. */
+int direct_identify_port(Libvirt *libvirt, Job *job) {
+        return identify_directly(libvirt, job, has_port, NO_PORT);
+}
+
 int libvirt_identify_port(Libvirt *libvirt, Job *job) {
         if (libvirt->proof_method != PROOF_BY_PIDFD)
                 return refuse_requester(
                         job, "only a domain of qemu:///system can be identified by its port");
-        int r = identify_by_definition(libvirt, job, has_port,
-                "LocalGuestsOnly=yes, and no running domain has its port on the bridge");
+        int r = identify_by_definition(libvirt, job, has_port, NO_PORT);
 
         if (r <= 0)
                 return r;

@@ -10,12 +10,9 @@
 #define POLL_USEC    (10 * USEC_PER_MSEC)
 #define TIMEOUT_USEC (15 * USEC_PER_SEC)
 
-static int add_job(ImageJobKind kind, virDomainPtr domain, char ret_uuid[static VIR_UUID_STRING_BUFLEN]) {
-        const char *name = virDomainGetName(domain);
+static int add_job(ImageJobKind kind, const char *uuid, const char *name) {
+        int r = image_job_add(kind, uuid, name);
 
-        if (!name || virDomainGetUUIDString(domain, ret_uuid) < 0)
-                return -EINVAL;
-        int r = image_job_add(kind, ret_uuid, name);
         return r < 0 ? log_warning_errno(r,
                                "Failed to write to " IMAGE_QUEUE_DIR
                                " for %s: %m. Run: systemd-tmpfiles --create fence-virt.conf",
@@ -23,16 +20,15 @@ static int add_job(ImageJobKind kind, virDomainPtr domain, char ret_uuid[static 
                      : 0;
 }
 
-void libvirt_note_fence(virDomainPtr domain) {
-        char uuid[VIR_UUID_STRING_BUFLEN];
-
-        (void) add_job(IMAGE_JOB_FENCED, domain, uuid);
+int libvirt_note_fence(const char *uuid, const char *name) {
+        return add_job(IMAGE_JOB_FENCED, uuid, name);
 }
 
 static int run_job(Job *job, ImageJobKind kind, virDomainPtr domain) {
         uint64_t deadline_usec = now_monotonic() + TIMEOUT_USEC;
         char uuid[VIR_UUID_STRING_BUFLEN];
-        int r = add_job(kind, domain, uuid);
+        const char *name = virDomainGetName(domain);
+        int r = name && virDomainGetUUIDString(domain, uuid) >= 0 ? add_job(kind, uuid, name) : -EINVAL;
 
         if (r < 0)
                 return r;

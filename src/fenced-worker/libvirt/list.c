@@ -44,6 +44,15 @@ static void set_flag(
         }
 }
 
+/* A domain without labels needs no record for them. */
+static int finish_list(Job *job, size_t n) {
+        for (size_t i = 0; i < n; i++)
+                if (job->records[i].name[0])
+                        job->records[job->result.n_records++] = job->records[i];
+        job->result.result = WORKER_OK;
+        return 0;
+}
+
 /* Without labels, a few round trips fetch everything: name, UUID and, for an active domain, its ID. An active domain
  * counts as running in any state, because it must not be reported as off. */
 static int list_records(Libvirt *libvirt, Job *job, bool (*wanted)(Libvirt *libvirt, virDomainPtr domain)) {
@@ -82,11 +91,7 @@ static int list_records(Libvirt *libvirt, Job *job, bool (*wanted)(Libvirt *libv
         set_flag(&before, offsetof(WorkerRecord, transient), records, n_used / n_each, n_each);
         set_flag(&after, offsetof(WorkerRecord, transient), records, n_used / n_each, n_each);
         set_flag(&saved, offsetof(WorkerRecord, saved), records, n_used / n_each, n_each);
-        for (size_t i = 0; i < n_used; i++)
-                if (records[i].name[0]) /* a domain without labels needs no record for them */
-                        records[job->result.n_records++] = records[i];
-        job->result.result = WORKER_OK;
-        return 0;
+        return finish_list(job, n_used);
 }
 
 int libvirt_list(Libvirt *libvirt, Job *job) {
@@ -95,6 +100,38 @@ int libvirt_list(Libvirt *libvirt, Job *job) {
         if (r >= 0 && job->result.result == WORKER_OK && job->input.flags & WORKER_JOB_CHECK_CHANGE)
                 libvirt_check_change(libvirt, job);
         return r;
+}
+
+int direct_list(Libvirt *libvirt, Job *job) {
+        size_t n_each = job->input.flags & WORKER_JOB_LABELS ? 2 : 1;
+        bool has_peers = job->input.flags & WORKER_JOB_HAS_PEERS;
+        _cleanup_(direct_domains_done) DirectDomains domains = {};
+        int r = direct_read(libvirt, "", has_peers ? READ_IMAGES : READ_DEFINITIONS, &domains);
+
+        if (r < 0)
+                return r;
+        job->records = calloc(domains.n * n_each + 1, sizeof(*job->records));
+        if (!job->records)
+                return job_fail(job, "Out of memory listing %zu domains", domains.n);
+        for (size_t i = 0; i < domains.n; i++) {
+                const DomainReport *report = &domains.list[i].report;
+                bool has_ended = report->activity == ACTIVITY_QUIET && cleanup_is_pending(report->name);
+                WorkerRecord *record = &job->records[i * n_each];
+
+                if (has_peers && report->image == PRESENCE_UNKNOWN)
+                        return -ENOTCONN;
+                COPY_STRING(record->name, report->name);
+                COPY_STRING(record->uuid, report->uuid);
+                record->state = report->has_status && !has_ended ? VIR_DOMAIN_RUNNING : VIR_DOMAIN_SHUTOFF;
+                record->transient = has_peers && !report->is_persistent;
+                record->saved = report->image == PRESENCE_YES;
+                if (n_each > 1) {
+                        record[1].state = WORKER_STATE_LABELS;
+                        COPY_STRING(record[1].name, report->labels);
+                }
+        }
+        qsort(job->records, domains.n, n_each * sizeof(*job->records), compare_records);
+        return finish_list(job, domains.n * n_each);
 }
 
 int libvirt_list_shared(Libvirt *libvirt, Job *job) {

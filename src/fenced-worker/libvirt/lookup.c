@@ -4,6 +4,7 @@
 
 #include "basic/names.h"
 #include "libvirt/backend.h"
+#include "libvirt/call-limit.h"
 #include "qemu/labels-xml.h"
 
 int libvirt_lookup(Libvirt *libvirt, Job *job, virDomainPtr (*lookup)(virConnectPtr, const char *),
@@ -56,6 +57,7 @@ void libvirt_labels(const Job *job, virDomainPtr domain, char ret[static WORKER_
         labels_set_flaw(ret, LABELS_UNREAD);
         if (!(job->input.flags & WORKER_JOB_LABELS))
                 return;
+        call_limit_renew(); /* a list has many of these */
         _cleanup_free_ char *xml = virDomainGetMetadata(
                 domain, VIR_DOMAIN_METADATA_ELEMENT, METADATA_URI, VIR_DOMAIN_AFFECT_CURRENT);
         if (xml)

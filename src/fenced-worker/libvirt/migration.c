@@ -56,6 +56,27 @@ void libvirt_watch_reset(DomainWatch *watch) {
                 .may_migrate = watch->may_migrate };
 }
 
+bool watch_is_quiet(const DomainWatch *watch) {
+        static const unsigned running =
+                1U << VIR_DOMAIN_RUNNING_UNKNOWN | 1U << VIR_DOMAIN_RUNNING_BOOTED |
+                1U << VIR_DOMAIN_RUNNING_MIGRATED | 1U << VIR_DOMAIN_RUNNING_RESTORED |
+                1U << VIR_DOMAIN_RUNNING_FROM_SNAPSHOT | 1U << VIR_DOMAIN_RUNNING_UNPAUSED |
+                1U << VIR_DOMAIN_RUNNING_SAVE_CANCELED | 1U << VIR_DOMAIN_RUNNING_WAKEUP |
+                1U << VIR_DOMAIN_RUNNING_CRASHED;
+        static const unsigned paused =
+                1U << VIR_DOMAIN_PAUSED_UNKNOWN | 1U << VIR_DOMAIN_PAUSED_USER |
+                1U << VIR_DOMAIN_PAUSED_DUMP | 1U << VIR_DOMAIN_PAUSED_IOERROR |
+                1U << VIR_DOMAIN_PAUSED_WATCHDOG | 1U << VIR_DOMAIN_PAUSED_FROM_SNAPSHOT |
+                1U << VIR_DOMAIN_PAUSED_SHUTTING_DOWN | 1U << VIR_DOMAIN_PAUSED_CRASHED;
+
+        if (watch->may_migrate || watch->reason < 0 || watch->reason >= 32)
+                return false;
+        if (watch->state == VIR_DOMAIN_RUNNING || watch->state == VIR_DOMAIN_PAUSED)
+                return (watch->state == VIR_DOMAIN_RUNNING ? running : paused) >> watch->reason & 1;
+        return watch->state == VIR_DOMAIN_SHUTDOWN || watch->state == VIR_DOMAIN_CRASHED ||
+               watch->state == VIR_DOMAIN_PMSUSPENDED;
+}
+
 void libvirt_unwatch(Libvirt *libvirt, DomainWatch *watch) {
         if (watch->id >= 0 && libvirt->connection)
                 (void) virConnectDomainEventDeregisterAny(libvirt->connection, watch->id);
@@ -93,6 +114,9 @@ static MigrationJob job_in_status_file(Libvirt *libvirt, const Job *job) {
 
         if (reply.error != 0)
                 return MIGRATION_JOB_UNKNOWN;
+        /* A running domain is paused, with an event, before its migration can complete. */
+        if (streq(reply.message, CHANGE_JOB_UNCONFIRMED))
+                return job->result.state == VIR_DOMAIN_RUNNING ? MIGRATION_JOB_NONE : MIGRATION_JOB_UNKNOWN;
         if (streq(reply.message, STATUS_JOB_MIGRATION_IN))
                 return MIGRATION_JOB_IN;
         return starts_with(reply.message, STATUS_JOB_MIGRATION_OUT) ? MIGRATION_JOB_OUT : MIGRATION_JOB_NONE;
@@ -194,7 +218,7 @@ const char *libvirt_migration_obstacle(Libvirt *libvirt, const Job *job, virDoma
         return NULL;
 }
 
-/* One call of libvirt_settle(). Its steps return a Settled value, a negative errno, or POLL_AGAIN. Each round finds the domain:
+/* One call of libvirt_settle(). Each round finds the domain:
  *
  *   inactive, or without a migration   settled
  *   starting up                        settled once it is known not to be an incoming migration
@@ -211,7 +235,19 @@ typedef struct Settling {
         uint64_t patience_end_usec;
 } Settling;
 
-enum { POLL_AGAIN = 0 };
+typedef enum Round {
+        ROUND_FAILED = 0,
+        ROUND_AGAIN,
+        ROUND_ACTIVE,
+        ROUND_INACTIVE,
+        ROUND_GONE,
+        ROUND_LOST
+} Round;
+
+static Round fail_round(Job *job, const char *why) {
+        job_fail(job, "%s", why);
+        return ROUND_FAILED;
+}
 
 static bool has_patience(const Settling *settling) {
         return now_monotonic() < settling->patience_end_usec;
@@ -220,15 +256,15 @@ static bool has_patience(const Settling *settling) {
 /* For a domain that may be migrating out, and whose job does not respond. A running domain is paused, with an event, before
  * its migration can complete. A paused one gives no such sign. From the switchover on it is not destroyed, because the
  * destination may be running it. */
-static int settle_undecided(const Settling *settling) {
+static Round settle_undecided(const Settling *settling) {
         DomainWatch *watch = settling->watch;
 
         if (watch->state == VIR_DOMAIN_RUNNING || !settling->may_stop)
-                return SETTLED_ACTIVE;
+                return ROUND_ACTIVE;
         if (has_patience(settling) || (watch->state == VIR_DOMAIN_PAUSED && is_switchover(watch->reason)))
-                return POLL_AGAIN;
+                return ROUND_AGAIN;
         watch->may_migrate = true;
-        return SETTLED_ACTIVE;
+        return ROUND_ACTIVE;
 }
 
 /* True if the migration is being aborted or has just ended ("no job"). Post-copy cannot be aborted. */
@@ -245,52 +281,52 @@ static bool abort_migration(Settling *settling) {
                query_migration_job(settling->libvirt, settling->job, settling->domain) != MIGRATION_JOB_OUT;
 }
 
-static int settle_outgoing(Settling *settling) {
+static Round settle_outgoing(Settling *settling) {
         if (!settling->may_stop)
-                return SETTLED_ACTIVE;
+                return ROUND_ACTIVE;
         if (settling->aborted && settling->watch->state == VIR_DOMAIN_RUNNING)
-                return SETTLED_ACTIVE; /* no memory was sent, and none will be */
+                return ROUND_ACTIVE; /* no memory was sent, and none will be */
         if (!abort_migration(settling))
-                return job_fail_errno(settling->job, -EIO,
+                return fail_round(settling->job,
                         "Cannot abort post-copy migration: the domain already runs on the destination host. Fence it there");
         job_set_message(settling->job, "Cannot abort the outgoing migration of the domain");
         settling->aborted = true;
-        return settling->abort_is_stuck ? settle_undecided(settling) : POLL_AGAIN;
+        return settling->abort_is_stuck ? settle_undecided(settling) : ROUND_AGAIN;
 }
 
 /* libvirt reports "starting up" for a cold boot, a restore and an incoming migration alike. */
-static int settle_starting(const Settling *settling) {
+static Round settle_starting(const Settling *settling) {
         QemuDomain qemu = libvirt_qemu_domain(settling->job);
         bool sees_processes = settling->libvirt->proof_method == PROOF_BY_PIDFD;
         pid_t pid;
         _cleanup_close_ int pidfd = sees_processes ? qemu_pidfd_open(&qemu, &pid) : -1;
 
         if (pidfd >= 0 && qemu_is_cold_boot(&qemu, pid))
-                return SETTLED_ACTIVE;
+                return ROUND_ACTIVE;
         job_set_message(
                 settling->job, "An incoming migration or a restore of the domain is still in progress");
         MigrationJob migration = query_migration_job(settling->libvirt, settling->job, settling->domain);
         if (migration == MIGRATION_JOB_IN || migration == MIGRATION_JOB_ENDED)
-                return POLL_AGAIN;
+                return ROUND_AGAIN;
         if (migration == MIGRATION_JOB_NONE && pidfd >= 0 && qemu_is_incoming(&qemu, pid))
-                return SETTLED_ACTIVE;
+                return ROUND_ACTIVE;
         if (has_patience(settling))
-                return POLL_AGAIN;
+                return ROUND_AGAIN;
         settling->watch->may_migrate = migration != MIGRATION_JOB_NONE;
-        return SETTLED_ACTIVE;
+        return ROUND_ACTIVE;
 }
 
-static int settle_once(Settling *settling) {
+static Round settle_once(Settling *settling) {
         Job *job = settling->job;
         DomainWatch *watch = settling->watch;
         int r = libvirt_describe(settling->libvirt, job, settling->domain, &watch->reason);
 
         if (r < 0)
-                return r;
+                return r == -ENOENT ? ROUND_GONE : r == -ENOTCONN ? ROUND_LOST : ROUND_FAILED;
         watch->state = (int) job->result.state;
         watch->may_migrate = false;
         if (job->result.power != POWER_ON)
-                return SETTLED_INACTIVE;
+                return ROUND_INACTIVE;
         if (watch->state == VIR_DOMAIN_PAUSED && watch->reason == VIR_DOMAIN_PAUSED_STARTING_UP)
                 return settle_starting(settling);
         switch (query_migration_job(settling->libvirt, job, settling->domain)) {
@@ -298,19 +334,19 @@ static int settle_once(Settling *settling) {
                 job_set_message(job, "libvirt does not tell whether the paused domain is migrating");
                 return settle_undecided(settling);
         case MIGRATION_JOB_ENDED:
-                return POLL_AGAIN;
+                return ROUND_AGAIN;
         case MIGRATION_JOB_IN:
                 job_set_message(job,
                         "An incoming migration is still in progress; the domain is running on the source host");
-                return POLL_AGAIN;
+                return ROUND_AGAIN;
         case MIGRATION_JOB_OUT:
                 return settle_outgoing(settling);
         case MIGRATION_JOB_NONE:
                 break;
         }
         if (!is_migration_interrupted(job, settling->domain, watch->reason))
-                return SETTLED_ACTIVE;
-        return job_fail_errno(job, -EIO,
+                return ROUND_ACTIVE;
+        return fail_round(job,
                 "Migration failed after all memory was sent: the domain is paused here and may run on the destination. Check there and destroy one instance");
 }
 
@@ -324,19 +360,29 @@ static uint64_t settle_deadline(const Job *job) {
         return requested > now + REPLY_MARGIN_USEC ? requested : now + 2 * PATIENCE_USEC;
 }
 
-int libvirt_settle(Libvirt *libvirt, Job *job, virDomainPtr domain, DomainWatch *watch, bool may_stop) {
+Settled libvirt_settle(Libvirt *libvirt, Job *job, virDomainPtr domain, DomainWatch *watch, bool may_stop) {
         Settling settling = { libvirt, job, domain, watch, may_stop,
                 .patience_end_usec = now_monotonic() + PATIENCE_USEC };
         uint64_t deadline = settle_deadline(job);
 
         for (;;) {
                 uint64_t now = now_monotonic();
-                int r;
 
                 watch->got_event = false;
-                r = settle_once(&settling);
-                if (r != POLL_AGAIN)
-                        return r == -EIO ? SETTLED_FAILED : r;
+                switch (settle_once(&settling)) {
+                case ROUND_FAILED:
+                        return SETTLED_FAILED;
+                case ROUND_ACTIVE:
+                        return SETTLED_ACTIVE;
+                case ROUND_INACTIVE:
+                        return SETTLED_INACTIVE;
+                case ROUND_GONE:
+                        return SETTLED_GONE;
+                case ROUND_LOST:
+                        return SETTLED_LOST;
+                case ROUND_AGAIN:
+                        break;
+                }
                 if (now + REPLY_MARGIN_USEC >= deadline) {
                         job->result.result = WORKER_FAILED; /* the message is set */
                         return SETTLED_FAILED;

@@ -7,7 +7,9 @@
 #include "gate/held-start.h"
 #include "gate/start-lock.h"
 #include "libvirt/backend.h"
+#include "libvirt/call-limit.h"
 #include "libvirt/event-loop.h"
+#include "qemu/hung-qemu.h"
 
 #define TRY_AGAIN_USEC (100 * USEC_PER_MSEC)
 /* How long to wait for a QEMU process of a domain that libvirt reports as running. */
@@ -256,7 +258,38 @@ static bool hold_restart(const Libvirt *libvirt, const Job *job) {
         const FenceRequest *request = &job->input.request;
 
         return job->input.flags & WORKER_JOB_HAS_PEERS && libvirt->proof_method == PROOF_BY_PIDFD &&
-               held_add_restart(request->uuid, request->name) >= 0;
+               held_add_restart(request->uuid, request->name, 0) >= 0;
+}
+
+static bool is_only_here_by_files(Libvirt *libvirt, const Job *job, const IntentRecord *record) {
+        _cleanup_(direct_domains_done) DirectDomains domains = {};
+        const char *uuid = job->input.request.uuid;
+
+        if (job->input.flags & WORKER_JOB_ONLY_HOST || record->only_here)
+                return true;
+        const DirectDomain *domain = direct_read(libvirt, uuid, READ_DEFINITIONS, &domains) < 0
+                                             ? NULL
+                                             : direct_find(&domains, uuid);
+        return domain && !libvirt_definition_is_shared(libvirt, domain->xml);
+}
+
+/* The same while libvirt is not ready. A single host does that too, for as long as a worker would still start the domain. */
+static bool hold_restart_for_libvirt(Libvirt *libvirt, const Job *job, const IntentRecord *record) {
+        const FenceRequest *request = &job->input.request;
+        HeldStart held = {
+                .reason = "libvirt does not answer, or has yet to clean up. Check libvirtd and the storage."
+        };
+
+        COPY_STRING(held.uuid, request->uuid);
+        COPY_STRING(held.name, request->name);
+        held_set_reason(&held); /* fenced-gate will be waiting for libvirt */
+        if (job->input.flags & WORKER_JOB_HAS_PEERS)
+                return hold_restart(libvirt, job);
+        libvirt_disconnect(libvirt); /* it might block on a storage pool */
+        return held_add_restart(request->uuid, request->name,
+                       is_only_here_by_files(libvirt, job, record)
+                               ? UINT64_MAX
+                               : request->received_usec + START_USEC) >= 0;
 }
 
 /* The message says why. */
@@ -330,6 +363,10 @@ static int after_termination(Libvirt *libvirt, Job *job, IntentFile *intent) {
                                 job, "The domain is restarted once it is known to run on no other host");
                 return 0;
         }
+        if (!maybe_started && !cleanup_await_own(libvirt, job)) {
+                job_set_message(job, "libvirt does not answer, or has yet to clean up");
+                return reply_not_restarted(job, hold_restart_for_libvirt(libvirt, job, &intent->content));
+        }
         bool needs_lock = needs_start_lock(libvirt, job, &intent->content);
         job->lock_expiry_usec = needs_lock ? now_boottime() + START_LOCK_USEC : 0;
         Restart restart = job_ask_restart(job, needs_lock);
@@ -358,6 +395,39 @@ static int reply_already_fenced(Job *job, const IntentRecord *record) {
         reply_success(job, WORKER_ALREADY_FENCED);
         job_set_message(job, "The domain was destroyed for request %s", id);
         memcpy(job->result.proof, record->proof, sizeof(job->result.proof));
+        return 0;
+}
+
+static int reply_unknown(const Libvirt *libvirt, Job *job, const IntentRecord *record) {
+        const char *uuid = job->input.request.uuid;
+
+        if (intent_was_killed(record, libvirt->uri) && !libvirt_has_migrated_away(libvirt, uuid))
+                return reply_already_fenced(job, record);
+        return job_set_result(job, WORKER_NOT_FOUND,
+                "No domain has the UUID %s; this does not prove that it is not running", uuid);
+}
+
+/* Returns like a job handler. */
+static int reply_off(Libvirt *libvirt, Job *job, IntentFile *intent, OffResult result) {
+        switch (result) {
+        case OFF_TERMINATED:
+                return after_termination(libvirt, job, intent);
+        case OFF_ALREADY:
+                return job->result.result == WORKER_ALREADY_FENCED
+                               ? reply_already_fenced(job, &intent->content)
+                               : reply_success(job, WORKER_ALREADY_OFF);
+        case OFF_SUPERSEDED:
+                return job_set_result(job, WORKER_ALREADY_OFF,
+                        "The domain was off, and was started again after this request");
+        case OFF_VANISHED:
+                return reply_unknown(libvirt, job, &intent->content);
+        case OFF_NEEDS_LIBVIRT:
+                return -ENOTCONN;
+        case OFF_FAILED:
+                break;
+        }
+        if (job->result.result != WORKER_UNREACHABLE)
+                job->result.result = WORKER_FAILED;
         return 0;
 }
 
@@ -395,7 +465,6 @@ static int switch_off(Libvirt *libvirt, Job *job, virDomainPtr domain, IntentFil
         const IntentRecord *record = &intent->content;
         bool died_after_request =
                 record->dead_usec > request->received_usec && streq(record->uri, libvirt->uri);
-        int r;
 
         if (intent_is_repeated(record, libvirt->uri, request))
                 return reply_already_fenced(job, record);
@@ -403,20 +472,9 @@ static int switch_off(Libvirt *libvirt, Job *job, virDomainPtr domain, IntentFil
                 return 0;
         if (died_after_request && !outlives_off(record, request))
                 return reply_already_fenced(job, record);
-        if (!domain && intent_was_killed(record, libvirt->uri) &&
-                !libvirt_has_migrated_away(libvirt, request->uuid))
-                return reply_already_fenced(job, record);
-        if (!domain)
-                return job_set_result(job, WORKER_NOT_FOUND,
-                        "No domain has the UUID %s; this does not prove that it is not running",
-                        request->uuid);
-        r = libvirt_off(libvirt, job, domain, intent);
-        if (r <= OFF_REPLIED)
-                return r;
-        if (r == OFF_ALREADY)
-                return job->result.result == WORKER_ALREADY_FENCED ? reply_already_fenced(job, record)
-                                                                   : reply_success(job, WORKER_ALREADY_OFF);
-        return after_termination(libvirt, job, intent);
+        if (!domain && !libvirt->is_direct)
+                return reply_unknown(libvirt, job, record);
+        return reply_off(libvirt, job, intent, libvirt_off(libvirt, job, domain, intent));
 }
 
 static void start_for_on(Libvirt *libvirt, Job *job, IntentFile *intent, bool maybe_started) {
@@ -427,8 +485,12 @@ static void start_for_on(Libvirt *libvirt, Job *job, IntentFile *intent, bool ma
 static int switch_on(Libvirt *libvirt, Job *job, virDomainPtr domain, IntentFile *intent) {
         QemuDomain qemu = libvirt_qemu_domain(job);
         IntentRecord *record = &intent->content;
-        int r = libvirt_describe(libvirt, job, domain, NULL);
 
+        if (libvirt->proof_method == PROOF_BY_PIDFD &&
+                !cleanup_await(job, virDomainGetName(domain), now_monotonic() + NO_QEMU_TIMEOUT_USEC))
+                return job_fail(job,
+                        "Nothing was done: libvirt has yet to clean up after the last QEMU of the domain");
+        int r = libvirt_describe(libvirt, job, domain, NULL);
         if (r < 0)
                 return r;
         if (job->result.power == POWER_ON)
@@ -477,14 +539,11 @@ static bool is_for_job(const IntentRecord *record, const Job *job) {
 /* Continues from INTENT_KILL. libvirt may no longer know the domain. */
 static int resume_kill(Libvirt *libvirt, Job *job, IntentFile *intent) {
         _cleanup_domain_ virDomainPtr domain = NULL;
-        int r = libvirt_lookup_target(libvirt, job, &domain);
+        int r = libvirt->is_direct ? 0 : libvirt_lookup_target(libvirt, job, &domain);
 
         if (r < 0)
                 return r;
-        r = libvirt_off(libvirt, job, domain, intent);
-        if (r == OFF_TERMINATED)
-                return after_termination(libvirt, job, intent);
-        return r < 0 ? r : 0;
+        return reply_off(libvirt, job, intent, libvirt_off(libvirt, job, domain, intent));
 }
 
 /* Finishes the operation of a worker that died; it has already been granted. Returns -ENOTCONN if libvirtd is
@@ -493,6 +552,9 @@ static int resume_operation(Libvirt *libvirt, const Job *job, IntentFile *intent
         const IntentRecord *record = &intent->content;
         Job resumed = { .input = job->input, .fd = -1, .audit = job->audit, .granted = true };
 
+        if (libvirt->is_direct && record->phase == INTENT_START)
+                return -ENOTCONN;
+        call_limit_end();
         /* The executor is still waiting for this very request, and can take its start lock. */
         if (job->input.flags & WORKER_JOB_HAS_PEERS && job->input.kind == WORKER_JOB_ACT &&
                 is_for_job(record, job))
@@ -554,7 +616,7 @@ int libvirt_finish(Libvirt *libvirt, Job *job) {
 
 static int execute_request(Libvirt *libvirt, Job *job, IntentFile *intent) {
         _cleanup_domain_ virDomainPtr domain = NULL;
-        int r = libvirt_lookup_target(libvirt, job, &domain);
+        int r = libvirt->is_direct ? 0 : libvirt_lookup_target(libvirt, job, &domain);
 
         if (r < 0)
                 return r;
@@ -590,6 +652,8 @@ int libvirt_act(Libvirt *libvirt, Job *job) {
 
         if (lock == LOCK_NOT_NEEDED)
                 return reply_not_run_since(job, &intent.content);
+        if (lock == LOCK_NEEDS_LIBVIRT)
+                return direct_refuse(job, "it is being started");
         if (lock == LOCK_FAILED) {
                 job_record(job);
                 return 0;

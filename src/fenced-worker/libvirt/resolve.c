@@ -86,6 +86,17 @@ static int find_killed(const Libvirt *libvirt, Job *job) {
         return 0;
 }
 
+/* A domain must not get another one's requests by having its UUID as a name. */
+static int refuse_uuid_as_name(Job *job, bool is_uuid_of_another) {
+        const char *target = job->input.target;
+
+        if (is_uuid_of_another)
+                return job_set_result(job, WORKER_AMBIGUOUS,
+                        "%s is the UUID of one domain and the name of another", target);
+        return job_set_result(job, WORKER_NOT_FOUND,
+                "No domain has the UUID %s. Ignoring the domain that has it as its name", target);
+}
+
 int libvirt_resolve(Libvirt *libvirt, Job *job) {
         const char *target = job->input.target;
         _cleanup_domain_ virDomainPtr by_name = NULL, by_uuid = NULL;
@@ -103,14 +114,8 @@ int libvirt_resolve(Libvirt *libvirt, Job *job) {
                 return r;
         if (by_name && wire_is_uuid(target)) {
                 (void) virDomainGetUUIDString(by_name, uuid);
-                /* a domain must not get another one's requests by having its UUID as a name */
-                if (!by_uuid)
-                        return job_set_result(job, WORKER_NOT_FOUND,
-                                "No domain has the UUID %s. Ignoring the domain that has it as its name",
-                                target);
-                if (!uuid_equal(uuid, target))
-                        return job_set_result(job, WORKER_AMBIGUOUS,
-                                "%s is the UUID of one domain and the name of another", target);
+                if (!by_uuid || !uuid_equal(uuid, target))
+                        return refuse_uuid_as_name(job, by_uuid);
         }
         virDomainPtr domain = by_uuid ? by_uuid : by_name;
         r = domain ? libvirt_describe(libvirt, job, domain, &reason) : -ENOENT;
@@ -131,6 +136,35 @@ int libvirt_resolve(Libvirt *libvirt, Job *job) {
                 job->result.migration = WORKER_MIGRATION_RECENT;
         if (job->input.flags & WORKER_JOB_CHECK_CHANGE)
                 check_migration(libvirt, job, domain, reason);
+        job->result.result = WORKER_FOUND;
+        return 0;
+}
+
+int direct_resolve(Libvirt *libvirt, Job *job) {
+        _cleanup_(direct_domains_done) DirectDomains domains = {};
+        bool has_peers = job->input.flags & WORKER_JOB_HAS_PEERS;
+        const char *target = job->input.target;
+
+        if (libvirt_resolve_slow_start(libvirt, job))
+                return 0;
+        int r = direct_read(libvirt, target, has_peers ? READ_IMAGES : READ_DEFINITIONS, &domains);
+        if (r < 0)
+                return r;
+        if (domains.n == 0)
+                return find_killed(libvirt, job);
+        const DirectDomain *domain = &domains.list[0]; /* the one with that name comes first */
+        if (wire_is_uuid(target) && !uuid_equal(domain->report.uuid, target))
+                return refuse_uuid_as_name(job, direct_find(&domains, target));
+        r = direct_describe(job, domain);
+        if (r < 0)
+                return r;
+        job->result.migration = job->result.power == POWER_ON && domain->report.is_incoming;
+        if (job->result.power == POWER_OFF && domain->report.image == PRESENCE_YES)
+                memcpy(job->result.proof, WORKER_SAVED, sizeof(WORKER_SAVED));
+        if (job->result.power == POWER_OFF)
+                direct_check_shut_off(libvirt, job, domain, NULL);
+        if (may_have_disk_copies(libvirt, job))
+                job->result.migration = WORKER_MIGRATION_RECENT;
         job->result.result = WORKER_FOUND;
         return 0;
 }

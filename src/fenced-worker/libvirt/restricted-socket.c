@@ -13,6 +13,7 @@
 #include "basic/names.h"
 #include "basic/unix-connect.h"
 #include "ipc/change-protocol.h"
+#include "libvirt/call-limit.h"
 #include "qemu/daemon-uri.h"
 #include "qemu/timed-call.h"
 
@@ -110,6 +111,8 @@ virConnectPtr restricted_socket_open(const char *uri, int *ret_helper_fd) {
         *ret_helper_fd = -1;
         if (answer && answer->connection)
                 return TAKE(answer->connection, NULL);
+        if (call_limit_is_exceeded())
+                return NULL;
         /* Root would fail as well. The call is repeated for its error. */
         if (answer && (answer->system_error == ENOENT || answer->system_error == ECONNREFUSED))
                 return virConnectOpenReadOnly(uri);

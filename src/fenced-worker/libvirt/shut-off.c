@@ -5,6 +5,7 @@
 #include "basic/file-io.h"
 #include "basic/names.h"
 #include "libvirt/backend.h"
+#include "qemu/hook-state.h"
 #include "qemu/procfs.h"
 #include "storage/storage.h"
 
@@ -20,7 +21,8 @@ static bool is_this_host(const Libvirt *libvirt) {
 
 static char *find_volume(const char *pool, const char *volume, void *userdata) {
         const Libvirt *libvirt = userdata;
-        virStoragePoolPtr storage_pool = virStoragePoolLookupByName(libvirt->connection, pool);
+        virStoragePoolPtr storage_pool =
+                libvirt->connection ? virStoragePoolLookupByName(libvirt->connection, pool) : NULL;
         virStorageVolPtr storage_volume =
                 storage_pool ? virStorageVolLookupByName(storage_pool, volume) : NULL;
         char *path = storage_volume ? virStorageVolGetPath(storage_volume) : NULL;
@@ -41,11 +43,21 @@ static bool has_local_storage(const Libvirt *libvirt, const char *xml, char why[
         return here && xml && storage_is_local(xml, &host, why);
 }
 
-static bool is_local_domain(const Libvirt *libvirt, virDomainPtr domain, char why[static STORAGE_WHY_SIZE]) {
-        _cleanup_free_ char *xml =
-                is_this_host(libvirt) ? virDomainGetXMLDesc(domain, VIR_DOMAIN_XML_INACTIVE) : NULL;
+/* A domain that is not running, as libvirt or its files show it. */
+typedef struct Stopped {
+        virDomainPtr domain;
+        const char *xml; /* without `domain` */
+        uint64_t
+                killed_usec; /* if the hook has yet to see the end of an instance that we have killed (CLOCK_BOOTTIME) */
+} Stopped;
 
-        return has_local_storage(libvirt, xml, why);
+static bool is_local_domain(
+        const Libvirt *libvirt, const Stopped *stopped, char why[static STORAGE_WHY_SIZE]) {
+        _cleanup_free_ char *xml = stopped->domain && is_this_host(libvirt)
+                                           ? virDomainGetXMLDesc(stopped->domain, VIR_DOMAIN_XML_INACTIVE)
+                                           : NULL;
+
+        return has_local_storage(libvirt, xml ?: stopped->xml, why);
 }
 
 /* If corosync is running, a host cluster probably migrates and starts the guests. */
@@ -95,18 +107,22 @@ bool libvirt_may_run_outside(const Libvirt *libvirt, Job *job, const char *uuid)
         return true;
 }
 
-void libvirt_check_shut_off(
-        Libvirt *libvirt, Job *job, virDomainPtr domain, bool to_start, const IntentRecord *intent) {
+static void check_stopped(
+        Libvirt *libvirt, Job *job, const Stopped *stopped, bool to_start, const IntentRecord *intent) {
         char why[STORAGE_WHY_SIZE];
         uint64_t stopped_usec;
         MigrationState state = libvirt_migration_state(libvirt, job->result.uuid, &stopped_usec);
 
+        if (state == MIGRATION_UNKNOWN && stopped->killed_usec > 0) {
+                state = MIGRATION_STOPPED_HERE;
+                stopped_usec = stopped->killed_usec;
+        }
         if (state == MIGRATION_OTHER_HOST || state == MIGRATION_SPLIT_BRAIN) {
                 job->result.power = POWER_NOT_HERE;
                 job->result.migration = WORKER_MIGRATION_RECENT;
                 job_set_message(job,
                         "Migrated to another host and may be running there. If it is not, start it here with virsh");
-        } else if (job->input.flags & WORKER_JOB_ONLY_HOST || is_local_domain(libvirt, domain, why) ||
+        } else if (job->input.flags & WORKER_JOB_ONLY_HOST || is_local_domain(libvirt, stopped, why) ||
                    (!to_start && stopped_here_recently(job, state, stopped_usec)))
                 job->result.power = POWER_OFF;
         else if (intent && intent_was_killed(intent, libvirt->uri)) {
@@ -119,6 +135,24 @@ void libvirt_check_shut_off(
                         "(fence-virt.conf(5))",
                         why);
         }
+}
+
+void libvirt_check_shut_off(
+        Libvirt *libvirt, Job *job, virDomainPtr domain, bool to_start, const IntentRecord *intent) {
+        check_stopped(libvirt, job, &(Stopped){ domain }, to_start, intent);
+}
+
+void direct_check_shut_off(
+        Libvirt *libvirt, Job *job, const DirectDomain *domain, const IntentRecord *intent) {
+        Stopped stopped = { .xml = domain->xml };
+        IntentRecord last;
+
+        intent_log_peek(INTENT_LOG_DIR, domain->report.uuid, &last);
+        if (domain->report.has_status && last.run.pid == domain->report.pid && !last.started &&
+                last.dead_usec > last.run.started_usec &&
+                hook_report_read(HOOK_REPORT_PATH).state == HOOK_ACTIVE)
+                stopped.killed_usec = last.dead_usec;
+        check_stopped(libvirt, job, &stopped, false, intent);
 }
 
 bool libvirt_definition_is_shared(const Libvirt *libvirt, const char *xml) {

@@ -8,6 +8,7 @@
 #include "gate/held-start.h"
 #include "gate/start-lock.h"
 #include "libvirt/backend.h"
+#include "libvirt/call-limit.h"
 #include "libvirt/event-loop.h"
 #include "protocol/wire.h"
 
@@ -128,6 +129,10 @@ LockResult libvirt_lock_domain(Libvirt *libvirt, Job *job, IntentFile *ret) {
 
                 if (request->action == ACTION_REBOOT && other->phase == INTENT_START && died_after_request)
                         return LOCK_NOT_NEEDED;
+                if (libvirt->is_direct && is_being_started(libvirt, other))
+                        return LOCK_NEEDS_LIBVIRT;
+                if (call_limit_is_exceeded() && !job->granted)
+                        return LOCK_NEEDS_LIBVIRT;
                 LockResult step = is_being_started(libvirt, other) ? check_other_start(libvirt, job, other)
                                                                    : LOCK_TAKEN;
                 if (step == LOCK_FAILED)

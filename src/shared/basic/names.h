@@ -128,3 +128,7 @@ typedef enum RefusalReason {
         REFUSED_CALLBACK_PORT, /* a port below 1024 that is not 1229 */
         _REFUSAL_REASON_MAX,
 } RefusalReason;
+
+/* Not configurable, but may be a link or a mount point. An image belongs to a name: libvirt renames no domain that has one. */
+#define LIBVIRT_SAVE_DIR "/var/lib/libvirt/qemu/save"
+#define IMAGE_SUFFIX     ".save"

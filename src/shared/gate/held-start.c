@@ -7,8 +7,12 @@
 #include "basic/text-file.h"
 #include "protocol/wire.h"
 
+#include <inttypes.h>
+
 /* The name follows. The files of the other kinds are empty. */
 #define RESTART "restart "
+/* HeldStart.alone_until_usec and a space follow, and then the above. */
+#define ALONE "alone "
 
 int held_add(const char *uuid, const char *name, bool once) {
         if (!wire_is_uuid(uuid))
@@ -30,12 +34,18 @@ static int write_restart(const char *directory, const char *uuid, const char *na
         return wire_is_uuid(uuid) ? marker_write(directory, uuid, text, durable) : -EINVAL;
 }
 
-int held_add_restart(const char *uuid, const char *name) {
-        return write_restart(GATE_HELD_DIR, uuid, name, false);
+int held_add_restart(const char *uuid, const char *name, uint64_t alone_until_usec) {
+        char text[sizeof(ALONE) + 32 + sizeof(RESTART) + DOMAIN_NAME_SIZE];
+
+        if (alone_until_usec == 0 || !wire_is_uuid(uuid))
+                return write_restart(GATE_HELD_DIR, uuid, name, false);
+        (void) snprintf(text, sizeof(text), ALONE "%" PRIu64 " " RESTART "%s", alone_until_usec, name);
+        return marker_write(GATE_HELD_DIR, uuid, text, false);
 }
 
 int held_store(const HeldStart *held) {
-        if (held->kind != HELD_RESTART || !marker_exists(GATE_HELD_DIR, held->uuid))
+        if (held->kind != HELD_RESTART || held->alone_until_usec > 0 ||
+                !marker_exists(GATE_HELD_DIR, held->uuid))
                 return 0;
         int r = write_restart(GATE_HELD_ONCE_DIR, held->uuid, held->name, true);
         /* An "off" may have removed it meanwhile. */
@@ -62,10 +72,15 @@ uint64_t held_time(const char *uuid) {
 
 static bool read_restart(const char *directory, HeldStart *held) {
         _cleanup_free_ char *text = marker_read(directory, held->uuid);
+        char *rest = text;
 
-        if (!text || !starts_with(text, RESTART))
+        if (text && starts_with(text, ALONE)) {
+                rest += strlen(ALONE);
+                (void) text_take_number(&rest, UINT64_MAX, &held->alone_until_usec);
+        }
+        if (!rest || !starts_with(rest, RESTART))
                 return false;
-        COPY_STRING(held->name, text + strlen(RESTART));
+        COPY_STRING(held->name, rest + strlen(RESTART));
         return true;
 }
 

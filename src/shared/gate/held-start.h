@@ -25,13 +25,15 @@ typedef struct HeldStart {
         HeldKind kind;
         char uuid[DOMAIN_UUID_SIZE];
         char name[DOMAIN_NAME_SIZE]; /* "" if unknown */
+        uint64_t alone_until_usec; /* see held_add_restart() */
         char reason[700]; /* "" before the first attempt */
 } HeldStart;
 
 /* These three return 0 or a negative errno. */
 int held_add(const char *uuid, const char *name, bool once);
-/* Writes only to /run, because a fence must not wait for a disk. */
-int held_add_restart(const char *uuid, const char *name);
+/* Writes only to /run, because a fence must not wait for a disk. Until alone_until_usec (CLOCK_BOOTTIME), it needs no other host. Such a
+ * restart is for a single host, and ends with the boot. */
+int held_add_restart(const char *uuid, const char *name, uint64_t alone_until_usec);
 /* Lets a restart survive a boot. */
 int held_store(const HeldStart *held);
 

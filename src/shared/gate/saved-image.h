@@ -9,10 +9,6 @@
 #include "gate/gate.h"
 #include "gate/image-rule.h"
 
-/* Not configurable, but may be a link or a mount point. An image belongs to a name: libvirt renames no domain that has one. */
-#define LIBVIRT_SAVE_DIR "/var/lib/libvirt/qemu/save"
-#define IMAGE_SUFFIX     ".save"
-
 /* A file for each ImageJob. fence-virt-gate.path watches it. */
 #define IMAGE_QUEUE_DIR GATE_DIR "/images"
 /* The time of the file HASH, as in GATE_FENCED, is that of the domain's last fence. Until that of "all", fences may be unknown. */

@@ -3,7 +3,7 @@
 
 /* Protocol of fenced-change, the privileged libvirt helper. The executor and its workers have read-only access to
  * libvirt, and can make only the changes listed here. Each SOCK_SEQPACKET connection has its own process, which
- * validates every field and sends one ChangeReply per ChangeRequest. */
+ * validates every field and sends one ChangeReply per ChangeRequest, but see `reports_exit`. */
 
 #include "audit/fence-request.h"
 #include "ipc/ipc.h"
@@ -14,6 +14,10 @@
 
 #define CHANGE_NO_IMAGE "there is none"
 #define CHANGE_JOB_SENT "migration out, all memory sent"
+/* The status file has no migration, but may be stale: the log has one, or cannot be read. */
+#define CHANGE_JOB_UNCONFIRMED "unconfirmed"
+#define CHANGE_EXITED          "QEMU has exited"
+#define CHANGE_CANNOT_SIGNAL   "fenced-change lacks CAP_KILL"
 
 typedef enum ChangeKind {
         /* Connects to the libvirt daemon at `uri`. Must come before any change of a domain */
@@ -38,18 +42,35 @@ typedef enum ChangeKind {
         /* Like CHANGE_START, but prefers the saved definition, which includes hot-plugged devices */
         CHANGE_RESTART,
         /* Reads its current job from libvirt's status file, for a domain whose job cannot be queried. The reply's message
-         * has libvirt's name of the job, or CHANGE_JOB_SENT */
+         * has libvirt's name of the job, CHANGE_JOB_SENT or CHANGE_JOB_UNCONFIRMED */
         CHANGE_READ_JOB,
         /* Saves its live definition now, in case CHANGE_KILL_FOR_REBOOT cannot */
         CHANGE_KEEP_DEFINITION,
+
+        /* The rest need no CHANGE_CONNECT, and concern qemu:///system. */
+
+        /* Reads libvirt's files for the domain whose name or UUID is in `uri`, or for all domains if that is "". The reply has a file
+         * with a DomainReport for each match. Its message may be CHANGE_CANNOT_SIGNAL */
+        CHANGE_READ_FILES,
+        /* Ends a quiet domain with signals, and replies after its exit. VIR_ERR_OPERATION_DENIED: nothing was done */
+        CHANGE_SIGNAL,
+        /* The same, but saves its live definition for CHANGE_RESTART */
+        CHANGE_SIGNAL_FOR_REBOOT,
         _CHANGE_KIND_MAX,
 } ChangeKind;
+
+/* Each includes those before it. The later files may be on storage that hangs. */
+typedef enum ReadDepth {
+        READ_STATUS = 0, /* finds only a running domain, by its name */
+        READ_DEFINITIONS,
+        READ_IMAGES, /* sets DomainReport.image */
+} ReadDepth;
 
 typedef struct ChangeRequest {
         uint32_t kind; /* ChangeKind */
         char uuid[DOMAIN_UUID_SIZE]; /* of the domain; "" if the request has a `uri` */
         union {
-                char uri[256]; /* CONNECT, FREE_SLOT, OPEN_READ_ONLY: see daemon-uri.h; else "" */
+                char uri[256]; /* CONNECT, FREE_SLOT, OPEN_READ_ONLY: see daemon-uri.h. READ_FILES; else "" */
                 struct {
                         char empty_uri;
                         Trace trace; /* with `uuid`. Zero before release 0.4.0 */
@@ -57,13 +78,29 @@ typedef struct ChangeRequest {
         };
         /* KILL_FOR_REBOOT, KEEP_DEFINITION, ABORT_MIGRATION: what is left of KILL_BUDGET_USEC, in 10 ms plus one; 0: all of it */
         uint8_t budget;
-        char reserved[2];
+        /* KILL, KILL_FOR_REBOOT: if the domain is quiet until its QEMU exits, send an extra reply then, with CHANGE_EXITED */
+        uint8_t reports_exit;
+        uint8_t depth; /* READ_FILES: a ReadDepth */
 } ChangeRequest;
 
 typedef struct ChangeReply {
         int32_t error; /* virErrorNumber, or an errno with OPEN_READ_ONLY; 0: done */
         char message[252]; /* of the error, or as the ChangeKind says */
 } ChangeReply;
+
+/* It is followed by the live definition, or else the stored one, without passwords and with a NUL. */
+typedef struct DomainReport {
+        char name[DOMAIN_NAME_SIZE], uuid[DOMAIN_UUID_SIZE], labels[DOMAIN_LABELS_SIZE];
+        uint8_t has_status; /* libvirt has started it, and not cleaned up since */
+        uint8_t is_persistent;
+        uint8_t image; /* Presence of a managed save image */
+        /* These four come from the status. */
+        uint8_t state; /* virDomainState */
+        uint8_t activity; /* Activity */
+        uint8_t is_incoming; /* it may still run on the source of a migration */
+        int32_t pid;
+        uint32_t xml_size; /* with the NUL; 0 for a stopped domain among all */
+} DomainReport;
 
 static_assert(sizeof(ChangeRequest) == 300, "see IPC_VERSION");
 static_assert(sizeof(ChangeReply) == 256, "see IPC_VERSION");

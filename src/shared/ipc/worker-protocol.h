@@ -28,8 +28,11 @@ enum {
         WORKER_FD = 3, /* the worker's end of the socketpair */
 };
 
+/* How long a worker waits for a call to qemu:///system before it does without libvirt. */
+#define CALL_LIMIT_USEC USEC_PER_SEC
+
 typedef enum WorkerJobKind {
-        /* Checks that the backend's daemon responds */
+        /* Checks that the backend's daemon responds. With WORKER_OK, a `message` says that it does not, but that fences work */
         WORKER_JOB_PING = 1,
         /* Looks up the domain with the name or UUID `target`, and its power state */
         WORKER_JOB_RESOLVE = 2,
@@ -155,7 +158,7 @@ typedef struct WorkerEvent {
         char name[WORKER_NAME_SIZE];
         char uuid[WORKER_UUID_SIZE];
         char labels[WORKER_LABELS_SIZE]; /* read only with WORKER_JOB_LABELS */
-        char proof[32]; /* how termination was verified: "pidfd", "state" */
+        char proof[32]; /* how termination was verified: "pidfd", "signal", "state" */
         char message[WORKER_MESSAGE_SIZE]; /* printable, for the journal */
 } WorkerEvent;
 

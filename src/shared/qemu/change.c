@@ -9,133 +9,15 @@
 #include "basic/names.h"
 #include "basic/xml.h"
 #include "protocol/wire.h"
+#include "qemu/activity.h"
+#include "qemu/destroy.h"
 #include "qemu/domain-files.h"
-#include "qemu/procfs.h"
 
 #include <dirent.h>
 #include <limits.h>
-#include <poll.h>
-#include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
-#include <sys/pidfd.h>
 #include <sys/stat.h>
-
-/* The kernel has no event for a pending signal. */
-#define POLL_USEC (25 * USEC_PER_MSEC)
-/* A healthy QEMU has exited by then. */
-#define EXIT_USEC (100 * USEC_PER_MSEC)
-
-enum { GENERATIONS_MAX = 16 };
-
-/* If the PID is reused, the files in /proc describe another process. That is harmless: the signal goes through the pidfd,
- * which was opened first and then refers to a dead one. */
-
-static int sigterm_is_pending(const QemuDomain *qemu, pid_t pid) {
-        char path[PATH_MAX];
-
-        (void) snprintf(path, sizeof(path), "%s/%d/status", qemu->proc, (int) pid);
-        return process_has_pending(AT_FDCWD, path, SIGTERM);
-}
-
-static bool exits_within(int pidfd, uint64_t usec) {
-        return poll(&(struct pollfd){ .fd = pidfd, .events = POLLIN }, 1, (int) (usec / USEC_PER_MSEC)) > 0;
-}
-
-static bool is_descendant(int proc, pid_t pid, pid_t ancestor) {
-        ProcessStat stat;
-
-        for (unsigned i = 0; i < GENERATIONS_MAX && pid > 1 && process_stat(proc, pid, &stat) >= 0; i++) {
-                pid = stat.parent;
-                if (pid == ancestor)
-                        return true;
-        }
-        return false;
-}
-
-/* They can only be told from other processes while the wrapper is alive. */
-static void open_children(HungQemu *hung) {
-        _cleanup_(closedirp) DIR *proc = opendir(hung->domain->proc);
-        pid_t pid = 0;
-
-        while (proc && hung->n_children < HUNG_QEMU_CHILDREN_MAX && process_next(proc, &pid) > 0) {
-                _cleanup_close_ int pidfd = pidfd_open(pid, 0);
-
-                if (pidfd >= 0 && is_descendant(dirfd(proc), pid, hung->pid) &&
-                        qemu_has_uuid(hung->domain, pid) == 1)
-                        hung->children[hung->n_children++] = TAKE(pidfd, -1);
-        }
-}
-
-int hung_qemu_open(const QemuDomain *qemu, HungQemu *ret) {
-        pid_t pid = 0;
-        _cleanup_close_ int pidfd = qemu_pidfd_open(qemu, &pid);
-
-        if (pidfd < 0)
-                return pidfd;
-        /* The PID file is found by name, which another libvirt daemon may use for a different domain. */
-        if (qemu_has_uuid(qemu, pid) != 1)
-                return -EBADMSG;
-        *ret = (HungQemu){ qemu, pid, TAKE(pidfd, -1), .had_sigterm = sigterm_is_pending(qemu, pid) != 0 };
-        if (!process_has_vcpu(qemu->proc, pid))
-                open_children(ret);
-        return 0;
-}
-
-void hung_qemu_close(HungQemu *hung) {
-        hung->pidfd = safe_close(hung->pidfd);
-        while (hung->n_children > 0)
-                safe_close(hung->children[--hung->n_children]);
-}
-
-/* Returns false if the process exits or the destroy returns first. */
-static bool wait_until_hung(const HungQemu *hung, uint64_t grace_usec, DestroyWait wait, void *userdata) {
-        uint64_t began = now_monotonic(), since = began;
-        bool pending = false;
-
-        for (;;) {
-                uint64_t now = now_monotonic();
-                DestroyProgress progress =
-                        wait(now + POLL_USEC, !pending && now >= began + EXIT_USEC, userdata);
-
-                if (progress == DESTROY_RETURNED || exits_within(hung->pidfd, 0))
-                        return false;
-                pending = !hung->had_sigterm && sigterm_is_pending(hung->domain, hung->pid) == 1;
-                if (!pending && progress != DESTROY_LOCKED)
-                        since = now_monotonic();
-                else if (now_monotonic() - since >= grace_usec)
-                        return true;
-        }
-}
-
-static void kill_hung(const HungQemu *hung) {
-        log_info("QEMU process %d of domain %s does not exit on SIGTERM, sending SIGKILL", (int) hung->pid,
-                hung->domain->uuid);
-        if (pidfd_send_signal(hung->pidfd, SIGKILL, NULL, 0) < 0 && errno != ESRCH)
-                log_warning_errno(errno,
-                        "Cannot send SIGKILL to the hung QEMU process %d of domain %s, waiting for libvirt to do so: %m",
-                        (int) hung->pid, hung->domain->uuid);
-}
-
-void hung_qemu_watch(const HungQemu *hung, uint64_t grace_usec, DestroyWait wait, void *userdata) {
-        if (wait_until_hung(hung, grace_usec, wait, userdata))
-                kill_hung(hung);
-        /* Now, because libvirt may take long to clean up, or die in the meantime. */
-        if (hung->n_children > 0 && exits_within(hung->pidfd, EXIT_USEC))
-                hung_qemu_kill_children(hung);
-}
-
-void hung_qemu_kill_children(const HungQemu *hung) {
-        for (size_t i = 0; i < hung->n_children; i++) {
-                if (exits_within(hung->children[i], 0))
-                        continue;
-                log_info("The emulator of domain %s has left a child process behind, sending SIGKILL",
-                        hung->domain->uuid);
-                if (pidfd_send_signal(hung->children[i], SIGKILL, NULL, 0) < 0 && errno != ESRCH)
-                        log_warning_errno(errno, "Cannot send SIGKILL to a process of domain %s: %m",
-                                hung->domain->uuid);
-        }
-}
 
 /* If a reboot takes longer, the domain may be running on another host by then. A held start asks the other hosts instead. */
 enum { KEEP_SEC = 600, SIZE_MAX_XML = 4 * 1024 * 1024 };
@@ -294,53 +176,11 @@ static ChangeReply reply_of(const LibvirtCall *call) {
         return call->value < 0 ? change_refuse(call->error, "%s", call->message) : (ChangeReply){};
 }
 
-static int call_destroy(LibvirtCall *call) {
-        return virDomainDestroyFlags(call->domain, 0);
-}
+static ChangeReply destroy_domain(virDomainPtr domain, const char *uuid, const ChangeContext *context) {
+        _cleanup_(timed_call_freep) TimedCall *call =
+                context->directory ? destroy_watched(domain, uuid, context->exited) : NULL;
 
-/* Needs the domain's lock, but not its job. */
-static int call_is_active(LibvirtCall *call) {
-        return virDomainIsActive(call->domain);
-}
-
-typedef struct Destroying {
-        virDomainPtr domain;
-        TimedCall *destroy, *probe;
-} Destroying;
-
-/* The domain is locked if libvirtd accepts a connection, but does not answer a query about the domain on it. */
-static DestroyProgress wait_for_destroy(uint64_t deadline_usec, bool probes_lock, void *userdata) {
-        Destroying *destroying = userdata;
-
-        if (timed_call_wait(destroying->probe, 0))
-                destroying->probe = timed_call_free(destroying->probe);
-        if (probes_lock && !destroying->probe)
-                destroying->probe = timed_call_start(call_is_active,
-                        &(LibvirtCall){ .domain = destroying->domain, .how = CALL_ON_NEW_CONNECTION });
-        if (timed_call_wait(destroying->destroy, deadline_usec))
-                return DESTROY_RETURNED;
-        return timed_call_is_connected(destroying->probe) && !timed_call_wait(destroying->probe, 0)
-                       ? DESTROY_LOCKED
-                       : DESTROY_CALLED;
-}
-
-static ChangeReply destroy_domain(virDomainPtr domain, const char *uuid, bool is_local) {
-        const QemuDomain qemu = qemu_domain(virDomainGetName(domain), uuid);
-        _cleanup_(hung_qemu_close) HungQemu process = { .pidfd = -1 };
-        Destroying destroying = { domain };
-
-        if (is_local && qemu.name && hung_qemu_open(&qemu, &process) >= 0)
-                destroying.destroy = timed_call_start(
-                        call_destroy, &(LibvirtCall){ .domain = domain, .how = CALL_ALONE });
-        if (!destroying.destroy)
-                return make_reply(virDomainDestroyFlags(domain, 0));
-        hung_qemu_watch(&process, HUNG_QEMU_GRACE_USEC, wait_for_destroy, &destroying);
-        ChangeReply reply = reply_of(timed_call_wait(destroying.destroy, UINT64_MAX));
-        if (reply.error == 0)
-                hung_qemu_kill_children(&process);
-        timed_call_free(destroying.destroy);
-        timed_call_free(destroying.probe);
-        return reply;
+        return call ? reply_of(timed_call_wait(call, 0)) : make_reply(virDomainDestroyFlags(domain, 0));
 }
 
 static TimedCall *query_definition(virDomainPtr domain) {
@@ -375,17 +215,18 @@ static bool stored_definition_has_changed(virDomainPtr domain, uint64_t since_us
 
 /* The domain is killed even without its definition, since staying off is safer than running on. An answer that is too late
  * for the budget may still arrive during the destroy. */
-static ChangeReply destroy_for_reboot(
-        virDomainPtr domain, const char *directory, const char *uuid, uint64_t budget_end_usec) {
+static ChangeReply destroy_for_reboot(virDomainPtr domain, const char *uuid, const ChangeContext *context) {
+        const char *directory = context->directory;
         /* If the domain is off, this is a repeated request, and the first one has saved the live definition. */
         if (!directory || virDomainGetID(domain) == (unsigned) -1)
-                return destroy_domain(domain, uuid, directory != NULL);
+                return destroy_domain(domain, uuid, context);
 
         bool persistent = virDomainIsPersistent(domain) != 0;
         uint64_t asked_usec = clock_usec(CLOCK_REALTIME_COARSE); /* the clock of file times */
         _cleanup_(timed_call_freep) TimedCall *query = query_definition(domain);
-        int r = keep_definition(timed_call_wait(query, budget_end_usec), directory, persistent, uuid);
-        ChangeReply reply = destroy_domain(domain, uuid, true);
+        int r = keep_definition(
+                timed_call_wait(query, context->budget_end_usec), directory, persistent, uuid);
+        ChangeReply reply = destroy_domain(domain, uuid, context);
         if (r == -ETIME)
                 r = keep_definition(timed_call_wait(query, 0), directory, persistent, uuid);
         if (persistent && stored_definition_has_changed(domain, asked_usec)) {
@@ -431,6 +272,8 @@ static ChangeReply read_job(virDomainPtr domain) {
         if (streq(status.job, STATUS_JOB_MIGRATION_OUT) &&
                 status_restart_state(&status) == RESTART_UNSETTLED)
                 return change_refuse(0, CHANGE_JOB_SENT);
+        if (!starts_with(status.job, "migration") && !log_rules_out_migration(name))
+                return change_refuse(0, CHANGE_JOB_UNCONFIRMED);
         return change_refuse(0, "%s", status.has_job ? status.job : "none");
 }
 
@@ -516,19 +359,26 @@ const char *change_describe(ChangeKind kind) {
                 [CHANGE_RESTART] = "restart",
                 [CHANGE_READ_JOB] = "report the job of",
                 [CHANGE_KEEP_DEFINITION] = "save the definition of",
+                [CHANGE_SIGNAL] = "signal",
+                [CHANGE_SIGNAL_FOR_REBOOT] = "signal",
         };
 
         assert(kind < _CHANGE_KIND_MAX && texts[kind]);
         return texts[kind];
 }
 
-ChangeReply change_domain(virConnectPtr connection, const char *directory, ChangeKind kind, const char *uuid,
-        uint64_t budget_end_usec) {
+ChangeReply change_domain(
+        virConnectPtr connection, const ChangeContext *context, ChangeKind kind, const char *uuid) {
+        const char *directory = context->directory;
         if (kind == CHANGE_FORGET_DEFINITION) {
                 if (directory)
                         definition_forget(directory, uuid);
                 return (ChangeReply){};
         }
+        if (kind == CHANGE_START || kind == CHANGE_RESTART)
+                destroy_await(uuid);
+        bool may_outlast_fence = context->exited && (kind == CHANGE_KILL || kind == CHANGE_KILL_FOR_REBOOT);
+        _cleanup_close_ int announcement = may_outlast_fence ? destroy_announce(uuid) : -1;
         _cleanup_domain_ virDomainPtr domain = virDomainLookupByUUIDString(connection, uuid);
         if (!domain) {
                 ChangeReply reply = change_libvirt_failed();
@@ -538,13 +388,13 @@ ChangeReply change_domain(virConnectPtr connection, const char *directory, Chang
         }
         switch (kind) {
         case CHANGE_KILL_FOR_REBOOT:
-                return destroy_for_reboot(domain, directory, uuid, budget_end_usec);
+                return destroy_for_reboot(domain, uuid, context);
         case CHANGE_KILL:
-                return destroy_domain(domain, uuid, directory != NULL);
+                return destroy_domain(domain, uuid, context);
         case CHANGE_ABORT_MIGRATION:
-                return abort_migration(domain, budget_end_usec);
+                return abort_migration(domain, context->budget_end_usec);
         case CHANGE_KEEP_DEFINITION:
-                return keep_definition_early(domain, directory, uuid, budget_end_usec);
+                return keep_definition_early(domain, directory, uuid, context->budget_end_usec);
         case CHANGE_READ_JOB:
                 return read_job(domain);
         case CHANGE_REMOVE_MANAGED_SAVE:

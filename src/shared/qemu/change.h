@@ -4,7 +4,6 @@
 /* Executes the changes of change-protocol.h: in fenced-change for this host, and in workers for remote libvirt
  * hosts. */
 
-#include "qemu/pid-file.h"
 #include "qemu/timed-call.h"
 
 static inline void libvirt_domain_freep(virDomainPtr *domain) {
@@ -21,10 +20,16 @@ int libvirt_initialize(void);
 ChangeReply change_refuse(int error, const char *format, ...) _printf_(2, 3);
 ChangeReply change_libvirt_failed(void);
 
-/* directory: where fenced-change saves live definitions during a reboot. NULL in a worker, which then does not speed up
- * the kill of a hung QEMU either (HungQemu). budget_end_usec: see KILL_BUDGET_USEC (CLOCK_MONOTONIC). */
-ChangeReply change_domain(virConnectPtr connection, const char *directory, ChangeKind kind, const char *uuid,
-        uint64_t budget_end_usec);
+typedef struct ChangeContext {
+        /* Where fenced-change saves live definitions during a reboot. NULL in a worker, which then does not speed up the kill of a hung
+         * QEMU either. */
+        const char *directory;
+        uint64_t budget_end_usec; /* see KILL_BUDGET_USEC (CLOCK_MONOTONIC) */
+        void (*exited)(void); /* see destroy_watched() */
+} ChangeContext;
+
+ChangeReply change_domain(
+        virConnectPtr connection, const ChangeContext *context, ChangeKind kind, const char *uuid);
 /* The verb for a change of a domain, such as "kill". */
 const char *change_describe(ChangeKind kind);
 
@@ -45,44 +50,3 @@ char *definition_for_restart(const char *live_xml);
 int definition_keep(const char *directory, bool persistent, const char *uuid, const char *xml);
 /* The caller frees the result. NULL: no definition. */
 char *definition_find(const char *directory, bool persistent, const char *uuid);
-
-/* Shortens and completes the destroy of a QEMU that does not exit. libvirt sends SIGTERM, SIGKILL only ten seconds later,
- * and both only to the process in the PID file.
- *
- * SIGKILL is sent early only while libvirt waits for the exit with the domain locked, so that it orders the exit against
- * a migration as after its own SIGKILL. A destroy call that is merely slow is no such evidence: it may still be queued. */
-
-/* libvirt checks for the exit every 200 ms, and so notices it at 600 ms. */
-#define HUNG_QEMU_GRACE_USEC (500 * USEC_PER_MSEC)
-
-enum { HUNG_QEMU_CHILDREN_MAX = 64 };
-
-typedef struct HungQemu {
-        const QemuDomain *domain;
-        pid_t pid;
-        int pidfd;
-        bool had_sigterm; /* one was pending before the destroy, and hides libvirt's */
-        /* If <emulator> is a wrapper: pidfds of its descendants with the domain's UUID */
-        int children[HUNG_QEMU_CHILDREN_MAX];
-        size_t n_children;
-} HungQemu;
-
-typedef enum DestroyProgress {
-        DESTROY_CALLED = 0, /* nothing more is known */
-        DESTROY_LOCKED, /* libvirt responds, and the domain is locked */
-        DESTROY_RETURNED,
-} DestroyProgress;
-
-/* Waits for the destroy until the deadline. probes_lock: find out whether the domain is locked, which costs libvirt a thread. */
-typedef DestroyProgress (*DestroyWait)(uint64_t deadline_usec, bool probes_lock, void *userdata);
-
-/* Call just before the destroy. Returns a negative errno if the QEMU was not verified; libvirt then acts alone. */
-int hung_qemu_open(const QemuDomain *qemu, HungQemu *ret);
-void hung_qemu_close(HungQemu *hung);
-
-/* Kills the process once SIGTERM has been pending, or the domain locked, for grace_usec. Returns then, or when the
- * process has exited or the destroy has returned. Kills its children if it has exited. */
-void hung_qemu_watch(const HungQemu *hung, uint64_t grace_usec, DestroyWait wait, void *userdata);
-
-/* Call after a successful destroy. */
-void hung_qemu_kill_children(const HungQemu *hung);

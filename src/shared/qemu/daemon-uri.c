@@ -91,3 +91,7 @@ bool daemon_socket_is_read_only(const char *path) {
 
         return suffix && streq(suffix, "-sock-ro") && is_libvirt_socket(path, strlen(path));
 }
+
+bool uri_is_local_qemu(const char *uri) {
+        return streq(uri, "qemu:///system") || streq(uri, "qemu+unix:///system");
+}

@@ -24,3 +24,6 @@ char *daemon_uri_read_only(const char *uri);
 
 /* True for the path of a daemon's read-only socket in /run/libvirt. */
 bool daemon_socket_is_read_only(const char *path);
+
+/* True for the one libvirt instance whose files and processes are where we look for them. */
+bool uri_is_local_qemu(const char *uri);

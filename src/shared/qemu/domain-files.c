@@ -40,6 +40,18 @@ int domain_status_read(const char *name, DomainStatus *ret) {
         return r < 0 ? r : status_parse(xml, size, ret);
 }
 
+ssize_t domain_log_read(const char *name, char **ret) {
+        enum { TAIL_SIZE = 1024 * 1024 }; /* an unfinished migration is at the end of a log */
+        _cleanup_close_ int fd = domain_file_open(LIBVIRT_LOG_DIR, name, ".log");
+
+        if (fd < 0)
+                return fd;
+        off_t end = lseek(fd, 0, SEEK_END);
+        if (end < 0 || lseek(fd, end > TAIL_SIZE ? end - TAIL_SIZE : 0, SEEK_SET) < 0)
+                return -errno;
+        return read_all_alloc(fd, 2 * TAIL_SIZE, ret);
+}
+
 int domain_files_each(
         const char *directory, int (*each)(const char *name, int fd, void *userdata), void *userdata) {
         _cleanup_(closedirp) DIR *dir = opendir(directory);

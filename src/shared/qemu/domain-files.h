@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Reads libvirt's definition and status files, NAME.xml. */
+/* Reads libvirt's files for a domain: the definition, the status and the log. */
 
 #include "basic/names.h"
 #include "qemu/domain-status.h"
 
 #define LIBVIRT_STATUS_DIR     "/run/libvirt/qemu" /* running domains */
 #define LIBVIRT_DEFINITION_DIR LIBVIRT_CONFDIR "/qemu" /* all domains except transient ones */
+#define LIBVIRT_LOG_DIR        "/var/log/libvirt/qemu"
 
 /* Reads until end of file, but at most DOMAIN_XML_MAX + 1 bytes, which parsers refuse. */
 int domain_file_read(int fd, char **ret, size_t *ret_size);
@@ -17,6 +18,9 @@ int domain_file_open(const char *directory, const char *name, const char *suffix
 
 /* Reads the status of a running domain, which needs root. */
 int domain_status_read(const char *name, DomainStatus *ret);
+
+/* Reads the end of its log as a string, which needs root too. Returns the length. */
+ssize_t domain_log_read(const char *name, char **ret);
 
 /* Calls |each| for every domain that has a file in the directory, also after an error. Returns the
  * first error. A missing directory is empty. Failures to read are logged here. */

@@ -2,6 +2,7 @@
 
 #include "qemu/domain-status.h"
 
+#include <assert.h>
 #include <libxml/xmlreader.h>
 #include <limits.h>
 #include <stdio.h>
@@ -33,6 +34,7 @@ static int read_status(xmlTextReader *reader, DomainStatus *status) {
                 return -EBADMSG;
         take_attribute(reader, "state", status->state, sizeof(status->state));
         take_attribute(reader, "reason", status->reason, sizeof(status->reason));
+        take_attribute(reader, "pid", status->pid, sizeof(status->pid));
         r = xmlTextReaderRead(reader);
         while (r == 1 && xmlTextReaderDepth(reader) > 0) {
                 if (xmlTextReaderNodeType(reader) == XML_READER_TYPE_ELEMENT)
@@ -113,11 +115,107 @@ static const char *find_last(const char *p, const char *end, const char *wanted)
         return found;
 }
 
-bool log_has_open_migration(const char *log, size_t size) {
-        const char *end = log + size, *start = find_last(log, end, ": starting up libvirt version");
+#define LOG_START     ": starting up libvirt version"
+#define LOG_MIGRATION ": initiating migration\n"
+#define LOG_STOP      ": shutting down, reason="
 
-        if (!start)
-                start = log;
-        return find_last(start, end, ": initiating migration\n") &&
-               !find_last(start, end, ": shutting down, reason=shutdown\n");
+static bool last_instance_has(const char *log, size_t size, const char *text) {
+        return find_last(find_last(log, log + size, LOG_START) ?: log, log + size, text);
+}
+
+bool log_has_open_migration(const char *log, size_t size) {
+        return last_instance_has(log, size, LOG_MIGRATION) &&
+               !last_instance_has(log, size, LOG_STOP "shutdown\n");
+}
+
+Activity log_activity(const char *log, size_t size) {
+        if (last_instance_has(log, size, LOG_MIGRATION) ||
+                last_instance_has(log, size, LOG_STOP "migrated\n"))
+                return ACTIVITY_MIGRATION;
+        return last_instance_has(log, size, LOG_STOP "saved\n") ? ACTIVITY_SAVE : ACTIVITY_QUIET;
+}
+
+void log_start_time(const char *log, size_t size, char ret[static LOG_TIME_SIZE]) {
+        const char *end = find_last(log, log + size, LOG_START), *begin = end;
+
+        while (begin && begin > log && begin[-1] != '\n' && end - begin < LOG_TIME_SIZE - 1)
+                begin--;
+        (void) snprintf(ret, LOG_TIME_SIZE, "%.*s", (int) (end - begin), begin ?: "");
+}
+
+typedef struct ActivityRow {
+        const char *name, *reason; /* reason: NULL for any */
+        Activity activity;
+} ActivityRow;
+
+static Activity find_activity(const ActivityRow *rows, size_t n, const char *name, const char *reason) {
+        for (const ActivityRow *row = rows; row < rows + n; row++)
+                if (streq(row->name, name) && (!row->reason || streq(row->reason, reason)))
+                        return row->activity;
+        return ACTIVITY_UNKNOWN;
+}
+
+Activity status_activity(const DomainStatus *status) {
+        static const ActivityRow jobs[] = {
+                { "", NULL, ACTIVITY_QUIET },
+                { "none", NULL, ACTIVITY_QUIET },
+                { "backup", NULL, ACTIVITY_QUIET },
+                { "dump", NULL, ACTIVITY_QUIET },
+                { STATUS_JOB_MIGRATION_IN, NULL, ACTIVITY_MIGRATION },
+                { STATUS_JOB_MIGRATION_OUT, NULL, ACTIVITY_MIGRATION },
+                { "save", NULL, ACTIVITY_SAVE },
+                { "start", NULL, ACTIVITY_START },
+                { "snapshot", NULL, ACTIVITY_SNAPSHOT },
+        };
+        static const ActivityRow states[] = {
+                { "running", "unknown", ACTIVITY_QUIET },
+                { "running", "booted", ACTIVITY_QUIET },
+                { "running", "migrated", ACTIVITY_QUIET },
+                { "running", "restored", ACTIVITY_QUIET },
+                { "running", "from snapshot", ACTIVITY_QUIET },
+                { "running", "unpaused", ACTIVITY_QUIET },
+                { "running", "save canceled", ACTIVITY_QUIET },
+                { "running", "wakeup", ACTIVITY_QUIET },
+                { "running", "crashed", ACTIVITY_QUIET },
+                { "running", "migration canceled", ACTIVITY_MIGRATION },
+                { "running", "post-copy", ACTIVITY_MIGRATION },
+                { "running", "post-copy failed", ACTIVITY_MIGRATION },
+                { "paused", "unknown", ACTIVITY_QUIET },
+                { "paused", "user", ACTIVITY_QUIET },
+                { "paused", "dump", ACTIVITY_QUIET },
+                { "paused", "ioerror", ACTIVITY_QUIET },
+                { "paused", "watchdog", ACTIVITY_QUIET },
+                { "paused", "from snapshot", ACTIVITY_QUIET },
+                { "paused", "shutdown", ACTIVITY_QUIET },
+                { "paused", "panicked", ACTIVITY_QUIET },
+                { "paused", "api error", ACTIVITY_QUIET },
+                { "paused", "migration", ACTIVITY_MIGRATION },
+                { "paused", "post-copy", ACTIVITY_MIGRATION },
+                { "paused", "post-copy failed", ACTIVITY_MIGRATION },
+                { "paused", "save", ACTIVITY_SAVE },
+                { "paused", "starting up", ACTIVITY_START },
+                { "paused", "snapshot", ACTIVITY_SNAPSHOT },
+                { "shutdown", NULL, ACTIVITY_QUIET },
+                { "crashed", NULL, ACTIVITY_QUIET },
+                { "pmsuspended", NULL, ACTIVITY_QUIET },
+        };
+        Activity activity = find_activity(jobs, ELEMENTSOF(jobs), status->job, "");
+
+        if (activity == ACTIVITY_QUIET)
+                activity = find_activity(states, ELEMENTSOF(states), status->state, status->reason);
+        return activity == ACTIVITY_QUIET && !status->complete ? ACTIVITY_START : activity;
+}
+
+const char *activity_describe(Activity activity) {
+        static const char *const texts[_ACTIVITY_MAX] = {
+                [ACTIVITY_UNKNOWN] = "its status file and its log do not rule out a migration",
+                [ACTIVITY_MIGRATION] = "it may be migrating, or have migrated",
+                [ACTIVITY_SAVE] = "it is being saved",
+                [ACTIVITY_START] = "it is being started or restored",
+                [ACTIVITY_SNAPSHOT] = "a snapshot job is in progress",
+                [ACTIVITY_QUIET] = "it is quiet",
+        };
+
+        assert(activity < _ACTIVITY_MAX);
+        return texts[activity];
 }

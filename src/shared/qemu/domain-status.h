@@ -11,6 +11,7 @@
 
 typedef struct DomainStatus {
         char state[16], reason[32]; /* as in virDomainGetState() */
+        char pid[16];
         bool has_job;
         char job[32], phase[32]; /* the asynchronous job, such as "start" or "migration in", or "none" */
         char job_id[24]; /* when that job began; tells it from other jobs of its kind */
@@ -58,3 +59,26 @@ RestartState status_restart_state(const DomainStatus *status);
 /* True if the last instance began an outgoing migration and did not shut down afterwards. libvirt logs "destroyed" even
  * if the guest continues on the destination. The tail of the log is sufficient. */
 bool log_has_open_migration(const char *log, size_t size);
+
+/* What libvirt may be doing with the memory of a domain. Only the exit of a quiet one proves by itself that the guest has ended. */
+typedef enum Activity {
+        ACTIVITY_UNKNOWN = 0,
+        ACTIVITY_MIGRATION,
+        ACTIVITY_SAVE,
+        ACTIVITY_START, /* also a restore, or the revert to a snapshot */
+        ACTIVITY_SNAPSHOT,
+        ACTIVITY_QUIET,
+        _ACTIVITY_MAX,
+} Activity;
+
+Activity status_activity(const DomainStatus *status);
+
+/* For the last instance. A migration counts even if it was aborted, since the log does not tell. */
+Activity log_activity(const char *log, size_t size);
+
+/* When the last instance began, as the log has it; "" if that line has been rotated away. */
+enum { LOG_TIME_SIZE = 32 };
+void log_start_time(const char *log, size_t size, char ret[static LOG_TIME_SIZE]);
+
+/* A clause, such as "it may be migrating". */
+const char *activity_describe(Activity activity);

@@ -16,6 +16,9 @@
 #define HOOK_WATCH_UNIT  "fence-virt-hook-watch.service"
 #define HOOK_REPORT_PATH HOOK_RUN_DIR "/state" /* exists only while that unit runs */
 
+/* With a UUID, a file in HOOK_RUN_DIR. It exists at least from "prepare" to "started" or "stopped". */
+#define HOOK_JOB_PREFIX "job-"
+
 typedef struct HookPaths {
         const char *script,
                 *daemon_script; /* what libvirt runs for each domain, and when it starts or reloads */

@@ -5,6 +5,7 @@
 
 #include <fcntl.h>
 #include <limits.h>
+#include <poll.h>
 #include <stdio.h>
 #include <sys/pidfd.h>
 
@@ -115,4 +116,15 @@ int qemu_pidfd_open(const QemuDomain *qemu, pid_t *ret_pid) {
                 return r;
         *ret_pid = pid;
         return TAKE(pidfd, -1);
+}
+
+bool qemu_pid_file_is_left_over(const QemuDomain *qemu) {
+        pid_t pid = 0;
+        _cleanup_close_ int file = qemu_pid_file_open(qemu, &pid);
+
+        if (file < 0)
+                return false;
+        _cleanup_close_ int pidfd = pidfd_open(pid, 0);
+        return pidfd < 0 ? errno == ESRCH
+                         : poll(&(struct pollfd){ .fd = pidfd, .events = POLLIN }, 1, 0) > 0;
 }

@@ -37,6 +37,9 @@ int qemu_has_uuid(const QemuDomain *qemu, pid_t pid);
  * or another negative errno if the check failed. */
 int qemu_pidfd_open(const QemuDomain *qemu, pid_t *ret_pid);
 
+/* True if the PID file names a process that has exited. libvirt removes the file when it cleans up. */
+bool qemu_pid_file_is_left_over(const QemuDomain *qemu);
+
 /* True if the process holds the lock on the open PID file. This comes from the kernel, so QEMU cannot fake it. */
 bool qemu_holds_lock(int pid_file, pid_t pid);
 

@@ -208,6 +208,7 @@ static int ask_executor(Job *job, WorkerEventKind kind, PowerState power) {
 
         job_trace(job, "Waiting for the executor to %s.",
                 kind == WORKER_EVENT_DEAD ? "allow the restart" : "grant the next step");
+        job->has_asked = true;
         memcpy(event.proof, job->result.proof, sizeof(event.proof));
         memcpy(event.labels, job->result.labels, sizeof(event.labels));
         int r = ipc_send(job->fd, job->framing, IPC_WORKER_EVENT, &event, sizeof(event), 0);

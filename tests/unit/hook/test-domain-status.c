@@ -188,3 +188,62 @@ Test(domain_status, the_log_shows_an_unfinished_migration) {
                 cr_expect_eq(log_has_open_migration(table[i].log, strlen(table[i].log)), table[i].want, "%s",
                         table[i].log);
 }
+
+Test(domain_status, the_log_shows_the_activity_of_the_last_instance) {
+        static const struct {
+                const char *log;
+                Activity want;
+                const char *start_time;
+        } table[] = {
+                { "", ACTIVITY_QUIET, "" },
+                { START SIGNAL END("destroyed"), ACTIVITY_QUIET, "2026-12-17 08:09:28.086+0000" },
+                { MIGRATE END("migrated") START, ACTIVITY_QUIET, "2026-12-17 08:09:28.086+0000" },
+                { START MIGRATE, ACTIVITY_MIGRATION, "2026-12-17 08:09:28.086+0000" },
+                /* a SIGTERM that libvirt has not sent looks like a shutdown */
+                { MIGRATE SIGNAL END("shutdown"), ACTIVITY_MIGRATION, "" },
+                { END("migrated"), ACTIVITY_MIGRATION, "" },
+                { END("saved"), ACTIVITY_SAVE, "" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                char start_time[LOG_TIME_SIZE];
+
+                cr_expect_eq(
+                        log_activity(table[i].log, strlen(table[i].log)), table[i].want, "%s", table[i].log);
+                log_start_time(table[i].log, strlen(table[i].log), start_time);
+                cr_expect_str_eq(start_time, table[i].start_time);
+        }
+}
+
+Test(domain_status, only_known_states_and_jobs_are_quiet) {
+        static const struct {
+                const char *attributes, *elements;
+                Activity want;
+        } table[] = {
+                { "state='running' reason='booted'", DEVICES, ACTIVITY_QUIET },
+                { "state='running' reason='migrated'", JOB("async='backup'") DEVICES, ACTIVITY_QUIET },
+                { "state='paused' reason='ioerror'", DEVICES, ACTIVITY_QUIET },
+                { "state='shutdown' reason='unknown'", "<job type='destroy' async='none'/>" DEVICES,
+                        ACTIVITY_QUIET },
+                { "state='running' reason='booted'", JOB("async='migration out'") DEVICES,
+                        ACTIVITY_MIGRATION },
+                { "state='running' reason='post-copy'", DEVICES, ACTIVITY_MIGRATION },
+                { "state='running' reason='migration canceled'", DEVICES, ACTIVITY_MIGRATION },
+                { "state='paused' reason='migration'", DEVICES, ACTIVITY_MIGRATION },
+                { "state='paused' reason='user'", JOB("async='save'") DEVICES, ACTIVITY_SAVE },
+                { "state='running' reason='booted'", JOB("async='snapshot'") DEVICES, ACTIVITY_SNAPSHOT },
+                { "state='paused' reason='starting up'", DEVICES, ACTIVITY_START },
+                { "state='running' reason='booted'", "", ACTIVITY_START },
+                { "state='running' reason='teleported'", DEVICES, ACTIVITY_UNKNOWN },
+                { "state='running' reason='booted'", JOB("async='teleport'") DEVICES, ACTIVITY_UNKNOWN },
+                { "state='shutoff' reason='unknown'", DEVICES, ACTIVITY_UNKNOWN },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                const DomainStatus status = parse(table[i].attributes, table[i].elements);
+
+                cr_expect_eq(status_activity(&status), table[i].want, "%s %s", table[i].attributes,
+                        table[i].elements);
+                cr_expect_str_eq(status.pid, "171");
+        }
+}

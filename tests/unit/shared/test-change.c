@@ -41,7 +41,8 @@ static void tear_down(void) {
 TestSuite(change, .init = set_up, .fini = tear_down, .timeout = 60);
 
 static int change(ChangeKind kind, const char *uuid) {
-        return change_domain(connection, scratch_path("kept"), kind, uuid, UINT64_MAX).error;
+        return change_domain(connection, &(ChangeContext){ scratch_path("kept"), UINT64_MAX }, kind, uuid)
+                .error;
 }
 
 /* -1: libvirt does not know it */

@@ -2,7 +2,7 @@
 
 /* A shell that catches SIGTERM and keeps running stands in for QEMU, and the test for libvirt. */
 
-#include "qemu/change.h"
+#include "qemu/hung-qemu.h"
 
 #include "scratch.h"
 
@@ -76,7 +76,7 @@ typedef struct Script {
         const Qemu *qemu;
         const char *steps;
         unsigned n_polls;
-        bool locked;
+        bool locked, has_checkpoints;
 } Script;
 
 static void play(Script *s, char until) {
@@ -89,7 +89,7 @@ static void play(Script *s, char until) {
                         s->locked = true;
 }
 
-static DestroyProgress wait_for_destroy(uint64_t deadline_usec, bool ask, void *userdata) {
+static DestroyProgress check_progress(bool ask, void *userdata) {
         Script *s = userdata;
         char line;
 
@@ -98,10 +98,18 @@ static DestroyProgress wait_for_destroy(uint64_t deadline_usec, bool ask, void *
         if (confirms)
                 cr_assert(kill(s->qemu->pid, SIGTERM) == 0 && read(s->qemu->output, &line, 1) == 1);
         play(s, '\0');
-        (void) poll(NULL, 0, 25);
         if (++s->n_polls > 10)
                 return DESTROY_RETURNED;
-        return ask && s->locked ? DESTROY_LOCKED : DESTROY_CALLED;
+        return ask && s->locked ? DESTROY_MAY_KILL : DESTROY_CALLED;
+}
+
+static bool has_checkpoints(void *userdata) {
+        return ((const Script *) userdata)->has_checkpoints;
+}
+
+static void watch(const HungQemu *hung, uint64_t grace_usec, uint64_t flush_usec, Script *script) {
+        hung_qemu_watch(
+                hung, &(HungRules){ grace_usec, flush_usec, check_progress, has_checkpoints, script });
 }
 
 Test(hung_qemu, sigkill_is_sent_only_while_libvirt_waits_for_the_exit) {
@@ -128,9 +136,38 @@ Test(hung_qemu, sigkill_is_sent_only_while_libvirt_waits_for_the_exit) {
 
                 play(&script, 'w');
                 cr_assert_eq(hung_qemu_open(&domain, &hung), 0);
-                hung_qemu_watch(&hung, table[i].grace_usec, wait_for_destroy, &script);
+                watch(&hung, table[i].grace_usec, table[i].grace_usec, &script);
                 cr_expect_eq(qemu_exits(&q, table[i].killed ? DIES_MS : SURVIVES_MS), table[i].killed, "%s",
                         table[i].name);
+        }
+}
+
+Test(hung_qemu, a_process_that_has_taken_sigterm_may_store_its_checkpoints) {
+        static const struct {
+                const char *name, *steps;
+                uint64_t flush_usec;
+                bool has_checkpoints, killed;
+        } table[] = {
+                { "it has checkpoints", "wl", 3600 * USEC_PER_SEC, true, false },
+                { "its time is up", "wl", 0, true, true },
+                { "it has none", "wl", 3600 * USEC_PER_SEC, false, true },
+                { "it does not take the signal", "swt", 3600 * USEC_PER_SEC, true, true },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                _cleanup_(qemu_done) Qemu q = shell_start(
+                        table[i].killed ? "trap echo TERM; echo; while :; do read x; done"
+                                        : "trap 'sleep 1; exit' TERM; echo; while :; do read x; done",
+                        UUID);
+                _cleanup_(hung_qemu_close) HungQemu hung = { .pidfd = -1 };
+                Script script = { &q, table[i].steps, .has_checkpoints = table[i].has_checkpoints };
+                siginfo_t end;
+
+                play(&script, 'w');
+                cr_assert_eq(hung_qemu_open(&domain, &hung), 0);
+                watch(&hung, 0, table[i].flush_usec, &script);
+                cr_assert_eq(waitid(P_PID, (id_t) q.pid, &end, WEXITED | WNOWAIT), 0);
+                cr_expect_eq(end.si_code, table[i].killed ? CLD_KILLED : CLD_EXITED, "%s", table[i].name);
         }
 }
 
@@ -142,9 +179,9 @@ Test(hung_qemu, the_next_instance_of_the_domain_is_left_alone) {
         _cleanup_(qemu_done) Qemu next = qemu_start(UUID);
         Script script = { &next, "stl" };
         qemu_done(&first);
-        hung_qemu_watch(&hung, 0, wait_for_destroy, &script);
+        watch(&hung, 0, 0, &script);
         hung_qemu_kill_children(&hung);
-        cr_expect_eq(script.n_polls, 1, "it returns with the exit of the process that it watches");
+        cr_expect_eq(script.n_polls, 0, "it returns with the exit of the process that it watches");
         cr_expect_not(qemu_exits(&next, SURVIVES_MS));
 }
 

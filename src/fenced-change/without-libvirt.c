@@ -1,0 +1,269 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "without-libvirt.h"
+
+#include "basic/file-io.h"
+#include "basic/log.h"
+#include "channel/channel.h"
+#include "protocol/wire.h"
+#include "qemu/activity.h"
+#include "qemu/change.h"
+#include "qemu/destroy.h"
+#include "qemu/domain-files.h"
+#include "qemu/labels-xml.h"
+
+#include <limits.h>
+#include <linux/capability.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+
+/* A status file or a definition. */
+typedef struct DomainFile {
+        xmlDocPtr doc;
+        xmlNodePtr domain;
+        char uuid[DOMAIN_UUID_SIZE];
+} DomainFile;
+
+static void domain_file_done(DomainFile *file) {
+        xmlFreeDoc(TAKE(file->doc, NULL));
+}
+
+static bool child_has_text(const xmlNode *parent, const char *child, char *ret, size_t size) {
+        _cleanup_(xmlFreep) xmlChar *text = xmlNodeGetContent(xml_child(parent, child));
+
+        return text && snprintf(ret, size, "%s", (const char *) text) < (int) size;
+}
+
+/* Returns 1, 0 if there is no such file or it lacks this UUID, or a negative errno. uuid: NULL for any. */
+static int domain_file_load(const char *directory, const char *name, const char *uuid, DomainFile *ret) {
+        _cleanup_close_ int fd = domain_file_open(directory, name, ".xml");
+        _cleanup_(domain_file_done) DomainFile file = {};
+        _cleanup_free_ char *xml = NULL;
+        char own_name[DOMAIN_NAME_SIZE];
+
+        if (fd == -ENOENT || fd == -EINVAL || fd == -ENAMETOOLONG)
+                return 0;
+        ssize_t size = fd < 0 ? fd : read_all_alloc(fd, DOMAIN_XML_MAX, &xml);
+        if (size < 0)
+                return (int) size;
+        if (uuid && size > 0 && !strcasestr(xml, uuid))
+                return 0; /* saves parsing all other domains */
+        file.doc = xml_parse(xml, (size_t) size);
+        file.domain = file.doc ? xml_first(xmlDocGetRootElement(file.doc), "/domain | /domstatus/domain", "")
+                               : NULL;
+        if (!child_has_text(file.domain, "uuid", file.uuid, sizeof(file.uuid)) || !wire_is_uuid(file.uuid) ||
+                !child_has_text(file.domain, "name", own_name, sizeof(own_name)) || !streq(own_name, name))
+                return -EBADMSG;
+        if (uuid && !uuid_equal(uuid, file.uuid))
+                return 0;
+        *ret = TAKE(file, (DomainFile){});
+        return 1;
+}
+
+/* The caller frees the result. */
+static char *format_domain(const DomainFile *file) {
+        _cleanup_(xmlFreeDocp) xmlDocPtr doc = xmlNewDoc((const xmlChar *) "1.0");
+        xmlNodePtr copy = doc ? xmlDocCopyNode(file->domain, doc, 1) : NULL;
+        _cleanup_(xmlFreep) xmlChar *text = NULL;
+
+        if (!copy)
+                return NULL;
+        (void) xmlDocSetRootElement(doc, copy);
+        xmlDocDumpMemory(doc, &text, &(int){ 0 });
+        return text ? strdup((const char *) text) : NULL;
+}
+
+static void remove_elements(const DomainFile *file, const char *xpath) {
+        xmlNodePtr node;
+
+        while ((node = xml_first(file->domain, xpath, ""))) {
+                xmlUnlinkNode(node);
+                xmlFreeNode(node);
+        }
+}
+
+/* xpath: selects only elements that have this attribute. */
+static void remove_attributes(const DomainFile *file, const char *xpath, const char *name) {
+        xmlNodePtr node;
+
+        while ((node = xml_first(file->domain, xpath, "")) &&
+                xmlUnsetProp(node, (const xmlChar *) name) == 0)
+                ;
+}
+
+/* libvirt shows these only with VIR_DOMAIN_XML_SECURE, or not at all. */
+static void remove_secrets(const DomainFile *file) {
+        remove_elements(file, "//cookies | //privateData");
+        remove_attributes(file, "//*[@passwd]", "passwd");
+}
+
+/* libvirt chose these addresses for one instance. Given its own socket path, it would listen on TCP instead. */
+static void remove_display_addresses(const DomainFile *file) {
+        remove_attributes(file, "devices/graphics[@listen and listen/@fromConfig = '1']", "listen");
+        remove_elements(file, "devices/graphics/listen[@type = 'address' and @fromConfig = '1']");
+        remove_attributes(file,
+                "(devices/graphics | devices/graphics/listen)[contains(@socket, '/qemu/domain-')]",
+                "socket");
+}
+
+/* libvirt gives no other domain that name. The file may be a link to storage that hangs. */
+static bool is_persistent(const char *name) {
+        char path[PATH_MAX];
+
+        (void) snprintf(path, sizeof(path), LIBVIRT_DEFINITION_DIR "/%s.xml", name);
+        return lstat(path, &(struct stat){}) >= 0 || errno != ENOENT;
+}
+
+typedef struct Walk Walk;
+struct Walk {
+        const char *uuid; /* NULL for any */
+        int (*visit)(Walk *walk, const char *name, const DomainFile *file, bool has_status);
+        bool wants_all;
+        ReadDepth depth;
+        int fd;
+        char found[DOMAIN_NAME_SIZE]; /* the last domain that was visited */
+};
+
+static int visit_file(Walk *walk, const char *name, bool is_status) {
+        _cleanup_(domain_file_done) DomainFile file = {};
+        int r = domain_file_load(
+                is_status ? LIBVIRT_STATUS_DIR : LIBVIRT_DEFINITION_DIR, name, walk->uuid, &file);
+
+        /* libvirt does not load such a definition either. */
+        if (r == -EBADMSG && !is_status && (walk->wants_all || walk->uuid))
+                return 0;
+        if (r <= 0)
+                return r;
+        COPY_STRING(walk->found, name);
+        r = walk->visit(walk, name, &file, is_status);
+        return r < 0 ? r : 1;
+}
+
+static int visit_domain(Walk *walk, const char *name) {
+        return visit_file(walk, name, true) ?: visit_file(walk, name, false);
+}
+
+static int on_status(const char *name, int fd, void *userdata) {
+        return visit_file(userdata, name, true);
+}
+
+static int on_definition(const char *name, int fd, void *userdata) {
+        return visit_domain(userdata, name);
+}
+
+static int on_transient(const char *name, int fd, void *userdata) {
+        return is_persistent(name) ? 0 : visit_file(userdata, name, true);
+}
+
+static void take_status(DomainReport *report) {
+        static const char *const states[] = { [VIR_DOMAIN_RUNNING] = "running",
+                [VIR_DOMAIN_PAUSED] = "paused",
+                [VIR_DOMAIN_SHUTDOWN] = "shutdown",
+                [VIR_DOMAIN_CRASHED] = "crashed",
+                [VIR_DOMAIN_PMSUSPENDED] = "pmsuspended" };
+        const ActivitySample sample = activity_sample(report->name, report->uuid);
+
+        for (size_t i = 0; i < ELEMENTSOF(states); i++)
+                if (states[i] && streq(states[i], sample.status.state))
+                        report->state = (uint8_t) i;
+        report->activity = sample.activity;
+        report->pid = (int32_t) strtol(sample.status.pid, NULL, 10);
+        report->is_incoming =
+                report->state == VIR_DOMAIN_PAUSED && (streq(sample.status.job, STATUS_JOB_MIGRATION_IN) ||
+                                                              streq(sample.status.reason, "starting up"));
+}
+
+static int write_report(Walk *walk, const char *name, const DomainFile *file, bool has_status) {
+        DomainReport report = { .has_status = has_status,
+                .is_persistent = !has_status || (walk->depth >= READ_DEFINITIONS && is_persistent(name)),
+                .state = has_status ? VIR_DOMAIN_NOSTATE : VIR_DOMAIN_SHUTOFF };
+        _cleanup_free_ char *xml = NULL;
+
+        COPY_STRING(report.name, name);
+        COPY_STRING(report.uuid, file->uuid);
+        labels_from_domain(file->domain, report.labels);
+        if (has_status)
+                take_status(&report);
+        if (walk->depth >= READ_IMAGES)
+                report.image = domain_has_image(name);
+        if (walk->depth >= READ_IMAGES && report.image == PRESENCE_UNKNOWN)
+                walk->depth = READ_DEFINITIONS; /* each would wait as long */
+        if (has_status || !walk->wants_all) {
+                remove_secrets(file);
+                xml = format_domain(file);
+                if (!xml)
+                        return -ENOMEM;
+                report.xml_size = (uint32_t) strlen(xml) + 1;
+        }
+        int r = write_all(walk->fd, &report, sizeof(report));
+        return r < 0 || !xml ? r : write_all(walk->fd, xml, report.xml_size);
+}
+
+/* A UUID may also be the name of another domain; the worker decides what that means. */
+static int write_reports(Walk *walk, const char *target) {
+        if (walk->depth == READ_STATUS)
+                return visit_file(walk, target, true);
+        if (access(LIBVIRT_DEFINITION_DIR, R_OK) < 0)
+                return -errno;
+        if (walk->wants_all)
+                return domain_files_each(LIBVIRT_DEFINITION_DIR, on_definition, walk)
+                               ?: domain_files_each(LIBVIRT_STATUS_DIR, on_transient, walk);
+        int r = visit_domain(walk, target);
+        if (r < 0 || !wire_is_uuid(target))
+                return r;
+        Walk by_uuid = { target, write_report, .depth = walk->depth, .fd = walk->fd };
+        r = domain_files_each(LIBVIRT_STATUS_DIR, on_status, &by_uuid);
+        return r < 0 || by_uuid.found[0]
+                       ? r
+                       : domain_files_each(LIBVIRT_DEFINITION_DIR, on_definition, &by_uuid);
+}
+
+ChangeReply read_domain_files(const char *target, ReadDepth depth, int *ret_fd) {
+        _cleanup_close_ int fd = memfd_create("domains", MFD_CLOEXEC);
+        Walk walk = { .visit = write_report, .wants_all = !target[0], .depth = depth, .fd = fd };
+        int r = fd < 0 ? -errno : write_reports(&walk, target);
+
+        if (r >= 0 && lseek(fd, 0, SEEK_SET) < 0)
+                r = -errno;
+        if (r < 0)
+                return change_refuse(VIR_ERR_SYSTEM_ERROR,
+                        "cannot read the files in " LIBVIRT_STATUS_DIR " and " LIBVIRT_DEFINITION_DIR ": %s",
+                        strerror(-r));
+        *ret_fd = TAKE(fd, -1);
+        return change_refuse(0, "%s", prctl(PR_CAPBSET_READ, CAP_KILL) == 1 ? "" : CHANGE_CANNOT_SIGNAL);
+}
+
+static int keep_nothing(Walk *walk, const char *name, const DomainFile *file, bool has_status) {
+        return 0;
+}
+
+/* The domain is killed even without it, as through libvirt. */
+static int keep_live_definition(Walk *walk, const char *name, const DomainFile *file, bool has_status) {
+        remove_display_addresses(file);
+        _cleanup_free_ char *xml = format_domain(file);
+        int r = xml ? definition_keep(DEFINITIONS_DIR, is_persistent(name), file->uuid, xml) : -ENOMEM;
+
+        if (xml)
+                explicit_bzero(xml, strlen(xml));
+        if (r < 0)
+                log_warning_errno(r, "Cannot save the live definition of domain %s: %m", file->uuid);
+        return 0;
+}
+
+ChangeReply signal_domain(const char *uuid, bool for_reboot) {
+        Walk walk = { uuid, for_reboot ? keep_live_definition : keep_nothing };
+        const char *why = "libvirt has no status file for it";
+
+        (void) domain_files_each(LIBVIRT_STATUS_DIR, on_status, &walk);
+        switch (walk.found[0] ? destroy_by_signals(walk.found, uuid, &why) : SIGNAL_REFUSED) {
+        case SIGNAL_PROVEN:
+                return (ChangeReply){};
+        case SIGNAL_UNPROVEN:
+                return change_refuse(
+                        VIR_ERR_OPERATION_FAILED, "a migration or a save may have begun before its exit");
+        case SIGNAL_REFUSED:
+                break;
+        }
+        return change_refuse(VIR_ERR_OPERATION_DENIED, "%s", why);
+}

@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The requests that fenced-change serves from libvirt's files and the kernel alone. */
+
+#include "ipc/change-protocol.h"
+
+/* CHANGE_READ_FILES. On success, *ret_fd is the file with the reports. */
+ChangeReply read_domain_files(const char *target, ReadDepth depth, int *ret_fd);
+
+/* CHANGE_SIGNAL and CHANGE_SIGNAL_FOR_REBOOT. */
+ChangeReply signal_domain(const char *uuid, bool for_reboot);

@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* A fence is answered when QEMU has exited. libvirt cleans up later, which takes 0.2 s, or as long as the storage or a hook hangs. */
+
+#include "libvirt/backend.h"
+#include "libvirt/call-limit.h"
+#include "libvirt/event-loop.h"
+
+#include <stdio.h>
+
+#define POLL_USEC (10 * USEC_PER_MSEC)
+/* A reboot waits this long before it leaves the restart to fenced-gate. */
+#define OWN_CLEANUP_USEC (5 * USEC_PER_SEC)
+
+bool cleanup_is_pending(const char *name) {
+        const QemuDomain qemu = qemu_domain(name, "");
+        char status[sizeof(QEMU_PIDS_DIR "/.xml") + WORKER_NAME_SIZE];
+
+        (void) snprintf(status, sizeof(status), QEMU_PIDS_DIR "/%s.xml", name);
+        return name[0] && !strchr(name, '/') && qemu_pid_file_is_left_over(&qemu) &&
+               access(status, F_OK) >= 0;
+}
+
+bool cleanup_await(const Job *job, const char *name, uint64_t deadline_usec) {
+        if (cleanup_is_pending(name))
+                job_trace(job, "Waiting for libvirt to clean up after the exit of QEMU.");
+        while (cleanup_is_pending(name)) {
+                if (now_monotonic() >= deadline_usec)
+                        return false;
+                loop_sleep(POLL_USEC);
+        }
+        return true;
+}
+
+/* libvirt holds the domain's lock until the end of its clean-up. */
+static bool answers_about_domain(Libvirt *libvirt, Job *job, uint64_t deadline_usec) {
+        _cleanup_domain_ virDomainPtr domain = NULL;
+        const WorkerEvent result = job->result;
+
+        call_limit_begin(UINT64_MAX, deadline_usec);
+        bool answers = libvirt_connect(libvirt, job) >= 0 &&
+                       cleanup_await(job, job->input.request.name, deadline_usec) &&
+                       libvirt_lookup_target(libvirt, job, &domain) >= 0;
+        call_limit_end();
+        job->result = result;
+        return answers && !call_limit_is_exceeded();
+}
+
+bool cleanup_await_own(Libvirt *libvirt, Job *job) {
+        uint64_t deadline_usec = now_monotonic() + (libvirt->is_direct ? CALL_LIMIT_USEC : OWN_CLEANUP_USEC);
+
+        if (libvirt->proof_method != PROOF_BY_PIDFD)
+                return true;
+        if (!libvirt_await_destroy(libvirt, deadline_usec))
+                return false;
+        for (;;) {
+                if (libvirt_is_lost(libvirt))
+                        libvirt_disconnect(libvirt);
+                if (answers_about_domain(libvirt, job, deadline_usec)) {
+                        libvirt->is_direct = false;
+                        return true;
+                }
+                libvirt_disconnect(libvirt);
+                if (libvirt->is_direct || now_monotonic() >= deadline_usec)
+                        return false;
+                loop_sleep(10 * POLL_USEC); /* libvirtd may be restarting */
+        }
+}

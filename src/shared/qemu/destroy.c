@@ -1,0 +1,149 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "qemu/destroy.h"
+
+#include "basic/hash.h"
+#include "basic/names.h"
+#include "qemu/activity.h"
+#include "qemu/hung-qemu.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <sys/pidfd.h>
+
+/* Each destroy locks the byte at the hash of its UUID. */
+#define DESTROYS_PATH DEFINITIONS_DIR "/destroys"
+/* Between two looks at libvirt's call. */
+#define POLL_USEC (25 * USEC_PER_MSEC)
+
+typedef struct Destroying {
+        QemuDomain qemu;
+        ActivitySample before;
+        virDomainPtr domain; /* NULL without libvirt, as are the calls */
+        TimedCall *destroy, *probe;
+} Destroying;
+
+static int call_destroy(LibvirtCall *call) {
+        return virDomainDestroyFlags(call->domain, 0);
+}
+
+/* Needs the domain's lock, but not its job. */
+static int call_is_active(LibvirtCall *call) {
+        return virDomainIsActive(call->domain);
+}
+
+/* The domain is locked if libvirtd accepts a connection, but does not answer a query about the domain on it. */
+static DestroyProgress check_progress(bool probes_lock, void *userdata) {
+        Destroying *destroying = userdata;
+
+        if (timed_call_wait(destroying->destroy, 0))
+                return DESTROY_RETURNED;
+        if (destroying->before.activity == ACTIVITY_QUIET)
+                return DESTROY_MAY_KILL;
+        if (timed_call_wait(destroying->probe, 0))
+                destroying->probe = timed_call_free(destroying->probe);
+        if (timed_call_is_connected(destroying->probe))
+                return DESTROY_MAY_KILL;
+        if (probes_lock && !destroying->probe)
+                destroying->probe = timed_call_start(call_is_active,
+                        &(LibvirtCall){ .domain = destroying->domain, .how = CALL_ON_NEW_CONNECTION });
+        return DESTROY_CALLED;
+}
+
+static bool may_have_checkpoints(void *userdata) {
+        return domain_has_checkpoints(((const Destroying *) userdata)->qemu.name) != PRESENCE_NO;
+}
+
+static void watch_process(const HungQemu *process, Destroying *destroying) {
+        hung_qemu_watch(process, &(HungRules){ HUNG_QEMU_GRACE_USEC, HUNG_QEMU_FLUSH_USEC, check_progress,
+                                         may_have_checkpoints, destroying });
+}
+
+/* QEMU can write to its PID file, but not to the status. */
+static void sample_activity(Destroying *destroying, const HungQemu *process) {
+        destroying->before = activity_sample(destroying->qemu.name, destroying->qemu.uuid);
+        if (strtol(destroying->before.status.pid, NULL, 10) != process->pid)
+                destroying->before.activity = ACTIVITY_UNKNOWN;
+}
+
+static bool has_stayed_quiet(const Destroying *destroying) {
+        return activity_stayed_quiet(destroying->qemu.name, destroying->qemu.uuid, &destroying->before);
+}
+
+static bool exits_before_return(const HungQemu *process, TimedCall *destroy) {
+        while (!timed_call_wait(destroy, 0))
+                if (hung_qemu_exits_within(process, POLL_USEC))
+                        return true;
+        return false;
+}
+
+TimedCall *destroy_watched(virDomainPtr domain, const char *uuid, void (*exited)(void)) {
+        Destroying destroying = { qemu_domain(virDomainGetName(domain), uuid), .domain = domain };
+        _cleanup_(hung_qemu_close) HungQemu process = { .pidfd = -1 };
+
+        if (!destroying.qemu.name || hung_qemu_open(&destroying.qemu, &process) < 0)
+                return NULL;
+        sample_activity(&destroying, &process);
+        destroying.destroy =
+                timed_call_start(call_destroy, &(LibvirtCall){ .domain = domain, .how = CALL_ALONE });
+        if (!destroying.destroy)
+                return NULL;
+        watch_process(&process, &destroying);
+        if (exited && exits_before_return(&process, destroying.destroy) && has_stayed_quiet(&destroying)) {
+                hung_qemu_kill_children(&process);
+                exited();
+        }
+        if (timed_call_wait(destroying.destroy, UINT64_MAX)->value >= 0)
+                hung_qemu_kill_children(&process);
+        timed_call_free(destroying.probe);
+        return destroying.destroy;
+}
+
+static struct flock range_of(const char *uuid, short type) {
+        return (struct flock){
+                .l_type = type, .l_whence = SEEK_SET, .l_start = node_number(uuid) / 2, .l_len = 1
+        };
+}
+
+int destroy_announce(const char *uuid) {
+        _cleanup_close_ int fd = open(DESTROYS_PATH, O_RDONLY | O_CREAT | O_CLOEXEC, 0600);
+        struct flock range = range_of(uuid, F_RDLCK);
+
+        return fd >= 0 && fcntl(fd, F_OFD_SETLK, &range) >= 0 ? TAKE(fd, -1) : -1;
+}
+
+void destroy_await(const char *uuid) {
+        _cleanup_close_ int fd = open(DESTROYS_PATH, O_RDONLY | O_CLOEXEC);
+
+        for (;;) {
+                struct flock range = range_of(uuid, F_WRLCK);
+
+                if (fd < 0 || fcntl(fd, F_OFD_GETLK, &range) < 0 || range.l_type == F_UNLCK)
+                        return;
+                (void) poll(NULL, 0, POLL_USEC / USEC_PER_MSEC);
+        }
+}
+
+static SignalResult refuse(const char *why, const char **ret_why) {
+        *ret_why = why;
+        return SIGNAL_REFUSED;
+}
+
+SignalResult destroy_by_signals(const char *name, const char *uuid, const char **ret_why) {
+        Destroying destroying = { qemu_domain(name, uuid) };
+        _cleanup_(hung_qemu_close) HungQemu process = { .pidfd = -1 };
+
+        if (hung_qemu_open(&destroying.qemu, &process) < 0)
+                return refuse("its PID file does not name its QEMU", ret_why);
+        sample_activity(&destroying, &process);
+        if (destroying.before.activity != ACTIVITY_QUIET)
+                return refuse(activity_describe(destroying.before.activity), ret_why);
+        if (pidfd_send_signal(process.pidfd, SIGTERM, NULL, 0) < 0 && errno != ESRCH)
+                return refuse("fenced-change may not send signals to its QEMU", ret_why);
+        watch_process(&process, &destroying);
+        if (!hung_qemu_exits_within(&process, UINT64_MAX))
+                return SIGNAL_UNPROVEN;
+        hung_qemu_kill_children(&process);
+        return has_stayed_quiet(&destroying) ? SIGNAL_PROVEN : SIGNAL_UNPROVEN;
+}

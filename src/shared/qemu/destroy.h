@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Ends the QEMU of a domain of this host: through libvirt, or with signals alone. Needs root. */
+
+#include "qemu/timed-call.h"
+
+/* Returns libvirt's finished call, or NULL if nothing was done because the QEMU could not be verified. `exited` may be NULL. It is called
+ * before libvirt's clean-up if the domain was quiet until its exit. */
+TimedCall *destroy_watched(virDomainPtr domain, const char *uuid, void (*exited)(void));
+
+/* A fence can succeed while its destroy is still on the way to libvirt, where it would end the next instance. The first returns a descriptor
+ * to be closed when the destroy has returned, or -1. The second waits for that, before a start. */
+int destroy_announce(const char *uuid);
+void destroy_await(const char *uuid);
+
+typedef enum SignalResult {
+        SIGNAL_REFUSED = 0, /* no signal was sent */
+        SIGNAL_UNPROVEN, /* QEMU has exited, but the domain has not stayed quiet */
+        SIGNAL_PROVEN,
+} SignalResult;
+
+/* Ends a quiet domain, and waits for the exit. *ret_why is a clause for SIGNAL_REFUSED. */
+SignalResult destroy_by_signals(const char *name, const char *uuid, const char **ret_why);
