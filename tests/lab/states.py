@@ -5,6 +5,8 @@ host's libvirt needs a row, or an entry in NOT_PRODUCED.
 A row is produced three times: for "virsh destroy" as the control, for "off" and for "reboot". Both must succeed, in not much more time than
 the control, and "fence-virtctl status" must have predicted that. While the domain may run on the other host, both must be refused instead.
 
+A fourth time, libvirtd is stopped by a signal. Then "off" must succeed for a quiet domain, and be refused with the reason for any other.
+
 Rows run in batches, because the control takes ten seconds for a hung QEMU. Standard error gets the times."""
 
 import dataclasses
@@ -12,6 +14,7 @@ import itertools
 import json
 import os
 import re
+import signal
 import sys
 import threading
 import time
@@ -29,6 +32,13 @@ KILL_DELAY = 10                     # seconds between libvirt's SIGTERM and its 
 REFUSAL_TIMEOUT = 8                 # OperationTimeoutSec= for refusals, which may wait that long for a migration to end
 HEALTHY_DELAY = 0.3                 # seconds
 NUMBERS = itertools.count(1)        # of domains
+
+WITHOUT_LIBVIRT = 'alone'           # the fourth action
+# The reasons for a refusal without libvirt, by the row's job or name
+NEEDS_LIBVIRT = {'START': 'being started', 'RESTORE': 'being started|managed save image', 'SAVE': 'being saved|managed save image',
+                 'SNAPSHOT': 'snapshot', 'SNAPSHOT_REVERT': 'snapshot|being started', 'SNAPSHOT_DELETE': 'snapshot',
+                 'MIGRATION_IN': 'migrating', 'MIGRATION_OUT': 'migrating', 'migration that has lost its client': 'migrating',
+                 'restored paused': 'migrating', 'shut off with a managed save image': 'managed save image'}
 
 # Variants of a row
 HEALTHY = 'healthy'                     # what holds up the job ends just after the request
@@ -188,7 +198,7 @@ class Trial:
     def recorded(self, field):
         hosts.run('journalctl', '--sync')
         return hosts.run('journalctl', '-t', 'fence-virt', '-o', 'cat', f'--output-fields={field}', f'FENCE_TARGET={self.guest.name}',
-                         f'FENCE_ACTION={self.action}').stdout.strip()
+                         f'FENCE_ACTION={"off" if self.action == WITHOUT_LIBVIRT else self.action}').stdout.strip()
 
     def reason(self):
         return self.recorded('FENCE_REASON')
@@ -215,6 +225,16 @@ class Trial:
             self.problems.append('succeeded while the old QEMU existed')
         else:
             self.check_outcome()
+
+    def fence_without_libvirt(self):
+        refusal = NEEDS_LIBVIRT.get(self.row.job or self.row.name)
+        done, has_exited = self.timed('fence_virt', '-T', '127.0.0.1', '-k', hosts.KEY, '-o', 'off', '-n', self.guest.name)
+        if done.returncode != (1 if refusal else 0):
+            self.problems.append(f'exit status {done.returncode} after {self.seconds:.1f} s ({self.reason()})')
+        elif refusal and not re.search(refusal, reason := self.reason()):
+            self.problems.append(f'refused for another reason ({reason})')
+        elif not refusal and not has_exited:
+            self.problems.append('succeeded while the old QEMU existed')
 
     def check_outcome(self):
         """The job ends once nothing holds it up, and must not bring the old instance back."""
@@ -263,6 +283,10 @@ def run_batch(trials):
     before = libvirtd()
     if trials[0].action == 'destroy':
         each(Trial.destroy)
+    elif trials[0].action == WITHOUT_LIBVIRT:
+        os.kill(int(before), signal.SIGSTOP)
+        each(Trial.fence_without_libvirt)
+        os.kill(int(before), signal.SIGCONT)
     elif produced := [trial for trial in trials if not trial.problems]:
         predict(produced)
         each(Trial.fence)
@@ -305,6 +329,13 @@ def fence_all(controls, peer, settings):
             report(f'{trial.row}: {action} {"is refused" if trial.row.refusal else "succeeds"}, as status says', '; '.join(trial.problems))
 
 
+def fence_all_without_libvirt(rows, peer):
+    hosts.Ours('tcp', uri=[hosts.QEMU_URI], conf=f'[Executor]\nOperationTimeoutSec={REFUSAL_TIMEOUT}\nWorkersMax={2 * BATCH}\n').start()
+    for trial in run(rows, WITHOUT_LIBVIRT, peer, BATCH):
+        outcome = 'is refused' if NEEDS_LIBVIRT.get(trial.row.job or trial.row.name) else 'succeeds'
+        report(f'{trial.row}: off without libvirt {outcome}', '; '.join(trial.problems))
+
+
 def main(peer, selected):
     every = [dataclasses.replace(row, variant=variant) for row in TABLE for variant in row.variants]
     rows = [row for row in every if re.search(selected, str(row))]
@@ -319,6 +350,7 @@ def main(peer, selected):
         check_lists(controls)
     fence_all([control for control in controls if not control.row.refusal], peer, '')
     fence_all([control for control in controls if control.row.refusal], peer, f'[Executor]\nOperationTimeoutSec={REFUSAL_TIMEOUT}\n')
+    fence_all_without_libvirt([control.row for control in controls], peer)
 
 
 if __name__ == '__main__':
