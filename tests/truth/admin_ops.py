@@ -23,7 +23,7 @@ STALL_VCPU = os.path.join(os.path.dirname(os.path.abspath(__file__)), '..', 'har
 PHASES = {      # libvirt's migration phases, and the host that records each: 0 source, 1 destination
     'begin3': 0, 'perform3': 0, 'perform3_done': 0, 'confirm3': 0, 'prepare': 1, 'finish3': 1,
 }
-MIGRATION_FAULTS = host_faults.kill_libvirtd, host_faults.cut_cable, host_faults.cut_power
+MIGRATION_FAULTS = host_faults.kill_libvirtd, host_faults.hang_libvirtd, host_faults.fill_run, host_faults.cut_cable, host_faults.cut_power
 
 
 def xml_path(guest):

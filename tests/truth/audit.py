@@ -13,7 +13,8 @@ PRECISION = 0.1       # seconds between an event and its timestamp from the kern
 SAME_REQUEST = 0.05   # seconds by which two records of one request differ in when it was received
 LINGERING = 30      # seconds that an incoming QEMU may keep waiting after its migration has failed
 HANGS = 'freeze', 'deadlock', 'stuck_backup', 'stuck_snapshot', 'stuck_save', 'migrate_and_hang'    # of a guest's QEMU
-DELAYING = 'hang_libvirtd', 'restart_libvirtd', 'kill_libvirtd', 'cut_power', 'lose_host', 'fence_host', 'maintain_host'
+DELAYING = 'hang_storage', 'hang_libvirtd', 'restart_libvirtd', 'kill_libvirtd', \
+    'cut_power', 'lose_host', 'fence_host', 'maintain_host'
 ENDING_EXECUTOR = 'kill_all', 'kill_executor', 'restart_executor'
 # These neither start nor stop a QEMU.
 HARMLESS = 'freeze', 'deadlock', 'stuck_backup', 'stuck_snapshot', 'suspend', 'undefine', 'take_snapshot', 'change_uuid'

@@ -173,7 +173,7 @@ def expected(entries, run_info):
             continue
         homes = run_info['homes'].get(request['guest']) or run_info['hosts']
         asked = homes if request['host'] == '*' else [request['host']]
-        only_here = homes == asked and len(homes) == 1 and request['guest'] not in run_info['transient']
+        only_here = homes == asked and len(homes) == 1 and request['guest'] not in run_info['transient'] + run_info.get('filed', [])
         if is_known(entries, request) and is_defined(entries, request) and \
                 any(had_time(entries, request, host) and was_reachable(entries, request, host) and
                     (only_here or stayed(entries, request, host) and is_alone(entries, request, host) and not lost_power(entries, request, host))

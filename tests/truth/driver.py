@@ -76,7 +76,7 @@ def main(seed, seconds, key, *guests):
     state = SharedState(seed, list(hosts.values()), guests, Host(CLIENT_HOST), key, observer, timeline, outsider)
     timeline.add('run', now(), None, seed=seed, product=NAME, focus=FOCUS, hosts=HOSTS,
                  homes={guest.name: [home.name for home in guest.homes] for guest in guests},
-                 transient=[guest.name for guest in guests if guest.transient])
+                 transient=[guest.name for guest in guests if guest.transient], filed=[guest.name for guest in guests if guest.is_filed])
     if state.unrelated:
         timeline.add('unrelated', now(), None, guest=state.unrelated.name)
     observer.start()

@@ -50,6 +50,20 @@ def hang_libvirtd(state, rng, host):
     return hang(state, rng, host, 'libvirtd')
 
 
+def fill_run(state, rng, host):
+    """libvirt goes on without updating its status files."""
+    host.run('sh', '-c', 'mount -o remount,size=$(($(df -k --output=used /run | tail -n 1) + 1024))k /run; cat /dev/zero >/run/filler')
+    state.wait(rng, 8)
+    return host.run('sh', '-c', 'rm -f /run/filler; mount -o remount,size=20% /run')
+
+
+def hang_storage(state, rng, host):
+    """Stops the file server of one guest. libvirt's clean-up of that guest then holds up all others."""
+    host.signal(signal.SIGSTOP, 'bindfs')
+    state.wait(rng, 15)
+    return host.signal(signal.SIGCONT, 'bindfs')
+
+
 def hang_executor(state, rng, host):
     return hang(state, rng, host, PRODUCT.executor)
 
@@ -98,7 +112,8 @@ FAULTS = {   # weight
     cut_power: 1,
     restart_libvirtd: 2,
     kill_libvirtd: 1,
-    hang_libvirtd: 1,
+    hang_libvirtd: 3,
+    fill_run: 2,
     slow_hooks: 2,
     restart_executor: 2,
     kill_executor: 1,

@@ -8,7 +8,7 @@ import threading
 import admin_ops
 import outages
 import sites
-from host_faults import FAULTS
+from host_faults import FAULTS, hang_storage
 from clients import choose
 from product import FOCUSED
 
@@ -60,7 +60,8 @@ class FaultInjector(Injector):
             super().inject()
 
     def possible(self):
-        return {**FAULTS, **sites.faults(self.target)}
+        has_filer = any(guest.is_filed and self.target in guest.homes for guest in self.state.guests)
+        return {**FAULTS, **sites.faults(self.target), **({hang_storage: 4} if has_filer else {})}
 
 
 def all_injectors(state):

@@ -25,7 +25,7 @@ from state import SharedState
 from timeline import Timeline, now, of, overlaps
 from driver import HOSTS, CLIENT_HOST, records
 
-OPERATIONS = {op.__name__: op for op in [*admin_ops.RUNNING, *admin_ops.OFF, *host_faults.FAULTS, *sites.ALL]}
+OPERATIONS = {op.__name__: op for op in [*admin_ops.RUNNING, *admin_ops.OFF, *host_faults.FAULTS, host_faults.hang_storage, *sites.ALL]}
 SPANS = 8, 25       # seconds to replay around the violation; the longer span is used only if the shorter one does not reproduce it
 OBSERVE_AFTER = 3      # seconds to keep observing, in case a fenced instance is still running
 BOOT = 60           # seconds that a guest may take until its first beat

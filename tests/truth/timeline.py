@@ -2,7 +2,7 @@
 """The timeline of a run: written by all threads, read by checker.py. Each entry is a dictionary with `kind`, `begin` and `end`. Times are
 wall-clock seconds, as in the journals of all hosts; `end` is None while the entry is in progress.
 
-    run         seed, product, focus, homes, transient, max_gap (longest time between two polls of the observer)
+    run         seed, product, focus, homes, transient, filed, max_gap (longest time between two polls of the observer)
     request     guest, action, host ("*" for multicast), timeout, status; by: the requesting guest, if any
                 (status is None if that guest died before reporting it); stalled: its worker was held up beyond the timeout;
                 uuid: it named the guest by that; output: the agent's, after a failure

@@ -168,11 +168,13 @@ class Guest:
         self.shared, self.transient, self.snapshots = len(homes) > 1, form == 'transient', form == 'snapshots'
         self.is_client, self.weight = form == 'client', 0.08 if form == 'client' else 1
         self.copied, self.is_unrelated, self.hangs = form == 'copied', form == 'unrelated', False
+        self.is_filed = form == 'filed'
         self.busy = threading.RLock()
 
     @classmethod
     def parse(cls, text, hosts):
         """Parses NAME=UUID=IMAGE=HOST,HOST=FORM. FORM is persistent, transient, snapshots (persistent, on a qcow2 disk), client, copied
-        (each home has a local disk, and IMAGE is a comma-separated list of them), or unrelated (persistent, and in no group)."""
+        (each home has a local disk, and IMAGE is a comma-separated list of them), filed (persistent, on a file server), or unrelated
+        (persistent, and in no group)."""
         name, uuid, image, homes, form = text.split('=')
         return cls(name, uuid, image, [hosts[home] for home in homes.split(',')], form)
