@@ -20,6 +20,7 @@ from harness.hosts import QEMU_URI, URI  # noqa: E402
 from harness.stall import OTHER_URI  # noqa: E402
 
 STUCK_GOAL = 1500       # ms; 0.15 times what fence_virtd takes for a hung guest
+AWAY_GOAL = 2000        # ms, for a guest whose storage or libvirtd does not answer
 STUCK = {               # how harness/states.py produces each
     'a QEMU machine off in a stuck backup': ['backup_pull', 'stop_qemu'],
     'a QEMU machine off in a stuck snapshot': ['snapshot_internal'],
@@ -192,8 +193,8 @@ class Bench:
         self.row(f'a good request while {what}', 'ms', theirs, ours, '<= 2 x unloaded', ratio <= 2, f'{rounds} x {count}',
                  f'{ratio:.2f} x unloaded', failures(loaded[self.ours]))
 
-    def at_once(self, one_name, eight_name, do, rounds):
-        """Compares eight concurrent requests with a single one on the same side."""
+    def at_once(self, one_name, eight_name, do, rounds, goals=None):
+        """Compares eight concurrent requests with a single one on the same side, or both with Debian. goals: those two ratios."""
         one, eight = ([], []), ([], [])
         for _ in range(rounds):
             for answers, n in ((one, 1), (eight, 8)):
@@ -201,6 +202,10 @@ class Bench:
                     all_of_side += new
         d1, o1, d8, o8 = ([r['seconds'] * 1000 for r in side] for side in (*one, *eight))
         d, o = median(d8) / median(d1), median(o8) / median(o1)
+        if goals:
+            for name, theirs, ours, goal, answers in zip((one_name, eight_name), (d1, d8), (o1, o8), goals, (one[1], eight[1])):
+                self.row(name, 'ms', theirs, ours, f'<= {goal} x', median(ours) <= goal * median(theirs), rounds, failed=failures(answers))
+            return
         self.row(one_name, 'ms', d1, o1, n=rounds, failed=failures(one[1]))
         self.row(eight_name, 'ms', d8, o8, '<= 1.3 x one', o <= 1.3, rounds, f'{d:.1f} / {o:.1f} x one',
                  failures(one[1] + eight[1]))
@@ -222,6 +227,12 @@ class Bench:
             if failures(theirs) and not self.against:
                 d = ['failed']
             self.row(name, 'ms', d, o, f'<= {STUCK_GOAL} ms', median(o) <= STUCK_GOAL, rounds, failed=failures(ours))
+        for name, do in ('on dead storage', 'dead_storage_off'), ('while libvirtd hangs', 'hung_libvirtd_off'):
+            theirs, ours = self.turns(rounds, do)
+            d, o = ([r['seconds'] * 1000 for r in side] for side in (theirs, ours))
+            if failures(theirs) and not self.against:
+                d = ['none in 10 s']
+            self.row(f'a QEMU machine off {name}', 'ms', d, o, f'<= {AWAY_GOAL} ms', median(o) <= AWAY_GOAL, rounds, failed=failures(ours))
 
     def statuses(self):
         """Measures the status of a running and of a stopped domain, and libvirt's share of it. Only a stopped domain has its disks checked."""
@@ -288,10 +299,14 @@ class Bench:
         self.row('idle: memory (PSS)', 'KiB', [d['pss_kib']], [o['pss_kib']], '<= 0.5 x', o['pss_kib'] <= 0.5 * d['pss_kib'], n)
         self.row('idle: wakeups', '', [d['wakeups']], [o['wakeups']], '0', o['wakeups'] == 0 and o['same'], n, ratio='')
 
-    def run_hung(self):
-        self.both('machines_up', n=1)
+    def kills(self):
+        self.both('machines_up', n=8)
         self.both('host_up', transport='tcp', uris=[QEMU_URI], target='qemu1')
+        self.at_once('one QEMU machine off', '8 QEMU machines off at once', 'machines_off', self.rounds(7, 5), (0.3, 0.1))
+        if not self.against:
+            self.libvirt_at_once(self.rounds(5, 3))
         self.hung_qemu()
+        self.both('machines_down', n=8)
 
     def run(self):
         rounds = self.rounds(5, 3)
@@ -325,13 +340,7 @@ class Bench:
         time.sleep(3)
         self.hang('a guest does not answer the call back', 'callback', transport='multicast', count=20, pause=6)
 
-        self.both('machines_up', n=8)
-        self.both('host_up', transport='tcp', uris=[QEMU_URI], target='qemu1')
-        self.at_once('one QEMU machine off', '8 QEMU machines off at once', 'machines_off', self.rounds(5, 3))
-        if not self.against:
-            self.libvirt_at_once(self.rounds(5, 3))
-        self.hung_qemu()
-        self.both('machines_down', n=8)
+        self.kills()
 
         self.both('other_libvirtd_up')
         self.both('host_up', transport='tcp', uris=[URI, OTHER_URI])
@@ -392,7 +401,7 @@ def main():
     bench = Bench(arguments.top, arguments.load, arguments.quick, arguments.against)
     try:
         if arguments.hung:
-            bench.run_hung()
+            bench.kills()
         else:
             bench.run()
     except KeyboardInterrupt:

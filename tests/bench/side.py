@@ -165,9 +165,47 @@ class Side:
         return self.at_once(wire.REBOOT, 'vm', n)
 
     def machines_off(self, n):
+        time.sleep(1)       # the firmware of a new machine keeps a processor busy
         answer = self.at_once(wire.OFF, 'qemu', n)
         for i in range(1, n + 1):
-            hosts.run('virsh', '-q', '-c', hosts.QEMU_URI, 'start', f'qemu{i}', check=False)
+            self.start_again(f'qemu{i}')
+        return answer
+
+    def start_again(self, name):
+        hosts.wait_until('the clean-up', lambda: 'shut off' in hosts.run('virsh', '-c', hosts.QEMU_URI, 'domstate', name).stdout, 60)
+        hosts.run('virsh', '-q', '-c', hosts.QEMU_URI, 'start', name)
+
+    def off_while_stopped(self, pid, name):
+        """Sends the request while that process is stopped. A success counts only if QEMU has exited."""
+        with open(f'/run/libvirt/qemu/{name}.pid', encoding='ascii') as file:
+            qemu = states.Qemu(int(file.read()))
+        os.kill(pid, signal.SIGSTOP)
+        answer = self.once(wire.OFF, name)
+        failed = answer['reply'] != 0 or not qemu.has_exited()
+        os.kill(pid, signal.SIGCONT)
+        time.sleep(2)       # fence_virtd goes on now
+        hosts.run('virsh', '-q', '-c', hosts.QEMU_URI, 'destroy', name, check=False)
+        return {'seconds': answer['seconds'], 'failed': int(failed)}
+
+    def hung_libvirtd_off(self):
+        answer = self.off_while_stopped(int(hosts.run('systemctl', 'show', '-P', 'MainPID', 'libvirtd.service').stdout), 'qemu1')
+        self.start_again('qemu1')
+        return answer
+
+    def dead_storage_off(self):
+        """A stopped FUSE server stands for the file server."""
+        hosts.run('mkdir', '-p', '/srv/filer', '/mnt/filer')
+        hosts.run('systemd-run', '-q', '--unit=filer', 'bindfs', '-f', '-o', 'attr_timeout=0,entry_timeout=0', '/srv/filer', '/mnt/filer')
+        hosts.wait_until('the mount', lambda: os.path.ismount('/mnt/filer'), 20)
+        hosts.run('qemu-img', 'create', '-q', '-f', 'qcow2', '/mnt/filer/disk', '8M')
+        hosts.run('virsh', '-q', '-c', hosts.QEMU_URI, 'destroy', 'qemu1')
+        hosts.run('virsh', '-q', '-c', hosts.QEMU_URI, 'attach-disk', 'qemu1', '/mnt/filer/disk', 'vdz', '--subdriver=qcow2', '--config')
+        self.start_again('qemu1')
+        time.sleep(1)
+        answer = self.off_while_stopped(int(hosts.run('systemctl', 'show', '-P', 'MainPID', 'filer.service').stdout), 'qemu1')
+        hosts.run('virsh', '-q', '-c', hosts.QEMU_URI, 'detach-disk', 'qemu1', 'vdz', '--config')
+        self.start_again('qemu1')
+        hosts.run('systemctl', 'stop', 'filer.service')
         return answer
 
     def hung_machine_off(self):
