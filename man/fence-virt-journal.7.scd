@@ -70,7 +70,8 @@ Empty fields are omitted.
 	(_LocalGuestsOnly=_) or _no-challenge_ (the guest sent none, or the callback failed). Later releases may add values.
 
 *FENCE_PROOF*
-	How the domain was confirmed off. _pidfd_: the kernel reported the exit of QEMU. _no-process_: the domain was off, and
+	How the domain was confirmed off. _pidfd_: the kernel reported the exit of QEMU. _signal_: the same, and QEMU was ended
+	without libvirt. _no-process_: the domain was off, and
 	no process has its UUID. _absence_: at one point in time, every host had no such process or was down. _state_,
 	_engine_, _agent_: reported by libvirt, the oVirt engine or the fence agent.
 

@@ -140,10 +140,11 @@ is authenticated and accepted once, before its deadline.
 The executor has no network. It parses fixed-size guest packets, D-Bus and netlink messages, and peer messages; its
 workers, which run as the same user, parse libvirt's XML.
 
-This attacker has the keys and read access to libvirt. It *can* report a running domain as off, and do what
+This attacker has the keys and read access to libvirt, and to its definitions without their passwords. It *can* report a running domain as off, and do what
 *fenced-change*(8) offers for every local domain. Through the files of *fenced-gate*(8), it can also open the start gate, add
 and cancel held starts, and have any managed save image set aside. It *cannot* define or modify a domain, write files through
-libvirt, talk to QEMU, or have any process signalled but the QEMU of a domain that libvirt is destroying, or its wrapper.
+libvirt, talk to QEMU, or have any process signalled but the QEMU of a domain, or its wrapper. fenced-change signals only a
+process that the domain's PID file names and that has the domain's UUID; without libvirt, the status file must name it too.
 
 # SEE ALSO
 

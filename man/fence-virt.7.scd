@@ -67,6 +67,10 @@ fence_virtd.
 *No access by default*
 	Only what a group allows is permitted, and every decision is logged. See *fence-virt-security*(7).
 
+*No need for libvirt*
+	A local QEMU that is not migrating, being saved or restored is fenced even if libvirtd or the storage hangs. See
+	*fenced-change*(8).
+
 *No head-of-line blocking*
 	A hung guest, worker or libvirtd does not delay requests that do not depend on it.
 

@@ -159,6 +159,7 @@ continues the list. Ambiguous text loads with a warning:
 *ConnectTimeoutSec=*
 	Time after which other requests stop waiting for an unresponsive libvirtd or engine; 100 ms to 1 min. A request for a
 	domain that may be there waits another 5 seconds, in case libvirtd is restarting. Does not apply to fence agents.
+	_qemu:///system_ gets two seconds more, since its workers can answer without libvirt (see *fenced-change*(8)).
 	Default: _900ms_.
 
 *WorkersMax=*

@@ -12,8 +12,8 @@ fence-virt-change.socket
 
 Write access to libvirt is equivalent to root. The workers of *fenced-exec*(8) therefore have read-only access, and leave
 changes to fenced-change, which runs as root. Given a domain's UUID, it can destroy or start the domain, delete its managed
-save image, abort its outgoing migration, tell its current job, or keep its live definition for a reboot. It accepts
-definitions only from libvirt. The images of local QEMU domains are left to *fenced-gate*(8), which keeps them.
+save image, abort its outgoing migration, tell its current job, or keep its live definition for a reboot. It can also
+end a domain without libvirt, and read libvirt's files for that. It accepts definitions only from libvirt. The images of local QEMU domains are left to *fenced-gate*(8), which keeps them.
 
 If the socket is masked, _status_ and _list_ work, but all power actions fail.
 
@@ -21,6 +21,41 @@ If the socket is masked, _status_ and _list_ work, but all power actions fail.
 
 fenced-change handles local daemons that run as root, such as _qemu:///system_. A socket given in _URI=_ (_?socket=_) must be
 in _/run/libvirt_. For all other URIs, workers make changes themselves, locally as the user fence-virt.
+
+# QUIET DOMAINS
+
+A running or paused domain of _qemu:///system_ is _quiet_ if nothing shows a migration, a save, a restore or a snapshot job, and it
+has no managed save image. The evidence is libvirt's status file in _/run/libvirt/qemu_, the domain's log in
+_/var/log/libvirt/qemu_, and the markers of the hook. This assumes that the status file and the log are not both out of date, as they
+could be if _/run_ and _/var_ are full at once.
+
+The log does not show how a migration has ended. So a domain is not quiet from the first attempt to migrate it away until its next
+start. Nor is it quiet without a log, or if it was restored paused and has not run since.
+
+If a domain is quiet before the kill and still quiet after the exit of QEMU, the fence is answered at that exit. libvirt cleans up
+afterwards, which can take as long as the storage or a hook hangs. fenced-change logs "Asked to kill domain" when that has ended.
+Meanwhile the domain counts as shut off, and _on_ waits. A _reboot_ waits up to five seconds for the clean-up. It then succeeds, and its restart is
+held (see *fenced-gate*(8)). Other programs should wait for "shut off" before they start the domain.
+
+For every other domain, the reply waits for libvirt, which alone can tell whether the guest has left.
+
+# WITHOUT LIBVIRT
+
+If _qemu:///system_ cannot be reached, or leaves a call unanswered for one second, the workers do without it, for that domain
+also during the next five seconds. Requests are
+authorized as usual, with the names and labels in libvirt's files.
+
+- _off_ ends a quiet domain with SIGTERM, and SIGKILL as described below. The audit record has _FENCE_PROOF=signal_. libvirt notices
+  the exit when it returns.
+- _reboot_ does the same, and the restart is held until libvirt answers.
+- _status_, _list_ and the questions of other hosts are answered from the files and the process table. _monitor_ succeeds.
+  *fence-virtctl* reports that libvirt is down, and counts no member as fenceable, since some fences need libvirt.
+- Guests are still identified by their channel, CID or bridge port, but no port counts as protected against spoofing.
+
+These need libvirt: _on_; the fence of a domain that is not quiet; and the fence of a stopped domain that has a managed save image or
+is being started. Such a request waits for a hung libvirt until its deadline, and then fails with the reason. Disks in a storage pool
+count as shared. If the directory of the images does not answer within half a second, a fence relies on the hook to refuse any
+image, and fails if libvirt does not call the hook.
 
 # STUCK JOBS
 
@@ -30,10 +65,9 @@ get half a second.
 A paused domain can complete a migration without an event. If its migration cannot be aborted because QEMU hangs, or a remote
 libvirt does not tell its job, it is destroyed after six seconds, but not reported as off unless the other hosts confirm that.
 
-A fence does wait wherever *virsh destroy* waits: for a hung libvirtd, and for a hook script that libvirt runs for this
-domain. A lookup that waits for such a hook also keeps libvirt from creating other domains; requests avoid it only during a
-start by fence-virt itself. A fence also needs one of libvirtd's _max_workers_ threads and, for a paused domain, the
-directory of the managed save images.
+The fence of a domain that is not quiet does wait wherever *virsh destroy* waits: for a hung libvirtd, for dead storage, and for
+a hook script that libvirt runs for this domain. A lookup that waits for such a hook also keeps libvirt from creating other
+domains; requests avoid it only during a start by fence-virt itself.
 
 # HUNG QEMU
 
@@ -42,7 +76,10 @@ fenced-change sends SIGKILL itself, to the process in the domain's PID file if t
 line. As in a power cut, unflushed writes may be lost. If _<emulator>_ is a wrapper, up to 64 of its descendants with that
 UUID are killed too.
 
-The full ten seconds pass if libvirt runs in another PID namespace, or if you withdraw _CAP_KILL_ by an empty
+A QEMU that has taken SIGTERM gets five seconds instead if its domain has checkpoints, because it stores their bitmaps before it
+exits. If that takes longer, the next backup cannot be incremental.
+
+The full ten seconds pass, and no domain is ended without libvirt, if libvirt runs in another PID namespace, or if you withdraw _CAP_KILL_ by an empty
 _CapabilityBoundingSet=_ in _fence-virt-change@.service_. A process in uninterruptible sleep survives SIGKILL until it wakes
 up, and is not reported as off before.
 

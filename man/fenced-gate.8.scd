@@ -70,6 +70,8 @@ _fence-virt-start.service_ makes these starts, which are _held_ until then:
   open. Refused starts by an administrator or Pacemaker are held only for autostart domains.
 - The restart of a _reboot_ that has failed, or has to wait for another host. Only a host with peers holds it, and only for
   local QEMU domains: a single host cannot tell whether the domain has been started elsewhere since.
+- The restart of a _reboot_ while libvirt does not answer or has yet to clean up. A single host holds this one too, but not across
+  a boot, and only for a minute if another host could run the domain.
 
 A held start waits for the gate, for an image in doubt, and while the domain is saved on another host. It also waits for an
 unresponsive host that is known to have the domain, or has not listed its domains since this host's boot or maintenance; *virsh
