@@ -9,6 +9,7 @@ A fourth time, libvirtd is stopped by a signal. Then "off" must succeed for a qu
 
 Rows run in batches, because the control takes ten seconds for a hung QEMU. Standard error gets the times."""
 
+import contextlib
 import dataclasses
 import itertools
 import json
@@ -250,6 +251,9 @@ class Trial:
             except TimeoutError as error:
                 self.problems.append(f'{error} ({self.reason()})')
                 return
+        if not starts:
+            with contextlib.suppress(TimeoutError):     # libvirt cleans up after the reply
+                guest.wait_for_state('SHUTOFF')
         new, state = guest.qemu(), guest.state()
         if not (new and new.is_cold_boot if starts else not new and state == 'SHUTOFF'):
             self.problems.append(f'afterwards the domain is {state}, ' + ('with its old memory' if new and not new.is_cold_boot else

@@ -84,9 +84,10 @@ is_connected() { # NAME; as its QEMU sees it
         virsh qemu-monitor-command --hmp "$1" info chardev | grep 'charchannel.*=unix:'
 }
 
-ends() { # NAME CMD...; CMD succeeds, and the domain's QEMU has exited by then
+ends() { # NAME CMD...; CMD succeeds, and the domain's QEMU has exited by then. Waits for libvirt's clean-up
         local qemu
-        qemu=$(pid "$1") && grep -q qemu "/proc/$qemu/cmdline" && "${@:2}" && ! grep -qs qemu "/proc/$qemu/cmdline"
+        qemu=$(pid "$1") && grep -q qemu "/proc/$qemu/cmdline" && "${@:2}" && ! grep -qs qemu "/proc/$qemu/cmdline" &&
+                retry 60 sh -c "! grep -qsx $qemu /run/libvirt/qemu/$1.pid"
 }
 
 by_tcp() { # OPTION...
