@@ -58,6 +58,8 @@
 #   qemu_pid HOST NAME             pid of its QEMU as seen in HOST; 1 when there is none, 2 when that is unknown
 #   qemu_gone HOST PID             succeeds when no such process is there, or only a zombie without other threads; 1 when it runs,
 #                                  2 when that is unknown
+#   libvirt_silence HOST           stops libvirtd with a signal and hides its definitions, so that nothing can answer for it;
+#                                  libvirt_revive HOST undoes that
 #   libvirt_lock HOST              as vdsm does on hosts of oVirt: to change a domain now takes a password. /run/vdsm/auth.conf
 #                                  has it, in libvirt's format. Read-only access (virsh -r) needs none
 #   late_kills HOST MSEC SEED [PROCEDURE...]   delays "destroy" calls to libvirtd by up to MSEC, as on a busy host; or these procedures
@@ -378,6 +380,14 @@ libvirt_lock() {
         host "$1" sh -c 'echo "auth_unix_rw = \"sasl\"" >>/etc/libvirt/libvirtd.conf
                 printf geheim | saslpasswd2 -p -a libvirt vdsm@ovirt && systemctl restart libvirtd.service' ||
                 die "cannot lock libvirt on $1"
+}
+
+libvirt_silence() {
+        host "$1" sh -ec 'systemctl kill --kill-who=main -s STOP libvirtd; mv /etc/libvirt/qemu /etc/libvirt/qemu.away' || die "cannot silence $1"
+}
+
+libvirt_revive() {
+        host "$1" sh -ec 'mv /etc/libvirt/qemu.away /etc/libvirt/qemu; systemctl kill --kill-who=main -s CONT libvirtd' || die "cannot revive $1"
 }
 
 late_kills() { # HOST MSEC SEED [PROCEDURE...]

@@ -4,6 +4,7 @@
 
 #include "basic/file-io.h"
 #include "basic/log.h"
+#include "basic/marker.h"
 #include "channel/channel.h"
 #include "protocol/wire.h"
 #include "qemu/activity.h"
@@ -185,6 +186,8 @@ static int write_report(Walk *walk, const char *name, const DomainFile *file, bo
         labels_from_domain(file->domain, report.labels);
         if (has_status)
                 take_status(&report);
+        else if (!walk->wants_all)
+                report.departure = domain_has_departed(name);
         if (walk->depth >= READ_IMAGES)
                 report.image = domain_has_image(name);
         if (walk->depth >= READ_IMAGES && report.image == PRESENCE_UNKNOWN)
@@ -238,8 +241,28 @@ static int keep_nothing(Walk *walk, const char *name, const DomainFile *file, bo
         return 0;
 }
 
+static uint64_t file_time(const char *directory, const char *name) {
+        char file[DOMAIN_NAME_SIZE + sizeof(".xml")];
+
+        (void) snprintf(file, sizeof(file), "%s.xml", name);
+        return marker_time(directory, file);
+}
+
+/* An external snapshot or a pivot changes the disks in both files. If /run was full then, the status names a backing file. */
+static bool status_may_be_outdated(const char *name) {
+        return file_time(LIBVIRT_DEFINITION_DIR, name) > file_time(LIBVIRT_STATUS_DIR, name);
+}
+
 /* The domain is killed even without it, as through libvirt. */
 static int keep_live_definition(Walk *walk, const char *name, const DomainFile *file, bool has_status) {
+        if (status_may_be_outdated(name)) {
+                log_notice(
+                        "The definition of domain %s is newer than its status file, so it will restart from that definition.",
+                        file->uuid);
+                (void) change_domain(
+                        NULL, &(ChangeContext){ DEFINITIONS_DIR }, CHANGE_FORGET_DEFINITION, file->uuid);
+                return 0;
+        }
         remove_display_addresses(file);
         _cleanup_free_ char *xml = format_domain(file);
         int r = xml ? definition_keep(DEFINITIONS_DIR, is_persistent(name), file->uuid, xml) : -ENOMEM;

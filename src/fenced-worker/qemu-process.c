@@ -250,8 +250,9 @@ static bool is_hook_before_start(const char *arguments, size_t size, const char 
         for (size_t i = 0; i < ELEMENTSOF(operations); i++) {
                 int n = snprintf(
                         wanted, sizeof(wanted), "%c%.255s%c%s%cbegin", 0, name, 0, operations[i], 0);
+                size_t skipped = name[0] ? 0 : 1;
 
-                if (memmem(arguments, size, wanted, (size_t) n + 1))
+                if (memmem(arguments, size, wanted + skipped, (size_t) n + 1 - skipped))
                         return true;
         }
         return false;

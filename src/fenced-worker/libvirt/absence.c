@@ -128,6 +128,8 @@ static int is_absent_directly(Libvirt *libvirt, Job *job, bool is_final) {
         if (!domain) {
                 const QemuDomain qemu = qemu_domain("", uuid);
 
+                if (qemu_hook_precedes_start(&qemu))
+                        return direct_refuse(job, "it may be being created or restored");
                 return qemu_find(&qemu, &pid) == QEMU_NONE ? 1 : direct_refuse(job, "it may have a QEMU");
         }
         r = direct_describe(job, domain);

@@ -109,6 +109,8 @@ int libvirt_lookup_target(Libvirt *libvirt, Job *job, virDomainPtr *ret);
 int libvirt_list_domains(Libvirt *libvirt, Job *job, unsigned flags);
 void domain_list_done(DomainList *list);
 
+#define MIGRATED_AWAY "The domain has migrated to another host and may be running there"
+
 /* Sets name, UUID, labels, state and power of the result. POWER_OFF is unverified and applies to this host only.
  * POWER_UNKNOWN and POWER_NOT_HERE come with a message. ret_reason is optional; see virDomainGetState(). Returns 0,
  * -ENOENT with WORKER_FAILED if the domain no longer exists, or fails like libvirt_fail(). */
@@ -149,8 +151,8 @@ const DirectDomain *direct_find(const DirectDomains *domains, const char *uuid);
 /* Sets WORKER_UNREACHABLE, and returns -ENOTCONN. why: a clause about the domain. */
 int direct_refuse(Job *job, const char *why);
 
-/* Like libvirt_describe(), but verified: POWER_ON with a process, POWER_OFF if the domain has none and has ended here. Else
- * direct_refuse(). */
+/* Like libvirt_describe(), but verified: POWER_ON with a process, POWER_OFF or POWER_NOT_HERE if the domain has none.
+ * Else direct_refuse(). */
 int direct_describe(Job *job, const DirectDomain *domain);
 
 /* For a domain that is to be fenced: 0 if it cannot resume from a managed save image once the fence is noted, else direct_refuse(). */

@@ -123,8 +123,13 @@ int direct_describe(Job *job, const DirectDomain *domain) {
                 return direct_refuse(job, activity_describe(ACTIVITY_START));
         if (direct_check_start(job, report->uuid) < 0)
                 return -ENOTCONN;
-        job->result.power = POWER_OFF;
+        if (!report->has_status && report->departure == PRESENCE_UNKNOWN &&
+                hook_report_read(HOOK_REPORT_PATH).state != HOOK_ACTIVE)
+                return direct_refuse(job, "neither its log nor our hook rules out a migration");
+        job->result.power = report->departure == PRESENCE_YES ? POWER_NOT_HERE : POWER_OFF;
         job->result.state = VIR_DOMAIN_SHUTOFF;
+        if (job->result.power == POWER_NOT_HERE)
+                job_set_message(job, MIGRATED_AWAY);
         return 0;
 }
 

@@ -87,7 +87,7 @@ int libvirt_describe(Libvirt *libvirt, Job *job, virDomainPtr domain, int *ret_r
         if (job->result.power == POWER_UNKNOWN)
                 job_set_message(job, "libvirt cannot tell whether the domain is running");
         if (job->result.power == POWER_NOT_HERE)
-                job_set_message(job, "The domain has migrated to another host and may be running there");
+                job_set_message(job, MIGRATED_AWAY);
         if (ret_reason)
                 *ret_reason = reason;
         return 0;

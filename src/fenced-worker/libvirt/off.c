@@ -351,7 +351,7 @@ static OffResult end_through_libvirt(Kill *kill) {
 }
 
 static OffResult verify_off_without_libvirt(Kill *kill, const DirectDomain *domain) {
-        if (!is_exclusive_off(kill))
+        if (kill->job->result.power == POWER_OFF && !is_exclusive_off(kill))
                 direct_check_shut_off(kill->libvirt, kill->job, domain, &kill->intent->content);
         if (kill->job->result.power != POWER_OFF) {
                 kill->job->result.result = WORKER_FAILED; /* the message is set */
@@ -370,7 +370,7 @@ static OffResult end_without_libvirt(Kill *kill) {
                 return OFF_VANISHED;
         if (!domain || direct_describe(job, domain) < 0)
                 return OFF_NEEDS_LIBVIRT;
-        if (job->result.power == POWER_OFF)
+        if (job->result.power != POWER_ON)
                 return verify_off_without_libvirt(kill, domain);
         kill_open_process(kill);
         const char *obstacle = domain->report.activity != ACTIVITY_QUIET

@@ -2,6 +2,7 @@
 
 /* Executes off, on and reboot requests, and resumes those of workers that died. IntentPhase has the states. */
 
+#include "basic/log.h"
 #include "basic/marker.h"
 #include "basic/names.h"
 #include "gate/held-start.h"
@@ -345,6 +346,11 @@ static bool runs_here(const Libvirt *libvirt, const Job *job) {
         return is_active(domain);
 }
 
+/* For INTENT_START. Until then, `run` is the instance that was killed. */
+static bool start_has_begun(const IntentRecord *record) {
+        return record->request.action == ACTION_ON || record->run.started_usec > record->dead_usec;
+}
+
 static int after_termination(Libvirt *libvirt, Job *job, IntentFile *intent) {
         bool reboot = job->input.request.action == ACTION_REBOOT,
              maybe_started = intent->content.phase == INTENT_START;
@@ -363,9 +369,14 @@ static int after_termination(Libvirt *libvirt, Job *job, IntentFile *intent) {
                                 job, "The domain is restarted once it is known to run on no other host");
                 return 0;
         }
-        if (!maybe_started && !cleanup_await_own(libvirt, job)) {
+        if (!start_has_begun(&intent->content) && !cleanup_await_own(libvirt, job)) {
                 job_set_message(job, "libvirt does not answer, or has yet to clean up");
-                return reply_not_restarted(job, hold_restart_for_libvirt(libvirt, job, &intent->content));
+                if (hold_restart_for_libvirt(libvirt, job, &intent->content))
+                        return reply_not_restarted(job, true);
+                log_warning("Failed to hold the restart of %s in " GATE_HELD_DIR
+                            ". Waiting for libvirt instead.",
+                        job->input.request.name);
+                libvirt->is_direct = false;
         }
         bool needs_lock = needs_start_lock(libvirt, job, &intent->content);
         job->lock_expiry_usec = needs_lock ? now_boottime() + START_LOCK_USEC : 0;
@@ -552,7 +563,7 @@ static int resume_operation(Libvirt *libvirt, const Job *job, IntentFile *intent
         const IntentRecord *record = &intent->content;
         Job resumed = { .input = job->input, .fd = -1, .audit = job->audit, .granted = true };
 
-        if (libvirt->is_direct && record->phase == INTENT_START)
+        if (libvirt->is_direct && record->phase == INTENT_START && start_has_begun(record))
                 return -ENOTCONN;
         call_limit_end();
         /* The executor is still waiting for this very request, and can take its start lock. */
@@ -661,7 +672,8 @@ int libvirt_act(Libvirt *libvirt, Job *job) {
         if (intent_is_unfinished(&intent.content, libvirt->uri))
                 r = finish_abandoned(libvirt, job, &intent);
         if (r < 0)
-                return r;
+                return libvirt->is_direct ? direct_refuse(job, "an earlier operation on it was interrupted")
+                                          : r;
         if (intent.content.phase == INTENT_COMPLETED && is_for_job(&intent.content, job)) {
                 /* another worker completed it, but died before replying */
                 job->result = intent.content.result;

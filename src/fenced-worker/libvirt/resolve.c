@@ -158,7 +158,8 @@ int direct_resolve(Libvirt *libvirt, Job *job) {
         r = direct_describe(job, domain);
         if (r < 0)
                 return r;
-        job->result.migration = job->result.power == POWER_ON && domain->report.is_incoming;
+        job->result.migration = job->result.power == POWER_NOT_HERE ||
+                                (job->result.power == POWER_ON && domain->report.is_incoming);
         if (job->result.power == POWER_OFF && domain->report.image == PRESENCE_YES)
                 memcpy(job->result.proof, WORKER_SAVED, sizeof(WORKER_SAVED));
         if (job->result.power == POWER_OFF)

@@ -94,6 +94,7 @@ typedef struct DomainReport {
         uint8_t has_status; /* libvirt has started it, and not cleaned up since */
         uint8_t is_persistent;
         uint8_t image; /* Presence of a managed save image */
+        uint8_t departure; /* for a single domain without a status: Presence of a migration at the end of its log */
         /* These four come from the status. */
         uint8_t state; /* virDomainState */
         uint8_t activity; /* Activity */

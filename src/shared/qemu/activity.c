@@ -104,6 +104,14 @@ static int call_find_checkpoint(LibvirtCall *call) {
         return PRESENCE_NO;
 }
 
+static int call_find_departure(LibvirtCall *call) {
+        ssize_t size = domain_log_read(call->uri, &call->xml);
+
+        return size < 0                                      ? PRESENCE_UNKNOWN
+               : log_has_departure(call->xml, (size_t) size) ? PRESENCE_YES
+                                                             : PRESENCE_NO;
+}
+
 static Presence look_for(int (*function)(LibvirtCall *call), const char *name) {
         _cleanup_(timed_call_freep) TimedCall *call = start_for_name(function, name);
         const LibvirtCall *answer = timed_call_wait(call, now_monotonic() + FILE_USEC);
@@ -117,4 +125,8 @@ Presence domain_has_image(const char *name) {
 
 Presence domain_has_checkpoints(const char *name) {
         return look_for(call_find_checkpoint, name);
+}
+
+Presence domain_has_departed(const char *name) {
+        return look_for(call_find_departure, name);
 }

@@ -23,9 +23,11 @@ bool activity_stayed_quiet(const char *name, const char *uuid, const ActivitySam
 
 bool log_rules_out_migration(const char *name);
 
-/* These two look at storage that may hang, and give up after half a second. */
+/* These look at storage that may hang, and give up after half a second. */
 
 typedef enum Presence { PRESENCE_UNKNOWN = 0, PRESENCE_NO, PRESENCE_YES, _PRESENCE_MAX } Presence;
 
 Presence domain_has_image(const char *name);
 Presence domain_has_checkpoints(const char *name);
+/* For a stopped domain: its log ends with a migration. */
+Presence domain_has_departed(const char *name);

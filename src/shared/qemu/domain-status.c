@@ -128,9 +128,12 @@ bool log_has_open_migration(const char *log, size_t size) {
                !last_instance_has(log, size, LOG_STOP "shutdown\n");
 }
 
+bool log_has_departure(const char *log, size_t size) {
+        return last_instance_has(log, size, LOG_STOP "migrated\n");
+}
+
 Activity log_activity(const char *log, size_t size) {
-        if (last_instance_has(log, size, LOG_MIGRATION) ||
-                last_instance_has(log, size, LOG_STOP "migrated\n"))
+        if (last_instance_has(log, size, LOG_MIGRATION) || log_has_departure(log, size))
                 return ACTIVITY_MIGRATION;
         return last_instance_has(log, size, LOG_STOP "saved\n") ? ACTIVITY_SAVE : ACTIVITY_QUIET;
 }

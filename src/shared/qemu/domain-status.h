@@ -76,6 +76,9 @@ Activity status_activity(const DomainStatus *status);
 /* For the last instance. A migration counts even if it was aborted, since the log does not tell. */
 Activity log_activity(const char *log, size_t size);
 
+/* True if it has ended because of a migration. */
+bool log_has_departure(const char *log, size_t size);
+
 /* When the last instance began, as the log has it; "" if that line has been rotated away. */
 enum { LOG_TIME_SIZE = 32 };
 void log_start_time(const char *log, size_t size, char ret[static LOG_TIME_SIZE]);
