@@ -30,12 +30,14 @@ _/var/log/libvirt/qemu_, and the markers of the hook. This assumes that the stat
 could be if _/run_ and _/var_ are full at once.
 
 The log does not show how a migration has ended. So a domain is not quiet from the first attempt to migrate it away until its next
-start. Nor is it quiet without a log, or if it was restored paused and has not run since.
+start. Nor is it quiet once the line that marks its start has been rotated out of the log, or if it was restored paused and has not run since.
 
 If a domain is quiet before the kill and still quiet after the exit of QEMU, the fence is answered at that exit. libvirt cleans up
 afterwards, which can take as long as the storage or a hook hangs. fenced-change logs "Asked to kill domain" when that has ended.
 Meanwhile the domain counts as shut off, and _on_ waits. A _reboot_ waits up to five seconds for the clean-up. It then succeeds, and its restart is
-held (see *fenced-gate*(8)). Other programs should wait for "shut off" before they start the domain.
+held (see *fenced-gate*(8)). Other programs should wait for "shut off" before they start the domain. If libvirt has not acted
+on the destroy within half a second, fenced-change ends QEMU itself. Our own starts then wait for that destroy, unless fenced-change
+dies; it can still end an instance that another program starts first.
 
 For every other domain, the reply waits for libvirt, which alone can tell whether the guest has left.
 
@@ -52,8 +54,8 @@ authorized as usual, with the names and labels in libvirt's files.
   *fence-virtctl* reports that libvirt is down, and counts no member as fenceable, since some fences need libvirt.
 - Guests are still identified by their channel, CID or bridge port, but no port counts as protected against spoofing.
 
-These need libvirt: _on_; the fence of a domain that is not quiet; and the fence of a stopped domain that has a managed save image or
-is being started. Such a request waits for a hung libvirt until its deadline, and then fails with the reason. Disks in a storage pool
+These need libvirt: _on_; the fence of a domain that is not quiet; and the fence of a stopped domain that has a managed save image, is
+being started, or keeps a libvirt busy that otherwise answers. Such a request waits for a hung libvirt until its deadline, and then fails with the reason. Disks in a storage pool
 count as shared. If the directory of the images does not answer within half a second, a fence relies on the hook to refuse any
 image, and fails if libvirt does not call the hook.
 

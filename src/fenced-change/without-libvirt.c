@@ -184,6 +184,7 @@ static int write_report(Walk *walk, const char *name, const DomainFile *file, bo
         COPY_STRING(report.name, name);
         COPY_STRING(report.uuid, file->uuid);
         labels_from_domain(file->domain, report.labels);
+        report.is_being_destroyed = destroy_is_pending(file->uuid);
         if (has_status)
                 take_status(&report);
         else if (!walk->wants_all)

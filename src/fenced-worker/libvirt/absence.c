@@ -117,8 +117,6 @@ static int is_absent_directly(Libvirt *libvirt, Job *job, bool is_final) {
         if (job->input.flags & WORKER_JOB_LOCK_START &&
                 hook_report_read(HOOK_REPORT_PATH).state != HOOK_ACTIVE)
                 return direct_refuse(job, "libvirt does not call our hook, which would show a start");
-        if (direct_check_start(job, uuid) < 0)
-                return -ENOTCONN;
         int r = direct_read(libvirt, uuid, READ_IMAGES, &domains);
         if (r < 0)
                 return r;
@@ -128,11 +126,11 @@ static int is_absent_directly(Libvirt *libvirt, Job *job, bool is_final) {
         if (!domain) {
                 const QemuDomain qemu = qemu_domain("", uuid);
 
-                if (qemu_hook_precedes_start(&qemu))
-                        return direct_refuse(job, "it may be being created or restored");
+                if (direct_check_start(libvirt, job, &qemu, true) < 0)
+                        return -ENOTCONN;
                 return qemu_find(&qemu, &pid) == QEMU_NONE ? 1 : direct_refuse(job, "it may have a QEMU");
         }
-        r = direct_describe(job, domain);
+        r = direct_describe(libvirt, job, domain);
         if (r < 0)
                 return r;
         if (job->result.power == POWER_ON)

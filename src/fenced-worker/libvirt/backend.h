@@ -41,6 +41,7 @@ typedef struct Libvirt {
         int change_fd; /* a socket to fenced-change; -1: not connected */
         HelperState helper;
         bool is_direct; /* the job is served without libvirt: see direct.c */
+        bool is_unreachable; /* then: because no connection could be made */
         int opener_fd; /* to the fenced-change that opened `connection` (restricted-socket.h), or -1 */
         /* By the last job. Freed after the reply is sent, since that takes as long as listing them. */
         DomainList listed;
@@ -153,13 +154,22 @@ int direct_refuse(Job *job, const char *why);
 
 /* Like libvirt_describe(), but verified: POWER_ON with a process, POWER_OFF or POWER_NOT_HERE if the domain has none.
  * Else direct_refuse(). */
-int direct_describe(Job *job, const DirectDomain *domain);
+int direct_describe(const Libvirt *libvirt, Job *job, const DirectDomain *domain);
 
 /* For a domain that is to be fenced: 0 if it cannot resume from a managed save image once the fence is noted, else direct_refuse(). */
 int direct_check_image(Job *job, const DirectDomain *domain);
 
-/* direct_refuse() if our hook has admitted a start that has no process yet, or fenced-gate is making one. Else 0. */
-int direct_check_start(Job *job, const char *uuid);
+/* For a domain without a process: direct_refuse() if libvirt may be starting it, else 0. is_cleaned_up: the end of its last instance does
+ * not explain why libvirt is busy with it. */
+int direct_check_start(const Libvirt *libvirt, Job *job, const QemuDomain *qemu, bool is_cleaned_up);
+
+/* silence.c. "Recent" is five seconds. domain: a name, a UUID, or "". */
+
+void silence_record(const char *domain);
+bool silence_is_recent(void);
+bool silence_was_about(const char *domain);
+/* False if libvirt accepts a connection, and so is only busy with a domain. May take CALL_LIMIT_USEC. */
+bool silence_is_total(const Libvirt *libvirt);
 
 /* cleanup.c */
 

@@ -86,16 +86,20 @@ int direct_refuse(Job *job, const char *why) {
         return -ENOTCONN;
 }
 
-int direct_check_start(Job *job, const char *uuid) {
+int direct_check_start(const Libvirt *libvirt, Job *job, const QemuDomain *qemu, bool is_cleaned_up) {
         char file[sizeof(HOOK_JOB_PREFIX) + WORKER_UUID_SIZE];
 
-        (void) snprintf(file, sizeof(file), HOOK_JOB_PREFIX "%.36s", uuid);
-        if (marker_time(HOOK_RUN_DIR, file) != 0 || start_lease_read(GATE_LEASE_DIR, uuid).is_held)
+        (void) snprintf(file, sizeof(file), HOOK_JOB_PREFIX "%.36s", qemu->uuid);
+        /* The site's hooks may run before ours. */
+        if (qemu_hook_precedes_start(qemu) || marker_time(HOOK_RUN_DIR, file) != 0 ||
+                start_lease_read(GATE_LEASE_DIR, qemu->uuid).is_held)
                 return direct_refuse(job, activity_describe(ACTIVITY_START));
+        if (is_cleaned_up && !silence_is_total(libvirt))
+                return direct_refuse(job, "libvirt is busy with it, and may be starting it");
         return 0;
 }
 
-int direct_describe(Job *job, const DirectDomain *domain) {
+int direct_describe(const Libvirt *libvirt, Job *job, const DirectDomain *domain) {
         const DomainReport *report = &domain->report;
         const QemuDomain qemu = qemu_domain(report->name, report->uuid);
         pid_t pid = 0;
@@ -118,10 +122,7 @@ int direct_describe(Job *job, const DirectDomain *domain) {
                                                                 : "the process table cannot be read");
         if (report->has_status && report->activity != ACTIVITY_QUIET)
                 return direct_refuse(job, activity_describe((Activity) report->activity));
-        /* The site's hooks may run before ours. */
-        if (qemu_hook_precedes_start(&qemu))
-                return direct_refuse(job, activity_describe(ACTIVITY_START));
-        if (direct_check_start(job, report->uuid) < 0)
+        if (direct_check_start(libvirt, job, &qemu, !report->has_status && !report->is_being_destroyed) < 0)
                 return -ENOTCONN;
         if (!report->has_status && report->departure == PRESENCE_UNKNOWN &&
                 hook_report_read(HOOK_REPORT_PATH).state != HOOK_ACTIVE)

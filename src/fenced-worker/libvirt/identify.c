@@ -70,8 +70,8 @@ static int check_running(Libvirt *libvirt, Job *job, virDomainPtr domain) {
 }
 
 /* The same without libvirt. */
-static int check_running_directly(Job *job, const DirectDomain *domain) {
-        int r = direct_describe(job, domain);
+static int check_running_directly(const Libvirt *libvirt, Job *job, const DirectDomain *domain) {
+        int r = direct_describe(libvirt, job, domain);
 
         return r < 0 ? r : is_running(job);
 }
@@ -142,7 +142,7 @@ int direct_identify_process(Libvirt *libvirt, Job *job) {
                 return refuse_requester(job, "the peer process is not a domain of qemu:///system");
         if (direct_read(libvirt, name, READ_STATUS, &domains) < 0 || domains.n == 0)
                 return -ENOTCONN;
-        int r = check_running_directly(job, &domains.list[0]);
+        int r = check_running_directly(libvirt, job, &domains.list[0]);
         if (r > 0 && is_qemu_of_domain(job, pid))
                 check_channel(job, domains.list[0].xml);
         return r < 0 ? r : 0;
@@ -228,7 +228,7 @@ static int identify_directly(Libvirt *libvirt, Job *job, DefinitionMatch match, 
                 if (!domain->report.has_status || !match(domain->xml, &job->input) ||
                         cleanup_is_pending(domain->report.name))
                         continue;
-                r = check_running_directly(job, domain);
+                r = check_running_directly(libvirt, job, domain);
                 if (r > 0)
                         job->result.result = WORKER_FOUND;
                 return r < 0 ? r : 0;

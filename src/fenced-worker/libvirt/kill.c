@@ -261,6 +261,8 @@ OffResult kill_by_signals(Kill *kill) {
         ChangeReply reply = has_exited(kill, 0) ? change_refuse(VIR_ERR_OPERATION_DENIED,
                                                           "it may have migrated before its exit")
                                                 : libvirt_ask_helper(kill->libvirt, &request, NULL);
+        if (reply.error == VIR_ERR_SYSTEM_ERROR && !has_exited(kill, 0)) /* fenced-change has died */
+                reply = libvirt_ask_helper(kill->libvirt, &request, NULL);
         if (reply.error == VIR_ERR_OPERATION_FAILED) {
                 job->result.power = POWER_NOT_HERE;
                 job_fail(job, "Ended here without libvirt, but %s. Check that it runs on no other host",

@@ -368,7 +368,7 @@ static OffResult end_without_libvirt(Kill *kill) {
 
         if (!domain && domains.buffer && domains.n == 0)
                 return OFF_VANISHED;
-        if (!domain || direct_describe(job, domain) < 0)
+        if (!domain || direct_describe(kill->libvirt, job, domain) < 0)
                 return OFF_NEEDS_LIBVIRT;
         if (job->result.power != POWER_ON)
                 return verify_off_without_libvirt(kill, domain);

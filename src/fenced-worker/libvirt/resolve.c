@@ -155,7 +155,7 @@ int direct_resolve(Libvirt *libvirt, Job *job) {
         const DirectDomain *domain = &domains.list[0]; /* the one with that name comes first */
         if (wire_is_uuid(target) && !uuid_equal(domain->report.uuid, target))
                 return refuse_uuid_as_name(job, direct_find(&domains, target));
-        r = direct_describe(job, domain);
+        r = direct_describe(libvirt, job, domain);
         if (r < 0)
                 return r;
         job->result.migration = job->result.power == POWER_NOT_HERE ||

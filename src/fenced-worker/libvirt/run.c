@@ -6,8 +6,6 @@
  *   direct    from its files and the kernel, if they suffice
  *   libvirt   again, until the deadline. If it stays silent, the reply is the reason why they did not suffice */
 
-#include "basic/hash.h"
-#include "basic/marker.h"
 #include "basic/names.h"
 #include "libvirt/backend.h"
 #include "libvirt/call-limit.h"
@@ -17,21 +15,16 @@
 
 #include <stdio.h>
 
-/* Its files say when libvirt was last silent at all, and about which domains. A call that was cut off keeps a thread of libvirtd, so such a
- * domain is served directly for a while. Other jobs, like the later ones of the same request, do not wait as long meanwhile. */
-#define SILENT_DIR           EXEC_RUN_DIR "/silent"
-#define SILENT_AT_ALL        "any"
-#define SILENT_RECENTLY_USEC (5 * USEC_PER_SEC)
-#define SILENT_LIMIT_USEC    (250 * USEC_PER_MSEC)
-#define HOOK_POLL_USEC       (100 * USEC_PER_MSEC)
+/* A call that was cut off keeps a thread of libvirtd, so its domain is served directly for a while. Other jobs, like the later ones of the
+ * same request, wait only this long meanwhile. */
+#define SILENT_LIMIT_USEC (250 * USEC_PER_MSEC)
+#define HOOK_POLL_USEC    (100 * USEC_PER_MSEC)
 /* libvirt notices an exit within 200 ms. */
 #define CLEANUP_USEC (600 * USEC_PER_MSEC)
 /* The executor gives up on a job at its deadline. */
 #define REPLY_MARGIN_USEC (150 * USEC_PER_MSEC)
 
 #define SILENT "libvirt does not answer"
-
-enum { SILENT_FILES_MAX = 1024, SILENT_FILE_SIZE = 16 };
 
 typedef int (*JobHandler)(Libvirt *libvirt, Job *job);
 
@@ -136,8 +129,10 @@ static Attempt ask_libvirt(Libvirt *libvirt, Job *job, const char *cleaned_up) {
         return ATTEMPT_UNREACHABLE;
 }
 
+/* usec: UINT64_MAX for all the time that is left. */
 static Attempt ask_libvirt_within(Libvirt *libvirt, Job *job, uint64_t usec, const char *cleaned_up) {
-        call_limit_begin(usec, job->input.deadline_usec - REPLY_MARGIN_USEC);
+        call_limit_begin(
+                usec, usec == UINT64_MAX ? job->input.deadline_usec - REPLY_MARGIN_USEC : UINT64_MAX);
         Attempt attempt = ask_libvirt(libvirt, job, cleaned_up);
         call_limit_end();
         if (attempt != ATTEMPT_SERVED || call_limit_is_exceeded())
@@ -170,36 +165,20 @@ static uint64_t limit_without_direct(const Job *job) {
                        : UINT64_MAX;
 }
 
-static bool was_silent(const char *file) {
-        uint64_t usec = marker_time(SILENT_DIR, file), now = clock_usec(CLOCK_REALTIME);
-
-        return usec <= now && now - usec < SILENT_RECENTLY_USEC;
-}
-
-/* Domains share the files, so that their number is limited. */
-static const char *silent_file(const char *domain, char ret[static SILENT_FILE_SIZE]) {
-        (void) snprintf(ret, SILENT_FILE_SIZE, "%u", node_number(domain) % SILENT_FILES_MAX);
-        return ret;
-}
-
 static Attempt ask_libvirt_first(Libvirt *libvirt, Job *job) {
         const char *target = job->input.kind == WORKER_JOB_ACT ? job->input.request.uuid : job->input.target;
-        bool is_in_trouble = was_silent(SILENT_AT_ALL);
-        char name[WORKER_NAME_SIZE], file[SILENT_FILE_SIZE];
+        bool was_silent = silence_is_recent();
+        char name[WORKER_NAME_SIZE];
 
         find_target_name(job, name);
-        if (is_in_trouble && ((target[0] && was_silent(silent_file(target, file))) ||
-                                     (name[0] && was_silent(silent_file(name, file))))) {
+        if (was_silent && (silence_was_about(target) || silence_was_about(name))) {
                 libvirt_disconnect(libvirt);
                 return give_up_waiting(libvirt, job, ATTEMPT_AVOIDED);
         }
         Attempt attempt =
-                ask_libvirt_within(libvirt, job, is_in_trouble ? SILENT_LIMIT_USEC : CALL_LIMIT_USEC, name);
-        /* Otherwise a libvirt that is merely slow would never get the full time again. */
-        if (attempt == ATTEMPT_SILENT && !is_in_trouble)
-                (void) marker_touch(SILENT_DIR, SILENT_AT_ALL, false);
-        if (attempt == ATTEMPT_SILENT && target[0])
-                (void) marker_touch(SILENT_DIR, silent_file(target, file), false);
+                ask_libvirt_within(libvirt, job, was_silent ? SILENT_LIMIT_USEC : CALL_LIMIT_USEC, name);
+        if (attempt == ATTEMPT_SILENT)
+                silence_record(target);
         return attempt;
 }
 
@@ -223,6 +202,7 @@ static void run_locally(Libvirt *libvirt, Job *job) {
                 return;
         }
         Attempt attempt = ask_libvirt_first(libvirt, job);
+        libvirt->is_unreachable = attempt == ATTEMPT_UNREACHABLE;
         if (attempt == ATTEMPT_SERVED || job->has_asked || serve_directly(libvirt, job, direct) ||
                 attempt == ATTEMPT_UNREACHABLE || job->has_asked)
                 return;

@@ -92,6 +92,7 @@ typedef struct ChangeReply {
 typedef struct DomainReport {
         char name[DOMAIN_NAME_SIZE], uuid[DOMAIN_UUID_SIZE], labels[DOMAIN_LABELS_SIZE];
         uint8_t has_status; /* libvirt has started it, and not cleaned up since */
+        uint8_t is_being_destroyed; /* a destroy of ours has not returned, so libvirt begins no start */
         uint8_t is_persistent;
         uint8_t image; /* Presence of a managed save image */
         uint8_t departure; /* for a single domain without a status: Presence of a migration at the end of its log */

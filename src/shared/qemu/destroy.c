@@ -113,16 +113,16 @@ int destroy_announce(const char *uuid) {
         return fd >= 0 && fcntl(fd, F_OFD_SETLK, &range) >= 0 ? TAKE(fd, -1) : -1;
 }
 
-void destroy_await(const char *uuid) {
+bool destroy_is_pending(const char *uuid) {
         _cleanup_close_ int fd = open(DESTROYS_PATH, O_RDONLY | O_CLOEXEC);
+        struct flock range = range_of(uuid, F_WRLCK);
 
-        for (;;) {
-                struct flock range = range_of(uuid, F_WRLCK);
+        return fd >= 0 && fcntl(fd, F_OFD_GETLK, &range) >= 0 && range.l_type != F_UNLCK;
+}
 
-                if (fd < 0 || fcntl(fd, F_OFD_GETLK, &range) < 0 || range.l_type == F_UNLCK)
-                        return;
+void destroy_await(const char *uuid) {
+        while (destroy_is_pending(uuid))
                 (void) poll(NULL, 0, POLL_USEC / USEC_PER_MSEC);
-        }
 }
 
 static SignalResult refuse(const char *why, const char **ret_why) {

@@ -13,6 +13,7 @@ TimedCall *destroy_watched(virDomainPtr domain, const char *uuid, void (*exited)
  * to be closed when the destroy has returned, or -1. The second waits for that, before a start. */
 int destroy_announce(const char *uuid);
 void destroy_await(const char *uuid);
+bool destroy_is_pending(const char *uuid);
 
 typedef enum SignalResult {
         SIGNAL_REFUSED = 0, /* no signal was sent */

@@ -135,6 +135,8 @@ bool log_has_departure(const char *log, size_t size) {
 Activity log_activity(const char *log, size_t size) {
         if (last_instance_has(log, size, LOG_MIGRATION) || log_has_departure(log, size))
                 return ACTIVITY_MIGRATION;
+        if (!find_last(log, log + size, LOG_START))
+                return ACTIVITY_UNKNOWN;
         return last_instance_has(log, size, LOG_STOP "saved\n") ? ACTIVITY_SAVE : ACTIVITY_QUIET;
 }
 

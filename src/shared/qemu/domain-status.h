@@ -73,7 +73,8 @@ typedef enum Activity {
 
 Activity status_activity(const DomainStatus *status);
 
-/* For the last instance. A migration counts even if it was aborted, since the log does not tell. */
+/* For the last instance. A migration counts even if it was aborted, since the log does not tell. Unknown if its beginning has been
+ * rotated away. */
 Activity log_activity(const char *log, size_t size);
 
 /* True if it has ended because of a migration. */

@@ -195,14 +195,14 @@ Test(domain_status, the_log_shows_the_activity_of_the_last_instance) {
                 Activity want;
                 const char *start_time;
         } table[] = {
-                { "", ACTIVITY_QUIET, "" },
+                { "", ACTIVITY_UNKNOWN, "" },
                 { START SIGNAL END("destroyed"), ACTIVITY_QUIET, "2026-12-17 08:09:28.086+0000" },
                 { MIGRATE END("migrated") START, ACTIVITY_QUIET, "2026-12-17 08:09:28.086+0000" },
                 { START MIGRATE, ACTIVITY_MIGRATION, "2026-12-17 08:09:28.086+0000" },
                 /* a SIGTERM that libvirt has not sent looks like a shutdown */
                 { MIGRATE SIGNAL END("shutdown"), ACTIVITY_MIGRATION, "" },
                 { END("migrated"), ACTIVITY_MIGRATION, "" },
-                { END("saved"), ACTIVITY_SAVE, "" },
+                { START END("saved"), ACTIVITY_SAVE, "2026-12-17 08:09:28.086+0000" },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {

@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* What the workers remember about calls that libvirt has not answered. Each is the time of a file. */
+
+#include "basic/hash.h"
+#include "basic/marker.h"
+#include "basic/names.h"
+#include "libvirt/backend.h"
+#include "libvirt/call-limit.h"
+
+#include <stdio.h>
+
+#define SILENT_DIR  EXEC_RUN_DIR "/silent"
+#define ANY_CALL    "any"
+#define CONNECTING  "daemon"
+#define RECENT_USEC (5 * USEC_PER_SEC)
+
+/* Domains share the files, so that their number is limited. */
+enum { DOMAIN_FILES_MAX = 1024, FILE_SIZE = 16 };
+
+static const char *file_of(const char *domain, char ret[static FILE_SIZE]) {
+        (void) snprintf(ret, FILE_SIZE, "%u", node_number(domain) % DOMAIN_FILES_MAX);
+        return ret;
+}
+
+static bool is_recent(const char *file) {
+        uint64_t usec = marker_time(SILENT_DIR, file), now = clock_usec(CLOCK_REALTIME);
+
+        return usec <= now && now - usec < RECENT_USEC;
+}
+
+bool silence_is_recent(void) {
+        return is_recent(ANY_CALL);
+}
+
+bool silence_was_about(const char *domain) {
+        return domain[0] && is_recent(file_of(domain, (char[FILE_SIZE]){}));
+}
+
+void silence_record(const char *domain) {
+        /* If this were renewed, a libvirt that is merely slow would never get the full time again. */
+        if (!silence_is_recent())
+                (void) marker_touch(SILENT_DIR, ANY_CALL, false);
+        if (domain[0])
+                (void) marker_touch(SILENT_DIR, file_of(domain, (char[FILE_SIZE]){}), false);
+}
+
+bool silence_is_total(const Libvirt *libvirt) {
+        Libvirt probe = { .uri = libvirt->uri, .change_fd = -1, .opener_fd = -1 };
+
+        if (libvirt->is_unreachable || is_recent(CONNECTING))
+                return true;
+        call_limit_begin(CALL_LIMIT_USEC, UINT64_MAX);
+        bool connects = libvirt_connect(&probe, &(Job){ .fd = -1 }) >= 0;
+        call_limit_end();
+        libvirt_disconnect(&probe);
+        safe_close(probe.change_fd);
+        if (!connects)
+                (void) marker_touch(SILENT_DIR, CONNECTING, false);
+        return !connects;
+}
