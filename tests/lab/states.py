@@ -180,14 +180,15 @@ class Trial:
             raise RuntimeError(f'the state did not last: {self.state}, job {self.guest.job_status("async")}')
 
     def timed(self, *argv):
-        before = self.row.may_crash and libvirtd()
+        may_crash = self.row.may_crash and self.action != WITHOUT_LIBVIRT
+        before = may_crash and libvirtd()
         timer = threading.Timer(HEALTHY_DELAY, self.guest.release if self.row.variant == HEALTHY else int)
         begin = time.monotonic()
         timer.start()
         done = hosts.run(*argv, check=False, timeout=90)
         self.seconds, has_exited = time.monotonic() - begin, not self.old or self.old.has_exited()
         timer.join()
-        self.crashed = self.row.may_crash and libvirtd() != before
+        self.crashed = may_crash and libvirtd() != before
         return done, has_exited
 
     def destroy(self):
@@ -264,11 +265,15 @@ class Trial:
             guest.wait_for('the end of the other instance', lambda: guest.state(guest.peer_uri) == 'SHUTOFF')
 
 
-def predict(trials):
-    """Gives each trial the entry of its domain in "fence-virtctl status"."""
+def allow(trials):
     hosts.write('/etc/fence-virt/groups.d/table.conf', f'[Group]\nMembers={" ".join(t.guest.name for t in trials)}\nSources=key:contract\n')
     hosts.run('systemctl', 'reload', 'fence-virt-exec.service')
     hosts.run('busctl', 'call', 'org.fencevirt1', '/', 'org.freedesktop.DBus.Peer', 'Ping')     # answered after the reload
+
+
+def predict(trials):
+    """Gives each trial the entry of its domain in "fence-virtctl status"."""
+    allow(trials)
     status = json.loads(hosts.run('fence-virtctl', 'status', '--json', '--timeout=20', check=False).stdout)
     members = {member['name']: member for group in status['groups'] if group['name'] == 'table' for member in group['members']}
     for trial in trials:
@@ -288,6 +293,7 @@ def run_batch(trials):
     if trials[0].action == 'destroy':
         each(Trial.destroy)
     elif trials[0].action == WITHOUT_LIBVIRT:
+        allow(trials)
         os.kill(int(before), signal.SIGSTOP)
         each(Trial.fence_without_libvirt)
         os.kill(int(before), signal.SIGCONT)
