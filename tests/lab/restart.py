@@ -97,6 +97,10 @@ class Machine:
         except FileNotFoundError:
             return False
 
+    def restart_is_held(self):
+        """Whether libvirt was too slow for the worker, which has left the restart to the start gate."""
+        return os.path.exists(f'/run/fence-virt-hook/held/{hosts.uuid(self.number)}')
+
     def is_told_to_die(self, pid):
         """Whether SIGTERM is pending for the stopped process."""
         try:
@@ -130,6 +134,8 @@ class Machine:
             if time.monotonic() > answered + BACK:
                 self.lies.append(f'died without a record (last message: {self.records.last_message.get(self.name)})')
                 break
+            time.sleep(0.05)
+        while self.restart_is_held() and time.monotonic() < answered + BACK:
             time.sleep(0.05)
         if self.pid() in (before, None) and not (self.hangs() and self.records.reboots(self.name)[-1:] == ['off-start-failed']):
             self.lies.append(f'does not run again (last message: {self.records.last_message.get(self.name)})')
