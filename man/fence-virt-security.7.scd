@@ -124,7 +124,7 @@ keys or MACs in the journal, or impersonate the host while the vsock listener is
 - connect over TCP and vsock as an unauthenticated client.
 - destroy domains directly, as a member of the group _libvirt_.
 - exhaust libvirt's connection slots, until *fenced-change*(8) frees them.
-- stall libvirtd with a socket that blocks on close. Fencing then fails.
+- stall libvirtd with a socket that blocks on close. Only quiet domains can then be fenced; see *fenced-change*(8).
 
 # COMPROMISED BROKER OR RELAY
 

@@ -15,6 +15,10 @@ changes to fenced-change, which runs as root. Given a domain's UUID, it can dest
 save image, abort its outgoing migration, tell its current job, or keep its live definition for a reboot. It can also
 end a domain without libvirt, and read libvirt's files for that. It accepts definitions only from libvirt. The images of local QEMU domains are left to *fenced-gate*(8), which keeps them.
 
+It has two capabilities: _CAP_KILL_, because QEMU runs as another user, and _CAP_DAC_READ_SEARCH_, to look for images and checkpoints
+in that user's directory. It sees the host's _/tmp_ and _/var/tmp_, read-only, because setting up private ones would hang with their
+storage.
+
 If the socket is masked, _status_ and _list_ work, but all power actions fail.
 
 # SUPPORTED HYPERVISORS
