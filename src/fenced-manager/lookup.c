@@ -167,6 +167,8 @@ void engine_resolve(Engine *engine, Job *job) {
         const char *target = job->input.target;
         NameSearch named = { .name = target };
         bool is_uuid = wire_is_uuid(target);
+
+        assert(target);
         int r = each_vm(engine, job, is_plain(target) ? target : NULL, take_named, &named);
         Vm vm = named.vm;
 
