@@ -11,11 +11,28 @@ static int compare_records(const void *a, const void *b) {
         return r != 0 ? r : strcmp(x->name, y->name);
 }
 
+/* virDomainGetUUIDString() would run printf once more, which is most of the worker's time for a long list. */
+static bool get_uuid(virDomainPtr domain, char ret[static WORKER_UUID_SIZE]) {
+        static const char digits[] = "0123456789abcdef";
+        unsigned char raw[VIR_UUID_BUFLEN];
+
+        if (virDomainGetUUID(domain, raw) < 0)
+                return false;
+        for (size_t i = 0; i < sizeof(raw); i++) {
+                if (i == 4 || i == 6 || i == 8 || i == 10)
+                        *ret++ = '-';
+                *ret++ = digits[raw[i] >> 4];
+                *ret++ = digits[raw[i] & 0xf];
+        }
+        *ret = '\0';
+        return true;
+}
+
 /* False if the name is too long for any request. */
 static bool fill_record(virDomainPtr domain, WorkerRecord *ret) {
         const char *name = virDomainGetName(domain);
 
-        if (!name || strlen(name) >= sizeof(ret->name) || virDomainGetUUIDString(domain, ret->uuid) < 0)
+        if (!name || strlen(name) >= sizeof(ret->name) || !get_uuid(domain, ret->uuid))
                 return false;
         memcpy(ret->name, name, strlen(name) + 1);
         ret->state = virDomainGetID(domain) == (unsigned) -1 ? VIR_DOMAIN_SHUTOFF : VIR_DOMAIN_RUNNING;
