@@ -151,19 +151,25 @@ int conf_words_add(
         if (!list)
                 return -ENOMEM;
         words->list = list;
-        _cleanup_free_ char *text = strdup(word), *path = strdup(origin->path);
-        if (!text || !path)
+        _cleanup_free_ char *text = strdup(word);
+        char *last = words->n > 0 ? list[words->n - 1].path : NULL;
+        char *path = !text ? NULL : last && streq(last, origin->path) ? last : strdup(origin->path);
+        if (!path)
                 return -ENOMEM;
         const ConfPosition first = origin->positions[reader->start - origin->value];
-        words->list[words->n++] = (ConfWord){ TAKE(text, NULL), TAKE(path, NULL), first.line, first.offset,
-                first.offset + (size_t) (reader->next - reader->start), origin->start, origin->end };
+        words->list[words->n++] = (ConfWord){ TAKE(text, NULL), path, first.line, (uint32_t) first.offset,
+                (uint32_t) (first.offset + (size_t) (reader->next - reader->start)),
+                (uint32_t) origin->start, (uint32_t) origin->end };
         return 0;
 }
 
 void conf_words_truncate(ConfWords *words, size_t n) {
         for (; words->n > n; words->n--) {
-                free(words->list[words->n - 1].text);
-                free(words->list[words->n - 1].path);
+                const ConfWord *last = &words->list[words->n - 1];
+
+                free(last->text);
+                if (words->n == 1 || last[-1].path != last->path)
+                        free(last->path);
         }
         if (words->n == 0)
                 free(TAKE(words->list, NULL));

@@ -43,10 +43,10 @@ int conf_parse_list(const char *value, void *target /* ConfList */, const char *
 /* A word of a list, and where it is written. */
 typedef struct ConfWord {
         char *text; /* without quotes */
-        char *path;
+        char *path; /* shared with its neighbours in the same file, so sort only the words of one file */
         unsigned line; /* from 1 */
-        size_t start, end; /* of the word in the file, with its quotes */
-        size_t setting_start, setting_end; /* of its assignment, as in ConfOrigin */
+        uint32_t start, end; /* of the word in the file, with its quotes */
+        uint32_t setting_start, setting_end; /* of its assignment, as in ConfOrigin */
 } ConfWord;
 
 /* Start with {}. */
