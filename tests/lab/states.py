@@ -248,7 +248,8 @@ class Trial:
         starts = self.action == 'reboot' and self.was_running()     # a reboot leaves a domain off that was off
         if starts:
             try:
-                guest.wait_for_state('RUNNING')
+                # Until its clean-up, libvirt reports the old instance as running.
+                guest.wait_for('a new instance', lambda: guest.qemu() and guest.state() == 'RUNNING')
             except TimeoutError as error:
                 self.problems.append(f'{error} ({self.reason()})')
                 return
