@@ -4,7 +4,7 @@
 /* Asks a neighbor by ARP or neighbor discovery, and any other host by ICMP echo. A firewall that drops TCP usually lets these pass. The
  * kernel's neighbor table would not do: it keeps an answer for most of a minute. */
 
-#include "address.h"
+#include "basic/ip-address.h"
 
 typedef enum EchoKind { ECHO_ARP = 0, ECHO_ICMP, ECHO_ICMPV6, _ECHO_MAX } EchoKind;
 

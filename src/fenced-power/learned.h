@@ -4,8 +4,8 @@
 /* What a check has found out while the host was up, so that its loss needs no name server and few requests. This service stores it, and
  * not the executor, which could otherwise have the password sent to any address. docs/host-states.md has the format. */
 
-#include "address.h"
 #include "agents/power-conf.h"
+#include "basic/ip-address.h"
 
 #define LEARNED_DIR "/var/lib/fence-virt-power"
 

@@ -11,6 +11,7 @@ shared_dep = declare_dependency(include_directories: shared_inc, link_with: stat
         'basic/file-io.c',
         'basic/log.c',
         'basic/marker.c',
+        'basic/ip-address.c',
         'basic/rtnetlink.c',
         'basic/subprocess.c',
         'basic/text-file.c',

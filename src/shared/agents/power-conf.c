@@ -405,6 +405,21 @@ char *power_conf_replace(const char *text, const HostDevice *old, const char *se
         return result;
 }
 
+char *host_device_lines(const char *text, const HostDevice *d, bool only_settings) {
+        char *result = calloc(1, strlen(text) + d->n_settings + 1), *p = result;
+
+        for (size_t i = only_settings; result && i < d->n_settings; i++) {
+                const char *line = text + d->settings[i].start;
+
+                if (only_settings && starts_with(line + strspn(line, " \t"), "Tested"))
+                        continue;
+                p = mempcpy(p, line, d->settings[i].end - d->settings[i].start);
+                if (p[-1] != '\n')
+                        *p++ = '\n';
+        }
+        return result;
+}
+
 bool host_device_option(const HostDevice *d, const char *name, char ret[static POWER_VALUE_SIZE]) {
         size_t n = strlen(name);
 

@@ -52,6 +52,9 @@ size_t power_conf_count(const PowerConf *c, const char *host);
 /* Returns the text with `settings` in the place of those of `old`, or at the end if that is NULL. Comments stay. NULL: out of memory. */
 char *power_conf_replace(const char *text, const HostDevice *old, const char *settings);
 
+/* The lines of the device in that text. only_settings: without Host= and the results of a test. NULL: out of memory. */
+char *host_device_lines(const char *text, const HostDevice *d, bool only_settings);
+
 /* Copies the value as the agent reads it. False, and "", if the option is not set. */
 bool host_device_option(const HostDevice *d, const char *name, char ret[static POWER_VALUE_SIZE]);
 

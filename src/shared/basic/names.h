@@ -5,24 +5,26 @@
 
 #include "config.h"
 
-#define AMQP_SOCKET_PATH      "/run/fence-virt/amqp.sock" /* link-protocol.h */
-#define CALLBACK_SOCKET_PATH  "/run/fence-virt/callback.sock" /* callback-protocol.h */
-#define CLUSTER_SOCKET_PATH   "/run/fence-virt/cluster.sock" /* link-protocol.h */
-#define CHANGE_SOCKET_PATH    "/run/fence-virt/change.sock" /* change-protocol.h */
-#define DELEGATE_SOCKET_PATH  "/run/fence-virt/delegate.sock" /* worker-protocol.h */
-#define MANAGER_SOCKET_PATH   "/run/fence-virt/manager.sock" /* worker-protocol.h */
-#define OUTAGE_SOCKET_PATH    "/run/fence-virt/outage.sock" /* outage-protocol.h */
-#define POWER_SOCKET_PATH     "/run/fence-virt/power.sock" /* power-protocol.h */
-#define EXEC_SOCKET_DIR       "/run/fence-virt"
-#define EXEC_SOCKET_NAME      "exec.sock"
-#define EXEC_SOCKET_PATH      EXEC_SOCKET_DIR "/" EXEC_SOCKET_NAME
-#define STATE_DIR             "/var/lib/fence-virt"
-#define EXECUTOR_UNIT         "fence-virt-exec.service"
-#define SERIAL_SOCKET_UNIT    "fence-virt-listen@serial.socket"
-#define VSOCK_SOCKET_UNIT     "fence-virt-listen@vsock.socket"
-#define TCP_SOCKET_UNIT       "fence-virt-listen@tcp.socket"
-#define MULTICAST_SOCKET_UNIT "fence-virt-listen@multicast.socket"
-#define STATUS_NOT_READY      "Not ready: " /* prefix of its STATUS= when it cannot start */
+#define AMQP_SOCKET_PATH       "/run/fence-virt/amqp.sock" /* link-protocol.h */
+#define CALLBACK_SOCKET_PATH   "/run/fence-virt/callback.sock" /* callback-protocol.h */
+#define CLUSTER_SOCKET_PATH    "/run/fence-virt/cluster.sock" /* link-protocol.h */
+#define CHANGE_SOCKET_PATH     "/run/fence-virt/change.sock" /* change-protocol.h */
+#define DELEGATE_SOCKET_PATH   "/run/fence-virt/delegate.sock" /* worker-protocol.h */
+#define MANAGER_SOCKET_PATH    "/run/fence-virt/manager.sock" /* worker-protocol.h */
+#define OUTAGE_SOCKET_PATH     "/run/fence-virt/outage.sock" /* outage-protocol.h */
+#define POWER_SOCKET_PATH      "/run/fence-virt/power.sock" /* power-protocol.h */
+#define VERDICT_SOCKET_PATH    "/run/fence-virt/verdict.sock" /* verdict-protocol.h */
+#define EXEC_SOCKET_DIR        "/run/fence-virt"
+#define EXEC_SOCKET_NAME       "exec.sock"
+#define EXEC_SOCKET_PATH       EXEC_SOCKET_DIR "/" EXEC_SOCKET_NAME
+#define STATE_DIR              "/var/lib/fence-virt"
+#define EXECUTOR_UNIT          "fence-virt-exec.service"
+#define SERIAL_SOCKET_UNIT     "fence-virt-listen@serial.socket"
+#define VSOCK_SOCKET_UNIT      "fence-virt-listen@vsock.socket"
+#define TCP_SOCKET_UNIT        "fence-virt-listen@tcp.socket"
+#define MULTICAST_SOCKET_UNIT  "fence-virt-listen@multicast.socket"
+#define MULTICAST_SERVICE_UNIT "fence-virt-listen@multicast.service"
+#define STATUS_NOT_READY       "Not ready: " /* prefix of its STATUS= when it cannot start */
 #define PACEMAKER_SOCKET_PATH \
         "/run/fence-virt/pacemaker.sock" /* fence-virt-pacemaker@.service writes to it */
 #define EXEC_RUN_DIR           "/run/fence-virt-exec"
@@ -50,6 +52,9 @@
 #define MANAGER_CONF     CONFDIR "/manager.conf" /* contains a password */
 #define POWER_CONF       CONFDIR "/power.conf" /* contains passwords */
 #define LEGACY_KEY_PATH  "/etc/cluster/fence_xvm.key"
+
+/* The ID by which its peers know a host is derived from this and the machine ID. */
+#define HOST_ID_APPLICATION "5f2c810b7d6e4a319c551e40b392d768"
 
 /* The hook's markers (migration-state.h). Not in STATE_DIR, where the user fence-virt could plant symlinks for root to
  * follow. */

@@ -195,6 +195,12 @@ static void read_device(const xmlNode *device, char *const *bind_directories, Ch
                 (get_attribute(source, "bridge") || get_attribute(source, "network")) &&
                 has_clean_filter(device))
                 channels->has_filter = true;
+        if (is_element(device, "interface")) {
+                bool is_direct = has_attribute(device, "type", "direct") ||
+                                 has_attribute(find_element(device->children, "actual"), "type", "direct");
+
+                *(is_direct ? &channels->has_macvtap : &channels->has_other_interface) = true;
+        }
         if (is_element(device, "channel"))
                 target = find_element(device->children, "target");
         else if (!is_element(device, "serial") && !is_element(device, "console"))

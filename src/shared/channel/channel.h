@@ -37,6 +37,8 @@ typedef struct Channels {
         /* The other ways in which the host can tell that a request is this domain's: */
         bool has_vsock;
         bool has_filter; /* a bridge port with clean-traffic and a fixed address */
+        bool has_macvtap,
+                has_other_interface; /* what a guest sends through macvtap never reaches its own host */
         bool has_volatile_tpm; /* libvirt deletes its state when a transient domain stops */
 } Channels;
 

@@ -5,7 +5,11 @@
 
 #include "conf/conf.h"
 
-#define COROSYNC_CONF "/etc/corosync/corosync.conf"
+#define COROSYNC_CONF     "/etc/corosync/corosync.conf"
+#define COROSYNC_KEY      "/etc/corosync/authkey"
+#define COROSYNC_KEY_COPY "/run/fence-virt-key/corosync.authkey" /* which the executor can read */
+/* Where "fence-virtctl connect --remove" leaves the file on the removed host. */
+#define COROSYNC_CONF_REMOVED COROSYNC_CONF ".removed"
 
 enum { NODES_MAX = 32, NODE_NAME_SIZE = 64, NODE_LINKS_MAX = 8, COROSYNC_LINE_SIZE = 1024 };
 

@@ -6,7 +6,7 @@
 
 #include <sys/socket.h>
 
-enum { PACKET_MAX = 17 * 1024 };
+enum { PACKET_MAX = 33 * 1024 };
 
 typedef union Control {
         struct cmsghdr header;

@@ -28,6 +28,8 @@ typedef enum IpcType {
         IPC_POWER_JOB = 15,
         IPC_POWER_REPLY = 16,
         IPC_POWER_ON = 17, /* without a body */
+        IPC_VERDICT_QUERY = 18,
+        IPC_VERDICT = 19,
 } IpcType;
 
 typedef struct IpcHeader {

@@ -25,7 +25,6 @@ const ClusterKind cluster_amqp = {
 
 /* corosync's key, which also authenticates peer messages. */
 
-#define KEY_COPY_PATH "/run/fence-virt-key/corosync.authkey"
 #define KEY_IS_MISSING \
         "Backend=cluster needs this key; make it with corosync-keygen, copy it to every host, and reload fence-virt-exec.service"
 
@@ -78,15 +77,15 @@ int cluster_key_copy(void) {
 
         if (read_original_key(&key, &(ConfError){}) < 0)
                 return 0;
-        int r = write_file_atomic(KEY_COPY_PATH,
+        int r = write_file_atomic(COROSYNC_KEY_COPY,
                 &(FileContents){ .bytes = key.bytes, .size = key.size, .group_readable = true });
-        return r < 0 ? log_error_errno(r, "Failed to write " KEY_COPY_PATH ": %m") : 0;
+        return r < 0 ? log_error_errno(r, "Failed to write " COROSYNC_KEY_COPY ": %m") : 0;
 }
 
 /* The credential dates from the start of the service, so it only stands in for a missing copy. */
 static int open_key(const char *credentials) {
         char path[PATH_MAX], text[sizeof("none")];
-        int fd = open(KEY_COPY_PATH, O_RDONLY | O_CLOEXEC);
+        int fd = open(COROSYNC_KEY_COPY, O_RDONLY | O_CLOEXEC);
 
         if (fd >= 0)
                 return fd;
@@ -159,11 +158,11 @@ static void system_uuid_load(char ret[static SYSTEM_UUID_SIZE]) {
 
 /* Derives an application-specific host ID, because the machine ID itself is confidential (machine-id(5)). */
 static int identify_this_host(Cluster *c, ConfError *ret_error) {
-        static const sd_id128_t ours =
-                SD_ID128_MAKE(5f, 2c, 81, 0b, 7d, 6e, 4a, 31, 9c, 55, 1e, 40, b3, 92, d7, 68);
-        sd_id128_t id;
+        sd_id128_t ours, id;
 
-        int r = sd_id128_get_machine_app_specific(ours, &id);
+        int r = sd_id128_from_string(HOST_ID_APPLICATION, &ours);
+        if (r >= 0)
+                r = sd_id128_get_machine_app_specific(ours, &id);
         if (r < 0) {
                 errno = -r;
                 return conf_refuse(
@@ -198,7 +197,7 @@ int cluster_load(const char *path, const char *credentials, Cluster **ret, ConfE
         /* The distribution's example file has one node, and an upgrade can put it back. */
         if (c->nodes.n == 0 || (c->nodes.n == 1 && !has_shrunk_to_one()))
                 return conf_refuse(ret_error, path, 0,
-                        "Backend=cluster needs a nodelist with several nodes. If this is the last host, run: systemctl disable --now fence-virt-cluster.socket");
+                        "Backend=cluster needs a nodelist with several nodes. Restore the file, or run fence-virtctl connect with all hosts. Only if all others are gone for good, run: systemctl disable --now fence-virt-cluster.socket");
         c->kind = &cluster_corosync;
         r = identify_this_host(c, ret_error);
         if (r < 0)

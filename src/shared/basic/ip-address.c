@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "address.h"
+#include "basic/ip-address.h"
 #include "basic/rtnetlink.h"
 #include "basic/subprocess.h"
 
