@@ -77,6 +77,13 @@ _findings_ has the problems that concern no single member: ID, subject, detail a
 *fence-virtctl-json*(5). The hint of _backend-unreachable_ may be _engine-login_, _engine-certificate_ or
 _engine-connection_. Later releases may add keys, causes and IDs.
 
+## GetVerdicts(t timeout_usec) → a(sss) peers
+
+Has each peer examine itself, with this timeout for *GetHealth*, and waits up to three seconds longer. An entry has
+the peer's name, a state and a text. The state is _received_, _timeout_, _unreachable_, or _unsupported_
+for an older release. The text is for *fence-virtctl*(8), and its format
+may change; it is empty if the examination has failed.
+
 # LOG LEVEL
 
 The object _/org/freedesktop/LogControl1_ implements *org.freedesktop.LogControl1*(5), for *systemctl service-log-level*. Only

@@ -199,10 +199,11 @@ static int run_executor(void) {
         const ExecutorPaths paths = { LIBEXECDIR "/fenced-worker", REPLAY_RUN_PATH, REPLAY_STATE_PATH,
                 CALLBACK_SOCKET_PATH,
                 { CLUSTER_SOCKET_PATH, OUTAGE_SOCKET_PATH, CLUSTER_ENABLED_PATH, HOOK_REPORT_PATH, STATE_DIR,
-                        EXEC_RUN_DIR, GATE_DIR, POWER_SOCKET_PATH, POWER_CONF, DEPARTED_DIR,
-                        GATE_LEASE_DIR },
+                        EXEC_RUN_DIR, GATE_DIR, POWER_SOCKET_PATH, POWER_CONF, DEPARTED_DIR, GATE_LEASE_DIR,
+                        VERDICT_SOCKET_PATH },
                 { AMQP_SOCKET_PATH, NULL, AMQP_ENABLED_PATH, HOOK_REPORT_PATH, STATE_DIR, EXEC_RUN_DIR,
-                        GATE_DIR, POWER_SOCKET_PATH, POWER_CONF, DEPARTED_DIR, GATE_LEASE_DIR },
+                        GATE_DIR, POWER_SOCKET_PATH, POWER_CONF, DEPARTED_DIR, GATE_LEASE_DIR,
+                        VERDICT_SOCKET_PATH },
                 MANAGER_SOCKET_PATH, DELEGATE_SOCKET_PATH };
         _cleanup_(sd_event_unrefp) sd_event *event = NULL;
         _cleanup_(executor_freep) Executor *executor = NULL;

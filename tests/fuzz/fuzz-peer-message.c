@@ -21,7 +21,8 @@ typedef union Object {
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         const Layout *const layouts[] = { &query_layout, &forwarded_request_layout, &event_layout,
-                record_layout(1), record_layout(PEER_VERSION_MAX), &declaration_part_layout };
+                record_layout(1), record_layout(PEER_VERSION_MAX), &declaration_part_layout, &check_layout,
+                &verdict_layout };
         static PeerMessage in, out;
 
         if (size == 0 || size > sizeof(in.bytes))

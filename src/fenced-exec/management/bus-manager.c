@@ -29,7 +29,11 @@ static int on_list_members(sd_bus_message *call, void *userdata, sd_bus_error *e
 }
 
 static int on_get_health(sd_bus_message *call, void *userdata, sd_bus_error *error) {
-        return health_call(call, &((BusManager *) userdata)->health, error);
+        return health_call(call, GET_HEALTH, &((BusManager *) userdata)->health, error);
+}
+
+static int on_get_verdicts(sd_bus_message *call, void *userdata, sd_bus_error *error) {
+        return health_call(call, GET_VERDICTS, &((BusManager *) userdata)->health, error);
 }
 
 static const sd_bus_vtable manager_vtable[] = {
@@ -47,6 +51,8 @@ static const sd_bus_vtable manager_vtable[] = {
                 SD_BUS_RESULT("a{ss}", executor, "a(ss)", peers, "a(sbb)", groups, "a(sssssssssss)", members,
                         "a(ssss)", findings),
                 on_get_health, SD_BUS_VTABLE_UNPRIVILEGED),
+        SD_BUS_METHOD_WITH_ARGS("GetVerdicts", SD_BUS_ARGS("t", timeout_usec),
+                SD_BUS_RESULT("a(sss)", peers), on_get_verdicts, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_VTABLE_END,
 };
 

@@ -2,7 +2,9 @@
 
 #include "management/health.h"
 #include "basic/names.h"
+#include "basic/utf8.h"
 #include "management/polkit.h"
+#include "peers/verdicts.h"
 
 #define TIMEOUT_MIN_USEC (10 * USEC_PER_MSEC)
 #define TIMEOUT_MAX_USEC (60 * USEC_PER_SEC)
@@ -17,6 +19,8 @@ typedef struct HealthCall {
         sd_event_source *source; /* the deadline of the authorization, then the steps of the reply */
         Survey *survey;
         HealthReply *reply;
+        VerdictRound *verdicts;
+        HealthMethod method;
         LIST_ENTRY(HealthCall) entry;
 } HealthCall;
 
@@ -29,6 +33,7 @@ static void call_free(HealthCall *c) {
         sd_event_source_disable_unref(c->source);
         health_reply_free(c->reply);
         survey_free(c->survey);
+        verdict_round_free(c->verdicts);
         sd_bus_message_unref(c->call);
         free(c);
 }
@@ -79,6 +84,53 @@ static void on_surveyed(void *userdata) {
                 call_fail_errno(c, r);
 }
 
+static int reply_with_verdicts(sd_bus_message *call, const PeerVerdict *list, size_t n) {
+        static const char *const states[] = { [VERDICT_AWAITED] = "timeout",
+                [VERDICT_RECEIVED] = "received",
+                [VERDICT_UNSUPPORTED] = "unsupported",
+                [VERDICT_UNREACHABLE] = "unreachable" };
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
+
+        int r = sd_bus_message_new_method_return(call, &reply);
+        if (r >= 0)
+                r = sd_bus_message_open_container(reply, 'a', "(sss)");
+        for (const PeerVerdict *v = list; r >= 0 && v && v < list + n; v++) {
+                char name[sizeof(v->name)];
+
+                /* sd-bus refuses invalid UTF-8. */
+                memcpy(name, v->name, sizeof(name));
+                utf8_make_printable(name, strlen(name));
+                if (v->text)
+                        utf8_make_printable(v->text, strlen(v->text));
+                r = sd_bus_message_append(reply, "(sss)", name, states[v->state], v->text ?: "");
+        }
+        if (r >= 0)
+                r = sd_bus_message_close_container(reply);
+        return r < 0 ? r : sd_bus_send(NULL, reply, NULL);
+}
+
+static void on_verdicts(const PeerVerdict *list, size_t n, void *userdata) {
+        HealthCall *c = userdata;
+        int r = reply_with_verdicts(c->call, list, n);
+
+        if (r < 0)
+                call_fail_errno(c, r);
+        else
+                call_free(c);
+}
+
+static void ask_peers(HealthCall *c) {
+        Hosts *hosts = *c->all->executor->hosts;
+
+        if (!hosts) {
+                on_verdicts(NULL, 0, c);
+                return;
+        }
+        int r = verdict_round_new(hosts, c->timeout_usec, on_verdicts, c, &c->verdicts);
+        if (r < 0)
+                call_fail_errno(c, r);
+}
+
 static void on_authorized(bool allowed, void *userdata) {
         HealthCall *c = userdata;
         HealthCalls *all = c->all;
@@ -88,6 +140,10 @@ static void on_authorized(bool allowed, void *userdata) {
         c->source = sd_event_source_disable_unref(c->source);
         if (!allowed) {
                 call_fail(c, SD_BUS_ERROR_ACCESS_DENIED, "polkit does not allow " POLKIT_ACTION_EXPLAIN);
+                return;
+        }
+        if (c->method == GET_VERDICTS) {
+                ask_peers(c);
                 return;
         }
         if (all->n_surveys >= SURVEYS_MAX || 4 * all->n_surveys >= dispatcher->rules.settings->workers_max) {
@@ -106,7 +162,7 @@ static int on_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
         return 0;
 }
 
-int health_call(sd_bus_message *call, HealthCalls *all, sd_bus_error *error) {
+int health_call(sd_bus_message *call, HealthMethod method, HealthCalls *all, sd_bus_error *error) {
         uint64_t timeout_usec;
         int r = sd_bus_message_read(call, "t", &timeout_usec);
 
@@ -121,7 +177,7 @@ int health_call(sd_bus_message *call, HealthCalls *all, sd_bus_error *error) {
         HealthCall *c = calloc(1, sizeof(*c));
         if (!c)
                 return -ENOMEM;
-        *c = (HealthCall){ all, sd_bus_message_ref(call), timeout_usec };
+        *c = (HealthCall){ all, sd_bus_message_ref(call), timeout_usec, .method = method };
         LIST_INSERT_HEAD(&all->list, c, entry);
         all->n++;
         r = sd_event_add_time_relative(all->executor->dispatcher->event, &c->source, CLOCK_MONOTONIC,

@@ -2,7 +2,7 @@
 #pragma once
 
 /* Implements GetHealth on the system bus: authorizes the caller, runs a survey, and writes the reply in short steps
- * between which fence requests are served. Nothing is cached or audited. */
+ * between which fence requests are served. Nothing is cached or audited. GetVerdicts asks the peers instead. */
 
 #include "identity/keyring.h"
 #include "management/survey.h"
@@ -35,8 +35,10 @@ typedef struct HealthCalls {
 /* Drops all calls without replying. */
 void health_calls_clear(HealthCalls *all);
 
+typedef enum HealthMethod { GET_HEALTH, GET_VERDICTS } HealthMethod;
+
 /* The method handler. */
-int health_call(sd_bus_message *call, HealthCalls *all, sd_bus_error *error);
+int health_call(sd_bus_message *call, HealthMethod method, HealthCalls *all, sd_bus_error *error);
 
 /* Writes the reply from a finished survey; see org.fencevirt1(5). */
 typedef struct HealthReply HealthReply;

@@ -107,7 +107,7 @@ void hosts_gate_remove(const HostsPaths *paths, const char *enabled_socket) {
         if (!has_file(paths->state_dir, GATE_DECLARATION))
                 return;
         (void) snprintf(reason, sizeof(reason),
-                "the backend has no other hosts to ask. If this host has left the cluster, run: systemctl disable --now %s",
+                "the backend has no other hosts to ask. If this host has left the cluster, undefine the cluster's guests here, then run: systemctl disable --now %s",
                 basename(enabled_socket));
         log_warning("Warning: the start gate will not open after a boot, because %s", reason);
         (void) write_gate_file(paths, GATE_REASON, reason);
@@ -245,7 +245,7 @@ static void update_reason(Hosts *hosts) {
                 COPY_STRING(reason, "waiting for fence-virt-gate.service to open it");
         else if (!missing || !hosts->link || hosts->cluster->nodes.n == 0)
                 (void) snprintf(reason, sizeof(reason),
-                        "%s or %s is missing or invalid; see fence-virtctl check. If this host has left the cluster, run: systemctl disable --now %s",
+                        "%s or %s is missing or invalid; see fence-virtctl check. If this host has left the cluster, undefine the cluster's guests here, then run: systemctl disable --now %s",
                         hosts->cluster->kind->nodes, hosts->cluster->kind->key,
                         basename(hosts->paths->enabled));
         else

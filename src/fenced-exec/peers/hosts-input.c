@@ -371,6 +371,12 @@ static void on_message(uint32_t node, const MessageHeader *head, PeerMessage *m,
         case MESSAGE_DECLARATION:
                 peer_receive_declaration(p, m);
                 break;
+        case MESSAGE_CHECK:
+                peer_receive_check(p, head, m);
+                break;
+        case MESSAGE_VERDICT:
+                peer_receive_verdict(p, head, m);
+                break;
         default:
                 on_call(p, head, m);
         }

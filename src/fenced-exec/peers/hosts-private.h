@@ -37,6 +37,7 @@ typedef struct StartLocks StartLocks;
 typedef struct Peer Peer;
 typedef struct PeerControl PeerControl;
 typedef struct StartPermission StartPermission;
+typedef struct Verdicts Verdicts;
 
 struct Peer {
         Hosts *hosts;
@@ -108,6 +109,7 @@ struct Hosts {
         HostsStore *store;
         HostsGate *gate;
         HostsPower *power;
+        Verdicts *verdicts;
 };
 
 static inline Backend *peer_backend(const Peer *p) {
@@ -267,3 +269,11 @@ StartLocks *start_locks_free(StartLocks *locks);
 /* Looks for starts, in case an event was missed. */
 void start_locks_poll(StartLocks *locks);
 void start_locks_receive_release(const Hosts *hosts, const LockRelease *release);
+
+/* verdicts.c */
+
+int verdicts_new(Hosts *hosts, Verdicts **ret);
+/* Accepts NULL, returns NULL. */
+Verdicts *verdicts_free(Verdicts *v);
+void peer_receive_check(const Peer *p, const MessageHeader *head, PeerMessage *m);
+void peer_receive_verdict(const Peer *p, const MessageHeader *head, PeerMessage *m);

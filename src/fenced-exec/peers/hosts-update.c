@@ -254,6 +254,7 @@ static void remove_departed_hosts(Hosts *hosts) {
 
 static void set_remedy(const Peer *p, const HostState *h) {
         Backend *b = peer_backend(p);
+        const char *sign_of_life = peer_power_sign_of_life(p);
         char word[NODE_NAME_SIZE];
 
         if (node_name_is_plain(h->name))
@@ -264,9 +265,16 @@ static void set_remedy(const Peer *p, const HostState *h) {
                 (void) snprintf(b->remedy, sizeof(b->remedy),
                         "Its messages fail authentication. Give all hosts the same %s, and run on each: systemctl reload fence-virt-exec",
                         p->hosts->cluster->kind->common);
+        else if (p->hosts->paths->outage && p->hosts->link && !peer_link_is_up(p->hosts->link))
+                COPY_STRING(
+                        b->remedy, "This host is not in the cluster itself; run here: fence-virtctl doctor");
         else if (!h->connected && h->membership == MEMBERSHIP_PRESENT && !h->voting_only)
                 COPY_STRING(b->remedy,
                         "Run there: systemctl restart fence-virt-cluster.socket (or, if it only votes, add it to VotingOnly=)");
+        else if (sign_of_life)
+                (void) snprintf(b->remedy, sizeof(b->remedy),
+                        "It seems to be running: %s. Run fence-virtctl there, or power it off",
+                        sign_of_life);
         else if (h->connected)
                 (void) snprintf(b->remedy, sizeof(b->remedy),
                         "If it is up, fence-virtctl there shows the cause. If it is powered off, run: fence-virtctl host %s off",

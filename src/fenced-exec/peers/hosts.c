@@ -112,6 +112,9 @@ int hosts_new(Dispatcher *dispatcher, const HostsPaths *paths, Cluster *cluster,
         r = start_locks_new(hosts, &hosts->start_locks);
         if (r < 0)
                 return r;
+        r = verdicts_new(hosts, &hosts->verdicts);
+        if (r < 0)
+                return r;
         r = hosts_load_own_declaration(hosts);
         if (r < 0)
                 return r;
@@ -152,6 +155,7 @@ Hosts *hosts_free(Hosts *hosts) {
         hosts_store_done(hosts);
         start_permission_free(hosts->start_permission);
         start_locks_free(hosts->start_locks);
+        verdicts_free(hosts->verdicts);
         inbound_requests_done(&hosts->inbound);
         hosts->states.n = 0;
         hosts_remove_peers(hosts);

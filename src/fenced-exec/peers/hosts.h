@@ -19,6 +19,7 @@ typedef struct HostsPaths {
         const char *state_dir, *run_dir, *gate_dir;
         const char *power, *power_conf; /* the socket of fenced-power, and its configuration; may be NULL */
         const char *departures, *gate_leases; /* DEPARTED_DIR and GATE_LEASE_DIR; may be NULL */
+        const char *verdict; /* the socket of fence-virt-verdict@.service; may be NULL */
 } HostsPaths;
 
 /* Borrows the dispatcher and the paths. Takes over the cluster, also if it fails. hosts_configure() must follow.

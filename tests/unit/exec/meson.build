@@ -78,6 +78,7 @@ shell_tests = {
         'peers/shutdown': ['backend', 'cluster'],
         'peers/stalled-disk': ['backend', 'cluster'],
         'peers/grant': ['backend', 'cluster'],
+        'peers/verdicts': ['backend', 'cluster'],
         'peers/negotiation': ['backend', 'cluster'],
         'peers/power': ['backend', 'cluster'],
         'peers/power-rules': [],

@@ -350,6 +350,12 @@ static const Field declaration_part_fields[] = {
 };
 const Layout declaration_part_layout = LAYOUT(declaration_part_fields);
 
+static const Field check_fields[] = { NUMBER(PeerCheck, timeout_usec, UINT64_MAX) };
+const Layout check_layout = LAYOUT(check_fields);
+
+static const Field verdict_fields[] = { TEXT(HostVerdict, text) };
+const Layout verdict_layout = LAYOUT(verdict_fields);
+
 static const Field report_fields[] = {
         NUMBER(HostReport, gate_open, 1),
         NUMBER(HostReport, wants_reply, 1),

@@ -6,6 +6,7 @@
 
 #include "audit/fence-request.h"
 #include "ipc/link-protocol.h"
+#include "ipc/verdict-protocol.h"
 #include "ipc/worker-protocol.h"
 #include "peers/states/clocks.h"
 #include "peers/states/host-states.h"
@@ -33,6 +34,8 @@ typedef enum MessageType {
         MESSAGE_STATE = 12, /* a HostReport */
         MESSAGE_DOMAIN = 13, /* a WorkerRecord: a lifecycle event */
         MESSAGE_DECLARATION = 14, /* a DeclarationPart */
+        MESSAGE_CHECK = 15, /* a PeerCheck; answered by a VERDICT */
+        MESSAGE_VERDICT = 16, /* a HostVerdict */
         _MESSAGE_TYPE_MAX,
 } MessageType;
 
@@ -77,7 +80,13 @@ int message_get_extension(PeerMessage *m, uint16_t tag, void *ret, size_t size);
 
 /* Versions */
 
-enum { PEER_VERSION_MIN = 1, PEER_VERSION_STATES = 3, PEER_VERSION_DECLARATIONS = 4, PEER_VERSION_MAX = 4 };
+enum {
+        PEER_VERSION_MIN = 1,
+        PEER_VERSION_STATES = 3,
+        PEER_VERSION_DECLARATIONS = 4,
+        PEER_VERSION_VERDICTS = 5,
+        PEER_VERSION_MAX = 5
+};
 
 /* Tags of extension fields */
 enum {
@@ -145,8 +154,12 @@ typedef struct DeclarationPart {
         char text[DECLARATION_PART_MAX + 1];
 } DeclarationPart;
 
-extern const Layout shutdown_layout, query_layout, forwarded_request_layout, event_layout,
-        declaration_part_layout;
+typedef struct PeerCheck {
+        uint64_t timeout_usec; /* for the receiver's examination */
+} PeerCheck;
+
+extern const Layout check_layout, verdict_layout, shutdown_layout, query_layout, forwarded_request_layout,
+        event_layout, declaration_part_layout;
 
 /* Of a WorkerRecord, in this version of the protocol. */
 const Layout *record_layout(int version);

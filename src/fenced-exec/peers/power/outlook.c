@@ -133,3 +133,13 @@ Answer hosts_confirms_failure(const Hosts *hosts, uint32_t node, const char **re
         /* Pacemaker may only be stopped. */
         return outlook.needs_device && hosts->paths->outage ? ANSWER_UNKNOWN : ANSWER_NO;
 }
+
+const char *peer_power_sign_of_life(const Peer *p) {
+        uint64_t now = now_boottime();
+
+        if (p->host->connected)
+                return NULL;
+        if (power_bmc_reports_on(peer_state(p), now))
+                return "its BMC says \"on\"";
+        return power_probe_was(peer_state(p), PROBE_ANSWERED, now) ? "it answers the probe" : NULL;
+}

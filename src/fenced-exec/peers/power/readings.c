@@ -137,6 +137,14 @@ bool power_probe_was(const HostState *h, ProbeResult result, uint64_t now_usec) 
         return false;
 }
 
+bool power_bmc_reports_on(const HostState *h, uint64_t now_usec) {
+        FOR_EACH_POWER_DEVICE(d, h)
+                if (!d->reading.is_outlet && d->reading.power == DEVICE_ON &&
+                        has_ended_within(&d->reading, ANSWER_USEC, now_usec))
+                        return true;
+        return false;
+}
+
 static bool reports(const HostState *h, const PowerDevice *d, DevicePower power, uint64_t now_usec) {
         const PowerReading *reading = &d->reading;
         bool is_void = reading->ticket.epoch != h->record.epoch ||

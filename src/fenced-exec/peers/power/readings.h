@@ -28,6 +28,8 @@ void power_end_pauses(HostState *h);
 
 /* Whether the latest probe of any device has had this result. */
 bool power_probe_was(const HostState *h, ProbeResult result, uint64_t now_usec);
+/* Whether the last reading of a BMC is recent, and said "on". */
+bool power_bmc_reports_on(const HostState *h, uint64_t now_usec);
 /* A trusted device whose "off" is current, and not in doubt; or NULL. */
 const PowerDevice *power_find_off(const HostState *h, uint64_t now_usec);
 /* A trusted device that has just said "on", and may power the peer off; or NULL. An outlet waits until the BMC has been asked. */

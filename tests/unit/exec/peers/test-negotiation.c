@@ -16,7 +16,8 @@ Test(negotiation, picks_the_highest_common_version) {
                 int version;
         } table[] = {
                 { "release 0303184", 0, {}, 1 },
-                { "this release", 6, { 1, 0, 2, 0, 1, 4 }, 4 },
+                { "this release", 6, { 1, 0, 2, 0, 1, 5 }, 5 },
+                { "release af47f23f", 6, { 1, 0, 2, 0, 1, 4 }, 4 },
                 { "release da320ab4", 6, { 1, 0, 2, 0, 1, 3 }, 3 },
                 { "a later release", 6, { 1, 0, 2, 0, 2, 200 }, PEER_VERSION_MAX },
                 { "unknown fields", 15, { 9, 9, 1, 0, 7, 1, 0, 2, 0, 1, 2, 8, 8, 0, 0 }, 2 },
