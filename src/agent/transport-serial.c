@@ -73,6 +73,7 @@ void cancel_on_exit_finish(CancelOnExit *helper, bool needed) {
 /* A restarted host has lost the request; a host that is still processing it detects the duplicate frame. */
 #define RETRANSMIT_USEC  (2 * USEC_PER_SEC)
 #define CONNECT_USEC_MAX (4 * USEC_PER_SEC)
+#define REPLUG_USEC_MAX  (5 * USEC_PER_SEC)
 /* The part of the timeout reserved for cancelling the request. fence-virt hosts acknowledge within 100 ms. */
 #define CANCEL_USEC_MAX (500 * USEC_PER_MSEC)
 
@@ -104,6 +105,9 @@ static int wait_for_host(SerialSession *s, int error) {
                         s->disconnected = false;
                         return 0;
                 }
+                /* A virtio port that was unplugged reports POLLHUP too, and for good. */
+                if (read(s->fd, &(char){ 0 }, 0) < 0 && errno == ENODEV)
+                        return -ENODEV;
         }
         return -ETIMEDOUT;
 }
@@ -279,7 +283,7 @@ static void run_session(SerialSession *s, const RequestSpec *spec, ReplyParser *
         }
         if (r < 0)
                 fail_session(s, spec, r, ret);
-        if (r < 0 && !s->reconnects)
+        if (r < 0 && (!s->reconnects || r == -ENODEV))
                 ret->retry = retry;
 }
 
@@ -289,6 +293,15 @@ void serial_session(int fd, const RequestSpec *spec, uint64_t retransmit_usec, R
         };
 
         run_session(&s, spec, ret);
+}
+
+/* The host repairs a disconnected port by unplugging it and plugging in another. */
+static void wait_for_new_port(const RequestSpec *spec) {
+        uint64_t until = deadline_within(spec->deadline, REPLUG_USEC_MAX);
+        _cleanup_(serial_device_close) SerialDevice d = { .fd = -1 };
+
+        while (serial_device_open(spec->options, until, &d) < 0 && io_pause(until))
+                log_debug("%s was unplugged; waiting", spec->options->device);
 }
 
 void device_request(const RequestSpec *spec, ReplyParser *ret) {
@@ -304,6 +317,9 @@ void device_request(const RequestSpec *spec, ReplyParser *ret) {
                         spec->options->device, strerror(-r));
         else
                 serial_session(d.fd, spec, RETRANSMIT_USEC, ret);
+        serial_device_close(&d);
+        if (ret->retry != RETRY_NEVER)
+                wait_for_new_port(spec);
 }
 
 bool device_answers(const RequestSpec *spec) {
