@@ -196,7 +196,8 @@ static void show_status(const MulticastGroups *m) {
                 if (m->members[i].joined && n < sizeof(names))
                         n += (size_t) snprintf(names + n, sizeof(names) - n, " %s", m->members[i].name);
         log_info("Serving%s", n > 0 ? names : " no interface yet");
-        (void) sd_notifyf(false, "STATUS=Serving%s", n > 0 ? names : " no interface yet");
+        (void) sd_notifyf(false, "STATUS=Serving%s\nERRNO=%d", n > 0 ? names : " no interface yet",
+                n > 0 ? 0 : ENODEV);
 }
 
 static bool same_members(const ServedInterface *a, size_t n_a, const ServedInterface *b, size_t n_b) {
