@@ -31,7 +31,10 @@ All are gauges, with the prefix _fence_virt\__. Those with a label _state_ or _o
 for the others; *fence-virtctl-json*(5) lists the values.
 
 *ready*
-	1 if the status is _Ready_.
+	1 if the status of the site is _Ready_. Connected hosts have the same value.
+
+*host_ready*{host}
+	1 if that host finds no failure when it examines itself. Absent if it was not checked.
 
 *executor_up*
 	1 if the executor answers. Otherwise there are no samples for members and peers.
@@ -40,7 +43,7 @@ for the others; *fence-virtctl-json*(5) lists the values.
 	When the metrics were collected.
 
 *problems*{id, severity}
-	The number of problems of this kind; absent if there is none.
+	The number of problems of this kind, including those that other hosts report; absent if there is none.
 
 *peer_state*{peer, state}
 	The state of each peer.

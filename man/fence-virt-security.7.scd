@@ -146,6 +146,10 @@ and cancel held starts, and have any managed save image set aside. It *cannot* d
 libvirt, talk to QEMU, or have any process signalled but the QEMU of a domain, or its wrapper. fenced-change signals only a
 process that the domain's PID file names and that has the domain's UUID; without libvirt, the status file must name it too.
 
+It can also start _fence-virt-verdict@.service_, which runs *fence-virtctl*(8) as root, and parses the executor's reply. That
+service, like _fence-virt-metrics.service_ and _fence-virt-reattach.service_, has _CAP_SYS_PTRACE_ to inspect the sockets of QEMU. It
+has no network and no writable files. A cure that the status shows for another host is that host's text.
+
 # SEE ALSO
 
 *fence-virt*(7), *fence-virt-groups*(5), *fence-virt.conf*(5), *fenced-listen*(8)

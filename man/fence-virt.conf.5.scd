@@ -101,7 +101,8 @@ continues the list. Ambiguous text loads with a warning:
 	The executor follows the source address through the routing table, the neighbour table and the bridge's forwarding
 	database to a port, and asks libvirt which domain owns it. If a step fails, the audit record names it. This requires a
 	local Linux bridge and its default VLAN. Set _no_ and rely on the key for guests on macvtap, Open vSwitch or a VLAN
-	device on top of a bridge, in containers, on other hosts or behind routers.
+	device on top of a bridge, in containers, on other hosts or behind routers. A guest on macvtap cannot reach its own
+	host at all, so only another host can serve it.
 
 	An identified requester has the rights of its domain: a group member needs a key, but no _Sources=_ entry. Since guests
 	can spoof addresses, this applies only while *every* bridge port that is up belongs to a running domain with this

@@ -31,13 +31,14 @@ Printed by a command that fails before it has a result. *error* has a *message*,
 ## status
 
 *ready*, *summary*, *problems*
-	Whether no problem is a failure; the text's first line; see PROBLEMS.
+	Whether no problem of any connected host is a failure; the text's first line; see PROBLEMS.
 
 *host*, *backend*, *transports*
 	This host's name, backend (null if unknown) and active transports.
 
 *hosts*
-	Each has *name*, *state* (_up_, _unresponsive_, _down_ or _maintenance_), and *local* (true for this one).
+	Each has *name*, *state* (_up_, _unresponsive_, _down_ or _maintenance_), *local* (true for this one), and *ready*:
+	whether it finds no failure when it examines itself, or null if it was not checked.
 	*if_lost* is _needs-person_, _read-power_, _power-off_ or _pacemaker_, as under *status* in *fence-virtctl*(8); null
 	without peers, or if unknown. *if_lost_reason* is the cause of the first two, or what a power-off waits for. *switching* is
 	_off_ or _on_ while this host repeats that command, else null. *power_devices* are this host's devices for it, each with
@@ -78,7 +79,8 @@ The list has *hosts* as in status, and *gate*: _open_, _closed_, or null without
 
 ## host-power
 
-Setting up or removing a device prints *changed*, *changes* and *warnings*, like add. A check prints *changed* (false)
+Setting up or removing a device prints *changed*, *changes* and *warnings*, like add, and with _--all-hosts_ also *hosts*.
+A check prints *changed* (false)
 and *message*, a line per device; or an error if one fails. *--cancel* prints *changed* and *message*.
 
 ## gate, gate-change
@@ -150,6 +152,8 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 
 *fingerprint* and *next_fingerprint* identify the current and the new key; null for a credential or a possibly guessable key.
 
+*removed* has the *name* and *fingerprint* of each key that was removed or revoked on this host.
+
 ## metrics
 
 *metrics* each have *name*, *labels* and *value*; see *fence-virt-metrics*(8).
@@ -168,6 +172,10 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 *commands*
 	Lines for *bash*(1) that repair it, run on this host in order. Empty if the cure needs a decision,
 	stops a guest, or belongs elsewhere. Read *cure* first.
+
+*host*, *host_id*, *host_commands*
+	For a problem of another host, whose *id* is _on-other-host_: that host, the ID that the problem has there, and the lines
+	to run there. Null and empty for a problem of this host.
 
 ## Reported by status, doctor and test
 
@@ -191,6 +199,12 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 
 *no-requester*
 	a group's requesters reach no listener
+
+*member-alone*, *group-without-reboot*
+	no other guest may fence a member; a group allows off, but not reboot
+
+*multicast-interface*, *multicast-macvtap*
+	the listener serves no interface (doctor: not a guests' bridge); a member's requests cannot reach its host
 
 *backend-unreachable*, *backend-timeout*
 	libvirt, the engine or the agent fails, or is slow
@@ -249,6 +263,21 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 *keys-differ*
 	a host's key differs or is missing
 
+*settings-differ*
+	a host has another value of a common setting, other _Nodes=_, or another corosync.conf or authkey
+
+*host-not-checked*
+	a host has not reported on itself; only a warning if it runs an older release
+
+*host-isolated*, *host-removed*
+	this host is cut off from all others; _connect --remove_ has removed it
+
+*corosync-stopped*, *corosync-not-enabled*, *socket-not-enabled*
+	corosync is off now, as in maintenance; it or a transport will be off after a reboot
+
+*corosync-not-loaded*
+	its configuration or key has changed since it read them
+
 *corosync-unsupported*
 	no quorum provider, or duplicate node names
 
@@ -281,8 +310,8 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 *unit-unavailable*
 	a unit is masked, failed or stopped
 
-*socket-stopped*, *socket-not-enabled*
-	a transport is off now, or after a reboot
+*socket-stopped*
+	an enabled transport is off
 
 *fence-virtd-running*
 	the old daemon still runs
@@ -297,16 +326,16 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	only its definition, or its instance, has one
 
 *firewall-blocks*
-	firewalld or iptables seems to block a port
+	firewalld, iptables or ip6tables seems to block a port
 
-*multicast-interface*, *multicast-no-address*
-	a guests' bridge is unserved, or has no address
+*multicast-no-address*
+	a guests' bridge has no address
 
 *multicast-snooping*
 	it snoops IGMP without being a querier
 
-*corosync-stopped*, *corosync-not-enabled*
-	likewise for corosync
+*corosync-address*
+	a name in corosync.conf does not resolve to an address of its node
 
 *peers-not-connected*
 	the peers' socket is not enabled

@@ -42,7 +42,18 @@ _$NO\_COLOR_ is set.
 	Each problem follows, with its cause and cure. The first line says _Ready: 4 of 4 guests can be fenced_ only if every
 	member can be fenced and no problem is a failure, such as an unresponsive peer, a failed unit, or files that were changed
 	but not reloaded. With _Default=allow_, all domains are listed, and one that cannot be fenced is only a warning. Only for
-	root does the verdict include the members' channels.
+	root does the verdict include the channels on this host.
+
+	The verdict is that of the whole site. Each connected host examines itself as root, in _fence-virt-verdict@.service_, so
+	all print the same first line. A problem of another host says _reported by kvm2_, and its cure _on kvm2:_. A host that is
+	in maintenance or cut off speaks only for itself, and says so. A host with an older release is not checked, which is a
+	warning. Each host asks all others during its examination, so the cost of a call grows with the square of their number.
+
+	The hosts compare their groups and keys, corosync's configuration and key, _Nodes=_, and the settings _Default=_, _Never=_,
+	_MinimumHash=_, _UnknownIsOff=_, _PowerAgents=_, _VotingOnly=_ and those of _[Power]_. A change that corosync has not loaded is
+	noticed only if corosync logs to the journal.
+
+	If a group does not allow _reboot_, or no other guest may fence a member, the first line continues with _but_.
 
 	STATE is _on_, _off_, _unknown_, or _not here_ if no host has such a domain. FENCEABLE is _elsewhere_ for a member that
 	_AllowAbsent=_ leaves to another host. Times are from this host's journal; LAST ASKED requires a transport that
@@ -53,7 +64,7 @@ _$NO\_COLOR_ is set.
 	(_read-power_); or any loss needs a person (_needs-person_), which is a warning.
 
 	What does not answer within three seconds is shown as _unknown_. For a slow engine or fence agent, raise *--timeout*,
-	to at most 60.
+	to at most 60. A connected host gets three seconds more to report its own result.
 
 *doctor*
 	Look for every known reason why fencing would fail, and print its cause and cure. Nothing is changed. Besides the
@@ -73,8 +84,8 @@ _$NO\_COLOR_ is set.
 	can hide another.
 
 	It waits 15 seconds for the backend, 10 more for libvirt, and 45 for the power devices, which it checks anew. It cannot
-	see into guests. It asks firewalld about its zones, or else reads the chain INPUT of iptables, but no other
-	nftables rules.
+	see into guests. It asks firewalld about its zones, or else reads the chain INPUT of iptables and, if a
+	guests' bridge has an IPv6 address, of ip6tables; but no other nftables rules.
 
 *test* _GROUP_
 	Run the checks of *doctor* for one group, without contacting power devices. No domain is touched.
@@ -151,7 +162,8 @@ Access: key:web may no longer fence web3.
 
 	The command refuses if a key would lose access to a member, as when the first group ends _Default=allow_: keep the key
 	with *--key*, or accept the loss with *--exact-keys*. Without *--exact*, it also refuses a new group whose name
-	suggests that _GROUP_ was forgotten.
+	suggests that _GROUP_ was forgotten. It warns of a new group whose name resembles another's, and of a group in which only
+	some members have a channel.
 
 *remove* _GROUP_ [_DOMAIN_...] [--key=_NAME_]...
 	Remove these members and keys from the group; with neither, all members. *A removed member that has the group's key can
@@ -179,10 +191,12 @@ Access: key:web may no longer fence web3.
 	Delete a key, with its successor if it is being rotated. Refuses for a credential, and while a group names the key.
 	*--force* is needed for _amqp_, and if the holders would lose access that _Default=allow_ or an address gave them.
 
+	The host remembers a removed or revoked key, and refuses a copy of it from a host that has missed the command.
+
 ## Options
 
 *--all-hosts*
-	Also run the command on each host in _corosync.conf_ or _Hosts=_, except those in _VotingOnly=_, as root over *ssh*(1).
+	Also run the command on each host in _corosync.conf_ or _Hosts=_, except those in _VotingOnly=_; see OTHER HOSTS.
 	No host is changed unless a dry run succeeds on all. After a later failure, run the command again. *key new* and *key
 	rotate* copy this host's key, also one that exists, and never replace another.
 
@@ -204,15 +218,33 @@ Access: key:web may no longer fence web3.
 
 # HOST COMMANDS
 
-*connect* _HOST_[=_ADDRESS_]... [--dry-run] [--timeout=_SECONDS_]
-	Make these hosts, including this one, the nodes of a corosync cluster, as root over *ssh*(1). It installs corosync with
-	apt-get or dnf, distributes _authkey_ and _corosync.conf_ (knet, encrypted, UDP port 5405), enables corosync and
-	_fence-virt-cluster.socket_, and waits until all hosts are up, by default for 60 seconds. Without _ADDRESS_, one of the
-	hosts must resolve the name to an address other than 127.0.1.1.
+*connect* [_USER_@]_HOST_[=_ADDRESS_]... [--dry-run] [--timeout=_SECONDS_]
+	Make these hosts, including this one, the nodes of a corosync cluster; see OTHER HOSTS. It installs corosync with apt-get
+	or dnf, distributes _authkey_ and _corosync.conf_ (knet, encrypted, UDP port 5405), enables corosync and
+	_fence-virt-cluster.socket_, and waits until all hosts are up, by default for 60 seconds. A drop-in restarts that corosync
+	after a crash. Without _ADDRESS_, one of the hosts must resolve the name to an address other than 127.0.1.1.
 
-	An existing cluster of these hosts is used as it is; a host that lacks its files gets copies. No key is ever overwritten,
-	and no _corosync.conf_ but the distribution's unchanged one. After a failure, run the command again. *--dry-run* prints
-	the commands and the file, also for hosts that ssh cannot reach.
+	The same command adds, replaces and restores a host; omitting a name never removes one. A host that joins others gets their
+	groups, keys, settings files, _channels.conf_, power devices and enabled listeners, but not _system-uuid_, credentials or
+	drop-ins of units. The command refuses if the others disagree, or if the host has another group or key of the same name.
+	If no host is connected yet, those without groups get these from those with groups, provided that the latter agree. Another
+	machine can take the place of a host only while that host counts as down.
+
+	It adds a node only to a _corosync.conf_ that it has written, and that has no second link, quorum device or numbers of
+	votes. It then maintains _two_node_. Any other cluster is used as it is, and a host that lacks its files gets copies. If
+	every host has the same changed file or key, corosync is made to load it. No key of corosync is ever overwritten.
+
+	All hosts are checked before any is changed. After a failure, run the command again. *--dry-run* prints the commands and
+	the file, also for hosts that ssh cannot reach.
+
+*connect* --remove [_USER_@]_HOST_ [--dry-run] [--timeout=_SECONDS_]
+	Take a host out of a cluster of three or more. It must be down, or have the others' groups and run no member.
+	The others lose its node and its power
+	devices. On the host, corosync is disabled, _corosync.conf_ becomes _corosync.conf.removed_, and _authkey_, _power.conf_ and
+	the keys that the other hosts have too are deleted. Its start gate stays closed. If it cannot be reached, repeat the command once it can.
+
+	Where *connect* does not maintain the node list, or Pacemaker runs, it prints the command for pcs, and does the rest
+	when it is repeated.
 
 *host*
 	List the other hosts as _up_, _unresponsive_, _down_ or _maintenance_, and show this host's start gate.
@@ -220,14 +252,19 @@ Access: key:web may no longer fence web3.
 	Below, _NAME_ is a node name, address or node ID. The next three commands propagate to the connected hosts, and name
 	those not reached.
 
-*host* _NAME_ off
+*host* _NAME_ off [--force]
 	Manually confirm that a host is powered off. Its guests count as off until it rejoins. *If the host is in fact
 	running, its guests can be started twice, corrupting their data.* A host that reboots relearns the confirmation from
 	its peers, or needs it repeated.
 
-	In two cases the confirmation lasts only ten minutes, and the output says so: if that host has no start gate, see
-	*fenced-gate*(8); and if there are three or more hosts, and this one is not connected to a majority of them. Keep the
-	host powered off for that time.
+	For up to five seconds, the command first looks for evidence that the host runs. It refuses if its BMC says "on", if it
+	accepts a connection on port 22, or if this host is itself in maintenance. With a power device, it uses that device's
+	_Probe=_, and a refused connection counts too. *--force* overrides the evidence, which _journalctl -t fence-virtctl_ then
+	shows. A host that is connected is refused in any case.
+
+	The confirmation lasts only ten minutes, and the output says so, if that host has no start gate (*fenced-gate*(8)); for
+	the members that it has not declared; and if there are three or more hosts, and this one is not connected to a majority
+	of them. Keep the host powered off for that time.
 
 *host* _NAME_ unknown
 	Withdraw the "down" state, whatever has set it.
@@ -242,6 +279,7 @@ Access: key:web may no longer fence web3.
 	_NAME=-_. Secrets on the command line are refused.
 
 	*--may-power-off* and *--probe*=_ADDRESS_[:_PORT_] set _MayPowerOff=_ and _Probe=_. *--dry-run* saves nothing.
+	*--all-hosts* saves the device on every host but _NAME_, and also works with *--remove*.
 
 	*--test-by-power-off* *powers the host off and on now*, and waits up to 20 minutes for its return. It refuses while
 	the host runs guests, unless *--force* is given. Without _NAME=VALUE_, it tests the saved device; _AGENT_ is then needed
@@ -252,6 +290,12 @@ Access: key:web may no longer fence web3.
 
 *host* _NAME_ power [--remove [--dry-run] [_AGENT_]]
 	Check and list the power devices of that host, and fail if one does not work. Or remove one of them, or all.
+
+# OTHER HOSTS
+
+*connect* and *--all-hosts* run their commands as root over *ssh*(1). They use the first of these logins that works: root's ssh
+with its own configuration; root's ssh as the user root; and the ssh of the user who has called *sudo*(8). *connect* also takes
+_USER_@_HOST_. A user other than root must be allowed to run sudo there without a password.
 
 # GATE COMMANDS
 
@@ -304,7 +348,7 @@ in doubt.
 
 *import* --verify
 	Check that the running executor could fence, like *status*. A missing listener is expected, and absent members and
-	shared disks are only warnings.
+	shared disks are only warnings. It fails if the interface of a multicast listener does not exist.
 
 Permissions are preserved, with two exceptions: TCP and multicast requests must be authenticated, even after _hash="none"_;
 and members may always fence each other over a channel or vsock, without a key.
@@ -335,6 +379,9 @@ and members may always fence each other over a channel or vsock, without a key.
 
 _/var/lib/fence-virtctl/UUID_
 	The proofs of *test --real* for this domain: the time and the requester, one per line.
+
+_/var/lib/fence-virtctl/removed-keys_
+	The fingerprint and the name of each removed or revoked key. Delete a line to accept that key again.
 
 # EXAMPLE
 

@@ -6,26 +6,33 @@ unitdir = systemd.get_variable(pkgconfig: 'systemdsystemunitdir')
 # a directory of drop-ins.
 units = ['host/.service.d', 'host/change.socket', 'host/change@.service.d', 'host/change@.service.in', 'host/exec.service.in',
          'host/exec.socket', 'host/hook-watch.service.d', 'host/hook-watch.service.in', 'host/keygen.service.in',
-         'host/metrics.service.in', 'host/metrics.timer', 'host/restore-limit.service.in']
+         'host/metrics.service.d', 'host/metrics.service.in', 'host/metrics.timer', 'host/restore-limit.service.in']
 units += ['listen/arm.path', 'listen/arm.service.in', 'listen/callback.service.d', 'listen/callback.service.in', 'listen/callback.socket',
           'listen/dial@.service.in', 'listen/listen@.service.d', 'listen/listen@.service.in', 'listen/listen@multicast.service.d',
           'listen/listen@multicast.socket', 'listen/listen@serial.service.d', 'listen/listen@serial.socket', 'listen/listen@tcp.socket',
-          'listen/listen@vsock.socket', 'listen/vm@.service.in', 'listen/vm@.socket']
+          'listen/listen@vsock.socket', 'listen/reattach.service.in', 'listen/vm@.service.in', 'listen/vm@.socket']
 units += ['peers/gate.path', 'peers/gate.service.d', 'peers/gate.service.in', 'peers/start.path', 'peers/start.service.in']
 gate_units = ['fence-virt-start.service']
 helper_sockets = ['fence-virt-change.socket']
+channel_inspectors = ['fence-virt-reattach.service']
 if backends['corosync']
         units += ['peers/cluster.service.d', 'peers/cluster.service.in', 'peers/cluster.socket', 'peers/nodes.path',
                   'peers/nodes.service', 'peers/outage.service.d', 'peers/outage.service.in', 'peers/outage.socket',
                   'peers/pacemaker.socket', 'peers/pacemaker@.service', 'peers/pacemaker@.service.d']
+        install_data('peers/corosync-restart.conf', install_dir: libexecdir)
         # A local copy of 0.1.0's unit blocks libvirt until it reaches corosync.
         install_data('peers/fence-virt-cluster.service.d/10-corosync.conf', install_dir: unitdir / 'fence-virt-seen.service.d')
 endif
 if backends['corosync'] or backends['amqp']
-        units += ['peers/leave.service.in', 'peers/seen.service.in']
+        units += ['peers/leave.service.in', 'peers/seen.service.in', 'peers/verdict.socket', 'peers/verdict@.service.in']
+        helper_sockets += 'fence-virt-verdict.socket'
+        channel_inspectors += 'fence-virt-verdict@.service'
         gate_units += ['fence-virt-leave.service', 'fence-virt-seen.service']
         install_subdir('peers/libvirt-guests.service.d', install_dir: unitdir)
 endif
+foreach unit : channel_inspectors
+        install_symlink('10-channels.conf', install_dir: unitdir / unit + '.d', pointing_to: '../fence-virt-metrics.service.d/10-channels.conf')
+endforeach
 foreach unit : gate_units
         install_symlink('10-gate.conf', install_dir: unitdir / unit + '.d', pointing_to: '../fence-virt-gate.service.d/10-gate.conf')
 endforeach
@@ -68,7 +75,7 @@ foreach unit : ['fence-virt-dial@.service', 'fence-virt-vm@.service']
         endforeach
 endforeach
 
-configure_file(input: 'restart-units.in', output: 'restart-units', configuration: {'UNITDIR': unitdir, 'SBINDIR': sbindir},
+configure_file(input: 'restart-units.in', output: 'restart-units', configuration: {'UNITDIR': unitdir, 'SBINDIR': sbindir, 'LIBEXECDIR': libexecdir},
         install_dir: libexecdir, install_mode: 'rwxr-xr-x')
 meson.add_install_script('sh', '-c', 'test -n "$DESTDIR" || echo "$0"',
         'To restart the running services and the changed sockets of fence-virt, run: ' +

@@ -11,7 +11,7 @@
 #include <stdio.h>
 
 typedef struct Verb {
-        const char *name, *arguments, *help;
+        const char *name, *arguments, *help; /* only the name for those that units and other hosts run */
         int (*run)(int argc, char *argv[]);
 } Verb;
 
@@ -35,11 +35,14 @@ static const Verb verbs[] = {
         { "metrics", "", "Print the status as OpenMetrics text", verb_metrics },
         { "import", "FILE [--apply]", "Import the configuration of fence_virtd or fence_xvmd", verb_import },
         { "help", "[VERB]", "Show this text, or the options of a verb", verb_help },
+        { "reattach", .run = verb_reattach },
+        { "serve-verdict", .run = verb_serve_verdict },
+        { "verdict", .run = verb_verdict },
 };
 
 static void print_help(void) {
         (void) puts("Usage: fence-virtctl [VERB [ARGUMENTS]]\n");
-        for (size_t i = 0; i < ELEMENTSOF(verbs); i++)
+        for (size_t i = 0; i < ELEMENTSOF(verbs) && verbs[i].help; i++)
                 printf("  %s %-*s %s\n", verbs[i].name, 22 - (int) strlen(verbs[i].name), verbs[i].arguments,
                         verbs[i].help);
         (void) puts(
@@ -58,7 +61,8 @@ static int run_verb(const char *name, int argc, char *argv[]) {
         for (size_t i = 0; i < ELEMENTSOF(verbs); i++) {
                 if (streq(name, verbs[i].name))
                         return verbs[i].run(argc, argv);
-                suggestion_consider(&nearest, name, verbs[i].name);
+                if (verbs[i].help)
+                        suggestion_consider(&nearest, name, verbs[i].name);
         }
         if (*name == '-')
                 log_error("%.*s must follow a verb that has this option. For help, run: fence-virtctl help",

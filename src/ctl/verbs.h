@@ -16,17 +16,25 @@ int verb_host(int argc, char *argv[]);
 int verb_import(int argc, char *argv[]);
 int verb_key(int argc, char *argv[]);
 int verb_metrics(int argc, char *argv[]);
+int verb_reattach(int argc, char *argv[]);
 int verb_remove(int argc, char *argv[]);
+int verb_serve_verdict(int argc, char *argv[]);
 int verb_status(int argc, char *argv[]);
 int verb_test(int argc, char *argv[]);
+int verb_verdict(int argc, char *argv[]);
 
 typedef struct PowerOptions {
-        bool json, dry_run, may_power_off, remove, test, force, cancel;
+        bool json, dry_run, may_power_off, remove, test, force, cancel, all_hosts;
         const char *probe;
+        int argc; /* the whole command, for --all-hosts */
+        char **argv;
 } PowerOptions;
 
 /* "host NAME power". words: the agent and its options, which end with NULL. */
 int host_power(const PowerOptions *flags, const char *host, char **words);
+
+/* What speaks against the confirmation that this host is off, as indented lines that the caller frees; or NULL. Takes up to five seconds. */
+char *host_find_evidence(const char *name);
 
 /* True if the socket of the corosync or AMQP transport exists. */
 bool has_peer_socket(void);

@@ -11,7 +11,7 @@
 static bool is_about_another_group(const Doctor *d, const Problem *p) {
         if (!d->group)
                 return false;
-        if (streq(p->id, "no-requester"))
+        if (streq(p->id, "no-requester") || streq(p->id, "group-without-reboot"))
                 return !streq(p->subject, d->group);
         if (streq(p->id, "key-missing") || streq(p->id, "key-duplicate")) {
                 const GroupFile *g = group_files_find(&d->groups, d->group);
@@ -39,10 +39,12 @@ void doctor_add_health_problems(Doctor *d) {
         for (size_t i = 0; i < d->health.problems.n; i++) {
                 const Problem *original = d->health.problems.list[i];
 
-                if (is_about_another_group(d, original) || is_superseded(d, original))
+                if (is_about_another_group(d, original) || (!original->host && is_superseded(d, original)))
                         continue;
 
                 Problem *p = problem_add_copy(&d->checks, original);
+                if (p->host)
+                        continue;
                 if (streq(p->id, "member-absent"))
                         doctor_amend_absent_member(d, p);
                 else if (streq(p->id, "key-missing"))

@@ -4,6 +4,7 @@
 
 #include "agents/power-conf.h"
 #include "basic/file-io.h"
+#include "basic/ip-address.h"
 #include "conf/corosync-conf.h"
 #include "doctor/doctor.h"
 #include "ipc/host-command.h"
@@ -13,6 +14,7 @@
 #define CLUSTER_UNIT "fence-virt-cluster.socket"
 #define AMQP_UNIT    "fence-virt-amqp.socket"
 
+#define RESOLVE_USEC (3 * USEC_PER_SEC)
 /* For all hosts together. */
 #define CHECK_TIMEOUT_USEC (POWER_READ_USEC + 5 * USEC_PER_SEC)
 
@@ -41,13 +43,41 @@ static void check_transport(Doctor *d, const char *unit) {
                 add_unit_problem(d, "peers-not-connected", unit);
 }
 
-static void check_corosync(Doctor *d) {
-        UnitState state = health_unit_state(&d->health, "corosync.service");
+/* Why corosync cannot use this name here, or NULL. */
+static const char *check_link_name(const char *name, bool is_own) {
+        Address found;
 
-        if (state.exists && !state.active)
-                add_unit_problem(d, "corosync-stopped", "corosync.service");
-        else if (state.active && !state.enabled)
-                problem_add(&d->checks, "corosync-not-enabled", "corosync.service");
+        if (address_parse(name, &found))
+                return NULL;
+        if (address_resolve(name, now_monotonic() + RESOLVE_USEC, &found, 1) == 0)
+                return "it does not resolve";
+        if (found.any.sa_family == AF_INET
+                        ? ntohl(found.ipv4.sin_addr.s_addr) >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET
+                        : IN6_IS_ADDR_LOOPBACK(&found.ipv6.sin6_addr))
+                return "it resolves to a loopback address";
+        if ((address_find_route(&found, &(Route){}) == -ELOOP) == is_own)
+                return NULL;
+        return is_own ? "it resolves to an address of another machine"
+                      : "it resolves to an address of this host";
+}
+
+static void check_link_names(Doctor *d) {
+        Nodes nodes = {};
+
+        if (nodes_read(COROSYNC_CONF, &nodes, NULL, &(ConfError){}) < 0)
+                return;
+        bool knows_own = nodes_find(&nodes, d->health.host) != 0;
+        for (const Node *node = nodes.list; knows_own && node < nodes.list + nodes.n; node++)
+                for (size_t i = 0; i < NODE_LINKS_MAX; i++) {
+                        const char *name = node->addresses[i],
+                                   *reason = *name ? check_link_name(name,
+                                                             node->id == nodes_find(&nodes, d->health.host))
+                                                   : NULL;
+
+                        if (reason)
+                                problem_add(&d->checks, "corosync-address", node->name, "address", name,
+                                        "reason", reason);
+                }
 }
 
 /* On a host of a cluster, the cure for shared storage is not OnlyHost=yes. */
@@ -55,7 +85,7 @@ static void check_unconnected_cluster(Doctor *d) {
         Nodes nodes = {};
 
         if (problems_find(&d->health.problems, "shared-storage", NULL) &&
-                health_unit_state(&d->health, "corosync.service").active &&
+                health_unit_state(&d->health, COROSYNC_UNIT).active &&
                 nodes_read(COROSYNC_CONF, &nodes, NULL, &(ConfError){}) >= 0 && nodes.n > 1)
                 check_transport(d, CLUSTER_UNIT);
 }
@@ -64,7 +94,7 @@ void doctor_check_peers(Doctor *d) {
         size_t n_up = health_count_hosts_up(&d->health);
 
         if (streq(d->health.backend, "cluster")) {
-                check_corosync(d);
+                check_link_names(d);
                 check_transport(d, CLUSTER_UNIT);
         } else if (streq(d->health.backend, "amqp")) {
                 check_transport(d, AMQP_UNIT);

@@ -18,8 +18,6 @@
 #define FIREWALLD_PATH "/org/fedoraproject/FirewallD1"
 #define ZONES          FIREWALLD ".zone"
 
-#define MULTICAST_SERVICE "fence-virt-listen@multicast.service"
-
 /* Longer than the default lifetime of an IGMP membership. */
 #define RECENT_USEC (10 * 60 * USEC_PER_SEC)
 
@@ -67,6 +65,26 @@ static char **select_interfaces(bool (*wanted)(const char *interface)) {
                         list[n] = NULL;
                 }
         return list;
+}
+
+/* A link-local address does not count: every interface has one, and the agent does not use it. */
+static bool has_address(const char *interface, int family) {
+        _cleanup_(freeifaddrsp) struct ifaddrs *all = NULL;
+
+        if (getifaddrs(&all) < 0)
+                return true;
+        for (const struct ifaddrs *a = all; a; a = a->ifa_next)
+                if (a->ifa_addr && a->ifa_addr->sa_family == family && streq(a->ifa_name, interface) &&
+                        (family == AF_INET ||
+                                !IN6_IS_ADDR_LINKLOCAL(
+                                        &((const struct sockaddr_in6 *) (const void *) a->ifa_addr)
+                                                 ->sin6_addr)))
+                        return true;
+        return false;
+}
+
+static bool is_ipv6_guest_bridge(const char *interface) {
+        return is_guest_bridge(interface) && has_address(interface, AF_INET6);
 }
 
 /* The list is like "22,1000-2000". */
@@ -192,17 +210,17 @@ static void check_firewalld(Doctor *d, const Port *port) {
 }
 
 /* Only a hint: the rules are not interpreted. */
-static void check_iptables(Doctor *d, const Port *port) {
+static void check_iptables(Doctor *d, const char *program, const Port *port) {
         _cleanup_free_ char *input = NULL, *all = NULL;
         _cleanup_free_ char *accept = text_format("-m %s --dport %s -j ACCEPT", port->protocol, port->text);
 
-        if (!command_run(COMMAND("iptables", "--wait", "2", "-S", "INPUT"), &input) ||
-                !command_run(COMMAND("iptables", "--wait", "2", "-S"), &all))
+        if (!command_run(COMMAND(program, "--wait", "2", "-S", "INPUT"), &input) ||
+                !command_run(COMMAND(program, "--wait", "2", "-S"), &all))
                 return;
         if ((strstr(input, " DROP") || strstr(input, " REJECT")) && !strstr(all, accept))
                 problem_add(&d->checks,
                         strstr(input, "-j ufw-") ? "firewall-blocks/ufw" : "firewall-blocks/iptables",
-                        "iptables", "port", port->text, "protocol", port->protocol);
+                        program, "port", port->text, "protocol", port->protocol);
 }
 
 static void check_firewall(Doctor *d, const char *transport, const char *protocol) {
@@ -215,10 +233,14 @@ static void check_firewall(Doctor *d, const char *transport, const char *protoco
 
         const Port port = { protocol, address.port, DECIMAL(address.port) };
         /* A call would start a firewalld that is stopped. */
-        if (health_unit_state(&d->health, "firewalld.service").active)
+        if (health_unit_state(&d->health, "firewalld.service").active) {
                 check_firewalld(d, &port);
-        else
-                check_iptables(d, &port);
+                return;
+        }
+        _cleanup_(strv_freep) char **with_ipv6 = select_interfaces(is_ipv6_guest_bridge);
+        check_iptables(d, "iptables", &port);
+        if (*with_ipv6)
+                check_iptables(d, "ip6tables", &port);
 }
 
 /* The file has a line for each interface, followed by an indented one for each of its groups. */
@@ -240,17 +262,6 @@ static bool has_joined(const char *interface, struct in_addr group) {
         return f && igmp_has_group(f, if_nametoindex(interface), group);
 }
 
-static bool has_ipv4_address(const char *interface) {
-        _cleanup_(freeifaddrsp) struct ifaddrs *all = NULL;
-
-        if (getifaddrs(&all) < 0)
-                return true;
-        for (const struct ifaddrs *a = all; a; a = a->ifa_next)
-                if (a->ifa_addr && a->ifa_addr->sa_family == AF_INET && streq(a->ifa_name, interface))
-                        return true;
-        return false;
-}
-
 static bool was_heard_recently(const Doctor *d) {
         HistoryRecord record;
 
@@ -261,7 +272,7 @@ static bool was_heard_recently(const Doctor *d) {
 }
 
 static void check_bridge(Doctor *d, const char *bridge) {
-        if (!has_ipv4_address(bridge))
+        if (!has_address(bridge, AF_INET) && !has_address(bridge, AF_INET6))
                 problem_add(&d->checks, "multicast-no-address", bridge);
         if (interface_has(bridge, "bridge/multicast_snooping") &&
                 !interface_has(bridge, "bridge/multicast_querier") && !was_heard_recently(d))
@@ -269,14 +280,14 @@ static void check_bridge(Doctor *d, const char *bridge) {
 }
 
 static void check_multicast(Doctor *d) {
-        UnitState service = health_unit_state(&d->health, MULTICAST_SERVICE);
+        UnitState service = health_unit_state(&d->health, MULTICAST_SERVICE_UNIT);
         ListenAddress address;
         struct in_addr group;
         size_t n_served = 0;
 
         if (service.exists && !service.active) {
-                problem_add(&d->checks, "unit-unavailable/multicast", MULTICAST_SERVICE, "masked",
-                        doctor_if_masked(d, MULTICAST_SERVICE));
+                problem_add(&d->checks, "unit-unavailable/multicast", MULTICAST_SERVICE_UNIT, "masked",
+                        doctor_if_masked(d, MULTICAST_SERVICE_UNIT));
                 return;
         }
         if (!health_socket_address(&d->health, MULTICAST_SOCKET_UNIT, &address) ||
@@ -292,7 +303,7 @@ static void check_multicast(Doctor *d) {
                 else
                         problem_add(&d->checks,
                                 n_served > 0 ? "multicast-interface/serves-another" : "multicast-interface",
-                                *bridge, "address", address.host, "service", MULTICAST_SERVICE);
+                                *bridge, "address", address.host, "service", MULTICAST_SERVICE_UNIT);
 }
 
 void doctor_check_network(Doctor *d) {

@@ -80,9 +80,7 @@ void doctor_check_listeners(Doctor *d) {
 
                 if (units[i].active && units[i].enabled)
                         problem_add(&d->checks, "socket", unit, "transport", health_transports[i].name);
-                else if (units[i].active)
-                        problem_add(&d->checks, "socket-not-enabled", unit);
-                else if (units[i].enabled || units[i].failed)
+                else if (!units[i].active && (units[i].enabled || units[i].failed))
                         report_stopped(
                                 d, unit, units[i].failed, health_transports[i].has_port && fence_virtd > 0);
         }

@@ -35,7 +35,8 @@ void bus_reply_done(BusReply *reply) {
 }
 
 static int wait_for_replies(HealthStorage *s, uint64_t deadline_usec) {
-        while (!has_arrived(&s->units) || !has_arrived(&s->status_text) || !has_arrived(&s->health)) {
+        while (!has_arrived(&s->units) || !has_arrived(&s->status_text) || !has_arrived(&s->health) ||
+                (s->wants_verdicts && s->health.message && !has_arrived(&s->peers))) {
                 int r = sd_bus_process(s->bus, NULL);
                 uint64_t now = now_monotonic();
 
@@ -50,12 +51,13 @@ static int wait_for_replies(HealthStorage *s, uint64_t deadline_usec) {
 }
 
 static int query_once(HealthStorage *s, uint64_t left_usec) {
-        _cleanup_(sd_bus_slot_unrefp) sd_bus_slot *units = NULL, *text = NULL, *health = NULL;
+        _cleanup_(sd_bus_slot_unrefp) sd_bus_slot *units = NULL, *text = NULL, *health = NULL, *peers = NULL;
         uint64_t deadline_usec = now_monotonic() + left_usec;
 
         bus_reply_done(&s->units);
         bus_reply_done(&s->status_text);
         bus_reply_done(&s->health);
+        bus_reply_done(&s->peers);
         int r = sd_bus_call_method_async(s->bus, &units, SYSTEMD_NAME, SYSTEMD_PATH, SYSTEMD_NAME ".Manager",
                 "ListUnitsByPatterns", on_reply, &s->units, "asas", 0, 1, "fence-virt*");
         if (r < 0)
@@ -70,7 +72,11 @@ static int query_once(HealthStorage *s, uint64_t left_usec) {
                 on_reply, &s->health, "t", left_usec - left_usec / 8);
         if (r < 0)
                 return r;
-        return wait_for_replies(s, deadline_usec);
+        r = s->wants_verdicts
+                    ? sd_bus_call_method_async(s->bus, &peers, MANAGER_NAME, BUS_PATH, MANAGER_INTERFACE,
+                              "GetVerdicts", on_reply, &s->peers, "t", left_usec - left_usec / 16)
+                    : 0;
+        return r < 0 ? r : wait_for_replies(s, deadline_usec);
 }
 
 static bool next_unit(HealthStorage *s, bool *started, const char **ret_name, const char **ret_state) {
@@ -188,10 +194,11 @@ UnitState health_unit_state(const Health *h, const char *unit) {
                 .masked = streq(load, "masked"),
                 .enabled = streq(file, "enabled"),
                 .active = streq(active, "active") || streq(active, "reloading"),
+                .inactive = streq(active, "inactive"),
                 .failed = streq(active, "failed"),
         };
 
-        if (state.active)
+        if (state.exists)
                 (void) sd_bus_get_property_trivial(h->bus, SYSTEMD_NAME, path, SYSTEMD_NAME ".Unit",
                         "ActiveEnterTimestamp", NULL, 't', &state.active_since_usec);
         return state;
@@ -232,13 +239,19 @@ bool health_socket_address(const Health *h, const char *unit, ListenAddress *ret
         return false;
 }
 
-NetworkEndpoint health_network_endpoint(void) {
-        _cleanup_(sd_bus_close_unrefp) sd_bus *bus = NULL;
-        NetworkEndpoint e = { .transport = ENDPOINT_TCP, .address = { "::", WIRE_PORT } };
+sd_bus *health_open_bus(void) {
+        sd_bus *bus = NULL;
 
         if (sd_bus_open_system(&bus) >= 0)
                 (void) sd_bus_set_method_call_timeout(bus, CALL_TIMEOUT_USEC);
+        return bus;
+}
+
+NetworkEndpoint health_network_endpoint(void) {
+        _cleanup_(sd_bus_close_unrefp) sd_bus *bus = health_open_bus();
+        NetworkEndpoint e = { .transport = ENDPOINT_TCP, .address = { "::", WIRE_PORT } };
         const Health systemd = { .bus = bus };
+
         if (!health_unit_state(&systemd, TCP_SOCKET_UNIT).active) {
                 if (health_unit_state(&systemd, MULTICAST_SOCKET_UNIT).active)
                         e.transport = ENDPOINT_MULTICAST;

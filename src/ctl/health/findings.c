@@ -2,11 +2,7 @@
 
 /* Finds the problems of the health model: in the replies of systemd and the executor, and among the members and hosts. */
 
-#include "basic/file-io.h"
-#include "channel/channels-conf.h"
 #include "health/private.h"
-#include "qemu/domain-files.h"
-#include "util/domain-channel.h"
 
 /* Members of one kind that get a problem of their own, or are named in a common one. */
 enum { NAMED_MAX = 10 };
@@ -51,6 +47,15 @@ void health_add_listener_problem(Health *h) {
                 problem_add(&h->problems, "no-listener", "");
         else if (!h->bus && h->executor_answered)
                 problem_add(&h->problems, "no-listener/unknown", "");
+        if (health_has_transport(h, "multicast") &&
+                health_service_errno(h, MULTICAST_SERVICE_UNIT) == ENODEV) {
+                Problem *p = problem_add(
+                        &h->problems, "multicast-interface/none", "", "service", MULTICAST_SERVICE_UNIT);
+
+                if (health_has_transport(h, "serial") || health_has_transport(h, "tcp") ||
+                        health_has_transport(h, "vsock"))
+                        p->severity = SEVERITY_WARN;
+        }
 }
 
 /* A service with an instance for each connection or domain is started anew by the next one. */
@@ -87,6 +92,9 @@ static const char *broker_variant(const Health *h) {
 
 /* If the table has no such variant, the row of the ID applies. */
 static const char *finding_variant(const Health *h, const Finding *finding) {
+        if (streq(finding->id, "keys-differ") && streq(finding->hint, "missing") &&
+                health_peer_has_removed_key(h, finding->subject, finding->detail))
+                return "removed";
         if (streq(finding->id, "groups-differ") || streq(finding->id, "keys-differ") ||
                 (streq(finding->id, "backend-unreachable") && finding->hint[0]))
                 return finding->hint;
@@ -111,206 +119,6 @@ void health_add_finding(Health *h, const Finding *finding) {
 
         problem_add(&h->problems, key, finding->subject, "id", finding->id, "detail", finding->detail,
                 "hint", finding->hint, "backend", h->backend);
-}
-
-/* The requesters of each group need a way to a listener. This reads libvirt's status files, which cannot hang. They are readable only by
- * root; what cannot be inspected is assumed to work. */
-
-static bool has_keys(const Health *h) {
-        return !problems_find(&h->problems, "no-keys", NULL);
-}
-
-/* vsock does not count: it reaches only the domains that have the device, so can_ask() decides for each member. */
-static bool has_network(const Health *h) {
-        return has_keys(h) && health_has_ip_listener(h);
-}
-
-static bool has_stopped_network_listener(const Health *h) {
-        for (const Transport *t = health_transports; t < health_transports + HEALTH_TRANSPORTS_MAX; t++)
-                if (t->has_port && !health_has_transport(h, t->name) &&
-                        health_unit_state(h, t->unit).enabled)
-                        return true;
-        return false;
-}
-
-/* The guests may ask another host, unless this one is set up to listen. This host cannot see the listeners of others. */
-static bool may_ask_peer(const Health *h, const HealthGroup *group) {
-        return group->has_network_sources && h->n_hosts > 1 && has_keys(h) &&
-               !has_stopped_network_listener(h);
-}
-
-static bool has_usable_source(const Health *h, const HealthGroup *group) {
-        return group->has_guest_sources || (group->has_network_sources && has_network(h));
-}
-
-/* False if the directory has no readable XML of this domain. */
-static bool read_channels(
-        const char *directory, const char *name, char *const *bind_directories, Channels *ret) {
-        _cleanup_free_ char *path = text_format("%s/%s.xml", directory, name), *xml = NULL;
-        ssize_t size = read_file_alloc(AT_FDCWD, path, DOMAIN_XML_MAX, &xml);
-        const char *reason;
-
-        return size >= 0 && channels_parse(xml, (size_t) size, bind_directories, ret, &reason) >= 0;
-}
-
-/* False if the member does not run here, or cannot be inspected. */
-static bool read_live_channel(
-        const HealthMember *member, char *const *bind_directories, DomainChannel *ret) {
-        Channels instance;
-
-        if (!read_channels(LIBVIRT_STATUS_DIR, member->name, bind_directories, &instance))
-                return false;
-        *ret = (DomainChannel){ .live = channels_any(&instance), .instance = instance };
-        return true;
-}
-
-/* Without Sources=, a request counts only if it identifies the domain: by its channel, its CID, or a bridge port that is
- * protected against spoofing. */
-static bool is_identified_without_channel(const Health *h, const Channels *instance) {
-        return (health_has_transport(h, "vsock") && instance->has_vsock) ||
-               (has_network(h) && instance->has_filter);
-}
-
-static bool can_ask(const Health *h, const HealthMember *member, char *const *bind_directories) {
-        DomainChannel channel;
-
-        if (!streq(member->host, h->host) || !read_live_channel(member, bind_directories, &channel))
-                return true;
-        return (channel.live && domain_channel_link(member->name, &channel) != LINK_DISCONNECTED) ||
-               is_identified_without_channel(h, &channel.instance);
-}
-
-/* True if one of the member's groups accepts only the requests that identify a member. */
-static bool needs_identity(const Health *h, const HealthMember *member) {
-        const HealthStorage *s = h->storage;
-
-        for (const HealthMember *m = h->members; m < h->members + h->n_members; m++)
-                for (size_t i = 0; streq(m->uuid, member->uuid) && i < s->n_groups; i++)
-                        if (streq(s->groups[i].name, m->group) && !has_usable_source(h, &s->groups[i]) &&
-                                !may_ask_peer(h, &s->groups[i]))
-                                return true;
-        return false;
-}
-
-/* The command names the member as the file does, so that the group stays the same. */
-static void suggest_add(const Health *h, Problem *p, const HealthMember *member) {
-        const GroupFile *file = group_files_find(&h->storage->files, member->group);
-        const ConfWord *word =
-                file ? group_file_member(file, (Identity){ .name = member->name, .uuid = member->uuid })
-                     : NULL;
-
-        if (word)
-                problem_command_add(p, file->name, word->text);
-}
-
-/* Even if two others can ask, this member may be the one that survives. */
-static void check_link(Health *h, const HealthMember *member, char *const *bind_directories) {
-        const char *key = "channel-disconnected";
-        DomainChannel channel;
-
-        if (!read_live_channel(member, bind_directories, &channel) ||
-                !streq(channel.instance.uuid, member->uuid) ||
-                problems_find(&h->problems, "channel-disconnected", member->name) ||
-                domain_channel_link(member->name, &channel) != LINK_DISCONNECTED)
-                return;
-        if (channel.instance.flaw)
-                key = "channel-disconnected/invalid";
-        else if (domain_channel_can_reattach(&channel))
-                key = "channel-disconnected/stuck";
-
-        Problem *p = problem_add(&h->problems, key, member->name, "flaw", channel.instance.flaw);
-        if (p->n_commands == 0)
-                suggest_add(h, p, member);
-        if (!needs_identity(h, member) || is_identified_without_channel(h, &channel.instance))
-                p->severity = SEVERITY_WARN;
-}
-
-/* A port can be attached only to a controller that the domain was started with. */
-bool health_channel_awaits_power_off(const char *name) {
-        _cleanup_(channels_conf_done) ChannelsConf conf = {};
-        Channels defined, running;
-
-        if (channels_conf_load(CHANNELS_PATH, &conf, &(ConfError){}) < 0 ||
-                !read_channels(LIBVIRT_STATUS_DIR, name, conf.bind_directories, &running) ||
-                !read_channels(LIBVIRT_DEFINITION_DIR, name, conf.bind_directories, &defined))
-                return false;
-        return channels_any(&defined) && !channels_any(&running) && !running.has_controller;
-}
-
-static const char *no_requester_key(const Health *h, const HealthGroup *group) {
-        if (!group->has_network_sources)
-                return "no-requester";
-        if (!has_keys(h))
-                return "no-requester/no-key";
-        return health_has_transport(h, "vsock") ? "no-requester/vsock" : "no-requester/network";
-}
-
-static void add_no_requester(
-        Health *h, const HealthGroup *group, const HealthMember *asker, const HealthMember *mute) {
-        Problem *p = problem_add(&h->problems, no_requester_key(h, group), group->name, "target",
-                asker ? asker->name : "its members", "member", mute->name);
-
-        if (group->has_network_sources)
-                return;
-        if (health_channel_awaits_power_off(mute->name))
-                problem_amend(p, "any/channel-pending", "member", mute->name);
-        else if (problems_find(&h->problems, "channel-disconnected", mute->name))
-                problem_amend(p, "no-requester/disconnected", "member", mute->name);
-        else
-                problem_command_add(p, group->name, mute->name);
-}
-
-static void mark_without_requester(const Health *h, HealthMember *member) {
-        if (member->fenceable != HEALTH_YES)
-                return;
-        member->fenceable = member->fenceable_if_crashed = HEALTH_NO;
-        member->fenceable_if_host_dies = h->n_hosts > 1 ? HEALTH_NO : HEALTH_UNKNOWN;
-        member->cause = "no-requester";
-        member->detail = "";
-}
-
-/* Two members that can ask suffice, because each can fence all others. A stopped member needs to fence nobody. */
-static void check_group_requesters(Health *h, const HealthGroup *group, HealthMember *members, size_t n,
-        char *const *bind_directories) {
-        const HealthMember *asker = NULL, *mute = NULL;
-
-        for (const HealthMember *member = members; member < members + n; member++) {
-                if (streq(member->state, "off") || streq(member->state, "absent"))
-                        continue;
-                if (!can_ask(h, member, bind_directories))
-                        mute = mute ?: member;
-                else if (TAKE(asker, member))
-                        return;
-        }
-        if (!mute)
-                return;
-        if (may_ask_peer(h, group)) {
-                problem_add(&h->problems, "no-requester/peer", group->name, "member", mute->name);
-                return;
-        }
-        add_no_requester(h, group, asker, mute);
-        for (HealthMember *member = members; member < members + n; member++)
-                if (!asker || member == asker)
-                        mark_without_requester(h, member);
-}
-
-void health_check_requesters(Health *h) {
-        _cleanup_(channels_conf_done) ChannelsConf conf = {};
-        const HealthStorage *s = h->storage;
-
-        for (size_t i = 0; h->bus && h->n_transports == 0 && i < h->n_members; i++)
-                mark_without_requester(h, &h->members[i]);
-        if (h->n_transports == 0 || channels_conf_load(CHANNELS_PATH, &conf, &(ConfError){}) < 0)
-                return;
-        for (size_t i = 0; health_has_transport(h, "serial") && i < h->n_members; i++)
-                check_link(h, &h->members[i], conf.bind_directories);
-        for (size_t first = 0, n; first < h->n_members; first += n) {
-                n = health_group_size(h, first);
-                for (const HealthGroup *group = s->groups; group && group < s->groups + s->n_groups; group++)
-                        if (streq(group->name, h->members[first].group) && !has_usable_source(h, group))
-                                check_group_requesters(
-                                        h, group, h->members + first, n, conf.bind_directories);
-        }
 }
 
 /* Why a member cannot be fenced. */

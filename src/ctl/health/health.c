@@ -5,6 +5,7 @@
 #include "basic/log.h"
 #include "conf/conf.h"
 #include "health/private.h"
+#include "util/host-settings.h"
 
 static void read_transports(Health *h) {
         for (const Transport *t = health_transports; t < health_transports + HEALTH_TRANSPORTS_MAX; t++)
@@ -194,8 +195,15 @@ static char *count_guests(const Health *h) {
         }
         _cleanup_free_ char *others = text_format(
                 " here; %zu more %s left to other hosts", n_elsewhere, n_elsewhere == 1 ? "is" : "are");
-        return text_format("Ready: %zu of %zu %s can be fenced%s", n_fenceable, n_here,
-                n_here == 1 ? "guest" : "guests", n_elsewhere > 0 ? others : "");
+        _cleanup_free_ char *hosts = text_format(" on %zu hosts", health_count_hosts_up(h));
+        const Problem *limit = problems_find(&h->problems, "group-without-reboot", NULL)
+                                       ?: problems_find(&h->problems, "member-alone", NULL);
+        return text_format("Ready: %zu of %zu %s can be fenced%s%s%s", n_fenceable, n_here,
+                n_here == 1 ? "guest" : "guests",
+                n_elsewhere > 0                ? others
+                : health_count_hosts_up(h) > 1 ? hosts
+                                               : "",
+                limit ? ", but " : "", limit ? limit->summary : "");
 }
 
 static void summarize(Health *h) {
@@ -208,11 +216,28 @@ static void summarize(Health *h) {
         h->summary = first ? text_format(STATUS_NOT_READY "%s", first->summary) : count_guests(h);
 }
 
-static int load_model(uint64_t timeout_usec, bool listeners, Health *ret) {
+static void read_verdicts(Health *h, sd_bus_message *m) {
+        const char *host, *state, *text;
+
+        if (m && sd_bus_message_enter_container(m, 'a', "(sss)") >= 0)
+                while (sd_bus_message_read(m, "(sss)", &host, &state, &text) > 0)
+                        health_add_verdict(h, host, state, text);
+}
+
+static void set_reasons(Health *h) {
+        for (size_t i = 0; i < h->n_members; i++)
+                free(TAKE(h->members[i].reason, health_member_reason(&h->members[i])));
+}
+
+typedef enum HealthScope { SCOPE_EXECUTOR, SCOPE_HOST, SCOPE_SITE } HealthScope;
+
+static int load_model(uint64_t timeout_usec, HealthScope scope, Health *ret) {
         HealthStorage *s = must(calloc(1, sizeof(*s)));
         _cleanup_(health_done) Health h = { .host = s->host, .backend = "", .storage = s };
+        _cleanup_free_ char *settings_error = NULL;
 
         s->unit_state = s->status = "";
+        s->wants_verdicts = scope == SCOPE_SITE;
         (void) gethostname(s->host, sizeof(s->host) - 1);
         int bus_error = health_query(s, timeout_usec);
         if (sd_bus_error_has_names(&s->health.error, SD_BUS_ERROR_ACCESS_DENIED,
@@ -224,7 +249,9 @@ static int load_model(uint64_t timeout_usec, bool listeners, Health *ret) {
         h.bus = s->units.message ? s->bus : NULL;
         read_transports(&h);
         if (h.executor_answered) {
-                (void) group_files_load(GROUP_FILES_DIR, &s->files); /* only for the nodes */
+                (void) group_files_load(GROUP_FILES_DIR, &s->files); /* only for the nodes and actions */
+                (void) host_settings_load(&s->settings, &settings_error);
+                read_verdicts(&h, s->peers.message);
                 int r = read_reply(&h, s->health.message);
                 if (r < 0)
                         return r;
@@ -236,29 +263,41 @@ static int load_model(uint64_t timeout_usec, bool listeners, Health *ret) {
         for (size_t i = 0; i < h.n_hosts; i++)
                 read_outlook(&h, i);
         sort_members(&h);
-        if (listeners) {
+        if (scope >= SCOPE_HOST) {
+                health_add_own_state(&h);
                 health_add_listener_problem(&h);
                 health_add_unit_problems(&h);
                 health_check_requesters(&h);
+                health_check_groups(&h);
         }
         health_check_elsewhere(&h);
         health_check_departures(&h);
-        for (size_t i = 0; i < h.n_members; i++)
-                h.members[i].reason = health_member_reason(&h.members[i]);
+        set_reasons(&h);
         health_add_member_problems(&h);
         health_add_host_problems(&h);
         health_add_held_starts(&h);
+        health_reduce_to_removal(&h);
         summarize(&h);
+        h.hosts[0].ready = h.ready ? HEALTH_YES : HEALTH_NO;
+        if (scope == SCOPE_SITE && h.n_hosts > 1) {
+                health_combine_site(&h);
+                set_reasons(&h);
+                health_probe_lost_hosts(&h);
+        }
         *ret = TAKE(h, (Health){});
         return 0;
 }
 
 int health_load(uint64_t timeout_usec, Health *ret) {
-        return load_model(timeout_usec, true, ret);
+        return load_model(timeout_usec, SCOPE_SITE, ret);
+}
+
+int health_load_host(uint64_t timeout_usec, Health *ret) {
+        return load_model(timeout_usec, SCOPE_HOST, ret);
 }
 
 int health_load_executor(uint64_t timeout_usec, Health *ret) {
-        return load_model(timeout_usec, false, ret);
+        return load_model(timeout_usec, SCOPE_EXECUTOR, ret);
 }
 
 void health_done(Health *h) {
@@ -268,6 +307,11 @@ void health_done(Health *h) {
                 bus_reply_done(&s->units);
                 bus_reply_done(&s->status_text);
                 bus_reply_done(&s->health);
+                bus_reply_done(&s->peers);
+                for (size_t i = 0; i < s->n_verdicts; i++)
+                        json_object_put(s->verdicts[i].document);
+                free(s->verdicts);
+                settings_free(s->settings);
                 sd_bus_close_unref(s->bus); /* a flush would wait for a hung bus */
                 group_files_done(&s->files);
                 free(s->properties);
@@ -319,6 +363,13 @@ char *health_host_outlook(const HealthHost *host) {
         return text_format("%s%s%s", text, host->why[0] ? ": " : "", host->why);
 }
 
+void health_put_answer(json_object *parent, const char *key, HealthAnswer answer) {
+        if (answer == HEALTH_UNKNOWN)
+                put_null(parent, key);
+        else
+                put_bool(parent, key, answer == HEALTH_YES);
+}
+
 json_object *health_hosts_to_json(const Health *h) {
         json_object *array = must(json_object_new_array());
 
@@ -342,6 +393,7 @@ json_object *health_hosts_to_json(const Health *h) {
                         put_bool(entry, "tested", device->tested == HEALTH_YES);
                         put_string(entry, "reason", device->problem);
                 }
+                health_put_answer(object, "ready", host->ready);
         }
         return array;
 }

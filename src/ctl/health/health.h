@@ -34,6 +34,7 @@ typedef struct HealthMember {
         const char *cause, *detail;
         char *reason;
         const char *nearest; /* for an absent member: the most similar name of a domain */
+        bool is_mute; /* it runs, but without a connected channel or another way for its host to identify it */
 } HealthMember;
 
 /* It is not on this host, as AllowAbsent= permits. */
@@ -66,6 +67,7 @@ typedef struct HealthHost {
         size_t n_devices;
         const char *switching; /* "off" or "on" while this host repeats that command; else "" */
         const char *switch_error; /* of its last attempt, or "" */
+        HealthAnswer ready; /* by its own examination */
 } HealthHost;
 
 typedef struct Transport {
@@ -73,11 +75,13 @@ typedef struct Transport {
         bool has_port;
 } Transport;
 
+#define COROSYNC_UNIT "corosync.service"
+
 enum { HEALTH_TRANSPORTS_MAX = 6 };
 extern const Transport health_transports[HEALTH_TRANSPORTS_MAX];
 
 typedef struct Health {
-        bool ready; /* every member can be fenced, and no problem is a failure */
+        bool ready; /* every member can be fenced, and no host has a failure */
         bool executor_answered; /* otherwise there are no members and no peers */
         char *summary; /* one line, which starts with "Ready" or "Not ready" */
         const char *host; /* the name of this host */
@@ -97,9 +101,19 @@ typedef struct Health {
 /* Returns within the timeout, whatever hangs. A dead executor, bus or backend is a problem in *ret, not an error. Logs
  * nothing. -EACCES: polkit denies the caller org.fencevirt1.explain. */
 int health_load(uint64_t timeout_usec, Health *ret);
-/* The same, assuming that requests reach the executor. */
+/* The same without what the peers find on themselves. */
+int health_load_host(uint64_t timeout_usec, Health *ret);
+/* Likewise, and assuming that requests reach the executor. */
 int health_load_executor(uint64_t timeout_usec, Health *ret);
 void health_done(Health *h);
+
+/* What a model of health_load_host() tells the peers. The caller releases it. */
+json_object *health_own_verdict(const Health *h);
+/* It belongs to the verdict. */
+const char *health_verdict_text(json_object *verdict);
+
+/* True if corosync was stopped on this host, which has closed its gate for that. */
+bool health_has_left_cluster(void);
 
 static inline bool health_has_transport(const Health *h, const char *transport) {
         for (size_t i = 0; i < h->n_transports; i++)
@@ -163,6 +177,8 @@ char *health_host_outlook(const HealthHost *host);
 /* What a held start waits for, as a clause. The caller frees it. */
 char *health_held_reason(const HeldStart *held, bool gate_is_closed);
 
+/* HEALTH_UNKNOWN is null. */
+void health_put_answer(json_object *parent, const char *key, HealthAnswer answer);
 /* The "hosts" array of the JSON documents. */
 json_object *health_hosts_to_json(const Health *h);
 
@@ -171,8 +187,8 @@ void metrics_write(FILE *f, const Health *h, const MemberHistory *history, uint6
 
 /* The state of a systemd unit. All false if systemd does not answer. */
 typedef struct UnitState {
-        bool exists, masked, enabled, active, failed;
-        uint64_t active_since_usec; /* CLOCK_REALTIME */
+        bool exists, masked, enabled, active, inactive, failed;
+        uint64_t active_since_usec; /* its last start in this boot (CLOCK_REALTIME), or 0 */
 } UnitState;
 
 UnitState health_unit_state(const Health *h, const char *unit);

@@ -106,9 +106,26 @@ Problem *problem_add_copy(Problems *all, const Problem *original) {
         p->severity = original->severity;
         p->summary = must(strdup(original->summary));
         p->cause = original->cause ? must(strdup(original->cause)) : NULL;
+        p->host = original->host ? must(strdup(original->host)) : NULL;
         p->cure = original->cure ? must(strdup(original->cure)) : NULL;
         for (size_t i = 0; i < original->n_commands; i++)
                 take_command(p, must(strdup(original->commands[i])));
+        return p;
+}
+
+Problem *problem_add_remote(Problems *all, const char *host, json_object *entry) {
+        Problem *p = problem_new(all, get_string(entry, "id"), get_string(entry, "subject"));
+        json_object *commands = json_object_object_get(entry, "commands");
+        const char *cause = get_string(entry, "cause"), *cure = get_string(entry, "cure");
+
+        p->severity = streq(get_string(entry, "severity"), severities[SEVERITY_WARN].name) ? SEVERITY_WARN
+                                                                                           : SEVERITY_FAIL;
+        p->host = must(strdup(host));
+        p->summary = must(strdup(get_string(entry, "summary")));
+        p->cause = *cause ? must(strdup(cause)) : NULL;
+        p->cure = *cure ? must(strdup(cure)) : NULL;
+        for (size_t i = 0; i < array_length(commands); i++)
+                take_command(p, must(strdup(get_string(json_object_array_get_idx(commands, i), NULL))));
         return p;
 }
 
@@ -130,7 +147,8 @@ void problem_command_add(Problem *p, const char *group, const char *member) {
 
 const Problem *problems_find(const Problems *all, const char *id, const char *subject) {
         for (size_t i = 0; i < all->n; i++)
-                if (streq(all->list[i]->id, id) && (!subject || streq(all->list[i]->subject, subject)))
+                if (!all->list[i]->host && streq(all->list[i]->id, id) &&
+                        (!subject || streq(all->list[i]->subject, subject)))
                         return all->list[i];
         return NULL;
 }
@@ -143,33 +161,51 @@ size_t problems_count(const Problems *all, Severity severity) {
         return n;
 }
 
+/* NULL if there is nothing to say. */
+static char *format_cure(const Problem *p) {
+        if (p->host)
+                return text_format("on %s:%s%s", p->host, p->cure ? " " : "", p->cure ?: "");
+        return p->cure ? must(strdup(p->cure)) : NULL;
+}
+
 void problem_print(const Problem *p) {
-        output_labelled(severities[p->severity].colour, severities[p->severity].label, "%s", p->summary);
+        _cleanup_free_ char *cure = format_cure(p),
+                            *summary = p->host ? text_format(REPORTED_BY, p->summary, p->host) : NULL;
+
+        output_labelled(
+                severities[p->severity].colour, severities[p->severity].label, "%s", summary ?: p->summary);
         if (p->cause)
                 output_labelled(COLOUR_NONE, "      cause  ", "%s", p->cause);
-        if (p->cure)
-                output_labelled(COLOUR_NONE, "      cure   ", "%s", p->cure);
+        if (cure)
+                output_labelled(COLOUR_NONE, "      cure   ", "%s", cure);
         for (size_t i = 0; i < p->n_commands; i++)
-                output_line("      %-6s %s", i == 0 && !p->cure ? "cure" : "", p->commands[i]);
+                output_line("      %-6s %s", i == 0 && !cure ? "cure" : "", p->commands[i]);
+}
+
+void problem_put(json_object *array, const Problem *p) {
+        json_object *o = put_object(array, NULL);
+        _cleanup_free_ char *cure = format_cure(p);
+
+        /* Programs take an ID for the state of the host that they have asked. */
+        put_string(o, "id", p->host ? "on-other-host" : p->id);
+        put_string(o, "severity", severities[p->severity].name);
+        put_string(o, "subject", p->subject);
+        put_string(o, "summary", p->summary);
+        put_string(o, "cause", p->cause ? p->cause : "");
+        put_string(o, "cure", cure ? cure : "");
+        put_string(o, "host", p->host);
+        put_string(o, "host_id", p->host ? p->id : NULL);
+        /* Programs run "commands" where they have asked. */
+        json_object *here = put_array(o, "commands"), *there = put_array(o, "host_commands");
+        for (size_t k = 0; k < p->n_commands; k++)
+                put_string(p->host ? there : here, NULL, p->commands[k]);
 }
 
 void problems_put(json_object *parent, const char *key, const Problems *all) {
         json_object *array = put_array(parent, key);
 
-        for (size_t i = 0; i < all->n; i++) {
-                const Problem *p = all->list[i];
-                json_object *o = put_object(array, NULL);
-
-                put_string(o, "id", p->id);
-                put_string(o, "severity", severities[p->severity].name);
-                put_string(o, "subject", p->subject);
-                put_string(o, "summary", p->summary);
-                put_string(o, "cause", p->cause ? p->cause : "");
-                put_string(o, "cure", p->cure ? p->cure : "");
-                json_object *commands = put_array(o, "commands");
-                for (size_t k = 0; k < p->n_commands; k++)
-                        put_string(commands, NULL, p->commands[k]);
-        }
+        for (size_t i = 0; i < all->n; i++)
+                problem_put(array, all->list[i]);
 }
 
 static void problem_free(Problem *p) {
@@ -180,6 +216,7 @@ static void problem_free(Problem *p) {
         free(p->summary);
         free(p->cause);
         free(p->cure);
+        free(p->host);
         free(p);
 }
 

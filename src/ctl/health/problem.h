@@ -26,6 +26,7 @@ typedef struct Problem {
         char *cause, *cure; /* NULL if there is none */
         char **commands; /* shell lines that repair it when run in this order */
         size_t n_commands;
+        char *host; /* the other host that has the problem, and where the cure is typed; NULL for this one */
 } Problem;
 
 typedef struct Problems {
@@ -53,9 +54,16 @@ const char *format_decimal(char buffer[static DECIMAL_SIZE], uint64_t n);
 /* Adds the command "fence-virtctl add GROUP MEMBER". */
 void problem_command_add(Problem *p, const char *group, const char *member);
 
-/* The first problem with this ID and, unless it is NULL, this subject. NULL if there is none. */
+/* Adds an entry of the array that problems_put() has written on that host. */
+Problem *problem_add_remote(Problems *all, const char *host, json_object *entry);
+
+/* The first problem of this host with this ID and, unless it is NULL, this subject. NULL if there is none. */
 const Problem *problems_find(const Problems *all, const char *id, const char *subject);
 size_t problems_count(const Problems *all, Severity severity);
+/* The format of a summary and its host. */
+#define REPORTED_BY "%s (reported by %s)"
+
 void problem_print(const Problem *p);
+void problem_put(json_object *array, const Problem *p);
 void problems_put(json_object *parent, const char *key, const Problems *all);
 void problems_done(Problems *all);

@@ -69,8 +69,6 @@ static void translation_file_name(const char *text, char ret[static FILE_NAME_SI
 
 /* Translates fence_virtd's listener settings into unit drop-ins, authentication settings and a key. */
 
-#define UNIT_DROPIN "/etc/systemd/system/fence-virt-listen@%s.%s.d/imported.conf"
-
 enum { ENDPOINT_SIZE = INET6_ADDRSTRLEN + sizeof("[]:65535") };
 
 static unsigned take_port(Translation *t, const LegacyNode *block) {

@@ -12,6 +12,8 @@
 #define GROUPS_DIR    CONFDIR "/groups.d"
 #define IMPORTED_CONF CONFDIR "/fence-virt.conf.d/imported.conf"
 
+#define UNIT_DROPIN "/etc/systemd/system/fence-virt-listen@%s.%s.d/imported.conf" /* transport, unit type */
+
 /* The limits of the executor. */
 enum { IMPORT_GROUPS_MAX = 4096, IMPORT_NAME_SIZE = 256 };
 

@@ -336,12 +336,32 @@ static void put_keys(Membership *m) {
         }
 }
 
+/* Not an error: db1 and db2 may both be meant. */
+static void warn_of_similar_group(Membership *m) {
+        Suggestion closest = {};
+
+        for (size_t i = 0; !m->old && i < m->all.n; i++)
+                suggestion_consider(&closest, m->group.name, m->all.list[i].name);
+        if (!closest.name[0] || role_of_process() == ROLE_PEER)
+                return;
+        _cleanup_free_ char *name = shell_quote(m->group.name);
+        report_warning(&m->t,
+                "%s is a new group, whose members cannot fence those of %s. If you meant %s, add them there, and run: fence-virtctl remove %s%s",
+                m->group.name, closest.name, closest.name, name,
+                role_of_process() == ROLE_ALONE ? "" : " --all-hosts");
+}
+
 static void report_group(Add *a) {
         Membership *m = &a->m;
         const GroupFile *g = &m->group;
         size_t n = g->words[GROUP_MEMBERS].n;
 
         report_state(&m->t, g->name, "%zu member%s in %s", n, n == 1 ? "" : "s", g->path);
+        warn_of_similar_group(m);
+        if (group_file_has_only_off(g))
+                report_warning(&m->t,
+                        "Actions= of %s lacks reboot, so the fence device needs pcmk_reboot_action=off, and fenced guests stay off.",
+                        g->name);
         if (m->settings->policy_default == POLICY_DEFAULT_ALLOW && m->all.n == 0)
                 report_warning(&m->t,
                         "Default=allow ends with this first group: domains outside of groups can no longer be fenced. Add each other cluster now.");
@@ -410,7 +430,7 @@ int verb_add(int argc, char *argv[]) {
         if (n < 2)
                 return options_usage_error(&syntax);
         if (all_hosts && role_of_process() == ROLE_ALONE)
-                return all_hosts_run(&a.m.t, argc, argv, NULL);
+                return all_hosts_run(&a.m.t, &(RepeatedCommand){ argc, argv });
         _cleanup_free_ char **domains = must(calloc(n, sizeof(*domains)));
         a.options = options;
         a.operands = operands;

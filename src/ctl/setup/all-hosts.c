@@ -9,9 +9,7 @@ typedef struct AllHosts {
         Site site;
         Settings *settings;
         Nodes nodes;
-        int argc;
-        char **argv;
-        const char *key;
+        const RepeatedCommand *command;
         json_object *document; /* that of this host */
 } AllHosts;
 
@@ -74,31 +72,30 @@ static char *order_hosts(AllHosts *a) {
         size_t at = 0;
         while (!s->hosts[at].local)
                 at++;
-        for (; a->key && at > 0; at--)
+        for (; a->command->key && at > 0; at--)
                 s->hosts[at] = TAKE(s->hosts[at - 1], s->hosts[at]);
-        for (; !a->key && at + 1 < s->n; at++)
+        for (; !a->command->key && at + 1 < s->n; at++)
                 s->hosts[at] = TAKE(s->hosts[at + 1], s->hosts[at]);
         return NULL;
 }
 
-static char *run_on(
-        const AllHosts *a, const SiteHost *h, bool dry_run, Bytes *ret_output, bool *ret_refused) {
-        _cleanup_free_ const char **argv = must(calloc((size_t) a->argc + 5, sizeof(*argv)));
+static char *run_on(const AllHosts *a, SiteHost *h, bool dry_run, Bytes *ret_output, bool *ret_refused) {
+        _cleanup_free_ const char **argv = must(calloc((size_t) a->command->argc + 5, sizeof(*argv)));
         _cleanup_(bytes_done) Bytes key = {};
         size_t n = 0;
 
-        int r = a->key && !h->local ? key_read(a->key, &key) : 0;
+        int r = a->command->key && !h->local ? key_read(a->command->key, &key) : 0;
         if (r < 0 && !(r == -ENOENT && dry_run))
-                return text_format("Cannot send it %s: %s.", a->key, strerror(-r));
+                return text_format("Cannot send it %s: %s.", a->command->key, strerror(-r));
         argv[n++] = "env";
         argv[n++] = h->local ? ROLE_VARIABLE "=origin" : ROLE_VARIABLE "=peer";
         argv[n++] = SBINDIR "/fence-virtctl";
-        argv[n++] = a->argv[0];
+        argv[n++] = a->command->argv[0];
         if (dry_run)
                 argv[n++] = "--dry-run";
-        for (int i = 1; i < a->argc; i++)
-                argv[n++] = a->argv[i];
-        return site_run_full(h, argv, key, ret_output, ret_refused);
+        for (int i = 1; i < a->command->argc; i++)
+                argv[n++] = a->command->argv[i];
+        return site_run_full(h, argv, a->command->key ? key : a->command->input, ret_output, ret_refused);
 }
 
 static void record(AllHosts *a, const SiteHost *h, Bytes output) {
@@ -152,12 +149,30 @@ static int check_hosts(AllHosts *a) {
         return EXIT_SUCCESS;
 }
 
-int all_hosts_run(const Transaction *options, int argc, char *argv[], const char *key) {
+/* Returns NULL or an error message. */
+static char *leave_out(AllHosts *a, const char *name) {
+        uint32_t node = nodes_find(&a->nodes, name);
+        Site *s = &a->site;
+
+        for (size_t i = 0; i < s->n; i++) {
+                if (!streq(s->hosts[i].name, name) &&
+                        (node == 0 || nodes_find(&a->nodes, s->hosts[i].name) != node))
+                        continue;
+                for (size_t k = 0; k < array_length(s->reports); k++)
+                        if (json_object_array_get_idx(s->reports, k) == s->hosts[i].report) {
+                                (void) json_object_array_del_idx(s->reports, k, 1);
+                                break;
+                        }
+                memmove(&s->hosts[i], &s->hosts[i + 1], (--s->n - i) * sizeof(*s->hosts));
+                break;
+        }
+        return s->n == 0 ? text_format("There is no host other than %s.", name) : NULL;
+}
+
+int all_hosts_run(const Transaction *options, const RepeatedCommand *command) {
         _cleanup_(all_hosts_done)
                 AllHosts a = { .site = { .json = options->json, .dry_run = options->dry_run },
-                        .argc = argc,
-                        .argv = argv,
-                        .key = key };
+                        .command = command };
         Site *s = &a.site;
 
         if (geteuid() != 0)
@@ -166,6 +181,8 @@ int all_hosts_run(const Transaction *options, int argc, char *argv[], const char
         _cleanup_free_ char *why = list_hosts(&a);
         if (!why)
                 why = order_hosts(&a);
+        if (!why && command->except)
+                why = leave_out(&a, command->except);
         if (why)
                 return site_fail(s, NULL, "%s Nothing was changed.", why);
         if (check_hosts(&a) != EXIT_SUCCESS)
@@ -179,6 +196,6 @@ int all_hosts_run(const Transaction *options, int argc, char *argv[], const char
                 record(&a, &s->hosts[i], output);
         }
         if (s->json)
-                site_print(s, must(TAKE(a.document, NULL)));
+                site_print(s, TAKE(a.document, NULL) ?: output_document());
         return EXIT_SUCCESS;
 }

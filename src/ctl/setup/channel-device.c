@@ -17,7 +17,7 @@
         "<reconnect enabled='yes' timeout='1'/><seclabel model='dac' relabel='no'/>"
 #define XML_TAIL "</source><target type='virtio' name='" CHANNEL_NAME "'/></channel>"
 
-enum { CONNECT_WAIT_MSEC = 3000, CONNECT_POLL_MSEC = 20 };
+enum { CONNECT_POLL_MSEC = 20 };
 
 static bool xml_matches(const char *xml, const char *xpath) {
         _cleanup_(xmlFreeDocp) xmlDocPtr document = xml ? xml_parse(xml, strlen(xml)) : NULL;
@@ -242,7 +242,7 @@ static int complete_definition(
 
 /* QEMU connects in the background, and nothing reports when it has. */
 static bool stays_disconnected(const Domain *d, const DomainChannel *c) {
-        uint64_t deadline = now_monotonic() + CONNECT_WAIT_MSEC * USEC_PER_MSEC;
+        uint64_t deadline = now_monotonic() + CHANNEL_CONNECT_MSEC * USEC_PER_MSEC;
 
         while (domain_channel_link(d->name, c) == LINK_DISCONNECTED) {
                 if (now_monotonic() >= deadline)
@@ -252,18 +252,21 @@ static bool stays_disconnected(const Domain *d, const DomainChannel *c) {
         return false;
 }
 
+int channel_device_reattach(Transaction *t, const Domain *d) {
+        int r = detach(t, d, VIR_DOMAIN_AFFECT_LIVE, OURS);
+
+        if (r <= 0)
+                return r;
+        r = attach_live(t, d);
+        return r < 0 ? r : 1;
+}
+
 /* Returns 1 if the channel was attached again. One that connects by itself is left alone, since it would lose that ability. */
 static int reattach(Transaction *t, const Domain *d, const DomainChannel *c) {
         if (!domain_channel_can_reattach(c) || domain_channel_link(d->name, c) != LINK_DISCONNECTED)
                 return 0;
         int r = t->dry_run ? 0 : admit_qemu(t, d->handle);
-        if (r < 0 || !stays_disconnected(d, c))
-                return r;
-        r = detach(t, d, VIR_DOMAIN_AFFECT_LIVE, OURS);
-        if (r <= 0)
-                return r;
-        r = attach_live(t, d);
-        return r < 0 ? r : 1;
+        return r < 0 || !stays_disconnected(d, c) ? r : channel_device_reattach(t, d);
 }
 
 static const char *describe(Transaction *t, const Domain *d, const DomainChannel *c, bool *ret_pending) {

@@ -15,5 +15,11 @@ int channel_socket_enable(Transaction *t);
  * domain runs without a connected channel afterwards. */
 int channel_device_add(Transaction *t, const Domain *d, char *const *bind_directories);
 
+/* A QEMU that reconnects by itself has done so within this time. */
+enum { CHANNEL_CONNECT_MSEC = 3000 };
+
+/* Unplugs the live channel and plugs it in again. Returns 0 if the domain has none of the form that channel_device_add() makes, else 1. */
+int channel_device_reattach(Transaction *t, const Domain *d);
+
 /* Removes only a channel of the form that channel_device_add() makes. */
 int channel_device_remove(Transaction *t, const Domain *d, char *const *bind_directories);

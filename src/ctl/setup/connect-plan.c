@@ -2,33 +2,10 @@
 
 #include "setup/connect-plan.h"
 
-#include "basic/names.h"
-#include "basic/text-file.h"
+#include "setup/corosync-edit.h"
 
 #include <arpa/inet.h>
-
-bool facts_have(Bytes facts, const char *key, const char *value) {
-        _cleanup_free_ char *prefix = text_format("%s=", key);
-
-        return facts.data && text_has_line(facts.data, prefix, value);
-}
-
-char *facts_get(Bytes facts, const char *key, size_t index) {
-        _cleanup_free_ char *prefix = text_format("\n%s=", key);
-
-        for (const char *p = facts.data; p && (p = strstr(p, prefix));) {
-                p += strlen(prefix);
-                if (index-- == 0)
-                        return must(strndup(p, strcspn(p, "\n")));
-        }
-        return NULL;
-}
-
-Bytes facts_key(Bytes facts) {
-        char *key = facts_get(facts, "key", 0);
-
-        return (Bytes){ key, key ? strlen(key) : 0 };
-}
+#include <assert.h>
 
 /* AF_UNSPEC if it is no address. */
 static int family_of(const char *address) {
@@ -54,14 +31,19 @@ static bool normalize(const char *address, char ret[static INET6_ADDRSTRLEN]) {
 
 char *connect_plan_add_host(ConnectPlan *p, char *argument) {
         char *address = argument;
-        ConnectHost new = { .name = strsep(&address, "=") };
+        char *name = strsep(&address, "="), *at = strrchr(name, '@');
+        ConnectHost new = { .name = at ? at + 1 : name, .user = at ? name : NULL };
 
+        if (at)
+                *at = '\0';
         if (p->n == NODES_MAX)
                 return text_format("Cannot connect more than %d hosts.", NODES_MAX);
         if (!*new.name || strlen(new.name) >= NODE_NAME_SIZE || !node_name_is_plain(new.name))
                 return text_format(
                         "Invalid host name \"%s\": use 1 to %d letters, digits, '.', '_' and '-'.", new.name,
                         NODE_NAME_SIZE - 1);
+        if (new.user && (!*new.user || *new.user == '-'))
+                return text_format("Invalid user name \"%s\" for %s.", new.user, new.name);
         if (address && !normalize(address, new.address))
                 return text_format(
                         "Invalid address \"%s\" for %s: give an IPv4 or IPv6 address that the other hosts can reach.",
@@ -74,8 +56,10 @@ char *connect_plan_add_host(ConnectPlan *p, char *argument) {
 }
 
 void connect_plan_done(ConnectPlan *p) {
-        for (ConnectHost *h = p->hosts; h < p->hosts + p->n; h++)
+        for (ConnectHost *h = p->hosts; h < p->hosts + p->n; h++) {
                 bytes_done(&h->facts);
+                free(h->warning);
+        }
         free(p->conf);
 }
 
@@ -157,79 +141,56 @@ static bool find_address(
         return false;
 }
 
-static char *write_conf(ConnectPlan *p, int family) {
-        char address[INET6_ADDRSTRLEN],
-                *conf = text_format("# Written by fence-virtctl connect. Keep it the same on all hosts.\n"
-                                    "totem {\n"
-                                    "    version: 2\n"
-                                    "    cluster_name: fence-virt\n"
-                                    "    transport: knet\n"
-                                    "    crypto_cipher: aes256\n"
-                                    "    crypto_hash: sha256\n"
-                                    "}\n"
-                                    "logging {\n"
-                                    "    to_syslog: yes\n"
-                                    "}\n"
-                                    "quorum {\n"
-                                    "    provider: corosync_votequorum\n"
-                                    "%s}\n"
-                                    "nodelist {\n",
-                        p->n == 2 ? "    two_node: 1\n" : "");
+static char *check_address(ConnectPlan *p, const ConnectHost *h) {
+        char address[INET6_ADDRSTRLEN];
 
-        for (size_t i = 0; i < p->n; i++) {
-                if (!find_address(p, &p->hosts[i], family, address)) {
-                        free(conf);
-                        return NULL;
-                }
-                _cleanup_free_ char *node = text_format(
-                        "    node {\n        name: %s\n        nodeid: %zu\n        ring0_addr: %s\n    }\n",
-                        p->hosts[i].name, i + 1, address);
-                text_append(&conf, "", node);
-        }
-        text_append(&conf, "", "}\n");
-        return conf;
+        if (find_address(p, h, AF_INET, address) || find_address(p, h, AF_INET6, address))
+                return NULL;
+        if (*h->address)
+                return text_format("%s is not an address of %s alone. Choose one from hostname -I there.",
+                        h->address, h->name);
+        return text_format(
+                "The name %s does not resolve to an address of that host which the others can use; 127.0.1.1 is none. Write %s=ADDRESS.",
+                h->name, h->name);
 }
+
+/* With the next free ID. False if the host has no address of this family. */
+static bool add_node(ConnectPlan *p, ConnectHost *h, int family) {
+        Node node = { .id = 1 };
+
+        assert(p->nodes.n < NODES_MAX);
+        for (size_t i = 0; i < p->nodes.n; i++)
+                if (p->nodes.list[i].id >= node.id)
+                        node.id = p->nodes.list[i].id + 1;
+        COPY_STRING(node.name, h->name);
+        if (!find_address(p, h, family, node.addresses[0]))
+                return false;
+        p->nodes.list[p->nodes.n] = node;
+        h->node = &p->nodes.list[p->nodes.n++];
+        return true;
+}
+
+static bool add_all_nodes(ConnectPlan *p, int family) {
+        p->nodes.n = 0;
+        for (ConnectHost *h = p->hosts; h < p->hosts + p->n; h++)
+                if (!add_node(p, h, family))
+                        return false;
+        return true;
+}
+
+#define MIXED_FAMILIES "The hosts need either all IPv4 or all IPv6 addresses. Write each as HOST=ADDRESS."
 
 static char *plan_new_cluster(ConnectPlan *p) {
-        char address[INET6_ADDRSTRLEN];
-        unsigned line;
-
         for (ConnectHost *h = p->hosts; h < p->hosts + p->n; h++) {
-                if (find_address(p, h, AF_INET, address) || find_address(p, h, AF_INET6, address))
-                        continue;
-                if (*h->address)
-                        return text_format(
-                                "%s is not an address of %s alone. Choose one from hostname -I there.",
-                                h->address, h->name);
-                return text_format(
-                        "The name %s does not resolve to an address of that host which the others can use; 127.0.1.1 is none. Write %s=ADDRESS.",
-                        h->name, h->name);
+                char *error = check_address(p, h);
+
+                if (error)
+                        return error;
         }
-        p->conf = write_conf(p, AF_INET);
-        if (!p->conf)
-                p->conf = write_conf(p, AF_INET6);
-        if (!p->conf)
-                return text_format(
-                        "The hosts need either all IPv4 or all IPv6 addresses. Write each as HOST=ADDRESS.");
-        const char *why = nodes_parse(p->conf, &p->nodes, NULL, &line);
-        if (why)
-                return text_format("Cannot make a corosync.conf: %s.", why);
-        for (size_t i = 0; i < p->n; i++)
-                p->hosts[i].node = &p->nodes.list[i];
+        if (!add_all_nodes(p, AF_INET) && !add_all_nodes(p, AF_INET6))
+                return text_format(MIXED_FAMILIES);
+        p->conf = corosync_conf_new(&p->nodes);
         return NULL;
-}
-
-static char *conf_of(const ConnectHost *h) {
-        char *conf = must(strdup(""));
-
-        for (size_t i = 0;; i++) {
-                _cleanup_free_ char *line = facts_get(h->facts, "conf", i);
-
-                if (!line)
-                        return conf;
-                text_append(&conf, "", line);
-                text_append(&conf, "", "\n");
-        }
 }
 
 /* A node that has an address is matched by it: a name alone does not show that the cluster means this machine. */
@@ -243,24 +204,89 @@ static bool is_node(const ConnectHost *h, const Node *node) {
                facts_have(h->facts, "hostname", node->name) || facts_have(h->facts, "hostname", first);
 }
 
-static bool have_same_nodes(const Nodes *a, const Nodes *b) {
-        for (size_t i = 0; i < a->n; i++)
-                if (nodes_find(b, a->list[i].name) != a->list[i].id ||
-                        nodes_find(b, a->list[i].addresses[0]) != nodes_find(a, a->list[i].addresses[0]))
+static bool has_all_nodes(const Nodes *whole, const Nodes *part) {
+        for (const Node *node = part->list; node < part->list + part->n; node++)
+                if (nodes_find(whole, node->name) != node->id ||
+                        nodes_find(whole, node->addresses[0]) != nodes_find(part, node->addresses[0]))
                         return false;
-        return a->n == b->n;
+        return true;
+}
+
+static char *read_nodes(const ConnectHost *h, Nodes *ret, CorosyncKey *ret_key) {
+        _cleanup_free_ char *conf = facts_conf(h->facts);
+        unsigned line;
+        const char *why = nodes_parse(conf, ret, ret_key, &line);
+
+        return why ? text_format(COROSYNC_CONF
+                             ":%u on %s: %s. Correct the file, or move it away if it is unused.",
+                             line, h->name, why)
+                   : NULL;
+}
+
+static bool is_editable(const ConnectHost *h) {
+        _cleanup_free_ char *conf = facts_conf(h->facts);
+
+        return corosync_conf_is_editable(conf);
+}
+
+/* The file with the most nodes is that of the cluster: an interrupted run has added them on some hosts only. */
+static char *read_cluster(ConnectPlan *p, const ConnectHost **ret_first, CorosyncKey *key) {
+        for (ConnectHost *h = p->hosts; h < p->hosts + p->n; h++) {
+                Nodes nodes = {};
+                char *error = is_in_cluster(h) ? read_nodes(h, &nodes, key) : NULL;
+
+                if (error)
+                        return error;
+                if (is_in_cluster(h) && (!p->conf || nodes.n > p->nodes.n)) {
+                        free(TAKE(p->conf, facts_conf(h->facts)));
+                        p->nodes = nodes;
+                        *ret_first = h;
+                }
+        }
+        return NULL;
+}
+
+/* NULL if every node is one of the named hosts. */
+static const Node *find_unnamed(const ConnectPlan *p) {
+        for (const Node *node = p->nodes.list; node < p->nodes.list + p->nodes.n; node++) {
+                size_t i = 0;
+
+                while (i < p->n && p->hosts[i].node != node)
+                        i++;
+                if (i == p->n)
+                        return node;
+        }
+        return NULL;
+}
+
+static char *add_to_cluster(ConnectPlan *p, ConnectHost *h, const ConnectHost *first) {
+        const Node *unnamed = find_unnamed(p);
+
+        if (!is_editable(first) || is_in_cluster(h))
+                return text_format(COROSYNC_CONF
+                        " on %s is of a cluster without %s, and is never overwritten. Add the node to that cluster (with pcs: pcs cluster node add %s), or move the file away if the cluster is unused.",
+                        first->name, h->name, h->name);
+        if (nodes_find(&p->nodes, h->name) != 0)
+                return text_format(
+                        "The cluster has a node %s, but at another address. If that host is gone, first run: fence-virtctl connect --remove %s.",
+                        h->name, h->name);
+        if (unnamed)
+                return text_format(
+                        "Every host needs the new node list, so name %s too. If it is gone for good, first run: fence-virtctl connect --remove %s.",
+                        unnamed->name, unnamed->name);
+        char *error = check_address(p, h);
+        if (error)
+                return error;
+        return add_node(p, h, family_of(p->nodes.list[0].addresses[0]) == AF_INET6 ? AF_INET6 : AF_INET)
+                       ? NULL
+                       : text_format(MIXED_FAMILIES);
 }
 
 static char *find_node(ConnectPlan *p, ConnectHost *h, const ConnectHost *first) {
         for (size_t i = 0; !h->node && i < p->nodes.n; i++)
                 if (is_node(h, &p->nodes.list[i]))
                         h->node = &p->nodes.list[i];
-        if (!h->node)
-                return text_format(COROSYNC_CONF
-                        " on %s is of a cluster without %s, and is never overwritten. Add the node to that cluster, or "
-                        "move the file away if the cluster is unused.",
-                        first->name, h->name);
-        if (*h->address && family_of(h->node->addresses[0]) != AF_UNSPEC &&
+        if (h->node && *h->address && family_of(h->node->addresses[0]) != AF_UNSPEC &&
                 nodes_find(&p->nodes, h->address) != h->node->id)
                 return text_format(COROSYNC_CONF
                         " on %s has the address %s for %s, and is never overwritten. To change the address, "
@@ -269,42 +295,94 @@ static char *find_node(ConnectPlan *p, ConnectHost *h, const ConnectHost *first)
         return NULL;
 }
 
+/* A host that lacks only nodes that are named gets them. One that has missed a removal must not bring the node back. */
+static char *compare_nodes(ConnectPlan *p, ConnectHost *h, const ConnectHost *first) {
+        Nodes own = {};
+
+        free(read_nodes(h, &own, NULL));
+        h->needs[STEP_WRITE_CONF] = own.n < p->nodes.n;
+        if (has_all_nodes(&p->nodes, &own) && (own.n == p->nodes.n || (is_editable(h) && !find_unnamed(p))))
+                return NULL;
+        return text_format(COROSYNC_CONF
+                " has different nodes on %s and %s, and is never overwritten. If a removal is unfinished, repeat it. Otherwise make the file the same, or move an unused one away.",
+                first->name, h->name);
+}
+
 /* Hosts without a configuration get the cluster's, which also completes an interrupted run. */
 static char *plan_existing_cluster(ConnectPlan *p, const ConnectHost *first, CorosyncKey *key) {
-        for (ConnectHost *h = p->hosts; h < p->hosts + p->n; h++) {
-                _cleanup_free_ char *conf = conf_of(h);
-                Nodes nodes = {};
-                unsigned line;
+        char *error = read_cluster(p, &first, key);
+        size_t n_before = p->nodes.n;
 
-                if (!is_in_cluster(h))
-                        continue;
-                const char *why = nodes_parse(conf, &nodes, key, &line);
-                if (why)
-                        return text_format(COROSYNC_CONF
-                                ":%u on %s: %s. Correct the file, or move it away if it is unused.",
-                                line, h->name, why);
-                if (h == first) {
-                        p->conf = TAKE(conf, NULL);
-                        p->nodes = nodes;
-                } else if (!have_same_nodes(&p->nodes, &nodes))
-                        return text_format(COROSYNC_CONF
-                                " has different nodes on %s and %s, and is never overwritten. Make it the same, or "
-                                "move an unused one away.",
+        for (ConnectHost *h = p->hosts; !error && h < p->hosts + p->n; h++)
+                error = find_node(p, h, first);
+        for (ConnectHost *h = p->hosts; !error && h < p->hosts + p->n; h++)
+                error = h->node ? NULL : add_to_cluster(p, h, first);
+        for (ConnectHost *h = p->hosts; !error && h < p->hosts + p->n; h++)
+                if (is_in_cluster(h))
+                        error = compare_nodes(p, h, first);
+                else if (*key->file || *key->text)
+                        error = text_format("The cluster of %s has its key elsewhere than in " COROSYNC_KEY
+                                            ". Copy that key and " COROSYNC_CONF " to %s first.",
                                 first->name, h->name);
-        }
-        for (ConnectHost *h = p->hosts; h < p->hosts + p->n; h++) {
-                char *error = find_node(p, h, first);
-
-                if (error)
-                        return error;
-                if (!is_in_cluster(h) && (*key->file || *key->text))
-                        return text_format(
-                                "The cluster of %s has its key elsewhere than in " COROSYNC_AUTHKEY
-                                ". Copy that key and " COROSYNC_CONF " to %s first.",
-                                first->name, h->name);
-        }
+        if (error)
+                return error;
+        if (p->nodes.n > n_before)
+                free(TAKE(p->conf, corosync_conf_set_nodes(p->conf, &p->nodes)));
         return p->nodes.objection ? text_format(COROSYNC_CONF " on %s: %s.", first->name, p->nodes.objection)
                                   : NULL;
+}
+
+char *connect_plan_conf(const ConnectPlan *p, const ConnectHost *h) {
+        _cleanup_free_ char *own = facts_conf(h->facts);
+
+        return is_in_cluster(h) ? corosync_conf_set_nodes(own, &p->nodes) : must(strdup(p->conf));
+}
+
+bool connect_plan_is_replacement(const ConnectHost *h, const ConnectHost *witness) {
+        _cleanup_free_ char *key = text_format("host-id:%u", h->node->id),
+                            *known = facts_get(witness->facts, key, 0);
+
+        return h != witness && h->facts.data && known && !facts_have(h->facts, "host-id", known);
+}
+
+/* Names in corosync.conf, which each corosync looks up when it starts */
+
+bool connect_plan_lacks_lookup(const ConnectPlan *p, const ConnectHost *h) {
+        for (const Node *node = p->nodes.list; h->facts.data && node < p->nodes.list + p->nodes.n; node++)
+                for (size_t i = 0; i < NODE_LINKS_MAX; i++)
+                        if (node->addresses[i][0] && family_of(node->addresses[i]) == AF_UNSPEC &&
+                                !facts_have(h->facts, "looked-up", node->addresses[i]))
+                                return true;
+        return false;
+}
+
+/* owner: the host of that node, or NULL. */
+static char *check_name(const ConnectHost *h, const char *name, const ConnectHost *owner) {
+        _cleanup_free_ char *key = text_format("resolves:%s", name), *found = facts_get(h->facts, key, 0);
+        char address[INET6_ADDRSTRLEN];
+
+        if (family_of(name) != AF_UNSPEC || !facts_have(h->facts, "looked-up", name) ||
+                (found && normalize(found, address) && (!owner || may_own(owner, address))))
+                return NULL;
+        return text_format(
+                "On %s, the address %s in " COROSYNC_CONF
+                " resolves to %s, so corosync cannot use it. Correct /etc/hosts or the name server, or write the address into that file on all hosts.",
+                h->name, name, found ?: "nothing");
+}
+
+/* A corosync that keeps running has looked them up earlier. */
+static char *check_names(ConnectPlan *p, ConnectHost *h) {
+        for (const Node *node = p->nodes.list; node < p->nodes.list + p->nodes.n; node++) {
+                const ConnectHost *owner = NULL;
+
+                for (size_t i = 0; i < p->n; i++)
+                        if (p->hosts[i].node == node)
+                                owner = &p->hosts[i];
+                for (size_t i = 0; i < NODE_LINKS_MAX && !h->warning; i++)
+                        h->warning = node->addresses[i][0] ? check_name(h, node->addresses[i], owner) : NULL;
+        }
+        _cleanup_free_ char *peer = facts_get(h->facts, "member", 1);
+        return peer ? NULL : TAKE(h->warning, NULL);
 }
 
 /* A key that exists is never replaced. */
@@ -315,7 +393,7 @@ static char *plan_key(ConnectPlan *p, bool is_elsewhere) {
                 _cleanup_(bytes_done) Bytes own = facts_key(p->hosts[i].facts);
 
                 if (own.data && key.data && !streq(own.data, key.data))
-                        return text_format(COROSYNC_AUTHKEY
+                        return text_format(COROSYNC_KEY
                                 " differs on %s and %s, and is never overwritten. Move the unused one away.",
                                 p->hosts[p->key_host].name, p->hosts[i].name);
                 p->hosts[i].needs[STEP_COPY_KEY] = !own.data && !is_elsewhere;
@@ -332,10 +410,93 @@ static bool runs(const ConnectHost *h, const char *unit) {
         return facts_have(h->facts, "active", unit) && facts_have(h->facts, "enabled", unit);
 }
 
+/* One reload reaches all members. */
+static bool is_reloaded_by_another(const ConnectPlan *p, const ConnectHost *h) {
+        _cleanup_free_ char *id = text_format("%u", h->node->id);
+
+        for (const ConnectHost *other = p->hosts; other < h; other++)
+                if (other->needs[STEP_RELOAD] && facts_have(other->facts, "member", id))
+                        return true;
+        return false;
+}
+
+/* Each node loads its own file, so an edit that has not reached all of them stays unloaded. */
+static bool will_have_one_conf(const ConnectPlan *p) {
+        for (const ConnectHost *h = p->hosts; h < p->hosts + p->n; h++) {
+                _cleanup_free_ char *own = facts_conf(h->facts);
+
+                if (!h->needs[STEP_WRITE_CONF] && !streq(own, p->conf))
+                        return false;
+        }
+        return !find_unnamed(p);
+}
+
+static void plan_loading(ConnectPlan *p, ConnectHost *h) {
+        _cleanup_free_ char *second = facts_get(h->facts, "loaded", 1);
+        bool has_other_nodes = facts_have_other_nodes(h->facts, &p->nodes);
+
+        h->needs[STEP_RESTART_DROPIN] = corosync_conf_is_editable(p->conf) && !has(h, "restart-dropin");
+        if (!is_in_cluster(h) || !facts_have(h->facts, "active", "corosync"))
+                return;
+        /* It was started with the distribution's file, and a reload cannot change its node or cipher. */
+        if (has_other_nodes && !second && !facts_have(h->facts, "active", "pacemaker"))
+                h->needs[STEP_STOP] = h->needs[STEP_START] = true;
+        else if (!is_reloaded_by_another(p, h))
+                h->needs[STEP_RELOAD] = h->needs[STEP_WRITE_CONF] ||
+                                        (has_other_nodes && corosync_conf_is_editable(p->conf)) ||
+                                        ((has_other_nodes || has(h, "unloaded-change") ||
+                                                 h->needs[STEP_MAKE_KEY] || h->needs[STEP_COPY_KEY]) &&
+                                                will_have_one_conf(p));
+}
+
+/* A reload makes each member load its own file, with any edit that the others lack. The nodes have been compared. */
+static char *check_reload(const ConnectPlan *p) {
+        _cleanup_free_ char *first_conf = NULL;
+        const ConnectHost *first = NULL;
+        bool reloads = false;
+
+        for (const ConnectHost *h = p->hosts; h < p->hosts + p->n; h++)
+                reloads = reloads || h->needs[STEP_RELOAD];
+        for (const ConnectHost *h = p->hosts; reloads && h < p->hosts + p->n; h++) {
+                if (!is_in_cluster(h) || h->needs[STEP_START])
+                        continue;
+                _cleanup_free_ char *own = facts_conf(h->facts),
+                                    *conf = corosync_conf_set_nodes(own, &(Nodes){});
+                if (!first) {
+                        first = h;
+                        first_conf = TAKE(conf, NULL);
+                } else if (!streq(conf, first_conf))
+                        return text_format(UNSAFE_RELOAD, COROSYNC_CONF, first->name, h->name);
+        }
+        return NULL;
+}
+
+/* A dry run cannot ask it, but the others show that it lacks nothing except a new node list. */
+static void plan_silent_member(ConnectPlan *p, ConnectHost *h) {
+        _cleanup_free_ char *id = text_format("%u", h->node->id);
+
+        for (const ConnectHost *other = p->hosts; other < p->hosts + p->n; other++)
+                if (is_in_cluster(other) && facts_have(other->facts, "member", id)) {
+                        memset(h->needs, 0, sizeof(h->needs));
+                        h->needs[STEP_WRITE_CONF] = other->needs[STEP_WRITE_CONF];
+                }
+}
+
+static void clear_plan(ConnectPlan *p) {
+        for (ConnectHost *h = p->hosts; h < p->hosts + p->n; h++) {
+                free(TAKE(h->warning, NULL));
+                memset(h->needs, 0, sizeof(h->needs));
+                h->node = NULL;
+        }
+        free(TAKE(p->conf, NULL));
+        p->nodes = (Nodes){};
+}
+
 char *connect_plan_make(ConnectPlan *p) {
         const ConnectHost *first = NULL;
         CorosyncKey key = {};
 
+        clear_plan(p);
         for (ConnectHost *h = p->hosts; h < p->hosts + p->n; h++) {
                 char *error = h->facts.data ? check_host(p, h) : NULL;
 
@@ -343,6 +504,7 @@ char *connect_plan_make(ConnectPlan *p) {
                         return error;
                 if (!first && is_in_cluster(h))
                         first = h;
+                h->is_established = is_in_cluster(h) && facts_have(h->facts, "enabled", CLUSTER_UNIT);
                 h->needs[STEP_APT_GET] = has(h, "apt-get");
                 h->needs[STEP_DNF] = has(h, "dnf");
                 h->needs[STEP_WRITE_CONF] = !is_in_cluster(h);
@@ -354,5 +516,13 @@ char *connect_plan_make(ConnectPlan *p) {
         char *error = first ? plan_existing_cluster(p, first, &key) : plan_new_cluster(p);
         bool key_is_elsewhere = *key.file || *key.text;
         explicit_bzero(&key, sizeof(key));
-        return error ? error : plan_key(p, key_is_elsewhere);
+        if (!error)
+                error = plan_key(p, key_is_elsewhere);
+        for (ConnectHost *h = p->hosts; !error && h < p->hosts + p->n; h++) {
+                plan_loading(p, h);
+                if (!h->facts.data)
+                        plan_silent_member(p, h);
+                error = check_names(p, h);
+        }
+        return error ?: check_reload(p);
 }

@@ -4,7 +4,8 @@
 
 #include "basic/names.h"
 #include "health/health.h"
-#include "setup/connect-plan.h"
+#include "setup/connect-copy.h"
+#include "setup/connect-remove.h"
 #include "verbs.h"
 
 #include <poll.h>
@@ -15,13 +16,12 @@ enum { POLL_MSEC = 500 };
 typedef struct Connect {
         Site site;
         ConnectPlan plan; /* has the same hosts, in the same order */
+        CopyPlan copies[NODES_MAX]; /* likewise */
+        bool is_source[NODES_MAX]; /* of these copies */
         uint64_t timeout_usec;
+        bool removes;
 } Connect;
 
-/* The file appears complete or not at all. */
-#define RECEIVE(umask, filter, path)                                                             \
-        "mkdir -p /etc/corosync && umask " umask " && " filter " >" path ".new && test -s " path \
-        ".new && sync " path ".new && mv " path ".new " path
 /* The executor gets the key when it starts. */
 #define LOAD_KEY "systemctl --no-block try-restart " EXECUTOR_UNIT
 
@@ -32,93 +32,171 @@ static const struct {
                 "DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends --no-remove -o DPkg::Lock::Timeout=60 -o DPkg::Options::=--force-confold corosync" },
         [STEP_DNF] = { "install corosync", "corosync installed", "dnf install -y corosync" },
         [STEP_STOP] = { "stop corosync", "unconfigured corosync stopped", "systemctl stop corosync" },
-        [STEP_MAKE_KEY] = { "create the key", COROSYNC_AUTHKEY " created",
-                "test ! -e " COROSYNC_AUTHKEY " && corosync-keygen && " LOAD_KEY },
-        [STEP_COPY_KEY] = { "copy the key", COROSYNC_AUTHKEY " copied",
-                RECEIVE("277", "base64 -d", COROSYNC_AUTHKEY) " && " LOAD_KEY },
+        [STEP_COPY_FILES] = { "copy the groups, keys, settings and power devices" },
+        [STEP_MAKE_KEY] = { "create the key", COROSYNC_KEY " created",
+                "test ! -e " COROSYNC_KEY " && corosync-keygen && " LOAD_KEY },
+        [STEP_COPY_KEY] = { "copy the key", COROSYNC_KEY " copied",
+                RECEIVE("277", "base64 -d", COROSYNC_KEY) " && " LOAD_KEY },
         [STEP_WRITE_CONF] = { "write " COROSYNC_CONF, COROSYNC_CONF " written",
-                RECEIVE("022", "cat", COROSYNC_CONF) },
+                RECEIVE("022", "cat", COROSYNC_CONF) " && rm -f " COROSYNC_CONF_REMOVED },
+        [STEP_RELOAD] = { "reload corosync", "corosync reloaded", "corosync-cfgtool -R" },
+        [STEP_RESTART_DROPIN] = { "link " RESTART_DROPIN, "corosync is restarted after a crash",
+                "mkdir -p -m 755 " RESTART_DROPIN_DIR " && ln -s " LIBEXECDIR
+                "/corosync-restart.conf " RESTART_DROPIN " && systemctl daemon-reload" },
         [STEP_START] = { "start corosync", "corosync enabled and started",
                 "systemctl -q enable --now corosync" },
         [STEP_SOCKET] = { "start " CLUSTER_UNIT, CLUSTER_UNIT " enabled and started",
                 "systemctl -q enable --now " CLUSTER_UNIT },
 };
 
-/* The arguments are the names of the hosts. The first line ends whatever a login script has printed. */
-static const char facts_script[] =
-        "echo; conf=" COROSYNC_CONF " key=" COROSYNC_AUTHKEY "\n"
-        "setting() {\n"
-        "  cat " CONFDIR "/fence-virt.conf " CONFDIR
-        "/fence-virt.conf.d/*.conf 2>/dev/null | tr -d ' \\t\\r' | grep \"^$1=\" | tail -n 1\n"
-        "}\n"
-        "succeeds() { \"$@\" >/dev/null 2>&1; }\n"
-        "echo \"machine=$(cat /etc/machine-id)\"; echo \"hostname=$(uname -n)\"\n"
-        "for address in $(hostname -I); do echo \"address=$address\"; done\n"
-        "for name; do getent ahosts \"$name\" | sed -n \"s/^\\([^ ]*\\) *DGRAM.*/resolves:$name=\\1/p\"; done\n"
-        "succeeds systemctl cat " CLUSTER_UNIT " && echo has=fence-virt\n"
-        "if succeeds command -v corosync; then echo has=corosync\n"
-        "elif succeeds apt-get --simulate --no-remove install corosync; then echo has=apt-get\n"
-        "elif succeeds dnf info corosync; then echo has=dnf; fi\n"
-        "if [ -e $conf ] || [ -h $conf ]; then\n"
-        "  echo has=conf; sed 's/^/conf=/' $conf || exit; echo\n"
-        "  sum=$(md5sum <$conf) && dpkg-query -W -f '${Conffiles}\\n' corosync 2>/dev/null | grep -qxF \" $conf ${sum%% *}\" && echo has=stock-conf\n"
-        "fi\n"
-        "if [ -e $key ]; then printf key=; base64 -w 0 $key || exit; echo; fi\n"
-        "for unit in corosync pacemaker " CLUSTER_UNIT "; do\n"
-        "  succeeds systemctl is-active $unit && echo active=$unit\n"
-        "  [ \"$(systemctl is-enabled $unit 2>/dev/null)\" = enabled ] && echo enabled=$unit\n"
-        "done\n"
-        "case $(setting Backend) in\n"
-        "Backend=cluster) exit 0 ;;\n"
-        "'' | Backend= | Backend=auto) setting OnlyHost | grep -iE '=(1|yes|true|on)$' | sed 's/^/other-backend=/' ;;\n"
-        "*) echo \"other-backend=$(setting Backend)\" ;;\n"
-        "esac\n"
-        "succeeds systemctl is-enabled " CLUSTER_UNIT " && exit 0\n"
-        "for file in " AMQP_CONF " " DELEGATE_CONF " " MANAGER_CONF " /etc/vdsm/vdsm.id; do\n"
-        "  [ ! -e $file ] || echo other-backend=$file\n"
-        "done\n"
-        "errors=$(" SBINDIR "/fence-virtctl check 2>&1) || echo \"$errors\" | sed 's/^/invalid=/'\n";
-
-/* Changes nothing there. Returns like site_run(). */
-static char *facts_gather(const Site *s, const SiteHost *h, Bytes *ret) {
-        const char *argv[4 + NODES_MAX + 1] = { "sh", "-c", facts_script, "sh" };
-
-        for (size_t i = 0; i < s->n; i++)
-                argv[4 + i] = s->hosts[i].name;
-        return site_run(h, argv, (Bytes){}, ret);
-}
-
 static void connect_done(Connect *c) {
         site_done(&c->site);
         connect_plan_done(&c->plan);
+        for (size_t i = 0; i < NODES_MAX; i++)
+                copy_plan_done(&c->copies[i]);
 }
 
-static void warn(const Connect *c, size_t i, const char *text) {
-        put_string(json_object_object_get(c->site.hosts[i].report, "warnings"), NULL, text);
-        if (!c->site.json)
-                output_labelled(COLOUR_YELLOW, "Warning:", " %s", text);
+static bool is_named(const ConnectPlan *p, uint32_t node) {
+        for (size_t i = 0; i < p->n; i++)
+                if (p->hosts[i].node->id == node)
+                        return true;
+        return false;
 }
 
 static void warn_of_other_nodes(const Connect *c) {
         for (const Node *node = c->plan.nodes.list; node < c->plan.nodes.list + c->plan.nodes.n; node++) {
-                bool named = false;
-
-                for (size_t i = 0; i < c->plan.n; i++)
-                        named = named || c->plan.hosts[i].node == node;
-                if (named)
+                if (is_named(&c->plan, node->id))
                         continue;
                 _cleanup_free_ char *text = text_format(
                         "The cluster also has %s. Name it too, or list it in VotingOnly= if it runs no guests.",
                         node->name);
-                warn(c, 0, text);
+                site_warn(&c->site, &c->site.hosts[0], text);
         }
+}
+
+/* A new host has no corosync.conf, so it has not looked up the names in the cluster's. */
+static char *make_plan(Connect *c) {
+        char *why = connect_plan_make(&c->plan);
+        bool is_outdated = false;
+
+        for (size_t i = 0; !why && i < c->plan.n; i++)
+                if (connect_plan_lacks_lookup(&c->plan, &c->plan.hosts[i])) {
+                        why = facts_gather(
+                                &c->site, &c->site.hosts[i], &c->plan.nodes, &c->plan.hosts[i].facts);
+                        is_outdated = true;
+                }
+        return why || !is_outdated ? why : connect_plan_make(&c->plan);
+}
+
+/* Its guests would count as off, and be started a second time. */
+static char *check_replacements(Connect *c) {
+        const ConnectPlan *p = &c->plan;
+
+        for (const ConnectHost *h = p->hosts; h < p->hosts + p->n; h++)
+                for (size_t i = 0; i < p->n; i++)
+                        if (p->hosts[i].is_established && connect_plan_is_replacement(h, &p->hosts[i]) &&
+                                site_ask_presence(&c->site.hosts[i], h->node->name) < PRESENCE_DOWN)
+                                return text_format(
+                                        "%s is another machine than the one that %s knows, which does not count as down and may still run guests. "
+                                        "Make sure that the old machine is powered off, then run on %s: fence-virtctl host %s off --force (the new one answers in its place).",
+                                        h->name, p->hosts[i].name, p->hosts[i].name, h->node->name);
+        return NULL;
+}
+
+typedef struct AllFiles {
+        SiteFiles of_host[NODES_MAX];
+} AllFiles;
+
+static void all_files_done(AllFiles *all) {
+        for (size_t i = 0; i < NODES_MAX; i++)
+                site_files_done(&all->of_host[i]);
+}
+
+static size_t count_established(const ConnectPlan *p) {
+        size_t n = 0;
+
+        for (size_t i = 0; i < p->n; i++)
+                n += p->hosts[i].is_established;
+        return n;
+}
+
+/* A host that is not named may have removed a key which the source still has. */
+static char *check_unnamed_hosts(Connect *c, size_t source) {
+        const ConnectPlan *p = &c->plan;
+        json_object *status = p->nodes.n > p->n ? site_ask(&c->site.hosts[source], "status --timeout=20")
+                                                : NULL,
+                    *problems = json_object_object_get(status, "problems");
+        char *why = NULL;
+
+        for (size_t i = 0; !why && i < array_length(problems); i++) {
+                json_object *problem = json_object_array_get_idx(problems, i);
+                const char *id = get_string(problem, "id");
+
+                if ((streq(id, "keys-differ") || streq(id, "groups-differ")) &&
+                        !is_named(p, nodes_find(&p->nodes, get_string(problem, "subject"))))
+                        why = text_format(
+                                "%s reports: %s. So it is not known what a new host should get. Name all hosts, or correct that first.",
+                                p->hosts[source].name, get_string(problem, "summary"));
+        }
+        json_object_put(status);
+        return why;
+}
+
+/* The sources are the established hosts; without any, those that have groups. */
+static char *plan_copies_from(Connect *c, const AllFiles *all) {
+        ConnectPlan *p = &c->plan;
+        SiteFiles sources[NODES_MAX]; /* borrowed */
+        size_t n = 0;
+
+        for (size_t i = 0; i < p->n; i++) {
+                c->is_source[i] = count_established(p) > 0
+                                          ? p->hosts[i].is_established
+                                          : site_files_have_kind(&all->of_host[i], FILE_GROUP);
+                if (c->is_source[i])
+                        sources[n++] = all->of_host[i];
+        }
+        if (n == 0 || n == p->n)
+                return NULL;
+        char *why = copy_check_sources(sources, n);
+        for (size_t i = 0; !why && i < p->n; i++)
+                why = p->hosts[i].is_established ? check_unnamed_hosts(c, i) : NULL;
+        for (size_t i = 0; !why && i < p->n; i++)
+                if (!c->is_source[i] && (p->hosts[i].facts.data || p->hosts[i].needs[STEP_SOCKET])) {
+                        why = copy_plan_make(
+                                sources, n, &all->of_host[i], &p->nodes, p->hosts[i].node, &c->copies[i]);
+                        p->hosts[i].needs[STEP_COPY_FILES] = !why && c->copies[i].files.n > 0;
+                }
+        return why;
+}
+
+static char *plan_copies(Connect *c) {
+        _cleanup_(all_files_done) AllFiles all = {};
+        const ConnectPlan *p = &c->plan;
+        char *why = NULL;
+
+        if (count_established(p) == p->n)
+                return NULL;
+        for (size_t i = 0; !why && i < p->n; i++) {
+                all.of_host[i].host = p->hosts[i].name;
+                if (p->hosts[i].facts.data)
+                        why = site_files_read(&c->site.hosts[i], &all.of_host[i]);
+        }
+        if (why)
+                return why;
+        why = plan_copies_from(c, &all);
+        if (!why || count_established(p) > 0)
+                return why;
+        /* Hosts that were set up on their own need not agree yet. */
+        site_warn(&c->site, &c->site.hosts[0], why);
+        free(why);
+        return NULL;
 }
 
 static int check_hosts(Connect *c) {
         Site *s = &c->site;
 
         for (size_t i = 0; i < s->n; i++) {
-                _cleanup_free_ char *why = facts_gather(s, &s->hosts[i], &c->plan.hosts[i].facts);
+                _cleanup_free_ char *why = facts_gather(s, &s->hosts[i], NULL, &c->plan.hosts[i].facts);
 
                 if (!why)
                         continue;
@@ -129,46 +207,82 @@ static int check_hosts(Connect *c) {
                 _cleanup_free_ char *text = text_format(
                         "Cannot check %s: %s It needs fence-virt-host and corosync, and must not be in another cluster.",
                         s->hosts[i].name, why);
-                warn(c, i, text);
+                site_warn(s, &s->hosts[i], text);
         }
-        _cleanup_free_ char *why = connect_plan_make(&c->plan);
+        _cleanup_free_ char *why = make_plan(c) ?: check_replacements(c) ?: plan_copies(c);
         if (why)
                 return site_fail(s, NULL, "%s Nothing was changed.", why);
+        for (size_t i = 0; i < s->n; i++) {
+                if (c->plan.hosts[i].warning)
+                        site_warn(s, &s->hosts[i], c->plan.hosts[i].warning);
+                if (c->copies[i].warning)
+                        site_warn(s, &s->hosts[i], c->copies[i].warning);
+        }
         warn_of_other_nodes(c);
         return EXIT_SUCCESS;
 }
 
+/* A host that joins listens as the others do, since their guests may migrate to it. */
+static char *listeners_for(const Connect *c, size_t joining) {
+        static const char *const units[] = { SERIAL_SOCKET_UNIT, VSOCK_SOCKET_UNIT, TCP_SOCKET_UNIT,
+                MULTICAST_SOCKET_UNIT };
+        const ConnectPlan *p = &c->plan;
+        char *list = must(strdup(""));
+
+        for (size_t k = 0; k < ELEMENTSOF(units) && !p->hosts[joining].is_established; k++) {
+                size_t i = 0;
+
+                while (i < p->n && !(c->is_source[i] && facts_have(p->hosts[i].facts, "enabled", units[k])))
+                        i++;
+                if (i < p->n)
+                        text_append(&list, " ", units[k]);
+        }
+        return list;
+}
+
+static char *command_of(const Connect *c, size_t i, ConnectStep step) {
+        _cleanup_free_ char *more = step == STEP_SOCKET ? listeners_for(c, i) : NULL;
+
+        return text_format("%s%s", steps[step].command, more ?: "");
+}
+
 static char *take_step(Connect *c, size_t i, ConnectStep step) {
         ConnectPlan *p = &c->plan;
+
+        if (step == STEP_COPY_FILES)
+                return copy_plan_apply(&c->copies[i], &c->site.hosts[i]);
         _cleanup_(bytes_done) Bytes key = facts_key(p->hosts[p->key_host].facts);
+        _cleanup_free_ char *conf = connect_plan_conf(p, &p->hosts[i]), *command = command_of(c, i, step);
         Bytes input = step == STEP_COPY_KEY     ? key
-                      : step == STEP_WRITE_CONF ? (Bytes){ p->conf, strlen(p->conf) }
+                      : step == STEP_WRITE_CONF ? (Bytes){ conf, strlen(conf) }
                                                 : (Bytes){};
 
-        char *why = site_run(&c->site.hosts[i], COMMAND("sh", "-c", steps[step].command), input, NULL);
-        if (why || step != STEP_MAKE_KEY)
-                return why;
-        bytes_done(&p->hosts[i].facts);
-        return facts_gather(&c->site, &c->site.hosts[i], &p->hosts[i].facts);
+        char *why = site_run(&c->site.hosts[i], COMMAND("sh", "-c", command), input, NULL);
+        return why || step != STEP_MAKE_KEY
+                       ? why
+                       : facts_gather(&c->site, &c->site.hosts[i], NULL, &p->hosts[i].facts);
 }
 
 /* A command for a person to type; a comment where the real one reads from ssh. */
-static char *describe_step(const ConnectPlan *p, ConnectStep step) {
+static char *describe_step(const Connect *c, size_t i, ConnectStep step) {
+        _cleanup_free_ char *paths = NULL;
+
+        for (size_t k = 0; k < c->copies[i].files.n; k++)
+                text_append(&paths, " ", c->copies[i].files.list[k].path);
+        if (step == STEP_COPY_FILES)
+                return text_format("# copy from the other hosts: %s", paths);
         if (step == STEP_COPY_KEY)
-                return text_format(
-                        "# copy " COROSYNC_AUTHKEY " from %s, with mode 0400", p->hosts[p->key_host].name);
-        return must(strdup(step == STEP_WRITE_CONF ? "# write " COROSYNC_CONF : steps[step].command));
+                return text_format("# copy " COROSYNC_KEY " from %s, with mode 0400",
+                        c->plan.hosts[c->plan.key_host].name);
+        return step == STEP_WRITE_CONF ? text_format("# write " COROSYNC_CONF) : command_of(c, i, step);
 }
 
-static void record_step(Connect *c, const SiteHost *h, ConnectStep step) {
-        _cleanup_free_ char *command = describe_step(&c->plan, step);
+static void record_step(Connect *c, size_t i, ConnectStep step) {
+        _cleanup_free_ char *command = describe_step(c, i, step),
+                            *copied = copy_plan_describe(&c->copies[i]);
 
-        put_bool(h->report, "changed", true);
-        put_string(json_object_object_get(h->report, "changes"), NULL, steps[step].done);
-        put_string(json_object_object_get(h->report, "commands"), NULL, command);
-        if (!c->site.json)
-                output_line(c->site.dry_run ? "%s# %s" : "%s: %s", h->name,
-                        c->site.dry_run ? command : steps[step].done);
+        site_record(
+                &c->site, &c->site.hosts[i], step == STEP_COPY_FILES ? copied : steps[step].done, command);
 }
 
 static bool needs(const ConnectPlan *p, ConnectStep step) {
@@ -190,28 +304,17 @@ static int take_steps(Connect *c) {
                                 return site_fail(s, &s->hosts[i],
                                         "Failed to %s on %s: %s The steps listed so far remain. To complete the rest, run the command again.",
                                         steps[step].action, s->hosts[i].name, why);
-                        record_step(c, &s->hosts[i], step);
+                        record_step(c, i, step);
                 }
         return EXIT_SUCCESS;
 }
 
 static bool is_up(json_object *document, const Node *node) {
-        json_object *hosts = json_object_object_get(document, "hosts");
-
-        for (size_t i = 0;
-                json_object_is_type(hosts, json_type_array) && i < json_object_array_length(hosts); i++) {
-                json_object *host = json_object_array_get_idx(hosts, i);
-                const char *name = json_object_get_string(json_object_object_get(host, "name")),
-                           *state = json_object_get_string(json_object_object_get(host, "state"));
-
-                if (name && state && streq(name, node->name))
-                        return streq(state, "up");
-        }
-        return false;
+        return streq(site_state_of(document, node->name), "up");
 }
 
 /* True also if corosync does not say. */
-static bool is_in_running_list(const SiteHost *h, const ConnectHost *peer) {
+static bool is_in_running_list(SiteHost *h, const ConnectHost *peer) {
         _cleanup_free_ char *line = text_format(".nodeid (u32) = %u\n", peer->node->id);
         _cleanup_(bytes_done) Bytes nodes = {};
         _cleanup_free_ char *why =
@@ -220,7 +323,7 @@ static bool is_in_running_list(const SiteHost *h, const ConnectHost *peer) {
         return why || !strstr(nodes.data, ".nodeid (u32) = ") || strstr(nodes.data, line);
 }
 
-static char *explain_silence(const SiteHost *h, const ConnectHost *peer) {
+static char *explain_silence(SiteHost *h, const ConnectHost *peer) {
         _cleanup_free_ char *key = text_format("runtime.members.%u.status", peer->node->id);
         _cleanup_(bytes_done) Bytes status = {};
         _cleanup_free_ char *why = site_run(h, COMMAND("corosync-cmapctl", "-g", key), (Bytes){}, &status);
@@ -240,8 +343,8 @@ static char *explain_silence(const SiteHost *h, const ConnectHost *peer) {
 }
 
 /* Returns NULL if this host has all others as "up", else why not. */
-static char *check_peers(const Connect *c, size_t i) {
-        const SiteHost *h = &c->site.hosts[i];
+static char *check_peers(Connect *c, size_t i) {
+        SiteHost *h = &c->site.hosts[i];
         _cleanup_(bytes_done) Bytes output = {};
         _cleanup_free_ char *why =
                 site_run(h, COMMAND(SBINDIR "/fence-virtctl", "host", "--json"), (Bytes){}, &output);
@@ -289,8 +392,8 @@ static void report(Connect *c) {
                 return;
         }
         if (!s->dry_run) {
-                output_line(
-                        "All %zu hosts are up. Next: fence-virtctl add GROUP DOMAIN... --all-hosts", s->n);
+                output_line("All %zu hosts are up. Next: fence-virtctl%s", s->n,
+                        count_established(&c->plan) > 0 ? "" : " add GROUP DOMAIN... --all-hosts");
                 return;
         }
         if (conf)
@@ -317,8 +420,11 @@ static int connect_hosts(Connect *c, char *arguments[]) {
                         c->site.json, "permission-denied", "Permission denied. Run this command as root.");
         for (size_t i = 0; i < c->plan.n; i++) {
                 site_add(&c->site, c->plan.hosts[i].name, or_null(c->plan.hosts[i].address));
+                c->site.hosts[i].login.user = c->plan.hosts[i].user;
                 (void) put_array(c->site.hosts[i].report, "commands");
         }
+        if (c->removes)
+                return connect_remove(&c->site, c->timeout_usec);
         if (check_hosts(c) != EXIT_SUCCESS || take_steps(c) != EXIT_SUCCESS)
                 return EXIT_FAILURE;
         if (!c->site.dry_run && await_hosts(c) != EXIT_SUCCESS)
@@ -331,14 +437,17 @@ int verb_connect(int argc, char *argv[]) {
         _cleanup_(connect_done) Connect c = { .timeout_usec = HEALTH_TIMEOUT_MAX_USEC };
         const Option options[] = {
                 { "dry-run", NULL, "show the files and commands; needs no ssh", .flag = &c.site.dry_run },
+                { "remove", NULL, "take this one host out of the cluster", .flag = &c.removes },
                 { "timeout", "SECONDS", "how long to wait for the hosts (60)", .parse = health_parse_timeout,
                         .value = &c.timeout_usec },
                 OPTION_JSON(&c.site.json),
                 {},
         };
-        const Syntax syntax = { "connect HOST[=ADDRESS] HOST[=ADDRESS]... [OPTION...]",
-                "Connects these hosts, as root over ssh: installs, configures and starts corosync, and waits until all\n"
-                "are up. Name this host, too. An existing cluster is used as it is, and never overwritten.",
+        const Syntax syntax = { "connect [USER@]HOST[=ADDRESS] [USER@]HOST[=ADDRESS]... [OPTION...]\n"
+                                "       fence-virtctl connect --remove [USER@]HOST [OPTION...]",
+                "Connects these hosts, over ssh: installs, configures and starts corosync, and waits until all are up.\n"
+                "Name every host, also this one. A new host gets the groups, keys, settings and power devices of the others.\n"
+                "A corosync.conf that another program has written is used as it is.",
                 options, "Example: fence-virtctl connect kvm1 kvm2" };
         char **operands;
         size_t n;
@@ -346,5 +455,5 @@ int verb_connect(int argc, char *argv[]) {
         int r = options_parse(&syntax, argc, argv, &operands, &n);
         if (r != OPTIONS_PARSED)
                 return r;
-        return n < 2 ? options_usage_error(&syntax) : connect_hosts(&c, operands);
+        return (c.removes ? n != 1 : n < 2) ? options_usage_error(&syntax) : connect_hosts(&c, operands);
 }

@@ -10,6 +10,10 @@
 
 static void ignore_error(void *userdata, virErrorPtr error) {}
 
+void domains_silence_libvirt(void) {
+        virSetErrorFunc(NULL, ignore_error);
+}
+
 static void read_labels(Domain *d) {
         _cleanup_free_ char *xml =
                 virDomainGetMetadata(d->handle, VIR_DOMAIN_METADATA_ELEMENT, METADATA_URI, 0);
@@ -61,7 +65,7 @@ static bool is_local_qemu(const Settings *s, const char *uri) {
 int domains_load(Transaction *t, const Settings *s, bool read_only, bool optional, Domains *ret) {
         _cleanup_(domains_done) Domains all = { .complete_here = !backend_kind_is_remote(s->backend) };
 
-        virSetErrorFunc(NULL, ignore_error);
+        domains_silence_libvirt();
         for (char *const *uri = s->uris; *uri; uri++) {
                 if (!is_local_qemu(s, *uri)) {
                         all.complete_here = false;

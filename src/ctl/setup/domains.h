@@ -23,6 +23,9 @@ typedef struct Domains {
         bool complete; /* nor on another host */
 } Domains;
 
+/* Keeps libvirt from printing its errors. */
+void domains_silence_libvirt(void);
+
 /* optional: an unreachable libvirt is only a warning. */
 int domains_load(Transaction *t, const Settings *s, bool read_only, bool optional, Domains *ret);
 /* For a report only. Lists what can be listed, without a message. */

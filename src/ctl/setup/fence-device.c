@@ -18,7 +18,7 @@
 /* The agent's default. */
 #define DEFAULT_GROUP "225.0.0.12"
 
-enum { PARAMETERS_MAX = 3 };
+enum { PARAMETERS_MAX = 5 };
 
 /* The values have only the characters of addresses and host maps, which are safe within double quotes. */
 typedef struct Device {
@@ -201,6 +201,10 @@ static void choose_transport(const Membership *m, Device *d) {
                 device_set(d, "ipaddr", e.is_wildcard ? address : e.address.host);
         } else {
                 d->agent = "fence_xvm";
+                /* The agent sends to the IPv4 group unless it is told otherwise. */
+                find_host_address(m, false, address);
+                if (strchr(address, ':') && streq(e.address.host, DEFAULT_GROUP))
+                        device_set(d, "ip_family", "ipv6");
                 if (!e.is_wildcard && !streq(e.address.host, DEFAULT_GROUP))
                         device_set(d, "multicast_address", e.address.host);
         }
@@ -308,6 +312,8 @@ void fence_device_report(Membership *m, bool creates) {
         if (creates)
                 choose_transport(m, &whole);
         device_set(&whole, "pcmk_host_map", map);
+        if (group_file_has_only_off(&m->group))
+                device_set(&whole, "pcmk_reboot_action", "off");
         device_set(&only_map, "pcmk_host_map", map);
         if (creates)
                 report_creation(m, &whole);

@@ -10,6 +10,7 @@
 #include "policy/settings.h"
 #include "setup/power-test.h"
 #include "setup/power-words.h"
+#include "setup/site.h"
 #include "util/command.h"
 #include "verbs.h"
 
@@ -68,6 +69,9 @@ static int check_arguments(Arguments *a, const char *agent) {
                 return refuse_usage("These options need the agent and all of its options");
         if (a->flags.force && !a->flags.test)
                 return refuse_usage("--force applies only to --test-by-power-off");
+        if (a->flags.all_hosts && (a->flags.test || a->flags.cancel || (!agent && !a->flags.remove)))
+                return refuse_usage(
+                        "--all-hosts only sets up or removes a device. Check, test and cancel on each host");
         if (a->flags.dry_run && a->flags.test)
                 return refuse_usage("--test-by-power-off has no dry run");
         if (a->flags.probe && strpbrk(a->flags.probe, "\r\n\\"))
@@ -83,7 +87,7 @@ static void write_option(FILE *f, const char *option, const char *value) {
 }
 
 /* An empty line sets nothing. */
-static void write_secret(FILE *f, const Arguments *a, const char *option) {
+static void write_secret(FILE *f, const Arguments *a, const char *option, FILE *answers) {
         _cleanup_free_ char *line = NULL,
                             *prompt = text_format("%.*s of %s for %s: ", (int) strcspn(option, "="), option,
                                     a->agent, a->host);
@@ -96,11 +100,13 @@ static void write_secret(FILE *f, const Arguments *a, const char *option) {
         value[strcspn(value, "\r\n")] = '\0';
         if (*value)
                 write_option(f, option, value);
+        if (answers)
+                (void) fprintf(answers, "%s\n", value);
         explicit_bzero(value, strlen(value));
 }
 
-/* All settings of the device but Host= and Tested=. Reads the secrets. */
-static char *format_settings(const Arguments *a) {
+/* All settings of the device but Host= and Tested=. Reads the secrets, and repeats them to `answers` unless that is NULL. */
+static char *format_settings(const Arguments *a, FILE *answers) {
         bool has_password = false;
         char *text = NULL;
         size_t size;
@@ -109,14 +115,14 @@ static char *format_settings(const Arguments *a) {
         (void) fprintf(f, "Agent=%s\n", a->agent);
         for (char **o = a->options; *o; o++) {
                 if (power_word_is_from_input(*o))
-                        write_secret(f, a, *o);
+                        write_secret(f, a, *o, answers);
                 else
                         write_option(f, *o, strchr(*o, '=') + 1);
                 has_password = has_password || starts_with(*o, "passw") ||
                                (power_word_is_from_input(*o) && !starts_with(*o, "hexadecimal"));
         }
         if (!has_password)
-                write_secret(f, a, "password");
+                write_secret(f, a, "password", answers);
         if (a->flags.may_power_off)
                 (void) fputs("MayPowerOff=yes\n", f);
         if (a->flags.probe)
@@ -363,23 +369,6 @@ static int set_device(Transaction *t, const Arguments *a, const PowerFile *f, co
         return t->dry_run ? 0 : enable_device(t, a, &peer, c.index);
 }
 
-/* Its lines in the file, but for Host= and the results of an earlier test. */
-static char *copy_settings(const PowerFile *f, const HostDevice *d) {
-        char *settings = NULL;
-
-        for (size_t i = 1; i < d->n_settings; i++) {
-                _cleanup_free_ char *line = must(
-                        strndup(f->text + d->settings[i].start, d->settings[i].end - d->settings[i].start));
-
-                if (starts_with(line + strspn(line, " \t"), "Tested"))
-                        continue;
-                text_append(&settings, "", line);
-                if (line[strlen(line) - 1] != '\n')
-                        text_append(&settings, "", "\n");
-        }
-        return settings;
-}
-
 static int test_saved_device(Transaction *t, Arguments a, const PowerFile *f) {
         PeerDescription peer = {};
         int r = power_peer_describe(t, a.host, &peer);
@@ -396,7 +385,7 @@ static int test_saved_device(Transaction *t, Arguments a, const PowerFile *f) {
                         "%s has no such power device in " POWER_CONF
                         ". Add the agent and all of its options",
                         peer.job.host);
-        _cleanup_free_ char *settings = copy_settings(f, d);
+        _cleanup_free_ char *settings = must(host_device_lines(f->text, d, true));
         COPY_STRING(a.agent, d->agent);
         a.flags.may_power_off = d->may_power_off;
         return set_device(t, &a, f, settings);
@@ -433,7 +422,7 @@ static int remove_devices(Transaction *t, const Arguments *a, const PowerFile *f
 static int change_devices(const Arguments *a, const PowerWords *words) {
         bool has_settings = !a->flags.remove && !tests_saved_device(a) && !words->refusal;
         /* Before the lock is taken: the terminal may wait for long. */
-        _cleanup_free_ char *settings = has_settings && geteuid() == 0 ? format_settings(a) : NULL;
+        _cleanup_free_ char *settings = has_settings && geteuid() == 0 ? format_settings(a, NULL) : NULL;
         _cleanup_(power_file_done) PowerFile f = {};
         Transaction t = { .json = a->flags.json, .dry_run = a->flags.dry_run };
 
@@ -447,6 +436,19 @@ static int change_devices(const Arguments *a, const PowerWords *words) {
                 return transaction_end(&t, remove_devices(&t, a, &f));
         return transaction_end(
                 &t, settings ? set_device(&t, a, &f, settings) : test_saved_device(&t, *a, &f));
+}
+
+static int change_on_all_hosts(const Arguments *a) {
+        _cleanup_(bytes_done) Bytes answers = {}, settings = {};
+        FILE *f = must(open_memstream(&answers.data, &answers.size));
+
+        if (!a->flags.remove && geteuid() == 0) {
+                settings.data = format_settings(a, f);
+                settings.size = strlen(settings.data);
+        }
+        (void) must(text_stream_close(f) < 0 ? NULL : answers.data);
+        return all_hosts_run(&(Transaction){ .json = a->flags.json, .dry_run = a->flags.dry_run },
+                &(RepeatedCommand){ a->flags.argc, a->flags.argv, .input = answers, .except = a->host });
 }
 
 /* The commands that the executor executes and answers. */
@@ -491,6 +493,9 @@ int host_power(const PowerOptions *flags, const char *host, char **words) {
                         "This build of fence-virt has no fenced-power. Build it with -Ddelegate=enabled.");
         /* A core dump would contain the passwords. */
         (void) prctl(PR_SET_DUMPABLE, 0);
+        /* A refusal needs no other host, and its words may include a password. */
+        if (a.flags.all_hosts && role_of_process() == ROLE_ALONE && !sorted.refusal)
+                return change_on_all_hosts(&a);
         return a.agent[0] || a.flags.remove || a.flags.test ? change_devices(&a, &sorted)
                                                             : list_or_cancel(&a);
 }

@@ -2,6 +2,7 @@
 
 /* fence-virtctl key: lists, creates and removes keys, and replaces them without an interruption. */
 
+#include "basic/text-file.h"
 #include "health/health.h"
 #include "setup/host-access.h"
 #include "setup/key-users.h"
@@ -9,10 +10,12 @@
 #include "util/command.h"
 #include "util/group-file.h"
 #include "util/install-file.h"
+#include "util/removed-keys.h"
 #include "verbs.h"
 
 #include <openssl/crypto.h>
 #include <stdio.h>
+#include <sys/stat.h>
 
 #define ANY_HOST "HOST"
 
@@ -27,16 +30,8 @@ typedef struct KeyCommand {
 
 /* Listing */
 
-/* NULL if the key has none. The caller frees it. */
 static char *format_fingerprint(const Key *key) {
-        uint8_t bytes[AUTH_FINGERPRINT_SIZE];
-        char text[2 * sizeof(bytes) + 1];
-
-        if (!key || !key->auth || !auth_key_fingerprint(key->auth, bytes))
-                return NULL;
-        for (size_t i = 0; i < sizeof(bytes); i++)
-                (void) snprintf(text + 2 * i, 3, "%02x", bytes[i]);
-        return must(strdup(text));
+        return key_fingerprint(key ? key->auth : NULL);
 }
 
 /* first: the current key of a name, or the next one if there is no other. */
@@ -89,6 +84,7 @@ static int key_list(bool json) {
                 if (i == 0 || !streq(all.list[i].name, all.list[i - 1].name))
                         list_key(&all, &all.list[i], &groups, keys, &table);
         if (json) {
+                removed_keys_put(put_array(document, "removed"));
                 output_print(document);
                 return EXIT_SUCCESS;
         }
@@ -143,6 +139,24 @@ static int refuse_second_rotation(KeyCommand *k, const char *path) {
                 &k->t, "An earlier rotation is unfinished: %s is another key, and is never replaced", path);
 }
 
+static int check_not_removed(KeyCommand *k, Bytes theirs) {
+        _cleanup_free_ char *removed = removed_keys_read(),
+                            *fingerprint = key_file_fingerprint(theirs.data, theirs.size),
+                            *name = shell_quote(k->name);
+
+        if (!removed)
+                return transaction_fail(&k->t, "Cannot read " REMOVED_KEYS_PATH ". Repair or delete it");
+        if (!removed_keys_have(removed, fingerprint))
+                return 0;
+        report_cure(&k->t, "Take it out of the groups of the host that still has it, and run there:");
+        report_cure(&k->t, "  fence-virtctl key remove %s", name);
+        report_cure(&k->t,
+                "If the removal was a mistake, delete the line with %s from " REMOVED_KEYS_PATH
+                " on the refusing host.",
+                fingerprint);
+        return transaction_fail(&k->t, "This key was removed or revoked here, so it is not accepted again");
+}
+
 /* The part of a peer in --all-hosts. The origin's key is on stdin, or nothing in a dry run before that key exists. */
 static int receive_key(KeyCommand *k, bool next) {
         _cleanup_free_ char *path = key_path(k->name, next);
@@ -156,6 +170,9 @@ static int receive_key(KeyCommand *k, bool next) {
                 report_state(&k->t, k->name, "the same key is in %s", path);
                 return activate_keys(&k->t);
         }
+        r = check_not_removed(k, theirs);
+        if (r < 0)
+                return r;
         if (!next && key_is_credential(k->name))
                 return transaction_fail(
                         &k->t, "The key %s is a credential here. Choose another name", k->name);
@@ -367,6 +384,34 @@ static int undo_finish(Transaction *t, const Undo *u) {
                        : 0;
 }
 
+static int undo_record(Transaction *t, const Undo *u) {
+        int r = text_file_write(REMOVED_KEYS_PATH, u->text, true);
+
+        return r < 0 ? transaction_fail(t, "Cannot restore " REMOVED_KEYS_PATH ": %s", strerror(-r)) : 0;
+}
+
+/* A full disk must not keep a leaked key in force, so a failure is only a warning. */
+static void record_removal(KeyCommand *k, const char *path) {
+        _cleanup_(bytes_done) Bytes key = {};
+        _cleanup_free_ char *fingerprint = key_read(path, &key) >= 0
+                                                   ? key_file_fingerprint(key.data, key.size)
+                                                   : NULL,
+                            *before = removed_keys_read();
+
+        if (k->t.dry_run || !fingerprint || removed_keys_have(before, fingerprint))
+                return;
+        _cleanup_free_ char *text = text_format("%s%s %s\n", before ?: "", fingerprint, k->name);
+        (void) mkdir(REMOVED_KEYS_DIR, 0755);
+        int r = before ? text_file_write(REMOVED_KEYS_PATH, text, true) : -EBADMSG;
+        if (r < 0)
+                report_warning(&k->t,
+                        "Cannot record the key in " REMOVED_KEYS_PATH
+                        ", so another host could copy it back: %s.",
+                        strerror(-r));
+        else
+                transaction_on_undo(&k->t, (Undo){ .run = undo_record, .text = TAKE(before, NULL) });
+}
+
 static int refuse_unknown(KeyCommand *k) {
         return transaction_fail(&k->t, "Cannot tell who would lose access. See fence-virtctl check");
 }
@@ -391,6 +436,7 @@ static int key_finish(KeyCommand *k) {
         report_change(&k->t, k->name, "old key revoked");
         if (k->t.dry_run)
                 return 0;
+        record_removal(k, path);
         (void) unlink(old);
         if (link(path, old) < 0 || rename(next, path) < 0) {
                 r = transaction_fail(&k->t, "Cannot replace %s: %m", path);
@@ -469,6 +515,7 @@ static int key_remove(KeyCommand *k) {
 
                 if (!key_has_file(k->name, next))
                         continue;
+                record_removal(k, path);
                 r = transaction_delete(&k->t, path);
                 report_change(&k->t, k->name, "%s deleted", path);
         }
@@ -543,5 +590,5 @@ int verb_key(int argc, char *argv[]) {
                                                             : is_removal ? key_remove
                                                                          : key_rotate_or_finish));
         _cleanup_free_ char *path = k.finish || is_removal ? NULL : key_path(k.name, is_rotation);
-        return all_hosts_run(&k.t, argc, argv, path);
+        return all_hosts_run(&k.t, &(RepeatedCommand){ argc, argv, .key = path });
 }

@@ -7,6 +7,7 @@
 #include "setup/group-edit.h"
 #include "setup/host-access.h"
 #include "setup/transaction.h"
+#include "util/domain-channel.h"
 #include "util/host-map.h"
 #include "util/host-settings.h"
 #include "util/install-file.h"
@@ -262,6 +263,39 @@ static const GroupFile *find_user(const Membership *m, const Domain *d) {
         return NULL;
 }
 
+/* Of a member on another host, only that of a running one is known. */
+static HealthAnswer has_channel(const Membership *m, const Health *h, const HealthMember *member) {
+        const Domain *d = domains_find(&m->domains, member->uuid);
+        DomainChannel c;
+
+        if (d && domain_channel_inspect(d->handle, m->channels.bind_directories, &c) >= 0)
+                return c.defined || c.live ? HEALTH_YES : HEALTH_NO;
+        for (const HealthHost *host = h->hosts + 1; host < h->hosts + h->n_hosts; host++)
+                if (host->ready != HEALTH_UNKNOWN && streq(host->name, member->host) &&
+                        streq(member->state, "on"))
+                        return member->is_mute ? HEALTH_NO : HEALTH_YES;
+        return HEALTH_UNKNOWN;
+}
+
+/* A cluster runs the same fence device on every node, and a device has one transport. */
+static void warn_of_mixed_transports(Membership *m, const Health *h) {
+        const char *with = NULL, *without = NULL;
+
+        for (size_t i = 0; m->group.words[GROUP_SOURCES].n > 0 && i < h->n_members && !(with && without);
+                i++) {
+                HealthAnswer answer = streq(h->members[i].group, m->group.name)
+                                              ? has_channel(m, h, &h->members[i])
+                                              : HEALTH_UNKNOWN;
+
+                if (answer != HEALTH_UNKNOWN)
+                        *(answer == HEALTH_YES ? &with : &without) = h->members[i].name;
+        }
+        if (with && without)
+                report_warning(&m->t,
+                        "%s has a channel, and %s has none, but a fence device uses one transport on all nodes. Add %s again without --no-channel, or give every member the key and a network to its host.",
+                        with, without, without);
+}
+
 /* Asks the executor whether the result works. What it finds is no reason to undo the change: the cause may be a host on
  * which the command has not been run yet. */
 static void report_health(Membership *m) {
@@ -275,12 +309,17 @@ static void report_health(Membership *m) {
                 if (streq(h.members[i].group, m->group.name) && h.members[i].fenceable == HEALTH_NO)
                         report_warning(&m->t, "%s cannot be fenced now: %s", h.members[i].name,
                                 h.members[i].reason);
-        for (size_t i = 0; i < h.problems.n; i++)
-                if (streq(h.problems.list[i]->id, "groups-differ"))
-                        report_warning(&m->t, "%s. %s", h.problems.list[i]->summary,
-                                role_of_process() == ROLE_ALONE
+        for (size_t i = 0; i < h.problems.n; i++) {
+                const Problem *p = h.problems.list[i];
+                bool differs = streq(p->id, "groups-differ") && !p->host;
+
+                if (differs || (starts_with(p->id, "multicast-") && p->severity == SEVERITY_FAIL))
+                        report_warning(&m->t, "%s. %s", p->summary,
+                                differs && role_of_process() == ROLE_ALONE
                                         ? "Run the same command with --all-hosts, or on each host."
                                         : "For the cure, run: fence-virtctl status");
+        }
+        warn_of_mixed_transports(m, &h);
 }
 
 int membership_activate(Membership *m, bool start) {

@@ -2,13 +2,16 @@
 
 #include "setup/site.h"
 #include "basic/log.h"
+#include "basic/names.h"
+#include "basic/text-file.h"
 
 #include <ifaddrs.h>
 #include <limits.h>
 #include <netdb.h>
+#include <pwd.h>
 #include <sys/wait.h>
 
-enum { SSH_FAILURE = 255, ERRORS_SHOWN_MAX = 1500 };
+enum { SSH_FAILURE = 255, ERRORS_SHOWN_MAX = 1500, CONTROL_DIRECTORY_MAX = 38 };
 
 DEFINE_CLEANUP(struct addrinfo *, freeaddrinfo)
 DEFINE_CLEANUP(struct ifaddrs *, freeifaddrs)
@@ -71,19 +74,35 @@ void site_done(Site *s) {
 }
 
 /* One command's calls share a connection, so that ssh asks for a passphrase only once. */
-static int run_remote(
-        const SiteHost *h, const char *const argv[], Bytes input, Bytes *ret_output, Bytes *ret_errors) {
+static char *control_option(const Login *login) {
+        const struct passwd *caller = login->caller ? getpwnam(login->caller) : NULL;
+        _cleanup_free_ char *directory = caller ? text_format("%s/.ssh", caller->pw_dir) : NULL;
+
+        if (!login->caller)
+                return text_format("-oControlPath=/run/fence-virtctl-%d-%%C", getpid());
+        /* The path of a socket is short. */
+        if (!directory || strlen(directory) > CONTROL_DIRECTORY_MAX || access(directory, F_OK) < 0)
+                return text_format("-oControlPath=none");
+        return text_format("-oControlPath=~/.ssh/%d-%%C", getpid());
+}
+
+static int run_remote(const SiteHost *h, bool may_prompt, const char *const argv[], Bytes input,
+        Bytes *ret_output, Bytes *ret_errors) {
         _cleanup_(freeaddrinfop) struct addrinfo *known = h->address ? resolve(h->name) : NULL;
-        _cleanup_free_ char *line = shell_command(argv),
-                            *control = text_format("-oControlPath=/run/fence-virtctl-%d-%%C", getpid()),
+        const Login *login = &h->login;
+        _cleanup_free_ char *command = shell_command(argv),
+                            *line = text_format("%s%s", login->needs_sudo ? "sudo -n -- " : "", command),
+                            *control = control_option(login),
+                            *user = login->user ? text_format("-l%s", login->user) : NULL,
                             *address =
                                     h->address && !known ? text_format("-oHostName=%s", h->address) : NULL;
+        /* -T also stands for an option that is not needed. */
+        const char *const *as_caller = COMMAND("runuser", "-u", login->caller, "--", "ssh", "-T",
+                user ?: "-T", may_prompt ? "-T" : "-oBatchMode=yes", "-oLogLevel=ERROR",
+                "-oConnectTimeout=15", "-oServerAliveInterval=10", "-oControlMaster=auto",
+                "-oControlPersist=15", control, address ?: "-T", "--", h->name, line);
 
-        return command_exchange(
-                COMMAND("ssh", "-T", "-lroot", "-oLogLevel=ERROR", "-oConnectTimeout=15",
-                        "-oServerAliveInterval=10", "-oControlMaster=auto", "-oControlPersist=15", control,
-                        address ? address : "-T", "--", h->name, line),
-                input, ret_output, ret_errors);
+        return command_exchange(login->caller ? as_caller : as_caller + 4, input, ret_output, ret_errors);
 }
 
 /* The end of the text. Its lines stay apart, since some are commands. */
@@ -99,33 +118,114 @@ static const char *tidy(Bytes errors) {
         return errors.data + (n > ERRORS_SHOWN_MAX ? n - ERRORS_SHOWN_MAX : 0);
 }
 
-char *site_run_full(
-        const SiteHost *h, const char *const argv[], Bytes input, Bytes *ret_output, bool *ret_refused) {
-        _cleanup_(bytes_done) Bytes output = {}, errors = {};
-        int status = h->local ? command_exchange(argv, input, &output, &errors)
-                              : run_remote(h, argv, input, &output, &errors);
+static bool has_exited_with(int status, int code) {
+        return status > 0 && WIFEXITED(status) && WEXITSTATUS(status) == code;
+}
 
-        *ret_refused = status > 0 && WIFEXITED(status) && WEXITSTATUS(status) == EXIT_FAILURE;
+static char *describe_failure(const SiteHost *h, const char *program, int status, Bytes errors) {
         if (status < 0)
-                return text_format("Cannot run %s: %s.", h->local ? argv[0] : "ssh", strerror(-status));
-        if (status == 0) {
-                if (ret_output)
-                        *ret_output = TAKE(output, (Bytes){});
-                return NULL;
-        }
+                return text_format("Cannot run %s: %s.", h->local ? program : "ssh", strerror(-status));
         const char *why = tidy(errors);
-        if (!h->local && WIFEXITED(status) && WEXITSTATUS(status) == SSH_FAILURE)
-                return text_format("%s%s Make sure that this works: ssh root@%s true.",
+        if (!h->local && has_exited_with(status, SSH_FAILURE))
+                return text_format("%s%s Make sure that this works: ssh %s@%s true.",
                         *why ? why : "The connection was lost",
-                        *why && why[strlen(why) - 1] == '.' ? "" : ".", h->name);
+                        *why && why[strlen(why) - 1] == '.' ? "" : ".", h->login.user ?: "root", h->name);
         if (*why)
                 return text_format("%s", why);
         return WIFEXITED(status) ? text_format("Exit status %d.", WEXITSTATUS(status))
                                  : text_format("Killed by signal %d.", WTERMSIG(status));
 }
 
-char *site_run(const SiteHost *h, const char *const argv[], Bytes input, Bytes *ret_output) {
+/* Tries h->login, and sets its needs_sudo. *ret_unreachable: no other login would do better. */
+static char *try_login(SiteHost *h, bool may_prompt, bool *ret_unreachable) {
+        _cleanup_(bytes_done) Bytes output = {}, errors = {}, sudo_output = {}, sudo_errors = {};
+        int status = run_remote(h, may_prompt, COMMAND("id", "-u"), (Bytes){}, &output, &errors);
+
+        *ret_unreachable = status < 0 || (status > 0 && starts_with(errors.data, "ssh: "));
+        if (status != 0)
+                return describe_failure(h, "ssh", status, errors);
+        h->login.needs_sudo = !text_has_line(output.data, "", "0");
+        status = h->login.needs_sudo
+                         ? run_remote(h, may_prompt, COMMAND("true"), (Bytes){}, &sudo_output, &sudo_errors)
+                         : 0;
+        if (status == 0)
+                return NULL;
+        _cleanup_free_ char *why = describe_failure(h, "ssh", status, sudo_errors);
+        return text_format("ssh logs in as a user who cannot run sudo without a password (%s).", why);
+}
+
+static bool has_configured_user(const SiteHost *h) {
+        _cleanup_free_ char *settings = NULL;
+
+        return command_run(COMMAND("ssh", "-G", "--", h->name), &settings) &&
+               !text_has_line(settings, "user ", "root");
+}
+
+/* Root's ssh as it is configured, then with the user root, then that of the caller of sudo. With such a caller, each is first tried
+ * without prompts, so that a host which refuses root is not asked for root's password. */
+static char *log_in(SiteHost *h) {
+        const char *caller = getenv("SUDO_USER"), *user = h->login.user;
+        Login ways[3] = { { NULL, user } };
+        _cleanup_free_ char *first_error = NULL;
+        bool unreachable = false;
+        size_t n = 1;
+
+        if (!user && has_configured_user(h))
+                ways[n++] = (Login){ NULL, "root" };
+        bool has_caller = caller && !streq(caller, "root") && getpwnam(caller);
+        if (has_caller)
+                ways[n++] = (Login){ caller, user };
+        for (int may_prompt = !has_caller; may_prompt <= 1; may_prompt++)
+                for (size_t i = 0; i < n && !unreachable; i++) {
+                        h->login = ways[i];
+                        _cleanup_free_ char *error = try_login(h, may_prompt, &unreachable);
+                        h->has_logged_in = !error;
+                        if (!error)
+                                return NULL;
+                        if (i == 0)
+                                error = TAKE(first_error, error);
+                }
+        h->login = ways[0];
+        return text_format("%s%s", first_error,
+                unreachable
+                        ? ""
+                        : " A user who may run sudo without a password works too; see fence-virtctl(8).");
+}
+
+char *site_run_full(
+        SiteHost *h, const char *const argv[], Bytes input, Bytes *ret_output, bool *ret_refused) {
+        _cleanup_(bytes_done) Bytes output = {}, errors = {};
+        char *error = h->local || h->has_logged_in ? NULL : log_in(h);
+
+        *ret_refused = false;
+        if (error)
+                return error;
+        int status = h->local ? command_exchange(argv, input, &output, &errors)
+                              : run_remote(h, true, argv, input, &output, &errors);
+        *ret_refused = has_exited_with(status, EXIT_FAILURE);
+        if (status != 0)
+                return describe_failure(h, argv[0], status, errors);
+        if (ret_output)
+                *ret_output = TAKE(output, (Bytes){});
+        return NULL;
+}
+
+char *site_run(SiteHost *h, const char *const argv[], Bytes input, Bytes *ret_output) {
         return site_run_full(h, argv, input, ret_output, &(bool){ false });
+}
+
+void site_warn(const Site *s, const SiteHost *h, const char *text) {
+        put_string(json_object_object_get(h->report, "warnings"), NULL, text);
+        if (!s->json)
+                output_labelled(COLOUR_YELLOW, "Warning:", " %s", text);
+}
+
+void site_record(const Site *s, const SiteHost *h, const char *done, const char *command) {
+        put_bool(h->report, "changed", true);
+        put_string(json_object_object_get(h->report, "changes"), NULL, done);
+        put_string(json_object_object_get(h->report, "commands"), NULL, command);
+        if (!s->json)
+                output_line(s->dry_run ? "%s# %s" : "%s: %s", h->name, s->dry_run ? command : done);
 }
 
 json_object *site_parse_json(Bytes output) {
@@ -138,6 +238,35 @@ json_object *site_parse_json(Bytes output) {
                 return document;
         json_object_put(document);
         return NULL;
+}
+
+const char *site_state_of(json_object *document, const char *host) {
+        json_object *hosts = json_object_object_get(document, "hosts");
+
+        for (size_t i = 0; i < array_length(hosts); i++)
+                if (streq(get_string(json_object_array_get_idx(hosts, i), "name"), host))
+                        return get_string(json_object_array_get_idx(hosts, i), "state");
+        return "";
+}
+
+json_object *site_ask(SiteHost *h, const char *arguments) {
+        _cleanup_free_ char *line = text_format(SBINDIR "/fence-virtctl %s --json || :", arguments);
+        _cleanup_(bytes_done) Bytes output = {};
+
+        free(site_run(h, COMMAND("sh", "-c", line), (Bytes){}, &output));
+        return site_parse_json(output);
+}
+
+Presence site_ask_presence(SiteHost *h, const char *peer) {
+        json_object *document = site_ask(h, "host");
+        const char *state = site_state_of(document, peer);
+        Presence presence = !json_object_object_get(document, "hosts")            ? PRESENCE_UNKNOWN
+                            : !*state                                             ? PRESENCE_UNLISTED
+                            : streq(state, "down") || streq(state, "maintenance") ? PRESENCE_DOWN
+                                                                                  : PRESENCE_COUNTS;
+
+        json_object_put(document);
+        return presence;
 }
 
 void site_print(Site *s, json_object *document) {

@@ -8,11 +8,20 @@
 #include "util/command.h"
 #include "util/output.h"
 
+/* A way to become root on another host. */
+typedef struct Login {
+        const char *caller; /* the local user who runs ssh; NULL for root */
+        const char *user; /* NULL: ssh's configuration decides */
+        bool needs_sudo;
+} Login;
+
 typedef struct SiteHost {
         const char *name,
                 *address; /* borrowed. address may be NULL; ssh uses it if the name does not resolve */
         bool local;
         json_object *report; /* its entry in "hosts" of fence-virtctl-json(5) */
+        Login login; /* the caller may set the user; the first command finds the rest */
+        bool has_logged_in;
 } SiteHost;
 
 typedef struct Site {
@@ -30,12 +39,28 @@ void site_add(Site *s, const char *name, const char *address);
 void site_done(Site *s);
 
 /* Returns NULL if the program succeeds, else why not, as lines that the caller frees. ret_output may be NULL. */
-char *site_run(const SiteHost *h, const char *const argv[], Bytes input, Bytes *ret_output);
+char *site_run(SiteHost *h, const char *const argv[], Bytes input, Bytes *ret_output);
 /* *ret_refused: the program has run, and exited with 1. */
 char *site_run_full(
-        const SiteHost *h, const char *const argv[], Bytes input, Bytes *ret_output, bool *ret_refused);
+        SiteHost *h, const char *const argv[], Bytes input, Bytes *ret_output, bool *ret_refused);
 /* The JSON object in the last line of a program's output, or NULL. Login scripts may print something before it. */
 json_object *site_parse_json(Bytes output);
+
+/* In a document with "hosts", such as that of the status. "" if it does not list the host. */
+const char *site_state_of(json_object *document, const char *host);
+
+/* The JSON of fence-virtctl there, whatever its exit status; or NULL. The arguments are read by a shell. */
+json_object *site_ask(SiteHost *h, const char *arguments);
+
+typedef enum Presence { PRESENCE_UNKNOWN = 0, PRESENCE_COUNTS, PRESENCE_DOWN, PRESENCE_UNLISTED } Presence;
+
+/* What that host says about its peer. */
+Presence site_ask_presence(SiteHost *h, const char *peer);
+
+/* These add to the host's entry, and print the line unless the output is JSON. */
+void site_warn(const Site *s, const SiteHost *h, const char *text);
+/* command: what a dry run shows instead of `done`. */
+void site_record(const Site *s, const SiteHost *h, const char *done, const char *command);
 
 /* Adds "hosts", and "changed" if any host has. Prints and frees the document. */
 void site_print(Site *s, json_object *document);
@@ -47,6 +72,14 @@ int site_fail(Site *s, SiteHost *h, const char *format, ...) _printf_(3, 4);
 #define OPTION_ALL_HOSTS(pointer) \
         { "all-hosts", NULL, "do the same on each connected host, over ssh", .flag = (pointer) }
 
-/* options: only json and dry_run are read. argv begins with the verb. key: NULL, or the file that the command creates on this
- * host, and that the peers then get on stdin. Returns the exit status. */
-int all_hosts_run(const Transaction *options, int argc, char *argv[], const char *key);
+typedef struct RepeatedCommand {
+        int argc;
+        char **argv; /* begins with the verb */
+        const char *
+                key; /* NULL, or the file that the command creates on this host, and that the peers then get on stdin */
+        Bytes input; /* otherwise for every host */
+        const char *except; /* NULL, or a host on which the command is not run */
+} RepeatedCommand;
+
+/* options: only json and dry_run are read. Returns the exit status. */
+int all_hosts_run(const Transaction *options, const RepeatedCommand *command);

@@ -284,7 +284,7 @@ int transaction_end(Transaction *t, int result) {
                 commit_deletions(t);
         if (result >= 0 && t->json)
                 print_json(t);
-        else if (result >= 0)
+        else if (result >= 0 && !t->is_quiet)
                 print_text(t);
         for (size_t i = 0; i < t->n_undos; i++) {
                 free(t->undos[i].name);

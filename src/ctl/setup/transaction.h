@@ -31,7 +31,8 @@ typedef enum Role { ROLE_ALONE = 0, ROLE_ORIGIN, ROLE_PEER } Role;
 Role role_of_process(void);
 
 struct Transaction {
-        bool json, dry_run; /* set by the caller; the rest starts as zero */
+        bool json, dry_run,
+                is_quiet; /* set by the caller; the rest starts as zero. is_quiet: print only an error */
         json_object *document; /* for further fields */
         int lock;
         bool denied, blocks_signals;

@@ -5,6 +5,7 @@
 #include "basic/names.h"
 #include "qemu/domain-files.h"
 #include "qemu/procfs.h"
+#include "util/output.h"
 
 #include <dirent.h>
 #include <grp.h>
@@ -41,6 +42,24 @@ int domain_channel_inspect(virDomainPtr domain, char *const *bind_directories, D
         c.live = channels_any(&c.instance);
         *ret = c;
         return 0;
+}
+
+bool domain_channel_read_file(
+        const char *directory, const char *name, char *const *bind_directories, Channels *ret) {
+        _cleanup_free_ char *path = text_format("%s/%s.xml", directory, name), *xml = NULL;
+        ssize_t size = read_file_alloc(AT_FDCWD, path, DOMAIN_XML_MAX, &xml);
+        const char *reason;
+
+        return size >= 0 && channels_parse(xml, (size_t) size, bind_directories, ret, &reason) >= 0;
+}
+
+bool domain_channel_read_live(const char *name, char *const *bind_directories, DomainChannel *ret) {
+        Channels instance;
+
+        if (!domain_channel_read_file(LIBVIRT_STATUS_DIR, name, bind_directories, &instance))
+                return false;
+        *ret = (DomainChannel){ .live = channels_any(&instance), .instance = instance };
+        return true;
 }
 
 static bool is_channel_address(const Channels *c, const struct sockaddr_un *address) {

@@ -151,3 +151,14 @@ const ConfWord *group_file_uuid_source(const GroupFile *g, const char *uuid) {
         requester_set_domain(&requester, "", uuid ?: "", "");
         return group_file_next_source(g, &requester, NULL);
 }
+
+static bool lists_action(const GroupFile *g, const char *action) {
+        for (size_t i = 0; i < g->words[GROUP_ACTIONS].n; i++)
+                if (streq(g->words[GROUP_ACTIONS].list[i].text, action))
+                        return true;
+        return false;
+}
+
+bool group_file_has_only_off(const GroupFile *g) {
+        return lists_action(g, "off") && !lists_action(g, "reboot");
+}

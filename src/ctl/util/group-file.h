@@ -56,3 +56,6 @@ const ConfWord *group_file_next_source(
 /* The first word of Sources= for this key or UUID, or NULL. uuid may be NULL. */
 const ConfWord *group_file_key_source(const GroupFile *g, const char *key);
 const ConfWord *group_file_uuid_source(const GroupFile *g, const char *uuid);
+
+/* True if Actions= allows off, but not reboot, which Pacemaker asks for by default. */
+bool group_file_has_only_off(const GroupFile *g);

@@ -334,3 +334,13 @@ int output_error(bool json, const char *id, const char *format, ...) {
         }
         return EXIT_FAILURE;
 }
+
+const char *get_string(json_object *parent, const char *key) {
+        json_object *value = key ? json_object_object_get(parent, key) : parent;
+
+        return json_object_is_type(value, json_type_string) ? json_object_get_string(value) : "";
+}
+
+size_t array_length(json_object *array) {
+        return json_object_is_type(array, json_type_array) ? json_object_array_length(array) : 0;
+}

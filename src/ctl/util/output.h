@@ -66,6 +66,10 @@ void output_print(json_object *document);
 /* Logs the message and, if json is set, also prints it as an error document. Returns EXIT_FAILURE. */
 int output_error(bool json, const char *id, const char *format, ...) _printf_(3, 4);
 
+/* These read a document of another host, and give "" and 0 for what is missing or has another type. Without a key, the parent is the string. */
+const char *get_string(json_object *parent, const char *key);
+size_t array_length(json_object *array);
+
 /* These set object[key], or append to an array if key is NULL. */
 void put_null(json_object *parent, const char *key);
 void put_bool(json_object *parent, const char *key, bool value);

@@ -10,6 +10,7 @@
 #include "verbs.h"
 
 #include <stdio.h>
+#include <systemd/sd-journal.h>
 
 #define NO_PEERS \
         "This host is not connected to other hosts. To connect them, run: fence-virtctl connect HOST HOST..."
@@ -33,7 +34,7 @@ static bool parse_command(char **operands, size_t n, HostCommand *ret) {
 
 static int list_as_json(void) {
         _cleanup_(health_done) Health h = {};
-        int r = health_load(HEALTH_TIMEOUT_USEC, &h);
+        int r = health_load_host(HEALTH_TIMEOUT_USEC, &h);
 
         if (r < 0)
                 return health_report_error(r, true);
@@ -74,9 +75,30 @@ static int report_no_reply(int error, bool json) {
                 error == -ETIMEDOUT ? "does not answer" : "is not running, or does not use the other hosts");
 }
 
-static int send_command(const HostCommand *command, bool json) {
+static int refuse_confirmation(const char *name, const char *evidence, bool json) {
+        HostReply reply = { .error = EBUSY };
+
+        (void) snprintf(reply.text, sizeof(reply.text),
+                "Refused: %s seems to be running.\n%s\nPower it off. If this evidence is wrong, add --force.",
+                name, evidence);
+        print_reply(&reply, json);
+        return EXIT_FAILURE;
+}
+
+static void record_override(const char *name, char *evidence) {
+        for (char *c = evidence; (c = strstr(c, "\n  "));)
+                memmove(c, c + 2, strlen(c + 2) + 1);
+        (void) sd_journal_send("MESSAGE=%s was confirmed as off with --force, against this evidence:%s",
+                name, evidence + 1, "PRIORITY=%d", LOG_WARNING, "SYSLOG_IDENTIFIER=fence-virtctl", NULL);
+}
+
+static int send_command(const HostCommand *command, bool force, bool json) {
+        _cleanup_free_ char *evidence =
+                command->verb == HOST_OFF && has_peer_socket() ? host_find_evidence(command->name) : NULL;
         HostReply reply;
 
+        if (evidence && !force)
+                return refuse_confirmation(command->name, evidence, json);
         if (json && command->verb == HOST_LIST)
                 return list_as_json();
         int r = host_command(command, has_peer_socket() ? TIMEOUT_SEC : 1, &reply);
@@ -85,6 +107,8 @@ static int send_command(const HostCommand *command, bool json) {
         print_reply(&reply, json);
         if (reply.error != 0)
                 return EXIT_FAILURE;
+        if (evidence)
+                record_override(command->name, evidence);
         /* So that the operator's next command finds the gate open. */
         if (command->verb != HOST_LIST)
                 (void) host_command(&(HostCommand){ .verb = HOST_SETTLED }, TIMEOUT_SEC, &reply);
@@ -92,7 +116,7 @@ static int send_command(const HostCommand *command, bool json) {
 }
 
 int verb_host(int argc, char *argv[]) {
-        PowerOptions power = {};
+        PowerOptions power = { .argc = argc, .argv = argv };
         HostCommand command;
         const Option options[] = {
                 { "may-power-off", NULL, "also power the host off when it hangs, which stops all its guests",
@@ -103,7 +127,10 @@ int verb_host(int argc, char *argv[]) {
                 { "test-by-power-off", NULL,
                         "really power the host off and on now, which proves the device; a PDU needs this",
                         .flag = &power.test },
-                { "force", NULL, "do that although it runs guests", .flag = &power.force },
+                { "force", NULL, "do that although it runs guests; or confirm \"off\" against the evidence",
+                        .flag = &power.force },
+                { "all-hosts", NULL, "set up or remove the device on every other host, over ssh",
+                        .flag = &power.all_hosts },
                 { "remove", NULL, "remove the device with this agent, or all", .flag = &power.remove },
                 { "cancel", NULL, "stop repeating a power-off or power-on", .flag = &power.cancel },
                 { "dry-run", NULL, "verify the device, but save or remove nothing", .flag = &power.dry_run },
@@ -131,11 +158,12 @@ int verb_host(int argc, char *argv[]) {
                 return r;
         if (n >= 2 && streq(operands[1], "power"))
                 return host_power(&power, operands[0], operands + 2);
-        bool has_power_options = power.may_power_off || power.probe || power.test || power.force ||
+        bool has_power_options = power.may_power_off || power.probe || power.test || power.all_hosts ||
                                  power.remove || power.cancel || power.dry_run;
-        if (has_power_options || !parse_command(operands, n, &command))
+        if (has_power_options || !parse_command(operands, n, &command) ||
+                (power.force && command.verb != HOST_OFF))
                 return options_usage_error(&syntax);
-        return send_command(&command, power.json);
+        return send_command(&command, power.force, power.json);
 }
 
 bool has_peer_socket(void) {

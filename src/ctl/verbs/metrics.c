@@ -95,6 +95,14 @@ static void put_hosts(MetricSink *s, const Health *h) {
                                 (const char *const[]){ "peer", host->name, "state", states[i], NULL });
 }
 
+static void put_readiness(MetricSink *s, const Health *h) {
+        begin_metric(s, "host_ready", "1 if the host finds no failure when it examines itself.");
+        for (const HealthHost *host = h->hosts; host && host < h->hosts + h->n_hosts; host++)
+                if (host->ready != HEALTH_UNKNOWN)
+                        put_sample(s, host->ready == HEALTH_YES,
+                                (const char *const[]){ "host", host->name, NULL });
+}
+
 static void put_outlooks(MetricSink *s, const Health *h) {
         static const char *const outcomes[] = { "needs-person", "read-power", "power-off", "pacemaker" };
 
@@ -193,6 +201,7 @@ static void put_all(MetricSink *s, const Health *h, const MemberHistory *history
                 s, "check_timestamp_seconds", "When these metrics were collected.", now_usec / USEC_PER_SEC);
         put_problems(s, &h->problems);
         put_hosts(s, h);
+        put_readiness(s, h);
         put_outlooks(s, h);
         put_devices(s, h);
         put_members(s, h, history);

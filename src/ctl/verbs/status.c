@@ -87,13 +87,6 @@ static void print_text(const Health *h, const MemberHistory *history) {
                                 problem_print(h->problems.list[i]);
 }
 
-static void put_answer(json_object *parent, const char *key, HealthAnswer answer) {
-        if (answer == HEALTH_UNKNOWN)
-                put_null(parent, key);
-        else
-                put_bool(parent, key, answer == HEALTH_YES);
-}
-
 static void put_member(json_object *object, const HealthMember *member, const MemberHistory *history) {
         put_string(object, "name", member->name);
         put_string(object, "uuid", or_null(member->uuid));
@@ -102,8 +95,8 @@ static void put_member(json_object *object, const HealthMember *member, const Me
         put_string(object, "state", member->state);
         put_bool(object, "fenceable", member->fenceable == HEALTH_YES);
         put_bool(object, "elsewhere", health_member_is_elsewhere(member));
-        put_answer(object, "fenceable_if_crashed", member->fenceable_if_crashed);
-        put_answer(object, "fenceable_if_host_dies", member->fenceable_if_host_dies);
+        health_put_answer(object, "fenceable_if_crashed", member->fenceable_if_crashed);
+        health_put_answer(object, "fenceable_if_host_dies", member->fenceable_if_host_dies);
         put_string(object, "reason", member->reason);
         put_time(object, "last_asked", history->asked_usec);
         put_time(object, "last_fenced", history->fenced_usec);

@@ -113,7 +113,7 @@ static void add_device(PowerFile *f, const Arguments *a) {
         f->conf = power_conf_free(f->conf);
         cr_assert_eq(
                 power_conf_parse("power.conf", f->text, strlen(f->text), &f->conf, &e), 0, "%s", e.message);
-        _cleanup_free_ char *settings = format_settings(a);
+        _cleanup_free_ char *settings = format_settings(a, NULL);
         _cleanup_(candidate_done) Candidate c = {};
         cr_assert_eq(make_candidate(&t, a, f, &job, settings, &c), 0, "%s", t.error);
         _cleanup_free_ char *device = format_candidate(&c), *before = f->text;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "setup/connect-plan.h"
+#include "setup/corosync-edit.h"
 
 #include <criterion/criterion.h>
 
@@ -13,10 +14,15 @@
 #define RUNNING "active=corosync\nenabled=corosync\nactive=" CLUSTER_UNIT "\nenabled=" CLUSTER_UNIT "\n"
 #define NODE(n) \
         "conf=node {\nconf=name: kvm" #n "\nconf=nodeid: " #n "\nconf=ring0_addr: 10.0.0." #n "\nconf=}\n"
-#define LIST(x)  "has=conf\nconf=nodelist {\n" x "conf=}\n"
-#define CONF(x)  LIST(x) "conf=quorum {\nconf=provider: corosync_votequorum\nconf=}\n"
-#define PAIR     CONF(NODE(1) NODE(2))
-#define KEY_FILE "conf=totem {\nconf=keyfile: /root/key\nconf=}\n"
+#define LIST(x)    "has=conf\nconf=nodelist {\n" x "conf=}\n"
+#define CONF(x)    LIST(x) "conf=quorum {\nconf=provider: corosync_votequorum\nconf=}\n"
+#define PAIR       CONF(NODE(1) NODE(2))
+#define KEY_FILE   "conf=totem {\nconf=keyfile: /root/key\nconf=}\n"
+#define OURS(x)    "conf=# Written by fence-virtctl connect.\n" CONF(x) "key=QQ==\nhas=restart-dropin\n"
+#define JOINED     "member=1\nmember=2\nloaded=1\nloaded=2\n"
+#define OLD(n)     HOST(n) OURS(NODE(1) NODE(2)) RUNNING JOINED
+#define BY_NAME(n) "conf=node {\nconf=nodeid: " #n "\nconf=ring0_addr: kvm" #n "\nconf=}\n"
+#define NAMED      CONF(BY_NAME(1) BY_NAME(2)) "key=QQ==\nlooked-up=kvm1\nlooked-up=kvm2\n"
 
 typedef struct Case {
         const char *arguments, *facts[3], *want;
@@ -41,7 +47,7 @@ static char *outcome(const Case *c) {
                 text_append(&text, "", "[");
                 for (size_t step = 0; step < _STEP_MAX; step++)
                         if (p.hosts[i].needs[step])
-                                text_append(&text, "", (char[]){ "adxMKCRS"[step], '\0' });
+                                text_append(&text, "", (char[]){ "adxFMKCLDRS"[step], '\0' });
                 text_append(&text, "", "]");
         }
         text_append(&text, "\n", p.conf);
@@ -59,10 +65,10 @@ static void expect_all(const Case *cases, size_t n) {
 
 Test(connect, each_host_gets_the_steps_that_it_lacks) {
         static const Case cases[] = {
-                { "kvm1 kvm2", { HOST(1) NAMES, HOST(2) }, "[MCRS][KCRS]" },
-                { "kvm1 kvm2", { HOST(1) NAMES STOCK, BARE(2) "has=apt-get\n" }, "[xMCRS][axKCRS]" },
-                { "kvm1 kvm2", { BARE(1) NAMES "has=dnf\n", HOST(2) "key=QQ==\n" }, "[dxKCRS][CRS]" },
-                { "kvm1 kvm2", { HOST(1) NAMES, NULL }, "[MCRS][xKCRS]" },
+                { "kvm1 kvm2", { HOST(1) NAMES, HOST(2) }, "[MCDRS][KCDRS]" },
+                { "kvm1 kvm2", { HOST(1) NAMES STOCK, BARE(2) "has=apt-get\n" }, "[xMCDRS][axKCDRS]" },
+                { "kvm1 kvm2", { BARE(1) NAMES "has=dnf\n", HOST(2) "key=QQ==\n" }, "[dxKCDRS][CDRS]" },
+                { "kvm1 kvm2", { HOST(1) NAMES, NULL }, "[MCDRS][xKCDRS]" },
                 { "kvm1 kvm2", { HOST(1) PAIR "key=QQ==\n", HOST(2) STOCK }, "[RS][xKCRS]" },
                 { "kvm2 kvm1", { HOST(2) PAIR RUNNING "key=QQ==\n", HOST(1) PAIR RUNNING "key=QQ==\n" },
                         "[][]" },
@@ -70,7 +76,7 @@ Test(connect, each_host_gets_the_steps_that_it_lacks) {
                 { "kvm1 kvm2", { HOST(1) PAIR KEY_FILE RUNNING, HOST(2) PAIR KEY_FILE "active=corosync\n" },
                         "[][RS]" },
                 { "a.example b.example", { HOST(1) PAIR RUNNING "key=QQ==\n", HOST(2) PAIR RUNNING },
-                        "[][K]" },
+                        "[][KL]" },
         };
 
         expect_all(cases, ELEMENTSOF(cases));
@@ -106,6 +112,9 @@ Test(connect, bad_arguments_are_refused) {
         static const Case cases[] = {
                 { "kvm1 KVM1", {}, "named twice" },
                 { "kvm1 -oProxyCommand", {}, "Invalid host name" },
+                { "kvm1 -oProxyCommand=x@kvm2", {}, "Invalid" },
+                { "kvm1 -l@kvm2", {}, "Invalid user name" },
+                { "kvm1 @kvm2", {}, "Invalid user name" },
                 { "kvm1 a/b", {}, "Invalid host name" },
                 { "kvm1 a\nb", {}, "Invalid host name" },
                 { "kvm1 =10.0.0.2", {}, "Invalid host name" },
@@ -144,4 +153,77 @@ Test(connect, nothing_of_another_setup_is_overwritten) {
         };
 
         expect_all(cases, ELEMENTSOF(cases));
+}
+
+Test(connect, a_host_is_added_only_to_a_file_that_connect_has_written) {
+        static const Case cases[] = {
+                { "kvm1 kvm2 me@kvm3=10.0.0.3", { OLD(1), OLD(2), HOST(3) }, "[CL][C][KCDRS]" },
+                { "kvm3=10.0.0.3 kvm1 kvm2", { HOST(3), OLD(1), OLD(2) },
+                        "name: kvm3\n        nodeid: 3\n        ring0_addr: 10.0.0.3\n" },
+                { "kvm1 kvm2 kvm3",
+                        { HOST(1) OURS(NODE(1) NODE(2) NODE(3)) RUNNING JOINED, OLD(2), HOST(3) },
+                        "[L][C][KCDRS]" },
+                { "kvm1 kvm2 kvm3=10.0.0.3", { OLD(1), NULL, HOST(3) }, "[CL][C][KCDRS]" },
+                { "kvm1 kvm2", { OLD(1), NULL }, "[][]" },
+                { "kvm1 kvm2 kvm3=10.0.0.3",
+                        { OLD(1), OLD(2) "conf=totem {\nconf=token: 1\nconf=}\n", HOST(3) },
+                        "differs between kvm1 and kvm2, so the reload" },
+                { "kvm1 kvm2 kvm3", { OLD(1), OLD(2), HOST(3) }, "Write kvm3=ADDRESS" },
+                { "kvm1 kvm2 kvm3=fd00::3", { OLD(1), OLD(2), HOST(3) "address=fd00::3\n" },
+                        "either all IPv4 or all IPv6" },
+                { "kvm1 kvm3=10.0.0.3", { OLD(1), HOST(3) }, "name kvm2 too" },
+                { "kvm1 kvm2=10.0.0.3", { OLD(1), HOST(3) }, "connect --remove kvm2" },
+                { "kvm1 kvm2", { OLD(1), HOST(2) OURS(NODE(1) NODE(2) NODE(3)) RUNNING },
+                        "If a removal is unfinished" },
+                { "kvm1 kvm2 kvm3=10.0.0.3", { HOST(1) PAIR, HOST(2) PAIR, HOST(3) },
+                        "pcs cluster node add kvm3" },
+                { "kvm1 kvm2 kvm3=10.0.0.3",
+                        { OLD(1) "conf=quorum {\nconf=expected_votes: 2\nconf=}\n", OLD(2), HOST(3) },
+                        "pcs cluster node add" },
+        };
+
+        expect_all(cases, ELEMENTSOF(cases));
+}
+
+Test(connect, corosync_loads_a_change_that_all_hosts_have) {
+        static const Case cases[] = {
+                { "kvm1 kvm2", { OLD(1), OLD(2) }, "[][]" },
+                { "kvm1 kvm2", { OLD(1) "has=unloaded-change\n", OLD(2) "has=unloaded-change\n" }, "[L][]" },
+                { "kvm1 kvm2", { OLD(1) "has=unloaded-change\nconf=# mine\n", OLD(2) }, "[][]" },
+                { "kvm1 kvm2", { OLD(1), HOST(2) OURS(NODE(1) NODE(2)) RUNNING "loaded=1\nmember=1\n" },
+                        "[][xR]" },
+        };
+
+        expect_all(cases, ELEMENTSOF(cases));
+}
+
+Test(connect, the_names_in_an_existing_file_must_resolve_to_their_nodes) {
+        static const Case cases[] = {
+                { "kvm1 kvm2", { HOST(1) NAMED NAMES, HOST(2) NAMED NAMES }, "[RS][RS]" },
+                { "kvm1 kvm2", { HOST(1) NAMED "resolves:kvm1=127.0.1.1\n" NAMES, HOST(2) NAMED NAMES },
+                        "On kvm1, the address kvm1 in /etc/corosync/corosync.conf resolves to 127.0.1.1" },
+                { "kvm1 kvm2", { HOST(1) NAMED NAMES, HOST(2) NAMED "resolves:kvm2=10.0.0.2\n" },
+                        "resolves to nothing" },
+                { "kvm1 kvm2", { HOST(1) NAMED NAMES, HOST(2) NAMED "resolves:kvm1=10.0.0.9\n" NAMES },
+                        "resolves to 10.0.0.9" },
+                { "kvm1 kvm2", { HOST(1) NAMED RUNNING JOINED, HOST(2) NAMED RUNNING JOINED }, "[][]" },
+        };
+
+        expect_all(cases, ELEMENTSOF(cases));
+}
+
+Test(connect, an_edit_of_the_nodes_keeps_all_other_lines) {
+        Nodes nodes = { 2,
+                { { 1, "a", { "10.0.0.1" } }, { 2, "b", { "10.0.0.2" } }, { 7, "c", { "10.0.0.3" } } } };
+        _cleanup_free_ char *made = corosync_conf_new(&nodes),
+                            *two = text_format("%s# a comment {\nsystem {\n  two_node: x\n}\n", made);
+
+        nodes.n = 3;
+        _cleanup_free_ char *three = corosync_conf_set_nodes(two, &nodes);
+        cr_expect(
+                strstr(two, "two_node: 1") && !strstr(three, "two_node: 1") && strstr(three, "nodeid: 7\n"),
+                "%s", three);
+        nodes.n = 2;
+        _cleanup_free_ char *again = corosync_conf_set_nodes(three, &nodes);
+        cr_expect_str_eq(again, two);
 }

@@ -220,10 +220,11 @@ Test(host_map, a_node_stands_for_its_domain_unless_that_is_ambiguous) {
 Test(output, a_problem_shows_its_cause_and_cure, .init = cr_redirect_stdout) {
         _cleanup_(problems_done) Problems all = {};
 
-        problem_print(problem_add(&all, "corosync-stopped", "corosync", "masked", "corosync"));
+        problem_print(
+                problem_add(&all, "corosync-stopped", "corosync", "host", "kvm1", "masked", "corosync"));
         problem_print(problem_add(&all, "fence-proven", "web\n2", "requester", "web1"));
         cr_expect_str_eq(printed(),
-                "FAIL  corosync is not running\n      cause  it carries the messages between the hosts\n"
+                "FAIL  corosync is not running on kvm1\n      cause  it carries the messages between the hosts\n"
                 "      cure   systemctl unmask corosync\n             systemctl start corosync\n"
                 "ok    web1 can fence web?2\n");
         cr_expect_eq(problems_count(&all, SEVERITY_FAIL), 1);

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* fence-virtctl verdict and serve-verdict: what this host tells its peers about itself. Both are internal. */
+
+#include "basic/log.h"
+#include "health/health.h"
+#include "ipc/verdict-protocol.h"
+#include "verbs.h"
+
+int verb_verdict(int argc, char *argv[]) {
+        _cleanup_(health_done) Health h = {};
+        int r = health_load_host(HEALTH_TIMEOUT_USEC, &h);
+
+        if (r < 0)
+                return health_report_error(r, true);
+        output_print(health_own_verdict(&h));
+        return EXIT_SUCCESS;
+}
+
+int verb_serve_verdict(int argc, char *argv[]) {
+        _cleanup_(health_done) Health h = {};
+        HostVerdict reply = {};
+        VerdictQuery query;
+
+        int r = ipc_recv(STDIN_FILENO, IPC_VERDICT_QUERY, &query, sizeof(query), 0, NULL);
+        if (r < 0) {
+                log_error_errno(r, "Failed to receive the executor's query: %m");
+                return EXIT_FAILURE;
+        }
+        r = health_load_host(query.timeout_usec, &h);
+        if (r < 0)
+                return health_report_error(r, false);
+        json_object *verdict = health_own_verdict(&h);
+        COPY_STRING(reply.text, health_verdict_text(verdict));
+        json_object_put(verdict);
+        /* The executor may have been restarted meanwhile. */
+        (void) ipc_send(STDIN_FILENO, IPC_FRAMED, IPC_VERDICT, &reply, sizeof(reply), 0);
+        return EXIT_SUCCESS;
+}
