@@ -18,11 +18,14 @@ declare const cockpit: {
 };
 
 interface Problem {
+    id: string;
     severity: "fail" | "warn" | "ok";
     summary: string;
     cause: string;
     cure: string;
     commands: string[];
+    host?: string | null;
+    host_commands?: string[];
 }
 
 interface PowerDevice {

@@ -6,6 +6,9 @@ import { element, table } from "./dom.js";
 
 const NONE = "–";
 
+// The warnings with which a cluster's usual request may not succeed.
+const LIMITS = ["group-without-reboot", "host-not-checked", "member-alone"];
+
 /** @type {Record<string, string | undefined>} */
 const COLOURS = {
     up: "ok", on: "ok", working: "ok",
@@ -49,14 +52,16 @@ const card = (title, action, ...body) => element("section", { class: "card", "ar
  */
 function problemView(problem) {
     const details = element("dl", {});
+    const commands = [...problem.commands, ...problem.host_commands || []];
 
     if (problem.cause)
         details.append(element("dt", {}, "Cause"), element("dd", {}, problem.cause));
-    if (problem.cure || problem.commands.length > 0)
+    if (problem.cure || commands.length > 0)
         details.append(element("dt", {}, "Cure"), element("dd", { class: "cure" }, problem.cure,
-            problem.commands.length > 0 ? element("pre", {}, problem.commands.join("\n")) : null));
+            commands.length > 0 ? element("pre", {}, commands.join("\n")) : null));
     return element("div", { class: "problem" },
-        element("h3", {}, label(problem.severity === "fail" ? "failure" : "warning", problem.severity), problem.summary), details);
+        element("h3", {}, label(problem.severity === "fail" ? "failure" : "warning", problem.severity),
+            problem.host ? `${problem.summary} (reported by ${problem.host})` : problem.summary), details);
 }
 
 /** @type {(problems: Problem[]) => HTMLElement[]} */
@@ -69,8 +74,10 @@ const problemViews = problems => ["fail", "warn"].flatMap(severity => problems.f
 export function verdictView({ value, error }) {
     if (error)
         return empty(error.id === "permission-denied" ? "Administrative access is required" : "The fencing status is unknown", error.message);
-    return notice(value.ready ? "ok" : "fail", value.ready ? "Every member can be fenced" : "Fencing would fail",
-        element("p", {}, value.summary), ...problemViews(value.problems));
+    const isLimited = value.problems.some(problem => LIMITS.includes(problem.id));
+    const [severity, title] = !value.ready ? ["fail", "Fencing would fail"] : isLimited ? ["warn", "Fencing may fail"] : ["ok", "Every member can be fenced"];
+
+    return notice(severity, title, element("p", {}, value.summary), ...problemViews(value.problems));
 }
 
 /**
