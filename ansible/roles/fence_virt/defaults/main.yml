@@ -8,6 +8,7 @@ fence_virt_addresses: {}
 fence_virt_backend: libvirt
 fence_virt_connect: []
 fence_virt_delegate: []
+fence_virt_disconnect: []
 fence_virt_delegate_packages: >-
   {{ ['fence-agents'] if ansible_facts.os_family | default('') == 'Debian'
      else fence_virt_delegate | map(attribute='agent', default='') | map('replace', 'fence_', 'fence-agents-') | map('replace', '_', '-') }}

@@ -57,8 +57,12 @@ argument_specs:
         choices: [libvirt, corosync, cluster, amqp, ovirt, delegate]
       fence_virt_connect:
         description:
-          - The arguments HOST or HOST=ADDRESS of "fence-virtctl connect", which creates the corosync cluster.
-          - It needs ssh as root from the first host to the others. By default, the hosts must be a cluster already.
+          - The arguments [USER@]HOST[=ADDRESS] of "fence-virtctl connect", which creates the corosync cluster, and adds or replaces hosts.
+          - It needs ssh from the first host to the others. By default, the hosts must be a cluster already.
+        type: list
+        elements: str
+      fence_virt_disconnect:
+        description: The former hosts that "fence-virtctl connect --remove" takes out of the corosync cluster.
         type: list
         elements: str
       fence_virt_amqp:

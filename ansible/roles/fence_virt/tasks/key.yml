@@ -33,6 +33,31 @@
         fail_msg: "{{ __fence_virt_refusal | default('none', true) }}"
         quiet: true
 
+    - name: List the removed keys if a host lacks the key {{ __fence_virt_key }}
+      ansible.builtin.command:
+        argv: [fence-virtctl, key, list, --json]
+      delegate_to: "{{ item }}"
+      loop: "{{ fence_virt_hosts }}"
+      register: __fence_virt_key_lists
+      changed_when: false
+      failed_when: false
+      check_mode: false
+      run_once: true # noqa: run-once[task]
+      when: 0 < __fence_virt_holders | length < fence_virt_hosts | length
+
+    - name: Refuse to bring back the removed key {{ __fence_virt_key }}
+      vars:
+        __fence_virt_lists: >-
+          {{ __fence_virt_key_lists.results | selectattr('rc', 'defined') | selectattr('rc', 'eq', 0) | map(attribute='stdout') | map('from_json') }}
+      ansible.builtin.assert:
+        that: >-
+          not __fence_virt_lists | map(attribute='keys') | flatten | selectattr('name', 'eq', __fence_virt_key) | map(attribute='fingerprint')
+          | intersect(__fence_virt_lists | map(attribute='removed', default=[]) | flatten | map(attribute='fingerprint'))
+        fail_msg: >-
+          The key {{ __fence_virt_key }} was removed on a host, but {{ __fence_virt_holders | join(', ') }} has missed that.
+          Delete {{ __fence_virt_key_path }} there; the next run then creates a new key.
+        quiet: true
+
     - name: Create the key {{ __fence_virt_key }}
       ansible.builtin.command:
         argv: [fence-virt-keygen, --fx2, "{{ __fence_virt_key_path }}"]

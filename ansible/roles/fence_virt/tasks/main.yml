@@ -35,7 +35,12 @@
       message: "fence_virt_connect needs fence_virt_backend: corosync."
     - about: hosts to connect
       holds: "{{ fence_virt_connect | length != 1 }}"
-      message: fence_virt_connect needs two or more hosts. To remove one, follow 'Removing a host' in runbook.md.
+      message: fence_virt_connect needs two or more hosts. To remove one, name it in fence_virt_disconnect.
+    - about: hosts to remove
+      holds: >-
+        {{ not fence_virt_disconnect or (__fence_virt_backend == 'cluster' and not fence_virt_disconnect | map('regex_replace', '^.*@', '')
+           | intersect(fence_virt_hosts + fence_virt_connect | map('regex_replace', '^.*@|=.*$', '') | list)) }}
+      message: "fence_virt_disconnect needs fence_virt_backend: corosync. Take its hosts out of fence_virt_hosts and fence_virt_connect."
     - about: settings
       holds: "{{ (fence_virt_settings | default({})).values() | reject('mapping') | length == 0 }}"
       message: "fence_virt_settings takes sections, such as {Libvirt: {OnlyHost: true}}."

@@ -39,7 +39,8 @@
     fail_msg: >-
       {%- set lines = [__fence_virt_result.summary | default(__fence_virt_status.stderr)] -%}
       {%- for problem in __fence_virt_result.problems | default([]) -%}
-        {{- lines.extend([problem.summary, '  cause: ' ~ problem.cause, '  cure: ' ~ problem.cure] + problem.commands) or '' -}}
+        {{- lines.extend([problem.summary, '  cause: ' ~ problem.cause, '  cure: ' ~ problem.cure]
+                         + problem.commands + problem.host_commands | default([])) or '' -}}
       {%- endfor -%}
       {{- lines -}}
   # What check mode has not done yet cannot be held against the host.
