@@ -266,6 +266,9 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 *settings-differ*
 	a host has another value of a common setting, other _Nodes=_, or another corosync.conf or authkey
 
+*on-other-host*
+	another host has the problem; see _host_id_
+
 *host-not-checked*
 	a host has not reported on itself; only a warning if it runs an older release
 
