@@ -45,10 +45,10 @@ static void look_up(TargetLookup *lookup, size_t i) {
 
         lookup->domains[i] = d;
         lookup->is_guess[i] = false;
-        *found = (Lookup){ .kind = part->state < SURVEY_DOWN ? LOOKUP_UNREACHABLE
-                                   : ambiguous               ? LOOKUP_AMBIGUOUS
-                                   : d                       ? LOOKUP_FOUND
-                                                             : LOOKUP_NOT_FOUND,
+        *found = (Lookup){ .kind = survey_state(part) < SURVEY_DOWN ? LOOKUP_UNREACHABLE
+                                   : ambiguous                      ? LOOKUP_AMBIGUOUS
+                                   : d                              ? LOOKUP_FOUND
+                                                                    : LOOKUP_NOT_FOUND,
                 .node = part->backend->node,
                 .other_host = part->backend->type->is_peer };
         if (!d || ambiguous)
@@ -102,7 +102,7 @@ static Answer judge_unreachable(const TargetLookup *lookup, size_t i, Assessment
         const SurveyPart *part = &lookup->survey->parts[i];
         const char *address = part->backend->address;
 
-        if (part->state == SURVEY_TIMED_OUT)
+        if (survey_state(part) == SURVEY_TIMED_OUT)
                 return because(a, ANSWER_UNKNOWN, "unreachable", address, "did not answer in time");
         if (part->state == SURVEY_FAILED)
                 return because(a, ANSWER_NO, "unreachable", address, part->error);
@@ -154,7 +154,7 @@ static Answer judge_execution(
         if (d && d->probe && streq(d->probe->proof, WORKER_OFF_UNTRUSTED))
                 return because(a, ANSWER_NO, "off-untrusted", "", d->probe->message);
         for (part = lookup->survey->parts; hosts && part < lookup->survey->parts + lookup->survey->n; part++)
-                if (part->state == SURVEY_DOWN &&
+                if (survey_state(part) == SURVEY_DOWN &&
                         !hosts_down_covers(hosts, part->backend->node, run->domain.uuid))
                         return because(a, ANSWER_NO, "ungated", "", part->backend->address);
         return ANSWER_YES;
@@ -190,7 +190,7 @@ static Answer judge_host_failure(const Survey *s, const Hosts *hosts, Assessment
         Answer answer = hosts_confirms_failure(hosts, a->backend->node, &why);
 
         for (const SurveyPart *part = s->parts; answer != ANSWER_NO && part < s->parts + s->n; part++)
-                if (part->state < SURVEY_DOWN) {
+                if (survey_state(part) < SURVEY_DOWN) {
                         answer = ANSWER_NO;
                         why = "another host does not answer";
                 }

@@ -172,7 +172,7 @@ static void match_label(HealthReply *h, const PolicyDomain *d, void *userdata) {
 
 static bool all_have_answered(const Survey *s) {
         for (size_t i = 0; i < s->n; i++)
-                if (s->parts[i].state < SURVEY_DOWN)
+                if (survey_state(&s->parts[i]) < SURVEY_DOWN)
                         return false;
         return true;
 }
@@ -348,7 +348,7 @@ static void put_backend(HealthReply *h, const SurveyPart *part) {
         const Backend *backend = part->backend;
         PeerHealth peer;
 
-        if (part->state == SURVEY_TIMED_OUT)
+        if (survey_state(part) == SURVEY_TIMED_OUT)
                 put_finding(h, "backend-timeout", backend->address, "", "");
         else if (part->error[0] && backend->type->is_peer)
                 put_finding(h, "peer-unreachable", backend->address, part->error, backend->remedy);
@@ -359,7 +359,7 @@ static void put_backend(HealthReply *h, const SurveyPart *part) {
         if (!backend->type->is_peer || !*h->executor->hosts ||
                 !hosts_peer_health(*h->executor->hosts, backend->node, &peer))
                 return;
-        if (part->state == SURVEY_DOWN)
+        if (survey_state(part) == SURVEY_DOWN)
                 put_finding(h, "peer-down", peer.name, peer.evidence, "");
         if (peer.warning[0])
                 put_finding(h, "peer-warning", peer.name, peer.warning, "");

@@ -3,6 +3,10 @@
 #include "management/survey.h"
 #include "request/listing.h"
 
+SurveyState survey_state(const SurveyPart *part) {
+        return part->state == SURVEY_DOWN && !part->backend->off ? SURVEY_TIMED_OUT : part->state;
+}
+
 bool survey_is_remote(const SurveyPart *part) {
         return !(part->backend->type->supported_jobs & 1U << WORKER_JOB_ABSENCE);
 }

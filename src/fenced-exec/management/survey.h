@@ -77,5 +77,8 @@ DEFINE_CLEANUP(Survey *, survey_free)
 /* Finds a domain by name or UUID, or returns NULL. ret_ambiguous: whether several have that name. */
 const SurveyDomain *survey_find(const SurveyPart *part, const char *target, bool *ret_ambiguous);
 
+/* The state of the part now. A peer that has stopped being down since the survey began was not asked, and counts as timed out. */
+SurveyState survey_state(const SurveyPart *part);
+
 /* True for an engine or for fence agents, which know a domain's state on all of their hosts. */
 bool survey_is_remote(const SurveyPart *part);

@@ -190,6 +190,23 @@ Test(assessment, agrees_with_a_real_request_when_a_host_hangs_or_is_fenced) {
         expect_rows(rows, ELEMENTSOF(rows));
 }
 
+Test(assessment, the_guest_of_a_host_that_returns_during_the_survey_is_not_absent) {
+        ClusterFixture t;
+
+        start(&t);
+        fence_host(&t);
+        Survey *s = survey(&t);
+        cr_expect_str_eq(assess(s, t.members[0].hosts, "web2").state, "off");
+        start_host(&t, 2, 9, secret, POLICY_DEFAULT_ALLOW);
+        settle(&t);
+        const Assessment a = assess(s, t.members[0].hosts, "web2");
+        cr_expect_eq(a.now, ANSWER_UNKNOWN);
+        cr_expect_str_eq(a.cause, "unreachable");
+        cr_expect_str_eq(a.state, "unknown");
+        survey_free(s);
+        fixture_stop(&t);
+}
+
 Test(assessment, two_running_domains_of_one_name_are_ambiguous) {
         static const Row row = { duplicate_name, "web2", "on", "", ANSWER_NO, ANSWER_NO, "ambiguous" };
 
