@@ -268,7 +268,8 @@ static char *add_to_cluster(ConnectPlan *p, ConnectHost *h, const ConnectHost *f
                         first->name, h->name, h->name);
         if (nodes_find(&p->nodes, h->name) != 0)
                 return text_format(
-                        "The cluster has a node %s, but at another address. If that host is gone, first run: fence-virtctl connect --remove %s.",
+                        "The cluster has a node %s, but at another address. Give the machine the address in " COROSYNC_CONF
+                        ". Or, if that host is gone and at least two others remain, first run: fence-virtctl connect --remove %s.",
                         h->name, h->name);
         if (unnamed)
                 return text_format(
