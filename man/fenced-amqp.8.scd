@@ -12,8 +12,8 @@ _/etc/fence-virt/amqp.conf_
 # DESCRIPTION
 
 With _Backend=amqp_, fenced-amqp relays the executors' messages through an AMQP 0-9-1 broker, such as RabbitMQ. For hosts in
-a corosync cluster, use *fenced-cluster*(8) instead. For the set-up, see
-_/usr/share/doc/fence-virt-host/docs/several-hosts.md_.
+a corosync cluster, use *fenced-cluster*(8) instead. For the set-up, also with client certificates, see
+_/usr/share/doc/fence-virt-host/docs/amqp.md_.
 
 Messages are authenticated with _/etc/fence-virt/keys/amqp.key_ and with _Hosts=_ of *fence-virt.conf*(5), so both must be
 identical on all hosts. If the executor logs a node that is not in _Hosts=_, search each host's _journalctl -u
@@ -45,36 +45,8 @@ _fence-virt-amqp.service_ and reload _fence-virt-exec.service_.
 
 # CLIENT CERTIFICATES
 
-In this example, _hosts-ca.pem_ is the CA that signs the host certificates, and kvm3's certificate has the common name
-_kvm3_. On the broker host, run:
-
-```
-rabbitmq-plugins enable rabbitmq_auth_mechanism_ssl
-cat >> /etc/rabbitmq/rabbitmq.conf <<END
-ssl_options.cacertfile = /etc/rabbitmq/hosts-ca.pem
-ssl_options.verify = verify_peer
-ssl_options.fail_if_no_peer_cert = false
-auth_mechanisms.1 = PLAIN
-auth_mechanisms.2 = EXTERNAL
-ssl_cert_login_from = common_name
-END
-systemctl restart rabbitmq-server
-rabbitmqctl add_user kvm3 unused
-rabbitmqctl clear_password kvm3
-rabbitmqctl set_permissions -p fence-virt kvm3 '^fence-virt' '^fence-virt' '^fence-virt'
-```
-
-_fail_if_no_peer_cert = false_ lets the other hosts keep their passwords. Without that line, a broker on Erlang 26 or later,
-such as RabbitMQ 4, rejects every host that has no certificate. Set it to _true_ once all hosts have one.
-
-On kvm3, remove _User=_ and _Password=_ from _amqp.conf_, and store the certificate and its key in a file readable only by
-root:
-
-```
-install -m 0600 /dev/null /etc/fence-virt/amqp.pem
-cat kvm3.crt kvm3.key > /etc/fence-virt/amqp.pem
-systemctl restart fence-virt-amqp
-```
+Without _User=_ and _Password=_, the host logs in with the certificate and the key in _/etc/fence-virt/amqp.pem_, which must be
+readable only by root. The broker must offer the mechanism EXTERNAL.
 
 # SEE ALSO
 

@@ -2,6 +2,7 @@
 # shellcheck shell=bash
 # Helpers for clusters of hosts named kvm1, kvm2 and kvm3, on top of tests/harness/cluster.sh. Requests go to kvm1.
 . "$(dirname "${BASH_SOURCE[0]}")/../harness/cluster.sh"
+. "$top/tests/harness/manual.sh"
 
 corosync_realtime=no
 domain_disk='' # any host could run the guests
@@ -26,19 +27,6 @@ hosts_up() { # HOST...
         host kvm1 systemctl -q enable --now fence-virt-listen@tcp.socket
 }
 
-# Runs the commands in a section of docs/runbook.md; with REGEX, only the lines that match.
-runbook() { # HEADING [REGEX]
-        local at command h typed=''
-        while read -r at command; do
-                [ "$at" != 'all#' ] || at=${all_hosts:-kvm1 kvm2}
-                for h in ${at%#}; do
-                        host "$h" sh -c "${command/systemctl poweroff/systemctl --no-block poweroff}" </dev/null || return
-                        typed=yes
-                done
-        done < <(sed -n "/^#* $1\$/,/^#/p" "$top/docs/runbook.md" | grep -E '^[a-z0-9]+# ' | grep -E "${2:-.}")
-        [ -n "$typed" ]
-}
-
 all_ready() { # HOST...
         local h
         for h; do
@@ -46,8 +34,18 @@ all_ready() { # HOST...
         done
 }
 
+# Makes the hosts of a corosync cluster peers, without waiting for them.
+enable_peers() { # HOST...
+        local h
+        all_hosts=$* run_section several-hosts.md 'Without ssh' >&2 || die "$* cannot be connected"
+        for h; do
+                host "$h" fence-virtctl add web web1=node1 web2=node2 >&2 || die "$h takes no group"
+        done
+        host kvm1 fence-virtctl host >&2 || die "kvm1 lists no hosts"
+}
+
 connect() { # HOST...
-        all_hosts=$* runbook Set-up >&2 || die "the set-up of the runbook fails"
+        enable_peers "$@"
         all_ready "$@"
 }
 

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # shellcheck shell=bash
-# Helpers for hosts connected by an AMQP broker, on top of tests/lib.sh. They type the commands of docs/several-hosts.md.
+# Helpers for hosts connected by an AMQP broker, on top of tests/lib.sh. They type the commands of docs/amqp.md.
 #
 #   broker_up NAME                 boots a host with a real RabbitMQ. The others call it mq.example.com
 #   site_up BROKER HOST...         connects these hosts through the broker
@@ -9,7 +9,7 @@
 [ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 . "$top/tests/harness/manual.sh"
 
-amqp_step() { code_block docs/several-hosts.md '## AMQP' "$1"; }
+amqp_step() { code_block docs/amqp.md '## Setting up the broker' "$1"; }
 
 broker_up() {
         bare_up "$1"

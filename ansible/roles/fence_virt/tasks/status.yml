@@ -25,7 +25,7 @@
     fail_msg: >-
       {{ inventory_hostname }} has the backend {{ __fence_virt_running }}, not {{ __fence_virt_backend }}; see Backend= in fence-virt.conf(5).
       {% if __fence_virt_running in __fence_virt_backend_removal %}The role removes no backend. To do so, read 'Removing a host' in
-      runbook.md, and run on each host: {{ __fence_virt_backend_removal[__fence_virt_running] }} && systemctl reload fence-virt-exec{% endif %}
+      changes.md, and run on each host: {{ __fence_virt_backend_removal[__fence_virt_running] }} && systemctl reload fence-virt-exec{% endif %}
     quiet: true
   ignore_errors: "{{ ansible_check_mode or __fence_virt_backend == 'libvirt' }}" # noqa: ignore-errors
   when: __fence_virt_present | length > 0
