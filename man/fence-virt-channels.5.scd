@@ -38,7 +38,7 @@ _<reconnect>_ is required too: it lets a domain start while the listener is down
 libvirt 9.0 ignores it in a hot-plug, until the domain's next start. So after each start of the listener or its socket,
 _fence-virt-reattach.service_ unplugs a channel that stays disconnected for three seconds, and plugs it in again. While libvirt
 is stopped or busy with the domain, it tries again every 15 seconds. *fence-virtctl add* makes the same repair. A request of
-*fence_virt*(8) waits for the new port. With an agent before 0.4.0, a request in those seconds fails.
+*fence_virt*(8) waits for the new port.
 
 ## Per-domain socket
 
@@ -105,8 +105,8 @@ where it is needed.
 
 # CHANNELS.CONF
 
-This optional file must be readable by the user fence-virt. If it is invalid, it counts as empty, and _journalctl -t
-fence-virt-hook_ shows the error. To apply a change, or to serve a channel that was added to a running domain, run
+This optional file must be readable by the user fence-virt. If it is invalid, its last valid copy stays in force; without
+such a copy, it counts as empty. _journalctl -t fence-virt-hook_ shows the error. To apply a change, or to serve a channel that was added to a running domain, run
 *systemctl start fence-virt-arm.service*.
 
 ```

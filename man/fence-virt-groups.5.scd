@@ -90,7 +90,7 @@ SIZE LIMITS in *fence-virt.conf*(5). A label is printable and has no space.
 
 A domain whose labels break these rules or cannot be read is a member by no label. With a stray quote, _#_ or _;_, or an
 attribute, the words still count, but others may have been meant. In all these cases, any _metadata:_ entry of _Never=_
-*protects the domain*, and *fence-virtctl status* says why. Hosts before release 0.3.0 ignore such labels.
+*protects the domain*, and *fence-virtctl status* says why.
 
 Using _metadata:_ anywhere costs one more libvirt call per action, and one per domain for a list.
 

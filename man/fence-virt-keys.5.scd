@@ -54,10 +54,10 @@ at a time, also from a raw key to an FX2-only one. Each must send a request with
 *--finish* refuses unless this host's journal has a request with the new key from every guest, and none whose latest request
 had the old key. It looks back seven days from the start of the rotation.
 
-The guests are the domains that the key can fence, running or not, and each single address in _Sources=_. Where the host
-cannot tell which domain asked, it needs as many different addresses of one family as there are domains. If it cannot list
-the guests, as with labels or _Default=allow_ and domains on other hosts, only *--force* finishes the rotation. With
-*--all-hosts*, each host checks its own journal, but a peer without a listener for keys needs no request.
+It expects a request from each domain that the key can fence, running or not, and from each single address in _Sources=_. If the
+host cannot tell which domain has asked, it expects requests from as many different addresses of one family as there are domains. If
+the host cannot list the guests, only *--force* finishes the rotation. That happens with labels or _Default=allow_, when there are
+domains on other hosts. With *--all-hosts*, each host checks its own journal. A peer that has no listener for keys expects no request.
 
 A request in progress keeps the key that it started with. To change _amqp.key_, replace it and reload on one host after the
 other, as with corosync's key in *fenced-cluster*(8).

@@ -146,10 +146,26 @@ and cancel held starts, and have any managed save image set aside. It *cannot* d
 libvirt, talk to QEMU, or have any process signalled but the QEMU of a domain, or its wrapper. fenced-change signals only a
 process that the domain's PID file names and that has the domain's UUID; without libvirt, the status file must name it too.
 
+Through _/run/fence-virt/power.sock_, it *can* read the power devices in _power.conf_. It *can* also power off and on every host
+whose device has _MayPowerOff=yes_, with all its guests, because the executor decides when that is due. It *cannot* read or change
+the devices' passwords and addresses.
+
 It can also start _fence-virt-verdict@.service_, which runs *fence-virtctl*(8) as root, and parses the executor's reply. That
 service, like _fence-virt-metrics.service_ and _fence-virt-reattach.service_, has _CAP_SYS_PTRACE_ to inspect the sockets of QEMU. It
 has no network and no writable files. A cure that the status shows for another host is that host's text.
 
+# POWER DEVICES
+
+Root on a host, and a compromised *fenced-power*(8), have the passwords in _power.conf_. They *can* do whatever those accounts allow,
+even without _MayPowerOff=yes_. Give each account no more than the right to read and switch the power.
+
+An attacker who controls a BMC or PDU *can* report a running host as off. If that host is also cut off from its peers, its guests
+count as off while they run. An attacker on the BMCs' network may be able to do the same, unless the protocol authenticates the
+device; Redfish with _ssl_insecure=1_ does not. Keep guests off that network.
+
+A guest that may fence a guest of another host, and can cut that host off from its peers, *can* have it powered off. See RISKS in
+*fenced-power*(8).
+
 # SEE ALSO
 
-*fence-virt*(7), *fence-virt-groups*(5), *fence-virt.conf*(5), *fenced-listen*(8)
+*fence-virt*(7), *fence-virt-groups*(5), *fence-virt.conf*(5), *fenced-listen*(8), *fenced-power*(8)

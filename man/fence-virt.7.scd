@@ -6,70 +6,72 @@ fence-virt - fencing for clusters of virtual machines
 
 # DESCRIPTION
 
-A cluster must *fence* a failed node, that is, make certain that it is powered off, before recovering its resources
+A cluster must *fence* a failed node, that is, make certain that it is powered off, before it recovers the node's resources
 elsewhere. A virtual machine (a _guest_; a _domain_ in libvirt) needs its host for this.
 
 In the guests, Pacemaker runs the _agent_, *fence_virt*(8). Its request reaches a _listener_ on the host over a
 _transport_: a channel (called _serial_ in unit names and in the status), vsock, TCP or multicast. The _executor_
 authenticates the requester and checks the _groups_, which say who may fence whom. A _backend_, usually libvirt, then
-destroys the domain.
+destroys the domain. *fence-virtctl*(8) sets all this up, and shows whether each guest can be fenced.
 
-# SETUP
+The manual pages are the reference. To set up or run a site, follow the guides in _/usr/share/doc/fence-virt-host/docs_:
 
-Let the domains web1 and web2, which are the cluster nodes node1 and node2, fence each other:
-
-```
-fence-virtctl add web web1=node1 web2=node2
-```
-
-If they run on several hosts, connect these first:
-
-```
-fence-virtctl connect kvm1 kvm2
-fence-virtctl add web web1=node1 web2=node2 --all-hosts
-```
-
-Then install the agent in the guests, and create the fence device with the command that *add* prints. *fence-virtctl*(8)
-shows whether each guest can be fenced.
-
-The guides in _/usr/share/doc/fence-virt-host/docs_ cover keys, power devices, host loss, backup and the migration from
-fence_virtd.
+[[ _concepts.md_, _planning.md_
+:< the terms, and what to decide first
+|  _setup.md_, _transports.md_
+:  installing, and fencing a first guest
+|  _several-hosts.md_, _amqp.md_, _sbd.md_
+:  connecting hosts and power devices
+|  _rehearsal.md_
+:  rehearsing the loss of a host
+|  _changes.md_
+:  changing guests, keys and hosts
+|  _monitoring.md_
+:  status, history, Prometheus, Cockpit
+|  _maintenance.md_
+:  maintenance, upgrade, backup, removal
+|  _runbook.md_, _troubleshooting.md_
+:  *when a host is lost or a fence fails*
+|  _migration.md_, _ansible.md_, _other-platforms.md_
+:  fence_virtd, Ansible, oVirt and others
 
 # GUARANTEES
 
 *No success without proof*
-	_off_ and _reboot_ succeed only if the guest is confirmed off; "not found", "unreachable" and timeouts are failures.
-	The proof depends on the backend, see WHAT FENCED MEANS.
+	_off_ and _reboot_ succeed only if the host has evidence that the guest is off. "Not found", "unreachable" and timeouts are
+	failures. The proof depends on the backend; see WHAT FENCED MEANS.
 
 *A hung guest can be fenced*
-	A stuck backup, snapshot or QEMU does not hold up the kill, nor a slow start the reply.
+	A guest can be fenced even if its backup, snapshot or QEMU process hangs. After stopping a guest for a reboot, the host waits
+	at most five seconds for it to start, and then reports success.
 
 *A lost host needs evidence*
-	Its guests count as off once its power device says "off", Pacemaker has powered it off, or a person confirms that.
-	Until then, requests for them wait and fail, and their resources stay down. See ASSUMPTIONS in *fenced-gate*(8).
+	The guests of a lost host count as off once its power device says "off", Pacemaker has powered it off, or a person confirms
+	that. Until then, requests for them wait and fail, and their resources stay down. See ASSUMPTIONS in *fenced-gate*(8).
 
-*No connected host is powered off*
-	A power-off needs *--may-power-off*, a request that waits for the host, and a host that answers neither its peers
-	nor a probe. In a split, one host survives: the one with quorum and a carrier, if only one has them. See RISKS in *fenced-power*(8).
+*No host that answers is powered off*
+	A host powers another off only if you have allowed that with *--may-power-off*, a request waits for that host, and the host
+	answers neither its peers nor a probe. In a split, one host survives. If only one has quorum and a carrier, it is that one. See
+	RISKS in *fenced-power*(8).
 
 *No late fence*
-	A request that has not started when its requester gives up is cancelled; on another host, within one second. An
-	oVirt engine or another platform may still execute what was already submitted.
+	If a requester gives up before its request has started, the host cancels the request. A host to which it was forwarded does so
+	within one second. An oVirt engine or another platform may still execute what was already submitted to it.
 
 *No half-finished operation*
-	A started operation is completed and recorded even if the services are killed. With an engine or a fence agent, that
-	may take until the next request, which must come within five minutes of the operation's deadline.
+	The host completes and records an operation that has started, even if its services are killed. With an engine or a fence
+	agent, it may do so only at the next request, which must come within five minutes of the operation's deadline.
 
 *One survivor*
-	Of two guests that fence each other at once, one survives. The host must know which domains are asking, as it does
-	on a channel, but not from a key alone. If they run on different hosts, these must be connected.
+	If two guests fence each other at once, one of them survives. For this, the host must know which domains are asking. A channel
+	tells it that, but a key alone does not. If the guests run on different hosts, these must be connected.
 
 *No access by default*
-	Only what a group allows is permitted, and every decision is logged. See *fence-virt-security*(7).
+	The host permits only what a group allows, and logs every decision. See *fence-virt-security*(7).
 
 *No need for libvirt*
-	A local QEMU that is not migrating, being saved or restored is fenced even if libvirtd or the storage hangs. See
-	*fenced-change*(8).
+	The host can fence a local QEMU even if libvirtd or the storage hangs, unless the guest is being migrated, saved or restored.
+	See *fenced-change*(8).
 
 *No head-of-line blocking*
 	A hung guest, worker or libvirtd does not delay requests that do not depend on it.
@@ -133,20 +135,22 @@ fence-virt does not detect that this host exports its images, for example by NFS
 
 ## On connected hosts
 
-A request is forwarded to the _peer_ that runs the domain, which checks its own groups too. Among domains of the same name,
-the running one is the target; if two run, the request fails.
+A host forwards a request to the _peer_ that runs the domain, and that peer checks its own groups too. If several hosts have a
+domain of the requested name, the running one is the target. If two of them run, the request fails.
 
-A domain that is not running counts as off once every host has reported so or is down. If only one host can access one of
-its disks, that host's reply suffices, unless another was last known to have the name or UUID. A domain that was undefined
-or renamed on all hosts is not off, since it may run under another name; a transient domain is off once it has stopped.
-Nor is a domain off that may have migrated to a host outside the cluster; see *fence-virt-hook*(8).
+A domain that is not running counts as off once every host has either reported that or is down. If the domain has a disk that
+only one host can access, the reply of that host suffices, unless another host was last known to have the same name or UUID.
 
-A domain that an unresponsive host was last seen running may still run there: _list_ shows it as on, and destroying an
-instance elsewhere does not fence it.
+A domain that was undefined or renamed on all hosts does not count as off, since it may run under another name. A transient domain
+is the exception: it counts as off once it has stopped. A domain that may have migrated to a host outside the cluster does not count
+as off either; see *fence-virt-hook*(8).
 
-_on_ starts a domain where it last ran, once the other hosts have taken its _start lock_; see *fenced-gate*(8). It fails if a
-host is down and the domain has shared disks. _reboot_ needs that lock too. While a host that may have the domain is
-unresponsive, the restart is held.
+If a host is unresponsive, the domains that it was last seen running may still run there. _list_ shows them as on, and
+destroying an instance on another host does not fence them.
+
+_on_ starts a domain on the host where it last ran, once the other hosts have taken its _start lock_; see *fenced-gate*(8). It
+fails if a host is down and the domain has shared disks. The restart of a _reboot_ needs that lock too, and is held while a host
+that may have the domain is unresponsive.
 
 # UNITS
 

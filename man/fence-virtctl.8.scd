@@ -10,6 +10,9 @@ fence-virtctl - set up, check and test fencing on a host
 
 # DESCRIPTION
 
+This page is the reference. The guides in _/usr/share/doc/fence-virt-host/docs_ show the commands in the order in which
+you need them, beginning with _setup.md_.
+
 The default command is *status*. Every command except *import* takes *--json*, see *fence-virtctl-json*(5).
 *help* [_COMMAND_] and *--help* print a help text, and *--version* the version. Completion for bash and zsh is installed.
 
@@ -44,10 +47,11 @@ _$NO\_COLOR_ is set.
 	but not reloaded. With _Default=allow_, all domains are listed, and one that cannot be fenced is only a warning. Only for
 	root does the verdict include the channels on this host.
 
-	The verdict is that of the whole site. Each connected host examines itself as root, in _fence-virt-verdict@.service_, so
-	all print the same first line. A problem of another host says _reported by kvm2_, and its cure _on kvm2:_. A host that is
-	in maintenance or cut off speaks only for itself, and says so. A host with an older release is not checked, which is a
-	warning. Each host asks all others during its examination, so the cost of a call grows with the square of their number.
+	The verdict covers the whole site, so all connected hosts print the same first line. For this, each of them examines itself
+	as root, in _fence-virt-verdict@.service_. A problem of another host is marked _reported by kvm2_, and its cure _on kvm2:_.
+	A host that is in maintenance or cut off speaks only for itself, and says so. A host with an older release cannot be checked,
+	which causes a warning. Each host asks all others during its examination, so the cost of a call grows with the square of their
+	number.
 
 	The hosts compare their groups and keys, corosync's configuration and key, _Nodes=_, and the settings _Default=_, _Never=_,
 	_MinimumHash=_, _UnknownIsOff=_, _PowerAgents=_, _VotingOnly=_ and those of _[Power]_. A change that corosync has not loaded is
@@ -224,24 +228,28 @@ Access: key:web may no longer fence web3.
 	_fence-virt-cluster.socket_, and waits until all hosts are up, by default for 60 seconds. A drop-in restarts that corosync
 	after a crash. Without _ADDRESS_, one of the hosts must resolve the name to an address other than 127.0.1.1.
 
-	The same command adds, replaces and restores a host; omitting a name never removes one. A host that joins others gets their
-	groups, keys, settings files, _channels.conf_, power devices and enabled listeners, but not _system-uuid_, credentials or
-	drop-ins of units. The command refuses if the others disagree, or if the host has another group or key of the same name.
-	If no host is connected yet, those without groups get these from those with groups, provided that the latter agree. Another
-	machine can take the place of a host only while that host counts as down.
+	The same command adds, replaces and restores a host. It never removes a host that you omit. Another machine can take the place
+	of a host only while that host counts as down.
 
-	It adds a node only to a _corosync.conf_ that it has written, and that has no second link, quorum device or numbers of
-	votes. It then maintains _two_node_. Any other cluster is used as it is, and a host that lacks its files gets copies. If
-	every host has the same changed file or key, corosync is made to load it. No key of corosync is ever overwritten.
+	*connect* gives a joining host the others' groups, keys, settings files, _channels.conf_, power devices and enabled listeners.
+	It does not copy _system-uuid_, credentials or drop-ins of units. It refuses if the others disagree, or if the joining host has a
+	different group or key of the same name. If no host is connected yet, it copies from the hosts that have groups to those that
+	have none, provided that the former agree.
+
+	*connect* adds a node only to a _corosync.conf_ that it has written, and that has no second link, quorum device or numbers of
+	votes. It then maintains _two_node_. It uses any other cluster as it is, and copies the cluster's files to a host that lacks
+	them. If every host has the same changed file or key, it makes corosync load that. It never overwrites a key of corosync.
 
 	All hosts are checked before any is changed. After a failure, run the command again. *--dry-run* prints the commands and
 	the file, also for hosts that ssh cannot reach.
 
 *connect* --remove [_USER_@]_HOST_ [--dry-run] [--timeout=_SECONDS_]
-	Take a host out of a cluster of three or more. It must be down, or have the others' groups and run no member.
-	The others lose its node and its power
-	devices. On the host, corosync is disabled, _corosync.conf_ becomes _corosync.conf.removed_, and _authkey_, _power.conf_ and
-	the keys that the other hosts have too are deleted. Its start gate stays closed. If it cannot be reached, repeat the command once it can.
+	Take a host out of a cluster of three or more. The host must be down, or else have the same groups as the others and run no
+	member. The command removes its node and its power devices from the other hosts.
+
+	On the host itself, the command disables corosync, and renames _corosync.conf_ to _corosync.conf.removed_. It deletes _authkey_,
+	_power.conf_, and the keys that the other hosts have too. The host's start gate stays closed. If the host cannot be reached,
+	repeat the command once it can.
 
 	Where *connect* does not maintain the node list, or Pacemaker runs, it prints the command for pcs, and does the rest
 	when it is repeated.
@@ -262,9 +270,11 @@ Access: key:web may no longer fence web3.
 	_Probe=_, and a refused connection counts too. *--force* overrides the evidence, which _journalctl -t fence-virtctl_ then
 	shows. A host that is connected is refused in any case.
 
-	The confirmation lasts only ten minutes, and the output says so, if that host has no start gate (*fenced-gate*(8)); for
-	the members that it has not declared; and if there are three or more hosts, and this one is not connected to a majority
-	of them. Keep the host powered off for that time.
+	In three cases the confirmation lasts only ten minutes, and the output says so. Keep the host powered off for that time.
+
+	- This host cannot rely on the start gate of that host; see *fenced-gate*(8).
+	- That host has not declared some members. The confirmation then expires for those members only.
+	- There are three or more hosts, and this one is not connected to a majority of them.
 
 *host* _NAME_ unknown
 	Withdraw the "down" state, whatever has set it.
@@ -327,7 +337,7 @@ in doubt.
 
 *gate* open [--force]
 	Open the gate without the other hosts. *A host that treats this one as down then reports its running guests as off*, so
-	follow OVERRIDE in *fenced-gate*(8). Without *--force*, the command only explains that, and fails.
+	follow "Overriding the gate" in _runbook.md_. Without *--force*, the command only explains that, and fails.
 
 # IMPORT
 
@@ -382,15 +392,6 @@ _/var/lib/fence-virtctl/UUID_
 
 _/var/lib/fence-virtctl/removed-keys_
 	The fingerprint and the name of each removed or revoked key. Delete a line to accept that key again.
-
-# EXAMPLE
-
-Let two guests fence each other, and prove it once their cluster has the fence device:
-
-```
-fence-virtctl add web web1=node1 web2=node2
-fence-virtctl test web --real
-```
 
 # SEE ALSO
 

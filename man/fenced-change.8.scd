@@ -13,7 +13,8 @@ fence-virt-change.socket
 Write access to libvirt is equivalent to root. The workers of *fenced-exec*(8) therefore have read-only access, and leave
 changes to fenced-change, which runs as root. Given a domain's UUID, it can destroy or start the domain, delete its managed
 save image, abort its outgoing migration, tell its current job, or keep its live definition for a reboot. It can also
-end a domain without libvirt, and read libvirt's files for that. It accepts definitions only from libvirt. The images of local QEMU domains are left to *fenced-gate*(8), which keeps them.
+end a domain without libvirt, and read libvirt's files for that. It accepts definitions only from libvirt.
+The images of local QEMU domains are left to *fenced-gate*(8), which keeps them.
 
 It has two capabilities: _CAP_KILL_, because QEMU runs as another user, and _CAP_DAC_READ_SEARCH_, to look for images and checkpoints
 in that user's directory. It sees the host's _/tmp_ and _/var/tmp_, read-only, because setting up private ones would hang with their
@@ -36,20 +37,24 @@ could be if _/run_ and _/var_ are full at once.
 The log does not show how a migration has ended. So a domain is not quiet from the first attempt to migrate it away until its next
 start. Nor is it quiet once the line that marks its start has been rotated out of the log, or if it was restored paused and has not run since.
 
-If a domain is quiet before the kill and still quiet after the exit of QEMU, the fence is answered at that exit. libvirt cleans up
-afterwards, which can take as long as the storage or a hook hangs. fenced-change logs "Asked to kill domain" when that has ended.
-Meanwhile the domain counts as shut off, and _on_ waits. A _reboot_ waits up to five seconds for the clean-up. It then succeeds, and its restart is
-held (see *fenced-gate*(8)). Other programs should wait for "shut off" before they start the domain. If libvirt has not acted
-on the destroy within half a second, fenced-change ends QEMU itself. Our own starts then wait for that destroy, unless fenced-change
-dies; it can still end an instance that another program starts first.
+If a domain is quiet before the kill and still quiet after the exit of QEMU, the host answers the request at that exit. libvirt
+cleans up afterwards, which can take as long as the storage or a hook hangs. fenced-change logs "Asked to kill domain" when libvirt
+has finished.
+
+During the clean-up, fence-virt counts the domain as shut off, and _on_ waits. A _reboot_ waits up to five seconds. It then
+succeeds, and its restart is held; see *fenced-gate*(8).
+
+If libvirt has not acted on the destroy within half a second, fenced-change ends QEMU itself. The pending destroy can then still end
+a new instance. fence-virt therefore starts the domain only after libvirt has finished it, unless fenced-change has died. Other
+programs should wait for "shut off" before they start the domain.
 
 For every other domain, the reply waits for libvirt, which alone can tell whether the guest has left.
 
 # WITHOUT LIBVIRT
 
-If _qemu:///system_ cannot be reached, or leaves a call unanswered for one second, the workers do without it, for that domain
-also during the next five seconds. Requests are
-authorized as usual, with the names and labels in libvirt's files.
+If _qemu:///system_ cannot be reached, or leaves a call unanswered for one second, the workers do without it. For that domain,
+they do not try libvirt again during the next five seconds. The executor authorizes requests as usual, with the names and labels in
+libvirt's files.
 
 - _off_ ends a quiet domain with SIGTERM, and SIGKILL as described below. The audit record has _FENCE_PROOF=signal_. libvirt notices
   the exit when it returns.
@@ -58,10 +63,14 @@ authorized as usual, with the names and labels in libvirt's files.
   *fence-virtctl* reports that libvirt is down, and counts no member as fenceable, since some fences need libvirt.
 - Guests are still identified by their channel, CID or bridge port, but no port counts as protected against spoofing.
 
-These need libvirt: _on_; the fence of a domain that is not quiet; and the fence of a stopped domain that has a managed save image, is
-being started, or keeps a libvirt busy that otherwise answers. Such a request waits for a hung libvirt until its deadline, and then fails with the reason. Disks in a storage pool
-count as shared. If the directory of the images does not answer within half a second, a fence relies on the hook to refuse any
-image, and fails if libvirt does not call the hook.
+The following requests need libvirt. They wait for a hung libvirt until their deadline, and then fail with the reason:
+
+- _on_
+- the fence of a domain that is not quiet
+- the fence of a stopped domain that has a managed save image, is being started, or keeps a libvirt busy that otherwise answers
+
+Without libvirt, disks in a storage pool count as shared. If the directory of the images does not answer within half a second, a
+fence relies on the hook to refuse any image. The fence then fails if libvirt does not call the hook.
 
 # STUCK JOBS
 

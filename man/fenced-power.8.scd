@@ -12,87 +12,79 @@ _/etc/fence-virt/power.conf_
 
 # DESCRIPTION
 
-A host that does not answer may still run its guests, so they cannot be fenced until it is known to be off. With a _power
-device_, that host's BMC or a switched PDU, the other hosts find this out without a person. With *--may-power-off*, they
-also power it off if it hangs or is cut off. A stalled host whose kernel still answers needs a person.
+A host that does not answer may still run its guests, so they cannot be fenced until the host is known to be off. A _power
+device_, which is that host's BMC or a switched PDU, lets the other hosts find this out without a person. With *--may-power-off*,
+they also power the host off if it hangs or is cut off. They never power off a stalled host whose kernel still answers.
 
-*A pulled power cord also silences the BMC, and a silent BMC proves nothing.* That needs a manual confirmation, or a PDU as
-a second device with *--may-power-off*: its outlet counts only once it is switched off. Pacemaker with sbd on the
-hosts resolves it too; see _/usr/share/doc/fence-virt-host/docs/several-hosts.md_.
+*A pulled power cord also silences the BMC, and a silent BMC proves nothing.* A PDU with *--may-power-off* resolves that loss as a
+second device. Its outlet counts as evidence only once it is switched off.
+
+For choosing, adding and testing devices, see _planning.md_ and _several-hosts.md_ in _/usr/share/doc/fence-virt-host/docs_.
 
 # DEVICES
 
 Each host needs the devices of the others. A device is named by its fence agent, and takes that agent's options. IPMI needs
-*ipmitool*, Redfish nothing, and any other device its agent:
+*ipmitool*, Redfish needs no other program, and any other device needs its agent.
 
-```
-fence-virtctl host kvm2 power --may-power-off fence_ipmilan \\
-        ip=bmc2 username=fence lanplus=1
-```
+You can paste the part of a *pcs stonith create* command that begins with the agent, with the password replaced by _-_.
+*fence-virtctl* names the words that it ignores, such as _pcmk_host_list_ and _delay_.
 
-You can paste a line of *pcs stonith create* from the agent on, with the password replaced by _-_. The command names the
-words that it ignores, such as _pcmk_host_list_ and _delay_.
+*fence-virtctl* saves a device only if the device reports "on" and belongs to that host, and if the host answers the _probe_. The
+probe is a TCP connection to port 22 of the host's cluster addresses. An accepted and a refused connection both show that the kernel
+is alive, so no firewall may drop or reject it.
 
-A device is saved only if it reports "on", belongs to that host, and the host answers the _probe_: a TCP connection to its
-cluster addresses, port 22. Accepted or refused, that shows that the kernel is alive, so no firewall may drop or reject it.
-
-A BMC belongs to a host if it reports the host's SMBIOS UUID; this is checked before each use. If the firmware has no usable
-one, or the BMC reports a UUID of its own, write the BMC's UUID to _/etc/fence-virt/system-uuid_ on that host, and reload
+A BMC belongs to a host if it reports the host's SMBIOS UUID, which is checked before each use. If the firmware has no usable
+UUID, or the BMC reports one of its own, write the BMC's UUID to _/etc/fence-virt/system-uuid_ on that host, and reload
 _fence-virt-exec.service_ there.
 
-Devices are checked when their host connects, after a reload, and hourly. Each check stores the addresses of all names, so
-that the loss of a host needs no name server. A device that reports "off" for a connected host is disabled until it is set up
-again or gets other options, and one without a UUID until it passes the real test. One whose probe is not answered in three
-checks in a row is not used until it passes a check.
+A host checks a device when the device's host connects, after a reload, and hourly. Each check stores the addresses of all names, so
+that no name server is needed when the host is lost. A check can take a device out of use:
 
-While a host is lost, change only the passwords of its devices. A device with other options or another probe is not used
-until you undo that, and one that was removed is not used again until the host has returned.
+- If the device reports "off" for a connected host, it is disabled until you set it up again or change its options. A device
+  without a UUID stays disabled until it passes the real test.
+- If the host does not answer the probe in three checks in a row, the device is not used until it passes a check.
 
-A device that has refused the login is left alone for ten minutes for each other host, so that the account is not locked. A
-reload or *fence-virtctl host* _NAME_ *power* ends that pause. Most agents do not tell a refused login from a device that does
-not answer; their devices are asked once a minute while the host is lost, and every ten minutes otherwise.
+While a host is lost, change nothing but the passwords of its devices. If you change another option or the probe, the device is not
+used until you undo that. If you remove the device, it is not used again until the host has returned.
+
+If a device refuses the login, this host leaves it alone for ten minutes times the number of other hosts, so that the account is not
+locked. A reload or *fence-virtctl host* _NAME_ *power* ends that pause. Most agents report a refused login like a device that does not
+answer. Their devices are therefore asked once a minute while the host is lost, and every ten minutes otherwise.
 
 # THE REAL TEST
 
-Only a real power-off shows that the account may switch the power, and how fast that is. Until then a device is used, but the
-status calls it _untested_. It does so again after the device has refused a power-off. Move the guests off the host, and run:
+*--test-by-power-off* powers a host off and on, which shows that the account may switch the power, and how fast. Until a BMC has
+passed that test, it is used, but the status calls it _untested_. The status does so again after the device has refused a power-off.
 
-```
-fence-virtctl host kvm2 power --test-by-power-off
-```
+A device without a UUID, such as a PDU, is not used at all before the test. It needs a new test after any change but that of its
+password. Name the outlets of all power supplies of the host, as in _plug=3,4_.
 
-If the power goes more than two fifths of a turn after the command, the device only reads from then on. The command names the
-_TurnSec=_ that it needs.
+If the power goes more than two fifths of a turn after the command, the device is only read from then on. The test then names the
+_TurnSec=_ that the device needs.
 
-If the test fails or is interrupted, the host's device with that agent is disabled until it passes the test, whatever its
-options, and even if it is removed and added again. The exception is a command that was refused or never sent.
-
-A device without a UUID, such as a PDU, is not used at all before the test, nor after any change but that of its password.
-Let the host's firmware start it when the power returns, and name the outlets of all its power supplies:
-
-```
-fence-virtctl host kvm2 power --may-power-off --test-by-power-off \\
-        fence_apc_snmp ip=pdu community=- plug=3,4
-```
+If the test fails or is interrupted, the host's device with that agent is disabled until it passes the test. Changing its options,
+or removing and adding it, does not enable it. The device stays enabled if the command was refused or never sent.
 
 If the host also has a BMC, the "off" of an outlet counts only once that BMC is silent or agrees. If the BMC says "on", the
 host has another supply, and the PDU is disabled.
 
 # POWER-OFF
 
-*A power-off stops all guests of that host.* It needs all of these:
+*A power-off stops all guests of that host.* This host powers another off only if all of these hold:
 
-- An authorized _off_ or _reboot_ waits for that host: the domain last ran there, or no other host keeps the request waiting.
-  The host's start gate must hold the domain. So a host is not powered off if all who could ask are on it.
-- The host shows no sign of life: no connection, no corosync membership, no answer to the probe, and no third host hears it.
-  It also answers neither ARP or neighbor discovery, from the MAC address that it had, nor ICMP echo if it is behind a router.
-- This host's gate is open, its relay is connected, and among three or more hosts it has a majority.
-- Pacemaker does not fence that host. This is known only with corosync: over AMQP, give such a host no *--may-power-off*.
+- An authorized _off_ or _reboot_ waits for that host, because the domain last ran there, or because no other host keeps the
+  request waiting. That host's start gate must hold the domain. If every possible requester runs on that host, no request arrives,
+  and the host is not powered off.
+- That host shows no sign of life. It is not connected, is no member of corosync, does not answer the probe, and is heard by no
+  third host. It does not answer ARP or neighbor discovery from the MAC address that it had, or ICMP echo if it is behind a router.
+- This host's gate is open, and its relay is connected. Among three or more hosts, it is connected to a majority.
+- Pacemaker does not fence that host. This host can know that only with corosync. Over AMQP, do not give *--may-power-off* to a host
+  that Pacemaker fences.
 - Neither host has powered the other off in the last ten minutes, and that host has connected since its last power-off.
-- The host has been silent for _KdumpSec=_ (*fence-virt.conf*(5)), and for at least five seconds.
+- That host has been silent for _KdumpSec=_ (*fence-virt.conf*(5)), and for at least five seconds.
 - This host has no reason to think that the fault is its own, or has waited as in the table below.
-- It is this host's turn. The two hosts take turns of _TurnSec=_, so that only one acts in a split. By default, the power
-  goes 13 to 43 seconds after a hang.
+- It is this host's turn. When two hosts lose contact, they take turns of _TurnSec=_ at being allowed to power each other off, so
+  that only one acts in a split. By default, the power goes 13 to 43 seconds after a hang.
 
 [[ *This host*
 :< *Waits*
@@ -103,18 +95,19 @@ host has another supply, and the PDU is disabled.
 |  has no corosync quorum
 :  that and four turns; eight without a carrier
 
-So a switch can reboot without a power-off, and the host with the dead cable is the one that loses its power. The carrier is
-that of the physical ports below a bridge, bond or VLAN. A change since the last check counts, however long ago it was.
+These waits let a switch reboot without a power-off. If one cable is dead, the host on that cable is the one that loses its power.
+A host looks at the carrier of the physical ports below a bridge, bond or VLAN. Any change of the carrier since the last check of
+the device counts, however long ago it was.
 
 Two hosts on a direct cable lose their carrier together. If that cable fails, or the lost host's port goes down, fencing waits
 for _IsolationDelaySec=_. Two hosts without _two_node_ or a quorum device always lack quorum when one is lost.
 
-The command is repeated in each turn of this host until the device reports "off", even after the request has timed out. Any
-sign of life ends that.
+This host repeats the command in each of its turns until the device reports "off", even after the request has timed out. It stops
+at any sign of life.
 
-The host is then switched on again, unless it was found off. That command is repeated until the device reports "on", also
-after a restart or reboot of this host. *fence-virtctl host* shows a command that is being repeated, and *fence-virtctl
-history* each step. *fence-virtctl host* _NAME_ *power --cancel* ends the attempts, as does a manual confirmation that the
+It then switches the other host on again, unless it has found it off without a command. It repeats that command until the device
+reports "on", even across its own restart or reboot. *fence-virtctl host* shows a command that is being repeated, and *fence-virtctl
+history* shows each step. *fence-virtctl host* _NAME_ *power --cancel* ends the attempts, and so does a manual confirmation that the
 host is off.
 
 # POWER.CONF
@@ -166,17 +159,17 @@ MayPowerOff=yes
 
 # RISKS
 
-- In a split, both hosts can be powered off if a device cuts the power more than two fifths of a turn after it has received
-  the command. The real test measures that once.
-- A network that fails while both hosts keep their carrier and quorum looks like a hang, and one host is powered off. The same
-  holds for a host of release 0.3.0, which does not wait.
+- With the default _TurnSec=15_, a device must cut the power within six seconds of the command. Otherwise both hosts can lose power
+  in a split. For a slower device, set _TurnSec=_ on every host to at least 2.5 times its delay. The real test measures the delay
+  only once.
+- If the network fails while both hosts keep their carrier and quorum, each sees the other as hung, and one is powered off.
 - A guest that can saturate the network between the hosts can cause the silence, and then have the other host powered off.
-- If a host goes off by itself, or by hand, after an unconfirmed command and before its device has reported "on" two minutes
-  later, it is switched on again.
-- While the BMC is silent, a PDU is believed. A host with a second supply that is not in _plug_ can then count as off
-  although it runs. While the BMC cannot be read, a PDU can start a host that was shut down.
-- Only the host that has cut the power switches it on again. After the real test, it tries for two minutes, and not after its own
-  reboot.
+- After a power-off command that the device has not confirmed, this host keeps watching until the device reports "on" at least two
+  minutes later. If the other host goes off in that time, even by itself or by hand, this host switches it on again.
+- While the BMC is silent, this host trusts a PDU. If the other host has a second supply that is not in _plug_, it can then count as
+  off although it runs. While the BMC cannot be read, a PDU can also start a host that was shut down.
+- Only the host that has cut the power switches it on again. After the real test, it tries that for two minutes, and not after its
+  own reboot.
 - A hibernated host reads as off, but resumes its guests. Hosts must not hibernate.
 - A PDU that is recabled after its test switches the wrong machine, and can report a running host as off. Test it again.
 - _fence_apc_snmp_ reports any state but "on" as off. _fence_cyberpower_ssh_ cannot read outlet 1 of a PDU with ten or more.
