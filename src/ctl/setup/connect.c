@@ -40,7 +40,7 @@ static const struct {
         [STEP_WRITE_CONF] = { "write " COROSYNC_CONF, COROSYNC_CONF " written",
                 RECEIVE("022", "cat", COROSYNC_CONF) " && rm -f " COROSYNC_CONF_REMOVED },
         [STEP_RELOAD] = { "reload corosync", "corosync reloaded", "corosync-cfgtool -R" },
-        [STEP_RESTART_DROPIN] = { "link " RESTART_DROPIN, "corosync is restarted after a crash",
+        [STEP_RESTART_DROPIN] = { "link " RESTART_DROPIN, "corosync will be restarted if it crashes",
                 "mkdir -p -m 755 " RESTART_DROPIN_DIR " && ln -s " LIBEXECDIR
                 "/corosync-restart.conf " RESTART_DROPIN " && systemctl daemon-reload" },
         [STEP_START] = { "start corosync", "corosync enabled and started",
