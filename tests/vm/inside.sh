@@ -66,7 +66,8 @@ guest_start() { # [DEVICES]
 }
 
 guest() ( # COMMAND; prints its output
-        local nonce=$RANDOM$RANDOM word end=$((SECONDS + 800)) first status output errors
+        local nonce word end=$((SECONDS + 800)) first status output errors
+        printf -v nonce %08x $SRANDOM $SRANDOM
         word=$(printf %s "$1" | base64 -w 0)
         exec 0<>"$(virsh ttyconsole web1)" && stty raw -echo || return
         while ((SECONDS < end)); do
