@@ -58,6 +58,7 @@
 #   qemu_pid HOST NAME             pid of its QEMU as seen in HOST; 1 when there is none, 2 when that is unknown
 #   qemu_gone HOST PID             succeeds when no such process is there, or only a zombie without other threads; 1 when it runs,
 #                                  2 when that is unknown
+#   qemu_replaced HOST NAME PID    succeeds when the domain runs, and as another process than PID
 #   libvirt_silence HOST           stops libvirtd with a signal and hides its definitions, so that nothing can answer for it;
 #                                  libvirt_revive HOST undoes that
 #   libvirt_lock HOST              as vdsm does on hosts of oVirt: to change a domain now takes a password. /run/vdsm/auth.conf
@@ -371,6 +372,11 @@ qemu_gone() {
         status=$(host_file "$1" "/proc/$2/status") || return $(($? == 1 ? 0 : 2))
         # The state is that of the main thread. Another one may still write, or wait for its storage.
         [[ $status = *$'\nState:\t'[ZX]*$'\nThreads:\t'[01]$'\n'* ]]
+}
+
+qemu_replaced() {
+        local pid
+        pid=$(qemu_pid "$1" "$2") && [ "$pid" != "$3" ]
 }
 
 libvirt_lock() {
