@@ -42,27 +42,29 @@ for_steps() { # STEP PAGE HEADING [BLOCK...]
         done <"$steps"
 }
 
-# Sets the caller's output, and prints how it differs from the manual.
+# Sets the caller's output, and prints how it differs from the manual. Returns 1 for another output, and 2 for another exit status.
 does_as_shown() { # MACHINE COMMAND SHOWN
         local rc=0 wanted=0
         output=$(type_command "$1" "$2" 2>&1) || rc=$?
         [[ ! $3 =~ $shown_failure ]] || wanted=1
         if [ $rc != $wanted ]; then
                 echo "ended with $rc: $(tail -n 1 <<<"$output")"
-                return 1
+                return 2
         fi
-        [ -z "$3" ] || python3 "$top/tests/harness/guide.py" compare "$3" <<<"$output" 2>&1
+        [ -z "$3" ] || python3 "$top/tests/harness/guide.py" compare "$3" <<<"$output" 2>&1 || return 1
 }
 
 # A wrong output does not stop the section, so that one run shows all of them.
 checked_step() { # MACHINE COMMAND SHOWN
-        local output end=$((SECONDS + ${reading_seconds:-90})) why=$scratch/why.$BASHPID
-        until does_as_shown "$@" >"$why" || [[ ! $2 =~ $reading_commands ]] || ((SECONDS >= end)); do
+        local output rc end=$((SECONDS + ${reading_seconds:-90})) why=$scratch/why.$BASHPID
+        while :; do
+                does_as_shown "$@" >"$why" && rc=0 || rc=$?
+                [[ $rc != 0 && $2 =~ $reading_commands && $SECONDS -lt $end ]] || break
                 sleep 1
         done
         printf '%s# %s\n%s\n' "$1" "$2" "$output" | tee -a "$scratch/printed" >&"$transcript"
-        [ ! -s "$why" ] || differences+="$1# $2: $(<"$why"). "
-        not grep -q '^ended with' "$why"
+        [ $rc = 0 ] || differences+="$1# $2: $(<"$why"). "
+        [ $rc != 2 ]
 }
 
 type_section() {
