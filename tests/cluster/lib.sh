@@ -58,7 +58,7 @@ is_listed() { # DOMAIN: in the stored inventory of kvm1
 }
 
 has_no_power() { # HOST
-        lab list | grep -q "^$1 .* dead$"
+        [[ $(lab list | grep "^$1 ") = *" dead" ]]
 }
 
 power_cycle() { # HOST
