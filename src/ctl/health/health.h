@@ -210,3 +210,6 @@ typedef struct NetworkEndpoint {
 
 /* The first of these transports that listens; TCP if none does, because "add" then advises to enable it. */
 NetworkEndpoint health_network_endpoint(void);
+
+/* By "connect --remove", and it has joined no cluster since. */
+bool host_was_removed(void);

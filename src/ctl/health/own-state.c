@@ -133,11 +133,14 @@ static void check_isolation(Health *h) {
                 problem_add(&h->problems, "host-isolated", h->host, "count", DECIMAL(h->n_hosts - 1));
 }
 
+bool host_was_removed(void) {
+        return access(COROSYNC_CONF_REMOVED, F_OK) == 0 && !path_may_exist(COROSYNC_CONF);
+}
+
 void health_add_own_state(Health *h) {
         size_t n_before = h->problems.n;
 
-        if (access(COROSYNC_CONF_REMOVED, F_OK) == 0 && !path_may_exist(COROSYNC_CONF) &&
-                access(CLUSTER_ENABLED_PATH, F_OK) == 0)
+        if (host_was_removed() && access(CLUSTER_ENABLED_PATH, F_OK) == 0)
                 problem_add(&h->problems, "host-removed", h->host);
         else if (streq(h->backend, "cluster")) {
                 check_corosync(h);
