@@ -116,6 +116,7 @@ def working_site(page):
     fence("web2")
     page.shows("a fence appears in the history", "#records", "web2", "rebooted")
     page.check("and at its member", lambda: "Never" not in page.text("#groups tr:nth-child(2)"))
+    page.shows("the site is ready after the reboot", "#verdict .alert.ok", "Ready")
     page.screenshot("ready")
 
     page.all("h1")[0].click()

@@ -3,6 +3,7 @@
 /* The client of systemd and of GetHealth. The first calls are asynchronous: sd_bus_call() would wait for a hung bus beyond its timeout. */
 
 #include "health/private.h"
+#include "ipc/verdict-protocol.h"
 
 #include <poll.h>
 
@@ -34,9 +35,16 @@ void bus_reply_done(BusReply *reply) {
         sd_bus_error_free(&reply->error);
 }
 
-static int wait_for_replies(HealthStorage *s, uint64_t deadline_usec) {
-        while (!has_arrived(&s->units) || !has_arrived(&s->status_text) || !has_arrived(&s->health) ||
-                (s->wants_verdicts && s->health.message && !has_arrived(&s->peers))) {
+static bool has_own_replies(const HealthStorage *s) {
+        return has_arrived(&s->units) && has_arrived(&s->status_text) && has_arrived(&s->health);
+}
+
+static bool has_verdicts(const HealthStorage *s) {
+        return has_arrived(&s->peers);
+}
+
+static int wait_for(HealthStorage *s, bool (*is_done)(const HealthStorage *), uint64_t deadline_usec) {
+        while (!is_done(s)) {
                 int r = sd_bus_process(s->bus, NULL);
                 uint64_t now = now_monotonic();
 
@@ -76,7 +84,11 @@ static int query_once(HealthStorage *s, uint64_t left_usec) {
                     ? sd_bus_call_method_async(s->bus, &peers, MANAGER_NAME, BUS_PATH, MANAGER_INTERFACE,
                               "GetVerdicts", on_reply, &s->peers, "t", left_usec - left_usec / 16)
                     : 0;
-        return r < 0 ? r : wait_for_replies(s, deadline_usec);
+        if (r >= 0)
+                r = wait_for(s, has_own_replies, deadline_usec);
+        if (r < 0 || !s->wants_verdicts || !s->health.message)
+                return r;
+        return wait_for(s, has_verdicts, deadline_usec + VERDICT_MARGIN_USEC);
 }
 
 static bool next_unit(HealthStorage *s, bool *started, const char **ret_name, const char **ret_state) {

@@ -7,9 +7,6 @@
 #include <sys/socket.h>
 
 #define EXAMINATION_MAX_USEC (60 * USEC_PER_SEC)
-/* For the start of the service, and for its calls to systemd. It is not taken from the examination: with less time than the status there
- * has, a healthy libvirt would be reported as slow. */
-#define SERVICE_MARGIN_USEC (3 * USEC_PER_SEC)
 /* There is no event for a peer that has missed a ping. */
 #define POLL_USEC (100 * USEC_PER_MSEC)
 
@@ -79,7 +76,7 @@ static int begin_examination(Verdicts *v, uint64_t timeout_usec) {
         if (fd < 0)
                 return fd;
         int r = sd_event_add_time_relative(event, &v->timer, CLOCK_MONOTONIC,
-                query.timeout_usec + 2 * SERVICE_MARGIN_USEC, 0, on_examination_timeout, v);
+                query.timeout_usec + 2 * VERDICT_MARGIN_USEC, 0, on_examination_timeout, v);
         if (r < 0)
                 return r;
         r = sd_event_add_io(event, &v->io, fd, EPOLLIN, on_examined, v);
@@ -158,7 +155,7 @@ int verdict_round_new(
         if (r < 0)
                 return r;
         round->owner = hosts->verdicts;
-        round->deadline_usec = now_monotonic() + timeout_usec + SERVICE_MARGIN_USEC;
+        round->deadline_usec = now_monotonic() + timeout_usec + VERDICT_MARGIN_USEC;
         round->done = done;
         round->userdata = userdata;
         LIST_INSERT_HEAD(&hosts->verdicts->rounds, round, entry);

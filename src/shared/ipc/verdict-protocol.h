@@ -8,6 +8,10 @@
 
 enum { VERDICT_TEXT_MAX = 32768 };
 
+/* How much longer than its timeout a verdict may take: for the start of the service, and for its calls to systemd. It is not taken from the
+ * examination: with less time than the status there has, a healthy libvirt would be reported as slow. */
+#define VERDICT_MARGIN_USEC (3 * USEC_PER_SEC)
+
 typedef struct VerdictQuery {
         uint64_t timeout_usec; /* as for "status" */
 } VerdictQuery;
