@@ -40,6 +40,7 @@
 #   address NAME                   its address
 #   root_of NAME                   its root, as a path here
 #   lab CMD...                     tools/lab: cut, heal, kill, boot, down...
+#   has_power NAME, has_no_power NAME   both fail for a host that the lab does not know
 #   status_is HOST TEXT            succeeds when the status line of its executor matches
 #   give_key HOST NAME             copies HOST's default.key to NAME's /etc/cluster/fence_xvm.key
 #
@@ -59,6 +60,7 @@
 #   qemu_gone HOST PID             succeeds when no such process is there, or only a zombie without other threads; 1 when it runs,
 #                                  2 when that is unknown
 #   qemu_replaced HOST NAME PID    succeeds when the domain runs, and as another process than PID
+#   ends_qemu HOST NAME CMD...     succeeds when the domain runs, CMD succeeds, and that QEMU is gone when CMD returns
 #   libvirt_silence HOST           stops libvirtd with a signal and hides its definitions, so that nothing can answer for it;
 #                                  libvirt_revive HOST undoes that
 #   libvirt_lock HOST              as vdsm does on hosts of oVirt: to change a domain now takes a password. /run/vdsm/auth.conf
@@ -269,6 +271,18 @@ root_of() {
         lab root "$1"
 }
 
+power_state() { # NAME
+        lab list | awk -v name="$1" '$1 == name { print $NF }'
+}
+
+has_power() {
+        [ "$(power_state "$1")" = up ]
+}
+
+has_no_power() {
+        [ "$(power_state "$1")" = dead ]
+}
+
 give_key() {
         put "$2" /etc/cluster/fence_xvm.key <"$(root_of "$1")/etc/fence-virt/keys/default.key" &&
                 chmod 0600 "$(root_of "$2")/etc/cluster/fence_xvm.key"
@@ -377,6 +391,11 @@ qemu_gone() {
 qemu_replaced() {
         local pid
         pid=$(qemu_pid "$1" "$2") && [ "$pid" != "$3" ]
+}
+
+ends_qemu() {
+        local pid
+        pid=$(qemu_pid "$1" "$2") && "${@:3}" && qemu_gone "$1" "$pid"
 }
 
 libvirt_lock() {

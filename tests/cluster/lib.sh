@@ -57,10 +57,6 @@ is_listed() { # DOMAIN: in the stored inventory of kvm1
         host kvm1 grep -q "	$1\$" /var/lib/fence-virt/inventory
 }
 
-has_no_power() { # HOST
-        [[ $(lab list | grep "^$1 ") = *" dead" ]]
-}
-
 power_cycle() { # HOST
         lab kill "$1" && lab boot "$1" >&2
 }

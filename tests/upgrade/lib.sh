@@ -45,8 +45,7 @@ agent() { # HOST OPTION...
 }
 
 fences() {
-        local pid
-        pid=$(qemu_pid "$2" "$3") && agent "$1" -o off -n "$3" && qemu_gone "$2" "$pid" && agent "$1" -o on -n "$3" && qemu_pid "$2" "$3"
+        ends_qemu "$2" "$3" agent "$1" -o off -n "$3" && agent "$1" -o on -n "$3" && qemu_pid "$2" "$3"
 }
 
 workers() { # HOST
