@@ -62,7 +62,9 @@ is_complete() { # HOST...
         local h
         hosts_agree '^0 Ready' "$@" || return
         for h; do
-                jq -ec '[.problems[].id, .hosts[].if_lost] | unique | debug | . - ["power-device-untested"] == ["power-off"]' "$scratch/$h.json" || return
+                jq -e '[.problems[].id, .hosts[].if_lost] - ["power-device-untested"] | unique == ["power-off"]' "$scratch/$h.json" && continue
+                jq -c --arg host "$h" '[$host, .hosts[].if_lost, (.problems[] | select(.id != "power-device-untested"))]' "$scratch/$h.json"
+                return 1
         done
 }
 
