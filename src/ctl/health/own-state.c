@@ -32,9 +32,10 @@ static uint64_t find_last_load(uint64_t started_usec) {
         uint64_t usec = 0;
         size_t n = 0;
 
+        /* Its records may lack the unit: see move_to_root_cgroup in corosync.conf(5). */
         if (sd_journal_open(&j, SD_JOURNAL_LOCAL_ONLY | SD_JOURNAL_SYSTEM) < 0 ||
-                sd_journal_add_match(j, "_SYSTEMD_UNIT=" COROSYNC_UNIT, 0) < 0 ||
-                sd_journal_seek_tail(j) < 0)
+                sd_journal_add_match(j, "_COMM=corosync", 0) < 0 ||
+                sd_journal_add_match(j, "_UID=0", 0) < 0 || sd_journal_seek_tail(j) < 0)
                 return UINT64_MAX;
         for (; sd_journal_previous(j) > 0 && sd_journal_get_realtime_usec(j, &usec) >= 0; n++) {
                 static const char reload[] = "Config reload requested";

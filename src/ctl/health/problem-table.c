@@ -259,7 +259,7 @@ static const ProblemType types[] = {
                 "once the file is the same on all hosts, run: corosync-cfgtool -R" },
         { "host-isolated", FAIL, "{subject} is cut off from the other hosts",
                 "none of the {count} answers, which is more likely a fault here than on each of them",
-                "check the network and the firewall of this host, and see journalctl -u corosync" },
+                "check the network and the firewall of this host, and see journalctl -t corosync" },
         { "host-isolated/carrier", FAIL, .cause = "{interface} has no carrier",
                 .cure = "check its cable, and the switch or host at the other end" },
         { "host-removed", FAIL, "{subject} was removed from its cluster",

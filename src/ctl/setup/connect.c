@@ -338,7 +338,7 @@ static char *explain_silence(SiteHost *h, const ConnectHost *peer) {
                         h->name, peer->name);
         return text_format(
                 "corosync on %s does not reach %s at %s. A firewall is the likely cause: allow UDP port 5405 between the hosts "
-                "(firewalld's service is high-availability). Otherwise see journalctl -u corosync.",
+                "(firewalld's service is high-availability). Otherwise see journalctl -t corosync.",
                 h->name, peer->name, peer->node->addresses[0]);
 }
 
