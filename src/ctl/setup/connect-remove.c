@@ -401,8 +401,9 @@ static void report(const Removal *r) {
                 output_line("The cluster has no host %s. Nothing was changed.", leaving(r)->name);
         else
                 output_prose(
-                        "%s is removed. The members that it defines count as off, so its start gate stays closed; fence-virtctl there says how to use it on its own.",
-                        leaving(r)->name);
+                        "%s is removed. The members that it defines count as off, so its start gate stays closed%s.",
+                        leaving(r)->name,
+                        r->silence ? "" : "; fence-virtctl there says how to use it on its own");
 }
 
 int connect_remove(Site *s, uint64_t timeout_usec) {

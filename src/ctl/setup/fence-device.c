@@ -297,12 +297,12 @@ static void report_update(Membership *m, const Device *d) {
                                : text_format("crm --wait resource stop %s && crm configure delete %s", d->id,
                                          d->id);
 
-        if (host_was_removed()) {
-                report_advice(&m->t,
-                        "This host was removed from a site, whose guests still need their fence device.");
-                advise(m, "Only if the other hosts do not have this group", pcs, crm);
-        } else
-                advise(m, "If the fence device exists", pcs, crm);
+        /* This host cannot know who else uses the device: it may have left its site, or be one of several independent hosts. */
+        advise(m,
+                m->dropped && role_of_process() == ROLE_ALONE
+                        ? "Only if no other host keeps these members, and the fence device exists"
+                        : "If the fence device exists",
+                pcs, crm);
         if (!remains)
                 report_advice(&m->t,
                         "Without another fence device, the cluster cannot recover from the loss of a node.");
