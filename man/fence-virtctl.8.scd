@@ -55,7 +55,8 @@ _$NO\_COLOR_ is set.
 
 	The hosts compare their groups and keys, corosync's configuration and key, _Nodes=_, and the settings _Default=_, _Never=_,
 	_MinimumHash=_, _UnknownIsOff=_, _PowerAgents=_, _VotingOnly=_ and those of _[Power]_. A change that corosync has not loaded is
-	noticed only if corosync logs to the journal.
+	noticed only if corosync logs its notices to the journal, as it does by default, and the journal reaches back to the change.
+	Without that evidence, *connect* reloads corosync.
 
 	If a group does not allow _reboot_, or no other guest may fence a member, the first line continues with _but_.
 

@@ -30,6 +30,7 @@ ctl_sources = files(
         'import/plan.c',
         'import/translate.c',
         'import/verify.c',
+        'journal/corosync-log.c',
         'journal/history.c',
         'setup/access.c',
         'setup/add.c',

@@ -83,6 +83,7 @@ extern const Transport health_transports[HEALTH_TRANSPORTS_MAX];
 typedef struct Health {
         bool ready; /* every member can be fenced, and no host has a failure */
         bool executor_answered; /* otherwise there are no members and no peers */
+        bool may_need_reload; /* a file of corosync has changed, and nothing shows that it has loaded it */
         char *summary; /* one line, which starts with "Ready" or "Not ready" */
         const char *host; /* the name of this host */
         const char *backend; /* as in Backend=, never "auto"; "" if unknown */
@@ -210,6 +211,3 @@ typedef struct NetworkEndpoint {
 
 /* The first of these transports that listens; TCP if none does, because "add" then advises to enable it. */
 NetworkEndpoint health_network_endpoint(void);
-
-/* By "connect --remove", and it has joined no cluster since. */
-bool host_was_removed(void);

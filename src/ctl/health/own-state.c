@@ -8,14 +8,12 @@
 #include "conf/corosync-conf.h"
 #include "gate/gate.h"
 #include "health/private.h"
+#include "journal/corosync-log.h"
 #include "util/host-probe.h"
 
 #include <sys/stat.h>
-#include <systemd/sd-journal.h>
 
 #define PROBE_USEC (300 * USEC_PER_MSEC)
-
-enum { JOURNAL_RECORDS_MAX = 20000 };
 
 static size_t count_unresponsive(const Health *h) {
         size_t n = 0;
@@ -25,40 +23,18 @@ static size_t count_unresponsive(const Health *h) {
         return n;
 }
 
-/* corosync shows neither its key nor the time of its last reload, except in its log. Returns that time, or the one given if it has
- * not reloaded since; UINT64_MAX if it does not log to the journal. */
-static uint64_t find_last_load(uint64_t started_usec) {
-        _cleanup_(sd_journal_closep) sd_journal *j = NULL;
-        uint64_t usec = 0;
-        size_t n = 0;
-
-        /* Its records may lack the unit: see move_to_root_cgroup in corosync.conf(5). */
-        if (sd_journal_open(&j, SD_JOURNAL_LOCAL_ONLY | SD_JOURNAL_SYSTEM) < 0 ||
-                sd_journal_add_match(j, "_COMM=corosync", 0) < 0 ||
-                sd_journal_add_match(j, "_UID=0", 0) < 0 || sd_journal_seek_tail(j) < 0)
-                return UINT64_MAX;
-        for (; sd_journal_previous(j) > 0 && sd_journal_get_realtime_usec(j, &usec) >= 0; n++) {
-                static const char reload[] = "Config reload requested";
-                const void *message;
-                size_t size;
-
-                if (n == JOURNAL_RECORDS_MAX)
-                        return UINT64_MAX;
-                if (usec < started_usec)
-                        return started_usec;
-                if (sd_journal_get_data(j, "MESSAGE", &message, &size) >= 0 &&
-                        memmem(message, size, reload, strlen(reload)))
-                        return usec;
-        }
-        return n > 0 ? started_usec : UINT64_MAX;
-}
-
 static void check_loaded(Health *h, const char *path, uint64_t started_usec) {
         struct stat st;
 
-        if (stat(path, &st) == 0 && timespec_usec(&st.st_ctim) > started_usec &&
-                timespec_usec(&st.st_ctim) > find_last_load(started_usec))
+        if (stat(path, &st) < 0 || timespec_usec(&st.st_ctim) <= started_usec)
+                return;
+        CorosyncLoad load = corosync_log_find_load(started_usec, timespec_usec(&st.st_ctim));
+        if (load == LOAD_MISSING)
                 problem_add(&h->problems, "corosync-not-loaded", path);
+        else if (load == LOAD_PARTIAL && streq(path, COROSYNC_CONF))
+                problem_add(&h->problems, "corosync-not-loaded/restart", path);
+        if (load == LOAD_MISSING || load == LOAD_UNKNOWN)
+                h->may_need_reload = true;
 }
 
 /* Stopping corosync closes the gate if no fenceable domain runs. */
@@ -134,7 +110,8 @@ static void check_isolation(Health *h) {
                 problem_add(&h->problems, "host-isolated", h->host, "count", DECIMAL(h->n_hosts - 1));
 }
 
-bool host_was_removed(void) {
+/* By "connect --remove", and it has joined no cluster since. */
+static bool host_was_removed(void) {
         return access(COROSYNC_CONF_REMOVED, F_OK) == 0 && !path_may_exist(COROSYNC_CONF);
 }
 

@@ -61,6 +61,7 @@ json_object *health_own_verdict(const Health *h) {
         put_bool(verdict, "ready", h->ready);
         put_string(verdict, "summary", h->summary);
         put_bool(verdict, "has_network", health_has_network(h));
+        put_bool(verdict, "may_need_reload", h->may_need_reload);
         for (size_t i = 0; i < h->n_members && array_length(mute) < MUTE_MAX; i++)
                 if (h->members[i].is_mute)
                         put_string(mute, NULL, h->members[i].uuid);

@@ -39,7 +39,7 @@ static const char facts_script[] =
         "  timeout 10 corosync-cmapctl nodelist.node. runtime.members. 2>/dev/null |\n"
         "    sed -n 's/^nodelist.node.[0-9]*.nodeid (u32) = /loaded=/p; s/^runtime.members.\\([0-9]*\\).status (str) = joined$/member=\\1/p'\n"
         "  " SBINDIR
-        "/fence-virtctl verdict 2>/dev/null | grep -q '\"corosync-not-loaded\"' && echo has=unloaded-change\n"
+        "/fence-virtctl verdict 2>/dev/null | grep -q '\"may_need_reload\":true' && echo has=unloaded-change\n"
         "fi\n"
         "if [ -e " RESTART_DROPIN " ] || [ -h " RESTART_DROPIN " ]; then echo has=restart-dropin; fi\n"
         "case $(setting Backend) in\n"

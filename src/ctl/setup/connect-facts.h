@@ -12,7 +12,7 @@
  *   resolves:NAME       an address that such a name has there
  *   has                 "fence-virt", "corosync"; else "apt-get" or "dnf" if that can install corosync;
  *                       "conf" for a corosync.conf, and "stock-conf" if that is the distribution's;
- *                       "unloaded-change" of corosync's files; "restart-dropin"
+ *                       "unloaded-change" if corosync may not have loaded its files; "restart-dropin"
  *   conf                a line of corosync.conf
  *   key                 corosync's key, in base64
  *   loaded, member      a node ID in the list of the running corosync, and in its membership
