@@ -243,6 +243,9 @@ static void update_reason(Hosts *hosts) {
                         hosts->paths->state_dir);
         else if (hosts_gate_is_opening(hosts))
                 COPY_STRING(reason, "waiting for fence-virt-gate.service to open it");
+        else if (hosts->n_unlisted > 0)
+                (void) snprintf(reason, sizeof(reason), "an unlisted node is connected to the broker. %s",
+                        hosts->unlisted->backend.remedy);
         else if (!missing || !hosts->link || hosts->cluster->nodes.n == 0)
                 (void) snprintf(reason, sizeof(reason),
                         "%s or %s is missing or invalid; see fence-virtctl check. If this host has left the cluster, undefine the cluster's guests here, then run: systemctl disable --now %s",

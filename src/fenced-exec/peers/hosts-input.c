@@ -153,7 +153,7 @@ static void set_unlisted(Hosts *hosts, uint32_t node, bool present) {
         while (i < hosts->n_unlisted && hosts->unlisted_nodes[i] != node)
                 i++;
         if (present && i == hosts->n_unlisted && i < NODES_MAX) {
-                log_warning("Node %u is not in %s. Add it, and run: systemctl reload fence-virt-exec", node,
+                log_warning("Node %u is not in %s. For the cure, run: fence-virtctl status", node,
                         hosts->cluster->kind->nodes);
                 hosts->unlisted_nodes[hosts->n_unlisted++] = node;
         } else if (!present && i < hosts->n_unlisted)

@@ -202,6 +202,20 @@ void hosts_remove_peers(Hosts *hosts) {
         }
 }
 
+/* A broker does not report that a node has died, and a reload with the same list keeps what it has reported. */
+static void set_unlisted_remedy(Hosts *hosts) {
+        Backend *unlisted = &hosts->unlisted->backend;
+
+        if (hosts->n_unlisted > 0)
+                (void) snprintf(unlisted->remedy, sizeof(unlisted->remedy),
+                        "Add the host with node ID %u to %s, or switch it off. Then run: systemctl restart fence-virt-exec",
+                        hosts->unlisted_nodes[0], hosts->cluster->kind->nodes);
+        else
+                (void) snprintf(unlisted->remedy, sizeof(unlisted->remedy),
+                        "Correct %s, and run: systemctl reload fence-virt-exec",
+                        hosts->cluster->kind->nodes);
+}
+
 void hosts_rebuild(Hosts *hosts) {
         Dispatcher *dispatcher = hosts->dispatcher;
         Backend *list[BACKENDS_MAX];
@@ -224,6 +238,7 @@ void hosts_rebuild(Hosts *hosts) {
         bool knows_all_hosts =
                 !hosts->overflow && hosts->n_unlisted == 0 && (hosts->n > 0 || hosts->cluster->nodes.n > 0);
         peer_backend_set_local(hosts->unlisted, knows_all_hosts);
+        set_unlisted_remedy(hosts);
         hosts->declaration_is_outdated = true;
         hosts_changed(hosts);
 }

@@ -137,13 +137,6 @@ int hosts_new(Dispatcher *dispatcher, const HostsPaths *paths, Cluster *cluster,
         if (r < 0)
                 return r;
 
-        Backend *unlisted = &hosts->unlisted->backend;
-        /* A broker does not report that a node has died, and a reload with the same list keeps what it has reported. */
-        (void) snprintf(unlisted->remedy, sizeof(unlisted->remedy),
-                paths->outage
-                        ? "Correct %s, and run: systemctl reload fence-virt-exec"
-                        : "Add that node to %s, or switch it off. Then run: systemctl restart fence-virt-exec",
-                cluster->kind->nodes);
         hosts->generation = hosts->inbound.incarnation =
                 hosts->link ? peer_link_incarnation(hosts->link) : 0;
         watch_gate(hosts);
