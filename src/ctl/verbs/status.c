@@ -8,7 +8,7 @@
 
 #include <stdio.h>
 
-/* After the timeout of the health model. */
+/* After the timeout of the health model, which a slow peer may exceed. */
 #define HISTORY_USEC (500 * USEC_PER_MSEC)
 
 static const char *ago(uint64_t usec, char buffer[static AGO_SIZE]) {
@@ -158,7 +158,8 @@ int verb_status(int argc, char *argv[]) {
         r = health_load(timeout_usec, &h);
         if (r < 0)
                 return health_report_error(r, json);
-        _cleanup_free_ MemberHistory *history = health_load_history(&h, began + timeout_usec + HISTORY_USEC);
+        uint64_t now = now_monotonic(), end_usec = now > began + timeout_usec ? now : began + timeout_usec;
+        _cleanup_free_ MemberHistory *history = health_load_history(&h, end_usec + HISTORY_USEC);
         (json ? print_json : print_text)(&h, history);
         return h.ready ? EXIT_SUCCESS : EXIT_FAILURE;
 }

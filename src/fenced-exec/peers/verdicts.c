@@ -28,6 +28,7 @@ struct Verdicts {
         Hosts *hosts;
         LIST_HEAD(, VerdictRound) rounds;
         sd_event_source *io, *timer; /* of the examination of this host */
+        uint64_t began_usec, end_usec; /* likewise */
         struct {
                 uint32_t node;
                 uint64_t number;
@@ -75,8 +76,9 @@ static int begin_examination(Verdicts *v, uint64_t timeout_usec) {
 
         if (fd < 0)
                 return fd;
-        int r = sd_event_add_time_relative(event, &v->timer, CLOCK_MONOTONIC,
-                query.timeout_usec + 2 * VERDICT_MARGIN_USEC, 0, on_examination_timeout, v);
+        v->began_usec = v->end_usec = now_monotonic();
+        int r = sd_event_add_time(
+                event, &v->timer, CLOCK_MONOTONIC, UINT64_MAX, 0, on_examination_timeout, v);
         if (r < 0)
                 return r;
         r = sd_event_add_io(event, &v->io, fd, EPOLLIN, on_examined, v);
@@ -84,6 +86,17 @@ static int begin_examination(Verdicts *v, uint64_t timeout_usec) {
                 return r;
         (void) sd_event_source_set_io_fd_own(v->io, true);
         return ipc_send(TAKE(fd, -1), IPC_FRAMED, IPC_VERDICT_QUERY, &query, sizeof(query), MSG_DONTWAIT);
+}
+
+/* The examination outlasts the most patient of its checks, which would otherwise be told that it has failed. */
+static void extend_examination(Verdicts *v, uint64_t timeout_usec) {
+        uint64_t now = now_monotonic(), latest_usec = v->began_usec + EXAMINATION_MAX_USEC,
+                 end_usec = now < latest_usec && timeout_usec < latest_usec - now ? now + timeout_usec
+                                                                                  : latest_usec;
+
+        if (end_usec > v->end_usec)
+                v->end_usec = end_usec;
+        event_arm(v->timer, v->end_usec + 2 * VERDICT_MARGIN_USEC);
 }
 
 /* Checks that arrive during an examination share its result, so that a peer can start only one process at a time. */
@@ -97,6 +110,8 @@ void peer_receive_check(const Peer *p, const MessageHeader *head, PeerMessage *m
         v->waiting[v->n_waiting++].number = head->number;
         if (!v->io && begin_examination(v, check.timeout_usec) < 0)
                 finish_examination(v, &(HostVerdict){});
+        else
+                extend_examination(v, check.timeout_usec);
 }
 
 /* The verdicts of the peers */
