@@ -208,7 +208,7 @@ static void set_unlisted_remedy(Hosts *hosts) {
 
         if (hosts->n_unlisted > 0)
                 (void) snprintf(unlisted->remedy, sizeof(unlisted->remedy),
-                        "Add the host with node ID %u to %s, or switch it off. Then run: systemctl restart fence-virt-exec",
+                        "Add the host with node ID %u to %s on all hosts, or switch it off. Then run on each: systemctl restart fence-virt-exec",
                         hosts->unlisted_nodes[0], hosts->cluster->kind->nodes);
         else
                 (void) snprintf(unlisted->remedy, sizeof(unlisted->remedy),
