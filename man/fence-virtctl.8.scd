@@ -54,9 +54,12 @@ _$NO\_COLOR_ is set.
 	number.
 
 	The hosts compare their groups and keys, corosync's configuration and key, _Nodes=_, and the settings _Default=_, _Never=_,
-	_MinimumHash=_, _UnknownIsOff=_, _PowerAgents=_, _VotingOnly=_ and those of _[Power]_. A change that corosync has not loaded is
-	noticed only if corosync logs its notices to the journal, as it does by default, and the journal reaches back to the change.
-	Without that evidence, *connect* reloads corosync.
+	_MinimumHash=_, _UnknownIsOff=_, _PowerAgents=_, _VotingOnly=_ and those of _[Power]_.
+
+	What corosync has loaded is read from its notices in the journal. There is no warning if the journal does not reach back to
+	the change; *connect* then reloads corosync, except for a _keyfile:_. Nor is there one for a change that corosync accepts but
+	applies only at its next start, such as that of a port. A warning can outlast its cure if a reload has turned the logging
+	down, or has dropped a line that only a start reads. It ends when corosync restarts on that host.
 
 	If a group does not allow _reboot_, or no other guest may fence a member, the first line continues with _but_.
 

@@ -23,18 +23,31 @@ static size_t count_unresponsive(const Health *h) {
         return n;
 }
 
-static void check_loaded(Health *h, const char *path, uint64_t started_usec) {
+/* Returns whether the file may need a reload. */
+static bool check_loaded(Health *h, const char *path, uint64_t started_usec) {
         struct stat st;
 
         if (stat(path, &st) < 0 || timespec_usec(&st.st_ctim) <= started_usec)
-                return;
+                return false;
         CorosyncLoad load = corosync_log_find_load(started_usec, timespec_usec(&st.st_ctim));
         if (load == LOAD_MISSING)
                 problem_add(&h->problems, "corosync-not-loaded", path);
         else if (load == LOAD_PARTIAL && streq(path, COROSYNC_CONF))
                 problem_add(&h->problems, "corosync-not-loaded/restart", path);
-        if (load == LOAD_MISSING || load == LOAD_UNKNOWN)
+        return load == LOAD_MISSING || load == LOAD_UNKNOWN;
+}
+
+static void check_corosync_files(Health *h, uint64_t started_usec) {
+        CorosyncKey key = {};
+
+        (void) nodes_read(COROSYNC_CONF, &(Nodes){}, &key, &(ConfError){});
+        h->may_need_reload = check_loaded(h, COROSYNC_CONF, started_usec);
+        /* connect does not compare a keyfile:, so its reload could split the hosts. */
+        if (*key.file && !streq(key.file, COROSYNC_KEY))
+                (void) check_loaded(h, key.file, started_usec);
+        else if (check_loaded(h, COROSYNC_KEY, started_usec))
                 h->may_need_reload = true;
+        explicit_bzero(&key, sizeof(key));
 }
 
 /* Stopping corosync closes the gate if no fenceable domain runs. */
@@ -54,10 +67,9 @@ static void check_corosync(Health *h) {
 
         if (state.active && !state.enabled)
                 problem_add(&h->problems, "corosync-not-enabled", COROSYNC_UNIT);
-        if (state.active) {
-                check_loaded(h, COROSYNC_CONF, state.active_since_usec);
-                check_loaded(h, COROSYNC_KEY, state.active_since_usec);
-        } else if (state.exists) {
+        if (state.active)
+                check_corosync_files(h, state.active_since_usec);
+        else if (state.exists) {
                 Problem *p = problem_add(&h->problems,
                         is_in_maintenance(&state, streq(h->gate, "closed")) ? "corosync-stopped/maintenance"
                                                                             : "corosync-stopped",

@@ -256,7 +256,7 @@ static const ProblemType types[] = {
                 .commands = "systemctl enable {subject}" },
         { "corosync-not-loaded", WARN, "corosync has not loaded {subject}",
                 "the file has changed since. The first host that restarts corosync would use it, and may lose the others",
-                "check it with corosync -t. Once it is the same on all hosts, run: corosync-cfgtool -R" },
+                "once the file is the same on all hosts, run: corosync-cfgtool -R. If corosync refuses it, journalctl -t corosync says why; correct the file, or put the old one back" },
         { "corosync-not-loaded/restart", WARN,
                 .cause = "it changes a setting that a reload cannot. The first host that restarts corosync would use it, and may lose the others",
                 .cure = "journalctl -t corosync names the setting. Put it back on all hosts, and run: corosync-cfgtool -R. Or shut down the members, and restart corosync on all hosts" },

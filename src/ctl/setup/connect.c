@@ -63,6 +63,13 @@ static bool is_named(const ConnectPlan *p, uint32_t node) {
         return false;
 }
 
+static bool needs(const ConnectPlan *p, ConnectStep step) {
+        for (size_t i = 0; i < p->n; i++)
+                if (p->hosts[i].needs[step])
+                        return true;
+        return false;
+}
+
 static void warn_of_other_nodes(const Connect *c) {
         for (const Node *node = c->plan.nodes.list; node < c->plan.nodes.list + c->plan.nodes.n; node++) {
                 if (is_named(&c->plan, node->id))
@@ -72,6 +79,20 @@ static void warn_of_other_nodes(const Connect *c) {
                         node->name);
                 site_warn(&c->site, &c->site.hosts[0], text);
         }
+}
+
+/* The plan leaves a change unloaded unless it knows that all nodes would load the same. */
+static void warn_of_unloaded_change(const Connect *c) {
+        const ConnectPlan *p = &c->plan;
+        size_t i = 0;
+
+        while (i < p->n &&
+                (p->hosts[i].needs[STEP_START] || !facts_have(p->hosts[i].facts, "has", "unloaded-change")))
+                i++;
+        if (i < p->n && !needs(p, STEP_RELOAD))
+                site_warn(&c->site, &c->site.hosts[i],
+                        "The files of corosync have changed, but it is not reloaded. That needs all hosts named, and the same " COROSYNC_CONF
+                        " on each.");
 }
 
 /* A new host has no corosync.conf, so it has not looked up the names in the cluster's. */
@@ -219,6 +240,7 @@ static int check_hosts(Connect *c) {
                         site_warn(s, &s->hosts[i], c->copies[i].warning);
         }
         warn_of_other_nodes(c);
+        warn_of_unloaded_change(c);
         return EXIT_SUCCESS;
 }
 
@@ -283,13 +305,6 @@ static void record_step(Connect *c, size_t i, ConnectStep step) {
 
         site_record(
                 &c->site, &c->site.hosts[i], step == STEP_COPY_FILES ? copied : steps[step].done, command);
-}
-
-static bool needs(const ConnectPlan *p, ConnectStep step) {
-        for (size_t i = 0; i < p->n; i++)
-                if (p->hosts[i].needs[step])
-                        return true;
-        return false;
 }
 
 static int take_steps(Connect *c) {
