@@ -212,9 +212,16 @@ QemuFound qemu_find(const QemuDomain *qemu, pid_t *ret_pid) {
         return find_process(qemu, NULL, ret_pid);
 }
 
-QemuFound qemu_wait_for_exit(const QemuDomain *qemu, const QemuKilled *killed, uint64_t deadline_usec,
-        pid_t *ret_pid, bool *ret_waited) {
-        bool waited = false;
+static bool is_instance(const QemuDomain *qemu, pid_t pid, const DomainInstance *known) {
+        DomainInstance actual = {};
+
+        return known && known->pid == pid && qemu_instance(qemu, pid, &actual) >= 0 &&
+               actual.started_usec == known->started_usec;
+}
+
+static QemuFound wait_for_exit(const QemuDomain *qemu, const QemuKilled *killed, const DomainInstance *known,
+        uint64_t deadline_usec, pid_t *ret_pid, bool *ret_saw_exit) {
+        bool saw_exit = false;
 
         for (;;) {
                 _cleanup_close_ int pidfd = -1;
@@ -222,7 +229,7 @@ QemuFound qemu_wait_for_exit(const QemuDomain *qemu, const QemuKilled *killed, u
                 QemuFound found = find_process(qemu, killed, &pid);
 
                 if (found == QEMU_NONE)
-                        *ret_waited = waited;
+                        *ret_saw_exit = saw_exit;
                 if (found == QEMU_NONE || found == QEMU_UNKNOWN)
                         return found;
                 *ret_pid = pid;
@@ -233,13 +240,24 @@ QemuFound qemu_wait_for_exit(const QemuDomain *qemu, const QemuKilled *killed, u
                         continue;
                 if (pidfd < 0)
                         return QEMU_UNKNOWN;
+                bool is_of_domain = found == QEMU_RUNNING || is_instance(qemu, pid, known);
                 int r = loop_wait(pidfd, NULL, deadline_usec);
                 if (r < 0)
                         errno = -r;
                 if (r <= 0)
                         return r == 0 ? found : QEMU_UNKNOWN;
-                waited = true;
+                saw_exit = saw_exit || is_of_domain;
         }
+}
+
+QemuFound qemu_wait_for_exit(const QemuDomain *qemu, const DomainInstance *known, uint64_t deadline_usec,
+        pid_t *ret_pid, bool *ret_saw_exit) {
+        return wait_for_exit(qemu, NULL, known, deadline_usec, ret_pid, ret_saw_exit);
+}
+
+QemuFound qemu_wait_after_kill(
+        const QemuDomain *qemu, const QemuKilled *killed, uint64_t deadline_usec, pid_t *ret_pid) {
+        return wait_for_exit(qemu, killed, NULL, deadline_usec, ret_pid, &(bool){ false });
 }
 
 /* libvirt passes NAME OPERATION begin. */
