@@ -164,8 +164,10 @@ static bool termination_suffices(const Decision *d, const Located *located, uint
 }
 
 Step decision_located(Decision *d, const Located *located, uint64_t now_usec) {
-        d->was_running = (located->outcome == RESOLVE_FOUND || located->outcome == RESOLVE_TWICE) &&
-                         located->lookups[located->index].power == POWER_ON;
+        bool is_found = located->outcome == RESOLVE_FOUND || located->outcome == RESOLVE_TWICE;
+
+        d->was_running = is_found && located->lookups[located->index].power == POWER_ON;
+        d->was_unknown = is_found && located->lookups[located->index].power == POWER_UNKNOWN;
         d->lock = START_LOCK_NONE;
         d->discards = false;
         d->blocking_node = 0;
@@ -196,7 +198,7 @@ Step decision_operated(Decision *d, const WorkerEvent *result, uint64_t now_usec
              was_off = code == WORKER_ALREADY_OFF || code == WORKER_ALREADY_FENCED,
              restarted = code == WORKER_REBOOTED || (code == WORKER_OFF_PROVEN && result->power == POWER_ON);
 
-        if (d->was_running && moved && plan_retry(d, now_usec))
+        if ((d->was_running || (d->was_unknown && d->has_peers)) && moved && plan_retry(d, now_usec))
                 return enter_step(d, STEP_RETRY);
         if (!d->has_peers || d->action == ACTION_ON || restarted)
                 return enter_step(d, STEP_REPLY_RESULT);

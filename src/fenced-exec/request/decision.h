@@ -61,7 +61,9 @@ typedef struct Decision {
         uint32_t blocking_node; /* the lost host that alone keeps an off or reboot waiting, or 0 */
 
         uint64_t first_retry_usec;
-        bool was_running, killed;
+        bool was_running,
+                was_unknown; /* by the last lookup. A stopped domain is unknown while any unidentified QEMU exits */
+        bool killed;
         bool has_other_image; /* another host could restore memory that is older than the running instance */
         bool needs_proof; /* the termination of one instance is not enough */
 } Decision;

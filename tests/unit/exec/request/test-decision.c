@@ -56,6 +56,17 @@ Test(decision, a_kill_is_not_enough_if_an_unresponsive_peer_was_running_the_doma
                 decision_operated(&d, &(WorkerEvent){ .result = WORKER_OFF_PROVEN }, 0), STEP_REPLY_RESULT);
 }
 
+Test(decision, a_domain_of_unknown_state_that_turns_out_to_be_stopped_is_looked_up_again) {
+        const Lookup unknown = { .kind = LOOKUP_FOUND, .power = POWER_UNKNOWN };
+        Decision d = request(ACTION_OFF);
+
+        cr_expect_eq(locate(&d, shared, unknown), STEP_OPERATE);
+        cr_expect_eq(
+                decision_operated(&d, &(WorkerEvent){ .result = WORKER_FAILED, .power = POWER_NOT_HERE }, 0),
+                STEP_RETRY);
+        cr_expect_eq(locate(&d, shared, shared), STEP_PROVE);
+}
+
 Test(decision, a_managed_save_image_is_removed_before_the_proof) {
         Decision d = request(ACTION_OFF);
 
