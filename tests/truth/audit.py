@@ -111,9 +111,16 @@ def starts(entries, record):
             if record['begin'] - MARGIN < process['begin'] < record['end'] + MARGIN]
 
 
+def held_restart(entries, record):
+    """If the record says that the restart is held: the guest's next process on that host, which has no record of its own."""
+    later = [process for process in of(entries, 'process', guest=record['guest'], host=record['host']) if process['begin'] > record['end']]
+    return sorted(later, key=lambda process: process['begin'])[:1] if 'restart is held' in record.get('reason', '') else []
+
+
 def starts_without_record(entries):
     """Every QEMU that the product started has a record."""
-    recorded = {id(process) for record in of(entries, 'record') if record['action'] in ('on', 'reboot') for process in starts(entries, record)}
+    recorded = {id(process) for record in of(entries, 'record') if record['action'] in ('on', 'reboot')
+                for process in starts(entries, record) + held_restart(entries, record)}
     for process in of(entries, 'process', incoming=False):
         if id(process) not in recorded and not by_others(entries, process, process['begin']):
             yield process, 'started without an audit record'

@@ -95,6 +95,12 @@ CASES = {
     'a guest that was killed once but has two records': (
         FENCED + [record(10, 10.6, 'reboot', 'off-proven')], ['records without death']),
     'a guest that is started without a record': ([process(5, None)], ['starts without record']),
+    **{f'a guest that starts {when} after a reboot {how}': (
+        [process(0, 10.5), {**record(10, 14, 'reboot', 'off-start-failed'), 'reason': reason}, op(35, 35, 'crash', guest='vm'), *processes], rules)
+       for when, how, reason, processes, rules in [
+           ('once', 'whose restart is held', 'its restart is held', [process(30, 35)], []),
+           ('twice', 'whose restart is held', 'its restart is held', [process(30, 35), process(50, None)], ['starts without record']),
+           ('once', 'whose start has failed', '', [process(30, 35)], ['starts without record'])]},
     'a guest that is recorded as started but was not': ([record(10, 11, 'on', 'on')], ['records without start']),
     'a guest that is rebooted, and that its administrator restores from a file before it is started': (
         [process(0, 10.5), record(10, 14, 'reboot', 'rebooted'), op(10.6, 14, 'restore', guest='vm'),
