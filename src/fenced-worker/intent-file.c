@@ -6,6 +6,7 @@
 #include "basic/names.h"
 #include "gate/start-lock.h"
 #include "protocol/wire.h"
+#include "qemu/procfs.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -37,6 +38,16 @@ static void read_content(int dir, const char *uuid, int fd, IntentRecord *ret) {
         ret->undelivered = faccessat(dir, undelivered, F_OK, 0) >= 0;
 }
 
+/* A later request needs the record to recognize a QEMU that has outlasted its kill. */
+static bool target_exists(const IntentRecord *record) {
+        _cleanup_close_ int proc =
+                record->run.pid > 0 ? open(PROC_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
+        ProcessStat stat = {};
+
+        return proc >= 0 && process_stat(proc, record->run.pid, &stat) >= 0 &&
+               stat.started_usec == record->run.started_usec;
+}
+
 /* Removes the files of domains that were terminated long ago, except those locked by another worker. */
 static void remove_expired_files(const char *directory) {
         _cleanup_(closedirp) DIR *dir = opendir(directory);
@@ -54,7 +65,7 @@ static void remove_expired_files(const char *directory) {
                 bool is_idle = record.phase == INTENT_COMPLETED || record.phase == INTENT_NONE;
 
                 if (is_idle && !start_lock_is_held(dirfd(dir), entry->d_name) &&
-                        record.dead_usec + REPEAT_USEC < now_boottime()) {
+                        record.dead_usec + REPEAT_USEC < now_boottime() && !target_exists(&record)) {
                         remove_marker(dirfd(dir), entry->d_name, UNDELIVERED_SUFFIX);
                         remove_marker(dirfd(dir), entry->d_name, START_LOCK_SUFFIX);
                         remove_marker(dirfd(dir), entry->d_name, CANCELLED_SUFFIX);

@@ -9,6 +9,7 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <poll.h>
 #include <stdio.h>
 #include <sys/pidfd.h>
 
@@ -212,15 +213,28 @@ QemuFound qemu_find(const QemuDomain *qemu, pid_t *ret_pid) {
         return find_process(qemu, NULL, ret_pid);
 }
 
-static bool is_instance(const QemuDomain *qemu, pid_t pid, const DomainInstance *known) {
-        DomainInstance actual = {};
-
-        return known && known->pid == pid && qemu_instance(qemu, pid, &actual) >= 0 &&
-               actual.started_usec == known->started_usec;
+static bool has_exited(int pidfd) {
+        return poll(&(struct pollfd){ pidfd, POLLIN }, 1, 0) > 0;
 }
 
-static QemuFound wait_for_exit(const QemuDomain *qemu, const QemuKilled *killed, const DomainInstance *known,
-        uint64_t deadline_usec, pid_t *ret_pid, bool *ret_saw_exit) {
+/* A pidfd, or -1 if that instance has exited. */
+static int open_instance(const QemuDomain *qemu, const DomainInstance *instance) {
+        _cleanup_close_ int pidfd = instance && instance->pid > 0 ? pidfd_open(instance->pid, 0) : -1;
+        DomainInstance actual = {};
+
+        if (pidfd < 0 || qemu_instance(qemu, instance->pid, &actual) < 0 ||
+                actual.started_usec != instance->started_usec || has_exited(pidfd))
+                return -1;
+        return TAKE(pidfd, -1);
+}
+
+static bool shows_uuid(const QemuDomain *qemu, pid_t pid) {
+        return qemu_has_uuid(qemu, pid) == 1 || threads_have_uuid(qemu, pid) == 1;
+}
+
+/* ret_saw_exit: of a process that had the UUID. May be NULL. */
+static QemuFound wait_for_exit(const QemuDomain *qemu, const QemuKilled *killed, uint64_t deadline_usec,
+        pid_t *ret_pid, bool *ret_saw_exit) {
         bool saw_exit = false;
 
         for (;;) {
@@ -228,7 +242,7 @@ static QemuFound wait_for_exit(const QemuDomain *qemu, const QemuKilled *killed,
                 pid_t pid;
                 QemuFound found = find_process(qemu, killed, &pid);
 
-                if (found == QEMU_NONE)
+                if (found == QEMU_NONE && ret_saw_exit)
                         *ret_saw_exit = saw_exit;
                 if (found == QEMU_NONE || found == QEMU_UNKNOWN)
                         return found;
@@ -240,7 +254,7 @@ static QemuFound wait_for_exit(const QemuDomain *qemu, const QemuKilled *killed,
                         continue;
                 if (pidfd < 0)
                         return QEMU_UNKNOWN;
-                bool is_of_domain = found == QEMU_RUNNING || is_instance(qemu, pid, known);
+                bool is_of_domain = ret_saw_exit && shows_uuid(qemu, pid);
                 int r = loop_wait(pidfd, NULL, deadline_usec);
                 if (r < 0)
                         errno = -r;
@@ -252,12 +266,17 @@ static QemuFound wait_for_exit(const QemuDomain *qemu, const QemuKilled *killed,
 
 QemuFound qemu_wait_for_exit(const QemuDomain *qemu, const DomainInstance *known, uint64_t deadline_usec,
         pid_t *ret_pid, bool *ret_saw_exit) {
-        return wait_for_exit(qemu, NULL, known, deadline_usec, ret_pid, ret_saw_exit);
+        _cleanup_close_ int pidfd = open_instance(qemu, known);
+        QemuFound found = wait_for_exit(qemu, NULL, deadline_usec, ret_pid, ret_saw_exit);
+
+        if (found == QEMU_NONE && pidfd >= 0 && has_exited(pidfd))
+                *ret_saw_exit = true;
+        return found;
 }
 
 QemuFound qemu_wait_after_kill(
         const QemuDomain *qemu, const QemuKilled *killed, uint64_t deadline_usec, pid_t *ret_pid) {
-        return wait_for_exit(qemu, killed, NULL, deadline_usec, ret_pid, &(bool){ false });
+        return wait_for_exit(qemu, killed, deadline_usec, ret_pid, NULL);
 }
 
 /* libvirt passes NAME OPERATION begin. */

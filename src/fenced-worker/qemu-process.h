@@ -38,7 +38,7 @@ typedef struct QemuKilled {
 
 /* Repeats qemu_find() and waits for each process to exit, until none is left or the deadline has passed (0: do not
  * wait). Returns the last result. With QEMU_NONE, *ret_saw_exit tells whether a process of this domain was seen to exit.
- * One that was found as QEMU_EXITING may be any domain's, and counts only if it is the instance `known`, which may be NULL. */
+ * One that does not show the UUID may be any domain's, and counts only if it is the instance `known`, which may be NULL. */
 QemuFound qemu_wait_for_exit(const QemuDomain *qemu, const DomainInstance *known, uint64_t deadline_usec,
         pid_t *ret_pid, bool *ret_saw_exit);
 

@@ -162,7 +162,7 @@ static bool is_exclusive_off(const Kill *kill) {
 }
 
 /* libvirt reports the domain as off, but may have given up on a process that would not exit. Seeing that process exit
- * is proof even with shared storage, if it is known to be the domain's. */
+ * is proof even with shared storage, if it is known to be the domain's, and no migration may have left another instance. */
 static OffResult verify_already_off(Kill *kill) {
         QemuDomain qemu = libvirt_qemu_domain(kill->job);
         QemuFound found = QEMU_NONE;
@@ -177,7 +177,8 @@ static OffResult verify_already_off(Kill *kill) {
                 (void) libvirt_fail_found(kill->job, found, pid);
                 return OFF_FAILED;
         }
-        if (!saw_exit && kill->job->result.power == POWER_OFF && !is_exclusive_off(kill))
+        bool is_proven = saw_exit && !libvirt_has_migrated_away(kill->libvirt, kill->request->uuid);
+        if (!is_proven && kill->job->result.power == POWER_OFF && !is_exclusive_off(kill))
                 libvirt_check_shut_off(
                         kill->libvirt, kill->job, kill->domain, false, &kill->intent->content);
         if (kill->job->result.power != POWER_OFF) {
