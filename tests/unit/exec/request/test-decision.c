@@ -64,7 +64,20 @@ Test(decision, a_domain_of_unknown_state_that_turns_out_to_be_stopped_is_looked_
         cr_expect_eq(
                 decision_operated(&d, &(WorkerEvent){ .result = WORKER_FAILED, .power = POWER_NOT_HERE }, 0),
                 STEP_RETRY);
+        cr_expect_eq(locate(&d, shared, unknown), STEP_OPERATE);
+        cr_expect_eq(
+                decision_operated(&d, &(WorkerEvent){ .result = WORKER_FAILED, .power = POWER_NOT_HERE },
+                        20 * USEC_PER_SEC),
+                STEP_RETRY, "however long the worker has waited");
         cr_expect_eq(locate(&d, shared, shared), STEP_PROVE);
+
+        d = request(ACTION_OFF);
+        cr_expect_eq(locate(&d, unknown, unresponsive(LISTED_DEFINED)), STEP_OPERATE);
+        cr_expect_eq(decision_operated(
+                             &d, &(WorkerEvent){ .result = WORKER_ALREADY_OFF, .proof = "no-process" }, 0),
+                STEP_RETRY);
+        cr_expect_eq(locate(&d, local_disks, unresponsive(LISTED_DEFINED)), STEP_LOCATE,
+                "the silent host may run its copy");
 }
 
 Test(decision, a_managed_save_image_is_removed_before_the_proof) {
