@@ -6,8 +6,8 @@
 #include <stdint.h>
 
 typedef enum CorosyncLoad {
-        LOAD_UNKNOWN =
-                0, /* the journal does not reach back that far, or corosync does not log enough to it */
+        /* The journal does not reach back that far, or corosync does not log enough to it. */
+        LOAD_UNKNOWN = 0,
         LOAD_MISSING, /* there was no reload, or corosync has refused its files */
         LOAD_PARTIAL, /* corosync.conf changes a setting that needs a restart */
         LOAD_COMPLETE,
