@@ -199,15 +199,13 @@ Step decision_operated(Decision *d, const WorkerEvent *result, uint64_t now_usec
              restarted = code == WORKER_REBOOTED || (code == WORKER_OFF_PROVEN && result->power == POWER_ON);
 
         /* The worker may have waited long for an unrelated QEMU. What it says of a stopped domain does not cover the other hosts. */
-        if (d->was_unknown && d->has_peers &&
-                (moved || (code == WORKER_ALREADY_OFF && !streq(result->proof, "pidfd")))) {
+        bool locates_again = d->was_unknown && d->has_peers &&
+                             (moved || (code == WORKER_ALREADY_OFF && !streq(result->proof, "pidfd")));
+        if (locates_again)
                 d->first_retry_usec = 0;
-                if (!moved)
-                        return decision_blocked(d, now_usec);
-                if (plan_retry(d, now_usec))
-                        return enter_step(d, STEP_RETRY);
-        }
-        if (d->was_running && moved && plan_retry(d, now_usec))
+        if (locates_again && !moved)
+                return decision_blocked(d, now_usec);
+        if (moved && (d->was_running || locates_again) && plan_retry(d, now_usec))
                 return enter_step(d, STEP_RETRY);
         if (!d->has_peers || d->action == ACTION_ON || restarted)
                 return enter_step(d, STEP_REPLY_RESULT);
