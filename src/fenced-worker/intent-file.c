@@ -6,7 +6,7 @@
 #include "basic/names.h"
 #include "gate/start-lock.h"
 #include "protocol/wire.h"
-#include "qemu/procfs.h"
+#include "qemu-process.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -40,12 +40,10 @@ static void read_content(int dir, const char *uuid, int fd, IntentRecord *ret) {
 
 /* A later request needs the record to recognize a QEMU that has outlasted its kill. */
 static bool target_exists(const IntentRecord *record) {
-        _cleanup_close_ int proc =
-                record->run.pid > 0 ? open(PROC_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
-        ProcessStat stat = {};
+        QemuDomain qemu = qemu_domain(record->request.name, record->request.uuid);
+        _cleanup_close_ int pidfd = qemu_instance_open(&qemu, &record->run);
 
-        return proc >= 0 && process_stat(proc, record->run.pid, &stat) >= 0 &&
-               stat.started_usec == record->run.started_usec;
+        return pidfd >= 0;
 }
 
 /* Removes the files of domains that were terminated long ago, except those locked by another worker. */

@@ -9,7 +9,6 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <limits.h>
-#include <poll.h>
 #include <stdio.h>
 #include <sys/pidfd.h>
 
@@ -24,6 +23,16 @@ int qemu_instance(const QemuDomain *qemu, pid_t pid, DomainInstance *ret) {
                 return r;
         *ret = (DomainInstance){ (int32_t) pid, stat.started_usec };
         return 0;
+}
+
+int qemu_instance_open(const QemuDomain *qemu, const DomainInstance *instance) {
+        _cleanup_close_ int pidfd = instance->pid > 0 ? pidfd_open(instance->pid, 0) : -1;
+        DomainInstance actual = {};
+
+        if (pidfd < 0 || qemu_instance(qemu, instance->pid, &actual) < 0 ||
+                actual.started_usec != instance->started_usec)
+                return -1;
+        return TAKE(pidfd, -1);
 }
 
 static int has_incoming_option(const QemuDomain *qemu, pid_t pid) {
@@ -213,21 +222,6 @@ QemuFound qemu_find(const QemuDomain *qemu, pid_t *ret_pid) {
         return find_process(qemu, NULL, ret_pid);
 }
 
-static bool has_exited(int pidfd) {
-        return poll(&(struct pollfd){ pidfd, POLLIN }, 1, 0) > 0;
-}
-
-/* A pidfd, or -1 if that instance has exited. */
-static int open_instance(const QemuDomain *qemu, const DomainInstance *instance) {
-        _cleanup_close_ int pidfd = instance && instance->pid > 0 ? pidfd_open(instance->pid, 0) : -1;
-        DomainInstance actual = {};
-
-        if (pidfd < 0 || qemu_instance(qemu, instance->pid, &actual) < 0 ||
-                actual.started_usec != instance->started_usec || has_exited(pidfd))
-                return -1;
-        return TAKE(pidfd, -1);
-}
-
 static bool shows_uuid(const QemuDomain *qemu, pid_t pid) {
         return qemu_has_uuid(qemu, pid) == 1 || threads_have_uuid(qemu, pid) == 1;
 }
@@ -266,10 +260,11 @@ static QemuFound wait_for_exit(const QemuDomain *qemu, const QemuKilled *killed,
 
 QemuFound qemu_wait_for_exit(const QemuDomain *qemu, const DomainInstance *known, uint64_t deadline_usec,
         pid_t *ret_pid, bool *ret_saw_exit) {
-        _cleanup_close_ int pidfd = open_instance(qemu, known);
+        _cleanup_close_ int pidfd = known ? qemu_instance_open(qemu, known) : -1;
+        bool was_alive = pidfd >= 0 && !process_exits_within(pidfd, 0);
         QemuFound found = wait_for_exit(qemu, NULL, deadline_usec, ret_pid, ret_saw_exit);
 
-        if (found == QEMU_NONE && pidfd >= 0 && has_exited(pidfd))
+        if (found == QEMU_NONE && was_alive && process_exits_within(pidfd, 0))
                 *ret_saw_exit = true;
         return found;
 }

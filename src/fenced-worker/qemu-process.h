@@ -10,6 +10,9 @@
 /* Gets the PID and start time that identify this instance. Returns a negative errno if the process does not exist. */
 int qemu_instance(const QemuDomain *qemu, pid_t pid, DomainInstance *ret);
 
+/* Opens a pidfd for the instance, even if it is a zombie. Returns -1 if its PID is free or belongs to another process by now. */
+int qemu_instance_open(const QemuDomain *qemu, const DomainInstance *instance);
+
 /* True if this is a QEMU with the domain's UUID that was neither migrated in nor restored. False before the exec(). */
 bool qemu_is_cold_boot(const QemuDomain *qemu, pid_t pid);
 

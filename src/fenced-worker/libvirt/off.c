@@ -17,8 +17,6 @@
 #include "libvirt/kill.h"
 #include "qemu/hook-state.h"
 
-#include <sys/pidfd.h>
-
 /* A guest that runs on two hosts is assumed to be noticed within this time. */
 #define NOTICED_USEC (600 * USEC_PER_SEC)
 /* A save that has written its image before the destroy reports that shortly after it. */
@@ -288,15 +286,11 @@ static OffResult resume_kill(Kill *kill) {
         _cleanup_(direct_domains_done) DirectDomains domains = {};
         const IntentRecord *record = &kill->intent->content;
         QemuDomain qemu = qemu_domain(record->request.name, record->request.uuid);
-        DomainInstance current = {};
 
         kill->was_incoming = kill->may_be_saving = true; /* unknown by now, so assume it */
         kill->process.instance = record->run;
         kill->unidentified = record->run.pid <= 0;
-        kill->pidfd = record->run.pid > 0 ? pidfd_open(record->run.pid, 0) : -1;
-        if (kill->pidfd >= 0 && (qemu_instance(&qemu, record->run.pid, &current) < 0 ||
-                                        current.started_usec != record->run.started_usec))
-                kill->pidfd = safe_close(kill->pidfd); /* the pid now belongs to another process */
+        kill->pidfd = qemu_instance_open(&qemu, &record->run);
         if (!kill->libvirt->is_direct)
                 return kill_through_libvirt(kill);
         return read_without_image(kill, &domains) ? kill_by_signals(kill) : OFF_NEEDS_LIBVIRT;

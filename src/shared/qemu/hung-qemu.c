@@ -7,7 +7,6 @@
 #include "qemu/procfs.h"
 
 #include <limits.h>
-#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <sys/pidfd.h>
@@ -29,14 +28,8 @@ static int sigterm_is_pending(const QemuDomain *qemu, pid_t pid) {
         return process_has_pending(AT_FDCWD, path, SIGTERM);
 }
 
-static bool exits_within(int pidfd, uint64_t usec) {
-        int msec = usec == UINT64_MAX ? -1 : (int) (usec / USEC_PER_MSEC);
-
-        return poll(&(struct pollfd){ .fd = pidfd, .events = POLLIN }, 1, msec) > 0;
-}
-
 bool hung_qemu_exits_within(const HungQemu *hung, uint64_t usec) {
-        return exits_within(hung->pidfd, usec);
+        return process_exits_within(hung->pidfd, usec);
 }
 
 static bool is_descendant(int proc, pid_t pid, pid_t ancestor) {
@@ -91,7 +84,7 @@ static bool wait_until_hung(const HungQemu *hung, const HungRules *rules) {
         bool pending = false;
 
         for (;;) {
-                if (exits_within(hung->pidfd, POLL_USEC))
+                if (process_exits_within(hung->pidfd, POLL_USEC))
                         return false;
                 DestroyProgress progress =
                         rules->progress(!pending && now_monotonic() >= began + EXIT_USEC, rules->userdata);
@@ -110,7 +103,7 @@ static bool exits_after_flush(const HungQemu *hung, const HungRules *rules) {
                 !rules->may_have_checkpoints(rules->userdata))
                 return false;
         (void) pidfd_send_signal(hung->pidfd, SIGTERM, NULL, 0); /* libvirt may not have sent it yet */
-        return exits_within(hung->pidfd, rules->flush_usec - rules->grace_usec);
+        return process_exits_within(hung->pidfd, rules->flush_usec - rules->grace_usec);
 }
 
 static void kill_hung(const HungQemu *hung) {
@@ -126,13 +119,13 @@ void hung_qemu_watch(const HungQemu *hung, const HungRules *rules) {
         if (wait_until_hung(hung, rules) && !exits_after_flush(hung, rules))
                 kill_hung(hung);
         /* Now, because libvirt may take long to clean up, or die in the meantime. */
-        if (hung->n_children > 0 && exits_within(hung->pidfd, EXIT_USEC))
+        if (hung->n_children > 0 && process_exits_within(hung->pidfd, EXIT_USEC))
                 hung_qemu_kill_children(hung);
 }
 
 void hung_qemu_kill_children(const HungQemu *hung) {
         for (size_t i = 0; i < hung->n_children; i++) {
-                if (exits_within(hung->children[i], 0))
+                if (process_exits_within(hung->children[i], 0))
                         continue;
                 log_info("The emulator of domain %s has left a child process behind, sending SIGKILL",
                         hung->domain->uuid);

@@ -5,7 +5,6 @@
 
 #include <fcntl.h>
 #include <limits.h>
-#include <poll.h>
 #include <stdio.h>
 #include <sys/pidfd.h>
 
@@ -125,6 +124,5 @@ bool qemu_pid_file_is_left_over(const QemuDomain *qemu) {
         if (file < 0)
                 return false;
         _cleanup_close_ int pidfd = pidfd_open(pid, 0);
-        return pidfd < 0 ? errno == ESRCH
-                         : poll(&(struct pollfd){ .fd = pidfd, .events = POLLIN }, 1, 0) > 0;
+        return pidfd < 0 ? errno == ESRCH : process_exits_within(pidfd, 0);
 }

@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <limits.h>
+#include <poll.h>
 #include <stdio.h>
 
 /* PF_KTHREAD in include/linux/sched.h; proc(5) shows it as "flags" */
@@ -153,6 +154,12 @@ int process_stat(int dir, pid_t pid, ProcessStat *ret) {
         s.started_usec = ticks * (USEC_PER_SEC / (uint64_t) sysconf(_SC_CLK_TCK));
         *ret = s;
         return 0;
+}
+
+bool process_exits_within(int pidfd, uint64_t usec) {
+        int msec = usec == UINT64_MAX ? -1 : (int) (usec / USEC_PER_MSEC);
+
+        return poll(&(struct pollfd){ .fd = pidfd, .events = POLLIN }, 1, msec) > 0;
 }
 
 bool process_is_kthread_or_zombie(const ProcessStat *s) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Reads world-readable process information from /proc. */
+/* Reads world-readable process information from /proc and pidfds. */
 
 #include "basic/base.h"
 
@@ -41,6 +41,9 @@ typedef struct ProcessStat {
 
 /* Reads /proc/PID/stat. 0 or negative errno. */
 int process_stat(int dir, pid_t pid, ProcessStat *ret);
+
+/* True if the process behind the pidfd has exited, or does so within the time. UINT64_MAX: no limit. */
+bool process_exits_within(int pidfd, uint64_t usec);
 
 /* A zombie counts only once all its threads have exited. */
 bool process_is_kthread_or_zombie(const ProcessStat *s);
