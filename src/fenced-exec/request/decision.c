@@ -197,15 +197,17 @@ Step decision_operated(Decision *d, const WorkerEvent *result, uint64_t now_usec
              terminated = code == WORKER_OFF_PROVEN || code == WORKER_OFF_START_FAILED,
              was_off = code == WORKER_ALREADY_OFF || code == WORKER_ALREADY_FENCED,
              restarted = code == WORKER_REBOOTED || (code == WORKER_OFF_PROVEN && result->power == POWER_ON);
+        bool may_have_run = d->was_running || (d->was_unknown && d->has_peers),
+             is_stopped = code == WORKER_ALREADY_OFF && (d->was_unknown || result->power == POWER_OFF);
 
-        /* The worker may have waited long for an unrelated QEMU. What it says of a stopped domain does not cover the other hosts. */
-        bool locates_again = d->was_unknown && d->has_peers &&
-                             (moved || (code == WORKER_ALREADY_OFF && !streq(result->proof, "pidfd")));
-        if (locates_again)
+        /* The worker may have waited long for a leftover or unrelated QEMU. What it says of a stopped domain does not cover the
+         * other hosts. */
+        if (may_have_run && d->has_peers && (moved || is_stopped)) {
                 d->first_retry_usec = 0;
-        if (locates_again && !moved)
-                return decision_blocked(d, now_usec);
-        if (moved && (d->was_running || locates_again) && plan_retry(d, now_usec))
+                if (is_stopped)
+                        return decision_blocked(d, now_usec);
+        }
+        if (may_have_run && moved && plan_retry(d, now_usec))
                 return enter_step(d, STEP_RETRY);
         if (!d->has_peers || d->action == ACTION_ON || restarted)
                 return enter_step(d, STEP_REPLY_RESULT);
@@ -219,6 +221,7 @@ Step decision_operated(Decision *d, const WorkerEvent *result, uint64_t now_usec
 
         /* A failed migration can leave a second instance. */
         d->killed = true;
+        d->first_retry_usec = 0;
         d->action = ACTION_OFF;
         d->needs_proof = d->needs_proof || !terminated;
         d->wait = d->needs_proof                              ? WAIT_FOR_ALL

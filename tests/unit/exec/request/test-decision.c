@@ -80,6 +80,34 @@ Test(decision, a_domain_of_unknown_state_that_turns_out_to_be_stopped_is_looked_
                 "the silent host may run its copy");
 }
 
+Test(decision, the_exit_of_a_leftover_process_does_not_cover_a_silent_host) {
+        const WorkerEvent stopped = { .result = WORKER_ALREADY_OFF, .power = POWER_OFF },
+                          started_later = { .result = WORKER_ALREADY_OFF, .power = POWER_ON };
+        Decision d = request(ACTION_OFF);
+
+        cr_expect_eq(locate(&d, running, unresponsive(LISTED_DEFINED)), STEP_OPERATE);
+        cr_expect_eq(decision_operated(&d, &stopped, 20 * USEC_PER_SEC), STEP_RETRY);
+        cr_expect_eq(locate(&d, local_disks, unresponsive(LISTED_DEFINED)), STEP_LOCATE);
+
+        d = request(ACTION_OFF);
+        cr_expect_eq(locate(&d, local_disks, unresponsive(LISTED_NOT)), STEP_OPERATE);
+        cr_expect_eq(decision_operated(&d, &stopped, 0), STEP_REPLY_RESULT);
+
+        d = request(ACTION_OFF);
+        cr_expect_eq(locate(&d, running, shared), STEP_OPERATE);
+        cr_expect_eq(decision_operated(&d, &started_later, 0), STEP_REPLY_RESULT);
+}
+
+Test(decision, the_proof_after_a_kill_has_its_own_time_for_retries) {
+        Decision d = request(ACTION_OFF);
+
+        cr_expect_eq(locate(&d, running, running), STEP_RETRY);
+        cr_expect_eq(locate(&d, running, shared), STEP_OPERATE);
+        cr_expect_eq(decision_operated(&d, &(WorkerEvent){ .result = WORKER_OFF_PROVEN }, 11 * USEC_PER_SEC),
+                STEP_VERIFY);
+        cr_expect_eq(decision_blocked(&d, 11 * USEC_PER_SEC), STEP_RETRY);
+}
+
 Test(decision, a_managed_save_image_is_removed_before_the_proof) {
         Decision d = request(ACTION_OFF);
 
