@@ -255,13 +255,14 @@ static bool has_patience(const Settling *settling) {
 
 /* For a domain that may be migrating out, and whose job does not respond. A running domain is paused, with an event, before
  * its migration can complete. A paused one gives no such sign. From the switchover on it is not destroyed, because the
- * destination may be running it. */
+ * destination may be running it. A paused one may also be the destination of a migration that is just failing. */
 static Round settle_undecided(const Settling *settling) {
         DomainWatch *watch = settling->watch;
 
-        if (watch->state == VIR_DOMAIN_RUNNING || !settling->may_stop)
+        if (watch->state == VIR_DOMAIN_RUNNING)
                 return ROUND_ACTIVE;
-        if (has_patience(settling) || (watch->state == VIR_DOMAIN_PAUSED && is_switchover(watch->reason)))
+        bool in_switchover = watch->state == VIR_DOMAIN_PAUSED && is_switchover(watch->reason);
+        if (settling->may_stop && (has_patience(settling) || in_switchover))
                 return ROUND_AGAIN;
         watch->may_migrate = true;
         return ROUND_ACTIVE;
