@@ -6,7 +6,6 @@
 #include "basic/names.h"
 #include "gate/start-lock.h"
 #include "protocol/wire.h"
-#include "qemu-process.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -38,14 +37,6 @@ static void read_content(int dir, const char *uuid, int fd, IntentRecord *ret) {
         ret->undelivered = faccessat(dir, undelivered, F_OK, 0) >= 0;
 }
 
-/* A later request needs the record to recognize a QEMU that has outlasted its kill. */
-static bool target_exists(const IntentRecord *record) {
-        QemuDomain qemu = qemu_domain(record->request.name, record->request.uuid);
-        _cleanup_close_ int pidfd = qemu_instance_open(&qemu, &record->run);
-
-        return pidfd >= 0;
-}
-
 /* Removes the files of domains that were terminated long ago, except those locked by another worker. */
 static void remove_expired_files(const char *directory) {
         _cleanup_(closedirp) DIR *dir = opendir(directory);
@@ -63,7 +54,7 @@ static void remove_expired_files(const char *directory) {
                 bool is_idle = record.phase == INTENT_COMPLETED || record.phase == INTENT_NONE;
 
                 if (is_idle && !start_lock_is_held(dirfd(dir), entry->d_name) &&
-                        record.dead_usec + REPEAT_USEC < now_boottime() && !target_exists(&record)) {
+                        record.dead_usec + REPEAT_USEC < now_boottime()) {
                         remove_marker(dirfd(dir), entry->d_name, UNDELIVERED_SUFFIX);
                         remove_marker(dirfd(dir), entry->d_name, START_LOCK_SUFFIX);
                         remove_marker(dirfd(dir), entry->d_name, CANCELLED_SUFFIX);

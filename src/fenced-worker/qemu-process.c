@@ -222,22 +222,13 @@ QemuFound qemu_find(const QemuDomain *qemu, pid_t *ret_pid) {
         return find_process(qemu, NULL, ret_pid);
 }
 
-static bool shows_uuid(const QemuDomain *qemu, pid_t pid) {
-        return qemu_has_uuid(qemu, pid) == 1 || threads_have_uuid(qemu, pid) == 1;
-}
-
-/* ret_saw_exit: of a process that had the UUID. May be NULL. */
-static QemuFound wait_for_exit(const QemuDomain *qemu, const QemuKilled *killed, uint64_t deadline_usec,
-        pid_t *ret_pid, bool *ret_saw_exit) {
-        bool saw_exit = false;
-
+QemuFound qemu_wait_for_exit(
+        const QemuDomain *qemu, const QemuKilled *killed, uint64_t deadline_usec, pid_t *ret_pid) {
         for (;;) {
                 _cleanup_close_ int pidfd = -1;
                 pid_t pid;
                 QemuFound found = find_process(qemu, killed, &pid);
 
-                if (found == QEMU_NONE && ret_saw_exit)
-                        *ret_saw_exit = saw_exit;
                 if (found == QEMU_NONE || found == QEMU_UNKNOWN)
                         return found;
                 *ret_pid = pid;
@@ -248,30 +239,12 @@ static QemuFound wait_for_exit(const QemuDomain *qemu, const QemuKilled *killed,
                         continue;
                 if (pidfd < 0)
                         return QEMU_UNKNOWN;
-                bool is_of_domain = ret_saw_exit && shows_uuid(qemu, pid);
                 int r = loop_wait(pidfd, NULL, deadline_usec);
                 if (r < 0)
                         errno = -r;
                 if (r <= 0)
                         return r == 0 ? found : QEMU_UNKNOWN;
-                saw_exit = saw_exit || is_of_domain;
         }
-}
-
-QemuFound qemu_wait_for_exit(const QemuDomain *qemu, const DomainInstance *known, uint64_t deadline_usec,
-        pid_t *ret_pid, bool *ret_saw_exit) {
-        _cleanup_close_ int pidfd = known ? qemu_instance_open(qemu, known) : -1;
-        bool was_alive = pidfd >= 0 && !process_exits_within(pidfd, 0);
-        QemuFound found = wait_for_exit(qemu, NULL, deadline_usec, ret_pid, ret_saw_exit);
-
-        if (found == QEMU_NONE && was_alive && process_exits_within(pidfd, 0))
-                *ret_saw_exit = true;
-        return found;
-}
-
-QemuFound qemu_wait_after_kill(
-        const QemuDomain *qemu, const QemuKilled *killed, uint64_t deadline_usec, pid_t *ret_pid) {
-        return wait_for_exit(qemu, killed, deadline_usec, ret_pid, NULL);
 }
 
 /* libvirt passes NAME OPERATION begin. */

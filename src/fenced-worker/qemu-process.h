@@ -40,12 +40,9 @@ typedef struct QemuKilled {
 } QemuKilled;
 
 /* Repeats qemu_find() and waits for each process to exit, until none is left or the deadline has passed (0: do not
- * wait). Returns the last result. With QEMU_NONE, *ret_saw_exit tells whether a process of this domain was seen to exit.
- * One that does not show the UUID may be any domain's, and counts only if it is the instance `known`, which may be NULL. */
-QemuFound qemu_wait_for_exit(const QemuDomain *qemu, const DomainInstance *known, uint64_t deadline_usec,
-        pid_t *ret_pid, bool *ret_saw_exit);
-
-/* The same, but ignores an instance that libvirt has started since. It also avoids the command lines of unrelated
+ * wait). Returns the last result.
+ *
+ * With `killed`, ignores an instance that libvirt has started since. It then also avoids the command lines of unrelated
  * processes, because reading that of a hung one blocks. */
-QemuFound qemu_wait_after_kill(
+QemuFound qemu_wait_for_exit(
         const QemuDomain *qemu, const QemuKilled *killed, uint64_t deadline_usec, pid_t *ret_pid);

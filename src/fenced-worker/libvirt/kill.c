@@ -36,7 +36,7 @@ static bool all_have_exited(const Kill *kill) {
 
         job_trace(kill->job, "Waiting for QEMU (process %d) and all its threads to exit.", (int) pid);
         QemuFound found = has_exited(kill, deadline)
-                                  ? qemu_wait_after_kill(&qemu, &kill->process, deadline, &pid)
+                                  ? qemu_wait_for_exit(&qemu, &kill->process, deadline, &pid)
                                   : QEMU_RUNNING;
 
         if (found == QEMU_UNKNOWN)

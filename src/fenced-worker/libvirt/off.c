@@ -159,39 +159,30 @@ static bool is_exclusive_off(const Kill *kill) {
         return kill->request->action == ACTION_OFF && kill->request->exclusive;
 }
 
-/* libvirt reports the domain as off, but may have given up on a process that would not exit. Seeing that process exit
- * is proof even with shared storage, if it is known to be the domain's, and no migration may have left another instance. */
+/* libvirt reports the domain as off, but may have given up on a process that would not exit. That process must be gone. Its
+ * exit says nothing about other hosts, where the domain may have been started as soon as libvirt reported it as off. */
 static OffResult verify_already_off(Kill *kill) {
         QemuDomain qemu = libvirt_qemu_domain(kill->job);
         QemuFound found = QEMU_NONE;
-        bool saw_exit = false;
         pid_t pid = 0;
 
         job_trace(kill->job, "The domain is not running; waiting for any QEMU process that it has left.");
         if (kill->job->result.power == POWER_OFF && kill->libvirt->proof_method == PROOF_BY_PIDFD)
-                found = qemu_wait_for_exit(
-                        &qemu, &kill->intent->content.run, kill->job->input.deadline_usec, &pid, &saw_exit);
+                found = qemu_wait_for_exit(&qemu, NULL, kill->job->input.deadline_usec, &pid);
         if (found != QEMU_NONE) {
                 (void) libvirt_fail_found(kill->job, found, pid);
                 return OFF_FAILED;
         }
-        bool is_proven = saw_exit && !libvirt_has_migrated_away(kill->libvirt, kill->request->uuid);
-        if (!is_proven && kill->job->result.power == POWER_OFF && !is_exclusive_off(kill))
+        if (kill->job->result.power == POWER_OFF && !is_exclusive_off(kill))
                 libvirt_check_shut_off(
                         kill->libvirt, kill->job, kill->domain, false, &kill->intent->content);
         if (kill->job->result.power != POWER_OFF) {
                 kill->job->result.result = WORKER_FAILED; /* the message is set */
                 return OFF_FAILED;
         }
-        const char *proof = saw_exit ? "pidfd" : "no-process";
-
-        COPY_STRING(
-                kill->job->result.proof, kill->libvirt->proof_method == PROOF_BY_STATE ? "state" : proof);
-        OffResult result = ensure_no_managed_save(kill, OFF_ALREADY);
-        if (saw_exit && result == OFF_ALREADY)
-                intent_record_termination(
-                        kill->intent, kill->libvirt->uri, kill->request, "pidfd", INTENT_NONE);
-        return result;
+        COPY_STRING(kill->job->result.proof,
+                kill->libvirt->proof_method == PROOF_BY_STATE ? "state" : "no-process");
+        return ensure_no_managed_save(kill, OFF_ALREADY);
 }
 
 /* A request refers to the instance that existed when it was received. Restore and migration continue an instance. */

@@ -125,7 +125,9 @@ static void check_stopped(
         } else if (job->input.flags & WORKER_JOB_ONLY_HOST || is_local_domain(libvirt, stopped, why) ||
                    (!to_start && stopped_here_recently(job, state, stopped_usec)))
                 job->result.power = POWER_OFF;
-        else if (intent && intent_was_killed(intent, libvirt->uri)) {
+        else if (intent && !(job->input.flags & WORKER_JOB_HAS_PEERS) &&
+                 intent_was_killed(intent, libvirt->uri)) {
+                /* A host with peers asks them instead. */
                 job->result.power = POWER_OFF;
                 job->result.result = WORKER_ALREADY_FENCED;
         } else {

@@ -3,7 +3,6 @@
 #include "basic/names.h"
 #include "gate/start-lock.h"
 #include "intent-file.h"
-#include "qemu/procfs.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -197,23 +196,6 @@ Test(intent_file, removes_expired_files) {
         intent_close(&f);
         cr_expect(intent_each(scratch_path("orders"), count, &n));
         cr_expect_eq(n, 2);
-}
-
-Test(intent_file, keeps_the_file_of_a_process_that_has_outlasted_its_kill) {
-        _cleanup_close_ int proc = open(PROC_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-        IntentFile f = open_file(WEB1);
-        ProcessStat stat = {};
-
-        cr_assert_eq(process_stat(proc, getpid(), &stat), 0);
-        f.content.phase = INTENT_COMPLETED;
-        f.content.run = (DomainInstance){ getpid(), stat.started_usec };
-        intent_save(&f);
-        intent_close(&f);
-        f = open_file(WEB2); /* removes expired files */
-        intent_close(&f);
-        f = open_file(WEB1);
-        cr_expect_eq(f.content.run.pid, getpid());
-        intent_close(&f);
 }
 
 static void grow_old(const char *path, time_t sec) {

@@ -193,27 +193,23 @@ Test(qemu_process, finds_a_process_until_it_is_gone) {
         QemuDomain d = domain();
         int end;
         pid_t pid, killer, found = 0;
-        bool waited = true;
 
         cr_expect_eq(qemu_find(&d, &found), QEMU_NONE);
-        cr_expect_eq(qemu_wait_for_exit(&d, NULL, 0, &found, &waited), QEMU_NONE);
-        cr_expect_not(waited);
+        cr_expect_eq(qemu_wait_for_exit(&d, NULL, 0, &found), QEMU_NONE);
         pid = start(uuid, &end);
         cr_expect_eq(qemu_find(&d, &found), QEMU_RUNNING);
         cr_expect_eq(found, pid);
         found = 0;
-        cr_expect_eq(qemu_wait_for_exit(&d, NULL, 0, &found, &waited), QEMU_RUNNING);
-        cr_expect_eq(qemu_wait_for_exit(&d, NULL, now_monotonic() + 20 * USEC_PER_MSEC, &found, &waited),
-                QEMU_RUNNING);
+        cr_expect_eq(qemu_wait_for_exit(&d, NULL, 0, &found), QEMU_RUNNING);
+        cr_expect_eq(
+                qemu_wait_for_exit(&d, NULL, now_monotonic() + 20 * USEC_PER_MSEC, &found), QEMU_RUNNING);
         cr_expect_eq(found, pid);
         killer = fork();
         if (killer == 0) {
                 (void) poll(NULL, 0, 1000); /* it must still live during the first search */
                 _exit(kill(pid, SIGKILL) < 0);
         }
-        cr_expect_eq(qemu_wait_for_exit(&d, NULL, now_monotonic() + 60 * USEC_PER_SEC, &found, &waited),
-                QEMU_NONE);
-        cr_expect(waited);
+        cr_expect_eq(qemu_wait_for_exit(&d, NULL, now_monotonic() + 60 * USEC_PER_SEC, &found), QEMU_NONE);
         finish(killer, -1);
         finish(pid, end); /* until here it was a zombie, which counts as dead */
 }
@@ -226,15 +222,15 @@ Test(qemu_process, after_a_kill_every_process_but_those_of_a_later_instance_coun
 
         pid_t pid = start(uuid, &end);
         cr_assert_eq(qemu_instance(&d, pid, &killed.instance), 0);
-        cr_expect_eq(qemu_wait_after_kill(&d, &killed, 0, &found), QEMU_RUNNING, "the child of a wrapper");
+        cr_expect_eq(qemu_wait_for_exit(&d, &killed, 0, &found), QEMU_RUNNING, "the child of a wrapper");
         cr_expect_eq(found, pid);
         put_pid("other.pid", pid);
-        cr_expect_eq(qemu_wait_after_kill(&d, &killed, 0, &found), QEMU_RUNNING,
+        cr_expect_eq(qemu_wait_for_exit(&d, &killed, 0, &found), QEMU_RUNNING,
                 "an unlocked PID file hides nothing");
         put_pid("vm.pid", pid);
-        cr_expect_eq(qemu_wait_after_kill(&d, &killed, 0, &found), QEMU_RUNNING, "the killed one itself");
+        cr_expect_eq(qemu_wait_for_exit(&d, &killed, 0, &found), QEMU_RUNNING, "the killed one itself");
         killed.instance.started_usec--;
-        cr_expect_eq(qemu_wait_after_kill(&d, &killed, 0, &found), QEMU_NONE, "a later instance");
+        cr_expect_eq(qemu_wait_for_exit(&d, &killed, 0, &found), QEMU_NONE, "a later instance");
         finish(pid, end);
 }
 
@@ -313,46 +309,6 @@ Test(qemu_process, ignores_an_exiting_qemu_of_another_domain) {
         cr_expect_eq(find_in_files(ending, &pid), QEMU_EXITING);
         put_text("vm2.pid", "77");
         cr_expect_eq(find_in_files(ending, &pid), QEMU_NONE);
-}
-
-/* The files show a real child as an exiting QEMU, until it removes them. started_ticks: of the instance that the caller knows; 0 for none. */
-static bool exit_counts(unsigned started_ticks) {
-        char directory[16], path[64], stat[128];
-        QemuDomain d = domain();
-        bool saw_exit = false;
-        pid_t found = 0, pid = fork();
-
-        (void) snprintf(directory, sizeof(directory), "%d", (int) (pid ?: getpid()));
-        (void) snprintf(path, sizeof(path), "%s/cmdline", directory);
-        if (pid == 0) {
-                while (access(scratch_path("waiting"), F_OK) < 0)
-                        (void) poll(NULL, 0, 10);
-                (void) poll(NULL, 0, 1000); /* it must still live during the first search */
-                _exit(unlink(scratch_path(path)) < 0 || unlink(scratch_path("waiting")) < 0);
-        }
-        d.proc = scratch;
-        put_text("1/cmdline", "init");
-        put_text(path, "");
-        (void) snprintf(path, sizeof(path), "%s/task/%s/cmdline", directory, directory);
-        put_text(path, "");
-        (void) snprintf(path, sizeof(path), "%s/stat", directory);
-        (void) snprintf(stat, sizeof(stat),
-                "%s (qemu-system-x86) D 1 6 6 0 -1 4194564 1 0 0 0 1 1 0 0 20 0 1 0 9 0 0", directory);
-        put_text(path, stat);
-        const DomainInstance known = { pid, started_ticks * USEC_PER_SEC / (uint64_t) sysconf(_SC_CLK_TCK) };
-        put_text("waiting", "");
-        cr_expect_eq(qemu_wait_for_exit(&d, started_ticks ? &known : NULL,
-                             now_monotonic() + 60 * USEC_PER_SEC, &found, &saw_exit),
-                QEMU_NONE);
-        cr_expect_eq(found, pid, "it was waited for");
-        finish(pid, -1);
-        return saw_exit;
-}
-
-Test(qemu_process, the_exit_of_an_unidentified_qemu_proves_nothing) {
-        cr_expect_not(exit_counts(0));
-        cr_expect_not(exit_counts(8), "the known instance had that PID before");
-        cr_expect(exit_counts(9));
 }
 
 Test(qemu_process, prefers_the_process_with_the_uuid) {
