@@ -253,16 +253,25 @@ static bool has_patience(const Settling *settling) {
         return now_monotonic() < settling->patience_end_usec;
 }
 
+/* Then it may have stopped since its state was read, for example as the destination of a migration that has failed. */
+static bool has_lost_process(const Settling *settling) {
+        QemuDomain qemu = libvirt_qemu_domain(settling->job);
+
+        if (settling->libvirt->proof_method != PROOF_BY_PIDFD)
+                return false;
+        _cleanup_close_ int pidfd = qemu_pidfd_open(&qemu, &(pid_t){ 0 });
+        return pidfd < 0;
+}
+
 /* For a domain that may be migrating out, and whose job does not respond. A running domain is paused, with an event, before
  * its migration can complete. A paused one gives no such sign. From the switchover on it is not destroyed, because the
- * destination may be running it. A paused one may also be the destination of a migration that is just failing. */
+ * destination may be running it. */
 static Round settle_undecided(const Settling *settling) {
         DomainWatch *watch = settling->watch;
 
-        if (watch->state == VIR_DOMAIN_RUNNING)
+        if (watch->state == VIR_DOMAIN_RUNNING || (!settling->may_stop && !has_lost_process(settling)))
                 return ROUND_ACTIVE;
-        bool in_switchover = watch->state == VIR_DOMAIN_PAUSED && is_switchover(watch->reason);
-        if (settling->may_stop && (has_patience(settling) || in_switchover))
+        if (has_patience(settling) || (watch->state == VIR_DOMAIN_PAUSED && is_switchover(watch->reason)))
                 return ROUND_AGAIN;
         watch->may_migrate = true;
         return ROUND_ACTIVE;
