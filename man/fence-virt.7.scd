@@ -97,10 +97,10 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 :  the fence agent's status
 :  see *fenced-delegate*(8)
 
-A QEMU whose storage hangs can take long to exit. A fence waits for it, and does not notice if the guest is meanwhile started by
-hand on an independent or unresponsive host. So do not do that while the old process exists, even if libvirt says "shut off".
-An exiting QEMU that libvirt does not list may be any domain's. Until it has gone, no domain that is stopped on that host counts as
-off, and the journal names the process.
+A QEMU whose storage hangs can take long to exit. A fence waits for it, and does not notice if the guest is meanwhile started on
+another host. So do not start it while the old process exists, even if libvirt says "shut off". An exiting QEMU that libvirt does
+not list may be any domain's. Until it has gone, its host cannot confirm that a domain does not run there, and fences that need
+this wait or fail. A _status_ request for a domain that is stopped there names the process in the journal.
 
 A fence also sets aside the domain's managed save image, so that the guest cannot resume; see *fenced-gate*(8). With a
 remote libvirt or a driver other than QEMU, it deletes the image. *Images created with* _virsh save FILE_ *and snapshots are not
