@@ -642,6 +642,7 @@ static int reply_not_run_since(Job *job, const IntentRecord *other) {
         if (other->request.action == ACTION_REBOOT)
                 return reply_already_fenced(job, other);
         job_succeed(job, WORKER_ALREADY_OFF, "no-process");
+        job->result.power = POWER_ON; /* as in the lookup: it is being started */
         job_set_message(job, "The domain was off, and has not run since");
         return 0;
 }
