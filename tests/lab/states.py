@@ -116,6 +116,8 @@ TABLE = [
     # libvirt 9.0 dereferences NULL in qemuMigrationSrcPerform() if the destroy completes before the migration has noticed it.
     Row('outgoing migration', Guest.migrate, 'RUNNING', 'MIGRATION_OUT', (STOPPED, DEADLOCKED), migrates=True, may_crash=True),
     Row('outgoing migration of a suspended guest', call('migrate', paused=True), 'PAUSED_USER', 'MIGRATION_OUT', [HEALTHY], migrates=True),
+    Row('outgoing migration of a suspended guest', call('migrate', paused=True), 'PAUSED_USER', 'MIGRATION_OUT', [STOPPED],
+        refusal='(?i)migrat', migrates=True, may_crash=True),
     *(Row(*row, refusal='(?i)migrat', migrates=True) for row in (
         ('migration that has sent all memory', Guest.migrate_until_sent, 'PAUSED_MIGRATION', 'MIGRATION_OUT', (STUCK, STOPPED)),
         ('migration of a suspended guest that has sent all memory', call('migrate_until_sent', paused=True), 'PAUSED_USER', 'MIGRATION_OUT',

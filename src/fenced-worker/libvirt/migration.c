@@ -187,6 +187,15 @@ static bool has_sent_memory(Libvirt *libvirt, const Job *job) {
                streq(libvirt_change(libvirt, job->result.uuid, CHANGE_READ_JOB).message, CHANGE_JOB_SENT);
 }
 
+/* The fence of a paused domain must abort its migration. QEMU gets as long for the job query as it would for that. */
+static const char *obstacle_to_abort(Libvirt *libvirt) {
+        if (!libvirt->job_query)
+                return "It is migrating while paused, so a fence depends on its QEMU, which was not asked";
+        if (!timed_call_wait(libvirt->job_query, libvirt->budget_end_usec))
+                return "It is migrating while paused, and its QEMU does not respond";
+        return NULL;
+}
+
 const char *libvirt_migration_obstacle(Libvirt *libvirt, const Job *job, virDomainPtr domain, int reason) {
         bool paused = job->result.state == VIR_DOMAIN_PAUSED,
              running = job->result.state == VIR_DOMAIN_RUNNING;
@@ -211,8 +220,8 @@ const char *libvirt_migration_obstacle(Libvirt *libvirt, const Job *job, virDoma
         if (migration == MIGRATION_JOB_OUT && is_obstacle &&
                 (is_switchover(reason) || has_sent_memory(libvirt, job)))
                 return "It is migrating, and may already run on the destination";
-        if (migration == MIGRATION_JOB_OUT && alone && paused && !timed_call_wait(libvirt->job_query, 0))
-                return "It is migrating while paused, and its QEMU does not respond";
+        if (migration == MIGRATION_JOB_OUT && alone && paused)
+                return obstacle_to_abort(libvirt);
         if (migration == MIGRATION_JOB_NONE && is_migration_interrupted(job, domain, reason))
                 return "Its migration was interrupted after all memory was sent, so it may run on the destination";
         return NULL;
