@@ -3,7 +3,7 @@
 # Helpers for the tests with a QEMU that is stuck in its exit, on top of truth.sh. The hosts are a and b. Only the first close() on a mount
 # waits for the file server, so each case needs a FILER of its own.
 #
-#   mount_filer HOST FILER         mounts /mnt/FILER
+#   mount_filer HOST FILER         mounts /mnt/FILER, with a log file in it
 #   freeze HOST FILER, thaw HOST FILER
 #   logs_to FILER kernel|qemu      the domains that are defined from now on keep a file open there. If the kernel closes it, the command
 #                                  line is already gone; if QEMU does, the UUID is still visible
@@ -14,6 +14,7 @@
 #   is_waiting ID, status_of ID    the second waits for the agent, and sets $status
 #   check_no_success CHECK ID NAME   the request fails or times out, while the guest runs on
 . "$(dirname "${BASH_SOURCE[0]}")/truth.sh"
+. "$top/tests/harness/filer.sh"
 
 declare -A requests
 without_file=$quick_start
@@ -26,9 +27,8 @@ pulse_differs() { [ "$(pulse "$1")" != "$2" ]; }
 writes() { wait_until 30 pulse_differs "$1" "$(pulse "$1")"; }
 
 mount_filer() {
-        host "$1" sh -c "mkdir -p /srv/$2 /mnt/$2 && install -m 0666 /dev/null /srv/$2/log"
-        host "$1" systemd-run -q --unit="$2" bindfs -f -o attr_timeout=0,entry_timeout=0 "/srv/$2" "/mnt/$2"
-        wait_until 20 host "$1" mountpoint "/mnt/$2" || die "cannot mount /mnt/$2"
+        filer_up "$1" "$2"
+        host "$1" install -m 0666 /dev/null "/srv/$2/log"
         at_exit thaw "$1" "$2"
 }
 

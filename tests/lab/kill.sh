@@ -1,14 +1,13 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # shellcheck shell=bash
-# Helpers for the tests of fences while libvirt or the storage is stuck, on top of tests/lib.sh. The requests go to the host h1.
+# Helpers for the tests of fences while libvirt or the storage is stuck, on top of harness/filer.sh. The requests go to the host h1.
 #
 #   ask ACTION [DOMAIN [SECONDS]]  the agent, with the default key
 #   serve DOMAIN...                holders of that key may fence these
 #   fenced NAME ACTION HOST DOMAIN   checks that the request succeeds, and that the QEMU was gone by then
 #   libvirtd HOST SIGNAL
-#   filer_up NAME [SOURCE]         mounts /mnt/NAME on h1. While the unit NAME is stopped by a signal, every access waits
 #   start_on_filer DOMAIN          its disk is in /mnt/filer
-[ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/../harness/filer.sh"
 
 ask() {
         host h1 fence_virt -T 127.0.0.1 -k /etc/fence-virt/keys/default.key -o "$1" ${2:+-n "$2"} -t "${3:-25}"
@@ -31,12 +30,6 @@ fenced() {
 
 libvirtd() {
         host "$1" systemctl kill --kill-who=main -s "$2" libvirtd.service
-}
-
-filer_up() {
-        host h1 mkdir -p "/srv/$1" "/mnt/$1"
-        host h1 systemd-run -q --unit="$1" bindfs -f -o attr_timeout=0,entry_timeout=0 "${2:-/srv/$1}" "/mnt/$1"
-        wait_until 20 host h1 mountpoint "/mnt/$1" || die "cannot mount /mnt/$1"
 }
 
 start_on_filer() {
