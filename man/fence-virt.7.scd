@@ -129,6 +129,13 @@ touched.* Do not restore them after a fence: the guest would resume in its old s
 *A guest with shared disks that powers itself off therefore blocks its cluster.* _status_ and _on_ fail for it too.
 *fence-virtctl* warns of such guests beforehand.
 
+libvirt pauses a guest at the end of a live migration, and shows the same state during all of a migration without *--live*, or
+after _virsh suspend_ during one. These therefore count as too late to abort: the request fails, even if it destroys the guest.
+Check that the destination does not run the guest, and then start it here with _virsh start_, or resume it if it is still paused.
+
+*Do not migrate guests with local disks between single hosts whose libvirt hook is inactive.* A host then reports its stopped copy
+as off while the guest runs on the other, also after an incoming migration has failed; see *fence-virt-hook*(8).
+
 Only writable disks count. Image files on a local file system, such as ext4, xfs or btrfs (usually including
 _/var/lib/libvirt/images_), and whole local disks are local. These are treated as shared:
 

@@ -479,6 +479,11 @@ class Guest:
             self.wait_for('the migration', lambda: 'Memory processed' in self.virsh('domjobinfo', uri=source, check=False).stdout)
             self.virsh('qemu-monitor-command', 'migrate-set-parameters', '"max-bandwidth":4096', '"max-postcopy-bandwidth":4096', uri=source)
 
+    def suspend_while_migrating(self):
+        """libvirt shows the same state as at the end of the copy."""
+        self.migrate()
+        self.virsh('suspend')
+
     def migrate_until_sent(self, **options):
         """All memory is sent, and the client does not go on to resume the guest on the destination."""
         self.migrate(**options)

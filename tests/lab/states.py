@@ -119,6 +119,7 @@ TABLE = [
     Row('outgoing migration of a suspended guest', call('migrate', paused=True), 'PAUSED_USER', 'MIGRATION_OUT', [STOPPED],
         refusal='(?i)migrat', migrates=True, may_crash=True),
     *(Row(*row, refusal='(?i)migrat', migrates=True) for row in (
+        ('guest suspended during its migration', Guest.suspend_while_migrating, 'PAUSED_MIGRATION', 'MIGRATION_OUT', [HEALTHY]),
         ('migration that has sent all memory', Guest.migrate_until_sent, 'PAUSED_MIGRATION', 'MIGRATION_OUT', (STUCK, STOPPED)),
         ('migration of a suspended guest that has sent all memory', call('migrate_until_sent', paused=True), 'PAUSED_USER', 'MIGRATION_OUT',
          (STUCK, STOPPED)),
