@@ -333,8 +333,13 @@ def check_lists(trials):
         print(f'# {name} is not produced: {why}', file=sys.stderr)
 
 
+def start_fencing(settings):
+    """On an idle machine, the table sends more requests per minute than one requester may."""
+    hosts.Ours('tcp', uri=[hosts.QEMU_URI], conf='[Limits]\nFencesPerMinuteRequester=0\nFencesPerMinuteKey=0\n' + settings).start()
+
+
 def fence_all(controls, peer, settings):
-    hosts.Ours('tcp', uri=[hosts.QEMU_URI], conf=settings).start()
+    start_fencing(settings)
     for action in 'off', 'reboot':
         for control, trial in zip(controls, run([control.row for control in controls], action, peer, BATCH)):
             needed = control.seconds - KILL_DELAY if control.seconds >= KILL_DELAY else control.seconds
@@ -344,7 +349,7 @@ def fence_all(controls, peer, settings):
 
 
 def fence_all_without_libvirt(rows, peer):
-    hosts.Ours('tcp', uri=[hosts.QEMU_URI], conf=f'[Executor]\nOperationTimeoutSec={REFUSAL_TIMEOUT}\nWorkersMax={2 * BATCH}\n').start()
+    start_fencing(f'[Executor]\nOperationTimeoutSec={REFUSAL_TIMEOUT}\nWorkersMax={2 * BATCH}\n')
     for trial in run(rows, WITHOUT_LIBVIRT, peer, BATCH):
         outcome = 'is refused' if NEEDS_LIBVIRT.get(trial.row.job or trial.row.name) else 'succeeds'
         report(f'{trial.row}: off without libvirt {outcome}', '; '.join(trial.problems))
