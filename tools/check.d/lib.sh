@@ -38,11 +38,14 @@ build_sanitize() {
         CC=clang CC_LD=lld build sanitize -Doptimization=0 -Dtests=enabled -Db_sanitize=address,undefined -Db_lundef=false
 }
 
+lint_files() { # LINTER [OPTION...]: checks the files named on standard input, except those that have passed with the same inputs
+        tools/check.d/lint-files build-check/linted "$@"
+}
+
 # clang_tidy_files [OPTION...]: checks the files named on standard input; needs build_sanitize. tidy-exempt lists the tests that predate
-# this check. On standard error, clang-tidy counts what it does not show.
+# this check.
 clang_tidy_files() {
-        { grep -vxFf tools/check.d/tidy-exempt || :; } |
-                xargs -r -d '\n' -n "${tidy_batch:-8}" -P "$(nproc)" clang-tidy --quiet -p build-check/sanitize "$@" 2>/dev/null
+        { grep -vxFf tools/check.d/tidy-exempt || :; } | lint_files clang-tidy --quiet -p build-check/sanitize "$@"
 }
 
 clang_tidy() { # [OPTION...]

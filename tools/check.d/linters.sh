@@ -46,7 +46,7 @@ compiles() { # NAME CMD...
         "$@" >"$log" 2>&1 || grep -aE -m 3 '(error|warning|ERROR):' "$log" || tail -n 1 "$log"
 }
 
-# With its default of 225,000 steps for each function, the static analyzer takes a third of the gate's time. The stage analyzer runs that.
+# With its default of 225,000 steps for each function, the static analyzer takes most of lint's time. The stage analyzer runs that.
 shallow_analysis=(--extra-arg={-Xclang,-analyzer-config,-Xclang,max-nodes=10000})
 
 lines() { # WORD...: nothing for no words
@@ -111,7 +111,7 @@ lint_selected() {
         check "no file has more than 1,000 lines" short_files
         check "nothing is marked as unfinished" no_marks
         check clang-format each clang-format --dry-run -Werror < <(lines "${c_files[@]}")
-        check shellcheck each shellcheck -f gcc < <(lines "${shell_files[@]}")
+        check shellcheck lint_files shellcheck -f gcc < <(lines "${shell_files[@]}")
         check "Python syntax" python_syntax "${python_files[@]}"
         check flake8 each flake8 --max-line-length=150 < <(lines "${python_files[@]}" | without tools/check.d/flake8-exempt)
         while read -r file; do
