@@ -9,6 +9,7 @@
 #   rolling_upgrade COMMIT VERSION PEER-VERSION   upgrades kvm1 to kvm3, which run web1 to web3 on that release
 #   confirm_lost_host                             after the loss of kvm3: kvm1 confirms that, and fences web3
 #   upgrade_beside_a_lost_host VERSION            then upgrades kvm1 and kvm2
+#   upgrade_with_a_power_device COMMIT VERSION    both, at a site with saved guests and a BMC for kvm3; needs tests/harness/bmc.sh
 #   upgrade_with_pending_work COMMIT VERSION      upgrades a site in which that release has held starts and recorded a fence
 #   corosync_site                  sets these hosts up as a corosync cluster; needs tests/harness/cluster.sh
 #   state_is HOST PEER REGEX       "fence-virtctl host" on HOST shows that state and detail
@@ -178,6 +179,64 @@ upgrade_beside_a_lost_host() { # VERSION
                 wait_until 60 agent kvm2 -o monitor || die "kvm2 does not reach its libvirt"
                 check "$n upgraded: its guest is still known, and off" agent kvm1 -o off -n web3
         done
+}
+
+starts_as() { # HOST DOMAIN REASON
+        wait_until 90 host "$1" test -e /run/fence-virt-gate/open && host "$1" virsh -q start "$2" && started_as "$@"
+}
+
+tcp_invocation() {
+        host kvm1 systemctl show -P InvocationID fence-virt-listen@tcp.socket | grep .
+}
+
+upgrade_with_a_power_device() { # COMMIT VERSION
+        local n before
+        release_build "$1"
+        BUILD=$release corosync_site
+        bmc_up kvm1 kvm3
+        bmc_uuid kvm3 | put kvm3 /etc/fence-virt/system-uuid
+        for n in 1 2 3; do
+                put kvm$n /var/lib/fence-virt-sockets <"$top/tests/vectors/$1/site/sockets"
+                host kvm$n systemctl -q enable corosync libvirtd.{socket,service} 2>/dev/null
+                host kvm$n systemctl -q enable --now fence-virt-cluster.socket fence-virt-listen@tcp.socket
+                host kvm$n systemctl reload-or-restart fence-virt-exec.service
+        done
+        for n in 1 2 3; do
+                wait_until 60 status_is kvm$n '^Ready.*cluster' || die "kvm$n is not ready"
+        done
+        check "the old release trusts the BMC of kvm3" host kvm1 fence-virtctl host kvm3 power fence_ipmilan "ip=$(bmc_address kvm3)" \
+                username=fence lanplus=1 cipher=3 <<<secret
+        for n in 1 2 3; do
+                host kvm$n virsh -q managedsave web$n >&2 || die "cannot save web$n"
+        done
+        wait_until 60 host kvm1 grep -E ' 17 3\s+web3$' /var/lib/fence-virt/inventory || die "web3 is not listed as saved"
+
+        # A pulled cord silences the BMC, too. It stays silent until both upgrades are done, and kvm3 stays off, so it cannot be verified again.
+        bmc_cut kvm3
+        power_lose kvm3
+        confirm_lost_host
+        before=$(tcp_invocation) || die "the TCP socket is not active"
+        upgrade_beside_a_lost_host "$2"
+        check_equal "the unchanged TCP socket has stayed open" "$before" "$(tcp_invocation)"
+        check "the saved guest of kvm1 resumes" starts_as kvm1 web1 restored
+
+        check "the confirmation is withdrawn" host kvm1 fence-virtctl host kvm3 unknown
+        check_refused "so the guest of kvm3 cannot be confirmed off" kvm1 'fence-virtctl host kvm3 off' agent kvm1 -o off -n web3
+        bmc_heal kvm3
+        check "the BMC is still trusted" wait_until 90 state_is kvm1 kvm3 'down +off according to its power device'
+        check "and confirms the guest off" agent kvm1 -o off -n web3
+
+        power_return kvm3
+        check "kvm3 returns with the old release" wait_until 90 state_is kvm1 kvm3 up
+        check "its saved guest was fenced, and boots afresh" starts_as kvm3 web3 booted
+        for n in 1 2; do
+                check "kvm$n has read its state files" journal_lacks kvm$n 'Failed to read /(run|var/lib)/fence-virt'
+        done
+
+        # Only now: a host that boots while a peer is missing holds its saved guests.
+        lab kill kvm2
+        lab boot kvm2 >&2 || die "kvm2 does not boot again"
+        check "the saved guest of kvm2 resumes after the upgrade and a boot" starts_as kvm2 web2 restored
 }
 
 # kvm3 has saved web3 and dns, and returns in a partition after web3 was fenced.
