@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-# A row: name of the file test-NAME.c -> the oldest release whose vectors it reads, and what it links.
+# A row: name of the file test-NAME.c -> the oldest release whose vectors it reads, what it links, and any further files of that executable.
 compat_tests = {
         'ctl-files': ['da320ab4', ctl_dep],
         'gate-files': ['da320ab4', [exec_core_dep, change_dep, gate_dep, hook_dep]],
@@ -24,7 +24,8 @@ endif
 fixed_clock = static_library('fixed-clock', 'fixed-clock.c', dependencies: [shared_dep, criterion], include_directories: unit_inc)
 foreach name, row : compat_tests
         test('compat-' + name,
-                executable('test-compat-' + name, 'test-' + name + '.c', link_whole: fixed_clock, dependencies: [row[1], criterion],
+                executable('test-compat-' + name, 'test-' + name + '.c', row.get(2, []),
+                        link_whole: fixed_clock, dependencies: [row[1], criterion],
                         c_args: '-DGOLDEN_DIR="@0@"'.format(vectors_dir / row[0]), include_directories: unit_inc,
                         link_args: ['-Wl,--no-gc-sections', '-Wl,--wrap=clock_gettime']),
                 args: ['--tap'], protocol: 'tap', suite: 'unit')

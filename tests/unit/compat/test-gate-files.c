@@ -23,18 +23,9 @@ static const char *const paths_of_af47f23f[] = { STATE_DIR "/" GATE_DECLARATION,
         GATE_HELD_ONCE_DIR, GATE_OUTDATED_DIR, HOOK_RUN_DIR "/booted", GATE_LEASE_DIR, GATE_GUESTS_PATH,
         HOOK_REPORT_PATH, STARTING_DIR, COMPLETED_REQUESTS_DIR, POLKIT_UNUSABLE_PATH, ROOT_ACCEPTED_DIR };
 
-/* The modules have fixed paths, so they are compiled here with paths below the working directory. libvirt's test driver has one domain,
- * and no files. */
-#undef GATE_DIR
-#undef HOOK_RUN_DIR
-#undef HOOK_STATE_DIR
-#undef LIBVIRT_DEFINITION_DIR
-#undef LIBVIRT_SAVE_DIR
-#define GATE_DIR                                  "gate"
-#define HOOK_RUN_DIR                              "hook-run"
-#define HOOK_STATE_DIR                            "hook-lib"
-#define LIBVIRT_DEFINITION_DIR                    "definitions"
-#define LIBVIRT_SAVE_DIR                          "save"
+#include "gate-files.h"
+
+/* libvirt's test driver has one domain, and no files. */
 #define virConnectOpen(uri)                       (libvirt_answers ? virConnectOpen("test:///default") : NULL)
 #define virDomainLookupByName(connection, name)   virDomainLookupByName(connection, "test")
 #define virDomainManagedSaveRemove(domain, flags) unlink(image)
@@ -48,13 +39,6 @@ static bool libvirt_answers = true;
 #define XML(uuid, labels)                                                                     \
         "<domain><uuid>" uuid "</uuid><metadata><f:labels xmlns:f='" METADATA_URI "'>" labels \
         "</f:labels></metadata></domain>"
-
-static void set_up(void) {
-        scratch_set_up();
-        cr_assert_eq(chdir(scratch), 0);
-        scratch_mkdir(HOOK_RUN_DIR);
-        scratch_mkdir(HOOK_STATE_DIR);
-}
 
 TestSuite(gate, .init = set_up, .fini = scratch_tear_down);
 
@@ -87,9 +71,6 @@ Test(gate, the_same_domains_are_fenceable) {
                         rows[i].want, "row %zu", i);
         }
 }
-
-static const GateDomain web1 = { SAMPLE_UUID(1), true }, web2 = { SAMPLE_UUID(2), true },
-                        web3 = { SAMPLE_UUID(3), true };
 
 /* offset_sec: from now, by the clock of the file system. */
 static void save_at(const char *image, time_t offset_sec) {

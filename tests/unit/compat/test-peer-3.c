@@ -2,75 +2,15 @@
 
 /* Messages of version 3 are encoded and decoded exactly as by release da320ab4, and those of version 4 as by af47f23f. */
 
-#include "golden.h"
+#include "peer-messages.h"
 
 #include "peers/hosts-private.h"
-#include "peers/link/message.h"
 
 /* The module asks a live link for the key of the hosts. */
-static const AuthKey *sample_key(void);
-#define peer_link_key(link, node) sample_key()
+#define peer_link_key(link, node) sample_key
 #include "peers/hosts-keys.c" /* NOLINT(bugprone-suspicious-include) */
 
-static AuthKey *key;
-
-static const AuthKey *sample_key(void) {
-        return key;
-}
-
-static void set_up(void) {
-        scratch_set_up();
-        cr_assert_eq(auth_key_new(SAMPLE_KEY, strlen(SAMPLE_KEY), &key, NULL), 0);
-}
-
-static void tear_down(void) {
-        auth_key_free(key);
-        scratch_tear_down();
-}
-
 TestSuite(peer, .init = set_up, .fini = tear_down);
-
-static void begin(PeerMessage *m, MessageType kind) {
-        message_begin(m, &(MessageHeader){ .kind = kind,
-                                 .from = { "sending-host-001" },
-                                 .to = kind == MESSAGE_HELLO ? (HostId){} : (HostId){ "receiving-host-2" },
-                                 .boot = 0x0102030405060708,
-                                 .incarnation = 0x1112131415161718,
-                                 .clock_usec = 0x2122232425262728,
-                                 .number = 0x3132333435363738,
-                                 .arrived_usec = 0x4142434445464748 });
-}
-
-/* Compares the message with the file, and opens it for reading. Once the encoder is known to be right, the decoder is right
- * if its output passes this, too. */
-static void expect_message(const char *name, PeerMessage *m) {
-        MessageHeader head;
-
-        cr_assert_eq(message_sign(m, key), 0, "%s", name);
-        golden_expect(name, m->bytes, m->n);
-        cr_assert_eq(message_open(m, key, &head), 0, "%s", name);
-}
-
-/* objects: n structs of `size` bytes each. */
-static void round_trip(const char *name, MessageType kind, const Layout *layout, const void *objects,
-        size_t size, size_t n) {
-        PeerMessage m, again;
-
-        begin(&m, kind);
-        for (size_t i = 0; i < n; i++)
-                message_put(&m, layout, (const char *) objects + i * size);
-        expect_message(name, &m);
-
-        begin(&again, kind);
-        for (size_t i = 0; i < n; i++) {
-                _cleanup_free_ void *decoded = calloc(1, size);
-
-                cr_assert(message_get(&m, layout, decoded), "%s", name);
-                message_put(&again, layout, decoded);
-        }
-        cr_expect(message_is_read(&m), "%s", name);
-        expect_message(name, &again);
-}
 
 static void report_round_trip(const char *name, MessageType kind, int version, const HostReport *report) {
         HostReport decoded = {};
@@ -90,7 +30,7 @@ Test(peer, a_hello_of_da320ab4_negotiates_version_3) {
         PeerMessage m = {};
 
         m.n = golden_read("peer/hello", m.bytes, sizeof(m.bytes));
-        cr_assert_eq(message_open(&m, key, &head), 0);
+        cr_assert_eq(message_open(&m, sample_key, &head), 0);
         cr_expect_eq(head.kind, MESSAGE_HELLO);
         cr_expect_eq(negotiation_accept(&m), 3);
 
@@ -199,17 +139,6 @@ Test(peer, the_enumerations_of_a_report_keep_their_wire_numbers) {
                 EVIDENCE_FENCED, EVIDENCE_MAINTENANCE, EVIDENCE_CONFIRMED, EVIDENCE_FORGOTTEN };
 
         golden_expect("peer/enumerations", numbers, sizeof(numbers));
-}
-
-static void view_round_trip(const char *name, MessageType kind, const PowerView *view) {
-        PowerView decoded = {};
-        PeerMessage m;
-
-        begin(&m, kind);
-        message_put_view(&m, view);
-        expect_message(name, &m);
-        cr_assert(message_get_view(&m, &decoded) && message_is_read(&m), "%s", name);
-        cr_expect_arr_eq(&decoded, view, sizeof(decoded), "%s", name);
 }
 
 TestSuite(peer_4, .init = set_up, .fini = tear_down);
