@@ -7,8 +7,9 @@
 #include "samples.h"
 #include "scratch.h"
 
-/* The prefix for the files of a later release. */
-#define AF47F23F "../af47f23f/"
+/* The prefixes for the files of later releases. */
+#define AF47F23F  "../af47f23f/"
+#define V844A3EC2 "../844a3ec2/"
 
 /* Returns the size of the file, which must fit into the buffer. */
 static inline size_t golden_read(const char *name, void *buffer, size_t size) {

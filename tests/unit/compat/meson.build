@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # A row: name of the file test-NAME.c -> the oldest release whose vectors it reads, what it links, and any further files of that executable.
 compat_tests = {
-        'ctl-files': ['da320ab4', ctl_dep],
-        'gate-files': ['da320ab4', [exec_core_dep, change_dep, gate_dep, hook_dep]],
+        'ctl-files': ['da320ab4', ctl_dep, ['test-removed-keys.c', 'test-verdict.c']],
+        'gate-files': ['da320ab4', [exec_core_dep, change_dep, gate_dep, hook_dep],
+                ['test-fence-times.c', 'test-held-starts.c', 'test-locks.c']],
         'peer': ['0303184', exec_core_dep],
-        'peer-3': ['da320ab4', exec_shell_dep],
-        'text-state': ['da320ab4', [exec_shell_dep, change_dep, libvirt_admin, backends['delegate'] ? power_dep : []]],
+        'peer-3': ['da320ab4', exec_shell_dep, 'test-peer-5.c'],
+        'text-state': ['da320ab4', [exec_shell_dep, change_dep, libvirt_admin, backends['delegate'] ? power_dep : []],
+                ['test-power-state.c', backends['delegate'] ? 'test-device-files.c' : []]],
 }
 if backends['amqp']
         compat_tests += {'amqp': ['0303184', amqp_dep]}
@@ -15,7 +17,7 @@ if host_machine.cpu_family() in ['aarch64', 'x86_64'] and host_machine.endian() 
         compat_tests += {
                 'exec-state': ['0303184', exec_shell_dep],
                 'remote-state': ['da320ab4', job_dep],
-                'worker-state': ['0303184', worker_dep],
+                'worker-state': ['0303184', worker_dep, 'test-intent-records.c'],
         }
         if backends['corosync']
                 compat_tests += {'host-state': ['0303184', outage_dep]}

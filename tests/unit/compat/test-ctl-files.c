@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The proofs of "fence-virtctl test --real" that release da320ab4 has left, and the files that fence-virtctl of af47f23f has written. */
+/* The proofs of "fence-virtctl test --real" that release da320ab4 has left, and the files that fence-virtctl of af47f23f and 844a3ec2 has written. */
 
 #include "golden.h"
 
@@ -134,4 +134,25 @@ Test(setup, host_power_writes_the_same_power_conf) {
                                .agent = "fence_netio",
                                .options = (char *[]){ ip, user, plug, NULL } });
         golden_expect_text(AF47F23F "site/power", f.text);
+}
+
+Test(setup, the_test_of_a_device_with_a_uuid_is_recorded_as_by_844a3ec2) {
+        char settings[] = "[Power]\nHost=kvm2\nAgent=fence_ipmilan\nOption=ip=10.78.0.112\n", text[512] = "";
+        _cleanup_(power_conf_freep) PowerConf *untested = NULL, *c = NULL;
+        ConfError e = {};
+
+        cr_assert_eq(power_conf_parse("power.conf", settings, strlen(settings), &untested, &e), 0, "%s",
+                e.message);
+        _cleanup_free_ char *written = format_candidate(&(Candidate){ .settings = settings,
+                .tested = host_device_test_mark(
+                        power_conf_find(untested, "kvm2", 0), SAMPLE_SYSTEM_UUID, true),
+                .delay_msec = 6500 });
+        golden_expect_text(V844A3EC2 "state/power-tested", written);
+
+        size_t size = golden_read(V844A3EC2 "state/power-tested", text, sizeof(text));
+        cr_assert_eq(power_conf_parse("power.conf", text, size, &c, &e), 0, "%s", e.message);
+        const HostDevice *bmc = power_conf_find(c, "kvm2", 0);
+        cr_assert(bmc);
+        cr_expect(host_device_is_tested(bmc, SAMPLE_SYSTEM_UUID) && bmc->tested_delay_msec == 6500);
+        cr_expect_not(host_device_is_tested(bmc, SAMPLE_UUID(1)), "the host was replaced");
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The host states, the inventory and the other text files that releases da320ab4 and af47f23f have left. */
+/* The host states, the inventory and the other text files that releases da320ab4, af47f23f and 844a3ec2 have left. */
 
 #include "golden.h"
 
@@ -240,6 +240,17 @@ Test(state, the_fenced_domains_are_listed_as_by_af47f23f) {
         golden_expect_file(AF47F23F "gate/fenced", scratch_path(GATE_FENCED));
         cr_assert_eq(write_fenced(&paths, &(HostStates){ .fenced.n = FENCED_MAX + 1 }), 0);
         golden_expect_file(AF47F23F "gate/fenced-all", scratch_path(GATE_FENCED));
+}
+
+/* test-fence-times.c reads it. */
+Test(state, owed_fences_are_listed_as_by_844a3ec2) {
+        const HostsPaths paths = { .gate_dir = scratch };
+        HostState h = {};
+
+        golden_install(V844A3EC2 "gate/doubt", GATE_DOUBT);
+        fence_records_add(&h, SAMPLE_UUID(1));
+        cr_assert_eq(write_fenced(&paths, &(HostStates){ .fenced = h.fenced, .fenced_were_owed = true }), 0);
+        golden_expect_file(V844A3EC2 "gate/fenced-before", scratch_path(GATE_FENCED));
 }
 
 Test(state, a_raised_limit_of_libvirt_is_read) {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Workers read the state that the workers and the hook of releases 0303184 and af47f23f have left. */
+/* Workers read the state that the workers and the hook of releases 0303184, af47f23f and 844a3ec2 have left. */
 
-#include "golden.h"
+#include "golden-tree.h"
 #include "qemu/hook-state.h"
 
 #include "intent-file.h"
@@ -55,6 +55,24 @@ Test(state, migration_markers_keep_their_meaning) {
         cr_expect_eq(migration_state_read(&p, SAMPLE_UUID(3), &usec), MIGRATION_UNKNOWN);
         cr_expect(migration_state_has_migrated(&p, SAMPLE_UUID(3)));
         cr_expect_not(migration_state_has_migrated(&p, SAMPLE_UUID(4)));
+}
+
+Test(state, a_departure_is_marked_as_by_844a3ec2) {
+        static const char why[] = "It went to another host.";
+        const MarkerPaths written = { .state = scratch, .run = scratch },
+                          p = { .state = GOLDEN_DIR "/" V844A3EC2 "departure",
+                                  .run = scratch,
+                                  .report = GOLDEN_DIR "/" AF47F23F "gate/hook-state" };
+
+        scratch_mkdir("departed");
+        cr_assert_eq(migration_marker_write(&written, SAMPLE_UUID(1), MARKER_OTHER_HOST, why), 0);
+        cr_assert_eq(migration_marker_write(&written, SAMPLE_UUID(1), MARKER_DEPARTED, why), 0);
+        cr_assert_eq(migration_marker_write(&written, SAMPLE_UUID(2), MARKER_OTHER_HOST, why), 0);
+        golden_expect_tree(V844A3EC2 "departure", ".");
+
+        cr_expect(migration_state_is_unaccounted(&p, SAMPLE_UUID(1)));
+        cr_expect_not(migration_state_is_unaccounted(&p, SAMPLE_UUID(2)), "a peer has received it");
+        cr_expect_eq(migration_state_read(&p, SAMPLE_UUID(2), NULL), MIGRATION_OTHER_HOST);
 }
 
 /* These two markers name inodes, so they cannot be recorded. They are written here in the format of 0303184. */

@@ -1,0 +1,211 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* A worker must be able to resume what a worker of release 844a3ec2 has left in the intent log, in any phase. */
+
+#include "golden-tree.h"
+
+#include "gate/start-lock.h"
+#include "intent-file.h"
+
+#define URI       "qemu:///system"
+#define XML       "<domain><name>web1</name></domain>\n"
+#define DEAD_USEC (SAMPLE_CLOCK_SEC * USEC_PER_SEC)
+/* The clock stands still, but a start begins after the kill. */
+#define BEGUN_USEC (DEAD_USEC + 1)
+#define OLD_QEMU \
+        { 4711, 5000000 }
+
+/* How far the operation has come. */
+typedef enum Step { STEP_OPENED = 0, STEP_KILLING, STEP_KILLED, STEP_STARTING, STEP_COMPLETED } Step;
+
+typedef struct Sample {
+        const char *name;
+        Action action;
+        Step step;
+        /* What the files say */
+        IntentPhase phase;
+        WorkerResult result;
+        DomainInstance run;
+        bool has_xml, is_dead, started, was_reboot, is_cancelled;
+} Sample;
+
+static const Sample samples[] = {
+        { "none", ACTION_NULL, STEP_OPENED, INTENT_NONE },
+        { "off-kill", ACTION_OFF, STEP_KILLING, INTENT_KILL, .run = OLD_QEMU },
+        { "off-killed", ACTION_OFF, STEP_KILLED, INTENT_KILL, .run = OLD_QEMU, .is_dead = true },
+        { "off-completed", ACTION_OFF, STEP_COMPLETED, INTENT_COMPLETED, WORKER_OFF_PROVEN, OLD_QEMU,
+                .is_dead = true },
+        { "off-for-reboot", ACTION_OFF, STEP_KILLING, INTENT_KILL, .run = OLD_QEMU, .was_reboot = true },
+        { "reboot-kill", ACTION_REBOOT, STEP_KILLING, INTENT_KILL, .run = OLD_QEMU, .has_xml = true },
+        { "reboot-killed", ACTION_REBOOT, STEP_KILLED, INTENT_START, .run = OLD_QEMU, .has_xml = true,
+                .is_dead = true },
+        { "reboot-start", ACTION_REBOOT, STEP_STARTING, INTENT_START, .run = { 0, BEGUN_USEC },
+                .has_xml = true, .is_dead = true, .is_cancelled = true },
+        { "reboot-completed", ACTION_REBOOT, STEP_COMPLETED, INTENT_COMPLETED, WORKER_REBOOTED,
+                { 4712, BEGUN_USEC }, .is_dead = true, .started = true },
+        { "on-start", ACTION_ON, STEP_STARTING, INTENT_START, .run = { 0, BEGUN_USEC } },
+        { "on-completed", ACTION_ON, STEP_COMPLETED, INTENT_COMPLETED, WORKER_ON, { 4712, BEGUN_USEC },
+                .started = true },
+};
+
+TestSuite(intents, .init = scratch_set_up, .fini = scratch_tear_down);
+
+/* memcpy() keeps the padding zero. */
+static void make_request(const Sample *s, FenceRequest *ret) {
+        memcpy(ret, &sample_request, sizeof(*ret));
+        ret->deadline_usec = 1059000000;
+        ret->action = s->action;
+        ret->traced = ret->was_reboot = s->was_reboot;
+        memcpy(ret->target, "node1", sizeof("node1"));
+        memcpy(ret->name, "web1", sizeof("web1"));
+        memcpy(ret->backend, "libvirt", sizeof("libvirt"));
+        memcpy(ret->group, "web", sizeof("web"));
+}
+
+static void make_result(const Sample *s, WorkerEvent *ret) {
+        memcpy(ret, &sample_result, sizeof(*ret));
+        ret->result = s->result;
+        ret->power = s->started ? POWER_ON : POWER_OFF;
+}
+
+/* Sets the members that off.c, slow-start.c and power.c set, which need libvirt. */
+static void operate(const Sample *s, IntentFile *f) {
+        IntentRecord *record = &f->content;
+        FenceRequest request;
+
+        if (s->step == STEP_OPENED) {
+                cr_assert_eq(intent_take_start_lock(f), 0);
+                return;
+        }
+        make_request(s, &request);
+        memset(record, 0, sizeof(*record));
+        memcpy(&record->request, &request, sizeof(request));
+        COPY_STRING(record->uri, URI);
+        COPY_STRING(record->labels, "a b");
+        record->phase = s->action == ACTION_ON ? INTENT_START : INTENT_KILL;
+        record->only_here = s->action == ACTION_REBOOT;
+        record->run.pid = s->run.pid;
+        record->run.started_usec = s->run.started_usec;
+        record->started = s->started;
+        intent_save(f);
+        if (s->action == ACTION_REBOOT) {
+                char *xml = strdup(XML);
+
+                cr_assert(xml);
+                intent_keep_xml(f, xml);
+        }
+        if (s->step >= STEP_KILLED && s->action != ACTION_ON)
+                intent_record_termination(
+                        f, URI, &request, "pidfd", s->action == ACTION_REBOOT ? INTENT_START : INTENT_KILL);
+        if (s->step == STEP_COMPLETED) {
+                intent_remove_xml(f);
+                make_result(s, &record->result);
+                record->started = s->started;
+                record->phase = INTENT_COMPLETED;
+                intent_save(f);
+        }
+}
+
+Test(intents, each_phase_is_written_as_by_844a3ec2) {
+        for (const Sample *s = samples; s < samples + ELEMENTSOF(samples); s++) {
+                _cleanup_(intent_close) IntentFile f = INTENT_FILE_CLOSED;
+
+                cr_assert_eq(intent_open(scratch_path(s->name), SAMPLE_UUID(1), false, &f), 0);
+                operate(s, &f);
+                if (s->is_cancelled)
+                        cr_assert_eq(intent_cancel_start(scratch_path(s->name), SAMPLE_UUID(1)), 0);
+                golden_expect_tree(golden_join(V844A3EC2 "intents", s->name).text, s->name);
+        }
+}
+
+static void expect_members(const Sample *s, const IntentRecord *record) {
+        FenceRequest request;
+        WorkerEvent result;
+
+        make_request(s, &request);
+        make_result(s, &result);
+        cr_expect_arr_eq(
+                (const char *) &record->request, (const char *) &request, sizeof(request), "%s", s->name);
+        cr_expect_eq(fence_request_wish(&record->request), s->was_reboot ? ACTION_REBOOT : s->action, "%s",
+                s->name);
+        cr_expect(record->run.pid == s->run.pid && record->run.started_usec == s->run.started_usec, "%s",
+                s->name);
+        cr_expect(record->started == s->started && record->only_here == (s->action == ACTION_REBOOT), "%s",
+                s->name);
+        cr_expect_eq(record->dead_usec, s->is_dead ? DEAD_USEC : 0, "%s", s->name);
+        cr_expect_str_eq(record->labels, "a b");
+        cr_expect_str_eq(record->proof, s->is_dead ? "pidfd" : "");
+        if (s->is_dead)
+                cr_expect_arr_eq(record->dead_request_id, request.id, sizeof(request.id), "%s", s->name);
+        if (s->phase == INTENT_COMPLETED)
+                cr_expect_arr_eq((const char *) &record->result, (const char *) &result, sizeof(result),
+                        "%s", s->name);
+}
+
+Test(intents, each_phase_keeps_its_meaning) {
+        for (const Sample *s = samples; s < samples + ELEMENTSOF(samples); s++) {
+                _cleanup_(intent_close) IntentFile f = INTENT_FILE_CLOSED;
+                const GoldenPath directory = golden_join(scratch, s->name);
+                bool is_unfinished = s->phase == INTENT_KILL || s->phase == INTENT_START,
+                     was_killed = s->is_dead && !s->started;
+
+                golden_install_tree(golden_join(V844A3EC2 "intents", s->name).text, s->name);
+                cr_assert_eq(intent_open(directory.text, SAMPLE_UUID(1), false, &f), 0);
+                cr_expect_eq(f.content.phase, s->phase, "%s", s->name);
+                if (s->phase != INTENT_NONE)
+                        expect_members(s, &f.content);
+                cr_expect_str_eq(f.xml ?: "", s->has_xml ? XML : "", "%s", s->name);
+
+                cr_expect_eq(intent_is_unfinished(&f.content, URI), is_unfinished, "%s", s->name);
+                cr_expect_eq(
+                        intent_is_repeated(&f.content, URI, &sample_request), s->is_dead, "%s", s->name);
+                cr_expect_eq(intent_was_killed(&f.content, URI), was_killed, "%s", s->name);
+                cr_expect_eq(intent_find_killed(directory.text, URI, "web1", &(IntentRecord){}),
+                        is_unfinished || was_killed, "%s", s->name);
+                cr_expect_eq(intent_log_is_killing_for(directory.text, SAMPLE_UUID(1), &sample_request),
+                        s->phase == INTENT_KILL, "%s", s->name);
+
+                cr_expect_eq(f.content.undelivered, s->is_dead, "%s", s->name);
+                cr_expect_eq(intent_take_start_cancellation(&f), s->is_cancelled, "%s", s->name);
+                cr_expect_eq(
+                        start_lock_is_held(f.dir, SAMPLE_UUID(1)), s->phase == INTENT_NONE, "%s", s->name);
+        }
+}
+
+Test(intents, a_reply_was_delivered_once_its_marker_is_gone) {
+        _cleanup_(intent_close) IntentFile f = INTENT_FILE_CLOSED;
+
+        golden_install(V844A3EC2 "intents/off-completed/" SAMPLE_UUID(1), SAMPLE_UUID(1));
+        cr_assert_eq(intent_open(scratch, SAMPLE_UUID(1), false, &f), 0);
+        cr_expect_eq(f.content.phase, INTENT_COMPLETED);
+        cr_expect(!f.content.undelivered && !intent_was_killed(&f.content, URI));
+}
+
+Test(intents, those_of_the_installed_worker_are_read) {
+        static const Sample rows[] = {
+                { "off-completed", ACTION_OFF, .phase = INTENT_COMPLETED, WORKER_OFF_PROVEN },
+                { "on-completed", ACTION_ON, .phase = INTENT_COMPLETED, WORKER_ON, .started = true },
+                { "reboot-completed", ACTION_REBOOT, .phase = INTENT_COMPLETED, WORKER_REBOOTED,
+                        .started = true },
+                { "reboot-start", ACTION_REBOOT, .phase = INTENT_START },
+        };
+
+        for (const Sample *s = rows; s < rows + ELEMENTSOF(rows); s++) {
+                IntentRecord record;
+
+                golden_install(golden_join(V844A3EC2 "site/intents", s->name).text, SAMPLE_UUID(1));
+                intent_log_peek(scratch, SAMPLE_UUID(1), &record);
+                cr_expect(record.phase == s->phase && record.request.action == s->action &&
+                                  record.started == s->started,
+                        "%s", s->name);
+                cr_expect_str_eq(record.uri, URI);
+                cr_expect_str_eq(record.request.name, "web1");
+                cr_expect_str_eq(record.request.requester.key, "default");
+                cr_expect_str_eq(record.proof, "pidfd");
+                cr_expect_eq(
+                        record.run.started_usec > record.dead_usec, s->action != ACTION_OFF, "%s", s->name);
+                cr_expect_eq(record.run.pid > 0, s->phase == INTENT_COMPLETED, "%s", s->name);
+                if (s->phase == INTENT_COMPLETED)
+                        cr_expect_eq(record.result.result, s->result, "%s", s->name);
+        }
+}

@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* A key that was removed with release 844a3ec2 must not be accepted again. */
+
+#include "golden.h"
+
+#include "util/removed-keys.h"
+
+static const char installed_path[] = REMOVED_KEYS_PATH;
+
+/* The modules have a fixed path, so they are compiled here with one below the working directory. */
+#undef REMOVED_KEYS_DIR
+#define REMOVED_KEYS_DIR "state"
+#include "setup/key.c" /* NOLINT(bugprone-suspicious-include) */
+#include "util/removed-keys.c" /* NOLINT(bugprone-suspicious-include) */
+
+/* A guessable key has another kind of fingerprint. */
+#define GUESSABLE_KEY "a guessable password"
+
+static void set_up(void) {
+        scratch_set_up();
+        cr_assert_eq(chdir(scratch), 0);
+        scratch_mkdir(REMOVED_KEYS_DIR);
+}
+
+TestSuite(removed_keys, .init = set_up, .fini = scratch_tear_down);
+
+static void remove_key(const char *name) {
+        KeyCommand k = { .name = name };
+
+        record_removal(&k, "key");
+        cr_assert_eq(k.t.n_undos, 1, "%s", name);
+        free(k.t.undos[0].text);
+        free(k.t.undos);
+}
+
+static bool is_removed(const void *key, size_t size) {
+        _cleanup_free_ char *text = removed_keys_read(), *fingerprint = key_file_fingerprint(key, size);
+
+        cr_assert(text && fingerprint);
+        return removed_keys_have(text, fingerprint);
+}
+
+Test(removed_keys, they_are_recorded_as_by_844a3ec2) {
+        cr_expect_str_eq(installed_path, "/var/lib/fence-virtctl/removed-keys");
+        golden_install(V844A3EC2 "site/old.key", "key");
+        remove_key("old");
+        golden_expect_file(V844A3EC2 "site/removed-keys", REMOVED_KEYS_PATH);
+        golden_install(AF47F23F "site/keys/web.key", "key");
+        remove_key("web");
+        scratch_write("key", GUESSABLE_KEY, strlen(GUESSABLE_KEY), 0600);
+        remove_key("weak");
+        golden_expect_file(V844A3EC2 "state/removed-keys", REMOVED_KEYS_PATH);
+}
+
+Test(removed_keys, they_are_recognized) {
+        uint8_t key[8192];
+
+        golden_install(V844A3EC2 "state/removed-keys", REMOVED_KEYS_PATH);
+        cr_expect(is_removed(key, golden_read(V844A3EC2 "site/old.key", key, sizeof(key))));
+        cr_expect(is_removed(key, golden_read(AF47F23F "site/keys/web.key", key, sizeof(key))));
+        cr_expect(is_removed(GUESSABLE_KEY, strlen(GUESSABLE_KEY)));
+        cr_expect_not(is_removed(key, golden_read(AF47F23F "site/keys/db.key", key, sizeof(key))));
+}
