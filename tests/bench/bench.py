@@ -27,6 +27,7 @@ STUCK = {               # how harness/states.py produces each
     'a QEMU machine off whose agent hangs in a snapshot': ['snapshot_quiesce'],
     'a QEMU machine off that deadlocks after SIGTERM': ['stalled_write'],
 }
+AWAY = {'on dead storage': 'dead_storage_off', 'while libvirtd hangs': 'hung_libvirtd_off'}
 
 
 class Side:
@@ -109,21 +110,31 @@ class Bench:
                 answers[side].append(side(do, **order))
         return answers.values()
 
-    def row(self, name, unit, theirs, ours, goal='', met=None, n='', ratio=None, failed=0):
-        """theirs, ours: one measurement of each round. failed: how many requests to this tree failed. goal, met and ratio are
-        shown in the comparison with Debian only."""
+    def row(self, name, unit, theirs, ours, goal='', met=None, n='', ratio=None, failed=0, their_failure=''):
+        """theirs, ours: one measurement of each round. failed: how many requests to this tree failed. their_failure: what to show if
+        the other side failed. goal, met and ratio are shown in the comparison with Debian only."""
         t, o = (median(values) if values else None for values in (theirs, ours))
+        t, o = their_failure or t, f'{failed} failed' if failed else o
+        if self.against or ratio is None:
+            ratio = o / t if t and all(isinstance(v, (int, float)) for v in (t, o)) else None
         if self.against:
-            ratio = o / t if t else None
-            result = {'spreads': [compare.spread(theirs), compare.spread(ours)],
-                      'verdict': f'{failed} failed' if failed else compare.verdict(theirs, ours, unit)}
+            result = {'spreads': [None if their_failure else compare.spread(theirs), None if failed else compare.spread(ours)],
+                      'verdict': o if failed else '' if their_failure else compare.verdict(theirs, ours, unit)}
         else:
-            o = f'{failed} failed' if failed else o
-            if ratio is None and all(isinstance(v, (int, float)) for v in (t, o)) and t:
-                ratio = o / t
             result = {'goal': goal, 'met': met and not failed}
         self.rows.append({'row': name, 'unit': unit, self.theirs.name: t, 'ours': o, 'ratio': ratio, 'n': n, **result})
         print(f'bench: {time.monotonic() - self.begin:4.0f} s  {name}', file=sys.stderr)
+
+    def timed(self, name, theirs, ours, ratio=None, limit=None):
+        """A row from the answers {'seconds', 'failed'} of each round. The goal is a ratio to Debian, a limit in ms, or none."""
+        d, o = ([r['seconds'] * 1000 for r in side] for side in (theirs, ours))
+        goal, met = '', None
+        if ratio:
+            goal, met = f'<= {ratio} x', not failures(theirs) and median(o) <= ratio * median(d)
+        elif limit:
+            goal, met = f'<= {limit} ms', median(o) <= limit
+        self.row(name, 'ms', d, o, goal, met, len(ours), failed=failures(ours),
+                 their_failure=f'{failures(theirs)} failed' if failures(theirs) else '')
 
     # --- rows ---
     def latency(self, name, goal, rounds, count, pause=0, **load):
@@ -200,12 +211,12 @@ class Bench:
             for answers, n in ((one, 1), (eight, 8)):
                 for all_of_side, new in zip(answers, self.turns(1, do, n=n)):
                     all_of_side += new
+        if goals:
+            self.timed(one_name, *one, ratio=goals[0])
+            self.timed(eight_name, *eight, ratio=goals[1])
+            return
         d1, o1, d8, o8 = ([r['seconds'] * 1000 for r in side] for side in (*one, *eight))
         d, o = median(d8) / median(d1), median(o8) / median(o1)
-        if goals:
-            for name, theirs, ours, goal, answers in zip((one_name, eight_name), (d1, d8), (o1, o8), goals, (one[1], eight[1])):
-                self.row(name, 'ms', theirs, ours, f'<= {goal} x', median(ours) <= goal * median(theirs), rounds, failed=failures(answers))
-            return
         self.row(one_name, 'ms', d1, o1, n=rounds, failed=failures(one[1]))
         self.row(eight_name, 'ms', d8, o8, '<= 1.3 x one', o <= 1.3, rounds, f'{d:.1f} / {o:.1f} x one',
                  failures(one[1] + eight[1]))
@@ -218,21 +229,11 @@ class Bench:
 
     def hung_qemu(self):
         rounds = self.rounds(3, 1)
-        theirs, ours = self.turns(rounds, 'hung_machine_off')
-        d, o = ([r['seconds'] * 1000 for r in side] for side in (theirs, ours))
-        self.row('a stopped (SIGSTOP) QEMU machine off', 'ms', d, o, '<= 0.1 x', median(o) <= 0.1 * median(d), rounds, failed=failures(ours))
+        self.timed('a stopped (SIGSTOP) QEMU machine off', *self.turns(rounds, 'hung_machine_off'), ratio=0.1)
         for name, steps in STUCK.items():
-            theirs, ours = self.turns(rounds, 'stuck_machine_off', steps=steps)
-            d, o = ([r['seconds'] * 1000 for r in side] for side in (theirs, ours))
-            if failures(theirs) and not self.against:
-                d = ['failed']
-            self.row(name, 'ms', d, o, f'<= {STUCK_GOAL} ms', median(o) <= STUCK_GOAL, rounds, failed=failures(ours))
-        for name, do in ('on dead storage', 'dead_storage_off'), ('while libvirtd hangs', 'hung_libvirtd_off'):
-            theirs, ours = self.turns(rounds, do)
-            d, o = ([r['seconds'] * 1000 for r in side] for side in (theirs, ours))
-            if failures(theirs) and not self.against:
-                d = ['none in 10 s']
-            self.row(f'a QEMU machine off {name}', 'ms', d, o, f'<= {AWAY_GOAL} ms', median(o) <= AWAY_GOAL, rounds, failed=failures(ours))
+            self.timed(name, *self.turns(rounds, 'stuck_machine_off', steps=steps), limit=STUCK_GOAL)
+        for name, do in AWAY.items():
+            self.timed(f'a QEMU machine off {name}', *self.turns(rounds, do), limit=AWAY_GOAL)
 
     def statuses(self):
         """Measures the status of a running and of a stopped domain, and libvirt's share of it. Only a stopped domain has its disks checked."""
