@@ -227,6 +227,12 @@ class Bench:
         self.row("libvirt's own destroy of 8 QEMU machines at once", 'ms', [], eight, n=rounds,
                  ratio=f'{median(eight) / median(one):.1f} x one', failed=failures(answers))
 
+    def qemu_reboots(self):
+        for n, name in (1, 'one QEMU machine rebooted'), (8, '8 QEMU machines rebooted at once'):
+            theirs, ours = self.turns(self.rounds(5, 3), 'machines_reboot', n=n)
+            for part, until in ('replied', 'reply'), ('running', 'running again'):
+                self.timed(f'{name}: {until}', [r[part] for r in theirs], [r[part] for r in ours])
+
     def hung_qemu(self):
         rounds = self.rounds(3, 1)
         self.timed('a stopped (SIGSTOP) QEMU machine off', *self.turns(rounds, 'hung_machine_off'), ratio=0.1)
@@ -306,6 +312,7 @@ class Bench:
         self.at_once('one QEMU machine off', '8 QEMU machines off at once', 'machines_off', self.rounds(7, 5), (0.3, 0.1))
         if not self.against:
             self.libvirt_at_once(self.rounds(5, 3))
+        self.qemu_reboots()
         self.hung_qemu()
         self.both('machines_down', n=8)
 

@@ -15,12 +15,14 @@ import time
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 import cpu  # noqa: E402
 import direct  # noqa: E402
+import lifecycle  # noqa: E402
 from harness import hosts, states, wire  # noqa: E402
 from harness.stall import Stallers, pids  # noqa: E402
 
 TARGET = 'vm1'
 GUESTS = 64                 # local addresses to send from, so that the load comes from many guests
 LIMIT = 10                  # seconds after which a raw client gives up
+KILL_LIMIT = 60             # the same for requests that may have to queue, and for the start after a reboot
 
 
 def pss_kib(pid):
@@ -31,6 +33,11 @@ def pss_kib(pid):
 def switches(pid):
     with open(f'/proc/{pid}/status', encoding='ascii') as file:
         return sum(int(line.split()[1]) for line in file if 'ctxt_switches' in line)
+
+
+def qemu_of(name):
+    with open(f'/run/libvirt/qemu/{name}.pid', encoding='ascii') as file:
+        return states.Qemu(int(file.read()))
 
 
 class Side:
@@ -143,33 +150,51 @@ class Side:
             reply = None
         return {'reply': reply, 'seconds': time.monotonic() - begin}
 
-    def at_once(self, action, target, n):
-        """Sends concurrent requests for n domains and returns the time until the last reply."""
-        replies = [None] * n
-        barrier = threading.Barrier(n + 1)
+    def at_once(self, action, target, n, qemus=None):
+        """Sends concurrent requests for n domains and returns the time until the last reply. qemus: their processes; a success then
+        counts only if the process has exited."""
+        succeeded = [False] * n
+        begin = []
+        barrier = threading.Barrier(n, lambda: begin.append(time.monotonic()))
 
         def ask(index):
             barrier.wait()
-            replies[index] = self.once(action, f'{target}{index + 1}', 60)['reply']
+            reply = self.once(action, f'{target}{index + 1}', KILL_LIMIT)['reply']
+            succeeded[index] = reply == 0 and (not qemus or qemus[index].has_exited())
 
         threads = [threading.Thread(target=ask, args=(i,)) for i in range(n)]
         for thread in threads:
             thread.start()
-        barrier.wait()
-        begin = time.monotonic()
         for thread in threads:
             thread.join()
-        return {'seconds': time.monotonic() - begin, 'failed': sum(r != 0 for r in replies)}
+        return {'begin': begin[0], 'seconds': time.monotonic() - begin[0], 'failed': succeeded.count(False)}
 
     def reboots(self, n):
         return self.at_once(wire.REBOOT, 'vm', n)
 
     def machines_off(self, n):
         time.sleep(1)       # the firmware of a new machine keeps a processor busy
-        answer = self.at_once(wire.OFF, 'qemu', n)
+        answer = self.at_once(wire.OFF, 'qemu', n, [qemu_of(f'qemu{i}') for i in range(1, n + 1)])
         for i in range(1, n + 1):
             self.start_again(f'qemu{i}')
         return answer
+
+    def machines_reboot(self, n):
+        """The times until the last reply and until the last start. A start counts only if the old QEMU had exited by the reply, and the
+        new one is running."""
+        names = [f'qemu{i}' for i in range(1, n + 1)]
+        with lifecycle.watch(hosts.QEMU_URI) as starts:
+            time.sleep(1)       # as above
+            replied = self.at_once(wire.REBOOT, 'qemu', n, [qemu_of(name) for name in names])
+            started = starts.wait(names, replied['begin'] + KILL_LIMIT)
+        running = hosts.run('virsh', '-q', '-c', hosts.QEMU_URI, 'list', '--state-running', '--name').stdout.split()
+        missing = [name for name in names if name not in started or name not in running]
+        for name in missing:
+            hosts.run('virsh', '-q', '-c', hosts.QEMU_URI, 'destroy', name, check=False)
+            self.start_again(name)
+        return {'replied': replied,
+                'running': {'seconds': max(started.values(), default=time.monotonic()) - replied['begin'],
+                            'failed': max(replied['failed'], len(missing))}}
 
     def start_again(self, name):
         hosts.wait_until('the clean-up', lambda: 'shut off' in hosts.run('virsh', '-c', hosts.QEMU_URI, 'domstate', name).stdout, 60)
@@ -177,8 +202,7 @@ class Side:
 
     def off_while_stopped(self, pid, name):
         """Sends the request while that process is stopped. A success counts only if QEMU has exited."""
-        with open(f'/run/libvirt/qemu/{name}.pid', encoding='ascii') as file:
-            qemu = states.Qemu(int(file.read()))
+        qemu = qemu_of(name)
         os.kill(pid, signal.SIGSTOP)
         answer = self.once(wire.OFF, name)
         failed = answer['reply'] != 0 or not qemu.has_exited()
@@ -209,9 +233,9 @@ class Side:
         return answer
 
     def hung_machine_off(self):
-        with open('/run/libvirt/qemu/qemu1.pid', encoding='ascii') as file:
-            os.kill(int(file.read()), signal.SIGSTOP)
-        answer = self.at_once(wire.OFF, 'qemu', 1)
+        qemu = qemu_of('qemu1')
+        qemu.send(signal.SIGSTOP)
+        answer = self.at_once(wire.OFF, 'qemu', 1, [qemu])
         time.sleep(1)       # after a SIGKILL, libvirt 9.0 may kill a QEMU that starts at once, too
         hosts.run('virsh', '-q', '-c', hosts.QEMU_URI, 'start', 'qemu1')
         return answer
@@ -224,9 +248,7 @@ class Side:
             for step in steps:
                 getattr(guest, step)()
             time.sleep(1)       # until the job waits
-            qemu = guest.qemu()
-            answer = self.at_once(wire.OFF, 'stuck', 1)
-            return {**answer, 'failed': int(answer['failed'] or not qemu.has_exited())}
+            return self.at_once(wire.OFF, 'stuck', 1, [guest.qemu()])
         finally:
             time.sleep(1)       # as above
             guest.remove()
