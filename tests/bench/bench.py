@@ -27,7 +27,6 @@ STUCK = {               # how harness/states.py produces each
     'a QEMU machine off whose agent hangs in a snapshot': ['snapshot_quiesce'],
     'a QEMU machine off that deadlocks after SIGTERM': ['stalled_write'],
 }
-AWAY = {'on dead storage': 'dead_storage_off', 'while libvirtd hangs': 'hung_libvirtd_off'}
 
 
 class Side:
@@ -238,8 +237,19 @@ class Bench:
         self.timed('a stopped (SIGSTOP) QEMU machine off', *self.turns(rounds, 'hung_machine_off'), ratio=0.1)
         for name, steps in STUCK.items():
             self.timed(name, *self.turns(rounds, 'stuck_machine_off', steps=steps), limit=STUCK_GOAL)
-        for name, do in AWAY.items():
+        for name, do in ('on dead storage', 'dead_storage_off'), ('while libvirtd hangs', 'hung_libvirtd_off'):
             self.timed(f'a QEMU machine off {name}', *self.turns(rounds, do), limit=AWAY_GOAL)
+
+    def asked_by_guest(self):
+        """The other rows with QEMU are asked by a key alone."""
+        self.both('host_up', transport='serial', uris=[QEMU_URI], target='qemu1')
+        self.timed('a guest asks: one QEMU machine off', *self.turns(self.rounds(7, 5), 'machine_off'))
+        rounds = self.rounds(3, 1)
+        self.timed('a guest asks: a stopped (SIGSTOP) QEMU machine off', *self.turns(rounds, 'hung_machine_off'), ratio=0.1)
+        self.timed('a guest asks: a QEMU machine off on dead storage', *self.turns(rounds, 'dead_storage_off'), limit=AWAY_GOAL)
+        # No goal: if libvirtd hangs repeatedly, some requests wait until it resumes.
+        self.timed('a guest asks: a QEMU machine off while libvirtd hangs', *self.turns(rounds, 'hung_libvirtd_off'))
+        self.both('host_down')
 
     def statuses(self):
         """Measures the status of a running and of a stopped domain, and libvirt's share of it. Only a stopped domain has its disks checked."""
@@ -314,6 +324,7 @@ class Bench:
             self.libvirt_at_once(self.rounds(5, 3))
         self.qemu_reboots()
         self.hung_qemu()
+        self.asked_by_guest()
         self.both('machines_down', n=8)
 
     def run(self):

@@ -18,6 +18,7 @@ import direct  # noqa: E402
 import lifecycle  # noqa: E402
 from harness import hosts, states, wire  # noqa: E402
 from harness.stall import Stallers, pids  # noqa: E402
+from requester import Requester  # noqa: E402
 
 TARGET = 'vm1'
 GUESTS = 64                 # local addresses to send from, so that the load comes from many guests
@@ -45,6 +46,7 @@ class Side:
         self.kind, self.load_program = kind, load
         self.domains = hosts.Domains()
         self.host = None
+        self.requester = None       # the guest that sends single requests; without it, a key does
         hosts.make_keys()
         hosts.make_guest_network()
         hosts.add_addresses(GUESTS, guests=True)
@@ -59,11 +61,17 @@ class Side:
         return {}
 
     def host_up(self, transport, uris=(hosts.URI,), target=TARGET):
+        """With 'serial', a guest sends the requests of once() from now on."""
         self.host_down()
         make = hosts.Debian if self.kind == 'debian' else hosts.Ours
         self.host = make(transport, uri=uris)
         self.host.start()
-        self.load(transport=transport, count=20, target=target)
+        if transport == 'serial':
+            self.requester = Requester()
+            if (reply := self.once(target=target)['reply']) != 0:
+                raise RuntimeError(f"the guest's status request for {target} got the reply {reply}")
+        else:
+            self.load(transport=transport, count=20, target=target)
         return self.settle()
 
     def settle(self):
@@ -104,9 +112,11 @@ class Side:
         return {}
 
     def host_down(self):
+        if self.requester:
+            self.requester.stop()
         if self.host:
             self.host.stop()
-        self.host = None
+        self.host = self.requester = None
         return {}
 
     # --- load ---
@@ -142,7 +152,9 @@ class Side:
         return direct.destroy(hosts.QEMU_URI, [f'qemu{i}' for i in range(1, n + 1)])
 
     def once(self, action=wire.STATUS, target=TARGET, limit=LIMIT):
-        """Sends one raw TCP request and returns its duration, whatever the result."""
+        """Sends one raw request, from the guest or else over TCP, and returns its duration, whatever the result."""
+        if self.requester:
+            return self.requester.ask(action, target, limit)
         begin = time.monotonic()
         try:
             reply = wire.ask(self.key, action, target, timeout=limit)
@@ -169,11 +181,22 @@ class Side:
             thread.join()
         return {'begin': begin[0], 'seconds': time.monotonic() - begin[0], 'failed': succeeded.count(False)}
 
+    def one_off(self, name, qemu, limit=KILL_LIMIT):
+        """A success counts only if QEMU has exited."""
+        answer = self.once(wire.OFF, name, limit)
+        return {'seconds': answer['seconds'], 'failed': int(answer['reply'] != 0 or not qemu.has_exited())}
+
     def reboots(self, n):
         return self.at_once(wire.REBOOT, 'vm', n)
 
-    def machines_off(self, n):
+    def machine_off(self):
         time.sleep(1)       # the firmware of a new machine keeps a processor busy
+        answer = self.one_off('qemu1', qemu_of('qemu1'))
+        self.start_again('qemu1', destroy=answer['failed'])
+        return answer
+
+    def machines_off(self, n):
+        time.sleep(1)       # as above
         answer = self.at_once(wire.OFF, 'qemu', n, [qemu_of(f'qemu{i}') for i in range(1, n + 1)])
         for i in range(1, n + 1):
             self.start_again(f'qemu{i}')
@@ -190,26 +213,28 @@ class Side:
         running = hosts.run('virsh', '-q', '-c', hosts.QEMU_URI, 'list', '--state-running', '--name').stdout.split()
         missing = [name for name in names if name not in started or name not in running]
         for name in missing:
-            hosts.run('virsh', '-q', '-c', hosts.QEMU_URI, 'destroy', name, check=False)
-            self.start_again(name)
+            self.start_again(name, destroy=True)
         return {'replied': replied,
                 'running': {'seconds': max(started.values(), default=time.monotonic()) - replied['begin'],
                             'failed': max(replied['failed'], len(missing))}}
 
-    def start_again(self, name):
+    def start_again(self, name, destroy=False):
+        if destroy:
+            hosts.run('virsh', '-q', '-c', hosts.QEMU_URI, 'destroy', name, check=False)
         hosts.wait_until('the clean-up', lambda: 'shut off' in hosts.run('virsh', '-c', hosts.QEMU_URI, 'domstate', name).stdout, 60)
         hosts.run('virsh', '-q', '-c', hosts.QEMU_URI, 'start', name)
+        if self.requester:
+            self.requester.recover()
 
     def off_while_stopped(self, pid, name):
-        """Sends the request while that process is stopped. A success counts only if QEMU has exited."""
+        """Sends the request while that process is stopped."""
         qemu = qemu_of(name)
         os.kill(pid, signal.SIGSTOP)
-        answer = self.once(wire.OFF, name)
-        failed = answer['reply'] != 0 or not qemu.has_exited()
+        answer = self.one_off(name, qemu, LIMIT)
         os.kill(pid, signal.SIGCONT)
         time.sleep(2)       # fence_virtd goes on now
         hosts.run('virsh', '-q', '-c', hosts.QEMU_URI, 'destroy', name, check=False)
-        return {'seconds': answer['seconds'], 'failed': int(failed)}
+        return answer
 
     def hung_libvirtd_off(self):
         answer = self.off_while_stopped(int(hosts.run('systemctl', 'show', '-P', 'MainPID', 'libvirtd.service').stdout), 'qemu1')
@@ -235,20 +260,20 @@ class Side:
     def hung_machine_off(self):
         qemu = qemu_of('qemu1')
         qemu.send(signal.SIGSTOP)
-        answer = self.at_once(wire.OFF, 'qemu', 1, [qemu])
+        answer = self.one_off('qemu1', qemu)
         time.sleep(1)       # after a SIGKILL, libvirt 9.0 may kill a QEMU that starts at once, too
-        hosts.run('virsh', '-q', '-c', hosts.QEMU_URI, 'start', 'qemu1')
+        self.start_again('qemu1', destroy=answer['failed'])
         return answer
 
     def stuck_machine_off(self, steps):
-        """steps: the methods of states.Guest that produce the state. A success counts only if QEMU has exited."""
+        """steps: the methods of states.Guest that produce the state."""
         states.prepare()
         guest = states.Guest('stuck1', 200)
         try:
             for step in steps:
                 getattr(guest, step)()
             time.sleep(1)       # until the job waits
-            return self.at_once(wire.OFF, 'stuck', 1, [guest.qemu()])
+            return self.one_off('stuck1', guest.qemu())
         finally:
             time.sleep(1)       # as above
             guest.remove()

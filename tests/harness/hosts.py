@@ -18,6 +18,7 @@ HOST_ADDRESS = '10.78.0.1'
 GUEST_ADDRESS = '10.78.0.2'
 FIRST_ADDRESS = '10.79.0.1'
 IMAGES = '/var/lib/libvirt/images'
+CHANNELS = '/run/channels'      # where QEMU listens, for the transport 'serial'
 MODULES = '/usr/lib/*/fence-virt'     # of fence_virtd
 
 
@@ -195,7 +196,7 @@ class Domains:
 
 
 class Debian:
-    """Debian's fence_virtd. transport: 'tcp' or 'multicast'."""
+    """Debian's fence_virtd. transport: 'tcp', 'multicast' or 'serial'."""
 
     def __init__(self, transport, uri=None, key=KEY, may=(), source='127.0.0.1', port=1229, interface='g0'):
         self.transport, self.uri, self.key, self.may, self.source = transport, uri, key, may, source
@@ -208,8 +209,9 @@ class Debian:
             write(domains, node_xml(CONTRACT_DOMAINS))
         uris = [f'test://{domains}'] if self.uri is None else self.uri
         backend = ' '.join(f'uri{i or ""} = "{uri}";' for i, uri in enumerate(uris))
-        where = ('address = "0.0.0.0";' if self.transport == 'tcp' else
-                 f'address = "225.0.0.12"; interface = "{self.interface}";')
+        where = {'tcp': 'address = "0.0.0.0";',
+                 'multicast': f'address = "225.0.0.12"; interface = "{self.interface}";',
+                 'serial': f'uri = "{uris[0]}"; path = "{CHANNELS}"; mode = "serial";'}[self.transport]
         members = ' '.join(f'uuid = "{name}";' for name in self.may)
         groups = f'groups {{ group {{ ip = "{self.source}"; {members} }} }}' if self.may else ''
         write(f'/run/{self.unit}.conf', f'''
@@ -219,6 +221,8 @@ backends {{ libvirt {{ {backend} }} }}
 {groups}
 ''')
         background(self.unit, '/usr/sbin/fence_virtd', '-F', '-f', f'/run/{self.unit}.conf', '-p', f'/run/{self.unit}.pid')
+        if self.transport == 'serial':      # has no port: it connects to each domain
+            return self
         kind = 'tcp' if self.transport == 'tcp' else 'udp'
         wait_until('fence_virtd', lambda: port_is_open(kind, self.port))
         return self
@@ -250,6 +254,8 @@ class Ours:
             write(group, f'[Group]\nMembers={" ".join(self.may)}\nSources={self.source}\n')
         elif os.path.exists(group):
             os.unlink(group)
+        if self.transport == 'serial':
+            write('/etc/fence-virt/channels.conf', f'[Channels]\nBindDirectory={CHANNELS}\n')
         self.stop()     # a socket cannot be restarted under its service
         run('systemctl', 'start', 'fence-virt-exec.socket', 'fence-virt-exec.service')
         return self.listen()

@@ -9,6 +9,7 @@ import struct
 
 PORT = 1229
 NULL, OFF, REBOOT, ON, STATUS, MONITOR, LIST = range(7)
+FRAME_MAGIC, FRAME_REPLY_SIZE = b'abba', 5
 IP_TRANSPARENT = 19     # from linux/in.h
 
 
@@ -28,6 +29,16 @@ def unsigned(action, target, callback=None, seqno=None):
 def packet(key, action, target='', callback=None, seqno=None):
     head = unsigned(action, target, callback, seqno)
     return head + hashlib.sha256(key + head + bytes(64)).digest().ljust(64, b'\0')
+
+
+def frame(action, target=''):
+    """A request over a serial port or channel."""
+    return struct.pack('<4sBB64s4s', FRAME_MAGIC, action, 0, target.encode(), os.urandom(4))
+
+
+def frame_reply(data):
+    """The reply byte, or None if data is not a reply."""
+    return data[-1] if data[:-1] == FRAME_MAGIC else None
 
 
 def read(peer, size):
