@@ -67,6 +67,7 @@
 #                                  has it, in libvirt's format. Read-only access (virsh -r) needs none
 #   late_kills HOST MSEC SEED [PROCEDURE...]   delays "destroy" calls to libvirtd by up to MSEC, as on a busy host; or these procedures
 #                                  of its protocol
+#   late_calls HOST                prints how many it has delayed so far; has_late_calls HOST [N] succeeds if that is more than N [0]
 #   slow_kills HOST                takes CAP_KILL from fenced-change, so that the kill of a stopped QEMU lasts ten seconds. Call it
 #                                  before the first request
 #   slow_hook_up HOST              installs a libvirt hook of the site. After slow_hook_set HOST SECONDS|fail, it delays or fails each
@@ -418,8 +419,16 @@ libvirt_revive() {
 late_kills() { # HOST MSEC SEED [PROCEDURE...]
         host "$1" systemd-run -q --unit=late-kill -p StandardOutput=file:/run/late-kill \
                 python3 "$top/tests/harness/late-kill.py" /run/libvirt/libvirt-sock "${@:2}"
-        wait_until 20 host "$1" grep -q ready /run/late-kill || die "nothing delays what libvirtd hears on $1"
+        wait_until 20 host "$1" grep -qx ready /run/late-kill || die "nothing delays what libvirtd hears on $1"
         host "$1" systemctl restart 'fence-virt-exec*.service' 'debian@*.service' # make the fencing daemons reconnect through the proxy
+}
+
+late_calls() {
+        grep -cx late "$(root_of "$1")/run/late-kill"
+}
+
+has_late_calls() {
+        [ "$(late_calls "$1")" -gt "${2:-0}" ]
 }
 
 # A hook of the site, which libvirt calls before ours.

@@ -4,6 +4,7 @@ It delays "destroy", or the given procedures of libvirt's protocol, by up to MSE
 Later calls on the same connection queue behind a delayed one. Prints "ready" once it is listening, and "late" for each delayed call."""
 
 import asyncio
+import contextlib
 import os
 import random
 import struct
@@ -30,13 +31,18 @@ async def answers(reader, writer):
         writer.write(data)
 
 
+async def until_closed(way):
+    with contextlib.suppress(asyncio.IncompleteReadError, ConnectionError):
+        await way
+
+
 async def take_place(path, most, late):
     behind = path + '.behind'
     os.rename(path, behind)
 
     async def connected(reader, writer):
         there, here = await asyncio.open_unix_connection(behind)
-        both = [asyncio.create_task(requests(reader, here, most, late)), asyncio.create_task(answers(there, writer))]
+        both = [asyncio.create_task(until_closed(way)) for way in (requests(reader, here, most, late), answers(there, writer))]
         await asyncio.wait(both, return_when=asyncio.FIRST_COMPLETED)
         for side in (writer, here):
             side.close()
