@@ -123,8 +123,11 @@ static const char *password_hint(const ChangeReply *reply) {
 void libvirt_check_change(Libvirt *libvirt, Job *job) {
         int kept_fd = TAKE(libvirt->change_fd, -1); /* another worker would need a new connection */
         HelperState kept_state = libvirt->helper;
-        ChangeReply reply = libvirt->is_read_only ? change_connect_once(libvirt) : (ChangeReply){};
 
+        /* libvirt has just answered, and is not to blame if systemd is slow to start fenced-change. The job's deadline ends this wait. */
+        if (!call_limit_is_exceeded())
+                call_limit_end();
+        ChangeReply reply = libvirt->is_read_only ? change_connect_once(libvirt) : (ChangeReply){};
         safe_close(TAKE(libvirt->change_fd, kept_fd));
         libvirt->helper = kept_state;
         if (reply.error != 0)
