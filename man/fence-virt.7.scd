@@ -154,8 +154,8 @@ A domain that is not running counts as off once every host has either reported t
 only one host can access, the reply of that host suffices, unless another host was last known to have the same name or UUID.
 
 A domain that was undefined or renamed on all hosts does not count as off, since it may run under another name. A transient domain
-is the exception: it counts as off once it has stopped. A domain that may have migrated to a host outside the cluster does not count
-as off either; see *fence-virt-hook*(8).
+is the exception: it counts as off once it has stopped, and _list_ shows it until another domain takes its name. A domain that may
+have migrated to a host outside the cluster does not count as off either; see *fence-virt-hook*(8).
 
 If a host is unresponsive, the domains that it was last seen running may still run there. _list_ shows them as on, and
 destroying an instance on another host does not fence them.

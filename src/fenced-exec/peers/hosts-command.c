@@ -91,8 +91,7 @@ static bool has_undeclared_member(const Peer *p) {
                 bool is_member = policy_has_member(dispatcher->rules.policy, &domain) &&
                                  !policy_protects(dispatcher->rules.policy, &domain);
 
-                if (known->flags & (DOMAIN_PRESENT | DOMAIN_TRANSIENT) && is_member &&
-                        !peer_down_covers(p, known->uuid))
+                if (domain_is_target(known->flags) && is_member && !peer_down_covers(p, known->uuid))
                         return true;
         }
         return false;

@@ -289,41 +289,93 @@ static void write_record(WorkerRecord *ret, const char *uuid, const char *name, 
         ret->state = state;
 }
 
-static bool is_omitted(const QueryResult *list, const KnownDomain *entry) {
-        for (size_t i = 0; i < list->n_asked; i++)
-                if (list->lookups[i].node == entry->node && !lookup_is_missing(&list->lookups[i]))
-                        return false;
-        return entry->flags & DOMAIN_PRESENT;
+static bool is_newer(const KnownDomain *a, const KnownDomain *b) {
+        if ((a->flags ^ b->flags) & DOMAIN_PRESENT)
+                return a->flags & DOMAIN_PRESENT;
+        return a->seen_sec != b->seen_sec ? a->seen_sec > b->seen_sec : a->serial > b->serial;
 }
 
-WorkerRecord *inventory_complete(const Inventory *inventory, QueryResult *list) {
+/* Puts the entry first that inventory_find() returns for the name. */
+static int compare_by_name_and_age(const void *a, const void *b) {
+        const KnownDomain *x = *(const KnownDomain *const *) a, *y = *(const KnownDomain *const *) b;
+
+        return strcmp(x->name, y->name) ?: is_newer(y, x) - is_newer(x, y) ?: compare_entries(x, y);
+}
+
+static bool has_answered(const QueryResult *list, uint32_t node) {
+        for (size_t i = 0; i < list->n_asked; i++)
+                if (list->lookups[i].node == node && !lookup_is_missing(&list->lookups[i]))
+                        return true;
+        return false;
+}
+
+/* The absence proof for the former name of such a domain fails. */
+static bool runs_under_other_name(const Inventory *inventory, const KnownDomain *entry) {
+        const KnownDomain first = entry_of(0, entry->uuid, "", "", 0);
+
+        for (size_t i = lower_bound(inventory, &first);
+                i < inventory->n && uuid_equal(inventory->list[i].uuid, entry->uuid); i++)
+                if (inventory->list[i].flags & DOMAIN_RUNNING &&
+                        !streq(inventory->list[i].name, entry->name))
+                        return true;
+        return false;
+}
+
+/* Returns the number of entries in `ret`, which has room for all. names: those of the list, sorted. */
+static size_t find_omitted(const Inventory *inventory, const QueryResult *list, const char *const *names,
+        const KnownDomain **ret) {
+        const char *previous = NULL;
         size_t n = 0;
 
         for (size_t i = 0; i < inventory->n; i++)
-                n += is_omitted(list, &inventory->list[i]);
-        WorkerRecord *records = n > 0 ? calloc(list->n_records + 2 * n, sizeof(*records)) : NULL;
+                ret[i] = &inventory->list[i];
+        qsort(ret, inventory->n, sizeof(*ret), compare_by_name_and_age);
+        for (size_t i = 0; i < inventory->n; i++) {
+                const KnownDomain *entry = ret[i];
+                bool is_latest = !previous || !streq(previous, entry->name);
+                /* A host's answer is more recent than the inventory. */
+                uint32_t flags = entry->flags & ~(has_answered(list, entry->node) ? DOMAIN_PRESENT : 0U);
+
+                previous = entry->name;
+                if (!domain_is_target(flags))
+                        continue;
+                if (flags & DOMAIN_PRESENT ||
+                        (is_latest && !list_has_name(names, list->n_records, entry->name) &&
+                                !runs_under_other_name(inventory, entry)))
+                        ret[n++] = entry;
+        }
+        return n;
+}
+
+int inventory_complete(const Inventory *inventory, QueryResult *list, WorkerRecord **ret) {
+        if (inventory->n == 0) {
+                *ret = NULL;
+                return 0;
+        }
+        _cleanup_free_ const char **names = list_sort_names(list->records, list->n_records);
+        _cleanup_free_ const KnownDomain **omitted = calloc(inventory->n, sizeof(*omitted));
+        if (!names || !omitted)
+                return -ENOMEM;
+        size_t n = find_omitted(inventory, list, names, omitted);
+        if (n == 0) {
+                *ret = NULL;
+                return 0;
+        }
+        WorkerRecord *records = calloc(list->n_records + 2 * n, sizeof(*records));
         if (!records)
-                return NULL;
+                return -ENOMEM;
         if (list->n_records > 0)
                 memcpy(records, list->records, list->n_records * sizeof(*records));
-        for (size_t i = 0; i < inventory->n; i++) {
-                const KnownDomain *entry = &inventory->list[i];
+        for (size_t i = 0; i < n; i++) {
+                const KnownDomain *entry = omitted[i];
 
-                if (!is_omitted(list, entry))
-                        continue;
                 write_record(&records[list->n_records++], entry->uuid, entry->name,
                         entry->flags & DOMAIN_RUNNING ? WORKER_STATE_RUNNING : WORKER_STATE_SHUTOFF);
                 if (entry->labels[0])
                         write_record(&records[list->n_records++], "", entry->labels, WORKER_STATE_LABELS);
         }
-        list->records = records;
-        return records;
-}
-
-static bool is_newer(const KnownDomain *a, const KnownDomain *b) {
-        if ((a->flags ^ b->flags) & DOMAIN_PRESENT)
-                return a->flags & DOMAIN_PRESENT;
-        return a->seen_sec != b->seen_sec ? a->seen_sec > b->seen_sec : a->serial > b->serial;
+        list->records = *ret = records;
+        return 0;
 }
 
 static bool is_latest_of_member(const Inventory *inventory, const Policy *policy, const KnownDomain *entry) {
@@ -394,7 +446,7 @@ bool inventory_is_undefined(const Inventory *inventory, const Lookup *domain) {
                 if (!last || is_newer(entry, last))
                         last = entry;
         }
-        return last && !(last->flags & DOMAIN_TRANSIENT);
+        return last && !domain_is_target(last->flags & ~DOMAIN_PRESENT);
 }
 
 size_t inventory_uuids(

@@ -21,6 +21,11 @@ typedef enum DomainFlags {
         DOMAIN_SAVED = 1 << 4, /* it has a managed save image there */
 } DomainFlags;
 
+/* Whether a request can name the domain of an entry with these flags. A transient domain that has stopped is still confirmed off. */
+static inline bool domain_is_target(uint32_t flags) {
+        return flags & (DOMAIN_PRESENT | DOMAIN_TRANSIENT);
+}
+
 typedef struct KnownDomain {
         char uuid[WORKER_UUID_SIZE];
         uint32_t node, flags;
@@ -69,8 +74,9 @@ void inventory_annotate(
 const KnownDomain *inventory_get(const Inventory *inventory, uint32_t node, const WorkerRecord *record);
 bool inventory_is_on_peer(const Inventory *inventory, const char *name, const char *uuid);
 
-/* Appends the domains of the hosts that are missing from an answer to LIST. The caller frees the result, which the list borrows. */
-WorkerRecord *inventory_complete(const Inventory *inventory, QueryResult *list);
+/* Appends the targets that an answer to LIST lacks: the domains of the hosts that have not answered, and each stopped transient domain that
+ * was the last to have its name. The caller frees *ret, which the list borrows. It is NULL if nothing was appended. */
+int inventory_complete(const Inventory *inventory, QueryResult *list, WorkerRecord **ret);
 /* The domain that had this name or UUID last. */
 bool inventory_find(const Inventory *inventory, const char *text, CachedLocation *ret);
 /* For a domain that no host reports: false if it was transient, or belongs to a host that is unresponsive or was removed. */

@@ -253,14 +253,15 @@ void request_reply_list(const QueryResult *result, void *userdata) {
                 return;
         }
 
-        completed = inventory_complete(&request->dispatcher->inventory, &list);
-        if (list_build(list.records, list.n_records, request->initial_policy,
-                    request->dispatcher->rules.policy, &request->fence.requester, &records, &n) < 0) {
+        if (inventory_complete(&request->dispatcher->inventory, &list, &completed) < 0 ||
+                list_build(list.records, list.n_records, request->initial_policy,
+                        request->dispatcher->rules.policy, &request->fence.requester, &records, &n) < 0) {
                 request_fail(request, "failed to build the domain list", "failed");
                 return;
         }
-        (void) snprintf(reason, sizeof(reason), "%zu of %zu domains are shown%s%s", n,
-                list_count(result->records, result->n_records),
+        (void) snprintf(reason, sizeof(reason), "%zu of %zu domains are shown%s%s%s", n,
+                list_count(list.records, list.n_records),
+                completed ? "; some are known only from the inventory" : "",
                 result->last_error[0] ? "; incomplete: " : "", result->last_error);
         request_record(request, AUDIT_DONE, "allow", reason, "listed", NULL);
         request_reply_with(
@@ -303,7 +304,7 @@ static bool monitor_knows_target(const RequestContext *request) {
         for (size_t i = 0; i < inventory->n; i++) {
                 const KnownDomain *domain = &inventory->list[i];
 
-                if (domain->flags & DOMAIN_PRESENT &&
+                if (domain_is_target(domain->flags) &&
                         may_fence(&scope, &(PolicyDomain){ domain->name, domain->uuid, domain->labels }))
                         return true;
         }

@@ -121,8 +121,7 @@ int declaration_of_host(
         for (size_t i = 0; i < inventory->n; i++) {
                 const KnownDomain *known = &inventory->list[i];
 
-                /* A transient domain that has stopped is still confirmed off. */
-                if (known->flags & (DOMAIN_PRESENT | DOMAIN_TRANSIENT))
+                if (domain_is_target(known->flags))
                         domains[n++] = (DeclaredDomain){ policy_domain_of(known),
                                 .is_local =
                                         known->node == INVENTORY_LOCAL && known->flags & DOMAIN_PRESENT };

@@ -334,6 +334,8 @@ static bool on_done(const RequestResult *result, void *userdata) {
         Outcome *o = userdata;
 
         *o = (Outcome){ .done = true, .reply = result->reply, .n_records = result->n_records };
+        for (size_t i = 0; i < result->n_records && i < ELEMENTSOF(o->records); i++)
+                o->records[i] = result->records[i];
         return true;
 }
 

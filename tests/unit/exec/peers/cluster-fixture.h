@@ -65,6 +65,7 @@ typedef struct Outcome {
         bool done;
         Reply reply;
         size_t n_records;
+        Record records[8]; /* the first ones of a list */
         RequestContext *context;
 } Outcome;
 

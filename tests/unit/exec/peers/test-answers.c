@@ -4,6 +4,7 @@
  * gets the request. */
 
 #include "cluster-fixture.h"
+#include "policy/policy-data.h"
 
 #include <criterion/parameterized.h>
 
@@ -99,6 +100,19 @@ static void set_up(ClusterFixture *t, const Situation *s) {
         m[2].domains[2] = s->third;
 }
 
+static bool is_listed(ClusterFixture *t) {
+        Outcome o;
+
+        request(t, ACTION_LIST, "", LOOP_LIMIT_USEC * 2 / 3, &o);
+        loop_until(t->event, o.done);
+        cr_assert_eq(o.reply, REPLY_LIST);
+        cr_assert_leq(o.n_records, ELEMENTSOF(o.records));
+        for (size_t i = 0; i < o.n_records; i++)
+                if (streq(o.records[i].name, "web2"))
+                        return true;
+        return false;
+}
+
 static void check(const Situation *s, size_t i) {
         ClusterFixture t;
 
@@ -124,4 +138,43 @@ ParameterizedTestParameters(answers, table) {
 
 ParameterizedTest(size_t *cell, answers, table) {
         check(&situations[*cell / ELEMENTSOF(actions)], *cell % ELEMENTSOF(actions));
+}
+
+ParameterizedTestParameters(answers, a_list_shows_what_can_be_fenced) {
+        static size_t rows[ELEMENTSOF(situations)];
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++)
+                rows[i] = i;
+        return cr_make_param_array(size_t, rows, ELEMENTSOF(rows));
+}
+
+/* Pacemaker uses a device only for the nodes that it lists. It may also list those whose fence waits for a lost host. */
+ParameterizedTest(size_t *row, answers, a_list_shows_what_can_be_fenced) {
+        const Situation *s = &situations[*row];
+        bool exists = s->here.name || s->there.name || s->third.name || s->second_host;
+        ClusterFixture t;
+
+        fixture_start(&t);
+        set_up(&t, s);
+        cr_expect_eq(is_listed(&t), s->replies[0] == YES || exists, "%s", s->name);
+        if (s->second_host)
+                start_host(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
+        fixture_stop(&t);
+}
+
+Test(answers, monitor_succeeds_if_the_only_member_is_a_stopped_transient_domain) {
+        static const char group[] = "[Group]\nMembers=web2\nSources=key:default\n";
+        ClusterFixture t;
+        Policy *policy = policy_new(POLICY_DEFAULT_DENY);
+
+        cr_assert_eq(policy_parse_group(policy, "g", "g.conf", group, strlen(group), &(ConfError){}), 0);
+        policy_sort(policy);
+        fixture_start(&t);
+        set_up(&t, &(Situation){ .was_transient = true });
+        policy_unref(TAKE(t.members[0].dispatcher.rules.policy, policy));
+        hosts_domain_changed(t.members[1].hosts, NULL);
+        settle(&t);
+        cr_expect(is_listed(&t));
+        cr_expect_eq(ask(&t, ACTION_MONITOR, ""), REPLY_SUCCESS, "%s", t.members[0].record);
+        fixture_stop(&t);
 }

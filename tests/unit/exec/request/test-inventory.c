@@ -166,19 +166,80 @@ Test(inventory, a_name_can_have_meant_several_domains) {
         cr_expect_eq(inventory_uuids(&c, "web1", uuids, 1), 1);
 }
 
+/* What is appended to an answer with these records, as "NAME:LAST DIGIT OF THE UUID:STATE" or "[LABELS]". */
+static const char *appended(LookupKind kind, const WorkerRecord *answer, size_t n) {
+        static char text[256];
+        const Lookup lookup = { .kind = kind, .node = 2 };
+        QueryResult result = { .lookups = &lookup, .n_asked = 1, .records = answer, .n_records = n };
+        _cleanup_free_ WorkerRecord *records = NULL;
+        int used = 0;
+
+        cr_assert_eq(inventory_complete(&c, &result, &records), 0);
+        cr_assert(n == 0 || memcmp(result.records, answer, n * sizeof(*answer)) == 0);
+        text[0] = '\0';
+        for (size_t i = n; i < result.n_records; i++) {
+                const WorkerRecord *r = &result.records[i];
+
+                if (r->state == WORKER_STATE_LABELS)
+                        used += snprintf(text + used, sizeof(text) - (size_t) used, "[%s]", r->name);
+                else
+                        used += snprintf(text + used, sizeof(text) - (size_t) used, "%s%s:%c:%s",
+                                used > 0 ? " " : "", r->name, r->uuid[35],
+                                r->state == WORKER_STATE_RUNNING ? "on" : "off");
+        }
+        return text;
+}
+
+#define expect_appended(wanted, ...)                          \
+        do {                                                  \
+                const char *_text = appended(__VA_ARGS__);    \
+                cr_expect_str_eq(_text, wanted, "%s", _text); \
+        } while (0)
+
 Test(inventory, a_list_includes_the_domains_of_an_unresponsive_host) {
-        Lookup lookup = { .kind = LOOKUP_FOUND, .node = 2 };
-        QueryResult result = { .lookups = &lookup, .n_asked = 1 }, later = result;
+        list(3);
+        expect_appended("", LOOKUP_FOUND, domains, 3);
+        expect_appended("a name with\ta tab:2:off web1:1:on[blue green]", LOOKUP_UNREACHABLE, NULL, 0);
+        inventory_clear(&c, 2, DOMAIN_RUNNING);
+        expect_appended("a name with\ta tab:2:off web1:1:off[blue green]", LOOKUP_UNREACHABLE, NULL, 0);
+}
+
+Test(inventory, a_list_includes_a_stopped_transient_domain_but_no_undefined_one) {
+        const WorkerRecord labelled[] = { domains[3], domains[1] };
 
         list(4);
-        list(3);
-        cr_expect_null(inventory_complete(&c, &result));
-        lookup.kind = LOOKUP_UNREACHABLE;
-        _cleanup_free_ WorkerRecord *records = inventory_complete(&c, &result);
-        cr_assert_eq(result.n_records, 3);
-        cr_expect_arr_eq(records, domains, 3 * sizeof(*records));
+        expect_appended("", LOOKUP_FOUND, domains, 4);
+        inventory_replace(&c, 2, labelled, 2, c.serial);
+        /* The answer can precede the event. */
+        expect_appended("web3:3:on[blue green]", LOOKUP_FOUND, NULL, 0);
+        list(0);
+        expect_appended("web3:3:off[blue green]", LOOKUP_FOUND, NULL, 0);
+        expect_appended("web3:3:off[blue green]", LOOKUP_UNREACHABLE, NULL, 0);
+}
 
-        inventory_clear(&c, 2, DOMAIN_RUNNING);
-        _cleanup_free_ WorkerRecord *down = inventory_complete(&c, &later);
-        cr_expect(down && down[0].state == WORKER_STATE_SHUTOFF);
+Test(inventory, a_list_includes_only_the_last_domain_that_had_a_name) {
+        WorkerRecord next = {
+                .name = "web3", .uuid = VM("4"), .state = WORKER_STATE_RUNNING, .transient = 1
+        };
+
+        list(4);
+        list(0);
+        expect_appended("", LOOKUP_FOUND, &next, 1);
+        inventory_replace(&c, 2, &next, 1, c.serial);
+        list(0);
+        expect_appended("web3:4:off", LOOKUP_FOUND, NULL, 0);
+
+        next.transient = 0;
+        inventory_replace(&c, 2, &next, 1, c.serial);
+        list(0);
+        cr_expect(is_undefined("web3"));
+        expect_appended("", LOOKUP_FOUND, NULL, 0);
+}
+
+Test(inventory, a_list_omits_the_former_name_of_a_running_domain) {
+        const WorkerRecord renamed = { .name = "new", .uuid = VM("3"), .state = WORKER_STATE_RUNNING };
+
+        list(4);
+        inventory_replace(&c, 2, &renamed, 1, c.serial);
+        expect_appended("", LOOKUP_FOUND, &renamed, 1);
 }
