@@ -80,7 +80,9 @@ one file descriptor, or leaves 2048 replies or 64 MiB unread.
 
 A reload (*systemctl reload*, or SIGHUP) rereads settings, groups and keys, see *fence-virt.conf*(5). The last valid
 configuration is kept in _/var/lib/fence-virt/accepted_; credentials and removed keys are not restored from it.
-*systemctl status* shows problems, such as files that were changed but not reloaded.
+*systemctl status* shows problems, such as files that were changed but not reloaded. While it shows an error of libvirt,
+the executor checks libvirt again, at intervals that grow to 16 seconds. An error of an oVirt engine or a fence agent stays until
+the next request, because repeated logins can lock an account.
 
 A reload also validates _channels.conf_ and the files with passwords (_manager.conf_, _delegate.conf_, _power.conf_,
 _amqp.conf_), including access to _CaFile=_ and each _Agent=_. An error there fails the reload, but does not prevent a

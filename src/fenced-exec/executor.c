@@ -256,7 +256,7 @@ void executor_status(const Executor *executor, char *buffer, size_t size) {
                 (void) snprintf(
                         buffer, size, "The start gate is closed: %s", hosts_gate_reason(executor->hosts));
         else if (format_backend_error(executor, &executor->dispatcher.backends, buffer, size) ||
-                 (rules->settings->backend != BACKEND_DELEGATE && /* such hosts often lack libvirt */
+                 (backend_kind_needs_libvirt(rules->settings->backend) &&
                          format_backend_error(executor, &executor->dispatcher.local, buffer, size))) {
                 size_t n = strlen(buffer);
 

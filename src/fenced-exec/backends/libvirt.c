@@ -94,7 +94,8 @@ int hypervisor_new(sd_event *event, const char *worker_path, const char *uri, Ba
                 .spawn_error = "no worker process could be started",
                 .unresponsive_error = "libvirt does not answer",
                 .spawn = spawn_job_worker,
-                .free_slot = request_client_slot };
+                .free_slot = request_client_slot,
+                .may_recheck = true };
 
         return queue_new(event, &kind, worker_path, uri, ret);
 }

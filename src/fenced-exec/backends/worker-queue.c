@@ -10,6 +10,10 @@
 /* Time allowed for a restart of the service that the workers connect to. */
 #define RESTART_USEC (5 * USEC_PER_SEC)
 
+/* The pause before each ping of a backend with an error doubles from the first to the second. */
+#define RECHECK_MIN_USEC USEC_PER_SEC
+#define RECHECK_MAX_USEC (16 * USEC_PER_SEC)
+
 enum { ATTEMPTS_MAX = 2, ATTEMPTS_TO_FINISH_MAX = 5 };
 
 typedef struct WorkerQueue WorkerQueue;
@@ -50,6 +54,7 @@ struct WorkerQueue {
         uint64_t connect_timeout_usec, ended_here_usec;
         bool only_host, has_peers;
         bool is_direct; /* its workers can do without the daemon */
+        bool rechecks; /* it is pinged while it has an error */
 
         JobList waiting, active;
         size_t n_jobs;
@@ -62,6 +67,8 @@ struct WorkerQueue {
         uint64_t activity_usec;
         QueuedJob *ping;
         sd_event_source *watchdog;
+        sd_event_source *recheck; /* armed only while the backend has an error */
+        uint64_t recheck_pause_usec; /* the last one, or 0 */
         sd_event_source *client_slot_request; /* see QueueKind.free_slot */
 };
 
@@ -122,7 +129,20 @@ static void job_free(QueuedJob *job) {
         backend_unref(&q->backend);
 }
 
+/* Only the result of a job clears the backend's last error, and an idle host has no jobs. */
+static void update_recheck(WorkerQueue *q) {
+        if (!q->rechecks || !q->backend.last_error[0]) {
+                q->recheck_pause_usec = 0;
+                (void) sd_event_source_set_enabled(q->recheck, SD_EVENT_OFF);
+        } else if (sd_event_source_get_enabled(q->recheck, NULL) == 0) {
+                if (q->recheck_pause_usec < RECHECK_MAX_USEC)
+                        q->recheck_pause_usec = 2 * q->recheck_pause_usec ?: RECHECK_MIN_USEC;
+                event_arm(q->recheck, event_now(q->backend.event) + q->recheck_pause_usec);
+        }
+}
+
 static void job_finish(QueuedJob *job, const WorkerEvent *event, const WorkerRecord *records) {
+        update_recheck(queue_of(job));
         task_report(&job->task, event, records);
         job_free(job);
 }
@@ -469,7 +489,7 @@ static void mark_unresponsive(WorkerQueue *q, uint64_t now) {
 
 static void on_pinged(Task *t, const WorkerEvent *result, const WorkerRecord *records, void *userdata) {}
 
-/* Tests whether the backend hangs, or only the domain of one job. */
+/* Tests the backend itself, rather than the domain of one job. */
 static void send_ping(WorkerQueue *q, uint64_t now) {
         static const TaskHandler handler = { .done = on_pinged };
         const TaskRequest request = { .kind = WORKER_JOB_PING,
@@ -478,6 +498,16 @@ static void send_ping(WorkerQueue *q, uint64_t now) {
 
         if (task_new(&q->backend, &request, &handler, NULL, &t) >= 0)
                 q->ping = (QueuedJob *) t;
+}
+
+static int on_recheck(sd_event_source *source, uint64_t usec, void *userdata) {
+        WorkerQueue *q = userdata;
+
+        if (!q->ping)
+                send_ping(q, event_now(q->backend.event));
+        if (!q->ping) /* otherwise its result decides */
+                update_recheck(q);
+        return 0;
 }
 
 /* Requests a connection slot while any worker has had its job since before_usec. */
@@ -520,6 +550,7 @@ static void queue_free(Backend *b) {
                 slot_free(LIST_FIRST(&q->slots));
         sd_event_source_disable_unref(q->dispatch);
         sd_event_source_disable_unref(q->watchdog);
+        sd_event_source_disable_unref(q->recheck);
         sd_event_source_disable_unref(q->idle);
         sd_event_source_disable_unref(q->client_slot_request);
         free(q);
@@ -554,6 +585,9 @@ int queue_new(sd_event *event, const QueueKind *kind, const char *path, const ch
         r = event_add_timer(event, &q->watchdog, 10 * USEC_PER_MSEC, on_watchdog, q);
         if (r < 0)
                 return r;
+        r = event_add_timer(event, &q->recheck, 250 * USEC_PER_MSEC, on_recheck, q);
+        if (r < 0)
+                return r;
         r = event_add_timer(event, &q->idle, 5 * USEC_PER_SEC, on_idle, q);
         if (r < 0)
                 return r;
@@ -569,4 +603,6 @@ void queue_configure(Backend *b, const Settings *settings) {
         q->only_host = settings->only_host;
         q->has_peers = backend_kind_has_peers(settings->backend);
         q->ended_here_usec = settings->ended_here_usec;
+        q->rechecks = q->kind->may_recheck && backend_kind_needs_libvirt(settings->backend);
+        update_recheck(q);
 }

@@ -7,7 +7,7 @@
  * knows how far the job had progressed.
  *
  * The backend is unresponsive if it has jobs and has sent nothing for the connect timeout, not even the reply to a ping
- * on a separate connection. */
+ * on a separate connection. While it has an error, it is pinged until it has recovered; see QueueKind.may_recheck. */
 
 #include "backends/backend.h"
 #include "policy/settings.h"
@@ -26,7 +26,14 @@ typedef struct QueueKind {
         /* Optional. Frees a connection slot for workers that cannot connect, and calls queue_on_activity() on success.
          * *ret is unreferenced once no worker is waiting */
         void (*free_slot)(Backend *b, sd_event_source **ret);
+        /* It may be pinged without a request. Not so where a ping logs in, since repeated failures can lock the account */
+        bool may_recheck;
 } QueueKind;
+
+/* Hosts that delegate to fence agents often lack libvirt, so its errors do not count there. */
+static inline bool backend_kind_needs_libvirt(BackendKind kind) {
+        return kind != BACKEND_DELEGATE;
+}
 
 /* Borrows the kind and the path. Call queue_configure() before the first job. */
 int queue_new(sd_event *event, const QueueKind *kind, const char *path, const char *address, Backend **ret);

@@ -3,7 +3,7 @@
 /* Replaces fenced-worker in the executor's tests, and hangs, dies, stops or misbehaves on demand. The URI selects the
  * mode: fake:good, fake:other (has "elsewhere" instead of vm1..vm5), fake:down, fake:silent or fake:broken. A directory
  * may follow ("fake:good:/tmp/x"): the file "acts" there gets a line for each ACT that took effect, and the backend is
- * unreachable while the file "down" exists. Targets:
+ * unreachable while the file "down" exists. Each PING adds a line to "pings". Targets:
  *
  *   vm1..vm4 run, vm5 is off; their UUIDs end in the number; vm4 and vm5 have the label "red" if labels are requested
  *   hang     never answers; die: kills itself; stop: stops itself; ambiguous...: is reported as ambiguous
@@ -258,6 +258,8 @@ static void list_ports(const WorkerJob *j) {
 static void serve(const WorkerJob *j) {
         WorkerEvent e = event_for(j, WORKER_EVENT_RESULT, WORKER_OK);
 
+        if (j->kind == WORKER_JOB_PING)
+                (void) append_line("pings", j);
         if (strncmp(uri, "fake:silent", 11) == 0)
                 hang();
         if (strncmp(uri, "fake:broken", 11) == 0) {

@@ -8,7 +8,9 @@
 
 #include "backends/libvirt.h"
 #include "backends/query.h"
+#include "basic/text-file.h"
 #include "jobs.h"
+#include "scratch.h"
 
 #define VM1 "00000000-0000-4000-8000-000000000001"
 
@@ -180,6 +182,98 @@ Test(hypervisor, queued_jobs_are_notified_of_an_unresponsive_backend) {
         }
         for (size_t i = 0; i < ELEMENTSOF(outcomes); i++)
                 task_cancel(outcomes[i].job);
+}
+
+static void recheck_set_up(void) {
+        set_up();
+        scratch_set_up();
+}
+
+static void recheck_tear_down(void) {
+        scratch_tear_down();
+        tear_down();
+}
+
+TestSuite(recheck, .init = recheck_set_up, .fini = recheck_tear_down);
+
+/* Returns a backend whose last job has failed. It is down until the file "down" is removed. */
+static Backend *start_with_error(void) {
+        char uri[256];
+        Outcome o;
+
+        (void) snprintf(uri, sizeof(uri), "fake:good:%s", scratch_path("."));
+        cr_assert_eq(text_file_write(scratch_path("down"), "", false), 0);
+        Backend *h = start(uri, 2);
+        ask(h, WORKER_JOB_RESOLVE, "vm1", LOOP_LIMIT_USEC, &o);
+        loop_until(event, o.n);
+        cr_assert_str_eq(h->last_error, "it is down");
+        return h;
+}
+
+static size_t count_pings(void) {
+        _cleanup_free_ char *text = NULL;
+        size_t n = 0;
+
+        (void) text_file_read(scratch_path("pings"), &text);
+        for (const char *p = text; p && *p; p++)
+                n += *p == '\n';
+        return n;
+}
+
+/* Longer than any pause that these tests reach. */
+static void expect_no_wake_up(void) {
+        while (sd_event_run(event, 0) > 0)
+                ;
+        cr_expect_eq(sd_event_run(event, 5 * USEC_PER_SEC), 0);
+}
+
+Test(recheck, an_error_is_cleared_without_a_request_and_then_the_pings_end) {
+        _cleanup_(backend_unrefp) Backend *h = start_with_error();
+
+        loop_until(event, count_pings() == 2);
+        cr_expect_str_eq(h->last_error, "it is down");
+        cr_assert_eq(unlink(scratch_path("down")), 0);
+        loop_until(event, !h->last_error[0]);
+        size_t n = count_pings();
+        /* The next pause would have been at most 8 s. */
+        for (uint64_t end = now_monotonic() + 9 * USEC_PER_SEC; now_monotonic() < end;)
+                cr_assert_geq(sd_event_run(event, 100 * USEC_PER_MSEC), 0);
+        cr_expect_eq(count_pings(), n);
+}
+
+Test(recheck, a_request_that_succeeds_ends_it) {
+        _cleanup_(backend_unrefp) Backend *h = start_with_error();
+        Outcome o;
+
+        cr_assert_eq(unlink(scratch_path("down")), 0);
+        ask(h, WORKER_JOB_RESOLVE, "vm1", LOOP_LIMIT_USEC, &o);
+        loop_until(event, o.n);
+        cr_expect_str_eq(h->last_error, "");
+        expect_no_wake_up();
+}
+
+Test(recheck, a_host_that_needs_no_libvirt_stays_idle_until_it_does) {
+        Settings s = {
+                .workers_max = 2, .connect_timeout_usec = LOOP_LIMIT_USEC, .backend = BACKEND_DELEGATE
+        };
+        _cleanup_(backend_unrefp) Backend *h = start_with_error();
+
+        queue_configure(h, &s);
+        expect_no_wake_up();
+        cr_assert_eq(unlink(scratch_path("down")), 0);
+        s.backend = BACKEND_LIBVIRT;
+        queue_configure(h, &s);
+        loop_until(event, !h->last_error[0]);
+}
+
+Test(recheck, the_error_of_a_lost_worker_is_cleared_too) {
+        _cleanup_(backend_unrefp) Backend *h = start("fake:good", 2);
+        Outcome o;
+
+        ask(h, WORKER_JOB_RESOLVE, "die", LOOP_LIMIT_USEC, &o);
+        loop_until(event, o.n);
+        cr_expect_str_neq(h->last_error, "");
+        loop_until(event, !h->last_error[0]);
 }
 
 Test(hypervisor, the_queue_is_bounded) {
