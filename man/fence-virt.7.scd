@@ -164,6 +164,26 @@ _on_ starts a domain on the host where it last ran, once the other hosts have ta
 fails if a host is down and the domain has shared disks. The restart of a _reboot_ needs that lock too, and is held while a host
 that may have the domain is unresponsive.
 
+## Images on a shared file system
+
+libvirt gives a writable image to QEMU's user when the domain starts, and to root when it cleans up after the domain. A fence does
+not wait for a late clean-up, as with a slow hook or a libvirt that hangs. If the guest has been started on another host by then,
+that instance can no longer open the image, and NFS refuses its writes. Extended attributes do not help: libvirt disregards the
+reference count that another host has stored there.
+
+To prevent this, shut the guest down, give the image to QEMU's user for good, and label the disk on every host:
+
+```
+<source file='/mnt/filer/web1.img'>
+  <seclabel model='dac' relabel='no'/>
+</source>
+```
+
+libvirt then leaves the backing files alone too, so that user must be able to read them. *fence-virtctl doctor* warns of members
+that lack the label, and prints the commands for those that are shut off. It covers disk images on NFS, SMB, CephFS, GFS2, OCFS2,
+GPFS, Lustre, BeeGFS, 9p and FUSE file systems. It does not warn with _OnlyHost=yes_, with _dynamic_ownership = 0_ in _qemu.conf_,
+or if the server squashes root.
+
 # UNITS
 
 The names below have the prefix _fence-virt-_. Only the units of the first four rows are enabled by the administrator, or by

@@ -322,6 +322,12 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 *tpm-not-persistent*
 	a fence would delete a transient member's TPM state
 
+*image-ownership*
+	a late clean-up by libvirt could take a shared image from the member's next instance; see *fence-virt*(7)
+
+*image-unresponsive*
+	the file system of a member's image does not answer
+
 *channel-missing*, *channel-invalid*
 	a member's channel is missing, or faulty
 

@@ -76,8 +76,8 @@ _$NO\_COLOR_ is set.
 
 *doctor*
 	Look for every known reason why fencing would fail, and print its cause and cure. Nothing is changed. Besides the
-	problems of *status*, it checks this host's files, units, channels, firewall, bridges and power devices, and the last
-	hour's denied and refused requests. *fence-virtctl-json*(5) lists the checks.
+	problems of *status*, it checks this host's files, units, shared images, channels, firewall, bridges and power devices,
+	and the last hour's denied and refused requests. *fence-virtctl-json*(5) lists the checks.
 
 	```
 	ok    libvirt answers in 3 ms, and has 14 domains
@@ -91,9 +91,9 @@ _$NO\_COLOR_ is set.
 	host powered off, or belongs on another machine is given in words only. Run *doctor* again afterwards, since one fault
 	can hide another.
 
-	It waits 15 seconds for the backend, 10 more for libvirt, and 45 for the power devices, which it checks anew. It cannot
-	see into guests. It asks firewalld about its zones, or else reads the chain INPUT of iptables and, if a
-	guests' bridge has an IPv6 address, of ip6tables; but no other nftables rules.
+	It waits 15 seconds for the backend, 10 for each of up to two queries of libvirt, 3 for the images, and 45 for the power
+	devices, which it checks anew. It cannot see into guests. It asks firewalld about its zones, or else reads the chain
+	INPUT of iptables and, if a guests' bridge has an IPv6 address, of ip6tables; but no other nftables rules.
 
 *test* _GROUP_
 	Run the checks of *doctor* for one group, without contacting power devices. No domain is touched.

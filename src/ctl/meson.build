@@ -8,6 +8,7 @@ ctl_sources = files(
         'doctor/context.c',
         'doctor/doctor.c',
         'doctor/hosts.c',
+        'doctor/images.c',
         'doctor/network.c',
         'doctor/transports.c',
         'health/bus.c',

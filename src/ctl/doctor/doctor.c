@@ -80,6 +80,7 @@ void doctor_examine(Doctor *d) {
         /* The causes on this host come first, since the problems of the model are often their effects. */
         doctor_check_configuration(d);
         doctor_check_backend(d);
+        doctor_check_images(d);
         doctor_check_listeners(d);
         doctor_check_peers(d);
         doctor_check_power(d);

@@ -4,6 +4,7 @@
 /* The checks of doctor and test. They share the facts about this host, and add their results to one list. No check changes the host or
  * the health model. */
 
+#include "basic/xml.h"
 #include "health/health.h"
 #include "util/domain-probe.h"
 #include "util/group-file.h"
@@ -40,6 +41,7 @@ const char *doctor_if_masked(const Doctor *d, const char *unit);
 
 void doctor_check_configuration(Doctor *d);
 void doctor_check_backend(Doctor *d);
+void doctor_check_images(Doctor *d);
 void doctor_check_listeners(Doctor *d);
 void doctor_check_peers(Doctor *d);
 void doctor_check_power(Doctor *d);
@@ -68,6 +70,14 @@ int doctor_load_error(bool json, int error);
 
 /* Prints the checks and a count of failures and warnings. */
 void doctor_print(const Problems *checks);
+
+/* images.c, for tests */
+
+bool qemu_conf_has_dynamic_ownership(const char *text);
+/* The <source> of each image whose owner libvirt resets when the domain stops. domain: a definition or a status file, or NULL. */
+xmlXPathObjectPtr domain_restored_sources(xmlDocPtr domain);
+/* A script for sed(1) that adds the <seclabel> to this element in the output of virsh dumpxml. NULL if that is not safe. */
+char *source_sed_script(const xmlNode *source);
 
 /* network.c, for tests */
 

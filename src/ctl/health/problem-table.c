@@ -390,6 +390,18 @@ static const ProblemType types[] = {
                 "libvirt deletes the state of an emulated TPM when a transient domain stops",
                 "make the domain persistent: save the output of virsh dumpxml --migratable --security-info, and pass it to virsh define. To keep it transient, add persistent_state='yes' to the TPM's <backend> as well, shut it down, undefine it with --keep-tpm --keep-nvram, and create it from that file" },
 
+        /* doctor/images.c */
+        { "image-ownership", WARN, "{subject} can lose access to {path} after a fence",
+                "the image is on {filesystem}, and libvirt gives it to root when it cleans up after the domain. If that is late, it locks out the instance that was started on another host meanwhile",
+                "shut {subject} down. In its XML on every host, add <seclabel model='dac' relabel='no'/> to the <source> of that disk, in place of any other label of that model. Before the next start, run chown {owner:q} {path:q}, and let that user read any backing files" },
+        { "image-ownership/stopped", WARN,
+                .cure = "add <seclabel model='dac' relabel='no'/> to the <source> of that disk, and give the image to QEMU's user, who must also be able to read any backing files. Do that on every host that defines {subject}, while it runs on none",
+                .commands = "virsh -c qemu:///system dumpxml --inactive --security-info {uuid} | sed {script} | virsh -c qemu:///system define /dev/stdin\nchown {owner} {path}" },
+        { "image-ownership/instance", WARN,
+                .cure = "the running instance lacks the <seclabel model='dac' relabel='no'/> in the <source> of that disk, and the definition is not affected. Shut {subject} down, and run chown {owner:q} {path:q} before the next start" },
+        { "image-unresponsive", WARN, "cannot examine the image {path} of {subject}",
+                "its file system has not answered within {seconds} s", "check that storage, and run doctor again" },
+
         /* doctor/hosts.c */
         { "peers", OK, "all {count} hosts answer" },
         { "peers-not-connected", FAIL, "this host is not connected to the other hosts",

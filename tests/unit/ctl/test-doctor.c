@@ -55,3 +55,66 @@ Test(doctor, rich_rules_open_the_port_or_reject_everything) {
                 cr_expect_eq(
                         firewalld_rich_rule(rows[i].rule, "tcp", 1229), rows[i].effect, "%s", rows[i].rule);
 }
+
+Test(doctor, dynamic_ownership_is_on_unless_a_line_turns_it_off) {
+        cr_expect(qemu_conf_has_dynamic_ownership(""));
+        cr_expect(qemu_conf_has_dynamic_ownership("#dynamic_ownership = 0\n# dynamic_ownership = 0"));
+        cr_expect(qemu_conf_has_dynamic_ownership("dynamic_ownership = 1\nremember_owner = 0\n"));
+        cr_expect_not(qemu_conf_has_dynamic_ownership("dynamic_ownership=0"));
+        cr_expect_not(qemu_conf_has_dynamic_ownership("user = \"a\"\n\n  dynamic_ownership = 0 # NFS\n"));
+}
+
+static xmlDocPtr domain_with(const char *label, const char *type, const char *disk) {
+        _cleanup_free_ char *xml = text_format(
+                "<domain>%s<devices><disk type='%s'>%s</disk></devices></domain>", label, type, disk);
+        xmlDocPtr document = xml_parse(xml, strlen(xml));
+
+        cr_assert_not_null(document, "%s", xml);
+        return document;
+}
+
+Test(doctor, libvirt_resets_the_owner_of_exclusive_writable_images_that_it_labels) {
+        static const struct {
+                const char *label, *type, *disk;
+                bool is_restored;
+        } rows[] = {
+                { "", "file", "<source file='/a'/>", true },
+                { "", "volume", "<source pool='p' volume='a'/>", true },
+                { "", "file", "<source file='/a'><seclabel model='selinux' relabel='no'/></source>", true },
+                { "", "file", "<source file='/a'><seclabel model='dac' relabel='yes'/></source>", true },
+                { "<seclabel type='none' model='apparmor'/>", "file", "<source file='/a'/>", true },
+                { "<seclabel type='static' model='dac' relabel='yes'/>", "file", "<source file='/a'/>",
+                        true },
+                { "", "file", "<source file='/a'><seclabel model='dac' relabel='no'/></source>" },
+                { "<seclabel type='static' model='dac' relabel='no'/>", "file", "<source file='/a'/>" },
+                { "<seclabel type='none' model='dac'/>", "file", "<source file='/a'/>" },
+                { "", "file", "<source file='/a'/><readonly/>" },
+                { "", "file", "<source file='/a'/><shareable/>" },
+                { "", "file", "<source file='/a' fdgroup='g'/>" },
+                { "", "file", "<source/><backingStore type='file'><source file='/b'/></backingStore>" },
+                { "", "block", "<source dev='/dev/sdb'/>" },
+                { "", "network", "<source protocol='rbd' name='a'/>" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_(xmlFreeDocp) xmlDocPtr domain =
+                        domain_with(rows[i].label, rows[i].type, rows[i].disk);
+                _cleanup_nodes_ xmlXPathObjectPtr sources = domain_restored_sources(domain);
+
+                cr_expect_eq(
+                        !!xml_item(sources, 0), rows[i].is_restored, "%s %s", rows[i].label, rows[i].disk);
+        }
+}
+
+Test(doctor, no_script_edits_a_source_with_children_or_special_characters) {
+        static const char *const disks[] = { "<source file='/a#b'/>", "<source file='/a&amp;b'/>",
+                "<source file='/a*'/>", "<source file='/a'><seclabel model='dac' relabel='yes'/></source>" };
+
+        for (size_t i = 0; i < ELEMENTSOF(disks); i++) {
+                _cleanup_(xmlFreeDocp) xmlDocPtr domain = domain_with("", "file", disks[i]);
+                _cleanup_nodes_ xmlXPathObjectPtr sources = domain_restored_sources(domain);
+
+                cr_assert_not_null(xml_item(sources, 0));
+                cr_expect_null(source_sed_script(xml_item(sources, 0)), "%s", disks[i]);
+        }
+}
