@@ -232,7 +232,6 @@ lab() {
 boot() {
         hosts_used=yes
         lab up "$@" >"$scratch/up" 2>&1 || die "host $1 does not boot: $(tail -n 1 "$scratch/up")"
-        [ ! -e "$(root_of "$1")/usr/bin/virsh" ] || install -D "$top/tests/harness/virsh" "$(root_of "$1")/usr/local/bin/virsh"
 }
 
 host_up() {

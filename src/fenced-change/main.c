@@ -7,9 +7,11 @@
 #include "basic/unix-connect.h"
 #include "client-slots.h"
 #include "protocol/wire.h"
+#include "qemu/activity.h"
 #include "qemu/change.h"
 #include "without-libvirt.h"
 
+#include <inttypes.h>
 #include <sys/socket.h>
 
 enum { CONNECT_SEC = 60 };
@@ -27,7 +29,7 @@ static bool is_logged(uint32_t kind) {
 
 static bool request_is_valid(const ChangeRequest *request) {
         bool has_uri = request->kind == CHANGE_CONNECT || request->kind == CHANGE_FREE_SLOT ||
-                       request->kind == CHANGE_OPEN_READ_ONLY || request->kind == CHANGE_READ_FILES;
+                       request->kind == CHANGE_OPEN_READ_ONLY || request->kind == CHANGE_READ_FILES || request->kind == CHANGE_READ_LOG;
 
         return request->kind > 0 && request->kind < _CHANGE_KIND_MAX &&
                memchr(request->uri, '\0', sizeof(request->uri)) &&
@@ -103,12 +105,22 @@ static int send_domain_files(const ChangeRequest *request) {
         return ipc_send_with_fd(STDIN_FILENO, IPC_CHANGE_REPLY, &reply, sizeof(reply), fd);
 }
 
+static int send_log_end(const char *name) {
+        uint64_t mark = 0;
+        LogEnd end = domain_log_end(name, &mark);
+        const ChangeReply reply = change_refuse(0, "%d %" PRIu64, (int) end, mark);
+
+        return ipc_send(STDIN_FILENO, IPC_FRAMED, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0);
+}
+
 /* Returns a negative errno if this process should exit. */
 static int serve_request(const ChangeRequest *request, IpcFraming framing, virConnectPtr *connection) {
         if (request->kind == CHANGE_OPEN_READ_ONLY)
                 return send_read_only_socket(request->uri);
         if (request->kind == CHANGE_READ_FILES)
                 return send_domain_files(request);
+        if (request->kind == CHANGE_READ_LOG)
+                return send_log_end(request->uri);
         ChangeReply reply = execute_request(request, framing, connection);
         if (is_logged(request->kind))
                 log_info("Asked to %s domain %s%s: %s", change_describe((ChangeKind) request->kind),

@@ -163,12 +163,13 @@ static void take_status(DomainReport *report) {
                 [VIR_DOMAIN_SHUTDOWN] = "shutdown",
                 [VIR_DOMAIN_CRASHED] = "crashed",
                 [VIR_DOMAIN_PMSUSPENDED] = "pmsuspended" };
-        const ActivitySample sample = activity_sample(report->name, report->uuid);
+        const DomainFiles sample = domain_files_read(report->name, report->uuid);
 
         for (size_t i = 0; i < ELEMENTSOF(states); i++)
                 if (states[i] && streq(states[i], sample.status.state))
                         report->state = (uint8_t) i;
-        report->activity = sample.activity;
+        report->activity = files_activity(&sample);
+        report->job = files_job(&sample);
         report->pid = (int32_t) strtol(sample.status.pid, NULL, 10);
         report->is_incoming =
                 report->state == VIR_DOMAIN_PAUSED && (streq(sample.status.job, STATUS_JOB_MIGRATION_IN) ||
@@ -187,8 +188,6 @@ static int write_report(Walk *walk, const char *name, const DomainFile *file, bo
         report.is_being_destroyed = destroy_is_pending(file->uuid);
         if (has_status)
                 take_status(&report);
-        else if (!walk->wants_all)
-                report.departure = domain_has_departed(name);
         if (walk->depth >= READ_IMAGES)
                 report.image = domain_has_image(name);
         if (walk->depth >= READ_IMAGES && report.image == PRESENCE_UNKNOWN)
@@ -249,8 +248,13 @@ static uint64_t file_time(const char *directory, const char *name) {
         return marker_time(directory, file);
 }
 
-/* An external snapshot or a pivot changes the disks in both files. If /run was full then, the status names a backing file. */
+/* An external snapshot or a pivot changes the disks in both files. If /run was full then, the status names a backing file. So it
+ * does while the snapshot is being taken. */
 static bool status_may_be_outdated(const char *name) {
+        DomainStatus status;
+
+        if (domain_status_read(name, &status) >= 0 && streq(status.job, "snapshot") && is_persistent(name))
+                return true;
         return file_time(LIBVIRT_DEFINITION_DIR, name) > file_time(LIBVIRT_STATUS_DIR, name);
 }
 
@@ -258,7 +262,7 @@ static bool status_may_be_outdated(const char *name) {
 static int keep_live_definition(Walk *walk, const char *name, const DomainFile *file, bool has_status) {
         if (status_may_be_outdated(name)) {
                 log_notice(
-                        "The definition of domain %s is newer than its status file, so it will restart from that definition.",
+                        "The definition of domain %s may be newer than its status file, so it will restart from that definition.",
                         file->uuid);
                 (void) change_domain(
                         NULL, &(ChangeContext){ DEFINITIONS_DIR }, CHANGE_FORGET_DEFINITION, file->uuid);

@@ -4,6 +4,7 @@
 #include "basic/file-io.h"
 #include "basic/log.h"
 #include "basic/names.h"
+#include "gate/held-start.h"
 #include "gate/start-lock.h"
 #include "protocol/wire.h"
 
@@ -160,6 +161,9 @@ bool intent_take_start_cancellation(const IntentFile *intent) {
 void intent_save(IntentFile *intent) {
         IntentRecord record = intent->content;
 
+        /* A worker of release 0.4.0 would carry it over to its own kill. */
+        if (record.phase != INTENT_KILL)
+                record.progress = (StoredProgress){};
         memcpy(record.version, INTENT_LOG_VERSION, sizeof(INTENT_LOG_VERSION));
         if (intent->fd >= 0 && pwrite(intent->fd, &record, sizeof(record), 0) != (ssize_t) sizeof(record))
                 log_warning(
@@ -261,4 +265,15 @@ bool intent_find_killed(const char *directory, const char *uri, const char *targ
                 *ret = record;
         }
         return found;
+}
+
+bool instance_is_later(
+        const DomainInstance *instance, const FenceRequest *request, const IntentRecord *last) {
+        bool is_of_last = last->phase == INTENT_START || (last->started && last->run.pid == instance->pid);
+        bool was_accepted_earlier = is_of_last ? last->request.received_usec <= request->received_usec
+                                               : held_made_last_start(request->uuid);
+
+        if (fence_request_wish(request) == ACTION_OFF && was_accepted_earlier)
+                return false;
+        return instance->started_usec > request->received_usec + 20 * USEC_PER_MSEC;
 }

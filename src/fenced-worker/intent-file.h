@@ -64,3 +64,8 @@ bool intent_was_killed(const IntentRecord *record, const char *uri);
 
 /* Finds such a kill by name or UUID, and also a domain that is being killed or started now. */
 bool intent_find_killed(const char *directory, const char *uri, const char *target, IntentRecord *ret);
+
+/* True if the instance began after the request was received. For an off request, one that fence-virt has started begins when that
+ * start was accepted. last: the domain's last operation. */
+bool instance_is_later(
+        const DomainInstance *instance, const FenceRequest *request, const IntentRecord *last);

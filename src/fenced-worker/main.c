@@ -4,8 +4,11 @@
 
 #include "audit/audit.h"
 #include "basic/log.h"
-#include "libvirt/backend.h"
+#include "jobs/run.h"
 #include "libvirt/event-loop.h"
+#include "libvirt/events.h"
+#include "libvirt/lookup.h"
+#include "worker/serve.h"
 
 #include <fcntl.h>
 #include <getopt.h>

@@ -62,6 +62,14 @@ void job_instance_forget(const char *directory, const char *uuid) {
         (void) unlink(job_instance_path(directory, uuid, path));
 }
 
+/* UINT64_MAX if there is no such instance. */
+static uint64_t job_instance_time(const char *directory, const char *uuid) {
+        char path[PATH_MAX];
+        struct stat st;
+
+        return stat(job_instance_path(directory, uuid, path), &st) < 0 ? UINT64_MAX : timespec_usec(&st.st_mtim);
+}
+
 StopKind job_instance_stop_kind(const char *directory, const char *uuid, const DomainStatus *status) {
         StopKind stop = status_stop_kind(status);
         bool seems_to_have_run = stop == STOP_HERE || stop == STOP_UNSEEN;
@@ -75,13 +83,30 @@ static int read_status(const char *name, DomainStatus *ret) {
         return r < 0 ? log_error_errno(r, "Domain %s: cannot read its status: %m", name) : 0;
 }
 
-/* log_has_open_migration() for the domain's log. */
-/* False without a log: libvirt can be configured not to write one. */
-static bool has_open_migration(const char *name) {
+/* Unread without a log: libvirt can be configured not to write one. */
+static LogInstance read_log(const char *name) {
         _cleanup_free_ char *tail = NULL;
         ssize_t n = domain_log_read(name, &tail);
 
-        return n > 0 && log_has_open_migration(tail, (size_t) n);
+        return n < 0 ? (LogInstance){} : log_last_instance(tail, (size_t) n);
+}
+
+static bool has_open_migration(const char *name) {
+        const LogInstance log = read_log(name);
+
+        return log.migration_usec > 0 && log_end(&log, log_mark_read(ABORTED_DIR, name)) != LOG_END_HERE;
+}
+
+/* Tells the workers that the markers cover the log's last instance, unless that began before since_usec (CLOCK_REALTIME). Without the
+ * record, they believe a log that may end with a migration. */
+static void record_watched(const char *name, const char *uuid, uint64_t since_usec) {
+        const LogInstance log = read_log(name);
+
+        if (log_end(&log, 0) <= LOG_END_HERE || log.start_usec < since_usec)
+                return;
+        int r = log_mark_record(WATCHED_DIR, uuid, log_mark(&log));
+        if (r < 0)
+                log_warning_errno(r, "Domain %s: cannot write to " WATCHED_DIR ", ignoring: %m", name);
 }
 
 static int log_marker_error(const char *name, int r) {
@@ -119,6 +144,8 @@ int lifecycle_started(const char *name, const char *uuid) {
                 return r;
         StartKind start = status_start_kind(&status);
 
+        if (start != START_ARRIVAL)
+                record_watched(name, uuid, 0);
         /* Existing markers remain valid, until lifecycle_stopped() knows better. */
         if (start == START_UNDECIDED)
                 return log_marker_error(name, job_instance_bind(HOOK_RUN_DIR, uuid, &status));
@@ -176,10 +203,13 @@ int lifecycle_stopped(const char *name, const char *uuid) {
         StopKind stop = read_status(name, &status) < 0 ? STOP_BEFORE_START
                                                        : job_instance_stop_kind(HOOK_RUN_DIR, uuid, &status);
         const char *why = why_on_other_host(name, uuid, stop);
+        uint64_t prepared_usec = job_instance_time(HOOK_RUN_DIR, uuid);
 
         job_instance_forget(HOOK_RUN_DIR, uuid);
         int r = write_stop_markers(uuid, stop, why);
-
+        /* A start that has failed early leaves the previous instance at the end of the log. */
+        if (r >= 0)
+                record_watched(name, uuid, stop == STOP_BEFORE_START ? prepared_usec : 0);
         if (why && stop != STOP_MIGRATED)
                 log_notice("Domain %s stopped here, but may be running on another host: %s", name, why);
         return log_marker_error(name, r);
@@ -331,5 +361,7 @@ int lifecycle_daemon_start(void) {
                 k = expire_markers(HOOK_STATE_DIR "/moved");
         if (k >= 0)
                 k = expire_markers(DEPARTED_DIR);
+        if (k >= 0)
+                k = expire_markers(WATCHED_DIR);
         return r < 0 ? r : k;
 }

@@ -67,7 +67,7 @@ if libcurl.found()
 endif
 
 domain_files_dep = declare_dependency(dependencies: [shared_dep, xml_dep], link_with: static_library('domain-files',
-        'qemu/domain-files.c', 'qemu/domain-status.c', dependencies: [shared_dep, xml_dep]))
+        'qemu/domain-files.c', 'qemu/domain-log.c', 'qemu/domain-status.c', 'qemu/quiet.c', dependencies: [shared_dep, xml_dep]))
 
 # NAME_dep -> sources, external libraries
 foreach name, library : {

@@ -22,7 +22,7 @@ without_file=$quick_start
 freeze() { host "$1" systemctl kill -s STOP "$2"; }
 thaw() { host "$1" systemctl kill -s CONT "$2"; }
 has_no_command_line() { prints_nothing host "$1" cat "/proc/$2/cmdline"; } # HOST PID
-is_shut_off() { host "$1" timeout 3 /usr/bin/virsh -q domstate "$2" | grep 'shut off'; }
+is_shut_off() { host "$1" timeout 3 virsh -q domstate "$2" | grep 'shut off'; }
 pulse_differs() { [ "$(pulse "$1")" != "$2" ]; }
 writes() { wait_until 30 pulse_differs "$1" "$(pulse "$1")"; }
 

@@ -1,16 +1,15 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A fence is answered when QEMU has exited. libvirt cleans up later, which takes 0.2 s, or as long as the storage or a hook hangs. */
+#include "libvirt/cleanup.h"
 
-#include "libvirt/backend.h"
 #include "libvirt/call-limit.h"
 #include "libvirt/event-loop.h"
+#include "libvirt/lookup.h"
+#include "qemu/pid-file.h"
 
 #include <stdio.h>
 
 #define POLL_USEC (10 * USEC_PER_MSEC)
-/* A reboot waits this long before it leaves the restart to fenced-gate. */
-#define OWN_CLEANUP_USEC (5 * USEC_PER_SEC)
 
 bool cleanup_is_pending(const char *name) {
         const QemuDomain qemu = qemu_domain(name, "");
@@ -46,9 +45,7 @@ static bool answers_about_domain(Libvirt *libvirt, Job *job, uint64_t deadline_u
         return answers && !call_limit_is_exceeded();
 }
 
-bool cleanup_await_own(Libvirt *libvirt, Job *job) {
-        uint64_t deadline_usec = now_monotonic() + (libvirt->is_direct ? CALL_LIMIT_USEC : OWN_CLEANUP_USEC);
-
+bool cleanup_await_libvirt(Libvirt *libvirt, Job *job, uint64_t deadline_usec) {
         if (libvirt->proof_method != PROOF_BY_PIDFD)
                 return true;
         if (!libvirt_await_destroy(libvirt, deadline_usec))
@@ -56,12 +53,10 @@ bool cleanup_await_own(Libvirt *libvirt, Job *job) {
         for (;;) {
                 if (libvirt_is_lost(libvirt))
                         libvirt_disconnect(libvirt);
-                if (answers_about_domain(libvirt, job, deadline_usec)) {
-                        libvirt->is_direct = false;
+                if (answers_about_domain(libvirt, job, deadline_usec))
                         return true;
-                }
                 libvirt_disconnect(libvirt);
-                if (libvirt->is_direct || now_monotonic() >= deadline_usec)
+                if (now_monotonic() >= deadline_usec)
                         return false;
                 loop_sleep(10 * POLL_USEC); /* libvirtd may be restarting */
         }

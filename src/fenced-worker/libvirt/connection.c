@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A worker's connections: to fenced-change, and to libvirt. */
+#include "libvirt/connection.h"
 
 #include "basic/names.h"
 #include "basic/unix-connect.h"
-#include "libvirt/backend.h"
 #include "libvirt/call-limit.h"
 #include "libvirt/event-loop.h"
 #include "libvirt/restricted-socket.h"
@@ -12,6 +11,8 @@
 
 #include <poll.h>
 #include <sys/socket.h>
+
+#define CLOSE_USEC (100 * USEC_PER_MSEC)
 
 /* Client of fenced-change. Workers have read-only access to the local libvirt, like any user, so fenced-change makes
  * their changes. On a remote connection, a worker has the identity given in the URI and makes changes itself. */
@@ -173,7 +174,7 @@ ChangeReply libvirt_kill_quiet(Libvirt *libvirt, const char *uuid, ChangeKind ki
 
 int libvirt_begin(Libvirt *libvirt, Job *job) {
         ChangeReply reply =
-                libvirt->is_read_only && !libvirt->is_direct ? change_connect(libvirt) : (ChangeReply){};
+                libvirt->is_read_only && libvirt->connection ? change_connect(libvirt) : (ChangeReply){};
 
         if (reply.error != 0)
                 return job_fail_errno(
@@ -213,6 +214,13 @@ bool libvirt_is_lost(Libvirt *libvirt) {
 int libvirt_fail(Libvirt *libvirt, Job *job, const char *what) {
         job_fail(job, "%s: %s", what, libvirt_error());
         return libvirt_is_lost(libvirt) ? -ENOTCONN : -EIO;
+}
+
+int libvirt_fail_needed(Job *job, const char *why) {
+        job_set_result(job, WORKER_UNREACHABLE,
+                "libvirt does not answer, and is needed for this domain: %s. Check libvirtd or virtqemud",
+                why);
+        return -ENOTCONN;
 }
 
 TimedCall *libvirt_abandon(Libvirt *libvirt, TimedCall *timed) {
@@ -329,6 +337,12 @@ int libvirt_connect(Libvirt *libvirt, Job *job) {
 void libvirt_disconnect(Libvirt *libvirt) {
         if (libvirt->helper != HELPER_STARTED)
                 libvirt->change_fd = safe_close(libvirt->change_fd);
+        /* Closing is a call like any other, and libvirtd may have begun to hang since the last one. */
+        bool needs_limit = libvirt->connection && libvirt->is_read_only && call_limit_deadline() == UINT64_MAX;
+        if (needs_limit)
+                call_limit_begin(CLOSE_USEC, UINT64_MAX);
         close_connection(libvirt);
+        if (needs_limit)
+                call_limit_end();
         call_limit_forget();
 }

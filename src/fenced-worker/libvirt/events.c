@@ -3,7 +3,7 @@
 /* fenced-worker --events: reports libvirt's lifecycle events until the executor exits. Each is a WorkerEvent with
  * name, UUID and state; one without a UUID means that events may have been missed. */
 
-#include "libvirt/backend.h"
+#include "libvirt/events.h"
 #include "libvirt/event-loop.h"
 
 #define RECONNECT_USEC (2 * USEC_PER_SEC)

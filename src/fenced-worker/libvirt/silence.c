@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What the workers remember about calls that libvirt has not answered. Each is the time of a file. */
+#include "libvirt/silence.h"
 
 #include "basic/hash.h"
 #include "basic/marker.h"
 #include "basic/names.h"
-#include "libvirt/backend.h"
 #include "libvirt/call-limit.h"
 
 #include <stdio.h>
 
+/* Each fact is the time of a file. */
 #define SILENT_DIR  EXEC_RUN_DIR "/silent"
 #define ANY_CALL    "any"
 #define CONNECTING  "daemon"

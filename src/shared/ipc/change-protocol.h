@@ -13,9 +13,7 @@
 #define CHANGE_BUDGET_UNIT_USEC (10 * USEC_PER_MSEC)
 
 #define CHANGE_NO_IMAGE "there is none"
-#define CHANGE_JOB_SENT "migration out, all memory sent"
-/* The status file has no migration, but may be stale: the log has one, or cannot be read. */
-#define CHANGE_JOB_UNCONFIRMED "unconfirmed"
+#define CHANGE_ABORTED_EARLY "aborted before all memory was sent"
 #define CHANGE_EXITED          "QEMU has exited"
 #define CHANGE_CANNOT_SIGNAL   "fenced-change lacks CAP_KILL"
 
@@ -26,7 +24,7 @@ typedef enum ChangeKind {
         CHANGE_KILL,
         /* The same, but saves its live definition for CHANGE_RESTART */
         CHANGE_KILL_FOR_REBOOT,
-        /* Aborts its outgoing migration. VIR_ERR_OPERATION_TIMEOUT: libvirt is still trying */
+        /* Aborts its outgoing migration. VIR_ERR_OPERATION_TIMEOUT: libvirt is still trying. The message may be CHANGE_ABORTED_EARLY */
         CHANGE_ABORT_MIGRATION,
         /* Deletes its managed save image; for the drivers whose images fenced-gate cannot keep. The reply's message is CHANGE_NO_IMAGE if there was none */
         CHANGE_REMOVE_MANAGED_SAVE,
@@ -41,8 +39,7 @@ typedef enum ChangeKind {
         CHANGE_FORGET_DEFINITION,
         /* Like CHANGE_START, but prefers the saved definition, which includes hot-plugged devices */
         CHANGE_RESTART,
-        /* Reads its current job from libvirt's status file, for a domain whose job cannot be queried. The reply's message
-         * has libvirt's name of the job, CHANGE_JOB_SENT or CHANGE_JOB_UNCONFIRMED */
+        /* Refused. A worker of release 0.4.0 then asks libvirt for the domain's job */
         CHANGE_READ_JOB,
         /* Saves its live definition now, in case CHANGE_KILL_FOR_REBOOT cannot */
         CHANGE_KEEP_DEFINITION,
@@ -56,6 +53,8 @@ typedef enum ChangeKind {
         CHANGE_SIGNAL,
         /* The same, but saves its live definition for CHANGE_RESTART */
         CHANGE_SIGNAL_FOR_REBOOT,
+        /* Reads the log of the domain whose name is in `uri`. The reply's message has a LogEnd and the log_mark(), as decimal numbers */
+        CHANGE_READ_LOG,
         _CHANGE_KIND_MAX,
 } ChangeKind;
 
@@ -70,7 +69,7 @@ typedef struct ChangeRequest {
         uint32_t kind; /* ChangeKind */
         char uuid[DOMAIN_UUID_SIZE]; /* of the domain; "" if the request has a `uri` */
         union {
-                char uri[256]; /* CONNECT, FREE_SLOT, OPEN_READ_ONLY: see daemon-uri.h. READ_FILES; else "" */
+                char uri[256]; /* CONNECT, FREE_SLOT, OPEN_READ_ONLY: see daemon-uri.h. READ_FILES, READ_LOG; else "" */
                 struct {
                         char empty_uri;
                         Trace trace; /* with `uuid`. Zero before release 0.4.0 */
@@ -95,14 +94,16 @@ typedef struct DomainReport {
         uint8_t is_being_destroyed; /* a destroy of ours has not returned, so libvirt begins no start */
         uint8_t is_persistent;
         uint8_t image; /* Presence of a managed save image */
-        uint8_t departure; /* for a single domain without a status: Presence of a migration at the end of its log */
-        /* These four come from the status. */
+        uint8_t reserved; /* zero; release 0.4.0 reads it */
+        /* These five come from the status. */
         uint8_t state; /* virDomainState */
         uint8_t activity; /* Activity */
         uint8_t is_incoming; /* it may still run on the source of a migration */
+        uint8_t job; /* StatusJob */
         int32_t pid;
         uint32_t xml_size; /* with the NUL; 0 for a stopped domain among all */
 } DomainReport;
 
+static_assert(sizeof(DomainReport) == 440, "see IPC_VERSION");
 static_assert(sizeof(ChangeRequest) == 300, "see IPC_VERSION");
 static_assert(sizeof(ChangeReply) == 256, "see IPC_VERSION");

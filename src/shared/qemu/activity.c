@@ -9,12 +9,15 @@
 #include <limits.h>
 #include <stdio.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 
 #define CHECKPOINT_DIR "/var/lib/libvirt/qemu/checkpoint"
 
 #define FILE_USEC (500 * USEC_PER_MSEC)
 /* Once the domain is dead, giving up saves nothing. */
 #define FILE_AFTER_EXIT_USEC (2 * USEC_PER_SEC)
+
+enum { STATUS_SPACE = 1024 * 1024 }; /* for the new file, beside the old one */
 
 /* The functions for timed_call_start() get the domain's name in `uri`. */
 static TimedCall *start_for_name(int (*function)(LibvirtCall *call), const char *name) {
@@ -25,54 +28,57 @@ static int call_read_log(LibvirtCall *call) {
         return (int) domain_log_read(call->uri, &call->xml);
 }
 
-static Activity read_log(const char *name, uint64_t usec, char ret_start_time[static LOG_TIME_SIZE]) {
+/* Returns 0 or a negative errno. */
+static int read_log(const char *name, uint64_t usec, LogInstance (*parse)(const char *, size_t), LogInstance *ret) {
         _cleanup_(timed_call_freep) TimedCall *call = start_for_name(call_read_log, name);
         const LibvirtCall *log = timed_call_wait(call, now_monotonic() + usec);
 
         if (!log || log->value < 0)
-                return ACTIVITY_UNKNOWN;
-        log_start_time(log->xml, (size_t) log->value, ret_start_time);
-        return log_activity(log->xml, (size_t) log->value);
+                return log ? log->value : -ETIME;
+        *ret = parse(log->xml, (size_t) log->value);
+        return 0;
 }
 
-bool log_rules_out_migration(const char *name) {
-        Activity activity = read_log(name, FILE_USEC, (char[LOG_TIME_SIZE]){});
-
-        return activity == ACTIVITY_QUIET || activity == ACTIVITY_SAVE;
+static Presence presence_of(int r) {
+        return r >= 0 ? PRESENCE_YES : r == -ENOENT ? PRESENCE_NO : PRESENCE_UNKNOWN;
 }
 
-static bool is_split(const char *uuid) {
-        return migration_state_read(&marker_paths, uuid, NULL) == MIGRATION_SPLIT_BRAIN;
-}
+static bool has_space(const char *directory) {
+        struct statvfs fs;
 
-ActivitySample activity_sample(const char *name, const char *uuid) {
-        ActivitySample sample = {};
-
-        (void) migration_marker_stamp(&marker_paths, uuid, sample.marker_stamp);
-        if (domain_status_read(name, &sample.status) < 0)
-                return sample;
-        sample.activity = is_split(uuid) ? ACTIVITY_MIGRATION : status_activity(&sample.status);
-        if (sample.activity == ACTIVITY_QUIET)
-                sample.activity = read_log(name, FILE_USEC, sample.start_time);
-        return sample;
+        return statvfs(directory, &fs) >= 0 &&
+               (fs.f_blocks == 0 || (uint64_t) fs.f_bfree * fs.f_frsize >= STATUS_SPACE) &&
+               (fs.f_files == 0 || fs.f_ffree > 0);
 }
 
 /* The hook writes its markers before libvirt removes the status, so they are read after it. */
-bool activity_stayed_quiet(const char *name, const char *uuid, const ActivitySample *before) {
-        char start_time[LOG_TIME_SIZE] = "", stamp[MARKER_STAMP_SIZE];
-        DomainStatus status;
+static DomainFiles read_files(const char *name, const char *uuid, uint64_t usec) {
+        DomainFiles files = {};
 
-        if (before->activity != ACTIVITY_QUIET)
-                return false;
-        int r = domain_status_read(name, &status);
-        if (r != -ENOENT && (r < 0 || !streq(status.pid, before->status.pid) ||
-                                    status_activity(&status) != ACTIVITY_QUIET))
-                return false;
-        r = migration_marker_stamp(&marker_paths, uuid, stamp);
-        if ((r != -ENOENT && (r < 0 || !streq(stamp, before->marker_stamp))) || is_split(uuid))
-                return false;
-        return read_log(name, FILE_AFTER_EXIT_USEC, start_time) == ACTIVITY_QUIET &&
-               streq(start_time, before->start_time);
+        files.has_status = presence_of(domain_status_read_dated(name, &files.status, &files.status_usec));
+        if (files.status_usec > clock_usec(CLOCK_REALTIME))
+                files.status_usec = 0;
+        files.has_space = has_space(LIBVIRT_STATUS_DIR);
+        files.has_marker = presence_of(migration_marker_stamp(&marker_paths, uuid, files.marker_stamp));
+        files.is_split = migration_state_read(&marker_paths, uuid, NULL) == MIGRATION_SPLIT_BRAIN;
+        (void) read_log(name, usec, log_last_instance, &files.log);
+        return files;
+}
+
+DomainFiles domain_files_read(const char *name, const char *uuid) {
+        return read_files(name, uuid, FILE_USEC);
+}
+
+DomainFiles domain_files_read_after_exit(const char *name, const char *uuid) {
+        return read_files(name, uuid, FILE_AFTER_EXIT_USEC);
+}
+
+LogEnd domain_log_end(const char *name, uint64_t *ret_mark) {
+        LogInstance guest = {};
+        int r = read_log(name, FILE_USEC, log_last_guest, &guest);
+
+        *ret_mark = log_mark(&guest);
+        return r == -ENOENT ? LOG_END_HERE : log_end(&guest, log_mark_read(ABORTED_DIR, name));
 }
 
 static Presence presence_of_error(void) {
@@ -104,14 +110,6 @@ static int call_find_checkpoint(LibvirtCall *call) {
         return PRESENCE_NO;
 }
 
-static int call_find_departure(LibvirtCall *call) {
-        ssize_t size = domain_log_read(call->uri, &call->xml);
-
-        return size < 0                                      ? PRESENCE_UNKNOWN
-               : log_has_departure(call->xml, (size_t) size) ? PRESENCE_YES
-                                                             : PRESENCE_NO;
-}
-
 static Presence look_for(int (*function)(LibvirtCall *call), const char *name) {
         _cleanup_(timed_call_freep) TimedCall *call = start_for_name(function, name);
         const LibvirtCall *answer = timed_call_wait(call, now_monotonic() + FILE_USEC);
@@ -125,8 +123,4 @@ Presence domain_has_image(const char *name) {
 
 Presence domain_has_checkpoints(const char *name) {
         return look_for(call_find_checkpoint, name);
-}
-
-Presence domain_has_departed(const char *name) {
-        return look_for(call_find_departure, name);
 }

@@ -9,7 +9,6 @@
 #include "basic/names.h"
 #include "basic/xml.h"
 #include "protocol/wire.h"
-#include "qemu/activity.h"
 #include "qemu/destroy.h"
 #include "qemu/domain-files.h"
 
@@ -241,13 +240,17 @@ static ChangeReply destroy_for_reboot(virDomainPtr domain, const char *uuid, con
         return reply;
 }
 
-/* Aborts only a migration, not a backup or a dump. Returns 0 if there is none. */
+enum { ABORTED_NOTHING, ABORTED, ABORTED_EARLY };
+
+/* Aborts only a migration, not a backup or a dump. libvirt also accepts an abort that comes too late to have an effect. */
 static int call_abort_migration(LibvirtCall *call) {
         int operation = call_get_job_operation(call);
+        virDomainJobInfo info = {};
 
         if (operation != VIR_DOMAIN_JOB_OPERATION_MIGRATION_OUT)
-                return operation < 0 ? -1 : 0;
-        return virDomainAbortJob(call->domain) < 0 ? -1 : 1;
+                return operation < 0 ? -1 : ABORTED_NOTHING;
+        bool is_copying = virDomainGetJobInfo(call->domain, &info) >= 0 && info.memRemaining > 0;
+        return virDomainAbortJob(call->domain) < 0 ? -1 : is_copying ? ABORTED_EARLY : ABORTED;
 }
 
 static ChangeReply abort_migration(virDomainPtr domain, uint64_t budget_end_usec) {
@@ -257,24 +260,11 @@ static ChangeReply abort_migration(virDomainPtr domain, uint64_t budget_end_usec
 
         if (!answer)
                 return change_refuse(VIR_ERR_OPERATION_TIMEOUT, "libvirt did not answer in time");
-        return answer->value == 0
+        if (answer->value == ABORTED_EARLY)
+                return change_refuse(0, CHANGE_ABORTED_EARLY);
+        return answer->value == ABORTED_NOTHING
                        ? change_refuse(VIR_ERR_OPERATION_INVALID, "No outgoing migration is active")
                        : reply_of(answer);
-}
-
-static ChangeReply read_job(virDomainPtr domain) {
-        const char *name = virDomainGetName(domain);
-        DomainStatus status;
-        int r = name ? domain_status_read(name, &status) : -ENOENT;
-
-        if (r < 0)
-                return change_refuse(VIR_ERR_SYSTEM_ERROR, "Cannot read its status file: %s", strerror(-r));
-        if (streq(status.job, STATUS_JOB_MIGRATION_OUT) &&
-                status_restart_state(&status) == RESTART_UNSETTLED)
-                return change_refuse(0, CHANGE_JOB_SENT);
-        if (!starts_with(status.job, "migration") && !log_rules_out_migration(name))
-                return change_refuse(0, CHANGE_JOB_UNCONFIRMED);
-        return change_refuse(0, "%s", status.has_job ? status.job : "none");
 }
 
 /* An image that is older than a fence has been removed, or the hook refuses it. */
@@ -396,8 +386,6 @@ ChangeReply change_domain(
                 return abort_migration(domain, context->budget_end_usec);
         case CHANGE_KEEP_DEFINITION:
                 return keep_definition_early(domain, directory, uuid, context->budget_end_usec);
-        case CHANGE_READ_JOB:
-                return read_job(domain);
         case CHANGE_REMOVE_MANAGED_SAVE:
                 return remove_managed_save(domain);
         case CHANGE_START:

@@ -19,7 +19,8 @@
 
 typedef struct Destroying {
         QemuDomain qemu;
-        ActivitySample before;
+        DomainFiles before;
+        Activity activity; /* then */
         virDomainPtr domain; /* NULL without libvirt, as are the calls */
         TimedCall *destroy, *probe;
 } Destroying;
@@ -39,7 +40,7 @@ static DestroyProgress check_progress(bool probes_lock, void *userdata) {
 
         if (timed_call_wait(destroying->destroy, 0))
                 return DESTROY_RETURNED;
-        if (destroying->before.activity == ACTIVITY_QUIET)
+        if (destroying->activity == ACTIVITY_QUIET)
                 return DESTROY_MAY_KILL;
         if (timed_call_wait(destroying->probe, 0))
                 destroying->probe = timed_call_free(destroying->probe);
@@ -60,15 +61,22 @@ static void watch_process(const HungQemu *process, Destroying *destroying) {
                                          may_have_checkpoints, destroying });
 }
 
-/* QEMU can write to its PID file, but not to the status. */
+/* QEMU can write to its PID file, but not to the status. The hook cannot tell that a migration was aborted, and so gets a record. */
 static void sample_activity(Destroying *destroying, const HungQemu *process) {
-        destroying->before = activity_sample(destroying->qemu.name, destroying->qemu.uuid);
-        if (strtol(destroying->before.status.pid, NULL, 10) != process->pid)
-                destroying->before.activity = ACTIVITY_UNKNOWN;
+        const DomainFiles *files = &destroying->before;
+
+        destroying->before = domain_files_read(destroying->qemu.name, destroying->qemu.uuid);
+        destroying->activity =
+                strtol(files->status.pid, NULL, 10) == process->pid ? files_activity(files) : ACTIVITY_UNKNOWN;
+        if (destroying->activity == ACTIVITY_QUIET && files->log.migration_usec > 0)
+                (void) log_mark_record(ABORTED_DIR, destroying->qemu.name, files->log.migration_usec);
 }
 
 static bool has_stayed_quiet(const Destroying *destroying) {
-        return activity_stayed_quiet(destroying->qemu.name, destroying->qemu.uuid, &destroying->before);
+        if (destroying->activity != ACTIVITY_QUIET)
+                return false;
+        const DomainFiles after = domain_files_read_after_exit(destroying->qemu.name, destroying->qemu.uuid);
+        return files_stayed_quiet(&destroying->before, &after);
 }
 
 static bool exits_before_return(const HungQemu *process, TimedCall *destroy) {
@@ -137,8 +145,8 @@ SignalResult destroy_by_signals(const char *name, const char *uuid, const char *
         if (hung_qemu_open(&destroying.qemu, &process) < 0)
                 return refuse("its PID file does not name its QEMU", ret_why);
         sample_activity(&destroying, &process);
-        if (destroying.before.activity != ACTIVITY_QUIET)
-                return refuse(activity_describe(destroying.before.activity), ret_why);
+        if (destroying.activity != ACTIVITY_QUIET)
+                return refuse(activity_describe(destroying.activity), ret_why);
         if (pidfd_send_signal(process.pidfd, SIGTERM, NULL, 0) < 0 && errno != ESRCH)
                 return refuse("fenced-change may not send signals to its QEMU", ret_why);
         watch_process(&process, &destroying);

@@ -4,6 +4,7 @@
 /* Reads libvirt's files for a domain: the definition, the status and the log. */
 
 #include "basic/names.h"
+#include "qemu/domain-log.h"
 #include "qemu/domain-status.h"
 
 #define LIBVIRT_STATUS_DIR     "/run/libvirt/qemu" /* running domains */
@@ -18,8 +19,11 @@ int domain_file_open(const char *directory, const char *name, const char *suffix
 
 /* Reads the status of a running domain, which needs root. */
 int domain_status_read(const char *name, DomainStatus *ret);
+/* The same, with the time of the file (CLOCK_REALTIME). */
+int domain_status_read_dated(const char *name, DomainStatus *ret, uint64_t *ret_usec);
 
-/* Reads the end of its log as a string, which needs root too. Returns the length. */
+/* Reads the end of its log as a string, which needs root too. Goes on in the previous file if the last start has been rotated away. Returns
+ * the length. */
 ssize_t domain_log_read(const char *name, char **ret);
 
 /* Calls |each| for every domain that has a file in the directory, also after an error. Returns the

@@ -107,47 +107,6 @@ RestartState status_restart_state(const DomainStatus *status) {
         return RESTART_UNSETTLED;
 }
 
-static const char *find_last(const char *p, const char *end, const char *wanted) {
-        const char *found = NULL;
-
-        while ((p = memmem(p, (size_t) (end - p), wanted, strlen(wanted))))
-                found = p++;
-        return found;
-}
-
-#define LOG_START     ": starting up libvirt version"
-#define LOG_MIGRATION ": initiating migration\n"
-#define LOG_STOP      ": shutting down, reason="
-
-static bool last_instance_has(const char *log, size_t size, const char *text) {
-        return find_last(find_last(log, log + size, LOG_START) ?: log, log + size, text);
-}
-
-bool log_has_open_migration(const char *log, size_t size) {
-        return last_instance_has(log, size, LOG_MIGRATION) &&
-               !last_instance_has(log, size, LOG_STOP "shutdown\n");
-}
-
-bool log_has_departure(const char *log, size_t size) {
-        return last_instance_has(log, size, LOG_STOP "migrated\n");
-}
-
-Activity log_activity(const char *log, size_t size) {
-        if (last_instance_has(log, size, LOG_MIGRATION) || log_has_departure(log, size))
-                return ACTIVITY_MIGRATION;
-        if (!find_last(log, log + size, LOG_START))
-                return ACTIVITY_UNKNOWN;
-        return last_instance_has(log, size, LOG_STOP "saved\n") ? ACTIVITY_SAVE : ACTIVITY_QUIET;
-}
-
-void log_start_time(const char *log, size_t size, char ret[static LOG_TIME_SIZE]) {
-        const char *end = find_last(log, log + size, LOG_START), *begin = end;
-
-        while (begin && begin > log && begin[-1] != '\n' && end - begin < LOG_TIME_SIZE - 1)
-                begin--;
-        (void) snprintf(ret, LOG_TIME_SIZE, "%.*s", (int) (end - begin), begin ?: "");
-}
-
 typedef struct ActivityRow {
         const char *name, *reason; /* reason: NULL for any */
         Activity activity;
@@ -170,7 +129,8 @@ Activity status_activity(const DomainStatus *status) {
                 { STATUS_JOB_MIGRATION_OUT, NULL, ACTIVITY_MIGRATION },
                 { "save", NULL, ACTIVITY_SAVE },
                 { "start", NULL, ACTIVITY_START },
-                { "snapshot", NULL, ACTIVITY_SNAPSHOT },
+                /* It cannot move the guest, and libvirt resumes no snapshot by itself. */
+                { "snapshot", NULL, ACTIVITY_QUIET },
         };
         static const ActivityRow states[] = {
                 { "running", "unknown", ACTIVITY_QUIET },
@@ -199,14 +159,16 @@ Activity status_activity(const DomainStatus *status) {
                 { "paused", "post-copy failed", ACTIVITY_MIGRATION },
                 { "paused", "save", ACTIVITY_SAVE },
                 { "paused", "starting up", ACTIVITY_START },
-                { "paused", "snapshot", ACTIVITY_SNAPSHOT },
+                { "paused", "snapshot", ACTIVITY_QUIET },
                 { "shutdown", NULL, ACTIVITY_QUIET },
                 { "crashed", NULL, ACTIVITY_QUIET },
                 { "pmsuspended", NULL, ACTIVITY_QUIET },
         };
         Activity activity = find_activity(jobs, ELEMENTSOF(jobs), status->job, "");
+        /* An internal snapshot pauses the domain as a save does. */
+        bool is_internal_snapshot = streq(status->job, "snapshot") && streq(status->reason, "save");
 
-        if (activity == ACTIVITY_QUIET)
+        if (activity == ACTIVITY_QUIET && !is_internal_snapshot)
                 activity = find_activity(states, ELEMENTSOF(states), status->state, status->reason);
         return activity == ACTIVITY_QUIET && !status->complete ? ACTIVITY_START : activity;
 }

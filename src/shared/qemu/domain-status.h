@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Interprets a domain's status XML (/run/libvirt/qemu/NAME.xml) and log. No I/O. libvirt documents neither file;
+/* Interprets a domain's status XML (/run/libvirt/qemu/NAME.xml). No I/O. libvirt does not document it;
  * tests/lab/migration-state checks these assumptions against the installed version. */
 
 #include "basic/base.h"
@@ -40,7 +40,7 @@ typedef enum StopKind {
         STOP_BEFORE_START = 0, /* the guest never ran; existing markers remain valid */
         STOP_BEFORE_ARRIVAL, /* an incoming migration failed; the guest runs on the source */
         STOP_MIGRATED, /* the guest runs on another host */
-        STOP_HERE, /* the guest ran here until now, unless log_has_open_migration() */
+        STOP_HERE, /* the guest ran here until now, unless the log has an open migration */
         STOP_UNSEEN, /* as STOP_HERE, but it stopped earlier, while libvirtd was down */
 } StopKind;
 
@@ -51,14 +51,10 @@ StopKind status_stop_kind(const DomainStatus *status);
 typedef enum RestartState {
         RESTART_SETTLED = 0,
         RESTART_UNSETTLED, /* two hosts have the guest's memory, and either may run the guest */
-        RESTART_FROZEN, /* UNSETTLED if log_has_open_migration(), else a restored guest */
+        RESTART_FROZEN, /* UNSETTLED if the log has an open migration, else a restored guest */
 } RestartState;
 
 RestartState status_restart_state(const DomainStatus *status);
-
-/* True if the last instance began an outgoing migration and did not shut down afterwards. libvirt logs "destroyed" even
- * if the guest continues on the destination. The tail of the log is sufficient. */
-bool log_has_open_migration(const char *log, size_t size);
 
 /* What libvirt may be doing with the memory of a domain. Only the exit of a quiet one proves by itself that the guest has ended. */
 typedef enum Activity {
@@ -66,23 +62,12 @@ typedef enum Activity {
         ACTIVITY_MIGRATION,
         ACTIVITY_SAVE,
         ACTIVITY_START, /* also a restore, or the revert to a snapshot */
-        ACTIVITY_SNAPSHOT,
+        ACTIVITY_SNAPSHOT, /* only up to release 0.4.0, whose workers read these numbers */
         ACTIVITY_QUIET,
         _ACTIVITY_MAX,
 } Activity;
 
 Activity status_activity(const DomainStatus *status);
-
-/* For the last instance. A migration counts even if it was aborted, since the log does not tell. Unknown if its beginning has been
- * rotated away. */
-Activity log_activity(const char *log, size_t size);
-
-/* True if it has ended because of a migration. */
-bool log_has_departure(const char *log, size_t size);
-
-/* When the last instance began, as the log has it; "" if that line has been rotated away. */
-enum { LOG_TIME_SIZE = 32 };
-void log_start_time(const char *log, size_t size, char ret[static LOG_TIME_SIZE]);
 
 /* A clause, such as "it may be migrating". */
 const char *activity_describe(Activity activity);

@@ -4,6 +4,7 @@
 
 #include "basic/file-io.h"
 #include "basic/log.h"
+#include "basic/marker.h"
 #include "basic/names.h"
 #include "protocol/wire.h"
 #include "qemu/hook-state.h"
@@ -225,4 +226,17 @@ bool stale_marker_is_recorded(const char *directory, const MarkerPaths *paths, c
 
         return fd >= 0 && read_all(fd, recorded, sizeof(recorded) - 1) > 0 &&
                migration_marker_stamp(paths, uuid, stamp) == 0 && streq(recorded, stamp);
+}
+
+int log_mark_record(const char *directory, const char *file, uint64_t mark) {
+        char text[32];
+
+        (void) snprintf(text, sizeof(text), "%" PRIu64 "\n", mark);
+        return marker_write(directory, file, text, false);
+}
+
+uint64_t log_mark_read(const char *directory, const char *file) {
+        _cleanup_free_ char *text = strchr(file, '/') ? NULL : marker_read(directory, file);
+
+        return text ? strtoull(text, NULL, 10) : 0;
 }

@@ -67,3 +67,13 @@ void stale_marker_record(const char *directory, const MarkerPaths *paths, const 
 
 /* True if the hook's current marker is the one recorded as stale. */
 bool stale_marker_is_recorded(const char *directory, const MarkerPaths *paths, const char *uuid);
+
+/* Records that say what libvirt's log does not: where the guest was after the line with a log_mark(). Each holds that number.
+ *
+ *   WATCHED_DIR/UUID  the hook has seen that instance, so its markers apply
+ *   KILLED_DIR/UUID   a worker has proven that the guest ended here
+ *   ABORTED_DIR/NAME  fenced-change has seen that this migration left the guest here */
+
+int log_mark_record(const char *directory, const char *file, uint64_t mark);
+/* 0 if there is none. */
+uint64_t log_mark_read(const char *directory, const char *file);

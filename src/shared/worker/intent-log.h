@@ -24,6 +24,11 @@ typedef enum IntentPhase {
         INTENT_COMPLETED, /* the audit record is written */
 } IntentPhase;
 
+/* How far a kill has come; see fenced-worker/rules/kill.h. Up to release 0.4.0 this was padding, and zero. */
+typedef struct StoredProgress {
+        uint8_t stage, doubt, origin;
+} StoredProgress;
+
 typedef struct IntentRecord {
         char version[16];
         char uri[256]; /* of the hypervisor */
@@ -41,6 +46,7 @@ typedef struct IntentRecord {
         bool only_here; /* no other host can run the domain */
         /* the result has not reached a requester: mirrors a file that the executor removes on delivery */
         bool undelivered;
+        StoredProgress progress; /* INTENT_KILL */
         WorkerEvent result; /* INTENT_COMPLETED */
 } IntentRecord;
 

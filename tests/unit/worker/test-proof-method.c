@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "libvirt/backend.h"
+#include "libvirt/connection.h"
 
 #include <criterion/criterion.h>
 

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Hands managed save images to fenced-gate, since a worker can neither see nor move them. */
+#include "actions/images.h"
 
 #include "basic/log.h"
 #include "gate/saved-image.h"
-#include "libvirt/backend.h"
 #include "libvirt/event-loop.h"
 
 #define POLL_USEC    (10 * USEC_PER_MSEC)

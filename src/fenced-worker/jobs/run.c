@@ -1,21 +1,28 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Chooses who serves a job. For qemu:///system, these are tried in turn:
+/* Decides how long a job waits for libvirt. For qemu:///system, its handler runs up to three times:
  *
- *   libvirt   as long as it answers each call within CALL_LIMIT_USEC
- *   direct    from its files and the kernel, if they suffice
- *   libvirt   again, until the deadline. If it stays silent, the reply is the reason why they did not suffice */
+ *   with libvirt   as long as that answers each call within CALL_LIMIT_USEC
+ *   without it     so that the rules have only its files and the kernel
+ *   with it again  if those did not suffice, until the deadline. If it stays silent, the reply is the reason why they did not */
+
+#include "jobs/run.h"
 
 #include "basic/names.h"
-#include "libvirt/backend.h"
+#include "intent-file.h"
+#include "jobs/handlers.h"
 #include "libvirt/call-limit.h"
+#include "libvirt/cleanup.h"
 #include "libvirt/event-loop.h"
+#include "libvirt/lookup.h"
+#include "libvirt/reports.h"
+#include "libvirt/silence.h"
 #include "protocol/wire.h"
 #include "qemu/daemon-uri.h"
 
 #include <stdio.h>
 
-/* A call that was cut off keeps a thread of libvirtd, so its domain is served directly for a while. Other jobs, like the later ones of the
+/* A call that was cut off keeps a thread of libvirtd, so its domain does without libvirt for a while. Other jobs, like the later ones of the
  * same request, wait only this long meanwhile. */
 #define SILENT_LIMIT_USEC (250 * USEC_PER_MSEC)
 #define HOOK_POLL_USEC    (100 * USEC_PER_MSEC)
@@ -26,49 +33,43 @@
 
 #define SILENT "libvirt does not answer"
 
-typedef int (*JobHandler)(Libvirt *libvirt, Job *job);
-
+/* Succeeds if the fence of a quiet domain would. */
 static int libvirt_ping(Libvirt *libvirt, Job *job) {
+        _cleanup_(reports_done) Reports none = {}; /* no domain has the name "/" */
         unsigned long version;
 
+        if (!libvirt->connection)
+                return reports_read(libvirt, "/", READ_DEFINITIONS, &none) >= 0 && none.can_signal
+                               ? job_set_result(job, WORKER_OK, SILENT "; fences use signals")
+                               : -ENOTCONN;
         if (virConnectGetLibVersion(libvirt->connection, &version) < 0)
                 return libvirt_fail(libvirt, job, "Cannot get the libvirt version");
         job->result.result = WORKER_OK;
         return 0;
 }
 
-/* Succeeds if a fence of a quiet domain would. */
-static int direct_ping(Libvirt *libvirt, Job *job) {
-        _cleanup_(direct_domains_done) DirectDomains domains = {};
-
-        if (direct_read(libvirt, "/", READ_DEFINITIONS, &domains) < 0 ||
-                !domains.can_signal) /* no domain has that name */
-                return -ENOTCONN;
-        return job_set_result(job, WORKER_OK, SILENT "; fences use signals");
-}
-
 static const struct {
-        JobHandler libvirt, direct;
+        int (*run)(Libvirt *libvirt, Job *job);
+        bool needs_libvirt;
 } handlers[_WORKER_JOB_MAX] = {
-        [WORKER_JOB_PING] = { libvirt_ping, direct_ping },
-        [WORKER_JOB_RESOLVE] = { libvirt_resolve, direct_resolve },
-        [WORKER_JOB_ACT] = { libvirt_act, libvirt_act },
-        [WORKER_JOB_LIST] = { libvirt_list, direct_list },
-        [WORKER_JOB_IDENTIFY_PROCESS] = { libvirt_identify_process, direct_identify_process },
-        [WORKER_JOB_IDENTIFY_CID] = { libvirt_identify_cid, direct_identify_cid },
-        [WORKER_JOB_IDENTIFY_PORT] = { libvirt_identify_port, direct_identify_port },
-        [WORKER_JOB_LIST_PORTS] = { libvirt_list_ports },
-        [WORKER_JOB_FINISH] = { libvirt_finish, libvirt_finish },
-        [WORKER_JOB_LIST_SHARED] = { libvirt_list_shared },
-        [WORKER_JOB_ABSENCE] = { libvirt_absence, libvirt_absence },
+        [WORKER_JOB_PING] = { libvirt_ping },
+        [WORKER_JOB_RESOLVE] = { libvirt_resolve },
+        [WORKER_JOB_ACT] = { libvirt_act },
+        [WORKER_JOB_LIST] = { libvirt_list },
+        [WORKER_JOB_IDENTIFY_PROCESS] = { libvirt_identify_process },
+        [WORKER_JOB_IDENTIFY_CID] = { libvirt_identify_cid },
+        [WORKER_JOB_IDENTIFY_PORT] = { libvirt_identify_port },
+        [WORKER_JOB_LIST_PORTS] = { libvirt_list_ports, true },
+        [WORKER_JOB_FINISH] = { libvirt_finish },
+        [WORKER_JOB_LIST_SHARED] = { libvirt_list_shared, true },
+        [WORKER_JOB_ABSENCE] = { libvirt_absence },
 };
 
 /* The status is to show that libvirt is down, and only libvirt can start a domain. */
-static JobHandler find_direct_handler(const Job *job) {
+static bool needs_libvirt(const Job *job) {
         bool is_start = job->input.kind == WORKER_JOB_ACT && job->input.request.action == ACTION_ON;
 
-        return is_start || job->input.flags & WORKER_JOB_CHECK_CHANGE ? NULL
-                                                                      : handlers[job->input.kind].direct;
+        return is_start || job->input.flags & WORKER_JOB_CHECK_CHANGE || handlers[job->input.kind].needs_libvirt;
 }
 
 static void clear_result(Libvirt *libvirt, Job *job) {
@@ -114,7 +115,7 @@ static Attempt ask_libvirt(Libvirt *libvirt, Job *job, const char *cleaned_up) {
                         !cleanup_await(job, cleaned_up, now_monotonic() + CLEANUP_USEC))
                         return give_up_waiting(libvirt, job, ATTEMPT_AVOIDED);
                 libvirt->budget_end_usec = now_monotonic() + KILL_BUDGET_USEC;
-                int r = is_connected ? handlers[job->input.kind].libvirt(libvirt, job) : -ENOTCONN;
+                int r = is_connected ? handlers[job->input.kind].run(libvirt, job) : -ENOTCONN;
 
                 /* The handler may have taken a call that was cut off for an answer. */
                 if (call_limit_is_exceeded() && !job->has_asked)
@@ -141,23 +142,23 @@ static Attempt ask_libvirt_within(Libvirt *libvirt, Job *job, uint64_t usec, con
 }
 
 /* If it is not served, the result is the better of the two reasons. */
-static bool serve_directly(Libvirt *libvirt, Job *job, JobHandler handler) {
+static bool serve_without_libvirt(Libvirt *libvirt, Job *job) {
         const WorkerEvent failure = job->result;
 
         job_trace(job, "Doing without libvirt: %s.", failure.message);
         clear_result(libvirt, job);
-        libvirt->is_direct = libvirt->is_read_only = true;
+        assert(!libvirt->connection);
+        libvirt->is_read_only = true;
         libvirt->proof_method = PROOF_BY_PIDFD;
-        int r = handler(libvirt, job);
+        int r = handlers[job->input.kind].run(libvirt, job);
         call_limit_end();
-        libvirt->is_direct = false;
         if (r == -ENOTCONN && job->result.result != WORKER_UNREACHABLE)
                 job->result = failure;
         return r != -ENOTCONN;
 }
 
 /* A survey has twice the time that it waits. */
-static uint64_t limit_without_direct(const Job *job) {
+static uint64_t limit_of_needed_libvirt(const Job *job) {
         uint64_t now = now_monotonic(), deadline_usec = job->input.deadline_usec;
 
         return job->input.flags & WORKER_JOB_CHECK_CHANGE && deadline_usec > now + CALL_LIMIT_USEC
@@ -184,7 +185,7 @@ static Attempt ask_libvirt_first(Libvirt *libvirt, Job *job) {
 
 /* A lookup would keep a thread of libvirtd for as long as the hook runs. False at the deadline. */
 static bool await_site_hook(const Job *job) {
-        const QemuDomain qemu = libvirt_qemu_domain(job);
+        const QemuDomain qemu = qemu_domain(job->result.name, job->result.uuid);
 
         while (qemu.name[0] && qemu_hook_precedes_start(&qemu)) {
                 if (now_monotonic() + HOOK_POLL_USEC + REPLY_MARGIN_USEC >= job->input.deadline_usec)
@@ -195,15 +196,13 @@ static bool await_site_hook(const Job *job) {
 }
 
 static void run_locally(Libvirt *libvirt, Job *job) {
-        JobHandler direct = find_direct_handler(job);
-
-        if (!direct) {
-                (void) ask_libvirt_within(libvirt, job, limit_without_direct(job), NULL);
+        if (needs_libvirt(job)) {
+                (void) ask_libvirt_within(libvirt, job, limit_of_needed_libvirt(job), NULL);
                 return;
         }
         Attempt attempt = ask_libvirt_first(libvirt, job);
         libvirt->is_unreachable = attempt == ATTEMPT_UNREACHABLE;
-        if (attempt == ATTEMPT_SERVED || job->has_asked || serve_directly(libvirt, job, direct) ||
+        if (attempt == ATTEMPT_SERVED || job->has_asked || serve_without_libvirt(libvirt, job) ||
                 attempt == ATTEMPT_UNREACHABLE || job->has_asked)
                 return;
         const WorkerEvent refusal = job->result;

@@ -6,10 +6,14 @@
 #include "basic/names.h"
 #include "channel/channel.h"
 #include "channel/channels-conf.h"
-#include "libvirt/backend.h"
+#include "jobs/handlers.h"
 #include "libvirt/call-limit.h"
+#include "libvirt/cleanup.h"
 #include "libvirt/domain-xml.h"
+#include "libvirt/lookup.h"
 #include "qemu/procfs.h"
+#include "sources/evaluate.h"
+#include "sources/files.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -53,37 +57,41 @@ static bool find_pid_file(pid_t pid, char *ret_name, size_t size) {
         return found;
 }
 
-/* Only a running domain may send requests: the destination of a migration is paused and has the same UUID. */
-static bool is_running(Job *job) {
-        if (job->result.state == VIR_DOMAIN_RUNNING)
-                return true;
-        return refuse_requester(job, "the requesting domain is not running (paused, or still migrating)");
+typedef struct Asking {
+        Knowledge here;
+        bool may_ask;
+} Asking;
+
+static void judge_requester(Evaluation *e, void *userdata) {
+        Asking *asking = userdata;
+
+        asking->here = domain_locate(e);
+        asking->may_ask = domain_may_ask(e);
 }
 
-/* Returns 1 if it is running, 0 with the result set if not, or fails like libvirt_describe(). */
-static int check_running(Libvirt *libvirt, Job *job, virDomainPtr domain) {
-        int r = libvirt_describe(libvirt, job, domain, NULL);
+/* Returns 1 and identifies the domain in the result if it may send requests, or else like a job handler. */
+static int check_running(Observer *o) {
+        Asking asking;
+        int r = observer_evaluate(o, judge_requester, &asking);
 
         if (r < 0)
                 return r;
-        return is_running(job);
+        if (asking.here.standing == STANDING_UNDEFINED)
+                return o->libvirt->connection ? refuse_requester(o->job, "libvirt does not know the domain of the process") : -ENOTCONN;
+        if (asking.here.cause == CAUSE_LIBVIRT_ERROR || cause_needs_libvirt(asking.here.cause))
+                return observer_fail(o, asking.here.cause);
+        if (!asking.may_ask)
+                return refuse_requester(o->job, "the requesting domain is not running (paused, or still migrating)");
+        observer_identify(o);
+        return 1;
 }
 
-/* The same without libvirt. */
-static int check_running_directly(const Libvirt *libvirt, Job *job, const DirectDomain *domain) {
-        int r = direct_describe(libvirt, job, domain);
-
-        return r < 0 ? r : is_running(job);
-}
-
-static bool is_qemu_of_domain(Job *job, pid_t pid) {
-        const QemuDomain qemu = libvirt_qemu_domain(job);
+static bool is_qemu_of_domain(const Observer *o, pid_t pid) {
+        const QemuDomain qemu = observer_qemu(o);
         pid_t holder = 0;
         _cleanup_close_ int pidfd = qemu_pidfd_open(&qemu, &holder);
 
-        if (pidfd >= 0 && holder == pid)
-                return true;
-        return refuse_requester(job, "the peer process is not the domain's QEMU");
+        return pidfd >= 0 && holder == pid;
 }
 
 /* QEMU has other sockets, too. The peer of a console or of the guest agent is not the guest. */
@@ -107,45 +115,24 @@ static void check_channel(Job *job, const char *xml) {
 
 int libvirt_identify_process(Libvirt *libvirt, Job *job) {
         pid_t pid = (pid_t) job->input.subject;
-        _cleanup_domain_ virDomainPtr domain = NULL;
         char name[WORKER_NAME_SIZE];
-        int r;
 
         if (libvirt->proof_method != PROOF_BY_PIDFD)
                 return refuse_requester(
                         job, "only a domain of qemu:///system can be identified by its process");
         if (!find_pid_file(pid, name, sizeof(name)))
                 return refuse_requester(job, "the peer process is not a domain of qemu:///system");
-        r = libvirt_lookup(libvirt, job, virDomainLookupByName, name, &domain);
-        if (r < 0)
-                return r;
-        if (r == 0)
-                return refuse_requester(job, "libvirt does not know the domain of the process");
-        r = check_running(libvirt, job, domain);
+        _cleanup_(observer_done) Observer o = observer_new(libvirt, job, SUBJECT_NAME, name);
+        int r = check_running(&o);
         if (r <= 0)
                 return r;
-        if (!is_qemu_of_domain(job, pid))
-                return 0;
-        _cleanup_free_ char *xml = virDomainGetXMLDesc(domain, 0);
-        if (!xml)
+        if (!is_qemu_of_domain(&o, pid))
+                return refuse_requester(job, "the peer process is not the domain's QEMU");
+        _cleanup_free_ char *xml = o.domain ? virDomainGetXMLDesc(o.domain, 0) : NULL;
+        if (o.domain && !xml)
                 return libvirt_fail(libvirt, job, "Cannot get the domain XML");
-        check_channel(job, xml);
+        check_channel(job, xml ?: o.reported->xml);
         return 0;
-}
-
-int direct_identify_process(Libvirt *libvirt, Job *job) {
-        _cleanup_(direct_domains_done) DirectDomains domains = {};
-        pid_t pid = (pid_t) job->input.subject;
-        char name[WORKER_NAME_SIZE];
-
-        if (!find_pid_file(pid, name, sizeof(name)))
-                return refuse_requester(job, "the peer process is not a domain of qemu:///system");
-        if (direct_read(libvirt, name, READ_STATUS, &domains) < 0 || domains.n == 0)
-                return -ENOTCONN;
-        int r = check_running_directly(libvirt, job, &domains.list[0]);
-        if (r > 0 && is_qemu_of_domain(job, pid))
-                check_channel(job, domains.list[0].xml);
-        return r < 0 ? r : 0;
 }
 
 typedef bool (*DefinitionMatch)(const char *xml, const WorkerJob *input);
@@ -201,43 +188,32 @@ static bool has_cid(const char *xml, const WorkerJob *input) {
         return domain_xml_cid(xml) == input->subject;
 }
 
-/* Returns 1 with WORKER_FOUND if a running domain matches, 0 with the result set if not, or fails like libvirt_fail(). */
-static int identify_by_definition(Libvirt *libvirt, Job *job, DefinitionMatch match, const char *why_not) {
-        _cleanup_domain_ virDomainPtr domain = NULL;
-        int r = find_domain(libvirt, job, match, &domain);
+/* Like find_domain(), among libvirt's files. The status of a domain that has ended may name a CID or port that another has by now. */
+static int find_report(Observer *o, DefinitionMatch match) {
+        int r = reports_read(o->libvirt, "", READ_DEFINITIONS, &o->reports);
 
-        if (r < 0)
-                return r;
-        if (r == 0)
-                return refuse_requester(job, why_not);
-        r = check_running(libvirt, job, domain);
-        if (r > 0)
-                job->result.result = WORKER_FOUND;
+        for (size_t i = 0; i < o->reports.n; i++) {
+                const ReportedDomain *domain = &o->reports.list[i];
+
+                if (domain->report.has_status && match(domain->xml, &o->job->input) && !cleanup_is_pending(domain->report.name)) {
+                        observer_take_report(o, domain);
+                        return 1;
+                }
+        }
         return r;
 }
 
-/* The status of a domain that has ended may name a CID or port that another has by now. */
-static int identify_directly(Libvirt *libvirt, Job *job, DefinitionMatch match, const char *why_not) {
-        _cleanup_(direct_domains_done) DirectDomains domains = {};
-        int r = direct_read(libvirt, "", READ_DEFINITIONS, &domains);
+/* Returns 1 with WORKER_FOUND if a running domain matches, or else like a job handler. */
+static int identify_by_definition(Libvirt *libvirt, Job *job, DefinitionMatch match, const char *why_not) {
+        _cleanup_(observer_done) Observer o = observer_new(libvirt, job, SUBJECT_NAME, "");
+        int r = libvirt->connection ? find_domain(libvirt, job, match, &o.domain) : find_report(&o, match);
 
-        if (r < 0)
-                return r;
-        for (const DirectDomain *domain = domains.list; domain && domain < domains.list + domains.n;
-                domain++) {
-                if (!domain->report.has_status || !match(domain->xml, &job->input) ||
-                        cleanup_is_pending(domain->report.name))
-                        continue;
-                r = check_running_directly(libvirt, job, domain);
-                if (r > 0)
-                        job->result.result = WORKER_FOUND;
-                return r < 0 ? r : 0;
-        }
-        return refuse_requester(job, why_not);
-}
-
-int direct_identify_cid(Libvirt *libvirt, Job *job) {
-        return identify_directly(libvirt, job, has_cid, NO_CID);
+        if (r <= 0)
+                return r < 0 ? r : refuse_requester(job, why_not);
+        r = check_running(&o);
+        if (r > 0)
+                job->result.result = WORKER_FOUND;
+        return r;
 }
 
 int libvirt_identify_cid(Libvirt *libvirt, Job *job) {
@@ -301,18 +277,14 @@ static bool is_listed(const Job *job, size_t n, const char *port) {
         return false;
 }
 
-/* No port counts as protected against spoofing, since only libvirt knows its filters. */
-int direct_identify_port(Libvirt *libvirt, Job *job) {
-        return identify_directly(libvirt, job, has_port, NO_PORT);
-}
-
 int libvirt_identify_port(Libvirt *libvirt, Job *job) {
         if (libvirt->proof_method != PROOF_BY_PIDFD)
                 return refuse_requester(
                         job, "only a domain of qemu:///system can be identified by its port");
         int r = identify_by_definition(libvirt, job, has_port, NO_PORT);
 
-        if (r <= 0)
+        /* Only libvirt knows its filters, so without it no port counts as protected against spoofing. */
+        if (r <= 0 || !libvirt->connection)
                 return r;
         list_clean_ports(libvirt, job);
         if (!is_listed(job, job->result.n_records, job->input.target))

@@ -3,14 +3,15 @@
 /* Serves requests for a domain that another worker is starting, which may take minutes or hang. Avoids libvirt meanwhile:
  * while a hook script runs, a lookup of the domain blocks, and holds a lock that the start of any other domain needs. */
 
+#include "jobs/slow-start.h"
+
 #include "basic/file-io.h"
 #include "basic/names.h"
-#include "gate/held-start.h"
 #include "gate/start-lock.h"
-#include "libvirt/backend.h"
 #include "libvirt/call-limit.h"
 #include "libvirt/event-loop.h"
 #include "protocol/wire.h"
+#include "sources/evaluate.h"
 
 /* Shorter than the executor's wait for a start. */
 #define SLOW_USEC (4 * USEC_PER_SEC)
@@ -67,27 +68,20 @@ bool libvirt_resolve_slow_start(const Libvirt *libvirt, Job *job) {
         return false;
 }
 
-bool instance_is_later(
-        const DomainInstance *instance, const FenceRequest *request, const IntentRecord *last) {
-        bool is_of_last = last->phase == INTENT_START || (last->started && last->run.pid == instance->pid);
-        bool was_accepted_earlier = is_of_last ? last->request.received_usec <= request->received_usec
-                                               : held_made_last_start(request->uuid);
+static void find_booting_pid(Evaluation *e, void *userdata) {
+        bool is_booting = fact_condition(e) == CONDITION_PAUSED_STARTING && fact_pid_file(e).emulator == EMULATOR_BOOTED;
 
-        if (fence_request_wish(request) == ACTION_OFF && was_accepted_earlier)
-                return false;
-        return instance->started_usec > request->received_usec + 20 * USEC_PER_MSEC;
+        *(pid_t *) userdata = is_booting ? fact_pid_file(e).pid : 0;
 }
 
 static bool has_not_run_yet(Libvirt *libvirt, Job *job, pid_t pid) {
-        _cleanup_domain_ virDomainPtr domain = NULL;
-        int reason = 0;
+        _cleanup_(observer_done) Observer o = observer_new(libvirt, job, SUBJECT_UUID, job->input.request.uuid);
+        pid_t booting = 0;
 
-        if (libvirt_lookup_target(libvirt, job, &domain) <= 0 ||
-                libvirt_describe(libvirt, job, domain, &reason) < 0)
+        if (observer_evaluate(&o, find_booting_pid, &booting) < 0 || booting != pid)
                 return false;
-        const QemuDomain qemu = libvirt_qemu_domain(job);
-        return job->result.state == VIR_DOMAIN_PAUSED && reason == VIR_DOMAIN_PAUSED_STARTING_UP &&
-               qemu_is_cold_boot(&qemu, pid);
+        observer_identify(&o);
+        return true;
 }
 
 /* One look at the start. Returns LOCK_TAKEN to go on waiting, and LOCK_AFTER_KILL to do so after a kill. */
@@ -129,7 +123,7 @@ LockResult libvirt_lock_domain(Libvirt *libvirt, Job *job, IntentFile *ret) {
 
                 if (request->action == ACTION_REBOOT && other->phase == INTENT_START && died_after_request)
                         return LOCK_NOT_NEEDED;
-                if (libvirt->is_direct && is_being_started(libvirt, other))
+                if (!libvirt->connection && is_being_started(libvirt, other))
                         return LOCK_NEEDS_LIBVIRT;
                 if (call_limit_is_exceeded() && !job->granted)
                         return LOCK_NEEDS_LIBVIRT;

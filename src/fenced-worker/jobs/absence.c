@@ -3,15 +3,14 @@
 /* This host's part of proving that a domain is not running on any host at one common moment. Each host checks before
  * and after that moment, and watches for new QEMU processes in between. */
 
+#include "actions/images.h"
 #include "basic/file-io.h"
 #include "basic/names.h"
 #include "gate/held-start.h"
 #include "gate/start-lock.h"
-#include "libvirt/backend.h"
-#include "libvirt/call-limit.h"
-#include "libvirt/event-loop.h"
-#include "qemu/hook-state.h"
+#include "jobs/handlers.h"
 #include "qemu/procfs.h"
+#include "sources/evaluate.h"
 
 #include <fcntl.h>
 #include <limits.h>
@@ -65,94 +64,41 @@ static bool may_have_started(int watch, const char *uuid) {
         return n == 0 || errno != EAGAIN;
 }
 
-/* libvirt's view. Returns 1 if the domain is off, 0 with the result set if it may be running, or a negative errno. */
-static int is_off(Libvirt *libvirt, Job *job, virDomainPtr domain) {
-        int r = virDomainIsActive(domain);
+typedef struct AbsenceCheck {
+        AbsenceQuestion question;
+        Cause obstacle;
+} AbsenceCheck;
 
-        if (r < 0)
-                return libvirt_fail(libvirt, job, "Cannot check whether the domain is active");
-        if (r > 0)
-                return job_fail(job, "The domain is running");
-        r = virDomainHasManagedSaveImage(domain, 0);
-        if (r < 0 && libvirt_error_code() != VIR_ERR_NO_SUPPORT)
-                return libvirt_fail(libvirt, job, "Cannot query managed save");
-        if (r > 0)
-                return job_fail(
-                        job, "Would resume from its managed save image. An off request sets that aside");
-        return 1;
+static void check_absence(Evaluation *e, void *userdata) {
+        AbsenceCheck *check = userdata;
+
+        check->obstacle = domain_absence(e, check->question);
 }
 
-/* Like is_off(), but also checks the process table. libvirt removes the PID file before it drops a domain, so the name
- * of a domain unknown to libvirt is not needed. */
-static int is_absent(Libvirt *libvirt, Job *job, bool is_final) {
-        QemuDomain qemu = qemu_domain("", job->input.target);
-        _cleanup_domain_ virDomainPtr domain = NULL;
-        pid_t pid = 0;
-
-        int r = libvirt_lookup(libvirt, job, virDomainLookupByUUIDString, job->input.target, &domain);
-        if (r < 0)
-                return r;
-        r = domain ? is_off(libvirt, job, domain) : 1;
-        if (r <= 0)
-                return r;
-        if (libvirt->proof_method != PROOF_BY_PIDFD)
-                return 1;
-        if (libvirt_may_run_outside(libvirt, job, job->input.target))
-                return 0;
-        if (domain)
-                qemu.name = virDomainGetName(domain);
-        if (domain && is_final && job->input.flags & WORKER_JOB_FENCES)
-                (void) libvirt_note_fence(job->input.target, qemu.name);
-        QemuFound found = qemu_find(&qemu, &pid);
-        return found == QEMU_NONE ? 1 : libvirt_fail_found(job, found, pid);
-}
-
-/* Like is_absent(), without libvirt. */
-static int is_absent_directly(Libvirt *libvirt, Job *job, bool is_final) {
-        _cleanup_(direct_domains_done) DirectDomains domains = {};
-        bool fences = job->input.flags & WORKER_JOB_FENCES;
-        const char *uuid = job->input.target;
-        pid_t pid = 0;
-
-        if (job->input.flags & WORKER_JOB_LOCK_START &&
-                hook_report_read(HOOK_REPORT_PATH).state != HOOK_ACTIVE)
-                return direct_refuse(job, "libvirt does not call our hook, which would show a start");
-        int r = direct_read(libvirt, uuid, READ_IMAGES, &domains);
-        if (r < 0)
-                return r;
-        if (libvirt_may_run_outside(libvirt, job, uuid))
-                return 0;
-        const DirectDomain *domain = direct_find(&domains, uuid);
-        if (!domain) {
-                const QemuDomain qemu = qemu_domain("", uuid);
-
-                if (direct_check_start(libvirt, job, &qemu, true) < 0)
-                        return -ENOTCONN;
-                return qemu_find(&qemu, &pid) == QEMU_NONE ? 1 : direct_refuse(job, "it may have a QEMU");
-        }
-        r = direct_describe(libvirt, job, domain);
-        if (r < 0)
-                return r;
-        if (job->result.power == POWER_ON)
-                return job_fail(job, "The domain is running");
-        if (!fences && domain->report.image == PRESENCE_UNKNOWN)
-                return direct_refuse(job, "it may have a managed save image");
-        if (direct_check_image(job, domain) < 0)
-                return -ENOTCONN;
-        if (is_final && fences && libvirt_note_fence(uuid, domain->report.name) < 0 &&
-                domain->report.image != PRESENCE_NO)
-                return direct_refuse(job, "it may have a managed save image");
-        return 1;
-}
-
+/* Returns 1 if the domain is absent, or else like a job handler. */
 static int check_once(Libvirt *libvirt, Job *job, bool is_final) {
-        int r = libvirt->is_direct ? is_absent_directly(libvirt, job, is_final)
-                                   : is_absent(libvirt, job, is_final);
+        _cleanup_(observer_done) Observer o = observer_new(libvirt, job, SUBJECT_UUID, job->input.target);
+        AbsenceCheck check = { { .fences = job->input.flags & WORKER_JOB_FENCES,
+                .locks_start = job->input.flags & WORKER_JOB_LOCK_START } };
+        int r = observer_evaluate(&o, check_absence, &check);
 
-        return call_limit_is_exceeded() ? -ENOTCONN : r;
+        if (r < 0)
+                return r;
+        observer_trace(&o, NULL, check.obstacle ? "present" : "absent", check.obstacle);
+        if (cause_needs_libvirt(check.obstacle))
+                observer_identify(&o);
+        if (check.obstacle != CAUSE_NONE)
+                return observer_fail(&o, check.obstacle);
+        if (!is_final || !check.question.fences || o.site.method != PROOF_BY_PIDFD || !o.name[0] ||
+                libvirt_note_fence(o.uuid, o.name) >= 0)
+                return 1;
+        /* Nothing keeps the hook from restoring an image now, so there must be none. */
+        check.question.fences = false;
+        r = observer_evaluate(&o, check_absence, &check);
+        return r < 0 ? r : check.obstacle != CAUSE_NONE ? observer_fail(&o, check.obstacle) : 1;
 }
 
-/* Like is_absent(), but checks both before and after the other hosts have done their first check. */
+/* Like check_once(), but both before and after the other hosts have done their first check. */
 static int check_twice(Libvirt *libvirt, Job *job) {
         int r = check_once(libvirt, job, false);
 

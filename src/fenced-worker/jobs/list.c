@@ -2,7 +2,11 @@
 
 /* Lists the domains of a connection. */
 
-#include "libvirt/backend.h"
+#include "jobs/handlers.h"
+#include "libvirt/lookup.h"
+#include "sources/evaluate.h"
+#include "sources/files.h"
+#include "sources/storage.h"
 
 static int compare_records(const void *a, const void *b) {
         const WorkerRecord *x = a, *y = b;
@@ -28,6 +32,22 @@ static bool get_uuid(virDomainPtr domain, char ret[static WORKER_UUID_SIZE]) {
         return true;
 }
 
+static void judge_state(Evaluation *e, void *userdata) {
+        *(uint8_t *) userdata = domain_is_listed_as_running(e) ? VIR_DOMAIN_RUNNING : VIR_DOMAIN_SHUTOFF;
+}
+
+/* libvirt's list tells only whether a domain has an ID. */
+static uint8_t listed_state(virDomainPtr domain) {
+        const Facts facts = { 1U << SOURCE_LIBVIRT,
+                { LOOKUP_FOUND, virDomainGetID(domain) == (unsigned) -1 ? CONDITION_SHUT_OFF : CONDITION_ACTIVE_OTHER } };
+        Evaluation e = { &(Site){}, &facts };
+        uint8_t state;
+
+        judge_state(&e, &state);
+        assert(e.missing == SOURCE_NONE);
+        return state;
+}
+
 /* False if the name is too long for any request. */
 static bool fill_record(virDomainPtr domain, WorkerRecord *ret) {
         const char *name = virDomainGetName(domain);
@@ -35,7 +55,7 @@ static bool fill_record(virDomainPtr domain, WorkerRecord *ret) {
         if (!name || strlen(name) >= sizeof(ret->name) || !get_uuid(domain, ret->uuid))
                 return false;
         memcpy(ret->name, name, strlen(name) + 1);
-        ret->state = virDomainGetID(domain) == (unsigned) -1 ? VIR_DOMAIN_SHUTOFF : VIR_DOMAIN_RUNNING;
+        ret->state = listed_state(domain);
         return true;
 }
 
@@ -70,8 +90,7 @@ static int finish_list(Job *job, size_t n) {
         return 0;
 }
 
-/* Without labels, a few round trips fetch everything: name, UUID and, for an active domain, its ID. An active domain
- * counts as running in any state, because it must not be reported as off. */
+/* Without labels, a few round trips fetch everything: name, UUID and, for an active domain, its ID. */
 static int list_records(Libvirt *libvirt, Job *job, bool (*wanted)(Libvirt *libvirt, virDomainPtr domain)) {
         /* one record for the domain, directly followed by one for its labels */
         size_t n_each = job->input.flags & WORKER_JOB_LABELS ? 2 : 1, n_used = 0;
@@ -111,19 +130,11 @@ static int list_records(Libvirt *libvirt, Job *job, bool (*wanted)(Libvirt *libv
         return finish_list(job, n_used);
 }
 
-int libvirt_list(Libvirt *libvirt, Job *job) {
-        int r = list_records(libvirt, job, NULL);
-
-        if (r >= 0 && job->result.result == WORKER_OK && job->input.flags & WORKER_JOB_CHECK_CHANGE)
-                libvirt_check_change(libvirt, job);
-        return r;
-}
-
-int direct_list(Libvirt *libvirt, Job *job) {
+static int list_reports(Libvirt *libvirt, Job *job) {
         size_t n_each = job->input.flags & WORKER_JOB_LABELS ? 2 : 1;
         bool has_peers = job->input.flags & WORKER_JOB_HAS_PEERS;
-        _cleanup_(direct_domains_done) DirectDomains domains = {};
-        int r = direct_read(libvirt, "", has_peers ? READ_IMAGES : READ_DEFINITIONS, &domains);
+        _cleanup_(reports_done) Reports domains = {};
+        int r = reports_read(libvirt, "", has_peers ? READ_IMAGES : READ_DEFINITIONS, &domains);
 
         if (r < 0)
                 return r;
@@ -132,14 +143,17 @@ int direct_list(Libvirt *libvirt, Job *job) {
                 return job_fail(job, "Out of memory listing %zu domains", domains.n);
         for (size_t i = 0; i < domains.n; i++) {
                 const DomainReport *report = &domains.list[i].report;
-                bool has_ended = report->activity == ACTIVITY_QUIET && cleanup_is_pending(report->name);
+                _cleanup_(observer_done) Observer o = observer_new(libvirt, job, SUBJECT_UUID, report->uuid);
                 WorkerRecord *record = &job->records[i * n_each];
 
                 if (has_peers && report->image == PRESENCE_UNKNOWN)
                         return -ENOTCONN;
                 COPY_STRING(record->name, report->name);
                 COPY_STRING(record->uuid, report->uuid);
-                record->state = report->has_status && !has_ended ? VIR_DOMAIN_RUNNING : VIR_DOMAIN_SHUTOFF;
+                observer_take_report(&o, &domains.list[i]);
+                r = observer_evaluate(&o, judge_state, &record->state);
+                if (r < 0)
+                        return r;
                 record->transient = has_peers && !report->is_persistent;
                 record->saved = report->image == PRESENCE_YES;
                 if (n_each > 1) {
@@ -149,6 +163,14 @@ int direct_list(Libvirt *libvirt, Job *job) {
         }
         qsort(job->records, domains.n, n_each * sizeof(*job->records), compare_records);
         return finish_list(job, domains.n * n_each);
+}
+
+int libvirt_list(Libvirt *libvirt, Job *job) {
+        int r = libvirt->connection ? list_records(libvirt, job, NULL) : list_reports(libvirt, job);
+
+        if (r >= 0 && job->result.result == WORKER_OK && job->input.flags & WORKER_JOB_CHECK_CHANGE)
+                libvirt_check_change(libvirt, job);
+        return r;
 }
 
 int libvirt_list_shared(Libvirt *libvirt, Job *job) {

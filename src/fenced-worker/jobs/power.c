@@ -2,15 +2,22 @@
 
 /* Executes off, on and reboot requests, and resumes those of workers that died. IntentPhase has the states. */
 
+#include "actions/images.h"
 #include "basic/log.h"
 #include "basic/marker.h"
 #include "basic/names.h"
 #include "gate/held-start.h"
 #include "gate/start-lock.h"
-#include "libvirt/backend.h"
+#include "jobs/handlers.h"
+#include "jobs/off.h"
+#include "jobs/slow-start.h"
 #include "libvirt/call-limit.h"
+#include "libvirt/cleanup.h"
 #include "libvirt/event-loop.h"
 #include "qemu/hung-qemu.h"
+#include "sources/evaluate.h"
+#include "sources/records.h"
+#include "sources/storage.h"
 
 #define TRY_AGAIN_USEC (100 * USEC_PER_MSEC)
 /* How long to wait for a QEMU process of a domain that libvirt reports as running. */
@@ -232,15 +239,17 @@ static void save_phase(IntentFile *intent, IntentPhase phase) {
 
 /* True if the domain cannot have been started elsewhere in the meantime, or is active here. */
 static bool may_start_late(Libvirt *libvirt, Job *job) {
-        _cleanup_domain_ virDomainPtr domain = NULL;
+        Knowledge knowledge;
 
         job_set_message(job, "too much time has passed, and it may have been started on another host");
-        if (libvirt_connect(libvirt, job) < 0 || libvirt_lookup_target(libvirt, job, &domain) <= 0 ||
-                libvirt_describe(libvirt, job, domain, NULL) < 0)
+        if (libvirt_connect(libvirt, job) < 0)
                 return false;
-        if (job->result.power == POWER_OFF)
-                libvirt_check_shut_off(libvirt, job, domain, true, NULL);
-        return job->result.power == POWER_OFF || job->result.power == POWER_ON;
+        _cleanup_(observer_done) Observer o = observer_new(libvirt, job, SUBJECT_UUID, job->input.request.uuid);
+        if (observer_assess(&o, PURPOSE_START, &knowledge) < 0)
+                return false;
+        if (knowledge.standing == STANDING_ELSEWHERE)
+                observer_explain(&o, knowledge.cause);
+        return knowledge.cause == CAUSE_NONE;
 }
 
 static void wait_for_exit_handler(const Libvirt *libvirt, const IntentRecord *record) {
@@ -263,14 +272,14 @@ static bool hold_restart(const Libvirt *libvirt, const Job *job) {
 }
 
 static bool is_only_here_by_files(Libvirt *libvirt, const Job *job, const IntentRecord *record) {
-        _cleanup_(direct_domains_done) DirectDomains domains = {};
+        _cleanup_(reports_done) Reports domains = {};
         const char *uuid = job->input.request.uuid;
 
         if (job->input.flags & WORKER_JOB_ONLY_HOST || record->only_here)
                 return true;
-        const DirectDomain *domain = direct_read(libvirt, uuid, READ_DEFINITIONS, &domains) < 0
+        const ReportedDomain *domain = reports_read(libvirt, uuid, READ_DEFINITIONS, &domains) < 0
                                              ? NULL
-                                             : direct_find(&domains, uuid);
+                                             : reports_find(&domains, uuid);
         return domain && !libvirt_definition_is_shared(libvirt, domain->xml);
 }
 
@@ -369,14 +378,15 @@ static int after_termination(Libvirt *libvirt, Job *job, IntentFile *intent) {
                                 job, "The domain is restarted once it is known to run on no other host");
                 return 0;
         }
-        if (!start_has_begun(&intent->content) && !cleanup_await_own(libvirt, job)) {
+        /* A libvirt that the kill has done without gets only one more call. */
+        uint64_t cleaned_up_usec = now_monotonic() + (libvirt->connection ? CLEANUP_WAIT_USEC : CALL_LIMIT_USEC);
+        if (!start_has_begun(&intent->content) && !cleanup_await_libvirt(libvirt, job, cleaned_up_usec)) {
                 job_set_message(job, "libvirt does not answer, or has yet to clean up");
                 if (hold_restart_for_libvirt(libvirt, job, &intent->content))
                         return reply_not_restarted(job, true);
                 log_warning("Failed to hold the restart of %s in " GATE_HELD_DIR
                             ". Waiting for libvirt instead.",
                         job->input.request.name);
-                libvirt->is_direct = false;
         }
         bool needs_lock = needs_start_lock(libvirt, job, &intent->content);
         job->lock_expiry_usec = needs_lock ? now_boottime() + START_LOCK_USEC : 0;
@@ -409,37 +419,25 @@ static int reply_already_fenced(Job *job, const IntentRecord *record) {
         return 0;
 }
 
-static int reply_unknown(const Libvirt *libvirt, Job *job, const IntentRecord *record) {
-        const char *uuid = job->input.request.uuid;
+/* Begins or resumes a kill. Returns like a job handler. */
+static int kill_and_reply(Libvirt *libvirt, Job *job, IntentFile *intent) {
+        Finding finding;
+        int r = libvirt_off(libvirt, job, intent, &finding);
 
-        if (intent_was_killed(record, libvirt->uri) && !libvirt_has_migrated_away(libvirt, uuid))
-                return reply_already_fenced(job, record);
-        return job_set_result(job, WORKER_NOT_FOUND,
-                "No domain has the UUID %s; this does not prove that it is not running", uuid);
-}
-
-/* Returns like a job handler. */
-static int reply_off(Libvirt *libvirt, Job *job, IntentFile *intent, OffResult result) {
-        switch (result) {
-        case OFF_TERMINATED:
+        switch (finding) {
+        case FINDING_TERMINATED:
                 return after_termination(libvirt, job, intent);
-        case OFF_ALREADY:
-                return job->result.result == WORKER_ALREADY_FENCED
-                               ? reply_already_fenced(job, &intent->content)
-                               : reply_success(job, WORKER_ALREADY_OFF);
-        case OFF_SUPERSEDED:
+        case FINDING_ALREADY_OFF:
+                return reply_success(job, WORKER_ALREADY_OFF);
+        case FINDING_ALREADY_FENCED:
+                return reply_already_fenced(job, &intent->content);
+        case FINDING_SUPERSEDED:
+                job->result.power = POWER_ON;
                 return job_set_result(job, WORKER_ALREADY_OFF,
                         "The domain was off, and was started again after this request");
-        case OFF_VANISHED:
-                return reply_unknown(libvirt, job, &intent->content);
-        case OFF_NEEDS_LIBVIRT:
-                return -ENOTCONN;
-        case OFF_FAILED:
-                break;
+        default:
+                return r;
         }
-        if (job->result.result != WORKER_UNREACHABLE)
-                job->result.result = WORKER_FAILED;
-        return 0;
 }
 
 /* False, with the result set, if a held start remains. */
@@ -471,7 +469,7 @@ static bool outlives_off(const IntentRecord *record, const FenceRequest *request
                record->request.received_usec <= request->received_usec;
 }
 
-static int switch_off(Libvirt *libvirt, Job *job, virDomainPtr domain, IntentFile *intent) {
+static int switch_off(Libvirt *libvirt, Job *job, IntentFile *intent) {
         const FenceRequest *request = &job->input.request;
         const IntentRecord *record = &intent->content;
         bool died_after_request =
@@ -483,9 +481,7 @@ static int switch_off(Libvirt *libvirt, Job *job, virDomainPtr domain, IntentFil
                 return 0;
         if (died_after_request && !outlives_off(record, request))
                 return reply_already_fenced(job, record);
-        if (!domain && !libvirt->is_direct)
-                return reply_unknown(libvirt, job, record);
-        return reply_off(libvirt, job, intent, libvirt_off(libvirt, job, domain, intent));
+        return kill_and_reply(libvirt, job, intent);
 }
 
 static void start_for_on(Libvirt *libvirt, Job *job, IntentFile *intent, bool maybe_started) {
@@ -493,36 +489,48 @@ static void start_for_on(Libvirt *libvirt, Job *job, IntentFile *intent, bool ma
                 reply_success(job, WORKER_ON);
 }
 
-static int switch_on(Libvirt *libvirt, Job *job, virDomainPtr domain, IntentFile *intent) {
-        QemuDomain qemu = libvirt_qemu_domain(job);
+typedef struct Starting {
+        bool is_exclusive;
+        Knowledge knowledge;
+} Starting;
+
+/* With an exclusive request, the grant rules out the connected hosts, but no other. */
+static void judge_start(Evaluation *e, void *userdata) {
+        Starting *starting = userdata;
+        Knowledge knowledge = domain_assess(e, PURPOSE_START);
+
+        if (knowledge.standing == STANDING_ELSEWHERE && starting->is_exclusive)
+                knowledge = domain_may_run_outside(e) ? (Knowledge){ STANDING_ELSEWHERE, CAUSE_OUTSIDE }
+                                                      : (Knowledge){ STANDING_OFF };
+        starting->knowledge = knowledge;
+}
+
+static int switch_on(Libvirt *libvirt, Job *job, IntentFile *intent) {
+        const FenceRequest *request = &job->input.request;
+        Starting starting = { .is_exclusive = request->exclusive };
         IntentRecord *record = &intent->content;
 
+        if (!libvirt->connection)
+                return -ENOTCONN; /* lost while an earlier operation was finished */
         if (libvirt->proof_method == PROOF_BY_PIDFD &&
-                !cleanup_await(job, virDomainGetName(domain), now_monotonic() + NO_QEMU_TIMEOUT_USEC))
+                !cleanup_await(job, request->name, now_monotonic() + NO_QEMU_TIMEOUT_USEC))
                 return job_fail(job,
                         "Nothing was done: libvirt has yet to clean up after the last QEMU of the domain");
-        int r = libvirt_describe(libvirt, job, domain, NULL);
+        _cleanup_(observer_done) Observer o = observer_new(libvirt, job, SUBJECT_UUID, request->uuid);
+        int r = observer_evaluate(&o, judge_start, &starting);
         if (r < 0)
                 return r;
-        if (job->result.power == POWER_ON)
+        const Knowledge knowledge = starting.knowledge;
+        if (knowledge.standing == STANDING_UNDEFINED)
+                return job_set_result(job, WORKER_NOT_FOUND, "No domain has the UUID %s", request->uuid);
+        observer_identify(&o);
+        job->result.power = knowledge.standing == STANDING_ELSEWHERE ? POWER_NOT_HERE : POWER_UNKNOWN;
+        /* That includes a leftover process: a second QEMU would corrupt the disk. */
+        if (knowledge.cause != CAUSE_NONE)
+                return observer_fail(&o, knowledge.cause);
+        if (knowledge.standing == STANDING_RUNNING)
                 return reply_success(job, WORKER_ALREADY_ON);
-        if (job->result.power == POWER_OFF)
-                libvirt_check_shut_off(libvirt, job, domain, true, NULL);
-        bool may_start = job->result.power == POWER_OFF ||
-                         (job->result.power == POWER_NOT_HERE && job->input.request.exclusive);
-
-        if (!may_start || libvirt_may_run_outside(libvirt, job, job->input.request.uuid)) {
-                job->result.result = WORKER_FAILED; /* the message is set */
-                return 0;
-        }
-        if (libvirt->proof_method == PROOF_BY_PIDFD) {
-                /* a second QEMU would corrupt the disk if the first is still writing to it */
-                pid_t pid = 0;
-                QemuFound found = qemu_find(&qemu, &pid);
-
-                if (found != QEMU_NONE)
-                        return libvirt_fail_found(job, found, pid);
-        }
+        assert(knowledge.standing == STANDING_OFF);
         job->lock_expiry_usec = job->input.request.exclusive ? now_boottime() + START_LOCK_USEC : 0;
         if (libvirt_begin(libvirt, job) < 0)
                 return 0;
@@ -547,23 +555,13 @@ static bool is_for_job(const IntentRecord *record, const Job *job) {
         return memcmp(record->request.id, job->input.request.id, sizeof(record->request.id)) == 0;
 }
 
-/* Continues from INTENT_KILL. libvirt may no longer know the domain. */
-static int resume_kill(Libvirt *libvirt, Job *job, IntentFile *intent) {
-        _cleanup_domain_ virDomainPtr domain = NULL;
-        int r = libvirt->is_direct ? 0 : libvirt_lookup_target(libvirt, job, &domain);
-
-        if (r < 0)
-                return r;
-        return reply_off(libvirt, job, intent, libvirt_off(libvirt, job, domain, intent));
-}
-
 /* Finishes the operation of a worker that died; it has already been granted. Returns -ENOTCONN if libvirtd is
  * unreachable and the operation remains unfinished, otherwise 0. */
 static int resume_operation(Libvirt *libvirt, const Job *job, IntentFile *intent) {
         const IntentRecord *record = &intent->content;
         Job resumed = { .input = job->input, .fd = -1, .audit = job->audit, .granted = true };
 
-        if (libvirt->is_direct && record->phase == INTENT_START && start_has_begun(record))
+        if (!libvirt->connection && record->phase == INTENT_START && start_has_begun(record))
                 return -ENOTCONN;
         call_limit_end();
         /* The executor is still waiting for this very request, and can take its start lock. */
@@ -583,7 +581,7 @@ static int resume_operation(Libvirt *libvirt, const Job *job, IntentFile *intent
         else if (record->phase == INTENT_START) {
                 memcpy(resumed.result.proof, record->proof, sizeof(resumed.result.proof));
                 (void) after_termination(libvirt, &resumed, intent);
-        } else if (resume_kill(libvirt, &resumed, intent) == -ENOTCONN)
+        } else if (kill_and_reply(libvirt, &resumed, intent) == -ENOTCONN)
                 return -ENOTCONN;
         record_completion(&resumed, intent);
         return 0;
@@ -625,19 +623,6 @@ int libvirt_finish(Libvirt *libvirt, Job *job) {
         return 0;
 }
 
-static int execute_request(Libvirt *libvirt, Job *job, IntentFile *intent) {
-        _cleanup_domain_ virDomainPtr domain = NULL;
-        int r = libvirt->is_direct ? 0 : libvirt_lookup_target(libvirt, job, &domain);
-
-        if (r < 0)
-                return r;
-        if (job->input.request.action != ACTION_ON)
-                return switch_off(libvirt, job, domain, intent);
-        if (domain)
-                return switch_on(libvirt, job, domain, intent);
-        return job_set_result(job, WORKER_NOT_FOUND, "No domain has the UUID %s", job->input.request.uuid);
-}
-
 static int reply_not_run_since(Job *job, const IntentRecord *other) {
         if (other->request.action == ACTION_REBOOT)
                 return reply_already_fenced(job, other);
@@ -653,11 +638,12 @@ static int prove_kill_during_start(Libvirt *libvirt, Job *job, IntentFile *inten
                 return 0;
         intent->content.request = job->input.request;
         intent->content.run = (DomainInstance){};
+        intent->content.progress = (StoredProgress){};
         save_phase(intent, INTENT_KILL);
-        return resume_kill(libvirt, job, intent);
+        return kill_and_reply(libvirt, job, intent);
 }
 
-int libvirt_act(Libvirt *libvirt, Job *job) {
+static int execute_request(Libvirt *libvirt, Job *job) {
         _cleanup_(intent_close) IntentFile intent = INTENT_FILE_CLOSED;
         LockResult lock = libvirt_lock_domain(libvirt, job, &intent);
         int r = 0;
@@ -665,7 +651,7 @@ int libvirt_act(Libvirt *libvirt, Job *job) {
         if (lock == LOCK_NOT_NEEDED)
                 return reply_not_run_since(job, &intent.content);
         if (lock == LOCK_NEEDS_LIBVIRT)
-                return direct_refuse(job, "it is being started");
+                return libvirt_fail_needed(job, "it is being started");
         if (lock == LOCK_FAILED) {
                 job_record(job);
                 return 0;
@@ -673,15 +659,39 @@ int libvirt_act(Libvirt *libvirt, Job *job) {
         if (intent_is_unfinished(&intent.content, libvirt->uri))
                 r = finish_abandoned(libvirt, job, &intent);
         if (r < 0)
-                return libvirt->is_direct ? direct_refuse(job, "an earlier operation on it was interrupted")
-                                          : r;
+                return libvirt_fail_needed(job, "an earlier operation on it was interrupted");
         if (intent.content.phase == INTENT_COMPLETED && is_for_job(&intent.content, job)) {
                 /* another worker completed it, but died before replying */
                 job->result = intent.content.result;
                 job->result.id = job->input.id;
-        } else
-                r = lock == LOCK_AFTER_KILL ? prove_kill_during_start(libvirt, job, &intent)
-                                            : execute_request(libvirt, job, &intent);
+        } else if (lock == LOCK_AFTER_KILL)
+                r = prove_kill_during_start(libvirt, job, &intent);
+        else
+                r = (job->input.request.action == ACTION_ON ? switch_on : switch_off)(libvirt, job, &intent);
         record_completion(job, &intent);
+        return r;
+}
+
+/* After the audit record, and without the domain's lock. The wait must not turn a success into a timeout. */
+static void await_cleanup_before_reply(Libvirt *libvirt, Job *job, uint64_t deadline_usec) {
+        IntentRecord last;
+
+        intent_log_peek(INTENT_LOG_DIR, job->input.request.uuid, &last);
+        uint64_t until_usec = kill_reply_time(&job->input.request, &last), now_usec = now_boottime();
+        if (until_usec <= now_usec)
+                return;
+        until_usec += now_monotonic() - now_usec;
+        deadline_usec -= KILL_REPLY_MARGIN_USEC;
+        job_trace(job, "Waiting for libvirt to clean up, since the requester may start the domain next.");
+        (void) cleanup_await_libvirt(libvirt, job, until_usec < deadline_usec ? until_usec : deadline_usec);
+}
+
+int libvirt_act(Libvirt *libvirt, Job *job) {
+        uint64_t deadline_usec = job->input.deadline_usec; /* the grant extends it */
+        int r = execute_request(libvirt, job);
+        WorkerResult result = (WorkerResult) job->result.result;
+
+        if (r >= 0 && (result == WORKER_OFF_PROVEN || result == WORKER_ALREADY_OFF || result == WORKER_ALREADY_FENCED))
+                await_cleanup_before_reply(libvirt, job, deadline_usec);
         return r;
 }

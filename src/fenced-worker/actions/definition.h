@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Keeps the definition of a domain across its kill. libvirt discards the live one when a domain stops: the hot-plugged devices, and all of a
+ * transient domain. The kill proceeds even if it cannot be saved: a node that keeps running is worse than one that does not come back. */
+
+#include "sources/observer.h"
+
+typedef struct KeptDefinition {
+        TimedCall *query; /* or NULL */
+        bool is_transient;
+} KeptDefinition;
+
+/* Before the kill, and after the grant. Both functions also find out IntentRecord.only_here. */
+KeptDefinition definition_query(const Observer *o, IntentFile *intent);
+/* After the kill, since the storage pool of a disk may hang. Frees the query. */
+void definition_take(const Observer *o, IntentFile *intent, KeptDefinition *kept);

@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "jobs/handlers.h"
+#include "jobs/slow-start.h"
+#include "rules/kill.h"
+#include "rules/trace.h"
+#include "sources/evaluate.h"
+
+typedef struct Resolution {
+        bool predicts;
+        Knowledge knowledge;
+        bool may_have_twin, is_saved;
+        Cause obstacle;
+} Resolution;
+
+static void resolve(Evaluation *e, void *userdata) {
+        Resolution *resolution = userdata;
+
+        resolution->knowledge = domain_assess(e, PURPOSE_STATUS);
+        resolution->may_have_twin = domain_may_have_twin(e, resolution->knowledge);
+        resolution->is_saved = e->site->has_peers && domain_is_saved(e, resolution->knowledge);
+        resolution->obstacle = resolution->predicts && resolution->knowledge.standing == STANDING_RUNNING
+                                       ? kill_predict(e)
+                                       : CAUSE_NONE;
+}
+
+static WorkerResult result_of(Cause cause) {
+        switch (cause) {
+        case CAUSE_UNDEFINED:
+        case CAUSE_UUID_AS_NAME:
+                return WORKER_NOT_FOUND;
+        case CAUSE_AMBIGUOUS:
+                return WORKER_AMBIGUOUS;
+        default:
+                return WORKER_FOUND;
+        }
+}
+
+int libvirt_resolve(Libvirt *libvirt, Job *job) {
+        static const PowerState powers[_STANDING_MAX] = {
+                [STANDING_RUNNING] = POWER_ON,
+                [STANDING_ELSEWHERE] = POWER_NOT_HERE,
+                [STANDING_OFF] = POWER_OFF,
+        };
+        _cleanup_(observer_done) Observer o = observer_new(libvirt, job, SUBJECT_NAME_OR_UUID, job->input.target);
+        Resolution resolution = { .predicts = job->input.flags & WORKER_JOB_CHECK_CHANGE };
+        WorkerEvent *result = &job->result;
+
+        if (libvirt_resolve_slow_start(libvirt, job))
+                return 0;
+        int r = observer_evaluate(&o, resolve, &resolution);
+        if (r < 0)
+                return r;
+        const Knowledge knowledge = resolution.knowledge;
+        observer_trace(&o, NULL, standing_to_string(knowledge.standing), knowledge.cause);
+        if (knowledge.cause == CAUSE_LIBVIRT_ERROR)
+                return observer_fail(&o, knowledge.cause);
+        if (result_of(knowledge.cause) == WORKER_FOUND)
+                observer_identify(&o);
+        if (cause_needs_libvirt(knowledge.cause))
+                return observer_fail(&o, knowledge.cause);
+        if (knowledge.cause != CAUSE_UNDEFINED)
+                observer_explain(&o, resolution.obstacle ?: knowledge.cause);
+        result->result = result_of(knowledge.cause);
+        result->power = powers[knowledge.standing];
+        if (result->power == POWER_OFF || result->power == POWER_NOT_HERE)
+                result->state = o.domain ? result->state : VIR_DOMAIN_SHUTOFF;
+        result->migration = resolution.may_have_twin ? WORKER_MIGRATION_RECENT : WORKER_MIGRATION_NONE;
+        COPY_STRING(result->proof, resolution.obstacle ? WORKER_MIGRATING : resolution.is_saved ? WORKER_SAVED : "");
+        return 0;
+}

@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* A quiet domain is off when its QEMU has exited. libvirt cleans up later, which takes 0.2 s, or as long as the storage or a hook hangs. */
+
+#include "libvirt/connection.h"
+
+/* True if the domain's QEMU has exited, and libvirt has yet to clean up. It then blocks on the domain, or reports it as running. */
+bool cleanup_is_pending(const char *name);
+/* False if it is still pending at the deadline. */
+bool cleanup_await(const Job *job, const char *name, uint64_t deadline_usec);
+/* For the domain of an ACT job: true once libvirt answers, and is ready to start it. Connects, unless that fails until the deadline. */
+bool cleanup_await_libvirt(Libvirt *libvirt, Job *job, uint64_t deadline_usec);

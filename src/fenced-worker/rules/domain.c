@@ -1,0 +1,317 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "rules/domain.h"
+
+static Knowledge known(Standing standing, Cause cause) {
+        return (Knowledge){ standing, cause };
+}
+
+static Knowledge unknown(Cause cause) {
+        return known(STANDING_UNKNOWN, cause);
+}
+
+/* libvirt 9.0 reports a successful destroy while the process is stuck in the kernel, and may still write to the disk. */
+static Knowledge confirm_by_processes(Evaluation *e) {
+        if (!is_local_qemu(e))
+                return known(STANDING_STOPPED, CAUSE_NONE);
+        switch (fact_processes(e)) {
+        case PROCESSES_NONE:
+                return known(STANDING_STOPPED, CAUSE_NONE);
+        case PROCESSES_RUNNING:
+                return known(STANDING_RUNNING, CAUSE_LEFTOVER);
+        case PROCESSES_EXITING:
+                return unknown(CAUSE_EXITING);
+        default:
+                return unknown(CAUSE_PROCESSES_UNKNOWN);
+        }
+}
+
+/* If libvirtd dies while it prepares a start or a migration, the domain stays "paused" for ever, without a process. */
+static bool has_lost_qemu(Evaluation *e) {
+        if (!is_local_qemu(e) || !condition_is_paused(fact_condition(e)))
+                return false;
+        const PidFileFacts pid_file = fact_pid_file(e);
+        return !emulator_exists((Emulator) pid_file.emulator) && pid_file.has_old_status &&
+               fact_processes(e) == PROCESSES_NONE;
+}
+
+static Knowledge locate_by_libvirt(Evaluation *e) {
+        Condition condition = fact_condition(e);
+
+        if (condition_is_shut_off(condition))
+                return confirm_by_processes(e);
+        if (!condition_is_active(condition))
+                return unknown(CAUSE_STATE_UNKNOWN);
+        return has_lost_qemu(e) ? unknown(CAUSE_NO_QEMU) : known(STANDING_RUNNING, CAUSE_NONE);
+}
+
+/* Without libvirt, for a domain without a process. A start shows in no file of libvirt until the site's hooks have returned. */
+static Cause start_obstacle(Evaluation *e) {
+        if (fact_start(e) != PRESENCE_NO)
+                return CAUSE_MAY_BE_STARTING;
+        const StatusFacts status = fact_status(e);
+        bool is_cleaning_up = status.exists == PRESENCE_YES || status.is_being_destroyed;
+        return is_cleaning_up || fact_daemon_answers(e) == PRESENCE_NO ? CAUSE_NONE : CAUSE_LIBVIRT_BUSY;
+}
+
+static Knowledge locate_by_files(Evaluation *e) {
+        const StatusFacts status = fact_status(e);
+        const PidFileFacts pid_file = fact_pid_file(e);
+
+        /* The process table comes second, since it blocks on the command line of any hung process. */
+        if (emulator_exists((Emulator) pid_file.emulator) && pid_file.pid == status.pid)
+                return known(STANDING_RUNNING, CAUSE_NONE);
+        Processes processes = fact_processes(e);
+        if (processes == PROCESSES_RUNNING)
+                return known(STANDING_RUNNING, CAUSE_NONE);
+        if (processes != PROCESSES_NONE)
+                return unknown(CAUSE_PROCESS_IN_DOUBT);
+        if (status.exists != PRESENCE_NO && status.activity != ACTIVITY_QUIET)
+                return unknown(CAUSE_NOT_QUIET);
+        Cause cause = start_obstacle(e);
+        return cause != CAUSE_NONE ? unknown(cause) : known(STANDING_STOPPED, CAUSE_NONE);
+}
+
+Knowledge domain_locate(Evaluation *e) {
+        bool answers = libvirt_answers(e);
+
+        if (!answers && !is_local_qemu(e))
+                return unknown(CAUSE_NO_LIBVIRT);
+        switch (answers ? (Lookup) fact_libvirt(e).lookup : fact_definition(e)) {
+        case LOOKUP_FOUND:
+                return answers ? locate_by_libvirt(e) : locate_by_files(e);
+        case LOOKUP_NOT_FOUND:
+                return known(STANDING_UNDEFINED, CAUSE_UNDEFINED);
+        /* A domain must not get another one's requests by having its UUID as a name. */
+        case LOOKUP_UUID_AS_NAME:
+                return unknown(CAUSE_UUID_AS_NAME);
+        case LOOKUP_AMBIGUOUS:
+                return unknown(CAUSE_AMBIGUOUS);
+        case LOOKUP_ERROR:
+                return unknown(CAUSE_LIBVIRT_ERROR);
+        default:
+                return unknown(CAUSE_NO_LIBVIRT);
+        }
+}
+
+static bool is_marked_as_away(Evaluation *e) {
+        MigrationState state = (MigrationState) fact_markers(e).state;
+
+        return state == MIGRATION_OTHER_HOST || state == MIGRATION_SPLIT_BRAIN;
+}
+
+/* The hook may have been inactive when the last instance ended, even if it is active now. */
+static Cause departure_in_log(Evaluation *e, bool has_arrived) {
+        const LogFacts log = fact_log(e);
+
+        if (log.end == LOG_END_HERE || log.is_accounted || (log.end == LOG_END_ARRIVAL && has_arrived))
+                return CAUSE_NONE;
+        if (log.end == LOG_END_DEPARTED)
+                return CAUSE_DEPARTED;
+        if (e->site->is_only_host)
+                return CAUSE_NONE;
+        if (log.end != LOG_END_UNKNOWN)
+                return CAUSE_UNWATCHED_MIGRATION;
+        return fact_markers(e).hook_is_active ? CAUSE_NONE : CAUSE_LOG_UNKNOWN;
+}
+
+Cause domain_departure(Evaluation *e, bool has_arrived) {
+        if (fact_condition(e) == CONDITION_SHUT_OFF_MIGRATED)
+                return CAUSE_MIGRATED;
+        /* libvirt forgets that reason when it restarts, and with a transient domain. */
+        if (!is_local_qemu(e))
+                return CAUSE_NONE;
+        if (is_marked_as_away(e))
+                return CAUSE_DEPARTED;
+        if (fact_markers(e).state == MIGRATION_STOPPED_HERE)
+                return CAUSE_NONE;
+        /* Until libvirt cleans up, the log has no end, and a quiet status covers it. */
+        if (!libvirt_answers(e) && fact_status(e).activity == ACTIVITY_QUIET)
+                return CAUSE_NONE;
+        return departure_in_log(e, has_arrived);
+}
+
+bool domain_may_run_outside(Evaluation *e) {
+        return e->site->has_peers && is_local_qemu(e) && is_marked_as_away(e) &&
+               !fact_markers(e).is_accounted;
+}
+
+/* The hook has yet to see the end of an instance that we have killed, if libvirt has not cleaned up. */
+static bool has_stopped_here_recently(Evaluation *e) {
+        if (!is_local_qemu(e))
+                return false;
+        const MarkerFacts markers = fact_markers(e);
+        if (markers.state == MIGRATION_STOPPED_HERE)
+                return markers.has_stopped_recently;
+        if (libvirt_answers(e) || !markers.hook_is_active)
+                return false;
+        const StatusFacts status = fact_status(e);
+        return status.exists == PRESENCE_YES && status.pid > 0 && fact_intent(e).recent_pid == status.pid;
+}
+
+static bool was_killed_by_us(Evaluation *e) {
+        LastOperation operation = (LastOperation) fact_intent(e).operation;
+
+        return operation == LAST_OPERATION_KILL || operation == LAST_OPERATION_LOCAL_KILL;
+}
+
+static Knowledge assess_stopped(Evaluation *e, Purpose purpose) {
+        if (purpose == PURPOSE_EXCLUSIVE)
+                return fact_condition(e) == CONDITION_SHUT_OFF_MIGRATED
+                               ? known(STANDING_ELSEWHERE, CAUSE_MIGRATED)
+                               : known(STANDING_OFF, CAUSE_NONE);
+        Cause departure = domain_departure(e, false);
+        if (departure != CAUSE_NONE)
+                return known(STANDING_ELSEWHERE, departure);
+        if (e->site->is_only_host || fact_has_local_storage(e))
+                return known(STANDING_OFF, CAUSE_NONE);
+        /* If corosync is running, a host cluster probably migrates and starts the guests. */
+        if (purpose != PURPOSE_START && has_stopped_here_recently(e) && fact_corosync(e) == PRESENCE_NO)
+                return known(STANDING_OFF, CAUSE_NONE);
+        /* A host with peers asks them instead. */
+        if (purpose == PURPOSE_FENCE && !e->site->has_peers && was_killed_by_us(e))
+                return known(STANDING_OFF, CAUSE_OWN_KILL);
+        return known(STANDING_ELSEWHERE, CAUSE_SHARED);
+}
+
+/* libvirt drops a transient domain when it stops. A request that is repeated after a missed reply, or that arrives during the reboot, still
+ * refers to that domain. It may have been created again since, and have left. */
+static Knowledge assess_undefined(Evaluation *e, Purpose purpose) {
+        const Knowledge undefined = known(STANDING_UNDEFINED, CAUSE_UNDEFINED);
+        LastOperation operation = (LastOperation) fact_intent(e).operation;
+
+        if (purpose == PURPOSE_START || operation == LAST_OPERATION_NONE)
+                return undefined;
+        if (operation == LAST_OPERATION_UNFINISHED)
+                return purpose == PURPOSE_STATUS ? unknown(CAUSE_OPERATION) : undefined;
+        bool has_left = domain_departure(e, false) != CAUSE_NONE;
+        if (purpose != PURPOSE_STATUS)
+                return has_left ? undefined : known(STANDING_OFF, CAUSE_OWN_KILL);
+        return has_left || operation != LAST_OPERATION_LOCAL_KILL
+                       ? known(STANDING_ELSEWHERE, CAUSE_KILLED_SHARED)
+                       : known(STANDING_OFF, CAUSE_OWN_KILL);
+}
+
+Knowledge domain_assess(Evaluation *e, Purpose purpose) {
+        const Knowledge here = domain_locate(e);
+
+        if (here.standing == STANDING_STOPPED)
+                return assess_stopped(e, purpose);
+        return here.standing == STANDING_UNDEFINED ? assess_undefined(e, purpose) : here;
+}
+
+static MigrationJob job_in_status(Evaluation *e) {
+        switch ((StatusJob) fact_status(e).job) {
+        case STATUS_JOB_OTHER:
+        case STATUS_JOB_SNAPSHOT:
+                return MIGRATION_JOB_NONE;
+        case STATUS_JOB_IN:
+                return MIGRATION_JOB_IN;
+        case STATUS_JOB_OUT:
+        case STATUS_JOB_SENT:
+                return MIGRATION_JOB_OUT;
+        /* A running domain is paused, with an event, before its migration can complete. */
+        case STATUS_JOB_UNCONFIRMED:
+                return condition_is_running(fact_condition(e)) ? MIGRATION_JOB_NONE : MIGRATION_JOB_UNKNOWN;
+        default:
+                return MIGRATION_JOB_UNKNOWN;
+        }
+}
+
+/* libvirt's query blocks behind a start or a snapshot, and on a hung monitor. It then keeps the domain's job, and with it the definition.
+ * So it is avoided for a running domain, whose proof does not depend on it. */
+MigrationJob domain_migration_job(Evaluation *e) {
+        if (!is_local_qemu(e))
+                return fact_job(e);
+        if (condition_is_running(fact_condition(e)) || e->site->has_one_connection)
+                return job_in_status(e) ?: fact_job(e);
+        return fact_job(e) ?: job_in_status(e);
+}
+
+static bool may_be_arriving(Evaluation *e) {
+        if (!libvirt_answers(e))
+                return fact_status(e).is_incoming;
+        Condition condition = fact_condition(e);
+        return condition == CONDITION_PAUSED_STARTING ||
+               (condition == CONDITION_PAUSED_MIGRATION && domain_migration_job(e) == MIGRATION_JOB_IN);
+}
+
+bool domain_may_have_twin(Evaluation *e, Knowledge knowledge) {
+        if (knowledge.standing == STANDING_RUNNING || knowledge.cause == CAUSE_NO_QEMU)
+                return may_be_arriving(e);
+        if (knowledge.standing == STANDING_ELSEWHERE)
+                return knowledge.cause != CAUSE_SHARED && knowledge.cause != CAUSE_KILLED_SHARED;
+        /* "Off" implies local storage, but a host on which the domain once ran may have a copy of its disks. */
+        return knowledge.standing == STANDING_OFF && is_local_qemu(e) && !e->site->is_only_host &&
+               !fact_markers(e).has_stayed_here;
+}
+
+bool domain_is_saved(Evaluation *e, Knowledge knowledge) {
+        if (knowledge.standing != STANDING_OFF && knowledge.standing != STANDING_ELSEWHERE)
+                return false;
+        if (!libvirt_answers(e))
+                return fact_definition(e) == LOOKUP_FOUND && fact_image_file(e) == PRESENCE_YES;
+        return fact_libvirt(e).lookup == LOOKUP_FOUND && fact_image(e) == PRESENCE_YES;
+}
+
+Cause domain_image_obstacle(Evaluation *e) {
+        switch (fact_image_file(e)) {
+        case PRESENCE_NO:
+                return CAUSE_NONE;
+        case PRESENCE_YES:
+                return CAUSE_HAS_IMAGE;
+        default:
+                return fact_markers(e).hook_is_active ? CAUSE_NONE : CAUSE_HOOK_MISSES_IMAGE;
+        }
+}
+
+bool domain_is_listed_as_running(Evaluation *e) {
+        if (libvirt_answers(e))
+                return !condition_is_shut_off(fact_condition(e));
+        const StatusFacts status = fact_status(e);
+        if (status.exists == PRESENCE_NO)
+                return false;
+        return status.activity != ACTIVITY_QUIET || fact_pid_file(e).emulator != EMULATOR_EXITED;
+}
+
+bool domain_may_ask(Evaluation *e) {
+        const Knowledge here = domain_locate(e);
+
+        if (here.standing != STANDING_RUNNING)
+                return false;
+        return libvirt_answers(e) ? condition_is_running(fact_condition(e)) : fact_status(e).is_running;
+}
+
+/* libvirt removes the PID file before it drops a domain, so the name of an undefined one is not needed. */
+static Cause absence_of_undefined(Evaluation *e) {
+        if (libvirt_answers(e))
+                return confirm_by_processes(e).cause;
+        return start_obstacle(e)
+                       ?: fact_processes(e) == PROCESSES_NONE ? CAUSE_NONE
+                                                              : CAUSE_PROCESS_IN_DOUBT;
+}
+
+static Cause absence_of_image(Evaluation *e, AbsenceQuestion question) {
+        if (libvirt_answers(e)) {
+                Presence image = fact_image(e);
+
+                return image == PRESENCE_NO    ? CAUSE_NONE
+                       : image == PRESENCE_YES ? CAUSE_SAVED
+                                               : CAUSE_LIBVIRT_ERROR;
+        }
+        if (!question.fences && fact_image_file(e) == PRESENCE_UNKNOWN)
+                return CAUSE_MAY_HAVE_IMAGE;
+        return domain_image_obstacle(e);
+}
+
+Cause domain_absence(Evaluation *e, AbsenceQuestion question) {
+        if (question.locks_start && is_local_qemu(e) && !libvirt_answers(e) &&
+                !fact_markers(e).hook_is_active)
+                return CAUSE_HOOK_MISSES_START;
+        const Knowledge here = domain_locate(e);
+        if (here.standing != STANDING_STOPPED && here.standing != STANDING_UNDEFINED)
+                return here.cause ?: CAUSE_RUNNING;
+        Cause cause =
+                here.standing == STANDING_STOPPED ? absence_of_image(e, question) : absence_of_undefined(e);
+        return cause ?: domain_may_run_outside(e) ? CAUSE_OUTSIDE : CAUSE_NONE;
+}

@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* What the facts say about a domain. Every kind of job asks these rules, so that their answers agree. No I/O. */
+
+#include "rules/cause.h"
+#include "rules/facts.h"
+
+typedef enum Standing {
+        STANDING_UNKNOWN = 0,
+        STANDING_UNDEFINED,
+        STANDING_RUNNING, /* in any state, on this host. It has a cause if libvirt says otherwise */
+        STANDING_STOPPED, /* on this host, which says nothing about others. Only from domain_locate() */
+        STANDING_ELSEWHERE, /* stopped here, but it may run on another host */
+        STANDING_OFF, /* on every host. The cause is CAUSE_OWN_KILL if that is the only evidence */
+        _STANDING_MAX,
+} Standing;
+
+typedef struct Knowledge {
+        Standing standing;
+        Cause cause;
+} Knowledge;
+
+/* Considers only this host. */
+Knowledge domain_locate(Evaluation *e);
+
+/* How much evidence "off" needs. */
+typedef enum Purpose {
+        PURPOSE_START = 0, /* no other host can run the domain */
+        PURPOSE_STATUS, /* or it has stopped here within EndedHereSec= */
+        PURPOSE_FENCE, /* or the reply to our own kill may have been lost */
+        PURPOSE_EXCLUSIVE, /* none about other hosts, since the caller asks them */
+} Purpose;
+
+Knowledge domain_assess(Evaluation *e, Purpose purpose);
+
+/* For a domain that has stopped here: why it may have left for another host, or CAUSE_NONE. has_arrived: it was seen to run here. */
+Cause domain_departure(Evaluation *e, bool has_arrived);
+
+/* The same for a host that may not be a peer, and so cannot be asked. */
+bool domain_may_run_outside(Evaluation *e);
+
+/* For an active domain, while libvirt answers. */
+MigrationJob domain_migration_job(Evaluation *e);
+
+/* True if the other hosts must be asked in spite of this result of domain_assess(); see WorkerMigration. */
+bool domain_may_have_twin(Evaluation *e, Knowledge knowledge);
+
+/* For a domain with this result: true if a managed save image is known to exist. */
+bool domain_is_saved(Evaluation *e, Knowledge knowledge);
+
+/* Without libvirt: why a noted fence would not keep the domain from resuming, or CAUSE_NONE. */
+Cause domain_image_obstacle(Evaluation *e);
+
+/* For a list, which is no proof: false only if the domain's QEMU is not running here. Needs no process table. */
+bool domain_is_listed_as_running(Evaluation *e);
+
+/* Only a domain that runs, and is not paused, may send requests: the destination of a migration has the same UUID. */
+bool domain_may_ask(Evaluation *e);
+
+typedef struct AbsenceQuestion {
+        bool fences; /* the fence is noted afterwards, so the hook refuses an image that was not seen */
+        bool locks_start;
+} AbsenceQuestion;
+
+/* Why this host cannot confirm that it neither runs the domain nor would resume it, or CAUSE_NONE. */
+Cause domain_absence(Evaluation *e, AbsenceQuestion question);

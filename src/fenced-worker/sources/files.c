@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "sources/files.h"
+
+#include "basic/names.h"
+#include "protocol/wire.h"
+
+static void take_status(Observer *o, const DomainReport *report, bool can_signal) {
+        o->facts.status = (StatusFacts){ .exists = report->has_status ? PRESENCE_YES : PRESENCE_NO,
+                .activity = report->activity,
+                .job = report->job,
+                .is_running = report->state == VIR_DOMAIN_RUNNING,
+                .is_incoming = report->is_incoming,
+                .is_being_destroyed = report->is_being_destroyed,
+                .can_signal = can_signal,
+                .pid = report->pid };
+}
+
+void observer_take_report(Observer *o, const ReportedDomain *reported) {
+        const DomainReport *report = &reported->report;
+
+        o->reported = reported;
+        o->facts.observed |= 1U << SOURCE_DEFINITION | 1U << SOURCE_STATUS;
+        o->facts.definition = LOOKUP_FOUND;
+        take_status(o, report, o->reports.can_signal);
+        COPY_STRING(o->name, report->name);
+        COPY_STRING(o->uuid, report->uuid);
+        if (o->job->input.flags & WORKER_JOB_LABELS)
+                COPY_STRING(o->labels, report->labels);
+        o->state = report->state;
+}
+
+/* A domain with the subject as its name comes first in the reports. */
+static Lookup find_report(const Observer *o, const ReportedDomain **ret) {
+        const Reports *reports = &o->reports;
+
+        if (o->subject == SUBJECT_NAME || !wire_is_uuid(o->text)) {
+                *ret = reports->list;
+                return reports->n > 0 ? LOOKUP_FOUND : LOOKUP_NOT_FOUND;
+        }
+        *ret = reports_find(reports, o->text);
+        if (o->subject == SUBJECT_UUID || reports->n == 0 || *ret == reports->list)
+                return *ret ? LOOKUP_FOUND : LOOKUP_NOT_FOUND;
+        return *ret ? LOOKUP_AMBIGUOUS : LOOKUP_UUID_AS_NAME;
+}
+
+void observe_definition(Observer *o) {
+        const ReportedDomain *reported = NULL;
+
+        o->reported = NULL;
+        reports_done(&o->reports);
+        if (reports_read(o->libvirt, o->text, o->subject == SUBJECT_NAME ? READ_STATUS : READ_DEFINITIONS, &o->reports) < 0)
+                return;
+        o->facts.definition = find_report(o, &reported);
+        o->facts.observed |= 1U << SOURCE_STATUS;
+        o->facts.status = (StatusFacts){ .exists = o->facts.definition == LOOKUP_NOT_FOUND ? PRESENCE_NO : PRESENCE_UNKNOWN };
+        if (o->facts.definition == LOOKUP_FOUND)
+                observer_take_report(o, reported);
+}
+
+void observe_status(Observer *o) {
+        _cleanup_(reports_done) Reports reports = {};
+
+        if (!o->name[0] || reports_read(o->libvirt, o->name, READ_STATUS, &reports) < 0)
+                return;
+        const ReportedDomain *reported = reports_find(&reports, o->uuid);
+        take_status(o, reported ? &reported->report : &(DomainReport){}, reports.can_signal);
+}
+
+void observe_image_file(Observer *o) {
+        _cleanup_(reports_done) Reports reports = {};
+
+        if (!o->name[0] || reports_read(o->libvirt, o->name, READ_IMAGES, &reports) < 0)
+                return;
+        const ReportedDomain *reported = reports_find(&reports, o->uuid);
+        o->facts.image_file = reported ? reported->report.image : PRESENCE_UNKNOWN;
+}
+
+void observe_log(Observer *o) {
+        ChangeRequest request = { .kind = CHANGE_READ_LOG };
+        char *rest;
+
+        COPY_STRING(request.uri, o->name);
+        job_trace(o->job, "Waiting for fenced-change to read the log of the domain.");
+        const ChangeReply reply = libvirt_ask_helper(o->libvirt, &request, NULL);
+        unsigned long end = strtoul(reply.message, &rest, 10);
+        if (reply.error != 0 || end >= _LOG_END_MAX || !o->name[0])
+                return;
+        uint64_t mark = strtoull(rest, NULL, 10);
+        o->facts.log = (LogFacts){ .end = (uint8_t) end,
+                .is_accounted = end > LOG_END_HERE && mark > 0 &&
+                                (mark == log_mark_read(WATCHED_DIR, o->uuid) || mark == log_mark_read(KILLED_DIR, o->uuid)),
+                .mark = mark };
+}

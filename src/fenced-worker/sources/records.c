@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "sources/records.h"
+
+#include "basic/marker.h"
+#include "basic/names.h"
+#include "gate/start-lock.h"
+#include "qemu/hook-state.h"
+
+#include <stdio.h>
+
+MigrationState libvirt_migration_state(const Libvirt *libvirt, const char *uuid, uint64_t *ret_usec) {
+        MigrationState state = MIGRATION_UNKNOWN;
+
+        *ret_usec = 0;
+        if (libvirt->proof_method == PROOF_BY_PIDFD)
+                state = migration_state_read(&marker_paths, uuid, ret_usec);
+        if (state == MIGRATION_OTHER_HOST && stale_marker_is_recorded(STALE_MARKER_DIR, &marker_paths, uuid))
+                state = *ret_usec > 0 ? MIGRATION_STOPPED_HERE : MIGRATION_UNKNOWN;
+        return state;
+}
+
+bool libvirt_has_migrated_away(const Libvirt *libvirt, const char *uuid) {
+        MigrationState state = libvirt_migration_state(libvirt, uuid, &(uint64_t){ 0 });
+
+        return state == MIGRATION_OTHER_HOST || state == MIGRATION_SPLIT_BRAIN;
+}
+
+static bool is_recent(const Observer *o, uint64_t usec) {
+        uint64_t within_usec = o->job->input.ended_here_usec;
+
+        return usec > 0 && within_usec > 0 && usec + within_usec >= now_boottime();
+}
+
+void observe_markers(Observer *o) {
+        uint64_t stopped_usec = 0;
+        MigrationState state = libvirt_migration_state(o->libvirt, o->uuid, &stopped_usec);
+
+        o->facts.markers = (MarkerFacts){ .state = state,
+                .hook_is_active = hook_report_read(HOOK_REPORT_PATH).state == HOOK_ACTIVE,
+                .has_stopped_recently = is_recent(o, stopped_usec),
+                .has_stayed_here = !migration_state_has_migrated(&marker_paths, o->uuid),
+                .is_accounted = !migration_state_is_unaccounted(&marker_paths, o->uuid) };
+}
+
+/* The site's hooks may run before ours. */
+void observe_starts(Observer *o) {
+        char file[sizeof(HOOK_JOB_PREFIX) + WORKER_UUID_SIZE];
+        const QemuDomain qemu = observer_qemu(o);
+
+        (void) snprintf(file, sizeof(file), HOOK_JOB_PREFIX "%.36s", o->uuid);
+        bool is_starting = qemu_hook_precedes_start(&qemu) || marker_time(HOOK_RUN_DIR, file) != 0 ||
+                           start_lease_read(GATE_LEASE_DIR, o->uuid).is_held;
+        o->facts.start = is_starting ? PRESENCE_YES : PRESENCE_NO;
+}
+
+/* Only the intent log still knows the name, UUID and labels of a transient domain that was killed. */
+static void read_last_operation(Observer *o, IntentRecord *ret) {
+        if (o->facts.libvirt.lookup == LOOKUP_FOUND || o->facts.definition == LOOKUP_FOUND) {
+                intent_log_peek(INTENT_LOG_DIR, o->uuid, ret);
+                return;
+        }
+        if (!intent_find_killed(INTENT_LOG_DIR, o->libvirt->uri, o->text, ret))
+                return;
+        COPY_STRING(o->name, ret->request.name);
+        COPY_STRING(o->uuid, ret->request.uuid);
+        memcpy(o->labels, ret->labels, sizeof(o->labels));
+}
+
+void observe_intent(Observer *o) {
+        const char *uri = o->libvirt->uri;
+        IntentRecord last = {};
+
+        if (o->intent)
+                last = *o->intent;
+        else
+                read_last_operation(o, &last);
+        if (intent_was_killed(&last, uri))
+                o->facts.intent.operation = last.only_here ? LAST_OPERATION_LOCAL_KILL : LAST_OPERATION_KILL;
+        else if (intent_is_unfinished(&last, uri))
+                o->facts.intent.operation = LAST_OPERATION_UNFINISHED;
+        if (!last.started && last.dead_usec > last.run.started_usec && is_recent(o, last.dead_usec))
+                o->facts.intent.recent_pid = last.run.pid;
+}

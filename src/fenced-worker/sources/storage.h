@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Whether another host can reach the disks of a domain. */
+
+#include "sources/observer.h"
+
+void observe_storage(Observer *o);
+
+/* True if another host may have access to the domain's disks, or if libvirt does not tell them in time. */
+bool libvirt_is_shared(Libvirt *libvirt, virDomainPtr domain);
+/* The same for a definition, which may be NULL. */
+bool libvirt_definition_is_shared(const Libvirt *libvirt, const char *xml);

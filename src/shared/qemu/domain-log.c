@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "qemu/domain-log.h"
+
+#include <stdio.h>
+
+#define START_LINE     ": starting up libvirt version"
+#define MIGRATION_LINE ": initiating migration\n"
+#define STOP_LINE      ": shutting down, reason="
+/* libvirt logs each option of QEMU on a line of its own. */
+#define INCOMING_LINE "\n-incoming "
+#define TIME_EXAMPLE  "2000-01-01 00:00:00.000+0000"
+
+static const char *find_last(const char *p, const char *end, const char *wanted) {
+        const char *found = NULL;
+
+        while ((p = memmem(p, (size_t) (end - p), wanted, strlen(wanted))))
+                found = p++;
+        return found;
+}
+
+/* Of the line whose text begins at `text`, which may be NULL. */
+static uint64_t time_of_line(const char *log, const char *text) {
+        char stamp[sizeof(TIME_EXAMPLE)] = "";
+        struct tm tm = {};
+
+        if (!text)
+                return 0;
+        if ((size_t) (text - log) < strlen(TIME_EXAMPLE))
+                return UINT64_MAX;
+        memcpy(stamp, text - strlen(TIME_EXAMPLE), strlen(TIME_EXAMPLE));
+        const char *rest = strptime(stamp, "%Y-%m-%d %H:%M:%S.", &tm);
+        if (!rest || strspn(rest, "0123456789") != 3 || !streq(rest + 3, "+0000"))
+                return UINT64_MAX;
+        time_t seconds = timegm(&tm);
+        return seconds <= 0 ? UINT64_MAX
+                            : (uint64_t) seconds * USEC_PER_SEC + strtoul(rest, NULL, 10) * USEC_PER_MSEC;
+}
+
+/* An instance can have several such lines, so the most telling one counts. */
+static LogStop find_stop(const char *begin, const char *end) {
+        static const struct {
+                const char *line;
+                LogStop stop;
+        } rows[] = {
+                { STOP_LINE "migrated\n", LOG_STOP_MIGRATED },
+                { STOP_LINE "saved\n", LOG_STOP_SAVED },
+                { STOP_LINE "shutdown\n", LOG_STOP_SHUTDOWN },
+                { STOP_LINE "failed\n", LOG_STOP_FAILED },
+                { STOP_LINE, LOG_STOP_KILLED },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++)
+                if (memmem(begin, (size_t) (end - begin), rows[i].line, strlen(rows[i].line)))
+                        return rows[i].stop;
+        return LOG_STOP_NONE;
+}
+
+LogInstance log_last_instance(const char *log, size_t size) {
+        const char *end = log + size, *start = find_last(log, end, START_LINE), *begin = start ?: log;
+
+        return (LogInstance){ .is_read = true,
+                .is_incoming = memmem(begin, (size_t) (end - begin), INCOMING_LINE, strlen(INCOMING_LINE)),
+                .stop = find_stop(begin, end),
+                .start_usec = time_of_line(log, start),
+                .migration_usec = time_of_line(log, find_last(begin, end, MIGRATION_LINE)) };
+}
+
+LogInstance log_last_guest(const char *log, size_t size) {
+        enum { FAILED_BOOTS_MAX = 64 }; /* each costs a pass over the log */
+
+        for (unsigned n = 0;; n++) {
+                const LogInstance instance = log_last_instance(log, size);
+                bool has_failed_to_boot = instance.stop == LOG_STOP_FAILED && instance.start_usec > 0 &&
+                                          !instance.is_incoming && instance.migration_usec == 0;
+
+                if (!has_failed_to_boot || n == FAILED_BOOTS_MAX)
+                        return instance;
+                size = (size_t) (find_last(log, log + size, START_LINE) - log);
+        }
+}
+
+LogEnd log_end(const LogInstance *instance, uint64_t aborted_usec) {
+        if (!instance->is_read)
+                return LOG_END_UNKNOWN;
+        if (instance->stop == LOG_STOP_MIGRATED)
+                return LOG_END_DEPARTED;
+        if (instance->stop == LOG_STOP_SHUTDOWN)
+                return LOG_END_HERE;
+        if (instance->migration_usec > 0)
+                return instance->migration_usec == aborted_usec ? LOG_END_HERE : LOG_END_MIGRATION;
+        return instance->is_incoming && instance->stop != LOG_STOP_SAVED ? LOG_END_ARRIVAL : LOG_END_HERE;
+}
+
+uint64_t log_mark(const LogInstance *instance) {
+        return instance->migration_usec ?: instance->start_usec;
+}
