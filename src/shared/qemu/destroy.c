@@ -86,6 +86,14 @@ static bool exits_before_return(const HungQemu *process, TimedCall *destroy) {
         return false;
 }
 
+static void watch_destroy(const HungQemu *process, Destroying *destroying, void (*exited)(void)) {
+        watch_process(process, destroying);
+        if (exited && exits_before_return(process, destroying->destroy) && has_stayed_quiet(destroying)) {
+                hung_qemu_kill_children(process);
+                exited();
+        }
+}
+
 TimedCall *destroy_watched(virDomainPtr domain, const char *uuid, void (*exited)(void)) {
         Destroying destroying = { qemu_domain(virDomainGetName(domain), uuid), .domain = domain };
         _cleanup_(hung_qemu_close) HungQemu process = { .pidfd = -1 };
@@ -97,11 +105,9 @@ TimedCall *destroy_watched(virDomainPtr domain, const char *uuid, void (*exited)
                 timed_call_start(call_destroy, &(LibvirtCall){ .domain = domain, .how = CALL_ALONE });
         if (!destroying.destroy)
                 return NULL;
-        watch_process(&process, &destroying);
-        if (exited && exits_before_return(&process, destroying.destroy) && has_stayed_quiet(&destroying)) {
-                hung_qemu_kill_children(&process);
-                exited();
-        }
+        /* Without a thread, the wait below makes the call, and libvirt acts alone. */
+        if (timed_call_has_begun(destroying.destroy))
+                watch_destroy(&process, &destroying, exited);
         if (timed_call_wait(destroying.destroy, UINT64_MAX)->value >= 0)
                 hung_qemu_kill_children(&process);
         timed_call_free(destroying.probe);

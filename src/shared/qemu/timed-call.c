@@ -2,11 +2,19 @@
 
 #include "qemu/timed-call.h"
 #include "basic/ellipsize.h"
+#include "basic/hash.h"
 
 #include <pthread.h>
 #include <stdatomic.h>
+#include <sys/queue.h>
 
 #define VERSION_CLIENT_IS_THREAD_SAFE 11000000UL
+
+typedef enum CallState {
+        CALL_NOT_BEGUN = 0,
+        CALL_IN_THREAD,
+        CALL_FINISHED, /* its thread, if any, has been joined */
+} CallState;
 
 struct TimedCall {
         LibvirtCall call;
@@ -15,13 +23,18 @@ struct TimedCall {
         unsigned char uuid[VIR_UUID_BUFLEN]; /* of the domain, if it is looked up on a new connection */
         bool connects;
         atomic_bool connected;
-        bool joined; /* or there is no thread */
-        atomic_bool released; /* by the thread or by the caller. The second one frees it */
+        CallState state;
+        uint64_t object; /* a hash of its domain or its `uri` */
+        /* These need the lock. The thread frees an abandoned call, and the caller any other. */
+        bool has_returned, is_abandoned;
+        LIST_ENTRY(TimedCall) link;
 };
 
-static void release_call(TimedCall *timed) {
-        LibvirtCall *call = &timed->call;
+/* Global, because threads are a resource of the process, and these have no other owner. */
+static LIST_HEAD(, TimedCall) abandoned_calls = LIST_HEAD_INITIALIZER(abandoned_calls);
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 
+static void libvirt_call_done(LibvirtCall *call) {
         if (call->xml)
                 explicit_bzero(call->xml, strlen(call->xml)); /* it may have display passwords */
         if (call->domain)
@@ -30,6 +43,10 @@ static void release_call(TimedCall *timed) {
                 (void) virConnectClose(call->connection);
         free(call->xml);
         free(call->uri);
+}
+
+static void release_call(TimedCall *timed) {
+        libvirt_call_done(&timed->call);
         free(timed);
 }
 
@@ -71,9 +88,47 @@ static void *run_thread(void *userdata) {
         TimedCall *timed = userdata;
 
         execute_call(timed);
-        if (atomic_exchange(&timed->released, true))
-                release_call(timed);
+        (void) pthread_mutex_lock(&lock);
+        timed->has_returned = true;
+        bool is_abandoned = timed->is_abandoned;
+        (void) pthread_mutex_unlock(&lock);
+        if (!is_abandoned)
+                return NULL;
+        libvirt_call_done(&timed->call); /* closing a connection can block too, so the call still counts */
+        (void) pthread_mutex_lock(&lock);
+        LIST_REMOVE(timed, link);
+        (void) pthread_mutex_unlock(&lock);
+        free(timed);
         return NULL;
+}
+
+static bool is_within_limits(const TimedCall *timed) {
+        unsigned n_function = 0, n_object = 0;
+
+        (void) pthread_mutex_lock(&lock);
+        for (const TimedCall *other = LIST_FIRST(&abandoned_calls); other; other = LIST_NEXT(other, link))
+                if (other->function == timed->function) {
+                        n_function++;
+                        n_object += other->object == timed->object;
+                }
+        (void) pthread_mutex_unlock(&lock);
+        return n_function < ABANDONED_PER_FUNCTION_MAX && n_object < ABANDONED_PER_OBJECT_MAX;
+}
+
+static void try_thread(TimedCall *timed) {
+        if (is_within_limits(timed) && pthread_create(&timed->thread, NULL, run_thread, timed) == 0)
+                timed->state = CALL_IN_THREAD;
+}
+
+static void execute_without_thread(TimedCall *timed) {
+        execute_call(timed);
+        timed->state = CALL_FINISHED;
+}
+
+static uint64_t hash_object(const LibvirtCall *arguments) {
+        const char *name = arguments->domain ? virDomainGetName(arguments->domain) : arguments->uri;
+
+        return hash64_add(HASH64_INIT, name ?: "");
 }
 
 static bool needs_new_connection(CallConnection how) {
@@ -111,10 +166,11 @@ static TimedCall *start_call(
                 release_call(timed);
                 return NULL;
         }
-        /* A call without a limit is better than none. */
-        timed->joined = !may_block || pthread_create(&timed->thread, NULL, run_thread, timed) != 0;
-        if (timed->joined)
-                execute_call(timed);
+        timed->object = hash_object(arguments);
+        if (may_block)
+                try_thread(timed);
+        else
+                execute_without_thread(timed);
         return timed;
 }
 
@@ -138,27 +194,48 @@ TimedCall *timed_call_get_xml(const LibvirtCall *arguments) {
                                                : timed_call_start(call_get_xml, arguments);
 }
 
+bool timed_call_has_begun(const TimedCall *timed) {
+        return timed && timed->state != CALL_NOT_BEGUN;
+}
+
 bool timed_call_is_connected(const TimedCall *timed) {
         return timed && timed->connected;
 }
 
-LibvirtCall *timed_call_wait(TimedCall *timed, uint64_t deadline_usec) {
+static bool join_thread(pthread_t thread, uint64_t deadline_usec) {
         const struct timespec end = { (time_t) (deadline_usec / USEC_PER_SEC),
                 (long) (deadline_usec % USEC_PER_SEC * 1000) };
 
-        if (timed && !timed->joined)
-                timed->joined = (deadline_usec == UINT64_MAX ? pthread_join(timed->thread, NULL)
-                                                             : pthread_clockjoin_np(timed->thread, NULL,
-                                                                       CLOCK_MONOTONIC, &end)) == 0;
-        return timed && timed->joined ? &timed->call : NULL;
+        if (deadline_usec == UINT64_MAX)
+                return pthread_join(thread, NULL) == 0;
+        return pthread_clockjoin_np(thread, NULL, CLOCK_MONOTONIC, &end) == 0;
+}
+
+LibvirtCall *timed_call_wait(TimedCall *timed, uint64_t deadline_usec) {
+        if (!timed)
+                return NULL;
+        if (timed->state == CALL_NOT_BEGUN && deadline_usec == UINT64_MAX)
+                execute_without_thread(timed);
+        if (timed->state == CALL_NOT_BEGUN)
+                try_thread(timed);
+        if (timed->state == CALL_IN_THREAD && join_thread(timed->thread, deadline_usec))
+                timed->state = CALL_FINISHED;
+        return timed->state == CALL_FINISHED ? &timed->call : NULL;
+}
+
+/* Leaves the call to its thread. False if it has returned already. */
+static bool abandon_call(TimedCall *timed) {
+        (void) pthread_detach(timed->thread);
+        (void) pthread_mutex_lock(&lock);
+        bool is_abandoned = timed->is_abandoned = !timed->has_returned;
+        if (is_abandoned)
+                LIST_INSERT_HEAD(&abandoned_calls, timed, link);
+        (void) pthread_mutex_unlock(&lock);
+        return is_abandoned;
 }
 
 TimedCall *timed_call_free(TimedCall *timed) {
-        if (!timed)
-                return NULL;
-        if (!timed->joined)
-                (void) pthread_detach(timed->thread);
-        if (timed->joined || atomic_exchange(&timed->released, true))
+        if (timed && (timed->state != CALL_IN_THREAD || !abandon_call(timed)))
                 release_call(timed);
         return NULL;
 }

@@ -5,7 +5,10 @@
  * behind a stuck backup, or for ever on a hung monitor. So such a call runs in a thread that touches nothing but its LibvirtCall.
  *
  * Before 11.0, libvirt's client may leave a call unsent while another thread waits on the same connection. The thread then
- * opens a connection of its own. */
+ * opens a connection of its own.
+ *
+ * A call may never return, and then keeps its thread. A call that gets no thread, because of the limits below or those of the system,
+ * behaves like one that has not answered. Each wait for it tries again. */
 
 #include "ipc/change-protocol.h"
 
@@ -14,6 +17,13 @@
 
 /* Since this version of the daemon, reading a definition needs the domain's job. */
 #define VERSION_XML_NEEDS_JOB 11000000UL
+
+/* A call does not begin while this many calls of its function have been freed without having returned. So storage that hangs does not
+ * take the threads of other functions, nor one domain those of the others. TasksMax= of fenced-change must allow for all functions. */
+enum {
+        ABANDONED_PER_OBJECT_MAX = 2, /* with the same domain, or else the same `uri` */
+        ABANDONED_PER_FUNCTION_MAX = 8,
+};
 
 typedef enum CallConnection {
         CALL_BESIDE_OTHERS = 0, /* the caller goes on using the domain's connection */
@@ -45,14 +55,18 @@ TimedCall *timed_call_start(int (*function)(LibvirtCall *call), const LibvirtCal
 /* The same for virDomainGetXMLDesc(), which sets `xml`. Returns only with the result if the daemon needs no job for it. */
 TimedCall *timed_call_get_xml(const LibvirtCall *arguments);
 
+/* False while the call lacks a thread. Accepts NULL. */
+bool timed_call_has_begun(const TimedCall *timed);
+
 /* True once the daemon has accepted the call's new connection. */
 bool timed_call_is_connected(const TimedCall *timed);
 
 /* Returns the result, which is valid until the call is freed, or NULL if there is none by the deadline
- * (CLOCK_MONOTONIC; UINT64_MAX for none). May be repeated. Accepts NULL. */
+ * (CLOCK_MONOTONIC). If the call still gets no thread, that is at once. With UINT64_MAX there is no deadline, and such a call runs in the
+ * caller's thread. May be repeated. Accepts NULL. */
 LibvirtCall *timed_call_wait(TimedCall *timed, uint64_t deadline_usec);
 
-/* A call that has not returned continues, and its result is dropped. Accepts NULL, returns NULL. */
+/* A call that has begun continues, and its result is dropped. Accepts NULL, returns NULL. */
 TimedCall *timed_call_free(TimedCall *timed);
 DEFINE_CLEANUP(TimedCall *, timed_call_free)
 
