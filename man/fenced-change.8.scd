@@ -94,6 +94,16 @@ UUID are killed too.
 A QEMU that has taken SIGTERM gets five seconds instead if its domain has checkpoints, because it stores their bitmaps before it
 exits. If that takes longer, the next backup cannot be incremental.
 
+The helpers that libvirt starts to write for a guest can outlive QEMU: virtiofsd, nbdkit, swtpm and qemu-pr-helper. Before a kill,
+fenced-change records them and their descendants in _/run/fence-virt-helpers_, and it sends them SIGKILL once QEMU has exited. While
+one of them exists, _off_ does not succeed, _status_ does not report the domain as off, and _on_ does not start it. If they cannot be
+recorded, the domain is not ended without libvirt.
+
+A fence neither ends nor waits for:
+
+- a daemon that libvirt has not started, such as the server of a vhost-user disk, or a virtiofsd given by _<source socket=.../>_.
+- a helper that libvirt has given up on before the request, as after *virsh destroy*.
+
 The full ten seconds pass, and no domain is ended without libvirt, if libvirt runs in another PID namespace, or if you withdraw _CAP_KILL_ by an empty
 _CapabilityBoundingSet=_ in _fence-virt-change@.service_. A process in uninterruptible sleep survives SIGKILL until it wakes
 up, and is not reported as off before.

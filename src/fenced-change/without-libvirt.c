@@ -186,6 +186,9 @@ static int write_report(Walk *walk, const char *name, const DomainFile *file, bo
         COPY_STRING(report.uuid, file->uuid);
         labels_from_domain(file->domain, report.labels);
         report.is_being_destroyed = destroy_is_pending(file->uuid);
+        /* QEMU may have crashed, and the worker must know what it has left. */
+        if (has_status && !walk->wants_all)
+                (void) destroy_record_helpers(name, file->uuid);
         if (has_status)
                 take_status(&report);
         if (walk->depth >= READ_IMAGES)

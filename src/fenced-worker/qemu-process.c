@@ -3,6 +3,7 @@
 #include "qemu-process.h"
 #include "basic/file-io.h"
 #include "libvirt/event-loop.h"
+#include "qemu/helper-record.h"
 #include "qemu/procfs.h"
 #include "worker/job.h"
 
@@ -152,15 +153,33 @@ static void list_other_domains(const QemuDomain *qemu, Leftovers *leftovers) {
         }
 }
 
-/* libvirt writes the PID file before it executes the emulator, so call this after the process was found. */
-static bool is_of_later_instance(const QemuDomain *qemu, const QemuKilled *killed, const ProcessStat *stat) {
+/* The instance that libvirt has started since the kill, or zero. */
+static DomainInstance find_later_instance(const QemuDomain *qemu, const QemuKilled *killed) {
         DomainInstance later = {};
         pid_t pid = 0;
         _cleanup_close_ int pidfd = qemu_pidfd_open(qemu, &pid);
 
-        return pidfd >= 0 && qemu_instance(qemu, pid, &later) >= 0 &&
-               later.started_usec > killed->instance.started_usec &&
-               stat->started_usec >= later.started_usec;
+        if (pidfd < 0 || qemu_instance(qemu, pid, &later) < 0 ||
+                later.started_usec <= killed->instance.started_usec)
+                return (DomainInstance){};
+        return later;
+}
+
+/* libvirt writes the PID file before it executes the emulator, so call this after the process was found. */
+static bool is_of_later_instance(const QemuDomain *qemu, const QemuKilled *killed, const ProcessStat *stat) {
+        const DomainInstance later = find_later_instance(qemu, killed);
+
+        return later.pid > 0 && stat->started_usec >= later.started_usec;
+}
+
+/* A helper can complete a write of the guest, as an exiting QEMU can. It is recorded before the kill, so call this after the search for QEMU. */
+static QemuFound find_helper(const QemuDomain *qemu, const QemuKilled *killed, pid_t *ret_pid) {
+        int r = helper_record_find(qemu, killed ? find_later_instance(qemu, killed).pid : 0, ret_pid);
+
+        if (r >= 0)
+                return r > 0 ? QEMU_EXITING : QEMU_NONE;
+        errno = -r;
+        return QEMU_UNKNOWN;
 }
 
 static QemuFound check_leftover(const QemuDomain *qemu, const Leftovers *leftovers, int proc, pid_t pid) {
@@ -213,8 +232,9 @@ static QemuFound find_process(const QemuDomain *qemu, const QemuKilled *killed, 
                 found_pid = find_by_pid_file(qemu);
                 found = found_pid > 0 ? QEMU_RUNNING : QEMU_NONE;
         }
-        if (found != QEMU_NONE)
-                *ret_pid = found_pid;
+        if (found == QEMU_NONE)
+                return find_helper(qemu, killed, ret_pid);
+        *ret_pid = found_pid;
         return found;
 }
 

@@ -3,27 +3,79 @@
 #include "qemu/destroy.h"
 
 #include "basic/hash.h"
+#include "basic/log.h"
 #include "basic/names.h"
 #include "qemu/activity.h"
+#include "qemu/helper-record.h"
+#include "qemu/helper-search.h"
 #include "qemu/hung-qemu.h"
 
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
+#include <stdio.h>
 #include <sys/pidfd.h>
 
 /* Each destroy locks the byte at the hash of its UUID. */
 #define DESTROYS_PATH DEFINITIONS_DIR "/destroys"
 /* Between two looks at libvirt's call. */
-#define POLL_USEC (25 * USEC_PER_MSEC)
+#define POLL_USEC   (25 * USEC_PER_MSEC)
+#define SEARCH_USEC (500 * USEC_PER_MSEC)
 
 typedef struct Destroying {
         QemuDomain qemu;
         DomainFiles before;
         Activity activity; /* then */
+        bool knows_helpers;
+        uint64_t alive_usec; /* when QEMU was last seen alive (CLOCK_BOOTTIME) */
         virDomainPtr domain; /* NULL without libvirt, as are the calls */
         TimedCall *destroy, *probe;
 } Destroying;
+
+/* `uri` is UUID/NAME. */
+static int call_search_helpers(LibvirtCall *call) {
+        char *name = strchr(call->uri, '/');
+
+        *name++ = '\0';
+        const QemuDomain qemu = qemu_domain(name, call->uri);
+        return -helper_search(&qemu, true);
+}
+
+static int search_helpers_in_thread(const QemuDomain *qemu) {
+        char both[DOMAIN_UUID_SIZE + DOMAIN_NAME_SIZE];
+
+        (void) snprintf(both, sizeof(both), "%.36s/%s", qemu->uuid, qemu->name);
+        _cleanup_(timed_call_freep) TimedCall *call =
+                timed_call_start(call_search_helpers, &(LibvirtCall){ .uri = both });
+        const LibvirtCall *answer = timed_call_wait(call, now_monotonic() + SEARCH_USEC);
+        return answer ? -answer->value : -ETIME;
+}
+
+bool destroy_record_helpers(const char *name, const char *uuid) {
+        const QemuDomain qemu = qemu_domain(name, uuid);
+        int r = helper_search(&qemu, false);
+
+        if (r == -EWOULDBLOCK)
+                r = search_helpers_in_thread(&qemu);
+        if (r < 0)
+                log_warning_errno(r,
+                        "Cannot record the helper processes of domain %s, so only libvirt can end it: %m. Check /run and /var/lib/libvirt",
+                        uuid);
+        return r >= 0;
+}
+
+/* The helpers are recorded even without a QEMU, since libvirt is about to delete their PID files. */
+static int open_processes(Destroying *destroying, HungQemu *ret) {
+        destroying->knows_helpers = destroy_record_helpers(destroying->qemu.name, destroying->qemu.uuid);
+        destroying->alive_usec = now_boottime();
+        return hung_qemu_open(&destroying->qemu, ret);
+}
+
+/* Only after the exit: QEMU needs its helpers to flush, and to complete a migration. */
+static void kill_remaining(const HungQemu *process, const Destroying *destroying) {
+        hung_qemu_kill_children(process);
+        helper_record_kill(&destroying->qemu, process->pid, destroying->alive_usec);
+}
 
 static int call_destroy(LibvirtCall *call) {
         return virDomainDestroyFlags(call->domain, 0);
@@ -86,19 +138,29 @@ static bool exits_before_return(const HungQemu *process, TimedCall *destroy) {
         return false;
 }
 
+static bool helpers_exit_before_return(const HungQemu *process, const Destroying *destroying) {
+        int r = 0;
+
+        while (r == 0 && !timed_call_wait(destroying->destroy, 0))
+                r = helper_record_wait(&destroying->qemu, process->pid, POLL_USEC);
+        return r > 0;
+}
+
 static void watch_destroy(const HungQemu *process, Destroying *destroying, void (*exited)(void)) {
         watch_process(process, destroying);
-        if (exited && exits_before_return(process, destroying->destroy) && has_stayed_quiet(destroying)) {
-                hung_qemu_kill_children(process);
+        if (!exits_before_return(process, destroying->destroy))
+                return;
+        kill_remaining(process, destroying);
+        if (exited && destroying->knows_helpers && has_stayed_quiet(destroying) &&
+                helpers_exit_before_return(process, destroying))
                 exited();
-        }
 }
 
 TimedCall *destroy_watched(virDomainPtr domain, const char *uuid, void (*exited)(void)) {
         Destroying destroying = { qemu_domain(virDomainGetName(domain), uuid), .domain = domain };
         _cleanup_(hung_qemu_close) HungQemu process = { .pidfd = -1 };
 
-        if (!destroying.qemu.name || hung_qemu_open(&destroying.qemu, &process) < 0)
+        if (!destroying.qemu.name || open_processes(&destroying, &process) < 0)
                 return NULL;
         sample_activity(&destroying, &process);
         destroying.destroy =
@@ -108,8 +170,10 @@ TimedCall *destroy_watched(virDomainPtr domain, const char *uuid, void (*exited)
         /* Without a thread, the wait below makes the call, and libvirt acts alone. */
         if (timed_call_has_begun(destroying.destroy))
                 watch_destroy(&process, &destroying, exited);
-        if (timed_call_wait(destroying.destroy, UINT64_MAX)->value >= 0)
-                hung_qemu_kill_children(&process);
+        if (timed_call_wait(destroying.destroy, UINT64_MAX)->value >= 0 ||
+                hung_qemu_exits_within(&process, 0))
+                kill_remaining(&process, &destroying);
+        helper_record_prune(&destroying.qemu);
         timed_call_free(destroying.probe);
         return destroying.destroy;
 }
@@ -148,8 +212,10 @@ SignalResult destroy_by_signals(const char *name, const char *uuid, const char *
         Destroying destroying = { qemu_domain(name, uuid) };
         _cleanup_(hung_qemu_close) HungQemu process = { .pidfd = -1 };
 
-        if (hung_qemu_open(&destroying.qemu, &process) < 0)
+        if (open_processes(&destroying, &process) < 0)
                 return refuse("its PID file does not name its QEMU", ret_why);
+        if (!destroying.knows_helpers)
+                return refuse("its helper processes cannot be recorded", ret_why);
         sample_activity(&destroying, &process);
         if (destroying.activity != ACTIVITY_QUIET)
                 return refuse(activity_describe(destroying.activity), ret_why);
@@ -158,6 +224,10 @@ SignalResult destroy_by_signals(const char *name, const char *uuid, const char *
         watch_process(&process, &destroying);
         if (!hung_qemu_exits_within(&process, UINT64_MAX))
                 return SIGNAL_UNPROVEN;
-        hung_qemu_kill_children(&process);
-        return has_stayed_quiet(&destroying) ? SIGNAL_PROVEN : SIGNAL_UNPROVEN;
+        kill_remaining(&process, &destroying);
+        /* Before the wait, during which libvirt may return and start the next instance. */
+        bool was_quiet = has_stayed_quiet(&destroying);
+        int r = helper_record_wait(&destroying.qemu, process.pid, UINT64_MAX);
+        helper_record_prune(&destroying.qemu);
+        return was_quiet && r > 0 ? SIGNAL_PROVEN : SIGNAL_UNPROVEN;
 }

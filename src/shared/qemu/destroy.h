@@ -1,13 +1,17 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Ends the QEMU of a domain of this host: through libvirt, or with signals alone. Needs root. */
+/* Ends the QEMU of a domain of this host, and then its helpers (helper-search.h): through libvirt, or with signals alone. Needs root. */
 
 #include "qemu/timed-call.h"
 
 /* Returns libvirt's finished call, or NULL if nothing was done because the QEMU could not be verified. `exited` may be NULL. It is called
- * before libvirt's clean-up if the domain was quiet until its exit. */
+ * before libvirt's clean-up if the domain was quiet until its exit, and its helpers have exited too. */
 TimedCall *destroy_watched(virDomainPtr domain, const char *uuid, void (*exited)(void));
+
+/* Records the helpers of the domain's current instance, for the workers. Gives up after half a second if storage hangs. Logs, and returns false,
+ * if the record may be incomplete. */
+bool destroy_record_helpers(const char *name, const char *uuid);
 
 /* A fence can succeed while its destroy is still on the way to libvirt, where it would end the next instance. The first returns a descriptor
  * to be closed when the destroy has returned, or -1. The second waits for that, before a start. */
@@ -21,5 +25,5 @@ typedef enum SignalResult {
         SIGNAL_PROVEN,
 } SignalResult;
 
-/* Ends a quiet domain, and waits for the exit. *ret_why is a clause for SIGNAL_REFUSED. */
+/* Ends a quiet domain, and waits for the exit of QEMU and its helpers. *ret_why is a clause for SIGNAL_REFUSED. */
 SignalResult destroy_by_signals(const char *name, const char *uuid, const char **ret_why);

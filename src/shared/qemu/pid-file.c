@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "qemu/pid-file.h"
+#include "basic/file-io.h"
 #include "qemu/procfs.h"
 
 #include <fcntl.h>
@@ -61,9 +62,9 @@ int qemu_pid_file_open(const QemuDomain *qemu, pid_t *ret_pid) {
         if (qemu_pid_file_name(qemu->name, file, sizeof(file)) < 0 ||
                 (size_t) snprintf(path, sizeof(path), "%s/%s", qemu->pids, file) >= sizeof(path))
                 return -ENAMETOOLONG;
-        fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+        fd = open_readonly(AT_FDCWD, path, O_NOFOLLOW);
         if (fd < 0)
-                return -errno;
+                return fd;
         int r = process_read_pid(fd, ret_pid);
         return r < 0 ? r : TAKE(fd, -1);
 }

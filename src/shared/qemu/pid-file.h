@@ -9,6 +9,8 @@
 
 #define PROC_DIR      "/proc"
 #define QEMU_PIDS_DIR "/run/libvirt/qemu"
+/* helper-record.h. A RuntimeDirectory= of fenced-change. */
+#define QEMU_HELPERS_DIR "/run/fence-virt-helpers"
 
 /* The name of a domain's pid file. libvirt escapes it like XML: "a&b" has "a&amp;b.pid". */
 int qemu_pid_file_name(const char *domain, char *ret, size_t size);
@@ -22,10 +24,11 @@ typedef struct QemuDomain {
         const char *pids; /* QEMU_PIDS_DIR */
         const char *name;
         const char *uuid;
+        const char *helpers; /* QEMU_HELPERS_DIR */
 } QemuDomain;
 
 static inline QemuDomain qemu_domain(const char *name, const char *uuid) {
-        return (QemuDomain){ PROC_DIR, QEMU_PIDS_DIR, name, uuid };
+        return (QemuDomain){ PROC_DIR, QEMU_PIDS_DIR, name, uuid, QEMU_HELPERS_DIR };
 }
 
 /* process_has_uuid() for this process and the domain's UUID. */

@@ -148,8 +148,8 @@ int process_stat(int dir, pid_t pid, ProcessStat *ret) {
         *close_paren = '\0';
         COPY_STRING(s.comm, open_paren + 1);
         if (sscanf(close_paren + 1,
-                    " %c %d %*d %*d %*d %*d %u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %ld %*d %" SCNu64,
-                    &s.state, &s.parent, &s.flags, &s.n_threads, &ticks) != 5)
+                    " %c %d %*d %d %*d %*d %u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %ld %*d %" SCNu64,
+                    &s.state, &s.parent, &s.session, &s.flags, &s.n_threads, &ticks) != 6)
                 return -EBADMSG;
         s.started_usec = ticks * (USEC_PER_SEC / (uint64_t) sysconf(_SC_CLK_TCK));
         *ret = s;

@@ -33,7 +33,7 @@ int process_has_pending(int dir, const char *path, int signal_number);
 typedef struct ProcessStat {
         char comm[64];
         char state;
-        pid_t parent;
+        pid_t parent, session;
         unsigned flags;
         long n_threads;
         uint64_t started_usec; /* CLOCK_BOOTTIME, to 10 ms */

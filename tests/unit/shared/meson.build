@@ -42,6 +42,7 @@ if want_host
                 'change': [change_dep],
                 'channel': [channel_dep],
                 'channels-conf': [channel_dep],
+                'helper-search': [change_dep],
                 'hung-qemu': [change_dep],
                 'labels': [shared_dep, xml_dep],
                 'restart-definition': [change_dep],

@@ -2,6 +2,7 @@
 
 #include "libvirt/event-loop.h"
 #include "qemu-process.h"
+#include "qemu/helper-record.h"
 #include "worker/job.h"
 
 #include <poll.h>
@@ -25,7 +26,9 @@ static void setup(void) {
 TestSuite(qemu_process, .init = setup, .fini = scratch_tear_down, .timeout = 120);
 
 static QemuDomain domain(void) {
-        return (QemuDomain){ .proc = "/proc", .pids = scratch, .name = "vm", .uuid = uuid };
+        return (QemuDomain){
+                .proc = "/proc", .pids = scratch, .name = "vm", .uuid = uuid, .helpers = scratch
+        };
 }
 
 static void put(const char *path, const void *bytes, size_t n) {
@@ -232,6 +235,57 @@ Test(qemu_process, after_a_kill_every_process_but_those_of_a_later_instance_coun
         killed.instance.started_usec--;
         cr_expect_eq(qemu_wait_for_exit(&d, &killed, 0, &found), QEMU_NONE, "a later instance");
         finish(pid, end);
+}
+
+static void record_helper(const QemuDomain *d, pid_t pid, pid_t qemu_pid) {
+        DomainInstance helper;
+
+        cr_assert_eq(qemu_instance(d, pid, &helper), 0);
+        cr_assert_eq(helper_record_add(d, &(Helper){ pid, helper.started_usec, qemu_pid }), 0);
+}
+
+Test(qemu_process, a_helper_counts_for_its_own_domain_until_it_has_exited) {
+        QemuDomain d = domain(), neighbour = domain();
+        pid_t found = 0;
+        int end;
+
+        neighbour.uuid = other;
+        pid_t pid = start("", &end);
+        record_helper(&d, pid, INT32_MAX);
+        cr_expect_eq(qemu_find(&d, &found), QEMU_EXITING);
+        cr_expect_eq(found, pid);
+        cr_expect_eq(qemu_wait_for_exit(&d, &(QemuKilled){ .had_vcpu = true },
+                             now_monotonic() + 20 * USEC_PER_MSEC, &found),
+                QEMU_EXITING);
+        cr_expect_eq(qemu_find(&neighbour, &found), QEMU_NONE);
+        cr_assert_eq(kill(pid, SIGKILL), 0);
+        cr_expect_eq(qemu_wait_for_exit(&d, NULL, now_monotonic() + 60 * USEC_PER_SEC, &found), QEMU_NONE);
+        finish(pid, end);
+}
+
+Test(qemu_process, after_a_kill_the_helpers_of_a_later_instance_do_not_count) {
+        QemuDomain d = domain();
+        const QemuKilled killed = { { INT32_MAX, 1 } };
+        pid_t found = 0;
+        int ends[2];
+
+        pid_t helper = start("", &ends[0]), later = start(uuid, &ends[1]);
+        put_pid("vm.pid", later);
+        record_helper(&d, helper, later);
+        cr_expect_eq(qemu_wait_for_exit(&d, &killed, 0, &found), QEMU_NONE);
+        record_helper(&d, helper, killed.instance.pid);
+        cr_expect_eq(qemu_wait_for_exit(&d, &killed, 0, &found), QEMU_EXITING, "those of the killed one do");
+        finish(helper, ends[0]);
+        finish(later, ends[1]);
+}
+
+Test(qemu_process, cannot_tell_when_the_record_of_helpers_is_unreadable) {
+        QemuDomain d = domain();
+        pid_t pid;
+
+        put_text(uuid, "");
+        cr_expect_eq(qemu_find(&d, &pid), QEMU_UNKNOWN);
+        cr_expect_eq(errno, ENOTDIR);
 }
 
 /* When QEMU is killed, its first thread may be a zombie while another one waits for its disk. */

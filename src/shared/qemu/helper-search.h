@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Finds the helper processes that libvirt has started to write for a guest: virtiofsd, nbdkit, swtpm and qemu-pr-helper. They are no children
+ * of QEMU, need not be in its cgroup, and can complete a write after its exit. Needs root.
+ *
+ * The domain's status names their PID files. A process counts only if it holds the lock on such a file, or was forked by one that does. */
+
+#include "qemu/pid-file.h"
+
+/* Adds the helpers of the instance in the domain's status file to its record (helper-record.h). Returns 0, also if there is no such instance,
+ * or a negative errno if the record may be incomplete.
+ *
+ * Some PID files are below /var/lib/libvirt, whose storage may hang. Unless may_block is set, these yield -EWOULDBLOCK. */
+int helper_search(const QemuDomain *qemu, bool may_block);
