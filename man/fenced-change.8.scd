@@ -122,7 +122,8 @@ A persistent domain boots from its stored definition instead, and a transient on
 
 A persistent domain also boots from its stored definition if that changes while its restart is held, or during the kill, as by
 an external snapshot. A transient or remote domain loses such a snapshot. Without libvirt, the live definition comes from the status
-file, and is used only if that is newer than the stored definition.
+file, and is used only if that is newer than the stored definition. The domain then counts as persistent if any file in
+_/etc/libvirt/qemu_ defines it.
 
 When a transient domain stops, libvirt deletes the metadata of its snapshots and checkpoints, and *the state of its emulated
 TPM*. Set _persistent_state='yes'_ on the TPM's backend, or make the domain persistent.

@@ -12,6 +12,7 @@
 #include "qemu/destroy.h"
 #include "qemu/domain-files.h"
 #include "qemu/labels-xml.h"
+#include "qemu/timed-call.h"
 
 #include <limits.h>
 #include <linux/capability.h>
@@ -19,11 +20,13 @@
 #include <sys/prctl.h>
 #include <sys/stat.h>
 
+#define DEFINITIONS_USEC (500 * USEC_PER_MSEC)
+
 /* A status file or a definition. */
 typedef struct DomainFile {
         xmlDocPtr doc;
         xmlNodePtr domain;
-        char uuid[DOMAIN_UUID_SIZE];
+        char name[DOMAIN_NAME_SIZE], uuid[DOMAIN_UUID_SIZE];
 } DomainFile;
 
 static void domain_file_done(DomainFile *file) {
@@ -36,12 +39,23 @@ static bool child_has_text(const xmlNode *parent, const char *child, char *ret, 
         return text && snprintf(ret, size, "%s", (const char *) text) < (int) size;
 }
 
+static int domain_file_parse(const char *xml, size_t size, DomainFile *ret) {
+        _cleanup_(domain_file_done) DomainFile file = { xml_parse(xml, size) };
+
+        file.domain = file.doc ? xml_first(xmlDocGetRootElement(file.doc), "/domain | /domstatus/domain", "")
+                               : NULL;
+        if (!child_has_text(file.domain, "uuid", file.uuid, sizeof(file.uuid)) || !wire_is_uuid(file.uuid) ||
+                !child_has_text(file.domain, "name", file.name, sizeof(file.name)))
+                return -EBADMSG;
+        *ret = TAKE(file, (DomainFile){});
+        return 0;
+}
+
 /* Returns 1, 0 if there is no such file or it lacks this UUID, or a negative errno. uuid: NULL for any. */
 static int domain_file_load(const char *directory, const char *name, const char *uuid, DomainFile *ret) {
         _cleanup_close_ int fd = domain_file_open(directory, name, ".xml");
         _cleanup_(domain_file_done) DomainFile file = {};
         _cleanup_free_ char *xml = NULL;
-        char own_name[DOMAIN_NAME_SIZE];
 
         if (fd == -ENOENT || fd == -EINVAL || fd == -ENAMETOOLONG)
                 return 0;
@@ -50,11 +64,7 @@ static int domain_file_load(const char *directory, const char *name, const char 
                 return (int) size;
         if (uuid && size > 0 && !strcasestr(xml, uuid))
                 return 0; /* saves parsing all other domains */
-        file.doc = xml_parse(xml, (size_t) size);
-        file.domain = file.doc ? xml_first(xmlDocGetRootElement(file.doc), "/domain | /domstatus/domain", "")
-                               : NULL;
-        if (!child_has_text(file.domain, "uuid", file.uuid, sizeof(file.uuid)) || !wire_is_uuid(file.uuid) ||
-                !child_has_text(file.domain, "name", own_name, sizeof(own_name)) || !streq(own_name, name))
+        if (domain_file_parse(xml, (size_t) size, &file) < 0)
                 return -EBADMSG;
         if (uuid && !uuid_equal(uuid, file.uuid))
                 return 0;
@@ -108,12 +118,64 @@ static void remove_display_addresses(const DomainFile *file) {
                 "socket");
 }
 
-/* libvirt gives no other domain that name. The file may be a link to storage that hangs. */
-static bool is_persistent(const char *name) {
-        char path[PATH_MAX];
+typedef struct DomainEntry {
+        char file[DOMAIN_NAME_SIZE]; /* without ".xml" */
+        char name[DOMAIN_NAME_SIZE], uuid[DOMAIN_UUID_SIZE];
+} DomainEntry;
 
-        (void) snprintf(path, sizeof(path), LIBVIRT_DEFINITION_DIR "/%s.xml", name);
-        return lstat(path, &(struct stat){}) >= 0 || errno != ENOENT;
+typedef struct DomainList {
+        DomainEntry *entries;
+        size_t n;
+} DomainList;
+
+static int domain_list_add(DomainList *list, const char *file_name, const DomainFile *file) {
+        DomainEntry *entries = array_grow(list->entries, list->n, sizeof(*entries));
+
+        if (!entries)
+                return -ENOMEM;
+        list->entries = entries;
+        DomainEntry *entry = &entries[list->n++];
+        COPY_STRING(entry->file, file_name);
+        COPY_STRING(entry->name, file->name);
+        COPY_STRING(entry->uuid, file->uuid);
+        return 0;
+}
+
+/* libvirt accepts no second domain with either. */
+static bool domain_list_has(const DomainList *list, const char *name, const char *uuid) {
+        for (size_t i = 0; i < list->n; i++)
+                if (streq(list->entries[i].name, name) || uuid_equal(list->entries[i].uuid, uuid))
+                        return true;
+        return false;
+}
+
+/* Saves parsing the files that libvirt has written. */
+static bool has_name_first(const char *xml, const char *name) {
+        const char *text = strstr(xml, "<name>");
+
+        return text && starts_with(text += strlen("<name>"), name) && text[strlen(name)] == '<';
+}
+
+static int add_if_misnamed(const char *name, int fd, void *userdata) {
+        _cleanup_(domain_file_done) DomainFile file = {};
+        _cleanup_free_ char *xml = NULL;
+        ssize_t size = read_all_alloc(fd, DOMAIN_XML_MAX, &xml);
+
+        if (size < 0)
+                return (int) size;
+        if (has_name_first(xml, name) || domain_file_parse(xml, (size_t) size, &file) < 0 ||
+                streq(file.name, name))
+                return 0;
+        return domain_list_add(userdata, name, &file);
+}
+
+/* Returns the number of entries, which are in `xml`. */
+static int call_find_misnamed(LibvirtCall *call) {
+        DomainList list = {};
+        int r = domain_files_each(LIBVIRT_DEFINITION_DIR, add_if_misnamed, &list);
+
+        call->xml = (char *) list.entries;
+        return r < 0 ? r : (int) list.n;
 }
 
 typedef struct Walk Walk;
@@ -124,7 +186,53 @@ struct Walk {
         ReadDepth depth;
         int fd;
         char found[DOMAIN_NAME_SIZE]; /* the last domain that was visited */
+        DomainList visited;
+        TimedCall *misnamed;
 };
+
+static void walk_done(Walk *walk) {
+        free(walk->visited.entries);
+        timed_call_free(walk->misnamed);
+}
+
+/* libvirt loads every definition in its directory, whatever the file is called. Any of them may be a link to storage that hangs. The list
+ * belongs to the walk. */
+static int find_misnamed(Walk *walk, DomainList *ret) {
+        uint64_t deadline_usec = walk->misnamed ? 0 : now_monotonic() + DEFINITIONS_USEC;
+
+        xmlInitParser(); /* before a second thread uses it */
+        if (!walk->misnamed)
+                walk->misnamed = timed_call_start(call_find_misnamed, &(LibvirtCall){});
+        const LibvirtCall *answer = timed_call_wait(walk->misnamed, deadline_usec);
+        if (!answer || answer->value < 0)
+                return answer ? answer->value : -ETIME;
+        *ret = (DomainList){ (void *) answer->xml, (size_t) answer->value };
+        return 0;
+}
+
+/* Whether the domain has a definition file. Without one it is transient. With one it may be transient too, since libvirt reads the directory
+ * only when it starts or reloads. A link counts even if it dangles or hangs by now. */
+static Presence find_definition(Walk *walk, const DomainFile *file) {
+        char path[PATH_MAX];
+        DomainList misnamed = {};
+
+        (void) snprintf(path, sizeof(path), LIBVIRT_DEFINITION_DIR "/%s.xml", file->name);
+        if (lstat(path, &(struct stat){}) >= 0 || errno != ENOENT)
+                return PRESENCE_YES;
+        if (find_misnamed(walk, &misnamed) < 0)
+                return PRESENCE_UNKNOWN;
+        return domain_list_has(&misnamed, file->name, file->uuid) ? PRESENCE_YES : PRESENCE_NO;
+}
+
+/* Visits each domain once, so the file that takes precedence must come first. */
+static int visit_once(Walk *walk, const char *file_name, const DomainFile *file, bool is_status) {
+        if (domain_list_has(&walk->visited, file->name, file->uuid))
+                return 0;
+        COPY_STRING(walk->found, file->name);
+        int r = domain_list_add(&walk->visited, file_name, file)
+                        ?: walk->visit(walk, file->name, file, is_status);
+        return r < 0 ? r : 1;
+}
 
 static int visit_file(Walk *walk, const char *name, bool is_status) {
         _cleanup_(domain_file_done) DomainFile file = {};
@@ -136,13 +244,33 @@ static int visit_file(Walk *walk, const char *name, bool is_status) {
                 return 0;
         if (r <= 0)
                 return r;
-        COPY_STRING(walk->found, name);
-        r = walk->visit(walk, name, &file, is_status);
-        return r < 0 ? r : 1;
+        if (!streq(file.name, name))
+                return is_status ? -EBADMSG : 0; /* left to visit_misnamed() */
+        return visit_once(walk, name, &file, is_status);
+}
+
+/* name: NULL for any. Comes last, because libvirt writes every change of a domain to NAME.xml, and leaves the other file as it is. */
+static int visit_misnamed(Walk *walk, const char *name) {
+        DomainList misnamed = {};
+        int r = find_misnamed(walk, &misnamed);
+
+        /* One link that hangs must not fail the lookup of every domain that is on another host. */
+        if (r < 0 && name)
+                return 0;
+        for (size_t i = 0; r >= 0 && i < misnamed.n; i++) {
+                const DomainEntry *entry = &misnamed.entries[i];
+                _cleanup_(domain_file_done) DomainFile file = {};
+
+                if (!name || streq(entry->name, name))
+                        r = domain_file_load(LIBVIRT_DEFINITION_DIR, entry->file, walk->uuid, &file);
+                if (file.doc)
+                        r = visit_once(walk, entry->file, &file, false);
+        }
+        return r;
 }
 
 static int visit_domain(Walk *walk, const char *name) {
-        return visit_file(walk, name, true) ?: visit_file(walk, name, false);
+        return visit_file(walk, name, true) ?: visit_file(walk, name, false) ?: visit_misnamed(walk, name);
 }
 
 static int on_status(const char *name, int fd, void *userdata) {
@@ -150,11 +278,20 @@ static int on_status(const char *name, int fd, void *userdata) {
 }
 
 static int on_definition(const char *name, int fd, void *userdata) {
-        return visit_domain(userdata, name);
+        Walk *walk = userdata;
+
+        return domain_list_has(&walk->visited, name, "") ? 0 : visit_file(walk, name, false);
 }
 
-static int on_transient(const char *name, int fd, void *userdata) {
-        return is_persistent(name) ? 0 : visit_file(userdata, name, true);
+/* All domains, or the one with the walk's UUID. */
+static int visit_directories(Walk *walk) {
+        int r = domain_files_each(LIBVIRT_STATUS_DIR, on_status, walk);
+
+        if (r >= 0 && (walk->wants_all || !walk->found[0]))
+                r = domain_files_each(LIBVIRT_DEFINITION_DIR, on_definition, walk);
+        if (r >= 0 && (walk->wants_all || !walk->found[0]))
+                r = visit_misnamed(walk, NULL);
+        return r;
 }
 
 static void take_status(DomainReport *report) {
@@ -178,7 +315,8 @@ static void take_status(DomainReport *report) {
 
 static int write_report(Walk *walk, const char *name, const DomainFile *file, bool has_status) {
         DomainReport report = { .has_status = has_status,
-                .is_persistent = !has_status || (walk->depth >= READ_DEFINITIONS && is_persistent(name)),
+                .is_persistent = !has_status || (walk->depth >= READ_DEFINITIONS &&
+                                                        find_definition(walk, file) != PRESENCE_NO),
                 .state = has_status ? VIR_DOMAIN_NOSTATE : VIR_DOMAIN_SHUTOFF };
         _cleanup_free_ char *xml = NULL;
 
@@ -213,21 +351,18 @@ static int write_reports(Walk *walk, const char *target) {
         if (access(LIBVIRT_DEFINITION_DIR, R_OK) < 0)
                 return -errno;
         if (walk->wants_all)
-                return domain_files_each(LIBVIRT_DEFINITION_DIR, on_definition, walk)
-                               ?: domain_files_each(LIBVIRT_STATUS_DIR, on_transient, walk);
+                return visit_directories(walk);
         int r = visit_domain(walk, target);
         if (r < 0 || !wire_is_uuid(target))
                 return r;
-        Walk by_uuid = { target, write_report, .depth = walk->depth, .fd = walk->fd };
-        r = domain_files_each(LIBVIRT_STATUS_DIR, on_status, &by_uuid);
-        return r < 0 || by_uuid.found[0]
-                       ? r
-                       : domain_files_each(LIBVIRT_DEFINITION_DIR, on_definition, &by_uuid);
+        _cleanup_(walk_done) Walk by_uuid = { target, write_report, .depth = walk->depth, .fd = walk->fd };
+        return visit_directories(&by_uuid);
 }
 
 ChangeReply read_domain_files(const char *target, ReadDepth depth, int *ret_fd) {
         _cleanup_close_ int fd = memfd_create("domains", MFD_CLOEXEC);
-        Walk walk = { .visit = write_report, .wants_all = !target[0], .depth = depth, .fd = fd };
+        _cleanup_(walk_done)
+                Walk walk = { .visit = write_report, .wants_all = !target[0], .depth = depth, .fd = fd };
         int r = fd < 0 ? -errno : write_reports(&walk, target);
 
         if (r >= 0 && lseek(fd, 0, SEEK_SET) < 0)
@@ -273,7 +408,9 @@ static int keep_live_definition(Walk *walk, const char *name, const DomainFile *
         }
         remove_display_addresses(file);
         _cleanup_free_ char *xml = format_domain(file);
-        int r = xml ? definition_keep(DEFINITIONS_DIR, is_persistent(name), file->uuid, xml) : -ENOMEM;
+        /* A persistent domain that is taken for transient still restarts, from its stored definition. */
+        bool is_persistent = find_definition(walk, file) == PRESENCE_YES;
+        int r = xml ? definition_keep(DEFINITIONS_DIR, is_persistent, file->uuid, xml) : -ENOMEM;
 
         if (xml)
                 explicit_bzero(xml, strlen(xml));
@@ -283,7 +420,7 @@ static int keep_live_definition(Walk *walk, const char *name, const DomainFile *
 }
 
 ChangeReply signal_domain(const char *uuid, bool for_reboot) {
-        Walk walk = { uuid, for_reboot ? keep_live_definition : keep_nothing };
+        _cleanup_(walk_done) Walk walk = { uuid, for_reboot ? keep_live_definition : keep_nothing };
         const char *why = "libvirt has no status file for it";
 
         (void) domain_files_each(LIBVIRT_STATUS_DIR, on_status, &walk);
