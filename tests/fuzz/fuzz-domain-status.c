@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "qemu/domain-log.h"
 #include "qemu/domain-status.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
@@ -28,6 +29,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
                 check(!local || status_has_local_job(&s) || strcmp(s.state, "running") == 0 ||
                         status_stop_kind(&s) == STOP_BEFORE_START);
         }
-        check(!log_has_open_migration(text, size) || memmem(text, size, ": initiating migration\n", 23));
+        const LogInstance guest = log_last_guest(text, size);
+        check(log_end(&guest, 0) != LOG_END_MIGRATION || memmem(text, size, ": initiating migration\n", 23));
+        check(log_end(&guest, 0) != LOG_END_UNKNOWN);
         return 0;
 }

@@ -37,9 +37,9 @@ NUMBERS = itertools.count(1)        # of domains
 WITHOUT_LIBVIRT = 'alone'           # the fourth action
 # The reasons for a refusal without libvirt, by the row's job or name
 NEEDS_LIBVIRT = {'START': 'being started', 'RESTORE': 'being started|managed save image', 'SAVE': 'being saved|managed save image',
-                 'SNAPSHOT': 'snapshot', 'SNAPSHOT_REVERT': 'snapshot|being started', 'SNAPSHOT_DELETE': 'snapshot',
-                 'MIGRATION_IN': 'migrating', 'MIGRATION_OUT': 'migrating', 'migration that has lost its client': 'migrating',
-                 'restored paused': 'migrating', 'shut off with a managed save image': 'managed save image'}
+                 'SNAPSHOT_REVERT': 'being started', 'MIGRATION_IN': 'migrating', 'MIGRATION_OUT': 'migrating',
+                 'migration that has lost its client': 'migrating', 'restored paused': 'migrating',
+                 'shut off with a managed save image': 'managed save image'}
 
 # Variants of a row
 HEALTHY = 'healthy'                     # what holds up the job ends just after the request
@@ -118,8 +118,8 @@ TABLE = [
     Row('outgoing migration of a suspended guest', call('migrate', paused=True), 'PAUSED_USER', 'MIGRATION_OUT', [HEALTHY], migrates=True),
     Row('outgoing migration of a suspended guest', call('migrate', paused=True), 'PAUSED_USER', 'MIGRATION_OUT', [STOPPED],
         refusal='(?i)migrat', migrates=True, may_crash=True),
+    Row('guest suspended during its migration', Guest.suspend_while_migrating, 'PAUSED_MIGRATION', 'MIGRATION_OUT', [HEALTHY], migrates=True),
     *(Row(*row, refusal='(?i)migrat', migrates=True) for row in (
-        ('guest suspended during its migration', Guest.suspend_while_migrating, 'PAUSED_MIGRATION', 'MIGRATION_OUT', [HEALTHY]),
         ('migration that has sent all memory', Guest.migrate_until_sent, 'PAUSED_MIGRATION', 'MIGRATION_OUT', (STUCK, STOPPED)),
         ('migration of a suspended guest that has sent all memory', call('migrate_until_sent', paused=True), 'PAUSED_USER', 'MIGRATION_OUT',
          (STUCK, STOPPED)),

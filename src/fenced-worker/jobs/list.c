@@ -2,6 +2,7 @@
 
 /* Lists the domains of a connection. */
 
+#include "basic/names.h"
 #include "jobs/handlers.h"
 #include "libvirt/lookup.h"
 #include "sources/evaluate.h"
@@ -81,9 +82,54 @@ static void set_flag(
         }
 }
 
+typedef struct Listing {
+        Libvirt *libvirt;
+        Job *job;
+        size_t n, n_each; /* job->records has n entries of n_each records */
+} Listing;
+
+static bool add_if_killed(const char *uuid, void *userdata) {
+        Listing *listing = userdata;
+        Job *job = listing->job;
+        IntentRecord last;
+
+        if (listing->n >= WORKER_DOMAINS_MAX || !intent_find_killed(INTENT_LOG_DIR, listing->libvirt->uri, uuid, &last))
+                return true;
+        for (size_t i = 0; i < listing->n; i++) {
+                const WorkerRecord *listed = &job->records[i * listing->n_each];
+
+                if (uuid_equal(listed->uuid, uuid) || streq(listed->name, last.request.name))
+                        return true;
+        }
+        WorkerRecord *records = reallocarray(job->records, listing->n + 1, listing->n_each * sizeof(*records));
+        if (!records)
+                return false;
+        job->records = records;
+        WorkerRecord *record = memset(&records[listing->n++ * listing->n_each], 0, listing->n_each * sizeof(*records));
+        COPY_STRING(record->name, last.request.name);
+        COPY_STRING(record->uuid, uuid);
+        record->state = intent_was_killed(&last, listing->libvirt->uri) ? VIR_DOMAIN_SHUTOFF : VIR_DOMAIN_RUNNING;
+        if (listing->n_each > 1) {
+                record[1].state = WORKER_STATE_LABELS;
+                COPY_STRING(record[1].name, last.labels);
+        }
+        qsort(records, listing->n, listing->n_each * sizeof(*records), compare_records);
+        return true;
+}
+
+/* libvirt drops a transient domain when it stops, but a repeated fence still succeeds, and Pacemaker asks only for what is listed. With
+ * peers, the executor's inventory has those domains. */
+static bool lists_killed(const Job *job) {
+        return job->input.kind == WORKER_JOB_LIST && !(job->input.flags & (WORKER_JOB_HAS_PEERS | WORKER_JOB_CHECK_CHANGE));
+}
+
 /* A domain without labels needs no record for them. */
-static int finish_list(Job *job, size_t n) {
-        for (size_t i = 0; i < n; i++)
+static int finish_list(Listing *listing) {
+        Job *job = listing->job;
+
+        if (lists_killed(job) && !intent_each(INTENT_LOG_DIR, add_if_killed, listing))
+                return job_fail(job, "Out of memory listing %zu domains", listing->n);
+        for (size_t i = 0; i < listing->n * listing->n_each; i++)
                 if (job->records[i].name[0])
                         job->records[job->result.n_records++] = job->records[i];
         job->result.result = WORKER_OK;
@@ -127,7 +173,7 @@ static int list_records(Libvirt *libvirt, Job *job, bool (*wanted)(Libvirt *libv
         set_flag(&before, offsetof(WorkerRecord, transient), records, n_used / n_each, n_each);
         set_flag(&after, offsetof(WorkerRecord, transient), records, n_used / n_each, n_each);
         set_flag(&saved, offsetof(WorkerRecord, saved), records, n_used / n_each, n_each);
-        return finish_list(job, n_used);
+        return finish_list(&(Listing){ libvirt, job, n_used / n_each, n_each });
 }
 
 static int list_reports(Libvirt *libvirt, Job *job) {
@@ -162,7 +208,7 @@ static int list_reports(Libvirt *libvirt, Job *job) {
                 }
         }
         qsort(job->records, domains.n, n_each * sizeof(*job->records), compare_records);
-        return finish_list(job, domains.n * n_each);
+        return finish_list(&(Listing){ libvirt, job, domains.n, n_each });
 }
 
 int libvirt_list(Libvirt *libvirt, Job *job) {

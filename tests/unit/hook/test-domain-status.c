@@ -157,64 +157,6 @@ Test(domain_status, an_invalid_status_is_rejected) {
         cr_expect(s.complete, "untouched");
 }
 
-#define START \
-        "2026-12-17 08:09:28.086+0000: starting up libvirt version: 9.0.0, qemu version: 7.2, hostname: h1\n"
-#define MIGRATE  "2026-12-17 08:09:57.841+0000: initiating migration\n"
-#define SIGNAL   "2026-12-17T08:10:10.730705Z qemu-system-x86_64: terminating on signal 15 from pid 831\n"
-#define END(why) "2026-12-17 08:10:10.931+0000: shutting down, reason=" why "\n"
-
-Test(domain_status, the_log_shows_an_unfinished_migration) {
-        static const struct {
-                const char *log;
-                bool want;
-        } table[] = {
-                { "", false },
-                { START SIGNAL END("destroyed"), false },
-                { START MIGRATE SIGNAL END("destroyed"), true },
-                { START MIGRATE END("crashed") SIGNAL, true },
-                { START MIGRATE END("migrated"), true },
-                { START MIGRATE END("saved"), true },
-                /* only a running guest can shut itself down */
-                { START MIGRATE SIGNAL END("shutdown"), false },
-                /* earlier instances */
-                { START MIGRATE END("migrated") START END("destroyed"), false },
-                { START END("shutdown") START MIGRATE END("destroyed"), true },
-                /* only part of a log */
-                { "0: initiating migration\n" END("destroyed"), true },
-                { "initiating migration\n" END("destroyed"), false },
-        };
-
-        for (size_t i = 0; i < ELEMENTSOF(table); i++)
-                cr_expect_eq(log_has_open_migration(table[i].log, strlen(table[i].log)), table[i].want, "%s",
-                        table[i].log);
-}
-
-Test(domain_status, the_log_shows_the_activity_of_the_last_instance) {
-        static const struct {
-                const char *log;
-                Activity want;
-                const char *start_time;
-        } table[] = {
-                { "", ACTIVITY_UNKNOWN, "" },
-                { START SIGNAL END("destroyed"), ACTIVITY_QUIET, "2026-12-17 08:09:28.086+0000" },
-                { MIGRATE END("migrated") START, ACTIVITY_QUIET, "2026-12-17 08:09:28.086+0000" },
-                { START MIGRATE, ACTIVITY_MIGRATION, "2026-12-17 08:09:28.086+0000" },
-                /* a SIGTERM that libvirt has not sent looks like a shutdown */
-                { MIGRATE SIGNAL END("shutdown"), ACTIVITY_MIGRATION, "" },
-                { END("migrated"), ACTIVITY_MIGRATION, "" },
-                { START END("saved"), ACTIVITY_SAVE, "2026-12-17 08:09:28.086+0000" },
-        };
-
-        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
-                char start_time[LOG_TIME_SIZE];
-
-                cr_expect_eq(
-                        log_activity(table[i].log, strlen(table[i].log)), table[i].want, "%s", table[i].log);
-                log_start_time(table[i].log, strlen(table[i].log), start_time);
-                cr_expect_str_eq(start_time, table[i].start_time);
-        }
-}
-
 Test(domain_status, only_known_states_and_jobs_are_quiet) {
         static const struct {
                 const char *attributes, *elements;
@@ -231,7 +173,12 @@ Test(domain_status, only_known_states_and_jobs_are_quiet) {
                 { "state='running' reason='migration canceled'", DEVICES, ACTIVITY_MIGRATION },
                 { "state='paused' reason='migration'", DEVICES, ACTIVITY_MIGRATION },
                 { "state='paused' reason='user'", JOB("async='save'") DEVICES, ACTIVITY_SAVE },
-                { "state='running' reason='booted'", JOB("async='snapshot'") DEVICES, ACTIVITY_SNAPSHOT },
+                { "state='running' reason='booted'", JOB("async='snapshot'") DEVICES, ACTIVITY_QUIET },
+                { "state='paused' reason='snapshot'", JOB("async='snapshot'") DEVICES, ACTIVITY_QUIET },
+                { "state='paused' reason='save'", JOB("async='snapshot'") DEVICES, ACTIVITY_QUIET },
+                { "state='paused' reason='save'", DEVICES, ACTIVITY_SAVE },
+                { "state='paused' reason='starting up'", JOB("async='snapshot'") DEVICES, ACTIVITY_START },
+                { "state='paused' reason='migration'", JOB("async='snapshot'") DEVICES, ACTIVITY_MIGRATION },
                 { "state='paused' reason='starting up'", DEVICES, ACTIVITY_START },
                 { "state='running' reason='booted'", "", ACTIVITY_START },
                 { "state='running' reason='teleported'", DEVICES, ACTIVITY_UNKNOWN },
