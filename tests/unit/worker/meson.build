@@ -25,3 +25,6 @@ foreach name, sources : worker_tests
                 depends: [fenced_worker, worker_headless], args: ['--tap'], protocol: 'tap', suite: name == 'storage' ? 'root' : 'unit',
                 timeout: 120, priority: name == 'worker' ? 1 : 0)
 endforeach
+test('worker-rules', executable('test-worker-rules', 'test-rules.c', 'rules-line.c', dependencies: [worker_rules_dep, criterion],
+                link_args: '-Wl,--no-gc-sections'),
+        args: ['--tap'], protocol: 'tap', suite: 'unit')
