@@ -305,6 +305,11 @@ void rules_line_format(const Site *site, const Facts *facts, const KillProgress 
         append(ret, RULES_LINE_SIZE, result);
 }
 
+const char *source_to_string(Source source) {
+        assert(source < _SOURCE_MAX && sources[source]);
+        return sources[source];
+}
+
 const char *step_kind_to_string(StepKind kind) {
         assert(kind < _STEP_KIND_MAX && steps[kind]);
         return steps[kind];

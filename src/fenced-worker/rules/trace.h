@@ -12,6 +12,7 @@ enum { RULES_LINE_SIZE = 1024 };
 void rules_line_format(const Site *site, const Facts *facts, const KillProgress *progress,
         const char *result, char ret[static RULES_LINE_SIZE]);
 
+const char *source_to_string(Source source);
 const char *step_kind_to_string(StepKind kind);
 const char *standing_to_string(Standing standing);
 
