@@ -456,6 +456,10 @@ static KillStep abort_migration(Deciding *d) {
         return step_into(d, STEP_ABORT, KILL_AFTER_ABORT);
 }
 
+static bool has_ended_quietly(Evaluation *e) {
+        return fact_status(e).activity == ACTIVITY_QUIET && fact_status(e).pid == fact_target(e).pid;
+}
+
 /* One attempt to end the target. */
 static KillStep end_target(Deciding *d) {
         KillProgress *progress = &d->progress;
@@ -470,6 +474,8 @@ static KillStep end_target(Deciding *d) {
         if (!condition_is_active(condition))
                 return fail(d, domain_locate(e).cause);
         progress->condition = (uint8_t) condition;
+        /* Before the files, which then also cover the time up to the exit. */
+        bool has_exited = is_local_qemu(e) && target_has_exited(e);
         /* Before the job, so that a migration which that does not show has a later mark. */
         uint64_t log_mark = could_leave_unnoticed(d) ? fact_log(e).mark : progress->log_mark;
         Settlement settlement = settle(d, true, &cause);
@@ -483,8 +489,11 @@ static KillStep end_target(Deciding *d) {
                 progress->stage = KILL_ORDERED;
                 return wait_because(d, cause);
         }
+        /* libvirt has yet to say why the target has ended. */
+        if (has_exited && !emulator_exists(emulator(e)) && !has_ended_quietly(e))
+                return wait_because(d, CAUSE_JOB_ENDED);
         /* An instance that has followed the target is left alone. */
-        if (is_local_qemu(e) && target_has_exited(e))
+        if (has_exited)
                 return conclude_after_exit(d,
                         fact_target(e).state == TARGET_GONE ? PROOF_NO_PROCESS : PROOF_PIDFD, KILL_CLEARING);
         if (progress->doubt == DOUBT_SPLIT_BRAIN || may_be_split(d) || is_marked_as_split(e))
