@@ -30,9 +30,13 @@ domains afterwards, and whenever the socket unit starts. It also admits a QEMU w
 A domain that is not running here may have migrated. libvirtd forgets that when it restarts, so the hook records it. Domains
 that stop while libvirtd is not running are not recorded.
 
+If the hook has not seen the last instance of a stopped domain, the domain's log counts instead. A domain that the log shows to have
+migrated, to have been killed after a migration began, or to have been migrating in or restored without a later shutdown, is then not
+off until it is started here again. _OnlyHost=yes_ overrides all but the first.
+
 A domain gets a _migration marker_ if it migrates away, if its incoming migration fails, or if it is destroyed or crashes
 after a migration has started, since libvirt also reports "destroyed" if it continues elsewhere. A guest that shuts down by
-itself gets none. The marker lasts, also across reboots, until the domain is started here. If you know that the domain is not
+itself gets none, nor does one that is fenced after its migration was aborted. The marker lasts, also across reboots, until the domain is started here. If you know that the domain is not
 running anywhere, you can remove it:
 
 ```
@@ -90,8 +94,8 @@ In any state but _active_, and while that service is not running, the hook count
 reports. Then:
 
 - The other hosts do not rely on this host's start gate.
-- A domain that is shut off counts as off only if all hosts confirm that, even if its disks are local. A single host cannot
-  notice that such a domain has migrated.
+- A domain that is shut off counts as off only if all hosts confirm that, even if its disks are local. A single host has only
+  the domain's log to notice that it has migrated.
 - Only the shared socket and vsock are sure to be served.
 
 # EXIT STATUS
@@ -116,6 +120,9 @@ _/var/lib/fence-virt-hook/departed/UUID_
 _/var/lib/fence-virt-hook/moved/UUID_
 	The domain came from another host, which may start it from a copy of its disks. It counts as off only if all hosts
 	confirm that.
+
+_/var/lib/fence-virt-hook/watched/UUID_
+	The last start or migration in the domain's log that the hook has seen.
 
 _/run/fence-virt-hook/torn/UUID_
 	The domain may be running on two hosts.

@@ -129,12 +129,8 @@ touched.* Do not restore them after a fence: the guest would resume in its old s
 *A guest with shared disks that powers itself off therefore blocks its cluster.* _status_ and _on_ fail for it too.
 *fence-virtctl* warns of such guests beforehand.
 
-libvirt pauses a guest at the end of a live migration, and shows the same state during all of a migration without *--live*, or
-after _virsh suspend_ during one. These therefore count as too late to abort: the request fails, even if it destroys the guest.
-Check that the destination does not run the guest, and then start it here with _virsh start_, or resume it if it is still paused.
-
-*Do not migrate guests with local disks between single hosts whose libvirt hook is inactive.* A host then reports its stopped copy
-as off while the guest runs on the other, also after an incoming migration has failed; see *fence-virt-hook*(8).
+It is too late to abort once all memory has been sent. If libvirt then resumes the guest, the destination may be running it too: a
+request destroys the guest, and fails. Check the destination, and then start the guest here with _virsh start_.
 
 Only writable disks count. Image files on a local file system, such as ext4, xfs or btrfs (usually including
 _/var/lib/libvirt/images_), and whole local disks are local. These are treated as shared:
@@ -166,8 +162,8 @@ that may have the domain is unresponsive.
 
 ## Images on a shared file system
 
-libvirt gives a writable image to QEMU's user when the domain starts, and to root when it cleans up after the domain. A fence does
-not wait for a late clean-up, as with a slow hook or a libvirt that hangs. If the guest has been started on another host by then,
+libvirt gives a writable image to QEMU's user when the domain starts, and to root when it cleans up after the domain. A guest's fence does
+not wait for that, and no other waits over five seconds, as for a slow hook or a libvirt that hangs. If the guest has been started on another host by then,
 that instance can no longer open the image, and NFS refuses its writes. Extended attributes do not help: libvirt disregards the
 reference count that another host has stored there.
 

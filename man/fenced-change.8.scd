@@ -12,15 +12,16 @@ fence-virt-change.socket
 
 Write access to libvirt is equivalent to root. The workers of *fenced-exec*(8) therefore have read-only access, and leave
 changes to fenced-change, which runs as root. Given a domain's UUID, it can destroy or start the domain, delete its managed
-save image, abort its outgoing migration, tell its current job, or keep its live definition for a reboot. It can also
-end a domain without libvirt, and read libvirt's files for that. It accepts definitions only from libvirt.
+save image, abort its outgoing migration, or keep its live definition for a reboot. It can also
+end a domain without libvirt, and read libvirt's files. It accepts definitions only from libvirt.
 The images of local QEMU domains are left to *fenced-gate*(8), which keeps them.
 
 It has two capabilities: _CAP_KILL_, because QEMU runs as another user, and _CAP_DAC_READ_SEARCH_, to look for images and checkpoints
 in that user's directory. It sees the host's _/tmp_ and _/var/tmp_, read-only, because setting up private ones would hang with their
 storage.
 
-If the socket is masked, _status_ and _list_ work, but all power actions fail.
+If the socket is masked, all power actions fail. _list_ works, and so does _status_, except for a stopped domain while the hook is
+inactive.
 
 # SUPPORTED HYPERVISORS
 
@@ -29,20 +30,32 @@ in _/run/libvirt_. For all other URIs, workers make changes themselves, locally 
 
 # QUIET DOMAINS
 
-A running or paused domain of _qemu:///system_ is _quiet_ if nothing shows a migration, a save, a restore or a snapshot job, and it
-has no managed save image. The evidence is libvirt's status file in _/run/libvirt/qemu_, the domain's log in
-_/var/log/libvirt/qemu_, and the markers of the hook. This assumes that the status file and the log are not both out of date, as they
-could be if _/run_ and _/var_ are full at once.
+A running or paused domain of _qemu:///system_ is _quiet_ if nothing shows a migration, a save or a restore, and it has no managed
+save image. The evidence is libvirt's status file in _/run/libvirt/qemu_, the domain's log in _/var/log/libvirt/qemu_, and the
+markers of the hook. This assumes that the status file and the log are not both out of date. They could be if _/run_ is full during a
+migration, and either _/var_ is full too, or the log is emptied or rotated twice.
 
-The log does not show how a migration has ended. So a domain is not quiet from the first attempt to migrate it away until its next
-start. Nor is it quiet once the line that marks its start has been rotated out of the log, or if it was restored paused and has not run since.
+A migration in the log counts until libvirt has written a status without it. A domain is also not quiet:
 
-If a domain is quiet before the kill and still quiet after the exit of QEMU, the host answers the request at that exit. libvirt
-cleans up afterwards, which can take as long as the storage or a hook hangs. fenced-change logs "Asked to kill domain" when libvirt
-has finished.
+- after a migration has paused it and then failed, until it is started, or suspended and resumed. The destination may be running it.
+- if it was restored paused, and has not run since.
+- while it has no log, as after virtlogd's _max_age_days_. The status file would then be the only evidence.
 
-During the clean-up, fence-virt counts the domain as shut off, and _on_ waits. A _reboot_ waits up to five seconds. It then
-succeeds, and its restart is held; see *fenced-gate*(8).
+If a domain is quiet before the kill and still quiet after the exit of QEMU, it is off at that exit. libvirt cleans up afterwards,
+which takes 0.2 seconds, or as long as the storage or a hook hangs. fenced-change logs "Asked to kill domain" when libvirt has
+finished. Meanwhile fence-virt counts the domain as shut off, and _on_ waits.
+
+[[ *Request*
+:< *Reply*
+|  _off_ from a known guest
+:  at the exit
+|  any other _off_
+:  after the clean-up, or five seconds after the exit, so that *virsh start* can follow
+|  _reboot_
+:  after the restart. If the clean-up takes over five seconds, that is held; see *fenced-gate*(8)
+
+A guest is known by its channel, CID or bridge port, also through a peer. No _off_ waits for a libvirt that did not answer before the
+kill. Requests that arrive during the same kill get their replies together.
 
 If libvirt has not acted on the destroy within half a second, fenced-change ends QEMU itself. The pending destroy can then still end
 a new instance. fence-virt therefore starts the domain only after libvirt has finished it, unless fenced-change has died. Other

@@ -29,7 +29,8 @@ static bool is_logged(uint32_t kind) {
 
 static bool request_is_valid(const ChangeRequest *request) {
         bool has_uri = request->kind == CHANGE_CONNECT || request->kind == CHANGE_FREE_SLOT ||
-                       request->kind == CHANGE_OPEN_READ_ONLY || request->kind == CHANGE_READ_FILES || request->kind == CHANGE_READ_LOG;
+                       request->kind == CHANGE_OPEN_READ_ONLY || request->kind == CHANGE_READ_FILES ||
+                       request->kind == CHANGE_READ_LOG;
 
         return request->kind > 0 && request->kind < _CHANGE_KIND_MAX &&
                memchr(request->uri, '\0', sizeof(request->uri)) &&

@@ -388,17 +388,20 @@ static uint64_t file_time(const char *directory, const char *name) {
 
 /* An external snapshot or a pivot changes the disks in both files. If /run was full then, the status names a backing file. So it
  * does while the snapshot is being taken. */
-static bool status_may_be_outdated(const char *name) {
+static bool status_may_be_outdated(const char *name, bool is_persistent) {
         DomainStatus status;
 
-        if (domain_status_read(name, &status) >= 0 && streq(status.job, "snapshot") && is_persistent(name))
+        if (is_persistent && domain_status_read(name, &status) >= 0 && streq(status.job, "snapshot"))
                 return true;
         return file_time(LIBVIRT_DEFINITION_DIR, name) > file_time(LIBVIRT_STATUS_DIR, name);
 }
 
 /* The domain is killed even without it, as through libvirt. */
 static int keep_live_definition(Walk *walk, const char *name, const DomainFile *file, bool has_status) {
-        if (status_may_be_outdated(name)) {
+        /* A persistent domain that is taken for transient still restarts, from its stored definition. */
+        bool is_persistent = find_definition(walk, file) == PRESENCE_YES;
+
+        if (status_may_be_outdated(name, is_persistent)) {
                 log_notice(
                         "The definition of domain %s may be newer than its status file, so it will restart from that definition.",
                         file->uuid);
@@ -408,8 +411,6 @@ static int keep_live_definition(Walk *walk, const char *name, const DomainFile *
         }
         remove_display_addresses(file);
         _cleanup_free_ char *xml = format_domain(file);
-        /* A persistent domain that is taken for transient still restarts, from its stored definition. */
-        bool is_persistent = find_definition(walk, file) == PRESENCE_YES;
         int r = xml ? definition_keep(DEFINITIONS_DIR, is_persistent, file->uuid, xml) : -ENOMEM;
 
         if (xml)

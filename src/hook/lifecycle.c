@@ -67,7 +67,8 @@ static uint64_t job_instance_time(const char *directory, const char *uuid) {
         char path[PATH_MAX];
         struct stat st;
 
-        return stat(job_instance_path(directory, uuid, path), &st) < 0 ? UINT64_MAX : timespec_usec(&st.st_mtim);
+        return stat(job_instance_path(directory, uuid, path), &st) < 0 ? UINT64_MAX
+                                                                       : timespec_usec(&st.st_mtim);
 }
 
 StopKind job_instance_stop_kind(const char *directory, const char *uuid, const DomainStatus *status) {

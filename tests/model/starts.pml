@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The restart of a reboot against an off request: src/fenced-worker/libvirt/{power,absence,slow-start}.c, src/fenced-gate/{start,open}.c,
+/* The restart of a reboot against an off request: src/fenced-worker/jobs/{power,absence,slow-start}.c, src/fenced-gate/{start,open}.c,
  * src/hook/start-gate.c and src/shared/gate/held-start.c. Each access to a file or to libvirt is a step of its own.
  *
  * This host runs the guest, and has accepted a reboot. An off request follows at any time, or never. It reaches this host as an operation or as

@@ -27,7 +27,8 @@ KeptDefinition definition_query(const Observer *o, IntentFile *intent) {
         intent_remove_xml(intent);
         if (o->domain && fence_request_wish(request) == ACTION_REBOOT)
                 (void) libvirt_change(o->libvirt, request->uuid, CHANGE_FORGET_DEFINITION);
-        kept.is_transient = o->domain ? virDomainIsPersistent(o->domain) == 0 : o->reported && !o->reported->report.is_persistent;
+        kept.is_transient = o->domain ? virDomainIsPersistent(o->domain) == 0
+                                      : o->reported && !o->reported->report.is_persistent;
         intent->content.only_here = kept.is_transient && o->site.is_only_host;
         if (!o->domain || (!kept.is_transient && !needs_live_definition(o)))
                 return kept;

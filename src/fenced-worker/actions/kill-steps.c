@@ -84,7 +84,8 @@ static ActionOutcome begin_kill(KillActions *actions, const KillProgress *progre
         o->target = TAKE(o->emulator, (OpenInstance){ .pidfd = -1 });
         if (is_first_target)
                 actions->intent->content.only_here = false;
-        record_intent(actions, progress); /* now: a restarted executor must see that this domain is being fenced */
+        record_intent(
+                actions, progress); /* now: a restarted executor must see that this domain is being fenced */
         if (!is_first_target)
                 return OUTCOME_DONE;
         if (progress->stage == KILL_AFTER_QUIET_BEGIN)
@@ -105,7 +106,8 @@ static ActionOutcome abort_migration(Observer *o, const KillProgress *progress) 
         case VIR_ERR_OPERATION_TIMEOUT:
                 return OUTCOME_STUCK;
         default:
-                return report(o, reply.error == VIR_ERR_OPERATION_INVALID ? OUTCOME_REFUSED : OUTCOME_FAILED, reply.message);
+                return report(o, reply.error == VIR_ERR_OPERATION_INVALID ? OUTCOME_REFUSED : OUTCOME_FAILED,
+                        reply.message);
         }
 }
 
@@ -116,8 +118,9 @@ static ActionOutcome destroy_domain(Observer *o, bool is_quiet) {
 
         (void) loop_wait(-1, NULL, 0); /* dispatches the events that have arrived */
         o->facts.events.has_stopped = false;
-        const ChangeReply reply = is_quiet ? libvirt_kill_quiet(o->libvirt, o->uuid, kind, now_monotonic() + QUIET_KILL_USEC)
-                                           : libvirt_change(o->libvirt, o->uuid, kind);
+        const ChangeReply reply =
+                is_quiet ? libvirt_kill_quiet(o->libvirt, o->uuid, kind, now_monotonic() + QUIET_KILL_USEC)
+                         : libvirt_change(o->libvirt, o->uuid, kind);
         switch (reply.error) {
         case 0:
                 return streq(reply.message, CHANGE_EXITED) ? OUTCOME_EXITED : OUTCOME_DONE;
@@ -137,11 +140,13 @@ static ActionOutcome signal_domain(Observer *o) {
         COPY_STRING(request.uuid, o->uuid);
         job_trace(o->job, "Waiting for fenced-change to end QEMU with signals.");
         ChangeReply reply = libvirt_ask_helper(o->libvirt, &request, NULL);
-        if (reply.error == VIR_ERR_SYSTEM_ERROR && !process_exits_within(o->target.pidfd, 0)) /* fenced-change has died */
+        if (reply.error == VIR_ERR_SYSTEM_ERROR &&
+                !process_exits_within(o->target.pidfd, 0)) /* fenced-change has died */
                 reply = libvirt_ask_helper(o->libvirt, &request, NULL);
         if (reply.error == 0)
                 return OUTCOME_DONE;
-        return report(o, reply.error == VIR_ERR_OPERATION_FAILED ? OUTCOME_UNPROVEN : OUTCOME_REFUSED, reply.message);
+        return report(o, reply.error == VIR_ERR_OPERATION_FAILED ? OUTCOME_UNPROVEN : OUTCOME_REFUSED,
+                reply.message);
 }
 
 /* For the drivers whose images fenced-gate cannot keep. */
@@ -150,8 +155,9 @@ static ActionOutcome delete_image(Observer *o) {
 
         if (reply.error == 0)
                 return streq(reply.message, CHANGE_NO_IMAGE) ? OUTCOME_NEEDLESS : OUTCOME_DONE;
-        return reply.error == VIR_ERR_NO_DOMAIN || reply.error == VIR_ERR_NO_SUPPORT ? OUTCOME_NEEDLESS
-                                                                                     : report(o, OUTCOME_FAILED, reply.message);
+        return reply.error == VIR_ERR_NO_DOMAIN || reply.error == VIR_ERR_NO_SUPPORT
+                       ? OUTCOME_NEEDLESS
+                       : report(o, OUTCOME_FAILED, reply.message);
 }
 
 static ActionOutcome set_image_aside(Observer *o) {
@@ -169,7 +175,8 @@ static ActionOutcome set_image_aside(Observer *o) {
         /* The job stays queued, so the hook refuses an image that libvirt has yet to report. */
         if (r == -ETIME && !was_reported && hook_report_read(HOOK_REPORT_PATH).state == HOOK_ACTIVE)
                 return OUTCOME_NEEDLESS;
-        return report(o, OUTCOME_FAILED, r == -ETIME ? "fence-virt-gate.service does not answer" : "see journalctl -t fenced-gate");
+        return report(o, OUTCOME_FAILED,
+                r == -ETIME ? "fence-virt-gate.service does not answer" : "see journalctl -t fenced-gate");
 }
 
 static ActionOutcome record_end(Observer *o) {
@@ -177,7 +184,8 @@ static ActionOutcome record_end(Observer *o) {
         if (o->site.method != PROOF_BY_PIDFD || hook_report_read(HOOK_REPORT_PATH).state == HOOK_ACTIVE)
                 return OUTCOME_DONE;
         observe_log(o);
-        int r = o->facts.log.end > LOG_END_HERE ? log_mark_record(KILLED_DIR, o->uuid, o->facts.log.mark) : 0;
+        int r = o->facts.log.end > LOG_END_HERE ? log_mark_record(KILLED_DIR, o->uuid, o->facts.log.mark)
+                                                : 0;
         if (r < 0)
                 log_warning_errno(r,
                         "Cannot record in " KILLED_DIR
@@ -187,7 +195,9 @@ static ActionOutcome record_end(Observer *o) {
 }
 
 static ActionOutcome note_fence(const Observer *o) {
-        return o->site.method != PROOF_BY_PIDFD || libvirt_note_fence(o->uuid, o->name) >= 0 ? OUTCOME_DONE : OUTCOME_FAILED;
+        return o->site.method != PROOF_BY_PIDFD || libvirt_note_fence(o->uuid, o->name) >= 0
+                       ? OUTCOME_DONE
+                       : OUTCOME_FAILED;
 }
 
 ActionOutcome kill_step_execute(KillActions *actions, const KillStep *step) {

@@ -77,11 +77,14 @@ static int check_running(Observer *o) {
         if (r < 0)
                 return r;
         if (asking.here.standing == STANDING_UNDEFINED)
-                return o->libvirt->connection ? refuse_requester(o->job, "libvirt does not know the domain of the process") : -ENOTCONN;
+                return o->libvirt->connection
+                               ? refuse_requester(o->job, "libvirt does not know the domain of the process")
+                               : -ENOTCONN;
         if (asking.here.cause == CAUSE_LIBVIRT_ERROR || cause_needs_libvirt(asking.here.cause))
                 return observer_fail(o, asking.here.cause);
         if (!asking.may_ask)
-                return refuse_requester(o->job, "the requesting domain is not running (paused, or still migrating)");
+                return refuse_requester(
+                        o->job, "the requesting domain is not running (paused, or still migrating)");
         observer_identify(o);
         return 1;
 }
@@ -195,7 +198,8 @@ static int find_report(Observer *o, DefinitionMatch match) {
         for (size_t i = 0; i < o->reports.n; i++) {
                 const ReportedDomain *domain = &o->reports.list[i];
 
-                if (domain->report.has_status && match(domain->xml, &o->job->input) && !cleanup_is_pending(domain->report.name)) {
+                if (domain->report.has_status && match(domain->xml, &o->job->input) &&
+                        !cleanup_is_pending(domain->report.name)) {
                         observer_take_report(o, domain);
                         return 1;
                 }

@@ -40,7 +40,8 @@ static void judge_state(Evaluation *e, void *userdata) {
 /* libvirt's list tells only whether a domain has an ID. */
 static uint8_t listed_state(virDomainPtr domain) {
         const Facts facts = { 1U << SOURCE_LIBVIRT,
-                { LOOKUP_FOUND, virDomainGetID(domain) == (unsigned) -1 ? CONDITION_SHUT_OFF : CONDITION_ACTIVE_OTHER } };
+                { LOOKUP_FOUND, virDomainGetID(domain) == (unsigned) -1 ? CONDITION_SHUT_OFF
+                                                                        : CONDITION_ACTIVE_OTHER } };
         Evaluation e = { &(Site){}, &facts };
         uint8_t state;
 
@@ -93,7 +94,8 @@ static bool add_if_killed(const char *uuid, void *userdata) {
         Job *job = listing->job;
         IntentRecord last;
 
-        if (listing->n >= WORKER_DOMAINS_MAX || !intent_find_killed(INTENT_LOG_DIR, listing->libvirt->uri, uuid, &last))
+        if (listing->n >= WORKER_DOMAINS_MAX ||
+                !intent_find_killed(INTENT_LOG_DIR, listing->libvirt->uri, uuid, &last))
                 return true;
         for (size_t i = 0; i < listing->n; i++) {
                 const WorkerRecord *listed = &job->records[i * listing->n_each];
@@ -101,14 +103,17 @@ static bool add_if_killed(const char *uuid, void *userdata) {
                 if (uuid_equal(listed->uuid, uuid) || streq(listed->name, last.request.name))
                         return true;
         }
-        WorkerRecord *records = reallocarray(job->records, listing->n + 1, listing->n_each * sizeof(*records));
+        WorkerRecord *records =
+                reallocarray(job->records, listing->n + 1, listing->n_each * sizeof(*records));
         if (!records)
                 return false;
         job->records = records;
-        WorkerRecord *record = memset(&records[listing->n++ * listing->n_each], 0, listing->n_each * sizeof(*records));
+        WorkerRecord *record =
+                memset(&records[listing->n++ * listing->n_each], 0, listing->n_each * sizeof(*records));
         COPY_STRING(record->name, last.request.name);
         COPY_STRING(record->uuid, uuid);
-        record->state = intent_was_killed(&last, listing->libvirt->uri) ? VIR_DOMAIN_SHUTOFF : VIR_DOMAIN_RUNNING;
+        record->state =
+                intent_was_killed(&last, listing->libvirt->uri) ? VIR_DOMAIN_SHUTOFF : VIR_DOMAIN_RUNNING;
         if (listing->n_each > 1) {
                 record[1].state = WORKER_STATE_LABELS;
                 COPY_STRING(record[1].name, last.labels);
@@ -120,7 +125,8 @@ static bool add_if_killed(const char *uuid, void *userdata) {
 /* libvirt drops a transient domain when it stops, but a repeated fence still succeeds, and Pacemaker asks only for what is listed. With
  * peers, the executor's inventory has those domains. */
 static bool lists_killed(const Job *job) {
-        return job->input.kind == WORKER_JOB_LIST && !(job->input.flags & (WORKER_JOB_HAS_PEERS | WORKER_JOB_CHECK_CHANGE));
+        return job->input.kind == WORKER_JOB_LIST &&
+               !(job->input.flags & (WORKER_JOB_HAS_PEERS | WORKER_JOB_CHECK_CHANGE));
 }
 
 /* A domain without labels needs no record for them. */

@@ -70,7 +70,8 @@ static int run_steps(KillActions *actions, KillDecision *decision) {
                 }
                 if (step->kind == STEP_WAIT) {
                         observer_explain(o, step->cause);
-                        job_trace(o->job, "Waiting for the state of the domain to settle. %s", o->job->result.message);
+                        job_trace(o->job, "Waiting for the state of the domain to settle. %s",
+                                o->job->result.message);
                 }
                 limit_calls(o, step->kind == STEP_DESTROY_QUIET);
                 o->facts.outcome = kill_step_execute(actions, step);
@@ -82,7 +83,8 @@ static int take_result(const Observer *o, const KillStep *step) {
         WorkerEvent *result = &o->job->result;
 
         observer_identify(o);
-        result->migration = kill_migration(&step->progress, target->pid > 0 ? now_boottime() - target->started_usec : 0);
+        result->migration =
+                kill_migration(&step->progress, target->pid > 0 ? now_boottime() - target->started_usec : 0);
         result->power = step->kind == STEP_FAIL_ELSEWHERE ? POWER_NOT_HERE : POWER_UNKNOWN;
         if (step->progress.finding == FINDING_TERMINATED || step->kind == STEP_SUCCEED)
                 COPY_STRING(result->proof, proof_to_string((Proof) step->progress.proof));
@@ -99,7 +101,8 @@ int libvirt_off(Libvirt *libvirt, Job *job, IntentFile *intent, Finding *ret_fin
         const IntentRecord *record = &intent->content;
         Observer o = observer_new(libvirt, job, SUBJECT_UUID, request->uuid);
         KillActions actions = { &o, intent };
-        KillDecision decision = { .request = { .is_exclusive = request->action == ACTION_OFF && request->exclusive,
+        KillDecision decision = { .request = { .is_exclusive =
+                                                       request->action == ACTION_OFF && request->exclusive,
                                           .deadline_usec = job->input.deadline_usec,
                                           .requester_deadline_usec = request->deadline_usec },
                 .progress = KILL_PROGRESS_INITIAL };
@@ -115,7 +118,9 @@ int libvirt_off(Libvirt *libvirt, Job *job, IntentFile *intent, Finding *ret_fin
         }
         libvirt->budget_end_usec = now_monotonic() + KILL_BUDGET_USEC;
         int r = run_steps(&actions, &decision);
-        *ret_finding = r >= 0 && decision.step.kind == STEP_SUCCEED ? (Finding) decision.step.progress.finding : FINDING_NONE;
+        *ret_finding = r >= 0 && decision.step.kind == STEP_SUCCEED
+                               ? (Finding) decision.step.progress.finding
+                               : FINDING_NONE;
         if (r >= 0)
                 r = take_result(&o, &decision.step);
         /* The result no longer depends on libvirt. */

@@ -244,7 +244,8 @@ static bool may_start_late(Libvirt *libvirt, Job *job) {
         job_set_message(job, "too much time has passed, and it may have been started on another host");
         if (libvirt_connect(libvirt, job) < 0)
                 return false;
-        _cleanup_(observer_done) Observer o = observer_new(libvirt, job, SUBJECT_UUID, job->input.request.uuid);
+        _cleanup_(observer_done) Observer o =
+                observer_new(libvirt, job, SUBJECT_UUID, job->input.request.uuid);
         if (observer_assess(&o, PURPOSE_START, &knowledge) < 0)
                 return false;
         if (knowledge.standing == STANDING_ELSEWHERE)
@@ -278,8 +279,8 @@ static bool is_only_here_by_files(Libvirt *libvirt, const Job *job, const Intent
         if (job->input.flags & WORKER_JOB_ONLY_HOST || record->only_here)
                 return true;
         const ReportedDomain *domain = reports_read(libvirt, uuid, READ_DEFINITIONS, &domains) < 0
-                                             ? NULL
-                                             : reports_find(&domains, uuid);
+                                               ? NULL
+                                               : reports_find(&domains, uuid);
         return domain && !libvirt_definition_is_shared(libvirt, domain->xml);
 }
 
@@ -379,7 +380,8 @@ static int after_termination(Libvirt *libvirt, Job *job, IntentFile *intent) {
                 return 0;
         }
         /* A libvirt that the kill has done without gets only one more call. */
-        uint64_t cleaned_up_usec = now_monotonic() + (libvirt->connection ? CLEANUP_WAIT_USEC : CALL_LIMIT_USEC);
+        uint64_t cleaned_up_usec =
+                now_monotonic() + (libvirt->connection ? CLEANUP_WAIT_USEC : CALL_LIMIT_USEC);
         if (!start_has_begun(&intent->content) && !cleanup_await_libvirt(libvirt, job, cleaned_up_usec)) {
                 job_set_message(job, "libvirt does not answer, or has yet to clean up");
                 if (hold_restart_for_libvirt(libvirt, job, &intent->content))
@@ -691,7 +693,8 @@ int libvirt_act(Libvirt *libvirt, Job *job) {
         int r = execute_request(libvirt, job);
         WorkerResult result = (WorkerResult) job->result.result;
 
-        if (r >= 0 && (result == WORKER_OFF_PROVEN || result == WORKER_ALREADY_OFF || result == WORKER_ALREADY_FENCED))
+        if (r >= 0 && (result == WORKER_OFF_PROVEN || result == WORKER_ALREADY_OFF ||
+                              result == WORKER_ALREADY_FENCED))
                 await_cleanup_before_reply(libvirt, job, deadline_usec);
         return r;
 }

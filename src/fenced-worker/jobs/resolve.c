@@ -42,7 +42,8 @@ int libvirt_resolve(Libvirt *libvirt, Job *job) {
                 [STANDING_ELSEWHERE] = POWER_NOT_HERE,
                 [STANDING_OFF] = POWER_OFF,
         };
-        _cleanup_(observer_done) Observer o = observer_new(libvirt, job, SUBJECT_NAME_OR_UUID, job->input.target);
+        _cleanup_(observer_done) Observer o =
+                observer_new(libvirt, job, SUBJECT_NAME_OR_UUID, job->input.target);
         Resolution resolution = { .predicts = job->input.flags & WORKER_JOB_CHECK_CHANGE };
         WorkerEvent *result = &job->result;
 
@@ -66,6 +67,8 @@ int libvirt_resolve(Libvirt *libvirt, Job *job) {
         if (result->power == POWER_OFF || result->power == POWER_NOT_HERE)
                 result->state = o.domain ? result->state : VIR_DOMAIN_SHUTOFF;
         result->migration = resolution.may_have_twin ? WORKER_MIGRATION_RECENT : WORKER_MIGRATION_NONE;
-        COPY_STRING(result->proof, resolution.obstacle ? WORKER_MIGRATING : resolution.is_saved ? WORKER_SAVED : "");
+        COPY_STRING(result->proof, resolution.obstacle   ? WORKER_MIGRATING
+                                   : resolution.is_saved ? WORKER_SAVED
+                                                         : "");
         return 0;
 }

@@ -69,7 +69,8 @@ static const struct {
 static bool needs_libvirt(const Job *job) {
         bool is_start = job->input.kind == WORKER_JOB_ACT && job->input.request.action == ACTION_ON;
 
-        return is_start || job->input.flags & WORKER_JOB_CHECK_CHANGE || handlers[job->input.kind].needs_libvirt;
+        return is_start || job->input.flags & WORKER_JOB_CHECK_CHANGE ||
+               handlers[job->input.kind].needs_libvirt;
 }
 
 static void clear_result(Libvirt *libvirt, Job *job) {

@@ -69,13 +69,15 @@ bool libvirt_resolve_slow_start(const Libvirt *libvirt, Job *job) {
 }
 
 static void find_booting_pid(Evaluation *e, void *userdata) {
-        bool is_booting = fact_condition(e) == CONDITION_PAUSED_STARTING && fact_pid_file(e).emulator == EMULATOR_BOOTED;
+        bool is_booting = fact_condition(e) == CONDITION_PAUSED_STARTING &&
+                          fact_pid_file(e).emulator == EMULATOR_BOOTED;
 
         *(pid_t *) userdata = is_booting ? fact_pid_file(e).pid : 0;
 }
 
 static bool has_not_run_yet(Libvirt *libvirt, Job *job, pid_t pid) {
-        _cleanup_(observer_done) Observer o = observer_new(libvirt, job, SUBJECT_UUID, job->input.request.uuid);
+        _cleanup_(observer_done) Observer o =
+                observer_new(libvirt, job, SUBJECT_UUID, job->input.request.uuid);
         pid_t booting = 0;
 
         if (observer_evaluate(&o, find_booting_pid, &booting) < 0 || booting != pid)

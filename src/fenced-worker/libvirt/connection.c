@@ -338,7 +338,8 @@ void libvirt_disconnect(Libvirt *libvirt) {
         if (libvirt->helper != HELPER_STARTED)
                 libvirt->change_fd = safe_close(libvirt->change_fd);
         /* Closing is a call like any other, and libvirtd may have begun to hang since the last one. */
-        bool needs_limit = libvirt->connection && libvirt->is_read_only && call_limit_deadline() == UINT64_MAX;
+        bool needs_limit =
+                libvirt->connection && libvirt->is_read_only && call_limit_deadline() == UINT64_MAX;
         if (needs_limit)
                 call_limit_begin(CLOSE_USEC, UINT64_MAX);
         close_connection(libvirt);

@@ -65,7 +65,8 @@ int observer_evaluate(Observer *o, void (*rule)(Evaluation *e, void *userdata), 
                 /* A call that was cut off may look like an answer, so nothing that was observed counts. */
                 if (o->libvirt->connection && libvirt_is_lost(o->libvirt)) {
                         if (!o->job->has_asked && !o->job->granted) {
-                                job_fail(o->job, "%s", o->error[0] ? o->error : "Lost the connection to libvirt");
+                                job_fail(o->job, "%s",
+                                        o->error[0] ? o->error : "Lost the connection to libvirt");
                                 return -ENOTCONN;
                         }
                         observer_drop_domain(o);
@@ -111,7 +112,8 @@ void observer_trace(const Observer *o, const KillProgress *progress, const char 
 
         if (!trace_is_on(trace))
                 return;
-        (void) snprintf(outcome, sizeof(outcome), "%s%s%s", result, cause ? " " : "", cause ? cause_to_string(cause) : "");
+        (void) snprintf(outcome, sizeof(outcome), "%s%s%s", result, cause ? " " : "",
+                cause ? cause_to_string(cause) : "");
         rules_line_format(&o->site, &o->facts, progress, outcome, line);
         trace_log(trace, "Facts of %s: %s", o->name[0] ? o->name : o->text, line);
 }

@@ -49,11 +49,14 @@ void observe_definition(Observer *o) {
 
         o->reported = NULL;
         reports_done(&o->reports);
-        if (reports_read(o->libvirt, o->text, o->subject == SUBJECT_NAME ? READ_STATUS : READ_DEFINITIONS, &o->reports) < 0)
+        if (reports_read(o->libvirt, o->text, o->subject == SUBJECT_NAME ? READ_STATUS : READ_DEFINITIONS,
+                    &o->reports) < 0)
                 return;
         o->facts.definition = find_report(o, &reported);
         o->facts.observed |= 1U << SOURCE_STATUS;
-        o->facts.status = (StatusFacts){ .exists = o->facts.definition == LOOKUP_NOT_FOUND ? PRESENCE_NO : PRESENCE_UNKNOWN };
+        o->facts.status =
+                (StatusFacts){ .exists = o->facts.definition == LOOKUP_NOT_FOUND ? PRESENCE_NO
+                                                                                 : PRESENCE_UNKNOWN };
         if (o->facts.definition == LOOKUP_FOUND)
                 observer_take_report(o, reported);
 }
@@ -89,6 +92,7 @@ void observe_log(Observer *o) {
         uint64_t mark = strtoull(rest, NULL, 10);
         o->facts.log = (LogFacts){ .end = (uint8_t) end,
                 .is_accounted = end > LOG_END_HERE && mark > 0 &&
-                                (mark == log_mark_read(WATCHED_DIR, o->uuid) || mark == log_mark_read(KILLED_DIR, o->uuid)),
+                                (mark == log_mark_read(WATCHED_DIR, o->uuid) ||
+                                        mark == log_mark_read(KILLED_DIR, o->uuid)),
                 .mark = mark };
 }

@@ -39,11 +39,14 @@ void observe_pid_file(Observer *o) {
         safe_close(o->emulator.pidfd);
         o->emulator = (OpenInstance){ .pidfd = -1 };
         if (pidfd < 0 || qemu_instance(&qemu, pid, &instance) < 0) {
-                o->facts.pid_file = (PidFileFacts){ .emulator = cleanup_is_pending(o->name) ? EMULATOR_EXITED : EMULATOR_UNKNOWN,
-                        .has_old_status = has_old_status(o->name) };
+                o->facts.pid_file =
+                        (PidFileFacts){ .emulator = cleanup_is_pending(o->name) ? EMULATOR_EXITED
+                                                                                : EMULATOR_UNKNOWN,
+                                .has_old_status = has_old_status(o->name) };
                 return;
         }
-        o->emulator = (OpenInstance){ TAKE(pidfd, -1), { instance, o->intent && process_has_vcpu(qemu.proc, pid) } };
+        o->emulator = (OpenInstance){ TAKE(pidfd, -1),
+                { instance, o->intent && process_has_vcpu(qemu.proc, pid) } };
         o->facts.pid_file = (PidFileFacts){ .emulator = classify_emulator(o, &qemu, pid),
                 .is_later = o->intent && instance_is_later(&instance, &o->job->input.request, o->intent),
                 .pid = pid };
@@ -76,7 +79,7 @@ void observe_target(Observer *o) {
 
         if (pid <= 0)
                 return;
-        o->facts.target = (TargetFacts){ target->pidfd < 0                          ? TARGET_GONE
+        o->facts.target = (TargetFacts){ target->pidfd < 0                        ? TARGET_GONE
                                          : process_exits_within(target->pidfd, 0) ? TARGET_EXITED
                                                                                   : TARGET_ALIVE,
                 pid };
@@ -92,7 +95,8 @@ void observe_exit(Observer *o) {
         if (o->target.pidfd >= 0 && loop_wait(o->target.pidfd, NULL, deadline_usec) != 1)
                 o->facts.exit = PROCESSES_RUNNING;
         else
-                o->facts.exit = processes_of(o, qemu_wait_for_exit(&qemu, &o->target.process, deadline_usec, &o->found_pid));
+                o->facts.exit = processes_of(
+                        o, qemu_wait_for_exit(&qemu, &o->target.process, deadline_usec, &o->found_pid));
 }
 
 void observe_corosync(Observer *o) {

@@ -135,7 +135,9 @@ static Lookup find_domain(Observer *o) {
         char uuid[VIR_UUID_STRING_BUFLEN] = "";
 
         if (o->subject != SUBJECT_NAME_OR_UUID || !wire_is_uuid(o->text))
-                return look_up(o, o->subject == SUBJECT_UUID ? virDomainLookupByUUIDString : virDomainLookupByName, &o->domain);
+                return look_up(o,
+                        o->subject == SUBJECT_UUID ? virDomainLookupByUUIDString : virDomainLookupByName,
+                        &o->domain);
         if (look_up(o, virDomainLookupByName, &namesake) == LOOKUP_ERROR)
                 return LOOKUP_ERROR;
         Lookup lookup = look_up(o, virDomainLookupByUUIDString, &o->domain);
@@ -220,8 +222,9 @@ void observe_job(Observer *o) {
                 return;
         libvirt->job_query = timed_call_start(call_get_job_operation,
                 &(LibvirtCall){ .domain = o->domain, .read_only = libvirt->is_read_only });
-        const LibvirtCall *answer = timed_call_wait(libvirt->job_query,
-                o->site.method == PROOF_BY_PIDFD ? now_monotonic() + JOB_QUERY_USEC : libvirt->budget_end_usec);
+        const LibvirtCall *answer = timed_call_wait(
+                libvirt->job_query, o->site.method == PROOF_BY_PIDFD ? now_monotonic() + JOB_QUERY_USEC
+                                                                     : libvirt->budget_end_usec);
         if (answer)
                 o->facts.job = job_of_answer(answer);
 }
@@ -230,8 +233,9 @@ void observe_monitor(Observer *o) {
         Libvirt *libvirt = o->libvirt;
 
         if (libvirt->job_query)
-                o->facts.monitor_answers =
-                        timed_call_wait(libvirt->job_query, libvirt->budget_end_usec) ? PRESENCE_YES : PRESENCE_NO;
+                o->facts.monitor_answers = timed_call_wait(libvirt->job_query, libvirt->budget_end_usec)
+                                                   ? PRESENCE_YES
+                                                   : PRESENCE_NO;
 }
 
 /* This query needs no job. */

@@ -44,7 +44,9 @@ bool libvirt_definition_is_shared(const Libvirt *libvirt, const char *xml) {
 }
 
 static char *stored_definition(Libvirt *libvirt, virDomainPtr domain) {
-        return is_this_host(libvirt) ? libvirt_xml_unless_stuck(libvirt, domain, VIR_DOMAIN_XML_INACTIVE, NULL) : NULL;
+        return is_this_host(libvirt)
+                       ? libvirt_xml_unless_stuck(libvirt, domain, VIR_DOMAIN_XML_INACTIVE, NULL)
+                       : NULL;
 }
 
 bool libvirt_is_shared(Libvirt *libvirt, virDomainPtr domain) {
@@ -56,6 +58,6 @@ bool libvirt_is_shared(Libvirt *libvirt, virDomainPtr domain) {
 void observe_storage(Observer *o) {
         _cleanup_free_ char *xml = o->domain ? stored_definition(o->libvirt, o->domain) : NULL;
 
-        o->facts.has_local_storage =
-                has_local_storage(o->libvirt, o->domain || !o->reported ? xml : o->reported->xml, o->storage);
+        o->facts.has_local_storage = has_local_storage(
+                o->libvirt, o->domain || !o->reported ? xml : o->reported->xml, o->storage);
 }

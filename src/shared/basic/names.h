@@ -39,7 +39,7 @@
 #define POLKIT_UNUSABLE_PATH   "/run/fence-virt-exec/polkit-unusable" /* fenced-worker/restricted-socket.h */
 #define STARTING_DIR \
         "/run/fence-virt-exec/starting" /* a lease (start-lock.h) for each UUID that a worker is starting */
-#define KILLED_DIR STATE_DIR "/killed" /* qemu/migration-state.h */
+#define KILLED_DIR         STATE_DIR "/killed" /* qemu/migration-state.h */
 #define STALE_MARKER_DIR   STATE_DIR "/refuted" /* fenced-worker/migration-state.h */
 #define REPLAY_STATE_PATH  STATE_DIR "/replay"
 #define LAST_GOOD_CONF_DIR STATE_DIR "/accepted" /* last valid copy of CONFDIR */

@@ -12,10 +12,10 @@
 #define KILL_BUDGET_USEC        (500 * USEC_PER_MSEC)
 #define CHANGE_BUDGET_UNIT_USEC (10 * USEC_PER_MSEC)
 
-#define CHANGE_NO_IMAGE "there is none"
+#define CHANGE_NO_IMAGE      "there is none"
 #define CHANGE_ABORTED_EARLY "aborted before all memory was sent"
-#define CHANGE_EXITED          "QEMU has exited"
-#define CHANGE_CANNOT_SIGNAL   "fenced-change lacks CAP_KILL"
+#define CHANGE_EXITED        "QEMU has exited"
+#define CHANGE_CANNOT_SIGNAL "fenced-change lacks CAP_KILL"
 
 typedef enum ChangeKind {
         /* Connects to the libvirt daemon at `uri`. Must come before any change of a domain */

@@ -29,7 +29,8 @@ static int call_read_log(LibvirtCall *call) {
 }
 
 /* Returns 0 or a negative errno. */
-static int read_log(const char *name, uint64_t usec, LogInstance (*parse)(const char *, size_t), LogInstance *ret) {
+static int read_log(
+        const char *name, uint64_t usec, LogInstance (*parse)(const char *, size_t), LogInstance *ret) {
         _cleanup_(timed_call_freep) TimedCall *call = start_for_name(call_read_log, name);
         const LibvirtCall *log = timed_call_wait(call, now_monotonic() + usec);
 

@@ -118,8 +118,8 @@ static void sample_activity(Destroying *destroying, const HungQemu *process) {
         const DomainFiles *files = &destroying->before;
 
         destroying->before = domain_files_read(destroying->qemu.name, destroying->qemu.uuid);
-        destroying->activity =
-                strtol(files->status.pid, NULL, 10) == process->pid ? files_activity(files) : ACTIVITY_UNKNOWN;
+        destroying->activity = strtol(files->status.pid, NULL, 10) == process->pid ? files_activity(files)
+                                                                                   : ACTIVITY_UNKNOWN;
         if (destroying->activity == ACTIVITY_QUIET && files->log.migration_usec > 0)
                 (void) log_mark_record(ABORTED_DIR, destroying->qemu.name, files->log.migration_usec);
 }

@@ -6,7 +6,8 @@
 
 #include "qemu/quiet.h"
 
-#define START "2026-12-17 08:09:28.086+0000: starting up libvirt version: 9.0.0, qemu version: 7.2, hostname: h1\n"
+#define START \
+        "2026-12-17 08:09:28.086+0000: starting up libvirt version: 9.0.0, qemu version: 7.2, hostname: h1\n"
 #define INCOMING "-incoming defer \\\n-msg timestamp=on\n"
 #define MIGRATE  "2026-12-17 08:09:57.841+0000: initiating migration\n"
 #define SIGNAL   "2026-12-17T08:10:10.730705Z qemu-system-x86_64: terminating on signal 15 from pid 831\n"

@@ -37,7 +37,7 @@ static void copy_domain(size_t i, Lookup *ret) {
         (void) snprintf(ret->labels, sizeof(ret->labels), "%s", table_domains[i].labels);
 }
 
-/* As fenced-worker/libvirt/resolve.c does. */
+/* As fenced-worker/sources/libvirt.c does. */
 static Lookup answer_of(unsigned uri, const char *text) {
         Lookup a = { .kind = LOOKUP_NOT_FOUND };
         bool named = false;
