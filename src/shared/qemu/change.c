@@ -323,12 +323,32 @@ static bool was_edited_since_kill(virDomainPtr domain, const char *directory, co
                stored_definition_has_changed(domain, marker_time(path, uuid) + 1);
 }
 
+/* A kill without libvirt takes a domain for persistent if it has NAME.xml. libvirt deletes that file when it undefines the domain. So if the
+ * file is still there and libvirt does not know the domain, it was transient. */
+static char *find_definition_of_transient(const char *directory, const char *uuid) {
+        _cleanup_free_ char *xml = definition_find(directory, true, uuid);
+        _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml ? xml_parse(xml, strlen(xml)) : NULL;
+        _cleanup_(xmlFreep) xmlChar *name =
+                doc ? xmlNodeGetContent(xml_child(xmlDocGetRootElement(doc), "name")) : NULL;
+        char path[PATH_MAX];
+
+        if (!name)
+                return NULL;
+        (void) snprintf(path, sizeof(path), LIBVIRT_DEFINITION_DIR "/%s.xml", (const char *) name);
+        if (lstat(path, &(struct stat){}) >= 0)
+                return TAKE(xml, NULL);
+        explicit_bzero(xml, strlen(xml));
+        return NULL;
+}
+
 /* domain: NULL if libvirt does not know the domain. */
 static ChangeReply restart_domain(
         virConnectPtr connection, virDomainPtr domain, const char *directory, const char *uuid) {
         bool is_usable = directory && !(domain && was_edited_since_kill(domain, directory, uuid));
         _cleanup_free_ char *xml = is_usable ? definition_find(directory, domain != NULL, uuid) : NULL;
 
+        if (!xml && is_usable && !domain)
+                xml = find_definition_of_transient(directory, uuid);
         if (!xml)
                 return domain ? start_domain(domain)
                               : change_refuse(VIR_ERR_NO_DOMAIN,
