@@ -115,7 +115,8 @@ recorded, the domain is not ended without libvirt.
 A fence neither ends nor waits for:
 
 - a daemon that libvirt has not started, such as the server of a vhost-user disk, or a virtiofsd given by _<source socket=.../>_.
-- a helper that libvirt has given up on before the request, as after *virsh destroy*.
+- a helper that libvirt has given up on before the request, as after *virsh destroy*, unless the hook has recorded it at the start of
+  the domain.
 
 The full ten seconds pass, and no domain is ended without libvirt, if libvirt runs in another PID namespace, or if you withdraw _CAP_KILL_ by an empty
 _CapabilityBoundingSet=_ in _fence-virt-change@.service_. A process in uninterruptible sleep survives SIGKILL until it wakes

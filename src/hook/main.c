@@ -9,6 +9,8 @@
 #include "channel/socket-access.h"
 #include "hook.h"
 #include "qemu/domain-files.h"
+#include "qemu/helper-record.h"
+#include "qemu/helper-search.h"
 
 #include <fcntl.h>
 #include <signal.h>
@@ -140,6 +142,20 @@ static void update_access(const char *name, const HookPhase *phase, const Channe
                         name);
 }
 
+/* libvirt can stop a domain without fence-virt, and then deletes the PID file of a helper that it cannot end. */
+static void update_helpers(const char *name, const char *uuid, const HookPhase *phase) {
+        const QemuDomain qemu = qemu_domain(name, uuid);
+
+        if (phase->units & UNITS_STOP)
+                helper_record_prune(&qemu);
+        if (!streq(phase->operation, "started") && !streq(phase->operation, "reconnect"))
+                return;
+        (void) mkdir(QEMU_HELPERS_DIR, 0711);
+        int r = helper_search(&qemu, true);
+        if (r < 0)
+                log_warning_errno(r, "Domain %s: cannot record its helper processes: %m", name);
+}
+
 static bool has_units_for_phase(const HookPhase *phase, const Channels *channels) {
         return (channels->own_socket && phase->units & UNITS_SOCKET) ||
                (channels->binds.n > 0 && phase->units & UNITS_DIAL);
@@ -178,6 +194,7 @@ static int domain_hook(const char *name, const HookPhase *phase) {
         if (channels.unserved && phase->units & UNITS_DIAL && !(phase->units & UNITS_STOP))
                 log_warning("Domain %s: a fence channel is not served: %s", name, channels.unserved);
         update_access(name, phase, &channels);
+        update_helpers(name, channels.uuid, phase);
         if (!has_units_for_phase(phase, &channels))
                 return r;
         deadline = start + (channels.own_socket ? phase->msec : phase->msec_without_socket) * USEC_PER_MSEC;
