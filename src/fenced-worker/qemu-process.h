@@ -23,7 +23,7 @@ typedef enum QemuFound {
         QEMU_UNKNOWN = 0, /* errno is set, for example because processes are hidden */
         QEMU_NONE, /* no QEMU process has this UUID */
         QEMU_RUNNING, /* a process has this UUID */
-        /* a QEMU is exiting: its command line is empty, and no other domain's PID file names it */
+        /* a QEMU is exiting: its command line is empty, and no other domain's PID file names it. Or a helper of the domain is left */
         QEMU_EXITING,
 } QemuFound;
 

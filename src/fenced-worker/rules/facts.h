@@ -168,7 +168,7 @@ typedef enum Processes {
         PROCESSES_UNKNOWN = 0,
         PROCESSES_NONE,
         PROCESSES_RUNNING,
-        PROCESSES_EXITING, /* a QEMU that can no longer be identified */
+        PROCESSES_EXITING, /* a QEMU that can no longer be identified, or a helper that has outlived it */
         _PROCESSES_MAX,
 } Processes;
 
