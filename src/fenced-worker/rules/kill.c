@@ -26,7 +26,8 @@ static KillStep step_because(const Deciding *d, StepKind kind, Cause cause) {
 static KillStep step_into(Deciding *d, StepKind kind, KillStage next) {
         assert(d->e->missing != SOURCE_NONE || !step_needs_grant(kind) || d->e->facts->is_granted);
         d->progress.stage = (uint8_t) next;
-        d->progress.settling_usec = kind == STEP_ABORT ? d->progress.settling_usec : 0;
+        if (kind != STEP_ABORT && kind != STEP_DESTROY)
+                d->progress.settling_usec = 0;
         return step_because(d, kind, CAUSE_NONE);
 }
 
@@ -528,7 +529,7 @@ static KillStep after_destroy(Deciding *d) {
         /* The domain or libvirtd has exited, or the domain hangs. */
         if (outcome(d) != OUTCOME_DONE && outcome(d) != OUTCOME_EXITED) {
                 d->progress.stage = KILL_ORDERED;
-                return step_because(d, STEP_WAIT, CAUSE_DESTROY_FAILED);
+                return wait_because(d, CAUSE_DESTROY_FAILED);
         }
         if (!is_local_qemu(e))
                 return step_into(d, STEP_AWAIT_STOP, KILL_ORDERED); /* the proof is the state */
