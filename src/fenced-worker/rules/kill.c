@@ -550,8 +550,8 @@ static KillStep after_await_stop(Deciding *d) {
                 return conclude(d, PROOF_PIDFD, KILL_CLEARING);
         if (!events(d)->has_stopped) {
                 d->progress.stage = KILL_ORDERED;
-                return libvirt_answers(e) && !events(d)->are_unsupported ? fail(d, CAUSE_NO_STOP_EVENT)
-                                                                         : end_target(d);
+                bool is_due = libvirt_answers(e) && !events(d)->are_unsupported && !events(d)->are_missing;
+                return is_due ? fail(d, CAUSE_NO_STOP_EVENT) : end_target(d);
         }
         if (could_leave_unnoticed(d) && fact_log(e).end >= LOG_END_MIGRATION &&
                 fact_log(e).mark != d->progress.log_mark)
