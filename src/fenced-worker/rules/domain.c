@@ -55,17 +55,18 @@ static Cause start_obstacle(Evaluation *e) {
 }
 
 static Knowledge locate_by_files(Evaluation *e) {
-        const StatusFacts status = fact_status(e);
         const PidFileFacts pid_file = fact_pid_file(e);
 
         /* The process table comes second, since it blocks on the command line of any hung process. */
-        if (emulator_exists((Emulator) pid_file.emulator) && pid_file.pid == status.pid)
+        if (emulator_exists((Emulator) pid_file.emulator) && pid_file.pid == fact_status(e).pid)
                 return known(STANDING_RUNNING, CAUSE_NONE);
         Processes processes = fact_processes(e);
         if (processes == PROCESSES_RUNNING)
                 return known(STANDING_RUNNING, CAUSE_NONE);
         if (processes != PROCESSES_NONE)
                 return unknown(CAUSE_PROCESS_IN_DOUBT);
+        /* After the processes, so that it covers the time up to their exit. */
+        const StatusFacts status = fact_status(e);
         if (status.exists != PRESENCE_NO && status.activity != ACTIVITY_QUIET)
                 return unknown(CAUSE_NOT_QUIET);
         Cause cause = start_obstacle(e);
@@ -125,10 +126,9 @@ Cause domain_departure(Evaluation *e, bool has_arrived) {
                 return CAUSE_DEPARTED;
         if (fact_markers(e).state == MIGRATION_STOPPED_HERE)
                 return CAUSE_NONE;
-        /* Until libvirt cleans up, the log has no end, and a quiet status covers it. */
-        if (!libvirt_answers(e) && fact_status(e).activity == ACTIVITY_QUIET)
-                return CAUSE_NONE;
-        return departure_in_log(e, has_arrived);
+        /* A quiet status shows that the guest has arrived, but may be older than a migration. */
+        bool was_quiet = !libvirt_answers(e) && fact_status(e).activity == ACTIVITY_QUIET;
+        return departure_in_log(e, has_arrived || was_quiet);
 }
 
 bool domain_may_run_outside(Evaluation *e) {
