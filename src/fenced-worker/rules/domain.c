@@ -265,6 +265,13 @@ Cause domain_image_obstacle(Evaluation *e) {
         }
 }
 
+void domain_read_image(Evaluation *e) {
+        if (condition_is_shut_off(fact_condition(e)))
+                (void) fact_image(e);
+        else if (!libvirt_answers(e) && is_local_qemu(e) && fact_definition(e) == LOOKUP_FOUND)
+                (void) fact_image_file(e);
+}
+
 bool domain_is_listed_as_running(Evaluation *e) {
         if (libvirt_answers(e))
                 return !condition_is_shut_off(fact_condition(e));
@@ -308,6 +315,7 @@ Cause domain_absence(Evaluation *e, AbsenceQuestion question) {
         if (question.locks_start && is_local_qemu(e) && !libvirt_answers(e) &&
                 !fact_markers(e).hook_is_active)
                 return CAUSE_HOOK_MISSES_START;
+        domain_read_image(e);
         const Knowledge here = domain_locate(e);
         if (here.standing != STANDING_STOPPED && here.standing != STANDING_UNDEFINED)
                 return here.cause ?: CAUSE_RUNNING;

@@ -639,6 +639,8 @@ static KillStep examine(Deciding *d) {
                 return fail(d, CAUSE_NO_PROOF_METHOD);
         if (condition_is_active(fact_condition(e)))
                 return examine_active(d);
+        if (!libvirt_answers(e))
+                domain_read_image(e);
         const Knowledge knowledge =
                 domain_assess(e, d->request->is_exclusive ? PURPOSE_EXCLUSIVE : PURPOSE_FENCE);
         /* libvirt has given up on a process. Its exit says nothing about other hosts, where the domain may have been started as soon as
