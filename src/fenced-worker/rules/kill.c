@@ -515,7 +515,7 @@ static KillStep after_abort(Deciding *d) {
                             : outcome(d) == OUTCOME_EARLY && is_local_qemu(e) ? ABORT_EARLY
                                                                               : ABORT_ACCEPTED;
         /* libvirt refuses the abort of a migration that has just ended in the same way. */
-        if (outcome(d) == OUTCOME_REFUSED && condition_is_active(fact_condition(e)) &&
+        if (outcome(d) == OUTCOME_REFUSED && condition_is_paused(fact_condition(e)) &&
                 domain_migration_job(e) == MIGRATION_JOB_OUT)
                 return fail(d, CAUSE_POST_COPY);
         return d->progress.abort == ABORT_ACCEPTED ? wait_because(d, CAUSE_LEAVING) : end_target(d);
