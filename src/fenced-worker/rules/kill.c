@@ -514,6 +514,8 @@ static KillStep after_abort(Deciding *d) {
         d->progress.abort = outcome(d) == OUTCOME_STUCK                       ? ABORT_STUCK
                             : outcome(d) == OUTCOME_EARLY && is_local_qemu(e) ? ABORT_EARLY
                                                                               : ABORT_ACCEPTED;
+        if (d->progress.abort == ABORT_EARLY && !has_aborted_early(d))
+                d->progress.abort = ABORT_ACCEPTED;
         /* libvirt refuses the abort of a migration that has just ended in the same way. */
         if (outcome(d) == OUTCOME_REFUSED && condition_is_paused(fact_condition(e)) &&
                 domain_migration_job(e) == MIGRATION_JOB_OUT)
