@@ -451,6 +451,9 @@ static KillStep destroy(Deciding *d) {
 }
 
 static KillStep abort_migration(Deciding *d) {
+        /* An early abort would hide that. */
+        if (may_be_split(d))
+                d->progress.doubt = DOUBT_SPLIT_BRAIN;
         if (is_local_qemu(d->e))
                 d->progress.log_mark = fact_log(d->e).mark;
         d->progress.settling_usec = settling_since(d);
