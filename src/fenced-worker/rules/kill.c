@@ -464,6 +464,12 @@ static bool has_ended_quietly(Evaluation *e) {
         return fact_status(e).activity == ACTIVITY_QUIET && fact_status(e).pid == fact_target(e).pid;
 }
 
+/* For a domain without a job: its migration has ended after its state was read, and the event may be missing. */
+static bool may_have_just_resumed(const Deciding *d) {
+        return is_local_qemu(d->e) && fact_condition(d->e) == CONDITION_PAUSED_MIGRATION &&
+               fact_log(d->e).end == LOG_END_MIGRATION && !has_aborted_early(d);
+}
+
 /* One attempt to end the target. */
 static KillStep end_target(Deciding *d) {
         KillProgress *progress = &d->progress;
@@ -500,7 +506,8 @@ static KillStep end_target(Deciding *d) {
         if (has_exited)
                 return conclude_after_exit(d,
                         fact_target(e).state == TARGET_GONE ? PROOF_NO_PROCESS : PROOF_PIDFD, KILL_CLEARING);
-        if (progress->doubt == DOUBT_SPLIT_BRAIN || may_be_split(d) || is_marked_as_split(e))
+        if (progress->doubt == DOUBT_SPLIT_BRAIN || may_be_split(d) || may_have_just_resumed(d) ||
+                is_marked_as_split(e))
                 progress->doubt = DOUBT_SPLIT_BRAIN;
         else
                 progress->doubt = settlement == SETTLEMENT_IN_DOUBT ? DOUBT_UNDECIDED : DOUBT_NONE;
