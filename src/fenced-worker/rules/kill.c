@@ -93,13 +93,19 @@ static bool is_marked_as_split(Evaluation *e) {
         return is_local_qemu(e) && fact_markers(e).state == MIGRATION_SPLIT_BRAIN;
 }
 
+/* A domain that was paused before its migration keeps its reason. The last job may be that of an earlier instance. */
+static bool was_sent_while_paused(Evaluation *e) {
+        return is_local_qemu(e) && fact_condition(e) == CONDITION_PAUSED &&
+               fact_log(e).end == LOG_END_MIGRATION && fact_last_job_was_out(e) == PRESENCE_YES;
+}
+
 /* For a domain without a job. One that was saved while paused looks the same after a restore. Only the last job tells them apart, and
  * libvirtd loses that when it restarts; the hook then leaves a marker. */
 static bool is_interrupted(Evaluation *e) {
         Condition condition = fact_condition(e);
 
         if (condition != CONDITION_PAUSED_MIGRATION)
-                return is_switchover(condition);
+                return is_switchover(condition) || was_sent_while_paused(e);
         return fact_last_job_was_out(e) == PRESENCE_YES || is_marked_as_split(e);
 }
 

@@ -11,6 +11,9 @@ static Activity log_activity(const DomainFiles *files) {
         if (log->stop == LOG_STOP_MIGRATED ||
                 (log->migration_usec > 0 && log->migration_usec >= files->status_usec))
                 return ACTIVITY_MIGRATION;
+        /* A domain that was paused before looks the same if the client has died after all memory was sent. */
+        if (log->migration_usec > 0 && !streq(files->status.state, "running"))
+                return ACTIVITY_MIGRATION;
         /* The part that was rotated away may have a migration, which only a stale status would lack. */
         if (log->start_usec == 0 && !files->has_space)
                 return ACTIVITY_UNKNOWN;
