@@ -560,6 +560,17 @@ static KillStep after_destroy(Deciding *d) {
         return step_into(d, was_starting ? STEP_AWAIT_STOP_BRIEFLY : STEP_AWAIT_STOP, KILL_AFTER_AWAIT_STOP);
 }
 
+/* After the clean-up. The hook also marks the domain for a migration that the log has lost, but as departed only if it saw the job. */
+static bool has_migrated_unnoticed(const Deciding *d) {
+        const LogFacts log = fact_log(d->e);
+        const MarkerFacts markers = fact_markers(d->e);
+        bool is_marked = markers.hook_is_active && markers.state == MIGRATION_OTHER_HOST;
+
+        if (log.end < LOG_END_MIGRATION)
+                return is_marked;
+        return log.mark != d->progress.log_mark || (is_marked && !markers.is_accounted);
+}
+
 /* Events are ordered: once the stop event has arrived, so have all earlier ones. A domain that was starting cannot have left. */
 static KillStep after_await_stop(Deciding *d) {
         Evaluation *e = d->e;
@@ -571,8 +582,8 @@ static KillStep after_await_stop(Deciding *d) {
                 bool is_due = libvirt_answers(e) && !events(d)->are_unsupported && !events(d)->are_missing;
                 return is_due ? fail(d, CAUSE_NO_STOP_EVENT) : end_target(d);
         }
-        if (could_leave_unnoticed(d) && fact_log(e).end >= LOG_END_MIGRATION &&
-                fact_log(e).mark != d->progress.log_mark)
+        if ((could_leave_unnoticed(d) || (is_local_qemu(e) && events(d)->has_paused)) &&
+                has_migrated_unnoticed(d))
                 return fail_elsewhere(d, CAUSE_NOT_RULED_OUT);
         return conclude(d, PROOF_PIDFD, KILL_CLEARING);
 }
