@@ -274,7 +274,8 @@ void domain_read_image(Evaluation *e) {
 
 bool domain_is_listed_as_running(Evaluation *e) {
         if (libvirt_answers(e))
-                return !condition_is_shut_off(fact_condition(e));
+                return fact_libvirt(e).lookup != LOOKUP_NOT_FOUND &&
+                       !condition_is_shut_off(fact_condition(e));
         const StatusFacts status = fact_status(e);
         if (status.exists == PRESENCE_NO)
                 return false;
