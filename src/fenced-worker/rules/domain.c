@@ -312,11 +312,20 @@ static Cause absence_of_image(Evaluation *e, AbsenceQuestion question) {
         return domain_image_obstacle(e);
 }
 
+/* libvirt reports the image of a save that a destroy has interrupted only when that call ends. A noted fence would cover it. */
+static bool has_unreported_image(Evaluation *e, AbsenceQuestion question) {
+        if (!is_local_qemu(e) || !condition_is_shut_off(fact_condition(e)) || fact_image(e) != PRESENCE_NO)
+                return false;
+        return !(question.fences && fact_markers(e).hook_is_active) && fact_image_file(e) == PRESENCE_YES;
+}
+
 Cause domain_absence(Evaluation *e, AbsenceQuestion question) {
         if (question.locks_start && is_local_qemu(e) && !libvirt_answers(e) &&
                 !fact_markers(e).hook_is_active)
                 return CAUSE_HOOK_MISSES_START;
         domain_read_image(e);
+        if (has_unreported_image(e, question))
+                return CAUSE_SAVED;
         const Knowledge here = domain_locate(e);
         if (here.standing != STANDING_STOPPED && here.standing != STANDING_UNDEFINED)
                 return here.cause ?: CAUSE_RUNNING;
