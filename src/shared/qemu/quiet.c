@@ -12,7 +12,8 @@ static Activity log_activity(const DomainFiles *files) {
                 (log->migration_usec > 0 && log->migration_usec >= files->status_usec))
                 return ACTIVITY_MIGRATION;
         /* A domain that was paused before looks the same if the client has died after all memory was sent. */
-        if (log->migration_usec > 0 && !streq(files->status.state, "running"))
+        if (log->migration_usec > 0 && !streq(files->status.state, "running") &&
+                !streq(files->status.job, "snapshot"))
                 return ACTIVITY_MIGRATION;
         /* The part that was rotated away may have a migration, which only a stale status would lack. */
         if (log->start_usec == 0 && !files->has_space)
