@@ -205,8 +205,9 @@ static MigrationJob job_in_status(Evaluation *e) {
         case STATUS_JOB_OTHER:
         case STATUS_JOB_SNAPSHOT:
                 return MIGRATION_JOB_NONE;
+        /* A stale status would hold up the fence of a guest that has arrived. */
         case STATUS_JOB_IN:
-                return MIGRATION_JOB_IN;
+                return fact_condition(e) == CONDITION_RUNNING ? MIGRATION_JOB_UNKNOWN : MIGRATION_JOB_IN;
         case STATUS_JOB_OUT:
         case STATUS_JOB_SENT:
                 return MIGRATION_JOB_OUT;
