@@ -508,6 +508,11 @@ static KillStep end_target(Deciding *d) {
         /* libvirt has yet to say why the target has ended. */
         if (has_exited && !emulator_exists(emulator(e)) && !has_ended_quietly(e))
                 return wait_because(d, CAUSE_JOB_ENDED);
+        /* A restore or a migration continues the guest, and may yet fail. */
+        if (has_exited && emulator(e) == EMULATOR_INCOMING) {
+                progress->stage = KILL_EXAMINING;
+                return wait_because(d, CAUSE_STARTING);
+        }
         /* An instance that has followed the target is left alone. */
         if (has_exited)
                 return conclude_after_exit(d,
