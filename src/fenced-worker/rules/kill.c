@@ -299,6 +299,16 @@ static KillStep after_set_aside(Deciding *d) {
 
 static KillStep begin(Deciding *d, KillStage next);
 
+static KillStep fail_elsewhere(const Deciding *d, Cause cause);
+
+/* A domain that was restored meanwhile may also have migrated. */
+static bool has_left_since(const Deciding *d) {
+        if (d->request->is_exclusive || d->progress.doubt != DOUBT_NONE)
+                return false;
+        Cause cause = domain_departure(d->e, true);
+        return cause != CAUSE_NONE && cause != CAUSE_LOG_UNKNOWN;
+}
+
 /* libvirt may have restored the domain before its image was set aside. */
 static KillStep confirm(Deciding *d) {
         bool has_removed = d->progress.stage == KILL_CONFIRMING_REMOVAL;
@@ -314,6 +324,8 @@ static KillStep confirm(Deciding *d) {
                 bool was_saved_again =
                         condition == CONDITION_SHUT_OFF_SAVED && fact_image(e) == PRESENCE_YES;
 
+                if (has_left_since(d))
+                        return fail_elsewhere(d, CAUSE_MAY_HAVE_LEFT);
                 return has_removed || was_saved_again ? clear_image(d) : succeed(d);
         }
         if (!condition_is_active(condition))
