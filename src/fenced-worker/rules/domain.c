@@ -55,18 +55,19 @@ static Cause start_obstacle(Evaluation *e) {
 }
 
 static Knowledge locate_by_files(Evaluation *e) {
+        /* In this order, the status covers the time up to an exit, and the process table a start that has completed since. */
         const PidFileFacts pid_file = fact_pid_file(e);
+        const StatusFacts status = fact_status(e);
 
         /* The process table comes second, since it blocks on the command line of any hung process. */
-        if (emulator_exists((Emulator) pid_file.emulator) && pid_file.pid == fact_status(e).pid)
+        if (emulator_exists((Emulator) pid_file.emulator) && pid_file.pid == status.pid)
                 return known(STANDING_RUNNING, CAUSE_NONE);
+        (void) fact_start(e);
         Processes processes = fact_processes(e);
         if (processes == PROCESSES_RUNNING)
                 return known(STANDING_RUNNING, CAUSE_NONE);
         if (processes != PROCESSES_NONE)
                 return unknown(CAUSE_PROCESS_IN_DOUBT);
-        /* After the processes, so that it covers the time up to their exit. */
-        const StatusFacts status = fact_status(e);
         if (status.exists != PRESENCE_NO && status.activity != ACTIVITY_QUIET)
                 return unknown(CAUSE_NOT_QUIET);
         Cause cause = start_obstacle(e);

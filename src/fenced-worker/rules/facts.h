@@ -38,7 +38,7 @@ typedef enum Source {
         SOURCE_PERSISTENCE,
         SOURCE_DAEMON,
         /* libvirt's files */
-        SOURCE_DEFINITION, /* must not answer for SOURCE_STATUS, which counts only after the processes */
+        SOURCE_DEFINITION, /* must not answer for SOURCE_STATUS, which counts only after the PID file */
         SOURCE_STATUS,
         SOURCE_IMAGE_FILE,
         SOURCE_LOG,
