@@ -279,6 +279,10 @@ static KillStep clear_image(Deciding *d) {
         if (fact_libvirt(e).lookup == LOOKUP_NOT_FOUND)
                 return succeed(d);
         Presence image = may_have_unreported_image(d) ? PRESENCE_YES : fact_image(e);
+        /* Without the hook, a noted fence does not cover a file that libvirt has yet to report. */
+        if (image == PRESENCE_NO && is_local_qemu(e) && !fact_markers(e).hook_is_active &&
+                fact_image_file(e) == PRESENCE_YES)
+                image = PRESENCE_YES;
         if (image == PRESENCE_UNKNOWN)
                 return fail(d, CAUSE_IMAGE_REMAINS);
         /* libvirt reports a cached flag, but restores whatever file it finds. */
