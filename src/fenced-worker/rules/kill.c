@@ -250,7 +250,13 @@ static KillStep note_fence(Deciding *d) {
         return step_into(d, STEP_NOTE_FENCE, KILL_AFTER_NOTE);
 }
 
+static KillStep clear_image(Deciding *d);
+
 static KillStep after_note(Deciding *d) {
+        /* A save has escaped the files, and its restore may have begun before the note. */
+        if (d->progress.finding == FINDING_TERMINATED &&
+                (fact_image_file(d->e) == PRESENCE_YES || emulator(d->e) == EMULATOR_INCOMING))
+                return clear_image(d);
         return outcome(d) == OUTCOME_DONE || fact_image_file(d->e) == PRESENCE_NO
                        ? succeed(d)
                        : fail(d, CAUSE_FENCE_NOT_NOTED);
