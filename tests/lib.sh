@@ -59,6 +59,7 @@
 #   qemu_pid HOST NAME             pid of its QEMU as seen in HOST; 1 when there is none, 2 when that is unknown
 #   qemu_gone HOST PID             succeeds when no such process is there, or only a zombie without other threads; 1 when it runs,
 #                                  2 when that is unknown
+#   has_cleaned_up HOST NAME       succeeds once libvirt no longer reports an instance whose QEMU has exited
 #   qemu_replaced HOST NAME PID    succeeds when the domain runs, and as another process than PID
 #   ends_qemu HOST NAME CMD...     succeeds when the domain runs, CMD succeeds, and that QEMU is gone when CMD returns
 #   libvirt_silence HOST           stops libvirtd with a signal and hides its definitions, so that nothing can answer for it;
@@ -386,6 +387,10 @@ qemu_gone() {
         status=$(host_file "$1" "/proc/$2/status") || return $(($? == 1 ? 0 : 2))
         # The state is that of the main thread. Another one may still write, or wait for its storage.
         [[ $status = *$'\nState:\t'[ZX]*$'\nThreads:\t'[01]$'\n'* ]]
+}
+
+has_cleaned_up() {
+        qemu_pid "$1" "$2" || not host "$1" test -e "/run/libvirt/qemu/$2.xml"
 }
 
 qemu_replaced() {

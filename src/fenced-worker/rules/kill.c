@@ -252,9 +252,14 @@ static KillStep note_fence(Deciding *d) {
 
 static KillStep clear_image(Deciding *d);
 
+/* No restore begins before libvirt has cleaned up, and the hook refuses a later one. This spares the usual fence a second fenced-change. */
+static bool note_is_in_time(Evaluation *e) {
+        return emulator(e) == EMULATOR_EXITED && fact_markers(e).hook_is_active;
+}
+
 static KillStep after_note(Deciding *d) {
         /* A save has escaped the files, and its restore may have begun before the note. */
-        if (d->progress.finding == FINDING_TERMINATED &&
+        if (d->progress.finding == FINDING_TERMINATED && !note_is_in_time(d->e) &&
                 (fact_image_file(d->e) == PRESENCE_YES || emulator(d->e) == EMULATOR_INCOMING))
                 return clear_image(d);
         return outcome(d) == OUTCOME_DONE || fact_image_file(d->e) == PRESENCE_NO

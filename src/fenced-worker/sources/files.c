@@ -16,18 +16,22 @@ static void take_status(Observer *o, const DomainReport *report, bool can_signal
                 .pid = report->pid };
 }
 
-void observer_take_report(Observer *o, const ReportedDomain *reported) {
+static void take_definition(Observer *o, const ReportedDomain *reported) {
         const DomainReport *report = &reported->report;
 
         o->reported = reported;
-        o->facts.observed |= 1U << SOURCE_DEFINITION | 1U << SOURCE_STATUS;
         o->facts.definition = LOOKUP_FOUND;
-        take_status(o, report, o->reports.can_signal);
         COPY_STRING(o->name, report->name);
         COPY_STRING(o->uuid, report->uuid);
         if (o->job->input.flags & WORKER_JOB_LABELS)
                 COPY_STRING(o->labels, report->labels);
         o->state = report->state;
+}
+
+void observer_take_report(Observer *o, const ReportedDomain *reported) {
+        o->facts.observed |= 1U << SOURCE_DEFINITION | 1U << SOURCE_STATUS;
+        take_definition(o, reported);
+        take_status(o, &reported->report, o->reports.can_signal);
 }
 
 /* A domain with the subject as its name comes first in the reports. */
@@ -53,17 +57,16 @@ void observe_definition(Observer *o) {
                     &o->reports) < 0)
                 return;
         o->facts.definition = find_report(o, &reported);
-        o->facts.observed |= 1U << SOURCE_STATUS;
-        o->facts.status =
-                (StatusFacts){ .exists = o->facts.definition == LOOKUP_NOT_FOUND ? PRESENCE_NO
-                                                                                 : PRESENCE_UNKNOWN };
         if (o->facts.definition == LOOKUP_FOUND)
-                observer_take_report(o, reported);
+                take_definition(o, reported);
 }
 
 void observe_status(Observer *o) {
         _cleanup_(reports_done) Reports reports = {};
 
+        /* The lookup has also searched the status files. */
+        if (!o->name[0] && o->facts.definition == LOOKUP_NOT_FOUND)
+                o->facts.status.exists = PRESENCE_NO;
         if (!o->name[0] || reports_read(o->libvirt, o->name, READ_STATUS, &reports) < 0)
                 return;
         const ReportedDomain *reported = reports_find(&reports, o->uuid);
