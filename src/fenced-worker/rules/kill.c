@@ -398,6 +398,8 @@ static KillStep conclude_after_exit(Deciding *d, Proof proof, KillStage next) {
         return cause != CAUSE_NONE ? fail(d, cause) : conclude(d, proof, next);
 }
 
+static bool target_has_exited(Evaluation *e);
+
 /* libvirt reports the domain as stopped, and no stop event of our own destroy says why. */
 static KillStep conclude_stopped(Deciding *d) {
         Evaluation *e = d->e;
@@ -405,7 +407,9 @@ static KillStep conclude_stopped(Deciding *d) {
 
         if (cause != CAUSE_NONE)
                 return fail(d, cause);
-        cause = domain_departure(e, true);
+        /* Any other arrival in the log is not that of the target, and may have failed. */
+        bool has_arrived = is_local_qemu(e) && d->progress.origin != ORIGIN_BOOT && target_has_exited(e);
+        cause = domain_departure(e, has_arrived);
         if (cause == CAUSE_MIGRATED || (cause != CAUSE_NONE && events(d)->has_sent_memory))
                 return fail_elsewhere(d, CAUSE_LEFT);
         if (cause != CAUSE_NONE && d->progress.doubt != DOUBT_SPLIT_BRAIN)
