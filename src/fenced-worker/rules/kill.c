@@ -336,8 +336,8 @@ static KillStep confirm(Deciding *d) {
                 return succeed(d);
         Condition condition = fact_condition(e);
         if (condition_is_shut_off(condition)) {
-                bool was_saved_again =
-                        condition == CONDITION_SHUT_OFF_SAVED && fact_image(e) == PRESENCE_YES;
+                bool was_saved_again = (condition == CONDITION_SHUT_OFF_SAVED || events(d)->are_missing) &&
+                                       fact_image(e) == PRESENCE_YES;
 
                 if (has_left_since(d))
                         return fail_elsewhere(d, CAUSE_MAY_HAVE_LEFT);
