@@ -270,8 +270,10 @@ Cause domain_image_obstacle(Evaluation *e) {
 void domain_read_image(Evaluation *e) {
         if (condition_is_shut_off(fact_condition(e)))
                 (void) fact_image(e);
-        else if (!libvirt_answers(e) && is_local_qemu(e) && fact_definition(e) == LOOKUP_FOUND)
+        else if (!libvirt_answers(e) && is_local_qemu(e) && fact_definition(e) == LOOKUP_FOUND) {
+                (void) fact_pid_file(e); /* a save has ended by the time of an exit */
                 (void) fact_image_file(e);
+        }
 }
 
 bool domain_is_listed_as_running(Evaluation *e) {
