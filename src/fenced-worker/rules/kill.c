@@ -602,6 +602,10 @@ static bool has_migrated_unnoticed(const Deciding *d) {
         const MarkerFacts markers = fact_markers(d->e);
         bool is_marked = markers.hook_is_active && markers.state == MIGRATION_OTHER_HOST;
 
+        /* The guest may be on its way back. */
+        if (log.end == LOG_END_ARRIVAL && log.mark != d->progress.log_mark &&
+                (could_leave_unnoticed(d) || d->progress.origin == ORIGIN_BOOT))
+                return true;
         if (log.end < LOG_END_MIGRATION)
                 return is_marked;
         return log.mark != d->progress.log_mark || (is_marked && !markers.is_accounted);
