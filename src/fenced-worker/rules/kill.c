@@ -611,11 +611,13 @@ static bool has_migrated_unnoticed(const Deciding *d) {
         return log.mark != d->progress.log_mark || (is_marked && !markers.is_accounted);
 }
 
-/* Events are ordered: once the stop event has arrived, so have all earlier ones. A domain that was starting cannot have left. */
+/* Events are ordered: once the stop event has arrived, so have all earlier ones. A domain that was still starting may emit none. */
 static KillStep after_await_stop(Deciding *d) {
         Evaluation *e = d->e;
 
-        if (d->progress.condition == CONDITION_PAUSED_STARTING)
+        if (d->progress.condition == CONDITION_PAUSED_STARTING && !events(d)->are_missing &&
+                libvirt_answers(e) &&
+                (fact_log(e).end < LOG_END_MIGRATION || fact_log(e).mark == d->progress.log_mark))
                 return conclude(d, PROOF_PIDFD, KILL_CLEARING);
         if (!events(d)->has_stopped) {
                 d->progress.stage = KILL_ORDERED;
