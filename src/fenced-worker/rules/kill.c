@@ -315,6 +315,7 @@ static KillStep after_set_aside(Deciding *d) {
 static KillStep begin(Deciding *d, KillStage next);
 
 static KillStep fail_elsewhere(const Deciding *d, Cause cause);
+static Cause exit_obstacle(Evaluation *e);
 
 /* A domain that was restored meanwhile may also have migrated. */
 static bool has_left_since(const Deciding *d) {
@@ -339,6 +340,10 @@ static KillStep confirm(Deciding *d) {
                 bool was_saved_again = (condition == CONDITION_SHUT_OFF_SAVED || events(d)->are_missing) &&
                                        fact_image(e) == PRESENCE_YES;
 
+                /* An instance that was restored meanwhile may have left processes. */
+                Cause cause = is_local_qemu(e) ? exit_obstacle(e) : CAUSE_NONE;
+                if (cause != CAUSE_NONE)
+                        return fail(d, cause);
                 if (has_left_since(d))
                         return fail_elsewhere(d, CAUSE_MAY_HAVE_LEFT);
                 return has_removed || was_saved_again ? clear_image(d) : succeed(d);
