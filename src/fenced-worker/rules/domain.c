@@ -185,6 +185,9 @@ static Knowledge assess_undefined(Evaluation *e, Purpose purpose) {
                 return undefined;
         if (operation == LAST_OPERATION_UNFINISHED)
                 return purpose == PURPOSE_STATUS ? unknown(CAUSE_OPERATION) : undefined;
+        const Knowledge here = confirm_by_processes(e);
+        if (here.standing != STANDING_STOPPED)
+                return here;
         bool has_left = domain_departure(e, false) != CAUSE_NONE;
         if (purpose != PURPOSE_STATUS)
                 return has_left ? undefined : known(STANDING_OFF, CAUSE_OWN_KILL);
