@@ -412,8 +412,11 @@ static KillStep conclude_stopped(Deciding *d) {
 
         if (cause != CAUSE_NONE)
                 return fail(d, cause);
+        bool has_run = condition_is_running((Condition) d->progress.condition) ||
+                       d->progress.condition == CONDITION_PAUSED;
         /* Any other arrival in the log is not that of the target, and may have failed. */
-        bool has_arrived = is_local_qemu(e) && d->progress.origin != ORIGIN_BOOT && target_has_exited(e);
+        bool has_arrived =
+                is_local_qemu(e) && has_run && d->progress.origin != ORIGIN_BOOT && target_has_exited(e);
         cause = domain_departure(e, has_arrived);
         if (cause == CAUSE_MIGRATED || (cause != CAUSE_NONE && events(d)->has_sent_memory))
                 return fail_elsewhere(d, CAUSE_LEFT);
