@@ -511,7 +511,8 @@ static KillStep abort_migration(Deciding *d) {
 }
 
 static bool has_ended_quietly(Evaluation *e) {
-        return fact_status(e).activity == ACTIVITY_QUIET && fact_status(e).pid == fact_target(e).pid;
+        return fact_status(e).activity == ACTIVITY_QUIET && fact_status(e).pid == fact_target(e).pid &&
+               fact_markers(e).state != MIGRATION_OTHER_HOST;
 }
 
 /* For a domain without a job: its migration has ended after its state was read, and the event may be missing. */
