@@ -123,6 +123,7 @@ Cause domain_departure(Evaluation *e, bool has_arrived) {
         /* libvirt forgets that reason when it restarts, and with a transient domain. */
         if (!is_local_qemu(e))
                 return CAUSE_NONE;
+        (void) fact_log(e); /* the hook accounts for it only after it has written its markers */
         if (is_marked_as_away(e))
                 return CAUSE_DEPARTED;
         if (fact_markers(e).state == MIGRATION_STOPPED_HERE)
