@@ -65,7 +65,7 @@ Test(rules, off_needs_the_exit_of_every_process) {
         expect(RULE_STATUS,
                 "method=pidfd observed=libvirt,processes lookup=found condition=shut-off processes=running -> running leftover");
         expect(RULE_ABSENCE,
-                "method=pidfd observed=libvirt,processes lookup=found condition=shut-off processes=running -> no leftover");
+                "method=pidfd observed=libvirt,image,processes,markers lookup=found condition=shut-off image=no processes=running hook=yes -> no leftover");
 }
 
 Test(rules, the_log_shows_a_departure_that_the_hook_has_missed) {
@@ -110,9 +110,9 @@ Test(rules, only_an_early_abort_explains_a_resumed_migration) {
 
 Test(rules, off_status_and_list_agree_on_a_transient_domain_that_we_have_killed) {
         expect(RULE_KILL,
-                "method=pidfd observed=libvirt,markers,intent lookup=not-found marker=stopped-here intent=local-kill stage=examining -> succeed");
+                "method=pidfd observed=libvirt,log,processes,markers,intent lookup=not-found processes=none marker=stopped-here intent=local-kill stage=examining -> succeed");
         expect(RULE_STATUS,
-                "method=pidfd observed=libvirt,markers,intent lookup=not-found marker=stopped-here intent=local-kill -> off own-kill");
+                "method=pidfd observed=libvirt,log,processes,markers,intent lookup=not-found processes=none marker=stopped-here intent=local-kill -> off own-kill");
         expect(RULE_KILL,
                 "method=pidfd observed=libvirt,intent lookup=not-found stage=examining -> fail-undefined undefined");
         expect(RULE_LIST, "method=pidfd observed=libvirt,status status=no -> stopped");
