@@ -257,10 +257,16 @@ static bool note_is_in_time(Evaluation *e) {
         return emulator(e) == EMULATOR_EXITED && fact_markers(e).hook_is_active;
 }
 
+/* The PID file was read before the image, so a restore may have completed in between. */
+static bool may_be_restored(Evaluation *e) {
+        return emulator_exists(emulator(e)) ? emulator(e) == EMULATOR_INCOMING
+                                            : fact_processes(e) == PROCESSES_RUNNING;
+}
+
 static KillStep after_note(Deciding *d) {
         /* A save has escaped the files, and its restore may have begun before the note. */
         if (d->progress.finding == FINDING_TERMINATED && !note_is_in_time(d->e) &&
-                (fact_image_file(d->e) == PRESENCE_YES || emulator(d->e) == EMULATOR_INCOMING))
+                (fact_image_file(d->e) == PRESENCE_YES || may_be_restored(d->e)))
                 return clear_image(d);
         return outcome(d) == OUTCOME_DONE || fact_image_file(d->e) == PRESENCE_NO
                        ? succeed(d)
