@@ -344,7 +344,7 @@ static KillStep confirm(Deciding *d) {
         Condition condition = fact_condition(e);
         if (condition_is_shut_off(condition)) {
                 bool was_saved_again = (condition == CONDITION_SHUT_OFF_SAVED || events(d)->are_missing) &&
-                                       fact_image(e) == PRESENCE_YES;
+                                       fact_image(e) != PRESENCE_NO;
 
                 /* An instance that was restored meanwhile may have left processes. */
                 Cause cause = is_local_qemu(e) ? exit_obstacle(e) : CAUSE_NONE;
