@@ -659,7 +659,7 @@ static KillStep begin(Deciding *d, KillStage next) {
 
         d->progress = (KillProgress){ .doubt = is_split ? DOUBT_SPLIT_BRAIN : DOUBT_NONE,
                 .origin = has_booted ? ORIGIN_BOOT : ORIGIN_INCOMING,
-                .condition = (uint8_t) fact_condition(e) };
+                .condition = (uint8_t) (has_booted ? fact_condition(e) : CONDITION_UNKNOWN) };
         return step_into(d, STEP_BEGIN, next);
 }
 
