@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2154 # tests/lib.sh sets "top" and "scratch"
 # Builds a simulator and its mutants. The script sets the arrays "flags" and "libraries".
 #
 #   simulator_build SOURCE...           builds $scratch/simulator
