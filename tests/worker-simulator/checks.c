@@ -153,9 +153,9 @@ static Run ask(Run *run, Question question) {
         return copy;
 }
 
-/* The marker of an earlier departure makes the kill doubt a migration that it has aborted. */
+/* The marker of an earlier departure makes the kill of a paused domain doubt any migration in the log. */
 static bool is_marked_as_departed(const World *w) {
-        return w->records.has_departed && phase_is_out(w->domain.phase);
+        return w->records.has_departed && w->files.log.migration > 0;
 }
 
 static void compare_answers(Run *run) {
