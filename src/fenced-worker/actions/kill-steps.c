@@ -180,6 +180,12 @@ static ActionOutcome set_image_aside(Observer *o) {
 }
 
 static ActionOutcome record_end(Observer *o) {
+        const QemuDomain qemu = observer_qemu(o);
+        _cleanup_close_ int successor = qemu_pidfd_open(&qemu, &(pid_t){ 0 });
+
+        /* The marker and the end of the log are then no longer about the target. */
+        if (successor >= 0 && !process_exits_within(successor, 0))
+                return OUTCOME_DONE;
         stale_marker_record(STALE_MARKER_DIR, &marker_paths, o->uuid);
         if (o->site.method != PROOF_BY_PIDFD || hook_report_read(HOOK_REPORT_PATH).state == HOOK_ACTIVE)
                 return OUTCOME_DONE;

@@ -640,7 +640,7 @@ static int prove_kill_during_start(Libvirt *libvirt, Job *job, IntentFile *inten
                 return 0;
         intent->content.request = job->input.request;
         intent->content.run = (DomainInstance){};
-        intent->content.progress = (StoredProgress){};
+        intent->content.progress = (StoredProgress){ .origin = ORIGIN_BOOT };
         save_phase(intent, INTENT_KILL);
         return kill_and_reply(libvirt, job, intent);
 }

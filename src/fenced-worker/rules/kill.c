@@ -430,7 +430,7 @@ static KillStep conclude_stopped(Deciding *d) {
                 return fail_elsewhere(d, CAUSE_MAY_HAVE_LEFT);
         /* The kill has never had a process, so the domain may have been the destination of a migration, or just stopped. */
         if (is_local_qemu(e) && !d->request->is_exclusive && d->progress.doubt == DOUBT_NONE &&
-                fact_target(e).state == TARGET_UNIDENTIFIED &&
+                d->progress.origin != ORIGIN_BOOT && fact_target(e).state == TARGET_UNIDENTIFIED &&
                 domain_assess(e, PURPOSE_STATUS).standing != STANDING_OFF)
                 return fail_elsewhere(d, CAUSE_MAY_HAVE_LEFT);
         return conclude(d, is_local_qemu(e) ? PROOF_PIDFD : PROOF_STATE, KILL_CLEARING);

@@ -70,7 +70,9 @@ void observe_status(Observer *o) {
         if (!o->name[0] || reports_read(o->libvirt, o->name, READ_STATUS, &reports) < 0)
                 return;
         const ReportedDomain *reported = reports_find(&reports, o->uuid);
-        take_status(o, reported ? &reported->report : &(DomainReport){}, reports.can_signal);
+        /* Without a status there is no report, and only the lookup has told of our destroy. */
+        const DomainReport none = { .is_being_destroyed = o->reported && o->reported->report.is_being_destroyed };
+        take_status(o, reported ? &reported->report : &none, reports.can_signal);
 }
 
 void observe_image_file(Observer *o) {
