@@ -2,7 +2,8 @@
 # The rules do no I/O, and link no libvirt.
 worker_rules_dep = declare_dependency(include_directories: include_directories('.'), dependencies: [audit_dep, domain_files_dep],
         link_with: static_library('worker-rules',
-                'rules/cause.c', 'rules/domain.c', 'rules/facts.c', 'rules/kill.c', 'rules/trace.c',
+                'rules/cause.c', 'rules/domain.c', 'rules/facts.c', 'rules/image.c', 'rules/kill.c', 'rules/migration.c',
+                'rules/prediction.c', 'rules/target.c', 'rules/trace.c',
                 dependencies: [audit_dep, domain_files_dep]))
 
 # All but main() is a library, for the unit tests.

@@ -86,6 +86,7 @@ static int check_running(Observer *o) {
                 return refuse_requester(
                         o->job, "the requesting domain is not running (paused, or still migrating)");
         observer_identify(o);
+        o->job->result.power = POWER_ON;
         return 1;
 }
 

@@ -341,3 +341,14 @@ Cause domain_absence(Evaluation *e, AbsenceQuestion question) {
                 here.standing == STANDING_STOPPED ? absence_of_image(e, question) : absence_of_undefined(e);
         return cause ?: domain_may_run_outside(e) ? CAUSE_OUTSIDE : CAUSE_NONE;
 }
+
+Cause domain_exit_obstacle(Evaluation *e) {
+        switch (fact_exit(e)) {
+        case PROCESSES_NONE:
+                return CAUSE_NONE;
+        case PROCESSES_UNKNOWN:
+                return CAUSE_PROCESSES_UNKNOWN;
+        default:
+                return CAUSE_NOT_EXITED;
+        }
+}

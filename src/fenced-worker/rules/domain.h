@@ -68,3 +68,6 @@ typedef struct AbsenceQuestion {
 
 /* Why this host cannot confirm that it neither runs the domain nor would resume it, or CAUSE_NONE. */
 Cause domain_absence(Evaluation *e, AbsenceQuestion question);
+
+/* During a kill: why a process of the target may still write, or CAUSE_NONE. */
+Cause domain_exit_obstacle(Evaluation *e);

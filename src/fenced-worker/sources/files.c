@@ -71,7 +71,8 @@ void observe_status(Observer *o) {
                 return;
         const ReportedDomain *reported = reports_find(&reports, o->uuid);
         /* Without a status there is no report, and only the lookup has told of our destroy. */
-        const DomainReport none = { .is_being_destroyed = o->reported && o->reported->report.is_being_destroyed };
+        const DomainReport none = { .is_being_destroyed =
+                                            o->reported && o->reported->report.is_being_destroyed };
         take_status(o, reported ? &reported->report : &none, reports.can_signal);
 }
 
