@@ -243,6 +243,7 @@ guest_fences() {
         pid=$(guest_pid "$victim") # fall back to PID 1, which never exits, so that the check fails
         check "$label: off" guest_run "$name" "$agent -o off -n $victim"
         check "$label: off has terminated the QEMU of $victim" qemu_gone "$home" "${pid:-1}"
+        wait_until 10 has_cleaned_up "${guest_host[$victim]}" "$victim"
         check_equal "$label: off has left $victim off" "shut off" "$(guest_state "$victim")"
         check_equal "$label: status says that it is off" "Status: OFF 2" \
                 "$(guest_run "$name" "$agent -o status -n $victim; echo \$?" 2>&1 | tr '\n' ' ' | sed 's/ $//')"

@@ -43,6 +43,10 @@ static bool is_provable(const World *w) {
         /* The same for a start after the worker has seen the domain stopped. */
         if (phase_is_start(d->phase) && condition_is_shut_off(w->worker.facts.libvirt.condition))
                 return false;
+        /* The end of a restore looks like a switchover, if a migration has begun by the time that the worker reads the log. */
+        if (phase_is_out(d->phase) && d->state == STATE_RUNNING &&
+                w->worker.facts.libvirt.condition == CONDITION_PAUSED_MIGRATION && d->is_incoming)
+                return false;
         if (w->worker.has_intent &&
                 (w->worker.target == 0 || (phase_is_start(d->phase) && d->pid != w->worker.target) ||
                         d->phase == PHASE_START_PREPARING))
@@ -55,11 +59,11 @@ static bool is_provable(const World *w) {
         if (faults & (faults - 1) || (d->phase != PHASE_NONE && d->phase != PHASE_SNAPSHOT) ||
                 d->image != IMAGE_ABSENT)
                 return false;
-        bool is_plain =
-                d->state == STATE_RUNNING || (d->state == STATE_PAUSED_USER && w->files.log.migration == 0);
+        bool is_idle = d->state == STATE_PAUSED_USER || d->state == STATE_SUSPENDED;
+        bool is_plain = d->state == STATE_RUNNING || (is_idle && w->files.log.migration == 0);
         if (d->phase == PHASE_SNAPSHOT && faults & silences)
                 is_plain = is_plain || d->state == STATE_PAUSED_SAVE;
-        if (faults & FAULT_STATUS_STALE && d->state == STATE_PAUSED_USER &&
+        if (faults & FAULT_STATUS_STALE && is_idle &&
                 w->files.status.phase != d->phase)
                 return false;
         if (d->qemu == QEMU_ALIVE)

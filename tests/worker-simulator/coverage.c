@@ -31,6 +31,9 @@ static bool matches(const Combination *c, const Facts *facts) {
                 return false;
         if (facts->observed & 1U << SOURCE_JOB && c->job != facts->job)
                 return false;
+        /* Outside a kill, the worker does not read the command line of a process that exists. */
+        if (facts->pid_file.emulator == EMULATOR_PREPARING)
+                return emulator_exists((Emulator) c->emulator);
         return !(facts->observed & 1U << SOURCE_PID_FILE) || c->emulator == facts->pid_file.emulator;
 }
 

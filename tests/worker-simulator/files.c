@@ -23,6 +23,7 @@ static const struct {
         [STATE_PAUSED_POST_COPY] = { "paused", "post-copy", CONDITION_PAUSED_POST_COPY },
         [STATE_PAUSED_POST_COPY_FAILED] = { "paused", "post-copy failed",
                 CONDITION_PAUSED_POST_COPY_FAILED },
+        [STATE_SUSPENDED] = { "pmsuspended", "unknown", CONDITION_HALTED },
         [STATE_SHUTDOWN] = { "shutdown", "unknown", CONDITION_HALTED },
 };
 

@@ -240,6 +240,17 @@ static bool launch(Run *run) {
         return true;
 }
 
+static bool load_image(Run *run) {
+        World *w = &run->world;
+        const Domain *d = &w->domain;
+
+        if (!libvirt_works(w) || d->phase != PHASE_START_LAUNCHED || d->qemu != QEMU_ALIVE ||
+                !d->is_incoming || d->state != STATE_PAUSED_STARTING)
+                return false;
+        libvirt_set(w, STATE_PAUSED_MIGRATION, d->phase);
+        return true;
+}
+
 static bool finish_start(Run *run) {
         World *w = &run->world;
         Domain *d = &w->domain;
@@ -286,6 +297,15 @@ static bool pause_by_user(Run *run) {
         if (!libvirt_takes_job(w) || !is_running(&w->domain))
                 return false;
         libvirt_pause(w, STATE_PAUSED_USER, PHASE_NONE);
+        return true;
+}
+
+static bool suspend_to_ram(Run *run) {
+        World *w = &run->world;
+
+        if (!libvirt_takes_job(w) || !is_running(&w->domain))
+                return false;
+        libvirt_pause(w, STATE_SUSPENDED, PHASE_NONE);
         return true;
 }
 
@@ -409,6 +429,7 @@ const Move libvirt_moves[] = {
         { MOVE_CAUSED, clean_up, "libvirt logs the stop, and calls the hook" },
         { MOVE_CAUSED, finish_cleanup, "libvirt removes the status, and reports the stop" },
         { MOVE_POSSIBLE, notice_shutdown, "libvirt notices that QEMU is shutting down" },
+        { MOVE_POSSIBLE, load_image, "QEMU has loaded the image" },
         { MOVE_DUE, launch, "libvirt launches QEMU" },
         { MOVE_DUE, finish_start, "the start completes" },
         { MOVE_DUE, write_image, "the image is complete" },
@@ -423,6 +444,7 @@ const Move libvirt_moves[] = {
         { MOVE_OPERATION, start_there_much_later,
                 "after EndedHereSec=, the guest is started on the second host" },
         { MOVE_OPERATION, pause_by_user, "virsh suspend" },
+        { MOVE_OPERATION, suspend_to_ram, "the guest suspends to RAM" },
         { MOVE_OPERATION, resume_by_user, "virsh resume" },
         { MOVE_OPERATION, save, "virsh managedsave" },
         { MOVE_OPERATION, snapshot, "virsh snapshot-create" },

@@ -41,6 +41,7 @@ typedef enum State {
         STATE_PAUSED_MIGRATION,
         STATE_PAUSED_POST_COPY,
         STATE_PAUSED_POST_COPY_FAILED,
+        STATE_SUSPENDED,
         STATE_SHUTDOWN,
         _STATE_MAX,
 } State;

@@ -110,6 +110,11 @@ static inline bool condition_is_paused(Condition c) {
         return c >= CONDITION_PAUSED && c <= CONDITION_PAUSED_OTHER;
 }
 
+/* Its CPUs have stopped for a reason of its own. It keeps that reason through a migration, which emits no event. */
+static inline bool condition_is_idle(Condition c) {
+        return c == CONDITION_PAUSED || c == CONDITION_HALTED;
+}
+
 typedef struct LibvirtFacts {
         uint8_t lookup; /* Lookup */
         uint8_t condition; /* Condition, with LOOKUP_FOUND */
@@ -146,7 +151,7 @@ typedef struct LogFacts {
 typedef enum Emulator {
         EMULATOR_UNKNOWN = 0,
         EMULATOR_EXITED, /* libvirt has yet to clean up */
-        EMULATOR_PREPARING, /* it is not QEMU yet */
+        EMULATOR_PREPARING, /* it is not QEMU yet, or the job does not need to know */
         EMULATOR_BOOTED,
         EMULATOR_INCOMING, /* its memory comes from a migration or an image */
         _EMULATOR_MAX,
@@ -213,7 +218,7 @@ typedef struct Events {
         bool are_missing; /* some may have been lost, with a connection or a worker */
         bool are_unsupported; /* by this driver */
         bool has_stopped; /* since our last destroy began */
-        bool has_paused;
+        bool has_paused; /* or its CPUs have stopped otherwise */
         bool has_sent_memory; /* or was paused for that, and has not resumed here since */
         bool has_resumed_after_sending;
 } Events;

@@ -12,7 +12,7 @@ static bool is_switchover(Condition condition) {
 
 /* A domain that was paused before its migration keeps its reason. The last job may be that of an earlier instance. */
 static bool was_sent_while_paused(Evaluation *e) {
-        return is_local_qemu(e) && fact_condition(e) == CONDITION_PAUSED &&
+        return is_local_qemu(e) && condition_is_idle(fact_condition(e)) &&
                fact_log(e).end == LOG_END_MIGRATION && fact_last_job_was_out(e) == PRESENCE_YES;
 }
 

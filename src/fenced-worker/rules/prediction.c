@@ -22,7 +22,7 @@ static Cause predict_abort(Evaluation *e) {
         if (!is_copying || condition == CONDITION_PAUSED_POST_COPY ||
                 condition == CONDITION_PAUSED_POST_COPY_FAILED)
                 return CAUSE_WOULD_BE_LATE;
-        if (!condition_is_paused(condition))
+        if (condition_is_running(condition))
                 return CAUSE_NONE;
         Presence answers = fact_monitor_answers(e);
         return answers == PRESENCE_YES  ? CAUSE_NONE
@@ -40,7 +40,7 @@ Cause kill_predict(Evaluation *e) {
         if (!e->site->has_peers && (migration_may_be_split(&d) || is_marked_as_split(e)))
                 return CAUSE_WOULD_SPLIT;
         /* This spares the status of a healthy host a look at each job. A migration of such a domain can be aborted, or shows in an event. */
-        if (condition == CONDITION_RUNNING || condition == CONDITION_HALTED)
+        if (condition == CONDITION_RUNNING)
                 return CAUSE_NONE;
         switch (migration_settle(&d, true, &cause)) {
         case SETTLEMENT_FAIL:

@@ -41,7 +41,7 @@ static KillStep conclude_stopped(Deciding *d) {
         if (cause != CAUSE_NONE)
                 return fail(d, cause);
         bool has_run = condition_is_running((Condition) d->progress.condition) ||
-                       d->progress.condition == CONDITION_PAUSED;
+                       condition_is_idle((Condition) d->progress.condition);
         /* Any other arrival in the log is not that of the target, and may have failed. */
         bool has_arrived =
                 is_local_qemu(e) && has_run && d->progress.origin != ORIGIN_BOOT && target_has_exited(e);

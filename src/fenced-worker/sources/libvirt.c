@@ -95,6 +95,10 @@ static int on_lifecycle(
                                            detail == VIR_DOMAIN_EVENT_SUSPENDED_POSTCOPY ||
                                            detail == VIR_DOMAIN_EVENT_SUSPENDED_POSTCOPY_FAILED;
                 break;
+        case VIR_DOMAIN_EVENT_PMSUSPENDED:
+        case VIR_DOMAIN_EVENT_CRASHED:
+                events->has_paused = true;
+                break;
         case VIR_DOMAIN_EVENT_RESUMED:
                 events->has_resumed_after_sending |= TAKE(events->has_sent_memory, false);
                 break;
