@@ -39,6 +39,7 @@ A migration in the log counts until libvirt has written a status without it. A d
 
 - after a migration has paused it and then failed, until it is started, or suspended and resumed. The destination may be running it.
 - if it was restored paused, and has not run since.
+- while it is paused or suspended, if its log has a migration since its start. Such a domain migrates without a change of state.
 - while it has no log, as after virtlogd's _max_age_days_. The status file would then be the only evidence.
 
 If a domain is quiet before the kill and still quiet after the exit of QEMU, it is off at that exit. libvirt cleans up afterwards,

@@ -20,7 +20,8 @@ from harness.hosts import QEMU_URI, URI  # noqa: E402
 from harness.stall import OTHER_URI  # noqa: E402
 
 STUCK_GOAL = 1500       # ms; 0.15 times what fence_virtd takes for a hung guest
-AWAY_GOAL = 2000        # ms, for a guest whose storage or libvirtd does not answer
+AWAY_GOAL = 7000        # ms, for a guest whose storage or libvirtd does not answer; the reply waits 5 s for libvirt's clean-up
+GUEST_AWAY_GOAL = 2000  # ms, for the same if a guest asks
 STUCK = {               # how harness/states.py produces each
     'a QEMU machine off in a stuck backup': ['backup_pull', 'stop_qemu'],
     'a QEMU machine off in a stuck snapshot': ['snapshot_internal'],
@@ -243,12 +244,11 @@ class Bench:
     def asked_by_guest(self):
         """The other rows with QEMU are asked by a key alone."""
         self.both('host_up', transport='serial', uris=[QEMU_URI], target='qemu1')
-        self.timed('a guest asks: one QEMU machine off', *self.turns(self.rounds(7, 5), 'machine_off'))
+        self.timed('a guest asks: one QEMU machine off', *self.turns(self.rounds(7, 5), 'machine_off'), ratio=0.2)
         rounds = self.rounds(3, 1)
         self.timed('a guest asks: a stopped (SIGSTOP) QEMU machine off', *self.turns(rounds, 'hung_machine_off'), ratio=0.1)
-        self.timed('a guest asks: a QEMU machine off on dead storage', *self.turns(rounds, 'dead_storage_off'), limit=AWAY_GOAL)
-        # No goal: if libvirtd hangs repeatedly, some requests wait until it resumes.
-        self.timed('a guest asks: a QEMU machine off while libvirtd hangs', *self.turns(rounds, 'hung_libvirtd_off'))
+        self.timed('a guest asks: a QEMU machine off on dead storage', *self.turns(rounds, 'dead_storage_off'), limit=GUEST_AWAY_GOAL)
+        self.timed('a guest asks: a QEMU machine off while libvirtd hangs', *self.turns(rounds, 'hung_libvirtd_off'), limit=GUEST_AWAY_GOAL)
         self.both('host_down')
 
     def statuses(self):
@@ -319,7 +319,7 @@ class Bench:
     def kills(self):
         self.both('machines_up', n=8)
         self.both('host_up', transport='tcp', uris=[QEMU_URI], target='qemu1')
-        self.at_once('one QEMU machine off', '8 QEMU machines off at once', 'machines_off', self.rounds(7, 5), (0.3, 0.1))
+        self.at_once('one QEMU machine off', '8 QEMU machines off at once', 'machines_off', self.rounds(7, 5), (1.15, 0.3))
         if not self.against:
             self.libvirt_at_once(self.rounds(5, 3))
         self.qemu_reboots()

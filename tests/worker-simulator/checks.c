@@ -63,8 +63,7 @@ static bool is_provable(const World *w) {
         bool is_plain = d->state == STATE_RUNNING || (is_idle && w->files.log.migration == 0);
         if (d->phase == PHASE_SNAPSHOT && faults & silences)
                 is_plain = is_plain || d->state == STATE_PAUSED_SAVE;
-        if (faults & FAULT_STATUS_STALE && is_idle &&
-                w->files.status.phase != d->phase)
+        if (faults & FAULT_STATUS_STALE && is_idle && w->files.status.phase != d->phase)
                 return false;
         if (d->qemu == QEMU_ALIVE)
                 return is_plain;
