@@ -103,7 +103,7 @@ static void record_end(World *w) {
         if (w->worker.target != w->domain.pid)
                 return;
         w->records.is_refuted = w->files.away > 0;
-        if (!w->records.hook_is_active && log.is_read)
+        if ((!w->records.hook_is_active || w->worker.facts.events.has_stopped) && log.is_read)
                 w->records.accounted = (uint8_t) (log_mark(&log) / USEC_PER_SEC);
 }
 

@@ -187,11 +187,15 @@ static ActionOutcome record_end(Observer *o) {
         if (successor >= 0 && !process_exits_within(successor, 0))
                 return OUTCOME_DONE;
         stale_marker_record(STALE_MARKER_DIR, &marker_paths, o->uuid);
-        if (o->site.method != PROOF_BY_PIDFD || hook_report_read(HOOK_REPORT_PATH).state == HOOK_ACTIVE)
+        /* Before the clean-up, the log is left to the hook, which spares the usual fence a second fenced-change. */
+        bool hook_is_due =
+                !o->facts.events.has_stopped && hook_report_read(HOOK_REPORT_PATH).state == HOOK_ACTIVE;
+        if (o->site.method != PROOF_BY_PIDFD || hook_is_due)
                 return OUTCOME_DONE;
         observe_log(o);
-        int r = o->facts.log.end > LOG_END_HERE ? log_mark_record(KILLED_DIR, o->uuid, o->facts.log.mark)
-                                                : 0;
+        int r = o->facts.log.end > LOG_END_HERE && !o->facts.log.is_accounted
+                        ? log_mark_record(KILLED_DIR, o->uuid, o->facts.log.mark)
+                        : 0;
         if (r < 0)
                 log_warning_errno(r,
                         "Cannot record in " KILLED_DIR
