@@ -58,7 +58,7 @@ static ssize_t read_tail(int fd, size_t size, char **ret) {
         off_t end = lseek(fd, 0, SEEK_END);
 
         if (end < 0 || lseek(fd, end > (off_t) size ? end - (off_t) size : 0, SEEK_SET) < 0)
-                return -errno;
+                return -ESPIPE;
         return read_all_alloc(fd, size + LOG_TAIL_SIZE, ret);
 }
 
