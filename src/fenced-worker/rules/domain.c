@@ -176,6 +176,12 @@ static Knowledge assess_stopped(Evaluation *e, Purpose purpose) {
         return known(STANDING_ELSEWHERE, CAUSE_SHARED);
 }
 
+/* The markers are those of the UUID that we have killed, but the log also shows a later domain with the same name. */
+static bool has_namesake_left(Evaluation *e) {
+        return is_local_qemu(e) && fact_markers(e).state == MIGRATION_STOPPED_HERE &&
+               fact_log(e).end > LOG_END_HERE && !fact_log(e).is_accounted;
+}
+
 /* libvirt drops a transient domain when it stops. A request that is repeated after a missed reply, or that arrives during the reboot, still
  * refers to that domain. It may have been created again since, and have left. */
 static Knowledge assess_undefined(Evaluation *e, Purpose purpose) {
@@ -189,7 +195,7 @@ static Knowledge assess_undefined(Evaluation *e, Purpose purpose) {
         const Knowledge here = confirm_by_processes(e);
         if (here.standing != STANDING_STOPPED)
                 return here;
-        bool has_left = domain_departure(e, false) != CAUSE_NONE;
+        bool has_left = domain_departure(e, false) != CAUSE_NONE || has_namesake_left(e);
         if (purpose != PURPOSE_STATUS)
                 return has_left ? undefined : known(STANDING_OFF, CAUSE_OWN_KILL);
         return has_left || operation != LAST_OPERATION_LOCAL_KILL

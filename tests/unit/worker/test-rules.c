@@ -118,6 +118,13 @@ Test(rules, off_status_and_list_agree_on_a_transient_domain_that_we_have_killed)
         expect(RULE_LIST, "method=pidfd observed=libvirt,status status=no -> stopped");
 }
 
+Test(rules, an_earlier_kill_does_not_cover_a_domain_that_had_the_name_since_and_has_left) {
+        expect(RULE_KILL,
+                "method=pidfd observed=libvirt,log,processes,markers,intent lookup=not-found log=departed log-mark=2 processes=none marker=stopped-here hook=yes intent=local-kill stage=examining -> fail-undefined undefined");
+        expect(RULE_STATUS,
+                "method=pidfd observed=libvirt,log,processes,markers,intent lookup=not-found log=departed log-mark=2 processes=none marker=stopped-here hook=yes intent=local-kill -> elsewhere killed-shared");
+}
+
 Test(rules, only_a_silent_libvirt_is_blamed) {
         expect(RULE_STATUS,
                 "method=pidfd observed=libvirt,daemon,definition,status,pid-file,processes,starts daemon=yes definition=found status=no processes=none start=no -> unknown libvirt-busy");
