@@ -35,8 +35,8 @@ migrated, to have been killed after a migration began, or to have been migrating
 off until it is started here again. _OnlyHost=yes_ overrides all but the first.
 
 A domain gets a _migration marker_ if it migrates away, if its incoming migration fails, or if it is destroyed or crashes
-after a migration has started, since libvirt also reports "destroyed" if it continues elsewhere. A guest that shuts down by
-itself gets none, nor does one that is fenced after its migration was aborted. The marker lasts, also across reboots, until the domain is started here. If you know that the domain is not
+after a migration has started, since libvirt also reports "destroyed" if it continues elsewhere. So does a domain that is saved
+after that. A guest that shuts down by itself gets none, nor does one that is fenced after its migration was aborted. The marker lasts, also across reboots, until the domain is started here. If you know that the domain is not
 running anywhere, you can remove it:
 
 ```
@@ -95,7 +95,8 @@ reports. Then:
 
 - The other hosts do not rely on this host's start gate.
 - A domain that is shut off counts as off only if all hosts confirm that, even if its disks are local. A single host has only
-  the domain's log to notice that it has migrated.
+  the domain's log to notice that it has migrated. A domain without a log looks like one that was never started, and counts as off.
+  *virsh domrename* leaves the log under the old name.
 - Only the shared socket and vsock are sure to be served.
 
 # EXIT STATUS

@@ -77,11 +77,14 @@ LogInstance log_last_guest(const char *log, size_t size) {
                 if (!has_failed_to_boot || n == FAILED_BOOTS_MAX)
                         return instance;
                 size = (size_t) (find_last(log, log + size, START_LINE) - log);
+                if (size <= strlen(TIME_EXAMPLE)) /* the log begins with that boot */
+                        return instance;
         }
 }
 
 LogEnd log_end(const LogInstance *instance, uint64_t aborted_usec) {
-        if (!instance->is_read)
+        /* libvirt creates a log at a start, so one without a trace of an instance was rotated. */
+        if (!instance->is_read || (log_mark(instance) == 0 && instance->stop == LOG_STOP_NONE))
                 return LOG_END_UNKNOWN;
         if (instance->stop == LOG_STOP_MIGRATED)
                 return LOG_END_DEPARTED;

@@ -25,7 +25,7 @@ Test(domain_log, the_end_shows_whether_the_guest_may_have_left) {
                 const char *log;
                 LogEnd want;
         } table[] = {
-                { "", LOG_END_HERE },
+                { "", LOG_END_UNKNOWN },
                 { START SIGNAL END("destroyed"), LOG_END_HERE },
                 { START MIGRATE SIGNAL END("destroyed"), LOG_END_MIGRATION },
                 { START MIGRATE END("crashed") SIGNAL, LOG_END_MIGRATION },
