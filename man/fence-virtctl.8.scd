@@ -76,7 +76,7 @@ _$NO\_COLOR_ is set.
 
 *doctor*
 	Look for every known reason why fencing would fail, and print its cause and cure. Nothing is changed. Besides the
-	problems of *status*, it checks this host's files, units, shared images, channels, firewall, bridges and power devices,
+	problems of *status*, it checks this host's files, units, shared images, domain logs, channels, firewall, bridges and power devices,
 	and the last hour's denied and refused requests. *fence-virtctl-json*(5) lists the checks.
 
 	```

@@ -10,6 +10,7 @@ ctl_sources = files(
         'doctor/hosts.c',
         'doctor/images.c',
         'doctor/network.c',
+        'doctor/quiet.c',
         'doctor/transports.c',
         'health/bus.c',
         'health/findings.c',
@@ -86,6 +87,7 @@ ctl_sources = files(
 )
 ctl_deps = [
         auth_dep,
+        change_dep,
         channel_dep,
         gate_dep,
         jsonc,

@@ -402,6 +402,14 @@ static const ProblemType types[] = {
         { "image-unresponsive", WARN, "cannot examine the image {path} of {subject}",
                 "its file system has not answered within {seconds} s", "check that storage, and run doctor again" },
 
+        /* doctor/quiet.c */
+        { "needs-libvirt", WARN, "{subject} cannot be fenced while libvirt or its storage hangs",
+                "its log in /var/log/libvirt/qemu is missing or unreadable, so only libvirt can rule out a migration",
+                "shut {subject} down and start it. If virtlogd has removed the log, set max_age_days = 0 in virtlogd.conf" },
+        { "needs-libvirt/paused", WARN,
+                .cause = "it is paused or suspended, and a migration has begun since its start. Only libvirt can tell whether that has succeeded",
+                .cure = "if it runs on no other host, let it continue with virsh resume or virsh dompmwakeup" },
+
         /* doctor/hosts.c */
         { "peers", OK, "all {count} hosts answer" },
         { "peers-not-connected", FAIL, "this host is not connected to the other hosts",
