@@ -156,7 +156,8 @@ static bool take_arguments(TimedCall *timed, const LibvirtCall *arguments) {
 
 static TimedCall *start_call(
         int (*function)(LibvirtCall *call), const LibvirtCall *arguments, bool may_block) {
-        TimedCall *timed = calloc(1, sizeof(*timed));
+        /* virGetLastError() uses a key of the thread that only this creates. */
+        TimedCall *timed = virInitialize() < 0 ? NULL : calloc(1, sizeof(*timed));
 
         if (!timed)
                 return NULL;
