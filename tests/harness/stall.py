@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """Stalls peers, guests, libvirtd and workers, to test that other requests are unaffected."""
 
+import contextlib
 import os
 import signal
 import socket
@@ -87,7 +88,8 @@ class Stallers:
     def worker(self):
         """Stalls all pre-started workers."""
         for pid in pids({'fenced-worker'}):
-            self.stop(pid)
+            with contextlib.suppress(ProcessLookupError):  # a surplus one has just exited
+                self.stop(pid)
 
     def relieve(self):
         for peer in self.peers:
