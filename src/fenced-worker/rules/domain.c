@@ -179,7 +179,7 @@ static Knowledge assess_stopped(Evaluation *e, Purpose purpose) {
 /* The markers are those of the UUID that we have killed, but the log also shows a later domain with the same name. */
 static bool has_namesake_left(Evaluation *e) {
         return is_local_qemu(e) && fact_markers(e).state == MIGRATION_STOPPED_HERE &&
-               fact_log(e).end > LOG_END_HERE && !fact_log(e).is_accounted;
+               fact_log(e).end != LOG_END_HERE && !fact_log(e).is_accounted;
 }
 
 /* libvirt drops a transient domain when it stops. A request that is repeated after a missed reply, or that arrives during the reboot, still

@@ -110,9 +110,9 @@ Test(rules, only_an_early_abort_explains_a_resumed_migration) {
 
 Test(rules, off_status_and_list_agree_on_a_transient_domain_that_we_have_killed) {
         expect(RULE_KILL,
-                "method=pidfd observed=libvirt,log,processes,markers,intent lookup=not-found processes=none marker=stopped-here intent=local-kill stage=examining -> succeed");
+                "method=pidfd observed=libvirt,log,processes,markers,intent lookup=not-found log=here processes=none marker=stopped-here intent=local-kill stage=examining -> succeed");
         expect(RULE_STATUS,
-                "method=pidfd observed=libvirt,log,processes,markers,intent lookup=not-found processes=none marker=stopped-here intent=local-kill -> off own-kill");
+                "method=pidfd observed=libvirt,log,processes,markers,intent lookup=not-found log=here processes=none marker=stopped-here intent=local-kill -> off own-kill");
         expect(RULE_KILL,
                 "method=pidfd observed=libvirt,intent lookup=not-found stage=examining -> fail-undefined undefined");
         expect(RULE_LIST, "method=pidfd observed=libvirt,status status=no -> stopped");
@@ -123,6 +123,8 @@ Test(rules, an_earlier_kill_does_not_cover_a_domain_that_had_the_name_since_and_
                 "method=pidfd observed=libvirt,log,processes,markers,intent lookup=not-found log=departed log-mark=2 processes=none marker=stopped-here hook=yes intent=local-kill stage=examining -> fail-undefined undefined");
         expect(RULE_STATUS,
                 "method=pidfd observed=libvirt,log,processes,markers,intent lookup=not-found log=departed log-mark=2 processes=none marker=stopped-here hook=yes intent=local-kill -> elsewhere killed-shared");
+        expect(RULE_STATUS,
+                "method=pidfd observed=libvirt,log,processes,markers,intent lookup=not-found processes=none marker=stopped-here hook=yes intent=local-kill -> elsewhere killed-shared");
 }
 
 Test(rules, only_a_silent_libvirt_is_blamed) {
