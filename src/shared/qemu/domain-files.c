@@ -83,7 +83,8 @@ ssize_t domain_log_read(const char *name, char **ret) {
 
         if (size < 0)
                 return size;
-        bool lacks_start = size < LOG_TAIL_SIZE && log_last_instance(log, (size_t) size).start_usec == 0;
+        const LogInstance guest = log_last_guest(log, (size_t) size);
+        bool lacks_start = size < LOG_TAIL_SIZE && (guest.start_usec == 0 || guest.stop == LOG_STOP_FAILED);
         _cleanup_close_ int previous_fd = lacks_start ? open_previous_log(name) : -1;
         if (previous_fd < 0) {
                 *ret = TAKE(log, NULL);
