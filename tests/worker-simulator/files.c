@@ -23,6 +23,7 @@ static const struct {
         [STATE_PAUSED_POST_COPY] = { "paused", "post-copy", CONDITION_PAUSED_POST_COPY },
         [STATE_PAUSED_POST_COPY_FAILED] = { "paused", "post-copy failed",
                 CONDITION_PAUSED_POST_COPY_FAILED },
+        [STATE_PAUSED_API_ERROR] = { "paused", "api error", CONDITION_PAUSED_OTHER },
         [STATE_SUSPENDED] = { "pmsuspended", "unknown", CONDITION_HALTED },
         [STATE_SHUTDOWN] = { "shutdown", "unknown", CONDITION_HALTED },
 };
@@ -55,7 +56,8 @@ void status_write(World *w) {
         const Domain *d = &w->domain;
 
         if (!(w->faults & FAULT_STATUS_STALE))
-                w->files.status = (StatusFile){ true, d->is_complete, d->state, d->phase, d->pid, w->time };
+                w->files.status = (StatusFile){ true, d->is_complete && !d->has_no_devices, d->state,
+                        d->phase, d->pid, w->time };
 }
 
 bool log_is_writable(const World *w) {

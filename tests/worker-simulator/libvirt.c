@@ -309,6 +309,16 @@ static bool suspend_to_ram(Run *run) {
         return true;
 }
 
+/* Since libvirt 9.2. */
+static bool fail_to_resume(Run *run) {
+        World *w = &run->world;
+
+        if (!libvirt_takes_job(w) || w->domain.state != STATE_PAUSED_USER)
+                return false;
+        libvirt_set(w, STATE_PAUSED_API_ERROR, PHASE_NONE);
+        return true;
+}
+
 static bool resume_by_user(Run *run) {
         World *w = &run->world;
 
@@ -446,6 +456,7 @@ const Move libvirt_moves[] = {
         { MOVE_OPERATION, pause_by_user, "virsh suspend" },
         { MOVE_OPERATION, suspend_to_ram, "the guest suspends to RAM" },
         { MOVE_OPERATION, resume_by_user, "virsh resume" },
+        { MOVE_OPERATION, fail_to_resume, "QEMU refuses to resume" },
         { MOVE_OPERATION, save, "virsh managedsave" },
         { MOVE_OPERATION, snapshot, "virsh snapshot-create" },
         {},

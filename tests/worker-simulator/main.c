@@ -24,6 +24,8 @@ static bool search_scenarios(Coverage *coverage) {
                 { { PROOF_BY_PIDFD }, .n_operations = 1, .n_requests = 1, .is_transient = true },
                 { { PROOF_BY_PIDFD, .has_peers = true, .has_one_connection = true }, .n_operations = 1,
                         .n_requests = 1 },
+                { { PROOF_BY_PIDFD }, .n_operations = 1, .n_requests = 1, .has_no_devices = true,
+                        .n_faults = 1, .checks_only_safety = true, .decides_at_once = true },
                 { { PROOF_BY_PIDFD }, .n_operations = 1, .n_faults = 1, .n_requests = 1 },
                 { { PROOF_BY_PIDFD }, .n_operations = 2, .n_requests = 1 },
                 { { PROOF_BY_PIDFD }, .n_operations = 2, .n_faults = 1, .n_requests = 1,

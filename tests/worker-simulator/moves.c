@@ -115,6 +115,7 @@ void run_begin(Run *run) {
 
         memset(&run->world, 0, sizeof(run->world));
         run->world.records.hook_is_active = true;
+        run->world.domain.has_no_devices = run->scenario->has_no_devices;
         complete(run, "virsh start");
         if (operation)
                 complete(run, operation);

@@ -25,7 +25,7 @@ static LibvirtFacts look_up(Run *run) {
         return (LibvirtFacts){ LOOKUP_FOUND, (uint8_t) state_to_condition(w->domain.state) };
 }
 
-/* The query waits for a start, a snapshot or a destroy, and needs the monitor for the statistics of any other job. */
+/* The query waits for a start, a snapshot or a destroy, and needs the monitor for the statistics of any other job. Any can be late. */
 static MigrationJob query_job(const World *w) {
         const Domain *d = &w->domain;
 
@@ -35,7 +35,7 @@ static MigrationJob query_job(const World *w) {
                 return MIGRATION_JOB_IN;
         if (phase_is_start(d->phase) || d->phase == PHASE_SNAPSHOT || d->stop >= STOP_DESTROYED)
                 return MIGRATION_JOB_UNKNOWN;
-        if (d->phase != PHASE_NONE && (d->qemu != QEMU_ALIVE || w->faults & FAULT_MONITOR))
+        if (w->faults & FAULT_MONITOR || (d->phase != PHASE_NONE && d->qemu != QEMU_ALIVE))
                 return MIGRATION_JOB_UNKNOWN;
         return phase_is_out(d->phase) ? MIGRATION_JOB_OUT : MIGRATION_JOB_NONE;
 }

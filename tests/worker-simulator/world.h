@@ -41,6 +41,7 @@ typedef enum State {
         STATE_PAUSED_MIGRATION,
         STATE_PAUSED_POST_COPY,
         STATE_PAUSED_POST_COPY_FAILED,
+        STATE_PAUSED_API_ERROR,
         STATE_SUSPENDED,
         STATE_SHUTDOWN,
         _STATE_MAX,
@@ -150,6 +151,7 @@ typedef struct Records {
 typedef struct Domain {
         uint8_t state, phase, stop, qemu, pid, image, call;
         bool has_helper, is_incoming, has_pid_file, is_complete;
+        bool has_no_devices; /* then its status never looks complete */
         bool is_live, is_aborted, was_running; /* of the job */
         bool was_terminated; /* QEMU has announced its exit, and libvirt has yet to read that */
         bool is_cleaning_up; /* libvirt holds the domain's lock */
@@ -213,7 +215,7 @@ typedef enum Beginning {
 typedef struct Scenario {
         Site site;
         Beginning beginning;
-        bool is_transient;
+        bool is_transient, has_no_devices;
         bool has_early_events; /* otherwise they arrive as late as they can */
         bool checks_only_safety; /* and that requests end, but not that they succeed */
         bool decides_at_once; /* the world moves between and within steps, but not between observations */

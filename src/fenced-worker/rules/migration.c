@@ -12,7 +12,9 @@ static bool is_switchover(Condition condition) {
 
 /* A domain that was paused before its migration keeps its reason. The last job may be that of an earlier instance. */
 static bool was_sent_while_paused(Evaluation *e) {
-        return is_local_qemu(e) && condition_is_idle(fact_condition(e)) &&
+        Condition condition = fact_condition(e);
+
+        return is_local_qemu(e) && (condition_is_idle(condition) || condition == CONDITION_PAUSED_OTHER) &&
                fact_log(e).end == LOG_END_MIGRATION && fact_last_job_was_out(e) == PRESENCE_YES;
 }
 
