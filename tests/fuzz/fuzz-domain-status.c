@@ -31,6 +31,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         }
         const LogInstance guest = log_last_guest(text, size);
         check(log_end(&guest, 0) != LOG_END_MIGRATION || memmem(text, size, ": initiating migration\n", 23));
-        check(log_end(&guest, 0) != LOG_END_UNKNOWN);
+        /* A log without a trace of an instance says nothing, but a departure is such a trace. */
+        const char departure[] = ": shutting down, reason=migrated\n";
+        check(log_end(&guest, 0) != LOG_END_UNKNOWN || !memmem(text, size, departure, strlen(departure)));
         return 0;
 }
