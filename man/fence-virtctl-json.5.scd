@@ -296,6 +296,9 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 *start-held*
 	an autostart, or the restart of a reboot, is waiting on this host
 
+*needs-libvirt*
+	a member cannot be fenced while libvirt or its storage hangs; see *fenced-change*(8)
+
 ## Reported by doctor and test
 
 *configuration-invalid*, *configuration-warning*
@@ -327,9 +330,6 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 
 *image-unresponsive*
 	the file system of a member's image does not answer
-
-*needs-libvirt*
-	a member cannot be fenced while libvirt or its storage hangs; see *fenced-change*(8)
 
 *channel-missing*, *channel-invalid*
 	a member's channel is missing, or faulty

@@ -42,7 +42,7 @@ A migration in the log counts until libvirt has written a status without it. A d
 - while it is paused or suspended, if its log has a migration since its start. Such a domain migrates without a change of state.
 - while it has no log, as after virtlogd's _max_age_days_. The status file would then be the only evidence.
 
-*fence-virtctl doctor* names the members in the last two cases.
+The status names the members in the last two cases.
 
 If a domain is quiet before the kill and still quiet after the exit of QEMU, it is off at that exit. libvirt cleans up afterwards,
 which takes 0.2 seconds, or as long as the storage or a hook hangs. fenced-change logs "Asked to kill domain" when libvirt has

@@ -81,7 +81,6 @@ void doctor_examine(Doctor *d) {
         doctor_check_configuration(d);
         doctor_check_backend(d);
         doctor_check_images(d);
-        doctor_check_quiet(d);
         doctor_check_listeners(d);
         doctor_check_peers(d);
         doctor_check_power(d);

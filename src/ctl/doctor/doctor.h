@@ -42,7 +42,6 @@ const char *doctor_if_masked(const Doctor *d, const char *unit);
 void doctor_check_configuration(Doctor *d);
 void doctor_check_backend(Doctor *d);
 void doctor_check_images(Doctor *d);
-void doctor_check_quiet(Doctor *d);
 void doctor_check_listeners(Doctor *d);
 void doctor_check_peers(Doctor *d);
 void doctor_check_power(Doctor *d);

@@ -269,6 +269,7 @@ static int load_model(uint64_t timeout_usec, HealthScope scope, Health *ret) {
                 health_add_unit_problems(&h);
                 health_check_requesters(&h);
                 health_check_groups(&h);
+                health_check_quiet(&h);
         }
         health_check_elsewhere(&h);
         health_check_departures(&h);

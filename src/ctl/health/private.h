@@ -113,3 +113,7 @@ void health_combine_site(Health *h);
 void health_add_held_starts(Health *h);
 /* Marks the stopped members that have migrated to an unknown host. Call it before their reasons are set. */
 void health_check_departures(Health *h);
+
+/* quiet.c: likewise. */
+
+void health_check_quiet(Health *h);

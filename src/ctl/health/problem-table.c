@@ -209,6 +209,12 @@ static const ProblemType types[] = {
         { "gate-closed/peer-running", FAIL, .cause = "it waits for {host}, which seems to be running: {evidence}" },
         { "start-held", WARN, "the {start} of {subject} is held", "{reason}",
                 "it is started once nothing prevents that. To leave it off, run: fence-virtctl gate cancel {domain:q}" },
+        { "needs-libvirt", WARN, "{subject} cannot be fenced while libvirt or its storage hangs",
+                "its log in /var/log/libvirt/qemu is missing or unreadable, so only libvirt can rule out a migration",
+                "shut {subject} down and start it. If virtlogd has removed the log, set max_age_days = 0 in virtlogd.conf" },
+        { "needs-libvirt/paused", WARN,
+                .cause = "it is paused or suspended, and a migration has begun since its start. Only libvirt can tell whether that has succeeded",
+                .cure = "if it runs on no other host, let it continue with virsh resume or virsh dompmwakeup" },
         { "states-not-saved", WARN, "the host states cannot be written to disk",
                 STATE_DIR " is full, read-only or stalled; see journalctl -u " EXECUTOR_UNIT,
                 "make it writable, or repair its storage" },
@@ -403,12 +409,6 @@ static const ProblemType types[] = {
                 "its file system has not answered within {seconds} s", "check that storage, and run doctor again" },
 
         /* doctor/quiet.c */
-        { "needs-libvirt", WARN, "{subject} cannot be fenced while libvirt or its storage hangs",
-                "its log in /var/log/libvirt/qemu is missing or unreadable, so only libvirt can rule out a migration",
-                "shut {subject} down and start it. If virtlogd has removed the log, set max_age_days = 0 in virtlogd.conf" },
-        { "needs-libvirt/paused", WARN,
-                .cause = "it is paused or suspended, and a migration has begun since its start. Only libvirt can tell whether that has succeeded",
-                .cure = "if it runs on no other host, let it continue with virsh resume or virsh dompmwakeup" },
 
         /* doctor/hosts.c */
         { "peers", OK, "all {count} hosts answer" },

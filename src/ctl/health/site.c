@@ -19,7 +19,7 @@ enum { MUTE_MAX = 300, COMPARED_GROUPS_MAX = 100, REMOVED_KEYS_MAX = 16 };
 static bool is_own_warning(const Problem *p) {
         static const char *const ids[] = { "channel-disconnected", "corosync-not-enabled",
                 "corosync-not-loaded", "hook-inactive", "multicast-interface", "multicast-macvtap",
-                "power-device-disabled", "power-device-failing", "power-switch-failing",
+                "needs-libvirt", "power-device-disabled", "power-device-failing", "power-switch-failing",
                 "socket-not-enabled", "start-held", "states-not-saved", "unit-failed" };
 
         for (size_t i = 0; i < ELEMENTSOF(ids); i++)
