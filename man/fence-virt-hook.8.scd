@@ -106,7 +106,7 @@ The hook refuses a start, and _virsh start_ shows the reason, in these cases; se
 
 - The start gate holds the domain, or another host holds its start lock.
 - Its managed save image is older than a fence, or in doubt.
-- The start is fence-virt's own, and was cancelled or has lost its start lock.
+- The start is fence-virt's own, and was cancelled, has lost its start lock, or is too late for a single host.
 
 Otherwise it exits with 0, even if the program fails. Since events may then have been missed, it deletes the records of
 domains that stopped here.

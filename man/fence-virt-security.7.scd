@@ -142,12 +142,16 @@ workers, which run as the same user, parse libvirt's XML.
 
 This attacker has the keys and read access to libvirt, and to its definitions without their passwords. It *can* report a running domain as off, and do what
 *fenced-change*(8) offers for every local domain. Through the files of *fenced-gate*(8), it can also open the start gate, add
-and cancel held starts, and have any managed save image set aside. It *cannot* define or modify a domain, write files through
+and cancel starts, and have any managed save image set aside. It *cannot* define or modify a domain, write files through
 libvirt, talk to QEMU, or have any process signalled but the QEMU of a domain, its wrapper and its helpers. fenced-change signals only a
 QEMU that the domain's PID file names and that has the domain's UUID; without libvirt, the status file must name it too. A helper,
 such as virtiofsd, must hold the lock on a PID file that libvirt has made for that instance, or descend from a process that does.
 
-Through _/run/fence-virt/power.sock_, it *can* read the power devices in _power.conf_. It *can* also power off and on every host
+_fence-virt-start.service_ makes those starts. It runs as root with write access to libvirt, and has _CAP_DAC_OVERRIDE_, but no network and
+no devices. It writes only to the directories of the gate, the hook and the managed save images. A record gives it a UUID, a name and times;
+the definition comes from libvirt, or from a directory that only root can write.
+
+Through _/run/fence-virt/power.sock_, the attacker *can* read the power devices in _power.conf_. It *can* also power off and on every host
 whose device has _MayPowerOff=yes_, with all its guests, because the executor decides when that is due. It *cannot* read or change
 the devices' passwords and addresses.
 

@@ -127,7 +127,8 @@ touched.* Do not restore them after a fence: the guest would resume in its old s
 :  Failure.
 
 *A guest with shared disks that powers itself off therefore blocks its cluster.* _status_ and _on_ fail for it too.
-*fence-virtctl* warns of such guests beforehand.
+*fence-virtctl* warns of such guests beforehand. After our own kill, a single host starts such a guest only within five seconds; see
+*fenced-gate*(8).
 
 It is too late to abort once all memory has been sent. If libvirt then resumes the guest, the destination may be running it too: a
 request destroys the guest, and fails. Check the destination, and then start the guest here with _virsh start_.
@@ -232,7 +233,7 @@ The names below have the prefix _fence-virt-_. Only the units of the first four 
 :  power devices
 |  gate, start, leave, seen
 :  *fenced-gate*(8)
-:  start gate, held starts, saved images
+:  starts, the start gate, saved images
 
 # FILES
 

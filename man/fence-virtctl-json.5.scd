@@ -296,6 +296,12 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 *start-held*
 	an autostart, or the restart of a reboot, is waiting on this host
 
+*start-dropped*
+	this host has given up such a start, and the guest stays off; see *fenced-gate*(8)
+
+*starter-inactive*
+	_fence-virt-start.path_ is not active, so fence-virt starts no guest
+
 *needs-libvirt*
 	a member cannot be fenced while libvirt or its storage hangs; see *fenced-change*(8)
 

@@ -317,8 +317,7 @@ These act on this host only, and work without the executor. *fenced-gate*(8) exp
 in doubt.
 
 *gate*
-	Show whether the start gate is open, and list the held starts with what each waits for. An autostart that has not been tried
-	yet is listed by its UUID.
+	Show whether the start gate is open, and list the held starts with what each waits for.
 
 	```
 	The start gate is open.
@@ -327,7 +326,8 @@ in doubt.
 	```
 
 *gate* boot _DOMAIN_
-	Set aside the managed save image of the domain with this name, and boot it.
+	Set aside the managed save image of the domain with this name, and boot it. A transient domain whose restart was dropped boots from
+	the definition that its fence has kept.
 
 *gate* resume _DOMAIN_
 	Resume it from an image that is in doubt. *If the guest has been fenced or has run elsewhere since it was saved, this can
@@ -337,7 +337,7 @@ in doubt.
 	seen running on another host.
 
 *gate* cancel _DOMAIN_
-	Drop the held start that *gate* lists under this name or UUID. The domain's autostart setting stays.
+	Drop the held start that *gate* lists under this name or UUID, or the warning about a dropped one. The domain's autostart setting stays.
 
 *gate* open [--force]
 	Open the gate without the other hosts. *A host that treats this one as down then reports its running guests as off*, so

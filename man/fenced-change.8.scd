@@ -14,7 +14,7 @@ Write access to libvirt is equivalent to root. The workers of *fenced-exec*(8) t
 changes to fenced-change, which runs as root. Given a domain's UUID, it can destroy or start the domain, delete its managed
 save image, abort its outgoing migration, or keep its live definition for a reboot. It can also
 end a domain without libvirt, and read libvirt's files. It accepts definitions only from libvirt.
-The images of local QEMU domains are left to *fenced-gate*(8), which keeps them.
+The starts and the images of local QEMU domains are left to *fenced-gate*(8), which keeps the images.
 
 It has two capabilities: _CAP_KILL_, because QEMU runs as another user, and _CAP_DAC_READ_SEARCH_, to look for images and checkpoints
 in that user's directory. It sees the host's _/tmp_ and _/var/tmp_, read-only, because setting up private ones would hang with their
@@ -55,7 +55,7 @@ finished. Meanwhile fence-virt counts the domain as shut off, and _on_ waits.
 |  any other _off_
 :  after the clean-up, or five seconds after the exit, so that *virsh start* can follow
 |  _reboot_
-:  after the restart. If the clean-up takes over five seconds, that is held; see *fenced-gate*(8)
+:  after the restart. If that cannot begin within five seconds, it is held or dropped; see *fenced-gate*(8)
 
 A guest is known by its channel, CID or bridge port, also through a peer. No _off_ waits for a libvirt that did not answer before the
 kill. Requests that arrive during the same kill get their replies together.
@@ -74,7 +74,7 @@ libvirt's files.
 
 - _off_ ends a quiet domain with SIGTERM, and SIGKILL as described below. The audit record has _FENCE_PROOF=signal_. libvirt notices
   the exit when it returns.
-- _reboot_ does the same, and the restart is held until libvirt answers.
+- _reboot_ does the same, and the restart waits for libvirt; see STARTS in *fenced-gate*(8).
 - _status_, _list_ and the questions of other hosts are answered from the files and the process table. _monitor_ succeeds.
   *fence-virtctl* reports that libvirt is down, and counts no member as fenceable, since some fences need libvirt.
 - Guests are still identified by their channel, CID or bridge port, but no port counts as protected against spoofing.
@@ -130,11 +130,13 @@ up, and is not reported as off before.
 _reboot_ restarts a domain from the definition that it was running with, so hot-plugged devices stay, and transient domains
 come back. Edits to the stored definition take effect after _off_ and _on_. A _<transient/>_ disk gets a new overlay.
 
+_off_ keeps the definition of a transient domain too, so that _on_ can create it again within ten minutes, unless it has run since. Only
+root can read a kept definition.
+
 A persistent domain boots from its stored definition instead, and a transient one stays off, if:
 
 - libvirt refuses the live definition, for example because a hot-plugged disk no longer exists.
 - libvirt does not return it by the end of the destroy. Since libvirt 11.0, that happens if the domain's job is stuck.
-- the start comes more than ten minutes later, unless it is held (see *fenced-gate*(8)).
 - the host boots while the restart is held, since the live definition is kept in _/run_.
 
 A persistent domain also boots from its stored definition if that changes while its restart is held, or during the kill, as by

@@ -2,7 +2,7 @@ fenced-gate(8)
 
 # NAME
 
-fenced-gate - hold the starts of fenceable guests, and set aside the saved memory of fenced ones
+fenced-gate - make or hold the starts of fenceable guests, and set aside the saved memory of fenced ones
 
 # SYNOPSIS
 
@@ -77,31 +77,38 @@ In these cases the records can no longer arrive, and the doubt lasts:
 
 To decide without the records, use *gate boot* or *gate resume* of *fence-virtctl*(8).
 
-# HELD STARTS
+# STARTS
 
-_fence-virt-start.service_ makes the following starts. Until it can, they are _held_.
+_fence-virt-start.service_ makes every start of a local QEMU domain that fence-virt has accepted:
 
-- Every start of a fenceable domain by autostart, autostart-once or libvirt-guests. The hook refuses these even if the gate is
-  open. If the hook refuses a start by an administrator or Pacemaker, that start is held only if the domain has autostart.
-- The restart of a _reboot_ that has failed, or that has to wait for another host. Only a host with peers holds it, and only for
-  local QEMU domains. A single host cannot tell whether the domain has been started elsewhere since.
-- The restart of a _reboot_ while libvirt does not answer or has yet to clean up. A single host holds this restart too. It drops
-  it when it boots, and after a minute if another host could run the domain.
+- the restart of a _reboot_, and the start of an _on_;
+- on a host with a gate, every start of a fenceable domain by autostart, autostart-once or libvirt-guests. The hook refuses these even if
+  the gate is open. If the hook refuses a start by an administrator or Pacemaker, that start is made later only if the domain has
+  autostart.
 
-A held start waits:
+Each domain has a process of its own, so a start that waits delays no other. Only autostarts are paced: four begin within two
+seconds, unless they end sooner, and at most 256 wait at a time. For other drivers and remote URIs, the worker makes the start under the same
+rules, and gives it up where the service would hold it.
 
+## Held starts
+
+A start that cannot be made at once is _held_. It waits:
+
+- while libvirt does not answer, has yet to clean up after the last instance, or runs a hook for the domain;
 - while the gate is closed, the image is in doubt, or the domain is saved on another host;
 - for an unresponsive host that is known to have the domain, or that has not listed its domains since this host's boot or
   maintenance. *virsh start* does not wait for such a host.
 
 If libvirt fails to start the domain, the service tries again, with pauses that grow to about a minute. *fence-virtctl gate* and
-the status say what each start waits for.
+the status say what each start waits for. A held start stays pending when the host reboots. An _on_ is not held: it waits ten seconds
+for libvirt, and otherwise fails with the cause.
 
-A held start stays pending when the host reboots. The service drops it in these cases:
+These events make a held start obsolete:
 
-- The domain runs, here or on another host, or has migrated to an unknown host.
 - An _off_ for the domain has succeeded on any host.
-- The start is a restart, and this host is disconnected from the others.
+- A domain with its UUID or name has been started since, here or on a connected host, even if it has stopped again, or a _started_ hook of the site has failed it. A host of release 0.4.0 or earlier
+  tells that only while it is connected.
+- The domain was undefined, or another domain has taken its name.
 - The start is a restart, and the others have reported the guest as off while this host was down, even in reply to a _status_
   request. Such a request fails for a guest that is known to be saved here and has not been fenced.
 
@@ -110,6 +117,28 @@ apply only to what was saved or held before the boot or maintenance. A restart t
 
 libvirt-guests' settings _BYPASS_CACHE_, _START_DELAY_ and _SYNC_TIME_ do not apply to held starts. A drop-in keeps
 _libvirt-guests.service_ active although its starts were refused, so that it still saves the guests at shutdown.
+
+## On a single host
+
+A host without peers cannot know what other hosts do. If another host could run the domain, see *fence-virt*(7), it therefore starts it
+only *within five seconds of its own kill*. That goes for the restart of a _reboot_, and for an _on_ after _off_, which Pacemaker sends
+if a fencing level has two devices. The reply to _reboot_ comes when the guest runs, or when that time is over. With _OnlyHost=yes_, or
+with local disks, there is no limit.
+
+The hook checks the time again just before libvirt launches QEMU. Without the hook, or if a hook of the site is slow after that point, a
+start that libvirt has taken can end later.
+
+## Dropped starts
+
+The service gives a start up, and the status warns of it with the command that starts the guest, if:
+
+- the five seconds of a single host have passed;
+- a single host has relied on local disks, and the domain's definition has changed since;
+- the host has been disconnected from its peers;
+- the domain has migrated to an unknown host;
+- the domain is transient, and its definition was lost with a boot.
+
+The warning lasts until the guest is started here or switched off, or until *fence-virtctl gate cancel*.
 
 # START LOCK
 
@@ -134,7 +163,7 @@ program _/usr/lib/fence-virt/goodbye_ does the same as the service.
 *fence-virtctl gate open --force* opens the gate without the other hosts. Follow "Overriding the gate" in _runbook.md_, because
 they must first stop treating this host as down.
 
-Held autostart domains then start, unless they were last seen running on another host. Held restarts and images in doubt still
+Held autostart domains then start, unless they were last seen running on another host; the command waits up to 30 seconds for that. Held restarts and images in doubt still
 wait. There are three other ways to open the gate:
 
 - Disable the socket. The gate is lifted for as long as the socket is disabled.
@@ -157,7 +186,14 @@ _/run/fence-virt-gate/doubt_
 	Exists while fence records are awaited, and names the hosts.
 
 _/run/fence-virt-hook/held/UUID_, _/var/lib/fence-virt-hook/held/UUID_
-	A held start. The second is for those that libvirt would not repeat after a boot.
+	The record of a start. The second is for those that libvirt would not repeat after a boot.
+
+_/var/lib/fence-virt-hook/dropped/UUID_
+	A start that was given up.
+
+_/var/lib/fence-virt-hook/started/UUID_
+	Its modification time is that of the domain's last start on this host. _HASH.name_ is the same for its name.
+	_/run/fence-virt-hook/started_ has those of this boot, as _CLOCK_BOOTTIME_.
 
 _/var/lib/fence-virt-hook/fenced/HASH_
 	Its modification time is that of the last fence of the domain whose UUID has this hash. Images older than the file _all_ are

@@ -11,7 +11,8 @@ units += ['listen/arm.path', 'listen/arm.service.in', 'listen/callback.service.d
           'listen/dial@.service.in', 'listen/listen@.service.d', 'listen/listen@.service.in', 'listen/listen@multicast.service.d',
           'listen/listen@multicast.socket', 'listen/listen@serial.service.d', 'listen/listen@serial.socket', 'listen/listen@tcp.socket',
           'listen/listen@vsock.socket', 'listen/reattach.service.in', 'listen/vm@.service.in', 'listen/vm@.socket']
-units += ['peers/gate.path', 'peers/gate.service.d', 'peers/gate.service.in', 'peers/start.path', 'peers/start.service.in']
+units += ['peers/gate.path', 'peers/gate.service.d', 'peers/gate.service.in', 'peers/start.path', 'peers/start.service.d',
+          'peers/start.service.in']
 gate_units = ['fence-virt-start.service']
 helper_sockets = ['fence-virt-change.socket']
 channel_inspectors = ['fence-virt-reattach.service']

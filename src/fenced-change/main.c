@@ -127,7 +127,7 @@ static int serve_request(const ChangeRequest *request, IpcFraming framing, virCo
                 log_info("Asked to %s domain %s%s: %s", change_describe((ChangeKind) request->kind),
                         request->uuid,
                         request->kind == CHANGE_KILL_FOR_REBOOT || request->kind == CHANGE_SIGNAL_FOR_REBOOT
-                                ? " for a reboot"
+                                ? " and to keep its definition"
                                 : "",
                         reply.message[0] ? reply.message : "done");
         if (reply.error != 0 && *connection && virConnectIsAlive(*connection) != 1)

@@ -57,10 +57,46 @@ static int start_domain(const char *name, const Target *target, const char *how)
         return 0;
 }
 
+typedef struct Search {
+        const char *text;
+        HeldStart found;
+} Search;
+
+static void match_held(const HeldStart *held, void *userdata) {
+        Search *search = userdata;
+
+        if (streq(held->name, search->text) || uuid_equal(held->uuid, search->text))
+                search->found = *held;
+}
+
+static void match_dropped(const DroppedStart *dropped, void *userdata) {
+        match_held(&dropped->held, userdata);
+}
+
+/* Only we have its definition. */
+static int create_transient(const HeldStart *held) {
+        _cleanup_(virConnectClosep) virConnectPtr connection =
+                libvirt_initialize() < 0 ? NULL : virConnectOpen("qemu:///system");
+        const ChangeReply reply = connection ? change_domain(connection, &(ChangeContext){ DEFINITIONS_DIR },
+                                                       CHANGE_START, held->uuid)
+                                             : change_libvirt_failed();
+
+        if (reply.error != 0)
+                return log_error_errno(EIO, "Failed to start %s: %s.%s", held->name, reply.message,
+                        reply.error == VIR_ERR_NO_DOMAIN ? " Use virsh create." : "");
+        (void) dropped_remove(held->uuid);
+        log_notice("%s has booted.", held->name);
+        return 0;
+}
+
 int gate_boot_domain(const char *name) {
         _cleanup_(target_done) Target before = {}, target = {};
-        int r = find_startable(name, &before);
+        Search search = { name };
 
+        dropped_each(match_dropped, &search);
+        if (search.found.is_transient)
+                return create_transient(&search.found);
+        int r = find_startable(name, &before);
         if (r < 0)
                 return r;
         /* The child that moves the image must not share a connection. */
@@ -87,32 +123,21 @@ int gate_resume_domain(const char *name) {
                         name);
         int lease = start_lease_begin(GATE_RESUMING_DIR, target.gate.uuid, 0);
         if (lease < 0)
-                return log_error_errno(errno, "Failed to write to " GATE_RESUMING_DIR ": %m");
+                return log_error_errno(lease, "Failed to write to " GATE_RESUMING_DIR ": %m");
         r = start_domain(name, &target, "resumed");
         start_lease_end(GATE_RESUMING_DIR, target.gate.uuid, lease);
         return r;
 }
 
-typedef struct Search {
-        const char *text;
-        char uuid[DOMAIN_UUID_SIZE];
-} Search;
-
-static void match_held(const HeldStart *held, void *userdata) {
-        Search *search = userdata;
-
-        if (streq(held->name, search->text) || uuid_equal(held->uuid, search->text))
-                COPY_STRING(search->uuid, held->uuid);
-}
-
 int gate_cancel_start(const char *name) {
         Search search = { name };
 
+        dropped_each(match_dropped, &search);
         held_each(match_held, &search);
-        if (!search.uuid[0])
+        if (search.found.kind == HELD_NONE)
                 return log_error_errno(
                         ENOENT, "No start of %s is held. For a list, run: fence-virtctl gate", name);
-        int r = held_remove(search.uuid);
+        int r = held_remove(search.found.uuid);
         if (r < 0)
                 return log_error_errno(r, "Failed to cancel the start of %s: %m", name);
         log_notice("The held start of %s is cancelled.", name);

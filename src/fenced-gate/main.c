@@ -14,12 +14,12 @@
 enum { QUEUEING_MSEC = 300 };
 
 /* fence-virt-start.path sees only the domains that were held in this boot. */
-static void hand_over(void) {
+static bool hand_over(void) {
         _cleanup_(systemd_freep) Systemd *systemd = NULL;
 
-        if (gate_has_unfinished_work() &&
-                systemd_connect(SYSTEMD_SOCKET, now_monotonic() + USEC_PER_SEC, &systemd) >= 0)
-                (void) systemd_start(systemd, "fence-virt-start.service", false);
+        return gate_has_unfinished_work() &&
+               systemd_connect(SYSTEMD_SOCKET, now_monotonic() + USEC_PER_SEC, &systemd) >= 0 &&
+               systemd_start(systemd, "fence-virt-start.service", false) >= 0;
 }
 
 static int open_by_override(const Gate *gate) {
@@ -30,8 +30,8 @@ static int open_by_override(const Gate *gate) {
                 if (r < 0)
                         return r;
         }
-        gate_start_by_override();
-        hand_over();
+        if (hand_over())
+                gate_await_automatic_starts();
         return 0;
 }
 
@@ -87,7 +87,7 @@ static int run(const char *verb) {
         if (streq(verb, "open")) {
                 int r = gate_open(false);
 
-                hand_over();
+                (void) hand_over();
                 return r;
         }
         if (streq(verb, "start")) {

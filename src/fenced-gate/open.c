@@ -15,9 +15,9 @@
 
 /* The autostart of a host that was down begins when its gate opens, and so after the fences of that time. */
 static bool precedes(const HeldStart *held, const FenceList *list) {
-        if (held->kind != HELD_RESTART)
+        if (held_is_automatic(held))
                 return gate_is_open() && !list->was_owed;
-        uint64_t usec = held_time(held->uuid);
+        uint64_t usec = held->accepted_usec;
         return !list->was_owed || usec <= list->usec || usec > clock_usec(CLOCK_REALTIME);
 }
 

@@ -1,379 +1,421 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Makes the held starts (held-start.h). Runs apart from open.c, since a start can take minutes. */
+#include "start.h"
 
 #include "basic/ellipsize.h"
 #include "basic/file-io.h"
 #include "basic/log.h"
+#include "basic/marker.h"
 #include "basic/text-file.h"
 #include "gate/held-start.h"
+#include "gate/start-domain.h"
 #include "gate/start-lock.h"
 #include "images.h"
 #include "ipc/host-command.h"
-#include "protocol/wire.h"
-#include "qemu/domain-files.h"
+#include "qemu/destroy.h"
+#include "qemu/domain-lock.h"
+#include "qemu/hook-state.h"
 #include "qemu/migration-state.h"
-#include "qemu/pid-file.h"
-#include "verbs.h"
-#include "worker/intent-log.h"
+#include "qemu/procfs.h"
 
 #include <poll.h>
-#include <sys/file.h>
-#include <sys/stat.h>
 
-#define RETRY_USEC (2 * USEC_PER_SEC)
-/* After each start that libvirt fails, the pause doubles up to this. */
-#define RETRY_MAX_USEC (64 * USEC_PER_SEC)
-#define LOCKED_BY_PEER "another host holds its start lock."
-enum { POLL_MSEC = 200, PERMISSION_SEC = 15, HELD_MAX = 16384 };
-
-typedef enum NextStep { STEP_LATER = 0, STEP_START, STEP_FINISHED } NextStep;
-
-typedef struct Held {
-        HeldStart start;
-        uint64_t retry_usec, pause_usec;
-        bool is_listed; /* in this round */
-        bool stuck; /* finished, but its marker cannot be removed */
-} Held;
+#define CLEANUP_POLL_USEC (5 * USEC_PER_MSEC)
+#define POLL_USEC         (100 * USEC_PER_MSEC)
+/* At least this long between two questions to the other hosts, and between two attempts to move an image or to remove a record. */
+#define PAUSE_USEC (2 * USEC_PER_SEC)
+/* See VERSION_EXIT_RACE_FIXED. A QEMU that has ended later than YOUNG_USEC after its start is no victim of that. */
+#define SURVIVES_USEC (100 * USEC_PER_MSEC)
+#define YOUNG_USEC    USEC_PER_SEC
+enum { PERMISSION_SEC = 15 };
 
 typedef struct Starter {
-        Held *list;
-        size_t n;
-        bool override; /* do not ask the executor */
+        HeldStart held;
+        HeldReport report;
+        StartFacts facts;
+        TimedCall *connecting; /* owns `connection` */
+        virConnectPtr connection;
+        char peers_reply[HELD_REASON_SIZE];
 } Starter;
 
-static const char *name_of(const Held *held) {
-        return held->start.name[0] ? held->start.name : held->start.uuid;
+static const char *name_of(const HeldStart *held) {
+        return held->name[0] ? held->name : held->uuid;
 }
 
-static const char *kind_of(const Held *held) {
-        return held->start.kind == HELD_RESTART ? "rebooted" : "autostart";
+static const char *kind_of(const HeldStart *held) {
+        return held->kind == HELD_RESTART ? "rebooted " : held->kind == HELD_ON ? "" : "autostart ";
 }
 
-static void set_reason(Held *held, const char *reason) {
-        if (strncmp(held->start.reason, reason, sizeof(held->start.reason) - 1) == 0)
-                return;
-        log_notice("Not starting the domain %s yet: %s", name_of(held), reason);
-        COPY_STRING(held->start.reason, reason);
-        held_set_reason(&held->start);
+static bool is_current(const Starter *s) {
+        return held_read(s->held.uuid).id == s->held.id;
 }
 
-static NextStep postpone(Held *held, const char *reason) {
-        set_reason(held, reason);
-        /* Two hosts that have locked each other out must not try again together. */
-        held->retry_usec = now_monotonic() + RETRY_USEC + clock_usec(CLOCK_REALTIME) * 7919 % RETRY_USEC;
-        return STEP_LATER;
+static int open_qemu(const HeldStart *held, pid_t *ret_pid) {
+        const QemuDomain qemu = qemu_domain(held->name, held->uuid);
+
+        return qemu_pidfd_open(&qemu, ret_pid);
 }
 
-static NextStep abandon(const Held *held, const char *reason) {
-        log_warning("Not starting the %s domain %s: %s", kind_of(held), name_of(held), reason);
-        return STEP_FINISHED;
+/* The facts */
+
+static bool is_cleaning_up(const HeldStart *held) {
+        return qemu_cleanup_is_pending(held->name) || destroy_is_pending(held->uuid);
 }
 
-static NextStep seen_elsewhere(const Held *held) {
-        return abandon(held, "it was last seen running on another host.");
+static bool was_seen_elsewhere(const HeldStart *held) {
+        _cleanup_free_ char *permit = marker_read(GATE_DIR, GATE_OPEN);
+
+        return (permit && text_has_line(permit, "running ", held->uuid)) ||
+               held_was_seen_elsewhere(held->uuid, held->name);
 }
 
-static NextStep use_last_knowledge(const Held *held) {
-        if (now_boottime() < held->start.alone_until_usec)
-                return STEP_START;
-        if (held->start.alone_until_usec > 0)
-                return abandon(held,
-                        "too much time has passed, and another host may have started it. If it runs nowhere, use virsh start.");
-        if (held->start.kind == HELD_RESTART)
-                return abandon(held,
-                        "this host cannot ask the others any more. If it runs nowhere, use virsh start.");
-        return held_was_seen_elsewhere(held->start.uuid, held->start.name) ? seen_elsewhere(held)
-                                                                           : STEP_START;
-}
-
-static NextStep ask_executor(Held *held, uint64_t *ret_expiry_usec) {
-        HostCommand command = { HOST_START };
-        HostReply reply;
-
-        if (snprintf(command.name, sizeof(command.name), "%s %s", held->start.uuid, held->start.name) >=
-                (int) sizeof(command.name))
-                return abandon(held, "its name is too long. Start it with virsh.");
-        if (host_command(&command, PERMISSION_SEC, &reply) < 0)
-                return postpone(
-                        held, EXECUTOR_UNIT " does not reply. Start that unit, or the domain with virsh.");
-        if (reply.error == EOPNOTSUPP) /* the executor of an earlier release */
-                return use_last_knowledge(held);
-        if (reply.error == EEXIST)
-                return abandon(held, reply.text);
-        if (reply.error != 0)
-                return postpone(held, reply.text);
-        if (!text_take_number(&(char *){ reply.text }, UINT64_MAX, ret_expiry_usec))
-                return postpone(
-                        held, "the reply of " EXECUTOR_UNIT " is invalid. Start the domain with virsh.");
-        return STEP_START;
-}
-
-static bool is_locked_by_peer(const Held *held) {
+static bool is_locked_by_peer(const HeldStart *held) {
         _cleanup_close_ int dir = open(INTENT_LOG_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
-        return dir >= 0 && start_lock_is_held(dir, held->start.uuid);
+        return dir >= 0 && start_lock_is_held(dir, held->uuid);
 }
 
-static NextStep check_image(Held *held) {
+static void observe_site(StartFacts *f) {
+        _cleanup_(gate_done) Gate gate = {};
+
+        f->has_gate = gate_load(&gate);
+        f->gate_is_open = gate_is_open();
+        f->gate_is_overridden = gate_is_overridden();
+        f->has_peers =
+                f->has_gate || path_may_exist(CLUSTER_SOCKET_PATH) || path_may_exist(AMQP_SOCKET_PATH);
+        f->hook_is_active = hook_report_read(HOOK_REPORT_PATH).state == HOOK_ACTIVE;
+}
+
+static void observe(Starter *s) {
+        const HeldStart *held = &s->held;
+        const StartProgress *progress = &s->report.progress;
+        const QemuDomain qemu = qemu_domain(held->name, held->uuid);
+        StartFacts *f = &s->facts;
+
+        observe_site(f);
+        f->may_be_fenced = doubt_covers(held->uuid, held->accepted_usec);
+        f->was_seen_elsewhere = held_is_automatic(held) && was_seen_elsewhere(held);
+        f->has_departed = migration_state_is_unaccounted(&marker_paths, held->uuid);
+        f->is_locked_by_peer = is_locked_by_peer(held);
+        /* In the order of an instance's life, so that one cannot pass unseen. */
+        _cleanup_close_ int pidfd = open_qemu(held, &(pid_t){ 0 });
+        f->has_qemu = pidfd >= 0;
+        f->is_cleaning_up = is_cleaning_up(held);
+        f->hook_runs = held->name[0] && !f->is_cleaning_up && f->daemon == START_DAEMON_ANSWERS &&
+                       qemu_hook_runs(&qemu, HOOKS_ALL);
+        f->has_started = progress->n_attempts > 0
+                                 ? held_has_instance_since(held->uuid, held->name, progress->attempt_usec)
+                                 : held_instance_age(held->uuid, held->name) < held_age(held);
+        f->now_usec = now_boottime();
+}
+
+static void disconnect(Starter *s) {
+        s->connection = NULL;
+        s->connecting = timed_call_free(s->connecting);
+}
+
+static int call_connect(LibvirtCall *call) {
+        call->connection = connection_open(call->uri, false);
+        return call->connection ? 0 : -1;
+}
+
+/* A daemon that hangs gets only one connection, which it accepts when it recovers. */
+static void connect_to_libvirt(Starter *s) {
+        if (s->connection && virConnectIsAlive(s->connection) != 1)
+                disconnect(s);
+        if (!s->connecting)
+                s->connecting =
+                        timed_call_start(call_connect, &(LibvirtCall){ .uri = (char *) "qemu:///system" });
+        const LibvirtCall *answer = timed_call_wait(s->connecting, now_monotonic() + POLL_USEC);
+        s->connection = answer ? answer->connection : NULL;
+        if (answer && !s->connection)
+                disconnect(s);
+        s->facts.daemon = s->connection ? START_DAEMON_ANSWERS : START_DAEMON_SILENT;
+}
+
+static ImageState judge_image(const HeldStart *held) {
         GateDomain domain = { .fenceable = true };
+
+        COPY_STRING(domain.uuid, held->uuid);
+        return image_state(held->name, &domain);
+}
+
+static void look_up(Starter *s) {
+        start_look_up(s->connection, &s->held, &s->facts);
+        /* The file has the domain's name, so it may be that of its replacement. */
+        s->facts.was_edited = s->facts.domain != START_DOMAIN_REPLACED &&
+                              stored_definition_has_changed(s->held.name, s->held.accepted_usec);
+        s->facts.image = judge_image(&s->held);
+}
+
+static void set_image_aside(Starter *s) {
+        (void) images_set_aside(s->held.name, false);
+        s->facts.image = judge_image(&s->held);
+        s->facts.image_stays = true;
+}
+
+static StartPeers ask_executor(Starter *s) {
+        uint64_t age_msec = held_age(&s->held) / USEC_PER_MSEC;
+        HostCommand command = { HOST_START, age_msec < UINT32_MAX ? (uint32_t) age_msec : UINT32_MAX };
+        HostReply reply;
+
+        /* No request can name a domain whose name is cut off here. */
+        (void) snprintf(command.name, sizeof(command.name), "%s %.218s", s->held.uuid, name_of(&s->held));
+        if (host_command(&command, PERMISSION_SEC, &reply) < 0) {
+                COPY_STRING(s->peers_reply,
+                        EXECUTOR_UNIT " does not reply. Start that unit, or the domain with virsh.");
+                return START_PEERS_WAIT;
+        }
+        COPY_STRING(s->peers_reply, reply.text);
+        if (reply.error != 0)
+                return reply.error == EOPNOTSUPP ? START_PEERS_UNSUPPORTED
+                       : reply.error == EEXIST   ? START_PEERS_HAVE_RUN_IT
+                                                 : START_PEERS_WAIT;
+        if (text_take_number(&(char *){ reply.text }, UINT64_MAX, &s->facts.lock_expiry_usec))
+                return START_PEERS_GRANT;
+        COPY_STRING(
+                s->peers_reply, "the reply of " EXECUTOR_UNIT " is invalid. Start the domain with virsh.");
+        return START_PEERS_WAIT;
+}
+
+/* The reports */
+
+/* That of a hook ends with its output. */
+static int length_without_newline(const char *error) {
+        size_t n = strlen(error);
+
+        return (int) (n > 0 && error[n - 1] == '\n' ? n - 1 : n);
+}
+
+/* error: libvirt's for an attempt that has just failed, or NULL. */
+static void explain(
+        const Starter *s, StartCause cause, const char *error, char ret[static HELD_REASON_SIZE]) {
+        bool has_waited = s->report.reason[0];
         char doubt[DOUBT_TEXT_SIZE];
 
-        COPY_STRING(domain.uuid, held->start.uuid);
-        ImageState state = image_state(held->start.name, &domain);
-        if (state == IMAGE_OUTDATED && !images_set_aside(held->start.name, false))
-                return postpone(held,
-                        "its managed save image is outdated, and cannot be set aside. Delete it with virsh managedsave-remove.");
-        if (state != IMAGE_IN_DOUBT)
-                return STEP_START;
-        image_explain_doubt(held->start.name, doubt);
-        return postpone(held, doubt);
-}
-
-/* An off request may have cancelled the restart while this host was down. */
-static NextStep check_records(Held *held) {
-        char cause[DOUBT_CAUSE_SIZE], reason[sizeof(held->start.reason)];
-
-        if (held->start.kind != HELD_RESTART || !doubt_covers(held->start.uuid, held_time(held->start.uuid)))
-                return STEP_START;
-        doubt_explain(cause);
-        (void) snprintf(reason, sizeof(reason),
-                "it may have been switched off since, and %s. To start it regardless, use virsh start.",
-                cause);
-        return postpone(held, reason);
-}
-
-/* The override lets this host's own domains start without the other hosts. A reboot needs its lock as long as there are any. */
-static bool asks_peers(const Starter *starter, const Held *held) {
-        _cleanup_(gate_done) Gate gate = {};
-
-        if (held->start.kind == HELD_RESTART)
-                return path_may_exist(CLUSTER_SOCKET_PATH) || path_may_exist(AMQP_SOCKET_PATH) ||
-                       gate_load(&gate);
-        return gate_load(&gate) && !(starter->override || gate_is_overridden());
-}
-
-static NextStep decide(const Starter *starter, Held *held, uint64_t *ret_expiry_usec) {
-        _cleanup_free_ char *permit = NULL;
-
-        if (check_image(held) != STEP_START || check_records(held) != STEP_START)
-                return STEP_LATER;
-        if (text_file_read(GATE_DIR "/" GATE_OPEN, &permit) >= 0 &&
-                text_has_line(permit, "running ", held->start.uuid))
-                return seen_elsewhere(held);
-        if (is_locked_by_peer(held))
-                return postpone(held, LOCKED_BY_PEER);
-        NextStep step =
-                asks_peers(starter, held) ? ask_executor(held, ret_expiry_usec) : use_last_knowledge(held);
-        if (step == STEP_START && migration_state_is_unaccounted(&marker_paths, held->start.uuid))
-                return abandon(held,
-                        "it has migrated away, and no connected host has reported its arrival. If it runs nowhere, use virsh start.");
-        return step;
-}
-
-static NextStep start(Held *held, virConnectPtr connection, uint64_t expiry_usec) {
-        const char *uuid = held->start.uuid;
-        char reason[sizeof(held->start.reason)];
-
-        int lease = start_lease_begin(GATE_LEASE_DIR, uuid, expiry_usec);
-        /* Again, for a lock that was taken before the lease could prevent that. */
-        if (is_locked_by_peer(held)) {
-                start_lease_end(GATE_LEASE_DIR, uuid, lease);
-                return postpone(held, LOCKED_BY_PEER);
+        switch (cause) {
+        case START_CAUSE_INTERRUPTED:
+        case START_CAUSE_FAILED:
+                if (error)
+                        ellipsize(ret, HELD_REASON_SIZE, "%s %.*s", start_cause_text(cause),
+                                length_without_newline(error), error);
+                else
+                        memcpy(ret, s->report.reason, HELD_REASON_SIZE);
+                break;
+        case START_CAUSE_IMAGE_IN_DOUBT:
+                image_explain_doubt(s->held.name, ret);
+                break;
+        case START_CAUSE_MAY_BE_OFF:
+                doubt_explain(doubt);
+                ellipsize(ret, HELD_REASON_SIZE,
+                        "it may have been switched off since, and %s. To start it regardless, use virsh start.",
+                        doubt);
+                break;
+        case START_CAUSE_TOO_LATE:
+                ellipsize(ret, HELD_REASON_SIZE,
+                        "%s %s%s%sIf no other host runs these guests, set OnlyHost=yes.",
+                        start_cause_text(cause), has_waited ? "Until then, " : "",
+                        has_waited ? s->report.reason : "",
+                        !has_waited                                             ? ""
+                        : s->report.reason[strlen(s->report.reason) - 1] == '.' ? " "
+                                                                                : ". ");
+                break;
+        case START_CAUSE_PEERS:
+        case START_CAUSE_ELSEWHERE:
+                memcpy(ret, s->peers_reply, HELD_REASON_SIZE);
+                break;
+        default:
+                ellipsize(ret, HELD_REASON_SIZE, "%s", start_cause_text(cause));
         }
-        ChangeReply reply = held->start.kind == HELD_RESTART
-                                    ? change_domain(connection, &(ChangeContext){ DEFINITIONS_DIR },
-                                              CHANGE_RESTART, uuid)
-                                    : change_domain(connection, &(ChangeContext){}, CHANGE_START, uuid);
-        start_lease_end(GATE_LEASE_DIR, uuid, lease);
-        if (reply.error == 0) {
-                log_info("Started the %s domain %s.", kind_of(held), name_of(held));
-                return STEP_FINISHED;
+        utf8_make_printable(ret, strlen(ret));
+}
+
+static void log_report(const Starter *s) {
+        const StartProgress *progress = &s->report.progress;
+
+        if (progress->stage == START_STAGE_DROPPED)
+                log_warning("Not starting the %sdomain %s: %s", kind_of(&s->held), name_of(&s->held),
+                        s->report.reason);
+        else if (progress->stage == START_STAGE_DONE && progress->n_attempts > 0)
+                log_info("Started the %sdomain %s.", kind_of(&s->held), name_of(&s->held));
+        else if (progress->stage == START_STAGE_WAITING &&
+                 (start_cause_class(progress->cause) == START_WAITS_LONG ||
+                         progress->cause == START_CAUSE_INTERRUPTED))
+                log_notice("Not starting the domain %s yet: %s", name_of(&s->held), s->report.reason);
+        else
+                log_debug("Start of the domain %s: %s", name_of(&s->held), s->report.reason);
+}
+
+static void report(Starter *s, StartProgress progress, const char *error) {
+        HeldReport next = { progress };
+        const StartProgress *last = &s->report.progress;
+
+        if (progress.stage != START_STAGE_DONE)
+                explain(s, progress.cause, error, next.reason);
+        bool is_news = progress.stage != last->stage || !streq(next.reason, s->report.reason);
+        if (!is_news && progress.cause == last->cause)
+                return;
+        s->report = next;
+        held_report_write(&s->held, &s->report);
+        if (is_news)
+                log_report(s);
+}
+
+/* The steps */
+
+static bool has_survived(const HeldStart *held, unsigned long version, pid_t *ret_pid) {
+        _cleanup_close_ int pidfd = open_qemu(held, ret_pid);
+        uint64_t age_usec = held_instance_age(held->uuid, held->name);
+
+        if (pidfd >= 0)
+                return version >= VERSION_EXIT_RACE_FIXED || !process_exits_within(pidfd, SURVIVES_USEC);
+        if (pidfd != -ENOENT && pidfd != -ESRCH)
+                return true; /* the check has failed */
+        return age_usec > YOUNG_USEC && age_usec < held_age(held);
+}
+
+static StartResult ask_libvirt_to_start(Starter *s, ChangeReply *ret_reply, pid_t *ret_pid) {
+        unsigned long version = 0;
+
+        (void) virConnectGetLibVersion(s->connection, &version);
+        *ret_reply = change_domain(s->connection,
+                &(ChangeContext){ held_is_automatic(&s->held) ? NULL : DEFINITIONS_DIR },
+                s->held.kind == HELD_RESTART ? CHANGE_RESTART : CHANGE_START, s->held.uuid);
+        StartResult result = start_result_of(ret_reply, virConnectIsAlive(s->connection) == 1, version);
+        if (result != START_RESULT_STARTED || has_survived(&s->held, version, ret_pid))
+                return result;
+        *ret_reply = change_refuse(VIR_ERR_OPERATION_FAILED,
+                "QEMU exited immediately after starting; see /var/log/libvirt/qemu/%s.log", s->held.name);
+        return START_RESULT_INTERRUPTED;
+}
+
+/* An off request and a peer's lock write first, and then look for the lease. */
+static void attempt(Starter *s, uint64_t expiry_usec) {
+        const StartProgress before = s->report.progress;
+        StartResult result = START_RESULT_REFUSED;
+        ChangeReply reply = {};
+        pid_t pid = 0;
+
+        int lease = start_lease_begin(GATE_LEASE_DIR, s->held.uuid, expiry_usec);
+        if (lease < 0)
+                reply = change_refuse(
+                        VIR_ERR_SYSTEM_ERROR, "cannot write to " GATE_LEASE_DIR ": %s", strerror(-lease));
+        if (is_current(s) && !is_locked_by_peer(&s->held)) {
+                StartProgress begun = start_attempt_begin(before, now_boottime());
+
+                if (s->facts.image != IMAGE_NONE)
+                        begun.cause = START_CAUSE_RESUMING;
+                report(s, begun, NULL);
+                if (lease >= 0)
+                        result = ask_libvirt_to_start(s, &reply, &pid);
+                StartProgress after =
+                        start_attempt_end(&s->held, s->report.progress, result, now_boottime());
+                after.pid = pid;
+                report(s, after, reply.message);
         }
-        if (!held_exists(uuid)) /* it was cancelled, or someone else has started it */
-                return STEP_LATER;
-        if (reply.error == VIR_ERR_NO_DOMAIN)
-                return abandon(held, reply.message);
-        ellipsize(reason, sizeof(reason), "the last attempt has failed: %s", reply.message);
-        (void) postpone(held, reason);
-        held->retry_usec += held->pause_usec;
-        held->pause_usec = held->pause_usec == 0               ? RETRY_USEC
-                           : held->pause_usec < RETRY_MAX_USEC ? 2 * held->pause_usec
-                                                               : RETRY_MAX_USEC;
-        return STEP_LATER;
+        start_lease_end(GATE_LEASE_DIR, s->held.uuid, lease);
 }
 
-/* A worker is killing or starting the domain, and decides whether its start stays held. */
-static bool is_being_changed(const Held *held) {
-        IntentRecord record;
-
-        intent_log_peek(INTENT_LOG_DIR, held->start.uuid, &record);
-        return record.phase == INTENT_KILL || record.phase == INTENT_START;
+static void sleep_for(uint64_t usec) {
+        (void) poll(NULL, 0, (int) (usec / USEC_PER_MSEC));
 }
 
-/* After a kill, libvirt takes a while to notice the exit. */
-static bool has_qemu(const Held *held) {
-        const QemuDomain qemu = qemu_domain(held->start.name, held->start.uuid);
-        _cleanup_close_ int pidfd = qemu_pidfd_open(&qemu, &(pid_t){ 0 });
+static void wait_for_change(Starter *s, StartCause cause) {
+        bool is_costly = cause == START_CAUSE_PEERS || cause == START_CAUSE_LOCKED ||
+                         cause == START_CAUSE_IMAGE_STAYS || cause == START_CAUSE_IMAGE_IN_DOUBT ||
+                         cause == START_CAUSE_MAY_BE_OFF;
+        /* Two hosts that have locked each other out must not try again together. */
+        uint64_t end_usec = now_monotonic() +
+                            (is_costly && s->held.permit != PERMIT_KILL
+                                            ? PAUSE_USEC + clock_usec(CLOCK_REALTIME) * 7919 % PAUSE_USEC
+                                            : POLL_USEC);
 
-        return pidfd >= 0;
-}
-
-static NextStep try_to_start(const Starter *starter, Held *held) {
-        uint64_t expiry_usec = 0;
-        int autostart = 1;
-
-        if (is_being_changed(held))
-                return postpone(held, "a fence request for it is in progress.");
-        _cleanup_(virConnectClosep) virConnectPtr connection = virConnectOpen("qemu:///system");
-        _cleanup_domain_ virDomainPtr domain =
-                connection ? virDomainLookupByUUIDString(connection, held->start.uuid) : NULL;
-        bool is_undefined = !domain && connection && virGetLastErrorCode() == VIR_ERR_NO_DOMAIN;
-
-        if (is_undefined && held->start.kind != HELD_RESTART)
-                return STEP_FINISHED;
-        if (!is_undefined && (!domain || (held->start.kind == HELD_AUTOSTART &&
-                                                 virDomainGetAutostart(domain, &autostart) < 0)))
-                return postpone(held, "libvirt does not answer.");
-        if (domain)
-                COPY_STRING(held->start.name, virDomainGetName(domain));
-        bool is_active = domain && virDomainIsActive(domain) == 1;
-        if (is_active && !has_qemu(held))
-                return postpone(held, "libvirt reports it as running, but it has no QEMU.");
-        if (!autostart || is_active)
-                return is_being_changed(held) ? STEP_LATER : STEP_FINISHED;
-        NextStep step = decide(starter, held, &expiry_usec);
-        return step == STEP_START && held_exists(held->start.uuid) ? start(held, connection, expiry_usec)
-                                                                   : step;
-}
-
-static Held *find_held(const Starter *starter, const char *uuid) {
-        for (size_t i = 0; i < starter->n; i++)
-                if (streq(starter->list[i].start.uuid, uuid))
-                        return &starter->list[i];
-        return NULL;
-}
-
-static void remember(const HeldStart *start, void *userdata) {
-        Starter *starter = userdata;
-        Held *held = find_held(starter, start->uuid);
-
-        if (held && held->start.kind == start->kind) {
-                held->start.alone_until_usec =
-                        start->alone_until_usec; /* it may be that of a later reboot */
-                held->is_listed = true;
+        if (cause == START_CAUSE_NO_LIBVIRT && s->connecting && !s->connection)
+                return; /* connect_to_libvirt() waits */
+        if (start_cause_class(cause) == START_WAITS_LONG || cause == START_CAUSE_NO_LIBVIRT)
+                disconnect(s);
+        if (cause == START_CAUSE_CLEANUP && s->facts.is_cleaning_up) {
+                while (now_monotonic() < end_usec && is_cleaning_up(&s->held))
+                        sleep_for(CLEANUP_POLL_USEC);
                 return;
         }
-        if (!held) {
-                Held *list =
-                        starter->n < HELD_MAX ? array_grow(starter->list, starter->n, sizeof(*list)) : NULL;
-                if (!list)
-                        return;
-                starter->list = list;
-                held = &list[starter->n++];
-        }
-        /* The worker has just tried a restart, and its request may still be checking the other hosts. */
-        *held = (Held){ *start, .retry_usec = start->kind == HELD_RESTART ? now_monotonic() + RETRY_USEC : 0,
-                .is_listed = true };
-        int r = held_store(start);
-        if (r < 0)
-                log_warning_errno(r,
-                        "Failed to write to " GATE_HELD_ONCE_DIR
-                        ": %m. A boot would cancel the restart of %s.",
-                        start->name);
+        do
+                sleep_for(POLL_USEC);
+        while (now_monotonic() < end_usec && is_current(s));
 }
 
-static void collect(Starter *starter) {
-        size_t n = 0;
+static void close_record(Starter *s) {
+        const StartProgress *progress = &s->report.progress;
+        /* The requester of an "on" is told. But Pacemaker ignores that within a reboot. */
+        bool is_shown = progress->stage == START_STAGE_DROPPED &&
+                        start_cause_class(progress->cause) == START_IS_GIVEN_UP &&
+                        (s->held.kind != HELD_ON || progress->cause == START_CAUSE_TOO_LATE);
+        int r;
 
-        held_each(remember, starter);
-        for (size_t i = 0; i < starter->n; i++)
-                if (TAKE(starter->list[i].is_listed, false))
-                        starter->list[n++] = starter->list[i];
-        starter->n = n;
+        /* The status reads the record meanwhile. */
+        for (bool has_failed = false;
+                is_shown && is_current(s) && (r = dropped_add(&s->held, s->report.reason)) < 0;
+                sleep_for(PAUSE_USEC))
+                if (!TAKE(has_failed, true))
+                        log_warning_errno(r, "Failed to write to " GATE_DROPPED_DIR ", retrying: %m");
+        /* An off request or a start has come between. */
+        if (is_shown && !is_current(s))
+                (void) dropped_remove(s->held.uuid);
+        for (bool has_failed = false; (r = held_remove_exactly(&s->held)) < 0; sleep_for(PAUSE_USEC))
+                if (!TAKE(has_failed, true))
+                        log_error_errno(r, "Failed to remove the held start of %s: %m", name_of(&s->held));
 }
 
-/* Any file makes fence-virt-start.path start us again. */
-static void remove_strays(void) {
-        _cleanup_(closedirp) DIR *dir = opendir(GATE_HELD_DIR);
+static void serve_record(Starter *s) {
+        while (is_current(s)) {
+                observe(s);
+                const StartStep step = start_decide(&s->held, &s->report.progress, &s->facts);
 
-        for (const struct dirent *entry; dir && (entry = readdir(dir));)
-                if (entry->d_name[0] != '.' && !wire_is_uuid(entry->d_name) && !strchr(entry->d_name, '~'))
-                        (void) unlinkat(dirfd(dir), entry->d_name, 0);
-}
-
-static bool may_start(void) {
-        _cleanup_(gate_done) Gate gate = {};
-
-        return gate_is_open() || !gate_load(&gate);
-}
-
-/* Returns false if no domain is held. */
-static bool start_due(Starter *starter) {
-        /* The override runs beside fence-virt-start.service. */
-        _cleanup_close_ int lock = open(GATE_LEASE_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-
-        if (lock >= 0)
-                (void) flock(lock, LOCK_EX);
-        collect(starter);
-        for (size_t i = 0; i < starter->n && may_start(); i++) {
-                Held *held = &starter->list[i];
-
-                if (held->stuck || now_monotonic() < held->retry_usec || !held_exists(held->start.uuid) ||
-                        try_to_start(starter, held) != STEP_FINISHED)
+                switch (step.kind) {
+                case START_STEP_CONNECT:
+                        connect_to_libvirt(s);
                         continue;
-                held->stuck = held_remove(held->start.uuid) < 0;
-        }
-        return starter->n > 0;
-}
-
-void gate_start_by_override(void) {
-        Starter starter = { .override = true };
-
-        (void) libvirt_initialize();
-        (void) images_retry_all();
-        (void) start_due(&starter);
-        free(starter.list);
-}
-
-static uint64_t marks_changed_usec(void) {
-        struct stat st;
-
-        return stat(GATE_OUTDATED_DIR, &st) < 0 ? 0 : timespec_usec(&st.st_mtim);
-}
-
-void gate_start_held(void) {
-        uint64_t retried_usec = 0, retry_usec = 0;
-        Starter starter = {};
-
-        (void) libvirt_initialize();
-        remove_strays();
-        for (;;) {
-                uint64_t changed_usec = marks_changed_usec();
-
-                if (changed_usec != retried_usec && now_monotonic() >= retry_usec) {
-                        if (images_retry_all())
-                                retried_usec = changed_usec;
-                        else
-                                retry_usec = now_monotonic() + RETRY_USEC;
-                }
-                if (!start_due(&starter) && marks_changed_usec() == retried_usec)
+                case START_STEP_LOOK_UP:
+                        look_up(s);
+                        continue;
+                case START_STEP_SET_ASIDE:
+                        set_image_aside(s);
+                        continue;
+                case START_STEP_ASK_PEERS:
+                        s->facts.peers = ask_executor(s);
+                        continue;
+                case START_STEP_ATTEMPT:
+                        attempt(s, step.expiry_usec);
                         break;
-                (void) poll(NULL, 0, POLL_MSEC);
+                case START_STEP_WAIT:
+                        report(s, start_note_step(s->report.progress, step), NULL);
+                        wait_for_change(s, step.cause);
+                        break;
+                case START_STEP_FINISH:
+                case START_STEP_DROP:
+                        if (s->report.progress.stage < START_STAGE_DONE)
+                                report(s, start_note_step(s->report.progress, step), NULL);
+                        close_record(s);
+                        return;
+                }
+                s->facts = (StartFacts){};
         }
-        free(starter.list);
 }
 
-static bool has_files(const char *directory) {
-        _cleanup_(closedirp) DIR *dir = opendir(directory);
-        const struct dirent *entry;
+void start_serve_domain(const char *uuid) {
+        Starter s = {};
 
-        while (dir && (entry = readdir(dir)))
-                if (!streq(entry->d_name, ".") && !streq(entry->d_name, ".."))
-                        return true;
-        return false;
-}
+        while ((s.held = held_read(uuid)).kind != HELD_NONE) {
+                int r = held_store(&s.held);
 
-bool gate_has_unfinished_work(void) {
-        return has_files(GATE_HELD_DIR) || has_files(GATE_HELD_ONCE_DIR) || has_files(GATE_OUTDATED_DIR);
+                if (r < 0)
+                        log_warning_errno(r,
+                                "Failed to write to " GATE_HELD_ONCE_DIR
+                                ": %m. A boot would cancel the restart of %s.",
+                                s.held.name);
+                (void) dropped_remove(uuid);
+                s.report = held_report_read(&s.held);
+                s.facts = (StartFacts){};
+                serve_record(&s);
+        }
 }

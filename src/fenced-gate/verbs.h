@@ -14,8 +14,8 @@ int gate_doubt_images(void);
 /* Starts the held domains once they may start, and sets aside the marked images. Returns when nothing is left to wait for. */
 void gate_start_held(void);
 bool gate_has_unfinished_work(void);
-/* One attempt of the same, without the executor. */
-void gate_start_by_override(void);
+/* Returns once that has made the automatic starts or found their obstacles, or after 30 seconds. */
+void gate_await_automatic_starts(void);
 
 /* The operator's decisions about the domain with this name. */
 int gate_boot_domain(const char *name);

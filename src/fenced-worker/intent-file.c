@@ -6,6 +6,7 @@
 #include "basic/names.h"
 #include "gate/held-start.h"
 #include "gate/start-lock.h"
+#include "ipc/change-protocol.h"
 #include "protocol/wire.h"
 
 #include <dirent.h>
@@ -13,8 +14,6 @@
 #include <stdio.h>
 #include <sys/file.h>
 #include <sys/stat.h>
-
-#define CANCELLED_SUFFIX ".nostart"
 
 enum { XML_MAX = 4 * 1024 * 1024, MARKER_NAME_SIZE = WORKER_UUID_SIZE + sizeof(UNDELIVERED_SUFFIX) };
 
@@ -55,10 +54,9 @@ static void remove_expired_files(const char *directory) {
                 bool is_idle = record.phase == INTENT_COMPLETED || record.phase == INTENT_NONE;
 
                 if (is_idle && !start_lock_is_held(dirfd(dir), entry->d_name) &&
-                        record.dead_usec + REPEAT_USEC < now_boottime()) {
+                        record.dead_usec + DEFINITION_KEEP_SEC * USEC_PER_SEC < now_boottime()) {
                         remove_marker(dirfd(dir), entry->d_name, UNDELIVERED_SUFFIX);
                         remove_marker(dirfd(dir), entry->d_name, START_LOCK_SUFFIX);
-                        remove_marker(dirfd(dir), entry->d_name, CANCELLED_SUFFIX);
                         (void) unlinkat(dirfd(dir), entry->d_name, 0);
                 }
         }
@@ -145,19 +143,6 @@ void intent_drop_start_lock(const IntentFile *intent) {
         start_lock_release(intent->dir, intent->uuid, UINT64_MAX);
 }
 
-int intent_cancel_start(const char *directory, const char *uuid) {
-        _cleanup_close_ int dir = open_directory(directory);
-
-        return write_marker(dir, uuid, CANCELLED_SUFFIX);
-}
-
-bool intent_take_start_cancellation(const IntentFile *intent) {
-        char name[MARKER_NAME_SIZE];
-
-        marker_name(intent->uuid, CANCELLED_SUFFIX, name);
-        return unlinkat(intent->dir, name, 0) >= 0;
-}
-
 void intent_save(IntentFile *intent) {
         IntentRecord record = intent->content;
 
@@ -235,6 +220,27 @@ bool intent_was_killed(const IntentRecord *record, const char *uri) {
                        (record->undelivered && terminated_within(record, uri, INTENT_UNDELIVERED_USEC)));
 }
 
+bool intent_may_be_last(const IntentRecord *record, const char *uri) {
+        return !record->started && record->phase != INTENT_KILL &&
+               terminated_within(record, uri, DEFINITION_KEEP_SEC * USEC_PER_SEC);
+}
+
+typedef struct NameSearch {
+        const char *directory, *name;
+} NameSearch;
+
+static bool has_not_ended(const char *uuid, void *userdata) {
+        const NameSearch *search = userdata;
+        IntentRecord record;
+
+        intent_log_peek(search->directory, uuid, &record);
+        return record.dead_usec == 0 || record.started || !streq(record.request.name, search->name);
+}
+
+bool intent_has_ended(const char *directory, const char *name) {
+        return !intent_each(directory, has_not_ended, &(NameSearch){ directory, name });
+}
+
 bool intent_is_unfinished(const IntentRecord *record, const char *uri) {
         return (record->phase == INTENT_KILL || record->phase == INTENT_START) && streq(record->uri, uri);
 }
@@ -255,7 +261,8 @@ bool intent_find_killed(const char *directory, const char *uri, const char *targ
                 if (fd < 0)
                         continue;
                 read_content(dirfd(dir), entry->d_name, fd, &record);
-                bool is_relevant = intent_was_killed(&record, uri) || intent_is_unfinished(&record, uri);
+                bool is_relevant = intent_was_killed(&record, uri) || intent_is_unfinished(&record, uri) ||
+                                   (record.was_transient && intent_may_be_last(&record, uri));
                 bool is_target = wire_is_uuid(target) || streq(record.request.name, target);
                 bool is_newest = !found || record.request.received_usec > ret->request.received_usec;
 
@@ -267,11 +274,18 @@ bool intent_find_killed(const char *directory, const char *uri, const char *targ
         return found;
 }
 
+bool instance_is_ours_since(const char *uuid, uint64_t usec) {
+        const StartProgress progress = held_last_progress(uuid);
+
+        return progress.n_attempts > 0 && progress.attempt_usec >= usec &&
+               (progress.stage == START_STAGE_DONE || progress.is_unanswered);
+}
+
 bool instance_is_later(
         const DomainInstance *instance, const FenceRequest *request, const IntentRecord *last) {
         bool is_of_last = last->phase == INTENT_START || (last->started && last->run.pid == instance->pid);
         bool was_accepted_earlier = is_of_last ? last->request.received_usec <= request->received_usec
-                                               : held_made_last_start(request->uuid);
+                                               : instance_is_ours_since(request->uuid, 0);
 
         if (fence_request_wish(request) == ACTION_OFF && was_accepted_earlier)
                 return false;

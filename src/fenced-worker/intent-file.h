@@ -17,7 +17,7 @@ typedef struct IntentFile {
         int dir, fd; /* -1: there is no directory */
         char uuid[WORKER_UUID_SIZE];
         IntentRecord content;
-        /* owned; live definition of a domain that is being rebooted, or NULL */
+        /* owned; live definition of a domain on another host that is to be started again, or NULL */
         char *xml;
 } IntentFile;
 
@@ -34,11 +34,6 @@ bool intent_each(const char *directory, bool (*each)(const char *uuid, void *use
 /* See start-lock.h. Returns a negative errno if the lock was not taken. */
 int intent_take_start_lock(const IntentFile *intent);
 void intent_drop_start_lock(const IntentFile *intent);
-
-/* For a worker that waits for the lock: the holder must not try to start the domain again. */
-int intent_cancel_start(const char *directory, const char *uuid);
-/* For the holder: returns and clears that request. */
-bool intent_take_start_cancellation(const IntentFile *intent);
 
 /* Writes the content. Logs a warning if that fails. */
 void intent_save(IntentFile *intent);
@@ -62,8 +57,17 @@ bool intent_is_repeated(const IntentRecord *record, const char *uri, const Fence
  * cannot have been started elsewhere. That would require both shared storage and a delivered reply. */
 bool intent_was_killed(const IntentRecord *record, const char *uri);
 
-/* Finds such a kill by name or UUID, and also a domain that is being killed or started now. */
+/* True if the last kill is within DEFINITION_KEEP_SEC, and no request has started the domain since. */
+bool intent_may_be_last(const IntentRecord *record, const char *uri);
+
+/* True if we have killed a domain of this name, however long ago, and no request has started it since. */
+bool intent_has_ended(const char *directory, const char *name);
+
+/* Finds by name or UUID a kill that can be repeated, a transient domain that can be created again, or one that is being killed or started. */
 bool intent_find_killed(const char *directory, const char *uri, const char *target, IntentRecord *ret);
+
+/* True if fence-virt-start.service has asked libvirt for an instance since that time (CLOCK_BOOTTIME), and may have got one. */
+bool instance_is_ours_since(const char *uuid, uint64_t usec);
 
 /* True if the instance began after the request was received. For an off request, one that fence-virt has started begins when that
  * start was accepted. last: the domain's last operation. */

@@ -266,34 +266,3 @@ QemuFound qemu_wait_for_exit(
                         return r == 0 ? found : QEMU_UNKNOWN;
         }
 }
-
-/* libvirt passes NAME OPERATION begin. */
-static bool is_hook_before_start(const char *arguments, size_t size, const char *name) {
-        static const char *const operations[] = { "migrate", "restore", "prepare", "start" };
-        char wanted[WORKER_NAME_SIZE + 32];
-
-        for (size_t i = 0; i < ELEMENTSOF(operations); i++) {
-                int n = snprintf(
-                        wanted, sizeof(wanted), "%c%.255s%c%s%cbegin", 0, name, 0, operations[i], 0);
-                size_t skipped = name[0] ? 0 : 1;
-
-                if (memmem(arguments, size, wanted + skipped, (size_t) n + 1 - skipped))
-                        return true;
-        }
-        return false;
-}
-
-bool qemu_hook_precedes_start(const QemuDomain *qemu) {
-        _cleanup_(closedirp) DIR *dir = opendir(qemu->proc);
-        char path[sizeof("/cmdline") + 16], arguments[PATH_MAX];
-        pid_t pid = 0;
-        int r = -ENOENT;
-
-        while (dir && (r = process_next(dir, &pid)) > 0) {
-                (void) snprintf(path, sizeof(path), "%d/cmdline", (int) pid);
-                ssize_t n = read_file(dirfd(dir), path, 0, arguments, sizeof(arguments));
-                if (n > 0 && is_hook_before_start(arguments, (size_t) n, qemu->name))
-                        return true;
-        }
-        return r < 0;
-}

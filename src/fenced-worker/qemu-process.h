@@ -30,9 +30,6 @@ typedef enum QemuFound {
 /* Searches all processes for "-uuid UUID" or the lock on the domain's PID file. Sets *ret_pid only on a match. */
 QemuFound qemu_find(const QemuDomain *qemu, pid_t *ret_pid);
 
-/* True if libvirt may be running a hook script before a start, restore or arrival of the domain. Without a name: of any. */
-bool qemu_hook_precedes_start(const QemuDomain *qemu);
-
 /* An instance whose process in the PID file has exited. That may have been a wrapper, with QEMU as its child. */
 typedef struct QemuKilled {
         DomainInstance instance; /* zero if unknown */

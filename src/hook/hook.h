@@ -79,5 +79,8 @@ StopKind job_instance_stop_kind(const char *directory, const char *uuid, const D
  * to three seconds for the gate to open. For "prepare" only. xml: NULL if it cannot be read. */
 bool start_gate_admits(const char *name, const char *xml, size_t size);
 
-/* For every other operation: the domain has a QEMU process now, or will get none. */
+/* The same for "start", the last operation that can refuse. The site's hooks may have taken long since "prepare". */
+bool start_gate_admits_launch(const char *name, const char *xml, size_t size);
+
+/* For every later operation: the domain has a QEMU process now, or will get none. */
 void start_gate_end_start(const char *uuid);

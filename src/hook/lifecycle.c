@@ -151,9 +151,7 @@ int lifecycle_started(const char *name, const char *uuid) {
         if (start == START_UNDECIDED)
                 return log_marker_error(name, job_instance_bind(HOOK_RUN_DIR, uuid, &status));
         job_instance_forget(HOOK_RUN_DIR, uuid);
-        /* A later hook can still fail the start, so fenced-gate removes its own. */
-        if (!held_made_last_start(uuid))
-                (void) held_remove(uuid);
+        held_note_instance(uuid, name, start_lease_read(GATE_LEASE_DIR, uuid).exists);
         if (start == START_BOOT)
                 return log_marker_error(
                         name, migration_marker_remove(&marker_paths, uuid,
@@ -347,6 +345,14 @@ static int expire_markers(const char *directory) {
         return 0;
 }
 
+/* Their times must stay as they are. */
+static void expire_starts(void) {
+        _cleanup_(closedirp) DIR *dir = opendir(GATE_STARTED_DIR);
+
+        if (dir)
+                (void) find_expired(dir, true);
+}
+
 int lifecycle_daemon_start(void) {
         StatusScan scan = {};
         int r, k;
@@ -357,6 +363,7 @@ int lifecycle_daemon_start(void) {
         scan.second_pass = true;
         if (scan.found)
                 r = domain_files_each(LIBVIRT_STATUS_DIR, mark_if_unsettled, &scan);
+        expire_starts();
         k = expire_markers(HOOK_STATE_DIR);
         if (k >= 0)
                 k = expire_markers(HOOK_STATE_DIR "/moved");

@@ -34,7 +34,7 @@ enum {
         START_ALL_MSEC = 20000,
 };
 
-/* libvirt calls the hook with migrate (if the domain arrives), prepare, started, stopped and release, in this order, and with
+/* libvirt calls the hook with migrate (if the domain arrives), prepare, start, started, stopped and release, in this order, and with
  * reconnect for a running domain after its own restart. */
 typedef struct HookPhase {
         const char *operation, *suboperation;
@@ -186,9 +186,9 @@ static int domain_hook(const char *name, const HookPhase *phase) {
                 : channel_units_read(&conf, name, STDIN_FILENO, &channels);
         if (r < 0)
                 return r;
+        r = phase->record ? phase->record(name, channels.uuid) : 0;
         if (!is_prepare)
                 start_gate_end_start(channels.uuid);
-        r = phase->record ? phase->record(name, channels.uuid) : 0;
         if (r == -EALREADY)
                 return r;
         if (channels.unserved && phase->units & UNITS_DIAL && !(phase->units & UNITS_STOP))
@@ -202,6 +202,14 @@ static int domain_hook(const char *name, const HookPhase *phase) {
         if (update_units(name, phase, &channels, deadline) < 0 && !(phase->units & UNITS_STOP))
                 request_retry(name);
         return r;
+}
+
+static bool admits_launch(const char *name) {
+        _cleanup_free_ char *xml = NULL;
+        size_t size = 0;
+
+        (void) domain_file_read(STDIN_FILENO, &xml, &size);
+        return start_gate_admits_launch(name, xml, size);
 }
 
 static int daemon_hook(void) {
@@ -239,6 +247,8 @@ int main(int argc, char *argv[]) {
         activity_record_call();
         if (streq(argv[2], "start") && streq(argv[3], "-"))
                 return daemon_hook() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+        if (streq(argv[2], "start") && streq(argv[3], "begin"))
+                return admits_launch(argv[1]) ? EXIT_SUCCESS : EXIT_GATE_CLOSED;
         phase = find_phase(argv[2], argv[3]);
         int r = phase ? domain_hook(argv[1], phase) : 0;
         if (r == -ESHUTDOWN)

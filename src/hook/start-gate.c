@@ -5,6 +5,7 @@
 #include "hook.h"
 
 #include "basic/file-io.h"
+#include "basic/marker.h"
 #include "basic/text-file.h"
 #include "gate/start-lock.h"
 #include "protocol/wire.h"
@@ -132,6 +133,7 @@ static bool refuse_start(const char *why) {
 
 void start_gate_end_start(const char *uuid) {
         set_marker(GATE_STARTING_DIR, uuid, false);
+        start_lease_tidy(GATE_LEASE_DIR, uuid);
 }
 
 /* The stored definition stands in for XML that cannot be read. */
@@ -165,7 +167,7 @@ static bool admits_at_boot(const char *name, const GateDomain *domain, StartOrig
                 return !held_was_seen_elsewhere(domain->uuid, name) ||
                        refuse_start(
                                "the domain was last seen running on another host. To start it regardless, use virsh start.");
-        bool held = held_add(domain->uuid, name, origin != ORIGIN_AUTOSTART) >= 0;
+        bool held = held_add_automatic(domain->uuid, name, origin != ORIGIN_AUTOSTART) >= 0;
         if (!gate_open)
                 return refuse_closed(held);
         return refuse_start(
@@ -186,8 +188,8 @@ static bool admits_member(const char *name, const GateDomain *domain, bool is_ou
         /* fenced-gate cannot remove the image while we wait. */
         if (image_state(name, domain) != IMAGE_OUTDATED && wait_until_open())
                 return true;
-        return refuse_closed(
-                !is_ours && domain_has_autostart(name) && held_add(domain->uuid, name, false) >= 0);
+        return refuse_closed(!is_ours && domain_has_autostart(name) &&
+                             held_add_automatic(domain->uuid, name, false) >= 0);
 }
 
 static bool admits_image(const char *name, const GateDomain *domain) {
@@ -209,22 +211,42 @@ static bool admits_image(const char *name, const GateDomain *domain) {
         return false;
 }
 
-static bool admits_domain(const char *name, const GateDomain *domain, bool enforced) {
-        LeaseState of_request = start_lease_check(STARTING_DIR, domain->uuid),
-                   of_held_start = start_lease_check(GATE_LEASE_DIR, domain->uuid),
-                   lease = of_request ?: of_held_start;
-        bool is_held_start = of_request == LEASE_NONE && of_held_start != LEASE_NONE;
+/* For a start of fence-virt-start.service. */
+static bool admits_attempt(const char *uuid, const StartLease *lease) {
+        const HeldStart held = held_read(uuid);
 
-        if (lease == LEASE_EXPIRED)
-                return refuse_start(
-                        "the start lock on the other hosts has expired, because it could not be renewed.");
-        /* First, because an off request removes the start before it looks for the domain. */
-        held_note_start(domain->uuid, is_held_start);
-        if (is_held_start && !held_exists(domain->uuid))
+        switch (start_recheck(held.kind != HELD_NONE, lease->expiry_usec, now_boottime())) {
+        case START_VETO_NONE:
+                return true;
+        case START_VETO_CANCELLED:
                 return refuse_start("the held start was cancelled.");
-        if (enforced && domain->fenceable && !admits_member(name, domain, lease == LEASE_VALID))
+        default:
+                return refuse_start(
+                        held.permit == PERMIT_KILL
+                                ? "the fence was more than five seconds ago, so the domain may have been started on another host."
+                                : "the start lock on the other hosts has expired, because it could not be renewed.");
+        }
+}
+
+/* A start cannot outlast the daemon that has taken it. */
+static void forget_lost_attempt(const char *uuid) {
+        if (marker_time(GATE_LEASE_DIR, uuid) < marker_time(LIBVIRT_STATUS_DIR, "driver.pid"))
+                start_lease_tidy(GATE_LEASE_DIR, uuid);
+}
+
+static bool admits_domain(const char *name, const GateDomain *domain, bool enforced) {
+        const StartLease lease = start_lease_read(GATE_LEASE_DIR, domain->uuid);
+
+        if (enforced && domain->fenceable && !admits_member(name, domain, lease.exists))
                 return false;
-        return admits_image(name, domain);
+        return admits_image(name, domain) && (!lease.exists || admits_attempt(domain->uuid, &lease));
+}
+
+bool start_gate_admits_launch(const char *name, const char *xml, size_t size) {
+        const GateDomain domain = identify_domain(&(Gate){}, name, xml, size);
+        const StartLease lease = start_lease_read(GATE_LEASE_DIR, domain.uuid);
+
+        return !lease.exists || admits_attempt(domain.uuid, &lease);
 }
 
 bool start_gate_admits(const char *name, const char *xml, size_t size) {
@@ -238,10 +260,11 @@ bool start_gate_admits(const char *name, const char *xml, size_t size) {
         }
         const GateDomain domain = identify_domain(&gate, name, xml, size);
 
+        forget_lost_attempt(domain.uuid);
         /* Set before the gate is read, so that fenced-gate sees it if it closes the gate now. */
         set_marker(GATE_STARTING_DIR, domain.uuid, enforced && domain.fenceable);
         if (admits_domain(name, &domain, enforced))
                 return true;
-        set_marker(GATE_STARTING_DIR, domain.uuid, false);
+        start_gate_end_start(domain.uuid);
         return false;
 }

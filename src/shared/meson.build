@@ -30,6 +30,7 @@ shared_dep = declare_dependency(include_directories: shared_inc, link_with: stat
         'gate/image-rule.c',
         'gate/saved-image.c',
         'gate/start-lock.c',
+        'gate/start-rule.c',
         'ipc/host-command.c',
         'ipc/ipc.c',
         'protocol/action.c',
@@ -67,12 +68,12 @@ if libcurl.found()
 endif
 
 domain_files_dep = declare_dependency(dependencies: [shared_dep, xml_dep], link_with: static_library('domain-files',
-        'qemu/domain-files.c', 'qemu/domain-log.c', 'qemu/domain-status.c', 'qemu/helper-record.c', 'qemu/helper-search.c',
+        'qemu/domain-files.c', 'qemu/domain-lock.c', 'qemu/domain-log.c', 'qemu/domain-status.c', 'qemu/helper-record.c', 'qemu/helper-search.c',
         'qemu/pid-file.c', 'qemu/quiet.c', dependencies: [shared_dep, xml_dep]))
 
 # NAME_dep -> sources, external libraries
 foreach name, library : {
-        'change': [['qemu/activity.c', 'qemu/change.c', 'qemu/destroy.c', 'qemu/hung-qemu.c', 'qemu/timed-call.c'],
+        'change': [['gate/start-domain.c', 'qemu/activity.c', 'qemu/change.c', 'qemu/destroy.c', 'qemu/hung-qemu.c', 'qemu/timed-call.c'],
                 [domain_files_dep, libvirt, dependency('threads')]],
         'channel': [['channel/channel.c', 'channel/channels-conf.c', 'channel/socket-access.c', 'channel/unit-name.c'], xml_dep],
         'gate': [['gate/gate.c', 'ipc/systemd.c'], [libsystemd, domain_files_dep, policy_dep]],

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The held restarts of reboots, as fenced-gate, start-permission.c and start-locks.c make them. A hook of the site may delay each. */
+/* The start lock of held restarts, as start-permission.c and start-locks.c take it. A hook of the site may delay each start.
+ * tests/start-simulator has the rule of the starter. */
 
 #include "backends/absence.h"
 #include "gate/start-lock.h"

@@ -3,6 +3,7 @@
 /* Finds the problems of the health model: in the replies of systemd and the executor, and among the members and hosts. */
 
 #include "health/private.h"
+#include "qemu/domain-lock.h"
 
 /* Members of one kind that get a problem of their own, or are named in a common one. */
 enum { NAMED_MAX = 10 };
@@ -72,6 +73,8 @@ void health_add_unit_problems(Health *h) {
         for (const char *unit; (unit = health_next_failed_unit(h->storage, &started));)
                 if (!streq(unit, EXECUTOR_UNIT))
                         problem_add(&h->problems, failed_unit_problem(unit), unit);
+        if (h->bus && h->executor_answered && !health_has_active_unit(h->storage, "fence-virt-start.path"))
+                problem_add(&h->problems, "starter-inactive", "fence-virt-start.path");
 }
 
 /* fenced-amqp tells systemd why it has no connection. */
@@ -90,6 +93,12 @@ static const char *broker_variant(const Health *h) {
         }
 }
 
+static bool libvirt_waits_for_hook(void) {
+        const QemuDomain any = qemu_domain("", "");
+
+        return qemu_hook_runs(&any, HOOKS_ALL);
+}
+
 /* If the table has no such variant, the row of the ID applies. */
 static const char *finding_variant(const Health *h, const Finding *finding) {
         if (streq(finding->id, "keys-differ") && streq(finding->hint, "missing") &&
@@ -104,6 +113,9 @@ static const char *finding_variant(const Health *h, const Finding *finding) {
                 return "legacy";
         if (streq(finding->id, "never-unmatched") && finding->hint[0])
                 return "misspelled";
+        if (streq(finding->id, "backend-unreachable") && streq(finding->subject, "qemu:///system") &&
+                libvirt_waits_for_hook())
+                return "hook";
         if (streq(finding->id, "backend-unreachable"))
                 return health_backend_is_engine(h) ? "ovirt" : h->backend;
         if (streq(finding->id, "backend-read-only") && strstr(finding->subject, ":///") &&

@@ -177,6 +177,10 @@ char *health_host_outlook(const HealthHost *host);
 
 /* What a held start waits for, as a clause. The caller frees it. */
 char *health_held_reason(const HeldStart *held, bool gate_is_closed);
+/* "restart" or "autostart" */
+const char *health_held_kind(const HeldStart *held);
+/* False for the record of a request that is still waiting for the start, and for one that has ended. */
+bool health_start_is_held(const HeldStart *held);
 
 /* HEALTH_UNKNOWN is null. */
 void health_put_answer(json_object *parent, const char *key, HealthAnswer answer);

@@ -1,18 +1,33 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The starts that this host holds, and the members that it has lost track of. */
+/* The starts that this host holds or has dropped, and the members that it has lost track of. */
 
 #include "basic/marker.h"
 #include "health/private.h"
+#include "qemu/domain-files.h"
 #include "qemu/migration-state.h"
 
 /* The executor confirms an ordinary migration within this time. */
 #define CONFIRMED_USEC (5 * USEC_PER_SEC)
+/* A request has replied by then. */
+#define UNDER_WAY_USEC (START_ALONE_USEC - START_LEAD_USEC)
 
-char *health_held_reason(const HeldStart *held, bool gate_is_closed) {
-        const char *reason = gate_is_closed    ? "the start gate is closed"
-                             : held->reason[0] ? held->reason
-                                               : "fence-virt-start.service has yet to try";
+bool health_start_is_held(const HeldStart *held) {
+        const StartProgress progress = held_report_read(held).progress;
+        /* Every reboot has a record for a moment. */
+        bool is_under_way = held->permit != PERMIT_NONE && held_age(held) < UNDER_WAY_USEC &&
+                            start_cause_class(progress.cause) == START_WAITS_BRIEFLY &&
+                            progress.cause != START_CAUSE_NO_LIBVIRT;
+
+        return held->kind != HELD_ON && progress.stage < START_STAGE_DONE && !is_under_way;
+}
+
+const char *health_held_kind(const HeldStart *held) {
+        return held_is_automatic(held) ? "autostart" : "restart";
+}
+
+/* Without its last full stop. */
+static char *word_reason(const HeldStart *held, const char *reason) {
         _cleanup_free_ char *name = shell_quote(held->name);
         char *text = NULL;
 
@@ -30,6 +45,14 @@ char *health_held_reason(const HeldStart *held, bool gate_is_closed) {
         return text;
 }
 
+char *health_held_reason(const HeldStart *held, bool gate_is_closed) {
+        const HeldReport report = held_report_read(held);
+
+        if (gate_is_closed)
+                return word_reason(held, start_cause_text(START_CAUSE_GATE_CLOSED));
+        return word_reason(held, report.reason[0] ? report.reason : start_cause_text(START_CAUSE_NONE));
+}
+
 /* The hook knows only the UUID. */
 static const char *member_name(const Health *h, const char *uuid) {
         for (size_t i = 0; i < h->n_members; i++)
@@ -38,17 +61,60 @@ static const char *member_name(const Health *h, const char *uuid) {
         return uuid;
 }
 
+static bool runs(const Health *h, const HeldStart *held) {
+        for (size_t i = 0; i < h->n_members; i++)
+                if ((uuid_equal(h->members[i].uuid, held->uuid) || streq(h->members[i].name, held->name)) &&
+                        streq(h->members[i].state, "on"))
+                        return true;
+        return false;
+}
+
+/* The domain may have been renamed or undefined since. */
+static void add_dropped_start(const DroppedStart *dropped, void *userdata) {
+        Health *h = userdata;
+        const HeldStart *held = &dropped->held;
+        const char *name = member_name(h, held->uuid);
+        _cleanup_free_ char *reason = word_reason(held, dropped->reason);
+        bool has_definition = marker_exists(DEFINITIONS_DIR, held->uuid);
+
+        if (held->is_transient || name == held->uuid)
+                name = held->name;
+        _cleanup_close_ int stored = domain_file_open(LIBVIRT_DEFINITION_DIR, name, ".xml");
+        bool is_undefined =
+                !held->is_transient && stored == -ENOENT && member_name(h, held->uuid) == held->uuid;
+        if (!runs(h, held) && !is_undefined)
+                problem_add(&h->problems,
+                        !held->is_transient ? "start-dropped"
+                        : has_definition    ? "start-dropped/transient"
+                                            : "start-dropped/lost",
+                        name, "start", health_held_kind(held), "reason", reason, "domain",
+                        name[0] == '-' ? held->uuid : name);
+}
+
 static void add_held_start(const HeldStart *held, void *userdata) {
         Health *h = userdata;
         _cleanup_free_ char *reason = health_held_reason(held, streq(h->gate, "closed"));
+        const HeldReport report = held_report_read(held);
 
+        /* Its record stays while it cannot be stored as dropped. */
+        if (report.progress.stage == START_STAGE_DROPPED &&
+                start_cause_class(report.progress.cause) == START_IS_GIVEN_UP &&
+                !marker_exists(GATE_DROPPED_DIR, held->uuid)) {
+                DroppedStart dropped = { *held };
+
+                COPY_STRING(dropped.reason, report.reason);
+                add_dropped_start(&dropped, h);
+        }
+        if (!health_start_is_held(held))
+                return;
         problem_add(&h->problems, "start-held", held->name[0] ? held->name : member_name(h, held->uuid),
-                "start", held->kind == HELD_RESTART ? "restart" : "autostart", "reason", reason, "domain",
-                held->name[0] ? held->name : held->uuid);
+                "start", health_held_kind(held), "reason", reason, "domain",
+                held->name[0] && held->name[0] != '-' ? held->name : held->uuid);
 }
 
 void health_add_held_starts(Health *h) {
         held_each(add_held_start, h);
+        dropped_each(add_dropped_start, h);
 }
 
 void health_check_departures(Health *h) {

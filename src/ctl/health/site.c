@@ -20,7 +20,8 @@ static bool is_own_warning(const Problem *p) {
         static const char *const ids[] = { "channel-disconnected", "corosync-not-enabled",
                 "corosync-not-loaded", "hook-inactive", "multicast-interface", "multicast-macvtap",
                 "needs-libvirt", "power-device-disabled", "power-device-failing", "power-switch-failing",
-                "socket-not-enabled", "start-held", "states-not-saved", "unit-failed" };
+                "socket-not-enabled", "start-dropped", "start-held", "starter-inactive", "states-not-saved",
+                "unit-failed" };
 
         for (size_t i = 0; i < ELEMENTSOF(ids); i++)
                 if (streq(p->id, ids[i]))

@@ -21,9 +21,11 @@ typedef struct Listing {
 
 static void list_start(const HeldStart *held, void *userdata) {
         Listing *listing = userdata;
-        const char *kind = held->kind == HELD_RESTART ? "restart" : "autostart";
+        const char *kind = health_held_kind(held);
         _cleanup_free_ char *reason = health_held_reason(held, listing->is_closed);
 
+        if (!health_start_is_held(held))
+                return;
         table_add_row(&listing->table,
                 (const char *const[]){ held->name[0] ? held->name : held->uuid, kind, reason });
         if (!listing->starts)
@@ -115,7 +117,7 @@ int verb_gate(int argc, char *argv[]) {
                         "  fence-virtctl gate                show the start gate of this host, and the starts that it holds\n"
                         "  fence-virtctl gate boot web1      boot a saved guest, and keep its image as web1.fenced\n"
                         "  fence-virtctl gate resume web1    resume it; only if it has neither been fenced nor run elsewhere since\n"
-                        "  fence-virtctl gate cancel web1    drop its held start\n"
+                        "  fence-virtctl gate cancel web1    drop its held start, or the warning about one that was dropped\n"
                         "  fence-virtctl gate open           say what it risks to open the gate without the other hosts",
                 .options = options,
         };

@@ -226,6 +226,7 @@ static void on_task_done(Task *t, const WorkerEvent *event, const WorkerRecord *
                 if (lookup->kind != LOOKUP_AMBIGUOUS && event->message[0] && !q->has_unreachable)
                         COPY_STRING(q->last_error, event->message);
         }
+        lookup->started_msec = event->started_msec;
         if (lookup->kind == LOOKUP_FOUND) {
                 lookup->power = (PowerState) event->power;
                 lookup->migration = event->migration;

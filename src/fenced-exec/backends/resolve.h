@@ -36,6 +36,7 @@ typedef struct Lookup {
         bool cached; /* likewise, and the other backends need not be awaited */
         PowerState power;
         bool migration; /* possibly an incoming migration that still runs on the source; if not running, it ran elsewhere before */
+        uint32_t started_msec; /* see WorkerEvent; also if it was not found */
         char name[WORKER_NAME_SIZE];
         char uuid[WORKER_UUID_SIZE];
         char labels[WORKER_LABELS_SIZE];

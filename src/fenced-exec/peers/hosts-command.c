@@ -260,7 +260,7 @@ static int execute_command(Hosts *hosts, const HostCommand *command, FILE *f) {
         case HOST_LEAVE:
                 return enter_maintenance(hosts, command, f);
         case HOST_START:
-                return start_permission_poll(hosts, command->name, f);
+                return start_permission_poll(hosts, command, f);
         case HOST_SETTLED:
                 return check_settled(hosts);
         default:

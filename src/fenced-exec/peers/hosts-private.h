@@ -3,6 +3,7 @@
 
 /* Shared by hosts*.c, which connect host-states.c to the peers, the disk, the start gate and the operator. */
 
+#include "ipc/host-command.h"
 #include "ipc/ipc-server.h"
 #include "peers/hosts.h"
 #include "peers/inbound.h"
@@ -75,7 +76,7 @@ struct Hosts {
         PeerLink *link;
         OutageClient outage;
         IpcServer commands;
-        StartPermission *start_permission;
+        StartPermission *start_permission; /* a list */
         StartLocks *start_locks;
         InboundRequests inbound;
         InventorySync inventory;
@@ -255,7 +256,7 @@ void peer_put_keys(const Peer *p, PeerMessage *m);
 /* start-permission.c */
 
 /* Begins or polls the check of "UUID NAME". Writes the text of the reply, and returns its errno. */
-int start_permission_poll(Hosts *hosts, const char *domain, FILE *reply);
+int start_permission_poll(Hosts *hosts, const HostCommand *command, FILE *reply);
 
 /* Accepts NULL, returns NULL. */
 StartPermission *start_permission_free(StartPermission *p);

@@ -86,6 +86,9 @@ void hosts_record_kill(const FenceRequest *request, void *userdata) {
         Hosts *hosts = userdata;
         const LockSet namesakes = inventory_lock_set(&hosts->dispatcher->inventory, request);
 
+        /* It only sets an image aside, and an absence proof follows. A record would also cancel the restart that a reboot has left. */
+        if (request->action == ACTION_OFF && request->exclusive)
+                return;
         for (size_t i = 0; i < hosts->n; i++)
                 for (size_t k = 0; k < namesakes.n; k++)
                         if (needs_record(hosts->peers[i], namesakes.uuids[k])) {

@@ -66,6 +66,8 @@ static void on_resolved(const QueryResult *result, void *userdata) {
         InboundRequest *inbound = userdata;
 
         inbound->query = NULL;
+        for (size_t i = 0; i < result->n_asked; i++)
+                event.started_msec = event.started_msec ?: result->lookups[i].started_msec;
         if (result->domain) {
                 event.power = result->domain->power;
                 event.migration = result->domain->migration;

@@ -123,6 +123,8 @@ void peer_write_result(
         if (!begin_message(peer, MESSAGE_RESULT, call, &m))
                 return;
         message_put(&m, &event_layout, result);
+        if (result->result == WORKER_FOUND || (result->result == WORKER_NOT_FOUND && !result->uuid[0]))
+                message_put_started(&m, result->started_msec);
         if (groups)
                 group_digests_put(&m, groups);
         if (groups && peer->owner)
@@ -415,6 +417,8 @@ static void take_result(PeerTask *t, PeerMessage *m) {
                 task_give_up(t, "sent a malformed reply");
                 return;
         }
+        if (!t->is_request && t->query.kind == WORKER_JOB_RESOLVE)
+                result.started_msec = message_get_started(m);
         if (t->survey) {
                 message_get_digests(m, PEER_TAG_GROUPS, &peer_of(t)->groups);
                 message_get_digests(m, PEER_TAG_KEYS, &peer_of(t)->keys);

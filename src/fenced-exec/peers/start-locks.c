@@ -1,16 +1,17 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Makes a start lock last as long as its start (start-lock.h). The leases of the workers and of fenced-gate say what is being started, so
+/* Makes a start lock last as long as its start (start-lock.h). The leases of fenced-gate say what is being started, so
  * this also continues after a restart of the executor. A renewal is a new lock. */
 
 #include "backends/absence.h"
 #include "basic/file-io.h"
 #include "basic/log.h"
+#include "basic/marker.h"
+#include "gate/held-start.h"
 #include "gate/start-lock.h"
 #include "peers/hosts-private.h"
 
 #include <sys/inotify.h>
-#include <sys/stat.h>
 
 /* The age at which a lock is renewed, which leaves time for several attempts. */
 #define RENEW_USEC   (3 * USEC_PER_SEC)
@@ -19,7 +20,6 @@
 
 typedef struct Start {
         StartLocks *locks;
-        const char *directory; /* of its lease */
         FenceRequest request; /* only the name and the UUID */
         Absence *renewal;
         uint64_t renewal_usec; /* when that began (CLOCK_BOOTTIME) */
@@ -29,8 +29,8 @@ typedef struct Start {
 
 struct StartLocks {
         Hosts *hosts;
-        Path worker_leases;
-        sd_event_source *timer, *watches[2];
+        const char *leases; /* their directory */
+        sd_event_source *timer, *watch;
         LIST_HEAD(, Start) starts;
 };
 
@@ -40,10 +40,17 @@ static void start_free(Start *start) {
         free(start);
 }
 
+/* Another host may have run the domain since, so an expired lease stays so. */
+static bool is_renewable(const Start *start) {
+        return now_boottime() < start_lease_read(start->locks->leases, start->request.uuid).expiry_usec;
+}
+
 static void on_renewed(const char *why, void *userdata) {
         Start *start = userdata;
 
         start->renewal = NULL;
+        if (!is_renewable(start))
+                return;
         if (!why)
                 start_lease_renew(start->request.uuid, start->renewal_usec + START_LOCK_USEC);
         else if (!TAKE(start->has_warned, true))
@@ -83,60 +90,69 @@ static void renew(Start *start) {
                 on_renewed(NULL, start);
 }
 
+/* A request has taken the lock anew, for a start that has yet to begin. */
+static bool is_lock_needed(const char *uuid) {
+        const HeldStart held = marker_exists(GATE_HELD_DIR, uuid) ? held_read(uuid) : (HeldStart){};
+        const StartProgress progress = held_last_progress(uuid);
+
+        return held.permit == PERMIT_LOCK && (progress.id != held.id || progress.n_attempts == 0);
+}
+
 static void release(const Start *start) {
         const Hosts *hosts = start->locks->hosts;
         const LockSet set = inventory_lock_set(&hosts->dispatcher->inventory, &start->request);
 
         start_lease_renew(start->request.uuid, 0);
+        if (is_lock_needed(start->request.uuid))
+                return;
         for (size_t i = 0; i < hosts->n; i++)
                 for (size_t k = 0; k < set.n; k++)
                         peer_write_release(hosts->peers[i]->host, set.uuids[k]);
 }
 
 static void update_start(Start *start) {
-        const StartLease lease = start_lease_read(start->directory, start->request.uuid);
+        const StartLease lease = start_lease_read(start->locks->leases, start->request.uuid);
 
-        if (lease.state == LEASE_NONE)
+        if (!lease.exists)
                 release(start);
         /* libvirt may still be working for a starter that has died, so that lock is left to expire. */
         if (!lease.is_held)
                 start_free(start);
-        else if (lease.expiry_usec != 0 && !start->renewal &&
+        else if (!start->renewal && is_renewable(start) &&
                  lease.expiry_usec + RENEW_USEC <= now_boottime() + START_LOCK_USEC)
                 renew(start);
 }
 
-static void add_start(StartLocks *locks, const char *directory, const char *uuid) {
+static void add_start(StartLocks *locks, const char *uuid) {
         CachedLocation known = {};
         Start *start;
 
         LIST_FOREACH(start, &locks->starts, entry)
-                if (start->directory == directory && streq(start->request.uuid, uuid))
+                if (streq(start->request.uuid, uuid))
                         return;
         start = calloc(1, sizeof(*start));
         if (!start)
                 return;
-        *start = (Start){ locks, directory };
+        *start = (Start){ locks };
         (void) inventory_find(&locks->hosts->dispatcher->inventory, uuid, &known);
         COPY_STRING(start->request.uuid, uuid);
         COPY_STRING(start->request.name, known.domain.name[0] ? known.domain.name : uuid);
         LIST_INSERT_HEAD(&locks->starts, start, entry);
 }
 
-static void find_starts(StartLocks *locks, const char *directory) {
-        _cleanup_(closedirp) DIR *dir = directory ? opendir(directory) : NULL;
+static void find_starts(StartLocks *locks) {
+        _cleanup_(closedirp) DIR *dir = locks->leases ? opendir(locks->leases) : NULL;
 
         for (const struct dirent *entry; dir && (entry = readdir(dir));)
                 if (wire_is_uuid(entry->d_name) &&
-                        start_lease_read(directory, entry->d_name).expiry_usec != 0)
-                        add_start(locks, directory, entry->d_name);
+                        start_lease_read(locks->leases, entry->d_name).expiry_usec != 0)
+                        add_start(locks, entry->d_name);
 }
 
 static int on_timer(sd_event_source *s, uint64_t usec, void *userdata) {
         StartLocks *locks = userdata;
 
-        find_starts(locks, locks->worker_leases.text);
-        find_starts(locks, locks->hosts->paths->gate_leases);
+        find_starts(locks);
         for (Start *start = LIST_FIRST(&locks->starts), *next; start; start = next) {
                 next = LIST_NEXT(start, entry);
                 update_start(start);
@@ -151,14 +167,15 @@ static int on_lease(sd_event_source *s, const struct inotify_event *event, void 
         return 0;
 }
 
-static void watch_leases(StartLocks *locks, const char *directory, sd_event_source **ret) {
-        int r = directory ? sd_event_add_inotify(locks->hosts->dispatcher->event, ret, directory,
-                                    IN_MODIFY | IN_DELETE, on_lease, locks)
-                          : 0;
+static void watch_leases(StartLocks *locks) {
+        int r = locks->leases ? sd_event_add_inotify(locks->hosts->dispatcher->event, &locks->watch,
+                                        locks->leases, IN_MODIFY | IN_DELETE, on_lease, locks)
+                              : 0;
 
         if (r < 0)
                 log_warning_errno(r,
-                        "Failed to watch %s: %m. The lock of a slow start will be renewed late.", directory);
+                        "Failed to watch %s: %m. The lock of a slow start will be renewed late.",
+                        locks->leases);
 }
 
 void start_locks_poll(StartLocks *locks) {
@@ -170,13 +187,11 @@ int start_locks_new(Hosts *hosts, StartLocks **ret) {
 
         if (!locks)
                 return -ENOMEM;
-        *locks = (StartLocks){ hosts, path_join(hosts->paths->run_dir, basename(STARTING_DIR)) };
+        *locks = (StartLocks){ hosts, hosts->paths->gate_leases };
         int r = event_add_timer(hosts->dispatcher->event, &locks->timer, USEC_PER_MSEC, on_timer, locks);
         if (r < 0)
                 return r;
-        (void) mkdir(locks->worker_leases.text, 0700);
-        watch_leases(locks, locks->worker_leases.text, &locks->watches[0]);
-        watch_leases(locks, hosts->paths->gate_leases, &locks->watches[1]);
+        watch_leases(locks);
         *ret = TAKE(locks, NULL);
         return 0;
 }
@@ -189,8 +204,7 @@ StartLocks *start_locks_free(StartLocks *locks) {
                 start_free(start);
         }
         sd_event_source_disable_unref(locks->timer);
-        for (size_t i = 0; i < ELEMENTSOF(locks->watches); i++)
-                sd_event_source_disable_unref(locks->watches[i]);
+        sd_event_source_disable_unref(locks->watch);
         free(locks);
         return NULL;
 }

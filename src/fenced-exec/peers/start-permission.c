@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* Decides whether fenced-gate may start a held domain (HOST_START): looks for another instance by UUID and by name, then takes the
- * start lock on the hosts that have answered. One domain at a time. */
+ * start lock on the hosts that have answered. No domain waits for another. */
 
 #include "backends/absence.h"
 #include "basic/ellipsize.h"
@@ -13,7 +13,8 @@
 
 #define STEP_USEC (3 * USEC_PER_SEC) /* for the lookups, and for the lock */
 #define KEEP_USEC USEC_PER_SEC /* a result that was not fetched by then is outdated */
-#define ANYWAY    "To start it regardless, use virsh start, or virsh create if it is transient."
+enum { PERMISSIONS_MAX = 512 };
+#define ANYWAY "To start it regardless, use virsh start, or virsh create if it is transient."
 
 /* A lookup of the name or the UUID on one peer. */
 typedef struct Search {
@@ -23,9 +24,11 @@ typedef struct Search {
 } Search;
 
 struct StartPermission {
+        StartPermission *next;
         Dispatcher *dispatcher;
         const Hosts *hosts;
-        char domain[256]; /* as in the command; "" if there is no check */
+        char domain[256]; /* as in the command */
+        int64_t accepted_usec; /* its record (CLOCK_BOOTTIME); may be before the boot, and so negative */
         FenceRequest request; /* only the name and the UUID */
         Backends peers; /* those that are not down, with a reference each */
         Backends answering; /* those to be locked */
@@ -40,19 +43,22 @@ struct StartPermission {
         char text[WORKER_MESSAGE_SIZE + 512];
 };
 
-static void permission_reset(StartPermission *p) {
+/* Returns the next one. */
+static StartPermission *permission_free(StartPermission *p) {
+        StartPermission *next = p->next;
+
         absence_free(p->absence);
         for (size_t i = 0; i < p->n_searches; i++)
                 (void) task_cancel(p->searches[i].task);
         for (size_t i = 0; i < p->peers.n; i++)
                 backend_unref(p->peers.list[i]);
-        memset(p, 0, sizeof(*p));
+        free(p);
+        return next;
 }
 
 StartPermission *start_permission_free(StartPermission *p) {
-        if (p)
-                permission_reset(p);
-        free(p);
+        while (p)
+                p = permission_free(p);
         return NULL;
 }
 
@@ -94,7 +100,32 @@ static bool holds_back(StartPermission *p, const Backend *silent) {
         return true;
 }
 
+static void refuse_as_started(StartPermission *p, const Backend *peer) {
+        ellipsize(p->text, sizeof(p->text), "it has been started on %s since. " ANYWAY, peer->address);
+        permission_decide(p, EEXIST);
+}
+
+/* For a host that is down by now, or of a release that does not tell its last start. */
+static const Backend *find_reported_start(const StartPermission *p) {
+        const Inventory *inventory = &p->dispatcher->inventory;
+
+        for (size_t i = 0; inventory->backends && i < inventory->backends->n; i++) {
+                const Backend *b = inventory->backends->list[i];
+
+                if (b->type->is_peer &&
+                        inventory_has_started(inventory, b->node, &p->request, p->accepted_usec))
+                        return b;
+        }
+        return NULL;
+}
+
 static void take_lock(StartPermission *p) {
+        const Backend *starter = find_reported_start(p);
+
+        if (starter) {
+                refuse_as_started(p, starter);
+                return;
+        }
         for (size_t i = 0; i < p->peers.n; i++) {
                 Backend *peer = p->peers.list[i];
 
@@ -144,6 +175,12 @@ static void on_answer(Task *t, const WorkerEvent *event, const WorkerRecord *rec
                 permission_decide(p, EEXIST);
                 return;
         }
+        if (event->started_msec > 0 &&
+                (int64_t) now_boottime() - (int64_t) (event->started_msec * USEC_PER_MSEC) >
+                        p->accepted_usec) {
+                refuse_as_started(p, t->backend);
+                return;
+        }
         /* That host would refuse the lock, and each attempt would lock the domain out of all others. */
         if (event->result == WORKER_FOUND && streq(event->proof, WORKER_SAVED)) {
                 ellipsize(p->text, sizeof(p->text),
@@ -174,17 +211,17 @@ static void search_peer(StartPermission *p, size_t peer, const char *target) {
                 p->n_pending++;
 }
 
-static void permission_begin(StartPermission *p, const Hosts *hosts, const char *domain) {
+static void permission_begin(StartPermission *p, const Hosts *hosts, const HostCommand *command) {
         Dispatcher *dispatcher = hosts->dispatcher;
         const Backends *where = dispatcher->inventory.backends;
 
-        permission_reset(p);
         p->dispatcher = dispatcher;
         p->hosts = hosts;
         p->error = EAGAIN;
-        COPY_STRING(p->domain, domain);
-        memcpy(p->request.uuid, domain, WIRE_UUID_SIZE);
-        COPY_STRING(p->request.name, domain + WIRE_UUID_SIZE + 1);
+        p->accepted_usec = (int64_t) now_boottime() - (int64_t) (command->flags * USEC_PER_MSEC);
+        COPY_STRING(p->domain, command->name);
+        memcpy(p->request.uuid, command->name, WIRE_UUID_SIZE);
+        COPY_STRING(p->request.name, command->name + WIRE_UUID_SIZE + 1);
         p->set = inventory_lock_set(&dispatcher->inventory, &p->request);
         for (size_t i = 0; where && i < where->n; i++) {
                 Backend *peer = where->list[i];
@@ -199,22 +236,34 @@ static void permission_begin(StartPermission *p, const Hosts *hosts, const char 
                 take_lock(p);
 }
 
-int start_permission_poll(Hosts *hosts, const char *domain, FILE *reply) {
-        if (strcspn(domain, " ") != WIRE_UUID_SIZE || strlen(domain) <= WIRE_UUID_SIZE + 1) {
+/* Drops the outdated results on the way. Returns the end of the list if the domain has no entry, or NULL if that is full. */
+static StartPermission **find_permission(StartPermission **list, const char *domain) {
+        for (size_t n = 0; *list;)
+                if ((*list)->error != EAGAIN && now_monotonic() > (*list)->decided_usec + KEEP_USEC)
+                        *list = permission_free(*list);
+                else if (streq((*list)->domain, domain))
+                        break;
+                else if (++n >= PERMISSIONS_MAX)
+                        return NULL;
+                else
+                        list = &(*list)->next;
+        return list;
+}
+
+int start_permission_poll(Hosts *hosts, const HostCommand *command, FILE *reply) {
+        if (strcspn(command->name, " ") != WIRE_UUID_SIZE || strlen(command->name) <= WIRE_UUID_SIZE + 1) {
                 (void) fputs("Expected a UUID and a name.", reply);
                 return EINVAL;
         }
-        if (!hosts->start_permission)
-                hosts->start_permission = calloc(1, sizeof(StartPermission));
-        StartPermission *p = hosts->start_permission;
-        if (!p)
-                return ENOMEM;
-        if (!streq(p->domain, domain) ||
-                (p->error != EAGAIN && now_monotonic() > p->decided_usec + KEEP_USEC))
-                permission_begin(p, hosts, domain);
-        int error = p->error;
-        (void) fputs(error == EAGAIN ? "waiting for the other hosts." : p->text, reply);
-        if (error != EAGAIN)
-                permission_reset(p);
+        StartPermission **place = find_permission(&hosts->start_permission, command->name);
+        if (place && !*place && (*place = calloc(1, sizeof(**place))))
+                permission_begin(*place, hosts, command);
+        int error = place && *place ? (*place)->error : EAGAIN;
+        if (error == EAGAIN)
+                (void) fputs("waiting for the other hosts.", reply);
+        else {
+                (void) fputs((*place)->text, reply);
+                *place = permission_free(*place);
+        }
         return error;
 }

@@ -173,6 +173,7 @@ void inventory_event(Inventory *inventory, uint32_t node, const WorkerRecord *re
         bool present = known && known->flags & DOMAIN_PRESENT;
 
         entry.flags = flags_of(record);
+        bool has_started = entry.flags & DOMAIN_RUNNING && !(known && known->flags & DOMAIN_RUNNING);
         if (known)
                 entry.labels = known->labels;
         if (present)
@@ -180,7 +181,8 @@ void inventory_event(Inventory *inventory, uint32_t node, const WorkerRecord *re
                                (DOMAIN_UNGATED | (record->state == 0 ? INSTANCE_FLAGS : DOMAIN_TRANSIENT));
         else if (record->state != 0) /* it was started without being defined */
                 entry.flags |= DOMAIN_TRANSIENT;
-        (void) inventory_put(inventory, &entry);
+        if (inventory_put(inventory, &entry) >= 0 && has_started)
+                find_entry(inventory, &entry)->started_usec = now_boottime();
 }
 
 void inventory_record_lookup(Inventory *inventory, const Lookup *domain, uint64_t serial) {
@@ -506,6 +508,17 @@ uint64_t inventory_lock_exempt(
                         exempt |= UINT64_C(1) << i;
         }
         return exempt;
+}
+
+bool inventory_has_started(
+        const Inventory *inventory, uint32_t node, const FenceRequest *request, int64_t since_usec) {
+        for (const KnownDomain *entry = inventory->list; entry && entry < inventory->list + inventory->n;
+                entry++)
+                if (entry->node == node && entry->started_usec != 0 &&
+                        (int64_t) entry->started_usec > since_usec &&
+                        matches(entry, request->name, request->uuid))
+                        return true;
+        return false;
 }
 
 bool inventory_has_arrived(const Inventory *inventory, const char *uuid, uint64_t departed_usec) {

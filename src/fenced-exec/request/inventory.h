@@ -31,6 +31,7 @@ typedef struct KnownDomain {
         uint32_t node, flags;
         uint64_t seen_sec; /* when it appeared or disappeared (CLOCK_REALTIME) */
         uint64_t stopped_usec; /* when it lost DOMAIN_RUNNING (CLOCK_REALTIME); not stored */
+        uint64_t started_usec; /* when an event reported its start (CLOCK_BOOTTIME); not stored */
         uint64_t serial; /* of the last update */
         char *name, *labels;
 } KnownDomain;
@@ -102,6 +103,10 @@ Listed inventory_listed_on_silent(const Inventory *inventory, uint32_t node, con
 /* For AbsenceRequest.skipped: the unresponsive peers that lack the domain, and so need not grant its start lock. */
 uint64_t inventory_lock_exempt(
         const Inventory *inventory, const Backends *backends, const FenceRequest *request);
+
+/* True if the node has reported a start of a domain with this name or UUID after that time (CLOCK_BOOTTIME). */
+bool inventory_has_started(
+        const Inventory *inventory, uint32_t node, const FenceRequest *request, int64_t since_usec);
 
 /* True if a peer has had the domain running since it migrated away from this host (CLOCK_REALTIME). */
 bool inventory_has_arrived(const Inventory *inventory, const char *uuid, uint64_t departed_usec);

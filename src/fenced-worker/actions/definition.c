@@ -4,15 +4,19 @@
 
 #include "sources/storage.h"
 
-/* True if this worker restarts the domain itself. Otherwise fenced-change saves the definition. */
-static bool needs_live_definition(const Observer *o) {
-        return o->job->input.request.action == ACTION_REBOOT && !o->libvirt->is_read_only;
+bool definition_is_needed(const Observer *o, const IntentRecord *record) {
+        return fence_request_wish(&o->job->input.request) == ACTION_REBOOT || record->was_transient;
+}
+
+/* True if this worker starts the domain itself. Otherwise fenced-change saves the definition. */
+static bool needs_live_definition(const Observer *o, const IntentRecord *record) {
+        return definition_is_needed(o, record) && !o->libvirt->is_read_only;
 }
 
 static void keep_answer(const Observer *o, IntentFile *intent, TimedCall *query, uint64_t deadline_usec) {
         const LibvirtCall *answer = timed_call_wait(query, deadline_usec);
 
-        if (!answer || !answer->xml || !needs_live_definition(o) || intent->xml)
+        if (!answer || !answer->xml || !needs_live_definition(o, &intent->content) || intent->xml)
                 return;
         char *copy = strdup(answer->xml);
         if (copy)
@@ -20,21 +24,23 @@ static void keep_answer(const Observer *o, IntentFile *intent, TimedCall *query,
 }
 
 KeptDefinition definition_query(const Observer *o, IntentFile *intent) {
-        const FenceRequest *request = &o->job->input.request;
+        IntentRecord *record = &intent->content;
         KeptDefinition kept = {};
 
+        record->was_transient = o->domain ? virDomainIsPersistent(o->domain) == 0
+                                          : o->reported && !o->reported->report.is_persistent;
+        record->only_here = record->was_transient && o->site.is_only_host;
+        record->has_local_disks = PRESENCE_UNKNOWN;
         /* That of an earlier instance may have a disk that belongs to another domain by now. */
         intent_remove_xml(intent);
-        if (o->domain && fence_request_wish(request) == ACTION_REBOOT)
-                (void) libvirt_change(o->libvirt, request->uuid, CHANGE_FORGET_DEFINITION);
-        kept.is_transient = o->domain ? virDomainIsPersistent(o->domain) == 0
-                                      : o->reported && !o->reported->report.is_persistent;
-        intent->content.only_here = kept.is_transient && o->site.is_only_host;
-        if (!o->domain || (!kept.is_transient && !needs_live_definition(o)))
+        kept.is_needed = definition_is_needed(o, record);
+        if (!o->domain || !kept.is_needed)
                 return kept;
+        (void) libvirt_change(o->libvirt, o->uuid, CHANGE_FORGET_DEFINITION);
         kept.query = timed_call_get_xml(&(LibvirtCall){ .domain = o->domain,
                 .read_only = o->libvirt->is_read_only,
-                .flags = needs_live_definition(o) ? LIVE_DEFINITION_FLAGS : VIR_DOMAIN_XML_INACTIVE });
+                .flags = needs_live_definition(o, record) ? LIVE_DEFINITION_FLAGS
+                                                          : VIR_DOMAIN_XML_INACTIVE });
         keep_answer(o, intent, kept.query, o->libvirt->budget_end_usec);
         return kept;
 }
@@ -42,9 +48,13 @@ KeptDefinition definition_query(const Observer *o, IntentFile *intent) {
 void definition_take(const Observer *o, IntentFile *intent, KeptDefinition *kept) {
         const LibvirtCall *answer = timed_call_wait(kept->query, 0);
         const char *xml = answer ? answer->xml : o->reported ? o->reported->xml : NULL;
+        IntentRecord *record = &intent->content;
 
         keep_answer(o, intent, kept->query, 0); /* a late answer */
-        if (xml && kept->is_transient && !intent->content.only_here)
-                intent->content.only_here = !libvirt_definition_is_shared(o->libvirt, xml);
+        if (xml && kept->is_needed && !record->only_here) {
+                record->has_local_disks =
+                        libvirt_definition_is_shared(o->libvirt, xml) ? PRESENCE_NO : PRESENCE_YES;
+                record->only_here = record->was_transient && record->has_local_disks == PRESENCE_YES;
+        }
         kept->query = libvirt_abandon(o->libvirt, kept->query);
 }

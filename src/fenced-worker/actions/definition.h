@@ -8,10 +8,14 @@
 
 typedef struct KeptDefinition {
         TimedCall *query; /* or NULL */
-        bool is_transient;
+        bool is_needed;
 } KeptDefinition;
 
-/* Before the kill, and after the grant. Both functions also find out IntentRecord.only_here. */
+/* True for a reboot, and for a transient domain, which an on request may bring back. */
+bool definition_is_needed(const Observer *o, const IntentRecord *record);
+
+/* Before the kill, and after the grant. Both functions also set what the IntentRecord says about the definition, since libvirt must not be
+ * asked during its clean-up. */
 KeptDefinition definition_query(const Observer *o, IntentFile *intent);
 /* After the kill, since the storage pool of a disk may hang. Frees the query. */
 void definition_take(const Observer *o, IntentFile *intent, KeptDefinition *kept);

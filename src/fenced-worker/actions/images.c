@@ -23,29 +23,21 @@ int libvirt_note_fence(const char *uuid, const char *name) {
         return add_job(IMAGE_JOB_FENCED, uuid, name);
 }
 
-static int run_job(Job *job, ImageJobKind kind, virDomainPtr domain) {
+int libvirt_discard_image(Job *job, virDomainPtr domain) {
         uint64_t deadline_usec = now_monotonic() + TIMEOUT_USEC;
         char uuid[VIR_UUID_STRING_BUFLEN];
         const char *name = virDomainGetName(domain);
-        int r = name && virDomainGetUUIDString(domain, uuid) >= 0 ? add_job(kind, uuid, name) : -EINVAL;
+        int r = name && virDomainGetUUIDString(domain, uuid) >= 0 ? add_job(IMAGE_JOB_DISCARD, uuid, name)
+                                                                  : -EINVAL;
 
+        assert(job->granted);
         if (r < 0)
                 return r;
         job_trace(job, "Waiting for fenced-gate to set the managed save image aside.");
-        while ((r = image_job_result(kind, uuid)) == -EINPROGRESS) {
+        while ((r = image_job_result(IMAGE_JOB_DISCARD, uuid)) == -EINPROGRESS) {
                 if (now_monotonic() >= deadline_usec)
                         return -ETIME;
                 loop_sleep(POLL_USEC);
         }
         return r;
-}
-
-int libvirt_discard_image(Job *job, virDomainPtr domain) {
-        assert(job->granted);
-        return run_job(job, IMAGE_JOB_DISCARD, domain);
-}
-
-int libvirt_tidy_image(Job *job, virDomainPtr domain) {
-        assert(job->granted);
-        return run_job(job, IMAGE_JOB_TIDY, domain);
 }

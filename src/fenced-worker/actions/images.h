@@ -7,6 +7,5 @@
 
 /* Keeps the hook from restoring any image that the domain has now. Does not wait for that image to go. Logs a failure. */
 int libvirt_note_fence(const char *uuid, const char *name);
-/* These two wait for fenced-gate. They return 0, -ETIME if it does not answer, or another negative errno. */
+/* Waits for fenced-gate. Returns 0, -ETIME if it does not answer, or another negative errno. */
 int libvirt_discard_image(Job *job, virDomainPtr domain);
-int libvirt_tidy_image(Job *job, virDomainPtr domain);

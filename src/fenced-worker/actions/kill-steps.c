@@ -28,10 +28,6 @@ static ActionOutcome report(Observer *o, ActionOutcome outcome, const char *erro
         return outcome;
 }
 
-static bool is_for_reboot(const Observer *o) {
-        return fence_request_wish(&o->job->input.request) == ACTION_REBOOT;
-}
-
 static ActionOutcome wait_briefly(Observer *o) {
         /* Before the grant, the next look at the domain begins anew. */
         if (!o->job->granted)
@@ -114,7 +110,7 @@ static ActionOutcome abort_migration(Observer *o, const KillProgress *progress) 
 /* Unless the domain is quiet, this blocks as long as libvirt does: usually 0.2 s, and up to 0.8 s for a process that does not exit on SIGTERM
  * (hung-qemu.h). VIR_DOMAIN_DESTROY_GRACEFUL would not help: libvirt 9.0 eventually kills anyway, and later versions give up. */
 static ActionOutcome destroy_domain(Observer *o, bool is_quiet) {
-        ChangeKind kind = is_for_reboot(o) ? CHANGE_KILL_FOR_REBOOT : CHANGE_KILL;
+        ChangeKind kind = definition_is_needed(o, o->intent) ? CHANGE_KILL_FOR_REBOOT : CHANGE_KILL;
 
         (void) loop_wait(-1, NULL, 0); /* dispatches the events that have arrived */
         o->facts.events.has_stopped = false;
@@ -134,7 +130,8 @@ static ActionOutcome destroy_domain(Observer *o, bool is_quiet) {
 }
 
 static ActionOutcome signal_domain(Observer *o) {
-        ChangeRequest request = { .kind = is_for_reboot(o) ? CHANGE_SIGNAL_FOR_REBOOT : CHANGE_SIGNAL };
+        ChangeRequest request = { .kind = definition_is_needed(o, o->intent) ? CHANGE_SIGNAL_FOR_REBOOT
+                                                                             : CHANGE_SIGNAL };
 
         request.trace = trace_pass_on(o->libvirt->trace);
         COPY_STRING(request.uuid, o->uuid);

@@ -8,9 +8,10 @@
 #include "channel/channels-conf.h"
 #include "jobs/handlers.h"
 #include "libvirt/call-limit.h"
-#include "libvirt/cleanup.h"
 #include "libvirt/domain-xml.h"
 #include "libvirt/lookup.h"
+#include "libvirt/silence.h"
+#include "qemu/domain-lock.h"
 #include "qemu/procfs.h"
 #include "sources/evaluate.h"
 #include "sources/files.h"
@@ -169,8 +170,10 @@ static int find_domain(Libvirt *libvirt, Job *job, DefinitionMatch match, virDom
         _cleanup_domain_ virDomainPtr expected = NULL;
         bool stuck = false;
 
-        if (job->input.domain[0])
+        if (job->input.domain[0]) {
+                silence_await_hook(libvirt, job->input.domain);
                 expected = virDomainLookupByUUIDString(libvirt->connection, job->input.domain);
+        }
         if (expected && virDomainIsActive(expected) == 1 &&
                 domain_matches(libvirt, job, expected, match, &stuck)) {
                 *ret = TAKE(expected, NULL);
@@ -200,7 +203,7 @@ static int find_report(Observer *o, DefinitionMatch match) {
                 const ReportedDomain *domain = &o->reports.list[i];
 
                 if (domain->report.has_status && match(domain->xml, &o->job->input) &&
-                        !cleanup_is_pending(domain->report.name)) {
+                        !qemu_cleanup_is_pending(domain->report.name)) {
                         observer_take_report(o, domain);
                         return 1;
                 }

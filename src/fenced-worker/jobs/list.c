@@ -5,6 +5,7 @@
 #include "basic/names.h"
 #include "jobs/handlers.h"
 #include "libvirt/lookup.h"
+#include "libvirt/silence.h"
 #include "sources/evaluate.h"
 #include "sources/files.h"
 #include "sources/storage.h"
@@ -65,8 +66,10 @@ static bool fill_record(virDomainPtr domain, WorkerRecord *ret) {
 static DomainList list_if_needed(const Libvirt *libvirt, bool needed, unsigned flags) {
         DomainList list = {};
 
-        if (needed)
-                list.n = virConnectListAllDomains(libvirt->connection, &list.domains, flags);
+        if (!needed)
+                return list;
+        silence_await_hook(libvirt, "");
+        list.n = virConnectListAllDomains(libvirt->connection, &list.domains, flags);
         return list;
 }
 

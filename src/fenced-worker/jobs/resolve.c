@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "gate/held-start.h"
 #include "jobs/handlers.h"
 #include "jobs/slow-start.h"
 #include "rules/kill.h"
@@ -36,6 +37,14 @@ static WorkerResult result_of(Cause cause) {
         }
 }
 
+/* For a peer that holds a start of the domain. It asks for the UUID and for the name. */
+static uint32_t find_last_start(const Observer *o, Knowledge knowledge) {
+        if (!o->site.has_peers || o->site.method != PROOF_BY_PIDFD || knowledge.standing == STANDING_RUNNING)
+                return 0;
+        uint64_t msec = held_instance_age(o->text, o->text) / USEC_PER_MSEC;
+        return msec < UINT32_MAX ? (uint32_t) msec + 1 : 0;
+}
+
 int libvirt_resolve(Libvirt *libvirt, Job *job) {
         static const PowerState powers[_STANDING_MAX] = {
                 [STANDING_RUNNING] = POWER_ON,
@@ -63,6 +72,7 @@ int libvirt_resolve(Libvirt *libvirt, Job *job) {
         if (knowledge.cause != CAUSE_UNDEFINED)
                 observer_explain(&o, resolution.obstacle ?: knowledge.cause);
         result->result = result_of(knowledge.cause);
+        result->started_msec = find_last_start(&o, knowledge);
         result->power = powers[knowledge.standing];
         if (result->power == POWER_OFF || result->power == POWER_NOT_HERE)
                 result->state = o.domain ? result->state : VIR_DOMAIN_SHUTOFF;

@@ -19,6 +19,7 @@
 #include "libvirt/silence.h"
 #include "protocol/wire.h"
 #include "qemu/daemon-uri.h"
+#include "qemu/domain-lock.h"
 
 #include <stdio.h>
 
@@ -137,6 +138,8 @@ static Attempt ask_libvirt_within(Libvirt *libvirt, Job *job, uint64_t usec, con
                 usec, usec == UINT64_MAX ? job->input.deadline_usec - REPLY_MARGIN_USEC : UINT64_MAX);
         Attempt attempt = ask_libvirt(libvirt, job, cleaned_up);
         call_limit_end();
+        if (call_limit_is_exceeded())
+                silence_suspect_hook();
         if (attempt != ATTEMPT_SERVED || call_limit_is_exceeded())
                 libvirt_disconnect(libvirt);
         return attempt;
@@ -188,7 +191,7 @@ static Attempt ask_libvirt_first(Libvirt *libvirt, Job *job) {
 static bool await_site_hook(const Job *job) {
         const QemuDomain qemu = qemu_domain(job->result.name, job->result.uuid);
 
-        while (qemu.name[0] && qemu_hook_precedes_start(&qemu)) {
+        while (qemu.name[0] && qemu_hook_runs(&qemu, HOOKS_WITHOUT_QEMU)) {
                 if (now_monotonic() + HOOK_POLL_USEC + REPLY_MARGIN_USEC >= job->input.deadline_usec)
                         return false;
                 loop_sleep(HOOK_POLL_USEC);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Serves requests for a domain that another worker is starting, which may take minutes or hang. Avoids libvirt meanwhile:
+/* Serves requests for a domain that is being started, which may take minutes or hang. Avoids libvirt meanwhile:
  * while a hook script runs, a lookup of the domain blocks, and holds a lock that the start of any other domain needs. */
 
 #include "jobs/slow-start.h"
@@ -8,8 +8,10 @@
 #include "basic/file-io.h"
 #include "basic/names.h"
 #include "gate/start-lock.h"
+#include "jobs/start.h"
 #include "libvirt/call-limit.h"
 #include "libvirt/event-loop.h"
+#include "libvirt/reports.h"
 #include "protocol/wire.h"
 #include "sources/evaluate.h"
 
@@ -17,55 +19,63 @@
 #define SLOW_USEC (4 * USEC_PER_SEC)
 #define POLL_USEC (100 * USEC_PER_MSEC)
 
-static int open_process(const IntentRecord *record, pid_t *ret_pid) {
-        const QemuDomain qemu = qemu_domain(record->request.name, record->request.uuid);
-
-        return qemu_pidfd_open(&qemu, ret_pid);
-}
-
-int libvirt_start_begins(IntentFile *intent, uint64_t lock_expiry_usec) {
-        if (intent->content.run.pid != 0 || intent->content.run.started_usec == 0) /* unless it is resumed */
-                intent->content.run = (DomainInstance){ .started_usec = now_boottime() };
-        intent_save(intent);
-        (void) intent_take_start_cancellation(intent); /* of an earlier start */
-        return start_lease_begin(STARTING_DIR, intent->uuid, lock_expiry_usec);
-}
-
-void libvirt_start_has_ended(IntentFile *intent, int lease) {
-        pid_t pid = -1;
-
-        safe_close(open_process(&intent->content, &pid));
-        intent->content.run.pid = pid;
-        start_lease_end(STARTING_DIR, intent->uuid, lease);
-}
-
-static bool is_being_started(const Libvirt *libvirt, const IntentRecord *record) {
-        return record->phase == INTENT_START && record->run.pid == 0 && record->run.started_usec > 0 &&
-               streq(record->uri, libvirt->uri) && libvirt->proof_method == PROOF_BY_PIDFD;
-}
-
-bool libvirt_resolve_slow_start(const Libvirt *libvirt, Job *job) {
-        _cleanup_(closedirp) DIR *dir = opendir(STARTING_DIR);
-        const char *target = job->input.target;
-        const struct dirent *entry;
+/* An autostart has no intent, and a cancelled start no record. */
+static bool identify_start(Libvirt *libvirt, const char *uuid, WorkerEvent *ret) {
+        _cleanup_(reports_done) Reports domains = {};
         IntentRecord record;
 
-        while (dir && (entry = readdir(dir))) {
-                intent_log_peek(INTENT_LOG_DIR, entry->d_name, &record);
-                bool is_target = wire_is_uuid(target) ? uuid_equal(target, record.request.uuid)
-                                                      : streq(target, record.request.name);
-                if (!is_target || !is_being_started(libvirt, &record) ||
-                        now_boottime() < record.run.started_usec + SLOW_USEC)
-                        continue;
-                job->result.result = WORKER_FOUND;
-                job->result.power = POWER_ON;
-                job->result.state = VIR_DOMAIN_PAUSED;
-                memcpy(job->result.name, record.request.name, sizeof(job->result.name));
-                memcpy(job->result.uuid, record.request.uuid, sizeof(job->result.uuid));
-                memcpy(job->result.labels, record.labels, sizeof(job->result.labels));
+        COPY_STRING(ret->uuid, uuid);
+        intent_log_peek(INTENT_LOG_DIR, uuid, &record);
+        if (streq(record.uri, libvirt->uri) && !held_has_instance_since(uuid, "", record.run.started_usec)) {
+                COPY_STRING(ret->name, record.request.name);
+                memcpy(ret->labels, record.labels, sizeof(ret->labels));
                 return true;
         }
+        const ReportedDomain *domain = reports_read(libvirt, uuid, READ_DEFINITIONS, &domains) < 0
+                                               ? NULL
+                                               : reports_find(&domains, uuid);
+        if (!domain)
+                return false;
+        COPY_STRING(ret->name, domain->report.name);
+        COPY_STRING(ret->labels, domain->report.labels);
+        return true;
+}
+
+static bool find_start(Libvirt *libvirt, const char *target, WorkerEvent *ret) {
+        _cleanup_(closedirp) DIR *dir = opendir(GATE_LEASE_DIR);
+
+        for (const struct dirent *entry; dir && (entry = readdir(dir));) {
+                const char *uuid = entry->d_name;
+
+                if (!wire_is_uuid(uuid) || !start_is_being_attempted(libvirt, uuid))
+                        continue;
+                const HeldStart held = held_read(uuid);
+                if (wire_is_uuid(target) ? !uuid_equal(target, uuid)
+                                         : held.name[0] && !streq(held.name, target))
+                        continue;
+                if (identify_start(libvirt, uuid, ret) && (wire_is_uuid(target) || streq(ret->name, target)))
+                        return true;
+        }
         return false;
+}
+
+bool libvirt_resolve_slow_start(Libvirt *libvirt, Job *job) {
+        WorkerEvent found = job->result;
+
+        if (!find_start(libvirt, job->input.target, &found))
+                return false;
+        job_trace(job, "Waiting for a start of the domain that is in progress.");
+        while (now_boottime() < held_last_progress(found.uuid).attempt_usec + SLOW_USEC &&
+                now_monotonic() + 2 * POLL_USEC < job->input.deadline_usec &&
+                start_is_being_attempted(libvirt, found.uuid))
+                loop_sleep(POLL_USEC / 10);
+        if (!start_is_being_attempted(libvirt, found.uuid))
+                return false;
+        job->result = found;
+        job->result.result = WORKER_FOUND;
+        job->result.power = POWER_ON;
+        job->result.state = VIR_DOMAIN_PAUSED;
+        return true;
 }
 
 static void find_booting_pid(Evaluation *e, void *userdata) {
@@ -86,32 +96,65 @@ static bool has_not_run_yet(Libvirt *libvirt, Job *job, pid_t pid) {
         return true;
 }
 
-/* One look at the start. Returns LOCK_TAKEN to go on waiting, and LOCK_AFTER_KILL to do so after a kill. */
-static LockResult check_other_start(Libvirt *libvirt, Job *job, const IntentRecord *other) {
-        const FenceRequest *request = &job->input.request;
+/* True if the guest has executed nothing since that start began, and will boot. */
+static bool is_still_off(Libvirt *libvirt, Job *job, const IntentRecord *other) {
         const QemuDomain qemu = qemu_domain(other->request.name, other->request.uuid);
-        DomainInstance starting = {};
+        uint64_t expiry_usec = start_lease_read(GATE_LEASE_DIR, other->request.uuid).expiry_usec;
         pid_t pid = 0;
-        _cleanup_close_ int pidfd = open_process(other, &pid);
+        _cleanup_close_ int pidfd = qemu_pidfd_open(&qemu, &pid);
 
-        if (pidfd == -ENOENT && request->action == ACTION_REBOOT && qemu_find(&qemu, &pid) == QEMU_NONE)
+        /* Another host may run the guest once the lease has expired. */
+        if (expiry_usec != 0 && now_boottime() >= expiry_usec)
+                return false;
+        if (held_last_progress(other->request.uuid).cause != START_CAUSE_IN_PROGRESS)
+                return false;
+        if (pidfd == -ENOENT)
+                return qemu_find(&qemu, &pid) == QEMU_NONE;
+        return pidfd >= 0 && has_not_run_yet(libvirt, job, pid);
+}
+
+/* One look at the other worker's start. Returns LOCK_TAKEN to go on waiting. */
+static LockResult meet_start(Libvirt *libvirt, Job *job, const IntentRecord *other) {
+        const FenceRequest *request = &job->input.request;
+
+        if (fence_request_wish(request) == ACTION_OFF) {
+                int r = start_cancel(libvirt, job);
+
+                return r > 0 ? LOCK_TAKEN : r == 0 ? LOCK_FAILED : LOCK_NEEDS_LIBVIRT;
+        }
+        if (other->dead_usec > request->received_usec)
                 return LOCK_NOT_NEEDED;
-        if (pidfd < 0 || qemu_instance(&qemu, pid, &starting) < 0 || !has_not_run_yet(libvirt, job, pid))
+        if (!start_is_being_attempted(libvirt, request->uuid))
                 return LOCK_TAKEN;
-        /* Once granted, an off request also ends a second attempt of that start. */
-        if (request->action == ACTION_REBOOT ||
-                (!job->granted && instance_is_later(&starting, request, other)))
-                return LOCK_NOT_NEEDED;
-        if (libvirt_begin(libvirt, job) < 0)
-                return LOCK_FAILED;
-        if (intent_cancel_start(INTENT_LOG_DIR, request->uuid) >= 0)
-                (void) libvirt_change(libvirt, request->uuid, CHANGE_KILL);
-        return LOCK_AFTER_KILL;
+        if (!libvirt->connection)
+                return LOCK_NEEDS_LIBVIRT;
+        return is_still_off(libvirt, job, other) ? LOCK_NOT_NEEDED : LOCK_TAKEN;
+}
+
+/* For a start that no worker waits for. Returns LOCK_TAKEN once a lookup cannot block on it. An off request cancels it instead. */
+static LockResult await_held_start(Libvirt *libvirt, Job *job, const IntentRecord *last) {
+        const FenceRequest *request = &job->input.request;
+
+        if (fence_request_wish(request) == ACTION_OFF || intent_is_unfinished(last, libvirt->uri))
+                return LOCK_TAKEN;
+        while (start_is_being_attempted(libvirt, request->uuid)) {
+                if (!libvirt->connection)
+                        return LOCK_TAKEN;
+                bool is_our_restart =
+                        request->action == ACTION_REBOOT && intent_may_be_last(last, libvirt->uri) &&
+                        !held_has_instance_since(request->uuid, request->name, last->dead_usec);
+                if (is_our_restart && is_still_off(libvirt, job, last))
+                        return LOCK_NOT_NEEDED;
+                job_reset(job);
+                if (now_monotonic() + 2 * POLL_USEC >= job->input.deadline_usec)
+                        return LOCK_NEEDS_LIBVIRT;
+                loop_sleep(POLL_USEC);
+        }
+        return LOCK_TAKEN;
 }
 
 LockResult libvirt_lock_domain(Libvirt *libvirt, Job *job, IntentFile *ret) {
         const FenceRequest *request = &job->input.request;
-        LockResult result = LOCK_TAKEN;
         int r;
 
         job_trace(job, "Taking the lock of the domain, which another worker may hold.");
@@ -120,28 +163,20 @@ LockResult libvirt_lock_domain(Libvirt *libvirt, Job *job, IntentFile *ret) {
                 IntentRecord *other = &ret->content;
 
                 intent_log_peek(INTENT_LOG_DIR, request->uuid, other);
-                bool died_after_request =
-                        other->dead_usec > request->received_usec && streq(other->uri, libvirt->uri);
-
-                if (request->action == ACTION_REBOOT && other->phase == INTENT_START && died_after_request)
-                        return LOCK_NOT_NEEDED;
-                if (!libvirt->connection && is_being_started(libvirt, other))
-                        return LOCK_NEEDS_LIBVIRT;
                 if (call_limit_is_exceeded() && !job->granted)
                         return LOCK_NEEDS_LIBVIRT;
-                LockResult step = is_being_started(libvirt, other) ? check_other_start(libvirt, job, other)
-                                                                   : LOCK_TAKEN;
+                LockResult step = other->phase == INTENT_START && streq(other->uri, libvirt->uri)
+                                          ? meet_start(libvirt, job, other)
+                                          : LOCK_TAKEN;
                 if (step == LOCK_FAILED)
                         return step;
                 job_reset(job);
-                if (step == LOCK_NOT_NEEDED)
+                if (step != LOCK_TAKEN)
                         return step;
-                if (step == LOCK_AFTER_KILL)
-                        result = step;
                 loop_sleep(POLL_USEC);
         }
         if (r >= 0)
-                return result;
+                return await_held_start(libvirt, job, &ret->content);
         job_fail(job, "Cannot lock the intent file of the domain: %s", strerror(-r));
         return LOCK_FAILED;
 }

@@ -2,22 +2,24 @@
 
 #include "libvirt/cleanup.h"
 
+#include "basic/names.h"
+#include "intent-file.h"
 #include "libvirt/call-limit.h"
 #include "libvirt/event-loop.h"
 #include "libvirt/lookup.h"
-#include "qemu/pid-file.h"
-
-#include <stdio.h>
+#include "qemu/domain-lock.h"
 
 #define POLL_USEC (10 * USEC_PER_MSEC)
 
-bool cleanup_is_pending(const char *name) {
+/* The process table is read only for a domain that we have killed. */
+static bool cleanup_is_pending(const char *name) {
         const QemuDomain qemu = qemu_domain(name, "");
-        char status[sizeof(QEMU_PIDS_DIR "/.xml") + WORKER_NAME_SIZE];
 
-        (void) snprintf(status, sizeof(status), QEMU_PIDS_DIR "/%s.xml", name);
-        return name[0] && !strchr(name, '/') && qemu_pid_file_is_left_over(&qemu) &&
-               access(status, F_OK) >= 0;
+        if (qemu_cleanup_is_pending(name))
+                return true;
+        _cleanup_close_ int pid_file = qemu_pid_file_open(&qemu, &(pid_t){ 0 });
+        return pid_file == -ENOENT && intent_has_ended(INTENT_LOG_DIR, name) &&
+               qemu_hook_runs(&qemu, HOOKS_AFTER_STOP);
 }
 
 bool cleanup_await(const Job *job, const char *name, uint64_t deadline_usec) {

@@ -5,9 +5,7 @@
 
 #include "libvirt/connection.h"
 
-/* True if the domain's QEMU has exited, and libvirt has yet to clean up. It then blocks on the domain, or reports it as running. */
-bool cleanup_is_pending(const char *name);
-/* False if it is still pending at the deadline. */
+/* False if the clean-up is still pending at the deadline. libvirt then blocks on the domain, or reports it as running. */
 bool cleanup_await(const Job *job, const char *name, uint64_t deadline_usec);
 /* For the domain of an ACT job: true once libvirt answers, and is ready to start it. Connects, unless that fails until the deadline. */
 bool cleanup_await_libvirt(Libvirt *libvirt, Job *job, uint64_t deadline_usec);

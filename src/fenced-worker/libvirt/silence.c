@@ -2,21 +2,30 @@
 
 #include "libvirt/silence.h"
 
+#include "basic/file-io.h"
 #include "basic/hash.h"
 #include "basic/marker.h"
 #include "basic/names.h"
+#include "gate/held-start.h"
+#include "gate/start-lock.h"
+#include "intent-file.h"
 #include "libvirt/call-limit.h"
+#include "protocol/wire.h"
+#include "qemu/domain-lock.h"
 
+#include <poll.h>
 #include <stdio.h>
 
 /* Each fact is the time of a file. */
 #define SILENT_DIR  EXEC_RUN_DIR "/silent"
 #define ANY_CALL    "any"
 #define CONNECTING  "daemon"
+#define HOOK        "hook" /* exists from a call that was cut off until no hook runs */
 #define RECENT_USEC (5 * USEC_PER_SEC)
 
 /* Domains share the files, so that their number is limited. */
 enum { DOMAIN_FILES_MAX = 1024, FILE_SIZE = 16 };
+enum { HOOK_POLL_MSEC = 20 };
 
 static const char *file_of(const char *domain, char ret[static FILE_SIZE]) {
         (void) snprintf(ret, FILE_SIZE, "%u", node_number(domain) % DOMAIN_FILES_MAX);
@@ -43,6 +52,42 @@ void silence_record(const char *domain) {
                 (void) marker_touch(SILENT_DIR, ANY_CALL, false);
         if (domain[0])
                 (void) marker_touch(SILENT_DIR, file_of(domain, (char[FILE_SIZE]){}), false);
+}
+
+void silence_suspect_hook(void) {
+        (void) marker_touch(SILENT_DIR, HOOK, false);
+}
+
+/* Spares most calls the search of the process table. */
+static bool hook_may_hang(void) {
+        _cleanup_(closedirp) DIR *leases = opendir(GATE_LEASE_DIR);
+        const QemuDomain any = qemu_domain("", "");
+
+        for (const struct dirent *entry; leases && (entry = readdir(leases));)
+                if (wire_is_uuid(entry->d_name))
+                        return true;
+        if (!marker_exists(SILENT_DIR, HOOK))
+                return false;
+        if (qemu_hook_runs(&any, HOOKS_ALL))
+                return true;
+        (void) marker_remove(SILENT_DIR, HOOK, false);
+        return false;
+}
+
+void silence_await_hook(const Libvirt *libvirt, const char *domain) {
+        IntentRecord last = {};
+        HeldStart held = {};
+
+        if (libvirt->proof_method != PROOF_BY_PIDFD || !hook_may_hang())
+                return;
+        if (wire_is_uuid(domain)) {
+                intent_log_peek(INTENT_LOG_DIR, domain, &last);
+                held = marker_exists(GATE_HELD_DIR, domain) ? held_read(domain) : held;
+                domain = held.name[0] ? held.name : last.request.name[0] ? last.request.name : domain;
+        }
+        const QemuDomain qemu = qemu_domain(domain, "");
+        while (!call_limit_is_exceeded() && qemu_hook_runs(&qemu, HOOKS_ALL))
+                (void) poll(NULL, 0, HOOK_POLL_MSEC);
 }
 
 bool silence_is_total(const Libvirt *libvirt) {

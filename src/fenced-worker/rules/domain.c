@@ -182,6 +182,23 @@ static bool has_namesake_left(Evaluation *e) {
                fact_log(e).end != LOG_END_HERE && !fact_log(e).is_accounted;
 }
 
+/* An on request can create a transient domain again after our own kill. */
+static Knowledge assess_kept(Evaluation *e, Purpose purpose) {
+        const Knowledge undefined = known(STANDING_UNDEFINED, CAUSE_UNDEFINED);
+        LastInstance last = (LastInstance) fact_intent(e).last_instance;
+
+        if (last < LAST_INSTANCE_KEPT || purpose > PURPOSE_STATUS)
+                return undefined;
+        const Knowledge here = confirm_by_processes(e);
+        if (here.standing != STANDING_STOPPED)
+                return here;
+        if (domain_departure(e, false) != CAUSE_NONE || has_namesake_left(e))
+                return undefined;
+        return purpose == PURPOSE_START && last == LAST_INSTANCE_KEPT_LOCAL
+                       ? known(STANDING_OFF, CAUSE_NONE)
+                       : known(STANDING_ELSEWHERE, CAUSE_KILLED_SHARED);
+}
+
 /* libvirt drops a transient domain when it stops. A request that is repeated after a missed reply, or that arrives during the reboot, still
  * refers to that domain. It may have been created again since, and have left. */
 static Knowledge assess_undefined(Evaluation *e, Purpose purpose) {
@@ -189,7 +206,7 @@ static Knowledge assess_undefined(Evaluation *e, Purpose purpose) {
         LastOperation operation = (LastOperation) fact_intent(e).operation;
 
         if (purpose == PURPOSE_START || operation == LAST_OPERATION_NONE)
-                return undefined;
+                return assess_kept(e, purpose);
         if (operation == LAST_OPERATION_UNFINISHED)
                 return purpose == PURPOSE_STATUS ? unknown(CAUSE_OPERATION) : undefined;
         const Knowledge here = confirm_by_processes(e);
@@ -209,6 +226,25 @@ Knowledge domain_assess(Evaluation *e, Purpose purpose) {
         if (here.standing == STANDING_STOPPED)
                 return assess_stopped(e, purpose);
         return here.standing == STANDING_UNDEFINED ? assess_undefined(e, purpose) : here;
+}
+
+StartBasis domain_assess_start(Evaluation *e, bool is_exclusive) {
+        const Knowledge knowledge = domain_assess(e, PURPOSE_START), off = known(STANDING_OFF, CAUSE_NONE);
+
+        if (knowledge.standing == STANDING_OFF)
+                return (StartBasis){ knowledge, is_exclusive            ? PERMIT_LOCK
+                                                : e->site->is_only_host ? PERMIT_ONLY_HOST
+                                                                        : PERMIT_DISKS };
+        if (knowledge.standing != STANDING_ELSEWHERE)
+                return (StartBasis){ knowledge };
+        /* The grant rules out the connected hosts, but no other. */
+        if (is_exclusive)
+                return domain_may_run_outside(e) ? (StartBasis){ known(STANDING_ELSEWHERE, CAUSE_OUTSIDE) }
+                                                 : (StartBasis){ off, PERMIT_LOCK };
+        bool has_stayed = knowledge.cause == CAUSE_SHARED || knowledge.cause == CAUSE_KILLED_SHARED;
+        return has_stayed && !e->site->has_peers && fact_intent(e).last_instance != LAST_INSTANCE_UNKNOWN
+                       ? (StartBasis){ off, PERMIT_KILL }
+                       : (StartBasis){ knowledge };
 }
 
 static MigrationJob job_in_status(Evaluation *e) {

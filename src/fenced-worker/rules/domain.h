@@ -3,6 +3,7 @@
 
 /* What the facts say about a domain. Every kind of job asks these rules, so that their answers agree. No I/O. */
 
+#include "gate/start-rule.h"
 #include "rules/cause.h"
 #include "rules/facts.h"
 
@@ -33,6 +34,15 @@ typedef enum Purpose {
 } Purpose;
 
 Knowledge domain_assess(Evaluation *e, Purpose purpose);
+
+/* Whether an on request may record a start. With STANDING_OFF it may, and the rule of start-rule.h decides how long the permit holds. */
+typedef struct StartBasis {
+        Knowledge knowledge;
+        StartPermit permit;
+} StartBasis;
+
+/* is_exclusive: see FenceRequest.exclusive. */
+StartBasis domain_assess_start(Evaluation *e, bool is_exclusive);
 
 /* For a domain that has stopped here: why it may have left for another host, or CAUSE_NONE. has_arrived: it was seen to run here. */
 Cause domain_departure(Evaluation *e, bool has_arrived);

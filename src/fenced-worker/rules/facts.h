@@ -208,9 +208,19 @@ typedef enum LastOperation {
         _LAST_OPERATION_MAX,
 } LastOperation;
 
+/* What has become of the domain's last instance on this host. */
+typedef enum LastInstance {
+        LAST_INSTANCE_UNKNOWN = 0,
+        LAST_INSTANCE_KILLED, /* by us, within DEFINITION_KEEP_SEC */
+        LAST_INSTANCE_KEPT, /* the same for a transient domain, whose definition was saved */
+        LAST_INSTANCE_KEPT_LOCAL, /* the same, and no other host can run it */
+        _LAST_INSTANCE_MAX,
+} LastInstance;
+
 typedef struct IntentFacts {
         uint8_t operation; /* LastOperation */
         int32_t recent_pid; /* of the instance that we have killed within EndedHereSec=, and not replaced */
+        uint8_t last_instance; /* LastInstance */
 } IntentFacts;
 
 /* libvirt's lifecycle events during a kill. They arrive whenever the worker waits, and are not forgotten with the observations. */

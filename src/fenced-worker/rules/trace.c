@@ -102,6 +102,10 @@ static const char *const operations[_LAST_OPERATION_MAX] = { [LAST_OPERATION_NON
         [LAST_OPERATION_UNFINISHED] = "unfinished",
         [LAST_OPERATION_KILL] = "kill",
         [LAST_OPERATION_LOCAL_KILL] = "local-kill" };
+static const char *const last_instances[_LAST_INSTANCE_MAX] = { [LAST_INSTANCE_UNKNOWN] = "unknown",
+        [LAST_INSTANCE_KILLED] = "killed",
+        [LAST_INSTANCE_KEPT] = "kept",
+        [LAST_INSTANCE_KEPT_LOCAL] = "kept-local" };
 static const char *const outcomes[_OUTCOME_MAX] = { [OUTCOME_FAILED] = "failed",
         [OUTCOME_REFUSED] = "refused",
         [OUTCOME_DONE] = "done",
@@ -217,6 +221,7 @@ static const RulesField fields[] = {
         { "start", PLACE(facts.start), NAMES(presences) },
         { "intent", PLACE(facts.intent.operation), NAMES(operations) },
         { "intent-pid", PLACE(facts.intent.recent_pid) },
+        { "last-instance", PLACE(facts.intent.last_instance), NAMES(last_instances) },
         { "local", PLACE(facts.has_local_storage), NAMES(booleans) },
         { "events-missing", PLACE(facts.events.are_missing), NAMES(booleans) },
         { "events-unsupported", PLACE(facts.events.are_unsupported), NAMES(booleans) },

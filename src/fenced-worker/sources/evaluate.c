@@ -84,28 +84,6 @@ int observer_evaluate(Observer *o, void (*rule)(Evaluation *e, void *userdata), 
         }
 }
 
-typedef struct Assessing {
-        Purpose purpose;
-        Knowledge knowledge;
-} Assessing;
-
-static void assess(Evaluation *e, void *userdata) {
-        Assessing *assessing = userdata;
-
-        assessing->knowledge = domain_assess(e, assessing->purpose);
-}
-
-int observer_assess(Observer *o, Purpose purpose, Knowledge *ret) {
-        Assessing assessing = { purpose };
-        int r = observer_evaluate(o, assess, &assessing);
-
-        if (r < 0)
-                return r;
-        observer_trace(o, NULL, standing_to_string(assessing.knowledge.standing), assessing.knowledge.cause);
-        *ret = assessing.knowledge;
-        return 0;
-}
-
 void observer_trace(const Observer *o, const KillProgress *progress, const char *result, Cause cause) {
         const Trace trace = fence_request_trace(&o->job->input.request);
         char line[RULES_LINE_SIZE], outcome[64];

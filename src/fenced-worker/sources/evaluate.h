@@ -14,9 +14,6 @@ void observer_done(Observer *o);
  * connection to libvirt was lost and the job can begin anew. Otherwise the rule then goes on without libvirt. */
 int observer_evaluate(Observer *o, void (*rule)(Evaluation *e, void *userdata), void *userdata);
 
-/* The same for domain_assess(). */
-int observer_assess(Observer *o, Purpose purpose, Knowledge *ret);
-
 /* Logs the facts and the result of a rule in one line, which can be pasted into a test. progress: NULL outside a kill. */
 struct KillProgress;
 void observer_trace(const Observer *o, const struct KillProgress *progress, const char *result, Cause cause);

@@ -4,12 +4,15 @@
 
 #include "basic/marker.h"
 #include "basic/names.h"
+#include "gate/held-start.h"
 #include "gate/start-lock.h"
+#include "qemu/domain-lock.h"
 #include "qemu/hook-state.h"
 
 #include <stdio.h>
 
-MigrationState libvirt_migration_state(const Libvirt *libvirt, const char *uuid, uint64_t *ret_usec) {
+/* Like migration_state_read(), but ignores stale markers, and is MIGRATION_UNKNOWN where our hook does not run. */
+static MigrationState libvirt_migration_state(const Libvirt *libvirt, const char *uuid, uint64_t *ret_usec) {
         MigrationState state = MIGRATION_UNKNOWN;
 
         *ret_usec = 0;
@@ -18,12 +21,6 @@ MigrationState libvirt_migration_state(const Libvirt *libvirt, const char *uuid,
         if (state == MIGRATION_OTHER_HOST && stale_marker_is_recorded(STALE_MARKER_DIR, &marker_paths, uuid))
                 state = *ret_usec > 0 ? MIGRATION_STOPPED_HERE : MIGRATION_UNKNOWN;
         return state;
-}
-
-bool libvirt_has_migrated_away(const Libvirt *libvirt, const char *uuid) {
-        MigrationState state = libvirt_migration_state(libvirt, uuid, &(uint64_t){ 0 });
-
-        return state == MIGRATION_OTHER_HOST || state == MIGRATION_SPLIT_BRAIN;
 }
 
 static bool is_recent(const Observer *o, uint64_t usec) {
@@ -49,7 +46,8 @@ void observe_starts(Observer *o) {
         const QemuDomain qemu = observer_qemu(o);
 
         (void) snprintf(file, sizeof(file), HOOK_JOB_PREFIX "%.36s", o->uuid);
-        bool is_starting = qemu_hook_precedes_start(&qemu) || marker_time(HOOK_RUN_DIR, file) != 0 ||
+        bool is_starting = qemu_hook_runs(&qemu, HOOKS_BEFORE_START) ||
+                           marker_time(HOOK_RUN_DIR, file) != 0 ||
                            start_lease_read(GATE_LEASE_DIR, o->uuid).is_held;
         o->facts.start = is_starting ? PRESENCE_YES : PRESENCE_NO;
 }
@@ -67,6 +65,16 @@ static void read_last_operation(Observer *o, IntentRecord *ret) {
         memcpy(o->labels, ret->labels, sizeof(o->labels));
 }
 
+static LastInstance judge_last_instance(const Observer *o, const IntentRecord *last) {
+        if (!intent_may_be_last(last, o->libvirt->uri) ||
+                (o->site.method == PROOF_BY_PIDFD &&
+                        held_has_instance_since(o->uuid, o->name, last->dead_usec)))
+                return LAST_INSTANCE_UNKNOWN;
+        if (!last->was_transient)
+                return LAST_INSTANCE_KILLED;
+        return last->only_here ? LAST_INSTANCE_KEPT_LOCAL : LAST_INSTANCE_KEPT;
+}
+
 void observe_intent(Observer *o) {
         const char *uri = o->libvirt->uri;
         IntentRecord last = {};
@@ -79,6 +87,7 @@ void observe_intent(Observer *o) {
                 o->facts.intent.operation = last.only_here ? LAST_OPERATION_LOCAL_KILL : LAST_OPERATION_KILL;
         else if (intent_is_unfinished(&last, uri))
                 o->facts.intent.operation = LAST_OPERATION_UNFINISHED;
+        o->facts.intent.last_instance = judge_last_instance(o, &last);
         if (!last.started && last.dead_usec > last.run.started_usec && is_recent(o, last.dead_usec))
                 o->facts.intent.recent_pid = last.run.pid;
 }

@@ -8,9 +8,3 @@
 void observe_markers(Observer *o);
 void observe_starts(Observer *o);
 void observe_intent(Observer *o);
-
-/* Like migration_state_read(), but ignores stale markers, and is MIGRATION_UNKNOWN where our hook does not run. */
-MigrationState libvirt_migration_state(const Libvirt *libvirt, const char *uuid, uint64_t *ret_usec);
-
-/* True if the hook has seen the domain leave for another host. */
-bool libvirt_has_migrated_away(const Libvirt *libvirt, const char *uuid);

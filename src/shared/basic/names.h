@@ -37,12 +37,10 @@
 #define UNDELIVERED_SUFFIX     ".unheard" /* there: the result was not delivered yet */
 #define COMPLETED_REQUESTS_DIR "/run/fence-virt-exec/completed" /* intent-log.h */
 #define POLKIT_UNUSABLE_PATH   "/run/fence-virt-exec/polkit-unusable" /* fenced-worker/restricted-socket.h */
-#define STARTING_DIR \
-        "/run/fence-virt-exec/starting" /* a lease (start-lock.h) for each UUID that a worker is starting */
-#define KILLED_DIR         STATE_DIR "/killed" /* qemu/migration-state.h */
-#define STALE_MARKER_DIR   STATE_DIR "/refuted" /* fenced-worker/migration-state.h */
-#define REPLAY_STATE_PATH  STATE_DIR "/replay"
-#define LAST_GOOD_CONF_DIR STATE_DIR "/accepted" /* last valid copy of CONFDIR */
+#define KILLED_DIR             STATE_DIR "/killed" /* qemu/migration-state.h */
+#define STALE_MARKER_DIR       STATE_DIR "/refuted" /* fenced-worker/migration-state.h */
+#define REPLAY_STATE_PATH      STATE_DIR "/replay"
+#define LAST_GOOD_CONF_DIR     STATE_DIR "/accepted" /* last valid copy of CONFDIR */
 #define ROOT_ACCEPTED_DIR \
         "/var/lib/fence-virt-accepted" /* the same for the next files; only root writes it */
 #define CHANNELS_PATH    CONFDIR "/channels.conf" /* read by the hook */
@@ -59,13 +57,14 @@
 
 /* The hook's markers (migration-state.h). Not in STATE_DIR, where the user fence-virt could plant symlinks for root to
  * follow. */
-#define HOOK_STATE_DIR  "/var/lib/fence-virt-hook"
-#define HOOK_RUN_DIR    "/run/fence-virt-hook"
-#define GATE_HELD_DIR   HOOK_RUN_DIR "/held" /* gate/held-start.h */
-#define DEPARTED_DIR    HOOK_STATE_DIR "/departed" /* qemu/migration-state.h */
-#define WATCHED_DIR     HOOK_STATE_DIR "/watched" /* likewise */
-#define DEFINITIONS_DIR "/run/fence-virt-change" /* RuntimeDirectory= of fenced-change */
-#define ABORTED_DIR     DEFINITIONS_DIR "/aborted" /* qemu/migration-state.h */
+#define HOOK_STATE_DIR   "/var/lib/fence-virt-hook"
+#define HOOK_RUN_DIR     "/run/fence-virt-hook"
+#define GATE_HELD_DIR    HOOK_RUN_DIR "/held" /* gate/held-start.h */
+#define GATE_DROPPED_DIR HOOK_STATE_DIR "/dropped" /* likewise */
+#define DEPARTED_DIR     HOOK_STATE_DIR "/departed" /* qemu/migration-state.h */
+#define WATCHED_DIR      HOOK_STATE_DIR "/watched" /* likewise */
+#define DEFINITIONS_DIR  "/run/fence-virt-change" /* RuntimeDirectory= of fenced-change */
+#define ABORTED_DIR      DEFINITIONS_DIR "/aborted" /* qemu/migration-state.h */
 /* Namespace of our element in a domain's metadata. */
 #define METADATA_URI            "https://fence-virt.org/xmlns/libvirt/1"
 #define HOOK_SCRIPT_PATH        LIBVIRT_CONFDIR "/hooks/qemu.d/50-fence-virt"

@@ -1,52 +1,68 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Starts that were accepted, but could not be made at once; see HELD STARTS in fenced-gate(8). The hook and the workers add them,
- * fence-virt-start.service makes them, and a start or an "off" removes them. Each is a file that is named after the UUID. */
+/* The files of the starts that fence-virt-start.service is to make; see STARTS in fenced-gate(8). The hook and the workers add records, and
+ * an "off" or another start removes them. Each file is named after the UUID. Functions that write return 0 or a negative errno. */
 
-#include "audit/fence-request.h"
 #include "basic/names.h"
+#include "gate/start-rule.h"
 
 /* Like GATE_HELD_DIR, for the starts that libvirt does not repeat at the next boot. */
 #define GATE_HELD_ONCE_DIR HOOK_STATE_DIR "/held"
-/* The domain's name and why its start waits, on two lines. */
+/* A HeldReport. It outlasts its record. */
 #define GATE_WAITING_DIR HOOK_RUN_DIR "/waiting"
-/* The domain's last start was a held one. */
-#define GATE_MADE_UP_DIR HOOK_RUN_DIR "/made-up"
+/* The time of the file UUID is that of the domain's last start on this host, by anyone. The same goes for HASH.name, since a transient guest
+ * may have a new UUID each time. */
+#define GATE_STARTED_DIR HOOK_STATE_DIR "/started"
+/* The same files for the starts of this boot. They contain CLOCK_BOOTTIME, since the clock may be set. */
+#define GATE_STARTED_RUN_DIR HOOK_RUN_DIR "/started"
 
-typedef enum HeldKind {
-        HELD_NONE = 0,
-        HELD_AUTOSTART, /* counts only while the domain has autostart */
-        HELD_ONCE, /* of autostart-once or libvirt-guests */
-        HELD_RESTART, /* of a reboot request */
-} HeldKind;
+enum { HELD_REASON_SIZE = 700 };
 
-typedef struct HeldStart {
-        HeldKind kind;
-        char uuid[DOMAIN_UUID_SIZE];
-        char name[DOMAIN_NAME_SIZE]; /* "" if unknown */
-        uint64_t alone_until_usec; /* see held_add_restart() */
-        char reason[700]; /* "" before the first attempt */
-} HeldStart;
-
-/* These three return 0 or a negative errno. */
-int held_add(const char *uuid, const char *name, bool once);
-/* Writes only to /run, because a fence must not wait for a disk. Until alone_until_usec (CLOCK_BOOTTIME), it needs no other host. Such a
- * restart is for a single host, and ends with the boot. */
-int held_add_restart(const char *uuid, const char *name, uint64_t alone_until_usec);
+/* For the hook. Keeps a record of this boot. */
+int held_add_automatic(const char *uuid, const char *name, bool once);
+/* Replaces the domain's record. A fence must not wait for a disk, so this writes only to /run unless that is full. */
+int held_add(const HeldStart *held);
 /* Lets a restart survive a boot. */
 int held_store(const HeldStart *held);
 
-/* On success, the start does not return even after a power cut. */
+/* Also forgets a dropped start. On success, the start does not return even after a power cut. */
 int held_remove(const char *uuid);
-bool held_exists(const char *uuid);
-/* When it was held (CLOCK_REALTIME). */
-uint64_t held_time(const char *uuid);
-HeldStart held_read(const char *uuid);
-void held_set_reason(const HeldStart *held);
-/* Visits each held start once. */
-void held_each(void (*visit)(const HeldStart *held, void *userdata), void *userdata);
+/* Leaves a later record of the domain alone. */
+int held_remove_exactly(const HeldStart *held);
 
-/* The hook notes for every start whether it is a held one, so that a request can tell when it was accepted. */
-void held_note_start(const char *uuid, bool is_held);
-bool held_made_last_start(const char *uuid);
+bool held_exists(const char *uuid);
+/* HELD_NONE if there is no record. */
+HeldStart held_read(const char *uuid);
+/* Visits each record once. */
+void held_each(void (*visit)(const HeldStart *held, void *userdata), void *userdata);
+/* How long ago the record was accepted. */
+uint64_t held_age(const HeldStart *held);
+
+/* What fence-virt-start.service has made of a record. */
+typedef struct HeldReport {
+        StartProgress progress;
+        char reason[HELD_REASON_SIZE]; /* the cause as a clause, and perhaps further sentences; or "" */
+} HeldReport;
+
+HeldReport held_report_read(const HeldStart *held);
+void held_report_write(const HeldStart *held, const HeldReport *report);
+/* That of the domain's last record. */
+StartProgress held_last_progress(const char *uuid);
+
+/* For the hook, when an instance runs. Unless fence-virt-start.service has asked for it, it replaces the starts with its UUID or name. */
+void held_note_instance(const char *uuid, const char *name, bool is_ours);
+/* How long ago that was, for either of them. UINT64_MAX if never, or if the clock has gone back behind it. */
+uint64_t held_instance_age(const char *uuid, const char *name);
+/* usec: CLOCK_BOOTTIME. */
+bool held_has_instance_since(const char *uuid, const char *name, uint64_t usec);
+
+/* A start that was given up. The status shows it until held_remove(). */
+typedef struct DroppedStart {
+        HeldStart held;
+        char reason[HELD_REASON_SIZE];
+} DroppedStart;
+
+int dropped_add(const HeldStart *held, const char *reason);
+int dropped_remove(const char *uuid);
+void dropped_each(void (*visit)(const DroppedStart *dropped, void *userdata), void *userdata);

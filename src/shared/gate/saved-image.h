@@ -69,7 +69,7 @@ void image_unmark(const char *name);
 /* The workers' requests to fenced-gate */
 
 typedef enum ImageJobKind {
-        IMAGE_JOB_TIDY = 0, /* set the image aside if it is outdated */
+        IMAGE_JOB_TIDY = 0, /* set the image aside if it is outdated; from the workers of release 0.4.0 */
         IMAGE_JOB_FENCED, /* the same, after a fence that has just taken place */
         IMAGE_JOB_DISCARD, /* after such a fence, and whatever the time of the image */
 } ImageJobKind;

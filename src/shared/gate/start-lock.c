@@ -77,17 +77,16 @@ static int open_directory(const char *directory) {
 int start_lease_begin(const char *directory, const char *uuid, uint64_t expiry_usec) {
         (void) mkdir(directory, 0700);
         _cleanup_close_ int dir = open_directory(directory);
-        int fd = dir < 0 ? -1
-                         : openat(dir, uuid, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
+        _cleanup_close_ int fd =
+                dir < 0 ? -1
+                        : openat(dir, uuid, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
 
         if (fd < 0)
-                return -1;
+                return -errno;
         /* Only the executor's group can open it, and so delay this. */
         (void) fchmod(fd, 0640);
         (void) TEMP_FAILURE_RETRY(flock(fd, LOCK_EX));
-        if (expiry_usec > 0)
-                (void) dprintf(fd, "%" PRIu64, expiry_usec);
-        return fd;
+        return expiry_usec > 0 && dprintf(fd, "%" PRIu64, expiry_usec) < 0 ? -errno : TAKE(fd, -1);
 }
 
 void start_lease_end(const char *directory, const char *uuid, int fd) {
@@ -105,23 +104,20 @@ StartLease start_lease_read(const char *directory, const char *uuid) {
 
         if (fd < 0 || read_all(fd, expiry, sizeof(expiry) - 1) < 0)
                 return (StartLease){};
-        StartLease lease = { LEASE_VALID, strtoull(expiry, NULL, 10), flock(fd, LOCK_SH | LOCK_NB) < 0 };
+        StartLease lease = { true, strtoull(expiry, NULL, 10), flock(fd, LOCK_SH | LOCK_NB) < 0 };
         if (lease.expiry_usec == 0)
                 return lease;
         _cleanup_free_ char *renewal = marker_read(START_RENEWAL_DIR, uuid);
         if (renewal && strtoull(renewal, NULL, 10) > lease.expiry_usec)
                 lease.expiry_usec = strtoull(renewal, NULL, 10);
-        if (now_boottime() >= lease.expiry_usec)
-                lease.state = LEASE_EXPIRED;
         return lease;
 }
 
-LeaseState start_lease_check(const char *directory, const char *uuid) {
+void start_lease_tidy(const char *directory, const char *uuid) {
         const StartLease lease = start_lease_read(directory, uuid);
 
-        if (lease.state != LEASE_NONE && !lease.is_held)
+        if (lease.exists && !lease.is_held)
                 start_lease_end(directory, uuid, -1);
-        return lease.state;
 }
 
 void start_lease_renew(const char *uuid, uint64_t expiry_usec) {

@@ -22,26 +22,24 @@ void start_lock_restore(int dir, const char *uuid, uint64_t usec);
 /* Keeps a lock that was taken after until_usec, which belongs to a later start. */
 void start_lock_release(int dir, const char *uuid, uint64_t until_usec);
 
-/* Whoever starts a domain for fence-virt has a lease meanwhile: a file with the expiry of the lock, in STARTING_DIR for a worker, and in
- * GATE_LEASE_DIR for fenced-gate. The hook recognizes the start by it, and refuses one whose lock has expired. */
+/* fenced-gate has a lease while libvirt executes its start: a file with the expiry of the lock, or of the time that a single host has. The hook
+ * recognizes the start by it, and refuses one that has expired. */
 #define GATE_LEASE_DIR HOOK_RUN_DIR "/leases"
 /* The executor's files, with the expiry of the last renewal. */
 #define START_RENEWAL_DIR EXEC_RUN_DIR "/renewed"
 
-typedef enum LeaseState { LEASE_NONE = 0, LEASE_VALID, LEASE_EXPIRED } LeaseState;
-
 typedef struct StartLease {
-        LeaseState state;
-        uint64_t expiry_usec; /* 0: the start needs no lock */
+        bool exists;
+        uint64_t expiry_usec; /* with the last renewal; 0 for never */
         bool is_held; /* its writer is still waiting for the start */
 } StartLease;
 
-/* Returns a descriptor for start_lease_end(), or -1. */
+/* Returns a descriptor for start_lease_end(), or a negative errno. */
 int start_lease_begin(const char *directory, const char *uuid, uint64_t expiry_usec);
 void start_lease_end(const char *directory, const char *uuid, int fd);
 StartLease start_lease_read(const char *directory, const char *uuid);
-/* For the hook. Removes a lease whose writer has died, so that it applies to a single start. */
-LeaseState start_lease_check(const char *directory, const char *uuid);
+/* For the hook, at the end of a start. Removes a lease whose writer has died, so that it applies to a single start. */
+void start_lease_tidy(const char *directory, const char *uuid);
 
 /* For the executor. expiry_usec: 0 once the start has ended. */
 void start_lease_renew(const char *uuid, uint64_t expiry_usec);

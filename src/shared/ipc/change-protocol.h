@@ -12,6 +12,9 @@
 #define KILL_BUDGET_USEC        (500 * USEC_PER_MSEC)
 #define CHANGE_BUDGET_UNIT_USEC (10 * USEC_PER_MSEC)
 
+/* How long a saved definition lasts, unless the start of its domain is held or was dropped. */
+enum { DEFINITION_KEEP_SEC = 600 };
+
 #define CHANGE_NO_IMAGE      "there is none"
 #define CHANGE_ABORTED_EARLY "aborted before all memory was sent"
 #define CHANGE_EXITED        "QEMU has exited"
@@ -22,13 +25,13 @@ typedef enum ChangeKind {
         CHANGE_CONNECT = 1,
         /* Destroys the domain */
         CHANGE_KILL,
-        /* The same, but saves its live definition for CHANGE_RESTART */
+        /* The same, but saves its live definition for CHANGE_RESTART, or for the CHANGE_START of a transient domain */
         CHANGE_KILL_FOR_REBOOT,
         /* Aborts its outgoing migration. VIR_ERR_OPERATION_TIMEOUT: libvirt is still trying. The message may be CHANGE_ABORTED_EARLY */
         CHANGE_ABORT_MIGRATION,
         /* Deletes its managed save image; for the drivers whose images fenced-gate cannot keep. The reply's message is CHANGE_NO_IMAGE if there was none */
         CHANGE_REMOVE_MANAGED_SAVE,
-        /* Starts it; a transient domain from its saved definition */
+        /* Starts it; a transient domain from its saved definition. fenced-gate makes the starts of the QEMU driver, except for workers of 0.4.0 */
         CHANGE_START,
         /* Unprivileged clients may occupy all connection slots of the daemon at `uri`. Keeps one free while this
          * connection is open, and replies each time after none was free */

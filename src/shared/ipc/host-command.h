@@ -14,8 +14,9 @@ typedef enum HostVerb {
          * lock of gate.h until it has the reply. The text of a success is a warning, or empty */
         HOST_LEAVE,
         HOST_SETTLED, /* EAGAIN until connected peers have acknowledged our state, or while the gate is opening */
-        /* May a held domain start? name: its UUID, a space, and its name. 0: yes, and the text is when the start lock expires
-         * (CLOCK_BOOTTIME in decimal, 0 for never). EEXIST: it runs on another host. EAGAIN: undecided. Otherwise: ask again later */
+        /* May a held domain start? name: its UUID, a space, and its name. flags: the age of its record in milliseconds. 0: yes, and the
+         * text is when the start lock expires (CLOCK_BOOTTIME in decimal, 0 for never). EEXIST: another host runs it, or has started it in that
+         * time. EAGAIN: undecided. Otherwise: ask again later */
         HOST_START,
         HOST_DESCRIBE, /* the reply has a PeerDescription in place of the text */
         /* Checks the peer's power devices. EAGAIN until the check has ended. Then the text describes each, and EIO says that one does not work */

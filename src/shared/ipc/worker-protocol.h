@@ -153,7 +153,11 @@ typedef struct WorkerEvent {
         uint32_t power; /* PowerState */
         uint32_t state; /* virDomainState */
         uint32_t n_records;
-        uint32_t recorded; /* ACT: 1 if the journal has the record */
+        union {
+                uint32_t recorded; /* ACT: 1 if the journal has the record */
+                /* RESOLVE with HAS_PEERS, unless it runs here: how long ago it was last started here. 0 if unknown */
+                uint32_t started_msec;
+        };
         uint32_t migration; /* WorkerMigration */
         char name[WORKER_NAME_SIZE];
         char uuid[WORKER_UUID_SIZE];

@@ -18,8 +18,7 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
-/* If a reboot takes longer, the domain may be running on another host by then. A held start asks the other hosts instead. */
-enum { KEEP_SEC = 600, SIZE_MAX_XML = 4 * 1024 * 1024 };
+enum { SIZE_MAX_XML = 4 * 1024 * 1024 };
 
 static bool is_fresh(int directory, const char *name) {
         time_t now = time(NULL);
@@ -27,7 +26,8 @@ static bool is_fresh(int directory, const char *name) {
 
         if (fstatat(directory, name, &st, AT_SYMLINK_NOFOLLOW) < 0)
                 return false;
-        return llabs(now - st.st_mtime) < KEEP_SEC || marker_exists(GATE_HELD_DIR, name);
+        return llabs(now - st.st_mtime) < DEFINITION_KEEP_SEC || marker_exists(GATE_HELD_DIR, name) ||
+               marker_exists(GATE_DROPPED_DIR, name);
 }
 
 static void definitions_path(const char *directory, bool persistent, char ret[static PATH_MAX]) {
@@ -203,9 +203,8 @@ static ChangeReply keep_definition_early(
         return r < 0 ? change_refuse(VIR_ERR_OPERATION_FAILED, "%s", strerror(-r)) : (ChangeReply){};
 }
 
-/* An external snapshot or a pivot changes the disks in both definitions. */
-static bool stored_definition_has_changed(virDomainPtr domain, uint64_t since_usec) {
-        _cleanup_close_ int fd = domain_file_open(LIBVIRT_DEFINITION_DIR, virDomainGetName(domain), ".xml");
+bool stored_definition_has_changed(const char *name, uint64_t since_usec) {
+        _cleanup_close_ int fd = domain_file_open(LIBVIRT_DEFINITION_DIR, name, ".xml");
         struct stat st;
 
         return fd >= 0 && fstat(fd, &st) >= 0 && timespec_usec(&st.st_mtim) >= since_usec &&
@@ -228,7 +227,8 @@ static ChangeReply destroy_for_reboot(virDomainPtr domain, const char *uuid, con
         ChangeReply reply = destroy_domain(domain, uuid, context);
         if (r == -ETIME)
                 r = keep_definition(timed_call_wait(query, 0), directory, persistent, uuid);
-        if (persistent && stored_definition_has_changed(domain, asked_usec)) {
+        /* An external snapshot or a pivot changes the disks in both definitions. */
+        if (persistent && stored_definition_has_changed(virDomainGetName(domain), asked_usec)) {
                 log_notice(
                         "Domain %s was changed during its kill, so it will restart from its stored definition.",
                         uuid);
@@ -320,7 +320,7 @@ static bool was_edited_since_kill(virDomainPtr domain, const char *directory, co
 
         definitions_path(directory, true, path);
         return marker_exists(GATE_HELD_DIR, uuid) &&
-               stored_definition_has_changed(domain, marker_time(path, uuid) + 1);
+               stored_definition_has_changed(virDomainGetName(domain), marker_time(path, uuid) + 1);
 }
 
 /* A kill without libvirt takes a domain for persistent if it has NAME.xml. libvirt deletes that file when it undefines the domain. So if the

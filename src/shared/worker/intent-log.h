@@ -47,6 +47,9 @@ typedef struct IntentRecord {
         /* the result has not reached a requester: mirrors a file that the executor removes on delivery */
         bool undelivered;
         StoredProgress progress; /* INTENT_KILL */
+        /* Of the last target. Up to release 0.4.0 these two were padding, and zero. */
+        bool was_transient; /* so its definition was saved, even for an off request */
+        uint8_t has_local_disks; /* Presence; only for a start, or a transient domain */
         WorkerEvent result; /* INTENT_COMPLETED */
 } IntentRecord;
 

@@ -19,7 +19,6 @@ typedef struct Job {
         WorkerRecord *records; /* owned; result.n_records of them */
         int fd; /* not owned; -1: there is no executor to ask, and everything is granted */
         Audit *audit; /* not owned */
-        uint64_t lock_expiry_usec; /* of the start lock (CLOCK_BOOTTIME); 0: none is needed */
         bool has_asked; /* the executor has been sent an event, so the job cannot begin anew */
         bool granted; /* the domain may have been changed */
 } Job;

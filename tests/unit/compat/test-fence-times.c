@@ -7,9 +7,10 @@
 #include "gate/saved-image.h"
 #include "gate/start-lock.h"
 
-static const char *const installed_paths[] = { GATE_WAITING_DIR, GATE_MADE_UP_DIR, GATE_RESUMING_DIR,
-        FENCE_TIMES_DIR, FENCE_TIMES_RUN_DIR, IMAGE_QUEUE_DIR, (GATE_DIR "/" GATE_DOUBT), DEPARTED_DIR,
-        START_RENEWAL_DIR, INTENT_LOG_DIR, DEFINITIONS_DIR, VERDICT_SOCKET_PATH };
+/* The second is no longer used. */
+static const char *const installed_paths[] = { GATE_WAITING_DIR, (HOOK_RUN_DIR "/made-up"),
+        GATE_RESUMING_DIR, FENCE_TIMES_DIR, FENCE_TIMES_RUN_DIR, IMAGE_QUEUE_DIR, (GATE_DIR "/" GATE_DOUBT),
+        DEPARTED_DIR, START_RENEWAL_DIR, INTENT_LOG_DIR, DEFINITIONS_DIR, VERDICT_SOCKET_PATH };
 
 #include "gate-files.h"
 #include "golden-tree.h"

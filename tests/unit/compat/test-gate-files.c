@@ -21,7 +21,8 @@ static const char installed_paths[] =
 
 static const char *const paths_of_af47f23f[] = { STATE_DIR "/" GATE_DECLARATION, GATE_DIR "/" GATE_FENCED,
         GATE_HELD_ONCE_DIR, GATE_OUTDATED_DIR, HOOK_RUN_DIR "/booted", GATE_LEASE_DIR, GATE_GUESTS_PATH,
-        HOOK_REPORT_PATH, STARTING_DIR, COMPLETED_REQUESTS_DIR, POLKIT_UNUSABLE_PATH, ROOT_ACCEPTED_DIR };
+        HOOK_REPORT_PATH, EXEC_RUN_DIR "/starting", COMPLETED_REQUESTS_DIR, POLKIT_UNUSABLE_PATH,
+        ROOT_ACCEPTED_DIR };
 
 #include "gate-files.h"
 
@@ -215,8 +216,8 @@ Test(gate, held_starts_and_outdated_images_are_marked_as_by_af47f23f) {
                 "hook-run/held/" SAMPLE_UUID(2), "hook-lib/held/" SAMPLE_UUID(2),
                 "hook-lib/outdated/my vm.save" };
 
-        cr_assert_eq(held_add(SAMPLE_UUID(1), "web1", false), 0);
-        cr_assert_eq(held_add(SAMPLE_UUID(2), "web2", true), 0);
+        cr_assert_eq(held_add_automatic(SAMPLE_UUID(1), "web1", false), 0);
+        cr_assert_eq(held_add_automatic(SAMPLE_UUID(2), "web2", true), 0);
         cr_assert_eq(image_mark_outdated("my vm"), 0);
         for (size_t i = 0; i < ELEMENTSOF(markers); i++)
                 cr_expect_eq(access(markers[i], F_OK), 0, "%s", markers[i]);
@@ -246,10 +247,10 @@ Test(gate, a_start_lease_keeps_its_expiry) {
         static const struct {
                 const char *file;
                 uint64_t expiry_sec;
-                LeaseState want;
+                StartVeto want;
         } rows[] = {
-                { AF47F23F "gate/lease", SAMPLE_CLOCK_SEC + 1, LEASE_VALID },
-                { AF47F23F "gate/lease-expired", SAMPLE_CLOCK_SEC, LEASE_EXPIRED },
+                { AF47F23F "gate/lease", SAMPLE_CLOCK_SEC + 1, START_VETO_NONE },
+                { AF47F23F "gate/lease-expired", SAMPLE_CLOCK_SEC, START_VETO_EXPIRED },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
@@ -257,7 +258,9 @@ Test(gate, a_start_lease_keeps_its_expiry) {
                         GATE_LEASE_DIR, SAMPLE_UUID(1), rows[i].expiry_sec * USEC_PER_SEC));
                 golden_expect_file(rows[i].file, GATE_LEASE_DIR "/" SAMPLE_UUID(1));
                 golden_install(rows[i].file, GATE_LEASE_DIR "/" SAMPLE_UUID(1));
-                cr_expect_eq(start_lease_check(GATE_LEASE_DIR, SAMPLE_UUID(1)), rows[i].want);
+                const StartLease lease = start_lease_read(GATE_LEASE_DIR, SAMPLE_UUID(1));
+                cr_expect(lease.exists);
+                cr_expect_eq(start_recheck(true, lease.expiry_usec, now_boottime()), rows[i].want);
         }
 }
 

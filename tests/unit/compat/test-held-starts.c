@@ -1,37 +1,108 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The held starts that release 844a3ec2 has left are still made, and an "off" still cancels them. */
+/* The held starts that release 844a3ec2 has left are still made, and an "off" still cancels them. Also tests the records
+ * that have replaced them. */
 
 #include "gate-files.h"
 #include "golden-tree.h"
 
+#include "basic/marker.h"
+
 #define REASON "libvirt does not answer."
 
-static const HeldStart samples[] = {
-        { HELD_AUTOSTART, SAMPLE_UUID(1), "web1" },
-        { HELD_ONCE, SAMPLE_UUID(2), "web2" },
-        { HELD_RESTART, SAMPLE_UUID(3), "my vm" },
-        { HELD_RESTART, SAMPLE_UUID(4), "web4" }, /* stored */
-        { HELD_RESTART, SAMPLE_UUID(5), "web5", 1060 * USEC_PER_SEC },
-        { HELD_RESTART, SAMPLE_UUID(6), "web6", UINT64_MAX, REASON },
-        { HELD_AUTOSTART, SAMPLE_UUID(7), "web7", 0, REASON },
+static const struct {
+        HeldStart held;
+        const char *reason;
+} samples[] = {
+        { { HELD_AUTOSTART, SAMPLE_UUID(1), "web1" }, "" },
+        { { HELD_ONCE, SAMPLE_UUID(2), "web2" }, "" },
+        { { HELD_RESTART, SAMPLE_UUID(3), "my vm" }, "" },
+        { { HELD_RESTART, SAMPLE_UUID(4), "web4" }, "" }, /* stored */
+        { { HELD_RESTART, SAMPLE_UUID(5), "web5", .permit = PERMIT_KILL, 1060 * USEC_PER_SEC }, "" },
+        { { HELD_RESTART, SAMPLE_UUID(6), "web6", .permit = PERMIT_DISKS, UINT64_MAX }, REASON },
+        { { HELD_AUTOSTART, SAMPLE_UUID(7), "web7" }, REASON },
 };
+
+static const HeldStart restart = { HELD_RESTART, SAMPLE_UUID(1), "my vm", 990, 991, PERMIT_LOCK, 992, 993,
+        true };
 
 TestSuite(held, .init = set_up, .fini = scratch_tear_down);
 
-Test(held, every_kind_is_written_as_by_844a3ec2) {
-        for (const HeldStart *h = samples; h < samples + ELEMENTSOF(samples); h++) {
-                int r = h->kind == HELD_RESTART ? held_add_restart(h->uuid, h->name, h->alone_until_usec)
-                                                : held_add(h->uuid, h->name, h->kind == HELD_ONCE);
+static bool is_same(const HeldStart *a, const HeldStart *b) {
+        return a->kind == b->kind && streq(a->uuid, b->uuid) && streq(a->name, b->name) && a->id == b->id &&
+               a->accepted_usec == b->accepted_usec && a->permit == b->permit &&
+               a->permit_end_usec == b->permit_end_usec && a->not_before_usec == b->not_before_usec &&
+               a->is_transient == b->is_transient;
+}
 
-                cr_assert_eq(r, 0, "%s", h->name);
-                if (h->reason[0])
-                        held_set_reason(h);
-                if (!streq(h->uuid, SAMPLE_UUID(3)))
-                        cr_assert_eq(held_store(h), 0, "%s", h->name);
+Test(held, a_record_is_read_as_it_was_added_and_844a3ec2_takes_it_for_a_restart_without_a_permit) {
+        cr_assert_eq(held_add(&restart), 0);
+        const HeldStart held = held_read(restart.uuid);
+        cr_expect(is_same(&held, &restart));
+        _cleanup_free_ char *text = marker_read(GATE_HELD_DIR, restart.uuid);
+        cr_expect(starts_with(text, "restart my vm\n"));
+}
+
+Test(held, a_boot_ends_a_permit_that_has_an_end) {
+        HeldStart local = restart, want = restart;
+
+        want.permit_end_usec = want.not_before_usec = 0;
+        local.permit = PERMIT_DISKS;
+        local.permit_end_usec = UINT64_MAX;
+        COPY_STRING(local.uuid, SAMPLE_UUID(2));
+        cr_assert(held_add(&restart) == 0 && held_store(&restart) == 0 && held_add(&local) == 0 &&
+                  held_store(&local) == 0);
+        cr_assert(marker_remove(GATE_HELD_DIR, restart.uuid, false) == 0 &&
+                  marker_remove(GATE_HELD_DIR, local.uuid, false) == 0);
+        const HeldStart held = held_read(restart.uuid);
+        cr_expect(is_same(&held, &want));
+        cr_expect_eq(held_read(local.uuid).permit_end_usec, UINT64_MAX);
+}
+
+Test(held, neither_the_report_nor_the_removal_of_a_record_applies_to_the_next) {
+        HeldStart next = restart;
+
+        next.id++;
+        held_report_write(&restart,
+                &(HeldReport){ { restart.id, START_STAGE_DONE, .n_attempts = 2, .pid = 77 }, "one\ntwo" });
+        const HeldReport report = held_report_read(&restart);
+        cr_expect(report.progress.stage == START_STAGE_DONE && report.progress.n_attempts == 2 &&
+                  report.progress.pid == 77);
+        cr_expect_str_eq(report.reason, "one");
+        cr_expect_eq(held_report_read(&next).progress.stage, START_STAGE_WAITING);
+        cr_assert(held_add(&next) == 0 && held_remove_exactly(&restart) == 0);
+        cr_expect(held_exists(next.uuid));
+        cr_assert_eq(held_remove_exactly(&next), 0);
+        cr_expect_not(held_exists(next.uuid));
+}
+
+Test(held, a_damaged_record_has_no_permit) {
+        static const char *const texts[] = { "restart web1\n3 1 1 3",
+                "restart web1\n3 1 1 9 18446744073709551615 0 0",
+                "restart web1\n0 1 1 3 18446744073709551615 0 0", "alone x restart web1",
+                "restart web1\n\377" };
+
+        for (size_t i = 0; i < ELEMENTSOF(texts); i++) {
+                cr_assert_eq(marker_write(GATE_HELD_DIR, SAMPLE_UUID(1), texts[i], false), 0);
+                const HeldStart held = held_read(SAMPLE_UUID(1));
+                cr_expect(held.kind != HELD_NONE && held.id != 0 && held.permit == PERMIT_NONE, "%s",
+                        texts[i]);
         }
-        held_note_start(SAMPLE_UUID(8), true);
-        golden_expect_tree(V844A3EC2 "held", ".");
+}
+
+static void take_dropped(const DroppedStart *dropped, void *userdata) {
+        *(DroppedStart *) userdata = *dropped;
+}
+
+Test(held, a_dropped_start_is_remembered_until_another_instance_runs) {
+        DroppedStart dropped = {}, later = {};
+
+        cr_assert_eq(dropped_add(&restart, REASON), 0);
+        dropped_each(take_dropped, &dropped);
+        cr_expect(is_same(&dropped.held, &restart) && streq(dropped.reason, REASON));
+        held_note_instance(SAMPLE_UUID(2), restart.name, false);
+        dropped_each(take_dropped, &later);
+        cr_expect_eq(later.held.kind, HELD_NONE);
 }
 
 static void count(const HeldStart *held, void *userdata) {
@@ -48,16 +119,15 @@ static size_t count_held(void) {
 Test(held, every_kind_is_read) {
         golden_install_tree(V844A3EC2 "held", ".");
         cr_expect_eq(count_held(), ELEMENTSOF(samples));
-        for (const HeldStart *want = samples; want < samples + ELEMENTSOF(samples); want++) {
-                const HeldStart held = held_read(want->uuid);
+        for (size_t i = 0; i < ELEMENTSOF(samples); i++) {
+                const HeldStart *want = &samples[i].held, held = held_read(want->uuid);
 
-                cr_expect(held.kind == want->kind && held.alone_until_usec == want->alone_until_usec, "%s",
-                        want->name);
+                cr_expect(held.kind == want->kind && held.permit == want->permit &&
+                                  held.permit_end_usec == want->permit_end_usec && held.id != 0,
+                        "%s", want->name);
                 cr_expect_str_eq(held.name, want->name);
-                cr_expect_str_eq(held.reason, want->reason);
-                cr_expect_not(held_made_last_start(want->uuid), "%s", want->name);
+                cr_expect_str_eq(held_report_read(&held).reason, samples[i].reason);
         }
-        cr_expect(held_made_last_start(SAMPLE_UUID(8)) && !held_exists(SAMPLE_UUID(8)));
 }
 
 Test(held, only_the_single_start_and_the_stored_restart_survive_a_boot) {
@@ -65,23 +135,23 @@ Test(held, only_the_single_start_and_the_stored_restart_survive_a_boot) {
         cr_expect_eq(count_held(), 2);
         cr_expect_eq(held_read(SAMPLE_UUID(2)).kind, HELD_ONCE);
         const HeldStart held = held_read(SAMPLE_UUID(4));
-        cr_expect(held.kind == HELD_RESTART && held.alone_until_usec == 0);
+        cr_expect(held.kind == HELD_RESTART && held.permit == PERMIT_NONE);
         cr_expect_str_eq(held.name, "web4");
 }
 
 Test(held, a_start_was_held_at_the_time_of_its_file) {
         golden_install_tree(V844A3EC2 "held/hook-lib", "hook-lib");
         golden_set_time("hook-lib/held/" SAMPLE_UUID(4), 910);
-        cr_expect_eq(held_time(SAMPLE_UUID(4)), 910 * USEC_PER_SEC);
+        cr_expect_eq(held_read(SAMPLE_UUID(4)).accepted_usec, 910 * USEC_PER_SEC);
         golden_install_tree(V844A3EC2 "held/hook-run", "hook-run");
         golden_set_time("hook-run/held/" SAMPLE_UUID(4), 900);
-        cr_expect_eq(held_time(SAMPLE_UUID(4)), 900 * USEC_PER_SEC);
+        cr_expect_eq(held_read(SAMPLE_UUID(4)).accepted_usec, 900 * USEC_PER_SEC);
 }
 
 Test(held, every_kind_can_be_cancelled) {
         golden_install_tree(V844A3EC2 "held", ".");
         for (size_t i = 0; i < ELEMENTSOF(samples); i++) {
-                cr_assert_eq(held_remove(samples[i].uuid), 0);
-                cr_expect_eq(count_held(), ELEMENTSOF(samples) - i - 1, "%s", samples[i].name);
+                cr_assert_eq(held_remove(samples[i].held.uuid), 0);
+                cr_expect_eq(count_held(), ELEMENTSOF(samples) - i - 1, "%s", samples[i].held.name);
         }
 }

@@ -112,8 +112,9 @@ Test(intents, each_phase_is_written_as_by_844a3ec2) {
 
                 cr_assert_eq(intent_open(scratch_path(s->name), SAMPLE_UUID(1), false, &f), 0);
                 operate(s, &f);
+                /* Only that release's workers used it, among themselves. */
                 if (s->is_cancelled)
-                        cr_assert_eq(intent_cancel_start(scratch_path(s->name), SAMPLE_UUID(1)), 0);
+                        scratch_write(golden_join(s->name, SAMPLE_UUID(1) ".nostart").text, "", 0, 0600);
                 golden_expect_tree(golden_join(V844A3EC2 "intents", s->name).text, s->name);
         }
 }
@@ -166,7 +167,7 @@ Test(intents, each_phase_keeps_its_meaning) {
                         s->phase == INTENT_KILL, "%s", s->name);
 
                 cr_expect_eq(f.content.undelivered, s->is_dead, "%s", s->name);
-                cr_expect_eq(intent_take_start_cancellation(&f), s->is_cancelled, "%s", s->name);
+                cr_expect(!f.content.was_transient && f.content.has_local_disks == 0, "%s", s->name);
                 cr_expect_eq(
                         start_lock_is_held(f.dir, SAMPLE_UUID(1)), s->phase == INTENT_NONE, "%s", s->name);
         }

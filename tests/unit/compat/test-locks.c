@@ -46,10 +46,11 @@ Test(locks, a_start_lock_has_its_time_in_the_file) {
 Test(locks, a_renewal_extends_an_expired_lease) {
         scratch_mkdir(GATE_LEASE_DIR);
         golden_install(AF47F23F "gate/lease-expired", GATE_LEASE_DIR "/" SAMPLE_UUID(2));
-        cr_expect_eq(start_lease_read(GATE_LEASE_DIR, SAMPLE_UUID(2)).state, LEASE_EXPIRED);
+        cr_expect_eq(start_lease_read(GATE_LEASE_DIR, SAMPLE_UUID(2)).expiry_usec,
+                SAMPLE_CLOCK_SEC * USEC_PER_SEC);
         golden_install_tree(V844A3EC2 "locks", EXEC_RUN_DIR);
         const StartLease lease = start_lease_read(GATE_LEASE_DIR, SAMPLE_UUID(2));
-        cr_expect(lease.state == LEASE_VALID && lease.expiry_usec == 1010 * USEC_PER_SEC);
+        cr_expect(lease.exists && lease.expiry_usec == 1010 * USEC_PER_SEC);
 }
 
 Test(locks, a_destroy_locks_the_same_byte) {

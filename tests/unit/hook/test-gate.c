@@ -74,21 +74,21 @@ Test(gate, the_inventory_shows_other_instances_by_uuid_and_by_name) {
         cr_expect_not(inventory_text_runs_elsewhere(inventory, "b", "stopped"));
 }
 
-Test(gate, an_expired_lease_refuses_every_attempt_of_its_starter, .init = scratch_set_up,
+Test(gate, a_lease_lasts_as_long_as_its_starter_or_else_for_one_start, .init = scratch_set_up,
         .fini = scratch_tear_down) {
-        cr_expect_eq(start_lease_check(scratch, UUID), LEASE_NONE);
+        cr_expect_not(start_lease_read(scratch, UUID).exists);
         start_lease_end(scratch, UUID, start_lease_begin(scratch, UUID, 0));
-        cr_expect_eq(start_lease_check(scratch, UUID), LEASE_NONE);
-        int fd = start_lease_begin(scratch, UUID, UINT64_MAX);
-        cr_expect_eq(start_lease_check(scratch, UUID), LEASE_VALID);
-        cr_expect_eq(start_lease_check(scratch, ""), LEASE_NONE);
+        cr_expect_not(start_lease_read(scratch, UUID).exists);
+        int fd = start_lease_begin(scratch, UUID, 7);
+        cr_expect_not(start_lease_read(scratch, "").exists);
+        start_lease_tidy(scratch, UUID);
+        StartLease lease = start_lease_read(scratch, UUID);
+        cr_expect(lease.exists && lease.is_held && lease.expiry_usec == 7);
         safe_close(fd);
-        fd = start_lease_begin(scratch, UUID, now_boottime());
-        cr_expect_eq(start_lease_check(scratch, UUID), LEASE_EXPIRED);
-        cr_expect_eq(start_lease_check(scratch, UUID), LEASE_EXPIRED);
-        safe_close(fd);
-        cr_expect_eq(start_lease_check(scratch, UUID), LEASE_EXPIRED, "the start of a lost starter");
-        cr_expect_eq(start_lease_check(scratch, UUID), LEASE_NONE);
+        lease = start_lease_read(scratch, UUID);
+        cr_expect(lease.exists && !lease.is_held && lease.expiry_usec == 7, "the start of a lost starter");
+        start_lease_tidy(scratch, UUID);
+        cr_expect_not(start_lease_read(scratch, UUID).exists);
 }
 
 Test(gate, a_release_keeps_the_lock_of_a_later_start, .init = scratch_set_up, .fini = scratch_tear_down) {

@@ -7,7 +7,7 @@
 
 #include "rules-line.h"
 
-typedef enum Rule { RULE_KILL, RULE_STATUS, RULE_LIST, RULE_ABSENCE, RULE_PREDICTION } Rule;
+typedef enum Rule { RULE_KILL, RULE_STATUS, RULE_ON, RULE_LIST, RULE_ABSENCE, RULE_PREDICTION } Rule;
 
 enum { RESULT_SIZE = 128 };
 
@@ -30,6 +30,13 @@ static void evaluate(Rule rule, const RulesInput *input, char ret[static RESULT_
                 const Knowledge knowledge = domain_assess(&e, PURPOSE_STATUS);
 
                 describe(standing_to_string(knowledge.standing), knowledge.cause, ret);
+        } else if (rule == RULE_ON) {
+                static const char *const permits[_PERMIT_MAX] = { NULL, "lock", "kill", "disks",
+                        "only-host" };
+                const StartBasis basis = domain_assess_start(&e, false);
+
+                describe(permits[basis.permit] ?: standing_to_string(basis.knowledge.standing),
+                        basis.knowledge.cause, ret);
         } else if (rule == RULE_LIST)
                 describe(domain_is_listed_as_running(&e) ? "running" : "stopped", CAUSE_NONE, ret);
         else {
@@ -170,4 +177,30 @@ Test(rules, a_mistyped_line_is_rejected) {
 
         for (size_t i = 0; i < ELEMENTSOF(lines); i++)
                 cr_expect_eq(rules_line_parse(lines[i], &(RulesLine){}), -EINVAL, "%s", lines[i]);
+}
+
+Test(rules, a_single_host_switches_a_shared_guest_on_only_after_its_own_kill) {
+        expect(RULE_ON,
+                "method=pidfd observed=libvirt,log,processes,markers,intent,storage lookup=found condition=shut-off log=here processes=none last-instance=killed -> kill");
+        expect(RULE_ON,
+                "method=pidfd observed=libvirt,log,processes,markers,intent,storage lookup=found condition=shut-off log=here processes=none -> elsewhere shared");
+        expect(RULE_ON,
+                "method=pidfd peers=yes observed=libvirt,log,processes,markers,storage lookup=found condition=shut-off log=here processes=none -> elsewhere shared");
+        expect(RULE_ON,
+                "method=pidfd observed=libvirt,log,processes,markers lookup=found condition=shut-off log=departed processes=none last-instance=killed -> elsewhere departed");
+        expect(RULE_ON,
+                "method=pidfd observed=libvirt,log,processes,markers,storage lookup=found condition=shut-off log=here processes=none local=yes -> disks");
+}
+
+Test(rules, on_creates_a_transient_guest_that_we_have_killed) {
+        expect(RULE_ON,
+                "method=pidfd observed=libvirt,log,processes,markers,intent lookup=not-found log=here processes=none last-instance=kept-local -> disks");
+        expect(RULE_ON,
+                "method=pidfd observed=libvirt,log,processes,markers,intent lookup=not-found log=here processes=none last-instance=kept -> kill");
+        expect(RULE_ON,
+                "method=pidfd observed=libvirt,log,processes,markers,intent lookup=not-found log=departed processes=none last-instance=kept-local -> undefined undefined");
+        expect(RULE_ON,
+                "method=pidfd observed=libvirt,intent lookup=not-found last-instance=killed -> undefined undefined");
+        expect(RULE_STATUS,
+                "method=pidfd observed=libvirt,log,processes,markers,intent lookup=not-found log=here processes=none last-instance=kept-local -> elsewhere killed-shared");
 }

@@ -238,6 +238,17 @@ Action message_get_fence(PeerMessage *m) {
                        : ACTION_NULL;
 }
 
+void message_put_started(PeerMessage *m, uint32_t msec) {
+        if (msec > 0)
+                message_put_extension(m, PEER_TAG_STARTED, &(uint32_t){ htole32(msec) }, sizeof(msec));
+}
+
+uint32_t message_get_started(PeerMessage *m) {
+        uint32_t msec = 0;
+
+        return message_get_extension(m, PEER_TAG_STARTED, &msec, sizeof(msec)) > 0 ? le32toh(msec) : 0;
+}
+
 enum { RELEASE_SIZE = WIRE_UUID_SIZE + sizeof(uint64_t) };
 
 void message_put_release(PeerMessage *m, const LockRelease *release) {

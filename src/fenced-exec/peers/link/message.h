@@ -97,6 +97,7 @@ enum {
         PEER_TAG_TRACE = 5,
         PEER_TAG_FENCE = 6,
         PEER_TAG_RELEASE = 7,
+        PEER_TAG_STARTED = 8,
 };
 
 /* Adds the range of versions that this host supports to a HELLO. */
@@ -114,6 +115,10 @@ Trace message_get_trace(PeerMessage *m);
 void message_put_fence(PeerMessage *m, Action action);
 /* ACTION_NULL if the message does not say. */
 Action message_get_fence(PeerMessage *m);
+
+/* For the RESULT of a lookup: WorkerEvent.started_msec. Adds nothing for 0, which a message without it yields. */
+void message_put_started(PeerMessage *m, uint32_t msec);
+uint32_t message_get_started(PeerMessage *m);
 
 /* For a CANCEL without a call: the start of a domain has ended, by the receiver's clock at the earliest. */
 typedef struct LockRelease {

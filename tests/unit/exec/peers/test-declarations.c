@@ -177,9 +177,11 @@ Test(declarations, a_domain_that_the_down_host_knows_under_an_undeclared_name_is
 static int ask_to_start(ClusterFixture *t, const char *domain) {
         _cleanup_(fclosep) FILE *reply = fopen("/dev/null", "we");
         Hosts *hosts = t->members[0].hosts;
+        HostCommand command = { HOST_START };
         int error;
 
-        loop_until(t->event, (error = start_permission_poll(hosts, domain, reply)) != EAGAIN);
+        COPY_STRING(command.name, domain);
+        loop_until(t->event, (error = start_permission_poll(hosts, &command, reply)) != EAGAIN);
         return error;
 }
 

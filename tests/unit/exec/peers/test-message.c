@@ -142,6 +142,19 @@ Test(message, the_requested_fence_is_an_extension_field) {
         cr_expect_eq(message_get_fence(&m), ACTION_NULL);
 }
 
+Test(message, the_last_start_is_an_extension_field) {
+        static const uint8_t field[] = { 8, 0, 4, 0, 2, 1, 0, 0 };
+        static PeerMessage m;
+
+        message_put_started(&m, 0);
+        cr_expect_eq(m.n, 0);
+        cr_expect_eq(message_get_started(&m), 0);
+        message_put_started(&m, 0x102);
+        cr_assert_eq(m.n, sizeof(field));
+        cr_expect_eq(memcmp(m.bytes, field, sizeof(field)), 0);
+        cr_expect_eq(message_get_started(&m), 0x102);
+}
+
 Test(message, the_release_of_a_start_lock_is_an_extension_field) {
         static const char field[] = "\7\0\54\0"
                                     "5b1f0c52-7a44-4d0e-9c11-000000000001"

@@ -56,6 +56,24 @@ Test(inventory, a_peer_vetoes_by_name_and_by_uuid) {
         cr_expect_eq(listed("web1", VM("1")), LISTED_FORMERLY);
 }
 
+Test(inventory, a_start_on_a_peer_is_remembered_after_its_stop) {
+        const FenceRequest running = { .name = "web1" }, stopped = { .uuid = VM("2") };
+        int64_t before_usec = (int64_t) now_boottime() - 1;
+        WorkerRecord event = domains[2];
+
+        list(4);
+        inventory_event(&c, 2, &domains[0]);
+        cr_expect_not(
+                inventory_has_started(&c, 2, &running, before_usec), "it has only been paused or resumed");
+        event.state = WORKER_STATE_RUNNING;
+        inventory_event(&c, 2, &event);
+        inventory_event(&c, 2, &domains[2]);
+        list(4);
+        cr_expect(inventory_has_started(&c, 2, &stopped, before_usec));
+        cr_expect_not(inventory_has_started(&c, 3, &stopped, before_usec));
+        cr_expect_not(inventory_has_started(&c, 2, &stopped, (int64_t) now_boottime()));
+}
+
 Test(inventory, a_former_definition_vetoes_only_while_its_host_does_not_answer) {
         Lookup answered = { .kind = LOOKUP_NOT_FOUND, .other_host = true, .node = 2 };
 

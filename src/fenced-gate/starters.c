@@ -1,0 +1,200 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The main process of fence-virt-start.service. It never asks libvirt: it keeps a child for each domain that has a record (start.h), and one
+ * for the images that are still to be set aside. */
+
+#include "basic/file-io.h"
+#include "basic/log.h"
+#include "basic/marker.h"
+#include "gate/held-start.h"
+#include "images.h"
+#include "protocol/wire.h"
+#include "start.h"
+#include "verbs.h"
+
+#include <poll.h>
+#include <signal.h>
+#include <sys/inotify.h>
+#include <sys/signalfd.h>
+#include <sys/wait.h>
+
+/* After a boot, only so many automatic starts begin in this time, unless they end sooner. They would take all threads of libvirtd. */
+#define BURST_USEC (2 * USEC_PER_SEC)
+enum { BURST_MAX = 4 };
+/* Further automatic starts wait for one of these to end. TasksMax= leaves room for the starts of requests. */
+enum { AUTOMATIC_MAX = 256 };
+/* After a child has crashed, or libvirt has not answered about an image. */
+#define RETRY_USEC  (2 * USEC_PER_SEC)
+#define SETTLE_USEC (30 * USEC_PER_SEC)
+enum { POLL_MSEC = 200 };
+
+typedef struct Child {
+        char uuid[DOMAIN_UUID_SIZE]; /* "" for the images */
+        bool is_automatic;
+        pid_t pid; /* 0: it has failed */
+        uint64_t since_usec;
+} Child;
+
+typedef struct Starters {
+        Child *children;
+        size_t n;
+        bool has_records; /* in this round */
+        bool gate_is_closed;
+        uint64_t marks_usec; /* the time of GATE_OUTDATED_DIR when its last child began */
+} Starters;
+
+static Child *find_child(const Starters *s, const char *uuid) {
+        for (size_t i = 0; i < s->n; i++)
+                if (streq(s->children[i].uuid, uuid))
+                        return &s->children[i];
+        return NULL;
+}
+
+static void spawn(Starters *s, const char *uuid, bool is_automatic) {
+        Child *children = array_grow(s->children, s->n, sizeof(*children));
+
+        if (!children)
+                return;
+        s->children = children;
+        pid_t pid = fork();
+        if (pid == 0) {
+                if (uuid[0])
+                        start_serve_domain(uuid);
+                _exit(uuid[0] || images_retry_all() ? EXIT_SUCCESS : EXIT_FAILURE);
+        }
+        if (pid < 0)
+                log_warning_errno(errno, "Failed to create a process, retrying: %m");
+        children[s->n] = (Child){ "", is_automatic, pid > 0 ? pid : 0, now_monotonic() };
+        COPY_STRING(children[s->n].uuid, uuid);
+        s->n++;
+}
+
+static void reap(Starters *s) {
+        size_t n = 0;
+
+        for (size_t i = 0; i < s->n; i++) {
+                Child child = s->children[i];
+                int status = 0;
+
+                if (child.pid > 0 && waitpid(child.pid, &status, WNOHANG) > 0) {
+                        if (status == 0)
+                                continue;
+                        child.pid = 0;
+                        child.since_usec = now_monotonic();
+                }
+                if (child.pid > 0 || now_monotonic() < child.since_usec + RETRY_USEC)
+                        s->children[n++] = child;
+                else if (!child.uuid[0])
+                        s->marks_usec = 0;
+        }
+        s->n = n;
+}
+
+static bool has_room_for_automatic(const Starters *s) {
+        size_t n = 0, n_recent = 0;
+
+        for (const Child *child = s->children; child && child < s->children + s->n; child++) {
+                n += child->is_automatic;
+                n_recent += child->is_automatic && now_monotonic() < child->since_usec + BURST_USEC;
+        }
+        return !s->gate_is_closed && n < AUTOMATIC_MAX && n_recent < BURST_MAX;
+}
+
+static void serve(const HeldStart *held, void *userdata) {
+        Starters *s = userdata;
+
+        s->has_records = true;
+        if (!find_child(s, held->uuid) && (!held_is_automatic(held) || has_room_for_automatic(s)))
+                spawn(s, held->uuid, held_is_automatic(held));
+}
+
+static bool has_files(const char *directory) {
+        _cleanup_(closedirp) DIR *dir = opendir(directory);
+        const struct dirent *entry;
+
+        while (dir && (entry = readdir(dir)))
+                if (!streq(entry->d_name, ".") && !streq(entry->d_name, ".."))
+                        return true;
+        return false;
+}
+
+static void serve_images(Starters *s) {
+        uint64_t usec = marker_time(GATE_OUTDATED_DIR, ".");
+
+        if (usec == s->marks_usec || find_child(s, ""))
+                return;
+        s->marks_usec = usec;
+        if (has_files(GATE_OUTDATED_DIR))
+                spawn(s, "", false);
+}
+
+/* Any file makes fence-virt-start.path start us again. */
+static void remove_strays(void) {
+        _cleanup_(closedirp) DIR *dir = opendir(GATE_HELD_DIR);
+
+        for (const struct dirent *entry; dir && (entry = readdir(dir));)
+                if (entry->d_name[0] != '.' && !wire_is_uuid(entry->d_name) && !strchr(entry->d_name, '~'))
+                        (void) unlinkat(dirfd(dir), entry->d_name, 0);
+}
+
+static bool gate_is_closed(void) {
+        _cleanup_(gate_done) Gate gate = {};
+
+        return !gate_is_open() && gate_load(&gate);
+}
+
+/* Both descriptors only shorten the wait. */
+static void await_event(int records, int exits) {
+        struct pollfd fds[] = { { records, POLLIN }, { exits, POLLIN } };
+        char events[4096];
+
+        (void) poll(fds, ELEMENTSOF(fds), POLL_MSEC);
+        for (size_t i = 0; i < ELEMENTSOF(fds); i++)
+                while (read(fds[i].fd, events, sizeof(events)) > 0)
+                        continue;
+}
+
+void gate_start_held(void) {
+        Starters s = {};
+        sigset_t signals;
+
+        (void) sigemptyset(&signals);
+        (void) sigaddset(&signals, SIGCHLD);
+        (void) sigprocmask(SIG_BLOCK, &signals, NULL);
+        _cleanup_close_ int records = inotify_init1(IN_NONBLOCK | IN_CLOEXEC),
+                            exits = signalfd(-1, &signals, SFD_NONBLOCK | SFD_CLOEXEC);
+        (void) inotify_add_watch(records, GATE_HELD_DIR, IN_CLOSE_WRITE | IN_MOVED_TO);
+        (void) libvirt_initialize();
+        remove_strays();
+        for (;; await_event(records, exits)) {
+                reap(&s);
+                s.has_records = false;
+                s.gate_is_closed = gate_is_closed();
+                held_each(serve, &s);
+                serve_images(&s);
+                if (!s.has_records && s.n == 0)
+                        break;
+        }
+        free(s.children);
+}
+
+bool gate_has_unfinished_work(void) {
+        return has_files(GATE_HELD_DIR) || has_files(GATE_HELD_ONCE_DIR) || has_files(GATE_OUTDATED_DIR);
+}
+
+static void note_if_due(const HeldStart *held, void *userdata) {
+        StartCause cause = held_report_read(held).progress.cause;
+
+        if (held_is_automatic(held) &&
+                (start_cause_class(cause) == START_WAITS_BRIEFLY || cause == START_CAUSE_GATE_CLOSED))
+                *(bool *) userdata = true;
+}
+
+void gate_await_automatic_starts(void) {
+        uint64_t deadline_usec = now_monotonic() + SETTLE_USEC;
+
+        for (bool is_due = true; TAKE(is_due, false) && now_monotonic() < deadline_usec;) {
+                (void) poll(NULL, 0, POLL_MSEC);
+                held_each(note_if_due, &is_due);
+        }
+}

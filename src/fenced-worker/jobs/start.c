@@ -1,0 +1,220 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "jobs/start.h"
+
+#include "basic/marker.h"
+#include "gate/start-domain.h"
+#include "gate/start-lock.h"
+#include "libvirt/event-loop.h"
+
+#define POLL_USEC      (5 * USEC_PER_MSEC)
+#define SLOW_POLL_USEC (100 * USEC_PER_MSEC)
+
+static bool has_starter(const Libvirt *libvirt) {
+        return libvirt->proof_method == PROOF_BY_PIDFD;
+}
+
+HeldStart start_record_of(const IntentRecord *record) {
+        const FenceRequest *request = &record->request;
+        bool is_on = request->action == ACTION_ON;
+        HeldStart held = { is_on ? HELD_ON : HELD_RESTART,
+                .id = is_on ? record->run.started_usec : record->dead_usec,
+                .is_transient = record->was_transient };
+
+        COPY_STRING(held.uuid, request->uuid);
+        COPY_STRING(held.name, request->name);
+        held.accepted_usec = clock_usec(CLOCK_REALTIME) - (now_boottime() - held.id);
+        return held;
+}
+
+bool start_is_recorded(const Libvirt *libvirt, const HeldStart *held) {
+        return has_starter(libvirt) &&
+               ((marker_exists(GATE_HELD_DIR, held->uuid) && held_read(held->uuid).id == held->id) ||
+                       held_last_progress(held->uuid).id == held->id);
+}
+
+bool start_hold(const Libvirt *libvirt, Job *job, const HeldStart *held) {
+        if (!has_starter(libvirt))
+                return false;
+        int r = start_is_recorded(libvirt, held) ? 0 : held_add(held);
+        if (r < 0)
+                job_set_message(job, "cannot write to " GATE_HELD_DIR ": %s", strerror(-r));
+        return r >= 0;
+}
+
+bool start_is_being_attempted(const Libvirt *libvirt, const char *uuid) {
+        return has_starter(libvirt) && start_lease_read(GATE_LEASE_DIR, uuid).is_held;
+}
+
+static int open_qemu(const FenceRequest *request, pid_t *ret_pid) {
+        const QemuDomain qemu = qemu_domain(request->name, request->uuid);
+
+        return qemu_pidfd_open(&qemu, ret_pid);
+}
+
+static StartEnd end_because(Job *job, StartEnd end, const char *reason) {
+        size_t n = strlen(reason);
+
+        job_set_message(job, "%.*s", (int) (n > 0 && reason[n - 1] == '.' ? n - 1 : n), reason);
+        return end;
+}
+
+static StartEnd await_starter(
+        const Libvirt *libvirt, Job *job, const HeldStart *held, uint64_t patience_usec) {
+        uint64_t began_usec = now_boottime(), until_usec = began_usec + patience_usec;
+        bool waits_out_permit = held->permit == PERMIT_KILL && held->kind != HELD_ON;
+
+        job_trace(job, "Waiting for fence-virt-start.service to start the domain.");
+        for (;; loop_sleep(now_boottime() < began_usec + START_ALONE_USEC ? POLL_USEC : SLOW_POLL_USEC)) {
+                /* The service reports before it removes the record. */
+                bool exists = marker_exists(GATE_HELD_DIR, held->uuid);
+                const HeldReport report = held_report_read(held);
+
+                if (report.progress.stage == START_STAGE_DONE)
+                        return START_END_RUNNING;
+                if (report.progress.stage == START_STAGE_DROPPED)
+                        return end_because(job, START_END_DROPPED, report.reason);
+                if (!exists && report.progress.stage != START_STAGE_ATTEMPTING &&
+                        held_has_instance_since(held->uuid, held->name, held->id))
+                        return START_END_RUNNING; /* another client has started it first */
+                if (!exists)
+                        return end_because(job, START_END_DROPPED,
+                                "an off request has ended the start, or it was cancelled");
+                if (start_is_being_attempted(libvirt, held->uuid) &&
+                        now_monotonic() < job->input.deadline_usec)
+                        until_usec = now_boottime() + patience_usec;
+                else if ((start_cause_class(report.progress.cause) != START_WAITS_BRIEFLY &&
+                                 !waits_out_permit) ||
+                         now_boottime() >= until_usec)
+                        return end_because(job, START_END_HELD,
+                                report.reason[0] ? report.reason : start_cause_text(START_CAUSE_NONE));
+        }
+}
+
+/* xml: the definition that this worker has kept. Otherwise fenced-change may have one. */
+static ChangeReply ask_libvirt_to_start(
+        Libvirt *libvirt, const HeldStart *held, const StartFacts *facts, const char *xml) {
+        if (xml && (held->kind == HELD_RESTART || facts->domain == START_DOMAIN_UNDEFINED))
+                return change_restart(libvirt->connection, held->uuid, xml);
+        return libvirt_change(
+                libvirt, held->uuid, held->kind == HELD_RESTART ? CHANGE_RESTART : CHANGE_START);
+}
+
+static StartProgress attempt(Libvirt *libvirt, Job *job, const IntentFile *intent, const HeldStart *held,
+        const StartFacts *facts, StartProgress progress) {
+        progress = start_attempt_begin(progress, now_boottime());
+        const ChangeReply reply = ask_libvirt_to_start(libvirt, held, facts, intent->xml);
+        bool is_connected = !libvirt_is_lost(libvirt) && (!libvirt->is_read_only || libvirt->change_fd >= 0);
+
+        job_set_message(job, "%s", reply.message);
+        return start_attempt_end(
+                held, progress, start_result_of(&reply, is_connected, libvirt->version), now_boottime());
+}
+
+static StartDaemon connect_to_libvirt(Libvirt *libvirt, Job *job) {
+        if (libvirt_is_lost(libvirt))
+                libvirt_disconnect(libvirt);
+        return libvirt_connect(libvirt, job) < 0 ? START_DAEMON_SILENT : START_DAEMON_ANSWERS;
+}
+
+/* Nothing but libvirt is known here, and no other host can be asked after the request has taken its lock. */
+static StartEnd start_directly(Libvirt *libvirt, Job *job, const IntentFile *intent, HeldStart held,
+        StartProgress progress, uint64_t patience_usec) {
+        uint64_t until_usec = now_boottime() + patience_usec;
+
+        for (StartFacts facts = {};;) {
+                facts.now_usec = now_boottime();
+                const StartStep step = start_decide(&held, &progress, &facts);
+                bool has_error = step.cause == START_CAUSE_FAILED || step.cause == START_CAUSE_INTERRUPTED;
+
+                if (step.kind == START_STEP_CONNECT)
+                        facts.daemon = connect_to_libvirt(libvirt, job);
+                else if (step.kind == START_STEP_LOOK_UP) {
+                        start_look_up(libvirt->connection, &held, &facts);
+                        facts.has_qemu = facts.domain >= START_DOMAIN_STARTING;
+                        facts.image = IMAGE_NONE; /* the kill has deleted it */
+                } else if (step.kind == START_STEP_ATTEMPT) {
+                        progress = attempt(libvirt, job, intent, &held, &facts, progress);
+                        until_usec = now_boottime() + patience_usec;
+                        facts = (StartFacts){};
+                } else if (step.kind == START_STEP_FINISH)
+                        return START_END_RUNNING;
+                else if (step.kind == START_STEP_WAIT &&
+                         start_cause_class(step.cause) == START_WAITS_BRIEFLY &&
+                         facts.now_usec < until_usec) {
+                        loop_sleep(SLOW_POLL_USEC);
+                        facts = (StartFacts){};
+                } else if (has_error || (progress.stage == START_STAGE_WAITING && progress.n_attempts > 0 &&
+                                                !progress.is_unanswered))
+                        return START_END_DROPPED; /* libvirt's error says more */
+                else
+                        return end_because(job, START_END_DROPPED, start_cause_text(step.cause));
+        }
+}
+
+StartEnd start_and_wait(
+        Libvirt *libvirt, Job *job, IntentFile *intent, const HeldStart *held, uint64_t patience_usec) {
+        IntentRecord *record = &intent->content;
+        StartEnd end = START_END_DROPPED;
+        pid_t pid = -1;
+
+        assert(job->granted);
+        /* After a kill, `run` is still its target. */
+        bool is_resumed =
+                job->fd < 0 && record->run.pid == 0 && record->run.started_usec > record->dead_usec;
+        if (record->run.pid != 0 || record->run.started_usec == 0)
+                record->run = (DomainInstance){ .started_usec = now_boottime() };
+        intent_save(intent);
+        if (held->permit != PERMIT_NONE)
+                intent_drop_start_lock(intent); /* left by another host's failed attempt to start it */
+        if (!has_starter(libvirt))
+                end = start_directly(libvirt, job, intent, *held,
+                        (StartProgress){ held->id, .is_unanswered = is_resumed }, patience_usec);
+        else if (start_hold(libvirt, job, held))
+                end = await_starter(libvirt, job, held, patience_usec);
+        record->started = end == START_END_RUNNING;
+        safe_close(open_qemu(&record->request, &pid));
+        record->run.pid = pid;
+        return end;
+}
+
+static bool has_qemu(const FenceRequest *request) {
+        _cleanup_close_ int pidfd = open_qemu(request, &(pid_t){ 0 });
+
+        return pidfd >= 0;
+}
+
+/* The fence of a running guest on a single host does not wait for its disk: a stored record would have ended with that start. */
+static bool may_have_record(const Libvirt *libvirt, const Job *job) {
+        const FenceRequest *request = &job->input.request;
+
+        if (job->input.flags & WORKER_JOB_HAS_PEERS || start_is_being_attempted(libvirt, request->uuid) ||
+                !has_qemu(request))
+                return held_exists(request->uuid) || marker_exists(GATE_DROPPED_DIR, request->uuid);
+        return marker_exists(GATE_HELD_DIR, request->uuid);
+}
+
+int start_cancel(Libvirt *libvirt, Job *job) {
+        const FenceRequest *request = &job->input.request;
+
+        if (!has_starter(libvirt) ||
+                (!may_have_record(libvirt, job) && !start_is_being_attempted(libvirt, request->uuid)))
+                return 1;
+        if (!libvirt->connection && !job->granted && start_is_being_attempted(libvirt, request->uuid))
+                return libvirt_fail_needed(job, "it is being started");
+        if (libvirt_begin(libvirt, job) < 0)
+                return 0;
+        int r = held_remove(request->uuid);
+        if (r < 0)
+                return job_fail(job, "Nothing was done: cannot cancel the held start of the domain: %s",
+                        strerror(-r));
+        if (start_is_being_attempted(libvirt, request->uuid))
+                job_trace(job, "Waiting for a start of the domain that is in progress.");
+        while (start_is_being_attempted(libvirt, request->uuid) && !has_qemu(request)) {
+                if (now_monotonic() >= job->input.deadline_usec)
+                        return job_fail(
+                                job, "The start of the domain is cancelled, but libvirt does not end it");
+                loop_sleep(10 * POLL_USEC);
+        }
+        return 1;
+}

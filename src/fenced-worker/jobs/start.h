@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The start of a reboot or an on request. For the local QEMU driver, a worker only adds the record, and waits for fence-virt-start.service.
+ * For any other it runs the same rule itself, and holds nothing. */
+
+#include "gate/held-start.h"
+#include "intent-file.h"
+#include "libvirt/connection.h"
+
+typedef enum StartEnd {
+        START_END_DROPPED = 0, /* the message of the job says why */
+        START_END_HELD, /* likewise */
+        START_END_RUNNING,
+} StartEnd;
+
+/* A record for the request in the intent file, without a permit. */
+HeldStart start_record_of(const IntentRecord *record);
+
+/* True if a worker that was lost has added that record already. */
+bool start_is_recorded(const Libvirt *libvirt, const HeldStart *held);
+
+/* Only adds the record. False, with the message set, if that is impossible. */
+bool start_hold(const Libvirt *libvirt, Job *job, const HeldStart *held);
+
+/* Also waits: while libvirt is starting the domain, and otherwise until the start has waited for patience_usec, or will wait long. A record with
+ * PERMIT_KILL is not left behind while that holds. */
+StartEnd start_and_wait(
+        Libvirt *libvirt, Job *job, IntentFile *intent, const HeldStart *held, uint64_t patience_usec);
+
+/* For an off request, before it looks for the domain. Cancels the record, and waits until an attempt has ended or has a process to be killed.
+ * Returns 1, or else like a job handler. */
+int start_cancel(Libvirt *libvirt, Job *job);
+
+/* True while libvirt has been asked to start the domain, and has not answered. */
+bool start_is_being_attempted(const Libvirt *libvirt, const char *uuid);

@@ -1,0 +1,202 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The one rule for the starts that fence-virt makes: from the record, its progress and the facts to the next step. No I/O: fenced-gate runs it
+ * for the local QEMU driver, a worker for other drivers and hosts, and the simulator too. Times are CLOCK_BOOTTIME unless noted. */
+
+#include "audit/fence-request.h"
+#include "gate/image-rule.h"
+
+/* How long after our own kill a single host assumes that no other host has started the domain. */
+#define START_ALONE_USEC (5 * USEC_PER_SEC)
+/* An attempt needs this much of a permit to reach the hook. */
+#define START_LEAD_USEC (300 * USEC_PER_MSEC)
+
+/* The values of this enum and the next are stored. */
+typedef enum HeldKind {
+        HELD_NONE = 0,
+        HELD_AUTOSTART = 1, /* counts only while the domain has autostart */
+        HELD_ONCE = 2, /* of autostart-once or libvirt-guests */
+        HELD_RESTART = 3, /* of a reboot request, from the definition of the killed instance */
+        HELD_ON = 4, /* of an on request, which withdraws it if it cannot be made */
+        _HELD_KIND_MAX,
+} HeldKind;
+
+/* Why the start need not ask the other hosts. */
+typedef enum StartPermit {
+        PERMIT_NONE = 0,
+        PERMIT_LOCK = 1, /* the request has taken the start lock, which the first attempt releases */
+        PERMIT_KILL = 2, /* a single host has just killed the domain */
+        PERMIT_DISKS = 3, /* no other host can reach the disks that it had then */
+        PERMIT_ONLY_HOST = 4, /* OnlyHost=yes */
+        _PERMIT_MAX,
+} StartPermit;
+
+/* The record of a start. It never changes; a later one replaces it. */
+typedef struct HeldStart {
+        HeldKind kind;
+        char uuid[DOMAIN_UUID_SIZE];
+        char name[DOMAIN_NAME_SIZE]; /* "" if unknown */
+        uint64_t id; /* tells it from the domain's other records. Not 0 */
+        uint64_t accepted_usec; /* CLOCK_REALTIME. It follows the instances that began before this */
+        StartPermit permit;
+        uint64_t permit_end_usec;
+        uint64_t not_before_usec;
+        bool is_transient; /* false if unknown */
+} HeldStart;
+
+static inline bool held_is_automatic(const HeldStart *held) {
+        return held->kind == HELD_AUTOSTART || held->kind == HELD_ONCE;
+}
+
+/* The values of this enum and the next pass from fenced-gate to the workers, so new ones go last. */
+typedef enum StartStage {
+        START_STAGE_WAITING = 0,
+        START_STAGE_ATTEMPTING, /* libvirt has been asked to start the domain */
+        START_STAGE_DONE, /* the domain has run here */
+        START_STAGE_DROPPED,
+        _START_STAGE_MAX,
+} StartStage;
+
+typedef enum StartCause {
+        START_CAUSE_NONE = 0,
+
+        START_CAUSE_TOO_EARLY,
+        START_CAUSE_NO_LIBVIRT,
+        START_CAUSE_CLEANUP,
+        START_CAUSE_HOOK_RUNS,
+        START_CAUSE_IN_PROGRESS,
+        START_CAUSE_RESUMING, /* instead, for an attempt with a managed save image */
+        START_CAUSE_NO_QEMU,
+        START_CAUSE_INTERRUPTED,
+
+        START_CAUSE_FAILED,
+        START_CAUSE_GATE_CLOSED,
+        START_CAUSE_IMAGE_STAYS,
+        START_CAUSE_IMAGE_IN_DOUBT,
+        START_CAUSE_MAY_BE_OFF,
+        START_CAUSE_LOCKED,
+        START_CAUSE_PEERS,
+
+        START_CAUSE_ELSEWHERE,
+        START_CAUSE_SEEN_ELSEWHERE,
+        START_CAUSE_NO_AUTOSTART,
+        START_CAUSE_UNDEFINED,
+        START_CAUSE_REPLACED,
+
+        START_CAUSE_TOO_LATE,
+        START_CAUSE_EDITED,
+        START_CAUSE_DISCONNECTED,
+        START_CAUSE_DEPARTED,
+        START_CAUSE_DEFINITION_LOST,
+        _START_CAUSE_MAX,
+} StartCause;
+
+typedef enum StartCauseClass {
+        START_WAITS_BRIEFLY = 0, /* a request waits for the end of that */
+        START_WAITS_LONG,
+        START_IS_OBSOLETE, /* someone has decided otherwise since */
+        START_IS_GIVEN_UP, /* the operator has to start the domain */
+} StartCauseClass;
+
+StartCauseClass start_cause_class(StartCause cause);
+/* A clause with its full stop. It is "" if only the source of the fact can tell, and ends with a colon if libvirt's error follows. */
+const char *start_cause_text(StartCause cause);
+
+typedef struct StartProgress {
+        uint64_t id; /* of the record */
+        StartStage stage;
+        StartCause cause;
+        unsigned n_attempts;
+        uint64_t attempt_usec; /* when the last one began */
+        bool is_unanswered; /* it may have succeeded */
+        uint64_t retry_usec;
+        int32_t pid; /* START_STAGE_DONE: of the QEMU that an attempt has started, or 0 */
+} StartProgress;
+
+typedef enum StartDaemon { START_DAEMON_UNASKED = 0, START_DAEMON_SILENT, START_DAEMON_ANSWERS } StartDaemon;
+
+typedef enum StartDomain {
+        START_DOMAIN_UNASKED = 0,
+        START_DOMAIN_UNKNOWN, /* libvirt has failed to answer */
+        START_DOMAIN_UNDEFINED,
+        START_DOMAIN_REPLACED, /* undefined, and another domain has its name */
+        START_DOMAIN_STOPPED,
+        START_DOMAIN_STARTING,
+        START_DOMAIN_ACTIVE,
+} StartDomain;
+
+typedef enum StartPeers {
+        START_PEERS_UNASKED = 0,
+        START_PEERS_WAIT,
+        START_PEERS_HAVE_RUN_IT, /* one runs the domain, or has started it since the record was accepted */
+        START_PEERS_UNSUPPORTED, /* the executor of release 0.2.0 cannot ask them */
+        START_PEERS_GRANT,
+} StartPeers;
+
+typedef struct StartFacts {
+        uint64_t now_usec;
+
+        /* Observed anew for each decision. These need neither libvirt nor the other hosts. */
+        bool has_peers;
+        bool has_gate, gate_is_open, gate_is_overridden;
+        bool hook_is_active;
+        bool has_qemu;
+        bool is_cleaning_up, hook_runs; /* libvirt holds the domain's lock then */
+        bool has_started; /* here, since the last attempt began, or else since the record was accepted */
+        bool is_locked_by_peer;
+        bool may_be_fenced; /* since it was accepted, by a host whose fence records are missing */
+        bool was_seen_elsewhere; /* by the stored inventory */
+        bool has_departed; /* for a host that may not be a peer */
+
+        /* A step asks for each of these. They must not outlast a wait or an attempt. */
+        StartDaemon daemon;
+        StartDomain domain;
+        bool has_autostart, was_edited; /* with `domain`. The second: since the record was accepted */
+        ImageState image; /* likewise */
+        bool image_stays; /* START_STEP_SET_ASIDE has failed */
+        StartPeers peers;
+        uint64_t lock_expiry_usec; /* with START_PEERS_GRANT; 0 if no lock was needed */
+} StartFacts;
+
+typedef enum StartStepKind {
+        START_STEP_WAIT = 0, /* then forget the facts */
+        START_STEP_CONNECT, /* sets `daemon`. That also makes systemd start libvirt, which then cleans up */
+        START_STEP_LOOK_UP, /* sets `domain` */
+        START_STEP_SET_ASIDE, /* sets `image` or `image_stays` */
+        START_STEP_ASK_PEERS, /* sets `peers` */
+        START_STEP_ATTEMPT, /* between start_attempt_begin() and start_attempt_end() */
+        START_STEP_FINISH, /* the domain has run here */
+        START_STEP_DROP,
+} StartStepKind;
+
+typedef struct StartStep {
+        StartStepKind kind;
+        StartCause cause; /* of a wait or a drop */
+        uint64_t expiry_usec; /* START_STEP_ATTEMPT: of the lease; 0 for never */
+} StartStep;
+
+StartStep start_decide(const HeldStart *held, const StartProgress *progress, const StartFacts *facts);
+
+/* The progress after a step that waits, finishes or drops. */
+StartProgress start_note_step(StartProgress progress, StartStep step);
+
+typedef enum StartResult {
+        START_RESULT_UNANSWERED = 0,
+        START_RESULT_REFUSED,
+        START_RESULT_INTERRUPTED, /* libvirt 9.0 may have killed the new QEMU in place of the old one */
+        START_RESULT_NO_DEFINITION,
+        START_RESULT_STARTED,
+} StartResult;
+
+StartProgress start_attempt_begin(StartProgress progress, uint64_t now_usec);
+StartProgress start_attempt_end(
+        const HeldStart *held, StartProgress progress, StartResult result, uint64_t now_usec);
+
+typedef enum StartVeto { START_VETO_NONE = 0, START_VETO_CANCELLED, START_VETO_EXPIRED } StartVeto;
+
+/* For the hook, each time that it can refuse an attempt. expiry_usec: of the lease, with its renewals. */
+StartVeto start_recheck(bool has_record, uint64_t expiry_usec, uint64_t now_usec);
+
+/* What remains of a record after a boot. */
+HeldStart held_after_boot(HeldStart held);

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Tells without a call when libvirt holds the lock of a domain for long. A lookup of that domain blocks, and keeps libvirt from defining or
+ * creating any other meanwhile. */
+
+#include "qemu/pid-file.h"
+
+/* True if the domain's QEMU has exited, and libvirt has yet to clean up. It may also report the domain as running then. The clean-up ends
+ * with HOOKS_AFTER_STOP, which this does not show. */
+bool qemu_cleanup_is_pending(const char *name);
+
+typedef enum HookOperations {
+        HOOKS_BEFORE_START = 1 << 0, /* also of a restore or an arrival */
+        HOOKS_AFTER_STOP = 1 << 1,
+        HOOKS_AFTER_START = 1 << 2,
+        HOOKS_WITHOUT_QEMU = HOOKS_BEFORE_START | HOOKS_AFTER_STOP,
+        HOOKS_ALL = HOOKS_WITHOUT_QEMU | HOOKS_AFTER_START,
+} HookOperations;
+
+/* True if libvirt may be running such a hook script for the domain. Without a name: for any. */
+bool qemu_hook_runs(const QemuDomain *qemu, HookOperations operations);
