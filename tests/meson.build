@@ -15,6 +15,7 @@ if criterion.found()
                 subdir('unit/ctl')
                 subdir('unit/hook')
                 subdir('unit/worker')
+                subdir('start-simulator')
                 subdir('worker-simulator')
         endif
         if backends['corosync']

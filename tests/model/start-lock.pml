@@ -10,10 +10,6 @@
  * A host has one lock file for all starters, so a release can remove the lock that another starter took before the release was sent. No start is
  * admitted on such a host until it is locked again, except with GAP_OTHERS_RELEASE.
  *
- * The starters are fenced-gate. With WORKER, the first is a worker, which holds its intent file, and takes a lock on its own host for the
- * remains of a failed attempt. Its whole start and release take longer than fenced-gate needs from its last check to its lease, except with
- * GAP_SLOW_GATE.
- *
  * At most FAULTS attempts without a reply, lost releases, and lost starters. Each MUTANT_* removes one rule. */
 
 #define N     3
@@ -39,7 +35,6 @@ bit exposed[N]; /* by one of the gaps */
 
 byte faults, i;
 bit has_failed;
-bit locked_in_lease; /* a host with a lease has granted a lock, which no timing excuses */
 
 #define ANY_RUNS        (runs[0] || runs[1] || runs[2])
 #define IS_ACTIVE(host) (runs[host] || ((host) < STARTERS && stage[(host) % STARTERS] == IN_HOOK))
@@ -48,27 +43,12 @@ bit locked_in_lease; /* a host with a lease has granted a lock, which no timing 
 #define IS_RELIED_ON(host) (RELIES(0, host) || RELIES(STARTERS - 1, host))
 #define IS_BUSY(host)   ((ready[0] & ~granted[0] | ready[STARTERS - 1] & ~granted[STARTERS - 1]) >> (host) & 1) /* its intent file */
 
-#ifdef WORKER
-#define IS_WORKER(s) ((s) == 0)
-#else
-#define IS_WORKER(s) false
-#endif
-#if defined(WORKER) && !defined(GAP_SLOW_GATE)
-#define MAY_ARRIVE(s, host) \
-        (!IS_WORKER(s) || host >= STARTERS || locked_in_lease || !asking[(host) % STARTERS] && stage[(host) % STARTERS] != LEASED)
-#else
-#define MAY_ARRIVE(s, host) true
-#endif
-#define MAY_BEGIN(s)     (stage[s] == WAITING && !ANY_RUNS && (IS_WORKER(s) -> !IS_BUSY(s) : lock[s] == 0))
-#ifdef MUTANT_LEASE_IS_LOCKED
-#define IS_WORKING(host) (IS_WORKER(host) && (asking[0] || HAS_LEASE(0)))
-#else
-#define IS_WORKING(host) (IS_WORKER(host) && asking[0] || (host) < STARTERS && HAS_LEASE((host) % STARTERS))
-#endif
+#define MAY_BEGIN(s)     (stage[s] == WAITING && !ANY_RUNS && lock[s] == 0)
+#define IS_WORKING(host) ((host) < STARTERS && HAS_LEASE((host) % STARTERS))
 #ifdef MUTANT_NO_LOOK_AFTER_LEASE
 #define GIVES_WAY(s) false
 #else
-#define GIVES_WAY(s) (!IS_WORKER(s) && lock[s] > 0)
+#define GIVES_WAY(s) (lock[s] > 0)
 #endif
 
 #ifdef MUTANT_NO_RENEWAL
@@ -115,14 +95,13 @@ inline start(host) {
 #define LINK(s, host) \
         :: d_step { asking[s] && !(ready[s] >> host & 1) -> first_check(s, host) } \
         :: d_step { asking[s] && ready[s] == PEERS(s) && !(granted[s] >> host & 1) -> second_check(s, host) } \
-        :: d_step { release[AT(s, host)] && MAY_ARRIVE(s, host) -> receive_release(s, host) } \
+        :: d_step { release[AT(s, host)] -> receive_release(s, host) } \
         :: d_step { release[AT(s, host)] && faults < FAULTS -> faults++; has_failed = 1; release[AT(s, host)] = 0; is_later[AT(s, host)] = 0 }
 
 inline first_check(s, host) {
         if
         :: IS_BUSY(host) || IS_WORKING(host) || IS_ACTIVE(host) -> fail_attempt(s)
         :: else ->
-                locked_in_lease = locked_in_lease || host < STARTERS && HAS_LEASE(host % STARTERS);
                 earlier_lock[host] = lock[host]; lock[host] = LOCK; ready[s] = ready[s] | 1 << host;
                 for (i : 0 .. STARTERS - 1) {
                         is_later[AT(i, host)] = release[AT(i, host)]
@@ -197,7 +176,7 @@ inline send_release(s) {
         :: d_step { !asking[s] && (MAY_BEGIN(s) || IS_DUE(s)) -> asking[s] = 1; attempt[s] = LOCK } \
         :: d_step { asking[s] && granted[s] == PEERS(s) && stage[s] != ENDED -> take_lease(s) } \
         :: d_step { asking[s] && faults < FAULTS -> faults++; fail_attempt(s) } \
-        :: d_step { stage[s] == LEASED -> lock[s] = (IS_WORKER(s) -> 0 : lock[s]); stage[s] = (runs[s] || GIVES_WAY(s) -> ENDED : IN_HOOK) } \
+        :: d_step { stage[s] == LEASED -> stage[s] = (runs[s] || GIVES_WAY(s) -> ENDED : IN_HOOK) } \
         :: d_step { stage[s] == IN_HOOK -> hook(s) } \
         :: d_step { stage[s] == IN_HOOK -> stage[s] = ENDED /* the hook of the site refuses */ } \
         :: d_step { stage[s] == ENDED -> send_release(s) } \

@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Our hook, as in src/hook/start-gate.c and lifecycle.c. */
+
+#include "world.h"
+
+bool gate_holds(const Host *h) {
+        return h->world->site == SITE_CONNECTED && h->world->is_gated && !h->gate_is_open;
+}
+
+bool hook_admits(Host *h) {
+        if (!h->world->has_hook)
+                return true;
+        if (h->phase == PHASE_PREPARE_BEFORE &&
+                (gate_holds(h) || image_judge(&h->image) < IMAGE_CURRENT || lasts(h, h->lock_until))) {
+                trace(h, "hook: refuses because of the gate, the image or the start lock");
+                return false;
+        }
+        if (!h->lease.exists)
+                return true;
+        StartVeto veto = start_recheck(h->record.kind != HELD_NONE, h->lease.expiry_usec, host_clock(h));
+        h->call.checked_usec = host_clock(h);
+        h->call.expiry_usec = h->lease.expiry_usec;
+        if (veto != START_VETO_NONE)
+                trace(h, "hook: the attempt %s",
+                        veto == START_VETO_EXPIRED ? "has expired" : "was cancelled");
+        return veto == START_VETO_NONE;
+}
+
+void hook_note_instance(Host *h) {
+        if (!h->world->has_hook)
+                return;
+        h->started_usec = world_now(h->world);
+        h->has_departed = false;
+        if (!h->lease.exists)
+                record_remove(h);
+        else if (h->call.record_id == 0)
+                h->wish.has_run = true; /* a later instance, even if libvirt fails it */
+        hook_end_start(h);
+}
+
+void hook_end_start(Host *h) {
+        if (h->world->has_hook && !h->lease.is_held)
+                h->lease = (StartLease){};
+}

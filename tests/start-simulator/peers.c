@@ -1,0 +1,108 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The executors of connected hosts: start-permission.c, start-locks.c, the inventory and the gate. */
+
+#include "world.h"
+
+#define RENEW_USEC (3 * SEC)
+
+bool can_reach(const Host *h, const Host *peer) {
+        return h->world->site == SITE_CONNECTED && h->is_up && peer->is_up && !lasts(h, h->silent_until) &&
+               !lasts(h, peer->silent_until);
+}
+
+static bool reaches_all(const Host *h) {
+        for (unsigned i = 0; i < h->world->n_hosts; i++)
+                if (!can_reach(h, &h->world->hosts[i]))
+                        return false;
+        return true;
+}
+
+static bool answers(const Host *h, const Host *peer) {
+        return can_reach(h, peer) && libvirt_answers(peer) && !domain_is_locked(peer);
+}
+
+static bool is_ruled_out(const Host *peer) {
+        return !peer->is_up || !peer->world->is_shared;
+}
+
+StartPeers peers_search(Host *h, uint64_t accepted_usec) {
+        World *w = h->world;
+        StartPeers result = w->site == SITE_CONNECTED ? START_PEERS_GRANT : START_PEERS_WAIT;
+
+        if (w->has_old_executor)
+                return START_PEERS_UNSUPPORTED;
+        for (unsigned i = 0; i < w->n_hosts && w->site == SITE_CONNECTED; i++) {
+                const Host *peer = &w->hosts[i];
+
+                if (peer == h)
+                        continue;
+                if (h->known_started_usec[i] > accepted_usec ||
+                        (answers(h, peer) && (has_qemu(peer) || peer->started_usec > accepted_usec)))
+                        return START_PEERS_HAVE_RUN_IT;
+                if (!answers(h, peer) && !is_ruled_out(peer))
+                        result = START_PEERS_WAIT;
+                else if (!peer->is_up && peer->started_usec > accepted_usec)
+                        gap_enter(h, GAP_UNREPORTED);
+        }
+        return result;
+}
+
+bool peers_lock(Host *h) {
+        World *w = h->world;
+
+        if (w->site != SITE_CONNECTED)
+                return false;
+        for (const Host *peer = w->hosts; peer < w->hosts + w->n_hosts; peer++)
+                if (peer != h && !is_ruled_out(peer) &&
+                        (!answers(h, peer) || has_qemu(peer) || peer->lease.is_held ||
+                                image_judge(&peer->image) == IMAGE_CURRENT))
+                        return false;
+        for (Host *peer = w->hosts; peer < w->hosts + w->n_hosts; peer++)
+                if (peer != h && can_reach(h, peer))
+                        peer->lock_until = world_now(w) + START_LOCK_USEC;
+        trace(h, "executor: takes the start lock");
+        return true;
+}
+
+void peers_release(Host *h) {
+        note_release(h);
+        for (Host *peer = h->world->hosts; peer < h->world->hosts + h->world->n_hosts; peer++)
+                if (peer != h && can_reach(h, peer))
+                        peer->lock_until = 0;
+}
+
+static void update_inventory(Host *h) {
+        World *w = h->world;
+        bool is_seen = false;
+
+        for (unsigned i = 0; i < w->n_hosts; i++)
+                if (i != h->index && can_reach(h, &w->hosts[i])) {
+                        h->known_started_usec[i] = w->hosts[i].started_usec;
+                        is_seen = is_seen || w->hosts[i].phase == PHASE_RUNNING;
+                }
+        if (is_seen || reaches_all(h))
+                h->was_seen_elsewhere = is_seen;
+}
+
+static void open_gate(Host *h) {
+        if (h->record.kind == HELD_RESTART && h->record.accepted_usec <= h->owed_off_usec)
+                record_remove(h);
+        if (!h->gate_is_open)
+                trace(h, "the gate opens");
+        h->image.fenced_usec = h->fenced_usec;
+        h->image.doubt_usec = 0;
+        h->gate_is_open = true;
+        h->gate_is_overridden = false;
+}
+
+void peers_tick(Host *h) {
+        if (h->world->site != SITE_CONNECTED || !h->is_up)
+                return;
+        update_inventory(h);
+        if (reaches_all(h) && !lasts(h, h->gate_closed_until))
+                open_gate(h);
+        if (h->lease.is_held && host_clock(h) < h->lease.expiry_usec &&
+                h->lease.expiry_usec + RENEW_USEC <= host_clock(h) + START_LOCK_USEC && peers_lock(h))
+                h->lease.expiry_usec = host_clock(h) + START_LOCK_USEC;
+}

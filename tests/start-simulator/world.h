@@ -1,0 +1,261 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* A model of one guest on up to three hosts, around the real start-rule.c and image-rule.c. It imitates their callers, and assumes this:
+ *
+ * - The clocks agree and are never set. Files can be written. A reset loses /run, and takes at least 20 seconds.
+ * - A reboot kills, takes the start lock and writes its record in one step. Likewise an on request. Requests do not overlap, and
+ *   their workers are not lost. A reboot's fence reaches every connected host that is up.
+ * - A start lock is taken on all peers in one step, or on none. A silent peer holds back a guest with shared disks.
+ * - Connected hosts have a start gate and an active hook. A host that is down is known to be so. After a boot, nothing starts there until
+ *   the start locks of that time have expired or been renewed.
+ * - libvirt holds the domain's lock during each hook and its clean-up. It serves calls in order. Its crash ends a start unless the guest's
+ *   CPUs run already.
+ * - The administrator sees every QEMU and his own starts, and then starts no other instance. He does not see a start of ours that has no QEMU
+ *   yet. Between unconnected hosts, he starts a fenced guest elsewhere only after five seconds, and has no start in progress at a fence.
+ *   Migrations take no time.
+ * - So our hook's last check shows only that libvirt had begun the start in time, not that QEMU exists by then: GAP_LATE_LAUNCH.
+ * - Local disks become shared only by an edit of the definition. Only the first host has autostart.
+ * - Without the peers (override, executor of 0.2.0, disconnected), an automatic start is only as safe as the stored inventory.
+ *
+ * The product has the windows of `Gap`. The model enters them, and counts the violations that follow separately. */
+
+#include "../simulator/events.h"
+#include "gate/start-lock.h"
+#include "gate/start-rule.h"
+
+enum { HOSTS_MAX = 3 };
+
+typedef enum Site { SITE_CONNECTED, SITE_UNCONNECTED, SITE_ONLY_HOST } Site;
+
+/* Our hook runs at the end of each phase *_BEFORE. The site's hooks take the time. */
+typedef enum Phase {
+        PHASE_OFF = 0,
+        PHASE_PREPARE_BEFORE,
+        PHASE_PREPARE_AFTER,
+        PHASE_START_BEFORE,
+        PHASE_START_AFTER,
+        PHASE_LAUNCH,
+        PHASE_STARTED_BEFORE,
+        PHASE_STARTED_AFTER,
+        PHASE_RUNNING,
+        PHASE_CLEANUP,
+        PHASE_RELEASE,
+} Phase;
+
+typedef enum Definition { DEFINITION_NONE = 0, DEFINITION_STORED, DEFINITION_NAMESAKE } Definition;
+
+typedef enum Violation {
+        VIOLATION_SECOND_INSTANCE,
+        VIOLATION_OUTDATED_IMAGE,
+        VIOLATION_LOST_RESTART,
+        VIOLATION_START_AFTER_STOP,
+        VIOLATION_LOCKED_LOOKUP,
+        VIOLATION_FALSE_CAUSE,
+        VIOLATION_FUTILE_CALL,
+        VIOLATION_DELAY,
+        _VIOLATION_MAX,
+} Violation;
+
+/* checks.c describes each, and has the violations that it explains. */
+typedef enum Gap {
+        GAP_LATE_LAUNCH,
+        GAP_OUTLASTED_LOCK,
+        GAP_FOREIGN_RELEASE,
+        GAP_LATE_EDIT,
+        GAP_UNSTORED,
+        GAP_UNNOTED,
+        GAP_TAKEN_FOR_OURS,
+        GAP_FAILED_UNANSWERED,
+        GAP_BEFORE_LOCK,
+        GAP_UNREPORTED,
+        _GAP_MAX,
+} Gap;
+
+/* A start that libvirt has been asked for. */
+typedef struct Call {
+        bool exists;
+        uint64_t record_id; /* 0 for the administrator's */
+        unsigned number; /* among the attempts of its record */
+        bool is_awaited; /* by the starter */
+        bool is_automatic, is_unguarded, began_under_lock;
+        uint64_t checked_usec, expiry_usec; /* the last check of its lease */
+        StartResult result;
+} Call;
+
+/* The true history of a record. */
+typedef struct Wish {
+        uint64_t id, accepted_usec;
+        unsigned truths; /* those that have held at some time */
+        bool was_stopped; /* by an off request, or a later instance on purpose */
+        bool has_run, had_peers, was_starter_killed;
+        bool lacks_answer; /* to its last attempt */
+        unsigned n_interruptions; /* any other mishap counts as two */
+        unsigned n_attempts, n_recent_attempts;
+        uint64_t minute_usec, refused_usec;
+} Wish;
+
+typedef enum StarterState {
+        STARTER_GONE = 0,
+        STARTER_READ,
+        STARTER_OBSERVE_SITE,
+        STARTER_OBSERVE_QEMU,
+        STARTER_OBSERVE_LOCK,
+        STARTER_DECIDE,
+        STARTER_CONNECT,
+        STARTER_LOOK_UP,
+        STARTER_AWAIT_LOOKUP,
+        STARTER_SET_ASIDE,
+        STARTER_ASK_PEERS,
+        STARTER_LOCK_PEERS,
+        STARTER_LEASE,
+        STARTER_BEGIN,
+        STARTER_CALL,
+        STARTER_AWAIT_CALL,
+        STARTER_END,
+        STARTER_CLOSE,
+} StarterState;
+
+typedef struct Starter {
+        StarterState state;
+        uint64_t timer;
+        HeldStart held;
+        StartProgress progress;
+        StartFacts facts;
+        StartStep step;
+        StartResult result;
+        /* For the checks: the truths since it last forgot its facts, and when its last observation began. */
+        unsigned ever, always;
+        uint64_t observed_usec;
+        bool has_moved_image;
+        bool is_connected;
+} Starter;
+
+/* Times are those of the world. Only records, progress and leases use the host's clock. A fault lasts until its *_until. */
+typedef struct Host {
+        struct World *world;
+        unsigned index;
+        bool is_up;
+        uint64_t boot_usec, silent_until;
+
+        /* libvirt */
+        Definition definition;
+        bool has_autostart, has_kept_definition, was_killed, needs_activation;
+        Phase phase;
+        uint64_t timer, locked_usec, launched_usec, edited_usec, killed_usec;
+        Call call, queued;
+        uint64_t blocked_until, crashed_until, leftover_until, phantom_until, exit_race_until, failing_until;
+        uint64_t settled_usec; /* the worker knows that an attempt before this is futile */
+        Phase failing_phase;
+
+        /* The gate and the images */
+        bool gate_is_open, gate_is_overridden, was_seen_elsewhere, has_departed;
+        uint64_t gate_closed_until, image_stays_until;
+        ImageTimes image;
+        uint64_t fenced_usec, owed_off_usec; /* the truth, which a host that is down learns later */
+
+        /* Our files */
+        HeldStart record, stored;
+        StartProgress report;
+        StartLease lease;
+        uint64_t started_usec, lock_until, known_started_usec[HOSTS_MAX], withdraw_usec;
+
+        Starter starter;
+        Wish wish;
+} Host;
+
+typedef struct World {
+        Events *events;
+        Site site;
+        unsigned n_hosts;
+        Host hosts[HOSTS_MAX];
+        bool is_shared, is_transient, is_gated, has_hook, has_old_libvirt, has_old_executor, runs_outside;
+        unsigned slow_percent, kill_percent, eager_percent;
+        uint32_t spared_moves;
+        uint64_t calm_usec; /* the end of all faults */
+        uint64_t next_id, fenced_usec;
+        Host *off_host; /* where an off request is in progress */
+        uint64_t off_deadline_usec;
+
+        bool is_traced, is_over, has_failed;
+        unsigned gaps;
+        int explaining_gap; /* or -1 */
+        Violation violation;
+        const char *why;
+} World;
+
+/* world.c */
+void world_init(World *w, uint64_t seed);
+uint64_t world_now(const World *w);
+uint64_t host_clock(const Host *h);
+bool lasts(const Host *h, uint64_t until_usec);
+bool chance(World *w, unsigned percent);
+/* False once the faults have ended. */
+bool mishap(World *w, unsigned percent);
+uint64_t between(World *w, uint64_t low, uint64_t high);
+/* The end of a fault that begins now. */
+uint64_t fault_end(World *w);
+void timer_set(Host *h, uint64_t *timer, uint64_t delay_usec, EventHandler handler);
+/* False for an event that a later timer_set() has replaced. */
+bool timer_fires(const Host *h, uint64_t *timer);
+void trace(const Host *h, const char *format, ...) __attribute__((format(printf, 2, 3)));
+
+/* libvirt.c */
+bool libvirt_answers(const Host *h);
+bool has_qemu(const Host *h);
+bool is_starting(const Host *h);
+bool domain_is_locked(const Host *h);
+bool hook_is_visible(const Host *h);
+StartDomain libvirt_look_up(const Host *h);
+void libvirt_start(Host *h, Call call);
+void libvirt_end_qemu(Host *h);
+void libvirt_receive_migration(Host *h);
+void libvirt_crash(Host *h);
+
+/* hook.c */
+bool gate_holds(const Host *h);
+bool hook_admits(Host *h);
+void hook_note_instance(Host *h);
+void hook_end_start(Host *h);
+
+/* peers.c */
+bool can_reach(const Host *h, const Host *peer);
+StartPeers peers_search(Host *h, uint64_t accepted_usec);
+bool peers_lock(Host *h);
+void peers_release(Host *h);
+void peers_tick(Host *h);
+
+/* starter.c */
+void record_add(Host *h, HeldStart held);
+void record_remove(Host *h);
+void starter_wake(Host *h);
+void starter_kill(Host *h);
+void starter_reply(Host *h, StartResult result);
+
+/* requests.c */
+void request_reboot(Host *h);
+void request_off(Host *h);
+void request_on(Host *h);
+void requests_tick(World *w);
+
+/* moves.c */
+void moves_begin(World *w);
+/* Lets the world interfere with what has just happened. */
+void moves_provoke(World *w);
+
+/* checks.c */
+const char *violation_name(Violation violation);
+const char *gap_name(Gap gap);
+const char *gap_text(Gap gap);
+void gap_enter(Host *h, Gap gap);
+void note_stop(Host *h);
+void note_release(Host *h);
+void note_answer(Host *h, StartResult result);
+void note_new_round(Host *h);
+void check_host(Host *h);
+void check_step(Host *h, StartStep step);
+void check_lookup(Host *h);
+void check_attempt(Host *h, Call *call);
+void check_launch(Host *h);
+void check_reset(Host *h);
+void check_end(World *w);
