@@ -53,6 +53,12 @@ fences() {
         ends_qemu "$2" "$3" agent "$1" -o off -n "$3" && agent "$1" -o on -n "$3" && qemu_pid "$2" "$3"
 }
 
+reboots() { # HOST OWNER DOMAIN
+        local pid
+        pid=$(qemu_pid "$2" "$3") && agent "$1" -o reboot -n "$3" && wait_until 30 qemu_replaced "$2" "$3" "$pid" &&
+                wait_until 30 started_as "$2" "$3" booted
+}
+
 workers() { # HOST
         local pid
         pid=$(host "$1" systemctl show -P MainPID fence-virt-exec.service) && [ "$pid" -gt 0 ] && host "$1" pgrep -P "$pid" -x fenced-worker
@@ -95,6 +101,8 @@ site_works() { # STEP
                 for to in 1 2 3; do
                         [ $to = $from ] || check "$1: kvm$from fences on kvm$to" fences kvm$from kvm$to web$to
                 done
+                to=$((from % 3 + 1))
+                check "$1: kvm$from reboots on kvm$to" reboots kvm$from kvm$to web$to
         done
 }
 
@@ -112,7 +120,7 @@ corosync_site() {
         done
 }
 
-# The restart of web1 fails on kvm1, which has been upgraded.
+# The restart of web1 fails on kvm1, which has release 0.4.0 or later.
 hold_restart() {
         slow_hook_up kvm1
         slow_hook_set kvm1 fail
@@ -259,6 +267,7 @@ upgrade_with_pending_work() { # COMMIT VERSION
                 wait_until 60 status_is kvm$n '^Ready.*cluster' || die "kvm$n is not ready"
         done
         wait_until 60 agent kvm1 -o status -n web3 || die "kvm1 does not find web3"
+        [ "$2" != 0.4.0 ] || hold_restart
         host kvm3 virsh -q 'autostart web3; autostart dns; managedsave web3; managedsave dns' >&2 || die "cannot save the guests"
         lab kill kvm3
         confirm_lost_host
@@ -274,6 +283,7 @@ upgrade_with_pending_work() { # COMMIT VERSION
         check "the fenced guest boots" wait_until 90 started_as kvm3 web3 booted
         check "its image is kept" host kvm3 test -s /var/lib/libvirt/qemu/save/web3.fenced
         check "the other guest resumes" wait_until 90 started_as kvm3 dns restored
+        [ "$2" != 0.4.0 ] || release_restart
         for n in 1 2 3; do
                 check "kvm$n has read its state files" journal_lacks kvm$n 'Failed to read /(run|var/lib)/fence-virt'
         done
