@@ -228,10 +228,16 @@ class Bench:
                  ratio=f'{median(eight) / median(one):.1f} x one', failed=failures(answers))
 
     def qemu_reboots(self):
-        for n, name in (1, 'one QEMU machine rebooted'), (8, '8 QEMU machines rebooted at once'):
+        for n, name, goal in (1, 'one QEMU machine rebooted', 0.4), (8, '8 QEMU machines rebooted at once', 0.15):
             theirs, ours = self.turns(self.rounds(5, 3), 'machines_reboot', n=n)
             for part, until in ('replied', 'reply'), ('running', 'running again'):
-                self.timed(f'{name}: {until}', [r[part] for r in theirs], [r[part] for r in ours])
+                self.timed(f'{name}: {until}', [r[part] for r in theirs], [r[part] for r in ours], ratio=goal if part == 'running' else None)
+        if not self.against:
+            answers = [self.ours('reboot_beside_hung_cleanup') for _ in range(self.rounds(5, 3))]
+            usual, beside = ([r[part]['seconds'] * 1000 for r in answers] for part in ('usual', 'beside'))
+            times = median(beside) / median(usual)
+            self.row('the same for one, while the clean-up of another hangs', 'ms', [], beside, '<= 2 x usual', times <= 2, len(answers),
+                     f'{times:.1f} x usual', failures([r[part] for r in answers for part in ('usual', 'beside')]))
 
     def hung_qemu(self):
         rounds = self.rounds(3, 1)

@@ -210,13 +210,28 @@ class Side:
             time.sleep(1)       # as above
             replied = self.at_once(wire.REBOOT, 'qemu', n, [qemu_of(name) for name in names])
             started = starts.wait(names, replied['begin'] + KILL_LIMIT)
-        running = hosts.run('virsh', '-q', '-c', hosts.QEMU_URI, 'list', '--state-running', '--name').stdout.split()
-        missing = [name for name in names if name not in started or name not in running]
+        missing = [name for name in names
+                   if name not in started or 'running' not in hosts.run('virsh', '-c', hosts.QEMU_URI, 'domstate', name, check=False).stdout]
         for name in missing:
             self.start_again(name, destroy=True)
         return {'replied': replied,
                 'running': {'seconds': max(started.values(), default=time.monotonic()) - replied['begin'],
                             'failed': max(replied['failed'], len(missing))}}
+
+    def reboot_beside_hung_cleanup(self):
+        """The reboot of qemu1: as usual, and while a hook holds up the clean-up of qemu2 after its own reboot."""
+        hook, flag = '/etc/libvirt/hooks/qemu.d/90-bench', '/run/bench-release'
+        hosts.write(hook, f'#!/bin/sh\n[ "$1 $2" != "qemu2 release" ] || cat {flag}\n', 0o755)
+        os.mkfifo(flag)
+        usual = self.machines_reboot(1)['running']
+        with lifecycle.watch(hosts.QEMU_URI) as starts:
+            failed = hosts.run('fence_virt', '-T', '127.0.0.1', '-k', hosts.KEY, '-o', 'reboot', '-n', 'qemu2', check=False).returncode
+            beside = self.machines_reboot(1)['running']
+            os.close(os.open(flag, os.O_WRONLY | os.O_NONBLOCK))     # fails unless the hook is waiting
+            failed = failed or 'qemu2' not in starts.wait(['qemu2'], time.monotonic() + KILL_LIMIT)
+        os.unlink(hook)
+        os.unlink(flag)
+        return {'usual': usual, 'beside': {**beside, 'failed': beside['failed'] + bool(failed)}}
 
     def start_again(self, name, destroy=False):
         if destroy:
