@@ -14,6 +14,11 @@ static bool has_starter(const Libvirt *libvirt) {
         return libvirt->proof_method == PROOF_BY_PIDFD;
 }
 
+/* During an upgrade, the executor may be of release 0.3.0 or earlier, whose sandbox lets its workers write no record. */
+static bool can_write_record(void) {
+        return access(GATE_HELD_DIR, W_OK) >= 0;
+}
+
 HeldStart start_record_of(const IntentRecord *record) {
         const FenceRequest *request = &record->request;
         bool is_on = request->action == ACTION_ON;
@@ -167,7 +172,7 @@ StartEnd start_and_wait(
         intent_save(intent);
         if (held->permit != PERMIT_NONE)
                 intent_drop_start_lock(intent); /* left by another host's failed attempt to start it */
-        if (!has_starter(libvirt))
+        if (!has_starter(libvirt) || !can_write_record())
                 end = start_directly(libvirt, job, intent, *held,
                         (StartProgress){ held->id, .is_unanswered = is_resumed }, patience_usec);
         else if (start_hold(libvirt, job, held))
