@@ -323,7 +323,7 @@ static int show_settings(void) {
 
 /* The steps of a start or reload that need root. */
 static int prepare_as_root(bool starting) {
-        int key = cluster_key_copy(), uuid = system_uuid_copy(), files = other_files_prepare(starting);
+        int key = cluster_key_copy(), uuid = own_uuid_copy(), files = other_files_prepare(starting);
 
         return key < 0 ? key : uuid < 0 ? uuid : files;
 }

@@ -343,6 +343,13 @@ static int set_device(Transaction *t, const Arguments *a, const PowerFile *f, co
 
         if (r < 0)
                 return r;
+        if (peer.has_borrowed_uuid && power_conf_count(f->conf, peer.job.host) > 0)
+                return transaction_fail(t, BORROWED_UUID_FORMAT, peer.job.host, peer.job.host);
+        if (peer.has_borrowed_uuid)
+                report_warning(t,
+                        "%s has the system UUID of an earlier installation. If that ran on other hardware, this device belongs to the wrong "
+                        "machine, and only a real test can show that.",
+                        peer.job.host);
         _cleanup_(candidate_done) Candidate c = {};
         r = make_candidate(t, a, f, &peer.job, settings, &c);
         if (r < 0)

@@ -21,7 +21,8 @@ static int build_declaration(const Hosts *hosts, const Policy *policy, Declarati
         if (r < 0)
                 return r;
         memcpy(ret->machine, machine_text(&hosts->cluster->me).text, sizeof(ret->machine));
-        memcpy(ret->system_uuid, hosts->cluster->system_uuid, sizeof(ret->system_uuid));
+        memcpy(ret->system_uuid, hosts->cluster->system.uuid, sizeof(ret->system_uuid));
+        ret->uuid_is_from_firmware = hosts->cluster->system.is_from_firmware;
         ret->turn_usec =
                 hosts->dispatcher->rules.settings ? hosts->dispatcher->rules.settings->turn_usec : 0;
         return 0;
@@ -58,14 +59,39 @@ int hosts_load_own_declaration(Hosts *hosts) {
         return import_old_list(hosts);
 }
 
+bool peer_has_borrowed_uuid(const Peer *p) {
+        return uuid_is_borrowed(&p->hosts->uuid_owners, &p->declaration.declaration);
+}
+
+void peer_accept_uuid(const Peer *p) {
+        if (uuid_owners_set(&p->hosts->uuid_owners, &p->declaration.declaration))
+                hosts_save_copies(p->hosts);
+}
+
+static void load_uuid_owners(Hosts *hosts) {
+        const Path path = path_join(hosts->paths->state_dir, UUID_OWNERS_NAME);
+        _cleanup_free_ char *text = NULL;
+        int r = text_file_read(path.text, &text);
+
+        if (r >= 0 && !uuid_owners_parse(text, &hosts->uuid_owners))
+                r = -EBADMSG;
+        if (r < 0 && r != -ENOENT)
+                log_error_errno(r,
+                        "Failed to read %s: %m. If a host has been replaced, check that its power devices are its own.",
+                        path.text);
+}
+
 /* A peer whose copy cannot be read sends it again. Until then, only a confirmation marks it down. */
 void hosts_load_peer_declarations(Hosts *hosts) {
+        load_uuid_owners(hosts);
         for (size_t i = 0; i < hosts->n; i++) {
                 Peer *p = hosts->peers[i];
                 _cleanup_free_ char *text = NULL;
 
                 if (text_file_read(declaration_path(hosts->paths, peer_node(p)).text, &text) >= 0)
                         (void) peer_declaration_load(&p->declaration, peer_state(p), text);
+                if (!peer_has_borrowed_uuid(p))
+                        peer_accept_uuid(p);
         }
 }
 
@@ -150,6 +176,8 @@ void peer_receive_declaration(Peer *p, PeerMessage *m) {
         if (!text ||
                 peer_declaration_receive(&p->declaration, peer_state(p), part.epoch, part.serial, text) < 0)
                 return;
+        if (!peer_has_borrowed_uuid(p))
+                peer_accept_uuid(p);
         hosts_save_copies(p->hosts);
 }
 
@@ -170,14 +198,18 @@ static const char *declared_system_uuid(const Peer *p) {
         return host_has_current_copy(peer_state(p)) ? p->declaration.declaration.system_uuid : "";
 }
 
-const char *peer_system_uuid(const Peer *p) {
+const char *peer_unique_uuid(const Peer *p) {
         const Hosts *hosts = p->hosts;
         const char *uuid = declared_system_uuid(p);
 
-        if (system_uuid_matches(uuid, hosts->cluster->system_uuid))
+        if (system_uuid_matches(uuid, hosts->cluster->system.uuid))
                 return "";
         for (size_t i = 0; i < hosts->n; i++)
                 if (hosts->peers[i] != p && system_uuid_matches(uuid, declared_system_uuid(hosts->peers[i])))
                         return "";
         return uuid;
+}
+
+const char *peer_system_uuid(const Peer *p) {
+        return peer_has_borrowed_uuid(p) ? "" : peer_unique_uuid(p);
 }

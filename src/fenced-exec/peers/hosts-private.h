@@ -12,6 +12,7 @@
 #include "peers/states/declarations.h"
 #include "peers/states/fence-records.h"
 #include "peers/states/host-states.h"
+#include "peers/states/uuid-owners.h"
 
 #include <limits.h>
 #include <stdio.h>
@@ -90,6 +91,7 @@ struct Hosts {
         HostStates states;
         OwnDeclaration declaration;
         bool declaration_is_outdated; /* the groups, the inventory or the hosts have changed */
+        UuidOwners uuid_owners;
         Peer *peers[NODES_MAX];
         size_t n;
         /* A backend that never answers, while the set of hosts is known to be incomplete */
@@ -155,6 +157,7 @@ static inline void hosts_report_soon(Hosts *hosts) {
 
 /* In /run, until the file in /var/lib has caught up with it. */
 #define PENDING_INVENTORY_NAME "inventory.pending"
+#define UUID_OWNERS_NAME "system-uuids"
 
 Path path_join(const char *directory, const char *name);
 /* Of the copy of a peer's declaration. */
@@ -165,7 +168,7 @@ int hosts_restore(Hosts *hosts);
 /* Writes the states to /run if they have changed, and schedules their write to disk. */
 void hosts_save(Hosts *hosts);
 void hosts_save_inventory(Hosts *hosts);
-/* Schedules the write of the peers' declarations. */
+/* Schedules the write of the peers' declarations, and of the owners of their UUIDs. */
 void hosts_save_copies(Hosts *hosts);
 /* Schedules a check of the GateFiles, and the write of this host's declaration if it differs. */
 void hosts_check_files(Hosts *hosts);
@@ -204,7 +207,12 @@ void peer_receive_declaration(Peer *p, PeerMessage *m);
 /* For a peer that is down: false if it has not declared the domain, and no operator keeps it powered off. */
 bool peer_down_covers(const Peer *p, const char *uuid);
 /* "" unless the peer has declared one that no other host has. */
+const char *peer_unique_uuid(const Peer *p);
+/* Also "" if that is borrowed; see uuid-owners.h. */
 const char *peer_system_uuid(const Peer *p);
+bool peer_has_borrowed_uuid(const Peer *p);
+/* The operator has vouched for the peer's UUID. */
+void peer_accept_uuid(const Peer *p);
 
 /* hosts-gate.c */
 

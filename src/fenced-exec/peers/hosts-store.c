@@ -41,6 +41,7 @@ typedef struct DiskJob {
         bool has_copies; /* replace all copies of the peers' declarations */
         DeclarationCopy copies[NODES_MAX];
         size_t n_copies;
+        const UuidOwners *uuid_owners; /* written with the copies */
         bool inventory; /* copy the pending inventory. If that fails, the old one is removed */
         const Inventory *arrivals; /* confirms the departures of this host's domains */
 } DiskJob;
@@ -111,9 +112,16 @@ static bool has_copy(const HostsPaths *paths, const DiskJob *job, const char *pa
         return false;
 }
 
+static int write_uuid_owners(const HostsPaths *paths, const UuidOwners *owners) {
+        _cleanup_free_ char *text = NULL;
+        int r = uuid_owners_format(owners, &text);
+
+        return r < 0 || owners->n == 0 ? r : write_if_changed(path_join(paths->state_dir, UUID_OWNERS_NAME).text, text);
+}
+
 static int write_copies(const HostsPaths *paths, const DiskJob *job) {
+        int r = write_uuid_owners(paths, job->uuid_owners);
         glob_t found = {};
-        int r = 0;
 
         (void) glob(path_join(paths->state_dir, GATE_DECLARATION ".[0-9]*").text, GLOB_NOSORT, NULL, &found);
         for (size_t i = 0; i < found.gl_pathc; i++)
@@ -332,6 +340,7 @@ static int prepare_job(Hosts *hosts) {
                 store->job.copies[i] =
                         (DeclarationCopy){ peer_node(hosts->peers[i]), hosts->peers[i]->declaration.text };
         store->job.n_copies = hosts->n;
+        store->job.uuid_owners = &hosts->uuid_owners;
         store->job.inventory = store->inventory_due;
         store->job.arrivals = &hosts->dispatcher->inventory;
         store->states_due = store->copies_due = store->inventory_due = store->check_due = false;

@@ -204,7 +204,7 @@ bool hosts_set_nodes(Hosts *hosts, Cluster *c) {
         if (!cluster_has_same_link(hosts->cluster, c))
                 return false;
         hosts->cluster->nodes = c->nodes;
-        memcpy(hosts->cluster->system_uuid, c->system_uuid, sizeof(c->system_uuid));
+        hosts->cluster->system = c->system;
         if (c->key && !auth_key_equal(c->key, hosts->cluster->key))
                 change_key(hosts, TAKE(c->key, NULL));
         return true;

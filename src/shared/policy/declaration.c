@@ -226,6 +226,7 @@ int declaration_merge(const Declaration *older, const Declaration *newer, Declar
 
         memcpy(d.machine, newer->machine, sizeof(d.machine));
         memcpy(d.system_uuid, newer->system_uuid, sizeof(d.system_uuid));
+        d.uuid_is_from_firmware = newer->uuid_is_from_firmware;
         if (domain_set_add_all(&d.listed, &older->listed, NULL) < 0 ||
                 domain_set_add_all(&d.listed, &newer->listed, NULL) < 0 ||
                 (d.all &&
@@ -275,7 +276,8 @@ int declaration_format(const Declaration *d, char **ret) {
         if (!f)
                 return -ENOMEM;
         (void) fprintf(f, HEADER "\nmachine %s\n", d->machine);
-        if (d->system_uuid[0])
+        /* Older releases would reject a new keyword. */
+        for (int i = 0; d->system_uuid[0] && i < (d->uuid_is_from_firmware ? 2 : 1); i++)
                 (void) fprintf(f, "system %s\n", d->system_uuid);
         if (d->turn_usec > 0)
                 (void) fprintf(f, "turn %" PRIu64 "\n", d->turn_usec);
@@ -307,9 +309,10 @@ static int parse_line(char *line, Declaration *d) {
                 d->hosts_changed = true;
         else if (line && streq(keyword, "machine") && strlen(line) < sizeof(d->machine))
                 memcpy(d->machine, line, strlen(line) + 1);
-        else if (line && streq(keyword, "system") && system_uuid_is_usable(line))
+        else if (line && streq(keyword, "system") && system_uuid_is_usable(line)) {
+                d->uuid_is_from_firmware = streq(d->system_uuid, line);
                 memcpy(d->system_uuid, line, sizeof(d->system_uuid));
-        else if (line && streq(keyword, "turn") && text_take_number(&line, UINT32_MAX, &number) && !*line)
+        } else if (line && streq(keyword, "turn") && text_take_number(&line, UINT32_MAX, &number) && !*line)
                 d->turn_usec = number;
         else if (line && streq(keyword, "host") && text_take_number(&line, UINT32_MAX, &number) && !*line &&
                  d->hosts.n < ELEMENTSOF(d->hosts.nodes))

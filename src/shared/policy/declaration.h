@@ -29,6 +29,7 @@ typedef struct HostSet {
 typedef struct Declaration {
         char machine[MACHINE_SIZE]; /* the host ID in hexadecimal */
         char system_uuid[SYSTEM_UUID_SIZE]; /* by which its power devices are recognized, or "" */
+        bool uuid_is_from_firmware;
         uint64_t turn_usec; /* [Power] TurnSec= */
         HostSet hosts;
         bool hosts_changed; /* a peer may still rely on a declaration with other hosts */

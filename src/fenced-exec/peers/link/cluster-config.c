@@ -9,7 +9,6 @@
 #include "basic/text-file.h"
 #include "peers/states/host-states.h"
 
-#include <ctype.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
@@ -109,51 +108,6 @@ static int cluster_key_load(const char *credentials, AuthKey **ret, ConfError *r
                 r == -EMSGSIZE ? KEY_HAS_WRONG_SIZE : auth_key_error_hint(r));
 }
 
-/* This host's system UUID. Only root can read the SMBIOS tables, so the executor reads a copy. */
-
-#define UUID_OVERRIDE_PATH CONFDIR "/system-uuid"
-#define SMBIOS_PATH        "/sys/class/dmi/id/product_uuid"
-#define UUID_COPY_PATH     "/run/fence-virt-key/system-uuid"
-
-/* -EBADMSG: the file holds anything but one usable UUID. */
-static int read_uuid(const char *path, char ret[static SYSTEM_UUID_SIZE]) {
-        char text[2 * SYSTEM_UUID_SIZE];
-        ssize_t n = read_file_string(AT_FDCWD, path, 0, text, sizeof(text));
-
-        if (n < 0)
-                return (int) n;
-        while (n > 0 && isspace((unsigned char) text[n - 1]))
-                text[--n] = '\0';
-        if (n != SYSTEM_UUID_SIZE - 1 || !system_uuid_is_usable(text))
-                return -EBADMSG;
-        for (size_t i = 0; i < SYSTEM_UUID_SIZE; i++)
-                ret[i] = (char) tolower((unsigned char) text[i]);
-        return 0;
-}
-
-int system_uuid_copy(void) {
-        char uuid[SYSTEM_UUID_SIZE] = "";
-        int r = read_uuid(UUID_OVERRIDE_PATH, uuid);
-
-        if (r == -ENOENT)
-                (void) read_uuid(SMBIOS_PATH, uuid);
-        else if (r < 0)
-                log_warning("Ignoring " UUID_OVERRIDE_PATH
-                            ": %s. The other hosts cannot verify this host's power devices.",
-                        r == -EBADMSG
-                                ? "it must contain one UUID that is unique to this machine, and nothing else"
-                                : strerror(-r));
-        r = write_file_atomic(UUID_COPY_PATH,
-                &(FileContents){ .bytes = uuid, .size = strlen(uuid), .group_readable = true });
-        return r < 0 ? log_error_errno(r, "Failed to write " UUID_COPY_PATH ": %m") : 0;
-}
-
-/* In lower case; "" if there is none. */
-static void system_uuid_load(char ret[static SYSTEM_UUID_SIZE]) {
-        if (read_uuid(UUID_COPY_PATH, ret) < 0)
-                ret[0] = '\0';
-}
-
 /* The hosts */
 
 /* Derives an application-specific host ID, because the machine ID itself is confidential (machine-id(5)). */
@@ -169,7 +123,7 @@ static int identify_this_host(Cluster *c, ConfError *ret_error) {
                         ret_error, "/etc/machine-id", 0, "a backend with several hosts needs this file: %m");
         }
         memcpy(c->me.bytes, id.bytes, sizeof(c->me.bytes));
-        system_uuid_load(c->system_uuid);
+        c->system = own_uuid_load();
         /* The sandbox hides the kernel's boot_id file. */
         if (sd_id128_from_string(getenv("BOOT_ID") ? getenv("BOOT_ID") : "", &id) >= 0)
                 c->boot = id.qwords[0];

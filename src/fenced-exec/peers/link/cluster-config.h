@@ -5,7 +5,7 @@
 
 #include "conf/conf.h"
 #include "conf/corosync-conf.h"
-#include "conf/system-uuid.h"
+#include "peers/link/own-uuid.h"
 #include "peers/link/message.h"
 #include "protocol/auth.h"
 
@@ -21,7 +21,7 @@ extern const ClusterKind cluster_corosync, cluster_amqp;
 typedef struct Cluster {
         const ClusterKind *kind;
         HostId me;
-        char system_uuid[SYSTEM_UUID_SIZE]; /* or "" */
+        OwnUuid system;
         uint64_t boot; /* boot ID of this host */
         AuthKey *key; /* NULL: no peer can be authenticated */
         Nodes nodes;
@@ -46,6 +46,3 @@ bool cluster_has_same_link(const Cluster *a, const Cluster *b);
 int cluster_key_check(ConfError *ret_error);
 /* As root: makes the key readable for the executor. No key is not an error here. */
 int cluster_key_copy(void);
-
-/* As root, at each start and reload: makes the system UUID readable for the executor. An invalid override is logged, and the host then has no UUID. */
-int system_uuid_copy(void);

@@ -35,7 +35,9 @@ static void describe_problem(const PeerDevice *device, char *text, size_t size) 
         const Peer *p = device->peer;
         const char *name = peer_state(p)->name;
 
-        if (is_disabled(device) && power_device_is_doubted(peer_state(p), device_state(device)->key))
+        if (peer_has_borrowed_uuid(p))
+                (void) snprintf(text, size, BORROWED_UUID_FORMAT, name, name);
+        else if (is_disabled(device) && power_device_is_doubted(peer_state(p), device_state(device)->key))
                 (void) snprintf(text, size,
                         "it has not passed its last real test, or has said \"off\" while %s was up, and is not used. It may switch another machine, or "
                         "the host may have a second supply. Check its address, name all outlets in plug=, and repeat the command "
@@ -168,14 +170,16 @@ static const PowerReply *known_reply(const PeerDevice *device) {
 static bool was_edited_during_loss(const PeerDevice *device) {
         uint64_t verified = device_state(device)->verified, digest = device->reply.digest;
 
-        return !peer_state(device->peer)->connected && verified != 0 && digest != 0 && digest != verified;
+        return !peer_state(device->peer)->connected && verified != 0 && digest != 0 && digest != verified &&
+               !peer_has_borrowed_uuid(device->peer);
 }
 
 /* Before the first check, that is what an earlier executor has found. */
 bool device_is_usable(const PeerDevice *device) {
         const PowerDevice *state = device_state(device);
 
-        if (!power_device_is_trusted(state, state->verified) || was_edited_during_loss(device))
+        if (!power_device_is_trusted(state, state->verified) || was_edited_during_loss(device) ||
+                peer_has_borrowed_uuid(device->peer))
                 return false;
         return device->check.is_done ? device->check.exists && device->check.state == DEVICE_STATE_WORKING
                                      : device->peer->hosts->power->is_configured;

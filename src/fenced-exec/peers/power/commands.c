@@ -7,10 +7,11 @@
 
 int peer_power_describe(const Peer *p, FILE *f) {
         const HostState *h = peer_state(p);
-        const PeerDescription description = { peer_power_job(p, POWER_JOB_CHECK),
+        PeerDescription description = { peer_power_job(p, POWER_JOB_CHECK),
                 h->synced ? h->record.boot : 0, p->control->turn_usec * TURN_SEND_PARTS / TURN_PARTS,
-                h->record.node };
+                h->record.node, peer_has_borrowed_uuid(p) };
 
+        COPY_STRING(description.job.system_uuid, peer_unique_uuid(p));
         (void) fwrite(&description, sizeof(description), 1, f);
         return 0;
 }
@@ -54,6 +55,7 @@ int peer_power_note(Peer *p, const DeviceNote *note, FILE *f) {
                 }
                 if (device)
                         power_enable_device(device);
+                peer_accept_uuid(p);
                 return 0;
         case DEVICE_EVENT_TEST_BEGUN:
                 power_doubt_device(h, note->key);
@@ -69,6 +71,7 @@ int peer_power_note(Peer *p, const DeviceNote *note, FILE *f) {
                 power_end_doubt(h, note->key);
                 if (device)
                         device->has_refused = false;
+                peer_accept_uuid(p);
                 return 0;
         default:
                 (void) fputs("Unknown event of a power device.", f);

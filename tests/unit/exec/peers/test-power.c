@@ -81,7 +81,7 @@ static void configure(Site *s, uint32_t node) {
         for (size_t i = 0; i < m->hosts->n; i++)
                 m->hosts->peers[i]->control->turn_usec = m->dispatcher.rules.settings->turn_usec;
         if (node == 2)
-                memcpy(m->hosts->cluster->system_uuid, SYSTEM_UUID, SYSTEM_UUID_SIZE);
+                memcpy(m->hosts->cluster->system.uuid, SYSTEM_UUID, SYSTEM_UUID_SIZE);
         if (node == 1)
                 m->paths.power = m->paths.power_conf = s->path;
         hosts_configure(m->hosts);
@@ -274,7 +274,7 @@ Test(power, a_system_uuid_that_two_hosts_share_identifies_neither) {
         Site s;
 
         site_start(&s, true);
-        memcpy(s.t.members[2].hosts->cluster->system_uuid, "3d2c1b0a-5f4e-6140-8273-000000000002",
+        memcpy(s.t.members[2].hosts->cluster->system.uuid, "3d2c1b0a-5f4e-6140-8273-000000000002",
                 SYSTEM_UUID_SIZE);
         configure(&s, 3);
         loop_until(s.t.event, !s.last_job.system_uuid[0]);
