@@ -3,6 +3,7 @@
 #include "bmc-reply.h"
 #include "protocol/wire.h"
 
+#include <fnmatch.h>
 #include <json-c/json.h>
 #include <stdio.h>
 
@@ -106,6 +107,20 @@ bool redfish_parse_system(const char *body, size_t size, RedfishSystem *ret) {
         return true;
 }
 
+/* BMCs spell their own name and port in any way, and some omit the first slash. */
+static bool take_path_of_url(const char *url, char ret[static POWER_VALUE_SIZE]) {
+        const char *authority = strstr(url, "//"), *path = authority ? strchrnul(authority + 2, '/') : url;
+
+        path += *path == '/';
+        return *path && snprintf(ret, POWER_VALUE_SIZE, "/%s", path) < POWER_VALUE_SIZE && redfish_is_path(ret);
+}
+
+bool redfish_parse_session(const char *location, const char *body, size_t size, char ret[static POWER_VALUE_SIZE]) {
+        _cleanup_(json_object_putp) json_object *session = size > 0 ? parse_object(body, size) : NULL;
+
+        return take_path_of_url(location, ret) || take_path_of_url(string_member(session, "@odata.id"), ret);
+}
+
 /* IPMI */
 
 /* The output is bytes like " 0a 1b". Returns their number, or 0 if there is anything else, or more than fit. */
@@ -139,37 +154,80 @@ DevicePower ipmi_parse_chassis_status(const char *output) {
         return bytes[0] & 1 ? DEVICE_ON : DEVICE_OFF;
 }
 
-IpmiError ipmi_parse_error(const char *errors) {
+/* ipmitool begins its message alike for a missing reply and for any completion code, and appends the text of the latter. */
+static IpmiError classify_line(const char *line) {
         /* The first match counts. */
         static const struct {
-                const char *text;
+                const char *pattern;
                 IpmiError error;
         } symptoms[] = {
-                { " rsp=0xc0)", IPMI_ERROR_BUSY },
-                { " rsp=0xd1)", IPMI_ERROR_BUSY }, /* updating its firmware */
-                { " rsp=0xd2)", IPMI_ERROR_BUSY }, /* initializing */
-                { " rsp=0xd5)", IPMI_ERROR_BUSY }, /* not in the present state */
-                { " rsp=0xc1)", IPMI_ERROR_REFUSED }, /* invalid command */
-                { " rsp=0xcc)", IPMI_ERROR_REFUSED }, /* invalid data */
-                { " rsp=0xd4)", IPMI_ERROR_REFUSED }, /* insufficient privilege */
-                { " rsp=0xd6)", IPMI_ERROR_REFUSED }, /* disabled */
-                { " rsp=0xff)", IPMI_ERROR_UNSPECIFIED },
-                { "Get Auth Capabilities", IPMI_ERROR_SILENCE },
-                { "no response from RAKP", IPMI_ERROR_OTHER },
-                { "insufficient resources", IPMI_ERROR_BUSY }, /* it has no free session */
-                { "RAKP 2", IPMI_ERROR_LOGIN },
-                { "RAKP 4", IPMI_ERROR_LOGIN }, /* the BMC key */
+                { "Unable to send RAW command * rsp=0xc[04])*", IPMI_ERROR_BUSY },
+                { "Unable to send RAW command * rsp=0xd[0125])*", IPMI_ERROR_BUSY }, /* updating, initializing */
+                { "Unable to send RAW command * rsp=0xc[1c])*", IPMI_ERROR_REFUSED }, /* invalid command or data */
+                { "Unable to send RAW command * rsp=0xd[46])*", IPMI_ERROR_REFUSED }, /* no privilege; disabled */
+                { "Unable to send RAW command * rsp=0xff)*", IPMI_ERROR_UNSPECIFIED },
+                { "Unable to send RAW command * rsp=*", IPMI_ERROR_OTHER },
+                { "Unable to send RAW command *", IPMI_ERROR_COMMAND_UNANSWERED },
+
+                { "Get Auth Capabilities error", IPMI_ERROR_SILENCE },
+                { "Get Auth Capabilities command failed", IPMI_ERROR_SILENCE },
+                { "*no response from RAKP*", IPMI_ERROR_LOGIN_STALLED },
+                { "Get Session Challenge command failed", IPMI_ERROR_LOGIN_STALLED },
+                { "Set Session Privilege Level to * failed", IPMI_ERROR_LOGIN_STALLED },
+                { "Activate Session command failed", IPMI_ERROR_ACTIVATION_IGNORED },
+
+                { "> RAKP 2 HMAC is invalid", IPMI_ERROR_LOGIN },
+                { "> RAKP 4 message has invalid integrity check value", IPMI_ERROR_LOGIN }, /* the BMC key */
+                { "RAKP ? message indicates an error : invalid integrity check value", IPMI_ERROR_LOGIN },
+                { "RAKP 2 message indicates an error : unauthorized name", IPMI_ERROR_LOGIN },
+                { "RAKP 2 message indicates an error : invalid name length", IPMI_ERROR_LOGIN },
                 { "Invalid user name", IPMI_ERROR_LOGIN },
-                { "Activate Session", IPMI_ERROR_LOGIN },
-                { "password is longer", IPMI_ERROR_LOGIN },
-                { "Set Session Privilege", IPMI_ERROR_LOGIN },
-                { "open session response", IPMI_ERROR_CIPHER },
-                { "Unsupported cipher suite", IPMI_ERROR_CIPHER },
-                { "Authentication type", IPMI_ERROR_CIPHER },
+                { "NULL user name not enabled", IPMI_ERROR_LOGIN },
+                { "*password is longer*", IPMI_ERROR_LOGIN },
+
+                { "*insufficient resources*", IPMI_ERROR_BUSY }, /* it has no free session */
+                { "RAKP ? message indicates an error : *role*", IPMI_ERROR_PRIVILEGE },
+                { "Activate Session error:*rivilege level*", IPMI_ERROR_PRIVILEGE },
+                { "Set Session Privilege Level to * failed: Unknown (0x8[01])", IPMI_ERROR_PRIVILEGE },
+                { "Set Session Privilege Level to * failed: Insufficient*", IPMI_ERROR_PRIVILEGE },
+
+                { "Error in open session response*", IPMI_ERROR_CIPHER },
+                { "Unsupported cipher suite*", IPMI_ERROR_CIPHER },
+                { "* algorithm 0x* is not what we requested*", IPMI_ERROR_CIPHER },
+                { "Authentication type * not supported", IPMI_ERROR_CIPHER },
+                { "No supported authtypes found", IPMI_ERROR_CIPHER },
+
+                /* Any other refusal of a step may pass. */
+                { "Get Auth Capabilities *: *", IPMI_ERROR_BUSY },
+                { "Get Session Challenge command failed: *", IPMI_ERROR_BUSY },
+                { "Activate Session error:*", IPMI_ERROR_BUSY },
+                { "RAKP ? message indicates an error*", IPMI_ERROR_BUSY },
+                { "Set Session Privilege Level to * failed: *", IPMI_ERROR_BUSY },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(symptoms); i++)
-                if (strstr(errors, symptoms[i].text))
+                if (fnmatch(symptoms[i].pattern, line, 0) == 0)
                         return symptoms[i].error;
         return IPMI_ERROR_OTHER;
+}
+
+/* ipmitool repeats a login that has stalled, so the last symptom counts. */
+IpmiFailure ipmi_parse_error(const char *errors) {
+        IpmiFailure last = {};
+
+        for (size_t n; *(errors += strspn(errors, "\n")); errors += n) {
+                IpmiFailure next;
+
+                n = strcspn(errors, "\n");
+                (void) snprintf(next.line, sizeof(next.line), "%.*s", (int) n, errors);
+                next.error = classify_line(next.line);
+                /* It takes a late reply to the earlier attempt for one with a wrong password. */
+                if (last.error == IPMI_ERROR_LOGIN_STALLED && next.error == IPMI_ERROR_LOGIN)
+                        continue;
+                if (next.error != IPMI_ERROR_OTHER || starts_with(next.line, "Unable to send RAW") ||
+                        (last.error == IPMI_ERROR_OTHER && !starts_with(next.line, "Error: Unable to establish") &&
+                                !starts_with(next.line, "Close Session")))
+                        last = next;
+        }
+        return last;
 }

@@ -33,6 +33,9 @@ typedef struct RedfishSystem {
 
 bool redfish_parse_system(const char *body, size_t size, RedfishSystem *ret);
 
+/* The path of a new session, from the Location header or else the body. It may be on another server. */
+bool redfish_parse_session(const char *location, const char *body, size_t size, char ret[static POWER_VALUE_SIZE]);
+
 /* These take the output of "ipmitool raw". */
 bool ipmi_parse_guid(const char *output, char ret[static SYSTEM_UUID_SIZE]);
 DevicePower ipmi_parse_chassis_status(const char *output);
@@ -40,13 +43,25 @@ DevicePower ipmi_parse_chassis_status(const char *output);
 typedef enum IpmiError {
         IPMI_ERROR_OTHER = 0,
         IPMI_ERROR_SILENCE, /* to the first packet */
+        /* The BMC has answered that, but not a later one. */
+        IPMI_ERROR_LOGIN_STALLED,
+        IPMI_ERROR_ACTIVATION_IGNORED, /* which is also how IPMI 1.5 refuses a password */
+        IPMI_ERROR_COMMAND_UNANSWERED,
+        /* The BMC has refused a step of the login, */
         IPMI_ERROR_CIPHER,
         IPMI_ERROR_LOGIN,
-        /* The BMC has answered the command with a completion code. */
+        IPMI_ERROR_PRIVILEGE,
+        /* or any step, */
         IPMI_ERROR_BUSY,
+        /* or the command. */
         IPMI_ERROR_REFUSED, /* not supported, or not allowed */
         IPMI_ERROR_UNSPECIFIED,
 } IpmiError;
 
+typedef struct IpmiFailure {
+        IpmiError error;
+        char line[200]; /* that shows it */
+} IpmiFailure;
+
 /* For the standard error of an "ipmitool -v raw" that has failed. */
-IpmiError ipmi_parse_error(const char *errors);
+IpmiFailure ipmi_parse_error(const char *errors);

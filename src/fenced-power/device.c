@@ -196,6 +196,10 @@ void device_store_learned(Device *d) {
                         "Failed to store its addresses in " LEARNED_DIR
                         ": %s. Free some space there, or run: systemd-tmpfiles --create fence-virt.conf",
                         strerror(-r));
+        else if (d->connection.outlet_that_is_off[0])
+                device_set_message(d,
+                        "Its outlet %s is off, so the host lacks a supply. Switch that outlet on, or remove it from plug=",
+                        d->connection.outlet_that_is_off);
         else if (d->probe.echo_error != 0 && d->reply.may_power_off)
                 device_set_message(d,
                         "Cannot probe the host by ARP or ICMP: %s. fence-virt-power@.service needs CAP_NET_RAW; remove any drop-in that takes it away",

@@ -18,6 +18,7 @@ typedef struct Connection {
         bool has_uuid;
         uint64_t
                 command_usec; /* how long a power-off would take until its command is sent, by the last reading */
+        char outlet_that_is_off[POWER_NAME_SIZE]; /* POWER_JOB_CHECK: although the device says "on"; or "" */
         DeviceFailure failure;
         char message[POWER_MESSAGE_SIZE];
 } Connection;

@@ -6,12 +6,18 @@
 #include "bmc-reply.h"
 #include "driver.h"
 
+#include <signal.h>
 #include <stdio.h>
 
 #define IPMITOOL "/usr/bin/ipmitool"
 
 /* A power-off takes the GUID, the status and the command. */
 enum { ARGUMENTS_MAX = 40, REQUESTS_FOR_COMMAND = 3 };
+
+/* As with fence_ipmilan. Until the BMC has answered, there are fewer tries, or its silence would take half a minute to show. */
+#define TIMEOUT_SEC "2"
+#define TRIES       "4"
+#define FIRST_TRIES "2"
 
 /* Without a suite, ipmitool asks the BMC for its list, and waits ten seconds or more for those that have none. */
 static const char *const ciphers[] = { "17", "3" };
@@ -25,7 +31,8 @@ static IpmiRequest get_system_guid = { "6", "0x37" }, get_chassis_status = { "0"
 typedef struct Call {
         Subprocess tool;
         int status; /* of subprocess_run() */
-        IpmiError error; /* unless that is 0 */
+        IpmiFailure failure; /* unless that is 0 */
+        bool has_answered; /* an earlier call, or a step of this one */
 } Call;
 
 static void call_done(Call *call) {
@@ -56,7 +63,7 @@ static void run_tool(Connection *c, IpmiRequest request, const char *cipher, Cal
                 { "privlvl", "-L" }, { "ipmitool_timeout", "-N" }, { "cipher", "-C" } };
         const AddressText address = address_format(&c->learned->device);
         const Endpoint at = device_endpoint(c->settings);
-        const char *argv[ARGUMENTS_MAX] = { IPMITOOL, "-v", "-E", "-R", "2", "-H", address.text, "-I",
+        const char *argv[ARGUMENTS_MAX] = { IPMITOOL, "-v", "-E", "-R", ret->has_answered ? TRIES : FIRST_TRIES, "-N", TIMEOUT_SEC, "-H", address.text, "-I",
                 cipher || uses_lanplus(c->settings) ? "lanplus" : "lan" },
                    **next = argv;
         char values[ELEMENTSOF(flags)][POWER_VALUE_SIZE];
@@ -89,15 +96,21 @@ static void run_tool(Connection *c, IpmiRequest request, const char *cipher, Cal
                 .argv = argv,
                 .input = "",
                 .deadline_usec = c->deadline_usec,
-                .watch = c->watch };
+                .watch = c->watch,
+                .stop_signal = SIGINT }; /* for which it closes its session */
         ret->status = subprocess_run(&ret->tool);
         ret->tool.argv = NULL;
-        ret->error = ret->status > 0 ? ipmi_parse_error(ret->tool.errors) : IPMI_ERROR_OTHER;
-        c->command_usec = REQUESTS_FOR_COMMAND * (now_monotonic() - began_usec);
+        ret->failure = ret->status > 0 ? ipmi_parse_error(ret->tool.errors) : (IpmiFailure){};
+        ret->has_answered = ret->has_answered || ret->status == 0 || ret->failure.error > IPMI_ERROR_SILENCE;
+        /* The fastest answer, since a lost packet makes no BMC slow. */
+        uint64_t command_usec = REQUESTS_FOR_COMMAND * (now_monotonic() - began_usec);
+        if (ret->status == 0 && (c->command_usec == 0 || command_usec < c->command_usec))
+                c->command_usec = command_usec;
 }
 
 static bool suite_is_accepted(const Call *call) {
-        return call->status == 0 || call->error >= IPMI_ERROR_LOGIN;
+        return call->status == 0 || call->failure.error >= IPMI_ERROR_LOGIN ||
+               call->failure.error == IPMI_ERROR_COMMAND_UNANSWERED;
 }
 
 /* Makes the first request with each suite until the BMC accepts one, and returns that. A refused suite is not a failed login. */
@@ -106,7 +119,7 @@ static const char *find_cipher(Connection *c, Call *ret) {
                 run_tool(c, get_system_guid, ciphers[k], ret);
                 if (suite_is_accepted(ret))
                         return ciphers[k];
-                if (ret->status < 0 || ret->error == IPMI_ERROR_SILENCE)
+                if (ret->status < 0 || ret->failure.error == IPMI_ERROR_SILENCE)
                         break;
         }
         return NULL;
@@ -122,7 +135,7 @@ static void call_bmc(Connection *c, IpmiRequest request, Call *ret) {
         if (!chooses_cipher(c->settings) || *cipher) {
                 run_tool(c, request, *cipher ? cipher : NULL, ret);
                 /* New firmware may have dropped the suite. */
-                if (!*cipher || request != get_system_guid || ret->error != IPMI_ERROR_CIPHER)
+                if (!*cipher || request != get_system_guid || ret->failure.error != IPMI_ERROR_CIPHER)
                         return;
         }
         assert(request == get_system_guid);
@@ -135,7 +148,7 @@ static bool explain_cipher(Connection *c, const char *host) {
 
         if (cipher)
                 return connection_fail(c,
-                        call.error == IPMI_ERROR_LOGIN ? DEVICE_FAILURE_LOGIN : DEVICE_FAILURE_BAD_REPLY,
+                        call.failure.error == IPMI_ERROR_LOGIN ? DEVICE_FAILURE_LOGIN : DEVICE_FAILURE_BAD_REPLY,
                         "The BMC at %.64s refuses this cipher suite or IPMI version. It accepts lanplus=1 cipher=%s; use these options",
                         host, cipher);
         return connection_fail(c, DEVICE_FAILURE_BAD_REPLY,
@@ -143,44 +156,46 @@ static bool explain_cipher(Connection *c, const char *host) {
                 host);
 }
 
-static const char *last_line(char *text) {
-        size_t n = strlen(text);
-
-        while (n > 0 && text[n - 1] == '\n')
-                text[--n] = '\0';
-        const char *newline = strrchr(text, '\n');
-        return newline ? newline + 1 : text;
-}
-
 /* For a call that has failed. Returns false. */
 static bool explain(Connection *c, const Call *call) {
         const Endpoint at = device_endpoint(c->settings);
 
-        if (call->status == -ETIMEDOUT || call->error == IPMI_ERROR_SILENCE)
+        if (!call->has_answered && (call->status == -ETIMEDOUT || call->failure.error == IPMI_ERROR_SILENCE))
                 return connection_fail(c, DEVICE_FAILURE_SILENT,
                         "No BMC answers at %.64s. Check the address in ip= and ipport=, and that IPMI over LAN is enabled%s",
                         at.host, uses_lanplus(c->settings) ? "" : "; most BMCs also need lanplus=1");
-        if (call->status < 0)
+        if (call->status < 0 && call->status != -ETIMEDOUT)
                 return connection_fail(c, DEVICE_FAILURE_NOT_ASKED, "Failed to run " IPMITOOL ": %s%s",
                         strerror(-call->status), call->status == -ENOENT ? ". Install ipmitool" : "");
-        switch (call->error) {
+        switch (call->status == -ETIMEDOUT ? IPMI_ERROR_SILENCE : call->failure.error) {
+        case IPMI_ERROR_SILENCE:
+        case IPMI_ERROR_LOGIN_STALLED:
+        case IPMI_ERROR_ACTIVATION_IGNORED:
+        case IPMI_ERROR_COMMAND_UNANSWERED:
+                return connection_fail(c, DEVICE_FAILURE_BUSY,
+                        "The BMC at %.64s has stopped answering. If that recurs, check its network, or raise ipmitool_timeout=",
+                        at.host);
+        case IPMI_ERROR_PRIVILEGE:
+                return connection_fail(c, DEVICE_FAILURE_BAD_REPLY,
+                        "The BMC at %.64s refuses the privilege level. Set privlvl=operator if the user is no administrator, and give the user that privilege",
+                        at.host);
         case IPMI_ERROR_LOGIN:
                 return connection_fail(c, DEVICE_FAILURE_LOGIN,
-                        "The BMC at %.64s refuses the user name or password. Correct them, or set privlvl=operator if the user is no administrator",
+                        "The BMC at %.64s refuses the user name or password. Correct them, and check that the account is not locked",
                         at.host);
         case IPMI_ERROR_CIPHER:
                 return explain_cipher(c, at.host);
         case IPMI_ERROR_BUSY:
                 return connection_fail(c, DEVICE_FAILURE_BUSY, "The BMC at %.64s is busy: %.200s", at.host,
-                        last_line(call->tool.errors));
+                        call->failure.line);
         case IPMI_ERROR_REFUSED:
                 return connection_fail(c, DEVICE_FAILURE_BAD_REPLY,
                         "The BMC at %.64s refuses the command: %.200s. Give the user the privilege Operator, and remove privlvl=user",
-                        at.host, last_line(call->tool.errors));
+                        at.host, call->failure.line);
         default:
                 return connection_fail(c, DEVICE_FAILURE_BAD_REPLY,
                         "Failed to query the BMC at %.64s: %.200s. Check the device's options", at.host,
-                        last_line(call->tool.errors));
+                        call->failure.line);
         }
 }
 
@@ -190,13 +205,26 @@ static bool refuse_malformed(Connection *c, const char *what) {
                 device_endpoint(c->settings).host, what);
 }
 
+/* Repeats the first request with all tries if the BMC has answered a part of it. */
+static void call_first(Connection *c, Call *ret) {
+        call_bmc(c, get_system_guid, ret);
+        IpmiError first = ret->failure.error;
+
+        if (first == IPMI_ERROR_LOGIN_STALLED || first == IPMI_ERROR_ACTIVATION_IGNORED ||
+                first == IPMI_ERROR_COMMAND_UNANSWERED)
+                call_bmc(c, get_system_guid, ret);
+        /* It has answered all other packets in between. */
+        if (first == IPMI_ERROR_ACTIVATION_IGNORED && ret->failure.error == first)
+                ret->failure.error = IPMI_ERROR_LOGIN;
+}
+
 static bool identify(Connection *c) {
         _cleanup_(call_done) Call call = {};
         char uuid[SYSTEM_UUID_SIZE] = "";
 
-        call_bmc(c, get_system_guid, &call);
+        call_first(c, &call);
         /* OpenBMC gives an unspecified error if it has no GUID stored. */
-        bool has_none = call.error == IPMI_ERROR_REFUSED || call.error == IPMI_ERROR_UNSPECIFIED;
+        bool has_none = call.failure.error == IPMI_ERROR_REFUSED || call.failure.error == IPMI_ERROR_UNSPECIFIED;
         if (call.status != 0 && !has_none)
                 return explain(c, &call);
         if (call.status == 0 && !ipmi_parse_guid(call.tool.output, uuid))
@@ -205,7 +233,7 @@ static bool identify(Connection *c) {
 }
 
 static DevicePower ipmi_read(Connection *c) {
-        _cleanup_(call_done) Call call = {};
+        _cleanup_(call_done) Call call = { .has_answered = true };
 
         if (!identify(c))
                 return DEVICE_UNKNOWN;
@@ -218,7 +246,7 @@ static DevicePower ipmi_read(Connection *c) {
 
 static CommandResult ipmi_command(
         Connection *c, DevicePower wanted, bool (*may_send)(void *userdata), void *userdata) {
-        _cleanup_(call_done) Call call = {};
+        _cleanup_(call_done) Call call = { .has_answered = true };
         DevicePower power = ipmi_read(c);
 
         if (power == wanted)
@@ -229,10 +257,16 @@ static CommandResult ipmi_command(
         if (call.status == 0)
                 return COMMAND_ACCEPTED;
         (void) explain(c, &call);
-        if (call.error == IPMI_ERROR_REFUSED)
+        switch (call.failure.error) {
+        case IPMI_ERROR_REFUSED:
                 return COMMAND_REFUSED;
-        return call.error == IPMI_ERROR_OTHER || call.error == IPMI_ERROR_UNSPECIFIED ? COMMAND_UNCERTAIN
-                                                                                      : COMMAND_NOT_SENT;
+        case IPMI_ERROR_OTHER:
+        case IPMI_ERROR_COMMAND_UNANSWERED:
+        case IPMI_ERROR_UNSPECIFIED:
+                return COMMAND_UNCERTAIN;
+        default:
+                return COMMAND_NOT_SENT;
+        }
 }
 
 const Driver ipmi_driver = { ipmi_read, ipmi_command };

@@ -23,6 +23,7 @@ typedef struct Redfish {
         char token[HTTP_HEADER_SIZE + 16]; /* with auth=session: the header, or "" */
         char session[POWER_VALUE_SIZE]; /* its path, or "" */
         bool token_has_worked;
+        bool has_answered; /* since the reading began */
         uint64_t request_usec; /* how long the last request took */
         HttpResponse response; /* to that */
         RedfishSystem system; /* as last read */
@@ -86,6 +87,7 @@ static int send_once(Connection *c, const char *method, const char *path, const 
         r->response = (HttpResponse){};
         int result = http_call(r->http, &call, &r->response);
         explicit_bzero(password, sizeof(password));
+        r->has_answered = r->has_answered || result >= 0;
         r->request_usec = now_monotonic() - began_usec;
         return result;
 }
@@ -137,6 +139,10 @@ static bool explain_error(Connection *c, int error) {
                 return connection_fail(c, DEVICE_FAILURE_NOT_ASKED, "Failed to query the BMC at %.64s: %s",
                         r->at.host, strerror(-error));
         default:
+                if (r->has_answered)
+                        return connection_fail(c, DEVICE_FAILURE_BUSY,
+                                "The BMC at %.64s has stopped answering (%.200s). If that recurs, check its network",
+                                r->at.host, http_error(r->http));
                 return connection_fail(c, DEVICE_FAILURE_SILENT,
                         "No BMC answers at %.64s (%.200s). Check the address in ip= and ipport=, and that Redfish is enabled",
                         r->at.host, http_error(r->http));
@@ -222,20 +228,25 @@ static bool log_in(Connection *c) {
                 return explain_error(c, -ENOMEM);
         (void) snprintf(path, sizeof(path), "%.*s" SESSIONS, (int) length_without_slash(r->root), r->root);
         if (!request(c, path, json_object_to_json_string_ext(login, JSON_C_TO_STRING_PLAIN)))
-                return false;
+                return r->response.status == 403 &&
+                       connection_fail(c, DEVICE_FAILURE_BUSY,
+                               "The BMC at %.64s refuses another session (HTTP status 403). Close some of its sessions, or let the account log in",
+                               r->at.host);
         if (!r->response.auth_token[0])
                 return refuse_reply(c, path, "a session");
         (void) snprintf(r->token, sizeof(r->token), "X-Auth-Token: %s", r->response.auth_token);
-        COPY_STRING(r->session, find_location(r) ?: "");
+        if (!redfish_parse_session(r->response.location, r->response.body, r->response.size, r->session))
+                r->session[0] = '\0';
         return true;
 }
 
 static bool open_connection(Connection *c) {
         if (!c->state)
                 c->state = redfish_new(c->settings);
-        const Redfish *r = c->state;
+        Redfish *r = c->state;
         if (!r)
                 return connection_fail(c, DEVICE_FAILURE_NOT_ASKED, "Failed to initialize libcurl");
+        r->has_answered = false;
         return r->token[0] || !uses_session(c->settings) || log_in(c);
 }
 

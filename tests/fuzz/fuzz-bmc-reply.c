@@ -31,5 +31,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         check(ipmi_parse_chassis_status(output) == DEVICE_UNKNOWN ||
                 !output[strspn(output, "0123456789abcdef \n")]);
         (void) ipmi_parse_error(output);
+        (void) redfish_parse_session(output, output, strlen(output), (char[POWER_VALUE_SIZE]){});
         return 0;
 }

@@ -1,18 +1,33 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """Has fenced-power read the first device of a host, as an executor would, and prints the reply: KIND HOST SYSTEM-UUID ADDRESS. KIND is check,
 read, or read-0.3 for an executor of that release. See power-protocol.h."""
+import collections
 import socket
 import struct
 import sys
 
 MAGIC, VERSION, IPC_POWER_JOB, JOB_SIZE = 0xf5a7, 1, 15, 1840
-KINDS = {"read-0.3": 1, "check": 4, "read": 5}
-REPLY_0_3 = struct.Struct("8x16xII8x64x512s")
+KINDS = {"read-0.3": 1, "check": 4, "read": 5, "on": 7}
+FAILURES = "not-asked", "none", "silent", "busy", "bad-reply", "login", "login-or-silent", "identity"
+REPLY_0_3 = struct.Struct("8x16xII4xI64x512s")
+Reply = collections.namedtuple("Reply", "power probe command_msec message failure")
 
-job = struct.pack("II64s40s64s", KINDS[sys.argv[1]], 0, *(word.encode() for word in sys.argv[2:5])).ljust(JOB_SIZE, b"\0")
-with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as service:
-    service.connect("/run/fence-virt/power.sock")
-    service.send(struct.pack("4H", MAGIC, VERSION, IPC_POWER_JOB, JOB_SIZE) + job)
-    reply = service.recv(4096)
-power, probe, message = REPLY_0_3.unpack(reply) if sys.argv[1] == "read-0.3" else REPLY_0_3.unpack_from(reply)
-print(("unknown", "on", "off")[power], ("failed", "answered", "silent", "echoed")[probe], message.rstrip(b"\0").decode())
+
+def format_job(kind, *words):
+    job = struct.pack("II64s40s64s", KINDS[kind], 0, *(word.encode() for word in words)).ljust(JOB_SIZE, b"\0")
+    return struct.pack("4H", MAGIC, VERSION, IPC_POWER_JOB, JOB_SIZE) + job
+
+
+def parse_reply(kind, packet):
+    is_old = kind == "read-0.3"
+    power, probe, command_msec, message = REPLY_0_3.unpack(packet) if is_old else REPLY_0_3.unpack_from(packet)
+    return Reply(("unknown", "on", "off")[power], ("failed", "answered", "silent", "echoed")[probe], command_msec,
+                 message.rstrip(b"\0").decode(), None if is_old else FAILURES[struct.unpack_from("I", packet, REPLY_0_3.size)[0]])
+
+
+if __name__ == "__main__":
+    with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as service:
+        service.connect("/run/fence-virt/power.sock")
+        service.send(format_job(*sys.argv[1:5]))
+        reply = parse_reply(sys.argv[1], service.recv(4096))
+    print(reply.power, reply.probe, reply.message)

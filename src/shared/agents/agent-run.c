@@ -217,7 +217,7 @@ static void explain(AgentRun *r, int status, char *errors) {
 }
 
 int agent_run(AgentRun *r, char **ret_output) {
-        char path[sizeof(AGENTS_DIR) + AGENT_NAME_SIZE], input[OPTIONS_SIZE + 2 * PLUG_SIZE + 64];
+        char path[sizeof(AGENTS_DIR) + AGENT_NAME_SIZE], input[OPTIONS_SIZE + 2 * PLUG_SIZE + 256];
         Subprocess process = {
                 .path = path, .input = input, .deadline_usec = r->deadline_usec, .watch = r->watch
         };

@@ -22,7 +22,7 @@ typedef enum Key {
 
 /* These agents are not run: fenced-power speaks their protocols, and ignores their timeouts. */
 #define COMMON_OPTIONS \
-        " ip ipport username password login_timeout power_timeout power_wait retry_on shell_timeout stonith_status_sleep "
+        " ip ipport username password disable_timeout login_timeout power_timeout power_wait retry_on shell_timeout stonith_status_sleep "
 static const struct {
         const char *agents, *options, *refusal;
 } protocols[] = {

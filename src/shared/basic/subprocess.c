@@ -18,6 +18,7 @@
 #define KILL_TIMEOUT_USEC (5 * USEC_PER_SEC)
 /* A dying process may leave children, which must be killed too. */
 enum { POLL_MSEC = 20 };
+enum { STOP_MSEC = 500 };
 
 /* Rounds up, so that 0 means that the time has passed. */
 static int msec_until(uint64_t usec) {
@@ -143,6 +144,8 @@ static int spawn_and_wait(const Subprocess *r, int input, const int output[2], c
                 return e;
         _cleanup_close_ int pidfd = pidfd_open(pid, 0);
         e = pidfd < 0 ? -errno : wait_for_exit(r, pidfd, output[0], errors[0]);
+        if (e < 0 && r->stop_signal != 0 && pidfd >= 0 && kill(pid, r->stop_signal) >= 0)
+                (void) poll(&(struct pollfd){ .fd = pidfd, .events = POLLIN }, 1, STOP_MSEC);
         /* Get the status before kill_all() reaps the child. */
         if (e == 0 && waitpid(pid, &status, WNOHANG) == pid)
                 e = WIFEXITED(status) ? WEXITSTATUS(status) : -EINTR;

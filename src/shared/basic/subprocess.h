@@ -13,6 +13,7 @@ typedef struct Subprocess {
         const char *input; /* passed on stdin; contains secrets */
         uint64_t deadline_usec; /* CLOCK_MONOTONIC */
         int watch; /* kills the program when readable; -1: none */
+        int stop_signal; /* which it gets shortly before it is killed for either; 0: none */
 
         /* NUL-terminated stdout and stderr; release with subprocess_done(). */
         char *output, *errors;

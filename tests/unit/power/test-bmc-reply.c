@@ -85,15 +85,18 @@ Test(bmc_reply, a_lost_packet_or_a_lack_of_sessions_is_no_refused_login) {
                         IPMI_ERROR_REFUSED },
                 { "Unable to send RAW command (channel=0x0 netfn=0x0 lun=0x0 cmd=0x2 rsp=0xc0): Node busy",
                         IPMI_ERROR_BUSY },
-                { "Unable to send RAW command (channel=0x0 netfn=0x0 lun=0x0 cmd=0x2)", IPMI_ERROR_OTHER },
+                { "Unable to send RAW command (channel=0x0 netfn=0x0 lun=0x0 cmd=0x2)", IPMI_ERROR_COMMAND_UNANSWERED },
                 { "> RAKP 2 HMAC is invalid", IPMI_ERROR_LOGIN },
-                { "> Error: no response from RAKP 1 message", IPMI_ERROR_OTHER },
+                { "> Error: no response from RAKP 1 message", IPMI_ERROR_LOGIN_STALLED },
+                { "> Error: no response from RAKP 1 message\n> RAKP 2 HMAC is invalid\n", IPMI_ERROR_LOGIN_STALLED },
+                { "> Error: no response from RAKP 1 message\nUnable to send RAW command (channel=0x0 netfn=0x0 lun=0x0 cmd=0x2 rsp=0xc3): Timeout",
+                        IPMI_ERROR_OTHER },
                 { "RAKP 2 message indicates an error : insufficient resources for session",
                         IPMI_ERROR_BUSY },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++)
-                cr_expect_eq(ipmi_parse_error(rows[i].errors), rows[i].error, "%s", rows[i].errors);
+                cr_expect_eq(ipmi_parse_error(rows[i].errors).error, rows[i].error, "%s", rows[i].errors);
 }
 
 Test(bmc_reply, the_address_of_a_device_may_have_brackets_and_a_port) {

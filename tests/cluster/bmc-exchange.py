@@ -1,0 +1,120 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""The table of bmc-exchange: FENCED-POWER CERTIFICATE KEY"""
+import concurrent.futures
+import os
+import re
+import socket
+import ssl
+import subprocess
+import sys
+import time
+
+from harness.faulty_bmc import UUID, IpmiBmc, RedfishBmc
+from harness.power_job import format_job, parse_reply
+
+OPTIONS = {"lan": "auth=password", "lanplus": "lanplus=1 cipher=1", "redfish": "auth=session ssl_insecure=1"}
+LOGINS = {"lan": ["challenge", "activate", "privilege"], "lanplus": ["open", "rakp1", "rakp3", "privilege"]}
+# The failure, of which only "login" pauses the device, and the message
+WORKS = "none", ""
+SILENT, STALLED, BUSY = ("silent", "No BMC answers"), ("busy", "has stopped answering"), ("busy", "is busy")
+PASSWORD, PRIVILEGE = ("login", "refuses the user name or password"), ("bad-reply", "refuses the privilege level")
+
+
+def ipmi_rows(protocol):
+    for step in "capabilities", *LOGINS[protocol], "guid", "status", "command":
+        yield step, "lose", WORKS
+        yield step, "slow", WORKS
+        yield step, "late", WORKS
+        yield step, 1 if step in ("open", "rakp1", "rakp3") else 0xc0, BUSY
+        # IPMI 1.5 refuses a password in this way.
+        yield step, "lose-all", {"capabilities": SILENT, "activate": PASSWORD}.get(step, STALLED)
+    for step in LOGINS[protocol]:
+        yield step, "outage", WORKS
+    yield "privilege", 0x81, PRIVILEGE
+    yield "command", 0xd4, ("bad-reply", "refuses the command")
+    if protocol == "lan":
+        yield from (("activate", code, BUSY) for code in (0x81, 0x82, 0x83))
+        yield "activate", 0x86, PRIVILEGE
+    else:
+        yield "open", 0x11, ("bad-reply", "cipher suite")
+        yield "rakp1", 0x0a, PRIVILEGE
+        yield "rakp3", 0x0f, PASSWORD
+
+
+def redfish_rows():
+    for step in "login", "root", "systems", "system", "command":
+        yield step, "slow", WORKS
+        yield step, "lose-all", SILENT if step == "login" else STALLED
+        yield step, 503, BUSY
+        yield step, 403, ("busy", "refuses another session") if step == "login" else ("bad-reply", "role Operator")
+
+
+def start_job(bmc, protocol, kind, *options):
+    bmc.start(tls) if protocol == "redfish" else bmc.start()
+    options = ["ip=127.0.0.1", f"ipport={bmc.port}", *OPTIONS[protocol].split(), *(options or ("username=fence", "password=secret"))]
+    candidate = os.memfd_create("power.conf")
+    os.pwrite(candidate, "\n".join(["[Power]", "Host=kvm2", "Agent=fence_" + ("redfish" if protocol == "redfish" else "ipmilan"),
+                                    "MayPowerOff=yes", *("Option=" + option for option in options), ""]).encode(), 0)
+    ours, theirs = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
+    with theirs:
+        process = subprocess.Popen(["sh", "-c", 'exec "$0" 3<&0 </dev/null', sys.argv[1]], stdin=theirs, stderr=subprocess.DEVNULL)
+    socket.send_fds(ours, [format_job(kind, "kvm2", UUID, "192.0.2.1")], [candidate])
+    os.close(candidate)
+    return ours, process
+
+
+def check(bmc, protocol, expected, *options):
+    kind = "read" if bmc.is_on else "on"
+    connection, process = start_job(bmc, protocol, kind, *options)
+    with connection:
+        reply = parse_reply(kind, connection.recv(4096))
+    process.wait()
+    if bmc.step and bmc.n_hits == 0:
+        return "the step was not reached"
+    # An unanswered command is followed by readings.
+    if bmc.step == "command" and expected == STALLED:
+        expected = "none", 'still reports "off"'
+    elif (reply.power == "on") != (expected == WORKS):
+        return str(reply)
+    if reply.failure != expected[0] or not re.search(expected[1], reply.message):
+        return str(reply)
+    if expected == SILENT and reply.command_msec != 0:
+        return "a silence was measured as the speed of the device"
+    # Neither a login whose last reply is late, nor a logout that is lost, can be helped.
+    if bmc.sessions and (bmc.step, bmc.fault) not in (("rakp3", "late"), ("privilege", "outage")):
+        return "a session stays open"
+    return None
+
+
+def check_withdrawal(protocol):
+    bmc = IpmiBmc("status", "lose-all")
+    connection, process = start_job(bmc, protocol, "read")
+    while bmc.n_hits == 0 and process.poll() is None:
+        time.sleep(0.05)
+    had_session = bool(bmc.sessions)
+    connection.close()
+    process.wait()
+    return None if had_session and not bmc.sessions else "a session stays open, or there was none"
+
+
+def cases():
+    for protocol in OPTIONS:
+        kind = RedfishBmc if protocol == "redfish" else IpmiBmc
+        for step, fault, expected in redfish_rows() if protocol == "redfish" else ipmi_rows(protocol):
+            what = fault if isinstance(fault, str) else f"refuse with {fault if protocol == 'redfish' else hex(fault)}"
+            yield f"{protocol}: {step}: {what}", check, kind(step, fault, step != "command"), protocol, expected
+        yield f"{protocol}: a wrong password", check, kind(), protocol, PASSWORD, "username=fence", "password=wrong"
+        yield f"{protocol}: a wrong user", check, kind(), protocol, PASSWORD, "username=wrong", "password=secret"
+    for protocol in LOGINS:
+        yield f"{protocol}: a withdrawn job closes its session", check_withdrawal, protocol
+    for location in "https://127.0.0.1:{port}{path}", "https://127.0.0.1{path}", "https://bmc.invalid:443{path}", "{relative}", None:
+        bmc = RedfishBmc()
+        bmc.location = location
+        yield f"redfish: a session at the location {location}", check, bmc, "redfish", WORKS
+
+
+tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+tls.load_cert_chain(*sys.argv[2:4])
+with concurrent.futures.ThreadPoolExecutor(24) as pool:
+    for name, future in [(name, pool.submit(*call)) for name, *call in cases()]:
+        print(f"FAIL {name}: {future.result()}" if future.result() else f"PASS {name}", flush=True)
