@@ -88,6 +88,7 @@ size_t pacemaker_parse(const PacemakerOutput *output, const OutageQuery *site, i
                 if (f->last_sec < now_sec)
                         f->ago_usec = (uint64_t) (now_sec - f->last_sec) * USEC_PER_SEC;
                 s->needs_sbd = power_agents_check(&devices, xml_get(node, "name"), f->rejection);
+                s->has_method = power_agents_may_fence(&devices, xml_get(node, "name"));
         }
         return n;
 }

@@ -9,7 +9,7 @@ typedef struct NodeStatus {
         FenceStatus fence;
         bool online;
         bool failed; /* offline and unclean, although Pacemaker had seen it join and not shut down */
-        bool needs_sbd; /* see power-agents.h */
+        bool needs_sbd, has_method; /* see power-agents.h */
 } NodeStatus;
 
 typedef struct PacemakerOutput {

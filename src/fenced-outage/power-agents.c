@@ -215,10 +215,14 @@ static bool check_levels(
         return any;
 }
 
+static xmlXPathObjectPtr select_devices(const FenceDevices *d) {
+        return xml_select(d->configuration,
+                "resources//primitive[@class='stonith' or @template=//template[@class='stonith']/@id]", "");
+}
+
 static bool check_devices(
         const FenceDevices *d, const char *node, char ret[static REJECTION_SIZE], bool *needs_sbd) {
-        _cleanup_nodes_ xmlXPathObjectPtr primitives = xml_select(d->configuration,
-                "resources//primitive[@class='stonith' or @template=//template[@class='stonith']/@id]", "");
+        _cleanup_nodes_ xmlXPathObjectPtr primitives = select_devices(d);
         bool any = false;
         xmlNodePtr primitive;
 
@@ -271,16 +275,40 @@ static bool may_wait_for_watchdog(const FenceDevices *d, const char *node) {
         return has_watchdog_timeout(d) && (!streq(device.agent, "fence_watchdog") || may_target(&device));
 }
 
+static bool has_watchdog(const FenceDevices *d) {
+        return has_watchdog_timeout(d) &&
+               xml_first(d->configuration, "crm_config//nvpair[@name='have-watchdog' and @value='true']", "");
+}
+
 bool power_agents_check(const FenceDevices *d, const char *node, char ret[static REJECTION_SIZE]) {
-        bool has_watchdog = has_watchdog_timeout(d) &&
-                            xml_first(d->configuration,
-                                    "crm_config//nvpair[@name='have-watchdog' and @value='true']", "");
         bool needs_sbd = may_wait_for_watchdog(d, node);
 
         ret[0] = '\0';
         if (!check_levels(d, node, ret, &needs_sbd) && !check_devices(d, node, ret, &needs_sbd) &&
-                !has_watchdog)
+                !has_watchdog(d))
                 (void) snprintf(ret, REJECTION_SIZE, "no fence device is configured for it");
         check_registered(d, ret);
         return needs_sbd;
+}
+
+/* As "pcs stonith disable" writes it. */
+static bool is_disabled(xmlNodePtr primitive) {
+        return xml_first(primitive, "meta_attributes[not(rule)]/nvpair[@name='target-role' and @value='Stopped']", "") &&
+               !xml_first(primitive, "meta_attributes/nvpair[@name='target-role' and @value!='Stopped']", "");
+}
+
+bool power_agents_may_fence(const FenceDevices *d, const char *node) {
+        _cleanup_nodes_ xmlXPathObjectPtr primitives = select_devices(d);
+        char unknown_device[REJECTION_SIZE] = "";
+        xmlNodePtr primitive;
+
+        for (int i = 0; (primitive = xml_item(primitives, i)); i++) {
+                const Device device = read_device(primitive, node);
+
+                if (may_target(&device) && !is_disabled(primitive))
+                        return true;
+        }
+        check_registered(d, unknown_device);
+        return unknown_device[0] || may_wait_for_watchdog(d, node) ||
+               check_levels(d, node, (char[REJECTION_SIZE]){}, &(bool){ false });
 }

@@ -16,3 +16,6 @@ typedef struct FenceDevices {
 /* Writes why fencing this node does not prove a power cut, or "". Returns true if Pacemaker may report it as fenced on the strength of
  * sbd alone; see sbd.h. */
 bool power_agents_check(const FenceDevices *d, const char *node, char ret[static REJECTION_SIZE]);
+
+/* False only if Pacemaker certainly has no way to fence this node. */
+bool power_agents_may_fence(const FenceDevices *d, const char *node);

@@ -404,10 +404,13 @@ static void apply_outage(Peer *p, const OutageReply *reply) {
         Membership membership = !reply                       ? MEMBERSHIP_UNKNOWN
                                 : node.kind == OUTAGE_MEMBER ? MEMBERSHIP_PRESENT
                                                              : MEMBERSHIP_ABSENT;
-        host_states_set_membership(h, membership);
-        p->fencing_pending = node.kind == OUTAGE_PENDING;
+        if (membership == MEMBERSHIP_PRESENT && h->membership == MEMBERSHIP_UNKNOWN && hosts_ring_is_saved(p->hosts))
+                host_states_resume_membership(h);
+        else
+                host_states_set_membership(h, membership);
+        p->fencing_pending = node.kind == OUTAGE_PENDING && node.method != OUTAGE_METHOD_NONE;
         memcpy(p->rejection, node.rejection, sizeof(p->rejection));
-        p->devices_checked = node.devices_checked;
+        p->pacemaker_method = node.method;
         if (reply)
                 host_states_set_fenced(&p->hosts->states, h, node.kind == OUTAGE_FENCED);
 }
@@ -421,7 +424,7 @@ void hosts_on_outage(const OutageReply *reply, void *userdata) {
                 reply = NULL;
         const OutageNode own = find_outage(reply, hosts->states.own.node);
         memcpy(hosts->own_rejection, own.rejection, sizeof(hosts->own_rejection));
-        hosts->own_devices_checked = own.devices_checked;
+        hosts->own_pacemaker_method = own.method;
         hosts->ring = reply ? reply->ring : 0;
         if (reply)
                 host_states_set_quorate(&hosts->states, reply->quorate);
@@ -432,5 +435,6 @@ void hosts_on_outage(const OutageReply *reply, void *userdata) {
                         add_member(hosts, reply->nodes[i].node);
         for (size_t i = 0; i < hosts->n; i++)
                 apply_outage(hosts->peers[i], reply);
+        hosts_save_ring(hosts);
         hosts_changed(hosts);
 }

@@ -54,7 +54,7 @@ struct Peer {
         bool is_another_host; /* although this host has taken its node ID */
         bool fencing_pending;
         char rejection[REJECTION_SIZE]; /* see OutageNode */
-        bool devices_checked; /* likewise */
+        OutageMethod pacemaker_method;
         char warning[400];
         Logged logged; /* so that forged or replayed messages cannot flood the log */
         PeerControl *control; /* of its power */
@@ -86,7 +86,7 @@ struct Hosts {
         uint64_t ring; /* corosync's; 0: unknown */
         bool lacks_quorum_provider; /* the running corosync does, whatever its file says by now */
         char own_rejection[REJECTION_SIZE]; /* as in Peer, for this host */
-        bool own_devices_checked;
+        OutageMethod own_pacemaker_method;
 
         HostStates states;
         OwnDeclaration declaration;
@@ -167,6 +167,9 @@ Path declaration_path(const HostsPaths *paths, uint32_t node);
 int hosts_restore(Hosts *hosts);
 /* Writes the states to /run if they have changed, and schedules their write to disk. */
 void hosts_save(Hosts *hosts);
+/* Notes that the states reflect the members of the current ring. That survives a restart of the executor. */
+void hosts_save_ring(Hosts *hosts);
+bool hosts_ring_is_saved(const Hosts *hosts);
 void hosts_save_inventory(Hosts *hosts);
 /* Schedules the write of the peers' declarations, and of the owners of their UUIDs. */
 void hosts_save_copies(Hosts *hosts);

@@ -14,6 +14,7 @@
 #include "qemu/hook-state.h"
 
 #include <glob.h>
+#include <inttypes.h>
 #include <signal.h>
 #include <sys/file.h>
 #include <sys/prctl.h>
@@ -21,6 +22,7 @@
 
 #define STATES_NAME    "hosts"
 #define INVENTORY_NAME "inventory"
+#define RING_NAME      "ring"
 #define LOCK_NAME      "disk.lock"
 
 #define SAVE_INTERVAL_USEC (200 * USEC_PER_MSEC)
@@ -61,6 +63,7 @@ struct HostsStore {
         sd_event_source *inventory_timer, *post;
         uint64_t inventory_saved_usec;
         char *saved; /* the states as last written to /run */
+        uint64_t saved_ring;
         bool report_withheld;
 };
 
@@ -235,6 +238,27 @@ void hosts_save(Hosts *hosts) {
         hosts->store->saved = TAKE(text, NULL);
         hosts->store->states_due = true;
         hosts_report_soon(hosts);
+}
+
+bool hosts_ring_is_saved(const Hosts *hosts) {
+        return hosts->ring != 0 && hosts->ring == hosts->store->saved_ring;
+}
+
+void hosts_save_ring(Hosts *hosts) {
+        char text[32];
+
+        if (hosts->ring == 0 || hosts_ring_is_saved(hosts))
+                return;
+        hosts_save(hosts);
+        hosts->store->saved_ring = hosts->ring;
+        (void) snprintf(text, sizeof(text), "%" PRIu64, hosts->ring);
+        (void) text_file_write(path_join(hosts->paths->run_dir, RING_NAME).text, text, false);
+}
+
+static uint64_t load_ring(const HostsPaths *paths) {
+        _cleanup_free_ char *text = NULL;
+
+        return text_file_read(path_join(paths->run_dir, RING_NAME).text, &text) >= 0 ? strtoull(text, NULL, 10) : 0;
 }
 
 void hosts_save_inventory(Hosts *hosts) {
@@ -567,7 +591,9 @@ int hosts_restore(Hosts *hosts) {
         if (!hosts->store)
                 return -ENOMEM;
         bool restarted = load_states(hosts, hosts->paths->run_dir) >= 0;
-        if (!restarted)
+        if (restarted)
+                hosts->store->saved_ring = load_ring(hosts->paths);
+        else
                 (void) load_states(hosts, hosts->paths->state_dir);
         for (size_t i = 0; !restarted && i < s->n; i++) {
                 s->peers[i].fence_used = false;

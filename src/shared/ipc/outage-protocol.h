@@ -25,11 +25,17 @@ typedef enum OutageKind {
         OUTAGE_FENCED, /* since it was last a member */
 } OutageKind;
 
+typedef enum OutageMethod {
+        OUTAGE_METHOD_UNKNOWN = 0, /* Pacemaker does not run, does not fence, or cannot be read */
+        OUTAGE_METHOD_ANY, /* it may have a way to fence the node */
+        OUTAGE_METHOD_NONE,
+} OutageMethod;
+
 typedef struct OutageNode {
         uint32_t node;
         uint32_t kind; /* OutageKind */
         char rejection[REJECTION_SIZE]; /* why its fence devices do not prove a power cut, or "" */
-        uint8_t devices_checked; /* 1 if Pacemaker has reported them */
+        uint8_t method; /* OutageMethod */
 } OutageNode;
 
 typedef struct OutageReply {

@@ -211,7 +211,7 @@ const char *device_obstacle(const PeerDevice *device) {
 }
 
 uint32_t peer_own_abilities(const Peer *p) {
-        bool may_switch = !p->devices_checked && !power_is_rate_limited(peer_state(p), now_boottime()) &&
+        bool may_switch = p->pacemaker_method != OUTAGE_METHOD_ANY && !power_is_rate_limited(peer_state(p), now_boottime()) &&
                           p->control->turn_usec == p->declaration.declaration.turn_usec;
         uint32_t flags = 0;
 

@@ -28,6 +28,8 @@ static const char *find_obstacle(const Hosts *hosts, const Peer *p) {
                 return "it has no start gate";
         if (h && host_states_counts_others(&hosts->states, h))
                 return "it counts other hosts than this one";
+        if (h && h->awaits_report && !h->connected && h->record.digest != 0)
+                return "it has not reported since it was last seen running, so it may have lost its start gate";
         if (has_broker(hosts, p))
                 return "the broker runs on that host; move it to a machine that is not one of the hosts";
         return keeps_majority(&hosts->states, h) ? NULL : "the remaining hosts would not be a majority";
@@ -68,8 +70,12 @@ static const char *find_device_obstacle(const Peer *p) {
         return NULL;
 }
 
+static bool pacemaker_may_fence(const Hosts *hosts, const Peer *p) {
+        return (p ? p->pacemaker_method : hosts->own_pacemaker_method) == OUTAGE_METHOD_ANY;
+}
+
 static const char *why_only_read(const Hosts *hosts, const Peer *p) {
-        if (p ? p->devices_checked : hosts->own_devices_checked)
+        if (pacemaker_may_fence(hosts, p))
                 return "only Pacemaker may power it off";
         if (!p)
                 return "not every other host may power it off";
@@ -90,7 +96,7 @@ static LossOutlook find_outcome(const Hosts *hosts, const Peer *p) {
 
         if (obstacle)
                 return (LossOutlook){ LOSS_NEEDS_PERSON, obstacle };
-        if (!rejection[0] && (p ? p->devices_checked : hosts->own_devices_checked))
+        if (!rejection[0] && pacemaker_may_fence(hosts, p))
                 return (LossOutlook){ LOSS_PACEMAKER, "" };
         if (!(abilities & VIEW_READS) && p && find_device_obstacle(p))
                 return (LossOutlook){ LOSS_NEEDS_PERSON, find_device_obstacle(p) };

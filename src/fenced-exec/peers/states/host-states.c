@@ -184,6 +184,13 @@ void host_states_set_membership(HostState *h, Membership membership) {
         h->membership = membership;
 }
 
+void host_states_resume_membership(HostState *h) {
+        bool awaits_report = h->awaits_report;
+
+        host_states_set_membership(h, MEMBERSHIP_PRESENT);
+        h->awaits_report = awaits_report;
+}
+
 /* With two hosts, the only majority that can admit the peer includes this host. */
 static bool has_majority(const HostStates *s) {
         size_t n = 1;

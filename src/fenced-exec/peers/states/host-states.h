@@ -156,6 +156,8 @@ void host_states_set_quorate(HostStates *s, bool quorate);
 void host_states_connect(HostState *h);
 void host_states_disconnect(HostState *h);
 void host_states_set_membership(HostState *h, Membership membership);
+/* For a member that this host had lost sight of, but that has not joined since: corosync's ring is still the same. */
+void host_states_resume_membership(HostState *h);
 /* offset_usec: the receiver's clock minus ours, at least. */
 void host_states_report(const HostStates *s, const HostState *to, int64_t offset_usec, HostReport *ret);
 void host_states_receive(HostStates *s, HostState *from, const HostReport *report, uint64_t now_usec);

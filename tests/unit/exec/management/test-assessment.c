@@ -232,7 +232,7 @@ Test(assessment, the_failure_of_a_host_needs_accepted_fence_devices) {
         Hosts *hosts = t.members[0].hosts;
         Peer *p = known_peer(hosts, 2);
         cr_expect_eq(assess(s, hosts, "web2").if_host_dies, ANSWER_UNKNOWN);
-        p->devices_checked = true;
+        p->pacemaker_method = OUTAGE_METHOD_ANY;
         cr_expect_eq(assess(s, hosts, "web2").if_host_dies, ANSWER_YES);
         cr_expect_eq(assess(s, hosts, "web1").if_host_dies, ANSWER_UNKNOWN);
         (void) snprintf(p->rejection, sizeof(p->rejection), "it only cuts the network");

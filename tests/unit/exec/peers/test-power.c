@@ -282,6 +282,36 @@ Test(power, a_system_uuid_that_two_hosts_share_identifies_neither) {
         fixture_stop(&s.t);
 }
 
+static void move_kvm2_to_machine(Site *s, uint8_t number, bool uuid_is_from_firmware) {
+        char before[MACHINE_SIZE];
+
+        COPY_STRING(before, kvm2(s)->declaration.declaration.machine);
+        stop_host(&s->t.members[1]);
+        start_host(&s->t, 2, number, secret, POLICY_DEFAULT_ALLOW);
+        s->t.members[1].hosts->cluster->system.is_from_firmware = uuid_is_from_firmware;
+        configure(s, 2);
+        loop_until(s->t.event, peer_unique_uuid(kvm2(s))[0] && !streq(before, kvm2(s)->declaration.declaration.machine));
+        check(s);
+}
+
+Test(power, a_system_uuid_from_a_file_counts_only_for_the_machine_that_had_it_first) {
+        Site s;
+
+        site_start(&s, true);
+        move_kvm2_to_machine(&s, 8, false);
+        cr_expect_str_empty(s.last_job.system_uuid);
+        cr_expect_eq(peer_own_abilities(kvm2(&s)), 0);
+        hosts_flush(kvm1(&s));
+        restart_kvm1(&s);
+        cr_expect(peer_has_borrowed_uuid(kvm2(&s)));
+        cr_expect_eq(peer_power_note(kvm2(&s), &(DeviceNote){ power_agent_key("fence_ipmilan"), DEVICE_EVENT_SET_UP }, stderr), 0);
+        cr_expect_not(peer_has_borrowed_uuid(kvm2(&s)));
+
+        move_kvm2_to_machine(&s, 9, true);
+        cr_expect_str_eq(s.last_job.system_uuid, SYSTEM_UUID);
+        fixture_stop(&s.t);
+}
+
 Test(power, a_hung_host_is_powered_off_only_for_a_fence_of_its_guest_and_then_switched_on) {
         Outcome status, unknown, o;
         Site s;
