@@ -299,6 +299,9 @@ Access: key:web may no longer fence web3.
 	the host runs guests, unless *--force* is given. Without _NAME=VALUE_, it tests the saved device; _AGENT_ is then needed
 	only to choose between two.
 
+*host* _NAME_ power --new-password [--all-hosts] [--dry-run] [_AGENT_]
+	Verify and save another password for a saved device. Its other settings stay, and so does the result of its real test.
+
 *host* _NAME_ power --cancel
 	Stop repeating a power-off or power-on of that host. Its power stays as it is.
 

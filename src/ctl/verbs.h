@@ -24,7 +24,7 @@ int verb_test(int argc, char *argv[]);
 int verb_verdict(int argc, char *argv[]);
 
 typedef struct PowerOptions {
-        bool json, dry_run, may_power_off, remove, test, force, cancel, all_hosts;
+        bool json, dry_run, may_power_off, remove, test, force, cancel, all_hosts, new_password;
         const char *probe;
         int argc; /* the whole command, for --all-hosts */
         char **argv;

@@ -51,8 +51,9 @@ static _printf_(1, 2) int refuse_usage(const char *format, ...) {
         return -EINVAL;
 }
 
-static bool tests_saved_device(const Arguments *a) {
-        return a->flags.test && !*a->options && !a->flags.may_power_off && !a->flags.probe;
+static bool uses_saved_device(const Arguments *a) {
+        return (a->flags.test || a->flags.new_password) && !*a->options && !a->flags.may_power_off &&
+               !a->flags.probe;
 }
 
 static int check_arguments(Arguments *a, const char *agent) {
@@ -60,6 +61,9 @@ static int check_arguments(Arguments *a, const char *agent) {
                 return refuse_usage(
                         "Expected a fence agent after \"power\", such as fence_ipmilan or fence_redfish");
         bool sets_device = a->flags.may_power_off || a->flags.probe || *a->options;
+        if (a->flags.new_password && (sets_device || a->flags.test || a->flags.remove || a->flags.cancel))
+                return refuse_usage(
+                        "--new-password takes only an agent, and reads the password from standard input");
         if (a->flags.cancel &&
                 (agent || sets_device || a->flags.test || a->flags.remove || a->flags.dry_run))
                 return refuse_usage("--cancel takes no agent and no other option");
@@ -69,9 +73,10 @@ static int check_arguments(Arguments *a, const char *agent) {
                 return refuse_usage("These options need the agent and all of its options");
         if (a->flags.force && !a->flags.test)
                 return refuse_usage("--force applies only to --test-by-power-off");
-        if (a->flags.all_hosts && (a->flags.test || a->flags.cancel || (!agent && !a->flags.remove)))
+        if (a->flags.all_hosts &&
+                (a->flags.test || a->flags.cancel || (!agent && !a->flags.remove && !a->flags.new_password)))
                 return refuse_usage(
-                        "--all-hosts only sets up or removes a device. Check, test and cancel on each host");
+                        "--all-hosts only sets up, changes or removes a device. Check, test and cancel on each host");
         if (a->flags.dry_run && a->flags.test)
                 return refuse_usage("--test-by-power-off has no dry run");
         if (a->flags.probe && strpbrk(a->flags.probe, "\r\n\\"))
@@ -90,7 +95,7 @@ static void write_option(FILE *f, const char *option, const char *value) {
 static void write_secret(FILE *f, const Arguments *a, const char *option, FILE *answers) {
         _cleanup_free_ char *line = NULL,
                             *prompt = text_format("%.*s of %s for %s: ", (int) strcspn(option, "="), option,
-                                    a->agent, a->host);
+                                    a->agent[0] ? a->agent : "the device", a->host);
         char *value = isatty(STDIN_FILENO)                        ? getpass(prompt)
                       : getline(&line, &(size_t){ 0 }, stdin) > 0 ? line
                                                                   : NULL;
@@ -105,14 +110,15 @@ static void write_secret(FILE *f, const Arguments *a, const char *option, FILE *
         explicit_bzero(value, strlen(value));
 }
 
-/* All settings of the device but Host= and Tested=. Reads the secrets, and repeats them to `answers` unless that is NULL. */
+/* All settings of the device but Host= and Tested=, or only its new password. Reads the secrets, and repeats them to `answers` unless that is NULL. */
 static char *format_settings(const Arguments *a, FILE *answers) {
         bool has_password = false;
         char *text = NULL;
         size_t size;
         FILE *f = must(open_memstream(&text, &size));
 
-        (void) fprintf(f, "Agent=%s\n", a->agent);
+        if (!a->flags.new_password)
+                (void) fprintf(f, "Agent=%s\n", a->agent);
         for (char **o = a->options; *o; o++) {
                 if (power_word_is_from_input(*o))
                         write_secret(f, a, *o, answers);
@@ -376,15 +382,35 @@ static int set_device(Transaction *t, const Arguments *a, const PowerFile *f, co
         return t->dry_run ? 0 : enable_device(t, a, &peer, c.index);
 }
 
-static int test_saved_device(Transaction *t, Arguments a, const PowerFile *f) {
+static bool sets_password(const char *line) {
+        const char *value = line + strcspn(line, "=\n");
+        char name[AGENT_NAME_SIZE];
+
+        if (*value != '=' || !starts_with(line + strspn(line, " \t"), "Option"))
+                return false;
+        power_option_name(value + 1 + strspn(value + 1, " \t"), name);
+        return streq(name, "password");
+}
+
+/* NULL if the settings have no password. */
+static char *replace_password(const char *settings, const char *new_line) {
+        for (const char *line = settings; *line; line = strchr(line, '\n') + 1)
+                if (sets_password(line))
+                        return text_format("%.*s%s%s", (int) (line - settings), settings, new_line,
+                                strchr(line, '\n') + 1);
+        return NULL;
+}
+
+/* password: its new line, or NULL. */
+static int set_saved_device(Transaction *t, Arguments a, const PowerFile *f, const char *password) {
         PeerDescription peer = {};
         int r = power_peer_describe(t, a.host, &peer);
 
         if (r < 0)
                 return r;
         if (!a.agent[0] && power_conf_count(f->conf, peer.job.host) > 1)
-                return transaction_fail(
-                        t, "%s has two power devices. Add the agent of the one to test", peer.job.host);
+                return transaction_fail(t,
+                        "%s has two power devices. Add the agent of the one that you mean", peer.job.host);
         const HostDevice *d = power_conf_find(
                 f->conf, peer.job.host, a.agent[0] ? find_index(f->conf, peer.job.host, a.agent) : 0);
         if (!d)
@@ -393,6 +419,14 @@ static int test_saved_device(Transaction *t, Arguments a, const PowerFile *f) {
                         ". Add the agent and all of its options",
                         peer.job.host);
         _cleanup_free_ char *settings = must(host_device_lines(f->text, d, true));
+        if (password && !*password)
+                return transaction_fail(
+                        t, "The new password is empty. Type it, or pass it on standard input");
+        if (password)
+                free(TAKE(settings, replace_password(settings, password)));
+        if (!settings)
+                return transaction_fail(
+                        t, "That device has no option password=. Set it up again with all of its options");
         COPY_STRING(a.agent, d->agent);
         a.flags.may_power_off = d->may_power_off;
         return set_device(t, &a, f, settings);
@@ -427,7 +461,7 @@ static int remove_devices(Transaction *t, const Arguments *a, const PowerFile *f
 }
 
 static int change_devices(const Arguments *a, const PowerWords *words) {
-        bool has_settings = !a->flags.remove && !tests_saved_device(a) && !words->refusal;
+        bool has_settings = !a->flags.remove && !(a->flags.test && uses_saved_device(a)) && !words->refusal;
         /* Before the lock is taken: the terminal may wait for long. */
         _cleanup_free_ char *settings = has_settings && geteuid() == 0 ? format_settings(a, NULL) : NULL;
         _cleanup_(power_file_done) PowerFile f = {};
@@ -441,8 +475,8 @@ static int change_devices(const Arguments *a, const PowerWords *words) {
                 report_warning(&t, "Ignored, since it does not apply here: %s.", words->ignored);
         if (a->flags.remove)
                 return transaction_end(&t, remove_devices(&t, a, &f));
-        return transaction_end(
-                &t, settings ? set_device(&t, a, &f, settings) : test_saved_device(&t, *a, &f));
+        return transaction_end(&t, uses_saved_device(a) ? set_saved_device(&t, *a, &f, settings)
+                                                        : set_device(&t, a, &f, settings));
 }
 
 static int change_on_all_hosts(const Arguments *a) {
@@ -503,6 +537,6 @@ int host_power(const PowerOptions *flags, const char *host, char **words) {
         /* A refusal needs no other host, and its words may include a password. */
         if (a.flags.all_hosts && role_of_process() == ROLE_ALONE && !sorted.refusal)
                 return change_on_all_hosts(&a);
-        return a.agent[0] || a.flags.remove || a.flags.test ? change_devices(&a, &sorted)
-                                                            : list_or_cancel(&a);
+        return a.agent[0] || a.flags.remove || uses_saved_device(&a) ? change_devices(&a, &sorted)
+                                                                     : list_or_cancel(&a);
 }

@@ -129,7 +129,9 @@ int verb_host(int argc, char *argv[]) {
                         .flag = &power.test },
                 { "force", NULL, "do that although it runs guests; or confirm \"off\" against the evidence",
                         .flag = &power.force },
-                { "all-hosts", NULL, "set up or remove the device on every other host, over ssh",
+                { "new-password", NULL, "change only the password of the saved device",
+                        .flag = &power.new_password },
+                { "all-hosts", NULL, "set up, change or remove the device on every other host, over ssh",
                         .flag = &power.all_hosts },
                 { "remove", NULL, "remove the device with this agent, or all", .flag = &power.remove },
                 { "cancel", NULL, "stop repeating a power-off or power-on", .flag = &power.cancel },
@@ -159,7 +161,7 @@ int verb_host(int argc, char *argv[]) {
         if (n >= 2 && streq(operands[1], "power"))
                 return host_power(&power, operands[0], operands + 2);
         bool has_power_options = power.may_power_off || power.probe || power.test || power.all_hosts ||
-                                 power.remove || power.cancel || power.dry_run;
+                                 power.remove || power.cancel || power.dry_run || power.new_password;
         if (has_power_options || !parse_command(operands, n, &command) ||
                 (power.force && command.verb != HOST_OFF))
                 return options_usage_error(&syntax);
