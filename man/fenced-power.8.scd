@@ -37,6 +37,14 @@ A BMC belongs to a host if it reports the host's SMBIOS UUID, which is checked b
 UUID, or the BMC reports one of its own, write the BMC's UUID to _/etc/fence-virt/system-uuid_ on that host, and reload
 _fence-virt-exec.service_ there.
 
+That file counts only on the machine that it was written for, since a backup or a disk can carry it to another:
+
+- A host ignores it once its hardware has changed, as far as the firmware shows a UUID or a serial number. The journal says how to
+  accept it again.
+- The other hosts stop using the host's devices if it declares that UUID with another machine ID. On other hardware, write the new
+  BMC's UUID to the file, and set the devices up again. After a new installation on the same hardware, remove them first. The same
+  goes for a host that is installed anew with release 0.4.0 or earlier, which does not say where its UUID comes from.
+
 A host checks a device when the device's host connects, after a reload, and hourly. Each check stores the addresses of all names, so
 that no name server is needed when the host is lost. A check can take a device out of use:
 
@@ -44,11 +52,15 @@ that no name server is needed when the host is lost. A check can take a device o
   without a UUID stays disabled until it passes the real test.
 - If the host does not answer the probe in three checks in a row, the device is not used until it passes a check.
 
+A check also reports an outlet in _plug=_ that is off. A failed check is repeated within a minute, and at first after ten seconds
+if the host has answered the probe.
+
 While a host is lost, change nothing but the passwords of its devices. If you change another option or the probe, the device is not
 used until you undo that. If you remove the device, it is not used again until the host has returned.
 
 If a device refuses the login, this host leaves it alone for ten minutes times the number of other hosts, so that the account is not
-locked. A reload or *fence-virtctl host* _NAME_ *power* ends that pause. Most agents report a refused login like a device that does not
+locked. A reload or *fence-virtctl host* _NAME_ *power* ends that pause. A BMC that is busy or falls silent causes no pause. Without _lanplus=1_,
+a BMC refuses a password by ignoring the login, so that counts as a refusal if it happens twice while the BMC answers otherwise. Most agents report a refused login like a device that does not
 answer. Their devices are therefore asked once a minute while the host is lost, and every ten minutes otherwise.
 
 # THE REAL TEST
@@ -78,7 +90,7 @@ host has another supply, and the PDU is disabled.
 - That host shows no sign of life. It is not connected, is no member of corosync, does not answer the probe, and is heard by no
   third host. It does not answer ARP or neighbor discovery from the MAC address that it had, or ICMP echo if it is behind a router.
 - This host's gate is open, and its relay is connected. Among three or more hosts, it is connected to a majority.
-- Pacemaker does not fence that host. This host can know that only with corosync. Over AMQP, do not give *--may-power-off* to a host
+- Pacemaker does not fence that host: it does not run, fencing is disabled, or it has no enabled device or watchdog for it. This host can know that only with corosync. Over AMQP, do not give *--may-power-off* to a host
   that Pacemaker fences.
 - Neither host has powered the other off in the last ten minutes, and that host has connected since its last power-off.
 - That host has been silent for _KdumpSec=_ (*fence-virt.conf*(5)), and for at least five seconds.
@@ -138,13 +150,15 @@ MayPowerOff=yes
 	As in *fenced-delegate*(8), but _plug_ is allowed, and _delay_ and _method=cycle_ are not. Files must be readable by the
 	user _fence-virt-power_.
 
-	IPMI and Redfish take _ip_, _ipport_, _username_ and _password_. They ignore the agents' timeouts.
+	IPMI and Redfish take _ip_, _ipport_, _username_ and _password_. They ignore the agents' timeouts. Other agents get
+	_disable_timeout=1_, as under Pacemaker, unless you set that option. A reading may take 32 seconds in all.
 
 	IPMI also takes _lanplus_, _cipher_, _privlvl_, _auth_, _target_, _ipmitool_timeout_ and _hexadecimal_kg_. Without
 	_cipher_, the suites 17 and 3 are tried. The BMC key may have the byte 00 only at its end.
 
 	Redfish also takes _ssl_insecure_, _redfish_uri_, _systems_uri_, and _auth=session_ for a BMC without basic
-	authentication. The certificate must be in the system's trust store, unless _ssl_insecure=1_ is set. No redirect is
+	authentication. The certificate must be in the system's trust store, unless _ssl_insecure=1_ is set; fence_redfish
+	also skips the check for _ssl_insecure=0_. No redirect is
 	followed, except one that only adds or removes a final slash.
 
 *MayPowerOff=*

@@ -59,7 +59,8 @@ static void make_reply(const Watch *w, uint64_t serial, OutageReply *ret) {
                 for (size_t k = 0; k < w->n_nodes; k++)
                         if (w->nodes[k].fence.node == node) {
                                 memcpy(ret->nodes[i].rejection, w->nodes[k].fence.rejection, REJECTION_SIZE);
-                                ret->nodes[i].method = w->nodes[k].has_method ? OUTAGE_METHOD_ANY : OUTAGE_METHOD_NONE;
+                                ret->nodes[i].method =
+                                        w->nodes[k].has_method ? OUTAGE_METHOD_ANY : OUTAGE_METHOD_NONE;
                         }
         }
 }

@@ -277,7 +277,8 @@ static bool may_wait_for_watchdog(const FenceDevices *d, const char *node) {
 
 static bool has_watchdog(const FenceDevices *d) {
         return has_watchdog_timeout(d) &&
-               xml_first(d->configuration, "crm_config//nvpair[@name='have-watchdog' and @value='true']", "");
+               xml_first(
+                       d->configuration, "crm_config//nvpair[@name='have-watchdog' and @value='true']", "");
 }
 
 bool power_agents_check(const FenceDevices *d, const char *node, char ret[static REJECTION_SIZE]) {
@@ -293,8 +294,10 @@ bool power_agents_check(const FenceDevices *d, const char *node, char ret[static
 
 /* As "pcs stonith disable" writes it. */
 static bool is_disabled(xmlNodePtr primitive) {
-        return xml_first(primitive, "meta_attributes[not(rule)]/nvpair[@name='target-role' and @value='Stopped']", "") &&
-               !xml_first(primitive, "meta_attributes/nvpair[@name='target-role' and @value!='Stopped']", "");
+        return xml_first(primitive,
+                       "meta_attributes[not(rule)]/nvpair[@name='target-role' and @value='Stopped']", "") &&
+               !xml_first(
+                       primitive, "meta_attributes/nvpair[@name='target-role' and @value!='Stopped']", "");
 }
 
 bool power_agents_may_fence(const FenceDevices *d, const char *node) {

@@ -112,10 +112,12 @@ static bool take_path_of_url(const char *url, char ret[static POWER_VALUE_SIZE])
         const char *authority = strstr(url, "//"), *path = authority ? strchrnul(authority + 2, '/') : url;
 
         path += *path == '/';
-        return *path && snprintf(ret, POWER_VALUE_SIZE, "/%s", path) < POWER_VALUE_SIZE && redfish_is_path(ret);
+        return *path && snprintf(ret, POWER_VALUE_SIZE, "/%s", path) < POWER_VALUE_SIZE &&
+               redfish_is_path(ret);
 }
 
-bool redfish_parse_session(const char *location, const char *body, size_t size, char ret[static POWER_VALUE_SIZE]) {
+bool redfish_parse_session(
+        const char *location, const char *body, size_t size, char ret[static POWER_VALUE_SIZE]) {
         _cleanup_(json_object_putp) json_object *session = size > 0 ? parse_object(body, size) : NULL;
 
         return take_path_of_url(location, ret) || take_path_of_url(string_member(session, "@odata.id"), ret);
@@ -162,9 +164,12 @@ static IpmiError classify_line(const char *line) {
                 IpmiError error;
         } symptoms[] = {
                 { "Unable to send RAW command * rsp=0xc[04])*", IPMI_ERROR_BUSY },
-                { "Unable to send RAW command * rsp=0xd[0125])*", IPMI_ERROR_BUSY }, /* updating, initializing */
-                { "Unable to send RAW command * rsp=0xc[1c])*", IPMI_ERROR_REFUSED }, /* invalid command or data */
-                { "Unable to send RAW command * rsp=0xd[46])*", IPMI_ERROR_REFUSED }, /* no privilege; disabled */
+                { "Unable to send RAW command * rsp=0xd[0125])*",
+                        IPMI_ERROR_BUSY }, /* updating, initializing */
+                { "Unable to send RAW command * rsp=0xc[1c])*",
+                        IPMI_ERROR_REFUSED }, /* invalid command or data */
+                { "Unable to send RAW command * rsp=0xd[46])*",
+                        IPMI_ERROR_REFUSED }, /* no privilege; disabled */
                 { "Unable to send RAW command * rsp=0xff)*", IPMI_ERROR_UNSPECIFIED },
                 { "Unable to send RAW command * rsp=*", IPMI_ERROR_OTHER },
                 { "Unable to send RAW command *", IPMI_ERROR_COMMAND_UNANSWERED },
@@ -225,7 +230,8 @@ IpmiFailure ipmi_parse_error(const char *errors) {
                 if (last.error == IPMI_ERROR_LOGIN_STALLED && next.error == IPMI_ERROR_LOGIN)
                         continue;
                 if (next.error != IPMI_ERROR_OTHER || starts_with(next.line, "Unable to send RAW") ||
-                        (last.error == IPMI_ERROR_OTHER && !starts_with(next.line, "Error: Unable to establish") &&
+                        (last.error == IPMI_ERROR_OTHER &&
+                                !starts_with(next.line, "Error: Unable to establish") &&
                                 !starts_with(next.line, "Close Session")))
                         last = next;
         }

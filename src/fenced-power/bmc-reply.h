@@ -34,7 +34,8 @@ typedef struct RedfishSystem {
 bool redfish_parse_system(const char *body, size_t size, RedfishSystem *ret);
 
 /* The path of a new session, from the Location header or else the body. It may be on another server. */
-bool redfish_parse_session(const char *location, const char *body, size_t size, char ret[static POWER_VALUE_SIZE]);
+bool redfish_parse_session(
+        const char *location, const char *body, size_t size, char ret[static POWER_VALUE_SIZE]);
 
 /* These take the output of "ipmitool raw". */
 bool ipmi_parse_guid(const char *output, char ret[static SYSTEM_UUID_SIZE]);

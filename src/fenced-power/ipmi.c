@@ -63,7 +63,8 @@ static void run_tool(Connection *c, IpmiRequest request, const char *cipher, Cal
                 { "privlvl", "-L" }, { "ipmitool_timeout", "-N" }, { "cipher", "-C" } };
         const AddressText address = address_format(&c->learned->device);
         const Endpoint at = device_endpoint(c->settings);
-        const char *argv[ARGUMENTS_MAX] = { IPMITOOL, "-v", "-E", "-R", ret->has_answered ? TRIES : FIRST_TRIES, "-N", TIMEOUT_SEC, "-H", address.text, "-I",
+        const char *argv[ARGUMENTS_MAX] = { IPMITOOL, "-v", "-E", "-R",
+                ret->has_answered ? TRIES : FIRST_TRIES, "-N", TIMEOUT_SEC, "-H", address.text, "-I",
                 cipher || uses_lanplus(c->settings) ? "lanplus" : "lan" },
                    **next = argv;
         char values[ELEMENTSOF(flags)][POWER_VALUE_SIZE];
@@ -148,7 +149,8 @@ static bool explain_cipher(Connection *c, const char *host) {
 
         if (cipher)
                 return connection_fail(c,
-                        call.failure.error == IPMI_ERROR_LOGIN ? DEVICE_FAILURE_LOGIN : DEVICE_FAILURE_BAD_REPLY,
+                        call.failure.error == IPMI_ERROR_LOGIN ? DEVICE_FAILURE_LOGIN
+                                                               : DEVICE_FAILURE_BAD_REPLY,
                         "The BMC at %.64s refuses this cipher suite or IPMI version. It accepts lanplus=1 cipher=%s; use these options",
                         host, cipher);
         return connection_fail(c, DEVICE_FAILURE_BAD_REPLY,
@@ -224,7 +226,8 @@ static bool identify(Connection *c) {
 
         call_first(c, &call);
         /* OpenBMC gives an unspecified error if it has no GUID stored. */
-        bool has_none = call.failure.error == IPMI_ERROR_REFUSED || call.failure.error == IPMI_ERROR_UNSPECIFIED;
+        bool has_none =
+                call.failure.error == IPMI_ERROR_REFUSED || call.failure.error == IPMI_ERROR_UNSPECIFIED;
         if (call.status != 0 && !has_none)
                 return explain(c, &call);
         if (call.status == 0 && !ipmi_parse_guid(call.tool.output, uuid))

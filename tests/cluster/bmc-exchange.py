@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """The table of bmc-exchange: FENCED-POWER CERTIFICATE KEY"""
 import concurrent.futures
+import functools
 import os
 import re
 import socket
@@ -9,7 +10,7 @@ import subprocess
 import sys
 import time
 
-from harness.faulty_bmc import UUID, IpmiBmc, RedfishBmc
+from harness.faulty_bmc import UUID, IpmiBmc, Pdu, RedfishBmc
 from harness.power_job import format_job, parse_reply
 
 OPTIONS = {"lan": "auth=password", "lanplus": "lanplus=1 cipher=1", "redfish": "auth=session ssl_insecure=1"}
@@ -49,18 +50,22 @@ def redfish_rows():
         yield step, 403, ("busy", "refuses another session") if step == "login" else ("bad-reply", "role Operator")
 
 
-def start_job(bmc, protocol, kind, *options):
-    bmc.start(tls) if protocol == "redfish" else bmc.start()
-    options = ["ip=127.0.0.1", f"ipport={bmc.port}", *OPTIONS[protocol].split(), *(options or ("username=fence", "password=secret"))]
+def run_job(kind, agent, options, *settings, digest=0):
     candidate = os.memfd_create("power.conf")
-    os.pwrite(candidate, "\n".join(["[Power]", "Host=kvm2", "Agent=fence_" + ("redfish" if protocol == "redfish" else "ipmilan"),
-                                    "MayPowerOff=yes", *("Option=" + option for option in options), ""]).encode(), 0)
+    lines = "[Power]", "Host=kvm2", "Agent=" + agent, "MayPowerOff=yes", *settings, *("Option=" + option for option in options), ""
+    os.pwrite(candidate, "\n".join(lines).encode(), 0)
     ours, theirs = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
     with theirs:
         process = subprocess.Popen(["sh", "-c", 'exec "$0" 3<&0 </dev/null', sys.argv[1]], stdin=theirs, stderr=subprocess.DEVNULL)
-    socket.send_fds(ours, [format_job(kind, "kvm2", UUID, "192.0.2.1")], [candidate])
+    socket.send_fds(ours, [format_job(kind, "kvm2", UUID, "192.0.2.1", digest=digest)], [candidate])
     os.close(candidate)
     return ours, process
+
+
+def start_job(bmc, protocol, kind, *options):
+    bmc.start(tls) if protocol == "redfish" else bmc.start()
+    return run_job(kind, "fence_redfish" if protocol == "redfish" else "fence_ipmilan",
+                   ["ip=127.0.0.1", f"ipport={bmc.port}", *OPTIONS[protocol].split(), *(options or ("username=fence", "password=secret"))])
 
 
 def check(bmc, protocol, expected, *options):
@@ -97,7 +102,31 @@ def check_withdrawal(protocol):
     return None if had_session and not bmc.sessions else "a session stays open, or there was none"
 
 
+def fnv(text):
+    return functools.reduce(lambda value, byte: (value ^ byte) * 1099511628211 % 2**64, text.encode(), 14695981039346656037)
+
+
+def ask_pdu(pdu, kind, digest=0):
+    """The PDU counts as tested; see host_device_binding()."""
+    plug, options = ",".join(pdu.outlets), ["ip=127.0.0.1", f"ipport={pdu.port}", "username=fence"]
+    mark = (fnv(f"{UUID}fence_netio={plug}") + sum(map(fnv, options))) % 2**64
+    connection, process = run_job(kind, "fence_netio", [*options, "plug=" + plug, "password=secret"], f"Tested={mark:016x}", digest=digest)
+    with connection:
+        reply = parse_reply(kind, connection.recv(4096))
+    process.wait()
+    return reply
+
+
+def check_pdu(pdu, kind, commands):
+    pdu.start()
+    reply = ask_pdu(pdu, kind, ask_pdu(pdu, "read").digest if kind == "test" else 0)
+    return None if reply.power == ("off" if kind == "test" else "on") and pdu.commands == commands else f"{reply} after {pdu.commands}"
+
+
 def cases():
+    yield "pdu: a slow login works, as under Pacemaker", check_pdu, Pdu({"1": 1}, greeting_sec=7), "read", []
+    yield "pdu: a failure after the command is followed by on", check_pdu, Pdu({"1": 1}, hangs_up=True), "test", ["1=0", "1=1"]
+    yield "pdu: an outlet is switched on although another is on", check_pdu, Pdu({"1": 1, "2": 0}), "on", ["2=1"]
     for protocol in OPTIONS:
         kind = RedfishBmc if protocol == "redfish" else IpmiBmc
         for step, fault, expected in redfish_rows() if protocol == "redfish" else ipmi_rows(protocol):

@@ -1,12 +1,14 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""BMCs that lose, delay or refuse one step of the exchange, and count their sessions. ipmi_sim can do neither. User fence, password secret.
+"""Power devices that lose, delay or refuse one step of the exchange, and count their sessions. ipmi_sim can do neither.
 
-IPMI 1.5 authenticates with the plain password, and IPMI 2.0 has only the cipher suite 1."""
+User fence, password secret. IPMI 1.5 authenticates with the plain password, and IPMI 2.0 has only the cipher suite 1."""
 import hmac
 import http.server
 import json
 import os
+import re
 import socket
+import socketserver
 import struct
 import threading
 import time
@@ -167,5 +169,39 @@ class RedfishBmc(Bmc):
 
         server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
         server.socket = tls.wrap_socket(server.socket, server_side=True)
+        self.port = server.server_address[1]
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+
+
+class Pdu:
+    """For fence_netio. It has several outlets, and can be slow to greet, or hang up after a command."""
+
+    def __init__(self, outlets, greeting_sec=0, hangs_up=False):
+        self.outlets, self.greeting_sec, self.hangs_up, self.commands = outlets, greeting_sec, hangs_up, []
+
+    def start(self):
+        pdu = self
+
+        class Handler(socketserver.StreamRequestHandler):
+            def handle(self):
+                time.sleep(pdu.greeting_sec)
+                self.wfile.write(b"100 HELLO 00000000\r\n")
+                for line in self.rfile:
+                    match re.sub(rb"\xff[\xfb-\xfe].|\0", b"", line, flags=re.DOTALL).decode().split():
+                        case ["port", outlet]:
+                            self.wfile.write(b"250 %d\r\n" % pdu.outlets[outlet])
+                        case ["port", outlet, value]:
+                            pdu.outlets[outlet] = int(value)
+                            pdu.commands.append(f"{outlet}={value}")
+                            if pdu.hangs_up and value == "0":
+                                return
+                            self.wfile.write(b"250 OK\r\n")
+                        case ["login", *_]:
+                            self.wfile.write(b"250 OK\r\n")
+                        case ["quit"]:
+                            return
+
+        server = socketserver.ThreadingTCPServer(("127.0.0.1", 0), Handler)
+        server.daemon_threads = True
         self.port = server.server_address[1]
         threading.Thread(target=server.serve_forever, daemon=True).start()

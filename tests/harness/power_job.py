@@ -7,21 +7,21 @@ import struct
 import sys
 
 MAGIC, VERSION, IPC_POWER_JOB, JOB_SIZE = 0xf5a7, 1, 15, 1840
-KINDS = {"read-0.3": 1, "check": 4, "read": 5, "on": 7}
+KINDS = {"read-0.3": 1, "test": 3, "check": 4, "read": 5, "on": 7}
 FAILURES = "not-asked", "none", "silent", "busy", "bad-reply", "login", "login-or-silent", "identity"
-REPLY_0_3 = struct.Struct("8x16xII4xI64x512s")
-Reply = collections.namedtuple("Reply", "power probe command_msec message failure")
+REPLY_0_3 = struct.Struct("8xQ8xII4xI64x512s")
+Reply = collections.namedtuple("Reply", "digest power probe command_msec message failure")
 
 
-def format_job(kind, *words):
-    job = struct.pack("II64s40s64s", KINDS[kind], 0, *(word.encode() for word in words)).ljust(JOB_SIZE, b"\0")
+def format_job(kind, *words, digest=0):
+    job = struct.pack("II64s40s512sQQ", KINDS[kind], 0, *(word.encode() for word in words), digest, 2**62).ljust(JOB_SIZE, b"\0")
     return struct.pack("4H", MAGIC, VERSION, IPC_POWER_JOB, JOB_SIZE) + job
 
 
 def parse_reply(kind, packet):
     is_old = kind == "read-0.3"
-    power, probe, command_msec, message = REPLY_0_3.unpack(packet) if is_old else REPLY_0_3.unpack_from(packet)
-    return Reply(("unknown", "on", "off")[power], ("failed", "answered", "silent", "echoed")[probe], command_msec,
+    digest, power, probe, command_msec, message = REPLY_0_3.unpack(packet) if is_old else REPLY_0_3.unpack_from(packet)
+    return Reply(digest, ("unknown", "on", "off")[power], ("failed", "answered", "silent", "echoed")[probe], command_msec,
                  message.rstrip(b"\0").decode(), None if is_old else FAILURES[struct.unpack_from("I", packet, REPLY_0_3.size)[0]])
 
 

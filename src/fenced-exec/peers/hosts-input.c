@@ -404,7 +404,8 @@ static void apply_outage(Peer *p, const OutageReply *reply) {
         Membership membership = !reply                       ? MEMBERSHIP_UNKNOWN
                                 : node.kind == OUTAGE_MEMBER ? MEMBERSHIP_PRESENT
                                                              : MEMBERSHIP_ABSENT;
-        if (membership == MEMBERSHIP_PRESENT && h->membership == MEMBERSHIP_UNKNOWN && hosts_ring_is_saved(p->hosts))
+        if (membership == MEMBERSHIP_PRESENT && h->membership == MEMBERSHIP_UNKNOWN &&
+                hosts_ring_is_saved(p->hosts))
                 host_states_resume_membership(h);
         else
                 host_states_set_membership(h, membership);

@@ -157,7 +157,7 @@ static inline void hosts_report_soon(Hosts *hosts) {
 
 /* In /run, until the file in /var/lib has caught up with it. */
 #define PENDING_INVENTORY_NAME "inventory.pending"
-#define UUID_OWNERS_NAME "system-uuids"
+#define UUID_OWNERS_NAME       "system-uuids"
 
 Path path_join(const char *directory, const char *name);
 /* Of the copy of a peer's declaration. */

@@ -119,7 +119,9 @@ static int write_uuid_owners(const HostsPaths *paths, const UuidOwners *owners) 
         _cleanup_free_ char *text = NULL;
         int r = uuid_owners_format(owners, &text);
 
-        return r < 0 || owners->n == 0 ? r : write_if_changed(path_join(paths->state_dir, UUID_OWNERS_NAME).text, text);
+        return r < 0 || owners->n == 0
+                       ? r
+                       : write_if_changed(path_join(paths->state_dir, UUID_OWNERS_NAME).text, text);
 }
 
 static int write_copies(const HostsPaths *paths, const DiskJob *job) {
@@ -258,7 +260,9 @@ void hosts_save_ring(Hosts *hosts) {
 static uint64_t load_ring(const HostsPaths *paths) {
         _cleanup_free_ char *text = NULL;
 
-        return text_file_read(path_join(paths->run_dir, RING_NAME).text, &text) >= 0 ? strtoull(text, NULL, 10) : 0;
+        return text_file_read(path_join(paths->run_dir, RING_NAME).text, &text) >= 0
+                       ? strtoull(text, NULL, 10)
+                       : 0;
 }
 
 void hosts_save_inventory(Hosts *hosts) {

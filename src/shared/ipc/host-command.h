@@ -71,13 +71,15 @@ typedef struct PeerDescription {
         uint64_t boot; /* 0 unless it is connected */
         uint64_t send_usec; /* the first TURN_SEND_PARTS of a turn */
         uint32_t node;
-        uint32_t has_borrowed_uuid; /* another machine has declared it first. Setting up a device accepts it */
+        uint32_t
+                has_borrowed_uuid; /* another machine has declared it first. Setting up a device accepts it */
 } PeerDescription;
 
 /* Takes the peer's name twice. */
-#define BORROWED_UUID_FORMAT \
+#define BORROWED_UUID_FORMAT                                                                                                                    \
         "%s is a new machine or installation, but has the system UUID of an earlier one, so the device may belong to that. On other hardware, " \
-        "write the UUID of its own BMC (for a PDU, any new one) to " CONFDIR "/system-uuid there, and reload fence-virt-exec. On the same " \
+        "write the UUID of its own BMC (for a PDU, any new one) to " CONFDIR                                                                    \
+        "/system-uuid there, and reload fence-virt-exec. On the same "                                                                          \
         "hardware, run here: fence-virtctl host %s power --remove. Then set its devices up again"
 
 static_assert(sizeof(HostCommand) == 264, "see IPC_VERSION");

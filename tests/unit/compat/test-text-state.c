@@ -229,6 +229,20 @@ Test(state, a_declaration_keeps_its_text_and_digest) {
         declaration_round_trip(AF47F23F "state/declaration-all", NULL, 0x433b8346852f79f7);
 }
 
+Test(state, a_uuid_from_the_firmware_is_declared_without_a_new_keyword) {
+        _cleanup_(declaration_done)
+                Declaration d = { .system_uuid = SAMPLE_SYSTEM_UUID, .uuid_is_from_firmware = true },
+                            parsed = {};
+        _cleanup_free_ char *text = NULL;
+
+        COPY_STRING(d.machine, SAMPLE_KEY);
+        cr_assert_eq(declaration_format(&d, &text), 0);
+        cr_expect_str_eq(strstr(text, "system"),
+                "system " SAMPLE_SYSTEM_UUID "\nsystem " SAMPLE_SYSTEM_UUID "\nend\n");
+        cr_assert_eq(declaration_parse(text, &parsed), 0);
+        cr_expect(parsed.uuid_is_from_firmware);
+}
+
 /* test-gate-files.c reads them. */
 Test(state, the_fenced_domains_are_listed_as_by_af47f23f) {
         const HostsPaths paths = { .gate_dir = scratch };

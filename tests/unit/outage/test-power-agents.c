@@ -141,3 +141,40 @@ Test(power_agents, a_node_needs_sbd_if_sbd_alone_can_fence_it) {
                         rows[i].needs_sbd, "row %zu", i);
         }
 }
+
+#define DISABLED(role)                                                                     \
+        "<primitive id='x' class='stonith' type='fence_ipmilan'><meta_attributes>" OPTION( \
+                "target-role", role) "</meta_attributes></primitive>"
+
+Test(power_agents, pacemaker_may_fence_a_node_unless_it_certainly_has_no_way) {
+        static const struct {
+                bool may_fence;
+                const char *resources, *levels, *properties, *registered;
+        } rows[] = {
+                { false, "" },
+                { false, DEVICE("guests", "fence_virt", OPTION("pcmk_host_list", "node1")) },
+                { false, DISABLED("Stopped") },
+                { true, DISABLED("Started") },
+                { true, IPMI },
+                { true, DEVICE("x", "fence_scsi", "") },
+                { true, "", LEVEL("target='kvm2'", "1", "watchdog") },
+                { true, "", .properties = TIMEOUT("10s") },
+                { true, "", .registered = "<item name='device'>manual</item>" },
+        };
+        char xml[2048];
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                (void) snprintf(xml, sizeof(xml),
+                        "<configuration><crm_config>%s</crm_config><resources>%s</resources>"
+                        "<fencing-topology>%s</fencing-topology></configuration>",
+                        rows[i].properties ?: "", rows[i].resources, rows[i].levels ?: "");
+                const char *list = rows[i].registered ?: "<list/>";
+                _cleanup_(xmlFreeDocp) xmlDocPtr cib = xml_parse(xml, strlen(xml)),
+                                                 registered = xml_parse(list, strlen(list));
+
+                cr_expect_eq(power_agents_may_fence(&(FenceDevices){ xmlDocGetRootElement(cib),
+                                                            xmlDocGetRootElement(registered), "" },
+                                     "kvm2"),
+                        rows[i].may_fence, "row %zu", i);
+        }
+}

@@ -5,8 +5,8 @@
 
 #include "conf/conf.h"
 #include "conf/corosync-conf.h"
-#include "peers/link/own-uuid.h"
 #include "peers/link/message.h"
+#include "peers/link/own-uuid.h"
 #include "protocol/auth.h"
 
 /* Text for log and error messages. */

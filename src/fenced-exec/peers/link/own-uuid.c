@@ -88,9 +88,10 @@ int own_uuid_copy(void) {
         else if (was_written_here(override) || system_uuid_matches(override, firmware))
                 uuid = override;
         else
-                log_warning("Ignoring " OVERRIDE_PATH ": it was written on other hardware. " CONSEQUENCE
-                            " Write the UUID of this machine's BMC to it. If it has that, remove " HARDWARE_PATH
-                            ". Then reload " EXECUTOR_UNIT ".");
+                log_warning(
+                        "Ignoring " OVERRIDE_PATH ": it was written on other hardware. " CONSEQUENCE
+                        " Write the UUID of this machine's BMC to it. If it has that, remove " HARDWARE_PATH
+                        ". Then reload " EXECUTOR_UNIT ".");
         r = write_copy(FIRMWARE_COPY_PATH, firmware);
         return r < 0 ? r : write_copy(COPY_PATH, uuid);
 }

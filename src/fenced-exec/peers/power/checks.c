@@ -9,6 +9,8 @@
 /* Between checks of a device that works, and of one that does not. */
 #define CHECK_USEC        (3600 * USEC_PER_SEC)
 #define FAILED_CHECK_USEC (60 * USEC_PER_SEC)
+/* Instead, times the number of failures in a row, so that a warning does not outlast a short fault. */
+#define REPEATED_CHECK_USEC (10 * USEC_PER_SEC)
 /* Instead, if its agent does not say whether the login was refused. */
 #define DOUBTFUL_LOGIN_CHECK_USEC (600 * USEC_PER_SEC)
 
@@ -82,12 +84,18 @@ static void judge_device(PeerDevice *device) {
         memcpy(device->check.problem, problem, sizeof(problem));
 }
 
-static uint64_t time_to_next_check(const PeerDevice *device) {
+static uint64_t time_to_next_check(PeerDevice *device) {
         if (device->reply.failure == DEVICE_FAILURE_LOGIN_OR_SILENT)
                 return DOUBTFUL_LOGIN_CHECK_USEC;
         bool works =
                 device->has_reply && (!device->check.exists || device->check.state == DEVICE_STATE_WORKING);
-        return works ? CHECK_USEC : FAILED_CHECK_USEC;
+        device->n_failed_checks = works ? 0 : device->n_failed_checks + 1;
+        if (works)
+                return CHECK_USEC;
+        /* Three unanswered probes in a row end the trust in the device. */
+        uint64_t usec = device->reply.probe == PROBE_ANSWERED ? device->n_failed_checks * REPEATED_CHECK_USEC
+                                                              : UINT64_MAX;
+        return usec < FAILED_CHECK_USEC ? usec : FAILED_CHECK_USEC;
 }
 
 static void finish_check(PeerDevice *device, uint64_t now_usec) {
@@ -211,7 +219,8 @@ const char *device_obstacle(const PeerDevice *device) {
 }
 
 uint32_t peer_own_abilities(const Peer *p) {
-        bool may_switch = p->pacemaker_method != OUTAGE_METHOD_ANY && !power_is_rate_limited(peer_state(p), now_boottime()) &&
+        bool may_switch = p->pacemaker_method != OUTAGE_METHOD_ANY &&
+                          !power_is_rate_limited(peer_state(p), now_boottime()) &&
                           p->control->turn_usec == p->declaration.declaration.turn_usec;
         uint32_t flags = 0;
 

@@ -43,6 +43,7 @@ struct PeerDevice {
 
         /* checks.c */
         uint64_t check_usec; /* when the next check is due; 0 until the current one has ended */
+        unsigned n_failed_checks; /* in a row */
         DeviceCheck check; /* the last one */
 };
 

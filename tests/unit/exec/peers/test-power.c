@@ -290,7 +290,8 @@ static void move_kvm2_to_machine(Site *s, uint8_t number, bool uuid_is_from_firm
         start_host(&s->t, 2, number, secret, POLICY_DEFAULT_ALLOW);
         s->t.members[1].hosts->cluster->system.is_from_firmware = uuid_is_from_firmware;
         configure(s, 2);
-        loop_until(s->t.event, peer_unique_uuid(kvm2(s))[0] && !streq(before, kvm2(s)->declaration.declaration.machine));
+        loop_until(s->t.event,
+                peer_unique_uuid(kvm2(s))[0] && !streq(before, kvm2(s)->declaration.declaration.machine));
         check(s);
 }
 
@@ -304,7 +305,9 @@ Test(power, a_system_uuid_from_a_file_counts_only_for_the_machine_that_had_it_fi
         hosts_flush(kvm1(&s));
         restart_kvm1(&s);
         cr_expect(peer_has_borrowed_uuid(kvm2(&s)));
-        cr_expect_eq(peer_power_note(kvm2(&s), &(DeviceNote){ power_agent_key("fence_ipmilan"), DEVICE_EVENT_SET_UP }, stderr), 0);
+        cr_expect_eq(peer_power_note(kvm2(&s),
+                             &(DeviceNote){ power_agent_key("fence_ipmilan"), DEVICE_EVENT_SET_UP }, stderr),
+                0);
         cr_expect_not(peer_has_borrowed_uuid(kvm2(&s)));
 
         move_kvm2_to_machine(&s, 9, true);
