@@ -385,6 +385,27 @@ static void begin_lost_result(Site *site, Incident *incident) {
         await_cut(site, incident);
 }
 
+/* As soon as a host has ordered the power-off, the others change sides, and the victim has the majority. */
+static void await_order(Site *site, Incident *incident) {
+        FOR_EACH_MACHINE(m, site) {
+                if (m == incident->victim || m->state != MACHINE_UP ||
+                        !state_of(m, incident->victim)->power.is_switching)
+                        continue;
+                set_isolated(site, incident->victim, false);
+                set_isolated(site, m, true);
+                next_phase(site, incident, 60 * SEC, 90 * SEC, repair);
+                return;
+        }
+        next_phase(site, incident, 0, 400 * MSEC,
+                site_now(site) < incident->deadline_usec ? await_order : repair);
+}
+
+static void begin_changing_sides(Site *site, Incident *incident) {
+        set_isolated(site, incident->victim, true);
+        incident->deadline_usec = site_now(site) + 60 * SEC;
+        await_order(site, incident);
+}
+
 /* A host that is switching a peer's power is restarted or rebooted, or that peer goes off, returns or changes a device. */
 static void interrupt(Site *site, Incident *incident) {
         Machine *victim = incident->victim, *m = any_other(site, victim);
@@ -682,6 +703,8 @@ static void begin_incident(Site *site, Incident *incident) {
                 begin_outage(site, incident);
         else if (roll < 77 && incident->victim->n_devices > PDU)
                 begin_late_devices(site, incident);
+        else if (roll < 90 && site->n_machines > 2 && random_percent(site->events, 50))
+                begin_changing_sides(site, incident);
         else if (roll < 90 && site->has_third_vote)
                 begin_dead_cable(site, incident);
         else
