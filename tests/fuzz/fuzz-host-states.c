@@ -1,13 +1,27 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Fuzzes the file of host states. Whatever loads has unique nodes, and is the same after saving and loading it. */
+/* Fuzzes the files of host states and of system UUIDs. Whatever loads has unique nodes, and is the same after saving and loading it. */
 
 #include "fuzz.h"
 #include "peers/states/host-states.h"
+#include "peers/states/uuid-owners.h"
+
+static void parse_owners(const char *text) {
+        _cleanup_free_ char *copy = strdup(text), *saved = NULL;
+        static UuidOwners owners;
+
+        check(copy);
+        (void) uuid_owners_parse(copy, &owners);
+        size_t n = owners.n;
+        check(n <= UUID_OWNERS_MAX && uuid_owners_format(&owners, &saved) == 0);
+        check(uuid_owners_parse(saved, &owners) && owners.n <= n);
+}
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         _cleanup_free_ char *text = fuzz_take_string(&data, &size), *saved = NULL, *again = NULL;
         HostStates s;
+
+        parse_owners(text);
         int r = host_states_parse(text, &s);
 
         check(r == 0 || r == -EBADMSG);

@@ -147,6 +147,10 @@ static const char *judge_order(Site *site, const Machine *m, const Machine *peer
                 return "a power-off, which switches on a host that was found off";
         if (peer->state == MACHINE_OFF && device == PDU && has_skipped_bmc(site, m, peer))
                 return "a power-off, which switches on a host that is off, before its BMC was asked";
+        /* The ten minutes may end meanwhile. */
+        if (site_now(site) < r->forecast_until_usec && !r->forecast.powers_off &&
+                r->forecast.verdict != POWER_SPENT && r->forecast.verdict != POWER_LEFT_TO_WITNESS)
+                return "a power-off that the outlook has ruled out";
         return judge_limits(site, m, peer);
 }
 

@@ -469,11 +469,8 @@ static void answer_request(Site *site, Machine *m, Machine *peer) {
         relation(m, peer)->asked_until_usec = 0;
 }
 
-/* Returns the time until the next call is due. */
-static uint64_t update_peer(Site *site, Machine *m, Machine *peer, uint64_t now_usec) {
-        HostState *h = state_of(m, peer);
-        Relation *r = relation(m, peer);
-        const PowerConditions conditions = { .is_requested = is_asked(site, m, peer),
+static PowerConditions conditions_of(const Site *site, const Machine *m, const Machine *peer) {
+        return (PowerConditions){ .is_requested = is_asked(site, m, peer),
                 .transport_is_up = !m->transport_is_stopped && m->knows_membership,
                 .lacks_quorum = site->has_corosync && !m->states.quorate && !m->is_old,
                 .pacemaker_fences = site->has_pacemaker,
@@ -481,6 +478,23 @@ static uint64_t update_peer(Site *site, Machine *m, Machine *peer, uint64_t now_
                 .peer_turn_usec = peer->turn_usec,
                 .isolation_usec = ISOLATION_USEC,
                 .kdump_usec = m->is_old ? 0 : site->kdump_usec };
+}
+
+PowerForecast executor_forecast(const Site *site, const Machine *m, const Machine *peer) {
+        ExpectedReading expected[POWER_DEVICES_MAX] = {};
+
+        for (size_t i = 0; i < peer->n_devices; i++)
+                expected[i] = (ExpectedReading){ 1 + i, relation(m, peer)->may_power_off, i == PDU,
+                        DEVICE_FAILURE_NONE, PROBE_SILENT };
+        return power_forecast(&m->states, state_of(m, peer), conditions_of(site, m, peer), expected,
+                machine_clock(site, m));
+}
+
+/* Returns the time until the next call is due. */
+static uint64_t update_peer(Site *site, Machine *m, Machine *peer, uint64_t now_usec) {
+        HostState *h = state_of(m, peer);
+        Relation *r = relation(m, peer);
+        const PowerConditions conditions = conditions_of(site, m, peer);
         bool had_claim = h->power.claim_usec != 0;
         PowerOrder order;
 

@@ -299,6 +299,8 @@ static void repair(Site *site, Incident *incident) {
                         executor_call(site, m, NULL, 0, on_maintenance, NULL, 0);
                 if (!m->owed_by)
                         machine_switch_on(site, m);
+                FOR_EACH_MACHINE(peer, site)
+                        relation(m, peer)->forecast_until_usec = 0;
                 m->cable_is_out = m->is_blocked = false;
                 set_transport_stopped(site, m, false);
                 set_filtered(site, m, false);
@@ -383,6 +385,18 @@ static void begin_lost_result(Site *site, Incident *incident) {
         set_isolated(site, incident->victim, true);
         incident->deadline_usec = site_now(site) + 60 * SEC;
         await_cut(site, incident);
+}
+
+/* The victim goes off by itself. Its BMC says so while the witnesses stall, and then fails. The outlet is still on. */
+static void lose_bmc(Site *site, Incident *incident) {
+        incident->victim->devices[BMC].fault = FAULT_DEAD;
+        next_phase(site, incident, 90 * SEC, 120 * SEC, repair);
+}
+
+static void begin_unwitnessed_off(Site *site, Incident *incident) {
+        lose_power(site, incident->victim, false);
+        any_other(site, incident->victim)->stalled_until_usec = site_now(site) + 40 * SEC;
+        next_phase(site, incident, 15 * SEC, 20 * SEC, lose_bmc);
 }
 
 /* As soon as a host has ordered the power-off, the others change sides, and the victim has the majority. */
@@ -591,13 +605,45 @@ static void break_victim(Site *site, Incident *incident) {
         }
 }
 
+/* The outlook knows neither the faults of the devices, nor whether a request will come, nor that a network card answers for a hung host. */
+static bool may_be_taken_at_its_word(Site *site, const Machine *m, const Machine *victim) {
+        const Relation *r = relation(m, victim);
+
+        for (size_t i = 0; i < victim->n_devices; i++)
+                if (victim->devices[i].fault != FAULT_NONE || victim->devices[i].is_wrong ||
+                        (access_is_proven(&r->access[i]) && !is_usable(site, &r->access[i])))
+                        return false;
+        return r->asked_until_usec == UINT64_MAX && !victim->has_second_supply && !victim->card_answers &&
+               !site->devices_share_network;
+}
+
+/* Returns whether a host promises to power the victim off. */
+static bool note_outlooks(Site *site, const Machine *victim) {
+        bool is_promised = false;
+
+        FOR_EACH_MACHINE(m, site) {
+                Relation *r = relation(m, victim);
+
+                if (m == victim || m->is_old)
+                        continue;
+                r->forecast = executor_forecast(site, m, victim);
+                r->forecast_until_usec = site_now(site) + site->kdump_usec + 60 * SEC;
+                is_promised =
+                        is_promised || (r->forecast.powers_off && may_be_taken_at_its_word(site, m, victim));
+        }
+        site->counts->seen[SEEN_PROMISES] += is_promised;
+        return is_promised;
+}
+
 static void lose_victim(Site *site, Incident *incident) {
         Machine *victim = incident->victim;
         uint64_t usec = site->kdump_usec;
         bool is_isolated = false;
 
+        bool is_promised = note_outlooks(site, victim);
         site->third_vote_is_down = random_percent(site->events, 30);
         break_victim(site, incident);
+        incident->must_be_resolved = is_promised && victim->state != MACHINE_OFF;
         FOR_EACH_MACHINE(m, site) {
                 if (m == victim)
                         continue;
@@ -705,6 +751,8 @@ static void begin_incident(Site *site, Incident *incident) {
                 begin_late_devices(site, incident);
         else if (roll < 90 && site->n_machines > 2 && random_percent(site->events, 50))
                 begin_changing_sides(site, incident);
+        else if (roll < 83 && site->n_machines > 2 && incident->victim->n_devices > PDU)
+                begin_unwitnessed_off(site, incident);
         else if (roll < 90 && site->has_third_vote)
                 begin_dead_cable(site, incident);
         else

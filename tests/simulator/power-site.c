@@ -264,8 +264,8 @@ static bool print_statistics(const SiteCounts *counts) {
                 "cut just after their return", "cut late", "cut by 0.3.0", "cut by an isolated host",
                 "switched on", "acting hosts interrupted", "outages survived", "better-connected survivors",
                 "lost probes", "echoes", "outlets off beside a second supply", "found off", "wrong readings",
-                "devices disabled", "claims on both sides of a split", "dead hosts resolved",
-                "hung hosts resolved", "splits resolved", "dead cables resolved" };
+                "devices disabled", "claims on both sides of a split", "outlooks that promise a power-off",
+                "dead hosts resolved", "hung hosts resolved", "splits resolved", "dead cables resolved" };
         bool is_complete = print_counts("Power", seen, counts->seen, _SEEN_MAX);
 
         return print_counts("Verdicts", verdict_names, counts->verdicts, POWER_GO + 1) && is_complete;

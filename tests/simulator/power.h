@@ -5,7 +5,7 @@
  * gate stands for them. */
 
 #include "events.h"
-#include "peers/power/rules.h"
+#include "peers/power/forecast.h"
 
 enum { MACHINES_MAX = 4, SITE_TRACE_SIZE = 64 };
 
@@ -99,6 +99,9 @@ typedef struct Relation {
         uint64_t hears_since_usec, heard_usec, ponged_usec, lost_usec, found_off_boot;
         bool has_ordered; /* since the last sign of life, and in this boot */
         Cut unconfirmed, confirmed;
+        PowerForecast
+                forecast; /* just before a single fault of the peer; it must hold until forecast_until_usec */
+        uint64_t forecast_until_usec;
 } Relation;
 
 typedef struct Machine Machine;
@@ -160,6 +163,7 @@ typedef enum Seen {
         SEEN_LIES,
         SEEN_DISABLED,
         SEEN_BOTH_CLAIM,
+        SEEN_PROMISES,
         SEEN_RESOLVED_DEAD,
         SEEN_RESOLVED_HUNG,
         SEEN_RESOLVED_SPLIT,
@@ -242,6 +246,8 @@ typedef void (*ExecutorHandler)(Site *site, Machine *m, Machine *peer, const voi
 /* The call waits while the executor is stalled, and is lost when it exits. */
 void executor_call(Site *site, Machine *m, Machine *peer, uint64_t delay, ExecutorHandler handler,
         const void *data, size_t size);
+/* As for the status, with devices that answer. */
+PowerForecast executor_forecast(const Site *site, const Machine *m, const Machine *peer);
 void executor_start(Site *site, Machine *m, bool has_booted);
 void executor_notice_link(Site *site, Machine *m, Machine *peer);
 

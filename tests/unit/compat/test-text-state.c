@@ -11,6 +11,7 @@
 #include "peers/power/rules.h"
 #include "peers/states/fence-records.h"
 #include "peers/states/host-states.h"
+#include "peers/states/uuid-owners.h"
 #include "qemu/change.h"
 
 #if HAVE_DELEGATE
@@ -241,6 +242,19 @@ Test(state, a_uuid_from_the_firmware_is_declared_without_a_new_keyword) {
                 "system " SAMPLE_SYSTEM_UUID "\nsystem " SAMPLE_SYSTEM_UUID "\nend\n");
         cr_assert_eq(declaration_parse(text, &parsed), 0);
         cr_expect(parsed.uuid_is_from_firmware);
+}
+
+Test(state, a_damaged_list_of_system_uuids_keeps_its_whole_lines) {
+        char whole[] = "fence-virt system-uuids 1\n" SAMPLE_SYSTEM_UUID " abc\nend\n",
+             damaged[] = "fence-virt system-uuids 1\nnonsense\n" SAMPLE_SYSTEM_UUID
+                         " abc\n" SAMPLE_SYSTEM_UUID " ab";
+        const Declaration first = { "abc", SAMPLE_SYSTEM_UUID }, other = { "ab", SAMPLE_SYSTEM_UUID };
+        static UuidOwners owners;
+
+        cr_expect(uuid_owners_parse(whole, &owners));
+        cr_expect(!uuid_is_borrowed(&owners, &first) && uuid_is_borrowed(&owners, &other));
+        cr_expect_not(uuid_owners_parse(damaged, &owners));
+        cr_expect(!uuid_is_borrowed(&owners, &first) && uuid_is_borrowed(&owners, &other));
 }
 
 /* test-gate-files.c reads them. */

@@ -218,20 +218,23 @@ const char *device_obstacle(const PeerDevice *device) {
         return "";
 }
 
-uint32_t peer_own_abilities(const Peer *p) {
-        bool may_switch = p->pacemaker_method != OUTAGE_METHOD_ANY &&
-                          !power_is_rate_limited(peer_state(p), now_boottime()) &&
-                          p->control->turn_usec == p->declaration.declaration.turn_usec;
-        uint32_t flags = 0;
+/* As in its last check, or as it has since the peer was lost. */
+ExpectedReading device_expected_reading(const PeerDevice *device) {
+        const Peer *p = device->peer;
+        const PowerReply *reply = known_reply(device);
+        bool is_read = !peer_backend(p)->off && !peer_state(p)->connected && reply == &device->reply &&
+                       device_state(device)->reading.ticket.began_usec > p->control->up_usec;
+        ExpectedReading expected = { .digest = device_state(device)->verified,
+                .may_power_off = reply->may_power_off && !device_obstacle(device)[0],
+                .is_outlet = reply->is_outlet,
+                .failure = DEVICE_FAILURE_NONE,
+                .probe = is_read ? (ProbeResult) reply->probe : PROBE_SILENT };
 
-        FOR_EACH_PEER_DEVICE(device, p) {
-                if (!device_is_usable(device) || is_held_by_bmc(device))
-                        continue;
-                flags |= VIEW_READS;
-                if (may_switch && known_reply(device)->may_power_off && !device_obstacle(device)[0])
-                        flags |= VIEW_SWITCHES;
-        }
-        return flags;
+        if ((is_read || !device_is_usable(device)) && reply->failure != DEVICE_FAILURE_NONE)
+                expected.failure = (DeviceFailure) reply->failure;
+        else if (!device_is_usable(device))
+                expected.failure = DEVICE_FAILURE_BAD_REPLY;
+        return expected;
 }
 
 size_t peer_device_health(const Peer *p, DeviceHealth ret[static POWER_DEVICES_MAX]) {

@@ -40,8 +40,7 @@ static const char *verdict_to_wait(PowerVerdict verdict) {
         return waits[verdict];
 }
 
-/* NULL for those. */
-static const char *verdict_to_reason(const Peer *p, PowerVerdict verdict) {
+const char *peer_verdict_reason(const Peer *p, PowerVerdict verdict) {
         static const char *const reasons[POWER_GO + 1] = {
                 [POWER_LEFT_TO_PACEMAKER] = "Pacemaker fences the hosts",
                 [POWER_GATE_CLOSED] = "the start gate of this host is closed",
@@ -67,9 +66,16 @@ static const char *verdict_to_reason(const Peer *p, PowerVerdict verdict) {
         return verdict == POWER_NO_DEVICE && has_read ? why_no_device(p) : reasons[verdict];
 }
 
+static bool has_usable_device(const Peer *p) {
+        FOR_EACH_PEER_DEVICE(device, p)
+                if (device_is_usable(device))
+                        return true;
+        return false;
+}
+
 /* Keeps the reason for the health model, and logs each once during a loss. */
 static void record_verdict(Peer *p, PowerVerdict verdict) {
-        const char *reason = verdict_to_reason(p, verdict);
+        const char *reason = peer_verdict_reason(p, verdict);
         PeerControl *c = p->control;
 
         if (verdict == POWER_NOT_LOST)
@@ -80,14 +86,14 @@ static void record_verdict(Peer *p, PowerVerdict verdict) {
                 COPY_STRING(c->reason, reason);
                 c->verdict = verdict;
         }
-        if (!reason || c->logged_verdicts & 1U << verdict || !(peer_own_abilities(p) & VIEW_READS))
+        if (!reason || c->logged_verdicts & 1U << verdict || !has_usable_device(p))
                 return;
         c->logged_verdicts |= 1U << verdict;
         log_notice("Not powering %s off: %s. %s", peer_state(p)->name, reason, peer_backend(p)->remedy);
 }
 
 static void trace_verdict(const Peer *p, PowerVerdict verdict, Trace trace) {
-        const char *reason = verdict_to_reason(p, verdict) ?: verdict_to_wait(verdict);
+        const char *reason = peer_verdict_reason(p, verdict) ?: verdict_to_wait(verdict);
 
         if (reason && trace_has_request(trace))
                 trace_log(trace, "Not powering %s off now: %s.", peer_state(p)->name, reason);
@@ -237,17 +243,12 @@ static bool is_covered(const char *uuid, void *userdata) {
         return peer_down_covers(userdata, uuid);
 }
 
-void peer_update_loss(Peer *p, uint64_t now_usec) {
-        Hosts *hosts = p->hosts;
+PowerConditions peer_power_conditions(const Peer *p) {
+        const Hosts *hosts = p->hosts;
         const Settings *settings = hosts->dispatcher->rules.settings;
-        HostState *h = peer_state(p);
-        bool is_lost = power_peer_is_lost(&hosts->states, h, now_usec);
         bool knows_membership = !hosts->paths->outage || hosts->ring != 0;
-        FenceRequest request = {};
-        PowerOrder order;
-        const PowerConditions conditions = {
-                .is_requested = is_lost && dispatcher_find_waiting(hosts->dispatcher, h->record.node,
-                                                   is_covered, p, &request),
+
+        return (PowerConditions){
                 .transport_is_up = hosts->link && peer_link_is_up(hosts->link) && knows_membership,
                 .lacks_quorum = hosts->paths->outage && !hosts->states.quorate,
                 .pacemaker_fences = p->control->pacemaker_fences,
@@ -256,6 +257,18 @@ void peer_update_loss(Peer *p, uint64_t now_usec) {
                 .isolation_usec = settings->isolation_usec,
                 .kdump_usec = settings->kdump_usec,
         };
+}
+
+void peer_update_loss(Peer *p, uint64_t now_usec) {
+        Hosts *hosts = p->hosts;
+        HostState *h = peer_state(p);
+        PowerConditions conditions = peer_power_conditions(p);
+        FenceRequest request = {};
+        PowerOrder order;
+
+        conditions.is_requested =
+                power_peer_is_lost(&hosts->states, h, now_usec) &&
+                dispatcher_find_waiting(hosts->dispatcher, h->record.node, is_covered, p, &request);
         PowerVerdict verdict = power_decide(&hosts->states, h, &conditions, now_usec, &order);
         const Trace trace = fence_request_trace(&request);
 

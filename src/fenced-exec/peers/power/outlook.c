@@ -1,16 +1,27 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Says what would follow if a host were lost. It must promise only what rules.c would then do. */
+/* Says what would follow if a host were lost, and why. forecast.c has the outcome for this host's devices, and the views for the others'. */
 
 #include "peers/power/private.h"
 
-/* As has_majority() in host-states.c, once this peer is gone. lost: NULL for this host. */
-static bool keeps_majority(const HostStates *s, const HostState *lost) {
-        size_t n = lost ? 1 : 0;
+static PowerForecast forecast_loss(const Peer *p) {
+        ExpectedReading expected[POWER_DEVICES_MAX];
+        bool has_device = false;
 
-        for (size_t i = 0; i < s->n; i++)
-                n += &s->peers[i] != lost && s->peers[i].synced;
-        return s->n == 1 ? n == 1 : 2 * n > s->n + 1;
+        FOR_EACH_PEER_DEVICE(device, p) {
+                expected[device->index] = device_expected_reading(device);
+                has_device = has_device || expected[device->index].digest != 0;
+        }
+        if (!has_device || !p->hosts->power->is_configured)
+                return (PowerForecast){ .verdict = POWER_NO_DEVICE };
+        return power_forecast(
+                &p->hosts->states, peer_state(p), peer_power_conditions(p), expected, now_boottime());
+}
+
+uint32_t peer_own_abilities(const Peer *p) {
+        const PowerForecast forecast = forecast_loss(p);
+
+        return (forecast.counts_off ? VIEW_READS : 0) | (forecast.powers_off ? VIEW_SWITCHES : 0);
 }
 
 /* Without the broker, the remaining hosts cannot tell the loss of a host from their own isolation. */
@@ -20,19 +31,15 @@ static bool has_broker(const Hosts *hosts, const Peer *p) {
         return power_view_flags(&peer_state(p)->power.view, hosts->states.own.node) & VIEW_HAS_BROKER;
 }
 
-/* What keeps any evidence about this host from lasting, or NULL. p: NULL for this host. */
-static const char *find_obstacle(const Hosts *hosts, const Peer *p) {
-        const HostState *h = p ? peer_state(p) : NULL;
-
-        if ((h ? h->record.gate : hosts->states.own.gate) < GATE_QUORUM)
+/* For a host about which no evidence would last. h: NULL for this host. */
+static const char *why_nothing_lasts(const HostStates *s, const HostState *h) {
+        if ((h ? h->record.gate : s->own.gate) < GATE_QUORUM)
                 return "it has no start gate";
-        if (h && host_states_counts_others(&hosts->states, h))
+        if (h && host_states_counts_others(s, h))
                 return "it counts other hosts than this one";
-        if (h && h->awaits_report && !h->connected && h->record.digest != 0)
+        if (h && h->record.digest != 0 && (h->awaits_report || !host_has_current_copy(h)))
                 return "it has not reported since it was last seen running, so it may have lost its start gate";
-        if (has_broker(hosts, p))
-                return "the broker runs on that host; move it to a machine that is not one of the hosts";
-        return keeps_majority(&hosts->states, h) ? NULL : "the remaining hosts would not be a majority";
+        return "the remaining hosts would not be a majority";
 }
 
 /* Evidence from any host's device reaches the others. But only the host that gets a request powers off for it. */
@@ -52,7 +59,6 @@ static uint32_t abilities_for(const Hosts *hosts, const Peer *lost) {
         return (any & VIEW_READS) | (every & VIEW_SWITCHES);
 }
 
-/* It cannot say whether it still hears a lost host. */
 static bool has_older_witness(const Hosts *hosts, const Peer *lost) {
         for (size_t i = 0; i < hosts->n; i++) {
                 const PeerBackend *h = hosts->peers[i]->host;
@@ -75,41 +81,73 @@ static bool pacemaker_may_fence(const Hosts *hosts, const Peer *p) {
 }
 
 static const char *why_only_read(const Hosts *hosts, const Peer *p) {
+        static const char others[] = "not every other host may power it off";
+
         if (pacemaker_may_fence(hosts, p))
                 return "only Pacemaker may power it off";
         if (!p)
-                return "not every other host may power it off";
-        if (p->control->turn_usec != p->declaration.declaration.turn_usec)
-                return "its TurnSec= differs from this host's";
-        if (peer_state(p)->power.off_usec != 0)
-                return "it was powered off in the last ten minutes";
-        if (power_is_rate_limited(peer_state(p), now_boottime()))
-                return "it has powered this host off in the last ten minutes";
-        if (!(peer_own_abilities(p) & VIEW_SWITCHES) && find_device_obstacle(p))
-                return find_device_obstacle(p);
-        return "not every other host may power it off";
+                return others;
+        const PowerForecast forecast = forecast_loss(p);
+        switch (forecast.verdict) {
+        case POWER_NO_DEVICE:
+                return find_device_obstacle(p) ?: others;
+        case POWER_SPENT:
+                return peer_state(p)->power.off_usec != 0
+                               ? "it was powered off in the last ten minutes"
+                               : "it has powered this host off in the last ten minutes";
+        case POWER_TURNS_UNKNOWN:
+                return p->control->turn_usec != p->declaration.declaration.turn_usec
+                               ? "its TurnSec= differs from this host's"
+                               : peer_verdict_reason(p, forecast.verdict);
+        default:
+                return peer_verdict_reason(p, forecast.verdict) ?: others;
+        }
+}
+
+/* The device of a lost host works as far as its checks go, but may have failed since. */
+static const char *find_failure_since_loss(const Peer *p) {
+        FOR_EACH_PEER_DEVICE(device, p)
+                if (device_is_usable(device) &&
+                        device_expected_reading(device).failure != DEVICE_FAILURE_NONE)
+                        return device_error(device);
+        return NULL;
+}
+
+static LossOutlook explain_lack_of_evidence(const Hosts *hosts, const Peer *p, const char *rejection) {
+        const char *why = p ? find_failure_since_loss(p) ?: find_device_obstacle(p) : NULL;
+
+        if (!why && p && p->control->reason[0] && p->control->verdict != POWER_NO_DEVICE)
+                why = p->control->reason;
+        if (!why && has_older_witness(hosts, p))
+                why = "another host runs an older release";
+        if (why || rejection[0])
+                return (LossOutlook){ LOSS_NEEDS_PERSON, why ?: rejection };
+        return (LossOutlook){ LOSS_NEEDS_PERSON, "no other host has a working power device for it",
+                .needs_device = true };
 }
 
 static LossOutlook find_outcome(const Hosts *hosts, const Peer *p) {
-        const char *obstacle = find_obstacle(hosts, p), *rejection = p ? p->rejection : hosts->own_rejection;
-        uint32_t abilities = abilities_for(hosts, p);
+        const char *rejection = p ? p->rejection : hosts->own_rejection;
+        const HostState *h = p ? peer_state(p) : NULL;
 
-        if (obstacle)
-                return (LossOutlook){ LOSS_NEEDS_PERSON, obstacle };
+        if (!power_evidence_would_last(&hosts->states, h))
+                return (LossOutlook){ LOSS_NEEDS_PERSON, why_nothing_lasts(&hosts->states, h) };
+        if (has_broker(hosts, p))
+                return (LossOutlook){ LOSS_NEEDS_PERSON,
+                        "the broker runs on that host; move it to a machine that is not one of the hosts" };
         if (!rejection[0] && pacemaker_may_fence(hosts, p))
                 return (LossOutlook){ LOSS_PACEMAKER, "" };
-        if (!(abilities & VIEW_READS) && p && find_device_obstacle(p))
-                return (LossOutlook){ LOSS_NEEDS_PERSON, find_device_obstacle(p) };
-        if (!(abilities & VIEW_READS))
-                return (LossOutlook){ LOSS_NEEDS_PERSON,
-                        rejection[0] ? rejection : "no other host has a working power device for it",
-                        .needs_device = !rejection[0] };
+        uint32_t abilities = abilities_for(hosts, p);
+        /* The flags of release 0.4.0 ignore the witnesses. */
+        if (!(abilities & VIEW_READS) || has_older_witness(hosts, p))
+                return explain_lack_of_evidence(hosts, p, rejection);
+        /* A request waits for it now. */
         if (p && p->control->reason[0])
                 return (LossOutlook){ p->control->verdict >= POWER_NO_QUORUM ? LOSS_POWER_OFF
                                                                              : LOSS_NEEDS_PERSON,
                         p->control->reason };
-        if (has_older_witness(hosts, p))
-                return (LossOutlook){ LOSS_NEEDS_PERSON, "another host runs an older release" };
+        if (p && !peer_backend(p)->off && peer_power_sign_of_life(p) && !forecast_loss(p).powers_off)
+                return (LossOutlook){ LOSS_NEEDS_PERSON, why_only_read(hosts, p) };
         return abilities & VIEW_SWITCHES ? (LossOutlook){ LOSS_POWER_OFF, "" }
                                          : (LossOutlook){ LOSS_READ, why_only_read(hosts, p) };
 }

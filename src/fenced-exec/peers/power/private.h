@@ -4,7 +4,7 @@
 /* Shared by the files behind control.h. Times are CLOCK_BOOTTIME. */
 
 #include "peers/power/control.h"
-#include "peers/power/rules.h"
+#include "peers/power/forecast.h"
 
 /* A check is CHECKING and then AWAITS_PONG, which proves that the peer was up meanwhile. */
 typedef enum DeviceStep {
@@ -106,13 +106,21 @@ bool device_is_usable(const PeerDevice *device);
 void device_doubt_if_disabled(const PeerDevice *device);
 /* See DeviceHealth. */
 const char *device_obstacle(const PeerDevice *device);
-/* VIEW_READS and VIEW_SWITCHES, for this host's devices. */
-uint32_t peer_own_abilities(const Peer *p);
+ExpectedReading device_expected_reading(const PeerDevice *device);
 size_t peer_device_health(const Peer *p, DeviceHealth ret[static POWER_DEVICES_MAX]);
 
 /* loss.c */
 
+/* All but the request. */
+PowerConditions peer_power_conditions(const Peer *p);
+/* As a clause; NULL if it lasts only a few seconds. */
+const char *peer_verdict_reason(const Peer *p, PowerVerdict verdict);
 void peer_update_loss(Peer *p, uint64_t now_usec);
+
+/* outlook.c */
+
+/* VIEW_READS and VIEW_SWITCHES, for this host's devices. */
+uint32_t peer_own_abilities(const Peer *p);
 
 /* views.c */
 

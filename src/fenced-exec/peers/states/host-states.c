@@ -192,7 +192,7 @@ void host_states_resume_membership(HostState *h) {
 }
 
 /* With two hosts, the only majority that can admit the peer includes this host. */
-static bool has_majority(const HostStates *s) {
+bool host_states_has_majority(const HostStates *s) {
         size_t n = 1;
 
         for (size_t i = 0; i < s->n; i++)
@@ -209,7 +209,8 @@ static bool has_reliable_gate(const HostStates *s, const HostState *h) {
 }
 
 bool host_states_can_last(const HostStates *s, const HostState *h) {
-        return h->record.gate == GATE_QUORUM ? s->quorate : has_reliable_gate(s, h) && has_majority(s);
+        return h->record.gate == GATE_QUORUM ? s->quorate
+                                             : has_reliable_gate(s, h) && host_states_has_majority(s);
 }
 
 bool host_states_is_down(const HostStates *s, const HostState *h, uint64_t now_usec) {

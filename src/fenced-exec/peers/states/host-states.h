@@ -173,6 +173,8 @@ void host_states_withdraw(HostState *h);
 /* Something that may be another machine runs under the peer's node ID. */
 void host_states_doubt(HostState *h);
 
+/* True if this host and the peers that it is in contact with are a majority, or if there are only two hosts. */
+bool host_states_has_majority(const HostStates *s);
 /* True if the peer's gate cannot have opened without our knowledge. */
 bool host_states_can_last(const HostStates *s, const HostState *h);
 bool host_states_is_down(const HostStates *s, const HostState *h, uint64_t now_usec);

@@ -432,7 +432,19 @@ Test(power, a_restart_during_the_loss_keeps_what_is_promised) {
         restart_kvm1(&s);
         loop_until(s.t.event, hosts_loss_outlook(kvm1(&s), 2).n_devices == 1);
         cr_expect_str_eq(hosts_loss_outlook(kvm1(&s), 2).devices[0].agent, "fence_ipmilan");
-        cr_expect_eq(peer_own_abilities(kvm2(&s)), VIEW_READS | VIEW_SWITCHES);
+        loop_until(s.t.event, peer_own_abilities(kvm2(&s)) == (VIEW_READS | VIEW_SWITCHES));
+        fixture_stop(&s.t);
+}
+
+Test(power, a_lost_host_whose_device_falls_silent_needs_a_person_before_any_request) {
+        Site s;
+
+        site_start(&s, true);
+        s.device.failure = DEVICE_FAILURE_SILENT;
+        COPY_STRING(s.device.message, "No BMC answers");
+        lose_kvm2(&s, DEVICE_UNKNOWN, PROBE_SILENT);
+        loop_until(s.t.event, streq(hosts_loss_outlook(kvm1(&s), 2).why, "No BMC answers"));
+        cr_expect_eq(hosts_loss_outlook(kvm1(&s), 2).outcome, LOSS_NEEDS_PERSON);
         fixture_stop(&s.t);
 }
 
