@@ -2,6 +2,8 @@
 
 #include "bus-fixture.h"
 
+#include <sys/wait.h>
+
 static int capture(const struct iovec *fields, int n, void *userdata) {
         Fixture *f = userdata;
         char *line = f->audit[f->n_audit % ELEMENTSOF(f->audit)];
@@ -135,6 +137,10 @@ void fixture_end(Fixture *f) {
         safe_close(f->callbacks);
         safe_close(f->guest);
         safe_close(f->host);
+        /* A worker that is still starting would write to the directory during its removal. */
+        for (uint64_t end_usec = now_monotonic() + USEC_PER_SEC;
+                waitpid(-1, NULL, WNOHANG) >= 0 && now_monotonic() < end_usec;)
+                (void) usleep(1000);
         (void) snprintf(command, sizeof(command), "rm -r %s", f->directory);
         cr_assert_eq(system(command), 0);
         free(f);
