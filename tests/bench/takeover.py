@@ -3,7 +3,8 @@
 
     takeover.py TIMES [--quick] [--json FILE]
 
-A line of TIMES has the case, and the times in microseconds of the fault and of each step, or "-" for a step that did not occur."""
+A line of TIMES has the number of hosts, the case, and the times in microseconds of the fault and of each step, or "-" for a step
+that did not occur."""
 
 import argparse
 import sys
@@ -18,8 +19,10 @@ TOLERANCE = 2   # seconds by which a hang may miss that phase
 
 
 def rows_of(line):
-    case, fault, *times = line.split()
+    n_hosts, case, fault, *times = line.split()
     name, goal, worst = CASES[case]
+    if n_hosts != '2':
+        name = f'{n_hosts} hosts, {name}'
     *steps, takeover = [None if time == '-' else round((int(time) - int(fault)) / 1e6, 1) for time in times]
     if worst and not (steps[1] and steps[1] - steps[0] > worst - TOLERANCE):
         sys.exit(f'{name}: the fault has missed the worst phase of the turns (steps after {steps} s). Repeat the run on an idle machine.')
