@@ -73,6 +73,7 @@ ctl_sources = files(
         'util/options.c',
         'util/output.c',
         'util/removed-keys.c',
+        'util/waiting.c',
         'verbs/check.c',
         'verbs/explain-rules.c',
         'verbs/explain.c',

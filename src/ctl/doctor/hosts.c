@@ -8,6 +8,7 @@
 #include "conf/corosync-conf.h"
 #include "doctor/doctor.h"
 #include "ipc/host-command.h"
+#include "util/waiting.h"
 
 #include <sys/stat.h>
 
@@ -66,6 +67,7 @@ static void check_link_names(Doctor *d) {
 
         if (nodes_read(COROSYNC_CONF, &nodes, NULL, &(ConfError){}) < 0)
                 return;
+        WAITING_FOR(0, "the name server");
         bool knows_own = nodes_find(&nodes, d->health.host) != 0;
         for (const Node *node = nodes.list; knows_own && node < nodes.list + nodes.n; node++)
                 for (size_t i = 0; i < NODE_LINKS_MAX; i++) {
@@ -131,6 +133,7 @@ int doctor_refresh_power(Doctor *d) {
         _cleanup_free_ bool *begun = must(calloc(d->health.n_hosts, sizeof(*begun)));
         const HealthHost *hosts = d->health.hosts;
         bool any = false;
+        Waiting waiting = waiting_begin(CHECK_TIMEOUT_USEC, "the power devices");
 
         for (size_t i = 0; i < d->health.n_hosts; i++)
                 begun[i] = hosts[i].n_devices > 0 && health_host_is_up(&hosts[i]) &&
@@ -138,6 +141,7 @@ int doctor_refresh_power(Doctor *d) {
         for (size_t i = 0; i < d->health.n_hosts; i++)
                 if (begun[i] && request_power_check(d, &hosts[i], 0, deadline_usec))
                         any = true;
+        waiting_done(&waiting);
         if (!any)
                 return 0;
         health_done(&d->health);

@@ -11,6 +11,7 @@
 #include "doctor/doctor.h"
 #include "qemu/domain-files.h"
 #include "util/host-settings.h"
+#include "util/waiting.h"
 
 #include <libvirt/virterror.h>
 #include <limits.h>
@@ -187,6 +188,7 @@ static Answer *ask_within(uint64_t timeout_usec, Question question, const void *
         (void) close(fds[1]);
 
         _cleanup_close_ int fd = fds[0];
+        WAITING_FOR(timeout_usec, "the images of the domains");
         for (uint64_t end = now_monotonic() + timeout_usec, now; (now = now_monotonic()) < end;) {
                 if (poll(&(struct pollfd){ fd, POLLIN }, 1, (int) ((end - now) / USEC_PER_MSEC) + 1) <= 0)
                         continue;

@@ -6,6 +6,7 @@
 #include "basic/text-file.h"
 #include "doctor/doctor.h"
 #include "util/command.h"
+#include "util/waiting.h"
 
 #include <arpa/inet.h>
 #include <glob.h>
@@ -195,6 +196,7 @@ static bool zone_admits(sd_bus *bus, const char *zone, const Port *port) {
 
 static void check_firewalld(Doctor *d, const Port *port) {
         _cleanup_(strv_freep) char **interfaces = select_interfaces(is_guest_bridge);
+        WAITING_FOR(0, "firewalld");
 
         if (!*interfaces)
                 free(TAKE(interfaces, select_interfaces(is_connected)));

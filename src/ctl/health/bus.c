@@ -4,6 +4,7 @@
 
 #include "health/private.h"
 #include "ipc/verdict-protocol.h"
+#include "util/waiting.h"
 
 #include <poll.h>
 
@@ -147,6 +148,8 @@ static bool is_worth_retrying(const HealthStorage *s) {
 
 int health_query(HealthStorage *s, uint64_t timeout_usec) {
         uint64_t deadline_usec = now_monotonic() + timeout_usec, left_usec = timeout_usec;
+        WAITING_FOR(timeout_usec + (s->wants_verdicts ? VERDICT_MARGIN_USEC : 0), "%s",
+                "the executor, its backend and any other hosts");
 
         int r = sd_bus_open_system(&s->bus);
         if (r < 0)

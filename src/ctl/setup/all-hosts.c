@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "basic/log.h"
 #include "health/health.h"
 #include "setup/key-files.h"
 #include "setup/site.h"
 #include "util/host-settings.h"
+#include "util/waiting.h"
 
 typedef struct AllHosts {
         Site site;
@@ -80,7 +82,7 @@ static char *order_hosts(AllHosts *a) {
 }
 
 static char *run_on(const AllHosts *a, SiteHost *h, bool dry_run, Bytes *ret_output, bool *ret_refused) {
-        _cleanup_free_ const char **argv = must(calloc((size_t) a->command->argc + 5, sizeof(*argv)));
+        _cleanup_free_ const char **argv = must(calloc((size_t) a->command->argc + 6, sizeof(*argv)));
         _cleanup_(bytes_done) Bytes key = {};
         size_t n = 0;
 
@@ -89,12 +91,14 @@ static char *run_on(const AllHosts *a, SiteHost *h, bool dry_run, Bytes *ret_out
                 return text_format("Cannot send it %s: %s.", a->command->key, strerror(-r));
         argv[n++] = "env";
         argv[n++] = h->local ? ROLE_VARIABLE "=origin" : ROLE_VARIABLE "=peer";
+        argv[n++] = LOG_LEVEL_VARIABLE "=warning"; /* this process says what it waits for */
         argv[n++] = SBINDIR "/fence-virtctl";
         argv[n++] = a->command->argv[0];
         if (dry_run)
                 argv[n++] = "--dry-run";
         for (int i = 1; i < a->command->argc; i++)
                 argv[n++] = a->command->argv[i];
+        WAITING_FOR(0, "fence-virtctl %s on %s", a->command->argv[0], h->name);
         return site_run_full(h, argv, a->command->key ? key : a->command->input, ret_output, ret_refused);
 }
 

@@ -6,6 +6,7 @@
 #include "channel/socket-access.h"
 #include "util/command.h"
 #include "util/domain-channel.h"
+#include "util/waiting.h"
 
 #include <libvirt/virterror.h>
 #include <poll.h>
@@ -289,6 +290,7 @@ int channel_device_add(Transaction *t, const Domain *d, char *const *bind_direct
         const char *done = NULL;
         DomainChannel c = {};
         bool pending;
+        WAITING_FOR(0, "the channel of %s", d->name);
 
         int r = inspect(t, d, bind_directories, &c);
         if (r >= 0)
@@ -329,6 +331,7 @@ int channel_device_add(Transaction *t, const Domain *d, char *const *bind_direct
 
 int channel_device_remove(Transaction *t, const Domain *d, char *const *bind_directories) {
         DomainChannel c = {};
+        WAITING_FOR(0, "libvirt to remove the channel of %s", d->name);
         int r = inspect(t, d, bind_directories, &c);
 
         if (r >= 0 && c.defined)

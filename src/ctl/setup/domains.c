@@ -5,6 +5,7 @@
 #include "qemu/daemon-uri.h"
 #include "qemu/labels-xml.h"
 #include "util/host-settings.h"
+#include "util/waiting.h"
 
 #include <libvirt/virterror.h>
 
@@ -32,6 +33,7 @@ static int compare_domains(const void *a, const void *b) {
 static char *list_domains(const char *uri, bool read_only, Domains *all) {
         _cleanup_free_ char *read_only_uri = must(daemon_uri_read_only(uri));
         _cleanup_free_ virDomainPtr *handles = NULL;
+        WAITING_FOR(0, "libvirt at %s", uri);
         virConnectPtr connection = read_only ? virConnectOpenReadOnly(read_only_uri) : virConnectOpen(uri);
         int n = connection ? virConnectListAllDomains(connection, &handles, 0) : -1;
         char *error = n < 0 ? must(strdup(virGetLastErrorMessage())) : NULL;

@@ -7,6 +7,7 @@
 #include "health/health.h"
 #include "setup/power-client.h"
 #include "util/host-probe.h"
+#include "util/waiting.h"
 #include "verbs.h"
 
 #include <poll.h>
@@ -51,6 +52,7 @@ static void ask_host(Transaction *t, PowerJob job, char **evidence) {
         _cleanup_(power_conf_freep) PowerConf *conf = NULL;
         int jobs[POWER_DEVICES_MAX] = { -1, -1 };
         bool is_on = false;
+        WAITING_FOR(EVIDENCE_USEC, "a sign that %s is running", job.host);
 
         if (file >= 0)
                 (void) power_conf_read(file, POWER_CONF, &conf, &(ConfError){});

@@ -4,6 +4,7 @@
 #include "basic/file-io.h"
 #include "basic/names.h"
 #include "basic/unix-connect.h"
+#include "util/waiting.h"
 
 #include <poll.h>
 #include <sys/mman.h>
@@ -13,6 +14,8 @@
 enum { COMMAND_SEC = 10, CHECK_SEC = 70, REPLY_MSEC = 240 * 1000, POLL_MSEC = 200 };
 
 static int send_command(Transaction *t, const HostCommand *command, unsigned timeout_sec, HostReply *ret) {
+        WAITING_FOR(timeout_sec * USEC_PER_SEC, "%s",
+                command->verb == HOST_CHECK_POWER ? "the check of the power devices" : EXECUTOR_UNIT);
         int r = host_command(command, timeout_sec, ret);
 
         if (r < 0)
@@ -46,6 +49,7 @@ int power_peer_describe(Transaction *t, const char *name, PeerDescription *ret) 
 
 int power_peer_await(Transaction *t, const char *name, PeerDescription *ret) {
         uint64_t end_usec = now_monotonic() + DECLARATION_USEC;
+        WAITING_FOR(DECLARATION_USEC, "%s to declare its system UUID", name);
 
         do {
                 int r = power_peer_describe(t, name, ret);
@@ -112,6 +116,7 @@ int power_job_send(Transaction *t, const PowerJob *job, const char *candidate) {
 }
 
 int power_job_receive(Transaction *t, int fd, PowerReply *ret) {
+        WAITING_FOR(REPLY_MSEC * USEC_PER_MSEC, "the power device");
         int r = poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, REPLY_MSEC) <= 0
                         ? -ETIMEDOUT
                         : ipc_recv(fd, IPC_POWER_REPLY, ret, sizeof(*ret), 0, NULL);

@@ -3,6 +3,7 @@
 #include "setup/power-test.h"
 #include "basic/log.h"
 #include "gate/gate.h"
+#include "util/waiting.h"
 
 #include <poll.h>
 
@@ -28,6 +29,8 @@ static int refuse_guests(Transaction *t, const char *host, uint32_t node) {
 /* Waits until the peer is connected with a boot ID other than its old one or, without `returns`, is disconnected. */
 static bool await_peer(Transaction *t, const PeerDescription *before, bool returns) {
         uint64_t end_usec = now_monotonic() + (returns ? RETURN_USEC : LOSS_USEC);
+        WAITING_FOR(returns ? RETURN_USEC : LOSS_USEC, "%s to %s", before->job.host,
+                returns ? "boot" : "fall silent");
 
         while (now_monotonic() < end_usec) {
                 PeerDescription now = {};
@@ -86,7 +89,7 @@ static int cycle_power(Transaction *t, const PowerTest *test, PowerReply *ret_of
                         "The device switched off and on again, but %s did not fall silent. It switches another machine, or the host has a second feed. "
                         "Correct its address or plug=; for two outlets of one PDU, write plug=1,2",
                         host);
-        log_notice("%s fell silent, and has power again. Waiting up to 20 minutes for it to boot.", host);
+        log_notice("%s fell silent, and has power again.", host);
         if (!await_peer(t, peer, true))
                 return transaction_fail(t,
                         "%s has not returned from a new boot. Check that the outlet feeds this host rather than a switch, and that its firmware "

@@ -5,6 +5,7 @@
 #include "util/command.h"
 #include "util/group-file.h"
 #include "util/install-file.h"
+#include "util/waiting.h"
 
 #include <fcntl.h>
 #include <stdarg.h>
@@ -47,7 +48,7 @@ int transaction_begin(Transaction *t) {
                                            ": %m. Run: systemd-tmpfiles --create fence-virt.conf");
         if (flock(t->lock, LOCK_EX | LOCK_NB) == 0)
                 return 0;
-        log_notice("Waiting for another fence-virtctl to finish.");
+        WAITING_FOR(0, "another fence-virtctl to finish");
         return flock(t->lock, LOCK_EX) < 0 ? transaction_fail(t, "Cannot lock " GROUP_FILES_DIR ": %m") : 0;
 }
 

@@ -3,6 +3,7 @@
 #include "util/domain-probe.h"
 #include "basic/names.h"
 #include "channel/channels-conf.h"
+#include "util/waiting.h"
 
 #include <libvirt/virterror.h>
 #include <signal.h>
@@ -90,6 +91,7 @@ DomainProbe *domain_probe(uint64_t timeout_usec, bool (*wanted)(const char *uuid
                 die_after(timeout_usec);
                 _exit(probe(p, wanted, userdata) ? EXIT_SUCCESS : EXIT_FAILURE);
         }
+        WAITING_FOR(timeout_usec, "libvirt");
         return pid > 0 && waitpid(pid, &status, 0) == pid && status == 0 ? TAKE(p, NULL) : NULL;
 }
 

@@ -8,6 +8,7 @@
 #include "util/domain-probe.h"
 #include "util/host-map.h"
 #include "util/host-settings.h"
+#include "util/waiting.h"
 #include "verbs.h"
 #include "verbs/explain-rules.h"
 
@@ -119,6 +120,7 @@ static const char *parse_requester(Explanation *e, const char *text) {
 static int call_executor(Explanation *e, const char *requester, const char *target, sd_bus_error *error) {
         _cleanup_(sd_bus_close_unrefp) sd_bus *bus = NULL;
         PolicyDomain *from = &e->judged_requester, *to = &e->judged_target;
+        WAITING_FOR(CALL_TIMEOUT_USEC, EXECUTOR_UNIT);
 
         int r = sd_bus_open_system(&bus);
         if (r < 0)

@@ -9,6 +9,7 @@
 #include "util/domain-probe.h"
 #include "util/host-map.h"
 #include "util/output.h"
+#include "util/waiting.h"
 #include "verbs.h"
 
 #include <ctype.h>
@@ -221,6 +222,7 @@ int verb_history(int argc, char *argv[]) {
                     *host_records = put_array(document, "host_power");
         table_add_row(&listing.table,
                 (const char *const[]){ "TIME", "REQUESTER", "ACTION", "DOMAIN", "TOOK", "RESULT" });
+        Waiting waiting = waiting_begin(0, "the journal");
         while (r >= 0 && (r = history_previous(h, &record)) > 0 &&
                 record.usec >= (uint64_t) a.since * USEC_PER_SEC) {
                 if (streq(record.result, "repeated") || fold_record(&listing, &record))
@@ -235,6 +237,7 @@ int verb_history(int argc, char *argv[]) {
                 else
                         add_row(&listing, &record);
         }
+        waiting_done(&waiting);
         if (r >= 0 && a.json) {
                 put_bool(document, "truncated", more);
                 output_print(document);

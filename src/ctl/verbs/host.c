@@ -7,6 +7,7 @@
 #include "health/health.h"
 #include "ipc/host-command.h"
 #include "protocol/wire.h"
+#include "util/waiting.h"
 #include "verbs.h"
 
 #include <stdio.h>
@@ -101,6 +102,7 @@ static int send_command(const HostCommand *command, bool force, bool json) {
                 return refuse_confirmation(command->name, evidence, json);
         if (json && command->verb == HOST_LIST)
                 return list_as_json();
+        WAITING_FOR(TIMEOUT_SEC * USEC_PER_SEC, EXECUTOR_UNIT);
         int r = host_command(command, has_peer_socket() ? TIMEOUT_SEC : 1, &reply);
         if (r < 0)
                 return report_no_reply(r, json);

@@ -6,6 +6,7 @@
 #include "basic/log.h"
 #include "doctor/doctor.h"
 #include "util/host-map.h"
+#include "util/waiting.h"
 #include "verbs.h"
 #include "verbs/record-verdict.h"
 
@@ -153,6 +154,7 @@ static bool await_fence(const Watch *w, HistoryRecord *record) {
         Problems *checks = &w->doctor->checks;
         const char *name = w->target->name;
         HistoryRecord suspect = {};
+        WAITING_FOR(w->options->timeout_usec, "the cluster to fence %s", name);
         int r;
 
         while ((r = history_next(w->doctor->history, deadline, record)) > 0) {
