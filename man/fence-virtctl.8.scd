@@ -23,6 +23,10 @@ the order of pcmk_host_map, unless it has *--exact*.
 *status*, *explain* and *metrics* need root or the polkit action _org.fencevirt1.explain_. *history* needs read access to the
 system journal. The other commands need root.
 
+A _GROUP_ may be given as the name or path of its file, such as _web.conf_.
+
+A command that waits for more than two seconds says on standard error what it waits for.
+
 Control characters in names are printed as "?". On a terminal, text other than commands is wrapped, and coloured unless
 _$NO\_COLOR_ is set.
 

@@ -432,6 +432,7 @@ int verb_add(int argc, char *argv[]) {
         if (all_hosts && role_of_process() == ROLE_ALONE)
                 return all_hosts_run(&a.m.t, &(RepeatedCommand){ argc, argv });
         _cleanup_free_ char **domains = must(calloc(n, sizeof(*domains)));
+        operands[0] = group_name_of_argument(operands[0]);
         a.options = options;
         a.operands = operands;
         a.domains = domains;

@@ -109,6 +109,7 @@ int verb_remove(int argc, char *argv[]) {
                 return options_usage_error(&syntax);
         if (all_hosts && role_of_process() == ROLE_ALONE)
                 return all_hosts_run(&m.t, &(RepeatedCommand){ argc, argv });
+        operands[0] = group_name_of_argument(operands[0]);
         r = membership_begin(&m, operands[0]);
         return membership_end(&m, r < 0 ? r : remove_from_group(&m, operands, keys));
 }

@@ -162,3 +162,16 @@ static bool lists_action(const GroupFile *g, const char *action) {
 bool group_file_has_only_off(const GroupFile *g) {
         return lists_action(g, "off") && !lists_action(g, "reboot");
 }
+
+char *group_name_of_argument(char *argument) {
+        char *name =
+                argument + (starts_with(argument, GROUP_FILES_DIR "/") ? strlen(GROUP_FILES_DIR "/") : 0);
+        char *suffix = strrchr(name, '.');
+        _cleanup_free_ char *literal = text_format(GROUP_FILES_DIR "/%s.conf", argument);
+
+        /* A group that has such a name stays within reach. */
+        if (!suffix || suffix == name || !streq(suffix, ".conf") || access(literal, F_OK) == 0)
+                return argument;
+        *suffix = '\0';
+        return name;
+}

@@ -38,6 +38,9 @@ typedef struct Identity {
         const char *word; /* the same word always denotes it, even a label */
 } Identity;
 
+/* The group that an argument means, which may be the name or path of its file. Cuts the argument, and returns a part of it. */
+char *group_name_of_argument(char *argument);
+
 /* For a word whose domain is not known. */
 Identity identity_of_word(const char *word);
 

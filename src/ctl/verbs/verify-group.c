@@ -297,7 +297,7 @@ static int parse_arguments(int argc, char *argv[], TestOptions *ret) {
                 return options_error(&syntax, "GROUP is empty.");
         if (n_operands > 1 && !ret->real)
                 return options_error(&syntax, "A domain is only for --real.");
-        ret->group = operands[0];
+        ret->group = group_name_of_argument(operands[0]);
         ret->target = operands[1];
         return OPTIONS_PARSED;
 }
