@@ -16,6 +16,7 @@ ctl_sources = files(
         'health/health.c',
         'health/held.c',
         'health/host-loss.c',
+        'health/host-views.c',
         'health/own-state.c',
         'health/problem-table.c',
         'health/problem.c',

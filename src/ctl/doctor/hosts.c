@@ -7,6 +7,7 @@
 #include "basic/ip-address.h"
 #include "conf/corosync-conf.h"
 #include "doctor/doctor.h"
+#include "health/host-views.h"
 #include "ipc/host-command.h"
 #include "util/waiting.h"
 

@@ -4,6 +4,7 @@
 
 #include "basic/file-io.h"
 #include "doctor/doctor.h"
+#include "health/requesters.h"
 
 #include <glob.h>
 #include <systemd/sd-login.h>

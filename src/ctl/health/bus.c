@@ -2,7 +2,7 @@
 
 /* The client of systemd and of GetHealth. The first calls are asynchronous: sd_bus_call() would wait for a hung bus beyond its timeout. */
 
-#include "health/private.h"
+#include "health/bus.h"
 #include "ipc/verdict-protocol.h"
 #include "util/waiting.h"
 

@@ -2,7 +2,9 @@
 
 /* Finds the problems of the health model: in the replies of systemd and the executor, and among the members and hosts. */
 
-#include "health/private.h"
+#include "health/findings.h"
+#include "health/bus.h"
+#include "health/site.h"
 #include "qemu/domain-lock.h"
 
 /* Members of one kind that get a problem of their own, or are named in a common one. */

@@ -2,8 +2,8 @@
 
 /* The starts that this host holds or has dropped, and the members that it has lost track of. */
 
+#include "health/held.h"
 #include "basic/marker.h"
-#include "health/private.h"
 #include "qemu/domain-files.h"
 #include "qemu/migration-state.h"
 

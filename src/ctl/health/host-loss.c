@@ -2,7 +2,8 @@
 
 /* The problems that would keep the loss of a host from being resolved. */
 
-#include "health/private.h"
+#include "health/host-loss.h"
+#include "health/storage.h"
 
 /* The device of a host that is down may have been unplugged with it. */
 static void add_device_problem(Health *h, const HealthHost *host, const HealthDevice *device) {

@@ -2,12 +2,13 @@
 
 /* The problems of this host's own units and of its place in the cluster, including those that show only after the next restart. */
 
+#include "health/own-state.h"
 #include "agents/power-conf.h"
 #include "basic/file-io.h"
 #include "basic/ip-address.h"
 #include "conf/corosync-conf.h"
 #include "gate/gate.h"
-#include "health/private.h"
+#include "health/bus.h"
 #include "journal/corosync-log.h"
 #include "util/host-probe.h"
 

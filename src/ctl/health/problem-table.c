@@ -6,8 +6,8 @@
  * The commands of a problem may be run without further thought. A cure that stops a guest, asserts that a host has no power, or belongs
  * on another machine is given in words only. */
 
+#include "health/problem-table.h"
 #include "conf/corosync-conf.h"
-#include "health/problem.h"
 #include "journal/history.h"
 #include "qemu/hook-state.h"
 #include "util/group-file.h"

@@ -4,21 +4,8 @@
 /* The results of checks, each with its cause and cure. A check names a row of problem-table.c and gives the arguments for its texts.
  * status, doctor, test and metrics show the results. */
 
+#include "health/problem-table.h"
 #include "util/output.h"
-
-typedef enum Severity { SEVERITY_FAIL = 0, SEVERITY_WARN, SEVERITY_OK } Severity;
-
-/* In the texts, {name} stands for an argument, {name:q} for the same quoted for a shell, and {subject} for the subject. */
-typedef struct ProblemType {
-        const char *key; /* "ID", or "ID/variant", which has the texts of "ID" unless it has its own */
-        Severity severity;
-        const char *summary, *cause, *cure;
-        const char *
-                commands; /* one on each line. Arguments are always quoted, and a line with a NULL argument is left out */
-} ProblemType;
-
-/* NULL if there is no such row. */
-const ProblemType *problem_type_find(const char *key);
 
 typedef struct Problem {
         Severity severity;

@@ -2,7 +2,7 @@
 
 /* Finds the members that have no job, but whose log keeps them from being fenced while libvirt or their storage hangs. */
 
-#include "health/private.h"
+#include "health/quiet.h"
 #include "qemu/activity.h"
 
 /* A domain is a member once for each of its groups. */

@@ -3,8 +3,9 @@
 /* The requesters of each group need a way to a listener. This reads libvirt's status files, which cannot hang. They are readable only by
  * root; what cannot be inspected is assumed to work. */
 
+#include "health/requesters.h"
 #include "channel/channels-conf.h"
-#include "health/private.h"
+#include "health/bus.h"
 #include "qemu/domain-files.h"
 #include "util/domain-channel.h"
 

@@ -3,7 +3,9 @@
 /* One verdict for the site. Each host examines itself, and every host combines the same results by the same rules, so that all print the
  * same first line. docs/peer-protocol.md has the format. */
 
-#include "health/private.h"
+#include "health/site.h"
+#include "health/bus.h"
+#include "health/requesters.h"
 #include "ipc/verdict-protocol.h"
 #include "util/common-settings.h"
 #include "util/removed-keys.h"

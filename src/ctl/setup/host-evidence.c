@@ -4,7 +4,8 @@
 
 #include "agents/power-conf.h"
 #include "basic/file-io.h"
-#include "health/health.h"
+#include "basic/names.h"
+#include "health/own-state.h"
 #include "setup/power-client.h"
 #include "util/host-probe.h"
 #include "util/waiting.h"

@@ -4,7 +4,7 @@
 
 #include "gate/gate.h"
 #include "basic/marker.h"
-#include "health/health.h"
+#include "health/held.h"
 #include "util/command.h"
 #include "verbs.h"
 

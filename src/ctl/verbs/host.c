@@ -5,6 +5,7 @@
 #include "basic/log.h"
 #include "basic/names.h"
 #include "health/health.h"
+#include "health/host-views.h"
 #include "ipc/host-command.h"
 #include "protocol/wire.h"
 #include "util/waiting.h"

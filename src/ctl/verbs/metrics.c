@@ -2,6 +2,7 @@
 
 /* fence-virtctl metrics */
 
+#include "verbs/metrics.h"
 #include "basic/file-io.h"
 #include "basic/log.h"
 #include "basic/text-file.h"

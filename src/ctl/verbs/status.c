@@ -4,6 +4,7 @@
 
 #include "basic/log.h"
 #include "health/health.h"
+#include "health/host-views.h"
 #include "verbs.h"
 
 #include <stdio.h>

@@ -4,7 +4,8 @@
 
 #include "golden.h"
 
-#include "health/private.h"
+#include "health/health.h"
+#include "health/site.h"
 #include "util/common-settings.h"
 
 TestSuite(verdict, .init = scratch_set_up, .fini = scratch_tear_down);

@@ -3,7 +3,10 @@
 #include <criterion/criterion.h>
 
 #include "doctor/doctor.h"
-#include "health/private.h"
+#include "health/findings.h"
+#include "health/host-loss.h"
+#include "health/host-views.h"
+#include "verbs/metrics.h"
 
 #define HOST(n, its_state, outcome, ...)                                                         \
         {                                                                                        \

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "health/private.h"
+#include "health/findings.h"
+#include "health/health.h"
+#include "health/site.h"
 #include "ipc/verdict-protocol.h"
 
 #include <criterion/criterion.h>

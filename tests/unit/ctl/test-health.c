@@ -4,7 +4,10 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
-#include "health/private.h"
+#include "health/findings.h"
+#include "health/health.h"
+#include "health/requesters.h"
+#include "verbs/metrics.h"
 
 Test(health, a_bus_that_never_answers_is_a_problem) {
         struct sockaddr_un sa = { .sun_family = AF_UNIX };

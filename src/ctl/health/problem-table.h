@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+#include "basic/base.h"
+
+typedef enum Severity { SEVERITY_FAIL = 0, SEVERITY_WARN, SEVERITY_OK } Severity;
+
+/* In the texts, {name} stands for an argument, {name:q} for the same quoted for a shell, and {subject} for the subject. */
+typedef struct ProblemType {
+        const char *key; /* "ID", or "ID/variant", which has the texts of "ID" unless it has its own */
+        Severity severity;
+        const char *summary, *cause, *cure;
+        const char *
+                commands; /* one on each line. Arguments are always quoted, and a line with a NULL argument is left out */
+} ProblemType;
+
+/* NULL if there is no such row. */
+const ProblemType *problem_type_find(const char *key);
