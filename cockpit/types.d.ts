@@ -26,6 +26,7 @@ interface Problem {
     commands: string[];
     host?: string | null;
     host_commands?: string[];
+    follows_from?: number | null;
 }
 
 interface PowerDevice {

@@ -46,11 +46,15 @@ const notice = (severity, title, ...details) => element("div", { class: `alert $
 const card = (title, action, ...body) => element("section", { class: "card", "aria-label": title },
     element("div", { class: "card-header" }, element("h2", {}, title), action), ...body);
 
+/** @type {(problem: Problem) => string} */
+const problemTitle = ({ summary, host }) => host && !summary.endsWith(` ${host}`) ? `${summary} (reported by ${host})` : summary;
+
 /**
  * @param {Problem} problem
+ * @param {Problem[]} effects
  * @returns {HTMLElement}
  */
-function problemView(problem) {
+function problemView(problem, effects) {
     const details = element("dl", {});
     const commands = [...problem.commands, ...problem.host_commands || []];
 
@@ -59,13 +63,16 @@ function problemView(problem) {
     if (problem.cure || commands.length > 0)
         details.append(element("dt", {}, "Cure"), element("dd", { class: "cure" }, problem.cure,
             commands.length > 0 ? element("pre", {}, commands.join("\n")) : null));
+    for (const effect of effects)
+        details.append(element("dt", {}, "Effect"), element("dd", { class: "effect" }, problemTitle(effect)));
     return element("div", { class: "problem" },
-        element("h3", {}, label(problem.severity === "fail" ? "failure" : "warning", problem.severity),
-            problem.host ? `${problem.summary} (reported by ${problem.host})` : problem.summary), details);
+        element("h3", {}, label(problem.severity === "fail" ? "failure" : "warning", problem.severity), problemTitle(problem)), details);
 }
 
 /** @type {(problems: Problem[]) => HTMLElement[]} */
-const problemViews = problems => ["fail", "warn"].flatMap(severity => problems.filter(problem => problem.severity === severity)).map(problemView);
+const problemViews = problems => ["fail", "warn"]
+    .flatMap(severity => problems.filter(problem => problem.severity === severity && typeof problem.follows_from !== "number"))
+    .map(root => problemView(root, problems.filter(problem => problem.follows_from === problems.indexOf(root))));
 
 /**
  * @param {Outcome<Status>} status

@@ -177,6 +177,10 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	For a problem of another host, whose *id* is _on-other-host_: that host, the ID that the problem has there, and the lines
 	to run there. Null and empty for a problem of this host.
 
+*follows_from*
+	The index, in the same array, of the problem that causes this one; null for such a root. Cure the roots first. The text output
+	and Cockpit show the others only as effects.
+
 ## Reported by status, doctor and test
 
 *executor-not-running*, *executor-not-answering*

@@ -51,7 +51,9 @@ _executor_ has the keys _status_ (the unit's status line), _backend_, _host_ (it
 empty). With peers, it also has _hosts.N.if_lost_, _.reason_, _.needs_device_ (the remedy is a power device),
 _.switching_ and _.switch_error_ (of its last attempt), and for each power device _hosts.N.devices.M.agent_, _.state_,
 _.may_power_off_, _.tested_, _.needs_test_ and _.reason_. N is 0 for this host, and counts _peers_
-from 1; M counts from 0. The values are those of *fence-virtctl-json*(5), with _yes_ and _no_ for booleans.
+from 1; M counts from 0. The values are those of *fence-virtctl-json*(5), with _yes_ and _no_ for booleans. _hosts.N.silence_ says
+what is known about a peer if it does not answer: _wrong-key_, _own-transport_ (this host is not in the cluster), _connected_,
+_no-executor_ (corosync connects it), _answers_ (the probe), _has-power_, _unlisted_ or _silent_.
 
 _peers_ has the name and state of each. _groups_ has the name of each, whether _Sources=_ has a key or an address, and whether
 it has a UUID or CID.

@@ -28,7 +28,7 @@ static const Verb verbs[] = {
         { "history", "[DOMAIN]", "Show who fenced whom", verb_history },
         { "key", "VERB [NAME]", "Manage the keys: list, new, rotate, remove", verb_key },
         { "check", "", "Check the configuration in " CONFDIR, verb_check },
-        { "host", "[NAME VERB]", "List the other hosts, or mark one: off (no power), unknown, forget",
+        { "host", "[NAME VERB]", "List the other hosts, or mark one: confirm-off, unknown, forget",
                 verb_host },
         { "gate", "[VERB [DOMAIN]]", "List the held starts, or decide: boot, resume, cancel, open",
                 verb_gate },

@@ -117,7 +117,7 @@ static bool wait_until_evacuated(Scan *s, Systemd *systemd, bool shutdown) {
 
 static int refuse(const char *why) {
         log_notice(
-                "Not announcing maintenance: %s. Once this host is powered off, run on another host: fence-virtctl host NAME off",
+                "Not announcing maintenance: %s. Once this host is powered off, confirm that on another host, with the command that fence-virtctl prints there.",
                 why);
         return 0;
 }

@@ -24,8 +24,7 @@ static bool hand_over(void) {
 
 static int open_by_override(const Gate *gate) {
         if (gate && !gate_is_open()) {
-                log_warning(
-                        "Opening the start gate by override. If another host treats this one as down, run there now: fence-virtctl host NAME unknown");
+                log_warning("Opening the start gate by override. " GATE_WITHDRAW_HINT);
                 int r = gate_open(true);
                 if (r < 0)
                         return r;
@@ -63,7 +62,7 @@ static int announce(const Gate *gate) {
         if (!gate || gate_is_open())
                 return 0;
         log_notice(
-                "Waiting for the other hosts to acknowledge this one before fenceable domains start; see fence-virtctl host. " GATE_OVERRIDE_HINT);
+                "Waiting for the other hosts to acknowledge this one before fenceable domains start. For details, run: fence-virtctl");
         return gate_doubt_images();
 }
 

@@ -287,7 +287,7 @@ bool power_agents_check(const FenceDevices *d, const char *node, char ret[static
         ret[0] = '\0';
         if (!check_levels(d, node, ret, &needs_sbd) && !check_devices(d, node, ret, &needs_sbd) &&
                 !has_watchdog(d))
-                (void) snprintf(ret, REJECTION_SIZE, "no fence device is configured for it");
+                (void) snprintf(ret, REJECTION_SIZE, "Pacemaker has no fence device for it");
         check_registered(d, ret);
         return needs_sbd;
 }

@@ -41,7 +41,7 @@ static const char *check_absent(
         if (h->off || *state == SBD_LOST_RUNNING)
                 return NULL;
         if (*state != SBD_RUNNING && *state != SBD_MISSED_ONCE)
-                return "it depends on sbd, which was not seen running there; start the cluster on it, or if it is off run fence-virtctl host NAME off";
+                return "it depends on sbd, which was not seen running there; start the cluster on it, or if it is off, use confirm-off of fence-virtctl host";
         if (status->failed) {
                 *state = SBD_LOST_RUNNING;
                 return NULL;
@@ -49,7 +49,7 @@ static const char *check_absent(
         /* While Pacemaker shows it online, no fence counts yet. */
         if (status->online || was_fenced_promptly(h, &status->fence, now_usec))
                 return NULL;
-        return "it depends on sbd, which stops with the cluster; start the cluster on it, or if it is off run fence-virtctl host NAME off";
+        return "it depends on sbd, which stops with the cluster; start the cluster on it, or if it is off, use confirm-off of fence-virtctl host";
 }
 
 bool sbd_check(SbdEvidence *e, const FenceHistory *history, NodeStatus *status, uint64_t now_usec) {

@@ -119,10 +119,11 @@ static bool refuse_closed(bool held) {
 
         if (text_file_read(GATE_DIR "/" GATE_REASON, &reason) >= 0)
                 utf8_make_printable(reason, strlen(reason));
-        (void) fprintf(stderr, "fence-virt: the start gate is closed: %.500s. %s" GATE_OVERRIDE_HINT "\n",
-                reason ? reason
-                       : "waiting for " EXECUTOR_UNIT " to contact the other hosts; see fence-virtctl",
-                held ? "The domain will be started when the gate opens. " : "");
+        (void) fprintf(stderr, "fence-virt: the start gate is closed%s: %.500s\n",
+                held ? ", and the domain will be started when it opens" : "",
+                reason
+                        ?: "waiting for " EXECUTOR_UNIT
+                           " to contact the other hosts. For the cure, run: fence-virtctl");
         return false;
 }
 

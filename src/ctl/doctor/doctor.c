@@ -4,6 +4,8 @@
 
 #include "doctor/doctor.h"
 #include "basic/log.h"
+#include "health/causes.h"
+#include "health/libvirt-units.h"
 #include "verbs.h"
 
 #include <stdio.h>
@@ -49,8 +51,8 @@ void doctor_add_health_problems(Doctor *d) {
                         doctor_amend_absent_member(d, p);
                 else if (streq(p->id, "key-missing"))
                         doctor_amend_missing_key(d, p);
-                else if (streq(p->id, "backend-unreachable") || streq(p->id, "backend-timeout"))
-                        doctor_amend_unreachable(d, p);
+                else if (streq(p->id, "backend-timeout"))
+                        health_name_libvirt_units(&d->health, p);
                 /* It does not keep the members of a group from fencing each other, so test goes on. */
                 else if (streq(p->id, "power-device-disabled") && !d->group)
                         p->severity = SEVERITY_FAIL;
@@ -100,11 +102,11 @@ int doctor_load_error(bool json, int error) {
 }
 
 void doctor_print(const Problems *checks) {
-        size_t n_failures = problems_count(checks, SEVERITY_FAIL),
-               n_warnings = problems_count(checks, SEVERITY_WARN);
+        size_t n_failures = problems_count_roots(checks, SEVERITY_FAIL),
+               n_warnings = problems_count_roots(checks, SEVERITY_WARN);
 
         for (size_t i = 0; i < checks->n; i++)
-                problem_print(checks->list[i]);
+                problem_print(checks->list[i], checks);
         output_line("%zu failure%s, %zu warning%s", n_failures, n_failures == 1 ? "" : "s", n_warnings,
                 n_warnings == 1 ? "" : "s");
 }
@@ -136,6 +138,7 @@ int verb_doctor(int argc, char *argv[]) {
         if (r < 0)
                 return doctor_load_error(json, r);
         doctor_examine(&d);
+        problems_relate(&d.checks, d.health.host);
 
         bool ok = problems_count(&d.checks, SEVERITY_FAIL) == 0;
         if (json) {

@@ -55,7 +55,6 @@ void doctor_check_activity(Doctor *d);
 /* These add a more precise cause or cure to such a copy, if they find one. */
 void doctor_amend_absent_member(const Doctor *d, Problem *p);
 void doctor_amend_missing_key(const Doctor *d, Problem *p);
-void doctor_amend_unreachable(const Doctor *d, Problem *p);
 
 /* Has the power devices checked now, and loads the health model again. Errors as health_load(). */
 int doctor_refresh_power(Doctor *d);

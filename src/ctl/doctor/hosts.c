@@ -16,6 +16,8 @@
 #define CLUSTER_UNIT "fence-virt-cluster.socket"
 #define AMQP_UNIT    "fence-virt-amqp.socket"
 
+enum { ADDRESSES_MAX = 16 };
+
 #define RESOLVE_USEC (3 * USEC_PER_SEC)
 /* For all hosts together. */
 #define CHECK_TIMEOUT_USEC (POWER_READ_USEC + 5 * USEC_PER_SEC)
@@ -46,12 +48,17 @@ static void check_transport(Doctor *d, const char *unit) {
 }
 
 /* Why corosync cannot use this name here, or NULL. */
-static const char *check_link_name(const char *name, bool is_own) {
-        Address found;
+static const char *check_link_name(const Nodes *nodes, const char *name, bool is_own) {
+        Address all[ADDRESSES_MAX], found = {};
 
         if (address_parse(name, &found))
                 return NULL;
-        if (address_resolve(name, now_monotonic() + RESOLVE_USEC, &found, 1) == 0)
+        size_t n = address_resolve(name, now_monotonic() + RESOLVE_USEC, all, ADDRESSES_MAX);
+        for (size_t i = 0; i < n && i < ADDRESSES_MAX; i++)
+                if (nodes_rank_family(nodes, all[i].any.sa_family) >
+                        nodes_rank_family(nodes, found.any.sa_family))
+                        found = all[i];
+        if (found.any.sa_family == AF_UNSPEC)
                 return "it does not resolve";
         if (found.any.sa_family == AF_INET
                         ? ntohl(found.ipv4.sin_addr.s_addr) >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET
@@ -73,7 +80,7 @@ static void check_link_names(Doctor *d) {
         for (const Node *node = nodes.list; knows_own && node < nodes.list + nodes.n; node++)
                 for (size_t i = 0; i < NODE_LINKS_MAX; i++) {
                         const char *name = node->addresses[i],
-                                   *reason = *name ? check_link_name(name,
+                                   *reason = *name ? check_link_name(&nodes, name,
                                                              node->id == nodes_find(&nodes, d->health.host))
                                                    : NULL;
 

@@ -101,6 +101,16 @@ static bool libvirt_waits_for_hook(void) {
         return qemu_hook_runs(&any, HOOKS_ALL);
 }
 
+static const char *peer_variant(const Health *h, const char *name) {
+        for (const HealthHost *host = h->hosts + 1; host < h->hosts + h->n_hosts; host++) {
+                if (streq(host->name, name) && health_host_is_up(host))
+                        return "backend";
+                if (streq(host->name, name) && streq(host->silence, "no-executor"))
+                        return "no-executor";
+        }
+        return streq(h->backend, "amqp") ? broker_variant(h) : "";
+}
+
 /* If the table has no such variant, the row of the ID applies. */
 static const char *finding_variant(const Health *h, const Finding *finding) {
         if (streq(finding->id, "keys-differ") && streq(finding->hint, "missing") &&
@@ -123,16 +133,16 @@ static const char *finding_variant(const Health *h, const Finding *finding) {
         if (streq(finding->id, "backend-read-only") && strstr(finding->subject, ":///") &&
                 !health_has_active_unit(h->storage, "fence-virt-change.socket"))
                 return "socket";
-        if (streq(finding->id, "peer-unreachable") && streq(h->backend, "amqp"))
-                return broker_variant(h);
+        if (streq(finding->id, "peer-unreachable") && h->n_hosts > 1)
+                return peer_variant(h, finding->subject);
         return "";
 }
 
 void health_add_finding(Health *h, const Finding *finding) {
         _cleanup_free_ char *key = text_format("%s/%s", finding->id, finding_variant(h, finding));
 
-        problem_add(&h->problems, key, finding->subject, "id", finding->id, "detail", finding->detail,
-                "hint", finding->hint, "backend", h->backend);
+        problem_add(&h->problems, problem_type_find(key) ? key : finding->id, finding->subject, "id",
+                finding->id, "detail", finding->detail, "hint", finding->hint, "backend", h->backend);
 }
 
 /* Why a member cannot be fenced. */
@@ -258,7 +268,7 @@ static void add_member_problem(
         const char *outcome = member->fenceable == HEALTH_YES ? "confirmed off after a crash" : "fenced";
 
         Problem *p = problem_add(&h->problems, cause->problem, member->name, "member", shown, "outcome",
-                outcome, "reason", member->reason);
+                outcome, "reason", member->reason, "detail", member->detail);
         p->severity = severity;
 }
 

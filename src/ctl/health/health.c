@@ -5,9 +5,12 @@
 #include "health/health.h"
 #include "basic/log.h"
 #include "conf/conf.h"
+#include "health/causes.h"
 #include "health/findings.h"
 #include "health/held.h"
 #include "health/host-loss.h"
+#include "health/libvirt-units.h"
+#include "health/lost-hosts.h"
 #include "health/own-state.h"
 #include "health/quiet.h"
 #include "health/requesters.h"
@@ -40,6 +43,7 @@ static void read_outlook(Health *h, size_t number) {
         _cleanup_free_ char *prefix = text_format("hosts.%zu.", number);
         HealthHost *host = &h->hosts[number];
 
+        host->silence = find_property(h, prefix, "silence");
         host->if_lost = find_property(h, prefix, "if_lost");
         host->why = find_property(h, prefix, "reason");
         host->needs_device = streq(find_property(h, prefix, "needs_device"), "yes");
@@ -82,6 +86,7 @@ static int read_peer(Health *h, sd_bus_message *m) {
         if (r > 0) {
                 h->hosts = must(array_grow(h->hosts, h->n_hosts, sizeof(host)));
                 h->hosts[h->n_hosts++] = host;
+                read_outlook(h, h->n_hosts - 1); /* the findings need it */
         }
         return r;
 }
@@ -216,11 +221,18 @@ static char *count_guests(const Health *h) {
 static void summarize(Health *h) {
         const Problem *first = NULL;
 
+        problems_relate(&h->problems, h->host);
         for (size_t i = 0; i < h->problems.n && !first; i++)
-                if (h->problems.list[i]->severity == SEVERITY_FAIL)
+                if (h->problems.list[i]->severity == SEVERITY_FAIL && !h->problems.list[i]->root)
                         first = h->problems.list[i];
         h->ready = !first;
         h->summary = first ? text_format(STATUS_NOT_READY "%s", first->summary) : count_guests(h);
+}
+
+static void name_libvirt_units(Health *h) {
+        for (size_t i = 0; i < h->problems.n; i++)
+                if (streq(h->problems.list[i]->key, "backend-unreachable"))
+                        health_name_libvirt_units(h, h->problems.list[i]);
 }
 
 static void read_verdicts(Health *h, sd_bus_message *m) {
@@ -267,8 +279,8 @@ static int load_model(uint64_t timeout_usec, HealthScope scope, Health *ret) {
                 health_add_executor_problem(&h, bus_error);
         h.gate = find_property(&h, "", "gate");
         h.hosts[0] = (HealthHost){ h.host, h.executor_answered ? "up" : "unresponsive", true };
-        for (size_t i = 0; i < h.n_hosts; i++)
-                read_outlook(&h, i);
+        read_outlook(&h, 0);
+        name_libvirt_units(&h);
         sort_members(&h);
         if (scope >= SCOPE_HOST) {
                 health_add_own_state(&h);
@@ -285,12 +297,14 @@ static int load_model(uint64_t timeout_usec, HealthScope scope, Health *ret) {
         health_add_host_problems(&h);
         health_add_held_starts(&h);
         health_reduce_to_removal(&h);
+        if (scope == SCOPE_SITE)
+                health_probe_lost_hosts(&h);
         summarize(&h);
         h.hosts[0].ready = h.ready ? HEALTH_YES : HEALTH_NO;
         if (scope == SCOPE_SITE && h.n_hosts > 1) {
                 health_combine_site(&h);
                 set_reasons(&h);
-                health_probe_lost_hosts(&h);
+                problems_relate(&h.problems, h.host);
         }
         *ret = TAKE(h, (Health){});
         return 0;

@@ -86,8 +86,8 @@ static void add_loss_problem(Health *h, const HealthHost *first) {
                 alone = false;
         }
         problem_add(&h->problems, first->needs_device ? "loss-needs-person/no-device" : "loss-needs-person",
-                alone ? first->name : "", "hosts", names, "reason", first->why, "host",
-                alone ? first->name : "NAME", "whose", alone ? "its" : "that host's");
+                alone ? first->name : "", "hosts", names, "reason", first->why, "host", first->name,
+                "others", alone ? "" : ", and likewise for each of the others");
 }
 
 void health_add_host_problems(Health *h) {

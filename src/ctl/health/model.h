@@ -63,6 +63,8 @@ typedef struct HealthHost {
         const char *switching; /* "off" or "on" while this host repeats that command; else "" */
         const char *switch_error; /* of its last attempt, or "" */
         HealthAnswer ready; /* by its own examination */
+        const char *
+                silence; /* what the executor knows about it if it does not answer, as in org.fencevirt1(5) */
 } HealthHost;
 
 #define COROSYNC_UNIT "corosync.service"
@@ -121,6 +123,18 @@ static inline size_t health_count_hosts_up(const Health *h) {
 
         for (size_t i = 0; i < h->n_hosts; i++)
                 n += health_host_is_up(&h->hosts[i]);
+        return n;
+}
+
+static inline bool health_host_is_lost(const HealthHost *host) {
+        return !host->local && streq(host->state, "unresponsive");
+}
+
+static inline size_t health_count_unresponsive(const Health *h) {
+        size_t n = 0;
+
+        for (size_t i = 0; i < h->n_hosts; i++)
+                n += health_host_is_lost(&h->hosts[i]);
         return n;
 }
 

@@ -9,5 +9,3 @@ void health_reduce_to_removal(Health *h);
 
 /* True if corosync was stopped on this host, which has closed its gate for that. */
 bool health_has_left_cluster(void);
-/* Replaces the advice to confirm a host as off where that host still answers. */
-void health_probe_lost_hosts(Health *h);

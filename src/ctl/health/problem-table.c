@@ -4,7 +4,8 @@
  * problem_amend(), and its severity is not used.
  *
  * The commands of a problem may be run without further thought. A cure that stops a guest, asserts that a host has no power, or belongs
- * on another machine is given in words only. */
+ * on another machine is given in words: at most three sentences, the last of which ends with its command. causes.c says which
+ * problems follow from which. */
 
 #include "health/problem-table.h"
 #include "conf/corosync-conf.h"
@@ -130,7 +131,7 @@ static const ProblemType types[] = {
                 "Members=metadata: may miss this domain, and any Never=metadata: protects it",
                 "correct its labels; see METADATA in fence-virt-groups(5)" },
         { "backend-unreachable", FAIL, "{subject}: {detail}", "{detail}",
-                "start or restart libvirt's daemon; fence-virtctl doctor names the unit" },
+                "start or restart libvirt's daemon on the machine of that URI" },
         { "backend-unreachable/hook", FAIL,
                 .cause = "libvirt waits for one of its hooks, and lists no domain meanwhile. The other running guests can still be fenced",
                 .cure = "find the hook with pgrep -af libvirt/hooks, and end what it waits for" },
@@ -167,13 +168,28 @@ static const ProblemType types[] = {
                         ", and the firewall of its host" },
         { "peer-unreachable/broker-permission", FAIL,
                 .cure = "give the user its permissions on the broker, as in fenced-amqp(8)" },
-        { "any/peer-running", FAIL,
-                .cure = "{host} seems to be running: {evidence}. Run fence-virtctl there, or power it off" },
-        { "any/own-carrier", FAIL, .cure = "first restore the carrier of {interface} on this host" },
+        { "peer-unreachable/backend", FAIL, "{subject} cannot list its domains", "{detail}",
+                "on {subject}, run: fence-virtctl doctor" },
+        { "peer-unreachable/no-executor", FAIL, .cause = "corosync connects {subject}, but fence-virt is not running there" },
+        { "peer-unreachable/running", FAIL, .cause = "{subject} is running, since {evidence}",
+                .cure = "on {subject}, run: fence-virtctl" },
+        { "peer-unreachable/no-corosync", FAIL,
+                .cause = "{subject} is running, since {evidence}, but nothing from its corosync arrives at UDP port {port}",
+                .cure = "if corosync runs there, look for a firewall between the hosts. Otherwise, on {subject}, run: systemctl start corosync" },
+        { "peer-unreachable/one-way", FAIL,
+                .cause = "its corosync reaches {host}, but does not join. Its firewall may drop UDP port {port}, or it has another " COROSYNC_KEY,
+                .cure = "on {subject}, run: fence-virtctl" },
+        { "peer-unreachable/blocked", FAIL, .cause = "the firewall of {host} drops what its corosync sends",
+                .cure = "on {host}, accept UDP port {port}" },
+        { "firewall-blocks/corosync", FAIL, "corosync's port {port}/udp is closed on {subject}",
+                "the packets of {peer} arrive, but the firewall drops them",
+                "accept the port, also in the rules that are loaded at boot",
+                "firewall-cmd --zone={zone} --add-port={port}/udp\nfirewall-cmd --permanent --zone={zone} --add-port={port}/udp\n"
+                "{ufw} allow {port}/udp\n{iptables} -I INPUT -p udp --dport {port} -j ACCEPT" },
         { "peer-down", WARN, "{subject} is down, and its guests count as off", "{detail}",
                 "start the host again; it rejoins by itself" },
         { "peer-warning", WARN, "a failure of {subject} may need a manual confirmation", "{detail}",
-                "remove that cause, or be prepared to run: fence-virtctl host NAME off" },
+                "remove that cause. Until then, if {subject} has lost its power, run: fence-virtctl host {subject:q} confirm-off" },
         { "groups-differ", FAIL, "group {detail} is missing on {subject}",
                 "the host of the requester and the host of the target must both allow a request",
                 "make " GROUP_FILES_DIR "/{detail}.conf the same on both hosts, then reload on both" },
@@ -209,7 +225,6 @@ static const ProblemType types[] = {
         { "gate-closed", FAIL, "the start gate is closed, so fenced guests cannot be started here",
                 "{detail}",
                 "it opens when the other hosts answer or are down; see fence-virtctl host and fenced-gate(8)" },
-        { "gate-closed/peer-running", FAIL, .cause = "it waits for {host}, which seems to be running: {evidence}" },
         { "start-held", WARN, "the {start} of {subject} is held", "{reason}",
                 "it is started once nothing prevents that. To leave it off, run: fence-virtctl gate cancel {domain:q}" },
         { "starter-inactive", WARN, "guests do not come back from a reboot, and cannot be switched on",
@@ -225,7 +240,7 @@ static const ProblemType types[] = {
                 "shut {subject} down and start it. If virtlogd has removed the log, set max_age_days = 0 in virtlogd.conf" },
         { "needs-libvirt/paused", WARN,
                 .cause = "it is paused or suspended, and a migration has begun since its start. Only libvirt can tell whether that has succeeded",
-                .cure = "if it runs on no other host, let it continue with virsh resume or virsh dompmwakeup" },
+                .cure = "if it runs on no other host, run: virsh resume {subject:q} || virsh dompmwakeup {subject:q}" },
         { "states-not-saved", WARN, "the host states cannot be written to disk",
                 STATE_DIR " is full, read-only or stalled; see journalctl -u " EXECUTOR_UNIT,
                 "make it writable, or repair its storage" },
@@ -273,18 +288,20 @@ static const ProblemType types[] = {
                 .commands = "systemctl enable {subject}" },
         { "corosync-not-loaded", WARN, "corosync has not loaded {subject}",
                 "the file has changed since. The first host that restarts corosync would use it, and may lose the others",
-                "once the file is the same on all hosts, run: corosync-cfgtool -R. If corosync refuses it, journalctl -t corosync says why; correct the file, or put the old one back" },
+                "make the file the same on all hosts. If corosync has refused it, journalctl -t corosync says why. Then run: corosync-cfgtool -R" },
         { "corosync-not-loaded/restart", WARN,
                 .cause = "it changes a setting that a reload cannot. The first host that restarts corosync would use it, and may lose the others",
-                .cure = "journalctl -t corosync names the setting. Put it back on all hosts, and run: corosync-cfgtool -R. Or shut down the members, and restart corosync on all hosts" },
+                .cure = "journalctl -t corosync names the setting. To keep it, shut down the members, and restart corosync on all hosts. Otherwise put it back on all hosts, and run: corosync-cfgtool -R" },
         { "host-isolated", FAIL, "{subject} is cut off from the other hosts",
                 "none of the {count} answers. After the loss of any host, that lasts until corosync has formed a new membership. Otherwise the fault is probably here",
-                "try again in 30 seconds. If it stays, check the network and the firewall of this host, and see journalctl -t corosync" },
+                "try again in 30 seconds. If it stays, check the network of this host, and see journalctl -t corosync" },
         { "host-isolated/carrier", FAIL, .cause = "{interface} has no carrier",
                 .cure = "check its cable, and the switch or host at the other end" },
+        { "host-isolated/carrier-of-pair", FAIL, .cause = "{interface} has no carrier",
+                .cure = "check its cable, and the switch or host at the other end. Only if that is {peer}, and it has lost its power, run: fence-virtctl host {peer:q} confirm-off" },
         { "host-removed", FAIL, "{subject} was removed from its cluster",
                 "its start gate stays closed, because the guests that it defines may run on the other hosts",
-                "add it again with fence-virtctl connect. To use it on its own, undefine the cluster's guests here, then run: systemctl disable --now fence-virt-cluster.socket" },
+                "to add it again, run fence-virtctl connect with all hosts. To use it on its own, undefine the cluster's guests here, then run: systemctl disable --now fence-virt-cluster.socket" },
         { "socket-not-enabled", WARN, "{subject} will not listen after a reboot",
                 "it was started, possibly through its service, but is not enabled",
                 .commands = "systemctl enable {subject}" },
@@ -293,7 +310,7 @@ static const ProblemType types[] = {
         { "host-not-checked", FAIL, "{subject} was not checked", "it has not finished examining itself in time",
                 "wait longer: fence-virtctl status --timeout=30" },
         { "host-not-checked/failed", FAIL, .cause = "its executor could not run fence-virt-verdict@.service",
-                .cure = "on {subject}, see journalctl -u 'fence-virt-verdict*', and run: systemctl unmask fence-virt-verdict.socket && systemctl restart fence-virt-verdict.socket" },
+                .cure = "journalctl -u 'fence-virt-verdict*' there says why. On {subject}, run: systemctl unmask fence-virt-verdict.socket && systemctl restart fence-virt-verdict.socket" },
         { "host-not-checked/no-reply", FAIL, .cause = "the executor of this host has not asked it",
                 .cure = "try again" },
         { "host-not-checked/older", WARN, "the listeners, channels and settings of {subject} were not checked",
@@ -333,9 +350,9 @@ static const ProblemType types[] = {
         { "member-state-unknown/migrated-away", FAIL,
                 .cure = "migrate it back, or connect its host. If it runs nowhere, remove its migration marker; see fence-virt-hook(8)" },
         { "member-migrating", FAIL, MEMBER_TEXTS,
-                "wait for the migration to end. If it has failed, check the other host, and destroy the instance that you do not want. If the one here is left, run virsh suspend and virsh resume on it, or shut it down and start it" },
+                "wait for the migration to end. If it has failed, check the other host, and destroy the instance that you do not want. If the one here is left, run: virsh suspend {subject:q} && virsh resume {subject:q}" },
         { "member-ungated", FAIL, MEMBER_TEXTS,
-                "make sure that the host is powered off, then confirm it: fence-virtctl host NAME off" },
+                "let {detail} rejoin. Or make sure that it is powered off, and run: fence-virtctl host {detail:q} confirm-off" },
         { "member-unreachable", FAIL,
                 "these members depend on a backend or host that does not answer: {members}",
                 "{member}: {reason}", "see the problem of that backend or host" },
@@ -364,9 +381,9 @@ static const ProblemType types[] = {
         { "loss-needs-person", WARN,
                 "the loss of {hosts} needs a person: the guests there cannot be fenced until it is confirmed",
                 "{reason}",
-                "remove that cause, or be prepared to run on another host: fence-virtctl host {host:q} off" },
+                "remove that cause. Until then, confirm such a loss on another host, as in: fence-virtctl host {host:q} confirm-off" },
         { "loss-needs-person/no-device", WARN,
-                .cure = "on every other host, set up or repair {whose} BMC as in fenced-power(8): fence-virtctl host {host:q} power --may-power-off fence_ipmilan ip=ADDRESS username=USER lanplus=1" },
+                .cure = "enter the address and user of the BMC of {host}{others}; see fenced-power(8). Run: fence-virtctl host {host:q} power --all-hosts --may-power-off fence_ipmilan ip=ADDRESS username=USER lanplus=1" },
 
         /* doctor/configuration.c */
         { "configuration", OK, "the configuration in " CONFDIR " is valid" },
@@ -398,6 +415,7 @@ static const ProblemType types[] = {
         { "any/libvirt-hangs", FAIL,
                 .cure = "restart {daemon}; its domains keep running. If it fails again, see journalctl -u {daemon}",
                 .commands = UNMASK_LIBVIRT "systemctl restart {daemon}.service" },
+        { "any/libvirt-not-running", FAIL, "libvirt is not running on {host}" },
         /* systemd refuses to start the socket of a running service. */
         { "any/libvirt-stopped", FAIL, .cause = "{stopped_socket} is not active",
                 .cure = "start the sockets of {daemon}. Running domains are not affected",
@@ -418,8 +436,6 @@ static const ProblemType types[] = {
                 .cure = "the running instance lacks the <seclabel model='dac' relabel='no'/> in the <source> of that disk, and the definition is not affected. Shut {subject} down, and run chown {owner:q} {path:q} before the next start" },
         { "image-unresponsive", WARN, "cannot examine the image {path} of {subject}",
                 "its file system has not answered within {seconds} s", "check that storage, and run doctor again" },
-
-        /* doctor/quiet.c */
 
         /* doctor/hosts.c */
         { "peers", OK, "all {count} hosts answer" },
@@ -579,7 +595,7 @@ static const ProblemType types[] = {
         { "not-returned", WARN, "{subject} has sent no request since it was started",
                 "it is still booting, its cluster services do not start at boot, or another node monitors the fence device",
                 "check that {node} has rejoined its cluster" },
-        { "not-returned/off", WARN, "{subject} is still off", "{reason}", "start it" },
+        { "not-returned/off", WARN, "{subject} is still off", "{reason}", "if it runs on no other host, run: virsh start {subject:q}" },
         { "fence-proven", OK, "{requester} can fence {subject}" },
 };
 /* clang-format on */

@@ -79,6 +79,7 @@ static Problem *problem_new(Problems *all, const char *key, const char *subject)
         Problem *p = must(calloc(1, sizeof(*p)));
 
         p->id = must(strndup(key, strcspn(key, "/")));
+        p->key = must(strdup(key));
         p->subject = must(strdup(subject));
         all->list = must(array_grow(all->list, all->n, sizeof(*all->list)));
         all->list[all->n++] = p;
@@ -101,7 +102,7 @@ Problem *problem_add_full(
 }
 
 Problem *problem_add_copy(Problems *all, const Problem *original) {
-        Problem *p = problem_new(all, original->id, original->subject);
+        Problem *p = problem_new(all, original->key, original->subject);
 
         p->severity = original->severity;
         p->summary = must(strdup(original->summary));
@@ -132,8 +133,11 @@ Problem *problem_add_remote(Problems *all, const char *host, json_object *entry)
 void problem_amend_full(Problem *p, const char *key, const char *const arguments[]) {
         const ProblemType *type = problem_type_find(key);
 
-        if (type)
-                apply_type(p, type, arguments);
+        if (!type)
+                return;
+        apply_type(p, type, arguments);
+        if (starts_with(key, p->id) && key[strlen(p->id)] == '/')
+                free(TAKE(p->key, must(strdup(key))));
 }
 
 void problem_command_add(Problem *p, const char *group, const char *member) {
@@ -161,6 +165,22 @@ size_t problems_count(const Problems *all, Severity severity) {
         return n;
 }
 
+size_t problems_count_roots(const Problems *all, Severity severity) {
+        size_t n = 0;
+
+        for (size_t i = 0; i < all->n; i++)
+                n += all->list[i]->severity == severity && !all->list[i]->root;
+        return n;
+}
+
+char *problem_title(const char *summary, const char *host) {
+        const char *last_word = strrchr(summary, ' ');
+
+        if (!host || (last_word && streq(last_word + 1, host)))
+                return must(strdup(summary));
+        return text_format("%s (reported by %s)", summary, host);
+}
+
 /* NULL if there is nothing to say. */
 static char *format_cure(const Problem *p) {
         if (p->host)
@@ -168,21 +188,33 @@ static char *format_cure(const Problem *p) {
         return p->cure ? must(strdup(p->cure)) : NULL;
 }
 
-void problem_print(const Problem *p) {
-        _cleanup_free_ char *cure = format_cure(p),
-                            *summary = p->host ? text_format(REPORTED_BY, p->summary, p->host) : NULL;
+static void print_effects(const Problem *p, const Problems *all) {
+        for (size_t i = 0; all && i < all->n; i++) {
+                const Problem *effect = all->list[i];
 
-        output_labelled(
-                severities[p->severity].colour, severities[p->severity].label, "%s", summary ?: p->summary);
+                if (effect->root != p)
+                        continue;
+                _cleanup_free_ char *title = problem_title(effect->summary, effect->host);
+                output_labelled(COLOUR_NONE, "      effect ", "%s", title);
+        }
+}
+
+void problem_print(const Problem *p, const Problems *all) {
+        if (p->root)
+                return;
+        _cleanup_free_ char *cure = format_cure(p), *title = problem_title(p->summary, p->host);
+
+        output_labelled(severities[p->severity].colour, severities[p->severity].label, "%s", title);
         if (p->cause)
                 output_labelled(COLOUR_NONE, "      cause  ", "%s", p->cause);
         if (cure)
                 output_labelled(COLOUR_NONE, "      cure   ", "%s", cure);
         for (size_t i = 0; i < p->n_commands; i++)
                 output_line("      %-6s %s", i == 0 && !cure ? "cure" : "", p->commands[i]);
+        print_effects(p, all);
 }
 
-void problem_put(json_object *array, const Problem *p) {
+json_object *problem_put(json_object *array, const Problem *p) {
         json_object *o = put_object(array, NULL);
         _cleanup_free_ char *cure = format_cure(p);
 
@@ -199,19 +231,27 @@ void problem_put(json_object *array, const Problem *p) {
         json_object *here = put_array(o, "commands"), *there = put_array(o, "host_commands");
         for (size_t k = 0; k < p->n_commands; k++)
                 put_string(p->host ? there : here, NULL, p->commands[k]);
+        return o;
 }
 
 void problems_put(json_object *parent, const char *key, const Problems *all) {
         json_object *array = put_array(parent, key);
 
-        for (size_t i = 0; i < all->n; i++)
-                problem_put(array, all->list[i]);
+        for (size_t i = 0; i < all->n; i++) {
+                json_object *entry = problem_put(array, all->list[i]);
+
+                put_null(entry, "follows_from");
+                for (size_t k = 0; k < all->n; k++)
+                        if (all->list[k] == all->list[i]->root)
+                                put_number(entry, "follows_from", (int64_t) k);
+        }
 }
 
 static void problem_free(Problem *p) {
         clear_commands(p);
         free(p->commands);
         free(p->id);
+        free(p->key);
         free(p->subject);
         free(p->summary);
         free(p->cause);

@@ -10,10 +10,13 @@
 typedef struct Problem {
         Severity severity;
         char *id, *subject, *summary; /* id: the kind of check, part of the JSON schema */
+        char *key; /* the ID, with the variant if it is known */
         char *cause, *cure; /* NULL if there is none */
         char **commands; /* shell lines that repair it when run in this order */
         size_t n_commands;
         char *host; /* the other host that has the problem, and where the cure is typed; NULL for this one */
+        const struct Problem
+                *root; /* the problem of the same list from which it follows, or NULL; see causes.h */
 } Problem;
 
 typedef struct Problems {
@@ -28,7 +31,7 @@ Problem *problem_add_full(
         Problems *all, const char *key, const char *subject, const char *const arguments[]);
 Problem *problem_add_copy(Problems *all, const Problem *original);
 
-/* Replaces the commands, and the texts that this row has. ID and severity stay. */
+/* Replaces the commands, and the texts that this row has. ID and severity stay, and the key unless the row is a variant of that ID. */
 #define problem_amend(p, key, ...) \
         problem_amend_full(p, key, (const char *const[]){ __VA_ARGS__ __VA_OPT__(, ) NULL })
 void problem_amend_full(Problem *p, const char *key, const char *const arguments[]);
@@ -47,10 +50,14 @@ Problem *problem_add_remote(Problems *all, const char *host, json_object *entry)
 /* The first problem of this host with this ID and, unless it is NULL, this subject. NULL if there is none. */
 const Problem *problems_find(const Problems *all, const char *id, const char *subject);
 size_t problems_count(const Problems *all, Severity severity);
-/* The format of a summary and its host. */
-#define REPORTED_BY "%s (reported by %s)"
+/* The same without those that follow from another. */
+size_t problems_count_roots(const Problems *all, Severity severity);
+/* The summary, with the host that has reported it unless that is NULL. The caller frees it. */
+char *problem_title(const char *summary, const char *host);
 
-void problem_print(const Problem *p);
-void problem_put(json_object *array, const Problem *p);
+/* Prints nothing for a problem that follows from another. all: the list that has its effects, or NULL. */
+void problem_print(const Problem *p, const Problems *all);
+/* Returns the new entry. */
+json_object *problem_put(json_object *array, const Problem *p);
 void problems_put(json_object *parent, const char *key, const Problems *all);
 void problems_done(Problems *all);

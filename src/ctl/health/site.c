@@ -74,7 +74,8 @@ json_object *health_own_verdict(const Health *h) {
                 for (size_t i = 0; i < h->problems.n; i++)
                         if (h->problems.list[i]->severity == severity &&
                                 (severity == SEVERITY_FAIL || is_own_warning(h->problems.list[i])))
-                                problem_put(problems, h->problems.list[i]);
+                                put_bool(problem_put(problems, h->problems.list[i]), "is_effect",
+                                        h->problems.list[i]->root);
         while (array_length(problems) > 1 && strlen(health_verdict_text(verdict)) > VERDICT_TEXT_MAX)
                 (void) json_object_array_del_idx(
                         problems, array_length(problems) / 2, (array_length(problems) + 1) / 2);
@@ -208,12 +209,14 @@ static char *summarize_failure(const SiteVerdict *all, size_t n, bool only_cause
                         size_t n_agreeing = 0;
 
                         if (!streq(get_string(entry, "severity"), "fail") ||
+                                json_object_get_boolean(json_object_object_get(entry, "is_effect")) ||
                                 (only_causes && is_seen_from_outside(get_string(entry, "id"))))
                                 continue;
                         while (n_agreeing < n && has_failure(all[n_agreeing].document, summary))
                                 n_agreeing++;
-                        return n_agreeing == n ? text_format(STATUS_NOT_READY "%s", summary)
-                                               : text_format(STATUS_NOT_READY REPORTED_BY, summary, v->host);
+                        _cleanup_free_ char *title =
+                                problem_title(summary, n_agreeing == n ? NULL : v->host);
+                        return text_format(STATUS_NOT_READY "%s", title);
                 }
         }
         return NULL;

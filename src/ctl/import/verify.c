@@ -55,7 +55,8 @@ int import_verify(void) {
                         prevented = true;
                 else
                         p.severity = SEVERITY_WARN;
-                problem_print(&p);
+                p.root = NULL; /* which may be tolerated */
+                problem_print(&p, NULL);
         }
         output_line("%s",
                 prevented

@@ -119,7 +119,7 @@ static char *check_replacements(Connect *c) {
                                 site_ask_presence(&c->site.hosts[i], h->node->name) < PRESENCE_DOWN)
                                 return text_format(
                                         "%s is another machine than the one that %s knows, which does not count as down and may still run guests. "
-                                        "Make sure that the old machine is powered off, then run on %s: fence-virtctl host %s off --force (the new one answers in its place).",
+                                        "Make sure that the old machine is powered off, then run on %s: fence-virtctl host %s confirm-off --force (the new one answers in its place).",
                                         h->name, p->hosts[i].name, p->hosts[i].name, h->node->name);
         return NULL;
 }

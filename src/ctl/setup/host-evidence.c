@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Looks for evidence against "fence-virtctl host NAME off". What is silent, or cannot be asked, contradicts nothing. */
+/* Looks for evidence against "fence-virtctl host NAME confirm-off". What is silent, or cannot be asked, contradicts nothing. */
 
 #include "agents/power-conf.h"
 #include "basic/file-io.h"

@@ -4,14 +4,15 @@
 
 #include "gate/gate.h"
 #include "basic/marker.h"
+#include "health/health.h"
 #include "health/held.h"
 #include "util/command.h"
 #include "verbs.h"
 
-#define RISK                                                                                                                                                                                             \
-        "Another host may treat this one as down. It would then report guests as off while they run here, and their cluster could "                                                                      \
-        "destroy its data. A reinstalled host also resumes saved guests that may have been fenced. On every other host that runs, first run \"fence-virtctl host NAME unknown\" with this host's name. " \
-        "Then run here: fence-virtctl gate open --force"
+#define RISK                                                                                                                               \
+        "Another host may treat this one as down, and would then report guests as off while they run here, which can destroy their data. " \
+        "A reinstalled host also resumes saved guests that may have been fenced. "                                                         \
+        "First run \"fence-virtctl host %s unknown\" on every other host that runs, and then run here: fence-virtctl gate open --force"
 
 typedef struct Listing {
         bool is_closed;
@@ -99,9 +100,11 @@ static int open_gate(bool force, bool json) {
         if (!state || streq(state, "open"))
                 return print_messages(
                         state ? "The start gate is open." : "This host has no start gate.", json);
-        if (!force)
-                return output_error(json, "failed", "The start gate stays closed. " RISK);
-        return run_gate("force", NULL, json);
+        if (force)
+                return run_gate("force", NULL, json);
+        _cleanup_(health_done) Health h = {};
+        int r = health_load_executor(HEALTH_TIMEOUT_USEC, &h);
+        return r < 0 ? health_report_error(r, json) : output_error(json, "failed", RISK, h.host);
 }
 
 int verb_gate(int argc, char *argv[]) {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* fence-virtctl host [NAME off|unknown|forget]: lists the peer hosts or sets the state of one. */
+/* fence-virtctl host [NAME confirm-off|unknown|forget]: lists the peer hosts or sets the state of one. */
 
 #include "basic/log.h"
 #include "basic/names.h"
@@ -21,12 +21,12 @@ enum { TIMEOUT_SEC = 10 };
 
 static bool parse_command(char **operands, size_t n, HostCommand *ret) {
         static const char *const verbs[] = {
-                [HOST_OFF] = "off", [HOST_UNKNOWN] = "unknown", [HOST_FORGET] = "forget"
+                [HOST_OFF] = "confirm-off", [HOST_UNKNOWN] = "unknown", [HOST_FORGET] = "forget"
         };
 
         *ret = (HostCommand){ .verb = HOST_LIST };
         for (uint32_t verb = HOST_OFF; n == 2 && verb <= HOST_FORGET; verb++)
-                if (streq(operands[1], verbs[verb])) {
+                if (streq(operands[1], verbs[verb]) || (verb == HOST_OFF && streq(operands[1], "off"))) {
                         ret->verb = verb;
                         COPY_STRING(ret->name, operands[0]);
                         return true;
@@ -81,7 +81,7 @@ static int refuse_confirmation(const char *name, const char *evidence, bool json
         HostReply reply = { .error = EBUSY };
 
         (void) snprintf(reply.text, sizeof(reply.text),
-                "Refused: %s seems to be running.\n%s\nPower it off. If this evidence is wrong, add --force.",
+                "Refused: %s seems to be running.\n%s\nFor the cure, run fence-virtctl. If this evidence is wrong, add --force.",
                 name, evidence);
         print_reply(&reply, json);
         return EXIT_FAILURE;
@@ -130,7 +130,7 @@ int verb_host(int argc, char *argv[]) {
                 { "test-by-power-off", NULL,
                         "really power the host off and on now, which proves the device; a PDU needs this",
                         .flag = &power.test },
-                { "force", NULL, "do that although it runs guests; or confirm \"off\" against the evidence",
+                { "force", NULL, "do that although it runs guests; or confirm-off against the evidence",
                         .flag = &power.force },
                 { "new-password", NULL, "change only the password of the saved device",
                         .flag = &power.new_password },
@@ -143,14 +143,14 @@ int verb_host(int argc, char *argv[]) {
                 {},
         };
         const Syntax syntax = {
-                "host [NAME off|unknown|forget|power], with a node name, address or node ID",
-                "  fence-virtctl host                list the other hosts and their states\n"
-                "  fence-virtctl host kvm2 off       confirm that kvm2 has no power; its guests then count as off\n"
-                "  fence-virtctl host kvm2 unknown   withdraw that\n"
-                "  fence-virtctl host kvm2 forget    drop a host that was removed from the cluster\n"
-                "  fence-virtctl host kvm2 power     check and list the power devices of kvm2\n"
+                "host [NAME confirm-off|unknown|forget|power], with a node name, address or node ID",
+                "  fence-virtctl host                   list the other hosts and their states\n"
+                "  fence-virtctl host kvm2 confirm-off  confirm that kvm2 has no power; its guests then count as off\n"
+                "  fence-virtctl host kvm2 unknown      withdraw that\n"
+                "  fence-virtctl host kvm2 forget       drop a host that was removed from the cluster\n"
+                "  fence-virtctl host kvm2 power        check and list the power devices of kvm2\n"
                 "  fence-virtctl host kvm2 power [OPTION...] AGENT OPTION=VALUE...\n"
-                "                                    verify and save a BMC or PDU of kvm2; reads its password from standard input",
+                "                                       verify and save a BMC or PDU of kvm2; reads its password from standard input",
                 options,
                 "Example: fence-virtctl host kvm2 power --may-power-off fence_ipmilan ip=10.0.1.2 username=fence lanplus=1",
                 "Unknown or incomplete option. The agent's options are written as OPTION=VALUE. See fence-virtctl host --help."

@@ -85,7 +85,7 @@ static void print_text(const Health *h, const MemberHistory *history) {
         for (Severity severity = SEVERITY_FAIL; severity <= SEVERITY_WARN; severity++)
                 for (size_t i = 0; i < h->problems.n; i++)
                         if (h->problems.list[i]->severity == severity)
-                                problem_print(h->problems.list[i]);
+                                problem_print(h->problems.list[i], &h->problems);
 }
 
 static void put_member(json_object *object, const HealthMember *member, const MemberHistory *history) {

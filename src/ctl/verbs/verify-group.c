@@ -5,6 +5,7 @@
 
 #include "basic/log.h"
 #include "doctor/doctor.h"
+#include "health/causes.h"
 #include "util/host-map.h"
 #include "util/waiting.h"
 #include "verbs.h"
@@ -316,7 +317,7 @@ static void print_real(const Problems *checks, size_t first) {
                 if (checks->list[i]->severity == SEVERITY_OK)
                         output_labelled(COLOUR_GREEN, "PROVEN  ", "%s", checks->list[i]->summary);
                 else
-                        problem_print(checks->list[i]);
+                        problem_print(checks->list[i], checks);
 }
 
 typedef struct Members {
@@ -385,6 +386,7 @@ int verb_test(int argc, char *argv[]) {
         if (n == 0)
                 problem_add(&d.checks, "not-fenceable/no-members", options.group);
 
+        problems_relate(&d.checks, d.health.host);
         size_t n_harmless = d.checks.n;
         bool watches = options.real && problems_count(&d.checks, SEVERITY_FAIL) == 0;
         if (watches)

@@ -403,7 +403,7 @@ static void put_host_property(HealthReply *h, const char *prefix, const char *na
         put_property(h, key, value);
 }
 
-static void put_outlook(HealthReply *h, unsigned number, uint32_t node) {
+static void put_outlook(HealthReply *h, unsigned number, uint32_t node, const char *silence) {
         static const char *const outcomes[] = { [LOSS_NEEDS_PERSON] = "needs-person",
                 [LOSS_READ] = "read-power",
                 [LOSS_POWER_OFF] = "power-off",
@@ -416,6 +416,7 @@ static void put_outlook(HealthReply *h, unsigned number, uint32_t node) {
         char prefix[64];
 
         (void) snprintf(prefix, sizeof(prefix), "hosts.%u", number);
+        put_host_property(h, prefix, "silence", silence);
         put_host_property(h, prefix, "if_lost", outcomes[outlook.outcome]);
         put_host_property(h, prefix, "reason", outlook.why);
         put_host_property(h, prefix, "needs_device", outlook.needs_device ? "yes" : "no");
@@ -435,12 +436,13 @@ static void put_outlook(HealthReply *h, unsigned number, uint32_t node) {
 
 static void put_outlooks(HealthReply *h) {
         unsigned n_peers = 0;
+        PeerHealth peer;
 
         for (const SurveyPart *part = h->survey->parts; part < h->survey->parts + h->survey->n; part++)
-                if (hosts_peer_health(*h->executor->hosts, part->backend->node, &(PeerHealth){}))
-                        put_outlook(h, ++n_peers, part->backend->node);
+                if (hosts_peer_health(*h->executor->hosts, part->backend->node, &peer))
+                        put_outlook(h, ++n_peers, part->backend->node, peer.silence);
         if (n_peers > 0)
-                put_outlook(h, 0, INVENTORY_LOCAL);
+                put_outlook(h, 0, INVENTORY_LOCAL, "");
 }
 
 /* The reply */

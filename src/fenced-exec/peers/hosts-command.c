@@ -232,7 +232,7 @@ static int enter_maintenance(Hosts *hosts, const HostCommand *command, FILE *f) 
                 notify_older_peers(hosts);
         if (hosts->states.n > 1 && 2 * n_connected <= hosts->states.n + 1)
                 (void) fprintf(f,
-                        "Only %zu of %zu hosts will be left, so the absent ones do not count as down, and stopped guests cannot be fenced. Let one of them rejoin. Or power them off, and confirm each every ten minutes with: fence-virtctl host NAME off",
+                        "Only %zu of %zu hosts will be left, so the absent ones do not count as down, and stopped guests cannot be fenced. Let one of them rejoin. Or power them off, and confirm that every ten minutes; see \"Two of three hosts in maintenance\" in maintenance.md.",
                         n_connected, hosts->states.n + 1);
         return 0;
 }

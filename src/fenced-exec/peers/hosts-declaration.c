@@ -54,8 +54,7 @@ int hosts_load_own_declaration(Hosts *hosts) {
                 return -ENOMEM;
         if (r < 0 || (read < 0 && read != -ENOENT))
                 log_error_errno(r < 0 ? r : read,
-                        "Failed to read %s, writing it anew: %m. If another host treats this one as down, run there: fence-virtctl host NAME unknown",
-                        path.text);
+                        "Failed to read %s, writing it anew: %m. " GATE_WITHDRAW_HINT, path.text);
         return import_old_list(hosts);
 }
 

@@ -88,8 +88,7 @@ int hosts_gate_new(Hosts *hosts) {
 /* The socket was disabled. For a closed gate that is an override, but does not open it. */
 static void note_lifting(const HostsPaths *paths) {
         if (has_file(paths->gate_dir, GATE_REASON) && !has_file(paths->gate_dir, GATE_OPEN))
-                log_warning(
-                        "The start gate is lifted while the socket is disabled. If another host treats this one as down, run there now: fence-virtctl host NAME unknown");
+                log_warning("The start gate is lifted while the socket is disabled. " GATE_WITHDRAW_HINT);
         remove_gate_file(paths, GATE_REASON);
 }
 
@@ -228,11 +227,11 @@ static void advance_closed_gate(Hosts *hosts) {
 
 static void update_reason(Hosts *hosts) {
         char reason[sizeof(hosts->gate->reason)];
-        const Backend *missing = NULL;
+        const HostState *missing = NULL;
 
         for (size_t i = 0; i < hosts->n && !missing; i++)
                 if (!peer_state(hosts->peers[i])->acked && !peer_backend(hosts->peers[i])->off)
-                        missing = peer_backend(hosts->peers[i]);
+                        missing = peer_state(hosts->peers[i]);
         if (hosts->gate->stage == STAGE_FINAL)
                 COPY_STRING(reason, "this host has announced its shutdown; reboot it");
         else if (hosts->gate->stage == STAGE_MAINTENANCE)
@@ -251,13 +250,13 @@ static void update_reason(Hosts *hosts) {
                         "%s or %s is missing or invalid; see fence-virtctl check. If this host has left the cluster, undefine the cluster's guests here, then run: systemctl disable --now %s",
                         hosts->cluster->kind->nodes, hosts->cluster->kind->key,
                         basename(hosts->paths->enabled));
+        else if (!host_has_reported(missing))
+                (void) snprintf(reason, sizeof(reason),
+                        "this host has not reached %s yet. For the cure, run: fence-virtctl", missing->name);
         else
                 (void) snprintf(reason, sizeof(reason),
-                        "waiting for %s, which may still treat this host as down; quorum alone is not enough. %s%s",
-                        missing->address,
-                        hosts->paths->outage && hosts->ring == 0 ? "Make sure that corosync runs here. "
-                                                                 : "",
-                        missing->remedy);
+                        "waiting for %s, which may still treat this host as down. For the cure, run: fence-virtctl",
+                        missing->name);
         if (streq(reason, hosts->gate->reason))
                 return;
         memcpy(hosts->gate->reason, reason, sizeof(reason));

@@ -55,6 +55,7 @@ struct Peer {
         bool fencing_pending;
         char rejection[REJECTION_SIZE]; /* see OutageNode */
         OutageMethod pacemaker_method;
+        const char *silence; /* static: the case that the remedy of its backend is for; see PeerHealth */
         char warning[400];
         Logged logged; /* so that forged or replayed messages cannot flood the log */
         PeerControl *control; /* of its power */

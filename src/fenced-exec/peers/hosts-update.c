@@ -5,6 +5,9 @@
 #include "basic/log.h"
 #include "peers/hosts-private.h"
 #include "peers/power/control.h"
+#include "peers/power/readings.h"
+
+#include <stdarg.h>
 
 /* Repairs lost reports and events. Its size does not depend on the number of domains. */
 #define HEARTBEAT_USEC (15 * USEC_PER_SEC)
@@ -270,9 +273,19 @@ static void remove_departed_hosts(Hosts *hosts) {
                 hosts_rebuild(hosts);
 }
 
-static void set_remedy(const Peer *p, const HostState *h) {
+static _printf_(3, 4) void set_silence(Peer *p, const char *silence, const char *format, ...) {
         Backend *b = peer_backend(p);
-        const char *sign_of_life = peer_power_sign_of_life(p);
+        va_list ap;
+
+        p->silence = silence;
+        va_start(ap, format);
+        (void) vsnprintf(b->remedy, sizeof(b->remedy), format, ap);
+        va_end(ap);
+}
+
+static void set_remedy(Peer *p, const HostState *h) {
+        const Hosts *hosts = p->hosts;
+        uint64_t now = now_boottime();
         char word[NODE_NAME_SIZE];
 
         if (node_name_is_plain(h->name))
@@ -280,29 +293,32 @@ static void set_remedy(const Peer *p, const HostState *h) {
         else
                 (void) snprintf(word, sizeof(word), "%u", h->record.node);
         if (p->greeting == GREETING_WRONG_KEY)
-                (void) snprintf(b->remedy, sizeof(b->remedy),
+                set_silence(p, "wrong-key",
                         "Its messages fail authentication. Give all hosts the same %s, and run on each: systemctl reload fence-virt-exec",
-                        p->hosts->cluster->kind->common);
-        else if (p->hosts->paths->outage && p->hosts->link && !peer_link_is_up(p->hosts->link))
-                COPY_STRING(
-                        b->remedy, "This host is not in the cluster itself; run here: fence-virtctl doctor");
-        else if (!h->connected && h->membership == MEMBERSHIP_PRESENT && !h->voting_only)
-                COPY_STRING(b->remedy,
-                        "Run there: systemctl restart fence-virt-cluster.socket (or, if it only votes, add it to VotingOnly=)");
-        else if (sign_of_life)
-                (void) snprintf(b->remedy, sizeof(b->remedy),
-                        "It seems to be running: %s. Run fence-virtctl there, or power it off",
-                        sign_of_life);
+                        hosts->cluster->kind->common);
+        else if (hosts->paths->outage && hosts->link && !peer_link_is_up(hosts->link))
+                set_silence(p, "own-transport",
+                        "This host is not in the cluster itself; run here: fence-virtctl doctor");
         else if (h->connected)
-                (void) snprintf(b->remedy, sizeof(b->remedy),
-                        "If it is up, fence-virtctl there shows the cause. If it is powered off, run: fence-virtctl host %s off",
+                set_silence(p, "connected",
+                        "If it is up, fence-virtctl there shows the cause. If it is powered off, run: fence-virtctl host %s confirm-off",
                         word);
+        else if (h->membership == MEMBERSHIP_PRESENT && !h->voting_only)
+                set_silence(p, "no-executor",
+                        "If it only votes, add it to VotingOnly=. Otherwise, on %s, run: systemctl enable --now fence-virt-cluster.socket",
+                        word);
+        else if (power_probe_was(h, PROBE_ANSWERED, now))
+                set_silence(p, "answers",
+                        "It is running, since it answers the probe. On %s, run: fence-virtctl", word);
+        else if (power_bmc_reports_on(h, now))
+                set_silence(p, "has-power",
+                        "Its BMC says \"on\", so it is cut off or hangs. Check the network between the hosts, and reset it if its console does not respond");
         else if (!h->configured)
-                (void) snprintf(b->remedy, sizeof(b->remedy),
+                set_silence(p, "unlisted",
                         "If it will run no guests again, run: fence-virtctl host %s forget", word);
         else
-                (void) snprintf(b->remedy, sizeof(b->remedy),
-                        "If it is powered off, run: fence-virtctl host %s off", word);
+                set_silence(
+                        p, "silent", "If it is powered off, run: fence-virtctl host %s confirm-off", word);
 }
 
 static void set_warning(Peer *p, const HostState *h) {
@@ -329,8 +345,8 @@ static void set_warning(Peer *p, const HostState *h) {
                         h->name, p->hosts->cluster->kind->nodes);
         else if (p->rejection[0])
                 (void) snprintf(text, sizeof(text),
-                        "fencing %s does not prove a power cut: %s; see fenced-outage(8)", h->name,
-                        p->rejection);
+                        "Pacemaker's fencing of %s does not prove a power cut: %s; see fenced-outage(8)",
+                        h->name, p->rejection);
         if (text[0] && !streq(text, p->warning))
                 log_warning("Warning: %s.", text);
         memcpy(p->warning, text, sizeof(text));

@@ -54,6 +54,8 @@ typedef struct PeerHealth {
         const char *state; /* as in fence-virtctl host */
         const char *evidence; /* why it is down, or "" */
         const char *warning; /* or "" */
+        const char
+                *silence; /* what is known about it if it does not answer; org.fencevirt1(5) has the words */
         const Digests *groups; /* from its reply to the last survey */
 } PeerHealth;
 

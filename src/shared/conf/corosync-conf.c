@@ -21,7 +21,7 @@ typedef struct CorosyncParser {
         Node node;
         Nodes *nodes;
         CorosyncKey *key;
-        bool derived[NODES_MAX], clear_high_bit, has_votequorum;
+        bool derived[NODES_MAX], clear_high_bit, has_votequorum, has_ip_version, is_multicast, is_sctp;
 } CorosyncParser;
 
 uint32_t node_id_parse(const char *text) {
@@ -42,6 +42,15 @@ uint32_t nodes_find(const Nodes *nodes, const char *text) {
                                 nodes->list[i].id == node_id_parse(text))
                                 return nodes->list[i].id;
         return 0;
+}
+
+unsigned nodes_rank_family(const Nodes *nodes, int family) {
+        static const unsigned ranks[][2] = { [IP_VERSION_6_4] = { 1, 2 },
+                [IP_VERSION_4_6] = { 2, 1 },
+                [IP_VERSION_4] = { 1, 0 },
+                [IP_VERSION_6] = { 0, 1 } };
+
+        return family == AF_INET || family == AF_INET6 ? ranks[nodes->ip_version][family == AF_INET6] : 0;
 }
 
 bool node_name_is_plain(const char *name) {
@@ -97,6 +106,37 @@ static const char *read_node_value(Node *n, const char *key, const char *value) 
         return NULL;
 }
 
+static void read_network_value(CorosyncParser *p, const char *path, const char *value) {
+        static const char *const versions[] = { [IP_VERSION_6_4] = "ipv6-4",
+                [IP_VERSION_4_6] = "ipv4-6",
+                [IP_VERSION_4] = "ipv4",
+                [IP_VERSION_6] = "ipv6" };
+
+        if (streq(path, "totem.transport"))
+                p->is_multicast = streq(value, "udp");
+        else if (streq(path, "totem.interface.knet_transport"))
+                p->is_sctp = p->is_sctp || streq(value, "sctp");
+        else if (streq(path, "totem.interface.mcastport"))
+                p->nodes->port = (uint16_t) strtoul(value, NULL, 10);
+        for (IpVersion i = 0; i < ELEMENTSOF(versions); i++)
+                if (streq(path, "totem.ip_version") && streq(value, versions[i])) {
+                        p->nodes->ip_version = i;
+                        p->has_ip_version = true;
+                }
+}
+
+static void apply_network_defaults(const CorosyncParser *p) {
+        Nodes *nodes = p->nodes;
+
+        if (p->is_multicast && !p->has_ip_version)
+                nodes->ip_version = IP_VERSION_4;
+        nodes->port = p->is_multicast || p->is_sctp ? 0 : nodes->port ?: COROSYNC_PORT;
+        for (size_t i = 0; i < nodes->n; i++)
+                for (size_t k = 1; k < NODE_LINKS_MAX; k++)
+                        if (nodes->list[i].addresses[k][0])
+                                nodes->port = 0;
+}
+
 static const char *read_value(CorosyncParser *p, const char *key, const char *value) {
         char path[2 * COROSYNC_LINE_SIZE];
 
@@ -114,6 +154,8 @@ static const char *read_value(CorosyncParser *p, const char *key, const char *va
                 COPY_STRING(p->key->file, value);
         else if (p->key && streq(path, "totem.key"))
                 COPY_STRING(p->key->text, value);
+        else
+                read_network_value(p, path, value);
         return NULL;
 }
 
@@ -190,6 +232,7 @@ const char *nodes_parse(const char *text, Nodes *ret, CorosyncKey *ret_key, unsi
                         return why;
                 text += n + (text[n] == '\n');
         }
+        apply_network_defaults(&p);
         ret->objection = find_objection(&p);
         return p.depth > 0 ? "a } is missing at the end" : clear_high_bits(&p);
 }

@@ -11,7 +11,13 @@
 /* Where "fence-virtctl connect --remove" leaves the file on the removed host. */
 #define COROSYNC_CONF_REMOVED COROSYNC_CONF ".removed"
 
-enum { NODES_MAX = 32, NODE_NAME_SIZE = 64, NODE_LINKS_MAX = 8, COROSYNC_LINE_SIZE = 1024 };
+enum {
+        NODES_MAX = 32,
+        NODE_NAME_SIZE = 64,
+        NODE_LINKS_MAX = 8,
+        COROSYNC_LINE_SIZE = 1024,
+        COROSYNC_PORT = 5405
+};
 
 typedef struct Node {
         uint32_t id;
@@ -19,11 +25,16 @@ typedef struct Node {
         char addresses[NODE_LINKS_MAX][NODE_NAME_SIZE];
 } Node;
 
+/* Which address corosync takes for a name that has both kinds: ip_version of the totem section. */
+typedef enum IpVersion { IP_VERSION_6_4 = 0, IP_VERSION_4_6, IP_VERSION_4, IP_VERSION_6 } IpVersion;
+
 typedef struct Nodes {
         size_t n;
         Node list[NODES_MAX];
         const char *
                 objection; /* static: what corosync accepts in the file, but the hosts cannot work with; or NULL */
+        unsigned port; /* of the only link; 0 if there are several, or it does not use unicast UDP */
+        IpVersion ip_version;
 } Nodes;
 
 /* keyfile: and key: of the totem section, or "". */
@@ -39,6 +50,8 @@ const char *nodes_parse(const char *text, Nodes *ret, CorosyncKey *ret_key, unsi
 
 /* Returns the ID of the node with this name, address or ID, or 0. */
 uint32_t nodes_find(const Nodes *all, const char *text);
+/* Of the addresses of a name, corosync takes the first with the highest rank. 0: it takes none of this family. */
+unsigned nodes_rank_family(const Nodes *nodes, int family);
 /* Accepts "2" and "node 2". 0 for anything else. */
 uint32_t node_id_parse(const char *text);
 /* True if the name needs no quoting in a shell command. */

@@ -33,8 +33,8 @@
 #define GATE_STARTING_DIR HOOK_RUN_DIR "/starting" /* admitted, but there may be no QEMU process yet */
 #define GATE_HOOK_ACTIVE  HOOK_RUN_DIR "/active" /* called since the boot; no proof, see hook-state.h */
 
-#define GATE_OVERRIDE_HINT \
-        "To open the gate regardless, first run \"fence-virtctl host NAME unknown\" with this host's name on the other hosts. If they do not know it, it was removed, and must not start their guests. Only once each has accepted that, run here: fence-virtctl gate open"
+#define GATE_WITHDRAW_HINT \
+        "If another host treats this one as down, withdraw that there now; see \"Overriding the gate\" in runbook.md."
 
 /* The gate holds a domain if any of these applies to it. What cannot be read is empty or NULL. */
 typedef struct Gate {

@@ -19,9 +19,6 @@ PeerControl *peer_control_free(PeerControl *c);
 void peer_power_connect(Peer *p);
 void peer_power_disconnect(Peer *p);
 
-/* outlook.c: what the last readings of a lost peer say against its being off, as a clause; or NULL. */
-const char *peer_power_sign_of_life(const Peer *p);
-
 /* views.c */
 
 void peer_receive_ping(Peer *p, const MessageHeader *head, PeerMessage *m);

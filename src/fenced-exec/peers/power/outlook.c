@@ -39,7 +39,7 @@ static const char *why_nothing_lasts(const HostStates *s, const HostState *h) {
                 return "it counts other hosts than this one";
         if (h && h->record.digest != 0 && (h->awaits_report || !host_has_current_copy(h)))
                 return "it has not reported since it was last seen running, so it may have lost its start gate";
-        return "the remaining hosts would not be a majority";
+        return s->n == 1 ? "the other host is not connected" : "the remaining hosts would not be a majority";
 }
 
 /* Evidence from any host's device reaches the others. But only the host that gets a request powers off for it. */
@@ -126,6 +126,13 @@ static LossOutlook explain_lack_of_evidence(const Hosts *hosts, const Peer *p, c
                 .needs_device = true };
 }
 
+static bool seems_to_run(const Peer *p) {
+        uint64_t now = now_boottime();
+
+        return !p->host->connected && (power_bmc_reports_on(peer_state(p), now) ||
+                                              power_probe_was(peer_state(p), PROBE_ANSWERED, now));
+}
+
 static LossOutlook find_outcome(const Hosts *hosts, const Peer *p) {
         const char *rejection = p ? p->rejection : hosts->own_rejection;
         const HostState *h = p ? peer_state(p) : NULL;
@@ -146,7 +153,7 @@ static LossOutlook find_outcome(const Hosts *hosts, const Peer *p) {
                 return (LossOutlook){ p->control->verdict >= POWER_NO_QUORUM ? LOSS_POWER_OFF
                                                                              : LOSS_NEEDS_PERSON,
                         p->control->reason };
-        if (p && !peer_backend(p)->off && peer_power_sign_of_life(p) && !forecast_loss(p).powers_off)
+        if (p && !peer_backend(p)->off && seems_to_run(p) && !forecast_loss(p).powers_off)
                 return (LossOutlook){ LOSS_NEEDS_PERSON, why_only_read(hosts, p) };
         return abilities & VIEW_SWITCHES ? (LossOutlook){ LOSS_POWER_OFF, "" }
                                          : (LossOutlook){ LOSS_READ, why_only_read(hosts, p) };
@@ -176,14 +183,4 @@ Answer hosts_confirms_failure(const Hosts *hosts, uint32_t node, const char **re
                 return ANSWER_YES;
         /* Pacemaker may only be stopped. */
         return outlook.needs_device && hosts->paths->outage ? ANSWER_UNKNOWN : ANSWER_NO;
-}
-
-const char *peer_power_sign_of_life(const Peer *p) {
-        uint64_t now = now_boottime();
-
-        if (p->host->connected)
-                return NULL;
-        if (power_bmc_reports_on(peer_state(p), now))
-                return "its BMC says \"on\"";
-        return power_probe_was(peer_state(p), PROBE_ANSWERED, now) ? "it answers the probe" : NULL;
 }
