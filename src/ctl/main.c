@@ -35,6 +35,7 @@ static const Verb verbs[] = {
         { "metrics", "", "Print the status as OpenMetrics text", verb_metrics },
         { "import", "FILE [--apply]", "Import the configuration of fence_virtd or fence_xvmd", verb_import },
         { "help", "[VERB]", "Show this text, or the options of a verb", verb_help },
+        { PORT_TEST_VERB, .run = verb_port_test },
         { "reattach", .run = verb_reattach },
         { "serve-verdict", .run = verb_serve_verdict },
         { "verdict", .run = verb_verdict },

@@ -16,12 +16,15 @@ int verb_host(int argc, char *argv[]);
 int verb_import(int argc, char *argv[]);
 int verb_key(int argc, char *argv[]);
 int verb_metrics(int argc, char *argv[]);
+int verb_port_test(int argc, char *argv[]);
 int verb_reattach(int argc, char *argv[]);
 int verb_remove(int argc, char *argv[]);
 int verb_serve_verdict(int argc, char *argv[]);
 int verb_status(int argc, char *argv[]);
 int verb_test(int argc, char *argv[]);
 int verb_verdict(int argc, char *argv[]);
+
+#define PORT_TEST_VERB "port-test"
 
 typedef struct PowerOptions {
         bool json, dry_run, may_power_off, remove, test, force, cancel, all_hosts, new_password;

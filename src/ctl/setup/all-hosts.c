@@ -98,6 +98,10 @@ static char *run_on(const AllHosts *a, SiteHost *h, bool dry_run, Bytes *ret_out
                 argv[n++] = "--dry-run";
         for (int i = 1; i < a->command->argc; i++)
                 argv[n++] = a->command->argv[i];
+        *ret_refused = false;
+        char *error = site_log_in(h);
+        if (error)
+                return error;
         WAITING_FOR(0, "fence-virtctl %s on %s", a->command->argv[0], h->name);
         return site_run_full(h, argv, a->command->key ? key : a->command->input, ret_output, ret_refused);
 }

@@ -4,7 +4,7 @@
 /* Decides which groups, keys, settings and power devices a host gets when it joins established ones. Nothing of its own is replaced,
  * except the default key that it has generated and does not use. */
 
-#include "setup/connect-plan.h"
+#include "setup/connect-facts.h"
 
 typedef enum FileKind {
         FILE_KEY,

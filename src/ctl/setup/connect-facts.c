@@ -2,10 +2,13 @@
 
 #include "setup/connect-facts.h"
 #include "basic/text-file.h"
+#include "basic/utf8.h"
 #include "gate/gate.h"
+#include "qemu/domain-files.h"
 #include "setup/key-files.h"
 #include "util/group-file.h"
 #include "util/removed-keys.h"
+#include "verbs.h"
 
 /* The arguments are the names of the hosts. The first line ends whatever a login script has printed. */
 static const char facts_script[] =
@@ -18,11 +21,18 @@ static const char facts_script[] =
         "echo \"machine=$(cat /etc/machine-id)\"; echo \"hostname=$(uname -n)\"\n"
         "echo \"host-id=$(systemd-id128 machine-id -a " HOST_ID_APPLICATION ")\"\n"
         "for file in " STATE_DIR "/" GATE_DECLARATION ".[0-9]*; do\n"
-        "  " AS_EXECUTOR "sed -n \"s/^machine /host-id:${file##*.}=/p\" \"$file\" 2>/dev/null; done\n"
+        "  " AS_EXECUTOR
+        "sed -n \"s/^machine /host-id:${file##*.}=/p\" \"$file\" 2>/dev/null && echo has=met-peers; done\n" AS_EXECUTOR
+        "sed -n '2s/^\\([0-9]*\\) .*/own-node=\\1/p' " STATE_DIR "/hosts 2>/dev/null\n"
         "for address in $(hostname -I); do echo \"address=$address\"; done\n"
         "for name in \"$@\" $(sed -n 's/^[[:space:]]*ring[0-7]_addr:[[:space:]]*\\([A-Za-z][-A-Za-z0-9._]*\\)[[:space:]]*$/\\1/p' $conf 2>/dev/null); do\n"
-        "  echo \"looked-up=$name\"; getent ahosts \"$name\" | sed -n \"s/^\\([^ ]*\\) *DGRAM.*/resolves:$name=\\1/p\"; done\n"
+        "  echo \"looked-up=$name\"; getent ahosts \"$name\" | sed -n \"s/^\\([^ ]*\\) *DGRAM.*/resolves:$name=\\1/p\"\n"
+        /* Without an IPv6 address of its own, a host omits those of others above. */
+        "  getent hosts \"$name\" | sed -n \"s/^\\([^ ]*:[^ ]*\\) .*/resolves:$name=\\1/p\"; done\n"
         "succeeds systemctl cat " CLUSTER_UNIT " && echo has=fence-virt\n"
+        "succeeds " SBINDIR "/fence-virtctl " PORT_TEST_VERB " && echo has=port-test\n"
+        "sed -n 's/^[[:space:]]*Host[[:space:]]*=[[:space:]\"]*\\([^[:space:]\"]*\\).*/device=\\1/p' " POWER_CONF
+        " 2>/dev/null\n"
         "if succeeds command -v corosync; then echo has=corosync\n"
         "elif succeeds apt-get --simulate --no-remove install corosync; then echo has=apt-get\n"
         "elif succeeds dnf info corosync; then echo has=dnf; fi\n"
@@ -36,14 +46,12 @@ static const char facts_script[] =
         "  [ \"$(systemctl is-enabled $unit 2>/dev/null)\" = enabled ] && echo enabled=$unit\n"
         "done\n"
         "if succeeds systemctl is-active corosync; then\n"
-        "  timeout 10 corosync-cmapctl nodelist.node. runtime.members. 2>/dev/null |\n"
-        "    sed -n 's/^nodelist.node.[0-9]*.nodeid (u32) = /loaded=/p; s/^runtime.members.\\([0-9]*\\).status (str) = joined$/member=\\1/p'\n"
         "  " SBINDIR
         "/fence-virtctl verdict 2>/dev/null | grep -q '\"may_need_reload\":true' && echo has=unloaded-change\n"
         "fi\n"
         "if [ -e " RESTART_DROPIN " ] || [ -h " RESTART_DROPIN " ]; then echo has=restart-dropin; fi\n"
         "case $(setting Backend) in\n"
-        "Backend=cluster) exit 0 ;;\n"
+        "Backend=cluster) echo has=fixed-backend; exit 0 ;;\n"
         "'' | Backend= | Backend=auto) setting OnlyHost | grep -iE '=(1|yes|true|on)$' | sed 's/^/other-backend=/' ;;\n"
         "*) echo \"other-backend=$(setting Backend)\" ;;\n"
         "esac\n"
@@ -52,6 +60,17 @@ static const char facts_script[] =
         "  [ ! -e $file ] || echo other-backend=$file\n"
         "done\n"
         "errors=$(" SBINDIR "/fence-virtctl check 2>&1) || echo \"$errors\" | sed 's/^/invalid=/'\n";
+
+static const char state_script[] =
+        "echo; systemctl -q is-active corosync && timeout 10 corosync-cmapctl nodelist.node. runtime.members. 2>/dev/null | awk '\n"
+        "  { split($1, key, /[.]/) }\n"
+        "  key[4] == \"name\" { name = $4 }\n"
+        "  key[4] == \"nodeid\" { id = $4; print \"loaded=\" id; if (name) print \"loaded-name:\" id \"=\" name; name = \"\" }\n"
+        "  key[4] == \"ring0_addr\" { print \"loaded-address:\" id \"=\" $4 }\n"
+        "  key[4] == \"status\" && $4 == \"joined\" { print \"member=\" key[3] }'\n"
+        "sed -n 's,^    <\\(name\\|uuid\\)>\\(.*\\)</.*,domain=\\2,p' " LIBVIRT_STATUS_DIR
+        "/*.xml 2>/dev/null\n"
+        "! systemctl -q is-enabled " CLUSTER_UNIT " || " SBINDIR "/fence-virtctl host --json || :\n";
 
 static const char files_script[] =
         "echo; show() { printf 'file=%s ' \"$(printf %s \"$1\" | base64 -w 0)\"; $2 base64 -w 0 -- \"$1\" || exit; echo; }\n"
@@ -76,6 +95,69 @@ char *facts_gather(const Site *s, SiteHost *h, const Nodes *names, Bytes *ret) {
         return site_run(h, argv, (Bytes){}, ret);
 }
 
+static void add_fact(Bytes *facts, const char *key, const char *subkey, const char *value) {
+        _cleanup_free_ char *line = text_format("%s%s%s=%s\n", key, *subkey ? ":" : "", subkey, value);
+
+        utf8_make_printable(line, strlen(line) - 1);
+        text_append(&facts->data, "", line);
+        facts->size = strlen(facts->data);
+}
+
+char *facts_gather_state(SiteHost *h, Bytes *ret) {
+        bytes_done(ret);
+        char *why = site_run(h, COMMAND("sh", "-c", state_script), (Bytes){}, ret);
+        json_object *document = site_parse_json(*ret), *hosts = json_object_object_get(document, "hosts");
+
+        if (hosts) {
+                add_fact(ret, "has", "", "peers");
+                add_fact(ret, "gate", "", get_string(document, "gate"));
+        }
+        for (size_t i = 0; i < array_length(hosts); i++) {
+                json_object *host = json_object_array_get_idx(hosts, i);
+
+                if (!json_object_get_boolean(json_object_object_get(host, "local")))
+                        add_fact(ret, "peer", get_string(host, "name"), get_string(host, "state"));
+        }
+        json_object_put(document);
+        return why;
+}
+
+static bool has_failure_of_backend(json_object *status) {
+        json_object *problems = json_object_object_get(status, "problems");
+
+        for (size_t i = 0; i < array_length(problems); i++) {
+                json_object *p = json_object_array_get_idx(problems, i);
+
+                if (!*get_string(p, "host") && (starts_with(get_string(p, "id"), "executor-") ||
+                                                       strstr(get_string(p, "subject"), ":///")))
+                        return true;
+        }
+        return !problems;
+}
+
+void facts_gather_members(SiteHost *h, Bytes *state) {
+        json_object *status = site_ask(h, "status --timeout=20"),
+                    *groups = json_object_object_get(status, "groups");
+
+        if (has_failure_of_backend(status))
+                add_fact(state, "has", "", "unknown-guests");
+        for (size_t i = 0; i < array_length(groups); i++) {
+                json_object *members =
+                        json_object_object_get(json_object_array_get_idx(groups, i), "members");
+
+                for (size_t k = 0; k < array_length(members); k++) {
+                        json_object *member = json_object_array_get_idx(members, k);
+                        const char *name = get_string(member, "name"), *host = get_string(member, "host");
+
+                        add_fact(state, "guest", "", name);
+                        if (streq(get_string(member, "state"), "on") && *host)
+                                add_fact(state, "runs", streq(host, get_string(status, "host")) ? "" : host,
+                                        name);
+                }
+        }
+        json_object_put(status);
+}
+
 char *facts_gather_files(SiteHost *h, Bytes *ret) {
         return site_run(h, COMMAND("sh", "-c", files_script), (Bytes){}, ret);
 }
@@ -97,6 +179,15 @@ char *facts_get(Bytes facts, const char *key, size_t index) {
         return NULL;
 }
 
+char *facts_find(Bytes facts, const char *key_format, ...) {
+        va_list ap;
+
+        va_start(ap, key_format);
+        _cleanup_free_ char *key = text_vformat(key_format, ap);
+        va_end(ap);
+        return facts_get(facts, key, 0);
+}
+
 Bytes facts_key(Bytes facts) {
         char *key = facts_get(facts, "key", 0);
 
@@ -104,27 +195,13 @@ Bytes facts_key(Bytes facts) {
 }
 
 char *facts_conf(Bytes facts) {
-        char *conf = must(strdup(""));
+        static const char prefix[] = "\nconf=";
+        char *conf = must(calloc(1, facts.data ? strlen(facts.data) + 1 : 1)), *end = conf;
 
-        for (size_t i = 0;; i++) {
-                _cleanup_free_ char *line = facts_get(facts, "conf", i);
-
-                if (!line)
-                        return conf;
-                text_append(&conf, "", line);
-                text_append(&conf, "", "\n");
+        for (const char *p = facts.data; p && (p = strstr(p, prefix));) {
+                p += strlen(prefix);
+                end = mempcpy(end, p, strcspn(p, "\n"));
+                *end++ = '\n';
         }
-}
-
-bool facts_have_other_nodes(Bytes facts, const Nodes *nodes) {
-        _cleanup_free_ char *first = facts_get(facts, "loaded", 0),
-                            *extra = facts_get(facts, "loaded", nodes->n);
-
-        for (size_t i = 0; first && i < nodes->n; i++) {
-                _cleanup_free_ char *id = text_format("%u", nodes->list[i].id);
-
-                if (!facts_have(facts, "loaded", id))
-                        return true;
-        }
-        return extra;
+        return conf;
 }

@@ -1,59 +1,23 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Decides from the facts of all hosts whether they can be connected, and which steps each still needs. No I/O. */
+/* Decides from the facts of all hosts whether the site that is wanted can be reached, and which steps each host still needs. No I/O. */
 
-#include "setup/connect-facts.h"
+#include "setup/connect-model.h"
 
-#include <netinet/in.h>
-
-/* Each step is taken on all hosts before the next. A host joins with STEP_WRITE_CONF and STEP_SOCKET, so a repeated command still
- * copies what an interrupted one has not. A corosync that runs with another cluster's file is stopped before its files are written. */
-typedef enum ConnectStep {
-        STEP_APT_GET,
-        STEP_DNF,
-        STEP_STOP,
-        STEP_COPY_FILES, /* see connect-copy.h */
-        STEP_MAKE_KEY,
-        STEP_COPY_KEY,
-        STEP_WRITE_CONF,
-        STEP_RELOAD,
-        STEP_RESTART_DROPIN,
-        STEP_START,
-        STEP_SOCKET,
-        _STEP_MAX,
-} ConnectStep;
-
-typedef struct ConnectHost {
-        const char *name, *user; /* the user may be NULL */
-        char address[INET6_ADDRSTRLEN]; /* as given, or "" */
-        Bytes facts; /* empty if a dry run cannot reach the host, which then counts as new unless it is a member */
-        const Node *node;
-        bool is_established; /* it is in the cluster already, with fence-virt */
-        bool needs[_STEP_MAX];
-        char *warning; /* or NULL */
-} ConnectHost;
-
-typedef struct ConnectPlan {
-        ConnectHost hosts[NODES_MAX];
-        size_t n;
-        char *conf; /* the corosync.conf of the cluster as it will be */
-        Nodes nodes; /* in it */
-        size_t key_host; /* the host that has the key, or makes it */
-} ConnectPlan;
-
-/* Both return NULL, or an error message that the caller frees. */
-
-/* Parses [USER@]HOST[=ADDRESS], which it cuts up and borrows. */
-char *connect_plan_add_host(ConnectPlan *p, char *argument);
-/* May be repeated with further facts. */
+/* Returns NULL, or an error message that the caller frees. May be repeated with further facts. */
 char *connect_plan_make(ConnectPlan *p);
 
 /* True if a host has not looked up a name that the plan's corosync.conf has for an address. */
 bool connect_plan_lacks_lookup(const ConnectPlan *p, const ConnectHost *h);
-/* True if `witness` knows another machine as the node of h. That machine may still run guests. */
-bool connect_plan_is_replacement(const ConnectHost *h, const ConnectHost *witness);
+/* True if both are named, and their corosync does not connect them already at the addresses that are wanted. */
+bool connect_plan_must_prove(const ConnectPlan *p, const ConnectHost *a, const ConnectHost *b);
 /* What STEP_WRITE_CONF writes there. The caller frees it. */
 char *connect_plan_conf(const ConnectPlan *p, const ConnectHost *h);
 
-void connect_plan_done(ConnectPlan *p);
+static inline bool connect_step_waits(ConnectStep step) {
+        return step == STEP_AWAIT_LEAVING || step == STEP_AWAIT_COROSYNC || step == STEP_AWAIT_HOSTS;
+}
+
+/* For such a step: NULL if the states of the hosts show that it is complete on this one, else why not. The caller frees it. */
+char *connect_plan_obstacle(const ConnectPlan *p, const ConnectHost *h, ConnectStep step);

@@ -9,13 +9,6 @@
 #define HEADING "# Written by fence-virtctl connect."
 #define SPACE   " \t\r"
 
-static bool has_id(const Nodes *nodes, uint32_t id) {
-        for (size_t i = 0; i < nodes->n; i++)
-                if (nodes->list[i].id == id)
-                        return true;
-        return false;
-}
-
 /* Without any white space. */
 static char *squeeze(const char *line) {
         char *text = must(strdup(line));
@@ -62,7 +55,7 @@ static void end_section(Editor *e) {
                 append_line(&e->result, "    two_node: 1");
         for (const Node *node = e->wanted->list;
                 e->section == IN_NODELIST && node < e->wanted->list + e->wanted->n; node++) {
-                if (has_id(&e->present, node->id))
+                if (nodes_get(&e->present, node->id))
                         continue;
                 _cleanup_free_ char *text = text_format(
                         "    node {\n        name: %s\n        nodeid: %u\n        ring0_addr: %s\n    }",
@@ -70,6 +63,21 @@ static void end_section(Editor *e) {
                 append_line(&e->result, text);
         }
         e->section = IN_OTHER;
+}
+
+/* lines: those of a node section, which it cuts up. */
+static void keep_node(Editor *e, char *lines, const Node *present, const Node *wanted) {
+        for (char *rest = lines; rest && *rest;) {
+                const char *line = strsep(&rest, "\n");
+                _cleanup_free_ char *text = squeeze(line), *changed = NULL;
+
+                if (starts_with(text, "name:") && !streq(present->name, wanted->name))
+                        changed = text_format("        name: %s", wanted->name);
+                else if (starts_with(text, "ring0_addr:") &&
+                         !streq(present->addresses[0], wanted->addresses[0]))
+                        changed = text_format("        ring0_addr: %s", wanted->addresses[0]);
+                append_line(&e->result, changed ?: line);
+        }
 }
 
 static void edit_line(Editor *e, const char *line) {
@@ -94,9 +102,11 @@ static void edit_line(Editor *e, const char *line) {
         e->depth -= closes;
         if (e->node && e->depth == 1) {
                 _cleanup_free_ char *node = TAKE(e->node, NULL);
+                uint32_t id = TAKE(e->id, 0);
+                const Node *present = nodes_get(&e->present, id), *wanted = nodes_get(e->wanted, id);
 
-                if (has_id(e->wanted, TAKE(e->id, 0)))
-                        text_append(&e->result, "", node);
+                if (wanted)
+                        keep_node(e, node, present ?: wanted, wanted);
         }
 }
 

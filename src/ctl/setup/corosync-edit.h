@@ -12,5 +12,5 @@ char *corosync_conf_new(const Nodes *nodes);
  * numbers of votes. */
 bool corosync_conf_is_editable(const char *conf);
 
-/* Adds and removes node sections until the file has the IDs of these nodes, and sets two_node accordingly. All other lines stay. */
+/* Adds, changes and removes node sections until the file has these nodes, and sets two_node accordingly. All other lines stay. */
 char *corosync_conf_set_nodes(const char *conf, const Nodes *wanted);

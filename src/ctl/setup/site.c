@@ -4,7 +4,9 @@
 #include "basic/log.h"
 #include "basic/names.h"
 #include "basic/text-file.h"
+#include "util/waiting.h"
 
+#include <assert.h>
 #include <ifaddrs.h>
 #include <limits.h>
 #include <netdb.h>
@@ -86,23 +88,25 @@ static char *control_option(const Login *login) {
         return text_format("-oControlPath=~/.ssh/%d-%%C", getpid());
 }
 
-static int run_remote(const SiteHost *h, bool may_prompt, const char *const argv[], Bytes input,
-        Bytes *ret_output, Bytes *ret_errors) {
-        _cleanup_(freeaddrinfop) struct addrinfo *known = h->address ? resolve(h->name) : NULL;
+static CommandRun start_remote(const SiteHost *h, bool may_prompt, const char *const argv[], Bytes input) {
         const Login *login = &h->login;
         _cleanup_free_ char *command = shell_command(argv),
                             *line = text_format("%s%s", login->needs_sudo ? "sudo -n -- " : "", command),
                             *control = control_option(login),
                             *user = login->user ? text_format("-l%s", login->user) : NULL,
-                            *address =
-                                    h->address && !known ? text_format("-oHostName=%s", h->address) : NULL;
+                            *address = login->uses_address ? text_format("-oHostName=%s", h->address) : NULL;
         /* -T also stands for an option that is not needed. */
         const char *const *as_caller = COMMAND("runuser", "-u", login->caller, "--", "ssh", "-T",
                 user ?: "-T", may_prompt ? "-T" : "-oBatchMode=yes", "-oLogLevel=ERROR",
                 "-oConnectTimeout=15", "-oServerAliveInterval=10", "-oControlMaster=auto",
                 "-oControlPersist=15", control, address ?: "-T", "--", h->name, line);
 
-        return command_exchange(login->caller ? as_caller : as_caller + 4, input, ret_output, ret_errors);
+        return command_start(login->caller ? as_caller : as_caller + 4, input);
+}
+
+static int run_remote(
+        const SiteHost *h, bool may_prompt, const char *const argv[], Bytes *ret_output, Bytes *ret_errors) {
+        return command_finish(start_remote(h, may_prompt, argv, (Bytes){}), ret_output, ret_errors);
 }
 
 /* The end of the text. Its lines stay apart, since some are commands. */
@@ -139,15 +143,14 @@ static char *describe_failure(const SiteHost *h, const char *program, int status
 /* Tries h->login, and sets its needs_sudo. *ret_unreachable: no other login would do better. */
 static char *try_login(SiteHost *h, bool may_prompt, bool *ret_unreachable) {
         _cleanup_(bytes_done) Bytes output = {}, errors = {}, sudo_output = {}, sudo_errors = {};
-        int status = run_remote(h, may_prompt, COMMAND("id", "-u"), (Bytes){}, &output, &errors);
+        int status = run_remote(h, may_prompt, COMMAND("id", "-u"), &output, &errors);
 
         *ret_unreachable = status < 0 || (status > 0 && starts_with(errors.data, "ssh: "));
         if (status != 0)
                 return describe_failure(h, "ssh", status, errors);
         h->login.needs_sudo = !text_has_line(output.data, "", "0");
-        status = h->login.needs_sudo
-                         ? run_remote(h, may_prompt, COMMAND("true"), (Bytes){}, &sudo_output, &sudo_errors)
-                         : 0;
+        status = h->login.needs_sudo ? run_remote(h, may_prompt, COMMAND("true"), &sudo_output, &sudo_errors)
+                                     : 0;
         if (status == 0)
                 return NULL;
         _cleanup_free_ char *why = describe_failure(h, "ssh", status, sudo_errors);
@@ -161,24 +164,29 @@ static bool has_configured_user(const SiteHost *h) {
                !text_has_line(settings, "user ", "root");
 }
 
-/* Root's ssh as it is configured, then with the user root, then that of the caller of sudo. With such a caller, each is first tried
- * without prompts, so that a host which refuses root is not asked for root's password. */
-static char *log_in(SiteHost *h) {
+/* Root's ssh as it is configured, then with the user root, then that of the caller of sudo. Each is first tried without prompts, so that
+ * a host which refuses root is not asked for root's password. */
+static char *try_logins(SiteHost *h, bool uses_address, bool *ret_unreachable) {
         const char *caller = getenv("SUDO_USER"), *user = h->login.user;
         Login ways[3] = { { NULL, user } };
         _cleanup_free_ char *first_error = NULL;
-        bool unreachable = false;
         size_t n = 1;
 
+        *ret_unreachable = false;
         if (!user && has_configured_user(h))
                 ways[n++] = (Login){ NULL, "root" };
-        bool has_caller = caller && !streq(caller, "root") && getpwnam(caller);
-        if (has_caller)
+        if (caller && !streq(caller, "root") && getpwnam(caller))
                 ways[n++] = (Login){ caller, user };
-        for (int may_prompt = !has_caller; may_prompt <= 1; may_prompt++)
-                for (size_t i = 0; i < n && !unreachable; i++) {
+        for (int may_prompt = 0; may_prompt <= 1; may_prompt++)
+                for (size_t i = 0; i < n && !*ret_unreachable; i++) {
+                        _cleanup_(waiting_done) Waiting waiting = {};
+
+                        if (!may_prompt)
+                                waiting = waiting_begin(
+                                        0, "ssh to log in to %s", uses_address ? h->address : h->name);
                         h->login = ways[i];
-                        _cleanup_free_ char *error = try_login(h, may_prompt, &unreachable);
+                        h->login.uses_address = uses_address;
+                        _cleanup_free_ char *error = try_login(h, may_prompt, ret_unreachable);
                         h->has_logged_in = !error;
                         if (!error)
                                 return NULL;
@@ -187,27 +195,53 @@ static char *log_in(SiteHost *h) {
                 }
         h->login = ways[0];
         return text_format("%s%s", first_error,
-                unreachable
+                *ret_unreachable
                         ? ""
                         : " A user who may run sudo without a password works too; see fence-virtctl(8).");
 }
 
-char *site_run_full(
-        SiteHost *h, const char *const argv[], Bytes input, Bytes *ret_output, bool *ret_refused) {
-        _cleanup_(bytes_done) Bytes output = {}, errors = {};
-        char *error = h->local || h->has_logged_in ? NULL : log_in(h);
+static bool name_leads_to(const char *name, const char *address) {
+        _cleanup_(freeaddrinfop) struct addrinfo *found = resolve(name), *wanted = resolve(address);
 
-        *ret_refused = false;
-        if (error)
-                return error;
-        int status = h->local ? command_exchange(argv, input, &output, &errors)
-                              : run_remote(h, true, argv, input, &output, &errors);
+        for (const struct addrinfo *a = found; a && wanted; a = a->ai_next)
+                if (is_same_address(a->ai_addr, wanted->ai_addr))
+                        return true;
+        return false;
+}
+
+/* The name may be unknown, or still have the host's former address. */
+char *site_log_in(SiteHost *h) {
+        bool unreachable = false;
+        char *error = h->local || h->has_logged_in ? NULL : try_logins(h, false, &unreachable);
+
+        if (unreachable && h->address && !name_leads_to(h->name, h->address))
+                free(TAKE(error, try_logins(h, true, &unreachable)));
+        return error;
+}
+
+CommandRun site_start(const SiteHost *h, const char *const argv[], Bytes input) {
+        assert(h->local || h->has_logged_in);
+        return h->local ? command_start(argv, input) : start_remote(h, true, argv, input);
+}
+
+char *site_finish(
+        const SiteHost *h, const char *program, CommandRun run, Bytes *ret_output, bool *ret_refused) {
+        _cleanup_(bytes_done) Bytes output = {}, errors = {};
+        int status = command_finish(run, &output, &errors);
+
         *ret_refused = has_exited_with(status, EXIT_FAILURE);
         if (status != 0)
-                return describe_failure(h, argv[0], status, errors);
+                return describe_failure(h, program, status, errors);
         if (ret_output)
                 *ret_output = TAKE(output, (Bytes){});
         return NULL;
+}
+
+char *site_run_full(
+        SiteHost *h, const char *const argv[], Bytes input, Bytes *ret_output, bool *ret_refused) {
+        *ret_refused = false;
+        return site_log_in(h)
+                       ?: site_finish(h, argv[0], site_start(h, argv, input), ret_output, ret_refused);
 }
 
 char *site_run(SiteHost *h, const char *const argv[], Bytes input, Bytes *ret_output) {
@@ -240,15 +274,6 @@ json_object *site_parse_json(Bytes output) {
         return NULL;
 }
 
-const char *site_state_of(json_object *document, const char *host) {
-        json_object *hosts = json_object_object_get(document, "hosts");
-
-        for (size_t i = 0; i < array_length(hosts); i++)
-                if (streq(get_string(json_object_array_get_idx(hosts, i), "name"), host))
-                        return get_string(json_object_array_get_idx(hosts, i), "state");
-        return "";
-}
-
 json_object *site_ask(SiteHost *h, const char *arguments) {
         _cleanup_free_ char *line = text_format(SBINDIR "/fence-virtctl %s --json || :", arguments);
         _cleanup_(bytes_done) Bytes output = {};
@@ -257,25 +282,15 @@ json_object *site_ask(SiteHost *h, const char *arguments) {
         return site_parse_json(output);
 }
 
-Presence site_ask_presence(SiteHost *h, const char *peer) {
-        json_object *document = site_ask(h, "host");
-        const char *state = site_state_of(document, peer);
-        Presence presence = !json_object_object_get(document, "hosts")            ? PRESENCE_UNKNOWN
-                            : !*state                                             ? PRESENCE_UNLISTED
-                            : streq(state, "down") || streq(state, "maintenance") ? PRESENCE_DOWN
-                                                                                  : PRESENCE_COUNTS;
-
-        json_object_put(document);
-        return presence;
+bool site_has_changed(const Site *s) {
+        for (size_t i = 0; i < s->n; i++)
+                if (json_object_get_boolean(json_object_object_get(s->hosts[i].report, "changed")))
+                        return true;
+        return false;
 }
 
 void site_print(Site *s, json_object *document) {
-        bool changed = false;
-
-        for (size_t i = 0; i < s->n; i++)
-                changed = changed ||
-                          json_object_get_boolean(json_object_object_get(s->hosts[i].report, "changed"));
-        put_bool(document, "changed", changed);
+        put_bool(document, "changed", site_has_changed(s));
         if (s->reports)
                 json_object_object_add(document, "hosts", json_object_get(s->reports));
         output_print(document);

@@ -13,11 +13,12 @@ typedef struct Login {
         const char *caller; /* the local user who runs ssh; NULL for root */
         const char *user; /* NULL: ssh's configuration decides */
         bool needs_sudo;
+        bool uses_address; /* instead of the name */
 } Login;
 
 typedef struct SiteHost {
         const char *name,
-                *address; /* borrowed. address may be NULL; ssh uses it if the name does not resolve */
+                *address; /* borrowed. address may be NULL; ssh uses it if the name does not lead to a host */
         bool local;
         json_object *report; /* its entry in "hosts" of fence-virtctl-json(5) */
         Login login; /* the caller may set the user; the first command finds the rest */
@@ -43,25 +44,23 @@ char *site_run(SiteHost *h, const char *const argv[], Bytes input, Bytes *ret_ou
 /* *ret_refused: the program has run, and exited with 1. */
 char *site_run_full(
         SiteHost *h, const char *const argv[], Bytes input, Bytes *ret_output, bool *ret_refused);
+/* Its parts, for programs that must run at the same time. */
+char *site_log_in(SiteHost *h);
+CommandRun site_start(const SiteHost *h, const char *const argv[], Bytes input);
+char *site_finish(
+        const SiteHost *h, const char *program, CommandRun run, Bytes *ret_output, bool *ret_refused);
 /* The JSON object in the last line of a program's output, or NULL. Login scripts may print something before it. */
 json_object *site_parse_json(Bytes output);
 
-/* In a document with "hosts", such as that of the status. "" if it does not list the host. */
-const char *site_state_of(json_object *document, const char *host);
-
 /* The JSON of fence-virtctl there, whatever its exit status; or NULL. The arguments are read by a shell. */
 json_object *site_ask(SiteHost *h, const char *arguments);
-
-typedef enum Presence { PRESENCE_UNKNOWN = 0, PRESENCE_COUNTS, PRESENCE_DOWN, PRESENCE_UNLISTED } Presence;
-
-/* What that host says about its peer. */
-Presence site_ask_presence(SiteHost *h, const char *peer);
 
 /* These add to the host's entry, and print the line unless the output is JSON. */
 void site_warn(const Site *s, const SiteHost *h, const char *text);
 /* command: what a dry run shows instead of `done`. */
 void site_record(const Site *s, const SiteHost *h, const char *done, const char *command);
 
+bool site_has_changed(const Site *s);
 /* Adds "hosts", and "changed" if any host has. Prints and frees the document. */
 void site_print(Site *s, json_object *document);
 /* Like output_error(), with "hosts". Marks the host as failed, unless it is NULL. */

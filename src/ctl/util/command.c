@@ -57,26 +57,30 @@ static int read_back(int fd, Bytes *ret) {
 }
 
 /* Memory files, unlike pipes, neither fill up nor wait for a daemon that has inherited them. */
-int command_exchange(const char *const argv[], Bytes input, Bytes *ret_output, Bytes *ret_errors) {
-        _cleanup_close_ int in = memfd_create("stdin", MFD_CLOEXEC),
-                            out = memfd_create("stdout", MFD_CLOEXEC),
-                            err = memfd_create("stderr", MFD_CLOEXEC);
-        int status = 0;
-        pid_t pid = -1;
+CommandRun command_start(const char *const argv[], Bytes input) {
+        _cleanup_close_ int in = memfd_create("stdin", MFD_CLOEXEC);
+        CommandRun run = { .output = memfd_create("stdout", MFD_CLOEXEC),
+                .errors = memfd_create("stderr", MFD_CLOEXEC) };
 
-        if (in < 0 || out < 0 || err < 0)
+        run.error =
+                in < 0 || run.output < 0 || run.errors < 0 ? -errno : write_all(in, input.data, input.size);
+        if (run.error >= 0 && lseek(in, 0, SEEK_SET) < 0)
+                run.error = -errno;
+        if (run.error >= 0)
+                run.error = subprocess_spawn(argv, environ, (const int[]){ in, run.output, run.errors, -1 },
+                        SPAWN_INHERIT, &run.pid);
+        return run;
+}
+
+int command_finish(CommandRun run, Bytes *ret_output, Bytes *ret_errors) {
+        _cleanup_close_ int out = run.output, err = run.errors;
+        int status = 0;
+
+        if (run.error < 0)
+                return run.error;
+        if (waitpid(run.pid, &status, 0) < 0)
                 return -errno;
-        int r = write_all(in, input.data, input.size);
-        if (r < 0)
-                return r;
-        if (lseek(in, 0, SEEK_SET) < 0)
-                return -errno;
-        r = subprocess_spawn(argv, environ, (const int[]){ in, out, err, -1 }, SPAWN_INHERIT, &pid);
-        if (r < 0)
-                return r;
-        if (waitpid(pid, &status, 0) < 0)
-                return -errno;
-        r = read_back(out, ret_output);
+        int r = read_back(out, ret_output);
         if (r < 0)
                 return r;
         r = read_back(err, ret_errors);

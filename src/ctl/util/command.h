@@ -5,6 +5,8 @@
 
 #include "basic/base.h"
 
+#include <sys/types.h>
+
 #define COMMAND(...) ((const char *const[]){ __VA_ARGS__, NULL })
 
 /* Waits for the program, which is looked up in $PATH. True if it succeeds. *ret_output is what it wrote to
@@ -23,5 +25,12 @@ typedef struct Bytes {
 /* Wipes and frees them. */
 void bytes_done(Bytes *b);
 
-/* Like command_capture(), but feeds the program this input, and keeps its stdout and stderr apart. */
-int command_exchange(const char *const argv[], Bytes input, Bytes *ret_output, Bytes *ret_errors);
+/* A program that has been started, unless error is negative. */
+typedef struct CommandRun {
+        int error, output, errors;
+        pid_t pid;
+} CommandRun;
+
+/* Together like command_capture(), but they feed the program this input, and keep its stdout and stderr apart. Each start needs its finish. */
+CommandRun command_start(const char *const argv[], Bytes input);
+int command_finish(CommandRun run, Bytes *ret_output, Bytes *ret_errors);

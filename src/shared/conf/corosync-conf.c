@@ -44,6 +44,13 @@ uint32_t nodes_find(const Nodes *nodes, const char *text) {
         return 0;
 }
 
+const Node *nodes_get(const Nodes *nodes, uint32_t id) {
+        for (size_t i = 0; i < nodes->n; i++)
+                if (nodes->list[i].id == id)
+                        return &nodes->list[i];
+        return NULL;
+}
+
 unsigned nodes_rank_family(const Nodes *nodes, int family) {
         static const unsigned ranks[][2] = { [IP_VERSION_6_4] = { 1, 2 },
                 [IP_VERSION_4_6] = { 2, 1 },

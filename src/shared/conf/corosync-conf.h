@@ -50,6 +50,8 @@ const char *nodes_parse(const char *text, Nodes *ret, CorosyncKey *ret_key, unsi
 
 /* Returns the ID of the node with this name, address or ID, or 0. */
 uint32_t nodes_find(const Nodes *all, const char *text);
+/* NULL if there is no node with this ID. */
+const Node *nodes_get(const Nodes *nodes, uint32_t id);
 /* Of the addresses of a name, corosync takes the first with the highest rank. 0: it takes none of this family. */
 unsigned nodes_rank_family(const Nodes *nodes, int family);
 /* Accepts "2" and "node 2". 0 for anything else. */

@@ -92,7 +92,7 @@ Test(setup, connect_writes_the_same_corosync_conf) {
         unsigned line;
 
         for (size_t i = 0; i < ELEMENTSOF(arguments); i++)
-                cr_assert_null(connect_plan_add_host(&p, arguments[i]));
+                cr_assert_null(connect_plan_add_host(&p, arguments[i], WISH_CONNECTED));
         cr_assert_null(connect_plan_make(&p));
         golden_expect_text(AF47F23F "site/corosync", p.conf);
 

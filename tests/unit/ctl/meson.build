@@ -1,9 +1,11 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 ctl_tests = {
         'access': [ctl_dep],
+        'causes': [ctl_dep],
         'channel-device': [ctl_dep],
         'connect': [ctl_dep],
         'connect-copy': [ctl_dep],
+        'connect-sites': [ctl_dep],
         'doctor': [ctl_dep],
         'explain-rules': [ctl_dep],
         'group-file': [ctl_dep],

@@ -1,0 +1,83 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "setup/connect-recovery.h"
+
+/* No host has ever been connected to another. */
+static bool is_first(const ConnectPlan *p) {
+        FOR_EACH_HOST(h, p)
+                if (!host_stays(h) || host_is_known(p, h))
+                        return false;
+        return true;
+}
+
+static bool is_replacement(const ConnectPlan *p, const ConnectHost *h) {
+        FOR_EACH_HOST(witness, p)
+                if (witness->is_established && h->before.id != 0 &&
+                        host_is_stranger(h, witness, h->before.id))
+                        return true;
+        return false;
+}
+
+static bool has_moved(const ConnectHost *h) {
+        return h->node && h->before.id != 0 && !streq(h->node->addresses[0], h->before.addresses[0]);
+}
+
+static bool is_renamed(const ConnectHost *h) {
+        return h->node && h->before.id != 0 && !streq(h->node->name, h->before.name);
+}
+
+static char *way_back_to_single_hosts(const ConnectPlan *p, ConnectStep failed) {
+        _cleanup_free_ char *names = NULL;
+
+        FOR_EACH_HOST(h, p)
+                if (facts_have(h->facts, "enabled", CLUSTER_UNIT) ? !host_has(h, "met-peers")
+                                                                  : failed >= STEP_SOCKET)
+                        text_append(&names, " and ", h->name);
+        return names ? text_format("To go back, on %s, run: systemctl disable --now " CLUSTER_UNIT, names)
+                     : NULL;
+}
+
+/* NULL if the command changes no host's place in the site. */
+static char *way_back(const ConnectPlan *p) {
+        _cleanup_free_ char *command = text_format("fence-virtctl connect"), *changed = NULL, *added = NULL;
+        bool removes = false;
+
+        FOR_EACH_HOST(h, p) {
+                if (host_stays(h) ? is_replacement(p, h) : h->before.id != 0 && !h->facts.data)
+                        return text_format("There is no way back without the former %s.", h->before.name);
+                bool is_known =
+                        host_is_known(p, h) ||
+                        (h->is_established && (host_has(h, "met-peers") || h->wish == WISH_UNCHANGED));
+                if (is_known || h->wish == WISH_UNCHANGED || (!host_stays(h) && h->before.id != 0))
+                        command_append_host(&command, h, is_renamed(h) ? h->before.name : h->name,
+                                has_moved(h) ? h->before.addresses[0] : h->address);
+                else if (host_stays(h)) {
+                        text_append(&added, " ", "--remove");
+                        command_append_host(&added, h, h->name, h->address);
+                }
+                if (has_moved(h) || is_renamed(h))
+                        text_append(&changed, " and ", h->name);
+                removes = removes || (!host_stays(h) && h->before.id != 0);
+        }
+        if (!changed && !added && !removes)
+                return NULL;
+        return text_format("To go back, %s%s%srun: %s%s%s",
+                changed ? "restore the former hostname and address of " : "", changed ?: "",
+                changed ? ", and " : "", command, added ? " " : "", added ?: "");
+}
+
+static const char *effect_of(const ConnectPlan *p, ConnectStep failed) {
+        if (failed < (is_first(p) ? STEP_SOCKET : STEP_LEAVE))
+                return "The steps so far have not affected fencing.";
+        if (is_first(p))
+                return "Until the hosts are connected, members may not start, and stopped ones cannot be confirmed as off.";
+        return "Until the change is completed or undone, stopped members may not be confirmed as off.";
+}
+
+char *connect_plan_recovery(const ConnectPlan *p, ConnectStep failed) {
+        _cleanup_free_ char *command = connect_plan_command(p),
+                            *back = is_first(p) ? way_back_to_single_hosts(p, failed) : way_back(p);
+
+        return text_format("%s\nTo go on, correct that, and run: %s%s%s", effect_of(p, failed), command,
+                back ? "\n" : "", back ?: "");
+}
