@@ -56,6 +56,8 @@ static void make_reply(const Watch *w, uint64_t serial, OutageReply *ret) {
                         ret->nodes[i].kind = OUTAGE_FENCED;
                 else if (history_is_pending(history, node) && !w->poll_error)
                         ret->nodes[i].kind = OUTAGE_PENDING;
+                if (w->poll_error == pacemaker_fencing_is_disabled)
+                        ret->nodes[i].method = OUTAGE_METHOD_NONE;
                 for (size_t k = 0; k < w->n_nodes; k++)
                         if (w->nodes[k].fence.node == node) {
                                 memcpy(ret->nodes[i].rejection, w->nodes[k].fence.rejection, REJECTION_SIZE);

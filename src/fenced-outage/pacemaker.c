@@ -13,13 +13,15 @@ static const struct timeval io_timeout = { .tv_sec = 6 };
 
 enum { OUTPUT_MAX = 16 * 1024 * 1024 };
 
+const char pacemaker_fencing_is_disabled[] = "fencing is disabled in Pacemaker (stonith-enabled=false)";
+
 static const char *why_unusable(xmlNodePtr status, const FenceDevices *devices) {
         if (!xml_first(status, "summary", "") || !xml_first(devices->configuration, "resources", ""))
                 return "Pacemaker is not responding";
         if (!xml_first(status, "summary/current_dc[@with_quorum='true']", ""))
                 return "Pacemaker has no quorum";
         if (xml_first(status, "summary/cluster_options[@stonith-enabled='false']", ""))
-                return "fencing is disabled in Pacemaker (stonith-enabled=false)";
+                return pacemaker_fencing_is_disabled;
         if (!xml_first(devices->registered, "status[@code='0']", ""))
                 return "Pacemaker's fencer does not list its devices; check stonith_admin --list-registered";
         return NULL;
@@ -88,7 +90,11 @@ size_t pacemaker_parse(const PacemakerOutput *output, const OutageQuery *site, i
                 if (f->last_sec < now_sec)
                         f->ago_usec = (uint64_t) (now_sec - f->last_sec) * USEC_PER_SEC;
                 s->needs_sbd = power_agents_check(&devices, xml_get(node, "name"), f->rejection);
-                s->has_method = power_agents_may_fence(&devices, xml_get(node, "name"));
+                /* It leaves a node alone on which it was stopped, and all nodes in maintenance mode. */
+                bool is_left_alone =
+                        f->off || xml_first(status, "summary/cluster_options[@maintenance-mode='true']", "");
+                s->has_method = (f->pending || !is_left_alone) &&
+                                power_agents_may_fence(&devices, xml_get(node, "name"));
         }
         return n;
 }

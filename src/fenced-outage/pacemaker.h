@@ -16,6 +16,9 @@ typedef struct PacemakerOutput {
         const char *status, *configuration, *registered; /* XML of crm_mon, cibadmin and stonith_admin */
 } PacemakerOutput;
 
+/* A value of *ret_why. */
+extern const char pacemaker_fencing_is_disabled[];
+
 /* Returns the number of nodes, or 0 with *ret_why set if the output is unusable. No I/O. */
 size_t pacemaker_parse(const PacemakerOutput *output, const OutageQuery *site, int64_t now_sec,
         NodeStatus *ret, size_t max, const char **ret_why);

@@ -300,18 +300,35 @@ static bool is_disabled(xmlNodePtr primitive) {
                        primitive, "meta_attributes/nvpair[@name='target-role' and @value!='Stopped']", "");
 }
 
+/* All devices of a level must succeed. */
+static bool level_is_enabled(xmlNodePtr level) {
+        _cleanup_free_ char *ids = strdup(xml_get(level, "devices"));
+
+        for (char *rest = ids, *id; (id = strsep(&rest, ","));)
+                if (is_disabled(xml_first(level, "//primitive[@id=$id]", id)))
+                        return false;
+        return true;
+}
+
 bool power_agents_may_fence(const FenceDevices *d, const char *node) {
-        _cleanup_nodes_ xmlXPathObjectPtr primitives = select_devices(d);
+        _cleanup_nodes_ xmlXPathObjectPtr primitives = select_devices(d),
+                                          levels = xml_select(
+                                                  d->configuration, "fencing-topology/fencing-level", "");
         char unknown_device[REJECTION_SIZE] = "";
-        xmlNodePtr primitive;
+        bool has_levels = false;
+        xmlNodePtr item;
 
-        for (int i = 0; (primitive = xml_item(primitives, i)); i++) {
-                const Device device = read_device(primitive, node);
+        for (int i = 0; (item = xml_item(levels, i)); i++) {
+                if (level_targets(item, node) && level_is_enabled(item))
+                        return true;
+                has_levels = has_levels || level_targets(item, node);
+        }
+        for (int i = 0; !has_levels && (item = xml_item(primitives, i)); i++) {
+                const Device device = read_device(item, node);
 
-                if (may_target(&device) && !is_disabled(primitive))
+                if (may_target(&device) && !is_disabled(item))
                         return true;
         }
         check_registered(d, unknown_device);
-        return unknown_device[0] || may_wait_for_watchdog(d, node) ||
-               check_levels(d, node, (char[REJECTION_SIZE]){}, &(bool){ false });
+        return unknown_device[0] || may_wait_for_watchdog(d, node);
 }

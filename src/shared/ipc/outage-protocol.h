@@ -26,7 +26,7 @@ typedef enum OutageKind {
 } OutageKind;
 
 typedef enum OutageMethod {
-        OUTAGE_METHOD_UNKNOWN = 0, /* Pacemaker does not run, does not fence, or cannot be read */
+        OUTAGE_METHOD_UNKNOWN = 0, /* Pacemaker does not run, or cannot be read */
         OUTAGE_METHOD_ANY, /* it may have a way to fence the node */
         OUTAGE_METHOD_NONE,
 } OutageMethod;

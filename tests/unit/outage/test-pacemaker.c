@@ -63,6 +63,36 @@ Test(pacemaker, reports_fenced_nodes) {
         cr_expect_eq(f.last_sec, DONE_SEC + 1);
 }
 
+Test(pacemaker, has_no_method_for_a_node_that_it_leaves_alone) {
+        static const struct {
+                const char *options, *state, *events;
+                bool has_method;
+        } rows[] = {
+                { "", "online='true' unclean='false'", "", true },
+                { "", "online='false' unclean='true'", "", true },
+                { "", "online='false' unclean='false'", "", false },
+                { "", "online='false' unclean='false'", EVENT("off", "status='pending'"), true },
+                { "maintenance-mode='true'", "online='false' unclean='true'", "", false },
+        };
+        const char *
+                cib = "<configuration><resources><primitive id='p' class='stonith' type='fence_ipmilan'/></resources></configuration>",
+               *why;
+        NodeStatus status;
+        char xml[1024];
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                (void) snprintf(xml, sizeof(xml),
+                        "<pacemaker-result><summary>" QUORUM
+                        "<cluster_options %s/></summary><nodes><node name='kvm3' id='3' type='member' %s/></nodes>"
+                        "<fence_history>%s</fence_history></pacemaker-result>",
+                        rows[i].options, rows[i].state, rows[i].events);
+                cr_assert_eq(pacemaker_parse(&(PacemakerOutput){ xml, cib, REGISTERED("0") },
+                                     &(OutageQuery){}, 0, &status, 1, &why),
+                        1);
+                cr_expect_eq(status.has_method, rows[i].has_method, "row %zu", i);
+        }
+}
+
 Test(pacemaker, other_events_cut_no_power) {
         static const char *const events[] = { "",
                 EVENT("on", "status=\"success\" completed=\"2026-12-23 16:09:51Z\""),

@@ -155,6 +155,8 @@ Test(power_agents, pacemaker_may_fence_a_node_unless_it_certainly_has_no_way) {
                 { false, DEVICE("guests", "fence_virt", OPTION("pcmk_host_list", "node1")) },
                 { false, DISABLED("Stopped") },
                 { true, DISABLED("Started") },
+                { false, DISABLED("Stopped"), LEVEL("target='kvm2'", "1", "x") },
+                { true, DISABLED("Started"), LEVEL("target='kvm2'", "1", "x") },
                 { true, IPMI },
                 { true, DEVICE("x", "fence_scsi", "") },
                 { true, "", LEVEL("target='kvm2'", "1", "watchdog") },

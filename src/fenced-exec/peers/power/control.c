@@ -103,10 +103,8 @@ static void update_peer(Peer *p, uint64_t now_usec) {
         const HostState *h = peer_state(p);
         PeerControl *c = p->control;
 
-        if (p->pacemaker_method != OUTAGE_METHOD_UNKNOWN)
-                c->pacemaker_fences = p->pacemaker_method == OUTAGE_METHOD_ANY;
-        else
-                c->pacemaker_fences = p->fencing_pending || (c->pacemaker_fences && !h->connected);
+        if (p->pacemaker_method != OUTAGE_METHOD_UNKNOWN || h->connected)
+                c->had_method = p->pacemaker_method == OUTAGE_METHOD_ANY;
         if (h->connected) {
                 c->up_usec = now_usec;
                 /* A change counts only once the peer can learn of it. */

@@ -42,7 +42,7 @@ static const char *verdict_to_wait(PowerVerdict verdict) {
 
 const char *peer_verdict_reason(const Peer *p, PowerVerdict verdict) {
         static const char *const reasons[POWER_GO + 1] = {
-                [POWER_LEFT_TO_PACEMAKER] = "Pacemaker fences the hosts",
+                [POWER_LEFT_TO_PACEMAKER] = "Pacemaker fences the hosts, or did so when that one was lost",
                 [POWER_GATE_CLOSED] = "the start gate of this host is closed",
                 [POWER_TRANSPORT_DOWN] = "this host is not connected to corosync or the broker",
                 [POWER_CANNOT_LAST] = "this host lacks a majority, or cannot rely on that host's start gate",
@@ -251,7 +251,7 @@ PowerConditions peer_power_conditions(const Peer *p) {
         return (PowerConditions){
                 .transport_is_up = hosts->link && peer_link_is_up(hosts->link) && knows_membership,
                 .lacks_quorum = hosts->paths->outage && !hosts->states.quorate,
-                .pacemaker_fences = p->control->pacemaker_fences,
+                .pacemaker_fences = p->control->had_method || p->fencing_pending,
                 .own_turn_usec = p->control->turn_usec,
                 .peer_turn_usec = p->declaration.declaration.turn_usec,
                 .isolation_usec = settings->isolation_usec,

@@ -53,7 +53,7 @@ struct PeerControl {
         uint64_t connected_usec, pinged_usec; /* its HELLO; our last PING */
         uint64_t up_usec; /* when it was last connected */
         uint64_t turn_usec; /* this host's setting at up_usec */
-        bool pacemaker_fences; /* it did at up_usec or since: a failed poll must not allow a power-off */
+        bool had_method; /* Pacemaker had, at up_usec or since. Its own may still act, so a failed poll must not allow a power-off */
 
         /* loss.c */
         PowerVerdict verdict; /* the latest that has a reason, in this loss */

@@ -236,7 +236,9 @@ static int on_query(sd_event_source *s, int fd, uint32_t events, void *userdata)
         }
         OutageReply reply = { .serial = q.serial, .ring = 1, .quorate = 1, .n = HOSTS };
         for (uint32_t node = 1; node <= HOSTS; node++)
-                reply.nodes[node - 1] = (OutageNode){ node, t->host_states[node] };
+                reply.nodes[node - 1] = (OutageNode){ node, t->host_states[node],
+                        .method = t->host_states[node] == OUTAGE_PENDING ? OUTAGE_METHOD_ANY
+                                                                         : OUTAGE_METHOD_UNKNOWN };
         (void) ipc_send(fd, IPC_FRAMED, IPC_OUTAGE_REPLY, &reply, sizeof(reply), 0);
         t->n_asked += q.urgent;
         return 0;

@@ -472,7 +472,7 @@ Test(power, a_failed_poll_of_pacemaker_does_not_allow_a_power_off) {
         lose_kvm2(&s, DEVICE_ON, PROBE_SILENT);
         wait_for_readings(&s, 1);
         set_outage(&s.t, 2, OUTAGE_PENDING);
-        loop_until(s.t.event, kvm2(&s)->control->pacemaker_fences);
+        loop_until(s.t.event, kvm2(&s)->control->had_method);
         set_outage(&s.t, 2, OUTAGE_ABSENT);
         loop_until(s.t.event, !kvm2(&s)->fencing_pending);
         request(&s.t, ACTION_OFF, "web2", LOOP_LIMIT_USEC, &o);
