@@ -182,6 +182,16 @@ static bool was_edited_during_loss(const PeerDevice *device) {
                !peer_has_borrowed_uuid(device->peer);
 }
 
+/* There are no checks while the peer is lost, so a reading replaces the last one. */
+static bool was_read_during_loss(const PeerDevice *device) {
+        return !peer_state(device->peer)->connected && device->reply.digest != 0 &&
+               device_state(device)->reading.ticket.began_usec > device->peer->control->up_usec;
+}
+
+static bool has_recovered(const PeerDevice *device) {
+        return was_read_during_loss(device) && device->reply.power != DEVICE_UNKNOWN;
+}
+
 /* Before the first check, that is what an earlier executor has found. */
 bool device_is_usable(const PeerDevice *device) {
         const PowerDevice *state = device_state(device);
@@ -189,6 +199,8 @@ bool device_is_usable(const PeerDevice *device) {
         if (!power_device_is_trusted(state, state->verified) || was_edited_during_loss(device) ||
                 peer_has_borrowed_uuid(device->peer))
                 return false;
+        if (has_recovered(device))
+                return true;
         return device->check.is_done ? device->check.exists && device->check.state == DEVICE_STATE_WORKING
                                      : device->peer->hosts->power->is_configured;
 }
@@ -259,6 +271,9 @@ size_t peer_device_health(const Peer *p, DeviceHealth ret[static POWER_DEVICES_M
                         health->state = DEVICE_STATE_FAILING;
                         health->problem =
                                 "its options or probe have changed, and can be verified only while the host is up. To use it now, undo that change in power.conf";
+                } else if (has_recovered(device) && device_is_usable(device)) {
+                        health->state = DEVICE_STATE_WORKING;
+                        health->problem = "";
                 } else if (reply->failure == DEVICE_FAILURE_LOGIN && !health->problem[0]) {
                         health->state = DEVICE_STATE_FAILING;
                         health->problem = reply->message;
