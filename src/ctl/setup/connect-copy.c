@@ -383,6 +383,21 @@ static size_t copy_devices(const SiteFiles *source, const char *host, Bytes *tex
         return n;
 }
 
+/* Only the executors know why: the device may belong to an earlier machine of that name, or switch another one. */
+static bool warn_if_faulty(
+        const SiteFiles *sources, size_t n, const SiteFiles *own, const char *host, CopyPlan *p) {
+        for (size_t i = 0; i < n; i++)
+                if (facts_have(sources[i].state, "faulty-device", host)) {
+                        _cleanup_free_ char *text = text_format(
+                                "A power device of %s does not work on %s, so %s gets none for that host. Repair it, and enter it with --all-hosts.",
+                                host, sources[i].host, own->host);
+
+                        text_append(&p->warning, " ", text);
+                        return true;
+                }
+        return false;
+}
+
 /* No host has a device for itself, so those of each node come from the first other host that has any. */
 static void plan_power(const SiteFiles *sources, size_t n, const SiteFiles *own, const Nodes *nodes,
         const Node *own_node, CopyPlan *p) {
@@ -394,7 +409,8 @@ static void plan_power(const SiteFiles *sources, size_t n, const SiteFiles *own,
         for (const Node *node = nodes->list; (conf || !old) && node < nodes->list + nodes->n; node++) {
                 size_t n_copied = 0;
 
-                if (node == own_node || (conf && power_conf_count(conf, node->name) > 0))
+                if (node == own_node || (conf && power_conf_count(conf, node->name) > 0) ||
+                        warn_if_faulty(sources, n, own, node->name, p))
                         continue;
                 for (size_t i = 0; i < n && n_copied == 0; i++)
                         n_copied = copy_devices(&sources[i], node->name, &text);

@@ -26,6 +26,7 @@ typedef struct SiteFiles {
         const char *host; /* borrowed */
         SiteFile *list;
         size_t n;
+        Bytes state; /* of that host, borrowed; see connect-facts.h */
 } SiteFiles;
 
 /* From facts_gather_files(). */

@@ -117,6 +117,13 @@ char *facts_gather_state(SiteHost *h, Bytes *ret) {
 
                 if (!json_object_get_boolean(json_object_object_get(host, "local")))
                         add_fact(ret, "peer", get_string(host, "name"), get_string(host, "state"));
+                json_object *devices = json_object_object_get(host, "power_devices");
+                for (size_t k = 0; k < array_length(devices); k++) {
+                        const char *state = get_string(json_object_array_get_idx(devices, k), "state");
+
+                        if (streq(state, "failing") || streq(state, "disabled"))
+                                add_fact(ret, "faulty-device", "", get_string(host, "name"));
+                }
         }
         json_object_put(document);
         return why;

@@ -30,6 +30,7 @@
  *   loaded-name:NODE, loaded-address:NODE
  *   has=peers           its executor has listed the other hosts; then:
  *   peer:NAME           the state of one, as in "fence-virtctl host"
+ *   faulty-device       one whose power device is failing or disabled there
  *   gate                "open" or "closed", if it has a start gate
  *   domain              the name, and the UUID, of a domain that runs there
  *

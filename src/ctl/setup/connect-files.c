@@ -135,6 +135,7 @@ char *connect_plan_files(Connect *c) {
                 all.of_host[i].host = h->name;
                 if (h->facts.data && host_has(h, "fence-virt"))
                         why = site_files_read(&c->site.hosts[i], &all.of_host[i]);
+                all.of_host[i].state = h->state;
         }
         for (size_t i = 0; !why && i < p->n; i++)
                 why = p->hosts[i].needs[STEP_DELETE_SECRETS] ? plan_deletion(c, &all, i) : NULL;

@@ -19,6 +19,7 @@
 /* Paths and contents in turn, of the established kvm1 and kvm2, and of kvm3. */
 typedef struct Case {
         const char *files[3][12], *want;
+        char *state; /* of kvm1 */
 } Case;
 
 static void append_base64(char **facts, const char *prefix, const char *text) {
@@ -45,6 +46,7 @@ static char *outcome(const Case *c) {
         SiteFiles all[] = { files_of("kvm1", c->files[0]), files_of("kvm2", c->files[1]),
                 files_of("kvm3", c->files[2]) };
         _cleanup_(copy_plan_done) CopyPlan p = {};
+        all[0].state.data = c->state;
         char *text =
                 copy_check_sources(all, 2) ?: copy_plan_make(all, 2, &all[2], &nodes, &nodes.list[2], &p);
 
@@ -129,4 +131,12 @@ Test(connect_copy, a_removed_key_does_not_join_with_its_host) {
         };
 
         expect_all(cases, ELEMENTSOF(cases));
+}
+
+Test(connect_copy, a_device_that_a_host_does_not_trust_is_not_copied) {
+        const Case faulty = { { { BMC("kvm2") }, { BMC("kvm1") } },
+                "1 power device copied;A power device of kvm2 does not work on kvm1",
+                (char[]){ "\nfaulty-device=kvm2\n" } };
+
+        expect_all(&faulty, 1);
 }
