@@ -55,7 +55,7 @@ void connect_plan_clear(ConnectPlan *p) {
                 free(TAKE(h->warning, NULL));
                 free(TAKE(h->listed, NULL));
                 memset(h->needs, 0, sizeof(h->needs));
-                h->is_established = h->is_source = false;
+                h->is_established = h->is_source = h->is_known = false;
                 h->before = (Node){};
                 h->node = NULL;
         }
@@ -101,20 +101,6 @@ bool host_is_stranger(const ConnectHost *h, const ConnectHost *witness, uint32_t
         _cleanup_free_ char *known = facts_find(witness->facts, "host-id:%u", id);
 
         return h != witness && h->facts.data && known && !facts_have(h->facts, "host-id", known);
-}
-
-bool host_is_known(const ConnectPlan *p, const ConnectHost *h) {
-        const char *name = h->before.id != 0 ? h->before.name : h->name;
-
-        FOR_EACH_HOST(witness, p) {
-                _cleanup_free_ char *machine = facts_find(witness->facts, "host-id:%u", h->before.id),
-                                    *state = facts_find(witness->state, "peer:%s", name);
-
-                if (witness != h && witness->listed && facts_have(witness->facts, "enabled", CLUSTER_UNIT) &&
-                        (machine || (state && !streq(state, "unresponsive"))))
-                        return true;
-        }
-        return false;
 }
 
 void command_append_host(char **command, const ConnectHost *h, const char *name, const char *address) {

@@ -26,10 +26,11 @@ typedef enum ConnectStep {
         STEP_START,
         STEP_AWAIT_COROSYNC,
         STEP_FORGET,
+        STEP_SEPARATE, /* makes a single host of the last one, and of one that never joined */
         STEP_SOCKET, /* from here on, the host has a start gate */
         STEP_REMOVE_DEVICES,
         STEP_DELETE_SECRETS, /* of a host that has left. Its gate stays closed: it may define guests that the others run */
-        STEP_SEPARATE, /* makes a single host of the last one, and of one that never joined */
+        STEP_DELETE_CLUSTER, /* corosync's files on such a single host */
         STEP_AWAIT_HOSTS,
         _STEP_MAX,
 } ConnectStep;
@@ -52,6 +53,7 @@ typedef struct ConnectHost {
         bool is_established; /* it stays, and is in the cluster already, with fence-virt */
         bool is_source; /* its node list is one of those that describe the site that exists */
         Node before; /* its node there, with the ID 0 if it has none */
+        bool is_known; /* another host had been connected to that node when the plan was made */
         const Node *node; /* in the site that is wanted, or NULL */
         bool needs[_STEP_MAX];
         char *warning; /* or NULL */
@@ -94,8 +96,6 @@ bool host_sees_state(const ConnectHost *witness, const char *name, const char *s
 bool host_sees_down(const ConnectHost *witness, const char *name);
 /* True if the witness knows another machine under that node ID. That machine may still run guests. */
 bool host_is_stranger(const ConnectHost *h, const ConnectHost *witness, uint32_t id);
-/* True if another host has ever been connected to this one's node. */
-bool host_is_known(const ConnectPlan *p, const ConnectHost *h);
 
 /* AF_UNSPEC if it is no address. */
 int address_family_of(const char *address);

@@ -118,6 +118,20 @@ static void find_nodes(ConnectPlan *p) {
                         }
 }
 
+static bool is_known(const ConnectPlan *p, const ConnectHost *h) {
+        const char *name = h->before.id != 0 ? h->before.name : h->name;
+
+        FOR_EACH_HOST(witness, p) {
+                _cleanup_free_ char *machine = facts_find(witness->facts, "host-id:%u", h->before.id),
+                                    *state = facts_find(witness->state, "peer:%s", name);
+
+                if (witness != h && witness->listed && facts_have(witness->facts, "enabled", CLUSTER_UNIT) &&
+                        (machine || (state && !streq(state, "unresponsive"))))
+                        return true;
+        }
+        return false;
+}
+
 /* The name of a host that is to be removed may lead to its successor, or be another name of a host that stays. */
 static char *check_removed_name(const ConnectPlan *p, ConnectHost *h) {
         _cleanup_free_ char *machine = facts_get(h->facts, "machine", 0);
@@ -455,6 +469,8 @@ static bool add_last_host(ConnectPlan *p) {
         FOR_EACH_HOST(h, p)
                 if (host_stays(h) && TAKE(last, h))
                         return false;
+        if (!last)
+                return false;
         p->nodes.list[0] = last->before;
         if (last->before.id == 0) {
                 p->nodes.list[0].id = find_free_id(p);
@@ -476,6 +492,8 @@ char *connect_nodes_make(ConnectPlan *p) {
         if (error)
                 return error;
         find_nodes(p);
+        FOR_EACH_HOST(h, p)
+                h->is_known = is_known(p, h);
         const ConnectHost *foreign = find_foreign(p);
         error = foreign ? check_foreign(p, foreign, false) : NULL;
         FOR_EACH_HOST(h, p)

@@ -5,7 +5,7 @@
 
 #include "setup/connect-model.h"
 
-/* Sets the plan's nodes and conf, and each host's listed, is_established, is_source, before and node. Returns NULL, or an error message that
+/* Sets the plan's nodes and conf, and each host's listed, is_established, is_source, before, is_known and node. Returns NULL, or an error message that
  * the caller frees. */
 char *connect_nodes_make(ConnectPlan *p);
 

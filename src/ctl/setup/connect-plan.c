@@ -296,7 +296,9 @@ static char *plan_last_host(ConnectPlan *p) {
                 return text_format("%s has no " COROSYNC_CONF
                                    " of a cluster. Run the command on a host that stays in the cluster.",
                         h->name);
-        h->needs[STEP_SEPARATE] = h->listed && (h->is_established || corosync_conf_is_editable(p->conf));
+        h->needs[STEP_DELETE_CLUSTER] = h->listed && corosync_conf_is_editable(p->conf);
+        h->needs[STEP_SEPARATE] =
+                h->is_established || (h->needs[STEP_DELETE_CLUSTER] && host_has(h, "met-peers"));
         if (h->needs[STEP_SEPARATE] && host_has(h, "fixed-backend"))
                 return text_format(
                         "%s would be a single host, but has Backend=cluster. Remove that setting first; see fence-virt.conf(5).",
@@ -328,8 +330,8 @@ static bool is_in_this_cluster(const ConnectPlan *p, const ConnectHost *h) {
 }
 
 /* Then no host relies on its start gate. */
-static bool has_never_joined(const ConnectPlan *p, const ConnectHost *h) {
-        return h->facts.data && !host_has(h, "met-peers") && !host_is_known(p, h);
+static bool has_never_joined(const ConnectHost *h) {
+        return h->facts.data && !host_has(h, "met-peers") && !h->is_known;
 }
 
 /* The first established host that does not count it as down, or NULL. */
@@ -356,7 +358,7 @@ static void append_values(char **list, Bytes state, const char *key, const Conne
 /* Each host knows only the members of its own groups. One that has never joined may keep the guests that are not the site's. */
 static char *check_no_member_runs(const ConnectPlan *p, const ConnectHost *h) {
         _cleanup_free_ char *running = NULL, *key = text_format("runs:%s", h->name);
-        bool is_new = has_never_joined(p, h);
+        bool is_new = has_never_joined(h);
 
         if (!is_new)
                 append_values(&running, h->state, "runs", NULL);
@@ -414,7 +416,7 @@ static char *warn_of_remains(const ConnectPlan *p, const ConnectHost *h) {
                                          "Look for keys and BMC passwords in " CONFDIR ".",
                                          h->name)
                                : NULL;
-        return has_never_joined(p, h)
+        return has_never_joined(h)
                        ? text_format(
                                  "%s has never joined, and is a single host again. It keeps any groups and keys that it was given.",
                                  h->name)
@@ -422,7 +424,7 @@ static char *warn_of_remains(const ConnectPlan *p, const ConnectHost *h) {
 }
 
 static char *plan_removal(ConnectPlan *p, ConnectHost *h) {
-        bool is_new = has_never_joined(p, h), is_ours = is_in_this_cluster(p, h);
+        bool is_new = has_never_joined(h), is_ours = is_in_this_cluster(p, h);
         const ConnectHost *doubter = find_doubter(p, h);
         char *error = is_ours || is_new ? check_no_member_runs(p, h) : NULL;
 
@@ -431,7 +433,8 @@ static char *plan_removal(ConnectPlan *p, ConnectHost *h) {
         h->needs[STEP_LEAVE] =
                 is_ours && (host_runs(h, "corosync") || facts_have(h->facts, "enabled", "corosync"));
         h->needs[STEP_AWAIT_LEAVING] = h->needs[STEP_LEAVE];
-        h->needs[is_new ? STEP_SEPARATE : STEP_DELETE_SECRETS] = is_ours;
+        h->needs[STEP_SEPARATE] = is_ours && is_new && host_has(h, "fence-virt");
+        h->needs[is_new ? STEP_DELETE_CLUSTER : STEP_DELETE_SECRETS] = is_ours;
         h->warning = warn_of_remains(p, h);
         FOR_EACH_HOST(other, p) {
                 if (other->is_established && p->nodes.n > 1 &&
@@ -497,7 +500,7 @@ static char *check_has_left(const ConnectPlan *p, const ConnectHost *h) {
                         !nodes_get(&p->nodes, h->before.id))
                         return text_format(
                                 "corosync on %s still has %s as a member.", witness->name, h->name);
-        if (!doubter || has_never_joined(p, h))
+        if (!doubter || has_never_joined(h))
                 return NULL;
         if (facts_have(h->state, "gate", "closed"))
                 return check_no_member_runs(p, h);

@@ -5,7 +5,7 @@
 /* No host has ever been connected to another. */
 static bool is_first(const ConnectPlan *p) {
         FOR_EACH_HOST(h, p)
-                if (!host_stays(h) || host_is_known(p, h))
+                if (!host_stays(h) || h->is_known)
                         return false;
         return true;
 }
@@ -46,7 +46,7 @@ static char *way_back(const ConnectPlan *p) {
                 if (host_stays(h) ? is_replacement(p, h) : h->before.id != 0 && !h->facts.data)
                         return text_format("There is no way back without the former %s.", h->before.name);
                 bool is_known =
-                        host_is_known(p, h) ||
+                        h->is_known ||
                         (h->is_established && (host_has(h, "met-peers") || h->wish == WISH_UNCHANGED));
                 if (is_known || h->wish == WISH_UNCHANGED || (!host_stays(h) && h->before.id != 0))
                         command_append_host(&command, h, is_renamed(h) ? h->before.name : h->name,

@@ -40,7 +40,6 @@ enum { POLL_MSEC = 500 };
         "systemctl -q disable --now " CLUSTER_UNIT " && " DELETE_PASSWORDS " && " RELOAD_EXECUTOR \
         " && " AS_EXECUTOR "sh -c 'rm -f " STATE_DIR "/hosts " EXEC_RUN_DIR "/hosts " STATE_DIR   \
         "/" GATE_DECLARATION ".[0-9]*'"
-#define DROP_COROSYNC " && " DISABLE_COROSYNC " && " DELETE_KEY " && rm -f " COROSYNC_CONF
 
 static const struct {
         const char *action, *done, *command; /* for a step that waits, `done` is what it waits for */
@@ -70,8 +69,10 @@ static const struct {
                 "systemctl -q enable --now " CLUSTER_UNIT },
         [STEP_REMOVE_DEVICES] = { "remove the power devices", "power devices of the removed hosts deleted" },
         [STEP_DELETE_SECRETS] = { "delete the keys", "the cluster's keys and BMC passwords deleted" },
-        [STEP_SEPARATE] = { "disconnect the host",
-                "disconnected; it is a single host, without a start gate" },
+        [STEP_SEPARATE] = { "disconnect the host", "disconnected; it is a single host, without a start gate",
+                DROP_PEERS },
+        [STEP_DELETE_CLUSTER] = { "delete the files of corosync", "corosync disabled, and its files deleted",
+                DISABLE_COROSYNC " && " DELETE_KEY " && rm -f " COROSYNC_CONF },
         [STEP_AWAIT_HOSTS] = { "connect fence-virt", "fence-virt to connect the hosts" },
 };
 
@@ -144,9 +145,6 @@ static char *command_of(const Connect *c, size_t i, ConnectStep step) {
                 return command_for_removed(&c->plan, h, step);
         case STEP_DELETE_SECRETS:
                 return text_format("%s" DELETE_SECRETS, c->delete_keys[i] ?: "");
-        case STEP_SEPARATE:
-                return text_format("%s%s", host_has(h, "fence-virt") ? DROP_PEERS : ":",
-                        corosync_conf_is_editable(c->plan.conf) || !host_stays(h) ? DROP_COROSYNC : "");
         default: {
                 _cleanup_free_ char *more = step == STEP_SOCKET ? listeners_for(c, i) : NULL;
 

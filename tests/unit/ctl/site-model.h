@@ -101,6 +101,14 @@ static inline void drop_peer(World *w, ModelPeer *peer) {
         *peer = (ModelPeer){};
 }
 
+/* The list has its name under another node ID. */
+static inline bool is_renumbered(const Machine *m, uint32_t id) {
+        for (uint32_t other = 1; other < IDS; other++)
+                if (other != id && m->peers[id].name[0] && streq(m->listed[other].name, m->peers[id].name))
+                        return true;
+        return false;
+}
+
 static inline void update_executor(World *w, Machine *m) {
         size_t n_peers = 0, n_connected = 0, n_down = 0;
 
@@ -109,7 +117,8 @@ static inline void update_executor(World *w, Machine *m) {
                 const Machine *other = connected_peer(w, m, id);
                 ModelPeer *peer = &m->peers[id];
 
-                if (id == m->stored_id || (m->stored_id == 0 && streq(m->listed[id].name, m->name)))
+                if (id == m->stored_id || (!other && is_renumbered(m, id)) ||
+                        (m->stored_id == 0 && streq(m->listed[id].name, m->name)))
                         *peer = (ModelPeer){};
                 else if (m->listed[id].name[0])
                         COPY_STRING(peer->name, m->listed[id].name);
@@ -208,16 +217,18 @@ static inline void forget_host(World *w, Machine *m, const char *name) {
                 }
 }
 
-static inline void leave_cluster(World *w, Machine *m, ConnectStep step) {
-        for (uint32_t id = 1; step == STEP_SEPARATE && id < IDS; id++)
+static inline void separate(World *w, Machine *m) {
+        for (uint32_t id = 1; id < IDS; id++)
                 drop_peer(w, &m->peers[id]);
-        if (step == STEP_SEPARATE) {
-                m->has_socket = m->runs_corosync = m->has_corosync = false;
-                m->stored_id = 0;
-        }
+        memset(m->devices, 0, sizeof(m->devices));
+        m->has_socket = false;
+        m->stored_id = 0;
+}
+
+static inline void delete_files(World *w, Machine *m) {
         memset(m->devices, 0, sizeof(m->devices));
         write_conf(w, m, "");
-        m->has_dropin = false;
+        m->has_dropin = m->runs_corosync = m->has_corosync = false;
         m->key = 0;
 }
 
@@ -250,8 +261,10 @@ static inline void take_model_step(World *w, const ConnectPlan *p, const Connect
                 reload_corosync(w, m);
         else if (step == STEP_RESTART || (step == STEP_START && !m->runs_corosync))
                 start_corosync(w, m);
-        else if (step == STEP_DELETE_SECRETS || step == STEP_SEPARATE)
-                leave_cluster(w, m, step);
+        else if (step == STEP_DELETE_SECRETS || step == STEP_DELETE_CLUSTER)
+                delete_files(w, m);
+        else if (step == STEP_SEPARATE)
+                separate(w, m);
         m->has_corosync = step == STEP_START || (m->has_corosync && step != STEP_LEAVE);
         m->gate_is_open = m->gate_is_open && (step != STEP_SOCKET || m->has_socket);
         m->has_socket = m->has_socket || step == STEP_SOCKET;

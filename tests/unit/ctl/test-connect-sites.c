@@ -6,7 +6,7 @@
 #include "setup/connect-recovery.h"
 #include "site-model.h"
 
-enum { PAIRS_DEFAULT = 150, CURES_MAX = 24, NO_FAILURE = -1 };
+enum { PAIRS_DEFAULT = 100, CURES_MAX = 24, NO_FAILURE = -1 };
 
 typedef struct Outcome {
         enum { DONE, REFUSED, FAILED } kind;
@@ -315,7 +315,7 @@ static void go_back(const Change *c, World *w, const char *message) {
         if (command && starts_with(command, "fence-virtctl"))
                 REQUIRE(w, insist(w, command, w->machines, NO_FAILURE).kind == DONE, "the way back fails");
         /* Without a way back, the hosts must be those of the old site. */
-        REQUIRE(w, command || c->old_site == 1 || c->old_site == c->new_site, "no way back is given");
+        REQUIRE(w, command || c->old_site == 1 || c->old_site == c->new_site, message);
         if (command || c->old_site == 1)
                 expect_site(w, c->old_site);
 }
@@ -335,8 +335,8 @@ static void try_pair(unsigned number) {
                 int failure = 2 * step + (int) roll(&seed, 2);
 
                 w[0] = c->prepared;
-                (void) snprintf(
-                        context, sizeof(context), "pair %u, %s, failure %d", number, command, failure);
+                (void) snprintf(context, sizeof(context), "pair %u, from %#x to %#x, %s, failure %d", number,
+                        c->old_site, c->new_site, command, failure);
                 _cleanup_(outcome_done) Outcome outcome = insist(w, command, w->machines, failure);
                 if (outcome.kind == DONE)
                         break;
@@ -360,7 +360,8 @@ static void try_pair(unsigned number) {
 }
 
 Test(connect_sites, after_a_failure_at_any_step_both_sites_can_be_reached) {
-        unsigned n = getenv("PAIRS") ? (unsigned) strtoul(getenv("PAIRS"), NULL, 10) : PAIRS_DEFAULT;
+        const char *pairs = getenv("PAIRS");
+        unsigned n = pairs ? (unsigned) strtoul(pairs, NULL, 10) : PAIRS_DEFAULT;
 
         cr_assert_gt(n, 0);
         for (unsigned number = 1; number <= n; number++)

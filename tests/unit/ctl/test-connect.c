@@ -52,7 +52,7 @@ static char *outcome(const Case *c) {
                 text_append(&text, "", "[");
                 for (size_t step = 0; step < _STEP_MAX; step++)
                         if (p.hosts[i].needs[step] && !connect_step_waits(step))
-                                text_append(&text, "", (char[]){ "adxFMKDv.CLTR.fSpws."[step], '\0' });
+                                text_append(&text, "", (char[]){ "adxFMKDv.CLTR.fsSpwz."[step], '\0' });
                 text_append(&text, "", "]");
         }
         text_append(&text, "\n", p.conf);
@@ -236,7 +236,7 @@ Test(connect, a_host_is_known_by_its_machine) {
 
 Test(connect, a_host_is_removed_only_if_it_can_run_no_member) {
         static const Case cases[] = {
-                { "kvm1 !kvm2", { UP(1, 2) "device=kvm2\n", UP(2, 1) }, "[ps][vw]" },
+                { "kvm1 !kvm2", { UP(1, 2) "device=kvm2\n", UP(2, 1) }, "[spz][vw]" },
                 { "kvm1 !kvm2", { UP(1, 2), UP(2, 1) "runs=web2\n" }, "kvm2 runs web2" },
                 { "kvm1 !kvm2", { UP(1, 2) "runs:kvm2=web2\nguest=web2\n", UP(2, 1) }, "kvm2 runs web2" },
                 { "kvm1 !kvm2", { UP(1, 2), UP(2, 1) "has=unknown-guests\n" },
@@ -248,7 +248,7 @@ Test(connect, a_host_is_removed_only_if_it_can_run_no_member) {
                 { "kvm1 !kvm2", { OLD(1) MET(1, 2, "unresponsive"), OLD(2) "gate=closed\n" },
                         "is not the one that kvm1 knows" },
                 { "kvm1 !kvm2", { UP(1, 2) "has=fixed-backend\n", UP(2, 1) }, "has Backend=cluster" },
-                { "kvm1 !kvm2", { OLD(1), OLD(2) "runs=web2\n" }, "[s][vs]" },
+                { "kvm1 !kvm2", { OLD(1), OLD(2) "runs=web2\n" }, "[sz][vsz]" },
                 { "kvm1 !kvm2", { HOST(1) RUNNING, UP(2, 1) }, "Run the command on a host that stays" },
                 { "kvm1 !kvm2", { HOST(1) PAIR, HOST(2) PAIR }, "pcs cluster node remove kvm2" },
                 { "kvm1 kvm3=10.0.0.3 !kvm2", { OLD(1) MET(1, 2, "down"), HOST(3), NULL },

@@ -221,7 +221,8 @@ Test(output, a_problem_shows_its_cause_and_cure, .init = cr_redirect_stdout) {
         _cleanup_(problems_done) Problems all = {};
 
         problem_print(
-                problem_add(&all, "corosync-stopped", "corosync", "host", "kvm1", "masked", "corosync"));
+                problem_add(&all, "corosync-stopped", "corosync", "host", "kvm1", "masked", "corosync"),
+                NULL);
         problem_print(problem_add(&all, "fence-proven", "web\n2", "requester", "web1"), NULL);
         cr_expect_str_eq(printed(),
                 "FAIL  corosync is not running on kvm1\n      cause  it carries the messages between the hosts\n"
