@@ -348,7 +348,7 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	only its definition, or its instance, has one
 
 *firewall-blocks*
-	firewalld, iptables or ip6tables seems to block a port
+	firewalld, iptables or ip6tables seems to block a port. The status reports it as a failure if this host drops corosync's packets
 
 *multicast-no-address*
 	a guests' bridge has no address

@@ -46,7 +46,7 @@ _$NO\_COLOR_ is set.
 	web    web2    on        12 s ago    3 days ago   node2  kvm2  3 days ago  yes
 	```
 
-	Each problem follows, with its cause and cure. The first line says _Ready: 4 of 4 guests can be fenced_ only if every
+	Each problem follows, with its cause, its cure, and the other problems that are its effects. The first line says _Ready: 4 of 4 guests can be fenced_ only if every
 	member can be fenced and no problem is a failure, such as an unresponsive peer, a failed unit, or files that were changed
 	but not reloaded. With _Default=allow_, all domains are listed, and one that cannot be fenced is only a warning. Only for
 	root does the verdict include the channels on this host.
@@ -74,6 +74,9 @@ _$NO\_COLOR_ is set.
 	With several hosts, a second table says what happens if each is lost: Pacemaker fences it (_pacemaker_ in JSON);
 	another host powers it off (_power-off_); its power device confirms a power loss, but a hang needs a person
 	(_read-power_); or any loss needs a person (_needs-person_), which is a warning.
+
+	If a host of a corosync cluster does not answer, root's status listens to its corosync for about a second, to tell a closed port
+	from a stopped corosync. That needs a single link over UDP, with numeric addresses.
 
 	What does not answer within three seconds is shown as _unknown_. For a slow engine or fence agent, raise *--timeout*,
 	to at most 60. A connected host gets three seconds more to report its own result.
@@ -230,37 +233,39 @@ Access: key:web may no longer fence web3.
 
 # HOST COMMANDS
 
-*connect* [_USER_@]_HOST_[=_ADDRESS_]... [--dry-run] [--timeout=_SECONDS_]
+*connect* [_USER_@]_HOST_[=_ADDRESS_]... [--remove [_USER_@]_HOST_]... [--dry-run] [--timeout=_SECONDS_]
 	Make these hosts, including this one, the nodes of a corosync cluster; see OTHER HOSTS. It installs corosync with apt-get
 	or dnf, distributes _authkey_ and _corosync.conf_ (knet, encrypted, UDP port 5405), enables corosync and
-	_fence-virt-cluster.socket_, and waits until all hosts are up, by default for 60 seconds. A drop-in restarts that corosync
-	after a crash. Without _ADDRESS_, one of the hosts must resolve the name to an address other than 127.0.1.1.
+	_fence-virt-cluster.socket_, and waits until all hosts are up, by default for 60 seconds at each stage. A drop-in restarts that
+	corosync after a crash. Without _ADDRESS_, one of the hosts must resolve the name to an address other than 127.0.1.1.
 
-	The same command adds, replaces and restores a host. It never removes a host that you omit. Another machine can take the place
-	of a host only while that host counts as down.
+	The same command adds, replaces, restores, renames and removes hosts, and changes their addresses, also several at once. It
+	never removes a host that you omit. A node gets a new name if that is the hostname of its machine, and the old one no longer
+	is. It gets a new address if you give one, or if the machine has lost the old one; corosync is then restarted on all hosts.
+	Another machine can take the place of a host only while that host counts as down.
 
-	*connect* gives a joining host the others' groups, keys, settings files, _channels.conf_, power devices and enabled listeners.
-	It does not copy _system-uuid_, credentials or drop-ins of units. It refuses if the others disagree, or if the joining host has a
-	different group or key of the same name. If no host is connected yet, it copies from the hosts that have groups to those that
-	have none, provided that the former agree.
+	*connect* gives a joining host the others' groups, keys, settings files, _channels.conf_, working power devices and enabled
+	listeners. It does not copy _system-uuid_, credentials or drop-ins of units. It refuses if the others disagree, or if the joining
+	host has a different group or key of the same name. If no host is connected yet, it copies from the hosts that have groups to
+	those that have none, provided that the former agree.
 
-	*connect* adds a node only to a _corosync.conf_ that it has written, and that has no second link, quorum device or numbers of
-	votes. It then maintains _two_node_. It uses any other cluster as it is, and copies the cluster's files to a host that lacks
-	them. If every host has the same changed file or key, it makes corosync load that. It never overwrites a key of corosync.
+	Each *--remove* takes the host that follows it out of the cluster. Name all hosts that stay, or none. The host must be down, or
+	else have the same groups as the others and run no member. Its node and its power devices are removed from the other hosts. If
+	only one stays, that becomes a single host.
 
-	All hosts are checked before any is changed. After a failure, run the command again. *--dry-run* prints the commands and
-	the file, also for hosts that ssh cannot reach.
-
-*connect* --remove [_USER_@]_HOST_ [--dry-run] [--timeout=_SECONDS_]
-	Take a host out of a cluster of three or more. The host must be down, or else have the same groups as the others and run no
-	member. The command removes its node and its power devices from the other hosts.
-
-	On the host itself, the command disables corosync, and renames _corosync.conf_ to _corosync.conf.removed_. It deletes _authkey_,
+	On a removed host, the command disables corosync, and renames _corosync.conf_ to _corosync.conf.removed_. It deletes _authkey_,
 	_power.conf_, and the keys that the other hosts have too. The host's start gate stays closed. If the host cannot be reached,
-	repeat the command once it can.
+	repeat the command once it can. A host that has never joined becomes a single host again, and keeps the guests' keys.
 
-	Where *connect* does not maintain the node list, or Pacemaker runs, it prints the command for pcs, and does the rest
-	when it is repeated.
+	*connect* changes the nodes only in a _corosync.conf_ that it has written, and that has no second link, quorum device or numbers
+	of votes. It then maintains _two_node_. While Pacemaker runs, it only adds nodes. It uses any other cluster as it is, copies the
+	cluster's files to a host that lacks them, and does the rest of a removal once the node is gone. If every host has the same
+	changed file or key, it makes corosync load that. It never overwrites a key of corosync.
+
+	All hosts are checked before any is changed. Those that corosync does not connect yet must exchange datagrams on its port,
+	unless it has several links or does not use UDP. A host gets its start gate only once corosync has connected it. After a later
+	failure, the command says what does not work, and prints the command that goes on and the one that goes back. *--dry-run* prints
+	the commands and the file, also for hosts that ssh cannot reach.
 
 *host*
 	List the other hosts as _up_, _unresponsive_, _down_ or _maintenance_, and show this host's start gate.
@@ -268,8 +273,8 @@ Access: key:web may no longer fence web3.
 	Below, _NAME_ is a node name, address or node ID. The next three commands propagate to the connected hosts, and name
 	those not reached.
 
-*host* _NAME_ off [--force]
-	Manually confirm that a host is powered off. Its guests count as off until it rejoins. *If the host is in fact
+*host* _NAME_ confirm-off [--force]
+	Manually confirm that a host is powered off; _off_ means the same. This switches nothing. Its guests count as off until it rejoins. *If the host is in fact
 	running, its guests can be started twice, corrupting their data.* A host that reboots relearns the confirmation from
 	its peers, or needs it repeated.
 

@@ -74,7 +74,7 @@ A node depends on sbd if one of its devices or levels relies on sbd alone. It al
 - Pacemaker reported the node as lost without a shutdown, or the fence completed within four seconds of its leaving.
 
 So start-up fencing, and a fence after the cluster was stopped on the node, do not count. Start the cluster there, or check
-that the host is off and run *fence-virtctl host* _NAME_ *off*. That is also needed if no query of Pacemaker, which may take
+that the host is off and run *fence-virtctl host* _NAME_ *confirm-off*. That is also needed if no query of Pacemaker, which may take
 five seconds, has succeeded between the loss and the end of the fence.
 
 fenced-outage cannot see what happens on a node that is cut off. Do not stop the cluster there while its fence is pending.

@@ -111,7 +111,7 @@ def working_site(page):
     page.shows("the verdict turns green", "#verdict .alert.ok", "Ready")
     page.shows("both hosts are listed", "#hosts", "kvm1 (this host)", "kvm2")
     page.shows("each with what happens if it is lost", "#hosts tr:nth-child(2)", "kvm2", "needs a person")
-    page.shows("which is a warning with its cure", "#verdict .problem", "the loss of kvm1 or kvm2 needs a person", "fence-virtctl host NAME power")
+    page.shows("which is a warning with its cure", "#verdict .problem", "the loss of kvm1 or kvm2 needs a person", "fence-virtctl host kvm1 power")
     page.shows("a member is shown with its node and host", "#groups tr:nth-child(2)", "web2", "node2", "kvm2", "Never")
     fence("web2")
     page.shows("a fence appears in the history", "#records", "web2", "rebooted")
@@ -164,7 +164,8 @@ def broken_site(page):
     page.check("and makes no element", lambda: not page.all("img"))
 
     lab("cut", "kvm2")
-    page.shows("a cut peer turns the verdict to a failure, with its cure", "#verdict .alert.fail .cure", "fence-virtctl host kvm2 off")
+    page.shows("a cut peer turns the verdict to a failure, with its cure", "#verdict .alert.fail .cure", "fence-virtctl host kvm2 confirm-off")
+    page.shows("and the members as its effect", "#verdict .effect", "these members depend on")
     page.check("in red", lambda: page.colour("#verdict .alert", "border-top-color") == "rgba(201, 25, 11, 1)")
     page.check("and the passed test is no longer shown", lambda: not page.text("#groups .test").strip())
     page.screenshot("cut")

@@ -76,3 +76,6 @@ recover() {
                 : >"$bmc_dir/kvm$n/commands"
         done
 }
+
+if_lost_is() { host kvm1 fence-virtctl host --json | jq -e --arg outcome "$1" '.hosts[] | select(.name == "kvm2") | .if_lost == $outcome'; }
+device_says() { { host kvm1 fence-virtctl host kvm2 power || :; } | grep -E "$1"; }

@@ -49,6 +49,10 @@ connect() { # HOST...
         all_ready "$@"
 }
 
+on_one_line() { # CMD...
+        "$@" 2>&1 | tr '\n' ' '
+}
+
 state_is() { # PEER STATE [HOST]
         host "${3:-kvm1}" fence-virtctl host | grep -E "^$1 +[0-9]+ +$2"
 }

@@ -3,6 +3,7 @@
 # Helpers for sites that "fence-virtctl connect" sets up, on top of lib.sh. Host kvmN runs webN.
 #
 #   machine_up N...                boots and installs kvmN, and starts webN with a controller for a channel
+#   change_address HOST ADDRESS    also in /etc/hosts of all hosts
 #   verdict HOST                   prints the exit status and the first line of its status; its JSON is in $scratch/HOST.json,
 #                                  where the problems of other hosts have the IDs that they have there
 #   hosts_agree REGEX HOST...      they give the same verdict, which matches
@@ -17,6 +18,15 @@ machine_up() {
                 libvirt_up "kvm$n"
                 host "kvm$n" systemctl -q enable libvirtd.service 2>/dev/null
                 domain_start "kvm$n" "web$n" "$(uuid "$n")" "<controller type='virtio-serial'/>"
+        done
+}
+
+change_address() { # HOST ADDRESS
+        local old file
+        old=$(host "$1" ip -4 -br addr show eth0 | awk '{ sub("/.*", "", $3); print $3 }')
+        host "$1" sh -c "ip addr del $old/24 dev eth0 && ip addr add $2/24 dev eth0"
+        for file in "$LAB_DIR"/*/root/etc/hosts; do
+                sed -i "s/^$old /$2 /" "$file"
         done
 }
 

@@ -38,7 +38,7 @@ state() {
 refused() { # NAME REGEX ARGUMENTS
         local before
         before=$(state)
-        check_fails "$1: refused" 1 "$2.* Nothing was changed" as_deploy kvm1 "fence-virtctl connect $3"
+        check_fails "$1: refused" 1 "$2.* Nothing was changed" on_one_line as_deploy kvm1 "fence-virtctl connect $3"
         check_equal "$1: no host is changed" "$before" "$(state)"
 }
 

@@ -233,7 +233,7 @@ upgrade_with_a_power_device() { # COMMIT VERSION
         check "the saved guest of kvm1 resumes" starts_as kvm1 web1 restored
 
         check "the confirmation is withdrawn" host kvm1 fence-virtctl host kvm3 unknown
-        check_refused "so the guest of kvm3 cannot be confirmed off" kvm1 'fence-virtctl host kvm3 off' agent kvm1 -o off -n web3
+        check_refused "so the guest of kvm3 cannot be confirmed off" kvm1 'fence-virtctl host kvm3 (confirm-)?off' agent kvm1 -o off -n web3
         bmc_heal kvm3
         check "the BMC is still trusted" wait_until 90 state_is kvm1 kvm3 'down +off according to its power device'
         check "and confirms the guest off" agent kvm1 -o off -n web3

@@ -20,7 +20,7 @@ static const struct {
         const char *effects, *causes;
         Place place;
 } links[] = {
-        { "peer-unreachable/backend backend-timeout host-not-checked", "backend-unreachable backend-timeout",
+        { "peer-unreachable backend-timeout host-not-checked", "backend-unreachable backend-timeout",
                 ON_SUBJECT },
         { "peer-unreachable/blocked host-isolated", "firewall-blocks/corosync", SAME_HOST },
         { "peer-unreachable", OWN_TRANSPORT, SAME_HOST },

@@ -183,7 +183,7 @@ char *problem_title(const char *summary, const char *host) {
 
 /* NULL if there is nothing to say. */
 static char *format_cure(const Problem *p) {
-        if (p->host)
+        if (p->host && !starts_with(p->cure ?: "", "on "))
                 return text_format("on %s:%s%s", p->host, p->cure ? " " : "", p->cure ?: "");
         return p->cure ? must(strdup(p->cure)) : NULL;
 }

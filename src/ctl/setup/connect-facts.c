@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "setup/connect-facts.h"
-#include "basic/text-file.h"
 #include "basic/utf8.h"
 #include "gate/gate.h"
 #include "qemu/domain-files.h"
@@ -170,9 +169,13 @@ char *facts_gather_files(SiteHost *h, Bytes *ret) {
 }
 
 bool facts_have(Bytes facts, const char *key, const char *value) {
-        _cleanup_free_ char *prefix = text_format("%s=", key);
+        size_t n_key = strlen(key), n_value = strlen(value);
 
-        return facts.data && text_has_line(facts.data, prefix, value);
+        for (const char *p = facts.data; p && (p = strstr(p, key)); p++)
+                if (p > facts.data && p[-1] == '\n' && p[n_key] == '=' &&
+                        starts_with(p + n_key + 1, value) && strchr("\n", p[n_key + 1 + n_value]))
+                        return true;
+        return false;
 }
 
 char *facts_get(Bytes facts, const char *key, size_t index) {

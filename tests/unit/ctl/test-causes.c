@@ -34,7 +34,7 @@ Test(causes, one_cause_is_one_root_and_two_causes_are_two) {
                 Given given[6];
                 const char *roots;
         } rows[] = {
-                { { { "peer-unreachable/backend", "kvm2" }, { "member-unreachable", "" },
+                { { { "peer-unreachable", "kvm2" }, { "member-unreachable", "" },
                           { "backend-unreachable", "qemu:///system", "kvm2" } },
                         "backend-unreachable+2" },
                 { { { "peer-unreachable", "kvm2" }, { "gate-closed", "kvm1" },

@@ -57,7 +57,7 @@ argument_specs:
         choices: [libvirt, corosync, cluster, amqp, ovirt, delegate]
       fence_virt_connect:
         description:
-          - The arguments [USER@]HOST[=ADDRESS] of "fence-virtctl connect", which creates the corosync cluster, and adds or replaces hosts.
+          - The arguments [USER@]HOST[=ADDRESS] of "fence-virtctl connect", which creates the corosync cluster, and changes its hosts.
           - It needs ssh from the first host to the others. By default, the hosts must be a cluster already.
         type: list
         elements: str

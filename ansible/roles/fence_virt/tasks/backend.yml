@@ -46,22 +46,17 @@
       notify: [Restart the AMQP relay, Reload the executor]
       when: __fence_virt_backend == 'amqp'
 
-- name: Remove former hosts from the corosync cluster
+- name: Create or change the corosync cluster
   ansible.builtin.command:
-    argv: "{{ ['fence-virtctl', 'connect', '--remove', '--json'] + __fence_virt_dry_run + ['--', item] }}"
-  loop: "{{ fence_virt_disconnect }}"
-  register: __fence_virt_disconnected
-  changed_when: __fence_virt_disconnected.rc == 0 and (__fence_virt_disconnected.stdout | from_json).changed
-  check_mode: false
-  when: inventory_hostname == fence_virt_hosts | select('in', ansible_play_batch) | first
-
-- name: Create the corosync cluster, or add hosts to it
-  ansible.builtin.command:
-    argv: "{{ ['fence-virtctl', 'connect', '--json'] + __fence_virt_dry_run + ['--'] + fence_virt_connect }}"
+    argv: >-
+      {{ ['fence-virtctl', 'connect', '--json'] + __fence_virt_dry_run + fence_virt_connect
+         + ['--remove'] | product(fence_virt_disconnect) | flatten }}
   register: __fence_virt_connected
   changed_when: __fence_virt_connected.rc == 0 and (__fence_virt_connected.stdout | from_json).changed
   check_mode: false
-  when: fence_virt_connect | length > 0 and inventory_hostname == fence_virt_hosts | select('in', ansible_play_batch) | first
+  when:
+    - (fence_virt_connect + fence_virt_disconnect) | length > 0
+    - inventory_hostname == fence_virt_hosts | select('in', ansible_play_batch) | first
 
 # The start gate of a host that boots opens only through corosync.
 - name: Start corosync at boot

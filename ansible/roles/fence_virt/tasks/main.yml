@@ -41,6 +41,12 @@
         {{ not fence_virt_disconnect or (__fence_virt_backend == 'cluster' and not fence_virt_disconnect | map('regex_replace', '^.*@', '')
            | intersect(fence_virt_hosts + fence_virt_connect | map('regex_replace', '^.*@|=.*$', '') | list)) }}
       message: "fence_virt_disconnect needs fence_virt_backend: corosync. Take its hosts out of fence_virt_hosts and fence_virt_connect."
+    - about: hosts that stay
+      holds: "{{ not fence_virt_disconnect or fence_virt_hosts | length > 1 }}"
+      message: The role does not disconnect the last host, which lifts its start gate. Run fence-virtctl connect --remove there.
+    - about: host names
+      holds: "{{ (fence_virt_connect + fence_virt_disconnect) | select('match', '-') | length == 0 }}"
+      message: A host in fence_virt_connect or fence_virt_disconnect begins with a dash.
     - about: settings
       holds: "{{ (fence_virt_settings | default({})).values() | reject('mapping') | length == 0 }}"
       message: "fence_virt_settings takes sections, such as {Libvirt: {OnlyHost: true}}."

@@ -38,7 +38,7 @@
     success_msg: "{{ __fence_virt_result.summary | default('') }}"
     fail_msg: >-
       {%- set lines = [__fence_virt_result.summary | default(__fence_virt_status.stderr)] -%}
-      {%- for problem in __fence_virt_result.problems | default([]) -%}
+      {%- for problem in __fence_virt_result.problems | default([]) if problem.follows_from | default(none) is none -%}
         {{- lines.extend([problem.summary, '  cause: ' ~ problem.cause, '  cure: ' ~ problem.cure]
                          + problem.commands + problem.host_commands | default([])) or '' -}}
       {%- endfor -%}

@@ -135,7 +135,7 @@ Test(start, down_does_not_cover_a_domain_that_the_gate_of_that_host_lets_start) 
         switch_off(&t, 3);
         cr_expect_eq(ask(&t, ACTION_OFF, "web3"), REPLY_FAILURE);
         expect_record(&t.members[0], "it has not declared that its start gate holds this domain");
-        expect_record(&t.members[0], "fence-virtctl host kvm3 off");
+        expect_record(&t.members[0], "fence-virtctl host kvm3 confirm-off");
         fixture_stop(&t);
 }
 
