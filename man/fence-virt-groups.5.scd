@@ -48,7 +48,11 @@ Sources=key:web
 
 *Nodes=*
 	_DOMAIN=NODE_ pairs, such as _web1=node1 "my vm=node2"_: the members' node names in the guest cluster, where they
-	differ. Grants nothing; only *fence-virtctl*(8) uses it.
+	differ. Grants nothing. A member without a pair has the name of its domain. The case of node names is ignored.
+
+	For a fence device with _node\_names=1_, the host that is asked translates the name with all groups of the requester. It
+	denies the request if two of their members have that name, or the domain has two. A domain that is another node is never
+	fenced under its own name. For a device with a map, the host only warns if the request contradicts these pairs.
 
 *AllowAbsent=*
 	Members, written as in _Members=_, that may be on another host that is not connected to this one. It is then no problem

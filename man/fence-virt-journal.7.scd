@@ -28,7 +28,8 @@ journalctl -t fence-virt \\
 Empty fields are omitted.
 
 *MESSAGE_ID*
-	The kind of record: done, failed, denied, refused, cancelled, host power, or storm, which is logged once a minute at
+	The kind of record: done, failed, denied, refused, cancelled, host power, wrong node, which is a warning in
+	addition to the request's own record, or storm, which is logged once a minute at
 	priority "critical" while a fence rate limit is exceeded. *journalctl --list-catalog* lists the IDs.
 
 *FENCE_REQUEST_ID*

@@ -50,6 +50,7 @@ Executor *executor_free(Executor *executor) {
                 return NULL;
         while (!LIST_EMPTY(&executor->guests.sessions))
                 session_free(LIST_FIRST(&executor->guests.sessions));
+        announcements_done(&executor->guests.announcements);
         identities_done(&executor->guests.identities);
         load_check_done(&executor->load_check);
         for (size_t i = 0; i < ELEMENTSOF(executor->watches); i++)

@@ -12,8 +12,8 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 
 
 def document():
-    """{section: {name: bytes}}, and the text of the key file, of the last chapter of the document."""
-    text = (ROOT / 'docs/fx2.md').read_text(encoding='utf-8').split('\n## 9.')[1]
+    """{section: {name: bytes}}, and the text of the key file, of chapter 9 of the document."""
+    text = (ROOT / 'docs/fx2.md').read_text(encoding='utf-8').split('\n## 9.')[1].split('\n## 10.')[0]
     raw, only = text.split('\n### ')[1:]
     chapters = {'raw': raw, 'only': only.split('\nA list')[0], 'list': only.split('\nA list')[1]}
     value = re.compile(r'^(\w+)[^=\n]*=\n((?:  [0-9a-f ]+\n)+)', re.M)
@@ -71,6 +71,15 @@ def vectors():
     check('json key file', stored['fx2_only']['key_file'], key_file.decode())
 
 
+def extensions():
+    text = (ROOT / 'docs/fx2.md').read_text(encoding='utf-8')
+    rows = re.findall(r'^\| (\w+) \| (\d) \| `(.*)` \| `(\w+)` \| `(\w+)` \|$', text, re.M)
+    stored = json.loads((ROOT / 'tests/vectors/extensions.json').read_text(encoding='utf-8'))
+    frames = [(name, (b'abba' + bytes([int(action), 0]) + target.encode().ljust(64, b'\0')).hex() + seqno, reply)
+              for name, action, target, seqno, reply in rows]
+    check('json extensions', [(v['name'], v['frame'], v['reply']) for v in stored], frames)
+
+
 def key_files():
     mark, text = b'FENCE-FX2-KEY', b'AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8='
     for name, data in {
@@ -124,5 +133,6 @@ def packets():
 
 if __name__ == '__main__':
     vectors()
+    extensions()
     key_files()
     packets()

@@ -44,3 +44,7 @@ int reply_list(ReplyFraming framing, const Record *records, size_t n, uint8_t **
         *ret_size = size;
         return 0;
 }
+
+void reply_set_code(ReplyFraming framing, uint8_t code, uint8_t *bytes) {
+        bytes[byte_size(framing) - 1] = code;
+}

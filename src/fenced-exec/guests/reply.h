@@ -17,3 +17,6 @@ int reply_status(ReplyFraming framing, Reply reply, uint8_t **ret, size_t *ret_s
 /* A complete list, in record order. -EINVAL for a record with neither name nor UUID, which guests would take for the
  * terminator. The caller frees *ret. */
 int reply_list(ReplyFraming framing, const Record *records, size_t n, uint8_t **ret, size_t *ret_size);
+
+/* Replaces the first code in the result of either function. */
+void reply_set_code(ReplyFraming framing, uint8_t code, uint8_t *bytes);

@@ -4,6 +4,7 @@
 #include "basic/log.h"
 #include "basic/names.h"
 #include "basic/unix-connect.h"
+#include "guests/delivery.h"
 #include "guests/reply.h"
 #include "ipc/callback-protocol.h"
 #include "policy/requester.h"
@@ -11,78 +12,12 @@
 #include "protocol/wire.h"
 #include "request/authorization.h"
 
-#include <linux/sockios.h>
 #include <stdio.h>
 #include <sys/epoll.h>
-#include <sys/ioctl.h>
 #include <sys/socket.h>
 
-/* After this time, a reply counts as lost. */
-#define DELIVERY_TIMEOUT_USEC (30 * USEC_PER_SEC)
-
-typedef struct Delivery {
-        const char *directory;
-        char uuid[37];
-        sd_event_source *hangup, *deadline; /* the event loop owns both; `hangup` owns this struct */
-} Delivery;
-
-void reply_delivery_record(const char *directory, const char *uuid) {
-        char path[256];
-
-        (void) snprintf(path, sizeof(path), "%s/%s" UNDELIVERED_SUFFIX, directory, uuid);
-        if (wire_is_uuid(uuid) && unlink(path) < 0 && errno != ENOENT)
-                log_warning_errno(errno, "Cannot remove %s: %m", path);
-}
-
-static int delivery_end(const Delivery *d) {
-        (void) sd_event_source_set_floating(d->deadline, false); /* frees the deadline */
-        (void) sd_event_source_set_floating(d->hangup, false); /* frees the connection and *d */
-        return 0;
-}
-
-static int on_delivery_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
-        return delivery_end(userdata);
-}
-
-/* A guest that read the reply closes the connection; one that was killed resets it. If the listener gave up earlier,
- * part of the reply is still unsent. */
-static int on_delivery_hangup(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
-        const Delivery *d = userdata;
-        int unsent = 0;
-
-        if (ioctl(fd, SIOCOUTQ, &unsent) < 0)
-                unsent = 0; /* vsock, before Linux 6.11 */
-        if (!(revents & EPOLLERR) && unsent == 0)
-                reply_delivery_record(d->directory, d->uuid);
-        return delivery_end(d);
-}
-
-static void give_to_loop(sd_event_source *s) {
-        (void) sd_event_source_set_floating(s, true);
-        sd_event_source_unref(s);
-}
-
-void reply_delivery_await(sd_event *event, const char *directory, const char *uuid, int fd) {
-        _cleanup_free_ Delivery *d = calloc(1, sizeof(*d));
-        _cleanup_close_ int connection = fd;
-
-        if (!d || sd_event_add_io(event, &d->hangup, fd, EPOLLRDHUP, on_delivery_hangup, d) < 0)
-                return;
-        if (sd_event_add_time_relative(event, &d->deadline, CLOCK_MONOTONIC, DELIVERY_TIMEOUT_USEC,
-                    USEC_PER_SEC, on_delivery_deadline, d) < 0) {
-                sd_event_source_disable_unref(d->hangup);
-                return;
-        }
-        d->directory = directory;
-        COPY_STRING(d->uuid, uuid);
-        (void) sd_event_source_set_io_fd_own(d->hangup, true);
-        connection = -1;
-        (void) sd_event_source_set_destroy_callback(d->hangup, free);
-        give_to_loop(d->deadline);
-        give_to_loop(TAKE(d, NULL)->hangup);
-}
-
-/* --- sessions --- */
+/* How long a request may hold the channel of a guest that polls. */
+#define HOLD_USEC (300 * USEC_PER_MSEC)
 
 /* See MulticastDelay. */
 #define KNOWN_USEC   USEC_PER_SEC
@@ -110,9 +45,17 @@ static void leave_listener(Session *session) {
         session->gone = NULL;
 }
 
+static void leave_announcement(Session *session) {
+        if (!session->announcement)
+                return;
+        announcement_reset(TAKE(session->announcement, NULL), now_of(session));
+        session->expiry = sd_event_source_disable_unref(session->expiry);
+}
+
 Session *session_free(Session *session) {
         if (!session)
                 return NULL;
+        leave_announcement(session);
         leave_listener(session);
         LIST_REMOVE(session, entry);
         session->guests->n--;
@@ -155,6 +98,99 @@ static int on_expired(sd_event_source *s, uint64_t usec, void *userdata) {
         return 0;
 }
 
+/* --- announcements --- */
+
+static bool is_announcement(const Session *session) {
+        return session->extension.kind == EXTENSION_ANNOUNCE ||
+               session->extension.kind == EXTENSION_ANNOUNCE_POLLS;
+}
+
+/* These concern only the requests of the same process, so the requester's domain is not needed. */
+static bool is_poll_or_cancel(const Session *session) {
+        return session->format == FORMAT_FRAME &&
+               (session->extension.kind == EXTENSION_POLL || session->extension.kind == EXTENSION_CANCEL);
+}
+
+static void get_owner(const Session *session, char ret[static ANNOUNCEMENT_OWNER_SIZE]) {
+        const Requester *requester = &session->request.requester;
+
+        if (session->format == FORMAT_FRAME)
+                (void) snprintf(ret, ANNOUNCEMENT_OWNER_SIZE, "pid:%d", (int) session->identify.process.pid);
+        else if (session->keyless)
+                (void) snprintf(ret, ANNOUNCEMENT_OWNER_SIZE, "cid:%u", requester->cid);
+        else
+                (void) snprintf(ret, ANNOUNCEMENT_OWNER_SIZE, "key:%s", requester->key);
+}
+
+static void store_announcement(const Session *session) {
+        char owner[ANNOUNCEMENT_OWNER_SIZE];
+
+        get_owner(session, owner);
+        announcement_add(&session->guests->announcements, owner, &session->extension, now_of(session));
+}
+
+static Announcement *find_announcement(const Session *session, const uint8_t seqno[static 4]) {
+        char owner[ANNOUNCEMENT_OWNER_SIZE];
+
+        get_owner(session, owner);
+        return announcement_find(&session->guests->announcements, owner, seqno, now_of(session));
+}
+
+static bool deliver_reply(Session *session, const uint8_t *bytes, size_t size);
+
+static void await_poll(const Session *session) {
+        (void) sd_event_source_set_time(session->expiry, now_of(session) + ANNOUNCEMENT_USEC);
+        (void) sd_event_source_set_enabled(session->expiry, SD_EVENT_ONESHOT);
+}
+
+/* The session stays with its listener and its connection, so that it ends with either. */
+static int on_hold_or_poll_expired(sd_event_source *s, uint64_t usec, void *userdata) {
+        uint8_t pending[WIRE_SERIAL_REPLY_SIZE];
+        Session *session = userdata;
+
+        wire_encode_serial_reply(REPLY_PENDING, pending);
+        if (session->phase != PHASE_COMMITTED || !deliver_reply(session, pending, sizeof(pending))) {
+                session_abort(session, "the guest's agent has stopped asking for the result");
+                return 0;
+        }
+        trace_request(&session->request, "Replying: pending. The agent will ask for the result.");
+        session->phase = PHASE_POLLED;
+        await_poll(session);
+        return 0;
+}
+
+/* If this fails, the request holds the channel. */
+static void allow_polls(Session *session, Announcement *a) {
+        if (a->state == ANNOUNCEMENT_RUNNING)
+                session_abort(a->session, "the guest has sent the request again");
+        if (sd_event_add_time_relative(session->guests->dispatcher->event, &session->expiry, CLOCK_MONOTONIC,
+                    HOLD_USEC, USEC_PER_MSEC, on_hold_or_poll_expired, session) < 0)
+                return;
+        announcement_start(a, session);
+        session->announcement = a;
+}
+
+/* Frees the session. A cancellation gets the usual reply to null. */
+static void answer_poll_or_cancel(Session *session) {
+        Announcement *a = find_announcement(session, session->extension.seqno);
+        bool is_running = a && a->state == ANNOUNCEMENT_RUNNING;
+        uint8_t reply[EXTENSION_POLL_REPLY_SIZE];
+
+        if (session->extension.kind == EXTENSION_CANCEL) {
+                if (is_running)
+                        session_abort(a->session, "the guest hung up");
+                wire_encode_serial_reply(REPLY_FAILURE, reply);
+                (void) deliver_reply(session, reply, WIRE_SERIAL_REPLY_SIZE);
+        } else {
+                if (is_running && a->session->phase == PHASE_POLLED)
+                        await_poll(a->session);
+                extension_encode_poll_reply(session->handshake.request.seqno, announcement_poll(a), reply);
+                if (deliver_reply(session, reply, sizeof(reply)) && a && a->state == ANNOUNCEMENT_ANSWERED)
+                        reply_delivery_record(INTENT_LOG_DIR, a->fenced_uuid);
+        }
+        session_free(session);
+}
+
 /* --- Open and Prove --- */
 
 /* Asks fenced-callback to connect to the guest (callback-protocol.h). The executor does this rather than the listener, so
@@ -177,8 +213,11 @@ static int request_callback(const Session *session) {
 /* Returns NULL, or the reason to refuse the session. */
 static const char *answer_open(Session *session) {
         bool calls_back = session->format == FORMAT_MULTICAST;
-        _cleanup_close_ int call = calls_back ? request_callback(session) : -1;
 
+        /* Not at Commit: of several hosts, only one gets that far, and another may get the request. */
+        if (is_announcement(session))
+                store_announcement(session);
+        _cleanup_close_ int call = calls_back ? request_callback(session) : -1;
         if (calls_back && call < 0)
                 return "cannot connect back to the guest: restart fence-virt-callback.socket";
         trace_request(&session->request, "Waiting for %s.",
@@ -206,7 +245,7 @@ static void on_target_resolved(const QueryResult *result, void *userdata) {
         Session *session = userdata;
         const FenceRequest *request = &session->request;
         MulticastDelay *delay = &session->delay;
-        const LookupResult found = lookup_result_of(result, request->target, &delay->where->locations);
+        const LookupResult found = lookup_result_of(result, delay->target.text, &delay->where->locations);
         Reason why;
 
         delay->query = NULL;
@@ -224,7 +263,7 @@ static int multicast_delay_start(Session *session) {
         const Settings *settings = dispatcher->rules.settings;
         MulticastDelay *delay = &session->delay;
         const TaskRequest lookup = { .kind = WORKER_JOB_RESOLVE,
-                .target = session->request.target,
+                .target = delay->target.text,
                 .labels = policy_uses_labels(session->policy),
                 .deadline_usec = session->opened_usec + UNKNOWN_USEC,
                 .trace = fence_request_trace(&session->request) };
@@ -232,7 +271,11 @@ static int multicast_delay_start(Session *session) {
         /* only the guest's own host replies, and it can reach the domains of the other hosts */
         bool is_alone =
                 (has_peers || backend_kind_is_remote(settings->backend)) && settings->multicast_local_only;
+        const NodeNames names = node_names_for(session->policy, &session->request.requester);
 
+        if (session->extension.kind != EXTENSION_NODE ||
+                !node_find_target(&names, session->extension.node, &delay->target, &(Reason){}))
+                COPY_STRING(delay->target.text, session->request.target);
         delay->where = has_peers ? &dispatcher->local : &dispatcher->backends;
         delay->yields = !is_alone;
         int r = sd_event_add_time(dispatcher->event, &delay->timer, CLOCK_MONOTONIC,
@@ -264,8 +307,15 @@ static void make_idempotency_key(Session *session) {
 static bool on_answer(const RequestResult *result, void *userdata);
 
 static const char *submit_request(Session *session) {
-        return request_new(session->guests->dispatcher, &session->request, session->policy, on_answer,
-                       session, &session->context) < 0
+        const Request *wire = &session->handshake.request;
+        Announcement *a = action_has_target(wire->action) ? find_announcement(session, wire->seqno) : NULL;
+        RequestedNode node = { .is_target = session->extension.kind == EXTENSION_NODE };
+
+        COPY_STRING(node.name, node.is_target ? session->extension.node : a ? a->announced.node : "");
+        if (a && a->announced.kind == EXTENSION_ANNOUNCE_POLLS && session->format == FORMAT_FRAME)
+                allow_polls(session, a);
+        return request_new_for_node(session->guests->dispatcher, &session->request, &node, session->policy,
+                       on_answer, session, &session->context) < 0
                        ? "out of memory"
                        : NULL;
 }
@@ -342,7 +392,10 @@ static bool decode_request(Session *session, const uint8_t *bytes, const char **
         else
                 valid = wire_decode_packet(bytes, WIRE_UNSIGNED, &handshake->request) >= 0;
         session->request.action = handshake->request.action;
-        memcpy(session->request.target, handshake->request.target, sizeof(session->request.target));
+        session->extension = extension_decode(handshake->request.action, handshake->request.target);
+        COPY_STRING(session->request.target, session->extension.kind == EXTENSION_NONE
+                                                     ? handshake->request.target
+                                                     : session->extension.node);
         if (valid && !session->keyless) {
                 memcpy(requester->key, handshake->key->name, sizeof(requester->key));
                 memcpy(requester->key_file, handshake->key->file, sizeof(handshake->key->file));
@@ -434,6 +487,8 @@ const char *session_identify(Session *session, sd_bus_message *call) {
         const char *reason = NULL;
 
         session->call = sd_bus_message_ref(call);
+        if (is_poll_or_cancel(session))
+                return answer_open(session);
         if (leaves_monitor_to_others(session))
                 return "the requester may fence no domain here; another host may answer";
         if (needs_delay(session))
@@ -510,6 +565,10 @@ const char *session_commit(Session *session, int fd, sd_bus_message *call) {
         reason = verify_commit(session);
         if (reason)
                 return reason;
+        if (is_poll_or_cancel(session)) {
+                answer_poll_or_cancel(session);
+                return NULL;
+        }
         if (sd_event_add_io(dispatcher->event, &session->hangup, fd, EPOLLRDHUP, on_hangup, session) < 0)
                 return "cannot watch the guest's connection";
         switch (identify_late(&session->identify,
@@ -565,16 +624,26 @@ static bool on_answer(const RequestResult *result, void *userdata) {
         Session *session = userdata;
         ReplyFraming framing = session->format == FORMAT_FRAME ? REPLY_SERIAL : REPLY_STREAM;
         bool changes = action_changes_power(session->handshake.request.action);
+        const char *uuid = changes && result->reply == REPLY_SUCCESS ? result->request->uuid : "";
+        uint8_t code = session->extension.kind == EXTENSION_NODE ? extension_node_reply(result->reply)
+                                                                 : (uint8_t) result->reply;
         _cleanup_free_ uint8_t *bytes = NULL;
         size_t size = 0;
 
         session->context = NULL;
+        if (session->phase == PHASE_POLLED) {
+                announcement_answer(TAKE(session->announcement, NULL), code, uuid, now_of(session));
+                session_free(session);
+                return false;
+        }
         int r = result->reply == REPLY_LIST
                         ? reply_list(framing, result->records, result->n_records, &bytes, &size)
                         : reply_status(framing, result->reply, &bytes, &size);
+        if (r >= 0)
+                reply_set_code(framing, code, bytes);
         bool delivered = r >= 0 && deliver_reply(session, bytes, size);
-        if (delivered && changes && result->reply == REPLY_SUCCESS && result->request->uuid[0])
-                await_delivery(session, result->request->uuid);
+        if (delivered && uuid[0])
+                await_delivery(session, uuid);
         if (session->format == FORMAT_MULTICAST && !changes && result->reply != REPLY_DENIED)
                 reply_cache_add(&session->guests->dispatcher->reply_cache, result->request, result->reply,
                         delivered, now_of(session));
@@ -601,6 +670,7 @@ void session_abort(Session *session, const char *reason) {
         };
         const char *cause = NULL;
 
+        leave_announcement(session);
         session->hangup = sd_event_source_disable_unref(session->hangup);
         if (session->context && request_has_started(session->context)) {
                 trace_request(&session->request, "Finishing the operation, although %s.", reason);
@@ -619,7 +689,7 @@ void session_abort(Session *session, const char *reason) {
         }
         if (session->context)
                 session->context = request_cancel(session->context, reason);
-        else if (!was_answered(session))
+        else if (!was_answered(session) && !is_announcement(session) && !is_poll_or_cancel(session))
                 fence_request_audit_rejection(session->guests->dispatcher->audit, &session->request,
                         AUDIT_CANCELLED, reason, cause);
         session_free(session);

@@ -7,8 +7,12 @@
  * serial channels, and by either or both over vsock. A RequestContext then executes the request.
  *
  * A guest that hangs up before the domain may have changed cancels its request. After that point the session continues,
- * so that the outcome is audited: a guest may well fence itself. */
+ * so that the outcome is audited: a guest may well fence itself.
+ *
+ * A channel carries one request at a time. If the guest has announced that it polls, a request that takes long is answered with
+ * "pending", and continues for as long as the polls do. */
 
+#include "guests/announcement.h"
 #include "identity/handshake.h"
 #include "identity/identify.h"
 #include "identity/replay.h"
@@ -16,18 +20,6 @@
 
 #include <systemd/sd-bus.h>
 #include <systemd/sd-event.h>
-
-/* Tracks whether a guest received the reply that a domain is off. A guest that did not may retry and gets the same
- * reply, wherever the disks are (fenced-worker/intent-file.h). Later requests need a new proof, since another host may
- * have started the domain. */
-
-/* The reply is being sent through fd; the guest closes the connection after reading it. Consumes fd. */
-void reply_delivery_await(sd_event *event, const char *directory, const char *uuid, int fd);
-
-/* Records that the reply was delivered. */
-void reply_delivery_record(const char *directory, const char *uuid);
-
-/* --- sessions --- */
 
 enum { SESSIONS_MAX = 4096 }; /* across all listeners */
 
@@ -42,6 +34,7 @@ typedef struct Guests {
         Keyring *keyring; /* current */
         Replay *replay;
         Limits *limits;
+        Announcements announcements;
         const char *callback; /* the socket of fenced-callback */
         LIST_HEAD(, Session) sessions;
         size_t n;
@@ -52,6 +45,7 @@ typedef struct Guests {
  * second, and all others wait two, including a host that would deny the request. */
 typedef struct MulticastDelay {
         const Backends *where; /* to look up the target */
+        NodeTarget target;
         sd_event_source *timer;
         Query *query;
         bool yields; /* to a host where the target runs */
@@ -63,6 +57,7 @@ typedef enum SessionPhase {
         PHASE_OPENED, /* Prove */
         PHASE_PROVED, /* Commit; follows Open directly if the request is unsigned */
         PHASE_COMMITTED, /* none: Commit is pending */
+        PHASE_POLLED, /* none: Commit was answered with "pending" */
         PHASE_DETACHED, /* none: the guest or listener is gone, but the operation continues */
 } SessionPhase;
 
@@ -79,14 +74,17 @@ struct Session {
         bool keyless; /* unsigned: the requester's domain must be identified */
         bool is_not_local; /* LocalGuestsOnly= refuses it */
         Handshake handshake; /* if keyless, only .request is valid */
+        Extension extension;
         Keyring *keyring; /* as of Open */
         Policy *policy; /* as of Open */
         Identify identify;
         MulticastDelay delay;
         LimitHold hold;
-        sd_event_source *expiry;
+        sd_event_source *
+                expiry; /* until Commit, and with `announcement`: until "pending", then until the next poll */
 
         RequestContext *context; /* from Commit on */
+        Announcement *announcement; /* if the guest polls */
 
         /* the listener and the guest */
         sd_bus_message *call; /* the pending call */

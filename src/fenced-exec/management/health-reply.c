@@ -280,6 +280,7 @@ static void put_missing_key(HealthReply *h, const char *key, const char *group) 
 
 static void put_configuration(HealthReply *h) {
         const Rules *rules = &h->executor->dispatcher->rules;
+        const WrongNode *wrong = &h->executor->dispatcher->wrong_node;
         const Keyring *keyring = *h->executor->keyring;
         const Policy *policy = h->survey->policy;
         const char *entry, *group;
@@ -288,6 +289,8 @@ static void put_configuration(HealthReply *h) {
                 put_finding(h, "configuration-rejected", "", h->executor->rejected, "");
         else if (rules->outdated)
                 put_finding(h, "configuration-outdated", "", "", "");
+        if (wrong->policy == rules->policy)
+                put_finding(h, "wrong-node", wrong->node, wrong->reason.text, "");
         if (policy_n_groups(policy) == 0 && rules->settings->policy_default == POLICY_DEFAULT_DENY)
                 put_finding(h, "no-groups", "", "", "");
         else if (h->n_targets == 0 && all_have_answered(h->survey))

@@ -3,7 +3,7 @@
 #include "request/authorization.h"
 #include "protocol/wire.h"
 
-static PolicyDomain domain_of(const Lookup *lookup) {
+PolicyDomain policy_domain_of(const Lookup *lookup) {
         return (PolicyDomain){ lookup->name, lookup->uuid, lookup->labels };
 }
 
@@ -17,7 +17,7 @@ LookupResult lookup_result_of(const QueryResult *result, const char *text, const
 }
 
 static bool is_protected(const Policy *policy, const Lookup *lookup) {
-        const PolicyDomain domain = domain_of(lookup);
+        const PolicyDomain domain = policy_domain_of(lookup);
 
         return lookup->kind == LOOKUP_FOUND && policy_protects(policy, &domain);
 }
@@ -42,7 +42,7 @@ static const Lookup *find_protected(const Policy *policy, const LookupResult *fo
 /* A denial keeps the reason for the target as written, which is what the requester asked for. */
 static bool allows_candidate(const Policy *policy, const Requester *requester, Action action,
         const Lookup *candidate, Reason *ret_reason) {
-        const PolicyDomain domain = domain_of(candidate);
+        const PolicyDomain domain = policy_domain_of(candidate);
         Reason reason = {};
 
         if (policy_check(policy, requester, action, &domain, &reason) != VERDICT_ALLOW)
@@ -54,7 +54,8 @@ static bool allows_candidate(const Policy *policy, const Requester *requester, A
 static Verdict check_candidates(const Policy *policy, const Requester *requester, Action action,
         const LookupResult *found, Reason *ret_reason) {
         bool is_definite = found->outcome == RESOLVE_FOUND;
-        const PolicyDomain domain = is_definite ? domain_of(found->domain) : domain_of_text(found->text);
+        const PolicyDomain domain =
+                is_definite ? policy_domain_of(found->domain) : domain_of_text(found->text);
         Verdict verdict = policy_check(policy, requester, action, &domain, ret_reason);
 
         if (is_definite || verdict == VERDICT_ALLOW)
@@ -76,6 +77,6 @@ Verdict authorize_target(const Policy *policy, const Requester *requester, Actio
 
         if (!protected)
                 return verdict;
-        const PolicyDomain domain = domain_of(protected);
+        const PolicyDomain domain = policy_domain_of(protected);
         return policy_check(policy, requester, action, &domain, ret_reason);
 }

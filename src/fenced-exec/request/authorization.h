@@ -15,6 +15,9 @@ typedef struct LookupResult {
         const CachedLocation *cached; /* cached location of the same text, or NULL */
 } LookupResult;
 
+/* Borrows from the lookup. */
+PolicyDomain policy_domain_of(const Lookup *lookup);
+
 /* The result borrows from all arguments. */
 LookupResult lookup_result_of(const QueryResult *result, const char *text, const LocationCache *locations);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "request/listing.h"
+#include "policy/nodes.h"
 
 #include <stdio.h>
 
@@ -48,7 +49,7 @@ static size_t merge_duplicates(Record *list, size_t n) {
 }
 
 int list_build(const WorkerRecord *records, size_t n, const Policy *initial_policy, const Policy *policy,
-        const Requester *requester, Record **ret, size_t *ret_n) {
+        const Requester *requester, ListNames kind, Record **ret, size_t *ret_n) {
         size_t k = 0;
 
         *ret = NULL;
@@ -61,12 +62,16 @@ int list_build(const WorkerRecord *records, size_t n, const Policy *initial_poli
                 return -ENOMEM;
         policy_scope(initial_policy, requester, ACTION_LIST, &initial);
         policy_scope(policy, requester, ACTION_LIST, &current);
+        const NodeNames nodes = node_names_for(policy, requester);
         for (ListCursor c = { records, n }; list_next(&c);) {
-                if (!c.record->name[0] || policy_scope_check(&current, &c.domain) != VERDICT_ALLOW ||
+                const char *name = kind == LIST_NODES ? node_name_of(&nodes, &c.domain) : c.record->name;
+
+                if (!name || !c.record->name[0] ||
+                        policy_scope_check(&current, &c.domain) != VERDICT_ALLOW ||
                         (initial_policy != policy &&
                                 policy_scope_check(&initial, &c.domain) != VERDICT_ALLOW))
                         continue;
-                cut_name(c.record->name, list[k].name);
+                cut_name(name, list[k].name);
                 COPY_STRING(list[k].uuid, c.record->uuid);
                 list[k].state = c.record->state;
                 k++;

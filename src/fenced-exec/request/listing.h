@@ -29,10 +29,12 @@ static inline bool list_next(ListCursor *c) {
 
 size_t list_count(const WorkerRecord *records, size_t n);
 
+typedef enum ListNames { LIST_DOMAINS, LIST_NODES } ListNames;
+
 /* The domains that both policies let the requester list, sorted case-insensitively as agents expect, with names
  * truncated to 63 bytes at a character boundary. The caller frees *ret, which is NULL for an empty list. */
 int list_build(const WorkerRecord *records, size_t n, const Policy *initial_policy, const Policy *policy,
-        const Requester *requester, Record **ret, size_t *ret_n);
+        const Requester *requester, ListNames kind, Record **ret, size_t *ret_n);
 
 /* All names, sorted, for list_has_name(). The caller frees the result. NULL if out of memory. */
 const char **list_sort_names(const WorkerRecord *records, size_t n);

@@ -4,6 +4,7 @@
 
 #include "basic/names.h"
 #include "request/authorization.h"
+#include "request/node-request.h"
 #include "request/reply.h"
 #include "worker/intent-log.h"
 #include "worker/outcome.h"
@@ -14,6 +15,9 @@
 #define ABSENCE_USEC (3 * USEC_PER_SEC)
 /* The host that will start the domain waits for its grant only briefly (GRANT_WAIT_USEC). */
 #define START_LOCK_TIMEOUT_USEC (2 * USEC_PER_SEC)
+
+/* A hypervisor that does not answer must not block the fence of a domain on another one. */
+#define NAMESAKE_USEC (3 * USEC_PER_SEC)
 
 #define INTENT_LOG_POLL_USEC (50 * USEC_PER_MSEC)
 
@@ -55,16 +59,19 @@ static uint64_t deadline_within(const RequestContext *request, uint64_t usec) {
         return end < request->fence.deadline_usec ? end : request->fence.deadline_usec;
 }
 
+static bool is_allowed_by(
+        const Policy *policy, const RequestContext *request, const LookupResult *found, Reason *ret_reason) {
+        return authorize_target(policy, &request->fence.requester, (Action) request->fence.action, found,
+                       ret_reason) == VERDICT_ALLOW &&
+               request_node_is_found(request, policy, found, ret_reason);
+}
+
 /* Both the policy at the time of the request and the current policy must allow it. */
 static bool is_allowed(const RequestContext *request, const LookupResult *found, Reason *ret_reason) {
         const Policy *initial = request->initial_policy, *current = request->dispatcher->rules.policy;
-        const Requester *requester = &request->fence.requester;
-        Action action = (Action) request->fence.action;
 
-        if (authorize_target(initial, requester, action, found, ret_reason) != VERDICT_ALLOW)
-                return false;
-        return current == initial ||
-               authorize_target(current, requester, action, found, ret_reason) == VERDICT_ALLOW;
+        return is_allowed_by(initial, request, found, ret_reason) &&
+               (current == initial || is_allowed_by(current, request, found, ret_reason));
 }
 
 static bool is_allowed_on_domain(const RequestContext *request, const Lookup *domain, Reason *ret_reason) {
@@ -487,6 +494,7 @@ static void on_resolved(const QueryResult *result, void *userdata) {
                 request_deny_delayed(request, &reason);
                 return;
         }
+        request_compare_node(request, result->domain ?: found.cached ? &found.cached->domain : NULL);
         if (result->domain) {
                 trace_request(&request->fence, "Authorized for %s (%s): %s.", result->domain->name,
                         result->domain->uuid, reason.text);
@@ -581,10 +589,52 @@ static int start_query(RequestContext *request) {
         return 0;
 }
 
+static int fail_as_busy(RequestContext *request) {
+        request_record(request, AUDIT_FAILED, "allow", too_many_requests, "failed", NULL);
+        return request_reply_at(request, REPLY_FAILURE, request->start_usec);
+}
+
+/* The target is a domain. */
+static int request_proceed(RequestContext *request) {
+        if (find_earlier_attempt(request, &(CompletedRequest){}, &(Reason){}))
+                return retry_at(request, 0, "an earlier attempt has terminated the domain");
+        return start_cached_status_query(request) || start_query(request) >= 0 ? 0 : fail_as_busy(request);
+}
+
+static int deny_ambiguous_node(RequestContext *request, const Reason *reason) {
+        COPY_STRING(request->fence.target, request->node.name);
+        request_record(request, AUDIT_DENIED, "deny", reason->text, "denied", NULL);
+        return request_reply_at(request, REPLY_DENIED, request->start_usec);
+}
+
+static void on_namesake_resolved(const QueryResult *result, void *userdata) {
+        RequestContext *request = userdata;
+        Reason reason;
+
+        request->query = NULL;
+        int r = request_node_is_shared(request, result, &reason) ? deny_ambiguous_node(request, &reason)
+                                                                 : request_proceed(request);
+        if (r < 0)
+                request_reply(request, REPLY_FAILURE);
+}
+
+static int look_for_namesake(RequestContext *request) {
+        TaskRequest task = task_request_of(request);
+
+        task.target = request->node.name;
+        task.deadline_usec = deadline_within(request, NAMESAKE_USEC);
+        request_set_state(request, REQUEST_LOCATING);
+        return query_new(request->backends, &task, false, on_namesake_resolved, request, &request->query) >=
+                               0
+                       ? 0
+                       : fail_as_busy(request);
+}
+
 static int request_start(RequestContext *request) {
         const Requester *requester = &request->fence.requester;
         const Policy *current_policy = request->dispatcher->rules.policy;
         Action action = (Action) request->fence.action;
+        bool may_be_shared = false;
         Reason reason = {};
 
         if (requester->unknown[0]) {
@@ -601,17 +651,16 @@ static int request_start(RequestContext *request) {
          * that it does not bury the audit records of real decisions. */
         if (action == ACTION_NULL)
                 return request_reply_at(request, REPLY_FAILURE, request->start_usec);
-        if (find_earlier_attempt(request, &(CompletedRequest){}, &reason))
-                return retry_at(request, 0, "an earlier attempt has terminated the domain");
-        if (start_cached_status_query(request) || start_query(request) >= 0)
-                return 0;
-        request_record(request, AUDIT_FAILED, "allow", too_many_requests, "failed", NULL);
-        return request_reply_at(request, REPLY_FAILURE, request->start_usec);
+        if (!request->node.is_target || !action_has_target(action))
+                return request_proceed(request);
+        if (!request_translate_node(request, &may_be_shared, &reason))
+                return deny_ambiguous_node(request, &reason);
+        return may_be_shared ? look_for_namesake(request) : request_proceed(request);
 }
 
 static int request_create(Dispatcher *dispatcher, Backends *backends, const FenceRequest *fence,
-        Policy *initial_policy, RequestDone done, OperationReady ready, void *userdata,
-        RequestContext **ret) {
+        const RequestedNode *node, Policy *initial_policy, RequestDone done, OperationReady ready,
+        void *userdata, RequestContext **ret) {
         _cleanup_(request_freep) RequestContext *request = malloc(sizeof(*request));
 
         if (!request)
@@ -620,6 +669,7 @@ static int request_create(Dispatcher *dispatcher, Backends *backends, const Fenc
                 .backends = backends,
                 .is_forwarded = backends != &dispatcher->backends,
                 .fence = *fence,
+                .node = *node,
                 .initial_policy = policy_ref(initial_policy),
                 .done = done,
                 .ready = ready,
@@ -642,14 +692,20 @@ static int request_create(Dispatcher *dispatcher, Backends *backends, const Fenc
 
 int request_new(Dispatcher *dispatcher, const FenceRequest *fence, Policy *initial_policy, RequestDone done,
         void *userdata, RequestContext **ret) {
+        return request_new_for_node(
+                dispatcher, fence, &(RequestedNode){}, initial_policy, done, userdata, ret);
+}
+
+int request_new_for_node(Dispatcher *dispatcher, const FenceRequest *fence, const RequestedNode *node,
+        Policy *initial_policy, RequestDone done, void *userdata, RequestContext **ret) {
         return request_create(
-                dispatcher, &dispatcher->backends, fence, initial_policy, done, NULL, userdata, ret);
+                dispatcher, &dispatcher->backends, fence, node, initial_policy, done, NULL, userdata, ret);
 }
 
 int request_new_forwarded(Dispatcher *dispatcher, const FenceRequest *fence, RequestDone done,
         OperationReady ready, void *userdata, RequestContext **ret) {
-        return request_create(
-                dispatcher, &dispatcher->local, fence, dispatcher->rules.policy, done, ready, userdata, ret);
+        return request_create(dispatcher, &dispatcher->local, fence, &(RequestedNode){},
+                dispatcher->rules.policy, done, ready, userdata, ret);
 }
 
 void request_revoke(const RequestContext *request) {
@@ -713,6 +769,7 @@ void dispatcher_done(Dispatcher *dispatcher) {
         operations_free(dispatcher->operations);
         backends_replace(&dispatcher->backends, NULL, 0);
         backends_replace(&dispatcher->local, NULL, 0);
+        policy_unref(dispatcher->wrong_node.policy);
         rules_done(&dispatcher->rules);
         fence_limit_free(dispatcher->fence_limit);
         audit_free(dispatcher->audit);

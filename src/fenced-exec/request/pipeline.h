@@ -4,6 +4,7 @@
 /* Executes one request, from authorization to the reply, whether it comes from a guest, a peer or an operator. Each
  * request produces one audit record. */
 
+#include "policy/nodes.h"
 #include "policy/settings.h"
 #include "request/operation-queue.h"
 
@@ -40,6 +41,13 @@ void reply_cache_add(
 const ReplyCacheEntry *reply_cache_find(
         const ReplyCache *cache, const FenceRequest *request, uint64_t now_usec);
 
+/* The last request that contradicted Nodes=. It counts until the policy is reloaded, or a request for that node agrees. */
+typedef struct WrongNode {
+        Policy *policy; /* NULL: there is none */
+        char node[WIRE_TARGET_MAX + 1];
+        Reason reason;
+} WrongNode;
+
 /* The state shared by all requests. */
 typedef struct Dispatcher {
         sd_event *event;
@@ -51,6 +59,7 @@ typedef struct Dispatcher {
         OperationQueue *operations;
         FenceLimit *fence_limit;
         ReplyCache reply_cache;
+        WrongNode wrong_node;
         const char *completed_requests; /* for completed_request_find(); NULL: none */
         LIST_HEAD(, RequestContext) requests;
 } Dispatcher;
@@ -76,6 +85,15 @@ typedef bool (*RequestDone)(const RequestResult *result, void *userdata);
  * invokes the callback before it returns. Fails with -ENOMEM. */
 int request_new(Dispatcher *dispatcher, const FenceRequest *fence, Policy *initial_policy, RequestDone done,
         void *userdata, RequestContext **ret);
+
+/* What a guest has said about the node that it means. */
+typedef struct RequestedNode {
+        char name[WIRE_TARGET_MAX + 1]; /* "": nothing */
+        bool is_target; /* the request has this name instead of a domain's, and a list has those of the nodes */
+} RequestedNode;
+
+int request_new_for_node(Dispatcher *dispatcher, const FenceRequest *fence, const RequestedNode *node,
+        Policy *initial_policy, RequestDone done, void *userdata, RequestContext **ret);
 
 /* The same for a request forwarded by a peer, which applies to local domains only. `ready` is called when it waits for
  * request_grant(), and nothing changes before that. If `ready` is NULL, it needs no grant. */

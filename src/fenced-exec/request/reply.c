@@ -112,7 +112,7 @@ static const char *describe_reply(Reply reply) {
                 return "denied";
         case REPLY_LIST:
                 return "the list";
-        case REPLY_FAILURE:
+        default:
                 break;
         }
         return "failure";
@@ -255,7 +255,8 @@ void request_reply_list(const QueryResult *result, void *userdata) {
 
         if (inventory_complete(&request->dispatcher->inventory, &list, &completed) < 0 ||
                 list_build(list.records, list.n_records, request->initial_policy,
-                        request->dispatcher->rules.policy, &request->fence.requester, &records, &n) < 0) {
+                        request->dispatcher->rules.policy, &request->fence.requester,
+                        request->node.is_target ? LIST_NODES : LIST_DOMAINS, &records, &n) < 0) {
                 request_fail(request, "failed to build the domain list", "failed");
                 return;
         }

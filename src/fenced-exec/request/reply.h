@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Finishes a request with one reply and one audit record. Private to pipeline.c. */
+/* Finishes a request with one reply and one audit record. Private to this directory. */
 
 #include "backends/absence.h"
 #include "request/pipeline.h"
@@ -24,6 +24,7 @@ struct RequestContext {
         Dispatcher *dispatcher;
         Backends *backends; /* the backends to search */
         FenceRequest fence;
+        RequestedNode node;
         Policy *initial_policy; /* at the time of the request */
         RequestDone done;
         OperationReady ready; /* NULL: needs no grant */

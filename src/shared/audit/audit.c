@@ -57,6 +57,7 @@ static const struct {
         [AUDIT_CANCELLED] = { MESSAGE_ID_CANCELLED, LOG_WARNING, LOG_WARNING, "cancelled", "after" },
         [AUDIT_STORM] = { MESSAGE_ID_STORM, LOG_CRIT, LOG_CRIT, "throttled", NULL },
         [AUDIT_HOST_POWER] = { MESSAGE_ID_HOST_POWER, LOG_WARNING, LOG_WARNING },
+        [AUDIT_WRONG_NODE] = { MESSAGE_ID_WRONG_NODE, LOG_WARNING, LOG_WARNING, "warning", NULL },
 };
 
 int audit_new(AuditSink sink, void *userdata, Audit **ret) {

@@ -3,12 +3,13 @@
 
 /* The internals of Policy, for policy.c, policy-file.c, requester.c, tests and the fuzzer only.
  *
- * A policy is three tables of strings, each stored with the group that it came from:
+ * A policy is tables of strings, each stored with the group that it came from:
  *
  *   members   Members=   "web1", a UUID, "metadata:LABEL"
  *   sources   Sources=   "key:NAME", "cid:N", "192.168.122.0/24", a UUID
  *   never     Never=     as members, without groups
  *   absent    AllowAbsent=, as members
+ *   nodes     Nodes=     the domain, as members. Each entry also has its node
  *
  * Strings are canonical (UUIDs in lower case, addresses as networks), so a lookup is a string comparison. An address is
  * looked up once for each prefix length that occurs in the policy. */
@@ -28,6 +29,7 @@ enum {
 
 typedef struct PolicyEntry {
         char *text;
+        char *node; /* in `nodes` only */
         uint32_t group;
         bool alias; /* another reading of what was written: it matches, but is neither counted nor reported */
 
@@ -51,7 +53,7 @@ struct Policy {
         PolicyDefault policy_default;
         PolicyGroup *groups;
         size_t n_groups;
-        PolicyTable members, sources, never, absent;
+        PolicyTable members, sources, never, absent, nodes;
         size_t n_written; /* entries of all tables, without aliases */
         bool uses_labels, never_has_labels;
         bool prefix_used[32 + 1], prefix6_used[128 + 1];
@@ -69,6 +71,11 @@ const char *policy_member_text(const char *word, char buffer[static WIRE_UUID_SI
 
 /* policy_word_matches() for an alias, which has no further reading. */
 bool policy_alias_matches(const char *word, const PolicyDomain *domain);
+
+/* Calls `visit` for each entry that matches the domain. */
+typedef void (*PolicyVisitor)(const PolicyEntry *entry, void *userdata);
+void policy_table_visit(
+        const PolicyTable *t, const PolicyDomain *domain, PolicyVisitor visit, void *userdata);
 
 /* Adds the groups on whose members the requester may act. */
 void policy_add_groups_of_requester(const Policy *p, const Requester *requester, PolicyGroupSet *groups);

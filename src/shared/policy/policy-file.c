@@ -227,13 +227,32 @@ static int take_action(GroupParser *parser, const char *word, const char **reaso
         return 0;
 }
 
+static int add_node(GroupParser *parser, const char *domain, const char *node, bool alias) {
+        PolicyTable *t = &parser->policy->nodes;
+        _cleanup_free_ char *copy = strdup(node);
+
+        if (!copy || table_append(t, domain, parser->group, alias) < 0)
+                return -ENOMEM;
+        t->entries[t->n - 1].node = TAKE(copy, NULL);
+        return 0;
+}
+
 static int take_node(GroupParser *parser, const char *word, const char **reason) {
         const char *equals = strrchr(word, '=');
+        char uuid[WIRE_UUID_SIZE + 1];
 
         if (!equals || equals == word || !equals[1])
                 return refuse(parser, reason,
                         "\"%.*s\" is not DOMAIN=NODE; write web1=node1 or \"my vm=node2\"", SHOWN, word);
-        return 0;
+        _cleanup_free_ char *domain = strndup(word, (size_t) (equals - word));
+        if (!domain)
+                return -ENOMEM;
+        if (policy_word_is_label(domain)) /* it stands for several domains */
+                return 0;
+        const char *text = policy_member_text(domain, uuid);
+        if (text != domain && add_node(parser, domain, equals + 1, true) < 0)
+                return -ENOMEM;
+        return add_node(parser, text, equals + 1, false);
 }
 
 typedef int (*TakeWord)(GroupParser *parser, const char *word, const char **reason);

@@ -19,8 +19,10 @@ Policy *policy_new(PolicyDefault policy_default) {
 }
 
 static void table_done(PolicyTable *t) {
-        for (size_t i = 0; i < t->n; i++)
+        for (size_t i = 0; i < t->n; i++) {
                 free(t->entries[i].text);
+                free(t->entries[i].node);
+        }
         free(t->entries);
 }
 
@@ -36,6 +38,7 @@ Policy *policy_unref(Policy *p) {
         table_done(&p->sources);
         table_done(&p->never);
         table_done(&p->absent);
+        table_done(&p->nodes);
         free(p->groups);
         free(p);
         return NULL;
@@ -133,12 +136,15 @@ void policy_sort(Policy *p) {
         table_sort(&p->sources);
         table_sort(&p->never);
         table_sort(&p->absent);
+        table_sort(&p->nodes);
 }
 
-/* Sets one bit or flag for each entry that matches. Either may be NULL. */
+/* Sets one bit or flag, or makes one call, for each entry that matches. Each may be NULL. */
 typedef struct Matches {
         PolicyGroupSet *groups;
         bool *entries;
+        PolicyVisitor visit;
+        void *userdata;
 } Matches;
 
 /* False if the table does not have this text. */
@@ -161,6 +167,8 @@ static bool match_text(const PolicyTable *t, const char *text, Matches m) {
                         m.groups->bits[t->entries[i].group / 64] |= UINT64_C(1) << t->entries[i].group % 64;
                 if (m.entries)
                         m.entries[i] = true;
+                if (m.visit)
+                        m.visit(&t->entries[i], m.userdata);
         } while (++i < t->n && t->entries[i].again);
         return true;
 }
@@ -180,6 +188,11 @@ static bool match_domain(const PolicyTable *t, const PolicyDomain *d, Matches m)
         for (const char *rest = d->labels; labels_next(&rest, text);)
                 found |= match_text(t, text, m);
         return found;
+}
+
+void policy_table_visit(
+        const PolicyTable *t, const PolicyDomain *domain, PolicyVisitor visit, void *userdata) {
+        (void) match_domain(t, domain, (Matches){ .visit = visit, .userdata = userdata });
 }
 
 bool policy_word_is_label(const char *word) {

@@ -9,7 +9,7 @@
  *   Members=metadata:web                                domains with this label in their metadata
  *   Sources=key:default 192.168.122.0/24 cid:3          who may act on the members
  *   Actions=off on reboot status list                   default: all of these
- *   Nodes=web1=node1                                    for fence-virtctl only
+ *   Nodes=web1=node1                                    their names in the guests' cluster: nodes.h
  *
  * A requester must match one of the Sources=, unless its own domain is verified and is a member. */
 

@@ -29,6 +29,12 @@ typedef enum Reply {
         REPLY_OFF = 2,
         REPLY_DENIED = 3,
         REPLY_LIST = 253,
+
+        /* see extension.h */
+        REPLY_PENDING = 4,
+        REPLY_UNKNOWN_REQUEST = 5,
+        REPLY_NODE_LIST = 251,
+        REPLY_POLL = 252,
 } Reply;
 
 typedef enum HashType {

@@ -21,6 +21,8 @@ exec_tests = {
         'policy/limits': [exec_core_dep],
         'policy/lists': [exec_core_dep],
         'policy/policy': [exec_core_dep],
+        'guests/announcement': [exec_core_dep],
+        'policy/nodes': [exec_core_dep],
         'policy/policy-file': [exec_core_dep],
         'policy/requester': [exec_core_dep],
         'policy/requester-address': [exec_core_dep],

@@ -31,6 +31,7 @@ shared_tests = {
         'remote-operation': [job_dep],
         'rtnetlink': [shared_dep],
         'migration-state': [shared_dep],
+        'extension': [shared_dep, vectors_dep],
         'wire': [shared_dep, vectors_dep],
         'wire-record': [shared_dep, vectors_dep],
         'wire-serial': [shared_dep, vectors_dep],

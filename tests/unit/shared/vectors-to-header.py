@@ -92,6 +92,10 @@ class Vectors:
         fields += [".only_%s = %s" % (n, array(bytes.fromhex(only[n]))) for n in only_names]
         return ", ".join(fields)
 
+    def read_extensions(self):
+        return ["{ %s, %s, %s }," % (quote(v["name"]), array(bytes.fromhex(v["frame"])), pointer(bytes.fromhex(v["reply"])))
+                for v in self.load("extensions.json")]
+
     def read_all(self):
         self.read_keys()
         self.read_packets()
@@ -144,6 +148,10 @@ static const struct VectorFrame {
 %s
 };
 
+static const struct VectorFrame vector_extensions[] = {
+%s
+};
+
 /* Everything the host sent after authentication. */
 static const struct VectorList {
         const char *name;
@@ -168,7 +176,7 @@ static const struct VectorFx2 {
         uint8_t only_list_body[262], only_list_result_tag[64];
 } vector_fx2 = { %s };
 """ % tuple("\n".join(t) if isinstance(t, list) else t for t in
-            (self.keys, self.packets, self.handshakes, self.frames, self.lists, self.read_fx2()))
+            (self.keys, self.packets, self.handshakes, self.frames, self.read_extensions(), self.lists, self.read_fx2()))
 
 
 def main():

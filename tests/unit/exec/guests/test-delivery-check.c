@@ -7,6 +7,7 @@
 #include <netinet/in.h>
 #include <sys/socket.h>
 
+#include "guests/delivery.h"
 #include "scratch.h"
 
 #define WEB1 "00000000-0000-4000-8000-000000000001"

@@ -30,7 +30,7 @@ Test(listing, a_list_is_sorted_without_regard_to_case_and_has_no_empty_record) {
         _cleanup_free_ Record *out = NULL;
         size_t n = 0;
 
-        cr_assert_eq(list_build(in, ELEMENTSOF(in), policy, policy, &who, &out, &n), 0);
+        cr_assert_eq(list_build(in, ELEMENTSOF(in), policy, policy, &who, LIST_DOMAINS, &out, &n), 0);
         cr_assert_eq(n, 4);
         static const char *const names[] = { "app", "DB", "db", "web2" };
         for (size_t i = 0; i < n; i++)
@@ -51,7 +51,7 @@ Test(listing, a_long_name_is_cut_between_characters) {
         memset(utf8, 'n', 62);
         memcpy(utf8 + 62, "\xc3\xa4", 3); /* would end after byte 64 */
         WorkerRecord in[] = { record(ascii, '1'), record(utf8, '2') };
-        cr_assert_eq(list_build(in, ELEMENTSOF(in), policy, policy, &who, &out, &n), 0);
+        cr_assert_eq(list_build(in, ELEMENTSOF(in), policy, policy, &who, LIST_DOMAINS, &out, &n), 0);
         cr_assert_eq(n, 2);
         memset(want, 'n', 63);
         want[62] = 0;
@@ -67,7 +67,7 @@ Test(listing, an_empty_list_is_no_error) {
         Requester who = {};
         size_t n = 7;
 
-        cr_assert_eq(list_build(NULL, 0, policy, policy, &who, &out, &n), 0);
+        cr_assert_eq(list_build(NULL, 0, policy, policy, &who, LIST_DOMAINS, &out, &n), 0);
         cr_expect_eq(n, 0);
         cr_expect_null(out);
 }
@@ -87,7 +87,8 @@ Test(listing, a_list_shows_what_both_policies_let_be_listed) {
                 _cleanup_free_ Record *out = NULL;
                 size_t n = 7;
 
-                cr_assert_eq(list_build(in, 1, table[i].opened, table[i].now, &who, &out, &n), 0);
+                cr_assert_eq(
+                        list_build(in, 1, table[i].opened, table[i].now, &who, LIST_DOMAINS, &out, &n), 0);
                 cr_expect_eq(n, table[i].n, "row %zu", i);
         }
 }

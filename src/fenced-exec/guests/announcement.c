@@ -1,0 +1,85 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "guests/announcement.h"
+
+#include <assert.h>
+
+static void announcement_free(Announcement *a) {
+        LIST_REMOVE(a, entry);
+        free(a);
+}
+
+void announcements_done(Announcements *all) {
+        for (Announcement *a = LIST_FIRST(&all->list), *next; a; a = next) {
+                next = LIST_NEXT(a, entry);
+                free(a);
+        }
+        *all = (Announcements){};
+}
+
+Announcement *announcement_find(
+        Announcements *all, const char *owner, const uint8_t seqno[static 4], uint64_t now_usec) {
+        Announcement *found = NULL;
+
+        for (Announcement *a = LIST_FIRST(&all->list), *next; a; a = next) {
+                next = LIST_NEXT(a, entry);
+                if (a->state != ANNOUNCEMENT_RUNNING && now_usec >= a->expiry_usec)
+                        announcement_free(a);
+                else if (memcmp(a->announced.seqno, seqno, 4) == 0 && streq(a->owner, owner))
+                        found = a;
+        }
+        return found;
+}
+
+static bool has_room(const Announcements *all, const char *owner) {
+        size_t n = 0, n_owned = 0;
+        const Announcement *a;
+
+        LIST_FOREACH(a, &all->list, entry) {
+                n++;
+                n_owned += streq(a->owner, owner);
+        }
+        return n < ANNOUNCEMENTS_MAX && n_owned < ANNOUNCEMENTS_PER_OWNER;
+}
+
+void announcement_add(Announcements *all, const char *owner, const Extension *announced, uint64_t now_usec) {
+        Announcement *a = announcement_find(all, owner, announced->seqno, now_usec);
+
+        if (!a) {
+                a = has_room(all, owner) ? malloc(sizeof(*a)) : NULL;
+                if (!a)
+                        return;
+                *a = (Announcement){ .announced = *announced };
+                COPY_STRING(a->owner, owner);
+                LIST_INSERT_HEAD(&all->list, a, entry);
+        }
+        if (a->state == ANNOUNCEMENT_ANSWERED)
+                a->state = ANNOUNCEMENT_NEW;
+        a->expiry_usec = now_usec + ANNOUNCEMENT_USEC;
+}
+
+void announcement_start(Announcement *a, struct Session *session) {
+        assert(a->state != ANNOUNCEMENT_RUNNING);
+        a->state = ANNOUNCEMENT_RUNNING;
+        a->session = session;
+}
+
+void announcement_reset(Announcement *a, uint64_t now_usec) {
+        assert(a->state == ANNOUNCEMENT_RUNNING);
+        a->state = ANNOUNCEMENT_NEW;
+        a->session = NULL;
+        a->expiry_usec = now_usec + ANNOUNCEMENT_USEC;
+}
+
+void announcement_answer(Announcement *a, uint8_t code, const char *fenced_uuid, uint64_t now_usec) {
+        announcement_reset(a, now_usec);
+        a->state = ANNOUNCEMENT_ANSWERED;
+        a->code = code;
+        COPY_STRING(a->fenced_uuid, fenced_uuid);
+}
+
+uint8_t announcement_poll(const Announcement *a) {
+        if (!a || a->state == ANNOUNCEMENT_NEW)
+                return REPLY_UNKNOWN_REQUEST;
+        return a->state == ANNOUNCEMENT_RUNNING ? REPLY_PENDING : a->code;
+}

@@ -1,0 +1,173 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "policy/nodes.h"
+#include "policy/policy-data.h"
+
+#include <stdarg.h>
+
+enum { SHOWN = 40 }; /* bytes of a name in a reason, which has a fixed size */
+
+static _printf_(2, 3) void set_reason(Reason *ret, const char *format, ...) {
+        va_list ap;
+
+        *ret = (Reason){};
+        va_start(ap, format);
+        (void) vsnprintf(ret->text, sizeof(ret->text), format, ap);
+        va_end(ap);
+        utf8_make_printable(ret->text, strlen(ret->text));
+}
+
+static void set_ambiguous(Reason *ret, const char *node, const char *a, const char *b) {
+        set_reason(ret, "%.*s and %.*s are both the node %.*s; give each its own, as DOMAIN=NODE", SHOWN, a,
+                SHOWN, b, SHOWN, node);
+}
+
+NodeNames node_names_for(const Policy *policy, const Requester *requester) {
+        NodeNames names = { .policy = policy };
+
+        policy_add_groups_of_requester(policy, requester, &names.groups);
+        return names;
+}
+
+static bool counts(const NodeNames *names, const PolicyEntry *e) {
+        return names->groups.bits[e->group / 64] >> e->group % 64 & 1;
+}
+
+/* The entries of a table that are about one domain. */
+typedef struct Assignment {
+        const NodeNames *names;
+        const PolicyEntry *first; /* NULL: none */
+        const PolicyEntry *other; /* one with another node */
+} Assignment;
+
+static void note_entry(const PolicyEntry *e, void *userdata) {
+        Assignment *a = userdata;
+
+        if (!counts(a->names, e))
+                return;
+        if (!a->first)
+                a->first = e;
+        else if (e->node && strcasecmp(e->node, a->first->node) != 0)
+                a->other = e;
+}
+
+static Assignment find_entries(const NodeNames *names, const PolicyTable *t, const PolicyDomain *domain) {
+        Assignment a = { .names = names };
+
+        policy_table_visit(t, domain, note_entry, &a);
+        return a;
+}
+
+static Assignment assignment_of(const NodeNames *names, const PolicyDomain *domain) {
+        return find_entries(names, &names->policy->nodes, domain);
+}
+
+const char *node_name_of(const NodeNames *names, const PolicyDomain *domain) {
+        const Assignment a = assignment_of(names, domain);
+
+        return a.other ? NULL : a.first ? a.first->node : domain->name;
+}
+
+static bool is_name(const char *text) {
+        return !wire_is_uuid(text) && !policy_word_is_label(text);
+}
+
+/* True if Nodes= has this word of Members=. */
+static bool is_assigned(const NodeNames *names, const char *text) {
+        const PolicyDomain domain =
+                is_name(text) ? (PolicyDomain){ text, "", "" } : (PolicyDomain){ "", text, "" };
+
+        return assignment_of(names, &domain).first;
+}
+
+static bool assigns(const NodeNames *names, const PolicyEntry *e, const char *node) {
+        return counts(names, e) && !e->alias && strcasecmp(e->node, node) == 0;
+}
+
+/* The first two different words that stand for a node. */
+typedef struct Candidates {
+        const char *first, *second;
+} Candidates;
+
+static void add_candidate(Candidates *c, const char *text) {
+        if (!c->first)
+                c->first = text;
+        else if (!c->second && !streq(c->first, text))
+                c->second = text;
+}
+
+bool node_find_target(const NodeNames *names, const char *node, NodeTarget *ret, Reason *ret_reason) {
+        const PolicyTable *nodes = &names->policy->nodes, *members = &names->policy->members;
+        bool has_unknown_names = false;
+        Candidates c = {};
+
+        for (size_t i = 0; i < nodes->n; i++)
+                if (assigns(names, &nodes->entries[i], node))
+                        add_candidate(&c, nodes->entries[i].text);
+        for (size_t i = 0; i < members->n; i++) {
+                const PolicyEntry *e = &members->entries[i];
+
+                if (!counts(names, e) || (is_name(e->text) && strcasecmp(e->text, node) != 0) ||
+                        is_assigned(names, e->text))
+                        continue;
+                if (is_name(e->text))
+                        add_candidate(&c, e->text);
+                else
+                        has_unknown_names = true;
+        }
+        const char *text = c.first ?: node;
+        if (c.second) {
+                set_ambiguous(ret_reason, node, text, c.second);
+                return false;
+        }
+        if (!wire_target_is_valid(text)) {
+                set_reason(ret_reason,
+                        "the domain of node %.*s has a name that no request can carry; write its UUID in Nodes=",
+                        SHOWN, node);
+                return false;
+        }
+        *ret = (NodeTarget){ .may_be_shared = has_unknown_names && !streq(text, node) };
+        COPY_STRING(ret->text, text);
+        return true;
+}
+
+bool node_is_domain(
+        const NodeNames *names, const char *node, const PolicyDomain *domain, Reason *ret_reason) {
+        const Assignment a = assignment_of(names, domain);
+        const char *name = a.first ? a.first->node : domain->name;
+
+        if (a.first && a.other)
+                set_reason(ret_reason, "%.*s is both the node %.*s and %.*s; keep one in Nodes=", SHOWN,
+                        domain->name, SHOWN, name, SHOWN, a.other->node);
+        else if (strcasecmp(name, node) != 0)
+                set_reason(ret_reason, "the domain %.*s is the node %.*s, not %.*s", SHOWN, domain->name,
+                        SHOWN, name, SHOWN, node);
+        else
+                return true;
+        return false;
+}
+
+bool node_is_shared(const NodeNames *names, const char *node, const NodeTarget *target,
+        const PolicyDomain *domain, Reason *ret_reason) {
+        if (policy_word_matches(target->text, domain) ||
+                !find_entries(names, &names->policy->members, domain).first ||
+                !node_is_domain(names, node, domain, &(Reason){}))
+                return false;
+        set_ambiguous(ret_reason, node, target->text, domain->name);
+        return true;
+}
+
+bool node_contradicts(
+        const NodeNames *names, const char *node, const PolicyDomain *domain, Reason *ret_reason) {
+        const PolicyTable *nodes = &names->policy->nodes;
+
+        if (assignment_of(names, domain).first)
+                return !node_is_domain(names, node, domain, ret_reason);
+        for (size_t i = 0; i < nodes->n; i++)
+                if (assigns(names, &nodes->entries[i], node)) {
+                        set_reason(ret_reason, "the node %.*s is the domain %.*s, not %.*s", SHOWN, node,
+                                SHOWN, nodes->entries[i].text, SHOWN, domain->name);
+                        return true;
+                }
+        return false;
+}

@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The names that domains have in the guests' cluster. No I/O.
+ *
+ * Only the requester's groups count. A domain's node is the one that their Nodes= gives it, or else has the domain's name.
+ * Pacemaker ignores the case of node names, and so does this. A name grants nothing: policy_check() applies as usual. */
+
+#include "policy/policy.h"
+#include "protocol/wire.h"
+
+/* Borrows the policy. */
+typedef struct NodeNames {
+        const Policy *policy;
+        PolicyGroupSet groups;
+} NodeNames;
+
+NodeNames node_names_for(const Policy *policy, const Requester *requester);
+
+/* NULL if Nodes= gives the domain several names. */
+const char *node_name_of(const NodeNames *names, const PolicyDomain *domain);
+
+typedef struct NodeTarget {
+        char text[WIRE_TARGET_MAX + 1]; /* to look up */
+        /* A member that is listed by UUID or label may have the node's name. Look that up too, for node_is_shared(). */
+        bool may_be_shared;
+} NodeTarget;
+
+/* Finds the domain to look up. node_is_domain() must accept what is found. Returns false, with a reason, if the name is
+ * ambiguous. */
+bool node_find_target(const NodeNames *names, const char *node, NodeTarget *ret, Reason *ret_reason);
+
+/* Sets the reason if it returns false. */
+bool node_is_domain(
+        const NodeNames *names, const char *node, const PolicyDomain *domain, Reason *ret_reason);
+
+/* True, with a reason, if this domain is a member that is that node too, besides the target. */
+bool node_is_shared(const NodeNames *names, const char *node, const NodeTarget *target,
+        const PolicyDomain *domain, Reason *ret_reason);
+
+/* True, with a reason, if Nodes= gives the domain another node, or the node to another domain. */
+bool node_contradicts(
+        const NodeNames *names, const char *node, const PolicyDomain *domain, Reason *ret_reason);
