@@ -31,6 +31,10 @@ Parameter names for standard input are shown in brackets. Long options also take
 *-n*, *-H*, *--plug*=_DOMAIN_ [_plug_, _port_, _domain_]
 	The target, by name or UUID.
 
+*-N*, *--node-names* [_node\_names_]
+	The target is a node of the guests' cluster, of at most 60 bytes, and _list_ prints nodes. The host translates the names,
+	see _Nodes=_ in *fence-virt-groups*(5). A host older than 0.5.0 cannot: every action then fails, and no domain is touched.
+
 *-u* [_use_uuid_]
 	Treat the domain as a UUID. Needed only for fence_virtd.
 
@@ -72,6 +76,9 @@ These options select a transport, in order of precedence:
 
 	The agent waits while the device is busy or the host is not connected. It retransmits every two seconds, so that a
 	restarted host receives the request.
+
+	All agents of a guest share the device. If a request takes more than 0.3 seconds, the agent releases the device, and
+	opens it only to ask for the result, at least twice a second. With a host older than 0.5.0, it keeps the device.
 
 *-A* _ADDRESS_ [_channel_address_]
 	QEMU's VM channel, a TCP forward of its user networking, usually at 10.0.2.179. Replies are not authenticated, so use
@@ -152,7 +159,8 @@ for 10 seconds.
 
 With *-D* and *-A*, the host cannot detect that the agent has exited. The agent therefore cancels an unanswered request, and
 reserves up to half a second of *-t* for that. If it is killed, as by Pacemaker after _pcmk\_off\_timeout_, a child process
-sends the cancellation. fence_virtd ignores it and executes the request.
+sends the cancellation. If that is lost, the host cancels a request for whose result nobody has asked for five seconds.
+fence_virtd ignores it and executes the request.
 
 # STANDARD INPUT
 
@@ -165,8 +173,22 @@ mistyped action, such as _acton=status_, on an empty action, and on two differen
 
 ## The domain under Pacemaker
 
-Name the domains either in _pcmk\_host\_map_, with one device for all nodes, or in _plug_, with one device for each node and
-_pcmk\_host\_list=NODE_.
+The simplest device has these parameters, and needs no change when guests come and go:
+
+_node\_names=1_
+	The agent sends _nodename_, and disregards the other names.
+
+_pcmk\_host\_check=none_
+	Pacemaker tries the device for every node. Otherwise it asks for the list, and does not see a new node for a minute. If
+	the cluster also has other machines, the device fails for them, and Pacemaker tries the next one.
+
+_pcmk\_host\_argument=none_
+	Pacemaker passes no domain. An agent older than 0.5.0 then fails. Otherwise it would ignore _node\_names_, and fence the
+	domain that has the node's name.
+
+With older agents or hosts, name the domains either in _pcmk\_host\_map_, with one device for all nodes, or in _plug_, with one
+device for each node and _pcmk\_host\_list=NODE_. The agent tells the host _nodename_ before an _off_ or _reboot_, and the
+host warns if the domain contradicts _Nodes=_. That needs a name of at most 52 bytes, and over multicast an FX2-only key.
 
 Pacemaker adds the node's name, or its entry in the map, as _port_ (up to 3.0.0) or _plug_. Of two different domains, the
 agent disregards the one that equals _nodename_; if neither does, it fails. With a domain on standard input, _list_ prints
@@ -201,6 +223,8 @@ _/usr/lib/udev/rules.d/60-fence-virt.rules_
 ```
 fence_virt -o list
 fence_virt -T 192.168.122.1 -o status -n web2
+pcs stonith create fence-web fence_virt node_names=1 \\
+        pcmk_host_check=none pcmk_host_argument=none
 pcs stonith create fence-node2 fence_virt plug=web2 pcmk_host_list=node2
 ```
 

@@ -81,9 +81,14 @@ int key_file_load(const Options *o, AuthKey **ret) {
                 r = auth_key_load_fd_lazy(fd, ret);
         if (r == -ENOENT && !o->has_key_file && transport_choose(o)->key == KEY_UNLESS_ABSENT)
                 return check_keyless(o);
-        if (r < 0)
-                return log_error_errno(
-                        r, "Invalid key file: '%s' (%s)", o->key_file, auth_key_error_hint(r));
+        if (r < 0) {
+                log_error("Invalid key file: '%s' (%s)", o->key_file, auth_key_error_hint(r));
+                if (r == -ENOENT && o->program->multicast && discover_has_port())
+                        log_error("This guest has the channel " DISCOVER_PORT
+                                  ", which needs no key. To use it, run fence_virt instead of %s",
+                                o->program->name);
+                return r;
+        }
         log_debug("Using key %s%s", o->key_file, auth_key_is_fx2_only(*ret) ? " (FX2-only)" : "");
         if (fstat(fd, &st) >= 0 && st.st_mode & (S_IRWXG | S_IRWXO) && !is_credential(o->key_file) &&
                 (o->task == TASK_VALIDATE || o->debug > 0))

@@ -58,6 +58,7 @@ static int print_result(const Options *o, const ReplyParser *rp) {
                 [VERDICT_FAILED] = { EXIT_FAILURE, "Operation failed" },
                 [VERDICT_NO_REPLY] = { EXIT_NO_REPLY, "Unknown response (-1)" },
                 [VERDICT_DENIED] = { EXIT_DENIED, "Permission denied" },
+                [VERDICT_PENDING] = { EXIT_NO_REPLY, "Unknown response (-1)" },
                 [VERDICT_SUCCESS] = { EXIT_SUCCESS },
                 [VERDICT_OFF] = { EXIT_OFF },
         };
@@ -88,7 +89,8 @@ static void log_visible_domains(const Transport *t, const RequestSpec *spec) {
                         n += (size_t) snprintf(names + n, sizeof(names) - n, " %s", record->name);
         }
         if (n > 0)
-                log_error("This guest has access to these domains only:%s%s", names,
+                log_error("This guest has access to these %s only:%s%s",
+                        spec->options->node_names ? "nodes" : "domains", names,
                         n < sizeof(names) ? "" : "...");
 }
 

@@ -10,7 +10,7 @@ libcrypto_agent = static_agent ? libcrypto_static : libcrypto
 
 # everything but main(): the tests link it as well
 libagent = static_library('agent', 'handshake.c', 'io.c', 'key-file.c', 'options.c', 'reply-parser.c', 'request.c', 'retry.c',
-        'serial-device.c', 'transport.c', 'transport-multicast.c', 'transport-serial.c', 'transport-stream.c',
+        'serial-device.c', 'serial-poll.c', 'transport.c', 'transport-multicast.c', 'transport-serial.c', 'transport-stream.c',
         objects: libauth.extract_all_objects(recursive: false),
         include_directories: shared_inc)
 agent_dep = declare_dependency(link_with: libagent, dependencies: [shared_dep, libcrypto_agent],

@@ -4,6 +4,7 @@
 #include "basic/log.h"
 #include "basic/names.h"
 #include "io.h"
+#include "protocol/extension.h"
 #include "serial-device.h"
 #include "transport.h"
 
@@ -220,6 +221,8 @@ const OptionRow option_rows[OPTIONS_MAX] = {
                 .text = "Virtual Machine (domain name) to fence" },
         { 0, "domain", .argument = "<domain>", .parse = parse_target, .deprecated = true,
                 .text = "Virtual Machine (domain name) to fence (deprecated; use port)" },
+        { 'N', "node_names", .type = "boolean", .parse = parse_flag, .offset = offsetof(Options, node_names),
+                .text = "Name cluster nodes instead of domains. The host translates them, so the device needs no map" },
         { 'u', "use_uuid", .fallback = "0", .parse = parse_flag, .offset = offsetof(Options, use_uuid),
                 .text = "Treat [domain] as UUID instead of domain name. This is provided for compatibility with "
                         "older fence_xvmd installations." },
@@ -246,6 +249,7 @@ static const struct LongOption {
 } long_options[] = {
         { "action", 'o', "<operation>" },
         { "plug", 'n', "<domain>" },
+        { "node-names", 'N' },
         { "ip", 'T', "<address>" },
         { "ipport", 'p', "<port>" },
         { "inet4-only", 'i', .value = "ipv4" },
@@ -264,8 +268,8 @@ static const struct LongOption {
 enum { FIRST_LONG_CODE = 256 };
 
 const Program *program_by_path(const char *path) {
-        static const Program xvm = { "fence_xvm", "diaprCcknHuot?hVw", .hidden = 'T', .multicast = true };
-        static const Program virt = { "fence_virt", "dDPApnHot?hVTSCckw", .hidden = 'u' };
+        static const Program xvm = { "fence_xvm", "diaprCcknHuot?hVwN", .hidden = 'T', .multicast = true };
+        static const Program virt = { "fence_virt", "dDPApnHot?hVTSCckwN", .hidden = 'u' };
         const char *slash = strrchr(path, '/');
 
         return streq(slash ? slash + 1 : path, xvm.name) ? &xvm : &virt;
@@ -455,7 +459,12 @@ unsigned options_parse_input(Options *o, char *text) {
                 n_errors += parse_parameter(&in, o, line) < 0;
         }
         n_errors += take_action(&in, o) < 0;
-        n_errors += take_domain(&in, o) < 0;
+        o->meant_node = in.values[NODENAME];
+        /* The other parameters may have the name from a map that the device has kept. */
+        if (o->node_names && o->meant_node)
+                n_errors += parse_target(NULL, o->meant_node, o) < 0;
+        else
+                n_errors += take_domain(&in, o) < 0;
         if (o->program->multicast)
                 o->optional_host = TAKE(o->host, NULL);
         /* "dynamic" asks Pacemaker to fill in the node. */
@@ -545,8 +554,12 @@ unsigned options_check(const Options *o) {
 
         if (o->task == TASK_METADATA)
                 return 0;
-        if (!o->target && (o->task == TASK_VALIDATE || action_has_target(o->action))) {
-                log_error("No domain specified!");
+        if (!o->target && (o->task == TASK_VALIDATE ? !o->node_names : action_has_target(o->action))) {
+                log_error("No %s specified!", o->node_names ? "node" : "domain");
+                n_errors++;
+        }
+        if (o->node_names && o->target && strlen(o->target) > EXTENSION_NODE_MAX) {
+                log_error("The name of a node has at most %d bytes: '%s'", EXTENSION_NODE_MAX, o->target);
                 n_errors++;
         }
         if (o->group && o->family != (strchr(o->group, ':') ? AF_INET6 : AF_INET) &&

@@ -31,6 +31,8 @@ typedef struct Options {
         const char *target; /* NULL when none was given */
         bool list_target_only; /* a device for one domain must not offer Pacemaker the others */
         bool use_uuid;
+        bool node_names; /* the target and a list have the names of nodes */
+        const char *meant_node; /* nodename= of Pacemaker; NULL when none was given */
         unsigned timeout_sec, delay_sec;
         unsigned retransmit_tenths;
         unsigned port;
@@ -71,7 +73,7 @@ void options_print_metadata(const Program *p, FILE *f);
 /* The option table, for options.c and its tests. */
 
 /* Unused rows are zero. */
-enum { OPTIONS_MAX = 24 };
+enum { OPTIONS_MAX = 25 };
 
 typedef struct OptionRow OptionRow;
 

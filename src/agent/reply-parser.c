@@ -1,12 +1,21 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "reply-parser.h"
+#include "protocol/extension.h"
 
 #include <stdarg.h>
 #include <stdio.h>
 
 void reply_parser_start(ReplyParser *rp, Action action) {
         *rp = (ReplyParser){ .state = PARSER_CODE, .action = action };
+}
+
+void reply_parser_restart(ReplyParser *rp) {
+        reply_parser_done(rp);
+        *rp = (ReplyParser){ .state = PARSER_CODE,
+                .action = rp->action,
+                .by_node = rp->by_node,
+                .may_be_pending = rp->may_be_pending };
 }
 
 void reply_parser_expect_tag(ReplyParser *rp, const AuthKey *key, const Fx2Transcript *transcript) {
@@ -72,7 +81,13 @@ static bool list_is_good(const ReplyParser *rp) {
 static void evaluate_reply(ReplyParser *rp) {
         bool list = rp->action == ACTION_LIST;
 
-        if (rp->listed == list && (list ? list_is_good(rp) : rp->reply == REPLY_SUCCESS))
+        if (rp->may_be_pending && rp->reply == REPLY_PENDING)
+                set_verdict(rp, VERDICT_PENDING);
+        else if (rp->by_node && !rp->translated)
+                reply_parser_fail(rp, VERDICT_FAILED,
+                        "The host cannot translate the names of nodes (node_names). Upgrade it to fence-virt 0.5.0, or "
+                        "give the fence device a pcmk_host_map instead");
+        else if (rp->listed == list && (list ? list_is_good(rp) : rp->reply == REPLY_SUCCESS))
                 set_verdict(rp, VERDICT_SUCCESS);
         else if (rp->listed)
                 reply_parser_fail(rp, VERDICT_FAILED, "The host's list ended with an error (%u)", rp->reply);
@@ -89,6 +104,8 @@ static void evaluate_reply(ReplyParser *rp) {
 }
 
 static void take_reply(ReplyParser *rp, uint8_t reply) {
+        if (rp->state == PARSER_CODE && rp->by_node)
+                rp->translated = extension_decode_node_reply(reply, &reply);
         if (rp->state == PARSER_CODE && reply == REPLY_LIST && rp->action == ACTION_LIST) {
                 rp->listed = true;
                 rp->state = PARSER_RECORDS;
@@ -160,7 +177,8 @@ void serial_reader_start(SerialReader *reader, ReplyParser *parser) {
         *reader = (SerialReader){ .parser = parser };
 }
 
-/* Uses a sliding window of five bytes, so that preceding noise cannot hide the magic. */
+/* Uses a sliding window of five bytes, so that preceding noise cannot hide the magic. The reply to another agent's
+ * poll is noise. */
 static void feed_frame(SerialReader *reader, uint8_t byte) {
         uint8_t reply;
 
@@ -168,7 +186,7 @@ static void feed_frame(SerialReader *reader, uint8_t byte) {
                 memmove(reader->bytes, reader->bytes + 1, --reader->n);
         reader->bytes[reader->n++] = byte;
         if (reader->n < WIRE_SERIAL_REPLY_SIZE || wire_decode_serial_reply(reader->bytes, &reply) < 0 ||
-                reply == SECOND_OF_MAGIC)
+                reply == SECOND_OF_MAGIC || reply == REPLY_POLL)
                 return;
         reader->n = 0;
         reply_parser_feed(reader->parser, &reply);

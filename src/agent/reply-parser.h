@@ -22,6 +22,7 @@ typedef enum ReplyVerdict {
         VERDICT_DENIED,
         VERDICT_SUCCESS, /* for "status": the domain is on */
         VERDICT_OFF, /* for "status" only */
+        VERDICT_PENDING, /* only within the transport that has set may_be_pending */
         _VERDICT_MAX,
 } ReplyVerdict;
 
@@ -45,6 +46,8 @@ typedef enum RetryClass {
 typedef struct ReplyParser {
         ReplyParserState state;
         Action action;
+        bool by_node; /* only a host that has translated the node's name gives a valid reply */
+        bool may_be_pending;
         ReplyVerdict verdict; /* from the host when COMPLETE; otherwise FAILED, or set by the transport */
         RetryClass retry;
         Record *records; /* owned */
@@ -52,11 +55,15 @@ typedef struct ReplyParser {
         char reason[256]; /* error message, or "" */
         bool tagged; /* FX2 */
         Fx2Tag tag; /* over the bytes read so far */
+        bool translated; /* the reply has the code for nodes */
         bool listed; /* the reply is a list */
         uint8_t reply; /* the reply code, or the code that terminates a list */
 } ReplyParser;
 
 void reply_parser_start(ReplyParser *rp, Action action);
+
+/* Drops what was read, and expects the reply to the same request. */
+void reply_parser_restart(ReplyParser *rp);
 
 /* Call before reply_parser_feed() if a tag over the transcript and the reply will follow. */
 void reply_parser_expect_tag(ReplyParser *rp, const AuthKey *key, const Fx2Transcript *transcript);

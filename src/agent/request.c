@@ -2,19 +2,58 @@
 
 #include "request.h"
 
+static bool names_node(const RequestSpec *spec) {
+        return spec->options->node_names && spec->action != ACTION_NULL;
+}
+
+void request_start_parser(const RequestSpec *spec, ReplyParser *ret) {
+        reply_parser_start(ret, spec->action);
+        ret->by_node = names_node(spec);
+}
+
+Extension request_refer(const RequestSpec *spec, ExtensionKind kind) {
+        const char *node = spec->options->meant_node;
+        Extension e = { .kind = kind };
+
+        memcpy(e.seqno, spec->seqno, sizeof(e.seqno));
+        if ((kind == EXTENSION_ANNOUNCE || kind == EXTENSION_ANNOUNCE_POLLS) && action_kills(spec->action) &&
+                !names_node(spec) && node && wire_target_is_valid(node) &&
+                strlen(node) <= EXTENSION_ANNOUNCED_NODE_MAX)
+                COPY_STRING(e.node, node);
+        return e;
+}
+
+static int make_target(const RequestSpec *spec, char ret[static WIRE_TARGET_MAX + 1]) {
+        /* A list has no target, also in the journal. */
+        const char *target =
+                spec->options->target && spec->action != ACTION_LIST ? spec->options->target : "";
+        Extension node = { .kind = EXTENSION_NODE };
+
+        if (spec->extension)
+                return extension_encode(spec->extension, spec->action, ret);
+        if (!names_node(spec)) {
+                memcpy(ret, target, strnlen(target, WIRE_TARGET_MAX));
+                return 0;
+        }
+        if (strlen(target) > EXTENSION_NODE_MAX)
+                return -ENAMETOOLONG;
+        COPY_STRING(node.node, target);
+        return extension_encode(&node, spec->action, ret);
+}
+
 int request_build(const RequestSpec *spec, Request *ret) {
         const Options *o = spec->options;
         Request request = {
                 .action = spec->action, .hash = o->hash, .flags = o->use_uuid ? WIRE_FLAG_UUID : 0
         };
-        int r = 0;
+        int r = make_target(spec, request.target);
 
+        if (r < 0)
+                return r;
         if (spec->key)
                 request.flags |= WIRE_FLAG_FX2;
         if (spec->key && auth_key_is_fx2_only(spec->key))
                 request.hash = HASH_FX2;
-        if (o->target && spec->action != ACTION_LIST) /* a list has no target, also in the journal */
-                memcpy(request.target, o->target, strnlen(o->target, WIRE_TARGET_MAX));
         if (spec->seqno)
                 memcpy(request.seqno, spec->seqno, sizeof(request.seqno));
         else

@@ -5,6 +5,8 @@
 
 #include "options.h"
 #include "protocol/auth.h"
+#include "protocol/extension.h"
+#include "reply-parser.h"
 
 typedef struct RequestSpec {
         const Options *options;
@@ -13,6 +15,7 @@ typedef struct RequestSpec {
         uint64_t deadline; /* CLOCK_MONOTONIC in microseconds */
         /* 4 bytes that let the host detect a retry; NULL: random for each request */
         const uint8_t *seqno;
+        const Extension *extension; /* of a null request, or NULL */
 } RequestSpec;
 
 /* Encodes a packet and, unless WIRE_UNSIGNED, signs it with a new nonce. WIRE_MULTICAST includes the callback address
@@ -22,3 +25,10 @@ int request_build_packet(const RequestSpec *spec, const Request *request, WireKi
 
 /* Fills in the transport-independent fields. With a key, offers FX2; an FX2-only key overrides the hash option. */
 int request_build(const RequestSpec *spec, Request *ret);
+
+/* Starts the parser for the reply to this request. */
+void request_start_parser(const RequestSpec *spec, ReplyParser *ret);
+
+/* The extension of a null request about this one, which must have a sequence number. An announcement has the node that
+ * Pacemaker means, if the request fences a domain by name and the node's name fits. */
+Extension request_refer(const RequestSpec *spec, ExtensionKind kind);

@@ -7,6 +7,9 @@
 /* Follow-up requests are optional, so their timeout is short. */
 #define FOLLOW_UP_USEC_MAX (5 * USEC_PER_SEC)
 
+/* An announcement only lets the host warn, so it must not delay the fence much. */
+#define ANNOUNCE_USEC_MAX USEC_PER_SEC
+
 /* Exponential back-off between attempts. */
 #define PAUSE_USEC_MIN (100 * USEC_PER_MSEC)
 #define PAUSE_USEC_MAX USEC_PER_SEC
@@ -59,6 +62,23 @@ static void wait_for_next(Backoff *backoff, const RequestSpec *spec, const Reply
         (void) io_poll(NULL, 0, now + backoff->pause);
 }
 
+/* Tells the host which node Pacemaker means. */
+static void announce_node(const Transport *t, const RequestSpec *spec) {
+        const Extension announcement = request_refer(spec, EXTENSION_ANNOUNCE);
+        const RequestSpec null = { .options = spec->options,
+                .key = spec->key,
+                .action = ACTION_NULL,
+                .deadline = now_monotonic() + min_usec(usec_until(spec->deadline) / 8, ANNOUNCE_USEC_MAX),
+                .extension = &announcement };
+        _cleanup_(reply_parser_done) ReplyParser parser = {};
+
+        if (!announcement.node[0] || t->announce == ANNOUNCE_NEVER ||
+                (t->announce == ANNOUNCE_WITH_FX2_KEY && !auth_key_is_fx2_only(spec->key)))
+                return;
+        request_start_parser(&null, &parser);
+        t->run_request(&null, &parser);
+}
+
 static void retry_loop(const Transport *t, const RequestSpec *spec, ReplyParser *ret) {
         char lost[sizeof(ret->reason)] = ""; /* the last error after a host may have received the request */
         bool fresh = true;
@@ -71,7 +91,9 @@ static void retry_loop(const Transport *t, const RequestSpec *spec, ReplyParser 
 
                 if (fresh)
                         again.seqno = random_bytes(seqno, sizeof(seqno)) < 0 ? NULL : seqno;
-                reply_parser_start(ret, spec->action);
+                if (fresh && again.seqno)
+                        announce_node(t, &again);
+                request_start_parser(spec, ret);
                 t->run_request(&again, ret);
                 if (ret->verdict == VERDICT_NO_REPLY)
                         memcpy(lost, ret->reason, sizeof(lost));
@@ -90,7 +112,7 @@ void request_follow_up(const Transport *t, const RequestSpec *spec, Action actio
 
         more.action = action;
         more.deadline = deadline_within(spec->deadline, FOLLOW_UP_USEC_MAX);
-        reply_parser_start(ret, action);
+        request_start_parser(&more, ret);
         t->run_request(&more, ret);
 }
 

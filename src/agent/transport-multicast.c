@@ -350,7 +350,7 @@ void multicast_request(const RequestSpec *spec, ReplyParser *ret) {
                                 "The host that replied does not have %s or failed to act on it. Trying other hosts",
                                 spec->options->target);
                 refused = *ret;
-                reply_parser_start(ret, spec->action);
+                request_start_parser(spec, ret);
                 (void) io_pause(spec->deadline); /* the same host may answer again, at once */
         }
         if (refused.state == PARSER_COMPLETE && ret->state != PARSER_COMPLETE &&

@@ -28,7 +28,7 @@ static _Noreturn void wait_for_parent(const CancelOnExit *helper, int parent, in
 
         for (size_t i = 0; i < ELEMENTSOF(signals); i++)
                 (void) signal(signals[i], SIG_IGN);
-        close_all_but(parent, fd);
+        close_all_but(parent, fd < 0 ? parent : fd);
         if (read(parent, &unneeded, 1) != 1)
                 helper->cancel(helper->userdata);
         _exit(0);
@@ -74,8 +74,7 @@ void cancel_on_exit_finish(CancelOnExit *helper, bool needed) {
 #define RETRANSMIT_USEC  (2 * USEC_PER_SEC)
 #define CONNECT_USEC_MAX (4 * USEC_PER_SEC)
 #define REPLUG_USEC_MAX  (5 * USEC_PER_SEC)
-/* The part of the timeout reserved for cancelling the request. fence-virt hosts acknowledge within 100 ms. */
-#define CANCEL_USEC_MAX (500 * USEC_PER_MSEC)
+#define CANCEL_USEC_MAX  (500 * USEC_PER_MSEC)
 
 enum { N_NULL = 2 };
 
@@ -129,7 +128,7 @@ static int drain_input(SerialSession *s) {
         return (int) n;
 }
 
-static int make_frame(const RequestSpec *spec, uint8_t ret[static WIRE_SERIAL_SIZE]) {
+int serial_make_frame(const RequestSpec *spec, uint8_t ret[static WIRE_SERIAL_SIZE]) {
         Request request;
         int r = request_build(spec, &request);
 
@@ -147,7 +146,7 @@ static void feed_byte(const SerialSession *s, SerialReader *reader, uint8_t byte
         if (!s->synchronising || reply_parser_want(rp) > 0 ||
                 (rp->state == PARSER_COMPLETE && rp->verdict == VERDICT_FAILED))
                 return;
-        reply_parser_start(rp, rp->action);
+        reply_parser_restart(rp);
         serial_reader_start(reader, rp);
 }
 
@@ -174,7 +173,7 @@ static int read_reply(SerialSession *s, SerialReader *reader) {
 static int exchange_request(SerialSession *s, const RequestSpec *spec, ReplyParser *ret) {
         uint8_t frame[WIRE_SERIAL_SIZE];
         SerialReader reader;
-        int r = make_frame(spec, frame);
+        int r = serial_make_frame(spec, frame);
 
         if (r < 0)
                 return r;
@@ -189,8 +188,7 @@ static int exchange_request(SerialSession *s, const RequestSpec *spec, ReplyPars
                 if (r < 0 && (r != -ETIMEDOUT || now_monotonic() >= s->deadline))
                         return r;
                 if (ret->state != PARSER_CODE) { /* discard a partial list */
-                        reply_parser_done(ret);
-                        reply_parser_start(ret, spec->action);
+                        reply_parser_restart(ret);
                         serial_reader_start(&reader, ret);
                 }
                 log_debug("Retransmitting: %s", action_to_string(spec->action));
@@ -198,8 +196,11 @@ static int exchange_request(SerialSession *s, const RequestSpec *spec, ReplyPars
 }
 
 /* Uses a new sequence number each time, because fence_virtd ignores a request that it has just answered. */
-static int send_null(SerialSession *s, const RequestSpec *spec) {
-        const RequestSpec null = { .options = spec->options, .action = ACTION_NULL };
+static int send_null(SerialSession *s, const RequestSpec *spec, ExtensionKind kind) {
+        const Extension extension = spec->seqno ? request_refer(spec, kind) : (Extension){};
+        const RequestSpec null = { .options = spec->options,
+                .action = ACTION_NULL,
+                .extension = extension.kind != EXTENSION_NONE ? &extension : NULL };
         ReplyParser parser;
         int r;
 
@@ -213,11 +214,11 @@ static int send_null(SerialSession *s, const RequestSpec *spec) {
 /* Flushes stale replies. Replies carry no request ID, and a host that was stuck may still answer an earlier agent.
  * Hosts reply in order and "null" fails at once, so it serves as a barrier. It is sent twice because the first failure
  * may itself be stale, and one at a time because a new request may supersede a pending one. */
-static int synchronise(SerialSession *s, const RequestSpec *spec) {
+static int synchronise(SerialSession *s, const RequestSpec *spec, ExtensionKind announcement) {
         int r = drain_input(s);
 
         for (unsigned i = 0; i < N_NULL && r >= 0 && action_has_target(spec->action); i++) {
-                r = send_null(s, spec);
+                r = send_null(s, spec, announcement);
                 if (r >= 0)
                         r = drain_input(s);
         }
@@ -245,22 +246,30 @@ typedef struct Cancellation {
         uint64_t limit_usec;
 } Cancellation;
 
-/* Hosts serve only the newest request on a line, so "null" cancels the previous one. Its reply confirms delivery, and
+uint64_t serial_cancel_usec(uint64_t deadline) {
+        return min_usec(usec_until(deadline) / 8, CANCEL_USEC_MAX);
+}
+
+/* Any null cancels a request that holds the line, and the extension one that is pending. The reply confirms delivery, and
  * must not be left for the next agent. */
+void serial_cancel(int fd, const RequestSpec *spec, uint64_t limit_usec) {
+        SerialSession s = {
+                .fd = fd, .deadline = now_monotonic() + limit_usec, .retransmit_usec = limit_usec
+        };
+
+        (void) send_null(&s, spec, EXTENSION_CANCEL);
+}
+
 static void cancel_request(void *userdata) {
         const Cancellation *cancellation = userdata;
-        SerialSession s = { .fd = cancellation->line->fd,
-                .deadline = now_monotonic() + cancellation->limit_usec,
-                .retransmit_usec = cancellation->limit_usec };
 
-        (void) send_null(&s, cancellation->spec);
+        serial_cancel(cancellation->line->fd, cancellation->spec, cancellation->limit_usec);
 }
 
 /* The host cannot see the agent exit. Unless cancelled, it could act long after the agent has reported failure. */
 static int exchange_or_cancel(SerialSession *s, const RequestSpec *spec, ReplyParser *ret) {
-        uint64_t left = usec_until(s->deadline);
         Cancellation cancellation = {
-                .line = s, .spec = spec, .limit_usec = min_usec(left / 8, CANCEL_USEC_MAX)
+                .line = s, .spec = spec, .limit_usec = serial_cancel_usec(s->deadline)
         };
         CancelOnExit helper;
         int r;
@@ -274,7 +283,7 @@ static int exchange_or_cancel(SerialSession *s, const RequestSpec *spec, ReplyPa
 
 static void run_session(SerialSession *s, const RequestSpec *spec, ReplyParser *ret) {
         RetryClass retry = RETRY_DISCONNECTED;
-        int r = synchronise(s, spec);
+        int r = synchronise(s, spec, ret->may_be_pending ? EXTENSION_ANNOUNCE_POLLS : EXTENSION_ANNOUNCE);
 
         if (r >= 0) {
                 retry = RETRY_IN_DOUBT; /* fence_virtd would not detect a duplicate */
@@ -332,7 +341,7 @@ bool device_answers(const RequestSpec *spec) {
         if (serial_device_open(spec->options, spec->deadline, &d) < 0)
                 return false;
         s.fd = d.fd;
-        r = send_null(&s, spec);
+        r = send_null(&s, spec, EXTENSION_NONE);
         if (r < 0 && d.is_tty)
                 (void) tcsetattr(d.fd, TCSANOW, &d.before);
         return r >= 0;

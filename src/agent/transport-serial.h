@@ -19,7 +19,8 @@ typedef struct CancelOnExit {
         int fd; /* pipe to the child, which sees EOF when this process exits */
 } CancelOnExit;
 
-/* cancel() runs at most once, in this process or the child. It must return soon and use no descriptor but `fd`. */
+/* cancel() runs at most once, in this process or the child. It must return soon and use no inherited descriptor but `fd`,
+ * which may be negative. */
 void cancel_on_exit_setup(CancelOnExit *helper, int fd, void (*cancel)(void *userdata), void *userdata);
 
 /* If `needed`, waits until cancel() has run. Otherwise returns at once. */
@@ -27,6 +28,15 @@ void cancel_on_exit_finish(CancelOnExit *helper, bool needed);
 
 /* --- sessions --- */
 
+/* The part of the timeout that is reserved for cancelling the request. fence-virt hosts acknowledge within 100 ms. */
+uint64_t serial_cancel_usec(uint64_t deadline);
+
+int serial_make_frame(const RequestSpec *spec, uint8_t ret[static WIRE_SERIAL_SIZE]);
+
+/* Cancels the request within this time. */
+void serial_cancel(int fd, const RequestSpec *spec, uint64_t limit_usec);
+
+/* If ret->may_be_pending, the host is told so. */
 void device_request(const RequestSpec *spec, ReplyParser *ret);
 void channel_request(const RequestSpec *spec, ReplyParser *ret);
 

@@ -4,6 +4,7 @@
 #include "basic/log.h"
 #include "io.h"
 #include "serial-device.h"
+#include "serial-poll.h"
 #include "transport-multicast.h"
 #include "transport-serial.h"
 #include "transport-stream.h"
@@ -12,11 +13,12 @@
 #include <sys/ioctl.h>
 
 const Transport *transport_choose(const Options *o) {
-        static const Transport tcp = { "tcp", KEY_REQUIRED, tcp_request };
-        static const Transport vsock = { "vsock", KEY_UNLESS_ABSENT, vsock_request };
-        static const Transport device = { "serial device", KEY_UNUSED, device_request };
+        static const Transport tcp = { "tcp", KEY_REQUIRED, tcp_request, ANNOUNCE_ALWAYS };
+        static const Transport vsock = { "vsock", KEY_UNLESS_ABSENT, vsock_request, ANNOUNCE_ALWAYS };
+        static const Transport device = { "serial device", KEY_UNUSED, polled_request };
         static const Transport channel = { "VM channel", KEY_UNUSED, channel_request };
-        static const Transport multicast = { "multicast", KEY_REQUIRED, multicast_request };
+        static const Transport multicast = { "multicast", KEY_REQUIRED, multicast_request,
+                ANNOUNCE_WITH_FX2_KEY };
 
         return o->host              ? &tcp
                : o->cid != 0        ? &vsock
@@ -42,11 +44,15 @@ static uint64_t probe_deadline(uint64_t deadline, uint64_t limit_usec) {
         return now_monotonic() + min_usec(usec_until(deadline) / 2, limit_usec);
 }
 
-/* The port exists only for fencing, so use it even if the host is not connected at the moment. */
-static bool detect_port(Options *o, uint64_t deadline) {
+bool discover_has_port(void) {
         char path[DEVICE_PATH_MAX];
 
-        if (virtio_port_find(VIRTIO_PORTS_DIR, DISCOVER_PORT, path) < 0)
+        return virtio_port_find(VIRTIO_PORTS_DIR, DISCOVER_PORT, path) >= 0;
+}
+
+/* The port exists only for fencing, so use it even if the host is not connected at the moment. */
+static bool detect_port(Options *o, uint64_t deadline) {
+        if (!discover_has_port())
                 return false;
         o->device = DISCOVER_PORT;
         return true;

@@ -14,11 +14,19 @@ typedef enum KeyUse {
         KEY_UNUSED,
 } KeyUse;
 
+/* When an announcement (protocol/extension.h) gets a session of its own. */
+typedef enum Announce {
+        ANNOUNCE_NEVER = 0, /* the serial transports put it into the null requests that they send anyway */
+        ANNOUNCE_ALWAYS,
+        ANNOUNCE_WITH_FX2_KEY, /* with v1, a second host's late reply to it would be taken for that to the request */
+} Announce;
+
 typedef struct Transport {
         const char *name; /* for messages */
         KeyUse key;
         /* Runs one session. *ret must have been started; on return it is PARSER_COMPLETE or PARSER_FAILED. */
         void (*run_request)(const RequestSpec *spec, ReplyParser *ret);
+        Announce announce;
 } Transport;
 
 /* Returns NULL if no option selects a transport; see discover(). */
@@ -28,6 +36,8 @@ const Transport *transport_choose(const Options *o);
 
 #define DISCOVER_PORT   "org.fencevirt.0"
 #define DISCOVER_DEVICE "/dev/ttyS1"
+
+bool discover_has_port(void);
 
 typedef struct TransportProbe {
         const char *name;

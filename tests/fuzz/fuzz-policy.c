@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "basic/log.h"
+#include "policy/nodes.h"
 #include "policy/policy-data.h"
 #include "policy/settings.h"
 #include "protocol/wire.h"
@@ -52,6 +53,15 @@ static void check_pair(const Policy *p, const char *source, const char *member) 
                            other = { "\002", "", "" };
 
         check(*member && is_printable(member));
+        const NodeNames names = node_names_for(p, &who);
+        const char *node = node_name_of(&names, &d);
+        NodeTarget target;
+        Reason why = {};
+        if (node && *node && !is_label) {
+                check(node_is_domain(&names, node, &d, &why));
+                check(node_find_target(&names, node, &target, &why) ? wire_target_is_valid(target.text)
+                                                                    : why.text[0] && is_printable(why.text));
+        }
         const unsigned kills = 1U << ACTION_OFF | 1U << ACTION_REBOOT;
         for (Action a = ACTION_OFF; a < _ACTION_MAX; a++) {
                 bool allowed = p->groups[0].actions & (a == ACTION_MONITOR ? kills : 1U << a);

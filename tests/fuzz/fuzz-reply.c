@@ -36,6 +36,22 @@ static void fuzz_stream(Action action, const uint8_t *data, size_t size) {
         reply_parser_done(&a);
 }
 
+/* No reply about a node counts unless the host has marked it. */
+static void fuzz_node_reply(Action action, const uint8_t *data, size_t size) {
+        size_t used = 0, want;
+        ReplyParser a;
+
+        reply_parser_start(&a, action);
+        a.by_node = a.may_be_pending = true;
+        for (; (want = reply_parser_want(&a)) > 0 && size - used >= want; used += want) {
+                reply_parser_feed(&a, data + used);
+                check_answer(&a);
+        }
+        if (a.state == PARSER_COMPLETE && a.verdict != VERDICT_PENDING)
+                check((data[0] >= 0x10 && data[0] <= 0x13) || data[0] == REPLY_NODE_LIST);
+        reply_parser_done(&a);
+}
+
 static void start_tagged(ReplyParser *a, const AuthKey *k, const Fx2Transcript *t, Action action) {
         reply_parser_start(a, action);
         reply_parser_expect_tag(a, k, t);
@@ -118,6 +134,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         check(auth_key_new(bytes, sizeof(bytes), &k, NULL) == 0);
         action = (Action) (data[0] % _ACTION_MAX);
         fuzz_stream(action, data + 1, size - 1);
+        fuzz_node_reply(action, data + 1, size - 1);
         fuzz_tagged(k, action, data + 1, size - 1);
         fuzz_serial(action, data + 1, size - 1);
         if (size == HANDSHAKE_PROOF_SIZE)

@@ -29,6 +29,8 @@ WORKS = 10.0       # what a busy machine may need to start the processes that ch
 NEVER = 12.0       # more than any row without its own time-out may take
 # Our agent says this when a host gave no reason. It is not in the contract.
 HINT = re.compile(r'^([a-z]+( \S+)?: for the reason, run on the host: |This guest has access to these domains only: ).*\n', re.MULTILINE)
+# Our agent has this option, and the contract's has not.
+ADDED_NAMES = ('-N', 'node_names')
 FIELDS = ('rc', 'stdout', 'stderr', 'pace')
 
 
@@ -44,14 +46,14 @@ def short(text):
 
 
 def option_names(text):
-    return re.findall(r'^  (-\S|[a-z_]+) ', text, re.MULTILINE)
+    return [name for name in re.findall(r'^  (-\S|[a-z_]+) ', text, re.MULTILINE) if name not in ADDED_NAMES]
 
 
 def metadata_names(text):
     """What a cluster manager reads of the metadata: parameters with their options and types, and actions."""
     tree = ElementTree.fromstring(text)
     parameters = {p.get('name'): (p.get('required'), p.find('getopt').get('mixed'), p.find('content').get('type'))
-                  for p in tree.iter('parameter')}
+                  for p in tree.iter('parameter') if p.get('name') not in ADDED_NAMES}
     return tree.get('name'), parameters, {a.get('name') for a in tree.iter('action')}
 
 

@@ -80,6 +80,11 @@ NOTE: reboot-action does not power on nodes that are powered off.</longdesc>
 		<content type="string" default="0" />
 		<shortdesc lang="en">Fencing delay (in seconds; default=0)</shortdesc>
 	</parameter>
+	<parameter name="node_names" unique="0" required="0">
+		<getopt mixed="-N" />
+		<content type="boolean" />
+		<shortdesc lang="en">Name cluster nodes instead of domains. The host translates them, so the device needs no map</shortdesc>
+	</parameter>
 	<parameter name="domain" unique="0" required="0" deprecated="1">
 		<getopt mixed="" />
 		<content type="string" />

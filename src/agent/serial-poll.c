@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "serial-poll.h"
+#include "basic/log.h"
+#include "io.h"
+#include "serial-device.h"
+#include "transport-serial.h"
+
+/* The pause between polls is a fraction of the time that the request has taken so far. */
+#define PAUSE_USEC_MIN (20 * USEC_PER_MSEC)
+#define PAUSE_USEC_MAX (500 * USEC_PER_MSEC)
+enum { PAUSE_FRACTION = 16 };
+
+#define POLL_REPLY_USEC (2 * USEC_PER_SEC)
+
+/* Skips anything but the reply to this poll. */
+static int read_poll_reply(int fd, const uint8_t seqno[static 4], uint64_t deadline, uint8_t *ret) {
+        uint8_t window[EXTENSION_POLL_REPLY_SIZE] = {};
+
+        do {
+                memmove(window, window + 1, sizeof(window) - 1);
+                int r = io_read(fd, window + sizeof(window) - 1, 1, deadline);
+                if (r < 0)
+                        return r;
+                if (extension_decode_poll_reply(window, seqno, ret))
+                        return 0;
+        } while (now_monotonic() < deadline);
+        return -ETIMEDOUT;
+}
+
+/* Returns the host's code. A host that does not answer a poll may not be the one that has the request. */
+static uint8_t poll_host(const RequestSpec *spec, uint64_t deadline) {
+        _cleanup_(serial_device_close) SerialDevice d = { .fd = -1 };
+        const Extension poll = request_refer(spec, EXTENSION_POLL);
+        uint8_t seqno[4], frame[WIRE_SERIAL_SIZE], code = REPLY_UNKNOWN_REQUEST;
+        const RequestSpec null = {
+                .options = spec->options, .action = ACTION_NULL, .seqno = seqno, .extension = &poll
+        };
+
+        /* The host replaces a port that it has lost, so a missing device may come back. */
+        if (serial_device_open(spec->options, deadline, &d) < 0)
+                return REPLY_PENDING;
+        uint64_t until = deadline_within(deadline, POLL_REPLY_USEC);
+        if (random_bytes(seqno, sizeof(seqno)) < 0 || serial_make_frame(&null, frame) < 0 ||
+                io_write(d.fd, frame, sizeof(frame), until) < 0 ||
+                read_poll_reply(d.fd, seqno, until, &code) < 0)
+                return now_monotonic() < deadline ? REPLY_UNKNOWN_REQUEST : REPLY_PENDING;
+        return code;
+}
+
+typedef struct PendingRequest {
+        const RequestSpec *spec;
+        uint64_t cancel_usec;
+} PendingRequest;
+
+/* If this fails, the host cancels the request when it misses the polls. */
+static void cancel_pending(void *userdata) {
+        _cleanup_(serial_device_close) SerialDevice d = { .fd = -1 };
+        const PendingRequest *pending = userdata;
+        uint64_t deadline = now_monotonic() + pending->cancel_usec;
+
+        if (serial_device_open(pending->spec->options, deadline, &d) >= 0)
+                serial_cancel(d.fd, pending->spec, usec_until(deadline));
+}
+
+/* Returns the last code of the host: REPLY_PENDING after a timeout. */
+static uint8_t await_result(const RequestSpec *spec, uint64_t began) {
+        PendingRequest pending = { spec, serial_cancel_usec(spec->deadline) };
+        uint64_t deadline = spec->deadline - pending.cancel_usec;
+        uint8_t code = REPLY_PENDING;
+        CancelOnExit helper;
+
+        log_debug("The request is pending; releasing the device between polls");
+        cancel_on_exit_setup(&helper, -1, cancel_pending, &pending);
+        while (code == REPLY_PENDING) {
+                uint64_t pause = min_usec((now_monotonic() - began) / PAUSE_FRACTION, PAUSE_USEC_MAX);
+
+                (void) io_poll(
+                        NULL, 0, deadline_within(deadline, pause > PAUSE_USEC_MIN ? pause : PAUSE_USEC_MIN));
+                if (now_monotonic() >= deadline)
+                        break;
+                code = poll_host(spec, deadline);
+        }
+        cancel_on_exit_finish(&helper, code == REPLY_PENDING);
+        return code;
+}
+
+void polled_request(const RequestSpec *spec, ReplyParser *ret) {
+        uint64_t began = now_monotonic();
+
+        ret->may_be_pending = spec->seqno && action_has_target(spec->action);
+        for (device_request(spec, ret); ret->verdict == VERDICT_PENDING;) {
+                uint8_t code = await_result(spec, began);
+
+                reply_parser_restart(ret);
+                if (code == REPLY_PENDING)
+                        reply_parser_fail(ret, VERDICT_NO_REPLY, "No answer from the host in time");
+                else if (code != REPLY_UNKNOWN_REQUEST)
+                        reply_parser_feed(ret, &code);
+                else {
+                        log_debug("The host does not know the request; sending it again");
+                        device_request(spec, ret);
+                }
+        }
+}
