@@ -130,7 +130,8 @@ it cannot tell; *keys*, those that the group names; and *next*, the commands cre
 *pcs* and *crm*. With several hosts, *pcs_property* and *crm_property* there keep Pacemaker from giving up. key new and key rotate have *path*, the new key's file, except with _--finish_.
 
 There, *pcs_update* and *crm_update* update an existing device. *device* has *id*, *agent*, and the string maps *parameters*
-and *meta*.
+and *meta*. All of these describe a device with _pcmk\_host\_map_. *without_map* has the same five members for one with
+_node\_names=1_; it is absent if the group's node names conflict with those of another group.
 
 *access* lists who is affected, also for each of *hosts*; null if an invalid group prevents that. Each entry
 has *requesters*, their *change* (_gains_, _loses_ or _keeps_), *actions* and *targets*. A requester has a *domain*,
@@ -203,6 +204,9 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 
 *no-requester*
 	a group's requesters reach no listener
+
+*wrong-node*
+	the last request that contradicted _Nodes=_, until a reload or a correct request for that node
 
 *member-alone*, *group-without-reboot*
 	no other guest may fence a member; a group allows off, but not reboot

@@ -18,7 +18,7 @@
 /* The agent's default. */
 #define DEFAULT_GROUP "225.0.0.12"
 
-enum { PARAMETERS_MAX = 5 };
+enum { PARAMETERS_MAX = 7 };
 
 /* The values have only the characters of addresses and host maps, which are safe within double quotes. */
 typedef struct Device {
@@ -86,6 +86,48 @@ int fence_device_check(Membership *m) {
         return 0;
 }
 
+static bool has_common_word(const ConfWords *a, const ConfWords *b) {
+        for (size_t i = 0; i < a->n; i++)
+                for (size_t k = 0; k < b->n; k++)
+                        if (streq(a->list[i].text, b->list[k].text))
+                                return true;
+        return false;
+}
+
+/* A node that is another domain in the other map, or a domain that is another node there. NULL if there is none. */
+static const char *find_conflict(const HostMap *ours, const HostMap *theirs) {
+        for (const HostMapEntry *a = ours->list; a < ours->list + ours->n; a++)
+                for (const HostMapEntry *b = theirs->list; b < theirs->list + theirs->n; b++)
+                        if (host_map_node(a) && host_map_node(b) &&
+                                (strcasecmp(host_map_node(a), host_map_node(b)) == 0) !=
+                                        streq(name_of(a), name_of(b)))
+                                return host_map_node(a);
+        return NULL;
+}
+
+/* The host translates a node's name with all groups of the requester. This is no error: devices with maps are not affected. */
+static bool warn_of_other_groups(Membership *m) {
+        _cleanup_(host_map_done) HostMap ours = host_map_of(m, &m->group);
+
+        for (const GroupFile *g = m->all.list; g < m->all.list + m->all.n; g++) {
+                if (g == m->old ||
+                        (!has_common_word(&g->words[GROUP_SOURCES], &m->group.words[GROUP_SOURCES]) &&
+                                !has_common_word(&g->words[GROUP_MEMBERS], &m->group.words[GROUP_MEMBERS])))
+                        continue;
+                _cleanup_(host_map_done) HostMap theirs = host_map_of(m, g);
+                const char *node = find_conflict(&ours, &theirs);
+                if (!node)
+                        continue;
+                report_warning(&m->t,
+                        "The groups %s and %s have a common source or member, and differ about the node %s. A fence device with "
+                        "node_names=1 cannot fence it. Use pcmk_host_map in both clusters, or make Nodes= agree, or give each "
+                        "group its own key.",
+                        m->group.name, g->name, node);
+                return true;
+        }
+        return false;
+}
+
 static char *format_map(const Membership *m, const GroupFile *g) {
         _cleanup_(host_map_done) HostMap map = host_map_of(m, g);
 
@@ -98,7 +140,7 @@ static void warn_of_gaps(Membership *m) {
         for (size_t i = 0; i < map.n; i++)
                 if (!host_map_node(&map.list[i]))
                         report_warning(&m->t,
-                                "pcmk_host_map lacks %s, so the cluster cannot fence it. Add it as UUID=NODE.",
+                                "A device with pcmk_host_map cannot fence %s. For such a device, add it as UUID=NODE.",
                                 name_of(&map.list[i]));
 }
 
@@ -244,11 +286,28 @@ static char *format_crm_update(const Device *d) {
         return must(text);
 }
 
-static void put_device(json_object *next, const Device *d) {
-        _cleanup_free_ char *pcs = format_pcs_update(d), *crm = format_crm_update(d);
+static char *format_pcs_create(const Device *d) {
+        _cleanup_free_ char *parameters = format_parameters(d);
 
-        put_string(next, "pcs_update", pcs);
-        put_string(next, "crm_update", crm);
+        return text_format(
+                "pcs stonith create %s %s %s meta " META_NAME "=" META_VALUE, d->id, d->agent, parameters);
+}
+
+static char *format_crm_create(const Device *d) {
+        _cleanup_free_ char *parameters = format_parameters(d);
+
+        return text_format("crm configure primitive %s stonith:%s params %s meta " META_NAME "=" META_VALUE,
+                d->id, d->agent, parameters);
+}
+
+static void put_device(json_object *next, const Device *d) {
+        _cleanup_free_ char *pcs = format_pcs_create(d), *crm = format_crm_create(d),
+                            *pcs_update = format_pcs_update(d), *crm_update = format_crm_update(d);
+
+        put_string(next, "pcs", pcs);
+        put_string(next, "crm", crm);
+        put_string(next, "pcs_update", pcs_update);
+        put_string(next, "crm_update", crm_update);
         json_object *device = put_object(next, "device");
         put_string(device, "id", d->id);
         put_string(device, "agent", d->agent);
@@ -258,21 +317,41 @@ static void put_device(json_object *next, const Device *d) {
         put_string(put_object(device, "meta"), META_NAME, META_VALUE);
 }
 
-static void report_creation(Membership *m, const Device *d) {
-        _cleanup_free_ char *parameters = format_parameters(d),
-                            *pcs = text_format("pcs stonith create %s %s %s meta " META_NAME "=" META_VALUE,
-                                    d->id, d->agent, parameters),
-                            *crm = text_format(
-                                    "crm configure primitive %s stonith:%s params %s meta " META_NAME
-                                    "=" META_VALUE,
-                                    d->id, d->agent, parameters);
+/* map: NULL for a device that names nodes. Pacemaker then uses the device for every node, since it would not find a new one in
+ * the list that it has cached. And it passes only nodename=, so that an old agent fails instead of fencing a domain of that name. */
+static Device make_device(const Membership *m, const char *map) {
+        Device d = { .agent = "fence_virt" };
+
+        host_map_device_id(m->group.name, d.id);
+        choose_transport(m, &d);
+        if (map)
+                device_set(&d, "pcmk_host_map", map);
+        else {
+                device_set(&d, "node_names", "1");
+                device_set(&d, "pcmk_host_check", "none");
+                device_set(&d, "pcmk_host_argument", "none");
+        }
+        if (group_file_has_only_off(&m->group))
+                device_set(&d, "pcmk_reboot_action", "off");
+        return d;
+}
+
+static void report_creation(Membership *m, const Device *with_map, const char *map) {
+        _cleanup_(device_done) Device without_map = make_device(m, NULL);
+        bool needs_map = warn_of_other_groups(m);
+        const Device *d = needs_map ? with_map : &without_map;
+        _cleanup_free_ char *pcs = format_pcs_create(d), *crm = format_crm_create(d);
         json_object *next = put_object(m->t.document, "next");
 
-        put_string(next, "pcs", pcs);
-        put_string(next, "crm", crm);
-        put_device(next, d);
+        put_device(next, with_map);
         warn_of_gaps(m);
         advise(m, "Next", pcs, crm);
+        if (!needs_map) {
+                put_device(put_object(next, "without_map"), &without_map);
+                report_advice(&m->t,
+                        "With an agent or a host older than 0.5.0, replace node_names and pcmk_host_* with pcmk_host_map=\"%s\".",
+                        map);
+        }
         if (d->uses_network)
                 report_advice(&m->t, "Each node needs the key in " LEGACY_KEY_PATH "%s.",
                         d->uses_tcp ? ", and must reach this host at ipaddr=" : "");
@@ -289,7 +368,7 @@ static void report_creation(Membership *m, const Device *d) {
 }
 
 /* Since 0.11.10 and 0.12.1, pcs deletes the last fence device only with --force. Earlier versions accept the option. */
-static void report_update(Membership *m, const Device *d) {
+static void report_update(Membership *m, const Device *d, const char *state) {
         bool remains = m->group.words[GROUP_MEMBERS].n > 0;
         _cleanup_free_ char
                 *pcs = remains ? format_pcs_update(d) : text_format("pcs stonith delete %s --force", d->id),
@@ -297,12 +376,12 @@ static void report_update(Membership *m, const Device *d) {
                                : text_format("crm --wait resource stop %s && crm configure delete %s", d->id,
                                          d->id);
 
+        _cleanup_free_ char *only_alone =
+                text_format("Only if no other host keeps these members, and the fence device %s", state);
+        _cleanup_free_ char *condition = text_format("If the fence device %s", state);
+
         /* This host cannot know who else uses the device: it may have left its site, or be one of several independent hosts. */
-        advise(m,
-                m->dropped && role_of_process() == ROLE_ALONE
-                        ? "Only if no other host keeps these members, and the fence device exists"
-                        : "If the fence device exists",
-                pcs, crm);
+        advise(m, m->dropped && role_of_process() == ROLE_ALONE ? only_alone : condition, pcs, crm);
         if (!remains)
                 report_advice(&m->t,
                         "Without another fence device, the cluster cannot recover from the loss of a node.");
@@ -310,22 +389,17 @@ static void report_update(Membership *m, const Device *d) {
 
 void fence_device_report(Membership *m, bool creates) {
         _cleanup_free_ char *map = format_map(m, &m->group), *before = m->old ? format_map(m, m->old) : NULL;
-        _cleanup_(device_done) Device whole = { .agent = "fence_virt" }, only_map = {};
+        _cleanup_(device_done) Device whole = creates ? make_device(m, map) : (Device){}, only_map = {};
 
-        host_map_device_id(m->group.name, whole.id);
         host_map_device_id(m->group.name, only_map.id);
-        if (creates)
-                choose_transport(m, &whole);
-        device_set(&whole, "pcmk_host_map", map);
-        if (group_file_has_only_off(&m->group))
-                device_set(&whole, "pcmk_reboot_action", "off");
         device_set(&only_map, "pcmk_host_map", map);
         if (creates)
-                report_creation(m, &whole);
+                report_creation(m, &whole, map);
         /* A device that already uses the network keeps its address, which the administrator may have corrected. */
         if (m->old && whole.uses_tcp && m->old->words[GROUP_SOURCES].n == 0 &&
                 m->group.words[GROUP_SOURCES].n > 0)
-                report_update(m, &whole);
+                report_update(m, &whole, "exists");
         else if (before && !streq(before, map))
-                report_update(m, &only_map);
+                report_update(
+                        m, &only_map, m->group.words[GROUP_MEMBERS].n > 0 ? "has pcmk_host_map" : "exists");
 }
