@@ -47,7 +47,7 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 
 *A lost host needs evidence*
 	The guests of a lost host count as off once its power device says "off", Pacemaker has powered it off, or a person confirms
-	that. Until then, requests for them wait and fail, and their resources stay down. See ASSUMPTIONS in *fenced-gate*(8).
+	that. Until then, requests for them wait and fail, and their resources stay down. See REMAINING RISKS.
 
 *No host that answers is powered off*
 	A host powers another off only if you have allowed that with *--may-power-off*, a request waits for that host, and the host
@@ -74,7 +74,45 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 	See *fenced-change*(8).
 
 *No head-of-line blocking*
-	A hung guest, worker or libvirtd does not delay requests that do not depend on it.
+	A hung guest, worker, libvirtd or host does not delay requests that do not depend on it. On a channel, that needs an agent of
+	release 0.5.0.
+
+# REMAINING RISKS
+
+In these cases a running guest can still be reported as off, or a guest can be started twice. Each ends with what prevents it.
+
+*The cluster names the wrong guest*
+	_Nodes=_ or _pcmk\_host\_map_ is wrong. Prove each pair with *fence-virtctl test --real*.
+
+*A host counts as down, but runs*
+	A person has confirmed it too early, or it hibernates. Or a PDU was recabled, or does not feed a second power supply while
+	the BMC is silent. Confirm only what you have seen, disable hibernation, and repeat the real test after work on the cables.
+
+*A returning host starts guests that count as off*
+	Its gate was overridden or disabled, or its hook has crashed. Or it was removed, forgotten or listed in _VotingOnly=_, or
+	has lost _/var/lib/fence-virt_. Follow "Overriding the gate" in _runbook.md_, and restore a host before its guests.
+
+*A host that fence-virt does not ask runs the guest*
+	The hosts are not connected, and _OnlyHost=_, _EndedHereSec=_ or _UnknownIsOff=_ is set, or one exports its local images.
+	Or a host was given a second instance or a copy while it was unreachable. Connect all hosts that can run a guest.
+
+*Somebody else starts the guest at the same time*
+	They start it on another host while a fence waits for a QEMU on dead storage, or while fence-virt restarts it. The start lock
+	and the five seconds of a single host do not cover a launch that libvirt or a hook of the site delays after the last check.
+	Leave the restart to one party, and use libvirt's disk locking.
+
+*The guest resumes from old memory*
+	Only managed save images are set aside. After a fence, restore no image of *virsh save* _FILE_, and no snapshot with memory.
+
+*Another process still writes for the guest*
+	A fence does not end a daemon that libvirt has not started, such as the server of a vhost-user disk. Let libvirt start it.
+
+*libvirt's files hide a migration*
+	That needs a full _/run_, together with a full _/var_ or a log that was emptied. Monitor the free space.
+
+*The reply or the platform is wrong*
+	A reply of protocol v1 can be forged, so use FX2-only keys or channels. With a remote libvirt, an engine or a fence agent,
+	the proof is that platform's report; test it.
 
 # WHAT FENCED MEANS
 

@@ -18,7 +18,8 @@ those guests until the others know that it is back. Until then its _start gate_ 
 three seconds, to start, restore or receive a fenceable domain. A domain is _fenceable_ if the policy permits _off_ or _reboot_ for
 it. The gate does not affect libvirt itself, running domains, or any other domain.
 
-For what to do when the gate stays closed, see _/usr/share/doc/fence-virt-host/docs/runbook.md_.
+For what to do when the gate stays closed, see _/usr/share/doc/fence-virt-host/docs/runbook.md_. For what the gate cannot prevent,
+see REMAINING RISKS in *fence-virt*(7).
 
 The gate opens when every other host has acknowledged this one or is down. It also opens when more than half of the hosts,
 including this one, have acknowledged it, unless this host is new or reinstalled. The gate does not use corosync's quorum.
@@ -170,12 +171,6 @@ wait. There are three other ways to open the gate:
 - Stop _fence-virt-seen.service_ while it is active, and stop only that unit. If the executor or the socket is stopped too, as by
   *systemctl stop 'fence-virt-\*'*, the gate stays closed.
 - Run *touch /run/fence-virt-gate/open*. This needs no program of fence-virt, but does not release held starts.
-
-# ASSUMPTIONS
-
-The gate is safe only if the administrator follows "Rules that keep the data safe" in _planning.md_. It also assumes that the fence
-devices do what they report, see *fenced-outage*(8) and *fenced-power*(8), and that the hook of a host that counts as down does not
-crash. Otherwise a running guest can be reported off, or started twice.
 
 # FILES
 

@@ -174,6 +174,8 @@ MayPowerOff=yes
 
 # RISKS
 
+For the cases in which a device reports a running host as off, see REMAINING RISKS in *fence-virt*(7).
+
 - With the default _TurnSec=15_, a device must cut the power within six seconds of the command. Otherwise both hosts can lose power
   in a split. For a slower device, set _TurnSec=_ on every host to at least 2.5 times its delay. The real test measures the delay
   only once.
@@ -181,12 +183,10 @@ MayPowerOff=yes
 - A guest that can saturate the network between the hosts can cause the silence, and then have the other host powered off.
 - After a power-off command that the device has not confirmed, this host keeps watching until the device reports "on" at least two
   minutes later. If the other host goes off in that time, even by itself or by hand, this host switches it on again.
-- While the BMC is silent, this host trusts a PDU. If the other host has a second supply that is not in _plug_, it can then count as
-  off although it runs. While the BMC cannot be read, a PDU can also start a host that was shut down.
+- While the BMC cannot be read, a PDU can start a host that was shut down.
 - Only the host that has cut the power switches it on again. After the real test, it tries that for two minutes, and not after its
   own reboot.
-- A hibernated host reads as off, but resumes its guests. Hosts must not hibernate.
-- A PDU that is recabled after its test switches the wrong machine, and can report a running host as off. Test it again.
+- A PDU that is recabled after its test switches the wrong machine.
 - _fence_apc_snmp_ reports any state but "on" as off. _fence_cyberpower_ssh_ cannot read outlet 1 of a PDU with ten or more.
 - Root on one host can power off every host in its _power.conf_.
 
