@@ -51,7 +51,8 @@ Sources=key:web
 	differ. Grants nothing. A member without a pair has the name of its domain. The case of node names is ignored.
 
 	For a fence device with _node\_names=1_, the host that is asked translates the name with all groups of the requester. It
-	denies the request if two of their members have that name, or the domain has two. A domain that is another node is never
+	denies the request if two of their members have that name, or the domain has two; the status warns of that
+	once a guest has used such a device. A domain that is another node is never
 	fenced under its own name. For a device with a map, the host only warns if the request contradicts these pairs.
 
 *AllowAbsent=*

@@ -205,8 +205,8 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 *no-requester*
 	a group's requesters reach no listener
 
-*wrong-node*
-	the last request that contradicted _Nodes=_, until a reload or a correct request for that node
+*wrong-node*, *node-ambiguous*
+	the last fence of a node contradicted _Nodes=_; guests name nodes, and a name is ambiguous
 
 *member-alone*, *group-without-reboot*
 	no other guest may fence a member; a group allows off, but not reboot

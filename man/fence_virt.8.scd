@@ -78,7 +78,7 @@ These options select a transport, in order of precedence:
 	restarted host receives the request.
 
 	All agents of a guest share the device. If a request takes more than 0.3 seconds, the agent releases the device, and
-	opens it only to ask for the result, at least twice a second. With a host older than 0.5.0, it keeps the device.
+	opens it only to ask for the result, usually twice a second or more. With a host older than 0.5.0, it keeps the device.
 
 *-A* _ADDRESS_ [_channel_address_]
 	QEMU's VM channel, a TCP forward of its user networking, usually at 10.0.2.179. Replies are not authenticated, so use
@@ -148,7 +148,7 @@ given with *-k* is always an error.
 # RETRIES
 
 To tolerate service restarts, the agent retries up to once a second until the host replies or *-t* expires. The host
-executes a repeated request only once. The agent gives up earlier:
+executes a request only once if it is repeated within two minutes. The agent gives up earlier:
 
 - if the host only closes the connection, as for a wrong key: after 5 seconds, or one for _status_, _list_ and _monitor_.
 - if the host is unreachable: after one second for _list_ and _monitor_.
@@ -159,7 +159,7 @@ for 10 seconds.
 
 With *-D* and *-A*, the host cannot detect that the agent has exited. The agent therefore cancels an unanswered request, and
 reserves up to half a second of *-t* for that. If it is killed, as by Pacemaker after _pcmk\_off\_timeout_, a child process
-sends the cancellation. If that is lost, the host cancels a request for whose result nobody has asked for five seconds.
+sends the cancellation. If that is lost, the host cancels a request for whose result nobody has asked for 15 seconds.
 fence_virtd ignores it and executes the request.
 
 # STANDARD INPUT

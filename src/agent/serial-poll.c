@@ -6,12 +6,16 @@
 #include "serial-device.h"
 #include "transport-serial.h"
 
-/* The pause between polls is a fraction of the time that the request has taken so far. */
-#define PAUSE_USEC_MIN (20 * USEC_PER_MSEC)
-#define PAUSE_USEC_MAX (500 * USEC_PER_MSEC)
-enum { PAUSE_FRACTION = 16 };
+/* The pause between polls is a fraction of the time that the request has taken so far. It is longer if polls are slow,
+ * as when many agents compete for the device. */
+#define PAUSE_USEC_MIN         (20 * USEC_PER_MSEC)
+#define PAUSE_USEC_MAX         (500 * USEC_PER_MSEC)
+#define CROWDED_PAUSE_USEC_MAX (2 * USEC_PER_SEC)
+enum { PAUSE_FRACTION = 16, CROWDED_FACTOR = 2 };
 
 #define POLL_REPLY_USEC (2 * USEC_PER_SEC)
+/* One lost poll proves nothing. After that, the host may be another one, which does not know polls. */
+enum { UNANSWERED_MAX = 2 };
 
 /* Skips anything but the reply to this poll. */
 static int read_poll_reply(int fd, const uint8_t seqno[static 4], uint64_t deadline, uint8_t *ret) {
@@ -28,8 +32,8 @@ static int read_poll_reply(int fd, const uint8_t seqno[static 4], uint64_t deadl
         return -ETIMEDOUT;
 }
 
-/* Returns the host's code. A host that does not answer a poll may not be the one that has the request. */
-static uint8_t poll_host(const RequestSpec *spec, uint64_t deadline) {
+/* Returns the host's code, or a negative errno if it does not answer. */
+static int poll_host(const RequestSpec *spec, uint64_t deadline) {
         _cleanup_(serial_device_close) SerialDevice d = { .fd = -1 };
         const Extension poll = request_refer(spec, EXTENSION_POLL);
         uint8_t seqno[4], frame[WIRE_SERIAL_SIZE], code = REPLY_UNKNOWN_REQUEST;
@@ -44,7 +48,7 @@ static uint8_t poll_host(const RequestSpec *spec, uint64_t deadline) {
         if (random_bytes(seqno, sizeof(seqno)) < 0 || serial_make_frame(&null, frame) < 0 ||
                 io_write(d.fd, frame, sizeof(frame), until) < 0 ||
                 read_poll_reply(d.fd, seqno, until, &code) < 0)
-                return now_monotonic() < deadline ? REPLY_UNKNOWN_REQUEST : REPLY_PENDING;
+                return -EIO;
         return code;
 }
 
@@ -63,23 +67,37 @@ static void cancel_pending(void *userdata) {
                 serial_cancel(d.fd, pending->spec, usec_until(deadline));
 }
 
+static uint64_t pause_usec(uint64_t request_usec, uint64_t poll_usec) {
+        uint64_t usual = min_usec(request_usec / PAUSE_FRACTION, PAUSE_USEC_MAX),
+                 crowded = min_usec(poll_usec * CROWDED_FACTOR, CROWDED_PAUSE_USEC_MAX);
+        uint64_t longer = usual > crowded ? usual : crowded;
+
+        return longer > PAUSE_USEC_MIN ? longer : PAUSE_USEC_MIN;
+}
+
 /* Returns the last code of the host: REPLY_PENDING after a timeout. */
 static uint8_t await_result(const RequestSpec *spec, uint64_t began) {
         PendingRequest pending = { spec, serial_cancel_usec(spec->deadline) };
-        uint64_t deadline = spec->deadline - pending.cancel_usec;
+        uint64_t deadline = spec->deadline - pending.cancel_usec, poll_usec = 0;
+        unsigned n_unanswered = 0;
         uint8_t code = REPLY_PENDING;
         CancelOnExit helper;
 
         log_debug("The request is pending; releasing the device between polls");
         cancel_on_exit_setup(&helper, -1, cancel_pending, &pending);
         while (code == REPLY_PENDING) {
-                uint64_t pause = min_usec((now_monotonic() - began) / PAUSE_FRACTION, PAUSE_USEC_MAX);
-
                 (void) io_poll(
-                        NULL, 0, deadline_within(deadline, pause > PAUSE_USEC_MIN ? pause : PAUSE_USEC_MIN));
-                if (now_monotonic() >= deadline)
+                        NULL, 0, deadline_within(deadline, pause_usec(now_monotonic() - began, poll_usec)));
+                uint64_t now = now_monotonic();
+                if (now >= deadline)
                         break;
-                code = poll_host(spec, deadline);
+                int r = poll_host(spec, deadline);
+                poll_usec = now_monotonic() - now;
+                n_unanswered = r < 0 ? n_unanswered + 1 : 0;
+                if (r >= 0)
+                        code = (uint8_t) r;
+                else if (n_unanswered >= UNANSWERED_MAX && now_monotonic() < deadline)
+                        code = REPLY_UNKNOWN_REQUEST;
         }
         cancel_on_exit_finish(&helper, code == REPLY_PENDING);
         return code;

@@ -69,9 +69,29 @@ static const char *name_of(const HostMapEntry *e) {
         return e->name ? e->name : e->uuid;
 }
 
+/* A map cannot have them, but the host finds them by their names. */
+static void add_labelled_domains(const Membership *m, HostMap *map) {
+        const ConfWords *members = &m->group.words[GROUP_MEMBERS];
+
+        for (size_t i = 0; i < members->n; i++)
+                for (size_t k = 0; policy_word_is_label(members->list[i].text) && k < m->domains.n; k++) {
+                        const Domain *d = &m->domains.list[k];
+                        const Identity id = { .name = d->name, .uuid = d->uuid };
+
+                        if (!policy_word_matches(
+                                    members->list[i].text, &(PolicyDomain){ d->name, d->uuid, d->labels }) ||
+                                has_domain(map, d->uuid) || has_domain(map, d->name))
+                                continue;
+                        map->list = must(reallocarray(map->list, map->n + 1, sizeof(*map->list)));
+                        map->list[map->n++] =
+                                (HostMapEntry){ group_file_node(&m->group, id), d->name, d->uuid };
+                }
+}
+
 int fence_device_check(Membership *m) {
         _cleanup_(host_map_done) HostMap map = host_map_of(m, &m->group);
 
+        add_labelled_domains(m, &map);
         for (size_t i = 0; i < map.n; i++) {
                 const char *node = host_map_node(&map.list[i]);
 

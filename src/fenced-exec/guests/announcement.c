@@ -31,22 +31,34 @@ Announcement *announcement_find(
         return found;
 }
 
-static bool has_room(const Announcements *all, const char *owner) {
+static bool make_room(Announcements *all, const char *owner) {
+        Announcement *a, *oldest = NULL, *oldest_owned = NULL;
         size_t n = 0, n_owned = 0;
-        const Announcement *a;
 
         LIST_FOREACH(a, &all->list, entry) {
+                bool is_owned = streq(a->owner, owner);
+
                 n++;
-                n_owned += streq(a->owner, owner);
+                n_owned += is_owned;
+                if (a->state == ANNOUNCEMENT_ANSWERED) {
+                        oldest = a;
+                        oldest_owned = is_owned ? a : oldest_owned;
+                }
         }
-        return n < ANNOUNCEMENTS_MAX && n_owned < ANNOUNCEMENTS_PER_OWNER;
+        if (n < ANNOUNCEMENTS_MAX && n_owned < ANNOUNCEMENTS_PER_OWNER)
+                return true;
+        a = n_owned < ANNOUNCEMENTS_PER_OWNER ? oldest : oldest_owned;
+        if (!a)
+                return false;
+        announcement_free(a);
+        return true;
 }
 
 void announcement_add(Announcements *all, const char *owner, const Extension *announced, uint64_t now_usec) {
         Announcement *a = announcement_find(all, owner, announced->seqno, now_usec);
 
         if (!a) {
-                a = has_room(all, owner) ? malloc(sizeof(*a)) : NULL;
+                a = make_room(all, owner) ? malloc(sizeof(*a)) : NULL;
                 if (!a)
                         return;
                 *a = (Announcement){ .announced = *announced };
@@ -71,8 +83,9 @@ void announcement_reset(Announcement *a, uint64_t now_usec) {
         a->expiry_usec = now_usec + ANNOUNCEMENT_USEC;
 }
 
-void announcement_answer(Announcement *a, uint8_t code, const char *fenced_uuid, uint64_t now_usec) {
-        announcement_reset(a, now_usec);
+void announcement_answer(Announcement *a, uint8_t code, const char *fenced_uuid, uint64_t expiry_usec) {
+        announcement_reset(a, 0);
+        a->expiry_usec = expiry_usec;
         a->state = ANNOUNCEMENT_ANSWERED;
         a->code = code;
         COPY_STRING(a->fenced_uuid, fenced_uuid);

@@ -4,8 +4,7 @@
 /* Remembers what guests have announced about their next request (protocol/extension.h), and the result of a request for which
  * the guest polls. No I/O; the caller passes CLOCK_MONOTONIC in usec.
  *
- * Forgetting is harmless: a request without an announcement holds its channel, and a guest whose poll finds nothing sends the
- * request again. */
+ * A request without an announcement holds its channel, and a guest whose poll finds nothing sends the request again. */
 
 #include "protocol/extension.h"
 
@@ -13,8 +12,10 @@
 
 enum { ANNOUNCEMENTS_MAX = 4096, ANNOUNCEMENTS_PER_OWNER = 128, ANNOUNCEMENT_OWNER_SIZE = 80 };
 
-/* For the request to follow its announcement, for the next poll, and for fetching a result. */
+/* For the request to follow its announcement, and for fetching a result. */
 #define ANNOUNCEMENT_USEC (5 * USEC_PER_SEC)
+/* For fetching the result of a reboot, which does not become stale, and must not be repeated. The requester may be paused. */
+#define ANNOUNCEMENT_REBOOT_USEC (24 * 3600 * USEC_PER_SEC)
 
 typedef enum AnnouncementState {
         ANNOUNCEMENT_NEW = 0,
@@ -40,7 +41,7 @@ typedef struct Announcements {
 
 void announcements_done(Announcements *all);
 
-/* Does nothing beyond the limits. An entry that exists loses its result, since the request will be sent again. */
+/* At a limit, the oldest result makes room; without one, this does nothing. An entry that exists loses its result, since the request will be sent again. */
 void announcement_add(Announcements *all, const char *owner, const Extension *announced, uint64_t now_usec);
 
 /* NULL if there is none. Unless it is running, the entry is valid until the next call of either function. */
@@ -48,7 +49,7 @@ Announcement *announcement_find(
         Announcements *all, const char *owner, const uint8_t seqno[static 4], uint64_t now_usec);
 
 void announcement_start(Announcement *a, struct Session *session);
-void announcement_answer(Announcement *a, uint8_t code, const char *fenced_uuid, uint64_t now_usec);
+void announcement_answer(Announcement *a, uint8_t code, const char *fenced_uuid, uint64_t expiry_usec);
 /* The request has ended, and there is no result to fetch. */
 void announcement_reset(Announcement *a, uint64_t now_usec);
 

@@ -19,6 +19,9 @@
 /* How long a request may hold the channel of a guest that polls. */
 #define HOLD_USEC (300 * USEC_PER_MSEC)
 
+/* An agent that exits cancels its request. This limit is for one that is frozen, and allows for a crowded channel. */
+#define POLL_USEC (15 * USEC_PER_SEC)
+
 /* See MulticastDelay. */
 #define KNOWN_USEC   USEC_PER_SEC
 #define UNKNOWN_USEC (2 * USEC_PER_SEC)
@@ -139,7 +142,7 @@ static Announcement *find_announcement(const Session *session, const uint8_t seq
 static bool deliver_reply(Session *session, const uint8_t *bytes, size_t size);
 
 static void await_poll(const Session *session) {
-        (void) sd_event_source_set_time(session->expiry, now_of(session) + ANNOUNCEMENT_USEC);
+        (void) sd_event_source_set_time(session->expiry, now_of(session) + POLL_USEC);
         (void) sd_event_source_set_enabled(session->expiry, SD_EVENT_ONESHOT);
 }
 
@@ -159,10 +162,16 @@ static int on_hold_or_poll_expired(sd_event_source *s, uint64_t usec, void *user
         return 0;
 }
 
+static void supersede(Session *session) {
+        leave_announcement(session);
+        if (session->phase != PHASE_DETACHED)
+                session_abort(session, "the guest has sent the request again");
+}
+
 /* If this fails, the request holds the channel. */
 static void allow_polls(Session *session, Announcement *a) {
         if (a->state == ANNOUNCEMENT_RUNNING)
-                session_abort(a->session, "the guest has sent the request again");
+                supersede(a->session);
         if (sd_event_add_time_relative(session->guests->dispatcher->event, &session->expiry, CLOCK_MONOTONIC,
                     HOLD_USEC, USEC_PER_MSEC, on_hold_or_poll_expired, session) < 0)
                 return;
@@ -177,7 +186,7 @@ static void answer_poll_or_cancel(Session *session) {
         uint8_t reply[EXTENSION_POLL_REPLY_SIZE];
 
         if (session->extension.kind == EXTENSION_CANCEL) {
-                if (is_running)
+                if (is_running && a->session->phase != PHASE_DETACHED)
                         session_abort(a->session, "the guest hung up");
                 wire_encode_serial_reply(REPLY_FAILURE, reply);
                 (void) deliver_reply(session, reply, WIRE_SERIAL_REPLY_SIZE);
@@ -185,8 +194,10 @@ static void answer_poll_or_cancel(Session *session) {
                 if (is_running && a->session->phase == PHASE_POLLED)
                         await_poll(a->session);
                 extension_encode_poll_reply(session->handshake.request.seqno, announcement_poll(a), reply);
-                if (deliver_reply(session, reply, sizeof(reply)) && a && a->state == ANNOUNCEMENT_ANSWERED)
+                if (deliver_reply(session, reply, sizeof(reply)) && a && a->fenced_uuid[0]) {
                         reply_delivery_record(INTENT_LOG_DIR, a->fenced_uuid);
+                        a->fenced_uuid[0] = '\0';
+                }
         }
         session_free(session);
 }
@@ -631,8 +642,11 @@ static bool on_answer(const RequestResult *result, void *userdata) {
         size_t size = 0;
 
         session->context = NULL;
-        if (session->phase == PHASE_POLLED) {
-                announcement_answer(TAKE(session->announcement, NULL), code, uuid, now_of(session));
+        if (session->announcement && session->phase != PHASE_COMMITTED) {
+                bool is_reboot = session->handshake.request.action == ACTION_REBOOT;
+
+                announcement_answer(TAKE(session->announcement, NULL), code, uuid,
+                        now_of(session) + (is_reboot ? ANNOUNCEMENT_REBOOT_USEC : ANNOUNCEMENT_USEC));
                 session_free(session);
                 return false;
         }
@@ -670,7 +684,7 @@ void session_abort(Session *session, const char *reason) {
         };
         const char *cause = NULL;
 
-        leave_announcement(session);
+        session->expiry = sd_event_source_disable_unref(session->expiry);
         session->hangup = sd_event_source_disable_unref(session->hangup);
         if (session->context && request_has_started(session->context)) {
                 trace_request(&session->request, "Finishing the operation, although %s.", reason);

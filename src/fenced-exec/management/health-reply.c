@@ -5,6 +5,7 @@
 #include "management/health.h"
 #include "management/load-check.h"
 #include "qemu/hook-state.h"
+#include "request/node-request.h"
 
 #include <stdio.h>
 
@@ -278,9 +279,46 @@ static void put_missing_key(HealthReply *h, const char *key, const char *group) 
                 put_finding(h, "key-duplicate", key, group, first);
 }
 
+typedef struct DomainList {
+        PolicyDomain *list;
+        size_t n;
+} DomainList;
+
+static void collect_domain(HealthReply *h, const PolicyDomain *domain, void *userdata) {
+        DomainList *all = userdata;
+        PolicyDomain *list = array_grow(all->list, all->n, sizeof(*list));
+
+        if (!list)
+                return;
+        all->list = list;
+        list[all->n++] = *domain;
+}
+
+static void put_ambiguous_node(const char *node, const Reason *reason, void *userdata) {
+        put_finding(userdata, "node-ambiguous", node, reason->text, "");
+}
+
+/* Two clusters with maps may well have the same node names, so ambiguity counts only where guests name nodes. */
+static void put_nodes(HealthReply *h) {
+        const Dispatcher *dispatcher = h->executor->dispatcher;
+        DomainList all = {};
+        Reason reason;
+
+        for (const WrongNode *w = dispatcher->wrong_nodes; w < dispatcher->wrong_nodes + WRONG_NODES_MAX;
+                w++)
+                if (wrong_node_persists(w, h->survey->policy, &reason))
+                        put_finding(h, "wrong-node", w->node, reason.text, "");
+        if (!dispatcher->has_translated)
+                return;
+        visit_domains(h, collect_domain, &all);
+        if (all.list && h->error >= 0 &&
+                nodes_find_ambiguous(h->survey->policy, all.list, all.n, put_ambiguous_node, h) < 0)
+                h->error = -ENOMEM;
+        free(all.list);
+}
+
 static void put_configuration(HealthReply *h) {
         const Rules *rules = &h->executor->dispatcher->rules;
-        const WrongNode *wrong = &h->executor->dispatcher->wrong_node;
         const Keyring *keyring = *h->executor->keyring;
         const Policy *policy = h->survey->policy;
         const char *entry, *group;
@@ -289,8 +327,7 @@ static void put_configuration(HealthReply *h) {
                 put_finding(h, "configuration-rejected", "", h->executor->rejected, "");
         else if (rules->outdated)
                 put_finding(h, "configuration-outdated", "", "", "");
-        if (wrong->policy == rules->policy)
-                put_finding(h, "wrong-node", wrong->node, wrong->reason.text, "");
+        put_nodes(h);
         if (policy_n_groups(policy) == 0 && rules->settings->policy_default == POLICY_DEFAULT_DENY)
                 put_finding(h, "no-groups", "", "", "");
         else if (h->n_targets == 0 && all_have_answered(h->survey))

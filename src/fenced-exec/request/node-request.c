@@ -1,43 +1,42 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "request/node-request.h"
+#include "request/listing.h"
 
 static NodeNames current_names(const RequestContext *request) {
         return node_names_for(request->dispatcher->rules.policy, &request->fence.requester);
 }
 
-static bool is_shared_with(const RequestContext *request, const Lookup *other, Reason *ret_reason) {
+bool request_node_needs_list(const RequestContext *request) {
         const NodeNames names = current_names(request);
-        const PolicyDomain domain = policy_domain_of(other);
-        NodeTarget target = {};
-
-        COPY_STRING(target.text, request->fence.target);
-        return node_is_shared(&names, request->node.name, &target, &domain, ret_reason);
-}
-
-bool request_translate_node(RequestContext *request, bool *ret_may_be_shared, Reason *ret_reason) {
-        const Inventory *inventory = &request->dispatcher->inventory;
-        const NodeNames names = current_names(request);
-        CachedLocation known;
         NodeTarget target;
 
-        if (!node_find_target(&names, request->node.name, &target, ret_reason))
-                return false;
-        COPY_STRING(request->fence.target, target.text);
-        trace_request(&request->fence, "The node %s is %s.", request->node.name, target.text);
-        /* The inventory has the members on all hosts, also on a lost one. */
-        *ret_may_be_shared = target.may_be_shared && !request->decision.has_peers;
-        return !target.may_be_shared || !inventory_find(inventory, request->node.name, &known) ||
-               inventory_is_undefined(inventory, &known.domain) ||
-               !is_shared_with(request, &known.domain, ret_reason);
+        return !request->decision.has_peers &&
+               node_find_target(&names, request->node.name, &target, &(Reason){}) && target.needs_domains;
 }
 
-bool request_node_is_shared(const RequestContext *request, const QueryResult *result, Reason *ret_reason) {
-        for (size_t i = 0; i < result->n_asked; i++)
-                if (result->lookups[i].kind == LOOKUP_FOUND &&
-                        is_shared_with(request, &result->lookups[i], ret_reason))
-                        return true;
-        return false;
+bool request_translate_node(RequestContext *request, const QueryResult *list, Reason *ret_reason) {
+        const Inventory *inventory = &request->dispatcher->inventory;
+        const NodeNames names = current_names(request);
+        const char *node = request->node.name;
+        NodeTarget target;
+
+        if (!node_find_target(&names, node, &target, ret_reason))
+                return false;
+        for (size_t i = 0; target.needs_domains && i < inventory->n; i++) {
+                const KnownDomain *d = &inventory->list[i];
+
+                if (domain_is_target(d->flags) &&
+                        !node_consider(&names, node, &(PolicyDomain){ d->name, d->uuid, d->labels }, &target,
+                                ret_reason))
+                        return false;
+        }
+        for (ListCursor c = { list ? list->records : NULL, list ? list->n_records : 0 }; list_next(&c);)
+                if (!node_consider(&names, node, &c.domain, &target, ret_reason))
+                        return false;
+        COPY_STRING(request->fence.target, target.text);
+        trace_request(&request->fence, "The node %s is %s.", node, target.text);
+        return true;
 }
 
 static bool is_node(const NodeNames *names, const char *node, const Lookup *lookup, Reason *ret_reason) {
@@ -62,22 +61,41 @@ bool request_node_is_found(
         return !found->cached || is_node(&names, node, &found->cached->domain, ret_reason);
 }
 
+bool wrong_node_persists(const WrongNode *wrong, const Policy *policy, Reason *ret_reason) {
+        if (!wrong->node[0])
+                return false;
+        const NodeNames names = node_names_for(policy, &wrong->requester);
+        const PolicyDomain domain = policy_domain_of(&wrong->domain);
+        return node_contradicts(&names, wrong->node, &domain, ret_reason);
+}
+
+static void forget_wrong_node(Dispatcher *dispatcher, const char *node) {
+        for (size_t i = 0; i < WRONG_NODES_MAX; i++)
+                if (strcasecmp(dispatcher->wrong_nodes[i].node, node) == 0)
+                        dispatcher->wrong_nodes[i].node[0] = '\0';
+}
+
+/* If no entry is free, the last one is replaced. */
+static void remember_wrong_node(Dispatcher *dispatcher, const WrongNode *wrong) {
+        size_t i = 0;
+
+        while (i < WRONG_NODES_MAX - 1 && dispatcher->wrong_nodes[i].node[0])
+                i++;
+        dispatcher->wrong_nodes[i] = *wrong;
+}
+
 void request_compare_node(RequestContext *request, const Lookup *domain) {
-        WrongNode *last = &request->dispatcher->wrong_node;
         Reason reason;
 
-        if (request->node.is_target || !request->node.name[0] || !domain)
+        if (!request->node.name[0] || !domain || TAKE(request->has_compared_node, true))
                 return;
-        const NodeNames names = current_names(request);
-        const PolicyDomain asked = policy_domain_of(domain);
-        bool is_wrong = node_contradicts(&names, request->node.name, &asked, &reason);
-        if (is_wrong || strcasecmp(last->node, request->node.name) == 0)
-                last->policy = policy_unref(last->policy);
-        if (is_wrong) {
-                *last = (WrongNode){ .policy = policy_ref(request->dispatcher->rules.policy),
-                        .reason = reason };
-                COPY_STRING(last->node, request->node.name);
-                request_record(request, AUDIT_WRONG_NODE, NULL, reason.text, "wrong-node", NULL);
-        }
-        request->node.name[0] = '\0';
+        WrongNode asked = { .requester = request->fence.requester, .domain = *domain };
+        COPY_STRING(asked.node, request->node.name);
+        if (action_kills((Action) request->fence.action))
+                forget_wrong_node(request->dispatcher, asked.node);
+        if (request->node.is_target ||
+                !wrong_node_persists(&asked, request->dispatcher->rules.policy, &reason))
+                return;
+        remember_wrong_node(request->dispatcher, &asked);
+        request_record(request, AUDIT_WRONG_NODE, NULL, reason.text, "wrong-node", NULL);
 }

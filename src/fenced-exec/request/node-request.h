@@ -6,12 +6,11 @@
 #include "request/authorization.h"
 #include "request/reply.h"
 
-/* Replaces the target with the node's domain. Returns false, with a reason, if the name is ambiguous. *ret_may_be_shared:
- * look the node's name up among the local domains, for request_node_is_shared(). */
-bool request_translate_node(RequestContext *request, bool *ret_may_be_shared, Reason *ret_reason);
+/* True if request_translate_node() needs the list of the domains. With peers, the inventory serves instead. */
+bool request_node_needs_list(const RequestContext *request);
 
-/* True, with a reason, if that lookup has found another member that is this node. */
-bool request_node_is_shared(const RequestContext *request, const QueryResult *result, Reason *ret_reason);
+/* Replaces the target with the node's domain. Returns false, with a reason, if the name is ambiguous. list may be NULL. */
+bool request_translate_node(RequestContext *request, const QueryResult *list, Reason *ret_reason);
 
 /* False, with a reason, if the request names a node, and the policy does not make each domain that was found this node. */
 bool request_node_is_found(
@@ -19,3 +18,6 @@ bool request_node_is_found(
 
 /* Warns once if the request names a domain, and the node that the guest means contradicts Nodes=. */
 void request_compare_node(RequestContext *request, const Lookup *domain);
+
+/* True, with a reason, if this entry of Dispatcher.wrong_nodes is in use, and contradicts the policy. */
+bool wrong_node_persists(const WrongNode *wrong, const Policy *policy, Reason *ret_reason);

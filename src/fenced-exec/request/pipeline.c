@@ -16,8 +16,10 @@
 /* The host that will start the domain waits for its grant only briefly (GRANT_WAIT_USEC). */
 #define START_LOCK_TIMEOUT_USEC (2 * USEC_PER_SEC)
 
-/* A hypervisor that does not answer must not block the fence of a domain on another one. */
-#define NAMESAKE_USEC (3 * USEC_PER_SEC)
+/* For the list that finds the names of members. A hypervisor that hangs must not block the fence of another one's domain. */
+#define MEMBER_LIST_USEC USEC_PER_SEC
+/* A guest's list holds its channel. The inventory stands in for a peer that is slower than this. */
+#define PEER_LIST_USEC (3 * USEC_PER_SEC)
 
 #define INTENT_LOG_POLL_USEC (50 * USEC_PER_MSEC)
 
@@ -552,8 +554,10 @@ static TaskRequest task_request_of(const RequestContext *request) {
         if (fence->action == ACTION_MONITOR)
                 return (TaskRequest){ WORKER_JOB_PING, fence->deadline_usec, .trace = trace };
         if (fence->action == ACTION_LIST)
-                return (TaskRequest){ WORKER_JOB_LIST, fence->deadline_usec, .labels = wants_labels(request),
-                        .trace = trace };
+                return (TaskRequest){ WORKER_JOB_LIST,
+                        request->decision.has_peers ? deadline_within(request, PEER_LIST_USEC)
+                                                    : fence->deadline_usec,
+                        .labels = wants_labels(request), .trace = trace };
         return (TaskRequest){ WORKER_JOB_RESOLVE, fence->deadline_usec,
                 .target = request->decision.step == STEP_VERIFY ? fence->uuid : fence->target,
                 .labels = wants_labels(request), .trace = trace };
@@ -601,31 +605,29 @@ static int request_proceed(RequestContext *request) {
         return start_cached_status_query(request) || start_query(request) >= 0 ? 0 : fail_as_busy(request);
 }
 
-static int deny_ambiguous_node(RequestContext *request, const Reason *reason) {
-        COPY_STRING(request->fence.target, request->node.name);
-        request_record(request, AUDIT_DENIED, "deny", reason->text, "denied", NULL);
+static int translate_and_proceed(RequestContext *request, const QueryResult *list) {
+        Reason reason;
+
+        if (request_translate_node(request, list, &reason))
+                return request_proceed(request);
+        request_record(request, AUDIT_DENIED, "deny", reason.text, "denied", NULL);
         return request_reply_at(request, REPLY_DENIED, request->start_usec);
 }
 
-static void on_namesake_resolved(const QueryResult *result, void *userdata) {
+static void on_members_listed(const QueryResult *result, void *userdata) {
         RequestContext *request = userdata;
-        Reason reason;
 
         request->query = NULL;
-        int r = request_node_is_shared(request, result, &reason) ? deny_ambiguous_node(request, &reason)
-                                                                 : request_proceed(request);
-        if (r < 0)
+        if (translate_and_proceed(request, result) < 0)
                 request_reply(request, REPLY_FAILURE);
 }
 
-static int look_for_namesake(RequestContext *request) {
-        TaskRequest task = task_request_of(request);
+static int list_members(RequestContext *request) {
+        const TaskRequest task = { WORKER_JOB_LIST, deadline_within(request, MEMBER_LIST_USEC),
+                .labels = wants_labels(request), .trace = fence_request_trace(&request->fence) };
 
-        task.target = request->node.name;
-        task.deadline_usec = deadline_within(request, NAMESAKE_USEC);
         request_set_state(request, REQUEST_LOCATING);
-        return query_new(request->backends, &task, false, on_namesake_resolved, request, &request->query) >=
-                               0
+        return query_new(request->backends, &task, false, on_members_listed, request, &request->query) >= 0
                        ? 0
                        : fail_as_busy(request);
 }
@@ -634,7 +636,6 @@ static int request_start(RequestContext *request) {
         const Requester *requester = &request->fence.requester;
         const Policy *current_policy = request->dispatcher->rules.policy;
         Action action = (Action) request->fence.action;
-        bool may_be_shared = false;
         Reason reason = {};
 
         if (requester->unknown[0]) {
@@ -651,11 +652,11 @@ static int request_start(RequestContext *request) {
          * that it does not bury the audit records of real decisions. */
         if (action == ACTION_NULL)
                 return request_reply_at(request, REPLY_FAILURE, request->start_usec);
+        request->dispatcher->has_translated |= request->node.is_target;
         if (!request->node.is_target || !action_has_target(action))
                 return request_proceed(request);
-        if (!request_translate_node(request, &may_be_shared, &reason))
-                return deny_ambiguous_node(request, &reason);
-        return may_be_shared ? look_for_namesake(request) : request_proceed(request);
+        return request_node_needs_list(request) ? list_members(request)
+                                                : translate_and_proceed(request, NULL);
 }
 
 static int request_create(Dispatcher *dispatcher, Backends *backends, const FenceRequest *fence,
@@ -769,7 +770,6 @@ void dispatcher_done(Dispatcher *dispatcher) {
         operations_free(dispatcher->operations);
         backends_replace(&dispatcher->backends, NULL, 0);
         backends_replace(&dispatcher->local, NULL, 0);
-        policy_unref(dispatcher->wrong_node.policy);
         rules_done(&dispatcher->rules);
         fence_limit_free(dispatcher->fence_limit);
         audit_free(dispatcher->audit);

@@ -41,12 +41,14 @@ void reply_cache_add(
 const ReplyCacheEntry *reply_cache_find(
         const ReplyCache *cache, const FenceRequest *request, uint64_t now_usec);
 
-/* The last request that contradicted Nodes=. It counts until the policy is reloaded, or a request for that node agrees. */
+/* A request that contradicted Nodes=. It is kept until the next fence of its node. */
 typedef struct WrongNode {
-        Policy *policy; /* NULL: there is none */
-        char node[WIRE_TARGET_MAX + 1];
-        Reason reason;
+        char node[WIRE_TARGET_MAX + 1]; /* "": the entry is free */
+        Requester requester;
+        Lookup domain;
 } WrongNode;
+
+enum { WRONG_NODES_MAX = 16 };
 
 /* The state shared by all requests. */
 typedef struct Dispatcher {
@@ -59,7 +61,8 @@ typedef struct Dispatcher {
         OperationQueue *operations;
         FenceLimit *fence_limit;
         ReplyCache reply_cache;
-        WrongNode wrong_node;
+        WrongNode wrong_nodes[WRONG_NODES_MAX];
+        bool has_translated; /* a request has asked for the names of nodes */
         const char *completed_requests; /* for completed_request_find(); NULL: none */
         LIST_HEAD(, RequestContext) requests;
 } Dispatcher;

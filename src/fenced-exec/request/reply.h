@@ -41,6 +41,7 @@ struct RequestContext {
         Reply reply;
 
         WorkerEvent termination; /* result of terminating one instance */
+        bool has_compared_node; /* request_compare_node() */
         bool is_forwarded; /* by a peer */
         bool is_repeated; /* `termination` is from an earlier attempt of this request */
         bool allowed; /* authorized, so the reply may be cached */

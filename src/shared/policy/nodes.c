@@ -126,7 +126,7 @@ bool node_find_target(const NodeNames *names, const char *node, NodeTarget *ret,
                         SHOWN, node);
                 return false;
         }
-        *ret = (NodeTarget){ .may_be_shared = has_unknown_names && !streq(text, node) };
+        *ret = (NodeTarget){ .is_member = c.first, .needs_domains = has_unknown_names };
         COPY_STRING(ret->text, text);
         return true;
 }
@@ -147,14 +147,20 @@ bool node_is_domain(
         return false;
 }
 
-bool node_is_shared(const NodeNames *names, const char *node, const NodeTarget *target,
-        const PolicyDomain *domain, Reason *ret_reason) {
-        if (policy_word_matches(target->text, domain) ||
-                !find_entries(names, &names->policy->members, domain).first ||
-                !node_is_domain(names, node, domain, &(Reason){}))
-                return false;
+bool node_consider(const NodeNames *names, const char *node, const PolicyDomain *domain, NodeTarget *target,
+        Reason *ret_reason) {
+        const char *name = node_name_of(names, domain);
+
+        if (!name || strcasecmp(name, node) != 0 ||
+                !find_entries(names, &names->policy->members, domain).first)
+                return true;
+        if (!target->is_member)
+                COPY_STRING(target->text, domain->name);
+        target->is_member = true;
+        if (policy_word_matches(target->text, domain))
+                return true;
         set_ambiguous(ret_reason, node, target->text, domain->name);
-        return true;
+        return false;
 }
 
 bool node_contradicts(
@@ -170,4 +176,80 @@ bool node_contradicts(
                         return true;
                 }
         return false;
+}
+
+/* --- all nodes --- */
+
+static uint32_t find_root(uint32_t *parents, uint32_t group) {
+        while (parents[group] != group)
+                group = parents[group] = parents[parents[group]];
+        return group;
+}
+
+static void join_groups(const PolicyTable *t, uint32_t *parents) {
+        for (size_t i = 1; i < t->n; i++)
+                if (t->entries[i].again)
+                        parents[find_root(parents, t->entries[i].group)] =
+                                find_root(parents, t->entries[i - 1].group);
+}
+
+typedef struct NamedMember {
+        uint32_t root; /* of its groups */
+        const char *node;
+        const PolicyDomain *domain;
+} NamedMember;
+
+static int compare_members(const void *a, const void *b) {
+        const NamedMember *x = a, *y = b;
+        int r = x->root != y->root ? (x->root > y->root ? 1 : -1) : strcasecmp(x->node, y->node);
+
+        return r != 0 ? r : strcmp(x->domain->name, y->domain->name);
+}
+
+static void note_group(const PolicyEntry *e, void *userdata) {
+        *(uint32_t *) userdata = e->group;
+}
+
+int nodes_find_ambiguous(
+        const Policy *policy, const PolicyDomain *domains, size_t n, AmbiguousNode found, void *userdata) {
+        _cleanup_free_ uint32_t *parents = calloc(policy->n_groups + 1, sizeof(*parents));
+        _cleanup_free_ NodeNames *names = calloc(policy->n_groups + 1, sizeof(*names));
+        _cleanup_free_ NamedMember *members = calloc(n + 1, sizeof(*members));
+        size_t n_members = 0;
+        Reason reason;
+
+        if (!parents || !names || !members)
+                return -ENOMEM;
+        for (uint32_t group = 0; group < policy->n_groups; group++)
+                parents[group] = group;
+        join_groups(&policy->members, parents);
+        join_groups(&policy->sources, parents);
+        for (uint32_t group = 0; group < policy->n_groups; group++) {
+                NodeNames *joined = &names[find_root(parents, group)];
+
+                joined->policy = policy;
+                joined->groups.bits[group / 64] |= UINT64_C(1) << group % 64;
+        }
+        for (const PolicyDomain *d = domains; d < domains + n; d++) {
+                uint32_t group = UINT32_MAX;
+
+                policy_table_visit(&policy->members, d, note_group, &group);
+                if (group == UINT32_MAX)
+                        continue;
+                uint32_t root = find_root(parents, group);
+                const Assignment a = assignment_of(&names[root], d);
+                const char *node = a.first ? a.first->node : d->name;
+                if (node_is_domain(&names[root], node, d, &reason))
+                        members[n_members++] = (NamedMember){ root, node, d };
+                else
+                        found(node, &reason, userdata);
+        }
+        qsort(members, n_members, sizeof(*members), compare_members);
+        for (const NamedMember *m = members + 1; m < members + n_members; m++)
+                if (m->root == m[-1].root && strcasecmp(m->node, m[-1].node) == 0 &&
+                        !streq(m->domain->name, m[-1].domain->name)) {
+                        set_ambiguous(&reason, m->node, m[-1].domain->name, m->domain->name);
+                        found(m->node, &reason, userdata);
+                }
+        return 0;
 }

@@ -22,8 +22,8 @@ const char *node_name_of(const NodeNames *names, const PolicyDomain *domain);
 
 typedef struct NodeTarget {
         char text[WIRE_TARGET_MAX + 1]; /* to look up */
-        /* A member that is listed by UUID or label may have the node's name. Look that up too, for node_is_shared(). */
-        bool may_be_shared;
+        bool is_member; /* otherwise `text` is the node's name, for want of a member that is known to be that node */
+        bool needs_domains; /* some members are listed by UUID or label, so call node_consider() for all known domains */
 } NodeTarget;
 
 /* Finds the domain to look up. node_is_domain() must accept what is found. Returns false, with a reason, if the name is
@@ -34,10 +34,16 @@ bool node_find_target(const NodeNames *names, const char *node, NodeTarget *ret,
 bool node_is_domain(
         const NodeNames *names, const char *node, const PolicyDomain *domain, Reason *ret_reason);
 
-/* True, with a reason, if this domain is a member that is that node too, besides the target. */
-bool node_is_shared(const NodeNames *names, const char *node, const NodeTarget *target,
-        const PolicyDomain *domain, Reason *ret_reason);
+/* If the domain is a member and that node, it becomes the target. Returns false, with a reason, if another one is already. */
+bool node_consider(const NodeNames *names, const char *node, const PolicyDomain *domain, NodeTarget *target,
+        Reason *ret_reason);
 
 /* True, with a reason, if Nodes= gives the domain another node, or the node to another domain. */
 bool node_contradicts(
         const NodeNames *names, const char *node, const PolicyDomain *domain, Reason *ret_reason);
+
+/* Finds the members that a request could not name. Groups with a common source or member count as one. A domain may be given
+ * several times. Returns 0 or -ENOMEM. */
+typedef void (*AmbiguousNode)(const char *node, const Reason *reason, void *userdata);
+int nodes_find_ambiguous(
+        const Policy *policy, const PolicyDomain *domains, size_t n, AmbiguousNode found, void *userdata);

@@ -17,7 +17,7 @@ Test(announcement, a_result_is_for_its_owner_and_expires_but_a_running_request_d
         cr_expect_eq(announcement_poll(a), REPLY_UNKNOWN_REQUEST);
         announcement_start(a, NULL);
         cr_expect_eq(announcement_poll(announcement_find(&all, "pid:1", first.seqno, later)), REPLY_PENDING);
-        announcement_answer(a, REPLY_OFF, "", later);
+        announcement_answer(a, REPLY_OFF, "", later + ANNOUNCEMENT_USEC);
         cr_expect_eq(announcement_poll(announcement_find(&all, "pid:1", first.seqno, later + 1)), REPLY_OFF);
         cr_expect_null(announcement_find(&all, "pid:1", first.seqno, later + ANNOUNCEMENT_USEC));
         announcements_done(&all);
@@ -29,7 +29,7 @@ Test(announcement, a_repeated_announcement_does_not_prolong_a_result) {
         announcement_add(&all, "pid:1", &first, 0);
         Announcement *a = announcement_find(&all, "pid:1", first.seqno, 0);
         announcement_start(a, NULL);
-        announcement_answer(a, REPLY_OFF, "", 0);
+        announcement_answer(a, REPLY_OFF, "", ANNOUNCEMENT_USEC);
         announcement_add(&all, "pid:1", &first, ANNOUNCEMENT_USEC - 1);
         cr_expect_eq(announcement_poll(announcement_find(&all, "pid:1", first.seqno, ANNOUNCEMENT_USEC)),
                 REPLY_UNKNOWN_REQUEST);
@@ -47,5 +47,21 @@ Test(announcement, one_guest_cannot_crowd_out_another) {
         cr_expect_null(announcement_find(&all, "pid:1", e.seqno, 0));
         announcement_add(&all, "pid:2", &e, 0);
         cr_expect_not_null(announcement_find(&all, "pid:2", e.seqno, 0));
+        announcements_done(&all);
+}
+
+Test(announcement, old_results_make_room) {
+        Announcements all = {};
+        Extension e = first;
+
+        for (unsigned i = 0; i < 2 * ANNOUNCEMENTS_PER_OWNER; i++) {
+                memcpy(e.seqno, &i, sizeof(e.seqno));
+                announcement_add(&all, "pid:1", &e, 0);
+                Announcement *a = announcement_find(&all, "pid:1", e.seqno, 0);
+                cr_assert_not_null(a);
+                announcement_start(a, NULL);
+                announcement_answer(a, REPLY_SUCCESS, "", ANNOUNCEMENT_REBOOT_USEC);
+        }
+        cr_expect_null(announcement_find(&all, "pid:1", first.seqno, 0));
         announcements_done(&all);
 }

@@ -28,13 +28,16 @@ static const char *translate(const NodeNames *names, const char *node, Reason *w
         if (!node_find_target(names, node, &target, why))
                 return why->text;
         for (const PolicyDomain *d = domains; d < domains + ELEMENTSOF(domains); d++)
-                if (target.may_be_shared && streq(d->name, node) &&
-                        node_is_shared(names, node, &target, d, why))
+                if (target.needs_domains && !node_consider(names, node, d, &target, why))
                         return why->text;
         for (const PolicyDomain *d = domains; d < domains + ELEMENTSOF(domains); d++)
                 if (policy_word_matches(target.text, d))
                         return node_is_domain(names, node, d, why) ? d->name : why->text;
         return "no domain";
+}
+
+static void count_node(const char *node, const Reason *reason, void *userdata) {
+        ++*(unsigned *) userdata;
 }
 
 Test(nodes, a_name_stands_for_one_domain_or_is_refused) {
@@ -52,6 +55,8 @@ Test(nodes, a_name_stands_for_one_domain_or_is_refused) {
                 { "Members=" UUID1 "\nNodes=" UUID1 "=n1", "n1", "a" },
                 { "Members=" UUID1 "\nNodes=" UUID1 "=n1", "a", "the domain a is the node n1, not a" },
                 { "Members=" UUID1 " metadata:web", "b", "b" },
+                { "Members=" UUID1 " metadata:web", "B", "b" },
+                { "Members=a " UUID2 "\nNodes=a=B", "B", "a and b are both the node B;" },
                 { "Members=a b\nNodes=a=n1 b=N1", "n1", "a and b are both the node n1;" },
                 { "Members=a b\nNodes=a=b", "b", "a and b are both the node b;" },
                 { "Members=a " UUID2 "\nNodes=a=b", "b", "a and b are both the node b;" },
@@ -69,6 +74,11 @@ Test(nodes, a_name_stands_for_one_domain_or_is_refused) {
                 const NodeNames names = node_names_for(p, &guest);
                 Reason why;
                 const char *got = translate(&names, table[i].node, &why);
+                unsigned n_ambiguous = 0;
+
+                cr_assert_eq(
+                        nodes_find_ambiguous(p, domains, ELEMENTSOF(domains), count_node, &n_ambiguous), 0);
+                cr_expect_eq(n_ambiguous, strstr(table[i].wanted, "both") ? 1 : 0, "%zu", i);
 
                 cr_expect(strlen(table[i].wanted) == 1 ? streq(got, table[i].wanted)
                                                        : starts_with(got, table[i].wanted),
