@@ -77,6 +77,7 @@ ctl_sources = files(
         'util/group-file.c',
         'util/host-map.c',
         'util/host-probe.c',
+        'util/interrupts.c',
         'util/host-settings.c',
         'util/install-file.c',
         'util/options.c',

@@ -171,6 +171,13 @@ static bool is_named_in_group(const SiteFiles *files, const SiteFile *key) {
         return false;
 }
 
+bool site_files_lack_key_of(const SiteFiles *own, const SiteFiles *other) {
+        FOR_EACH_FILE(key, other, FILE_KEY)
+        if (!find_file(own, key->path) && is_named_in_group(own, key))
+                return true;
+        return false;
+}
+
 /* The parser reads only files, so they go to a temporary directory. NULL if the settings are invalid. */
 static json_object *settings_digests(const SiteFiles *files, const SiteFiles *more) {
         _cleanup_(settings_freep) Settings *settings = NULL;

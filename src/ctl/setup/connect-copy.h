@@ -61,3 +61,6 @@ char *copy_plan_describe(const CopyPlan *p);
 
 /* Writes them there. Returns like site_run(). */
 char *copy_plan_apply(const CopyPlan *p, SiteHost *h);
+
+/* True if a group of `own` names a key that only `other` has. */
+bool site_files_lack_key_of(const SiteFiles *own, const SiteFiles *other);

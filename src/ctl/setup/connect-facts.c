@@ -42,7 +42,7 @@ static const char facts_script[] =
         "if [ -e $key ]; then printf key=; base64 -w 0 $key || exit; echo; fi\n"
         "for unit in corosync pacemaker " CLUSTER_UNIT " " LISTENER_UNITS "; do\n"
         "  succeeds systemctl is-active $unit && echo active=$unit\n"
-        "  [ \"$(systemctl is-enabled $unit 2>/dev/null)\" = enabled ] && echo enabled=$unit\n"
+        "  case $(systemctl is-enabled $unit 2>/dev/null) in enabled) echo enabled=$unit ;; masked*) echo masked=$unit ;; esac\n"
         "done\n"
         "if succeeds systemctl is-active corosync; then\n"
         "  " SBINDIR
@@ -61,7 +61,7 @@ static const char facts_script[] =
         "errors=$(" SBINDIR "/fence-virtctl check 2>&1) || echo \"$errors\" | sed 's/^/invalid=/'\n";
 
 static const char state_script[] =
-        "echo; systemctl -q is-active corosync && timeout 10 corosync-cmapctl nodelist.node. runtime.members. 2>/dev/null | awk '\n"
+        "echo; systemctl -q is-active corosync && timeout -s KILL 10 corosync-cmapctl nodelist.node. runtime.members. 2>/dev/null | awk '\n"
         "  { split($1, key, /[.]/) }\n"
         "  key[4] == \"name\" { name = $4 }\n"
         "  key[4] == \"nodeid\" { id = $4; print \"loaded=\" id; if (name) print \"loaded-name:\" id \"=\" name; name = \"\" }\n"

@@ -55,6 +55,15 @@ static char *check_unnamed_hosts(Connect *c, size_t source) {
         return why;
 }
 
+/* A host that was removed has kept its groups, but not their keys. */
+static bool has_whole_groups(const ConnectPlan *p, const AllFiles *all, size_t host) {
+        for (size_t i = 0; i < p->n; i++)
+                if (host_stays(&p->hosts[i]) &&
+                        site_files_lack_key_of(&all->of_host[host], &all->of_host[i]))
+                        return false;
+        return site_files_have_kind(&all->of_host[host], FILE_GROUP);
+}
+
 /* The sources are the established hosts; without any, those that have groups. */
 static char *plan_copies(Connect *c, const AllFiles *all) {
         ConnectPlan *p = &c->plan;
@@ -64,8 +73,7 @@ static char *plan_copies(Connect *c, const AllFiles *all) {
         for (size_t i = 0; i < p->n; i++) {
                 c->gives_files[i] = has_established(p)
                                             ? p->hosts[i].is_established
-                                            : host_stays(&p->hosts[i]) &&
-                                                      site_files_have_kind(&all->of_host[i], FILE_GROUP);
+                                            : host_stays(&p->hosts[i]) && has_whole_groups(p, all, i);
                 if (c->gives_files[i])
                         sources[n++] = all->of_host[i];
                 else

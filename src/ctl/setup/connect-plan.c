@@ -24,6 +24,10 @@ static char *check_host(const ConnectPlan *p, const ConnectHost *h) {
                 return text_format(
                         "%s has no corosync, and neither apt-get nor dnf can install it. Install it there.",
                         h->name);
+        for (const char *const *unit = (const char *const[]){ "corosync", CLUSTER_UNIT, NULL }; *unit;
+                unit++)
+                if (facts_have(h->facts, "masked", *unit))
+                        return text_format("%s is masked on %s. Unmask it there.", *unit, h->name);
         if (backend)
                 return text_format(
                         "%s is set up for another backend, by %s. To use corosync instead, remove that there.",

@@ -61,9 +61,9 @@ static char *way_back(const ConnectPlan *p) {
         }
         if (!changed && !added && !removes)
                 return NULL;
-        return text_format("To go back, %s%s%srun: %s%s%s",
-                changed ? "restore the former hostname and address of " : "", changed ?: "",
-                changed ? ", and " : "", command, added ? " " : "", added ?: "");
+        return text_format("To go back, %s%s%srun: %s%s%s", changed ? "give " : "", changed ?: "",
+                changed ? " its former hostname and address, and " : "", command, added ? " " : "",
+                added ?: "");
 }
 
 static const char *effect_of(const ConnectPlan *p, ConnectStep failed) {
@@ -71,13 +71,22 @@ static const char *effect_of(const ConnectPlan *p, ConnectStep failed) {
                 return "The steps so far have not affected fencing.";
         if (is_first(p))
                 return "Until the hosts are connected, members may not start, and stopped ones cannot be confirmed as off.";
-        return "Until the change is completed or undone, stopped members may not be confirmed as off.";
+        return "Until the change is completed or undone, stopped members may not be confirmed as off, and a guest that is rebooted may stay off.";
+}
+
+static const char *losses_of(const ConnectPlan *p, ConnectStep failed) {
+        static const ConnectStep deleting[] = { STEP_SEPARATE, STEP_REMOVE_DEVICES, STEP_DELETE_SECRETS };
+
+        for (size_t i = 0; !is_first(p) && i < ELEMENTSOF(deleting); i++)
+                if (failed >= deleting[i] && connect_plan_needs(p, deleting[i]))
+                        return " Power devices and keys may have been deleted. If you go back, enter the devices again, and follow the cures of fence-virtctl.";
+        return "";
 }
 
 char *connect_plan_recovery(const ConnectPlan *p, ConnectStep failed) {
         _cleanup_free_ char *command = connect_plan_command(p),
                             *back = is_first(p) ? way_back_to_single_hosts(p, failed) : way_back(p);
 
-        return text_format("%s\nTo go on, correct that, and run: %s%s%s", effect_of(p, failed), command,
-                back ? "\n" : "", back ?: "");
+        return text_format("%s%s\nTo go on, correct that, and run: %s%s%s", effect_of(p, failed),
+                losses_of(p, failed), command, back ? "\n" : "", back ?: "");
 }

@@ -8,6 +8,7 @@
 #include "setup/connect-recovery.h"
 #include "setup/corosync-edit.h"
 #include "setup/key-files.h"
+#include "util/interrupts.h"
 #include "util/waiting.h"
 
 #include <poll.h>
@@ -212,7 +213,7 @@ static char *await_step(Connect *c, size_t i, ConnectStep step, uint64_t deadlin
         for (;;) {
                 char *why = find_obstacle(c, i, step);
 
-                if (!why || now_monotonic() >= deadline_usec)
+                if (!why || now_monotonic() >= deadline_usec || interrupt_is_pending())
                         return why;
                 free(why);
                 (void) poll(NULL, 0, POLL_MSEC);
@@ -246,9 +247,24 @@ static int take_step_everywhere(Connect *c, ConnectStep step) {
         return EXIT_SUCCESS;
 }
 
+/* Hosts with different node lists may not reach each other, so these steps end together. */
+static bool may_stop_before(ConnectStep step) {
+        return step <= STEP_WRITE_CONF || step > STEP_START;
+}
+
 int connect_take_steps(Connect *c) {
-        for (ConnectStep step = 0; step < _STEP_MAX; step++)
-                if (connect_plan_needs(&c->plan, step) && take_step_everywhere(c, step) != EXIT_SUCCESS)
+        for (ConnectStep step = 0; step < _STEP_MAX; step++) {
+                if (!connect_plan_needs(&c->plan, step))
+                        continue;
+                if (step >= STEP_LEAVE && !c->site.dry_run)
+                        (void) interrupts_block(&(sigset_t){});
+                if (may_stop_before(step) && interrupt_is_pending()) {
+                        _cleanup_free_ char *recovery = connect_plan_recovery(&c->plan, step);
+
+                        return site_fail(&c->site, NULL, "Interrupted.\n%s", recovery);
+                }
+                if (take_step_everywhere(c, step) != EXIT_SUCCESS)
                         return EXIT_FAILURE;
+        }
         return EXIT_SUCCESS;
 }

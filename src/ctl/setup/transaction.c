@@ -5,14 +5,13 @@
 #include "util/command.h"
 #include "util/group-file.h"
 #include "util/install-file.h"
+#include "util/interrupts.h"
 #include "util/waiting.h"
 
 #include <fcntl.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <sys/file.h>
-
-static const int interrupts[] = { SIGHUP, SIGINT, SIGTERM };
 
 Role role_of_process(void) {
         const char *role = getenv(ROLE_VARIABLE);
@@ -53,21 +52,11 @@ int transaction_begin(Transaction *t) {
 }
 
 int transaction_step(Transaction *t) {
-        sigset_t set;
-
         if (t->dry_run)
                 return 0;
-        sigemptyset(&set);
-        if (!t->blocks_signals) {
-                for (size_t i = 0; i < ELEMENTSOF(interrupts); i++)
-                        sigaddset(&set, interrupts[i]);
-                t->blocks_signals = sigprocmask(SIG_BLOCK, &set, &t->signals_before) == 0;
-        }
-        (void) sigpending(&set);
-        for (size_t i = 0; i < ELEMENTSOF(interrupts); i++)
-                if (sigismember(&set, interrupts[i]) > 0)
-                        return transaction_fail(t, "Interrupted");
-        return 1;
+        if (!t->blocks_signals)
+                t->blocks_signals = interrupts_block(&t->signals_before);
+        return interrupt_is_pending() ? transaction_fail(t, "Interrupted") : 1;
 }
 
 void transaction_on_undo(Transaction *t, Undo undo) {
