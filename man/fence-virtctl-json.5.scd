@@ -284,7 +284,10 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	this host is cut off from all others; _connect --remove_ has removed it
 
 *corosync-stopped*, *corosync-not-enabled*, *socket-not-enabled*
-	corosync is off now, as in maintenance; it or a transport will be off after a reboot
+	corosync is off now, as in maintenance, or hangs; it or a transport will be off after a reboot
+
+*own-address-missing*
+	this host lacks its address in corosync.conf
 
 *corosync-not-loaded*
 	its configuration or key has changed since it read them

@@ -12,7 +12,7 @@ typedef enum Place {
 } Place;
 
 #define OWN_TRANSPORT \
-        "corosync-stopped host-isolated/carrier host-isolated/carrier-of-pair peers-not-connected"
+        "corosync-stopped host-isolated/carrier host-isolated/carrier-of-pair host-isolated/corosync own-address-missing peers-not-connected"
 
 /* An ID stands for all its variants. The first row that applies wins, and within it the first problem. Of two problems with one ID on
  * one host, only the later can be the effect. */

@@ -63,16 +63,19 @@ void health_check_isolation(Health *h) {
                 problem_add(&h->problems, "host-isolated", h->host, "count", DECIMAL(h->n_hosts - 1));
 }
 
+static Problem *find_by_key(const Health *h, const char *key, const char *subject) {
+        for (size_t i = 0; i < h->problems.n; i++)
+                if (streq(h->problems.list[i]->key, key) && streq(h->problems.list[i]->subject, subject))
+                        return h->problems.list[i];
+        return NULL;
+}
+
 /* The problem of a host that is not in corosync's membership, or not at the broker; else NULL. */
 static Problem *find_unexplained(const Health *h, const HealthHost *host) {
         if (!health_host_is_lost(host) || streq(host->silence, "wrong-key") ||
                 streq(host->silence, "own-transport"))
                 return NULL;
-        for (size_t i = 0; i < h->problems.n; i++)
-                if (streq(h->problems.list[i]->key, "peer-unreachable") &&
-                        streq(h->problems.list[i]->subject, host->name))
-                        return h->problems.list[i];
-        return NULL;
+        return find_by_key(h, "peer-unreachable", host->name);
 }
 
 /* Listens to the corosync of the lost hosts. The port is 0 if that is impossible. */
@@ -137,6 +140,9 @@ static void explain(
         _cleanup_free_ char *evidence = streq(host->silence, "answers") ? text_format("it answers the probe")
                                         : host->n_devices == 0          ? host_probe(&probe, deadline_usec)
                                                                         : NULL;
+        Problem *isolation = find_by_key(h, "host-isolated", h->host);
+        if (evidence && isolation && streq(h->backend, "cluster"))
+                problem_amend(isolation, "host-isolated/corosync", "peer", host->name);
         if (evidence)
                 problem_amend(p,
                         index < test->n ? "peer-unreachable/no-corosync" : "peer-unreachable/running",

@@ -4,13 +4,16 @@
 
 #include "health/own-state.h"
 #include "basic/file-io.h"
+#include "basic/ip-address.h"
 #include "conf/corosync-conf.h"
 #include "gate/gate.h"
 #include "health/bus.h"
 #include "health/lost-hosts.h"
 #include "journal/corosync-log.h"
+#include "util/command.h"
 
 #include <sys/stat.h>
+#include <sys/wait.h>
 
 /* Returns whether the file may need a reload. */
 static bool check_loaded(Health *h, const char *path, uint64_t started_usec) {
@@ -69,6 +72,42 @@ static void check_corosync(Health *h) {
         }
 }
 
+static void check_own_address(Health *h) {
+        Nodes nodes = {};
+        Address address;
+
+        (void) nodes_read(COROSYNC_CONF, &nodes, NULL, &(ConfError){});
+        const Node *own = nodes_get(&nodes, nodes_find(&nodes, h->host));
+        if (own && !own->addresses[1][0] && address_parse(own->addresses[0], &address) &&
+                address_find_route(&address, &(Route){}) != -ELOOP)
+                problem_add(&h->problems, "own-address-missing", h->host, "address", own->addresses[0]);
+}
+
+static bool corosync_hangs(void) {
+        enum { TIMED_OUT = 124 };
+        _cleanup_free_ char *output = NULL;
+        int status = command_capture(
+                COMMAND("timeout", "2", "corosync-cmapctl", "-g", "totem.cluster_name"), &output);
+
+        return status >= 0 && WIFEXITED(status) && WEXITSTATUS(status) == TIMED_OUT;
+}
+
+/* If no other host answers, the cause may be here. */
+static void check_own_transport(Health *h) {
+        if (h->n_hosts < 2 || health_count_unresponsive(h) < h->n_hosts - 1)
+                return;
+        const UnitState relay = health_unit_state(h, "fence-virt-cluster.socket");
+        size_t n_before = h->problems.n;
+        if (relay.enabled && relay.inactive)
+                problem_add(&h->problems, "peers-not-connected/stopped", "fence-virt-cluster.socket");
+        else if (corosync_hangs())
+                problem_add(&h->problems, "corosync-stopped/hung", COROSYNC_UNIT, "host", h->host);
+        else
+                check_own_address(h);
+        if (h->problems.n == n_before)
+                health_check_isolation(h);
+}
+
 /* By "connect --remove", and it has joined no cluster since. */
 static bool host_was_removed(void) {
         return access(COROSYNC_CONF_REMOVED, F_OK) == 0 && !path_may_exist(COROSYNC_CONF);
@@ -80,7 +119,7 @@ void health_add_own_state(Health *h) {
         else if (streq(h->backend, "cluster")) {
                 check_corosync(h);
                 if (!problems_find(&h->problems, "corosync-stopped", NULL))
-                        health_check_isolation(h);
+                        check_own_transport(h);
         }
 
         for (const Transport *t = health_transports; t < health_transports + HEALTH_TRANSPORTS_MAX; t++) {
