@@ -90,8 +90,9 @@ host has another supply, and the PDU is disabled.
 - That host shows no sign of life. It is not connected, is no member of corosync, does not answer the probe, and is heard by no
   third host. It does not answer ARP or neighbor discovery from the MAC address that it had, or ICMP echo if it is behind a router.
 - This host's gate is open, and its relay is connected. Among three or more hosts, it is connected to a majority.
-- Pacemaker does not fence that host: it was stopped on one of the two before the loss, it is in maintenance mode, fencing is
-  disabled, or it has no enabled device or watchdog for that host. A device that is enabled counts even if it fails. This host
+- Pacemaker does not fence that host: it was stopped there or on all other hosts, it manages no resource, fencing is disabled, or
+  it has no enabled device or watchdog for that host. A device that is enabled counts even if it fails. Pacemaker is read once a
+  minute; if it is stopped here less than that before the loss, or during it, it still counts, since it may yet act. This host
   can know all that only with corosync. Over AMQP, do not give *--may-power-off* to a host that Pacemaker fences.
 - Neither host has powered the other off in the last ten minutes, and that host has connected since its last power-off.
 - That host has been silent for _KdumpSec=_ (*fence-virt.conf*(5)), and for at least five seconds.

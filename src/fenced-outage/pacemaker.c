@@ -15,6 +15,13 @@ enum { OUTPUT_MAX = 16 * 1024 * 1024 };
 
 const char pacemaker_fencing_is_disabled[] = "fencing is disabled in Pacemaker (stonith-enabled=false)";
 
+/* Pacemaker then fences no node. */
+static bool manages_nothing(xmlNodePtr status) {
+        return xml_first(status, "summary/cluster_options[@maintenance-mode='true']", "") ||
+               (xml_first(status, "resources//resource[@managed='false']", "") &&
+                       !xml_first(status, "resources//*[@managed='true']", ""));
+}
+
 static const char *why_unusable(xmlNodePtr status, const FenceDevices *devices) {
         if (!xml_first(status, "summary", "") || !xml_first(devices->configuration, "resources", ""))
                 return "Pacemaker is not responding";
@@ -90,9 +97,8 @@ size_t pacemaker_parse(const PacemakerOutput *output, const OutageQuery *site, i
                 if (f->last_sec < now_sec)
                         f->ago_usec = (uint64_t) (now_sec - f->last_sec) * USEC_PER_SEC;
                 s->needs_sbd = power_agents_check(&devices, xml_get(node, "name"), f->rejection);
-                /* It leaves a node alone on which it was stopped, and all nodes in maintenance mode. */
-                bool is_left_alone =
-                        f->off || xml_first(status, "summary/cluster_options[@maintenance-mode='true']", "");
+                /* It leaves a node alone on which it was stopped. */
+                bool is_left_alone = f->off || manages_nothing(status);
                 s->has_method = (f->pending || !is_left_alone) &&
                                 power_agents_may_fence(&devices, xml_get(node, "name"));
         }

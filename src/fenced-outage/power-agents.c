@@ -292,12 +292,14 @@ bool power_agents_check(const FenceDevices *d, const char *node, char ret[static
         return needs_sbd;
 }
 
-/* As "pcs stonith disable" writes it. */
+/* Pacemaker ignores the case of the value. */
+#define ROLE_IS(relation) \
+        "nvpair[@name='target-role' and translate(@value, 'STOPED', 'stoped')" relation "'stopped']"
+
+/* The role may be that of a group or clone. With any other value on the way, the device counts as enabled. */
 static bool is_disabled(xmlNodePtr primitive) {
-        return xml_first(primitive,
-                       "meta_attributes[not(rule)]/nvpair[@name='target-role' and @value='Stopped']", "") &&
-               !xml_first(
-                       primitive, "meta_attributes/nvpair[@name='target-role' and @value!='Stopped']", "");
+        return xml_first(primitive, "ancestor-or-self::*/meta_attributes[not(rule)]/" ROLE_IS("="), "") &&
+               !xml_first(primitive, "ancestor-or-self::*/meta_attributes/" ROLE_IS("!="), "");
 }
 
 /* All devices of a level must succeed. */

@@ -67,12 +67,16 @@ Test(pacemaker, has_no_method_for_a_node_that_it_leaves_alone) {
         static const struct {
                 const char *options, *state, *events;
                 bool has_method;
+                const char *resources;
         } rows[] = {
                 { "", "online='true' unclean='false'", "", true },
                 { "", "online='false' unclean='true'", "", true },
                 { "", "online='false' unclean='false'", "", false },
                 { "", "online='false' unclean='false'", EVENT("off", "status='pending'"), true },
                 { "maintenance-mode='true'", "online='false' unclean='true'", "", false },
+                { "", "online='true' unclean='false'", "", false, "<resource managed='false'/>" },
+                { "", "online='true' unclean='false'", "", true,
+                        "<resource managed='false'/><resource managed='true'/>" },
         };
         const char *
                 cib = "<configuration><resources><primitive id='p' class='stonith' type='fence_ipmilan'/></resources></configuration>",
@@ -84,8 +88,8 @@ Test(pacemaker, has_no_method_for_a_node_that_it_leaves_alone) {
                 (void) snprintf(xml, sizeof(xml),
                         "<pacemaker-result><summary>" QUORUM
                         "<cluster_options %s/></summary><nodes><node name='kvm3' id='3' type='member' %s/></nodes>"
-                        "<fence_history>%s</fence_history></pacemaker-result>",
-                        rows[i].options, rows[i].state, rows[i].events);
+                        "<resources>%s</resources><fence_history>%s</fence_history></pacemaker-result>",
+                        rows[i].options, rows[i].state, rows[i].resources ?: "", rows[i].events);
                 cr_assert_eq(pacemaker_parse(&(PacemakerOutput){ xml, cib, REGISTERED("0") },
                                      &(OutageQuery){}, 0, &status, 1, &why),
                         1);

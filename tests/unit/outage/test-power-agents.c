@@ -154,6 +154,7 @@ Test(power_agents, pacemaker_may_fence_a_node_unless_it_certainly_has_no_way) {
                 { false, "" },
                 { false, DEVICE("guests", "fence_virt", OPTION("pcmk_host_list", "node1")) },
                 { false, DISABLED("Stopped") },
+                { false, DISABLED("stopped") },
                 { true, DISABLED("Started") },
                 { false, DISABLED("Stopped"), LEVEL("target='kvm2'", "1", "x") },
                 { true, DISABLED("Started"), LEVEL("target='kvm2'", "1", "x") },

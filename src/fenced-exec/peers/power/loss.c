@@ -243,6 +243,17 @@ static bool is_covered(const char *uuid, void *userdata) {
         return peer_down_covers(userdata, uuid);
 }
 
+/* Pacemaker may be stopped on this host only. */
+static bool is_fenced_by_other_pacemaker(const Peer *p) {
+        for (size_t i = 0; p->pacemaker_method == OUTAGE_METHOD_UNKNOWN && i < p->hosts->n; i++) {
+                const HostState *other = peer_state(p->hosts->peers[i]);
+
+                if (other->connected && power_view_flags(&other->power.view, peer_node(p)) & VIEW_PACEMAKER)
+                        return true;
+        }
+        return false;
+}
+
 PowerConditions peer_power_conditions(const Peer *p) {
         const Hosts *hosts = p->hosts;
         const Settings *settings = hosts->dispatcher->rules.settings;
@@ -251,7 +262,8 @@ PowerConditions peer_power_conditions(const Peer *p) {
         return (PowerConditions){
                 .transport_is_up = hosts->link && peer_link_is_up(hosts->link) && knows_membership,
                 .lacks_quorum = hosts->paths->outage && !hosts->states.quorate,
-                .pacemaker_fences = p->control->had_method || p->fencing_pending,
+                .pacemaker_fences =
+                        p->control->had_method || p->fencing_pending || is_fenced_by_other_pacemaker(p),
                 .own_turn_usec = p->control->turn_usec,
                 .peer_turn_usec = p->declaration.declaration.turn_usec,
                 .isolation_usec = settings->isolation_usec,

@@ -13,9 +13,13 @@ static PowerView make_view(const Hosts *hosts, uint64_t now_usec) {
         PowerView view;
 
         power_make_view(&hosts->states, now_usec, &view);
-        for (size_t i = 0; i < hosts->n; i++)
-                view.hosts[peer_state(hosts->peers[i]) - hosts->states.peers].flags |=
-                        peer_own_abilities(hosts->peers[i]) | common;
+        for (size_t i = 0; i < hosts->n; i++) {
+                const Peer *p = hosts->peers[i];
+
+                view.hosts[peer_state(p) - hosts->states.peers].flags |=
+                        peer_own_abilities(p) | common |
+                        (p->pacemaker_method == OUTAGE_METHOD_ANY ? VIEW_PACEMAKER : 0);
+        }
         return view;
 }
 

@@ -53,6 +53,7 @@ typedef enum PowerViewFlags {
         VIEW_ECHOES = 1 << 5, /* its probe of that host has the result PROBE_ECHOED */
         VIEW_HAS_BROKER =
                 1 << 6, /* for the status only, and the same for each host: the broker runs on the sender */
+        VIEW_PACEMAKER = 1 << 7, /* the sender's Pacemaker fences that host */
 } PowerViewFlags;
 
 /* What a host tells its peers about each of them, in every PING and PONG. */
