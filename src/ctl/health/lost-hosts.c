@@ -84,6 +84,7 @@ static PortTest listen_to_corosync(const Health *h, const HealthHost *ret_hosts[
         Nodes nodes = {};
 
         if (!streq(h->backend, "cluster") || problems_find(&h->problems, "corosync-stopped", NULL) ||
+                problems_find(&h->problems, "own-address-missing", NULL) ||
                 nodes_read(COROSYNC_CONF, &nodes, NULL, &(ConfError){}) < 0)
                 return test;
         for (const Node *node = nodes.list; node < nodes.list + nodes.n; node++)
@@ -122,6 +123,14 @@ static void add_firewall_problem(Health *h, const Address *peer, const char *nam
                 "zone", zone, "ufw", has_ufw ? "ufw" : NULL, "iptables", zone || has_ufw ? NULL : iptables);
 }
 
+/* The host has given a sign of life, so this one is not cut off. */
+static void narrow_isolation(Health *h, const HealthHost *host) {
+        Problem *isolation = find_by_key(h, "host-isolated", h->host);
+
+        if (isolation && streq(h->backend, "cluster"))
+                problem_amend(isolation, "host-isolated/corosync", "peer", host->name);
+}
+
 static void explain(
         Health *h, const HealthHost *host, const PortTest *test, size_t index, uint64_t deadline_usec) {
         const HostProbe probe = probe_for(h, host->name);
@@ -130,6 +139,8 @@ static void explain(
 
         if (arrival == ARRIVAL_DROPPED && !problems_find(&h->problems, "firewall-blocks", NULL))
                 add_firewall_problem(h, &test->peers[index], host->name, test->port);
+        if (arrival == ARRIVAL_PASSED)
+                narrow_isolation(h, host);
         if (arrival != ARRIVAL_NONE) {
                 problem_amend(p,
                         arrival == ARRIVAL_DROPPED ? "peer-unreachable/blocked" : "peer-unreachable/one-way",
@@ -140,9 +151,8 @@ static void explain(
         _cleanup_free_ char *evidence = streq(host->silence, "answers") ? text_format("it answers the probe")
                                         : host->n_devices == 0          ? host_probe(&probe, deadline_usec)
                                                                         : NULL;
-        Problem *isolation = find_by_key(h, "host-isolated", h->host);
-        if (evidence && isolation && streq(h->backend, "cluster"))
-                problem_amend(isolation, "host-isolated/corosync", "peer", host->name);
+        if (evidence)
+                narrow_isolation(h, host);
         if (evidence)
                 problem_amend(p,
                         index < test->n ? "peer-unreachable/no-corosync" : "peer-unreachable/running",

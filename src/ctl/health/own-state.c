@@ -87,7 +87,7 @@ static bool corosync_hangs(void) {
         enum { TIMED_OUT = 124 };
         _cleanup_free_ char *output = NULL;
         int status = command_capture(
-                COMMAND("timeout", "2", "corosync-cmapctl", "-g", "totem.cluster_name"), &output);
+                COMMAND("timeout", "1.5", "corosync-cmapctl", "-g", "totem.cluster_name"), &output);
 
         return status >= 0 && WIFEXITED(status) && WEXITSTATUS(status) == TIMED_OUT;
 }

@@ -304,7 +304,7 @@ static const ProblemType types[] = {
         { "host-isolated", FAIL, "{subject} is cut off from the other hosts",
                 "none of the {count} answers. After the loss of any host, that lasts until corosync has formed a new membership. Otherwise the fault is probably here",
                 "try again in 30 seconds. If it stays, check the network of this host, and see journalctl -t corosync" },
-        { "host-isolated/corosync", FAIL, "corosync on {subject} reaches no other host", "the network works, since {peer} answers on it",
+        { "host-isolated/corosync", FAIL, "corosync on {subject} reaches no other host", "the network works, since {peer} is heard on it",
                 "if fence-virtctl connect has not finished, type one of the commands that it printed. Otherwise start corosync on the other hosts, and look for a firewall" },
         { "host-isolated/carrier", FAIL, .cause = "{interface} has no carrier",
                 .cure = "check its cable, and the switch or host at the other end" },

@@ -42,7 +42,11 @@ static const char facts_script[] =
         "if [ -e $key ]; then printf key=; base64 -w 0 $key || exit; echo; fi\n"
         "for unit in corosync pacemaker " CLUSTER_UNIT " " LISTENER_UNITS "; do\n"
         "  succeeds systemctl is-active $unit && echo active=$unit\n"
-        "  case $(systemctl is-enabled $unit 2>/dev/null) in enabled) echo enabled=$unit ;; masked*) echo masked=$unit ;; esac\n"
+        "  [ \"$(systemctl is-enabled $unit 2>/dev/null)\" = enabled ] && echo enabled=$unit\n"
+        "done\n"
+        "for unit in corosync " CLUSTER_UNIT
+        " fence-virt-cluster.service fence-virt-outage.service " EXECUTOR_UNIT "; do\n"
+        "  case $(systemctl is-enabled $unit 2>/dev/null) in masked*) echo masked=$unit ;; esac\n"
         "done\n"
         "if succeeds systemctl is-active corosync; then\n"
         "  " SBINDIR

@@ -340,6 +340,8 @@ static const ConnectHost *find_differing(const ConnectPlan *p) {
 
 /* keeper: a host whose file connect has not written, or where Pacemaker runs. */
 static char *check_foreign(const ConnectPlan *p, const ConnectHost *keeper, bool may_add) {
+        const char *why = may_add ? "Pacemaker runs there" : "the cluster is not one that connect maintains";
+
         FOR_EACH_HOST(h, p) {
                 if (!host_stays(h) && h->before.id != 0)
                         return text_format(
@@ -352,8 +354,8 @@ static char *check_foreign(const ConnectPlan *p, const ConnectHost *keeper, bool
                                 keeper->name, h->name, h->name);
                 if (h->before.id != 0 && (!keeps_address(h) || !keeps_name(p, h)))
                         return text_format(COROSYNC_CONF
-                                " on %s has the node %s with the address %s, and the cluster is not one that connect maintains. To change that node, edit the file on all hosts. Then run this command again.",
-                                keeper->name, h->before.name, h->before.addresses[0]);
+                                " on %s has the node %s with the address %s, and %s. To change that node, edit the file on all hosts. Then run this command again.",
+                                keeper->name, h->before.name, h->before.addresses[0], why);
         }
         return NULL;
 }

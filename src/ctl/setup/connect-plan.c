@@ -8,7 +8,8 @@
 static char *check_host(const ConnectPlan *p, const ConnectHost *h) {
         _cleanup_free_ char *machine = facts_get(h->facts, "machine", 0),
                             *backend = facts_get(h->facts, "other-backend", 0),
-                            *invalid = facts_get(h->facts, "invalid", 0);
+                            *invalid = facts_get(h->facts, "invalid", 0),
+                            *masked = facts_get(h->facts, "masked", 0);
 
         if (!machine || !*machine)
                 return text_format("%s has no machine ID. Run there: systemd-machine-id-setup.", h->name);
@@ -24,10 +25,8 @@ static char *check_host(const ConnectPlan *p, const ConnectHost *h) {
                 return text_format(
                         "%s has no corosync, and neither apt-get nor dnf can install it. Install it there.",
                         h->name);
-        for (const char *const *unit = (const char *const[]){ "corosync", CLUSTER_UNIT, NULL }; *unit;
-                unit++)
-                if (facts_have(h->facts, "masked", *unit))
-                        return text_format("%s is masked on %s. Unmask it there.", *unit, h->name);
+        if (masked)
+                return text_format("%s is masked on %s. Unmask it there.", masked, h->name);
         if (backend)
                 return text_format(
                         "%s is set up for another backend, by %s. To use corosync instead, remove that there.",

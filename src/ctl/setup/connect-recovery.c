@@ -62,7 +62,7 @@ static char *way_back(const ConnectPlan *p) {
         if (!changed && !added && !removes)
                 return NULL;
         return text_format("To go back, %s%s%srun: %s%s%s", changed ? "give " : "", changed ?: "",
-                changed ? " its former hostname and address, and " : "", command, added ? " " : "",
+                changed ? " the former hostname and address, and " : "", command, added ? " " : "",
                 added ?: "");
 }
 

@@ -2,7 +2,7 @@
 
 #include "util/interrupts.h"
 
-static const int interrupts[] = { SIGHUP, SIGINT, SIGTERM };
+static const int interrupts[] = { SIGHUP, SIGINT, SIGPIPE, SIGTERM };
 
 bool interrupts_block(sigset_t *ret_before) {
         sigset_t set;

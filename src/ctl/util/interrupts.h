@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Defers SIGHUP, SIGINT and SIGTERM to the points at which a command can stop. */
+/* Defers SIGHUP, SIGINT, SIGPIPE and SIGTERM to the points at which a command can stop. */
 
 #include "basic/base.h"
 

@@ -306,7 +306,7 @@ static void go_back(const Change *c, World *w, const char *message) {
                 if (line && starts_with(command, "systemctl disable") && m->is_alive &&
                         strstr(line, m->name))
                         m->has_socket = false;
-                if (line && strstr(line, "its former hostname") && c->old_site >> (m - w->machines) & 1) {
+                if (line && strstr(line, "the former hostname") && c->old_site >> (m - w->machines) & 1) {
                         COPY_STRING(m->name, old->name);
                         COPY_STRING(m->address, old->address);
                 }

@@ -226,7 +226,7 @@ Test(connect, a_host_is_known_by_its_machine) {
                 { "kvm1 new !kvm2", { UP(1, 2), "\nhostname=new" UP(2, 1), NULL },
                         "To rename it, omit --remove" },
                 { "kvm1 kvm2", { UP(1, 2) "active=pacemaker\nresolves:kvm2=10.0.0.42\n", MOVED("kvm2") },
-                        "not one that connect maintains" },
+                        "Pacemaker runs there" },
                 { "kvm1 kvm2", { UP(1, 2), HOST(2) "host-id=other\n" },
                         "on kvm1, run: fence-virtctl host kvm2 confirm-off --force" },
         };
