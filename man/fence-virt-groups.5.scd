@@ -48,7 +48,8 @@ Sources=key:web
 
 *Nodes=*
 	_DOMAIN=NODE_ pairs, such as _web1=node1 "my vm=node2"_: the members' node names in the guest cluster, where they
-	differ. Grants nothing. A member without a pair has the name of its domain. The case of node names is ignored.
+	differ. Grants nothing. A member without a pair has the name of its domain. The case of node names is ignored, except for a
+	member without a pair that is listed by UUID or label.
 
 	For a fence device with _node\_names=1_, the host that is asked translates the name with all groups of the requester. It
 	denies the request if two of their members have that name, or the domain has two; the status warns of that

@@ -16,8 +16,9 @@
 /* The host that will start the domain waits for its grant only briefly (GRANT_WAIT_USEC). */
 #define START_LOCK_TIMEOUT_USEC (2 * USEC_PER_SEC)
 
-/* For the list that finds the names of members. A hypervisor that hangs must not block the fence of another one's domain. */
-#define MEMBER_LIST_USEC USEC_PER_SEC
+/* For the list that finds the names of members. It allows for a worker's fallback from a hung libvirt, and keeps another
+ * hypervisor that hangs from blocking the fence. */
+#define MEMBER_LIST_USEC (5 * USEC_PER_SEC)
 /* A guest's list holds its channel. The inventory stands in for a peer that is slower than this. */
 #define PEER_LIST_USEC (3 * USEC_PER_SEC)
 
@@ -618,7 +619,11 @@ static void on_members_listed(const QueryResult *result, void *userdata) {
         RequestContext *request = userdata;
 
         request->query = NULL;
-        if (translate_and_proceed(request, result) < 0)
+        if (result->n_answered == 0)
+                request_fail(request,
+                        "cannot list the members to find the node. With a pair in Nodes= for each member, no list is needed",
+                        "unreachable");
+        else if (translate_and_proceed(request, result) < 0)
                 request_reply(request, REPLY_FAILURE);
 }
 

@@ -147,19 +147,21 @@ bool node_is_domain(
         return false;
 }
 
-bool node_consider(const NodeNames *names, const char *node, const PolicyDomain *domain, NodeTarget *target,
-        Reason *ret_reason) {
+bool node_consider(const NodeNames *names, const char *node, const PolicyDomain *domain,
+        const NodeTarget *target, Reason *ret_reason) {
         const char *name = node_name_of(names, domain);
 
         if (!name || strcasecmp(name, node) != 0 ||
                 !find_entries(names, &names->policy->members, domain).first)
                 return true;
-        if (!target->is_member)
-                COPY_STRING(target->text, domain->name);
-        target->is_member = true;
         if (policy_word_matches(target->text, domain))
                 return true;
-        set_ambiguous(ret_reason, node, target->text, domain->name);
+        if (target->is_member)
+                set_ambiguous(ret_reason, node, target->text, domain->name);
+        else
+                set_reason(ret_reason,
+                        "the member %.*s differs from the node %.*s in case; add it as DOMAIN=NODE", SHOWN,
+                        domain->name, SHOWN, node);
         return false;
 }
 

@@ -34,9 +34,10 @@ bool node_find_target(const NodeNames *names, const char *node, NodeTarget *ret,
 bool node_is_domain(
         const NodeNames *names, const char *node, const PolicyDomain *domain, Reason *ret_reason);
 
-/* If the domain is a member and that node, it becomes the target. Returns false, with a reason, if another one is already. */
-bool node_consider(const NodeNames *names, const char *node, const PolicyDomain *domain, NodeTarget *target,
-        Reason *ret_reason);
+/* Returns false, with a reason, if the domain is a member and that node, but not the target. The target depends on the policy alone,
+ * so that all hosts that hear a request look up the same domain. */
+bool node_consider(const NodeNames *names, const char *node, const PolicyDomain *domain,
+        const NodeTarget *target, Reason *ret_reason);
 
 /* True, with a reason, if Nodes= gives the domain another node, or the node to another domain. */
 bool node_contradicts(

@@ -55,7 +55,7 @@ Test(nodes, a_name_stands_for_one_domain_or_is_refused) {
                 { "Members=" UUID1 "\nNodes=" UUID1 "=n1", "n1", "a" },
                 { "Members=" UUID1 "\nNodes=" UUID1 "=n1", "a", "the domain a is the node n1, not a" },
                 { "Members=" UUID1 " metadata:web", "b", "b" },
-                { "Members=" UUID1 " metadata:web", "B", "b" },
+                { "Members=" UUID1 " metadata:web", "B", "the member b differs from the node B in case" },
                 { "Members=a " UUID2 "\nNodes=a=B", "B", "a and b are both the node B;" },
                 { "Members=a b\nNodes=a=n1 b=N1", "n1", "a and b are both the node n1;" },
                 { "Members=a b\nNodes=a=b", "b", "a and b are both the node b;" },
