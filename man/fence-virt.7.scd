@@ -82,7 +82,7 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 In these cases a running guest can still be reported as off, or a guest can be started twice. Each ends with what prevents it.
 
 *The cluster names the wrong guest*
-	_Nodes=_ or _pcmk\_host\_map_ is wrong. Prove each pair with *fence-virtctl test --real*.
+	_Nodes=_ or _pcmk\_host\_map_ is wrong. Fence each node once with *fence-virtctl test --real*, and see that this very node reboots.
 
 *A host counts as down, but runs*
 	A person has confirmed it too early, or it hibernates. Or a PDU was recabled, or does not feed a second power supply while

@@ -75,6 +75,8 @@ A channel is an unframed byte stream whose replies do not identify their request
 - A retransmission is ignored while the original is being served, and until 1 second after its reply was read.
 - Any other request supersedes the previous one, which gets no reply, and is cancelled unless its operation has started. An
   agent that gives up sends a _null_ request for this purpose.
+- If the agent has announced that it polls, the executor answers a request with "pending" after 0.3 seconds, and keeps it.
+  The channel is then free for others; see *fence_virt*(8).
 - A refused request gets no reply. After an unanswered request, the next is served no sooner than 0.1 seconds later.
 - No input is read while a reply is unread. After 10 seconds, the listener closes the channel, and QEMU reconnects.
 

@@ -31,9 +31,10 @@
 #define FILE_MODE_CAUSE                                                                                  \
         "it belongs to user {uid} and group {gid}, and has mode {mode}. The executor runs as " EXEC_USER \
         ", and loads no change while a file is rejected"
-#define RESTRICT_KEY     "chown -h {owner}: {subject}\nchmod 0600 {subject}\n" RELOAD_OR_RESTART
-#define REPLACE_CHANNEL  "replace the channel, then shut {subject} down and start it"
-#define CORRECT_HOST_MAP "on a cluster node{remark}: pcs stonith update {device} pcmk_host_map=\"{map}\""
+#define RESTRICT_KEY    "chown -h {owner}: {subject}\nchmod 0600 {subject}\n" RELOAD_OR_RESTART
+#define REPLACE_CHANNEL "replace the channel, then shut {subject} down and start it"
+#define CORRECT_HOST_MAP \
+        "with node_names=1, correct the node's name with fence-virtctl add. With a map, on a cluster node{remark}: pcs stonith update {device} pcmk_host_map=\"{map}\""
 
 /* clang-format gives up on a table of this size. */
 /* clang-format off */

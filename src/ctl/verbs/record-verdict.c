@@ -27,6 +27,8 @@ TestVerdict record_verdict(const HistoryRecord *record, const HealthMember *targ
         if ((!streq(record->action, "off") && !streq(record->action, "reboot")) ||
                 record->usec < started_usec + record->duration_usec)
                 return TEST_UNRELATED;
+        if (streq(record->result, "wrong-node")) /* the request's own record follows */
+                return TEST_UNRELATED;
         if (asks_for(record, target))
                 return verdict_for_target(record, target);
         if (streq(record->result, "repeated"))
