@@ -49,6 +49,14 @@ static bool owns_address(const ConnectHost *h, const char *text) {
         return address_normalize(text, address) && facts_have(h->facts, "address", address);
 }
 
+/* True if the host's corosync is running as that node, and has no other member. */
+static bool runs_alone_as(const ConnectHost *h, const Node *node) {
+        _cleanup_free_ char *second = facts_get(h->state, "member", 1),
+                            *address = facts_find(h->state, "loaded-address:%u", node->id);
+
+        return !second && host_sees_node(h, node->id) && address && streq(address, node->addresses[0]);
+}
+
 /* In the order of their strength: a host is known by its machine, if possible. */
 typedef enum Match { MATCH_NONE = 0, MATCH_ADDRESS, MATCH_NAME, MATCH_MACHINE } Match;
 
@@ -61,6 +69,8 @@ static Match match_of(const ConnectHost *h, const ConnectHost *lister, const Nod
         if (facts_have(lister->facts, "enabled", CLUSTER_UNIT) &&
                 (h == lister ? facts_have(h->facts, "own-node", id)
                              : known && facts_have(h->facts, "host-id", known)))
+                return MATCH_MACHINE;
+        if (h == lister && runs_alone_as(h, node))
                 return MATCH_MACHINE;
         if (strcasecmp(node->name, h->name) == 0 || strcasecmp(first, h->name) == 0)
                 return MATCH_NAME;

@@ -308,7 +308,7 @@ static inline void print_state(FILE *f, const World *w, const Machine *m) {
                         (void) fprintf(f, "loaded=%u\nloaded-name:%u=%s\nloaded-address:%u=%s\n", id, id,
                                 m->loaded[id].name, id, m->loaded[id].address);
         EACH(other, w)
-                if (are_members(m, other))
+                if (other == m ? m->runs_corosync : are_members(m, other))
                         (void) fprintf(f, "member=%u\n", other->id);
         if (!has_executor(m))
                 return;

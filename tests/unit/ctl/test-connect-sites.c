@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* Random pairs of sites, with a failure at each step of the way from one to the other. The commands that connect prints are then typed.
- * PAIRS in the environment sets their number. */
+ * PAIRS in the environment sets their number, and FIRST_PAIR where to begin. */
 
 #include "setup/connect-recovery.h"
 #include "site-model.h"
@@ -360,10 +360,10 @@ static void try_pair(unsigned number) {
 }
 
 Test(connect_sites, after_a_failure_at_any_step_both_sites_can_be_reached) {
-        const char *pairs = getenv("PAIRS");
+        const char *pairs = getenv("PAIRS"), *first = getenv("FIRST_PAIR");
         unsigned n = pairs ? (unsigned) strtoul(pairs, NULL, 10) : PAIRS_DEFAULT;
 
         cr_assert_gt(n, 0);
-        for (unsigned number = 1; number <= n; number++)
+        for (unsigned number = first ? (unsigned) strtoul(first, NULL, 10) : 1; number <= n; number++)
                 try_pair(number);
 }
