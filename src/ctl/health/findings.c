@@ -75,8 +75,8 @@ void health_add_unit_problems(Health *h) {
         for (const char *unit; (unit = health_next_failed_unit(h->storage, &started));)
                 if (!streq(unit, EXECUTOR_UNIT))
                         problem_add(&h->problems, failed_unit_problem(unit), unit);
-        if (h->bus && h->executor_answered && !health_has_active_unit(h->storage, "fence-virt-start.path"))
-                problem_add(&h->problems, "starter-inactive", "fence-virt-start.path");
+        if (h->bus && h->starter[0] && !health_has_active_unit(h->storage, h->starter))
+                problem_add(&h->problems, "starter-inactive", h->starter);
 }
 
 /* fenced-amqp tells systemd why it has no connection. */

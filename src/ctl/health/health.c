@@ -278,6 +278,7 @@ static int load_model(uint64_t timeout_usec, HealthScope scope, Health *ret) {
         } else
                 health_add_executor_problem(&h, bus_error);
         h.gate = find_property(&h, "", "gate");
+        h.starter = find_property(&h, "", "starter");
         h.hosts[0] = (HealthHost){ h.host, h.executor_answered ? "up" : "unresponsive", true };
         read_outlook(&h, 0);
         name_libvirt_units(&h);

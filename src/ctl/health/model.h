@@ -79,6 +79,8 @@ typedef struct Health {
         const char *host; /* the name of this host */
         const char *backend; /* as in Backend=, never "auto"; "" if unknown */
         const char *gate; /* this host's start gate: "open", "closed", or "" if it has none */
+        const char *
+                starter; /* the unit that the executor needs for starts; "" for an old one, which needs none */
         const char *transports[HEALTH_TRANSPORTS_MAX]; /* the names of the active ones */
         size_t n_transports;
         HealthHost *hosts; /* this host first */

@@ -495,6 +495,7 @@ static void put_head(HealthReply *h) {
         put_property(h, "status", h->executor->status);
         put_property(h, "backend", backend_kind_name(h->executor->dispatcher->rules.settings->backend));
         put_property(h, "host", h->host);
+        put_property(h, "starter", "fence-virt-start.path");
         put_property(h, "gate", hosts ? hosts_gate_state(hosts) : "");
         if (hosts)
                 put_outlooks(h);
