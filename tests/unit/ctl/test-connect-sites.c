@@ -237,7 +237,7 @@ typedef enum Fate {
 
 /* Returns the machine that is in the new site for this one, or NULL. */
 static Machine *meet_fate(World *w, size_t i, Fate fate, char **removals) {
-        Machine *m = &w->machines[i], *spare = &w->machines[i + 3];
+        Machine *m = &w->machines[i], *spare = &w->machines[(i + 3) % MACHINES];
 
         if (fate == REMOVED || fate == DIES || fate == SUCCEEDED)
                 text_append(removals, " --remove ", m->name);
