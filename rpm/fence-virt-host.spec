@@ -4,7 +4,7 @@
 %global programs %{_libexecdir}/fence-virt
 
 Name:           fence-virt-host
-Version:        0.4.0
+Version:        0.5.0
 Release:        1%{?dist}
 Summary:        Fencing for virtual machines: host services
 Group:          System Environment/Daemons
@@ -184,6 +184,9 @@ fi
 %files -n fence-virt-cockpit -f cockpit.files
 
 %changelog
+* Thu Dec 31 2026 fence-virt maintainers <maintainers@fence-virt.org> - 0.5.0-1
+- See NEWS.
+
 * Tue Dec 29 2026 fence-virt maintainers <maintainers@fence-virt.org> - 0.4.0-1
 - See NEWS.
 
