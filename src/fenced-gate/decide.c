@@ -28,6 +28,14 @@ static int find_domain(const char *name, Target *target) {
         return 0;
 }
 
+static int check_not_elsewhere(const char *uuid, const char *name, const char *way_out) {
+        if (!held_was_seen_elsewhere(uuid, name))
+                return 0;
+        return log_error_errno(EBUSY,
+                "Nothing was done, because %s was last seen running on another host. If it does not run there, %s.",
+                name, way_out);
+}
+
 /* Nothing is done to the image unless the start can follow. */
 static int find_startable(const char *name, Target *target) {
         _cleanup_(gate_done) Gate gate = {};
@@ -42,12 +50,8 @@ static int find_startable(const char *name, Target *target) {
                 (!xml || gate_match(&gate, name, xml, strlen(xml)).fenceable))
                 return log_error_errno(EBUSY,
                         "Nothing was done, because the start gate is closed. For the cause, run: fence-virtctl gate");
-        if (held_was_seen_elsewhere(target->gate.uuid, name))
-                return log_error_errno(EBUSY,
-                        "Nothing was done, because %s was last seen running on another host. If it does not run there, move its image out of " LIBVIRT_SAVE_DIR
-                        ", and use virsh start.",
-                        name);
-        return 0;
+        return check_not_elsewhere(
+                target->gate.uuid, name, "move its image out of " LIBVIRT_SAVE_DIR ", and use virsh start");
 }
 
 static int start_domain(const char *name, const Target *target, const char *how) {
@@ -75,6 +79,10 @@ static void match_dropped(const DroppedStart *dropped, void *userdata) {
 
 /* Only we have its definition. */
 static int create_transient(const HeldStart *held) {
+        int r = check_not_elsewhere(held->uuid, held->name, "use virsh create");
+
+        if (r < 0)
+                return r;
         _cleanup_(virConnectClosep) virConnectPtr connection =
                 libvirt_initialize() < 0 ? NULL : virConnectOpen("qemu:///system");
         const ChangeReply reply = connection ? change_domain(connection, &(ChangeContext){ DEFINITIONS_DIR },
