@@ -43,7 +43,7 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 
 *A hung guest can be fenced*
 	A guest can be fenced even if its backup, snapshot or QEMU process hangs. After stopping a guest for a reboot, the host waits
-	at most five seconds for it to start, and then reports success.
+	up to three seconds for the start lock of its peers and five for the start, and then reports success.
 
 *A lost host needs evidence*
 	The guests of a lost host count as off once its power device says "off", Pacemaker has powered it off, or a person confirms
@@ -70,8 +70,8 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 	The host permits only what a group allows, and logs every decision. See *fence-virt-security*(7).
 
 *No need for libvirt*
-	The host can fence a local QEMU even if libvirtd or the storage hangs, unless the guest is being migrated, saved or restored.
-	See *fenced-change*(8).
+	The host can fence a local QEMU even if libvirtd or the storage hangs, unless the guest may be migrating, being saved or
+	restored. See QUIET DOMAINS in *fenced-change*(8).
 
 *No head-of-line blocking*
 	A hung guest, worker, libvirtd or host does not delay requests that do not depend on it. On a channel, that needs an agent of
@@ -79,14 +79,16 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 
 # REMAINING RISKS
 
-In these cases a running guest can still be reported as off, or a guest can be started twice. Each ends with what prevents it.
+In these cases a running guest can still be reported as off, or a guest can be started twice. Each ends with what prevents it. For
+attackers, see *fence-virt-security*(7).
 
 *The cluster names the wrong guest*
 	_Nodes=_ or _pcmk\_host\_map_ is wrong. Fence each node once with *fence-virtctl test --real*, and see that this very node reboots.
 
 *A host counts as down, but runs*
-	A person has confirmed it too early, or it hibernates. Or a PDU was recabled, or does not feed a second power supply while
-	the BMC is silent. Confirm only what you have seen, disable hibernation, and repeat the real test after work on the cables.
+	A person has confirmed it too early, or has stopped its cluster while its fence by sbd was pending. Or it hibernates. Or a PDU
+	was recabled, or does not feed a second power supply while no BMC answers. Confirm only what you have seen, disable
+	hibernation, and repeat the real test after work on the cables.
 
 *A returning host starts guests that count as off*
 	Its gate was overridden or disabled, or its hook has crashed. Or it was removed, forgotten or listed in _VotingOnly=_, or
@@ -94,25 +96,35 @@ In these cases a running guest can still be reported as off, or a guest can be s
 
 *A host that fence-virt does not ask runs the guest*
 	The hosts are not connected, and _OnlyHost=_, _EndedHereSec=_ or _UnknownIsOff=_ is set, or one exports its local images.
-	Or a host was given a second instance or a copy while it was unreachable. Connect all hosts that can run a guest.
+	Or the guest has migrated to such a host, and the source is down. Or a host was given a second instance or a copy while it
+	was unreachable. Connect all hosts that can run a guest.
 
 *Somebody else starts the guest at the same time*
-	They start it on another host while a fence waits for a QEMU on dead storage, or while fence-virt restarts it. The start lock
-	and the five seconds of a single host do not cover a launch that libvirt or a hook of the site delays after the last check.
-	Leave the restart to one party, and use libvirt's disk locking.
+	They start it on another host while fence-virt restarts it, within 30 seconds of a single host's fence whose reply was lost, or
+	while a fence waits for a QEMU on dead storage, even though libvirt says "shut off". The start lock and the five seconds of a
+	single host do not cover a launch that libvirt or a hook of the site delays after the last check. Leave the restart to one party,
+	and use libvirt's disk locking.
 
-*The guest resumes from old memory*
-	Only managed save images are set aside. After a fence, restore no image of *virsh save* _FILE_, and no snapshot with memory.
-
-*Another process still writes for the guest*
-	A fence does not end a daemon that libvirt has not started, such as the server of a vhost-user disk. Let libvirt start it.
+*A migration is interrupted*
+	libvirtd restarts during it, the source loses power at its end, or a person resumes the guest after it has failed. Check the
+	other host before you go on; see *fence-virt-hook*(8).
 
 *libvirt's files hide a migration*
-	That needs a full _/run_, together with a full _/var_ or a log that was emptied. Monitor the free space.
+	_/run_ is full, and so is _/var_, or the domain's log was emptied or rotated twice. Or the hook has missed the migration, and the
+	log is gone or the domain was renamed. Monitor the free space, and run *fence-virtctl doctor* after a change to libvirt's hooks.
 
-*The reply or the platform is wrong*
-	A reply of protocol v1 can be forged, so use FX2-only keys or channels. With a remote libvirt, an engine or a fence agent,
-	the proof is that platform's report; test it.
+*The guest resumes from old memory*
+	Only managed save images are set aside, by their time. After a fence, restore no image of *virsh save* _FILE_ and no snapshot
+	with memory, and do not use *gate resume*. Copy images with their modification time, and boot hosts with a correct clock.
+
+*Another process still writes for the guest*
+	A fence does not end a daemon that libvirt has not started, such as the server of a vhost-user disk. Without the hook, it also
+	misses a helper that libvirt has given up on. Let libvirt start the daemon, and keep the hook active.
+
+*The reply, the platform or its agent is wrong*
+	A reply of protocol v1 can be forged, so use FX2-only keys or channels. With a remote libvirt, an engine or a fence agent, the
+	proof is their report. Test them, above all an agent that you accept with _PowerAgents=_ or _TrustOff=_, or that RISKS in
+	*fenced-power*(8) names.
 
 # WHAT FENCED MEANS
 
@@ -135,14 +147,12 @@ In these cases a running guest can still be reported as off, or a guest can be s
 :  the fence agent's status
 :  see *fenced-delegate*(8)
 
-A QEMU whose storage hangs can take long to exit. A fence waits for it, and does not notice if the guest is meanwhile started on
-another host. So do not start it while the old process exists, even if libvirt says "shut off". An exiting QEMU that libvirt does
-not list may be any domain's. Until it has gone, its host cannot confirm that a domain does not run there, and fences that need
-this wait or fail. A _status_ request for a domain that is stopped there names the process in the journal.
+A QEMU whose storage hangs can take long to exit, and a fence waits for it. An exiting QEMU that libvirt does not list may be any
+domain's. Until it has gone, its host cannot confirm that a domain does not run there, and fences that need this wait or fail. A
+_status_ request for a domain that is stopped there names the process in the journal.
 
 A fence also sets aside the domain's managed save image, so that the guest cannot resume; see *fenced-gate*(8). With a
-remote libvirt or a driver other than QEMU, it deletes the image. *Images created with* _virsh save FILE_ *and snapshots are not
-touched.* Do not restore them after a fence: the guest would resume in its old state.
+remote libvirt or a driver other than QEMU, it deletes the image.
 
 ## On a single host
 
@@ -183,7 +193,8 @@ fence-virt does not detect that this host exports its images, for example by NFS
 ## On connected hosts
 
 A host forwards a request to the _peer_ that runs the domain, and that peer checks its own groups too. If several hosts have a
-domain of the requested name, the running one is the target. If two of them run, the request fails.
+domain of the requested name, the running one is the target. If two different domains of that name run, the request fails. If one
+domain runs on two hosts, _off_ and _reboot_ wait ten seconds for a migration to end, and then destroy it without a restart.
 
 A domain that is not running counts as off once every host has either reported that or is down. If the domain has a disk that
 only one host can access, the reply of that host suffices, unless another host was last known to have the same name or UUID.
@@ -196,14 +207,14 @@ If a host is unresponsive, the domains that it was last seen running may still r
 destroying an instance on another host does not fence them.
 
 _on_ starts a domain on the host where it last ran, once the other hosts have taken its _start lock_; see *fenced-gate*(8). It
-fails if a host is down and the domain has shared disks. The restart of a _reboot_ needs that lock too, and is held while a host
-that may have the domain is unresponsive.
+fails if a host is down and the domain has shared disks. Unless only one host has the domain and its disks, the restart of a
+_reboot_ needs that lock too, and is held while a host that may have the domain is unresponsive.
 
 ## Images on a shared file system
 
-libvirt gives a writable image to QEMU's user when the domain starts, and to root when it cleans up after the domain. A guest's fence does
-not wait for that, and no other waits over five seconds, as for a slow hook or a libvirt that hangs. If the guest has been started on another host by then,
-that instance can no longer open the image, and NFS refuses its writes. Extended attributes do not help: libvirt disregards the
+libvirt gives a writable image to QEMU's user when the domain starts, and to root when it cleans up after the domain. The reply to a
+fence can come before that; see QUIET DOMAINS in *fenced-change*(8). If the guest has been started on another host by then, that
+instance can no longer open the image, and NFS refuses its writes. Extended attributes do not help: libvirt disregards the
 reference count that another host has stored there.
 
 To prevent this, shut the guest down, give the image to QEMU's user for good, and label the disk on every host:
@@ -251,6 +262,12 @@ The names below have the prefix _fence-virt-_. Only the units of the first four 
 |  vm@, dial@, arm, hook-watch
 :  *fence-virt-hook*(8)
 :  per-domain channels, hook state
+|  reattach
+:  *fence-virt-channels*(5)
+:  attaches channels again
+|  verdict@
+:  *fence-virtctl*(8)
+:  examines this host for its peers
 |  change@, restore-limit
 :  *fenced-change*(8)
 :  changes in libvirt

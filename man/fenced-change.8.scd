@@ -32,8 +32,7 @@ in _/run/libvirt_. For all other URIs, workers make changes themselves, locally 
 
 A running or paused domain of _qemu:///system_ is _quiet_ if nothing shows a migration, a save or a restore, and it has no managed
 save image. The evidence is libvirt's status file in _/run/libvirt/qemu_, the domain's log in _/var/log/libvirt/qemu_, and the
-markers of the hook. This assumes that the status file and the log are not both out of date. They could be if _/run_ is full during a
-migration, and either _/var_ is full too, or the log is emptied or rotated twice.
+markers of the hook. This assumes that the status file and the log are not both out of date; see REMAINING RISKS in *fence-virt*(7).
 
 A migration in the log counts until libvirt has written a status without it. A domain is also not quiet:
 
@@ -55,7 +54,7 @@ finished. Meanwhile fence-virt counts the domain as shut off, and _on_ waits.
 |  any other _off_
 :  after the clean-up, or five seconds after the exit, so that *virsh start* can follow
 |  _reboot_
-:  after the restart. If that cannot begin within five seconds, it is held or dropped; see *fenced-gate*(8)
+:  after the restart, or five seconds into it. If it cannot begin within five seconds, it is held or dropped; see *fenced-gate*(8)
 
 A guest is known by its channel, CID or bridge port, also through a peer. No _off_ waits for a libvirt that did not answer before the
 kill. Requests that arrive during the same kill get their replies together.
@@ -68,9 +67,9 @@ For every other domain, the reply waits for libvirt, which alone can tell whethe
 
 # WITHOUT LIBVIRT
 
-If _qemu:///system_ cannot be reached, or leaves a call unanswered for one second, the workers do without it. For that domain,
-they do not try libvirt again during the next five seconds. The executor authorizes requests as usual, with the names and labels in
-libvirt's files.
+If _qemu:///system_ cannot be reached, or leaves a call unanswered for one second, the workers do without it. For five seconds
+after such a call, they do not ask libvirt about that domain, and wait only a quarter of a second for any other. The executor
+authorizes requests as usual, with the names and labels in libvirt's files.
 
 - _off_ ends a quiet domain with SIGTERM, and SIGKILL as described below. The audit record has _FENCE_PROOF=signal_. libvirt notices
   the exit when it returns.
@@ -98,7 +97,7 @@ libvirt does not tell its job, it is destroyed after six seconds, but not report
 
 The fence of a domain that is not quiet does wait wherever *virsh destroy* waits: for a hung libvirtd, for dead storage, and for
 a hook script that libvirt runs for this domain. A lookup that waits for such a hook also keeps libvirt from creating other
-domains; requests avoid it only during a start by fence-virt itself.
+domains; requests avoid it during a start by fence-virt itself, and otherwise once a call has gone unanswered.
 
 # HUNG QEMU
 
@@ -130,8 +129,8 @@ up, and is not reported as off before.
 _reboot_ restarts a domain from the definition that it was running with, so hot-plugged devices stay, and transient domains
 come back. Edits to the stored definition take effect after _off_ and _on_. A _<transient/>_ disk gets a new overlay.
 
-_off_ keeps the definition of a transient domain too, so that _on_ can create it again within ten minutes, unless it has run since. Only
-root can read a kept definition.
+_off_ keeps the definition of a transient domain too, so that _on_ can create it again within ten minutes, unless it has run since.
+A single host may allow only five seconds; see *fenced-gate*(8). Only root can read a kept definition.
 
 A persistent domain boots from its stored definition instead, and a transient one stays off, if:
 

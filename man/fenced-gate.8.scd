@@ -84,7 +84,7 @@ _fence-virt-start.service_ makes every start of a local QEMU domain that fence-v
 
 - the restart of a _reboot_, and the start of an _on_;
 - on a host with a gate, every start of a fenceable domain by autostart, autostart-once or libvirt-guests. The hook refuses these even if
-  the gate is open. If the hook refuses a start by an administrator or Pacemaker, that start is made later only if the domain has
+  the gate is open, except after an override. If the hook refuses a start by an administrator or Pacemaker, that start is made later only if the domain has
   autostart.
 
 Each domain has a process of its own, so a start that waits delays no other. Only autostarts are paced: four begin within two
@@ -97,19 +97,21 @@ A start that cannot be made at once is _held_. It waits:
 
 - while libvirt does not answer, has yet to clean up after the last instance, or runs a hook for the domain;
 - while the gate is closed, the image is in doubt, or the domain is saved on another host;
+- while another host holds its start lock, or an outdated image cannot be set aside;
 - for an unresponsive host that is known to have the domain, or that has not listed its domains since this host's boot or
   maintenance. *virsh start* does not wait for such a host.
 
 If libvirt fails to start the domain, the service tries again, with pauses that grow to about a minute. *fence-virtctl gate* and
-the status say what each start waits for. A held start stays pending when the host reboots. An _on_ is not held: it waits ten seconds
-for libvirt, and otherwise fails with the cause.
+the status say what each start waits for. A held start stays pending when the host reboots. An _on_ is not held. It waits for a hung
+libvirt until its deadline, and ten seconds for a clean-up or a hook, and then fails with the cause.
 
 These events make a held start obsolete:
 
 - An _off_ for the domain has succeeded on any host.
-- A domain with its UUID or name has been started since, here or on a connected host, even if it has stopped again, or a _started_ hook of the site has failed it. A host of release 0.4.0 or earlier
-  tells that only while it is connected.
+- A domain with its UUID or name runs on a connected host, or has been started since, there or here. That counts even if it has
+  stopped again, or a _started_ hook of the site has failed it. A host of release 0.4.0 or earlier tells that only while it is connected.
 - The domain was undefined, or another domain has taken its name.
+- The start is an autostart, and the domain no longer has autostart.
 - The start is a restart, and the others have reported the guest as off while this host was down, even in reply to a _status_
   request. Such a request fails for a guest that is known to be saved here and has not been fenced.
 
@@ -126,8 +128,7 @@ only *within five seconds of its own kill*. That goes for the restart of a _rebo
 if a fencing level has two devices. The reply to _reboot_ comes when the guest runs, or when that time is over. With _OnlyHost=yes_, or
 with local disks, there is no limit.
 
-The hook checks the time again just before libvirt launches QEMU. Without the hook, or if a hook of the site is slow after that point, a
-start that libvirt has taken can end later.
+The hook checks the time again just before libvirt launches QEMU.
 
 ## Dropped starts
 
@@ -135,7 +136,7 @@ The service gives a start up, and the status warns of it with the command that s
 
 - the five seconds of a single host have passed;
 - a single host has relied on local disks, and the domain's definition has changed since;
-- the host has been disconnected from its peers;
+- the start needs the other hosts, and this host has since been made a single host;
 - the domain has migrated to an unknown host;
 - the domain is transient, and its definition was lost with a boot.
 
@@ -153,8 +154,8 @@ admitted it.
 # MAINTENANCE
 
 When corosync is stopped or the host shuts down, _fence-virt-leave.service_ waits for Pacemaker and libvirt-guests to stop. If
-no fenceable domain is then running, the service closes the gate and notifies the connected hosts. These treat the host as down once
-it has left. If such a domain is running, the service only logs that.
+the hook is active and no fenceable domain is then running, the service closes the gate and notifies the connected hosts. These treat
+the host as down once it has left. Otherwise the service only logs the cause.
 
 The service warns if no majority of three or more hosts will be left, because the absent hosts then do not count as down. The
 program _/usr/lib/fence-virt/goodbye_ does the same as the service.
@@ -170,7 +171,7 @@ wait. There are three other ways to open the gate:
 - Disable the socket. The gate is lifted for as long as the socket is disabled.
 - Stop _fence-virt-seen.service_ while it is active, and stop only that unit. If the executor or the socket is stopped too, as by
   *systemctl stop 'fence-virt-\*'*, the gate stays closed.
-- Run *touch /run/fence-virt-gate/open*. This needs no program of fence-virt, but does not release held starts.
+- Run *touch /run/fence-virt-gate/open*. This needs no program of fence-virt, but held starts still wait for the other hosts.
 
 # FILES
 

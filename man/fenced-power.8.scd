@@ -52,8 +52,8 @@ that no name server is needed when the host is lost. A check can take a device o
   without a UUID stays disabled until it passes the real test.
 - If the host does not answer the probe in three checks in a row, the device is not used until it passes a check.
 
-A check also reports an outlet in _plug=_ that is off. A failed check is repeated within a minute, and at first after ten seconds
-if the host has answered the probe.
+A check also reports an outlet in _plug=_ that is off. Unless the login may have been refused, a failed check is repeated within a
+minute, and at first after ten seconds if the host has answered the probe.
 
 While a host is lost, change nothing but the passwords of its devices. If you change another option or the probe, the device is not
 used until you undo that. If you remove the device, it is not used again until the host has returned.
@@ -142,8 +142,9 @@ MayPowerOff=yes
 	Begins a device of this host, named as *fence-virtctl host* lists it. A host may have two, with different agents.
 
 *Agent=*
-	One of the power agents that *fenced-outage*(8) lists, _fence_apc_snmp_ or _fence_cyberpower_ssh_. _fence_redfish_ stands
-	for Redfish. _fence_ipmilan_ and its aliases, such as _fence_idrac_ and _fence_ilo5_, stand for IPMI.
+	One of the power agents that *fenced-outage*(8) lists, except _fence_sbd_, _fence_watchdog_ and those of cluster-glue; or
+	_fence_apc_snmp_ or _fence_cyberpower_ssh_. _fence_redfish_ stands for Redfish.
+	_fence_ipmilan_ and its aliases, such as _fence_idrac_ and _fence_ilo5_, stand for IPMI.
 
 	_fence_apc_ uses telnet, which current PDUs disable. With _ssh=1_, it also needs an _ssh_options_ that replaces its
 	default, which OpenSSH rejects.
@@ -155,8 +156,8 @@ MayPowerOff=yes
 	IPMI and Redfish take _ip_, _ipport_, _username_ and _password_. They ignore the agents' timeouts. Other agents get
 	_disable_timeout=1_, as under Pacemaker, unless you set that option. A reading may take 32 seconds in all.
 
-	IPMI also takes _lanplus_, _cipher_, _privlvl_, _auth_, _target_, _ipmitool_timeout_ and _hexadecimal_kg_. Without
-	_cipher_, the suites 17 and 3 are tried. The BMC key may have the byte 00 only at its end.
+	IPMI also takes _lanplus_, _cipher_, _privlvl_, _auth_, _target_, _ipmitool_timeout_ and _hexadecimal_kg_. _lanplus=1_
+	is the default for _fence_ipmilanplus_ and the iLO agents. With it and without _cipher_, the suites 17 and 3 are tried. The BMC key may have the byte 00 only at its end.
 
 	Redfish also takes _ssl_insecure_, _redfish_uri_, _systems_uri_, and _auth=session_ for a BMC without basic
 	authentication. The certificate must be in the system's trust store, unless _ssl_insecure=1_ is set; fence_redfish
@@ -185,8 +186,8 @@ For the cases in which a device reports a running host as off, see REMAINING RIS
 - After a power-off command that the device has not confirmed, this host keeps watching until the device reports "on" at least two
   minutes later. If the other host goes off in that time, even by itself or by hand, this host switches it on again.
 - While the BMC cannot be read, a PDU can start a host that was shut down.
-- Only the host that has cut the power switches it on again. After the real test, it tries that for two minutes, and not after its
-  own reboot.
+- Only the host that has cut the power switches it on again. After the real test, it tries that for 100 seconds or until the
+  login is refused, and not after its own reboot.
 - A PDU that is recabled after its test switches the wrong machine.
 - _fence_apc_snmp_ reports any state but "on" as off. _fence_cyberpower_ssh_ cannot read outlet 1 of a PDU with ten or more.
 - Root on one host can power off every host in its _power.conf_.
@@ -195,7 +196,7 @@ For the cases in which a device reports a running host as off, see REMAINING RIS
 
 Each device must cut all power, so a host fed by two PDUs cannot use them. Give the BMCs a network of their own, which does
 not fail with that of the hosts. A device must be read and get its command within three fifths of a turn; the status says so
-if it cannot. With the default turn, that allows four seconds for each Redfish request.
+if it cannot. With the default turn, that allows four seconds for each Redfish request, or 2.8 with _auth=session_.
 
 A host whose address is answered by proxy ARP is never powered off. The ports below an Open vSwitch bridge are not seen, so it
 always has a carrier. An agent that verifies a certificate needs the name server.
