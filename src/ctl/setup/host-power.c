@@ -336,9 +336,11 @@ static void report_device(
                         a->agent, host);
         if (!a->flags.may_power_off || is_tested)
                 return;
+        char here[HOST_NAME_MAX + 1] = "";
+        (void) gethostname(here, sizeof(here) - 1);
         report_advice(t,
-                "Only a real test shows that the account may switch the power, and how fast. When %s runs no guests:",
-                host);
+                "Only a real test shows that the account may switch the power, and how fast. When %s runs no guests, run on %s:",
+                host, here);
         report_advice(t, "  fence-virtctl host %s power --test-by-power-off %s", host, a->agent);
 }
 

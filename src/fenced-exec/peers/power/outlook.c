@@ -80,13 +80,22 @@ static bool pacemaker_may_fence(const Hosts *hosts, const Peer *p) {
         return (p ? p->pacemaker_method : hosts->own_pacemaker_method) == OUTAGE_METHOD_ANY;
 }
 
+static bool is_rate_limited_with_any_peer(const Hosts *hosts) {
+        for (size_t i = 0; i < hosts->n; i++)
+                if (power_is_rate_limited(peer_state(hosts->peers[i]), now_boottime()))
+                        return true;
+        return false;
+}
+
 static const char *why_only_read(const Hosts *hosts, const Peer *p) {
         static const char others[] = "not every other host may power it off";
 
         if (pacemaker_may_fence(hosts, p))
                 return "only Pacemaker may power it off";
         if (!p)
-                return others;
+                return is_rate_limited_with_any_peer(hosts)
+                               ? "it was powered off, or has powered another host off, in the last ten minutes"
+                               : others;
         const PowerForecast forecast = forecast_loss(p);
         switch (forecast.verdict) {
         case POWER_NO_DEVICE:
