@@ -7,6 +7,7 @@
 #include "setup/connect-plan.h"
 #include "setup/corosync-edit.h"
 
+#include <assert.h>
 #include <criterion/criterion.h>
 #include <stdio.h>
 
@@ -53,6 +54,13 @@ static inline Machine *machine_named(World *w, const char *name) {
                 if (m->is_alive && streq(m->name, name))
                         return m;
         return NULL;
+}
+
+static inline Machine *existing_machine(World *w, const char *name) {
+        Machine *m = machine_named(w, name);
+
+        assert(m);
+        return m;
 }
 
 static inline bool sees(const Machine *a, const Machine *b) {
@@ -244,13 +252,13 @@ static inline void change_conf(World *w, const ConnectPlan *p, const ConnectHost
 }
 
 static inline void take_model_step(World *w, const ConnectPlan *p, const ConnectHost *h, ConnectStep step) {
-        Machine *m = machine_named(w, h->name);
+        Machine *m = existing_machine(w, h->name);
 
         REQUIRE(w, m, "a step is planned for a host that cannot be reached");
         if (step == STEP_MAKE_KEY)
                 m->key = ++w->n_keys;
         else if (step == STEP_COPY_KEY)
-                m->key = machine_named(w, p->hosts[p->key_host].name)->key;
+                m->key = existing_machine(w, p->hosts[p->key_host].name)->key;
         else if (step == STEP_RESTART_DROPIN)
                 m->has_dropin = true;
         else if (step == STEP_LEAVE || step == STEP_STOP)

@@ -119,16 +119,16 @@ static char *follow_cure(World *w, const char *message) {
         }
         if (where && sscanf(where, "%15[a-z0-9], run: fence-virtctl host %15s confirm-of%c", host, name,
                              &end) == 3)
-                confirm_off(w, machine_named(w, host), name);
+                confirm_off(w, existing_machine(w, host), name);
         else if (where &&
                  sscanf(where, "%15[a-z0-9], run: systemctl disable corosync && systemctl reboot%n", host,
                          &length) == 1 &&
                  length > 0) {
-                Machine *m = machine_named(w, host);
+                Machine *m = existing_machine(w, host);
 
                 m->has_corosync = m->runs_corosync = m->gate_is_open = false;
         } else if (sscanf(message, "%15s runs web. Migrate or shut dow%c", host, &end) == 2)
-                machine_named(w, host)->runs_member = false;
+                existing_machine(w, host)->runs_member = false;
         else
                 REQUIRE(w, false, message);
         settle(w);
