@@ -160,7 +160,7 @@ static void explain(
 }
 
 void health_probe_lost_hosts(Health *h) {
-        const HealthHost *listened[NODES_MAX];
+        const HealthHost *listened[NODES_MAX] = {};
         const PortTest test = listen_to_corosync(h, listened);
         uint64_t deadline_usec = now_monotonic() + PROBE_USEC;
 
