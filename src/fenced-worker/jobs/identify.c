@@ -203,7 +203,7 @@ static int find_report(Observer *o, DefinitionMatch match) {
                 const ReportedDomain *domain = &o->reports.list[i];
 
                 if (domain->report.has_status && match(domain->xml, &o->job->input) &&
-                        !qemu_cleanup_is_pending(domain->report.name)) {
+                        !qemu_has_left_files(domain->report.name)) {
                         observer_take_report(o, domain);
                         return 1;
                 }

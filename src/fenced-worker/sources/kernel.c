@@ -40,8 +40,8 @@ void observe_pid_file(Observer *o) {
         o->emulator = (OpenInstance){ .pidfd = -1 };
         if (pidfd < 0 || qemu_instance(&qemu, pid, &instance) < 0) {
                 o->facts.pid_file =
-                        (PidFileFacts){ .emulator = qemu_cleanup_is_pending(o->name) ? EMULATOR_EXITED
-                                                                                     : EMULATOR_UNKNOWN,
+                        (PidFileFacts){ .emulator = qemu_has_left_files(o->name) ? EMULATOR_EXITED
+                                                                                 : EMULATOR_UNKNOWN,
                                 .has_old_status = has_old_status(o->name) };
                 return;
         }

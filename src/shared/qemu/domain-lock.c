@@ -3,18 +3,34 @@
 #include "qemu/domain-lock.h"
 
 #include "basic/file-io.h"
+#include "basic/marker.h"
 #include "qemu/procfs.h"
 
 #include <limits.h>
 #include <stdio.h>
 
-bool qemu_cleanup_is_pending(const char *name) {
+/* The time of the status file that a QEMU has left, or 0. */
+static uint64_t left_status_usec(const char *name) {
         const QemuDomain qemu = qemu_domain(name, "");
-        char status[PATH_MAX];
+        char file[PATH_MAX];
 
-        (void) snprintf(status, sizeof(status), QEMU_PIDS_DIR "/%s.xml", name);
-        return name[0] && !strchr(name, '/') && qemu_pid_file_is_left_over(&qemu) &&
-               access(status, F_OK) >= 0;
+        if (!name[0] || strchr(name, '/') || !qemu_pid_file_is_left_over(&qemu))
+                return 0;
+        (void) snprintf(file, sizeof(file), "%s.xml", name);
+        uint64_t usec = marker_time(QEMU_PIDS_DIR, file);
+        return usec == UINT64_MAX ? 0 : usec;
+}
+
+bool qemu_has_left_files(const char *name) {
+        return left_status_usec(name) > 0;
+}
+
+/* A daemon writes driver.pid when it starts, and then the status of each domain that it takes over. One that dies during a clean-up can
+ * leave a status that its successor refuses to load, and never removes. */
+bool qemu_cleanup_is_pending(const char *name) {
+        uint64_t usec = left_status_usec(name);
+
+        return usec > 0 && usec >= marker_time(QEMU_PIDS_DIR, "driver.pid");
 }
 
 /* libvirt passes NAME OPERATION SUBOPERATION. */

@@ -6,8 +6,10 @@
 
 #include "qemu/pid-file.h"
 
-/* True if the domain's QEMU has exited, and libvirt has yet to clean up. It may also report the domain as running then. The clean-up ends
- * with HOOKS_AFTER_STOP, which this does not show. */
+/* True if the domain's QEMU has exited, and its PID file and status file are still there. */
+bool qemu_has_left_files(const char *name);
+/* The same, if the present libvirt daemon has yet to clean up. It may also report the domain as running then. The clean-up ends with
+ * HOOKS_AFTER_STOP, which this does not show. */
 bool qemu_cleanup_is_pending(const char *name);
 
 typedef enum HookOperations {
