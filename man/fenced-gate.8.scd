@@ -84,8 +84,8 @@ _fence-virt-start.service_ makes every start of a local QEMU domain that fence-v
 
 - the restart of a _reboot_, and the start of an _on_;
 - on a host with a gate, every start of a fenceable domain by autostart, autostart-once or libvirt-guests. The hook refuses these even if
-  the gate is open, except after an override. If the hook refuses a start by an administrator or Pacemaker, that start is made later only if the domain has
-  autostart.
+  the gate is open, except after an override. If the hook refuses a start by an administrator or Pacemaker, that start is made
+  later only if the domain has autostart.
 
 Each domain has a process of its own, so a start that waits delays no other. Only autostarts are paced: four begin within two
 seconds, unless they end sooner, and at most 256 wait at a time. For other drivers and remote URIs, the worker makes the start under the same
@@ -109,7 +109,8 @@ These events make a held start obsolete:
 
 - An _off_ for the domain has succeeded on any host.
 - A domain with its UUID or name runs on a connected host, or has been started since, there or here. That counts even if it has
-  stopped again, or a _started_ hook of the site has failed it. A host of release 0.4.0 or earlier tells that only while it is connected.
+  stopped again, or a _started_ hook of the site has failed it. A host of release 0.4.0 or earlier tells that only while
+  it is connected.
 - The domain was undefined, or another domain has taken its name.
 - The start is an autostart, and the domain no longer has autostart.
 - The start is a restart, and the others have reported the guest as off while this host was down, even in reply to a _status_

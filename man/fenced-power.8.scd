@@ -157,7 +157,8 @@ MayPowerOff=yes
 	_disable_timeout=1_, as under Pacemaker, unless you set that option. A reading may take 32 seconds in all.
 
 	IPMI also takes _lanplus_, _cipher_, _privlvl_, _auth_, _target_, _ipmitool_timeout_ and _hexadecimal_kg_. _lanplus=1_
-	is the default for _fence_ipmilanplus_ and the iLO agents. With it and without _cipher_, the suites 17 and 3 are tried. The BMC key may have the byte 00 only at its end.
+	is the default for _fence_ipmilanplus_ and the iLO agents. With it and without _cipher_, the suites 17 and 3 are tried.
+	The BMC key may have the byte 00 only at its end.
 
 	Redfish also takes _ssl_insecure_, _redfish_uri_, _systems_uri_, and _auth=session_ for a BMC without basic
 	authentication. The certificate must be in the system's trust store, unless _ssl_insecure=1_ is set; fence_redfish
