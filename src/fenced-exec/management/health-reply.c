@@ -368,9 +368,9 @@ static void put_differences(HealthReply *h, const SurveyPart *part, const PeerHe
                 n_common += theirs != NULL;
                 if (!theirs || theirs->digest != h->groups[i].digest)
                         put_finding(h, "groups-differ", peer->name, h->groups[i].name,
-                                theirs                            ? "different"
-                                : used.bits[i / 64] >> i % 64 & 1 ? "missing"
-                                                                  : "unused");
+                                theirs                           ? "different"
+                                : policy_group_set_has(&used, i) ? "missing"
+                                                                 : "unused");
         }
         if (peer->groups->n > n_common)
                 put_finding(h, "groups-differ", peer->name, "", "additional");

@@ -30,7 +30,7 @@ NodeNames node_names_for(const Policy *policy, const Requester *requester) {
 }
 
 static bool counts(const NodeNames *names, const PolicyEntry *e) {
-        return names->groups.bits[e->group / 64] >> e->group % 64 & 1;
+        return policy_group_set_has(&names->groups, e->group);
 }
 
 /* The entries of a table that are about one domain. */
@@ -62,10 +62,20 @@ static Assignment assignment_of(const NodeNames *names, const PolicyDomain *doma
         return find_entries(names, &names->policy->nodes, domain);
 }
 
+/* Of a domain with two nodes, the first. */
+static const char *assigned_node(const Assignment *a, const PolicyDomain *domain) {
+        return a->first ? a->first->node : domain->name;
+}
+
+static void set_assigned_twice(Reason *ret, const Assignment *a, const PolicyDomain *domain) {
+        set_reason(ret, "%.*s is both the node %.*s and %.*s; keep one in Nodes=", SHOWN, domain->name,
+                SHOWN, assigned_node(a, domain), SHOWN, a->other->node);
+}
+
 const char *node_name_of(const NodeNames *names, const PolicyDomain *domain) {
         const Assignment a = assignment_of(names, domain);
 
-        return a.other ? NULL : a.first ? a.first->node : domain->name;
+        return a.other ? NULL : assigned_node(&a, domain);
 }
 
 static bool is_name(const char *text) {
@@ -134,11 +144,10 @@ bool node_find_target(const NodeNames *names, const char *node, NodeTarget *ret,
 bool node_is_domain(
         const NodeNames *names, const char *node, const PolicyDomain *domain, Reason *ret_reason) {
         const Assignment a = assignment_of(names, domain);
-        const char *name = a.first ? a.first->node : domain->name;
+        const char *name = assigned_node(&a, domain);
 
-        if (a.first && a.other)
-                set_reason(ret_reason, "%.*s is both the node %.*s and %.*s; keep one in Nodes=", SHOWN,
-                        domain->name, SHOWN, name, SHOWN, a.other->node);
+        if (a.other)
+                set_assigned_twice(ret_reason, &a, domain);
         else if (strcasecmp(name, node) != 0)
                 set_reason(ret_reason, "the domain %.*s is the node %.*s, not %.*s", SHOWN, domain->name,
                         SHOWN, name, SHOWN, node);
@@ -230,7 +239,7 @@ int nodes_find_ambiguous(
                 NodeNames *joined = &names[find_root(parents, group)];
 
                 joined->policy = policy;
-                joined->groups.bits[group / 64] |= UINT64_C(1) << group % 64;
+                policy_group_set_add(&joined->groups, group);
         }
         for (const PolicyDomain *d = domains; d < domains + n; d++) {
                 uint32_t group = UINT32_MAX;
@@ -240,11 +249,12 @@ int nodes_find_ambiguous(
                         continue;
                 uint32_t root = find_root(parents, group);
                 const Assignment a = assignment_of(&names[root], d);
-                const char *node = a.first ? a.first->node : d->name;
-                if (node_is_domain(&names[root], node, d, &reason))
-                        members[n_members++] = (NamedMember){ root, node, d };
-                else
+                const char *node = assigned_node(&a, d);
+                if (a.other) {
+                        set_assigned_twice(&reason, &a, d);
                         found(node, &reason, userdata);
+                } else
+                        members[n_members++] = (NamedMember){ root, node, d };
         }
         qsort(members, n_members, sizeof(*members), compare_members);
         for (const NamedMember *m = members + 1; m < members + n_members; m++)

@@ -164,7 +164,7 @@ static bool match_text(const PolicyTable *t, const char *text, Matches m) {
                 return false;
         do {
                 if (m.groups)
-                        m.groups->bits[t->entries[i].group / 64] |= UINT64_C(1) << t->entries[i].group % 64;
+                        policy_group_set_add(m.groups, t->entries[i].group);
                 if (m.entries)
                         m.entries[i] = true;
                 if (m.visit)
@@ -269,7 +269,7 @@ bool policy_next_group(const Policy *p, const PolicyGroupSet *groups, size_t *i,
         while (*i < p->n_groups) {
                 size_t k = (*i)++;
 
-                if (groups->bits[k / 64] & UINT64_C(1) << k % 64) {
+                if (policy_group_set_has(groups, k)) {
                         *ret_group = p->groups[k].name;
                         return true;
                 }
@@ -297,7 +297,7 @@ bool policy_is_fenceable(const Policy *p, const PolicyDomain *domain) {
         if (policy_protects(p, domain))
                 return false;
         for (size_t i = 0; i < p->n_groups; i++)
-                if (groups.bits[i / 64] >> i % 64 & 1 && group_fences(p, i))
+                if (policy_group_set_has(&groups, i) && group_fences(p, i))
                         return true;
         return p->n_groups == 0 && p->policy_default == POLICY_DEFAULT_ALLOW;
 }
