@@ -76,17 +76,19 @@ void announcement_start(Announcement *a, struct Session *session) {
         a->session = session;
 }
 
-void announcement_reset(Announcement *a, uint64_t now_usec) {
+static void end_session(Announcement *a, AnnouncementState state, uint64_t expiry_usec) {
         assert(a->state == ANNOUNCEMENT_RUNNING);
-        a->state = ANNOUNCEMENT_NEW;
+        a->state = state;
         a->session = NULL;
-        a->expiry_usec = now_usec + ANNOUNCEMENT_USEC;
+        a->expiry_usec = expiry_usec;
+}
+
+void announcement_reset(Announcement *a, uint64_t now_usec) {
+        end_session(a, ANNOUNCEMENT_NEW, now_usec + ANNOUNCEMENT_USEC);
 }
 
 void announcement_answer(Announcement *a, uint8_t code, const char *fenced_uuid, uint64_t expiry_usec) {
-        announcement_reset(a, 0);
-        a->expiry_usec = expiry_usec;
-        a->state = ANNOUNCEMENT_ANSWERED;
+        end_session(a, ANNOUNCEMENT_ANSWERED, expiry_usec);
         a->code = code;
         COPY_STRING(a->fenced_uuid, fenced_uuid);
 }
