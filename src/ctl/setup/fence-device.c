@@ -339,11 +339,12 @@ static void put_device(json_object *next, const Device *d) {
 
 /* map: NULL for a device that names nodes. Pacemaker then uses the device for every node, since it would not find a new one in
  * the list that it has cached. And it passes only nodename=, so that an old agent fails instead of fencing a domain of that name. */
-static Device make_device(const Membership *m, const char *map) {
-        Device d = { .agent = "fence_virt" };
+static Device make_device(const Membership *m, const Device *transport, const char *map) {
+        Device d = *transport;
 
+        for (size_t i = 0; i < d.n; i++)
+                d.parameters[i].value = must(strdup(d.parameters[i].value));
         host_map_device_id(m->group.name, d.id);
-        choose_transport(m, &d);
         if (map)
                 device_set(&d, "pcmk_host_map", map);
         else {
@@ -356,8 +357,9 @@ static Device make_device(const Membership *m, const char *map) {
         return d;
 }
 
-static void report_creation(Membership *m, const Device *with_map, const char *map) {
-        _cleanup_(device_done) Device without_map = make_device(m, NULL);
+static void report_creation(
+        Membership *m, const Device *transport, const Device *with_map, const char *map) {
+        _cleanup_(device_done) Device without_map = make_device(m, transport, NULL);
         bool needs_map = warn_of_other_groups(m);
         const Device *d = needs_map ? with_map : &without_map;
         _cleanup_free_ char *pcs = format_pcs_create(d), *crm = format_crm_create(d);
@@ -409,12 +411,15 @@ static void report_update(Membership *m, const Device *d, const char *state) {
 
 void fence_device_report(Membership *m, bool creates) {
         _cleanup_free_ char *map = format_map(m, &m->group), *before = m->old ? format_map(m, m->old) : NULL;
-        _cleanup_(device_done) Device whole = creates ? make_device(m, map) : (Device){}, only_map = {};
+        _cleanup_(device_done) Device transport = { .agent = "fence_virt" }, whole = {}, only_map = {};
 
         host_map_device_id(m->group.name, only_map.id);
         device_set(&only_map, "pcmk_host_map", map);
-        if (creates)
-                report_creation(m, &whole, map);
+        if (creates) {
+                choose_transport(m, &transport);
+                whole = make_device(m, &transport, map);
+                report_creation(m, &transport, &whole, map);
+        }
         /* A device that already uses the network keeps its address, which the administrator may have corrected. */
         if (m->old && whole.uses_tcp && m->old->words[GROUP_SOURCES].n == 0 &&
                 m->group.words[GROUP_SOURCES].n > 0)
