@@ -252,12 +252,11 @@ typedef enum HealthScope { SCOPE_EXECUTOR, SCOPE_HOST, SCOPE_SITE } HealthScope;
 
 static int load_model(uint64_t timeout_usec, HealthScope scope, Health *ret) {
         HealthStorage *s = must(calloc(1, sizeof(*s)));
-        _cleanup_(health_done) Health h = { .host = s->host, .backend = "", .storage = s };
+        _cleanup_(health_done) Health h = { .host = own_hostname(), .backend = "", .storage = s };
         _cleanup_free_ char *settings_error = NULL;
 
         s->unit_state = s->status = "";
         s->wants_verdicts = scope == SCOPE_SITE;
-        (void) gethostname(s->host, sizeof(s->host) - 1);
         int bus_error = health_query(s, timeout_usec);
         if (sd_bus_error_has_names(&s->health.error, SD_BUS_ERROR_ACCESS_DENIED,
                     SD_BUS_ERROR_INTERACTIVE_AUTHORIZATION_REQUIRED))

@@ -7,8 +7,6 @@
 #include "policy/settings.h"
 #include "util/group-file.h"
 
-#include <limits.h>
-
 /* A reply from the system bus. Both fields are empty if none arrived. */
 typedef struct BusReply {
         sd_bus_message *message;
@@ -39,7 +37,6 @@ typedef struct HealthStorage {
         size_t n_verdicts;
         Settings *settings; /* NULL if they are invalid */
         const char *unit_state, *status; /* of the executor; "" if unknown */
-        char host[HOST_NAME_MAX + 1];
         GroupFiles files;
         HealthProperty *properties;
         size_t n_properties;

@@ -8,10 +8,9 @@
 #include "setup/connect-nodes.h"
 #include "setup/connect-plan.h"
 #include "setup/connect-steps.h"
+#include "util/host-settings.h"
 #include "util/waiting.h"
 #include "verbs.h"
-
-#include <limits.h>
 
 static void connect_done(Connect *c) {
         site_done(&c->site);
@@ -23,12 +22,6 @@ static void connect_done(Connect *c) {
 }
 
 /* The hosts */
-
-/* What this host knows of its site. The plan borrows the names. */
-typedef struct OwnSite {
-        Nodes nodes;
-        char hostname[HOST_NAME_MAX + 1];
-} OwnSite;
 
 static bool has_wish(const ConnectPlan *p, Wish wish) {
         FOR_EACH_HOST(h, p)
@@ -45,46 +38,45 @@ static bool is_removed(const ConnectPlan *p, const Nodes *nodes, const Node *nod
 }
 
 /* With only hosts to remove, the other nodes stay; or without a cluster, this host. */
-static char *add_unchanged_hosts(ConnectPlan *p, const OwnSite *own) {
+static char *add_unchanged_hosts(ConnectPlan *p, const Nodes *own) {
         const char *user = p->hosts[0].user;
         size_t n_removed = p->n;
 
         for (size_t i = 0; i < n_removed; i++) {
-                const Node *node = nodes_get(&own->nodes, nodes_find(&own->nodes, p->hosts[i].name));
+                const Node *node = nodes_get(own, nodes_find(own, p->hosts[i].name));
 
                 if (node && !streq(node->name, p->hosts[i].name))
                         return text_format(
                                 "The cluster calls %s %s. Use that name.", p->hosts[i].name, node->name);
         }
-        for (const Node *node = own->nodes.list; node < own->nodes.list + own->nodes.n; node++) {
-                if (is_removed(p, &own->nodes, node))
+        for (const Node *node = own->list; node < own->list + own->n; node++) {
+                if (is_removed(p, own, node))
                         continue;
                 if (p->n == NODES_MAX)
                         return text_format(COROSYNC_CONF " has no node %s.", p->hosts[0].name);
                 p->hosts[p->n++] = (ConnectHost){ node->name, user, .wish = WISH_UNCHANGED };
         }
-        if (own->nodes.n == 0 && p->n < NODES_MAX && !site_is_local(p->hosts[0].name, NULL))
-                p->hosts[p->n++] = (ConnectHost){ own->hostname, .wish = WISH_UNCHANGED };
+        if (own->n == 0 && p->n < NODES_MAX && !site_is_local(p->hosts[0].name, NULL))
+                p->hosts[p->n++] = (ConnectHost){ own_hostname(), .wish = WISH_UNCHANGED };
         return p->n == n_removed
                        ? text_format(
                                  "No host would be left. Run the command on a host that stays in the cluster.")
                        : NULL;
 }
 
-static void read_own_site(OwnSite *own) {
-        (void) gethostname(own->hostname, sizeof(own->hostname) - 1);
+/* The plan borrows the names. */
+static void read_own_site(Nodes *own) {
         /* The distribution's file has one node, under a name of its own. */
-        if (nodes_read(COROSYNC_CONF, &own->nodes, NULL, &(ConfError){}) < 0 || own->nodes.n == 1)
-                own->nodes.n = 0;
+        if (nodes_read(COROSYNC_CONF, own, NULL, &(ConfError){}) < 0 || own->n == 1)
+                own->n = 0;
 }
 
 /* The address in the node list is the way to a host whose name does not resolve. */
-static void add_site_hosts(Connect *c, const OwnSite *own) {
+static void add_site_hosts(Connect *c, const Nodes *own) {
         for (size_t i = 0; i < c->plan.n; i++) {
                 const ConnectHost *h = &c->plan.hosts[i];
-                const Node *node = h->wish != WISH_CONNECTED
-                                           ? nodes_get(&own->nodes, nodes_find(&own->nodes, h->name))
-                                           : NULL;
+                const Node *node =
+                        h->wish != WISH_CONNECTED ? nodes_get(own, nodes_find(own, h->name)) : NULL;
 
                 site_add(&c->site, h->name,
                         or_null(h->address)
@@ -114,13 +106,13 @@ static char *gather(Connect *c, size_t i) {
         return why;
 }
 
-static int tolerate_silence(Connect *c, size_t i, const OwnSite *own) {
+static int tolerate_silence(Connect *c, size_t i, const Nodes *own) {
         const ConnectHost *h = &c->plan.hosts[i];
         Site *s = &c->site;
 
         if (h->wish == WISH_REMOVED)
                 return EXIT_SUCCESS;
-        if (h->wish == WISH_UNCHANGED || (!s->dry_run && nodes_find(&own->nodes, h->name) != 0))
+        if (h->wish == WISH_UNCHANGED || (!s->dry_run && nodes_find(own, h->name) != 0))
                 return site_fail(s, &s->hosts[i],
                         "Cannot check %s: %s If it is gone for good, put --remove before its name. Nothing was changed.",
                         h->name, h->silence);
@@ -189,7 +181,7 @@ static void announce_changes(const Connect *c) {
         }
 }
 
-static int check_hosts(Connect *c, const OwnSite *own) {
+static int check_hosts(Connect *c, const Nodes *own) {
         Site *s = &c->site;
 
         for (size_t i = 0; i < s->n; i++) {
@@ -273,7 +265,7 @@ static void report(Connect *c) {
 }
 
 static int connect_hosts(Connect *c) {
-        OwnSite own = {};
+        Nodes own = {};
 
         if (geteuid() != 0)
                 return output_error(

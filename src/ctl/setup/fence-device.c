@@ -4,6 +4,7 @@
 #include "health/health.h"
 #include "setup/membership.h"
 #include "util/host-map.h"
+#include "util/host-settings.h"
 
 #include <ifaddrs.h>
 #include <net/if.h>
@@ -227,8 +228,7 @@ static void find_host_address(const Membership *m, bool only_ipv4, char ret[stat
 
                 bridge = d ? bridge_of(d->handle) : NULL;
         }
-        if (gethostname(ret, NI_MAXHOST) < 0 || !host_map_is_plain(ret))
-                (void) snprintf(ret, NI_MAXHOST, "HOST");
+        (void) snprintf(ret, NI_MAXHOST, "%s", host_map_is_plain(own_hostname()) ? own_hostname() : "HOST");
         if (getifaddrs(&all) < 0)
                 return;
         for (const struct ifaddrs *a = all; a; a = a->ifa_next) {

@@ -12,6 +12,7 @@
 #include "setup/power-words.h"
 #include "setup/site.h"
 #include "util/command.h"
+#include "util/host-settings.h"
 #include "verbs.h"
 
 #include <inttypes.h>
@@ -336,11 +337,9 @@ static void report_device(
                         a->agent, host);
         if (!a->flags.may_power_off || is_tested)
                 return;
-        char here[HOST_NAME_MAX + 1] = "";
-        (void) gethostname(here, sizeof(here) - 1);
         report_advice(t,
                 "Only a real test shows that the account may switch the power, and how fast. When %s runs no guests, run on %s:",
-                host, here);
+                host, own_hostname());
         report_advice(t, "  fence-virtctl host %s power --test-by-power-off %s", host, a->agent);
 }
 

@@ -4,11 +4,11 @@
 #include "basic/log.h"
 #include "basic/names.h"
 #include "basic/text-file.h"
+#include "util/host-settings.h"
 #include "util/waiting.h"
 
 #include <assert.h>
 #include <ifaddrs.h>
-#include <limits.h>
 #include <netdb.h>
 #include <pwd.h>
 #include <sys/wait.h>
@@ -44,9 +44,8 @@ static bool is_loopback(const struct sockaddr *a) {
 
 bool site_is_local(const char *name, const char *address) {
         _cleanup_(freeifaddrsp) struct ifaddrs *interfaces = NULL;
-        char hostname[HOST_NAME_MAX + 1] = "";
 
-        if (gethostname(hostname, sizeof(hostname)) == 0 && strcasecmp(hostname, name) == 0)
+        if (strcasecmp(own_hostname(), name) == 0)
                 return true;
         if (getifaddrs(&interfaces) < 0)
                 return false;

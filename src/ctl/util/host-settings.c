@@ -5,6 +5,8 @@
 #include "basic/names.h"
 #include "util/output.h"
 
+#include <limits.h>
+
 int host_settings_load(Settings **ret, char **ret_error) {
         char text[CONF_ERROR_SIZE];
         ConfError error = {};
@@ -16,4 +18,12 @@ int host_settings_load(Settings **ret, char **ret_error) {
                 *ret_error = must(strdup(
                         r == -EBADMSG ? conf_error_format(&error, text, sizeof(text)) : strerror(-r)));
         return r;
+}
+
+const char *own_hostname(void) {
+        static char name[HOST_NAME_MAX + 1];
+
+        if (!name[0])
+                (void) gethostname(name, sizeof(name) - 1);
+        return name;
 }

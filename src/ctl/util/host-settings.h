@@ -7,3 +7,6 @@
 
 /* Logs nothing: "check" shows the warnings. On failure, *ret_error is a message that the caller frees. */
 int host_settings_load(Settings **ret, char **ret_error);
+
+/* The hostname when it was first asked for, or "". Name= in amqp.conf and the name in corosync.conf may differ. */
+const char *own_hostname(void);
