@@ -188,7 +188,7 @@ static const ProblemType types[] = {
                 "firewall-cmd --zone={zone} --add-port={port}/udp\nfirewall-cmd --permanent --zone={zone} --add-port={port}/udp\n"
                 "{ufw} allow {port}/udp\n{iptables} -I INPUT -p udp --dport {port} -j ACCEPT" },
         { "peer-down", WARN, "{subject} is down, and its guests count as off", "{detail}",
-                "start the host again, unless it is booting; it rejoins by itself. If it has kept running, start corosync there" },
+                "start the host again, unless it is booting; it rejoins by itself. If it has kept running, look for the cause there: fence-virtctl" },
         { "peer-warning", WARN, "a failure of {subject} may need a manual confirmation", "{detail}",
                 "remove that cause. Until then, if {subject} has lost its power, run: fence-virtctl host {subject:q} confirm-off" },
         { "groups-differ", FAIL, "group {detail} is missing on {subject}",
