@@ -201,6 +201,19 @@ tcp_invocation() {
         host kvm1 systemctl show -P InvocationID fence-virt-listen@tcp.socket | grep .
 }
 
+# The three hosts of corosync_site will start their services at boot.
+enable_old_site() {
+        local n
+        for n in 1 2 3; do
+                host kvm$n systemctl -q enable corosync libvirtd.{socket,service} 2>/dev/null
+                host kvm$n systemctl -q enable --now fence-virt-cluster.socket fence-virt-listen@tcp.socket
+                host kvm$n systemctl reload-or-restart fence-virt-exec.service
+        done
+        for n in 1 2 3; do
+                wait_until 60 status_is kvm$n '^Ready.*cluster' || die "kvm$n is not ready"
+        done
+}
+
 upgrade_with_a_power_device() { # COMMIT VERSION
         local n before
         release_build "$1"
@@ -209,13 +222,8 @@ upgrade_with_a_power_device() { # COMMIT VERSION
         bmc_uuid kvm3 | put kvm3 /etc/fence-virt/system-uuid
         for n in 1 2 3; do
                 put kvm$n /var/lib/fence-virt-sockets <"$top/tests/vectors/$1/site/sockets"
-                host kvm$n systemctl -q enable corosync libvirtd.{socket,service} 2>/dev/null
-                host kvm$n systemctl -q enable --now fence-virt-cluster.socket fence-virt-listen@tcp.socket
-                host kvm$n systemctl reload-or-restart fence-virt-exec.service
         done
-        for n in 1 2 3; do
-                wait_until 60 status_is kvm$n '^Ready.*cluster' || die "kvm$n is not ready"
-        done
+        enable_old_site
         check "the old release trusts the BMC of kvm3" host kvm1 fence-virtctl host kvm3 power fence_ipmilan "ip=$(bmc_address kvm3)" \
                 username=fence lanplus=1 cipher=3 <<<secret
         for n in 1 2 3; do
@@ -259,13 +267,8 @@ upgrade_with_pending_work() { # COMMIT VERSION
         domain_start kvm3 dns
         for n in 1 2 3; do
                 host kvm$n sed -i 's/^Members=.*/& dns/' /etc/fence-virt/groups.d/web.conf
-                host kvm$n systemctl -q enable corosync libvirtd.{socket,service} 2>/dev/null
-                host kvm$n systemctl -q enable --now fence-virt-cluster.socket fence-virt-listen@tcp.socket
-                host kvm$n systemctl reload-or-restart fence-virt-exec.service
         done
-        for n in 1 2 3; do
-                wait_until 60 status_is kvm$n '^Ready.*cluster' || die "kvm$n is not ready"
-        done
+        enable_old_site
         wait_until 60 agent kvm1 -o status -n web3 || die "kvm1 does not find web3"
         [ "$2" != 0.4.0 ] || hold_restart
         host kvm3 virsh -q 'autostart web3; autostart dns; managedsave web3; managedsave dns' >&2 || die "cannot save the guests"
