@@ -32,12 +32,13 @@ for_steps() { # STEP PAGE HEADING [BLOCK...]
         python3 "$top/tests/harness/guide.py" steps "$top/docs/$2" "${@:3}" >"$steps" || return
         while read -rd '' prompt && read -rd '' command && IFS= read -rd '' shown; do
                 [[ -z ${skip_commands:-} || ! $command =~ $skip_commands ]] || continue
+                [[ ! $command =~ ^systemctl\ (poweroff|reboot)$ ]] || command+=' --no-block'
                 case $prompt in
                 hosts) prompt=${all_hosts:-kvm1 kvm2} ;;
                 nodes) prompt=${all_nodes:-node1 node2} ;;
                 esac
                 for machine in $prompt; do
-                        "$1" "$machine" "${command/systemctl poweroff/systemctl --no-block poweroff}" "$shown" </dev/null || return
+                        "$1" "$machine" "$command" "$shown" </dev/null || return
                 done
         done <"$steps"
 }
