@@ -145,6 +145,9 @@ rolling_upgrade() {
         site_works "$1"
         for n in 1 2 3; do
                 unpack kvm$n
+                host kvm$n systemctl stop 'fence-virt-change@*.service'
+                check "kvm$n unpacked: the old workers fence, with the new fenced-change if they use it" fences kvm$n kvm$n web$n
+                check "kvm$n unpacked: control: they are the old ones" not workers_are_new kvm$n
                 workers kvm$n | host kvm$n xargs -r kill -KILL
                 check "kvm$n unpacked: the old executor fences" fences kvm$n kvm$n web$n
                 check "kvm$n unpacked: with new workers" workers_are_new kvm$n
