@@ -342,8 +342,9 @@ static void put_device(json_object *next, const Device *d) {
 static Device make_device(const Membership *m, const Device *transport, const char *map) {
         Device d = *transport;
 
-        for (size_t i = 0; i < d.n; i++)
-                d.parameters[i].value = must(strdup(d.parameters[i].value));
+        d.n = 0;
+        for (size_t i = 0; i < transport->n; i++)
+                device_set(&d, transport->parameters[i].name, transport->parameters[i].value);
         host_map_device_id(m->group.name, d.id);
         if (map)
                 device_set(&d, "pcmk_host_map", map);
