@@ -403,6 +403,10 @@ ends_qemu() {
         pid=$(qemu_pid "$1" "$2") && "${@:3}" && qemu_gone "$1" "$pid"
 }
 
+reboots_guest() { # OWNER DOMAIN COMMAND...
+        ends_qemu "$@" && wait_until 30 qemu_pid "$1" "$2" && wait_until 30 started_as "$1" "$2" booted
+}
+
 libvirt_lock() {
         printf 'mech_list: scram-sha-256\nsasldb_path: /etc/libvirt/passwd.db\n' | put "$1" /etc/sasl2/libvirt.conf
         printf '[credentials-vdsm]\nauthname=vdsm@ovirt\npassword=geheim\n[auth-libvirt-localhost]\ncredentials=vdsm\n' |

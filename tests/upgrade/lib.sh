@@ -54,9 +54,7 @@ fences() {
 }
 
 reboots() { # HOST OWNER DOMAIN
-        local pid
-        pid=$(qemu_pid "$2" "$3") && agent "$1" -o reboot -n "$3" && wait_until 30 qemu_replaced "$2" "$3" "$pid" &&
-                wait_until 30 started_as "$2" "$3" booted
+        reboots_guest "$2" "$3" agent "$1" -o reboot -n "$3"
 }
 
 workers() { # HOST
