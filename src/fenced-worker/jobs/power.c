@@ -12,13 +12,16 @@
 #include "jobs/start.h"
 #include "libvirt/call-limit.h"
 #include "libvirt/cleanup.h"
+#include "libvirt/event-loop.h"
 #include "qemu/hung-qemu.h"
 #include "rules/trace.h"
 #include "sources/evaluate.h"
+#include "sources/libvirt.h"
 #include "sources/storage.h"
 
 /* How long an on request waits for libvirt. */
 #define ON_PATIENCE_USEC (10 * USEC_PER_SEC)
+#define ON_POLL_USEC     (50 * USEC_PER_MSEC)
 /* The same for a reboot. The executor would reply in its place after five seconds, and a single host gives up earlier. */
 #define RESTART_PATIENCE_USEC (START_ALONE_USEC - START_LEAD_USEC / 2)
 /* For a restart that the request cannot make, since that may still be checking the other hosts. */
@@ -255,6 +258,26 @@ static void judge_start(Evaluation *e, void *userdata) {
         starting->basis = domain_assess_start(e, starting->is_exclusive);
 }
 
+/* Waits for the end of a clean-up, at first without a call, since that could block. */
+static int assess_after_cleanup(Observer *o, Starting *starting) {
+        uint64_t deadline_usec = now_monotonic() + ON_PATIENCE_USEC;
+
+        for (;;) {
+                if (o->libvirt->proof_method == PROOF_BY_PIDFD &&
+                        !cleanup_await(o->job, o->job->input.request.name, deadline_usec)) {
+                        starting->basis = (StartBasis){ { STANDING_UNKNOWN, CAUSE_CLEANUP } };
+                        return 0;
+                }
+                int r = observer_evaluate(o, judge_start, starting);
+                if (r < 0 || starting->basis.knowledge.cause != CAUSE_CLEANUP ||
+                        now_monotonic() >= deadline_usec)
+                        return r;
+                loop_sleep(ON_POLL_USEC);
+                observer_drop_domain(o);
+                facts_forget(&o->facts);
+        }
+}
+
 static int switch_on(Libvirt *libvirt, Job *job, IntentFile *intent) {
         const FenceRequest *request = &job->input.request;
         Starting starting = { .is_exclusive = request->exclusive };
@@ -262,12 +285,8 @@ static int switch_on(Libvirt *libvirt, Job *job, IntentFile *intent) {
 
         if (!libvirt->connection)
                 return -ENOTCONN; /* lost while an earlier operation was finished */
-        if (libvirt->proof_method == PROOF_BY_PIDFD &&
-                !cleanup_await(job, request->name, now_monotonic() + ON_PATIENCE_USEC))
-                return job_fail(job,
-                        "Nothing was done: libvirt has yet to clean up after the last QEMU of the domain");
         _cleanup_(observer_done) Observer o = observer_new(libvirt, job, SUBJECT_UUID, request->uuid);
-        int r = observer_evaluate(&o, judge_start, &starting);
+        int r = assess_after_cleanup(&o, &starting);
         if (r < 0)
                 return r;
         const Knowledge knowledge = starting.basis.knowledge;

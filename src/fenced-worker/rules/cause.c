@@ -33,6 +33,8 @@ static const struct {
         [CAUSE_NO_QEMU] = { "no-qemu",
                 "libvirt says running, but the domain has no QEMU. Remove " QEMU_PIDS_DIR
                 "/$n.xml, and restart libvirtd" },
+        [CAUSE_CLEANUP] = { "cleanup",
+                "Nothing was done: libvirt has yet to clean up after the last QEMU of the domain" },
         [CAUSE_LEFTOVER] = { "leftover", "libvirt says shut off, but QEMU process $p still exists" },
         [CAUSE_EXITING] = { "exiting",
                 "libvirt says shut off, but process $p, a QEMU or its helper, is still exiting and may belong to the domain" },

@@ -19,6 +19,7 @@ typedef enum Cause {
         /* This host */
         CAUSE_RUNNING,
         CAUSE_NO_QEMU,
+        CAUSE_CLEANUP,
         CAUSE_LEFTOVER,
         CAUSE_EXITING,
         CAUSE_PROCESSES_UNKNOWN,

@@ -228,6 +228,17 @@ Knowledge domain_assess(Evaluation *e, Purpose purpose) {
         return here.standing == STANDING_UNDEFINED ? assess_undefined(e, purpose) : here;
 }
 
+/* libvirt reports a domain as active until it has noticed the exit. One that it is starting may have no process yet. */
+static bool is_active_without_qemu(Evaluation *e) {
+        if (!is_local_qemu(e))
+                return false;
+        Emulator emulator = (Emulator) fact_pid_file(e).emulator;
+        if (emulator_exists(emulator) ||
+                (emulator != EMULATOR_EXITED && fact_condition(e) == CONDITION_PAUSED_STARTING))
+                return false;
+        return fact_processes(e) != PROCESSES_RUNNING;
+}
+
 StartBasis domain_assess_start(Evaluation *e, bool is_exclusive) {
         const Knowledge knowledge = domain_assess(e, PURPOSE_START), off = known(STANDING_OFF, CAUSE_NONE);
 
@@ -235,6 +246,8 @@ StartBasis domain_assess_start(Evaluation *e, bool is_exclusive) {
                 return (StartBasis){ knowledge, is_exclusive            ? PERMIT_LOCK
                                                 : e->site->is_only_host ? PERMIT_ONLY_HOST
                                                                         : PERMIT_DISKS };
+        if (knowledge.standing == STANDING_RUNNING && is_active_without_qemu(e))
+                return (StartBasis){ unknown(CAUSE_CLEANUP) };
         if (knowledge.standing != STANDING_ELSEWHERE)
                 return (StartBasis){ knowledge };
         /* The grant rules out the connected hosts, but no other. */

@@ -26,11 +26,13 @@ bool qemu_has_left_files(const char *name) {
 }
 
 /* A daemon writes driver.pid when it starts, and then the status of each domain that it takes over. One that dies during a clean-up can
- * leave a status that its successor refuses to load, and never removes. */
+ * leave a status that its successor refuses to load, and never removes. A step of the clock can mislead the comparison, so a
+ * status from the future is left to a lookup, and no rule relies on the result. */
 bool qemu_cleanup_is_pending(const char *name) {
         uint64_t usec = left_status_usec(name);
 
-        return usec > 0 && usec >= marker_time(QEMU_PIDS_DIR, "driver.pid");
+        return usec > 0 && usec >= marker_time(QEMU_PIDS_DIR, "driver.pid") &&
+               usec <= clock_usec(CLOCK_REALTIME);
 }
 
 /* libvirt passes NAME OPERATION SUBOPERATION. */

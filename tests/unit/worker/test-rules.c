@@ -75,6 +75,17 @@ Test(rules, off_needs_the_exit_of_every_process) {
                 "method=pidfd observed=libvirt,image,processes,markers lookup=found condition=shut-off image=no processes=running hook=yes -> no leftover");
 }
 
+Test(rules, a_domain_is_already_on_only_with_a_process) {
+        expect(RULE_ON,
+                "method=pidfd observed=libvirt,pid-file lookup=found condition=running emulator=booted -> running");
+        expect(RULE_ON,
+                "method=pidfd observed=libvirt,pid-file,processes lookup=found condition=running processes=running -> running");
+        expect(RULE_ON,
+                "method=pidfd observed=libvirt,pid-file,processes lookup=found condition=running emulator=exited processes=none -> unknown cleanup");
+        expect(RULE_ON,
+                "method=pidfd observed=libvirt,pid-file,processes lookup=found condition=running processes=none -> unknown cleanup");
+}
+
 Test(rules, the_log_shows_a_departure_that_the_hook_has_missed) {
         expect(RULE_STATUS,
                 "method=pidfd observed=libvirt,log,processes,markers lookup=found condition=shut-off log=departed processes=none -> elsewhere departed");
