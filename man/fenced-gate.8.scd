@@ -96,6 +96,7 @@ rules, and gives it up where the service would hold it.
 A start that cannot be made at once is _held_. It waits:
 
 - while libvirt does not answer, has yet to clean up after the last instance, or runs a hook for the domain;
+- while a _stopped_ or _release_ hook for the domain still runs after a restart of libvirt;
 - while the gate is closed, the image is in doubt, or the domain is saved on another host;
 - while another host holds its start lock, or an outdated image cannot be set aside;
 - for an unresponsive host that is known to have the domain, or that has not listed its domains since this host's boot or

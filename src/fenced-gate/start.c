@@ -36,6 +36,7 @@ typedef struct Starter {
         TimedCall *connecting; /* owns `connection` */
         virConnectPtr connection;
         char peers_reply[HELD_REASON_SIZE];
+        pid_t orphaned_hook; /* or 0 */
 } Starter;
 
 static const char *name_of(const HeldStart *held) {
@@ -60,6 +61,12 @@ static int open_qemu(const HeldStart *held, pid_t *ret_pid) {
 
 static bool is_cleaning_up(const HeldStart *held) {
         return qemu_cleanup_is_pending(held->name) || destroy_is_pending(held->uuid);
+}
+
+static pid_t find_orphaned_cleanup(const QemuDomain *qemu) {
+        uint64_t age_usec = held_instance_age(qemu->uuid, qemu->name), now_usec = now_boottime();
+
+        return qemu_find_orphaned_cleanup(qemu, age_usec < now_usec ? now_usec - age_usec : 0);
 }
 
 static bool was_seen_elsewhere(const HeldStart *held) {
@@ -101,8 +108,9 @@ static void observe(Starter *s) {
         _cleanup_close_ int pidfd = open_qemu(held, &(pid_t){ 0 });
         f->has_qemu = pidfd >= 0;
         f->is_cleaning_up = is_cleaning_up(held);
-        f->hook_runs = held->name[0] && !f->is_cleaning_up && f->daemon == START_DAEMON_ANSWERS &&
-                       qemu_hook_runs(&qemu, HOOKS_ALL);
+        bool hooks_matter = held->name[0] && !f->is_cleaning_up && f->daemon == START_DAEMON_ANSWERS;
+        s->orphaned_hook = hooks_matter ? find_orphaned_cleanup(&qemu) : 0;
+        f->hook_runs = hooks_matter && (s->orphaned_hook > 0 || qemu_hook_runs(&qemu, HOOKS_ALL));
         f->has_started = progress->n_attempts > 0
                                  ? held_has_instance_since(held->uuid, held->name, progress->attempt_usec)
                                  : held_instance_age(held->uuid, held->name) < held_age(held);
@@ -201,6 +209,14 @@ static void explain(
                                 length_without_newline(error), error);
                 else
                         memcpy(ret, s->report.reason, HELD_REASON_SIZE);
+                break;
+        case START_CAUSE_HOOK_RUNS:
+                if (s->orphaned_hook > 0)
+                        ellipsize(ret, HELD_REASON_SIZE,
+                                "a hook from before the restart of libvirt, or a job of that hook, still runs. If it hangs, end process %d.",
+                                (int) s->orphaned_hook);
+                else
+                        ellipsize(ret, HELD_REASON_SIZE, "%s", start_cause_text(cause));
                 break;
         case START_CAUSE_IMAGE_IN_DOUBT:
                 image_explain_doubt(s->held.name, ret);

@@ -10,6 +10,7 @@
 #include "gate/start-lock.h"
 #include "protocol/wire.h"
 #include "qemu/domain-files.h"
+#include "qemu/domain-lock.h"
 #include "qemu/procfs.h"
 
 #include <fcntl.h>
@@ -43,12 +44,11 @@ static bool domain_has_autostart(const char *name) {
 
 /* The daemon autostarts domains in its thread "daemon-init", whose last act is to admit clients. */
 static bool daemon_is_initializing(void) {
-        _cleanup_close_ int pid_file = open_readonly(AT_FDCWD, LIBVIRT_STATUS_DIR "/driver.pid", 0);
+        pid_t pid = qemu_daemon_pid();
         char path[64];
         ProcessStat thread;
-        pid_t pid;
 
-        if (pid_file < 0 || process_read_pid(pid_file, &pid) < 0)
+        if (pid == 0)
                 return false;
         (void) snprintf(path, sizeof(path), "/proc/%d/task", (int) pid);
         _cleanup_(closedirp) DIR *threads = opendir(path);

@@ -142,7 +142,8 @@ typedef struct StartFacts {
         bool has_gate, gate_is_open, gate_is_overridden;
         bool hook_is_active;
         bool has_qemu;
-        bool is_cleaning_up, hook_runs; /* libvirt holds the domain's lock then */
+        bool is_cleaning_up,
+                hook_runs; /* libvirt holds the domain's lock then, unless the hook has outlived its daemon */
         bool has_started; /* here, since the last attempt began, or else since the record was accepted */
         bool is_locked_by_peer;
         bool may_be_fenced; /* since it was accepted, by a host whose fence records are missing */

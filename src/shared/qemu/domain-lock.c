@@ -6,6 +6,7 @@
 #include "basic/marker.h"
 #include "qemu/procfs.h"
 
+#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 
@@ -63,7 +64,11 @@ static bool is_hook(const char *arguments, size_t size, const char *name, HookOp
         return false;
 }
 
-bool qemu_hook_runs(const QemuDomain *qemu, HookOperations operations) {
+typedef bool (*ProcessFilter)(const ProcessStat *stat, const void *userdata);
+
+/* Returns the PID of such a hook, 0 if there is none, or a negative errno. */
+static pid_t find_hook(
+        const QemuDomain *qemu, HookOperations operations, ProcessFilter counts, const void *userdata) {
         _cleanup_(closedirp) DIR *dir = opendir(qemu->proc);
         char path[sizeof("/cmdline") + 16], arguments[PATH_MAX];
         ProcessStat stat;
@@ -71,16 +76,54 @@ bool qemu_hook_runs(const QemuDomain *qemu, HookOperations operations) {
         int r = -ENOENT;
 
         while (dir && (r = process_next(dir, &pid)) > 0) {
-                /* Reading the command line of a QEMU blocks while that hangs on its storage. A hook may be named "qemu", too.
-                 * libvirt does not wait for an orphan: one of an earlier daemon, or a subshell in the background. */
+                /* Reading the command line of a QEMU blocks while that hangs on its storage. A hook may be named "qemu", too. */
                 if (process_stat(dirfd(dir), pid, &stat) >= 0 &&
                         ((process_is_qemu(&stat) && stat.n_threads > 1) ||
-                                process_is_kthread_or_zombie(&stat) || stat.parent == 1))
+                                process_is_kthread_or_zombie(&stat) || !counts(&stat, userdata)))
                         continue;
                 (void) snprintf(path, sizeof(path), "%d/cmdline", (int) pid);
                 ssize_t n = read_file(dirfd(dir), path, 0, arguments, sizeof(arguments));
                 if (n > 0 && is_hook(arguments, (size_t) n, qemu->name, operations))
-                        return true;
+                        return pid;
         }
-        return r < 0;
+        return r;
+}
+
+/* libvirt does not wait for an orphan: a hook of an earlier daemon, or a job that a hook has put in the background. */
+static bool has_parent(const ProcessStat *stat, const void *userdata) {
+        return stat->parent != 1;
+}
+
+bool qemu_hook_runs(const QemuDomain *qemu, HookOperations operations) {
+        return find_hook(qemu, operations, has_parent, NULL) != 0;
+}
+
+pid_t qemu_daemon_pid(void) {
+        _cleanup_close_ int pid_file = open_readonly(AT_FDCWD, QEMU_PIDS_DIR "/driver.pid", 0);
+        pid_t pid;
+
+        return pid_file >= 0 && process_read_pid(pid_file, &pid) >= 0 ? pid : 0;
+}
+
+typedef struct Interval {
+        uint64_t begin_usec, end_usec;
+} Interval;
+
+static bool is_orphan_from(const ProcessStat *stat, const void *userdata) {
+        const Interval *started = userdata;
+
+        return stat->parent == 1 && process_has_executed(stat) &&
+               stat->started_usec >= started->begin_usec && stat->started_usec <= started->end_usec;
+}
+
+pid_t qemu_find_orphaned_cleanup(const QemuDomain *qemu, uint64_t instance_usec) {
+        _cleanup_close_ int proc = open(qemu->proc, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        ProcessStat daemon;
+
+        if (proc < 0 || process_stat(proc, qemu_daemon_pid(), &daemon) < 0 ||
+                daemon.started_usec < instance_usec)
+                return 0;
+        pid_t pid = find_hook(
+                qemu, HOOKS_AFTER_STOP, is_orphan_from, &(Interval){ instance_usec, daemon.started_usec });
+        return pid > 0 ? pid : 0;
 }

@@ -22,3 +22,9 @@ typedef enum HookOperations {
 
 /* True if libvirt may be running such a hook script for the domain. Without a name: for any. */
 bool qemu_hook_runs(const QemuDomain *qemu, HookOperations operations);
+
+/* The PID of the daemon that runs, or has last run, libvirt's QEMU driver; 0 if it is unknown. */
+pid_t qemu_daemon_pid(void);
+/* The PID of one of the domain's HOOKS_AFTER_STOP that an earlier daemon has left running, or 0. It holds no lock, but would take away what
+ * the hooks of a new start set up. instance_usec: when the last instance began (CLOCK_BOOTTIME), or 0. Older processes do not count. */
+pid_t qemu_find_orphaned_cleanup(const QemuDomain *qemu, uint64_t instance_usec);

@@ -9,8 +9,9 @@
 #include <poll.h>
 #include <stdio.h>
 
-/* PF_KTHREAD in include/linux/sched.h; proc(5) shows it as "flags" */
-#define PROCESS_KTHREAD 0x00200000U
+/* PF_* in include/linux/sched.h; proc(5) shows them as "flags" */
+#define PROCESS_KTHREAD    0x00200000U
+#define PROCESS_FORKNOEXEC 0x00000040U
 
 int process_next(DIR *dir, pid_t *ret) {
         for (;;) {
@@ -165,6 +166,10 @@ bool process_exits_within(int pidfd, uint64_t usec) {
 bool process_is_kthread_or_zombie(const ProcessStat *s) {
         /* a zombie with other threads is alive: only its main thread has exited */
         return (s->flags & PROCESS_KTHREAD) || ((s->state == 'Z' || s->state == 'X') && s->n_threads <= 1);
+}
+
+bool process_has_executed(const ProcessStat *s) {
+        return !(s->flags & PROCESS_FORKNOEXEC);
 }
 
 bool process_is_qemu(const ProcessStat *s) {

@@ -48,6 +48,9 @@ bool process_exits_within(int pidfd, uint64_t usec);
 /* A zombie counts only once all its threads have exited. */
 bool process_is_kthread_or_zombie(const ProcessStat *s);
 
+/* False for a process that has only been forked, such as a subshell. */
+bool process_has_executed(const ProcessStat *s);
+
 /* True if the name of its executable begins like QEMU's. */
 bool process_is_qemu(const ProcessStat *s);
 
