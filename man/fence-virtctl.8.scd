@@ -346,7 +346,7 @@ in doubt.
 	corrupt its data.* An image that is known to be older than a fence is refused.
 
 	Like *virsh start*, *boot* and *resume* ask no other host. They refuse while the gate holds the domain, and if it was last
-	seen running on another host.
+	seen running on another host. They miss a start that this host has not heard of, so check the other hosts first.
 
 *gate* cancel _DOMAIN_
 	Drop the held start that *gate* lists under this name or UUID, or the warning about a dropped one. The domain's autostart setting stays.

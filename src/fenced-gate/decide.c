@@ -3,10 +3,13 @@
 /* Executes what an operator decides about a domain that the gate holds back: fence-virtctl gate boot|resume|cancel. */
 
 #include "basic/log.h"
+#include "basic/marker.h"
 #include "gate/held-start.h"
 #include "gate/start-lock.h"
 #include "images.h"
 #include "verbs.h"
+
+#include <stdio.h>
 
 typedef struct Target {
         virConnectPtr connection;
@@ -32,13 +35,23 @@ static int check_not_elsewhere(const char *uuid, const char *name, const char *w
         if (!held_was_seen_elsewhere(uuid, name))
                 return 0;
         return log_error_errno(EBUSY,
-                "Nothing was done, because %s was last seen running on another host. If it does not run there, %s.",
+                "Nothing was done, because %s was last seen running on another host. If it does not run there, %s",
                 name, way_out);
+}
+
+/* xml: NULL if the definition is unknown. */
+static int check_gate(const char *name, const char *xml) {
+        _cleanup_(gate_done) Gate gate = {};
+
+        if (gate_load(&gate) && !gate_is_open() &&
+                (!xml || gate_match(&gate, name, xml, strlen(xml)).fenceable))
+                return log_error_errno(EBUSY,
+                        "Nothing was done, because the start gate is closed. For the cause, run: fence-virtctl gate");
+        return 0;
 }
 
 /* Nothing is done to the image unless the start can follow. */
 static int find_startable(const char *name, Target *target) {
-        _cleanup_(gate_done) Gate gate = {};
         int r = find_domain(name, target);
 
         if (r < 0)
@@ -46,12 +59,9 @@ static int find_startable(const char *name, Target *target) {
         if (virDomainIsActive(target->domain) != 0)
                 return log_error_errno(EALREADY, "%s is already running.", name);
         _cleanup_free_ char *xml = virDomainGetXMLDesc(target->domain, 0);
-        if (gate_load(&gate) && !gate_is_open() &&
-                (!xml || gate_match(&gate, name, xml, strlen(xml)).fenceable))
-                return log_error_errno(EBUSY,
-                        "Nothing was done, because the start gate is closed. For the cause, run: fence-virtctl gate");
-        return check_not_elsewhere(
-                target->gate.uuid, name, "move its image out of " LIBVIRT_SAVE_DIR ", and use virsh start");
+        return check_gate(name, xml)
+                       ?: check_not_elsewhere(target->gate.uuid, name,
+                                  "move its image out of " LIBVIRT_SAVE_DIR ", and use virsh start.");
 }
 
 static int start_domain(const char *name, const Target *target, const char *how) {
@@ -79,8 +89,13 @@ static void match_dropped(const DroppedStart *dropped, void *userdata) {
 
 /* Only we have its definition. */
 static int create_transient(const HeldStart *held) {
-        int r = check_not_elsewhere(held->uuid, held->name, "use virsh create");
+        char way_out[sizeof("run: virsh create " DEFINITIONS_DIR "/") + DOMAIN_UUID_SIZE] =
+                "create it again with virsh create.";
 
+        if (marker_exists(DEFINITIONS_DIR, held->uuid))
+                (void) snprintf(
+                        way_out, sizeof(way_out), "run: virsh create " DEFINITIONS_DIR "/%s", held->uuid);
+        int r = check_gate(held->name, NULL) ?: check_not_elsewhere(held->uuid, held->name, way_out);
         if (r < 0)
                 return r;
         _cleanup_(virConnectClosep) virConnectPtr connection =

@@ -69,6 +69,17 @@ static bool runs(const Health *h, const HeldStart *held) {
         return false;
 }
 
+/* libvirt forgets a transient domain with its QEMU. That is no mistake in Members=. */
+static void explain_absence(Health *h, const HeldStart *held) {
+        for (size_t i = 0; held->is_transient && i < h->problems.n; i++) {
+                Problem *p = h->problems.list[i];
+
+                if (streq(p->id, "member-absent") && p->severity == SEVERITY_FAIL &&
+                        (streq(p->subject, held->name) || uuid_equal(p->subject, held->uuid)))
+                        problem_amend(p, "member-absent/transient");
+        }
+}
+
 /* The domain may have been renamed or undefined since. */
 static void add_dropped_start(const DroppedStart *dropped, void *userdata) {
         Health *h = userdata;
@@ -82,6 +93,7 @@ static void add_dropped_start(const DroppedStart *dropped, void *userdata) {
         _cleanup_close_ int stored = domain_file_open(LIBVIRT_DEFINITION_DIR, name, ".xml");
         bool is_undefined =
                 !held->is_transient && stored == -ENOENT && member_name(h, held->uuid) == held->uuid;
+        explain_absence(h, held);
         if (!runs(h, held) && !is_undefined)
                 problem_add(&h->problems,
                         !held->is_transient ? "start-dropped"
@@ -107,6 +119,7 @@ static void add_held_start(const HeldStart *held, void *userdata) {
         }
         if (!health_start_is_held(held))
                 return;
+        explain_absence(h, held);
         problem_add(&h->problems, "start-held", held->name[0] ? held->name : member_name(h, held->uuid),
                 "start", health_held_kind(held), "reason", reason, "domain",
                 held->name[0] && held->name[0] != '-' ? held->name : held->uuid);

@@ -342,6 +342,8 @@ static const ProblemType types[] = {
         { "member-absent/elsewhere", WARN, "{subject} is not on this host. Did you mean {meant}?",
                 "AllowAbsent= permits that, but {meant} is here, and in no group",
                 "if {subject} is a guest of another host, nothing. Otherwise correct Members= and AllowAbsent=, then reload" },
+        { "member-absent/transient", FAIL, "{subject} cannot be fenced: it has not been created again",
+                "it is transient, and its restart is held or was dropped", "see the warning about that restart" },
         { "member-absent/quoted", FAIL, .cause = "the quotes in Members= make one name of several",
                 .cure = "remove the quotes in {places}, then run " RELOAD_TEXT },
         { "member-ambiguous", FAIL, MEMBER_TEXTS,
