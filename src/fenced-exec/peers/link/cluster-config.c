@@ -151,7 +151,7 @@ int cluster_load(const char *path, const char *credentials, Cluster **ret, ConfE
         /* The distribution's example file has one node, and an upgrade can put it back. */
         if (c->nodes.n == 0 || (c->nodes.n == 1 && !has_shrunk_to_one()))
                 return conf_refuse(ret_error, path, 0,
-                        "Backend=cluster needs a nodelist with several nodes. Restore the file, or run fence-virtctl connect with all hosts. Only if all others are gone for good, run: systemctl disable --now fence-virt-cluster.socket");
+                        "Backend=cluster needs a nodelist with several nodes. Restore the file, and restart corosync if it has loaded this one. Or run fence-virtctl connect with all hosts. Only if all others are gone for good, run: systemctl disable --now fence-virt-cluster.socket");
         c->kind = &cluster_corosync;
         r = identify_this_host(c, ret_error);
         if (r < 0)
