@@ -235,6 +235,9 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 *member-migrating*
 	it may run on a migration's other host
 
+*member-runs-twice*
+	two hosts run it, and neither has paused it
+
 *member-ungated*
 	a down host has not declared it
 

@@ -76,7 +76,7 @@ has all domains that _Never=_ does not protect, in the group "". The fields are:
 . detail of the cause
 . for an absent member, the most similar name
 
-_findings_ has the problems that concern no single member: ID, subject, detail and hint. The IDs are among those of
+_findings_ has the other problems: ID, subject, detail and hint. The IDs are among those of
 *fence-virtctl-json*(5). The hint of _backend-unreachable_ may be _engine-login_, _engine-certificate_ or
 _engine-connection_. Later releases may add keys, causes and IDs.
 

@@ -231,6 +231,7 @@ static void on_task_done(Task *t, const WorkerEvent *event, const WorkerRecord *
                 lookup->power = (PowerState) event->power;
                 lookup->migration = event->migration;
                 lookup->saved = streq(event->proof, WORKER_SAVED);
+                lookup->is_executing = worker_event_is_executing(event);
                 memcpy(lookup->name, event->name, sizeof(lookup->name));
                 memcpy(lookup->uuid, event->uuid, sizeof(lookup->uuid));
                 memcpy(lookup->labels, event->labels, sizeof(lookup->labels));

@@ -94,6 +94,8 @@ static void take_result(SurveyPart *part, const WorkerEvent *result, const Worke
 
         if (part->phase == PHASE_PROBE)
                 take_probe(part, result);
+        else if (part->phase == PHASE_RECHECK)
+                part->probed->still_runs_twice = worker_event_is_executing(result);
         else if (part->phase == PHASE_SHARED && ok)
                 take_shared(part, records, result->n_records);
         else if (part->phase != PHASE_SHARED && !ok) {
@@ -118,6 +120,30 @@ static SurveyDomain *next_probe(SurveyPart *part) {
                         part->n_probes++;
                         return d;
                 }
+        }
+        return NULL;
+}
+
+static bool was_executing(const SurveyPart *part, const SurveyDomain *d) {
+        return d && d->probe && !part->error[0] && worker_event_is_executing(d->probe);
+}
+
+static bool was_executing_elsewhere(const SurveyPart *part, const char *uuid) {
+        for (const SurveyPart *other = part->survey->parts; other < part->survey->parts + part->survey->n;
+                other++)
+                if (other != part && other->n_domains > 0 &&
+                        (other->backend->type->is_peer || part->backend->type->is_peer) &&
+                        was_executing(other, find_uuid(other, uuid)))
+                        return true;
+        return false;
+}
+
+static SurveyDomain *next_recheck(SurveyPart *part) {
+        while (part->next_probe < part->n_domains) {
+                SurveyDomain *d = &part->domains[part->next_probe++];
+
+                if (was_executing(part, d) && was_executing_elsewhere(part, d->record->uuid))
+                        return d;
         }
         return NULL;
 }
@@ -147,7 +173,7 @@ static int part_submit(SurveyPart *part, SurveyPhase phase, TaskRequest request)
 }
 
 /* Names a group, because an engine is then asked with that group's account, as for an off request. */
-static int submit_probe(SurveyPart *part) {
+static int submit_probe(SurveyPart *part, SurveyPhase phase) {
         const Policy *policy = part->survey->policy;
         const WorkerRecord *r = part->probed->record;
         const PolicyGroupSet groups =
@@ -158,7 +184,7 @@ static int submit_probe(SurveyPart *part) {
         (void) policy_next_group(policy, &groups, &(size_t){ 0 }, &group);
         COPY_STRING(request.group, group);
         memcpy(request.uuid, r->uuid, sizeof(request.uuid));
-        return part_submit(part, PHASE_PROBE,
+        return part_submit(part, phase,
                 (TaskRequest){ .kind = WORKER_JOB_RESOLVE,
                         .target = r->uuid,
                         .request = &request,
@@ -169,21 +195,35 @@ static int submit_probe(SurveyPart *part) {
 static bool submit_next(SurveyPart *part) {
         if (part->state != SURVEY_LISTED)
                 return false;
+        if (part->survey->is_rechecking) {
+                part->probed = next_recheck(part);
+                return part->probed && submit_probe(part, PHASE_RECHECK) >= 0;
+        }
         if (part->phase == PHASE_LIST && survey_is_remote(part) &&
                 part_submit(part, PHASE_PING, (TaskRequest){ .kind = WORKER_JOB_PING }) >= 0)
                 return true;
         part->probed = part->phase < PHASE_SHARED ? next_probe(part) : NULL;
-        if (part->probed && submit_probe(part) >= 0)
+        if (part->probed && submit_probe(part, PHASE_PROBE) >= 0)
                 return true;
         return part->phase < PHASE_SHARED && needs_shared(part) &&
                part_submit(part, PHASE_SHARED, (TaskRequest){ .kind = WORKER_JOB_LIST_SHARED }) >= 0;
 }
 
-static void check_finished(const Survey *s) {
+static bool has_task(const Survey *s) {
         for (size_t i = 0; i < s->n; i++)
                 if (s->parts[i].task)
-                        return;
-        event_arm(s->timer, 0);
+                        return true;
+        return false;
+}
+
+static void check_finished(Survey *s) {
+        if (!has_task(s) && !TAKE(s->is_rechecking, true))
+                for (SurveyPart *part = s->parts; part < s->parts + s->n; part++) {
+                        part->next_probe = 0;
+                        (void) submit_next(part);
+                }
+        if (!has_task(s))
+                event_arm(s->timer, 0);
 }
 
 static void on_done(Task *t, const WorkerEvent *result, const WorkerRecord *records, void *userdata) {

@@ -7,7 +7,8 @@
  *   1. LIST, which also checks that the backend could stop a domain
  *   2. PING, if it is a remote backend, whose list can hide failures
  *   3. RESOLVE for some members, stopped ones first; the others are judged by the lists
- *   4. LIST_SHARED, if whether "off" can be confirmed depends on the disks                                            */
+ *   4. LIST_SHARED, if whether "off" can be confirmed depends on the disks
+ *   5. once all backends have finished, RESOLVE again for the members that two hosts were running. They may have migrated in between */
 
 #include "request/pipeline.h"
 
@@ -18,6 +19,7 @@ typedef struct SurveyDomain {
         const char *labels;
         bool is_member;
         bool is_shared; /* valid with SurveyPart.knows_shared */
+        bool still_runs_twice; /* its CPUs were running here and on another host, and afterwards here again */
         WorkerEvent *probe; /* the result of RESOLVE, or NULL */
 } SurveyDomain;
 
@@ -28,7 +30,13 @@ typedef enum SurveyState {
         SURVEY_LISTED,
 } SurveyState;
 
-typedef enum SurveyPhase { PHASE_LIST = 0, PHASE_PING, PHASE_PROBE, PHASE_SHARED } SurveyPhase;
+typedef enum SurveyPhase {
+        PHASE_LIST = 0,
+        PHASE_PING,
+        PHASE_PROBE,
+        PHASE_SHARED,
+        PHASE_RECHECK
+} SurveyPhase;
 
 typedef struct Survey Survey;
 
@@ -62,7 +70,7 @@ struct Survey {
         size_t n;
 
         /* private */
-        bool has_peers;
+        bool has_peers, is_rechecking;
         uint64_t timeout_usec;
         sd_event_source *timer;
         SurveyDone done;

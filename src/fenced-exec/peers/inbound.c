@@ -73,6 +73,8 @@ static void on_resolved(const QueryResult *result, void *userdata) {
                 event.migration = result->domain->migration;
                 if (result->domain->saved)
                         memcpy(event.proof, WORKER_SAVED, sizeof(WORKER_SAVED));
+                else if (result->domain->is_executing)
+                        memcpy(event.proof, WORKER_EXECUTING, sizeof(WORKER_EXECUTING));
                 memcpy(event.name, result->domain->name, sizeof(event.name));
                 memcpy(event.uuid, result->domain->uuid, sizeof(event.uuid));
                 memcpy(event.labels, result->domain->labels, sizeof(event.labels));

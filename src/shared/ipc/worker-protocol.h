@@ -101,6 +101,8 @@ typedef enum Restart {
 #define WORKER_UNFENCEABLE "unfenceable"
 /* In `proof` of RESOLVE with CHECK_CHANGE: a migration prevents the proof; `message` says why. */
 #define WORKER_MIGRATING "migrating"
+/* In `proof` of a peer's RESOLVE, which has no `state`: see worker_event_is_executing(). */
+#define WORKER_EXECUTING "executing"
 
 typedef struct WorkerGrant {
         uint64_t id; /* of the job */
@@ -172,6 +174,12 @@ enum { WORKER_STATE_LABELS = UINT8_MAX };
 
 /* virDomainState, for programs that do not link libvirt */
 enum { WORKER_STATE_RUNNING = 1, WORKER_STATE_SHUTOFF = 5 };
+
+/* For the result of RESOLVE: the domain's CPUs run. Unlike POWER_ON, that is never true for both ends of a migration at once. */
+static inline bool worker_event_is_executing(const WorkerEvent *event) {
+        return event->power == POWER_ON &&
+               (event->state == WORKER_STATE_RUNNING || streq(event->proof, WORKER_EXECUTING));
+}
 
 typedef struct WorkerRecord {
         char name[WORKER_NAME_SIZE];
