@@ -258,9 +258,11 @@ static void judge_start(Evaluation *e, void *userdata) {
         starting->basis = domain_assess_start(e, starting->is_exclusive);
 }
 
-/* Waits for the end of a clean-up, at first without a call, since that could block. */
+/* Waits for the end of a clean-up, at first without a call, since that could block. The process that is exiting may be a mere hook named "qemu". */
 static int assess_after_cleanup(Observer *o, Starting *starting) {
-        uint64_t deadline_usec = now_monotonic() + ON_PATIENCE_USEC;
+        uint64_t patience_usec = now_monotonic() + ON_PATIENCE_USEC,
+                 reply_usec = o->job->input.deadline_usec - KILL_REPLY_MARGIN_USEC,
+                 deadline_usec = patience_usec < reply_usec ? patience_usec : reply_usec;
 
         for (;;) {
                 if (o->libvirt->proof_method == PROOF_BY_PIDFD &&
@@ -269,8 +271,9 @@ static int assess_after_cleanup(Observer *o, Starting *starting) {
                         return 0;
                 }
                 int r = observer_evaluate(o, judge_start, starting);
-                if (r < 0 || starting->basis.knowledge.cause != CAUSE_CLEANUP ||
-                        now_monotonic() >= deadline_usec)
+                Cause cause = starting->basis.knowledge.cause;
+                if (r < 0 || (cause != CAUSE_CLEANUP && cause != CAUSE_EXITING) ||
+                        now_monotonic() + ON_POLL_USEC >= deadline_usec)
                         return r;
                 loop_sleep(ON_POLL_USEC);
                 observer_drop_domain(o);
