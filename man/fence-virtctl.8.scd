@@ -338,14 +338,14 @@ in doubt.
 	```
 
 *gate* boot _DOMAIN_
-	Set aside the managed save image of the domain with this name, and boot it. A transient domain whose restart was dropped boots from
+	Set aside the managed save image of the domain with this name, and boot it. A transient domain whose restart is held or was dropped boots from
 	the definition that its fence has kept.
 
 *gate* resume _DOMAIN_
 	Resume it from an image that is in doubt. *If the guest has been fenced or has run elsewhere since it was saved, this can
 	corrupt its data.* An image that is known to be older than a fence is refused.
 
-	Like *virsh start*, *boot* and *resume* ask no other host. They refuse while the gate holds the domain, and if it was last
+	Like *virsh start*, *boot* and *resume* ask no other host, and wait for no hook. They refuse while the gate is closed, and if the domain was last
 	seen running on another host. They miss a start that this host has not heard of, so check the other hosts first.
 
 *gate* cancel _DOMAIN_

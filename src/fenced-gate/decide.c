@@ -87,6 +87,11 @@ static void match_dropped(const DroppedStart *dropped, void *userdata) {
         match_held(&dropped->held, userdata);
 }
 
+static void find_start(Search *search) {
+        dropped_each(match_dropped, search);
+        held_each(match_held, search);
+}
+
 /* Only we have its definition. */
 static int create_transient(const HeldStart *held) {
         char way_out[sizeof("run: virsh create " DEFINITIONS_DIR "/") + DOMAIN_UUID_SIZE] =
@@ -116,7 +121,7 @@ int gate_boot_domain(const char *name) {
         _cleanup_(target_done) Target before = {}, target = {};
         Search search = { name };
 
-        dropped_each(match_dropped, &search);
+        find_start(&search);
         if (search.found.is_transient)
                 return create_transient(&search.found);
         int r = find_startable(name, &before);
@@ -155,8 +160,7 @@ int gate_resume_domain(const char *name) {
 int gate_cancel_start(const char *name) {
         Search search = { name };
 
-        dropped_each(match_dropped, &search);
-        held_each(match_held, &search);
+        find_start(&search);
         if (search.found.kind == HELD_NONE)
                 return log_error_errno(
                         ENOENT, "No start of %s is held. For a list, run: fence-virtctl gate", name);
