@@ -45,7 +45,7 @@ def homes_with(guest, path):
 def define(host, guest):
     """Defines the guest from its XML, removing any definition left by change_uuid() or rename()."""
     status, output = host.virsh('define', xml_path(guest))
-    if status:
+    if status and 'with uuid' in output:
         for name in guest.name, guest.alias:
             host.virsh('undefine', '--managed-save', '--snapshots-metadata', name)
         status, output = host.virsh('define', xml_path(guest))
