@@ -114,9 +114,10 @@ static void take_result(SurveyPart *part, const WorkerEvent *result, const Worke
 static SurveyDomain *next_probe(SurveyPart *part) {
         while (part->n_probes < SURVEY_PROBES_MAX && part->next_probe < 2 * part->n_domains) {
                 size_t i = part->next_probe++;
-                SurveyDomain *d = &part->domains[i % part->n_domains];
+                bool is_second_pass = i >= part->n_domains;
+                SurveyDomain *d = &part->domains[is_second_pass ? i - part->n_domains : i];
 
-                if (d->is_member && (d->record->state == WORKER_STATE_RUNNING) == (i >= part->n_domains)) {
+                if (d->is_member && (d->record->state == WORKER_STATE_RUNNING) == is_second_pass) {
                         part->n_probes++;
                         return d;
                 }
