@@ -15,6 +15,7 @@ from concurrent.futures import ThreadPoolExecutor
 import host_faults
 from observer import HEARTBEAT_TIMEOUT
 from product import PRODUCT
+from progress import REPLACED
 from sites import wait_for
 
 SNAPSHOT = 'before-update'
@@ -49,14 +50,16 @@ def define(host, guest):
         for name in guest.name, guest.alias:
             host.virsh('undefine', '--managed-save', '--snapshots-metadata', name)
         status, output = host.virsh('define', xml_path(guest))
+        output += REPLACED
     return status, output
 
 
 def start_on(host, guest):
     if guest.transient:
         return host.virsh('create', xml_path(guest))
-    define(host, guest)
-    return host.virsh('start', guest.name)
+    _, defined = define(host, guest)
+    status, output = host.virsh('start', guest.name)
+    return status, output + (REPLACED if REPLACED in defined else '')
 
 
 def homes_with_image(guest):

@@ -6,6 +6,7 @@ import checker
 import availability
 import power_rules
 import report
+from progress import REPLACED
 
 
 def entry(kind, begin, end, **fields):
@@ -243,6 +244,8 @@ PROGRESS_CASES = {
     'an image that is newer than the last fence': (IMAGE_GOES + [EARLIER_OFF], MEMORY),
     'an image that goes before the fence': (IMAGE_GOES + [request(16, 17, 'off', 0)], MEMORY),
     'an image that goes after the fence of another guest': (IMAGE_GOES + [request(10, 11, 'off', 0, guest='bob')], MEMORY),
+    'an image that goes with its definition before a refused start':
+        (IMAGE_GOES + [op(14, 16, 'start', guest='vm', status=1, output=REFUSAL + REPLACED)], []),
     'an image that the administrator removes': (IMAGE_GOES + [op(14, 16, 'change_uuid', guest='vm')], []),
     'an image that goes while a start is refused': (IMAGE_GOES + [{**REFUSED, 'begin': 14, 'end': 16}], MEMORY),
     'an image on a host that is reinstalled': (IMAGE_GOES + [entry('reinstallation', 14, 20)], []),

@@ -10,6 +10,7 @@ from timeline import of, overlaps
 
 PATIENCE = 90       # seconds without faults within which a held restart is made: the hosts rejoin, and retries are up to 68 s apart
 SPREADS = 2         # seconds by which the time of a fence may differ between two hosts
+REPLACED = ' (the old definition was removed first)'    # in the output of an operation; its managed save image went with it
 SAVES = 'save', 'stuck_save'
 STARTS = 'start', 'start_elsewhere', 'restore', 'revert', 'rename'
 REMOVALS = 'power_off', 'change_uuid', 'rename'     # after these, the administrator no longer expects the domain to start
@@ -31,7 +32,7 @@ def was_touched(entries, image):
     """Whether the image may have been removed by the administrator, or by libvirt after it restored the guest."""
     begin, end = image['end'] - MARGIN, image['end'] + MARGIN
     return any(overlaps(process, begin, end) for process in of(entries, 'process', guest=image['guest'], host=image['host'], incoming=True)) or \
-        any(overlaps(op, begin, end) and op['name'] not in SAVES and HOOK_FAILED not in op.get('output', '')
+        any(overlaps(op, begin, end) and op['name'] not in SAVES and (HOOK_FAILED not in op.get('output', '') or REPLACED in op['output'])
             for op in of(entries, 'operation', guest=image['guest'])) or \
         any(overlaps(entry, begin, end) for entry in of(entries, 'reinstallation', host=image['host']))
 
