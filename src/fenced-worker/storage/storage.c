@@ -4,6 +4,7 @@
 #include "basic/ellipsize.h"
 #include "basic/xml.h"
 #include "protocol/wire.h"
+#include "storage/boot-device.h"
 #include "storage/search.h"
 
 #include <stdio.h>
@@ -67,18 +68,20 @@ static bool is_source_local(DiskCheck *check, const xmlNode *owner, const char *
         return search_fail_shared(&check->search, protocol ? (const char *) protocol : type, NULL);
 }
 
-/* Writes to a transient disk are discarded, so a copy of it is equivalent. Floppy disks are ignored. */
-static bool is_written(const xmlNode *disk) {
-        return !xml_is(disk, "device", "cdrom") && !xml_is(disk, "device", "floppy") &&
-               !xml_child(disk, "readonly") && !xml_child(disk, "transient");
+/* Writes to a transient disk are discarded, so a copy of it is equivalent. A shareable disk belongs to several guests, and says nothing
+ * about where one of them runs. */
+static bool is_written_exclusively(const xmlNode *device) {
+        return !xml_child(device, "readonly") && !xml_child(device, "transient") &&
+               !xml_child(device, "shareable");
 }
 
 static bool is_disk_local(DiskCheck *check, const xmlNode *disk) {
         if (!is_source_local(check, disk, "file"))
                 return false;
-        /* <shareable/> may be the only sign that a local disk is exported to other hosts */
+        /* <shareable/> may be the only sign that a local boot disk is exported to other hosts */
         if (xml_child(disk, "shareable"))
-                return search_fail(&check->search, "is shareable, so that other hosts may write to it");
+                return search_fail(
+                        &check->search, "is its boot disk and shareable, so other hosts may use it");
         return !xml_child(disk, "mirror") || search_fail(&check->search, "has an active block copy job");
 }
 
@@ -103,41 +106,51 @@ static void explain_device(const DiskCheck *check, const xmlNode *device, const 
                 dots, source, n > 0 ? ")" : "", check->search.why);
 }
 
-/* Checks disks, shared host directories and passed-through SCSI devices. libvirt knows nothing about disks behind other
- * passed-through devices, or about storage that the guest accesses over its network. */
+/* Only the domain's own disks count: the one that it boots from, and those that it alone writes to. libvirt knows nothing about disks
+ * behind passed-through controllers, or about storage that the guest accesses over its network. */
 static bool is_device_local(
-        DiskCheck *check, const xmlNode *device, unsigned *n_disks, char ret_why[static STORAGE_WHY_SIZE]) {
+        DiskCheck *check, const xmlNode *device, bool is_boot, char ret_why[static STORAGE_WHY_SIZE]) {
         const char *element = (const char *) device->name;
+        bool is_own = is_boot || is_written_exclusively(device);
 
-        if (streq(element, "disk") && is_written(device)) {
-                (*n_disks)++;
+        if (device_is_hard_disk(device) && is_own) {
                 if (is_disk_local(check, device))
                         return true;
                 explain_device(check, device, "dev", ret_why);
-        } else if (streq(element, "filesystem") && !xml_child(device, "readonly")) {
+        } else if (streq(element, "filesystem") && folder_may_be_root(device)) {
                 if (is_source_local(check, device, "mount"))
                         return true;
                 explain_device(check, device, "dir", ret_why);
-        } else if (streq(element, "hostdev") &&
-                   (xml_is(device, "type", "scsi") || xml_is(device, "type", "scsi_host")) &&
-                   !xml_child(device, "readonly"))
+        } else if (streq(element, "hostdev") && is_own &&
+                   (xml_is(device, "type", "scsi") || xml_is(device, "type", "scsi_host")))
                 (void) snprintf(ret_why, STORAGE_WHY_SIZE,
                         "it has a SCSI device of the host, which other hosts may reach");
+        else if (is_boot)
+                (void) snprintf(ret_why, STORAGE_WHY_SIZE,
+                        "it boots from a passed-through device, whose disks other hosts may reach");
         else
                 return true;
         return false;
 }
 
 static bool are_devices_local(
-        DiskCheck *check, const xmlNode *devices, char ret_why[static STORAGE_WHY_SIZE]) {
-        unsigned n_disks = 0;
+        DiskCheck *check, const xmlNode *domain, char ret_why[static STORAGE_WHY_SIZE]) {
+        const xmlNode *devices = xml_child(domain, "devices"), *boot = boot_device_find(domain);
+        bool has_own = false, has_shareable = false;
 
-        for (const xmlNode *n = devices ? devices->children : NULL; n; n = n->next)
-                if (n->type == XML_ELEMENT_NODE && !is_device_local(check, n, &n_disks, ret_why))
+        for (const xmlNode *n = devices ? devices->children : NULL; n; n = n->next) {
+                if (n->type != XML_ELEMENT_NODE)
+                        continue;
+                if (!is_device_local(check, n, n == boot, ret_why))
                         return false;
-        if (n_disks == 0)
-                (void) snprintf(ret_why, STORAGE_WHY_SIZE, "it has no writable disk");
-        return n_disks > 0;
+                has_own = has_own || (device_is_hard_disk(n) && is_written_exclusively(n));
+                has_shareable = has_shareable || (device_is_hard_disk(n) && xml_child(n, "shareable"));
+        }
+        /* Another host can run it from a copy of what it only reads. */
+        if (!has_own)
+                (void) snprintf(ret_why, STORAGE_WHY_SIZE, "it has no writable disk%s",
+                        has_shareable ? " that is not shareable" : "");
+        return has_own;
 }
 
 bool storage_is_local(const char *xml, const StorageHost *host, char ret_why[static STORAGE_WHY_SIZE]) {
@@ -156,7 +169,7 @@ bool storage_is_local(const char *xml, const StorageHost *host, char ret_why[sta
                         strerror(-r));
                 return false;
         }
-        local = are_devices_local(&check, xml_child(xmlDocGetRootElement(doc), "devices"), ret_why);
+        local = are_devices_local(&check, xmlDocGetRootElement(doc), ret_why);
         search_end(&check.search);
         if (!local)
                 utf8_make_printable(ret_why, strlen(ret_why));

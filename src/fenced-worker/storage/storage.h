@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Shared-storage detection: determines whether another host can access the disks that a domain writes to. */
+/* Shared-storage detection: determines whether another host can access a domain's own disks. Those are the disk that it boots from,
+ * and the writable disks that are not shareable. */
 
 #include "basic/base.h"
 
@@ -15,7 +16,7 @@ typedef struct StorageHost {
 
 enum { STORAGE_WHY_SIZE = 160 };
 
-/* Returns true if the domain has a writable disk and all its writable disks are accessible from this host only. The
+/* Returns true if the domain writes to a disk of its own, and all its own disks are accessible from this host only. The
  * domain may still have been migrated together with its disks. `xml` is the inactive virDomainGetXMLDesc(). Whatever
  * cannot be determined counts as shared.
  *

@@ -54,10 +54,27 @@ static char *find_volume(const char *pool, const char *volume, void *userdata) {
 #define ELSEWHERE     "its disk vdb (/srv/nfs/a) is on nfs4, which other hosts may reach"
 #define TEN(x)        x x x x x x x x x x
 
-Test(storage, every_disk_that_a_domain_writes_to_counts) {
-        static const struct {
-                const char *xml, *why;
-        } rows[] = {
+typedef struct Row {
+        const char *xml, *why;
+} Row;
+
+static void check_rows(const Row *rows, size_t n) {
+        char *root = tree_make("disks");
+        const StorageHost host = {
+                .root = root, .find_volume = find_volume, .userdata = (void *) "libvirt"
+        };
+
+        for (size_t i = 0; i < n; i++) {
+                char got[STORAGE_WHY_SIZE] = "";
+
+                cr_expect_eq(storage_is_local(rows[i].xml, &host, got), !rows[i].why, "row %zu", i);
+                cr_expect_str_eq(got, rows[i].why ? rows[i].why : "", "row %zu: %s", i, got);
+        }
+        tree_remove(root);
+}
+
+Test(storage, every_disk_that_a_domain_alone_writes_to_counts) {
+        static const Row rows[] = {
                 { DOMAIN(HERE), NULL },
                 { DOMAIN(DISK("file", "file='/srv/G\xc3\xa4ste &amp; Co/web 1'")), NULL },
                 { DOMAIN(HERE WITH("")), ELSEWHERE },
@@ -70,8 +87,8 @@ Test(storage, every_disk_that_a_domain_writes_to_counts) {
                         NULL },
                 { DOMAIN(HERE "<disk type='file' device='lun'><source file='/srv/nfs/a'/></disk>"),
                         "its disk  (/srv/nfs/a) is on nfs4, which other hosts may reach" },
-                { DOMAIN(WITH("<readonly/>")), "it has no writable disk" },
-                { DOMAIN(WITH("<transient/>")), "it has no writable disk" },
+                { DOMAIN("<disk><source " LOCAL "/><readonly/></disk>"), "it has no writable disk" },
+                { DOMAIN("<disk><source " LOCAL "/><transient/></disk>"), "it has no writable disk" },
                 { DOMAIN(""), "it has no writable disk" },
                 { "<domain/>", "it has no writable disk" },
                 { "", "its definition is not valid XML" },
@@ -91,7 +108,7 @@ Test(storage, every_disk_that_a_domain_writes_to_counts) {
                          "</dataStore></source><target dev='vda'/></disk>"),
                         "its disk vda (/srv/nfs/a) is on nfs4, which other hosts may reach" },
                 { DOMAIN("<disk type='file'><source " LOCAL "/><target dev='vda'/><shareable/></disk>"),
-                        "its disk vda (/srv/disk) is shareable, so that other hosts may write to it" },
+                        "its disk vda (/srv/disk) is its boot disk and shareable, so other hosts may use it" },
                 { DOMAIN("<disk type='file'><source " LOCAL
                          "/><target dev='vda'/><mirror type='file'/></disk>"),
                         "its disk vda (/srv/disk) has an active block copy job" },
@@ -118,15 +135,6 @@ Test(storage, every_disk_that_a_domain_writes_to_counts) {
                         "its disk vda (web1 in pool rbd) has no path on this host, and other hosts may reach it" },
                 { DOMAIN(DISK("volume", "pool='local'")),
                         "its disk vda has no path on this host, and other hosts may reach it" },
-                { DOMAIN(HERE "<filesystem><source dir='/srv/nfs'/><target dir='share'/></filesystem>"),
-                        "its filesystem share (/srv/nfs) is on nfs4, which other hosts may reach" },
-                { DOMAIN(HERE "<filesystem><source dir='/srv/nfs'/><readonly/></filesystem>"), NULL },
-                { DOMAIN(HERE "<filesystem type='mount'><source dir='/srv/vm'/></filesystem>"), NULL },
-                { DOMAIN("<filesystem type='mount'><source dir='/srv/vm'/></filesystem>"),
-                        "it has no writable disk" },
-                { DOMAIN(HERE
-                          "<filesystem type='mount'><source socket='/run/virtiofsd'/><target dir='a'/></filesystem>"),
-                        "its filesystem a has no path on this host, and other hosts may reach it" },
                 { DOMAIN(HERE "<hostdev mode='subsystem' type='scsi'><source/></hostdev>"),
                         "it has a SCSI device of the host, which other hosts may reach" },
                 { DOMAIN(HERE "<hostdev mode='subsystem' type='scsi'><source/><readonly/></hostdev>"),
@@ -139,18 +147,104 @@ Test(storage, every_disk_that_a_domain_writes_to_counts) {
                 { DOMAIN(DISK("file", "file='/srv/nfs/a&#10;b'")),
                         "its disk vda (/srv/nfs/a?b) is on nfs4, which other hosts may reach" },
         };
-        char *root = tree_make("disks");
-        const StorageHost host = {
-                .root = root, .find_volume = find_volume, .userdata = (void *) "libvirt"
+
+        check_rows(rows, ELEMENTSOF(rows));
+}
+
+#define BOOTS(os, devices)     "<domain><os>" os "</os><devices>" devices "</devices></domain>"
+#define ON(file, target, more) "<disk><source file='" file "'/><target dev='" target "'/>" more "</disk>"
+#define OWN(target, more)      ON("/srv/disk", target, more)
+#define COMMON(target, more)   ON("/srv/disk", target, "<shareable/>" more)
+#define ORDER(n)               "<boot order='" #n "'/>"
+#define CDROM(more)            "<disk device='cdrom'><source file='/srv/nfs/a.iso'/><target dev='hda'/>" more "</disk>"
+#define SCSI(more)             "<hostdev mode='subsystem' type='scsi'><source/>" more "</hostdev>"
+#define FOLDER(dir, tag)       "<filesystem><source dir='" dir "'/><target dir='" tag "'/></filesystem>"
+#define KERNEL(cmdline)        "<kernel>/boot/vmlinuz</kernel><cmdline>" cmdline "</cmdline>"
+#define BOOT_SHARED(target) \
+        "its disk " target " (/srv/disk) is its boot disk and shareable, so other hosts may use it"
+#define NONE_OWN "it has no writable disk that is not shareable"
+
+Test(storage, a_further_shareable_disk_does_not_count) {
+        static const Row rows[] = {
+                { DOMAIN(HERE COMMON("vdb", "")), NULL },
+                { DOMAIN(HERE WITH("<shareable/>")), NULL },
+                { DOMAIN(HERE
+                          "<disk type='block' device='lun'><source dev='/dev/sde'/><target dev='sda' bus='scsi'/>"
+                          "<shareable/></disk>"),
+                        NULL },
+                { DOMAIN(HERE
+                          "<disk type='network'><source protocol='iscsi'/><target dev='vdb'/><shareable/></disk>"),
+                        NULL },
+                { DOMAIN(HERE SCSI("<shareable/>")), NULL },
+                { DOMAIN(HERE COMMON("vdc", "") WITH("")), ELSEWHERE },
+                { DOMAIN(COMMON("vda", "") COMMON("vdb", "")), BOOT_SHARED("vda") },
+                { BOOTS("<boot dev='network'/>", COMMON("vda", "")), NONE_OWN },
+                { DOMAIN(CDROM(ORDER(1)) COMMON("vda", "")), NONE_OWN },
+                { DOMAIN(OWN("vda", "<readonly/>") COMMON("vdb", "")), NONE_OWN },
         };
 
-        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
-                char got[STORAGE_WHY_SIZE] = "";
+        check_rows(rows, ELEMENTSOF(rows));
+}
 
-                cr_expect_eq(storage_is_local(rows[i].xml, &host, got), !rows[i].why, "row %zu", i);
-                cr_expect_str_eq(got, rows[i].why ? rows[i].why : "", "row %zu: %s", i, got);
-        }
-        tree_remove(root);
+Test(storage, the_boot_disk_counts_whatever_it_is) {
+        static const Row rows[] = {
+                /* without an order: the lowest target on the first bus */
+                { DOMAIN(COMMON("vda", "") OWN("vdb", "")), BOOT_SHARED("vda") },
+                { DOMAIN(OWN("vdb", "") COMMON("vda", "")), BOOT_SHARED("vda") },
+                { DOMAIN(COMMON("vdaa", "") OWN("vdz", "")), NULL },
+                { DOMAIN(OWN("vda", "") COMMON("sda", "")), NULL },
+                { DOMAIN(COMMON("sda", "") OWN("vda", "")), BOOT_SHARED("sda") },
+                { DOMAIN(CDROM("") COMMON("vda", "") OWN("vdb", "")), BOOT_SHARED("vda") },
+                { BOOTS("<boot dev='cdrom'/><boot dev='hd'/>", CDROM("") OWN("vda", "") COMMON("vdb", "")),
+                        NULL },
+                { BOOTS("<boot dev='network'/><boot dev='hd'/>", COMMON("vda", "") OWN("vdb", "")),
+                        BOOT_SHARED("vda") },
+                { BOOTS("<boot dev='network'/>", COMMON("vda", "") OWN("vdb", "")), NULL },
+                { BOOTS("<boot dev='network'/>" KERNEL(""), COMMON("vda", "") OWN("vdb", "")),
+                        BOOT_SHARED("vda") },
+                { BOOTS(KERNEL("root=/dev/vda1"), OWN("vda", "") COMMON("vdb", "")), NULL },
+                { BOOTS(KERNEL("ro root=/dev/vdb1 quiet"), OWN("vda", "") COMMON("vdb", "")),
+                        BOOT_SHARED("vdb") },
+                { BOOTS(KERNEL("root=/dev/vdb"), COMMON("vda", "") OWN("vdb", "")), NULL },
+                /* with an order */
+                { DOMAIN(COMMON("vda", "") OWN("vdb", ORDER(1))), NULL },
+                { DOMAIN(OWN("vda", "") COMMON("vdb", ORDER(1))), BOOT_SHARED("vdb") },
+                { DOMAIN(COMMON("vda", ORDER(10)) OWN("vdb", ORDER(9))), NULL },
+                { DOMAIN(CDROM(ORDER(1)) OWN("vda", ORDER(3)) COMMON("vdb", ORDER(2))), BOOT_SHARED("vdb") },
+                { DOMAIN("<interface>" ORDER(1) "</interface>" OWN("vda", ORDER(2)) COMMON("vdb", "")),
+                        NULL },
+                { DOMAIN(HERE SCSI("<shareable/>" ORDER(1))),
+                        "it has a SCSI device of the host, which other hosts may reach" },
+                { DOMAIN(HERE "<hostdev type='pci'>" ORDER(1) "</hostdev>"),
+                        "it boots from a passed-through device, whose disks other hosts may reach" },
+                { DOMAIN(OWN("vda", ORDER(1)) "<hostdev type='pci'>" ORDER(2) "</hostdev>"), NULL },
+                /* read-only */
+                { DOMAIN(HERE WITH("<readonly/>" ORDER(1))), ELSEWHERE },
+                { DOMAIN(HERE WITH("<transient/>" ORDER(1))), ELSEWHERE },
+                { DOMAIN(OWN("vda", "<readonly/>") OWN("vdb", "")), NULL },
+        };
+
+        check_rows(rows, ELEMENTSOF(rows));
+}
+
+Test(storage, a_folder_of_the_host_counts_only_as_the_root_file_system) {
+        static const Row rows[] = {
+                { DOMAIN(HERE FOLDER("/srv/nfs", "share")), NULL },
+                { DOMAIN(HERE "<filesystem><source socket='/run/virtiofsd'/><target dir='a'/></filesystem>"),
+                        NULL },
+                { DOMAIN(FOLDER("/srv/vm", "share")), "it has no writable disk" },
+                { DOMAIN(HERE FOLDER("/srv/nfs", "/")),
+                        "its filesystem / (/srv/nfs) is on nfs4, which other hosts may reach" },
+                { BOOTS(KERNEL("root=os rootfstype=virtiofs"), HERE FOLDER("/srv/nfs", "os")),
+                        "its filesystem os (/srv/nfs) is on nfs4, which other hosts may reach" },
+                { BOOTS(KERNEL("root=virtiofs:os"), HERE FOLDER("/srv/nfs", "os")),
+                        "its filesystem os (/srv/nfs) is on nfs4, which other hosts may reach" },
+                { BOOTS(KERNEL("root=os rootfstype=9p"),
+                          HERE FOLDER("/srv/vm", "os") FOLDER("/srv/nfs", "share")),
+                        NULL },
+        };
+
+        check_rows(rows, ELEMENTSOF(rows));
 }
 
 Test(storage, nothing_is_local_when_the_mounts_cannot_be_read) {
