@@ -3,11 +3,11 @@
 compat_tests = {
         'ctl-files': ['da320ab4', ctl_dep, ['test-removed-keys.c', 'test-verdict.c']],
         'gate-files': ['da320ab4', [exec_core_dep, change_dep, gate_dep, hook_dep],
-                ['test-fence-times.c', 'test-held-starts.c', 'test-locks.c']],
-        'peer': ['0303184', exec_core_dep],
+                ['test-fence-times.c', 'test-held-starts.c', 'test-locks.c', 'test-start-records.c']],
+        'peer': ['0303184', exec_core_dep, 'test-node-names.c'],
         'peer-3': ['da320ab4', exec_shell_dep, 'test-peer-5.c'],
         'text-state': ['da320ab4', [exec_shell_dep, change_dep, libvirt_admin, backends['delegate'] ? power_dep : []],
-                ['test-power-state.c', backends['delegate'] ? 'test-device-files.c' : []]],
+                ['test-host-identity.c', 'test-power-state.c', backends['delegate'] ? 'test-device-files.c' : []]],
 }
 if backends['amqp']
         compat_tests += {'amqp': ['0303184', amqp_dep]}

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A worker must be able to resume what a worker of release 844a3ec2 has left in the intent log, in any phase. */
+/* A worker must be able to resume what a worker of release 844a3ec2 or 231e84cd has left in the intent log, in any phase. */
 
 #include "golden-tree.h"
 
 #include "gate/start-lock.h"
 #include "intent-file.h"
+#include "rules/kill.h"
 
 #define URI       "qemu:///system"
 #define XML       "<domain><name>web1</name></domain>\n"
@@ -208,5 +209,59 @@ Test(intents, those_of_the_installed_worker_are_read) {
                 cr_expect_eq(record.run.pid > 0, s->phase == INTENT_COMPLETED, "%s", s->name);
                 if (s->phase == INTENT_COMPLETED)
                         cr_expect_eq(record.result.result, s->result, "%s", s->name);
+        }
+}
+
+/* What release 231e84cd stores in bytes that were padding. */
+static const struct {
+        const char *name;
+        IntentPhase phase;
+        KillProgress progress;
+        bool was_transient;
+        Presence has_local_disks;
+} additions[] = {
+        { "kill-ordered", INTENT_KILL, { KILL_ORDERED, DOUBT_NONE, ORIGIN_UNKNOWN } },
+        { "kill-quiet", INTENT_KILL, { KILL_QUIET, DOUBT_NONE, ORIGIN_BOOT }, true, PRESENCE_YES },
+        { "kill-undecided", INTENT_KILL, { KILL_ORDERED, DOUBT_UNDECIDED, ORIGIN_INCOMING } },
+        { "kill-split-brain", INTENT_KILL, { KILL_ORDERED, DOUBT_SPLIT_BRAIN, ORIGIN_BOOT } },
+        { "start-local", INTENT_START, .has_local_disks = PRESENCE_YES },
+        { "start-shared", INTENT_START, .was_transient = true, .has_local_disks = PRESENCE_NO },
+};
+
+Test(intents, the_progress_and_the_target_of_231e84cd_keep_their_meaning) {
+        for (size_t i = 0; i < ELEMENTSOF(additions); i++) {
+                _cleanup_(intent_close) IntentFile f = INTENT_FILE_CLOSED;
+                const KillProgress *want = &additions[i].progress;
+                const char *name = additions[i].name;
+
+                golden_install(golden_join(V231E84CD "intents", name).text, SAMPLE_UUID(1));
+                cr_assert_eq(intent_open(scratch, SAMPLE_UUID(1), false, &f), 0);
+                const KillProgress progress = kill_progress_resume(f.content.progress);
+                cr_expect(f.content.phase == additions[i].phase && intent_is_unfinished(&f.content, URI),
+                        "%s", name);
+                cr_expect(progress.stage == want->stage && progress.doubt == want->doubt &&
+                                  progress.origin == want->origin,
+                        "%s", name);
+                cr_expect(f.content.was_transient == additions[i].was_transient &&
+                                  f.content.has_local_disks == additions[i].has_local_disks,
+                        "%s", name);
+                cr_expect(
+                        f.content.request.action == ACTION_REBOOT && f.content.run.pid == 4711, "%s", name);
+        }
+}
+
+Test(intents, those_of_the_installed_worker_of_231e84cd_are_read) {
+        static const char *const uuids[] = { SAMPLE_UUID(1), SAMPLE_UUID(2) };
+
+        golden_install_tree(V231E84CD "site/intents", ".");
+        for (size_t i = 0; i < ELEMENTSOF(uuids); i++) {
+                IntentRecord record;
+
+                intent_log_peek(scratch, uuids[i], &record);
+                cr_expect(record.phase == INTENT_COMPLETED && record.request.action == ACTION_REBOOT, "%zu",
+                        i);
+                cr_expect(record.result.result == WORKER_OFF_START_FAILED && !record.started, "%zu", i);
+                cr_expect(record.was_transient == (i == 1) && record.has_local_disks == PRESENCE_YES, "%zu",
+                        i);
         }
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What version 5 adds to the peer protocol is encoded and decoded exactly as by release 844a3ec2. */
+/* What version 5 adds to the peer protocol is encoded and decoded exactly as by releases 844a3ec2 and 231e84cd. */
 
 #include "peer-messages.h"
 
@@ -134,4 +134,44 @@ Test(peer_5, a_view_has_the_new_flags) {
 
         view_round_trip(V844A3EC2 "peer/ping-view", MESSAGE_PING, &view);
         view_round_trip(V844A3EC2 "peer/pong-view", MESSAGE_PONG, &view);
+}
+
+Test(peer_5, a_view_of_231e84cd_says_whom_its_pacemaker_fences) {
+        static const PowerView view = { 2, { { 2, VIEW_PACEMAKER | VIEW_HEARS }, { 3, VIEW_HEARS } } };
+
+        view_round_trip(V231E84CD "peer/ping-view", MESSAGE_PING, &view);
+}
+
+Test(peer_5, a_lookup_of_231e84cd_says_when_the_domain_was_started_or_that_it_executes) {
+        static const struct {
+                const char *file;
+                WorkerEvent result;
+        } rows[] = {
+                { V231E84CD "peer/result-started", { .result = WORKER_FOUND,
+                                                           .power = POWER_OFF,
+                                                           .name = "web1",
+                                                           .uuid = SAMPLE_UUID(1),
+                                                           .started_msec = 0x01020304 } },
+                { V231E84CD "peer/result-executing", { .result = WORKER_FOUND,
+                                                             .power = POWER_ON,
+                                                             .name = "web1",
+                                                             .uuid = SAMPLE_UUID(1),
+                                                             .proof = WORKER_EXECUTING } },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                const WorkerEvent *want = &rows[i].result;
+                WorkerEvent decoded = {};
+                PeerMessage m;
+
+                begin(&m, MESSAGE_RESULT);
+                message_put(&m, &event_layout, want);
+                message_put_started(&m, want->started_msec);
+                expect_message(rows[i].file, &m);
+
+                open_vector(rows[i].file, MESSAGE_RESULT, &m);
+                cr_assert(message_get(&m, &event_layout, &decoded));
+                cr_expect_eq(worker_event_is_executing(&decoded), want->power == POWER_ON);
+                cr_expect_eq(message_get_started(&m), want->started_msec);
+        }
 }

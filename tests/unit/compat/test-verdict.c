@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The JSON in a VERDICT of release 844a3ec2. */
+/* The JSON in a VERDICT of releases 844a3ec2 and 231e84cd. */
 
 #include "golden.h"
 
 #include "health/health.h"
 #include "health/site.h"
+#include "health/storage.h"
 #include "util/common-settings.h"
 
 TestSuite(verdict, .init = scratch_set_up, .fini = scratch_tear_down);
@@ -36,4 +37,21 @@ Test(verdict, the_common_settings_keep_their_digests) {
         common_nodes_put(digests, &group);
         golden_expect_text(V844A3EC2 "state/common", health_verdict_text(digests));
         json_object_put(digests);
+}
+
+Test(verdict, that_of_231e84cd_is_accepted_with_its_problems) {
+        _cleanup_(health_done) Health h = { .storage = must(calloc(1, sizeof(*h.storage))) };
+        char text[8192] = "";
+        bool has_dropped = false;
+
+        (void) golden_read(V231E84CD "site/verdict", text, sizeof(text));
+        health_add_verdict(&h, "h1", "received", text);
+        cr_assert(h.storage->verdicts[0].document);
+        json_object *problems = json_object_object_get(h.storage->verdicts[0].document, "problems");
+        for (size_t i = 0; i < json_object_array_length(problems); i++)
+                problem_add_remote(&h.problems, "h1", json_object_array_get_idx(problems, i));
+        for (size_t i = 0; i < h.problems.n; i++)
+                has_dropped |= streq(h.problems.list[i]->id, "start-dropped") &&
+                               streq(h.problems.list[i]->subject, "web3");
+        cr_expect(has_dropped);
 }

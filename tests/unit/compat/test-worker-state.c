@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Workers read the state that the workers and the hook of releases 0303184, af47f23f and 844a3ec2 have left. */
+/* Workers read the state that the workers and the hook of releases 0303184, af47f23f, 844a3ec2 and 231e84cd have left. */
 
 #include "golden-tree.h"
 #include "qemu/hook-state.h"
 
 #include "intent-file.h"
+#include "qemu/domain-log.h"
+#include "qemu/helper-record.h"
 #include "qemu/migration-state.h"
 #include "worker/remote-operation.h"
 
@@ -137,4 +139,30 @@ Test(state, a_request_that_af47f23f_has_completed_is_not_repeated) {
                 offsetof(CompletedRequest, backend) + sizeof(c.backend));
         cr_expect_arr_eq((const char *) &written.result, (const char *) &c.result,
                 offsetof(WorkerEvent, message) + sizeof(c.result.message));
+}
+
+/* A mark counts only while the same log gives the same number. */
+Test(state, a_log_keeps_the_marks_of_231e84cd) {
+        static const char *const files[] = { "started", "migrating" };
+
+        for (size_t i = 0; i < ELEMENTSOF(files); i++) {
+                const GoldenFile log = golden_load(GOLDEN_DIR "/" V231E84CD "logs", files[i]);
+                const LogInstance instance = log_last_instance((const char *) log.bytes, log.size);
+
+                cr_assert_neq(log_mark(&instance), 0);
+                cr_assert_eq(log_mark_record(scratch, files[i], log_mark(&instance)), 0);
+                golden_expect_file(golden_join(V231E84CD "marks", files[i]).text, scratch_path(files[i]));
+                cr_expect_eq(log_mark_read(GOLDEN_DIR "/" V231E84CD "marks", files[i]), log_mark(&instance));
+        }
+}
+
+Test(state, a_helper_process_is_recorded_as_by_231e84cd) {
+        const QemuDomain qemu = { PROC_DIR, .name = "web1", .uuid = SAMPLE_UUID(1), .helpers = scratch };
+        /* No process can have this PID. */
+        const Helper helper = { .pid = 4194305, .started_usec = 5000000, .qemu_pid = 4711 };
+
+        cr_assert_eq(helper_record_add(&qemu, &helper), 0);
+        golden_expect_tree(V231E84CD "helpers", ".");
+        helper_record_prune(&qemu);
+        cr_expect_lt(access(scratch_path(SAMPLE_UUID(1)), F_OK), 0, "it has been found to have exited");
 }

@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* What release 231e84cd has stored about its own hardware, the system UUIDs of its peers, and corosync's ring. */
+
+#include "golden-tree.h"
+
+#include "basic/names.h"
+#include "peers/states/uuid-owners.h"
+
+#include "peers/hosts-store.c" /* NOLINT(bugprone-suspicious-include) */
+
+/* /sys and the state directory are below the working directory. */
+#undef STATE_DIR
+#define STATE_DIR         "."
+#define fopen(path, mode) fopen(&(path)[1], mode)
+#include "peers/link/own-uuid.c" /* NOLINT(bugprone-suspicious-include) */
+
+#define OTHER_SYSTEM_UUID "0a1b2c3d-4e5f-4061-8273-000000000013"
+#define OTHER_MACHINE     "fedcba9876543210fedcba9876543210"
+
+static void set_up(void) {
+        scratch_set_up();
+        cr_assert_eq(chdir(scratch), 0);
+}
+
+TestSuite(identity, .init = set_up, .fini = scratch_tear_down);
+
+Test(identity, an_override_stays_bound_to_its_hardware) {
+        golden_install_tree(V231E84CD "state/sys", "sys");
+        cr_expect(was_written_here(SAMPLE_SYSTEM_UUID));
+        golden_expect_file(V231E84CD "state/hardware", HARDWARE_PATH);
+
+        golden_install(V231E84CD "state/hardware", HARDWARE_PATH);
+        cr_expect(was_written_here(SAMPLE_SYSTEM_UUID));
+        scratch_write_text("sys/class/dmi/id/board_serial", "another\n");
+        cr_expect_not(was_written_here(SAMPLE_SYSTEM_UUID));
+}
+
+Test(identity, a_system_uuid_keeps_its_owner) {
+        const Declaration first = { SAMPLE_KEY, SAMPLE_SYSTEM_UUID },
+                          second = { OTHER_MACHINE, OTHER_SYSTEM_UUID },
+                          borrower = { OTHER_MACHINE, SAMPLE_SYSTEM_UUID };
+        static UuidOwners written, owners;
+        char text[512] = "";
+
+        cr_assert(uuid_owners_set(&written, &first) && uuid_owners_set(&written, &second));
+        cr_assert_eq(write_uuid_owners(&(HostsPaths){ .state_dir = "." }, &written), 0);
+        golden_expect_file(V231E84CD "state/system-uuids", "system-uuids");
+
+        (void) golden_read(V231E84CD "state/system-uuids", text, sizeof(text));
+        cr_assert(uuid_owners_parse(text, &owners));
+        cr_expect_eq(owners.n, 2);
+        cr_expect(!uuid_is_borrowed(&owners, &first) && !uuid_is_borrowed(&owners, &second));
+        cr_expect(uuid_is_borrowed(&owners, &borrower));
+}
+
+Test(identity, a_declaration_says_that_its_uuid_is_from_the_firmware) {
+        const Declaration sample = { SAMPLE_KEY, SAMPLE_SYSTEM_UUID, .uuid_is_from_firmware = true };
+        _cleanup_(declaration_done) Declaration d = {};
+        _cleanup_free_ char *written = NULL;
+        char text[512] = "";
+
+        cr_assert_eq(declaration_format(&sample, &written), 0);
+        golden_expect_text(V231E84CD "state/declaration", written);
+
+        (void) golden_read(V231E84CD "state/declaration", text, sizeof(text));
+        cr_assert_eq(declaration_parse(text, &d), 0);
+        cr_expect_str_eq(d.system_uuid, SAMPLE_SYSTEM_UUID);
+        cr_expect(d.uuid_is_from_firmware);
+}
+
+Test(identity, the_ring_is_read) {
+        golden_install(V231E84CD "state/ring", "ring");
+        cr_expect_eq(load_ring(&(HostsPaths){ .run_dir = "." }), 0x100000002a);
+}
