@@ -11,6 +11,7 @@
 #   upgrade_beside_a_lost_host VERSION            then upgrades kvm1 and kvm2
 #   upgrade_with_a_power_device COMMIT VERSION    both, at a site with saved guests and a BMC for kvm3; needs tests/harness/bmc.sh
 #   upgrade_with_pending_work COMMIT VERSION      upgrades a site in which that release has held starts and recorded a fence
+#   upgrade_with_unfinished_kills COMMIT VERSION  upgrades a host on which that release has begun an off and a reboot
 #   corosync_site                  sets these hosts up as a corosync cluster; needs tests/harness/cluster.sh
 #   state_is HOST PEER REGEX       "fence-virtctl host" on HOST shows that state and detail
 [ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
@@ -116,6 +117,10 @@ corosync_site() {
         for n in 1 2 3; do
                 host kvm$n systemctl start fence-virt-cluster.socket
         done
+}
+
+holds_restarts() { # VERSION
+        [[ $1 != 0.[123].* ]]
 }
 
 # The restart of web1 fails on kvm1, which has release 0.4.0 or later.
@@ -271,7 +276,7 @@ upgrade_with_pending_work() { # COMMIT VERSION
         done
         enable_old_site
         wait_until 60 agent kvm1 -o status -n web3 || die "kvm1 does not find web3"
-        [ "$2" != 0.4.0 ] || hold_restart
+        not holds_restarts "$2" || hold_restart
         host kvm3 virsh -q 'autostart web3; autostart dns; managedsave web3; managedsave dns' >&2 || die "cannot save the guests"
         lab kill kvm3
         confirm_lost_host
@@ -287,8 +292,53 @@ upgrade_with_pending_work() { # COMMIT VERSION
         check "the fenced guest boots" wait_until 90 started_as kvm3 web3 booted
         check "its image is kept" host kvm3 test -s /var/lib/libvirt/qemu/save/web3.fenced
         check "the other guest resumes" wait_until 90 started_as kvm3 dns restored
-        [ "$2" != 0.4.0 ] || release_restart
+        not holds_restarts "$2" || release_restart
         for n in 1 2 3; do
                 check "kvm$n has read its state files" journal_lacks kvm$n 'Failed to read /(run|var/lib)/fence-virt'
         done
+}
+
+has_sigterm() { # PID
+        host h grep -E '^ShdPnd:.*4000$' "/proc/$1/status"
+}
+
+was_recorded() { # DOMAIN RESULT
+        [ -n "$(audit h "FENCE_TARGET=$1" "FENCE_RESULT=$2")" ]
+}
+
+upgrade_with_unfinished_kills() { # COMMIT VERSION
+        local action
+        local -A pid
+        release_build "$1"
+        BUILD=$release host_up h
+        libvirt_up h
+        slow_kills h
+        printf '[Group]\nMembers=off reboot\nSources=key:default\n' | put h /etc/fence-virt/groups.d/web.conf
+        host h systemctl -q enable --now fence-virt-listen@tcp.socket
+        for action in off reboot; do
+                domain_start h $action
+                pid[$action]=$(qemu_pid h $action)
+                host h kill -STOP "${pid[$action]}"
+        done
+        wait_until 60 agent h -o status -n off || die "the old release does not answer"
+        for action in off reboot; do
+                host h systemd-run -q --unit="ask-$action" fence_virt -T 127.0.0.1 -k /etc/fence-virt/keys/default.key -o $action -n $action
+        done
+        for action in off reboot; do
+                wait_until 30 has_sigterm "${pid[$action]}" || die "the old release does not begin the $action"
+        done
+        # Nothing is left that would send SIGKILL, or repeat a request.
+        host h systemctl kill -s STOP libvirtd.service fence-virt-exec.service --kill-who=main
+        host h systemctl stop ask-off ask-reboot
+        host h systemctl kill -s STOP fence-virt-exec.service
+        unpack h
+        host h sh -c 'rm -r /etc/systemd/system/fence-virt-change@.service.d; systemctl daemon-reload
+                systemctl kill -s KILL fence-virt-exec.service "fence-virt-change@*.service"; systemctl kill --kill-who=main -s KILL libvirtd.service'
+        check "the upgrade" configure h "$2"
+        for action in off reboot; do
+                check "$action: the old QEMU is ended" wait_until 90 qemu_gone h "${pid[$action]}"
+        done
+        check "the off is recorded" wait_until 60 was_recorded off off-proven
+        check "the rebooted guest boots" wait_until 90 qemu_replaced h reboot "${pid[reboot]}"
+        check "the other one stays off" not qemu_pid h off
 }
