@@ -95,7 +95,7 @@ attackers, see *fence-virt-security*(7).
 	has lost _/var/lib/fence-virt_. Follow "Overriding the gate" in _runbook.md_, and restore a host before its guests.
 
 *A host that fence-virt does not ask runs the guest*
-	The hosts are not connected, and _OnlyHost=_, _EndedHereSec=_ or _UnknownIsOff=_ is set, or one exports its local images.
+	The hosts are not connected, and _OnlyHost=_, _EndedHereSec=_ or _UnknownIsOff=_ is set, or one shares its local disks undetected.
 	Or the guest has migrated to such a host, and the source is down. Or a host was given a second instance or a copy while it
 	was unreachable. Connect all hosts that can run a guest.
 
@@ -181,14 +181,33 @@ remote libvirt or a driver other than QEMU, it deletes the image.
 It is too late to abort once all memory has been sent. If libvirt then resumes the guest, the destination may be running it too: a
 request destroys the guest, and fails. Check the destination, and then start the guest here with _virsh start_.
 
-Only writable disks count. Image files on a local file system, such as ext4, xfs or btrfs (usually including
-_/var/lib/libvirt/images_), and whole local disks are local. These are treated as shared:
+## Local and shared disks
 
-- network storage: NFS, iSCSI, Ceph, DRBD, a SAN
-- a domain without a writable disk
-- images below _/home_ or _/tmp_, or in a directory that the user fence-virt cannot access
+Only a guest's _own disks_ count: the disk that it boots from, and its writable disks without _<shareable/>_. A further shareable
+disk, as for SBD or GFS2, does not count, wherever it is. Neither do CD-ROMs, backing files, or a folder of the host that is not the guest's
+root file system. The boot disk is the first hard disk or passed-through device in the boot order, or the one in _root=_ of a direct
+kernel boot.
 
-fence-virt does not detect that this host exports its images, for example by NFS. No other host may then run these guests.
+A guest has local disks if it writes to a disk of its own, and all its own disks are local. These are local:
+
+- images on a local file system, such as ext4, xfs or btrfs, in any directory. Symbolic links and bind mounts are followed.
+- SATA, NVMe and USB disks of the host, and their partitions and logical volumes
+- partitions and logical volumes on the disks of the host's root file system, also behind a RAID controller, SAS or virtio
+
+Everything else is shared, and a failed request names the disk and the cause:
+
+- network storage: NFS, iSCSI, Ceph, DRBD, a SAN, any FUSE file system, and a directory that autofs has not mounted
+- other disks behind a RAID controller, SAS or virtio, unless the host has mounted their file system
+- a boot disk with _<shareable/>_, a passed-through boot or SCSI device, and an image that does not exist
+- an image below a directory that this host exports for writing, in _/etc/exports_, _/etc/exports.d_ or _/var/lib/nfs/etab_. That holds while
+  the NFS server is stopped, too. With _crossmnt_ or _fsid=0_, it includes the file systems that are mounted below the directory.
+- an image below a directory in _shared\_filesystems_ of _/etc/libvirt/qemu.conf_
+
+If no other host runs such a guest, set _OnlyHost=yes_. fence-virt does not detect that this host shares a disk in another way, as through
+Samba, NFS-Ganesha or an iSCSI target, nor an export that a cluster manager has withdrawn. List such a directory in _shared\_filesystems_, or
+mark the boot disk as _<shareable/>_.
+
+Unconnected hosts that each have a copy of a guest's boot disk run different guests, even if these have one name and share a further disk.
 
 ## On connected hosts
 
@@ -196,8 +215,8 @@ A host forwards a request to the _peer_ that runs the domain, and that peer chec
 domain of the requested name, the running one is the target. If two different domains of that name run, the request fails. If one
 domain runs on two hosts, _off_ and _reboot_ wait ten seconds for a migration to end, and then destroy it without a restart.
 
-A domain that is not running counts as off once every host has either reported that or is down. If the domain has a disk that
-only one host can access, the reply of that host suffices, unless another host was last known to have the same name or UUID.
+A domain that is not running counts as off once every host has either reported that or is down. If the domain has local
+disks, the reply of its host suffices, unless another host was last known to have the same name or UUID.
 
 A domain that was undefined or renamed on all hosts does not count as off, since it may run under another name. A transient domain
 is the exception: it counts as off once it has stopped, and _list_ shows it until another domain takes its name. A domain that may

@@ -17,11 +17,14 @@ end a domain without libvirt, and read libvirt's files. It accepts definitions o
 The starts and the images of local QEMU domains are left to *fenced-gate*(8), which keeps the images.
 
 It has two capabilities: _CAP_KILL_, because QEMU runs as another user, and _CAP_DAC_READ_SEARCH_, to look for images and checkpoints
-in that user's directory. It sees the host's _/tmp_ and _/var/tmp_, read-only, because setting up private ones would hang with their
-storage.
+in that user's directory. It sees the host's _/home_, _/root_, _/tmp_ and _/var/tmp_, read-only.
+
+It also tells a worker where the disks of a domain are, and which directories the host exports; see *fence-virt*(7). It takes the
+paths from libvirt's files and the export tables, follows their symbolic links, and opens no image. No path is followed on a network file
+system. If a local one does not answer within two seconds, the disks count as shared.
 
 If the socket is masked, all power actions fail. _list_ works, and so does _status_, except for a stopped domain while the hook is
-inactive.
+inactive, if the workers cannot see its images, or with libvirt 10 or later, whose _qemu.conf_ may declare them shared.
 
 # SUPPORTED HYPERVISORS
 
@@ -84,7 +87,7 @@ The following requests need libvirt. They wait for a hung libvirt until their de
 - the fence of a domain that is not quiet
 - the fence of a stopped domain that has a managed save image, is being started, or keeps a libvirt busy that otherwise answers
 
-Without libvirt, disks in a storage pool count as shared. If the directory of the images does not answer within half a second, a
+Without libvirt, volumes in a storage pool count as shared, unless its type is _dir_, _fs_, _logical_ or _zfs_. If the directory of the images does not answer within half a second, a
 fence relies on the hook to refuse any image. The fence then fails if libvirt does not call the hook.
 
 # STUCK JOBS

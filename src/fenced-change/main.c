@@ -30,7 +30,7 @@ static bool is_logged(uint32_t kind) {
 static bool request_is_valid(const ChangeRequest *request) {
         bool has_uri = request->kind == CHANGE_CONNECT || request->kind == CHANGE_FREE_SLOT ||
                        request->kind == CHANGE_OPEN_READ_ONLY || request->kind == CHANGE_READ_FILES ||
-                       request->kind == CHANGE_READ_LOG;
+                       request->kind == CHANGE_READ_LOG || request->kind == CHANGE_LOCATE_DISKS;
 
         return request->kind > 0 && request->kind < _CHANGE_KIND_MAX &&
                memchr(request->uri, '\0', sizeof(request->uri)) &&
@@ -53,11 +53,14 @@ static void report_exit(void) {
         (void) ipc_send(STDIN_FILENO, IPC_FRAMED, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0);
 }
 
+static uint64_t budget_end(const ChangeRequest *request, uint64_t default_usec) {
+        return now_monotonic() +
+               (request->budget > 0 ? (request->budget - 1U) * CHANGE_BUDGET_UNIT_USEC : default_usec);
+}
+
 static ChangeReply execute_change(const ChangeRequest *request, virConnectPtr connection) {
-        uint64_t budget_usec =
-                request->budget > 0 ? (request->budget - 1U) * CHANGE_BUDGET_UNIT_USEC : KILL_BUDGET_USEC;
         ChangeKind kind = (ChangeKind) request->kind;
-        const ChangeContext context = { DEFINITIONS_DIR, now_monotonic() + budget_usec,
+        const ChangeContext context = { DEFINITIONS_DIR, budget_end(request, KILL_BUDGET_USEC),
                 request->reports_exit ? report_exit : NULL };
 
         trace_log(request->trace, "Waiting for %s to %s the domain %s.",
@@ -106,6 +109,13 @@ static int send_domain_files(const ChangeRequest *request) {
         return ipc_send_with_fd(STDIN_FILENO, IPC_CHANGE_REPLY, &reply, sizeof(reply), fd);
 }
 
+static int send_locations(const ChangeRequest *request) {
+        _cleanup_close_ int fd = -1;
+        const ChangeReply reply = locate_disks(request->uri, budget_end(request, LOCATE_USEC), &fd);
+
+        return ipc_send_with_fd(STDIN_FILENO, IPC_CHANGE_REPLY, &reply, sizeof(reply), fd);
+}
+
 static int send_log_end(const char *name) {
         uint64_t mark = 0;
         LogEnd end = domain_log_end(name, &mark);
@@ -122,6 +132,8 @@ static int serve_request(const ChangeRequest *request, IpcFraming framing, virCo
                 return send_domain_files(request);
         if (request->kind == CHANGE_READ_LOG)
                 return send_log_end(request->uri);
+        if (request->kind == CHANGE_LOCATE_DISKS)
+                return send_locations(request);
         ChangeReply reply = execute_request(request, framing, connection);
         if (is_logged(request->kind))
                 log_info("Asked to %s domain %s%s: %s", change_describe((ChangeKind) request->kind),

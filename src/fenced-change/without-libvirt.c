@@ -6,6 +6,7 @@
 #include "basic/log.h"
 #include "basic/marker.h"
 #include "channel/channel.h"
+#include "disks/locations.h"
 #include "protocol/wire.h"
 #include "qemu/activity.h"
 #include "qemu/change.h"
@@ -373,6 +374,37 @@ ChangeReply read_domain_files(const char *target, ReadDepth depth, int *ret_fd) 
                         strerror(-r));
         *ret_fd = TAKE(fd, -1);
         return change_refuse(0, "%s", prctl(PR_CAPBSET_READ, CAP_KILL) == 1 ? "" : CHANGE_CANNOT_SIGNAL);
+}
+
+/* Returns the size of the Locations, which are in `xml`. */
+static int call_collect_locations(LibvirtCall *call) {
+        Locations locations = {};
+        int r = locations_collect("", call->uri, &locations);
+
+        call->xml = locations.data;
+        return r < 0 ? r : (int) locations.size;
+}
+
+/* In a thread, because a local file system can hang too. */
+ChangeReply locate_disks(const char *name, uint64_t deadline_usec, int *ret_fd) {
+        xmlInitParser(); /* before a second thread uses it */
+        _cleanup_(timed_call_freep) TimedCall *call =
+                timed_call_start(call_collect_locations, &(LibvirtCall){ .uri = (char *) name });
+        const LibvirtCall *answer = timed_call_wait(call, deadline_usec);
+
+        if (!answer)
+                return change_refuse(
+                        VIR_ERR_OPERATION_TIMEOUT, "a file system of this host does not answer");
+        _cleanup_close_ int fd = memfd_create("locations", MFD_CLOEXEC);
+        int r = fd < 0              ? -errno
+                : answer->value < 0 ? answer->value
+                                    : write_all(fd, answer->xml, (size_t) answer->value);
+        if (r >= 0 && lseek(fd, 0, SEEK_SET) < 0)
+                r = -errno;
+        if (r < 0)
+                return change_refuse(VIR_ERR_SYSTEM_ERROR, "%s", strerror(-r));
+        *ret_fd = TAKE(fd, -1);
+        return (ChangeReply){};
 }
 
 static int keep_nothing(Walk *walk, const char *name, const DomainFile *file, bool has_status) {

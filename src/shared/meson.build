@@ -72,6 +72,9 @@ domain_files_dep = declare_dependency(dependencies: [shared_dep, xml_dep], link_
         'qemu/domain-files.c', 'qemu/domain-lock.c', 'qemu/domain-log.c', 'qemu/domain-status.c', 'qemu/helper-record.c', 'qemu/helper-search.c',
         'qemu/pid-file.c', 'qemu/quiet.c', dependencies: [shared_dep, xml_dep]))
 
+disks_dep = declare_dependency(dependencies: [shared_dep, xml_dep], link_with: static_library('disks',
+        'disks/exports.c', 'disks/locations.c', 'disks/mounts.c', 'disks/path-walk.c', dependencies: [shared_dep, xml_dep]))
+
 # NAME_dep -> sources, external libraries
 foreach name, library : {
         'change': [['gate/start-domain.c', 'qemu/activity.c', 'qemu/change.c', 'qemu/destroy.c', 'qemu/hung-qemu.c', 'qemu/timed-call.c'],

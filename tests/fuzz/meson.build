@@ -12,6 +12,7 @@ if want_host
                 'import': [channel_dep, ctl_dep, exec_core_dep],
                 'peer-message': exec_core_dep,
                 'mounts': worker_dep,
+                'exports': disks_dep,
                 'neighbour': exec_shell_dep,
                 'policy': exec_core_dep,
                 'power-conf': shared_dep,

@@ -34,6 +34,8 @@ KeptDefinition definition_query(const Observer *o, IntentFile *intent) {
         /* That of an earlier instance may have a disk that belongs to another domain by now. */
         intent_remove_xml(intent);
         kept.is_needed = definition_is_needed(o, record);
+        if (kept.is_needed && !record->only_here)
+                kept.locations = libvirt_locate_before_kill(o->libvirt, o->name);
         if (!o->domain || !kept.is_needed)
                 return kept;
         (void) libvirt_change(o->libvirt, o->uuid, CHANGE_FORGET_DEFINITION);
@@ -52,9 +54,11 @@ void definition_take(const Observer *o, IntentFile *intent, KeptDefinition *kept
 
         keep_answer(o, intent, kept->query, 0); /* a late answer */
         if (xml && kept->is_needed && !record->only_here) {
-                record->has_local_disks =
-                        libvirt_definition_is_shared(o->libvirt, xml) ? PRESENCE_NO : PRESENCE_YES;
+                record->has_local_disks = libvirt_located_is_shared(o->libvirt, xml, &kept->locations)
+                                                  ? PRESENCE_NO
+                                                  : PRESENCE_YES;
                 record->only_here = record->was_transient && record->has_local_disks == PRESENCE_YES;
         }
+        locations_done(&kept->locations);
         kept->query = libvirt_abandon(o->libvirt, kept->query);
 }

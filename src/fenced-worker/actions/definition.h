@@ -8,6 +8,7 @@
 
 typedef struct KeptDefinition {
         TimedCall *query; /* or NULL */
+        Locations locations;
         bool is_needed;
 } KeptDefinition;
 
@@ -17,5 +18,5 @@ bool definition_is_needed(const Observer *o, const IntentRecord *record);
 /* Before the kill, and after the grant. Both functions also set what the IntentRecord says about the definition, since libvirt must not be
  * asked during its clean-up. */
 KeptDefinition definition_query(const Observer *o, IntentFile *intent);
-/* After the kill, since the storage pool of a disk may hang. Frees the query. */
+/* After the kill, since the storage pool of a disk may hang. Frees the query and the locations. */
 void definition_take(const Observer *o, IntentFile *intent, KeptDefinition *kept);

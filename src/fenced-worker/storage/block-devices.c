@@ -143,7 +143,7 @@ static bool is_whole_local(StorageSearch *s, char *path) {
                 return search_fail_shared(s, name, "multipath");
         if (strncmp(name, "loop", 4) == 0) {
                 r = search_read(s, &file, "sys/%s/loop/backing_file", path);
-                return r < 0 ? search_fail_errno(s, r) : s->is_path_local(s, file);
+                return r < 0 ? search_fail_errno(s, r) : s->is_backing_file_local(s, file);
         }
         if (strncmp(name, "zd", 2) == 0)
                 return search_zfs(s);

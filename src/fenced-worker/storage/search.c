@@ -8,15 +8,10 @@
 
 int search_begin(const char *root, StorageSearch *ret) {
         StorageSearch s = { .root = root };
-        _cleanup_free_ char *text = NULL;
-        /* use PID 1's mounts: our sandbox has an empty /home and a private /tmp */
-        int r = search_read(&s, &text, "proc/1/mountinfo");
+        int r = mounts_read(root, &s.mounts);
 
-        if (r >= 0)
-                r = mounts_parse(text, &s.mounts);
         if (r < 0)
                 return r;
-        (void) TAKE(text, NULL);
         *ret = s;
         return 0;
 }
@@ -41,8 +36,20 @@ bool search_fail_shared(StorageSearch *s, const char *what, const char *kind) {
                 kind ? kind : "", kind ? ")" : "");
 }
 
+/* A logical volume or a partition on such a disk is as local as an image on that file system. */
+static bool holds_root(const StorageSearch *s, const char *disk) {
+        StorageSearch root = *s;
+
+        root.wanted_disk = disk;
+        return s->is_root_local && s->is_root_local(&root) && root.has_wanted_disk;
+}
+
 bool search_ambiguous(StorageSearch *s, const char *what, const char *kind) {
-        return s->is_mounted || search_fail_shared(s, what, kind);
+        if (s->wanted_disk) {
+                s->has_wanted_disk = s->has_wanted_disk || streq(what, s->wanted_disk);
+                return true;
+        }
+        return s->is_mounted || holds_root(s, what) || search_fail_shared(s, what, kind);
 }
 
 bool search_fail_errno(StorageSearch *s, int error) {

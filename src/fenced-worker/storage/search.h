@@ -4,37 +4,10 @@
 /* Internal interface of shared-storage detection. filesystems.c and block-devices.c call each other, because a file
  * system is on devices and a loop device is backed by a file. Whatever cannot be fully resolved counts as shared. */
 
-#include "basic/base.h"
+#include "disks/locations.h"
 
 #include <dirent.h>
 #include <limits.h>
-
-/* Parses mountinfo and finds the mount that contains a path, without accessing any file system. libmount's parser is
- * unsuitable: it calls realpath(), resolves /dev/root through sysfs and blkid, and accepts out-of-range mount IDs. */
-
-typedef struct Mount {
-        int id, parent;
-        /* "8:1"; "0:42" when the file system is on no block device, or on several */
-        const char *device;
-        const char *point;
-        const char *type;
-        const char *source;
-        const char *options; /* of the file system */
-} Mount;
-
-typedef struct Mounts {
-        char *text; /* owned, like `list`; holds all strings of the mounts */
-        Mount *list;
-        size_t n;
-} Mounts;
-
-/* Parses the text of /proc/PID/mountinfo in place. Takes ownership of `text` on success. */
-int mounts_parse(char *text, Mounts *ret);
-
-/* The path must be absolute, without symbolic links, ".." or repeated slashes. NULL if the table has no root. */
-const Mount *mounts_find(const Mounts *m, const char *path);
-
-void mounts_done(Mounts *m);
 
 enum {
         SEARCH_WHY_SIZE = 88,
@@ -46,8 +19,14 @@ enum {
 typedef struct StorageSearch {
         const char *root; /* as in StorageHost */
         Mounts mounts;
-        /* search_path(), for loop devices */
-        bool (*is_path_local)(struct StorageSearch *s, const char *path);
+        const Locations *locations; /* NULL: there are no exports, and all paths are resolved here */
+        bool skips_qemu_conf; /* it need not have been read */
+        /* Set by search_path(), for the block devices: the check of a loop device's file, and of the root file system */
+        bool (*is_backing_file_local)(struct StorageSearch *s, const char *path);
+        bool (*is_root_local)(struct StorageSearch *s);
+        /* While the disks of the root file system are searched: the one that is looked for, and whether it was among them */
+        const char *wanted_disk;
+        bool has_wanted_disk;
         unsigned depth;
         unsigned n_devices;
         /* The search passed through a locally mounted single-host file system, so the disks below it count as local
@@ -67,7 +46,8 @@ bool search_fail(StorageSearch *s, const char *format, ...) _printf_(2, 3);
 bool search_fail_shared(StorageSearch *s, const char *what, const char *kind); /* kind: may be NULL */
 bool search_fail_errno(StorageSearch *s, int error);
 
-/* For a device that may be local or shared. Returns true if its file system is mounted here. */
+/* For a device that may be local or shared. Returns true if its file system is mounted here, or if it holds this host's root file
+ * system. */
 bool search_ambiguous(StorageSearch *s, const char *what, const char *kind);
 
 /* Access to the host's files. Paths have no leading slash. */
@@ -87,6 +67,11 @@ int search_names(const StorageSearch *s, DirectoryEntries *ret, const char *form
 void names_done(DirectoryEntries *n);
 
 #define _cleanup_names_ _cleanup_(names_done)
+
+/* exported.c */
+
+/* False if this host shares a directory that contains the file, under any of its paths. path: resolved, and on this mount. */
+bool search_exports(StorageSearch *s, const Mount *mount, const char *path);
 
 /* filesystems.c */
 

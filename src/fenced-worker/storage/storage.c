@@ -29,10 +29,15 @@ static bool is_volume_local(DiskCheck *check, const xmlNode *source) {
         _cleanup_(xmlFreep) xmlChar *pool = get_attribute(source, "pool"),
                                     *volume = get_attribute(source, "volume");
         _cleanup_free_ char *path = NULL;
+        char key[PATH_MAX];
+        Location known;
 
         if (!pool || !volume)
                 return search_path(&check->search, "");
         (void) snprintf(check->source, sizeof(check->source), "%s in pool %s", volume, pool);
+        (void) snprintf(key, sizeof(key), "%s/%s", pool, volume);
+        if (locations_find(check->search.locations, LOCATION_VOLUME, key, &known))
+                return search_path(&check->search, known.path);
         if (check->host->find_volume)
                 path = check->host->find_volume(
                         (const char *) pool, (const char *) volume, check->host->userdata);
@@ -76,10 +81,12 @@ static bool is_written_exclusively(const xmlNode *device) {
 }
 
 static bool is_disk_local(DiskCheck *check, const xmlNode *disk) {
-        if (!is_source_local(check, disk, "file"))
+        bool is_shareable = xml_child(disk, "shareable");
+
+        if (!is_source_local(check, disk, "file") && !(is_shareable && check->search.is_inaccessible))
                 return false;
         /* <shareable/> may be the only sign that a local boot disk is exported to other hosts */
-        if (xml_child(disk, "shareable"))
+        if (is_shareable)
                 return search_fail(
                         &check->search, "is its boot disk and shareable, so other hosts may use it");
         return !xml_child(disk, "mirror") || search_fail(&check->search, "has an active block copy job");
@@ -155,6 +162,7 @@ static bool are_devices_local(
 
 bool storage_is_local(const char *xml, const StorageHost *host, char ret_why[static STORAGE_WHY_SIZE]) {
         _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml_parse(xml, strlen(xml));
+        _cleanup_(locations_done) Locations own = {};
         DiskCheck check = { .host = host };
         bool local;
         int r;
@@ -169,7 +177,13 @@ bool storage_is_local(const char *xml, const StorageHost *host, char ret_why[sta
                         strerror(-r));
                 return false;
         }
-        local = are_devices_local(&check, xmlDocGetRootElement(doc), ret_why);
+        r = host->locations ? 0 : locations_collect(host->root, "", &own);
+        if (r < 0)
+                (void) snprintf(
+                        ret_why, STORAGE_WHY_SIZE, "this host's exports cannot be read: %s", strerror(-r));
+        check.search.locations = host->locations ?: &own;
+        check.search.skips_qemu_conf = !host->locations;
+        local = r >= 0 && are_devices_local(&check, xmlDocGetRootElement(doc), ret_why);
         search_end(&check.search);
         if (!local)
                 utf8_make_printable(ret_why, strlen(ret_why));

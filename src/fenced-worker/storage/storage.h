@@ -4,7 +4,7 @@
 /* Shared-storage detection: determines whether another host can access a domain's own disks. Those are the disk that it boots from,
  * and the writable disks that are not shareable. */
 
-#include "basic/base.h"
+#include "disks/locations.h"
 
 typedef struct StorageHost {
         /* "" for this host; in tests, a directory with a fake proc, sys, run and disk images */
@@ -12,6 +12,8 @@ typedef struct StorageHost {
         /* The path of a volume in a libvirt storage pool, owned by the caller. NULL: not found. */
         char *(*find_volume)(const char *pool, const char *volume, void *userdata);
         void *userdata;
+        /* From fenced-change. NULL: the exports and paths are read with the caller's privileges, and qemu.conf only if they suffice. */
+        const Locations *locations;
 } StorageHost;
 
 enum { STORAGE_WHY_SIZE = 160 };
@@ -23,6 +25,6 @@ enum { STORAGE_WHY_SIZE = 160 };
  * Otherwise ret_why is a clause for an error message, in printable UTF-8: "its disk vda (/srv/vm/web1.qcow2) is on
  * nfs4, which other hosts may reach".
  *
- * Reads the mount table, /sys and the udev database. Needs neither privileges nor /dev. Never accesses a file system
+ * Reads the mount table, /sys and the udev database. Needs no /dev. Never accesses a file system
  * that may be remote, so an unresponsive server cannot block it. */
 bool storage_is_local(const char *xml, const StorageHost *host, char ret_why[static STORAGE_WHY_SIZE]);

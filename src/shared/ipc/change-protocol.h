@@ -10,6 +10,7 @@
 
 /* The time that all queries before a destroy may wait for libvirt, together. */
 #define KILL_BUDGET_USEC        (500 * USEC_PER_MSEC)
+#define LOCATE_USEC             (2 * USEC_PER_SEC)
 #define CHANGE_BUDGET_UNIT_USEC (10 * USEC_PER_MSEC)
 
 /* How long a saved definition lasts, unless the start of its domain is held or was dropped. */
@@ -58,6 +59,9 @@ typedef enum ChangeKind {
         CHANGE_SIGNAL_FOR_REBOOT,
         /* Reads the log of the domain whose name is in `uri`. The reply's message has a LogEnd and the log_mark(), as decimal numbers */
         CHANGE_READ_LOG,
+        /* Resolves the paths of the disks of the domain whose name is in `uri`, and of the directories that this host exports. The reply has
+         * a file with the Locations. VIR_ERR_OPERATION_TIMEOUT: storage hangs */
+        CHANGE_LOCATE_DISKS,
         _CHANGE_KIND_MAX,
 } ChangeKind;
 
@@ -72,13 +76,14 @@ typedef struct ChangeRequest {
         uint32_t kind; /* ChangeKind */
         char uuid[DOMAIN_UUID_SIZE]; /* of the domain; "" if the request has a `uri` */
         union {
-                char uri[256]; /* CONNECT, FREE_SLOT, OPEN_READ_ONLY: see daemon-uri.h. READ_FILES, READ_LOG; else "" */
+                char uri[256]; /* CONNECT, FREE_SLOT, OPEN_READ_ONLY: see daemon-uri.h. READ_FILES, READ_LOG, LOCATE_DISKS; else "" */
                 struct {
                         char empty_uri;
                         Trace trace; /* with `uuid`. Zero before release 0.4.0 */
                 };
         };
-        /* KILL_FOR_REBOOT, KEEP_DEFINITION, ABORT_MIGRATION: what is left of KILL_BUDGET_USEC, in 10 ms plus one; 0: all of it */
+        /* KILL_FOR_REBOOT, KEEP_DEFINITION, ABORT_MIGRATION: what is left of KILL_BUDGET_USEC, in 10 ms plus one; 0: all of it.
+         * LOCATE_DISKS: the same; 0: LOCATE_USEC */
         uint8_t budget;
         /* KILL, KILL_FOR_REBOOT: if the domain is quiet until its QEMU exits, send an extra reply then, with CHANGE_EXITED */
         uint8_t reports_exit;

@@ -41,6 +41,22 @@ Test(storage, a_zfs_pool_is_local_only_if_all_disks_are) {
         check("zfs");
 }
 
+Test(storage, a_volume_on_the_disks_of_the_root_file_system_is_local) {
+        check("root-disks");
+}
+
+Test(storage, a_file_in_an_exported_directory_is_shared) {
+        check("exports");
+}
+
+Test(storage, exports_are_relative_to_the_root_directory_of_the_nfs_server) {
+        check("exports-rootdir");
+}
+
+Test(storage, an_export_table_that_cannot_be_read_proves_nothing) {
+        check("exports-unread");
+}
+
 static char *find_volume(const char *pool, const char *volume, void *userdata) {
         cr_expect_str_eq(userdata, "libvirt");
         if (strcmp(pool, "local") == 0)
@@ -245,6 +261,59 @@ Test(storage, a_folder_of_the_host_counts_only_as_the_root_file_system) {
         };
 
         check_rows(rows, ELEMENTSOF(rows));
+}
+
+static char *list_locations(const char *root, const char *name, Locations *ret) {
+        char *text = NULL;
+        size_t size = 0, offset = 0;
+        FILE *f = open_memstream(&text, &size);
+
+        cr_assert_eq(locations_collect(root, name, ret), 0);
+        for (Location location; locations_next(ret, &offset, &location);)
+                (void) fprintf(f, "%s>%s ", location.key, location.path);
+        cr_assert_eq(fclose(f), 0);
+        return text;
+}
+
+Test(storage, only_the_paths_in_the_files_of_a_domain_are_located) {
+        static const struct {
+                const char *name, *want;
+        } rows[] = {
+                { "web1",
+                        "/home/ann/live>/home/ann/live /home/ann/link>/srv/nfs/a /home/ann/data>/home/ann/data " },
+                { "pooled", "default/live>/home/ann/live /home/ann/live>/home/ann/live " },
+                { "none", "" },
+                { "", "" },
+                { "../qemu/web1", "" },
+                { "/home/ann/live", "" },
+        };
+        char *root = tree_make("locations");
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_(locations_done) Locations locations = {};
+                _cleanup_free_ char *got = list_locations(root, rows[i].name, &locations);
+
+                cr_expect_str_eq(got, rows[i].want, "%s: %s", rows[i].name, got);
+        }
+        tree_remove(root);
+}
+
+Test(storage, a_located_disk_needs_neither_access_nor_libvirt) {
+        _cleanup_(locations_done) Locations locations = {};
+        char *root = tree_make("locations"), *sandbox = tree_make("root-disks"), why[STORAGE_WHY_SIZE];
+        const StorageHost host = { .root = sandbox, .locations = &locations };
+
+        cr_assert_eq(locations_collect(root, "pooled", &locations), 0);
+        cr_expect(storage_is_local(DOMAIN(DISK("file", "file='/home/ann/live'")), &host, why), "%s", why);
+        cr_expect(storage_is_local(DOMAIN(DISK("volume", "pool='default' volume='live'")), &host, why), "%s",
+                why);
+        cr_expect_not(storage_is_local(DOMAIN(DISK("file", "file='/home/ann/data'")), &host, why));
+        cr_expect_not(storage_is_local(DOMAIN(DISK("volume", "pool='filer' volume='live'")), &host, why));
+        cr_expect(locations_are_complete(&locations));
+        locations.size--;
+        cr_expect_not(locations_are_complete(&locations));
+        tree_remove(sandbox);
+        tree_remove(root);
 }
 
 Test(storage, nothing_is_local_when_the_mounts_cannot_be_read) {

@@ -1,8 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "storage/search.h"
+#include "disks/mounts.h"
+
+#include "basic/file-io.h"
 
 #include <limits.h>
+#include <stdio.h>
+
+enum { MOUNTINFO_MAX = 4 << 20 };
 
 static bool parse_id(const char *text, int *ret) {
         char *end;
@@ -20,8 +25,7 @@ static bool is_octal(const char *p) {
         return p[0] >= '0' && p[0] <= '3' && p[1] >= '0' && p[1] <= '7' && p[2] >= '0' && p[2] <= '7';
 }
 
-/* The kernel escapes whitespace and backslashes as \ooo. */
-static char *unescape(char *field) {
+char *unescape_octal(char *field) {
         char *to = field;
 
         for (const char *from = field; *from;)
@@ -53,10 +57,11 @@ static bool parse_line(char *line, Mount *ret) {
                 !parse_id(fixed[PARENT], &ret->parent))
                 return false;
         ret->device = fixed[DEVICE];
-        ret->point = unescape(fixed[POINT]);
-        ret->type = unescape(type);
-        ret->source = unescape(source);
-        ret->options = unescape(line);
+        ret->root = unescape_octal(fixed[ROOT]);
+        ret->point = unescape_octal(fixed[POINT]);
+        ret->type = unescape_octal(type);
+        ret->source = unescape_octal(source);
+        ret->options = unescape_octal(line);
         return true;
 }
 
@@ -75,6 +80,18 @@ int mounts_parse(char *text, Mounts *ret) {
                         return -EBADMSG;
         *ret = (Mounts){ .text = text, .list = TAKE(list, NULL), .n = n };
         return 0;
+}
+
+int mounts_read(const char *root, Mounts *ret) {
+        _cleanup_free_ char *text = NULL;
+        char path[PATH_MAX];
+
+        (void) snprintf(path, sizeof(path), "%s/proc/1/mountinfo", root);
+        ssize_t n = read_file_alloc(AT_FDCWD, path, MOUNTINFO_MAX, &text);
+        int r = n < 0 ? (int) n : mounts_parse(text, ret);
+        if (r >= 0)
+                (void) TAKE(text, NULL);
+        return r;
 }
 
 /* The root is the mount whose parent is not in the table. */
@@ -118,6 +135,16 @@ const Mount *mounts_find(const Mounts *m, const char *path) {
                         break;
         }
         return on;
+}
+
+bool mount_is_single_host(const Mount *m) {
+        static const char *const types[] = { "btrfs", "ext2", "ext3", "ext4", "f2fs", "jfs", "overlay",
+                "ramfs", "tmpfs", "xfs", "zfs" };
+
+        for (size_t i = 0; i < ELEMENTSOF(types); i++)
+                if (streq(types[i], m->type))
+                        return true;
+        return false;
 }
 
 void mounts_done(Mounts *m) {

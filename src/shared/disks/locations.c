@@ -1,0 +1,260 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "disks/locations.h"
+
+#include "basic/file-io.h"
+#include "basic/text-file.h"
+#include "basic/xml.h"
+#include "disks/exports.h"
+#include "qemu/domain-files.h"
+
+#include <assert.h>
+#include <stddef.h>
+#include <sys/stat.h>
+
+#define HEADER_SIZE offsetof(Location, key)
+static_assert(HEADER_SIZE == 24, "see IPC_VERSION");
+
+enum { FILE_SIZE_MAX = 16 << 20 };
+
+typedef struct Collector {
+        const char *root;
+        Mounts mounts;
+        FILE *stream;
+        const char *file; /* that is being parsed */
+        char nfs_root[PATH_MAX]; /* rootdir= of nfs.conf, to which the server's paths are relative */
+} Collector;
+
+static bool is_full(const Collector *c) {
+        return ftell(c->stream) > LOCATIONS_SIZE_MAX;
+}
+
+static void add(Collector *c, const Location *location) {
+        (void) fwrite(location, HEADER_SIZE, 1, c->stream);
+        (void) fprintf(c->stream, "%s%c%s%c", location->key, 0, location->path, 0);
+}
+
+static void add_resolved(Collector *c, LocationKind kind, const char *key, const char *path) {
+        ResolvedPath resolved;
+
+        if (is_full(c))
+                return;
+        int r = path_resolve(c->root, &c->mounts, path,
+                kind == LOCATION_DISK ? WALK_ALL_LOCAL : WALK_UNTIL_REMOTE, &resolved);
+        add(c, &(Location){ kind, r, resolved.type, resolved.device, key, resolved.path });
+}
+
+static ssize_t read_host_file(const Collector *c, const char *file, char **ret) {
+        char path[PATH_MAX];
+
+        if (snprintf(path, sizeof(path), "%s%s", c->root, file) >= (int) sizeof(path))
+                return -ENAMETOOLONG;
+        return read_file_alloc(AT_FDCWD, path, FILE_SIZE_MAX, ret);
+}
+
+/* Exports */
+
+static void add_unread(Collector *c, const char *file, int error) {
+        if (error != -ENOENT && error != -ENOTDIR && error != -EISDIR)
+                add(c, &(Location){ LOCATION_UNREAD, error, .key = file, .path = "" });
+}
+
+static void add_export(const char *directory, bool has_submounts, void *userdata) {
+        Collector *c = userdata;
+        char path[2 * PATH_MAX];
+
+        (void) snprintf(path, sizeof(path), "%s%s", c->nfs_root, directory);
+        add_resolved(c, has_submounts ? LOCATION_EXPORT_TREE : LOCATION_EXPORT, c->file, path);
+}
+
+static void take_qemu_conf(Collector *c, char *text) {
+        shared_filesystems_parse(text, add_export, c);
+}
+
+static void take_exports(Collector *c, char *text) {
+        exports_parse(text, add_export, c);
+}
+
+/* Only [exports] has a key of this name. */
+static void take_nfs_conf(Collector *c, char *text) {
+        for (char *line; (line = strsep(&text, "\n"));) {
+                line += strspn(line, " \t");
+                if (strncasecmp(line, "rootdir", strlen("rootdir")) != 0)
+                        continue;
+                line += strlen("rootdir");
+                line += strspn(line, " \t=");
+                bool is_quoted = *line == '"' || *line == '\'';
+                line += is_quoted;
+                line[strcspn(line, is_quoted ? "\"'" : " \t\r#;")] = '\0';
+                COPY_STRING(c->nfs_root, *line == '/' ? line : "");
+        }
+}
+
+static void take_file(Collector *c, const char *file, void (*take)(Collector *c, char *text)) {
+        _cleanup_free_ char *text = NULL;
+        ssize_t n = read_host_file(c, file, &text);
+
+        c->file = file;
+        if (n < 0)
+                add_unread(c, file, (int) n);
+        else
+                take(c, text);
+        c->file = NULL;
+}
+
+/* Takes FILE, and then the files in FILE.d that have the suffix, in alphabetical order. */
+static void take_with_drop_ins(
+        Collector *c, const char *file, const char *suffix, void (*take)(Collector *c, char *text)) {
+        struct dirent **entries = NULL;
+        char path[PATH_MAX];
+
+        take_file(c, file, take);
+        (void) snprintf(path, sizeof(path), "%s%s.d", c->root, file);
+        int n = scandir(path, &entries, NULL, alphasort);
+        if (n < 0)
+                add_unread(c, path + strlen(c->root), -errno);
+        for (int i = 0; i < n; i++) {
+                const char *name = entries[i]->d_name;
+
+                if (name[0] != '.' && streq(strrchr(name, '.') ?: "", suffix)) {
+                        (void) snprintf(path, sizeof(path), "%s.d/%s", file, name);
+                        take_file(c, path, take);
+                }
+                free(entries[i]);
+        }
+        free(entries);
+}
+
+/* etab also has what was exported by a command, but is empty while the NFS server is stopped. Its clients wait for it then, and their
+ * guests still exist. */
+static void add_exports(Collector *c) {
+        take_file(c, QEMU_CONF_PATH, take_qemu_conf);
+        take_with_drop_ins(c, "/etc/nfs.conf", ".conf", take_nfs_conf);
+        take_with_drop_ins(c, "/etc/exports", ".exports", take_exports);
+        take_file(c, "/var/lib/nfs/etab", take_exports);
+}
+
+/* Disks */
+
+/* NULL also for a file on a file server. The worker then resolves the paths itself. */
+static xmlDocPtr read_document(const Collector *c, const char *directory, const char *name) {
+        _cleanup_free_ char *text = NULL;
+        char path[PATH_MAX];
+        ResolvedPath file;
+
+        if (!name[0] || strchr(name, '/') ||
+                snprintf(path, sizeof(path), "%s/%s.xml", directory, name) >= (int) sizeof(path) ||
+                path_resolve(c->root, &c->mounts, path, WALK_UNTIL_REMOTE, &file) < 0 ||
+                file.type != S_IFREG)
+                return NULL;
+        ssize_t n = read_host_file(c, file.path, &text);
+        return n < 0 ? NULL : xml_parse(text, (size_t) n);
+}
+
+/* The directory in which each volume of the pool has its name, or NULL. That of an inactive pool may be an empty mount point. */
+static xmlChar *find_pool_directory(const Collector *c, const char *pool) {
+        _cleanup_(xmlFreeDocp) xmlDocPtr doc = read_document(c, "/run/libvirt/storage", pool)
+                                                       ?: read_document(c, LIBVIRT_CONFDIR "/storage", pool);
+        xmlNodePtr path = xml_first(xmlDocGetRootElement(doc),
+                "(/poolstate/pool[@type='dir' or @type='logical' or @type='fs' or @type='netfs' or @type='zfs']"
+                " | /pool[@type='dir' or @type='logical'])/target/path",
+                "");
+
+        return path ? xmlNodeGetContent(path) : NULL;
+}
+
+static void add_volume(Collector *c, const char *pool, const char *volume) {
+        _cleanup_(xmlFreep) xmlChar *directory = find_pool_directory(c, pool);
+        char key[PATH_MAX], path[PATH_MAX];
+
+        if (!directory || snprintf(key, sizeof(key), "%s/%s", pool, volume) >= (int) sizeof(key) ||
+                snprintf(path, sizeof(path), "%s/%s", (const char *) directory, volume) >=
+                        (int) sizeof(path))
+                return;
+        add(c, &(Location){ LOCATION_VOLUME, .key = key, .path = path });
+        add_resolved(c, LOCATION_DISK, path, path);
+}
+
+/* Leaves out the devices whose location cannot matter, since their storage may hang. */
+static void add_disks(Collector *c, const char *directory, const char *name) {
+        static const char *const attributes[] = { "file", "dev", "dir" };
+        _cleanup_(xmlFreeDocp) xmlDocPtr doc = read_document(c, directory, name);
+        _cleanup_nodes_ xmlXPathObjectPtr sources = xml_select(
+                xml_first(xmlDocGetRootElement(doc), "/domain | /domstatus/domain", ""),
+                "(devices/disk[not(shareable or @device='cdrom' or @device='floppy')] | devices/filesystem[../../os/kernel])"
+                "/source/descendant-or-self::source",
+                "");
+        const xmlNode *source;
+
+        for (int i = 0; (source = xml_item(sources, i)); i++) {
+                if (xml_get(source, "volume")[0])
+                        add_volume(c, xml_get(source, "pool"), xml_get(source, "volume"));
+                for (size_t j = 0; j < ELEMENTSOF(attributes); j++) {
+                        const char *path = xml_get(source, attributes[j]);
+
+                        if (path[0] == '/')
+                                add_resolved(c, LOCATION_DISK, path, path);
+                }
+        }
+}
+
+int locations_collect(const char *root, const char *name, Locations *ret) {
+        _cleanup_(locations_done) Locations locations = {};
+        Collector c = { .root = root };
+        int r = mounts_read(root, &c.mounts);
+
+        if (r < 0)
+                return r;
+        c.stream = open_memstream(&locations.data, &locations.size);
+        if (c.stream) {
+                add_exports(&c);
+                add_disks(&c, LIBVIRT_STATUS_DIR, name);
+                add_disks(&c, LIBVIRT_DEFINITION_DIR, name);
+        }
+        r = c.stream ? text_stream_close(c.stream) : -ENOMEM;
+        mounts_done(&c.mounts);
+        if (r < 0 || locations.size > LOCATIONS_SIZE_MAX)
+                return r < 0 ? r : -E2BIG;
+        *ret = TAKE(locations, (Locations){});
+        return 0;
+}
+
+void locations_done(Locations *locations) {
+        free(locations->data);
+        *locations = (Locations){};
+}
+
+bool locations_next(const Locations *locations, size_t *offset, Location *ret) {
+        if (locations->size - *offset <= HEADER_SIZE)
+                return false;
+        const char *record = locations->data + *offset, *end = locations->data + locations->size,
+                   *key = record + HEADER_SIZE;
+        const char *key_end = memchr(key, '\0', (size_t) (end - key));
+        const char *path_end = key_end ? memchr(key_end + 1, '\0', (size_t) (end - key_end - 1)) : NULL;
+
+        if (!path_end)
+                return false;
+        *ret = (Location){ .key = key, .path = key_end + 1 };
+        memcpy(ret, record, HEADER_SIZE);
+        *offset = (size_t) (path_end + 1 - locations->data);
+        return true;
+}
+
+bool locations_are_complete(const Locations *locations) {
+        size_t offset = 0;
+
+        for (Location location; locations_next(locations, &offset, &location);)
+                ;
+        return offset == locations->size;
+}
+
+bool locations_find(const Locations *locations, LocationKind kind, const char *key, Location *ret) {
+        size_t offset = 0;
+
+        for (Location location; locations_next(locations, &offset, &location);)
+                if (location.kind == kind && streq(location.key, key)) {
+                        *ret = location;
+                        return true;
+                }
+        return false;
+}

@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Where a domain's disks and this host's exported directories are, with all links resolved. fenced-change collects that for a worker, which
+ * can neither read qemu.conf nor see every path. The paths come from files that only root can write, never from the worker. */
+
+#include "basic/names.h"
+#include "disks/path-walk.h"
+
+#define QEMU_CONF_PATH LIBVIRT_CONFDIR "/qemu.conf"
+
+enum { LOCATIONS_SIZE_MAX = 4 << 20 };
+
+/* These values are part of CHANGE_LOCATE_DISKS. */
+typedef enum LocationKind {
+        LOCATION_DISK = 1, /* key: a path in the definition, or that of a volume */
+        LOCATION_VOLUME =
+                2, /* key: "POOL/VOLUME". Its path is not resolved, but the key of a LOCATION_DISK */
+        LOCATION_EXPORT = 3, /* key: the file that lists the directory */
+        LOCATION_EXPORT_TREE = 4, /* the same, with the file systems that are mounted below it */
+        LOCATION_UNREAD = 5, /* key: such a file, which could not be read */
+} LocationKind;
+
+typedef struct Location {
+        uint32_t kind; /* LocationKind */
+        int32_t error; /* 0 or a negative errno */
+        uint64_t type, device; /* as in ResolvedPath */
+        const char *key, *path;
+} Location;
+
+/* A sequence of records: the fields before `key`, and then the two strings with their NULs. */
+typedef struct Locations {
+        char *data; /* owned */
+        size_t size;
+} Locations;
+
+void locations_done(Locations *locations);
+
+/* root: as in path_resolve(). name: of a domain of qemu:///system, or "" for the exports alone. Returns 0 or a negative errno. */
+int locations_collect(const char *root, const char *name, Locations *ret);
+
+/* Reads the record at *offset, which begins as 0. False at the end, or at a truncated record. */
+bool locations_next(const Locations *locations, size_t *offset, Location *ret);
+
+/* True if the data consists of whole records. */
+bool locations_are_complete(const Locations *locations);
+
+bool locations_find(const Locations *locations, LocationKind kind, const char *key, Location *ret);

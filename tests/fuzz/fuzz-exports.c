@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Input: an export table, a qemu.conf, and a reply of fenced-change. Every directory is an absolute path, and no record ends outside the reply. */
+
+#include "disks/exports.h"
+#include "disks/locations.h"
+
+#define check(x) ((x) ? (void) 0 : __builtin_trap())
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+static void on_export(const char *directory, bool has_submounts, void *userdata) {
+        check(directory[0] == '/' && strlen(directory) < PATH_MAX);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+        _cleanup_free_ char *text = strndup((const char *) data, size);
+        const Locations locations = { (char *) data, size };
+        size_t offset = 0;
+
+        check(text);
+        exports_parse(text, on_export, NULL);
+        shared_filesystems_parse(text, on_export, NULL);
+        for (Location location; locations_next(&locations, &offset, &location);)
+                check(offset <= size &&
+                        location.path + strlen(location.path) + 1 == locations.data + offset);
+        return 0;
+}
