@@ -475,10 +475,10 @@ int session_open(Guests *guests, Origin *origin, const uint8_t *bytes, Session *
         return 0;
 }
 
+/* OnlyHost=yes does not rule that out: a host with other guests may listen on the same address. */
 static bool may_reach_other_hosts(const Session *session) {
         return session->format == FORMAT_MULTICAST &&
-               !identify_is_local_only(&session->guests->identities, session->format) &&
-               !session->guests->dispatcher->rules.settings->only_host;
+               !identify_is_local_only(&session->guests->identities, session->format);
 }
 
 static bool needs_delay(const Session *session) {

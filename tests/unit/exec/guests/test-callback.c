@@ -14,7 +14,7 @@ static Fixture *multicast_fixture(const char *conf) {
 }
 
 Test(callback, goes_to_the_signer_and_the_listener_gets_the_result) {
-        Fixture *f = multicast_fixture("OnlyHost=yes\n[Multicast]\nLocalGuestsOnly=no\n");
+        Fixture *f = multicast_fixture("[Multicast]\nLocalGuestsOnly=no\n");
         static const uint8_t source[16] = { 127, 0, 0, 1 };
         CallbackRequest r = {};
         char byte = 0;
@@ -48,7 +48,7 @@ Test(callback, is_not_made_for_a_refused_requester) {
 }
 
 Test(callback, a_missing_callback_service_is_audited) {
-        Fixture *f = multicast_fixture("OnlyHost=yes\n[Multicast]\nLocalGuestsOnly=no\n");
+        Fixture *f = multicast_fixture("[Multicast]\nLocalGuestsOnly=no\n");
         Call c;
 
         cr_assert_eq(unlink(f->callback), 0);

@@ -37,6 +37,6 @@ Test(multicast_delay, is_shortest_where_the_target_runs) {
         }
         cr_expect_eq(seconds(f, ACTION_LIST, ""), 0);
         set_conf(f, NOT_LOCAL "[Libvirt]\nOnlyHost=yes\n");
-        cr_expect_eq(seconds(f, ACTION_OFF, "vm5"), 0, "there is no other host");
+        cr_expect_geq(seconds(f, ACTION_OFF, "nobody"), 2, "another host may have other guests");
         fixture_end(f);
 }
