@@ -125,7 +125,8 @@ and these fields of *fence-virt-journal*(7):
 
 *changed* is true if something changed, or with _--dry-run_ would. *changes* and *warnings* are sentences.
 
-add also has *pending*, the domains whose channel is not yet active; *absent*, the named domains that this host lacks, or null if
+Unless it is given _--only-host_ without a domain, add also has *pending*,
+the domains whose channel is not yet active; *absent*, the named domains that this host lacks, or null if
 it cannot tell; *keys*, those that the group names; and *next*, the commands creating the fence device:
 *pcs* and *crm*. With several hosts, *pcs_property* and *crm_property* there keep Pacemaker from giving up. key new and key rotate have *path*, the new key's file, except with _--finish_.
 

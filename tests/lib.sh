@@ -80,6 +80,7 @@
 #   journal_lacks HOST REGEX       succeeds when its journal can be read, and no field matches
 #   audit_field HOST FIELD [FIELD=VALUE...]   that field of the newest record that matches
 set -uo pipefail
+[ ! -t 0 ] || exec </dev/null # fence-virtctl asks questions on a terminal
 
 top=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 BUILD=$(realpath -m "${BUILD:-$top/build-check/gcc}")

@@ -63,6 +63,7 @@ ctl_sources = files(
         'setup/key-users.c',
         'setup/key.c',
         'setup/membership.c',
+        'setup/only-host.c',
         'setup/power-client.c',
         'setup/power-test.c',
         'setup/power-words.c',

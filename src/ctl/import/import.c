@@ -10,6 +10,7 @@
 #include "import/verify.h"
 #include "protocol/auth.h"
 #include "setup/host-access.h"
+#include "setup/only-host.h"
 #include "util/install-file.h"
 #include "verbs.h"
 
@@ -21,7 +22,7 @@
 
 typedef struct Import {
         const char *file, *root;
-        bool apply;
+        bool apply, only_host;
         Plan plan;
         uint8_t key[AUTH_KEY_MAX + 1]; /* one byte more than a key may have */
         size_t n_key; /* 0: there is nothing to copy */
@@ -236,11 +237,76 @@ static void report_planned_access(const Plan *plan) {
                 output_line("%s", "");
 }
 
+/* The setting comes first, because it can be refused and undone. */
+static int write_plan_as_only_host(const Import *i) {
+        Transaction t = { .is_quiet = true, .dry_run = !i->apply };
+
+        int r = transaction_begin(&t);
+        if (r >= 0)
+                r = only_host_write(&t);
+        if (r >= 0 && i->apply) {
+                t.kept = "OnlyHost= was not changed; the imported files stay.";
+                r = write_plan(i) < 0 ? transaction_fail(&t, "The import is incomplete")
+                                      : transaction_reload(&t, false);
+        }
+        if (transaction_end(&t, r) != EXIT_SUCCESS)
+                return -ECANCELED;
+        output_line("OnlyHost=yes %s set.", i->apply ? "is" : "will be");
+        output_line("%s", "");
+        return 0;
+}
+
+/* Only the executor knows which disks are shared. It takes no port, so it can run beside fence_virtd. */
+static bool load_executor(void) {
+        Transaction t = { .is_quiet = true };
+
+        int r = transaction_begin(&t);
+        if (r >= 0)
+                r = transaction_check(&t);
+        if (r >= 0)
+                r = transaction_reload(&t, true);
+        t.kept = "The files are written, but the disks of the domains were not examined.";
+        return transaction_end(&t, r) == EXIT_SUCCESS;
+}
+
+static int check_shared_guests(void) {
+        _cleanup_free_ char *guests =
+                only_host_is_undecided() && load_executor() ? only_host_find_guests() : NULL;
+        int r = 0;
+
+        if (!guests)
+                return 0;
+        if (only_host_can_ask())
+                r = only_host_ask(guests, NULL) == EXIT_SUCCESS ? 0 : -ECANCELED;
+        else {
+                _cleanup_free_ char *warning = only_host_warning(guests, NULL);
+
+                output_labelled(COLOUR_YELLOW, "Warning:", " %s", warning);
+        }
+        output_line("%s", "");
+        return r;
+}
+
+static int write_all_files(const Import *i) {
+        if (i->only_host && !*i->root)
+                return write_plan_as_only_host(i);
+        if (!i->apply)
+                return 0;
+        int r = write_plan(i);
+        return r < 0 || *i->root || i->plan.spans_hosts ? r : check_shared_guests();
+}
+
 static int import(Import *i) {
         int r = read_plan(i);
 
         if (r < 0)
                 return r;
+        if (i->only_host && i->plan.spans_hosts)
+                return log_error_errno(EINVAL,
+                        "The backend in %s fences domains on other hosts. Omit --only-host, and connect the hosts. Nothing was written.",
+                        i->file);
+        if (i->only_host && *i->root)
+                plan_write(&i->plan, ONLY_HOST_PATH, ONLY_HOST_TEXT);
         r = read_host(i);
         if (r < 0)
                 return r;
@@ -255,8 +321,7 @@ static int import(Import *i) {
         }
         if (!*i->root)
                 report_planned_access(&i->plan);
-        if (i->apply)
-                r = write_plan(i);
+        r = write_all_files(i);
         /* With --root, the commands would act on the wrong system. */
         if (r >= 0 && !(i->apply && *i->root))
                 report_next(stdout, &i->plan, i->apply);
@@ -268,11 +333,12 @@ int verb_import(int argc, char *argv[]) {
         bool verify = false;
         const Option options[] = {
                 { "apply", NULL, "write the new files; existing files are never changed", .flag = &i.apply },
+                OPTION_ONLY_HOST(&i.only_host),
                 { "verify", NULL, "check that the executor could replace fence_virtd", .flag = &verify },
                 { "root", "DIR", "operate on DIR, which other users must not write to", .string = &i.root },
                 {},
         };
-        const Syntax syntax = { "import FILE [--apply]\n       fence-virtctl import --verify",
+        const Syntax syntax = { "import FILE [--apply] [--only-host]\n       fence-virtctl import --verify",
                 "Translates a legacy host configuration: fence_virt.conf, cluster.conf, or the command line\n"
                 "of fence_xvmd. FILE may be - for standard input. Without --apply, nothing is written.",
                 options };

@@ -137,9 +137,6 @@ void report_next(FILE *f, const Plan *p, bool applied) {
                 return;
         }
         (void) fprintf(f,
-                "Unlike fence_virtd, fence-virt cannot confirm a stopped domain as off if other hosts may reach its\n"
-                "disks, as with a shared disk for SBD or GFS2. --verify names such domains. If no other host ever runs\n"
-                "them, set OnlyHost=yes; see fence-virt.conf(5).\n\n"
                 "Now type these commands. If a step fails, fence_virtd stays in service:\n"
                 "  fence-virtctl check && systemctl daemon-reload && systemctl restart fence-virt-exec.service &&\n"
                 "  fence-virtctl import --verify &&\n"

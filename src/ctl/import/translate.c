@@ -554,6 +554,7 @@ static int translate_backend(Translation *t, const LegacyNode *daemon) {
                 return conf_refuse(t->error, t->path, daemon->line,
                         "missing backend = in this block; fence_virtd does not start without it");
         if (strcasecmp(backend->value, "libvirt") != 0) {
+                t->plan->spans_hosts = true;
                 plan_note(t->plan, backend->line,
                         "%s: to also fence domains on the other hosts in " COROSYNC_CONF
                         ", install fence-virt there and run on every host: systemctl enable --now "

@@ -7,6 +7,7 @@
 #include "setup/channel-device.h"
 #include "setup/key-files.h"
 #include "setup/membership.h"
+#include "setup/only-host.h"
 #include "setup/site.h"
 #include "util/command.h"
 #include "util/host-map.h"
@@ -16,7 +17,8 @@
 
 typedef struct Add {
         Membership m;
-        bool exact, exact_keys, allow_absent;
+        bool exact, exact_keys, allow_absent, only_host;
+        char *shared_guests; /* to ask about once the transaction has ended, or NULL */
         const Option *options;
         char **operands; /* in argv; the domains are cut off before their nodes */
         char **domains; /* owned; the same without node names */
@@ -375,6 +377,20 @@ static void report_group(Add *a) {
                 fence_device_report(m, true);
 }
 
+static void check_shared_guests(Add *a) {
+        Transaction *t = &a->m.t;
+        _cleanup_free_ char *guests = t->dry_run ? NULL : only_host_find_guests();
+
+        if (!guests)
+                return;
+        if (!t->json && only_host_can_ask()) {
+                a->shared_guests = TAKE(guests, NULL);
+                return;
+        }
+        _cleanup_free_ char *warning = only_host_warning(guests, a->m.group.name);
+        report_warning(t, "%s", warning);
+}
+
 static int add_to_group(Add *a, const char *group) {
         int r = membership_begin(&a->m, group);
         if (r < 0)
@@ -384,6 +400,9 @@ static int add_to_group(Add *a, const char *group) {
                 return r;
         membership_compare(&a->m);
         r = check_lost_keys(a);
+        if (r < 0)
+                return r;
+        r = a->only_host ? only_host_write(&a->m.t) : 0;
         if (r < 0)
                 return r;
         r = membership_store(&a->m);
@@ -398,7 +417,13 @@ static int add_to_group(Add *a, const char *group) {
         put_absent(a);
         put_keys(&a->m);
         report_group(a);
+        check_shared_guests(a);
         return 0;
+}
+
+/* Without domains, the other options have nothing to act on; --exact would empty the group. */
+static bool sets_only_host_alone(const Add *a) {
+        return a->only_host && !a->exact && !a->exact_keys && !a->allow_absent && !*a->keys;
 }
 
 int verb_add(int argc, char *argv[]) {
@@ -414,21 +439,29 @@ int verb_add(int argc, char *argv[]) {
                 { "exact", NULL, "remove the members that are not named", .flag = &a.exact },
                 { "exact-keys", NULL, "allow only the keys that are named", .flag = &a.exact_keys },
                 { "allow-absent", NULL, "accept domains that this host lacks", .flag = &a.allow_absent },
+                OPTION_ONLY_HOST(&a.only_host),
                 OPTION_JSON(&a.m.t.json),
                 {},
         };
-        const Syntax syntax = { "add GROUP DOMAIN[=NODE]... [OPTION...]",
+        const Syntax syntax = {
+                "add GROUP DOMAIN[=NODE]... [OPTION...]\n       fence-virtctl add [GROUP] --only-host",
                 "Lets these domains fence each other: writes the group, gives each domain a channel, enables the\n"
                 "socket and reloads. NODE is the domain's name in its cluster, if that differs.",
-                options, "Example: fence-virtctl add web web1=node1 web2=node2" };
+                options, "Example: fence-virtctl add web web1=node1 web2=node2"
+        };
         char **operands;
         size_t n;
 
         int r = options_parse(&syntax, argc, argv, &operands, &n);
         if (r != OPTIONS_PARSED)
                 return r;
-        if (n < 2)
+        if (n < 2 && !sets_only_host_alone(&a))
                 return options_usage_error(&syntax);
+        if (all_hosts && a.only_host)
+                return output_error(a.m.t.json, "failed",
+                        "--only-host declares that no other host runs the guests, so it conflicts with --all-hosts. Omit one of them. Nothing was changed.");
+        if (n < 2)
+                return only_host_set(&a.m.t, n > 0 ? group_name_of_argument(operands[0]) : NULL);
         if (all_hosts && role_of_process() == ROLE_ALONE)
                 return all_hosts_run(&a.m.t, &(RepeatedCommand){ argc, argv });
         _cleanup_free_ char **domains = must(calloc(n, sizeof(*domains)));
@@ -440,6 +473,9 @@ int verb_add(int argc, char *argv[]) {
         for (size_t i = 0; i < a.n; i++)
                 nodes[i] = cut_node(operands[i + 1]);
         r = membership_end(&a.m, add_to_group(&a, operands[0]));
+        if (a.shared_guests)
+                r = only_host_ask(a.shared_guests, operands[0]);
+        free(a.shared_guests);
         for (size_t i = 0; i < a.n; i++)
                 free(domains[i]);
         return r;

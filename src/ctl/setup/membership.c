@@ -10,37 +10,9 @@
 #include "util/domain-channel.h"
 #include "util/host-map.h"
 #include "util/host-settings.h"
-#include "util/install-file.h"
 
 #include <stdio.h>
 #include <sys/stat.h>
-
-/* Writes group files, as steps of a transaction. */
-
-static int undo_write(Transaction *t, const Undo *u) {
-        int r = u->text ? replace_file(u->name, u->text) : unlink(u->name) < 0 ? -errno : 0;
-
-        return r < 0 ? transaction_fail(t, "Cannot restore %s: %s", u->name, strerror(-r)) : 0;
-}
-
-/* Replaces the file atomically, and keeps its owner and mode. Writes through a symlink. before: its contents, or NULL
- * if it does not exist. */
-static int group_store_write(Transaction *t, const char *path, const char *before, const char *text) {
-        int r = transaction_step(t);
-
-        if (r <= 0)
-                return r;
-        _cleanup_free_ char *target = before ? realpath(path, NULL) : strdup(path);
-        r = target ? replace_file(target, text) : -errno;
-        if (r < 0)
-                return transaction_fail(t, "Cannot write %s: %s", path, strerror(-r));
-        transaction_on_undo(t, (Undo){ .run = undo_write,
-                                       .name = TAKE(target, NULL),
-                                       .text = before ? must(strdup(before)) : NULL });
-        return 0;
-}
-
-/* The group in memory */
 
 static int read_groups(Membership *m, const char *name) {
         _cleanup_free_ char *path = text_format(GROUP_FILES_DIR "/%s.conf", name);
@@ -236,7 +208,7 @@ int membership_store(Membership *m) {
                 r = transaction_delete(&m->t, m->group.path);
                 report_change(&m->t, m->group.name, "%s deleted", m->group.path);
         } else if (!is_empty(m) && (!m->old || !streq(m->old->text, m->group.text)))
-                r = group_store_write(&m->t, m->group.path, m->old ? m->old->text : NULL, m->group.text);
+                r = transaction_write(&m->t, m->group.path, m->old ? m->old->text : NULL, m->group.text);
         return r < 0 ? r : transaction_check(&m->t);
 }
 

@@ -73,6 +73,27 @@ int transaction_run(Transaction *t, const char *const argv[]) {
         return transaction_fail(t, "%s %s failed: %s", argv[0], argv[1], output);
 }
 
+static int undo_write(Transaction *t, const Undo *u) {
+        int r = u->text ? replace_file(u->name, u->text) : unlink(u->name) < 0 ? -errno : 0;
+
+        return r < 0 ? transaction_fail(t, "Cannot restore %s: %s", u->name, strerror(-r)) : 0;
+}
+
+int transaction_write(Transaction *t, const char *path, const char *before, const char *text) {
+        int r = transaction_step(t);
+
+        if (r <= 0)
+                return r;
+        _cleanup_free_ char *target = before ? realpath(path, NULL) : strdup(path);
+        r = target ? replace_file(target, text) : -errno;
+        if (r < 0)
+                return transaction_fail(t, "Cannot write %s: %s", path, strerror(-r));
+        transaction_on_undo(t, (Undo){ .run = undo_write,
+                                       .name = TAKE(target, NULL),
+                                       .text = before ? must(strdup(before)) : NULL });
+        return 0;
+}
+
 static int undo_delete(Transaction *t, const Undo *u) {
         return rename(u->text, u->name) < 0
                        ? transaction_fail(t, "Cannot rename %s to %s: %m", u->text, u->name)

@@ -60,6 +60,9 @@ void transaction_on_undo(Transaction *t, Undo undo);
 
 /* A step that runs a program. */
 int transaction_run(Transaction *t, const char *const argv[]);
+/* A step that replaces a file atomically, and keeps its owner and mode. Writes through a symlink. before: its contents, or NULL if it does
+ * not exist. */
+int transaction_write(Transaction *t, const char *path, const char *before, const char *text);
 /* A step that deletes a file. It is only renamed until the transaction succeeds. */
 int transaction_delete(Transaction *t, const char *path);
 /* A step that fails if the executor would reject the files as they are now. */

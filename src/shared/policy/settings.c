@@ -490,9 +490,15 @@ typedef struct SettingsLoader {
 
 /* Keeps the first objection, unless an error follows. */
 static int parse_file(const char *path, SettingsLoader *l) {
+        bool was_only_host = l->settings->only_host;
         ConfError e = {};
         int r = conf_parse_file(path, items, ELEMENTSOF(items), l->settings, &e);
 
+        if (l->settings->only_host != was_only_host) {
+                free(TAKE(l->settings->only_host_origin, strdup(path)));
+                if (!l->settings->only_host_origin)
+                        return -ENOMEM;
+        }
         if (r == -EBADMSG)
                 *l->error = e;
         if (r == CONF_OBJECTION && !l->settings->objection.message[0])
@@ -600,6 +606,7 @@ void rules_done(Rules *rules) {
 Settings *settings_free(Settings *s) {
         if (s) {
                 s->uris = strv_free(s->uris);
+                free(s->only_host_origin);
                 never_list_done(&s->never);
                 conf_list_done(&s->power_agents);
                 conf_list_done(&s->voting_only);

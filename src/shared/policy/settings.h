@@ -62,6 +62,7 @@ typedef struct Settings {
         const char *backend_why; /* why "auto" selected it; NULL if configured explicitly */
         char **uris; /* [Libvirt] URI= */
         bool only_host; /* [Libvirt] OnlyHost= */
+        char *only_host_origin; /* the last file that has changed its value, or NULL */
         uint64_t ended_here_usec; /* [Libvirt] EndedHereSec= */
 
         ConfList amqp_hosts; /* [Amqp] Hosts= */
