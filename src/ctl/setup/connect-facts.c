@@ -5,17 +5,32 @@
 #include "gate/gate.h"
 #include "qemu/domain-files.h"
 #include "setup/key-files.h"
+#include "setup/only-host.h"
 #include "util/group-file.h"
 #include "util/removed-keys.h"
 #include "verbs.h"
 
+/* Shell functions. "assignments" prints a file without comments, quotes and blanks. "is_only_host_file" is true of the file of
+ * "add --only-host" while it has no other setting. */
+#define SETTINGS_FUNCTIONS                                                                                          \
+        "export LC_ALL=C\n"                                                                                         \
+        "assignments() { sed -E 's/(^|[[:space:]])[#;].*//' \"$1\" 2>/dev/null | tr -cd '!#-&(-~\\n' | grep .; }\n" \
+        "is_only_host_file() {\n"                                                                                   \
+        "  [ \"$1\" = " ONLY_HOST_PATH                                                                              \
+        " ] && assignments \"$1\" | tr -d '\\n' | grep -qixE '\\[Libvirt]OnlyHost=(1|yes|true|on)'\n"               \
+        "}\n"
+
 /* The arguments are the names of the hosts. The first line ends whatever a login script has printed. */
 static const char facts_script[] =
-        "echo; conf=" COROSYNC_CONF " key=" COROSYNC_KEY "\n"
-        "setting() {\n"
-        "  cat " CONFDIR "/fence-virt.conf " CONFDIR
-        "/fence-virt.conf.d/*.conf 2>/dev/null | tr -d ' \\t\\r' | grep \"^$1=\" | tail -n 1\n"
-        "}\n"
+        "echo; conf=" COROSYNC_CONF " key=" COROSYNC_KEY "\n" SETTINGS_FUNCTIONS "backend= only_host=\n"
+        "for file in " CONFDIR "/fence-virt.conf " CONFDIR "/fence-virt.conf.d/*.conf; do\n"
+        "  if is_only_host_file \"$file\"; then echo has=only-host-file; continue; fi\n"
+        "  found=$(assignments \"$file\" | grep ^Backend=) && backend=$found\n"
+        "  found=$(assignments \"$file\" | grep ^OnlyHost=) || continue\n"
+        "  if echo \"$found\" | grep -qiE '=(1|yes|true|on)$'; then only_host=$file; else only_host=; fi\n"
+        "done\n"
+        "[ -z \"$only_host\" ] || printf 'only-host=%s\\n' \"$only_host\"\n"
+        "[ ! -e " ONLY_HOST_REMOVED_PATH " ] || echo has=only-host-file\n"
         "succeeds() { \"$@\" >/dev/null 2>&1; }\n"
         "echo \"machine=$(cat /etc/machine-id)\"; echo \"hostname=$(uname -n)\"\n"
         "echo \"host-id=$(systemd-id128 machine-id -a " HOST_ID_APPLICATION ")\"\n"
@@ -53,10 +68,10 @@ static const char facts_script[] =
         "/fence-virtctl verdict 2>/dev/null | grep -q '\"may_need_reload\":true' && echo has=unloaded-change\n"
         "fi\n"
         "if [ -e " RESTART_DROPIN " ] || [ -h " RESTART_DROPIN " ]; then echo has=restart-dropin; fi\n"
-        "case $(setting Backend) in\n"
+        "case $backend in\n"
         "Backend=cluster) echo has=fixed-backend; exit 0 ;;\n"
-        "'' | Backend= | Backend=auto) setting OnlyHost | grep -iE '=(1|yes|true|on)$' | sed 's/^/other-backend=/' ;;\n"
-        "*) echo \"other-backend=$(setting Backend)\" ;;\n"
+        "'' | Backend= | Backend=auto) ;;\n"
+        "*) echo \"other-backend=$backend\" ;;\n"
         "esac\n"
         "succeeds systemctl is-enabled " CLUSTER_UNIT " && exit 0\n"
         "for file in " AMQP_CONF " " DELEGATE_CONF " " MANAGER_CONF " /etc/vdsm/vdsm.id; do\n"
@@ -76,11 +91,13 @@ static const char state_script[] =
         "! systemctl -q is-enabled " CLUSTER_UNIT " || " SBINDIR "/fence-virtctl host --json || :\n";
 
 static const char files_script[] =
-        "echo; show() { printf 'file=%s ' \"$(printf %s \"$1\" | base64 -w 0)\"; $2 base64 -w 0 -- \"$1\" || exit; echo; }\n"
+        "echo\n" SETTINGS_FUNCTIONS
+        "show() { printf 'file=%s ' \"$(printf %s \"$1\" | base64 -w 0)\"; $2 base64 -w 0 -- \"$1\" || exit; echo; }\n"
         "for file in " KEYS_DIR "/*.key; do [ ! -e \"$file\" ] || show \"$file\" '" AS_EXECUTOR "'; done\n"
         "for file in " LEGACY_KEY_PATH " " REMOVED_KEYS_PATH " " CONFDIR "/fence-virt.conf " CONFDIR
         "/fence-virt.conf.d/*.conf " CHANNELS_PATH " \\\n"
-        "    " GROUP_FILES_DIR "/*.conf " POWER_CONF "; do [ ! -e \"$file\" ] || show \"$file\"; done\n";
+        "    " GROUP_FILES_DIR "/*.conf " POWER_CONF
+        "; do [ ! -e \"$file\" ] || is_only_host_file \"$file\" || show \"$file\"; done\n";
 
 char *facts_gather(const Site *s, SiteHost *h, const Nodes *names, Bytes *ret) {
         const char *argv[4 + NODES_MAX + NODES_MAX * NODE_LINKS_MAX + 1] = { "sh", "-c", facts_script,

@@ -15,7 +15,9 @@
  *   has                 "fence-virt", "port-test", "corosync"; else "apt-get" or "dnf" if that can install corosync;
  *                       "conf" for a corosync.conf, and "stock-conf" if that is the distribution's;
  *                       "unloaded-change" if corosync may not have loaded its files; "restart-dropin";
- *                       "fixed-backend" for Backend=cluster
+ *                       "fixed-backend" for Backend=cluster;
+ *                       "only-host-file" for the file of "add --only-host", or if its removal was interrupted
+ *   only-host           another file that sets OnlyHost=yes
  *   conf                a line of corosync.conf
  *   key                 corosync's key, in base64
  *   active, enabled     a unit
@@ -48,6 +50,8 @@
 #define LISTENER_UNITS     SERIAL_SOCKET_UNIT " " VSOCK_SOCKET_UNIT " " TCP_SOCKET_UNIT " " MULTICAST_SOCKET_UNIT
 #define RESTART_DROPIN_DIR "/etc/systemd/system/corosync.service.d"
 #define RESTART_DROPIN     RESTART_DROPIN_DIR "/fence-virt.conf"
+/* The file of "add --only-host", until the executor has dropped the setting. */
+#define ONLY_HOST_REMOVED_PATH CONFDIR "/fence-virt.conf.d/.only-host.conf.removed"
 /* The directory of the keys belongs to that user, who could plant a symlink for root. */
 #define AS_EXECUTOR "setpriv --reuid=" EXEC_USER " --regid=" EXEC_USER " --clear-groups "
 
@@ -56,7 +60,7 @@ char *facts_gather(const Site *s, SiteHost *h, const Nodes *names, Bytes *ret);
 char *facts_gather_state(SiteHost *h, Bytes *ret);
 /* Appends to the state. */
 void facts_gather_members(SiteHost *h, Bytes *state);
-/* The groups, keys, settings and power devices. */
+/* The groups, keys, settings and power devices. Without the file of "add --only-host", which is true of no other host. */
 char *facts_gather_files(SiteHost *h, Bytes *ret);
 
 /* These take empty facts, too. */

@@ -90,6 +90,9 @@ static char *plan_copies(Connect *c, const AllFiles *all) {
                         why = copy_plan_make(
                                 sources, n, &all->of_host[i], &p->nodes, p->hosts[i].node, &c->copies[i]);
                         p->hosts[i].needs[STEP_COPY_FILES] = !why && c->copies[i].files.n > 0;
+                        if (p->hosts[i].needs[STEP_COPY_FILES])
+                                p->hosts[i].needs[STEP_DROP_ONLY_HOST_EARLY] =
+                                        TAKE(p->hosts[i].needs[STEP_DROP_ONLY_HOST], false);
                 }
         return why;
 }

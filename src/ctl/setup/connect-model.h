@@ -14,6 +14,7 @@ typedef enum ConnectStep {
         STEP_APT_GET,
         STEP_DNF,
         STEP_STOP, /* a corosync that runs with the distribution's file */
+        STEP_DROP_ONLY_HOST_EARLY, /* on a host that is about to get the groups of others, whose guests it must not confirm as off */
         STEP_COPY_FILES, /* see connect-copy.h */
         STEP_MAKE_KEY,
         STEP_COPY_KEY,
@@ -27,6 +28,7 @@ typedef enum ConnectStep {
         STEP_AWAIT_COROSYNC,
         STEP_FORGET,
         STEP_SEPARATE, /* makes a single host of the last one, and of one that never joined */
+        STEP_DROP_ONLY_HOST, /* as late as possible, since a single host needs it */
         STEP_SOCKET, /* from here on, the host has a start gate */
         STEP_REMOVE_DEVICES,
         STEP_DELETE_SECRETS, /* of a host that has left. Its gate stays closed: it may define guests that the others run */

@@ -160,8 +160,21 @@ static void plan_joining(const ConnectPlan *p, ConnectHost *h) {
         h->needs[STEP_STOP] = !h->listed && (!host_has(h, "corosync") || host_runs(h, "corosync"));
         h->needs[STEP_RESTART_DROPIN] = corosync_conf_is_editable(p->conf) && !host_has(h, "restart-dropin");
         h->needs[STEP_START] = !h->listed || !runs_and_is_enabled(h, "corosync");
+        h->needs[STEP_DROP_ONLY_HOST] = host_has(h, "only-host-file");
         h->needs[STEP_SOCKET] = !runs_and_is_enabled(h, CLUSTER_UNIT);
         h->needs[STEP_AWAIT_COROSYNC] = h->needs[STEP_AWAIT_HOSTS] = true;
+}
+
+/* Such a file is the administrator's, or a tool writes it again. */
+static char *check_only_host(const ConnectHost *h) {
+        _cleanup_free_ char *file = facts_get(h->facts, "only-host", 0),
+                            *quoted = file ? shell_quote(file) : NULL;
+
+        return file ? text_format(
+                              "%s on %s sets OnlyHost=yes, which declares that no other host runs its guests. "
+                              "To remove that, on %s, run: sed -i --follow-symlinks '/^[^#;]*OnlyHost[^=]*=/d' %s && systemctl try-reload-or-restart " EXECUTOR_UNIT,
+                              file, h->name, h->name, quoted)
+                    : NULL;
 }
 
 typedef enum Loaded { LOADED_SAME = 0, LOADED_OTHER_NODES, LOADED_OTHER_ADDRESS } Loaded;
@@ -283,7 +296,7 @@ static char *plan_cluster(ConnectPlan *p) {
                 if (h->wish != WISH_CONNECTED)
                         continue;
                 plan_joining(p, h);
-                error = error ?: check_replacement(p, h) ?: plan_key(p, h) ?: check_names(p, h);
+                error = error ?: check_only_host(h) ?: check_replacement(p, h) ?: plan_key(p, h) ?: check_names(p, h);
         }
         plan_loading(p);
         FOR_EACH_HOST(h, p)

@@ -66,9 +66,29 @@ static char *way_back(const ConnectPlan *p) {
                 added ?: "");
 }
 
-static const char *effect_of(const ConnectPlan *p, ConnectStep failed) {
+/* The hosts that may have lost OnlyHost=yes, or NULL. A step that fails has been taken on the earlier hosts, but not on the last. */
+static char *former_only_hosts(const ConnectPlan *p, ConnectStep failed) {
+        const ConnectHost *last = NULL;
+        char *names = NULL;
+
+        FOR_EACH_HOST(h, p)
+                if (h->needs[failed])
+                        last = h;
+        FOR_EACH_HOST(h, p) {
+                ConnectStep step =
+                        h->needs[STEP_DROP_ONLY_HOST] ? STEP_DROP_ONLY_HOST : STEP_DROP_ONLY_HOST_EARLY;
+
+                if (h->needs[step] && (failed > step || (failed == step && h != last)))
+                        text_append(&names, " and ", h->name);
+        }
+        return names;
+}
+
+static const char *effect_of(const ConnectPlan *p, ConnectStep failed, bool has_dropped_only_host) {
         if (failed < (is_first(p) ? STEP_SOCKET : STEP_LEAVE))
-                return "The steps so far have not affected fencing.";
+                return has_dropped_only_host
+                               ? "Without OnlyHost=yes, stopped members on shared storage cannot be confirmed as off."
+                               : "The steps so far have not affected fencing.";
         if (is_first(p))
                 return "Until the hosts are connected, members may not start, and stopped ones cannot be confirmed as off.";
         return "Until the change is completed or undone, stopped members may not be confirmed as off, and a guest that is rebooted may stay off.";
@@ -86,7 +106,16 @@ static const char *losses_of(const ConnectPlan *p, ConnectStep failed) {
 char *connect_plan_recovery(const ConnectPlan *p, ConnectStep failed) {
         _cleanup_free_ char *command = connect_plan_command(p),
                             *back = is_first(p) ? way_back_to_single_hosts(p, failed) : way_back(p);
+        _cleanup_free_ char *
+                only_hosts = former_only_hosts(p, failed),
+               *restore =
+                       only_hosts
+                               ? text_format(
+                                         "\nIf you go back, and no other host runs their guests, then on %s, run: fence-virtctl add --only-host",
+                                         only_hosts)
+                               : NULL;
 
-        return text_format("%s%s\nTo go on, correct that, and run: %s%s%s", effect_of(p, failed),
-                losses_of(p, failed), command, back ? "\n" : "", back ?: "");
+        return text_format("%s%s\nTo go on, correct that, and run: %s%s%s%s",
+                effect_of(p, failed, only_hosts), losses_of(p, failed), command, back ? "\n" : "",
+                back ?: "", restore ?: "");
 }

@@ -8,6 +8,7 @@
 #include "setup/connect-recovery.h"
 #include "setup/corosync-edit.h"
 #include "setup/key-files.h"
+#include "setup/only-host.h"
 #include "util/interrupts.h"
 #include "util/waiting.h"
 
@@ -42,6 +43,13 @@ enum { POLL_MSEC = 500 };
         " && " AS_EXECUTOR "sh -c 'rm -f " STATE_DIR "/hosts " EXEC_RUN_DIR "/hosts " STATE_DIR   \
         "/" GATE_DECLARATION ".[0-9]*'"
 
+/* If the executor keeps the setting, so do the files. */
+#define DROP_ONLY_HOST                                                                                     \
+        "file=" ONLY_HOST_PATH " old=" ONLY_HOST_REMOVED_PATH "; { [ ! -e $file ] || mv $file $old; } && " \
+        "if " RELOAD_EXECUTOR "; then rm $old; else mv $old $file; false; fi"
+#define DROP_ONLY_HOST_STEP \
+        { "remove OnlyHost=yes", "OnlyHost=yes removed, with " ONLY_HOST_PATH, DROP_ONLY_HOST }
+
 static const struct {
         const char *action, *done, *command; /* for a step that waits, `done` is what it waits for */
 } steps[_STEP_MAX] = {
@@ -49,6 +57,7 @@ static const struct {
                 "DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends --no-remove -o DPkg::Lock::Timeout=60 -o DPkg::Options::=--force-confold corosync" },
         [STEP_DNF] = { "install corosync", "corosync installed", "dnf install -y corosync" },
         [STEP_STOP] = { "stop corosync", "unconfigured corosync stopped", "systemctl stop corosync" },
+        [STEP_DROP_ONLY_HOST_EARLY] = DROP_ONLY_HOST_STEP,
         [STEP_COPY_FILES] = { "copy the groups, keys, settings and power devices" },
         [STEP_MAKE_KEY] = { "create the key", COROSYNC_KEY " created",
                 "test ! -e " COROSYNC_KEY " && corosync-keygen && " LOAD_KEY },
@@ -66,6 +75,7 @@ static const struct {
                 "systemctl -q enable --now corosync" },
         [STEP_AWAIT_COROSYNC] = { "join the cluster", "corosync to connect the hosts" },
         [STEP_FORGET] = { "forget the removed hosts", "no longer counts the removed hosts" },
+        [STEP_DROP_ONLY_HOST] = DROP_ONLY_HOST_STEP,
         [STEP_SOCKET] = { "start " CLUSTER_UNIT, CLUSTER_UNIT " enabled and started",
                 "systemctl -q enable --now " CLUSTER_UNIT },
         [STEP_REMOVE_DEVICES] = { "remove the power devices", "power devices of the removed hosts deleted" },

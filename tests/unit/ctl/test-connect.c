@@ -52,7 +52,7 @@ static char *outcome(const Case *c) {
                 text_append(&text, "", "[");
                 for (size_t step = 0; step < _STEP_MAX; step++)
                         if (p.hosts[i].needs[step] && !connect_step_waits(step))
-                                text_append(&text, "", (char[]){ "adxFMKDv.CLTR.fsSpwz."[step], '\0' });
+                                text_append(&text, "", (char[]){ "adxoFMKDv.CLTR.fsOSpwz."[step], '\0' });
                 text_append(&text, "", "]");
         }
         text_append(&text, "\n", p.conf);
@@ -73,6 +73,7 @@ Test(connect, each_host_gets_the_steps_that_it_lacks) {
                 { "kvm1 kvm2", { HOST(1) NAMES, HOST(2) }, "[MDCRS][KDCRS]" },
                 { "kvm1 kvm2", { HOST(1) NAMES STOCK, BARE(2) "has=apt-get\n" }, "[xMDCRS][axKDCRS]" },
                 { "kvm1 kvm2", { BARE(1) NAMES "has=dnf\n", HOST(2) "key=QQ==\n" }, "[dxKDCRS][DCRS]" },
+                { "kvm1 kvm2", { HOST(1) NAMES "has=only-host-file\n", HOST(2) }, "[MDCROS][KDCRS]" },
                 { "kvm1 kvm2", { HOST(1) NAMES, NULL }, "[MDCRS][xKDCRS]" },
                 { "kvm1 kvm2", { HOST(1) PAIR "key=QQ==\n", HOST(2) STOCK }, "[RS][xKCRS]" },
                 { "kvm2 kvm1", { HOST(2) PAIR RUNNING "key=QQ==\n", HOST(1) PAIR RUNNING "key=QQ==\n" },
@@ -143,6 +144,8 @@ Test(connect, nothing_of_another_setup_is_overwritten) {
                 { "kvm1 kvm2", { HOST(1) NAMES, BARE(2) }, "kvm2 has no corosync" },
                 { "kvm1 kvm2", { HOST(1) NAMES, HOST(2) "other-backend=Backend=amqp\n" },
                         "by Backend=amqp" },
+                { "kvm1 kvm2", { HOST(1) NAMES, HOST(2) "only-host=/etc/my site.conf\n" },
+                        "/d' '/etc/my site.conf' && systemctl" },
                 { "kvm1 kvm2", { HOST(1) NAMES, HOST(2) STOCK "active=pacemaker\n" },
                         "Pacemaker runs on kvm2" },
                 { "kvm1 kvm2", { HOST(1) NAMES, HOST(2) "has=conf\n" }, "cluster without kvm1" },
