@@ -146,6 +146,13 @@ argument_specs:
         description: The packages that these agents need. Default is fence-agents on Debian, and elsewhere those named after the agents.
         type: list
         elements: str
+      fence_virt_only_host:
+        description:
+          - True declares that no other host ever runs the guests of this one, as OnlyHost= of fence-virt.conf(5).
+          - Guests that boot from shared storage need it on a single host.
+          - If another host does run such a guest, it is reported as fenced while it runs. So the role refuses true with several hosts.
+          - False removes the declaration. If the variable is not set, the host keeps what it has.
+        type: bool
       fence_virt_settings:
         description:
           - Settings of fence-virt.conf(5), by section and then by name. A value is a string, a number, a boolean or a list of words.

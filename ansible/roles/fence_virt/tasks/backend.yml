@@ -8,6 +8,13 @@
   notify: Reload the executor
   when: fence_virt_settings is defined
 
+- name: Withdraw the declaration as the only host
+  ansible.builtin.file:
+    path: /etc/fence-virt/fence-virt.conf.d/only-host.conf
+    state: absent
+  notify: Reload the executor
+  when: not fence_virt_only_host | default(true) | bool
+
 - name: Install the agents of the platforms
   ansible.builtin.package:
     name: "{{ fence_virt_delegate_packages }}"
@@ -74,3 +81,11 @@
 
 - name: Load the keys and the backend before the groups refer to them
   ansible.builtin.meta: flush_handlers
+
+- name: Declare the only host
+  ansible.builtin.command:
+    argv: "{{ ['fence-virtctl', 'add', '--only-host', '--json'] + __fence_virt_dry_run }}"
+  register: __fence_virt_declared
+  changed_when: __fence_virt_declared.rc == 0 and (__fence_virt_declared.stdout | from_json).changed
+  check_mode: false
+  when: fence_virt_only_host | default(false) | bool

@@ -49,7 +49,7 @@
       message: A host in fence_virt_connect or fence_virt_disconnect begins with a dash.
     - about: settings
       holds: "{{ (fence_virt_settings | default({})).values() | reject('mapping') | length == 0 }}"
-      message: "fence_virt_settings takes sections, such as {Libvirt: {OnlyHost: true}}."
+      message: "fence_virt_settings takes sections, such as {Policy: {Never: [db1]}}."
     - about: line breaks
       holds: "{{ __fence_virt_file_values is not search(__fence_virt_line_break) }}"
       message: A setting, or a value for the broker, the engine or a platform, has a line break. Write it on one line.

@@ -7,6 +7,7 @@
     argv: >-
       {{ ['grep', '-RilE', '--include=*.conf']
          + (['--exclude=ansible.conf'] if fence_virt_settings is defined and item == inventory_hostname else [])
+         + (['--exclude=only-host.conf'] if fence_virt_only_host is defined and item == inventory_hostname else [])
          + [__fence_virt_only_host_line, '/etc/fence-virt/fence-virt.conf', '/etc/fence-virt/fence-virt.conf.d'] }}
   delegate_to: "{{ item }}"
   loop: "{{ __fence_virt_outside + ([inventory_hostname] if __fence_virt_is_host else []) }}"
@@ -20,6 +21,7 @@
     __fence_virt_origins: >-
       {%- set settings = lookup('ansible.builtin.template', 'settings.conf.j2') if fence_virt_settings is defined else '' -%}
       {%- set origins = ['fence_virt_settings'] if settings is search(__fence_virt_only_host_line, ignorecase=true, multiline=true) else [] -%}
+      {{- origins.extend(['fence_virt_only_host'] if fence_virt_only_host | default(false) | bool else []) or '' -}}
       {%- for result in __fence_virt_only_host.results -%}
         {%- for path in result.stdout_lines -%}
           {{- origins.append(result.item ~ ':' ~ path) or '' -}}
@@ -30,7 +32,8 @@
     that: __fence_virt_origins | length == 0
     fail_msg: >-
       With OnlyHost, a guest that runs on another host could be confirmed as off. Remove it from {{ __fence_virt_origins | join(' and ') }}.
-      After editing a file, reload fence-virt-exec there; 'fence_virt_settings: {}' empties ansible.conf. For shared disks, connect the hosts.
+      After editing a file, reload fence-virt-exec there; 'fence_virt_settings: {}' empties ansible.conf, and
+      'fence_virt_only_host: false' deletes only-host.conf. For shared disks, connect the hosts.
     quiet: true
   any_errors_fatal: true
 
