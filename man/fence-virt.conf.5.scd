@@ -63,6 +63,13 @@ continues the list. Ambiguous text loads with a warning:
 	counts as off, and _on_ may start it, regardless of its storage. *If another host does run it, a running guest is
 	reported as fenced, and its data is corrupted.* Rejected with the backends _cluster_ and _amqp_. Default: _no_.
 
+	A single host needs it for guests that boot from shared storage. Without it, such a guest cannot be fenced once it has
+	stopped by itself. The reply to its _reboot_ waits for the start, for up to 25 seconds, and _on_ is accepted only within
+	five seconds of the reply to _off_.
+
+	Hosts with other guests may share a multicast address with this one. *fence-virtctl add --only-host* writes the setting to
+	_fence-virt.conf.d/only-host.conf_, and *fence-virtctl connect* removes that file.
+
 *EndedHereSec=*
 	A domain on shared storage counts as off for this long after it stopped on this host, unless it migrated away; at
 	most 10 min. Default: _0_.

@@ -180,6 +180,14 @@ Access: key:web may no longer fence web3.
 	suggests that _GROUP_ was forgotten. It warns of a new group whose name resembles another's, and of a group in which only
 	some members have a channel.
 
+	On a host without peers and without _OnlyHost=yes_, a member that boots from shared storage cannot be fenced once it has
+	stopped. If any group has such a member, the command ends by asking whether another host can run it. Only the answer _no_
+	or _n_ acts, like *--only-host*. With *--json*, or unless standard input and output are a terminal, it warns instead.
+	*--dry-run* does neither.
+
+*add* [_GROUP_] --only-host
+	Set _OnlyHost=yes_, and change nothing else. _GROUP_ must exist; the setting covers all groups.
+
 *remove* _GROUP_ [_DOMAIN_...] [--key=_NAME_]...
 	Remove these members and keys from the group; with neither, all members. *A removed member that has the group's key can
 	still fence the others*, until the key is rotated.
@@ -231,6 +239,11 @@ Access: key:web may no longer fence web3.
 	*add*: accept domains that this host does not have, and list all named ones in _AllowAbsent=_. Not needed with peers or
 	a remote backend.
 
+*--only-host*
+	*add*, *import*: declare that no other host ever runs this host's guests, by writing _OnlyHost=yes_ to
+	_/etc/fence-virt/fence-virt.conf.d/only-host.conf_. *If another host does run one, it is reported as fenced while it
+	runs*; see *fence-virt.conf*(5). Refused on a connected host, with *--all-hosts*, and if a later file overrides the setting.
+
 # HOST COMMANDS
 
 *connect* [_USER_@]_HOST_[=_ADDRESS_]... [--remove [_USER_@]_HOST_]... [--dry-run] [--timeout=_SECONDS_]
@@ -248,6 +261,9 @@ Access: key:web may no longer fence web3.
 	listeners. It does not copy _system-uuid_, credentials or drop-ins of units. It refuses if the others disagree, or if the joining
 	host has a different group or key of the same name. If no host is connected yet, it copies from the hosts that have groups to
 	those that have none, provided that the former agree.
+
+	It deletes the file of *--only-host*: before a host gets the files of others, or else just before the hosts get their start
+	gates. If another file sets _OnlyHost=yes_, or that one has further settings, it refuses, and prints the command that removes the line.
 
 	Each *--remove* takes the host that follows it out of the cluster. Name all hosts that stay, or none. The host must be down, or
 	else have the same groups as the others and run no member. Its node and its power devices are removed from the other hosts. If
@@ -357,7 +373,7 @@ in doubt.
 
 # IMPORT
 
-*import* _FILE_ [--apply] [--root=_DIR_]
+*import* _FILE_ [--apply] [--only-host] [--root=_DIR_]
 	Translate a legacy configuration. Prints the new files as a diff, and every line that has no equivalent or changes
 	meaning. _FILE_, or _-_ for standard input, is one of:
 
@@ -371,6 +387,10 @@ in doubt.
 	*--apply* writes the files, unless one exists with different contents, and prints the commands that switch over from
 	fence_virtd. *--root* reads the old key and writes below _DIR_, which must be writable only by root, since links are
 	followed.
+
+	Like *add*, *--apply* asks or warns about domains that boot from shared storage, except with *--root*. To find them, it starts
+	or reloads the executor, which does not disturb fence_virtd. If fence_virtd has another backend than libvirt, there is no
+	question, and *--only-host* is refused.
 
 *import* --verify
 	Check that the running executor could fence, like *status*. A missing listener is expected, and absent members and
