@@ -110,7 +110,7 @@ static void observe(Starter *s) {
         f->is_cleaning_up = is_cleaning_up(held);
         bool hooks_matter = held->name[0] && !f->is_cleaning_up && f->daemon == START_DAEMON_ANSWERS;
         s->orphaned_hook = hooks_matter ? find_orphaned_cleanup(&qemu) : 0;
-        f->hook_runs = hooks_matter && (s->orphaned_hook > 0 || qemu_hook_runs(&qemu, HOOKS_ALL));
+        f->hook_runs = hooks_matter && (s->orphaned_hook > 0 || qemu_waits_for_hook(&qemu, HOOKS_ALL));
         f->has_started = progress->n_attempts > 0
                                  ? held_has_instance_since(held->uuid, held->name, progress->attempt_usec)
                                  : held_instance_age(held->uuid, held->name) < held_age(held);

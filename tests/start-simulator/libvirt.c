@@ -23,7 +23,7 @@ bool domain_is_locked(const Host *h) {
         return h->phase != PHASE_OFF && h->phase != PHASE_LAUNCH && h->phase != PHASE_RUNNING;
 }
 
-/* As qemu_hook_runs(), which does not look for "started". */
+/* As qemu_waits_for_hook(), which does not look for "started". */
 bool hook_is_visible(const Host *h) {
         return h->phase != PHASE_OFF && h->phase != PHASE_LAUNCH && h->phase != PHASE_RUNNING &&
                h->phase != PHASE_CLEANUP;

@@ -98,7 +98,7 @@ static const char *broker_variant(const Health *h) {
 static bool libvirt_waits_for_hook(void) {
         const QemuDomain any = qemu_domain("", "");
 
-        return qemu_hook_runs(&any, HOOKS_ALL);
+        return qemu_waits_for_hook(&any, HOOKS_ALL);
 }
 
 static const char *peer_variant(const Health *h, const char *name) {

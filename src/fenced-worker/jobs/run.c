@@ -13,20 +13,17 @@
 #include "jobs/handlers.h"
 #include "libvirt/call-limit.h"
 #include "libvirt/cleanup.h"
-#include "libvirt/event-loop.h"
 #include "libvirt/lookup.h"
 #include "libvirt/reports.h"
 #include "libvirt/silence.h"
 #include "protocol/wire.h"
 #include "qemu/daemon-uri.h"
-#include "qemu/domain-lock.h"
 
 #include <stdio.h>
 
 /* A call that was cut off keeps a thread of libvirtd, so its domain does without libvirt for a while. Other jobs, like the later ones of the
  * same request, wait only this long meanwhile. */
 #define SILENT_LIMIT_USEC (250 * USEC_PER_MSEC)
-#define HOOK_POLL_USEC    (100 * USEC_PER_MSEC)
 /* libvirt notices an exit within 200 ms. */
 #define CLEANUP_USEC (600 * USEC_PER_MSEC)
 /* The executor gives up on a job at its deadline. */
@@ -187,18 +184,6 @@ static Attempt ask_libvirt_first(Libvirt *libvirt, Job *job) {
         return attempt;
 }
 
-/* A lookup would keep a thread of libvirtd for as long as the hook runs. False at the deadline. */
-static bool await_site_hook(const Job *job) {
-        const QemuDomain qemu = qemu_domain(job->result.name, job->result.uuid);
-
-        while (qemu.name[0] && qemu_hook_runs(&qemu, HOOKS_WITHOUT_QEMU)) {
-                if (now_monotonic() + HOOK_POLL_USEC + REPLY_MARGIN_USEC >= job->input.deadline_usec)
-                        return false;
-                loop_sleep(HOOK_POLL_USEC);
-        }
-        return true;
-}
-
 static void run_locally(Libvirt *libvirt, Job *job) {
         if (needs_libvirt(job)) {
                 (void) ask_libvirt_within(libvirt, job, limit_of_needed_libvirt(job), NULL);
@@ -211,7 +196,8 @@ static void run_locally(Libvirt *libvirt, Job *job) {
                 return;
         const WorkerEvent refusal = job->result;
         job_trace(job, "Waiting for libvirt: %s", refusal.message);
-        if (await_site_hook(job) && ask_libvirt_within(libvirt, job, UINT64_MAX, NULL) != ATTEMPT_SERVED)
+        silence_suspect_hook();
+        if (ask_libvirt_within(libvirt, job, UINT64_MAX, NULL) != ATTEMPT_SERVED)
                 job->result = refusal;
 }
 

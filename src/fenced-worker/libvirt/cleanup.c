@@ -2,8 +2,6 @@
 
 #include "libvirt/cleanup.h"
 
-#include "basic/names.h"
-#include "intent-file.h"
 #include "libvirt/call-limit.h"
 #include "libvirt/event-loop.h"
 #include "libvirt/lookup.h"
@@ -11,21 +9,10 @@
 
 #define POLL_USEC (10 * USEC_PER_MSEC)
 
-/* The process table is read only for a domain that we have killed. */
-static bool cleanup_is_pending(const char *name) {
-        const QemuDomain qemu = qemu_domain(name, "");
-
-        if (qemu_cleanup_is_pending(name))
-                return true;
-        _cleanup_close_ int pid_file = qemu_pid_file_open(&qemu, &(pid_t){ 0 });
-        return pid_file == -ENOENT && intent_has_ended(INTENT_LOG_DIR, name) &&
-               qemu_hook_runs(&qemu, HOOKS_AFTER_STOP);
-}
-
 bool cleanup_await(const Job *job, const char *name, uint64_t deadline_usec) {
-        if (cleanup_is_pending(name))
+        if (qemu_cleanup_is_pending(name))
                 job_trace(job, "Waiting for libvirt to clean up after the exit of QEMU.");
-        while (cleanup_is_pending(name)) {
+        while (qemu_cleanup_is_pending(name)) {
                 if (now_monotonic() >= deadline_usec)
                         return false;
                 loop_sleep(POLL_USEC);

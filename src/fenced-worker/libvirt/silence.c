@@ -10,6 +10,7 @@
 #include "gate/start-lock.h"
 #include "intent-file.h"
 #include "libvirt/call-limit.h"
+#include "libvirt/reports.h"
 #include "protocol/wire.h"
 #include "qemu/domain-lock.h"
 
@@ -58,8 +59,16 @@ void silence_suspect_hook(void) {
         (void) marker_touch(SILENT_DIR, HOOK, false);
 }
 
+/* The process table is read only for a domain that we have killed. */
+static bool may_be_released(const char *name) {
+        const QemuDomain qemu = qemu_domain(name, "");
+        _cleanup_close_ int pid_file = name[0] ? qemu_pid_file_open(&qemu, &(pid_t){ 0 }) : -EINVAL;
+
+        return pid_file == -ENOENT && intent_has_ended(INTENT_LOG_DIR, name);
+}
+
 /* Spares most calls the search of the process table. */
-static bool hook_may_hang(void) {
+static bool any_hook_may_hang(void) {
         _cleanup_(closedirp) DIR *leases = opendir(GATE_LEASE_DIR);
         const QemuDomain any = qemu_domain("", "");
 
@@ -68,25 +77,40 @@ static bool hook_may_hang(void) {
                         return true;
         if (!marker_exists(SILENT_DIR, HOOK))
                 return false;
-        if (qemu_hook_runs(&any, HOOKS_ALL))
+        if (qemu_waits_for_hook(&any, HOOKS_ALL))
                 return true;
         (void) marker_remove(SILENT_DIR, HOOK, false);
         return false;
 }
 
-void silence_await_hook(const Libvirt *libvirt, const char *domain) {
-        IntentRecord last = {};
-        HeldStart held = {};
+/* A hook's arguments have only the name. reads_files: worth a call to fenced-change. Leaves *name if the UUID is unknown. */
+static void find_name(Libvirt *libvirt, const char *uuid, bool reads_files, char name[static DOMAIN_NAME_SIZE]) {
+        _cleanup_(reports_done) Reports domains = {};
+        const HeldStart held = marker_exists(GATE_HELD_DIR, uuid) ? held_read(uuid) : (HeldStart){};
+        IntentRecord last;
 
-        if (libvirt->proof_method != PROOF_BY_PIDFD || !hook_may_hang())
+        intent_log_peek(INTENT_LOG_DIR, uuid, &last);
+        const char *known = held.name[0] ? held.name : last.request.name;
+        if (!known[0] && reads_files && reports_read(libvirt, uuid, READ_DEFINITIONS, &domains) >= 0 &&
+                reports_find(&domains, uuid))
+                known = reports_find(&domains, uuid)->report.name;
+        if (known[0])
+                (void) snprintf(name, DOMAIN_NAME_SIZE, "%s", known);
+}
+
+void silence_await_hook(Libvirt *libvirt, const char *domain) {
+        char name[DOMAIN_NAME_SIZE];
+
+        if (libvirt->proof_method != PROOF_BY_PIDFD)
                 return;
-        if (wire_is_uuid(domain)) {
-                intent_log_peek(INTENT_LOG_DIR, domain, &last);
-                held = marker_exists(GATE_HELD_DIR, domain) ? held_read(domain) : held;
-                domain = held.name[0] ? held.name : last.request.name[0] ? last.request.name : domain;
-        }
-        const QemuDomain qemu = qemu_domain(domain, "");
-        while (!call_limit_is_exceeded() && qemu_hook_runs(&qemu, HOOKS_ALL))
+        bool is_suspected = any_hook_may_hang();
+        COPY_STRING(name, domain);
+        if (wire_is_uuid(domain))
+                find_name(libvirt, domain, is_suspected && marker_exists(SILENT_DIR, HOOK), name);
+        if (!is_suspected && !may_be_released(name))
+                return;
+        const QemuDomain qemu = qemu_domain(name, "");
+        while (!call_limit_is_exceeded() && qemu_waits_for_hook(&qemu, HOOKS_ALL))
                 (void) poll(NULL, 0, HOOK_POLL_MSEC);
 }
 

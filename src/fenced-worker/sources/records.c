@@ -46,7 +46,7 @@ void observe_starts(Observer *o) {
         const QemuDomain qemu = observer_qemu(o);
 
         (void) snprintf(file, sizeof(file), HOOK_JOB_PREFIX "%.36s", o->uuid);
-        bool is_starting = qemu_hook_runs(&qemu, HOOKS_BEFORE_START) ||
+        bool is_starting = qemu_waits_for_hook(&qemu, HOOKS_BEFORE_START) ||
                            marker_time(HOOK_RUN_DIR, file) != 0 ||
                            start_lease_read(GATE_LEASE_DIR, o->uuid).is_held;
         o->facts.start = is_starting ? PRESENCE_YES : PRESENCE_NO;

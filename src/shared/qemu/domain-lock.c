@@ -4,6 +4,7 @@
 
 #include "basic/file-io.h"
 #include "basic/marker.h"
+#include "basic/names.h"
 #include "qemu/procfs.h"
 
 #include <fcntl.h>
@@ -36,6 +37,13 @@ bool qemu_cleanup_is_pending(const char *name) {
                usec <= clock_usec(CLOCK_REALTIME);
 }
 
+pid_t qemu_daemon_pid(void) {
+        _cleanup_close_ int pid_file = open_readonly(AT_FDCWD, QEMU_PIDS_DIR "/driver.pid", 0);
+        pid_t pid;
+
+        return pid_file >= 0 && process_read_pid(pid_file, &pid) >= 0 ? pid : 0;
+}
+
 /* libvirt passes NAME OPERATION SUBOPERATION. */
 static bool is_hook(const char *arguments, size_t size, const char *name, HookOperations operations) {
         static const struct {
@@ -64,11 +72,24 @@ static bool is_hook(const char *arguments, size_t size, const char *name, HookOp
         return false;
 }
 
-typedef bool (*ProcessFilter)(const ProcessStat *stat, const void *userdata);
+/* The processes that count as hooks if they have a hook's arguments. A job that a hook has put in the background may have those too. */
+typedef struct HookSearch {
+        HookOperations operations;
+        pid_t parent; /* 0: any */
+        uint64_t after_usec, until_usec; /* when it has started */
+        const char *path; /* a part of its command line, or "" */
+} HookSearch;
+
+static bool may_be_hook(const ProcessStat *stat, const HookSearch *search) {
+        /* Reading the command line of a QEMU blocks while that hangs on its storage. A hook may be named "qemu", too. */
+        if ((process_is_qemu(stat) && stat->n_threads > 1) || process_is_kthread_or_zombie(stat))
+                return false;
+        return (search->parent == 0 || stat->parent == search->parent) && process_has_executed(stat) &&
+               stat->started_usec >= search->after_usec && stat->started_usec <= search->until_usec;
+}
 
 /* Returns the PID of such a hook, 0 if there is none, or a negative errno. */
-static pid_t find_hook(
-        const QemuDomain *qemu, HookOperations operations, ProcessFilter counts, const void *userdata) {
+static pid_t find_hook(const QemuDomain *qemu, const HookSearch *search) {
         _cleanup_(closedirp) DIR *dir = opendir(qemu->proc);
         char path[sizeof("/cmdline") + 16], arguments[PATH_MAX];
         ProcessStat stat;
@@ -76,46 +97,23 @@ static pid_t find_hook(
         int r = -ENOENT;
 
         while (dir && (r = process_next(dir, &pid)) > 0) {
-                /* Reading the command line of a QEMU blocks while that hangs on its storage. A hook may be named "qemu", too. */
-                if (process_stat(dirfd(dir), pid, &stat) >= 0 &&
-                        ((process_is_qemu(&stat) && stat.n_threads > 1) ||
-                                process_is_kthread_or_zombie(&stat) || !counts(&stat, userdata)))
+                if (process_stat(dirfd(dir), pid, &stat) >= 0 && !may_be_hook(&stat, search))
                         continue;
                 (void) snprintf(path, sizeof(path), "%d/cmdline", (int) pid);
                 ssize_t n = read_file(dirfd(dir), path, 0, arguments, sizeof(arguments));
-                if (n > 0 && is_hook(arguments, (size_t) n, qemu->name, operations))
+                if (n > 0 && is_hook(arguments, (size_t) n, qemu->name, search->operations) &&
+                        memmem(arguments, (size_t) n, search->path, strlen(search->path)))
                         return pid;
         }
         return r;
 }
 
-/* libvirt does not wait for an orphan: a hook of an earlier daemon, or a job that a hook has put in the background. */
-static bool has_parent(const ProcessStat *stat, const void *userdata) {
-        return stat->parent != 1;
+/* libvirt waits only for its own child. That may have executed another program. */
+bool qemu_waits_for_hook(const QemuDomain *qemu, HookOperations operations) {
+        return find_hook(qemu, &(HookSearch){ operations, qemu_daemon_pid(), 0, UINT64_MAX, "" }) != 0;
 }
 
-bool qemu_hook_runs(const QemuDomain *qemu, HookOperations operations) {
-        return find_hook(qemu, operations, has_parent, NULL) != 0;
-}
-
-pid_t qemu_daemon_pid(void) {
-        _cleanup_close_ int pid_file = open_readonly(AT_FDCWD, QEMU_PIDS_DIR "/driver.pid", 0);
-        pid_t pid;
-
-        return pid_file >= 0 && process_read_pid(pid_file, &pid) >= 0 ? pid : 0;
-}
-
-typedef struct Interval {
-        uint64_t begin_usec, end_usec;
-} Interval;
-
-static bool is_orphan_from(const ProcessStat *stat, const void *userdata) {
-        const Interval *started = userdata;
-
-        return stat->parent == 1 && process_has_executed(stat) &&
-               stat->started_usec >= started->begin_usec && stat->started_usec <= started->end_usec;
-}
-
+/* The parent does not tell such a hook from a job of an earlier one, so only the script itself counts. */
 pid_t qemu_find_orphaned_cleanup(const QemuDomain *qemu, uint64_t instance_usec) {
         _cleanup_close_ int proc = open(qemu->proc, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         ProcessStat daemon;
@@ -123,7 +121,7 @@ pid_t qemu_find_orphaned_cleanup(const QemuDomain *qemu, uint64_t instance_usec)
         if (proc < 0 || process_stat(proc, qemu_daemon_pid(), &daemon) < 0 ||
                 daemon.started_usec < instance_usec)
                 return 0;
-        pid_t pid = find_hook(
-                qemu, HOOKS_AFTER_STOP, is_orphan_from, &(Interval){ instance_usec, daemon.started_usec });
+        pid_t pid = find_hook(qemu, &(HookSearch){ HOOKS_AFTER_STOP, 1, instance_usec, daemon.started_usec,
+                                            LIBVIRT_CONFDIR "/hooks/qemu" });
         return pid > 0 ? pid : 0;
 }

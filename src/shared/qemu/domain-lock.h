@@ -20,8 +20,8 @@ typedef enum HookOperations {
         HOOKS_ALL = HOOKS_WITHOUT_QEMU | HOOKS_AFTER_START,
 } HookOperations;
 
-/* True if libvirt may be running such a hook script for the domain. Without a name: for any. */
-bool qemu_hook_runs(const QemuDomain *qemu, HookOperations operations);
+/* True if libvirt may be waiting for such a hook script of the domain. Without a name: of any. */
+bool qemu_waits_for_hook(const QemuDomain *qemu, HookOperations operations);
 
 /* The PID of the daemon that runs, or has last run, libvirt's QEMU driver; 0 if it is unknown. */
 pid_t qemu_daemon_pid(void);
