@@ -30,8 +30,8 @@ and _off_ waits for the process to exit.
 
 _reboot_ is a confirmed _off_ followed by a start; a domain that was off stays off. Since the node is fenced, the request
 succeeds even if the start fails or takes more than five seconds. During a slow start, _status_ is "on", another _reboot_
-succeeds at once, and _off_ destroys the new QEMU as soon as there is one. A restart that fails is held and repeated; see
-STARTS in *fenced-gate*(8).
+succeeds at once, and _off_ destroys the new QEMU as soon as there is one. A restart that fails is held and repeated. On a single
+host, the reboot of a guest with shared disks waits for its start instead; see STARTS in *fenced-gate*(8).
 
 _on_ resumes a saved domain unless it was fenced since, in which case it boots. It fails while the image is in doubt.
 

@@ -102,9 +102,11 @@ A start that cannot be made at once is _held_. It waits:
 - for an unresponsive host that is known to have the domain, or that has not listed its domains since this host's boot or
   maintenance. *virsh start* does not wait for such a host.
 
+A job that a hook has put in the background holds nothing up.
+
 If libvirt fails to start the domain, the service tries again, with pauses that grow to about a minute. *fence-virtctl gate* and
-the status say what each start waits for. A held start stays pending when the host reboots. An _on_ is not held. It waits for a hung
-libvirt until its deadline, and ten seconds for a clean-up or a hook, and then fails with the cause.
+the status say what each start waits for. A held start stays pending when the host reboots. An _on_ is not held. It waits for
+libvirt, a clean-up or a hook until shortly before its deadline and for at most 25 seconds, and then fails with the cause.
 
 These events make a held start obsolete:
 
@@ -125,24 +127,34 @@ _libvirt-guests.service_ active although its starts were refused, so that it sti
 
 ## On a single host
 
-A host without peers cannot know what other hosts do. If another host could run the domain, see *fence-virt*(7), it therefore starts it
-only *within five seconds of its own kill*. That goes for the restart of a _reboot_, and for an _on_ after _off_, which Pacemaker sends
-if a fencing level has two devices. The reply to _reboot_ comes when the guest runs, or when that time is over. With _OnlyHost=yes_, or
-with local disks, there is no limit.
+A guest with local disks comes back whenever libvirt can be asked again, and so does any guest with _OnlyHost=yes_. The reply to
+_reboot_ waits at most five seconds for that.
 
-The hook checks the time again just before libvirt launches QEMU.
+Any other guest could be started on another host by whoever learns of its fence, and a host without peers would not know; see
+*fence-virt*(7). So it starts such a guest only *while the request is open*:
+
+- The reply to _reboot_ waits for the launch, until shortly before the request's deadline and for at most 25 seconds. It is then a
+  success, and the restart is dropped. Other _reboot_ requests for the guest wait too. An _off_ ends the wait.
+- An _on_ must arrive within five seconds of the reply to the _off_, as it does if a fencing level of Pacemaker has two devices. It then
+  waits in the same way.
+
+The hook checks the time, or _OnlyHost=_, again just before libvirt launches QEMU. The setting counts as withdrawn once it is gone from
+the files, even before a reload.
 
 ## Dropped starts
 
 The service gives a start up, and the status warns of it with the command that starts the guest, if:
 
-- the five seconds of a single host have passed;
+- on a single host, libvirt has first refused the start a minute ago, since a person may be repairing the image by then;
+- on a single host, the request cannot wait any longer, or an _on_ has come too late;
+- a single host has relied on _OnlyHost=yes_, which is no longer set;
 - a single host has relied on local disks, and the domain's definition has changed since;
 - the start needs the other hosts, and this host has since been made a single host;
 - the domain has migrated to an unknown host;
 - the domain is transient, and its definition was lost with a boot.
 
-The warning lasts until the guest is started here or switched off, or until *fence-virtctl gate cancel*.
+The warning lasts until the guest is started here or switched off, or until *fence-virtctl gate cancel*. A request that fails leaves the
+warning as it is. On a single host, an _off_ that fails also leaves a held restart.
 
 # START LOCK
 

@@ -13,6 +13,7 @@
 #include "images.h"
 #include "ipc/host-command.h"
 #include "qemu/destroy.h"
+#include "qemu/domain-files.h"
 #include "qemu/domain-lock.h"
 #include "qemu/hook-state.h"
 #include "qemu/migration-state.h"
@@ -100,6 +101,7 @@ static void observe(Starter *s) {
         StartFacts *f = &s->facts;
 
         observe_site(f);
+        f->is_only_host = start_relies_on_only_host(held, f->was_edited) && gate_is_only_host();
         f->may_be_fenced = doubt_covers(held->uuid, held->accepted_usec);
         f->was_seen_elsewhere = held_is_automatic(held) && was_seen_elsewhere(held);
         f->has_departed = migration_state_is_unaccounted(&marker_paths, held->uuid);
@@ -195,10 +197,21 @@ static int length_without_newline(const char *error) {
         return (int) (n > 0 && error[n - 1] == '\n' ? n - 1 : n);
 }
 
+/* For a start whose time is over: also what it has waited for. */
+static void explain_delay(const Starter *s, StartCause cause, char ret[static HELD_REASON_SIZE]) {
+        const char *obstacle = s->report.reason;
+        int n = (int) strlen(obstacle);
+
+        ellipsize(ret, HELD_REASON_SIZE, "%s%s%.*s%s%s", start_cause_text(cause),
+                n > 0 ? " Until then, " : "", n > 0 && obstacle[n - 1] == '.' ? n - 1 : n, obstacle,
+                n > 0 ? "." : "",
+                cause == START_CAUSE_REFUSED ? ""
+                                             : " If no other host runs these guests, set OnlyHost=yes.");
+}
+
 /* error: libvirt's for an attempt that has just failed, or NULL. */
 static void explain(
         const Starter *s, StartCause cause, const char *error, char ret[static HELD_REASON_SIZE]) {
-        bool has_waited = s->report.reason[0];
         char doubt[DOUBT_TEXT_SIZE];
 
         switch (cause) {
@@ -228,13 +241,9 @@ static void explain(
                         doubt);
                 break;
         case START_CAUSE_TOO_LATE:
-                ellipsize(ret, HELD_REASON_SIZE,
-                        "%s %s%s%sIf no other host runs these guests, set OnlyHost=yes.",
-                        start_cause_text(cause), has_waited ? "Until then, " : "",
-                        has_waited ? s->report.reason : "",
-                        !has_waited                                             ? ""
-                        : s->report.reason[strlen(s->report.reason) - 1] == '.' ? " "
-                                                                                : ". ");
+        case START_CAUSE_REQUEST_ENDED:
+        case START_CAUSE_REFUSED:
+                explain_delay(s, cause, ret);
                 break;
         case START_CAUSE_PEERS:
         case START_CAUSE_ELSEWHERE:
@@ -365,9 +374,13 @@ static void close_record(Starter *s) {
         /* The requester of an "on" is told. But Pacemaker ignores that within a reboot. */
         bool is_shown = progress->stage == START_STAGE_DROPPED &&
                         start_cause_class(progress->cause) == START_IS_GIVEN_UP &&
-                        (s->held.kind != HELD_ON || progress->cause == START_CAUSE_TOO_LATE);
+                        (s->held.kind != HELD_ON || progress->cause == START_CAUSE_TOO_LATE ||
+                                progress->cause == START_CAUSE_REQUEST_ENDED);
         int r;
 
+        /* An "on" that fails leaves the warning about an earlier start. */
+        if (s->held.kind == HELD_ON && progress->stage == START_STAGE_DONE)
+                (void) dropped_remove(s->held.uuid);
         /* The status reads the record meanwhile. */
         for (bool has_failed = false;
                 is_shown && is_current(s) && (r = dropped_add(&s->held, s->report.reason)) < 0;
@@ -429,7 +442,8 @@ void start_serve_domain(const char *uuid) {
                                 "Failed to write to " GATE_HELD_ONCE_DIR
                                 ": %m. A boot would cancel the restart of %s.",
                                 s.held.name);
-                (void) dropped_remove(uuid);
+                if (s.held.kind != HELD_ON)
+                        (void) dropped_remove(uuid);
                 s.report = held_report_read(&s.held);
                 s.facts = (StartFacts){};
                 serve_record(&s);

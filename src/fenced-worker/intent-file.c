@@ -56,6 +56,7 @@ static void remove_expired_files(const char *directory) {
                 if (is_idle && !start_lock_is_held(dirfd(dir), entry->d_name) &&
                         record.dead_usec + DEFINITION_KEEP_SEC * USEC_PER_SEC < now_boottime()) {
                         remove_marker(dirfd(dir), entry->d_name, UNDELIVERED_SUFFIX);
+                        remove_marker(dirfd(dir), entry->d_name, REPLIED_SUFFIX);
                         remove_marker(dirfd(dir), entry->d_name, START_LOCK_SUFFIX);
                         (void) unlinkat(dirfd(dir), entry->d_name, 0);
                 }
@@ -202,6 +203,17 @@ void intent_record_termination(IntentFile *intent, const char *uri, const FenceR
         /* Before the termination is saved, or an undelivered reply could pass for a delivered one. */
         record->undelivered = write_marker(intent->dir, intent->uuid, UNDELIVERED_SUFFIX) >= 0;
         intent_save(intent);
+}
+
+uint64_t intent_reply_time(const IntentFile *intent) {
+        char name[MARKER_NAME_SIZE], text[32];
+
+        static_assert(sizeof(REPLIED_SUFFIX) <= sizeof(UNDELIVERED_SUFFIX), "see MARKER_NAME_SIZE");
+        marker_name(intent->uuid, REPLIED_SUFFIX, name);
+        uint64_t usec = read_file_string(intent->dir, name, O_NOFOLLOW, text, sizeof(text)) > 0
+                                ? strtoull(text, NULL, 10)
+                                : 0;
+        return usec > intent->content.dead_usec ? usec : intent->content.dead_usec;
 }
 
 static bool terminated_within(const IntentRecord *record, const char *uri, uint64_t usec) {

@@ -46,6 +46,9 @@ void intent_remove_xml(IntentFile *intent);
 void intent_record_termination(IntentFile *intent, const char *uri, const FenceRequest *request,
         const char *proof, IntentPhase next);
 
+/* When the last kill was first reported to a requester (CLOCK_BOOTTIME). The time of the kill if that is unknown. */
+uint64_t intent_reply_time(const IntentFile *intent);
+
 /* True if an operation on a domain of this connection is in progress. Its worker is still busy or has died. */
 bool intent_is_unfinished(const IntentRecord *record, const char *uri);
 

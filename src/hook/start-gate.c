@@ -213,18 +213,29 @@ static bool admits_image(const char *name, const GateDomain *domain) {
 }
 
 /* For a start of fence-virt-start.service. */
-static bool admits_attempt(const char *uuid, const StartLease *lease) {
+static bool admits_attempt(const char *name, const char *uuid, const StartLease *lease) {
         const HeldStart held = held_read(uuid);
+        StartFacts facts = { .was_edited = stored_definition_has_changed(name, held.accepted_usec) };
 
-        switch (start_recheck(held.kind != HELD_NONE, lease->expiry_usec, now_boottime())) {
+        if (start_relies_on_only_host(&held, facts.was_edited)) {
+                _cleanup_(gate_done) Gate gate = {};
+
+                facts.has_gate = gate_load(&gate);
+                facts.is_only_host = gate_is_only_host();
+        }
+        facts.now_usec = now_boottime();
+        switch (start_recheck(&held, lease->expiry_usec, &facts)) {
         case START_VETO_NONE:
                 return true;
         case START_VETO_CANCELLED:
                 return refuse_start("the held start was cancelled.");
+        case START_VETO_NOT_ONLY_HOST:
+                return refuse_start(start_cause_text(
+                        held.permit == PERMIT_DISKS ? START_CAUSE_EDITED : START_CAUSE_NOT_ONLY_HOST));
         default:
                 return refuse_start(
                         held.permit == PERMIT_KILL
-                                ? "the fence was more than five seconds ago, so the domain may have been started on another host."
+                                ? "its request cannot wait any longer, so the domain may be started on another host."
                                 : "the start lock on the other hosts has expired, because it could not be renewed.");
         }
 }
@@ -240,14 +251,14 @@ static bool admits_domain(const char *name, const GateDomain *domain, bool enfor
 
         if (enforced && domain->fenceable && !admits_member(name, domain, lease.exists))
                 return false;
-        return admits_image(name, domain) && (!lease.exists || admits_attempt(domain->uuid, &lease));
+        return admits_image(name, domain) && (!lease.exists || admits_attempt(name, domain->uuid, &lease));
 }
 
 bool start_gate_admits_launch(const char *name, const char *xml, size_t size) {
         const GateDomain domain = identify_domain(&(Gate){}, name, xml, size);
         const StartLease lease = start_lease_read(GATE_LEASE_DIR, domain.uuid);
 
-        return !lease.exists || admits_attempt(domain.uuid, &lease);
+        return !lease.exists || admits_attempt(name, domain.uuid, &lease);
 }
 
 bool start_gate_admits(const char *name, const char *xml, size_t size) {

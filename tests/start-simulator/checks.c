@@ -10,6 +10,11 @@
 #define PROMPT_USEC (2800 * MSEC)
 /* No attempt reaches the hook's last check sooner. */
 #define REACH_HOOK_USEC (60 * MSEC)
+/* A start that begins later than this before the reply may be given up. */
+#define LAST_START_USEC (1100 * MSEC)
+/* After this time, a person may be repairing a guest that libvirt refuses. One that libvirt accepts again by the second comes back. */
+#define REPAIR_USEC   (60 * SEC)
+#define ACCEPTED_USEC (50 * SEC)
 enum { ATTEMPTS_PER_MINUTE_MAX = 12 };
 
 #define BIT(n) (1U << (n))
@@ -39,6 +44,9 @@ typedef enum Truth {
         TRUTH_UNGUARDED = BIT(21),
         TRUTH_UNSETTLED = BIT(22),
         TRUTH_RESET = BIT(23),
+        TRUTH_REQUEST_ENDS = BIT(24),
+        TRUTH_NOT_ONLY_HOST = BIT(25),
+        TRUTH_REFUSED_FOR_LONG = BIT(26),
 } Truth;
 
 #define ALL_STARTS (BIT(VIOLATION_SECOND_INSTANCE) | BIT(VIOLATION_START_AFTER_STOP))
@@ -47,8 +55,7 @@ static const struct {
         const char *name, *text;
         unsigned violations;
 } gaps[_GAP_MAX] = {
-        [GAP_LATE_LAUNCH] = { "late-launch",
-                "the lease expires between its last check and the launch of QEMU",
+        [GAP_LATE_LAUNCH] = { "late-launch", "the permit ends between its last check and the launch of QEMU",
                 ALL_STARTS | BIT(VIOLATION_OUTDATED_IMAGE) },
         [GAP_OUTLASTED_LOCK] = { "outlasted-lock",
                 "the administrator's start on a peer begins under the start lock, and reaches our hook after that",
@@ -75,7 +82,8 @@ static const struct {
 const char *violation_name(Violation violation) {
         static const char *const names[_VIOLATION_MAX] = { "second instance",
                 "resume from an outdated image", "lost restart", "start after a later stop",
-                "lookup of a locked domain", "false cause", "futile call", "needless delay" };
+                "lookup of a locked domain", "false cause", "futile call", "needless delay",
+                "start during a repair" };
 
         return names[violation];
 }
@@ -118,7 +126,7 @@ static unsigned truths_of(const Host *h) {
         bool is_connected = w->site == SITE_CONNECTED, is_alone = !is_connected || w->has_old_executor;
         bool is_automatic = held_is_automatic(held), is_elsewhere = false;
         /* Without the hook, nothing shows what has become of an unanswered attempt. */
-        bool is_late = world_now(w) + START_LEAD_USEC >= h->killed_usec + START_ALONE_USEC ||
+        bool is_late = world_now(w) + LAST_START_USEC >= h->wish.reply_usec ||
                        (!w->has_hook && h->wish.lacks_answer);
         bool is_edited = h->edited_usec > held->accepted_usec;
 
@@ -140,7 +148,14 @@ static unsigned truths_of(const Host *h) {
                when(held->kind == HELD_AUTOSTART && !h->has_autostart, TRUTH_NO_AUTOSTART) |
                when(!w->is_transient && h->definition != DEFINITION_STORED, TRUTH_UNDEFINED) |
                when(h->definition == DEFINITION_NAMESAKE, TRUTH_REPLACED) |
-               when(held->permit == PERMIT_KILL && is_late, TRUTH_TOO_LATE) | when(is_edited, TRUTH_EDITED) |
+               when(held->permit == PERMIT_KILL && h->wish.reply_usec == 0, TRUTH_TOO_LATE) |
+               when(held->permit == PERMIT_KILL && h->wish.reply_usec != 0 && is_late, TRUTH_REQUEST_ENDS) |
+               when(is_edited && w->site != SITE_ONLY_HOST, TRUTH_EDITED) |
+               when(held->permit == PERMIT_ONLY_HOST && w->is_shared && w->site != SITE_ONLY_HOST,
+                       TRUTH_NOT_ONLY_HOST) |
+               when(!is_connected && h->wish.first_failed_usec != 0 &&
+                               !lasts(h, h->wish.first_failed_usec + REPAIR_USEC),
+                       TRUTH_REFUSED_FOR_LONG) |
                when(is_alone && h->wish.had_peers && !is_automatic, TRUTH_DISCONNECTED) |
                when(h->has_departed, TRUTH_DEPARTED) |
                when(w->is_transient && !h->has_kept_definition, TRUTH_DEFINITION_LOST) |
@@ -160,6 +175,9 @@ void note_answer(Host *h, StartResult result) {
         h->wish.lacks_answer = result == START_RESULT_UNANSWERED;
         if (result == START_RESULT_REFUSED)
                 h->wish.refused_usec = world_now(h->world);
+        h->wish.first_refused_usec = h->wish.first_refused_usec ?: h->wish.refused_usec;
+        if (result == START_RESULT_REFUSED || result == START_RESULT_INTERRUPTED)
+                h->wish.first_failed_usec = h->wish.first_failed_usec ?: world_now(h->world);
 }
 
 void note_release(Host *h) {
@@ -233,7 +251,11 @@ void check_step(Host *h, StartStep step) {
                 [START_CAUSE_DISCONNECTED] = TRUTH_DISCONNECTED,
                 [START_CAUSE_DEPARTED] = TRUTH_DEPARTED,
                 [START_CAUSE_DEFINITION_LOST] = TRUTH_DEFINITION_LOST,
+                [START_CAUSE_REQUEST_ENDED] = TRUTH_REQUEST_ENDS,
+                [START_CAUSE_NOT_ONLY_HOST] = TRUTH_NOT_ONLY_HOST,
+                [START_CAUSE_REFUSED] = TRUTH_REFUSED_FOR_LONG,
         };
+        static const unsigned of_refusal = TRUTH_BUSY | TRUTH_FAILING | TRUTH_REFUSED_FOR_LONG;
         const Starter *s = &h->starter;
 
         check_host(h);
@@ -241,6 +263,12 @@ void check_step(Host *h, StartStep step) {
                 !((step.kind == START_STEP_DROP ? h->wish.truths : s->ever) & needs[step.cause]))
                 violate(h, step.kind == START_STEP_DROP ? VIOLATION_LOST_RESTART : VIOLATION_FALSE_CAUSE,
                         start_cause_text(step.cause));
+        if (step.cause == START_CAUSE_REFUSED && !(h->wish.truths & ~of_refusal) &&
+                h->wish.n_interruptions == 0 && h->failing_until < h->wish.first_failed_usec + ACCEPTED_USEC)
+                violate(h, VIOLATION_LOST_RESTART, "libvirt would have accepted it within the minute");
+        if (step.kind == START_STEP_ATTEMPT && !s->facts.has_peers && h->wish.first_refused_usec != 0 &&
+                !lasts(h, h->wish.first_refused_usec + REPAIR_USEC))
+                violate(h, VIOLATION_START_DURING_REPAIR, "libvirt has refused it more than a minute ago");
         if (step.kind == START_STEP_FINISH && !h->wish.has_run &&
                 (h->wish.lacks_answer || h->wish.n_attempts == 0 || h->started_usec < h->boot_usec) &&
                 h->started_usec > h->wish.accepted_usec)
@@ -338,7 +366,8 @@ void check_launch(Host *h) {
 void check_reset(Host *h) {
         h->wish.truths |= TRUTH_RESET;
         h->wish.has_run = h->wish.has_run || h->phase == PHASE_STARTED_AFTER;
-        h->wish.refused_usec = h->wish.minute_usec = 0;
+        h->wish.refused_usec = h->wish.minute_usec = h->wish.first_failed_usec = h->wish.first_refused_usec =
+                0;
         if (h->stored.kind != HELD_NONE && h->wish.has_run && h->started_usec < h->wish.accepted_usec)
                 gap_enter(h, GAP_UNNOTED);
         if (h->record.kind != HELD_RESTART || h->wish.has_run)
@@ -351,6 +380,11 @@ void check_reset(Host *h) {
                         h->wish.had_peers || h->stored.permit == PERMIT_NONE ||
                         h->stored.permit == PERMIT_LOCK ||
                         (h->stored.permit == PERMIT_DISKS && h->stored.permit_end_usec != UINT64_MAX);
+                return;
+        }
+        /* It ends with its request, which has had no reply. What is stored belongs to an instance that has run. */
+        if (h->record.permit == PERMIT_KILL) {
+                h->wish.has_run = true;
                 return;
         }
         gap_enter(h, GAP_UNSTORED);

@@ -18,12 +18,15 @@ bool hook_admits(Host *h) {
         }
         if (!h->lease.exists)
                 return true;
-        StartVeto veto = start_recheck(h->record.kind != HELD_NONE, h->lease.expiry_usec, host_clock(h));
+        const StartFacts facts = { host_clock(h), .is_only_host = h->world->site == SITE_ONLY_HOST,
+                .has_gate = h->world->site == SITE_CONNECTED,
+                .was_edited = h->edited_usec > h->record.accepted_usec };
+        StartVeto veto = start_recheck(&h->record, h->lease.expiry_usec, &facts);
         h->call.checked_usec = host_clock(h);
         h->call.expiry_usec = h->lease.expiry_usec;
         if (veto != START_VETO_NONE)
                 trace(h, "hook: the attempt %s",
-                        veto == START_VETO_EXPIRED ? "has expired" : "was cancelled");
+                        veto == START_VETO_CANCELLED ? "was cancelled" : "has lost its permit");
         return veto == START_VETO_NONE;
 }
 

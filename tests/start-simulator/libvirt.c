@@ -23,7 +23,7 @@ bool domain_is_locked(const Host *h) {
         return h->phase != PHASE_OFF && h->phase != PHASE_LAUNCH && h->phase != PHASE_RUNNING;
 }
 
-/* As qemu_waits_for_hook(), which does not look for "started". */
+/* As qemu_waits_for_hook(). */
 bool hook_is_visible(const Host *h) {
         return h->phase != PHASE_OFF && h->phase != PHASE_LAUNCH && h->phase != PHASE_RUNNING &&
                h->phase != PHASE_CLEANUP;
@@ -79,8 +79,11 @@ static void serve_call(Host *h) {
                               (h->world->is_transient && !call->is_automatic &&
                                       (call->record_id == 0 || h->has_kept_definition));
 
-        if (h->phase == PHASE_RUNNING || lasts(h, h->phantom_until) ||
-                (has_definition && h->definition == DEFINITION_NAMESAKE))
+        if (call->record_id != 0 && lasts(h, h->crashing_until)) {
+                trace(h, "fault: libvirt crashes on the call");
+                libvirt_crash(h);
+        } else if (h->phase == PHASE_RUNNING || lasts(h, h->phantom_until) ||
+                   (has_definition && h->definition == DEFINITION_NAMESAKE))
                 reply(h, &h->queued, START_RESULT_REFUSED);
         else if (!has_definition)
                 reply(h, &h->queued, START_RESULT_NO_DEFINITION);

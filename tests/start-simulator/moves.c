@@ -15,7 +15,7 @@ static bool is_usable(Host *h) {
 static bool can_run(const Host *h) {
         const World *w = h->world;
 
-        return (h->index == 0 || w->is_shared) && h->phase == PHASE_OFF &&
+        return (h->index == 0 || (w->is_shared && w->site != SITE_ONLY_HOST)) && h->phase == PHASE_OFF &&
                host_clock(h) >= START_LOCK_USEC &&
                h->definition == (w->is_transient ? DEFINITION_NONE : DEFINITION_STORED);
 }
@@ -33,8 +33,8 @@ static void admin_start(Host *h) {
 
         if (!is_usable(h) || !can_run(h) || w->runs_outside || admin_is_starting(w))
                 return;
-        if (w->site != SITE_CONNECTED && h->killed_usec != w->fenced_usec &&
-                world_now(w) <= w->fenced_usec + START_ALONE_USEC)
+        requests_reply(w);
+        if (w->site != SITE_CONNECTED && h->killed_usec != w->fenced_usec && world_now(w) <= w->secret_until)
                 return;
         for (const Host *other = w->hosts; other < w->hosts + w->n_hosts; other++)
                 if (has_qemu(other))
@@ -129,6 +129,20 @@ static void admin_disconnect(Host *h) {
                 other->was_killed = false;
 }
 
+static void admin_withdraw_only_host(Host *h) {
+        World *w = h->world;
+        const Host *first = w->hosts;
+
+        if (w->site != SITE_ONLY_HOST)
+                return;
+        trace(h, "administrator: withdraws OnlyHost=yes");
+        w->site = SITE_UNCONNECTED;
+        w->hosts[0].was_killed = false;
+        if (w->has_hook ? first->phase == PHASE_START_AFTER
+                        : first->starter.facts.is_only_host || first->lease.exists)
+                gap_enter(w->hosts, GAP_LATE_LAUNCH);
+}
+
 static void block_libvirt(Host *h) {
         trace(h, "fault: libvirt is blocked");
         h->blocked_until = fault_end(h->world);
@@ -204,7 +218,7 @@ static void move(World *w) {
                 { admin_migrate, false, true }, { request_off }, { request_on }, { admin_edit },
                 { admin_undefine }, { admin_disable_autostart }, { admin_override, true },
                 { admin_disconnect }, { block_libvirt }, { crash_libvirt }, { fail_starts }, { silence },
-                { close_gate }, { starter_kill }, { reset } };
+                { close_gate }, { starter_kill }, { reset }, { admin_withdraw_only_host, true } };
         size_t i = between(w, 0, ELEMENTSOF(moves) - 1);
         Host *h = &w->hosts[chance(w, 30) ? 0 : between(w, 0, w->n_hosts - 1)];
 
@@ -263,7 +277,8 @@ static void on_begin(void *userdata, void *data) {
         if (w->calm_usec - world_now(w) > 70 * SEC && chance(w, 30)) {
                 fail_starts(w->hosts);
                 w->hosts[0].failing_until = w->calm_usec;
-        }
+        } else if (w->calm_usec - world_now(w) > 70 * SEC && chance(w, 20))
+                w->hosts[0].crashing_until = w->calm_usec;
         request_reboot(w->hosts);
         on_move(w, NULL);
 }

@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Fence requests, as in src/fenced-worker/jobs/power.c and start.c. */
+/* Fence requests, as in src/fenced-worker/jobs/power.c, permit.c and start.c. */
 
 #include "world.h"
 
 #define EXIT_HANDLER_USEC SEC
 #define CHECKS_USEC       (2 * SEC)
-#define ON_PATIENCE_USEC  (10 * SEC)
 #define OFF_USEC          (20 * SEC)
+/* As the manual promises. */
+#define REQUEST_USEC   (25 * SEC)
+#define AFTER_OFF_USEC (5 * SEC)
 
 static bool is_involved(const Host *h, const Host *other) {
         return other == h || h->world->site == SITE_CONNECTED;
@@ -27,41 +29,73 @@ static void record_fence(Host *h) {
 static void kill_guest(Host *h) {
         World *w = h->world;
 
-        /* The administrator's start would come within five seconds of this fence. */
+        /* The administrator's start would come before the reply. */
         for (const Host *other = w->hosts; other < w->hosts + w->n_hosts; other++)
                 if (!is_involved(h, other) && is_starting(other) && other->call.record_id == 0)
                         w->is_over = true;
         h->was_killed = h->has_kept_definition = true;
         w->fenced_usec = h->killed_usec = world_now(w);
+        h->replied_usec = 0;
         libvirt_end_qemu(h);
 }
 
-/* PERMIT_NONE if the start lock is not granted. */
-static HeldStart record_with_permit(Host *h, HeldKind kind) {
-        const World *w = h->world;
-        HeldStart held = { kind, .is_transient = w->is_transient, .permit_end_usec = UINT64_MAX };
+/* What is left of OperationTimeoutSec=. */
+static uint64_t pick_time_left(World *w) {
+        return chance(w, 60) ? 28 * SEC : between(w, MSEC, 60 * SEC);
+}
 
-        if (w->site == SITE_CONNECTED) {
-                held.permit = !w->is_shared ? PERMIT_DISKS : peers_lock(h) ? PERMIT_LOCK : PERMIT_NONE;
-                held.permit_end_usec = held.permit == PERMIT_NONE ? 0 : host_clock(h) + START_LOCK_USEC;
-        } else if (w->site == SITE_ONLY_HOST || !w->is_shared)
-                held.permit = w->site == SITE_ONLY_HOST ? PERMIT_ONLY_HOST : PERMIT_DISKS;
-        else {
-                held.permit = PERMIT_KILL;
-                held.permit_end_usec = h->killed_usec - h->boot_usec + START_ALONE_USEC;
-        }
+/* PERMIT_NONE if the start lock is not granted. */
+static HeldStart record_with_permit(Host *h, HeldKind kind, uint64_t left_usec, bool is_in_time) {
+        const World *w = h->world;
+        const PermitFacts facts = { w->site == SITE_CONNECTED, w->site == SITE_ONLY_HOST, !w->is_shared };
+        HeldStart held = { kind, .permit = start_choose_permit(&facts), .is_transient = w->is_transient };
+
+        if (held.permit == PERMIT_LOCK && !peers_lock(h))
+                return (HeldStart){ kind, .is_transient = w->is_transient };
+        held.permit_end_usec = start_permit_end(held.permit, facts.has_peers, host_clock(h),
+                is_in_time ? host_clock(h) + start_request_wait(left_usec) : 0);
         return held;
+}
+
+static uint64_t latest_reply(const World *w, uint64_t left_usec) {
+        return world_now(w) + (left_usec < REQUEST_USEC ? left_usec : REQUEST_USEC);
+}
+
+static void keep_open(Host *h, uint64_t left_usec) {
+        World *w = h->world;
+
+        w->open_host = h;
+        w->secret_until = h->wish.reply_usec = latest_reply(w, left_usec);
+}
+
+static bool needs_open_request(const World *w) {
+        return w->site == SITE_UNCONNECTED && w->is_shared;
+}
+
+void requests_reply(World *w) {
+        Host *h = w->open_host;
+
+        if (!h ||
+                (lasts(h, w->secret_until) && h->is_up && (h->record.kind != HELD_NONE || h->lease.is_held)))
+                return;
+        trace(h, "request: is answered");
+        w->open_host = NULL;
+        /* Nothing is sent if the host or the starter is lost, and an off request has its own time. */
+        if (h->report.id == h->wish.id && h->report.stage == START_STAGE_DROPPED && !h->lease.exists &&
+                !w->off_host)
+                w->secret_until = world_now(w);
 }
 
 void request_reboot(Host *h) {
         World *w = h->world;
 
-        if (h->phase != PHASE_RUNNING || w->off_host)
+        if (h->phase != PHASE_RUNNING || w->off_host || w->open_host)
                 return;
         trace(h, "request: reboot");
         kill_guest(h);
         record_fence(h);
-        HeldStart held = record_with_permit(h, HELD_RESTART);
+        uint64_t left_usec = pick_time_left(w);
+        HeldStart held = record_with_permit(h, HELD_RESTART, left_usec, true);
         uint64_t delay_usec = held.permit == PERMIT_NONE ? CHECKS_USEC : 0;
         if (w->has_old_libvirt && chance(w, 40)) {
                 /* The handler is sometimes later than the worker expects. */
@@ -76,27 +110,34 @@ void request_reboot(Host *h) {
                 h->image_stays_until = chance(w, 50) ? fault_end(w) : 0;
         }
         record_add(h, held);
+        if (needs_open_request(w))
+                keep_open(h, left_usec);
 }
 
 void request_on(Host *h) {
         World *w = h->world;
 
-        if (w->off_host || w->runs_outside || h->phase != PHASE_OFF || has_qemu(h) || !libvirt_answers(h) ||
+        if (w->off_host || w->open_host || w->runs_outside || is_starting(h) || has_qemu(h) ||
                 (h->definition != DEFINITION_STORED && !(w->is_transient && h->has_kept_definition)) ||
-                (w->site == SITE_UNCONNECTED && w->is_shared && !h->was_killed) ||
+                (w->site == SITE_ONLY_HOST && h->index != 0) || (needs_open_request(w) && !h->was_killed) ||
                 host_clock(h) < START_LOCK_USEC)
                 return;
         HeldKind earlier = h->record.kind;
-        HeldStart held = record_with_permit(h, earlier == HELD_NONE        ? HELD_ON
-                                               : earlier == HELD_AUTOSTART ? HELD_ONCE
-                                                                           : earlier);
+        uint64_t left_usec = pick_time_left(w);
+        HeldStart held = record_with_permit(h,
+                earlier == HELD_NONE        ? HELD_ON
+                : earlier == HELD_AUTOSTART ? HELD_ONCE
+                                            : earlier,
+                left_usec, start_follows_off(world_now(w), h->replied_usec));
         if (held.permit == PERMIT_NONE)
                 return;
         trace(h, "request: on");
         h->settled_usec = 0;
         record_add(h, held);
         if (held.kind == HELD_ON)
-                h->withdraw_usec = world_now(w) + ON_PATIENCE_USEC;
+                h->withdraw_usec = latest_reply(w, left_usec);
+        if (needs_open_request(w) && world_now(w) <= h->replied_usec + AFTER_OFF_USEC)
+                keep_open(h, left_usec);
 }
 
 /* Returns true if no instance can come of what is in progress there. */
@@ -119,6 +160,8 @@ static void continue_off(Host *h) {
         for (Host *other = w->hosts; other < w->hosts + w->n_hosts && h->is_up; other++)
                 if (is_involved(h, other) && other->is_up)
                         is_off = (other == h || can_reach(h, other)) && switch_off(other) && is_off;
+                else if (is_involved(h, other) && !w->is_gated)
+                        is_off = false; /* the host that is down has not declared the guest */
         if (!is_off && h->is_up && lasts(h, w->off_deadline_usec))
                 return;
         w->off_host = NULL;
@@ -126,6 +169,11 @@ static void continue_off(Host *h) {
         if (!is_off)
                 return;
         record_fence(h);
+        if (h->was_killed && h->replied_usec == 0 && h->killed_usec == w->fenced_usec &&
+                h->wish.accepted_usec < h->killed_usec) {
+                h->replied_usec = world_now(w);
+                w->secret_until = h->replied_usec + AFTER_OFF_USEC;
+        }
         for (Host *other = w->hosts; other < w->hosts + w->n_hosts; other++)
                 if (is_involved(h, other)) {
                         other->wish.was_stopped = true;
@@ -143,6 +191,7 @@ void request_off(Host *h) {
 }
 
 void requests_tick(World *w) {
+        requests_reply(w);
         if (w->off_host)
                 continue_off(w->off_host);
         for (Host *h = w->hosts; h < w->hosts + w->n_hosts; h++)

@@ -88,7 +88,7 @@ static void read_record(Host *h) {
                 return;
         }
         s->held = h->record;
-        if (s->held.kind == HELD_RESTART)
+        if (s->held.kind == HELD_RESTART && s->held.permit != PERMIT_KILL)
                 h->stored = s->held;
         s->progress = h->report.id == s->held.id ? h->report : (StartProgress){ s->held.id };
         begin_round(h, 1);
@@ -100,6 +100,7 @@ static void observe_site(Host *h) {
 
         h->starter.observed_usec = world_now(w);
         f->has_peers = f->has_gate = w->site == SITE_CONNECTED;
+        f->is_only_host = w->site == SITE_ONLY_HOST;
         f->gate_is_open = f->has_gate && h->gate_is_open;
         f->gate_is_overridden = h->gate_is_overridden;
         f->hook_is_active = w->has_hook;

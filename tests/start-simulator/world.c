@@ -75,9 +75,8 @@ void world_init(World *w, uint64_t seed) {
 
         w->events = events_new(seed);
         w->explaining_gap = -1;
-        w->site = chance(w, 55) ? SITE_CONNECTED : chance(w, 85) ? SITE_UNCONNECTED : SITE_ONLY_HOST;
-        w->n_hosts =
-                w->site == SITE_ONLY_HOST ? 1 : between(w, w->site == SITE_CONNECTED ? 2 : 1, HOSTS_MAX);
+        w->site = chance(w, 55) ? SITE_CONNECTED : chance(w, 75) ? SITE_UNCONNECTED : SITE_ONLY_HOST;
+        w->n_hosts = between(w, w->site == SITE_CONNECTED ? 2 : 1, HOSTS_MAX);
         w->is_shared = chance(w, 65);
         w->is_transient = chance(w, 25);
         w->is_gated = w->is_shared || chance(w, 50);

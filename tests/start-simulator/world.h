@@ -12,8 +12,8 @@
  * - libvirt holds the domain's lock during each hook and its clean-up. It serves calls in order. Its crash ends a start unless the guest's
  *   CPUs run already.
  * - The administrator sees every QEMU and his own starts, and then starts no other instance. He does not see a start of ours that has no QEMU
- *   yet. Between unconnected hosts, he starts a fenced guest elsewhere only after five seconds, and has no start in progress at a fence.
- *   Migrations take no time.
+ *   yet. Between unconnected hosts, he has no start in progress at a fence. He starts a fenced guest elsewhere only after the reply to a
+ *   reboot or an on request, and five seconds after that to an off request. Migrations take no time.
  * - So our hook's last check shows only that libvirt had begun the start in time, not that QEMU exists by then: GAP_LATE_LAUNCH.
  * - Local disks become shared only by an edit of the definition. Only the first host has autostart.
  * - Without the peers (override, executor of 0.2.0, disconnected), an automatic start is only as safe as the stored inventory.
@@ -54,6 +54,7 @@ typedef enum Violation {
         VIOLATION_FALSE_CAUSE,
         VIOLATION_FUTILE_CALL,
         VIOLATION_DELAY,
+        VIOLATION_START_DURING_REPAIR,
         _VIOLATION_MAX,
 } Violation;
 
@@ -93,6 +94,9 @@ typedef struct Wish {
         unsigned n_interruptions; /* any other mishap counts as two */
         unsigned n_attempts, n_recent_attempts;
         uint64_t minute_usec, refused_usec;
+        uint64_t first_failed_usec, first_refused_usec;
+        uint64_t
+                reply_usec; /* PERMIT_KILL: the latest time for the reply. 0 for an on request that came too late */
 } Wish;
 
 typedef enum StarterState {
@@ -142,10 +146,11 @@ typedef struct Host {
         Definition definition;
         bool has_autostart, has_kept_definition, was_killed, needs_activation;
         Phase phase;
-        uint64_t timer, locked_usec, launched_usec, edited_usec, killed_usec;
+        uint64_t timer, locked_usec, launched_usec, edited_usec, killed_usec, replied_usec;
         Call call, queued;
         uint64_t blocked_until, crashed_until, leftover_until, phantom_until, exit_race_until, failing_until;
         uint64_t settled_usec; /* the worker knows that an attempt before this is futile */
+        uint64_t crashing_until; /* at each of our starts */
         Phase failing_phase;
 
         /* The gate and the images */
@@ -174,6 +179,9 @@ typedef struct World {
         uint32_t spared_moves;
         uint64_t calm_usec; /* the end of all faults */
         uint64_t next_id, fenced_usec;
+        uint64_t
+                secret_until; /* the administrator starts the guest on no other unconnected host before that */
+        Host *open_host; /* where a request waits for a start under PERMIT_KILL */
         Host *off_host; /* where an off request is in progress */
         uint64_t off_deadline_usec;
 
@@ -236,6 +244,8 @@ void starter_reply(Host *h, StartResult result);
 void request_reboot(Host *h);
 void request_off(Host *h);
 void request_on(Host *h);
+/* Replies to the open request if its start has ended, or its time. */
+void requests_reply(World *w);
 void requests_tick(World *w);
 
 /* moves.c */

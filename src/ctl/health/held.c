@@ -4,13 +4,14 @@
 
 #include "health/held.h"
 #include "basic/marker.h"
+#include "ipc/worker-protocol.h"
 #include "qemu/domain-files.h"
 #include "qemu/migration-state.h"
 
 /* The executor confirms an ordinary migration within this time. */
 #define CONFIRMED_USEC (5 * USEC_PER_SEC)
 /* A request has replied by then. */
-#define UNDER_WAY_USEC (START_ALONE_USEC - START_LEAD_USEC)
+#define UNDER_WAY_USEC (SLOW_START_USEC - START_LEAD_USEC)
 
 bool health_start_is_held(const HeldStart *held) {
         const StartProgress progress = held_report_read(held).progress;

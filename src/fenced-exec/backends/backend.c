@@ -57,9 +57,9 @@ void task_grant(Task *t) {
         t->backend->type->grant(t);
 }
 
-void task_restart(Task *t, Restart restart) {
+void task_restart(Task *t, Restart restart, uint32_t wait_msec) {
         trace_log(t->trace, "The domain %s.", restart_describe(restart));
-        t->backend->type->restart(t, restart);
+        t->backend->type->restart(t, restart, wait_msec);
 }
 
 void task_let_wait(Task *t) {

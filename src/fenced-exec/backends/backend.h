@@ -49,7 +49,7 @@ typedef struct BackendType {
         bool is_peer; /* another host, which authorizes and queues requests itself: a granted task may still wait there */
         int (*submit)(Backend *b, const TaskRequest *request, Task **ret);
         void (*grant)(Task *t);
-        void (*restart)(Task *t, Restart restart);
+        void (*restart)(Task *t, Restart restart, uint32_t wait_msec);
         void (*let_wait)(Task *t);
         void (*cancel)(Task *t);
         void (*free)(Backend *b);
@@ -96,7 +96,8 @@ void task_report(Task *t, const WorkerEvent *result, const WorkerRecord *records
 
 /* Allows the task to change the domain. */
 void task_grant(Task *t);
-void task_restart(Task *t, Restart restart);
+/* wait_msec: see WorkerGrant. */
+void task_restart(Task *t, Restart restart, uint32_t wait_msec);
 
 /* Nothing waits for the task any more. It continues without delaying others; a peer drops it unless it has started. */
 void task_let_wait(Task *t);

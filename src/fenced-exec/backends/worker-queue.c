@@ -184,8 +184,8 @@ static void job_worker_lost(QueuedJob *job, const char *why) {
 }
 
 /* If sending fails, the worker is lost and on_worker_lost() follows. */
-static void answer_worker(const QueuedJob *job, uint32_t granted) {
-        const WorkerGrant grant = { .id = job->message.id, .granted = granted };
+static void answer_worker(const QueuedJob *job, uint32_t granted, uint32_t wait_msec) {
+        const WorkerGrant grant = { job->message.id, granted, wait_msec };
 
         if (job->slot)
                 (void) worker_send(job->slot->worker, IPC_WORKER_GRANT, &grant, sizeof(grant));
@@ -195,7 +195,7 @@ static void queue_grant(Task *t) {
         QueuedJob *job = (QueuedJob *) t;
 
         job->deadline = sd_event_source_disable_unref(job->deadline);
-        answer_worker(job, true);
+        answer_worker(job, true, 0);
 }
 
 static void queue_let_wait(Task *t) {
@@ -211,9 +211,9 @@ static void queue_let_wait(Task *t) {
         schedule_dispatch(q);
 }
 
-static void queue_restart(Task *t, Restart restart) {
+static void queue_restart(Task *t, Restart restart, uint32_t wait_msec) {
         if (TAKE(((QueuedJob *) t)->awaits_restart, false))
-                answer_worker((QueuedJob *) t, restart);
+                answer_worker((QueuedJob *) t, restart, wait_msec);
 }
 
 static void on_grant_request(QueuedJob *job, const WorkerEvent *event) {
@@ -223,9 +223,9 @@ static void on_grant_request(QueuedJob *job, const WorkerEvent *event) {
         if (job->awaits_restart && t->handler)
                 t->handler->dead(t, event, t->userdata);
         else if (job->awaits_restart)
-                queue_restart(t, queue_of(job)->has_peers ? RESTART_UNLOCKED : RESTART_YES);
+                queue_restart(t, queue_of(job)->has_peers ? RESTART_UNLOCKED : RESTART_YES, 0);
         else if (t->granted)
-                answer_worker(job, true); /* an earlier worker had the grant, and died */
+                answer_worker(job, true, 0); /* an earlier worker had the grant, and died */
         else
                 t->handler->ready(t, t->userdata);
 }

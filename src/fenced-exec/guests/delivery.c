@@ -2,9 +2,11 @@
 
 #include "guests/delivery.h"
 #include "basic/log.h"
+#include "basic/marker.h"
 #include "basic/names.h"
 #include "protocol/wire.h"
 
+#include <inttypes.h>
 #include <linux/sockios.h>
 #include <stdio.h>
 #include <sys/epoll.h>
@@ -16,15 +18,29 @@
 typedef struct Delivery {
         const char *directory;
         char uuid[37];
+        uint64_t sent_usec;
         sd_event_source *hangup, *deadline; /* the event loop owns both; `hangup` owns this struct */
 } Delivery;
 
-void reply_delivery_record(const char *directory, const char *uuid) {
-        char path[256];
+static void record_delivery(const char *directory, const char *uuid, uint64_t sent_usec) {
+        char path[256], text[32];
 
+        if (!wire_is_uuid(uuid))
+                return;
         (void) snprintf(path, sizeof(path), "%s/%s" UNDELIVERED_SUFFIX, directory, uuid);
-        if (wire_is_uuid(uuid) && unlink(path) < 0 && errno != ENOENT)
-                log_warning_errno(errno, "Cannot remove %s: %m", path);
+        if (unlink(path) < 0) {
+                if (errno != ENOENT)
+                        log_warning_errno(errno, "Cannot remove %s: %m", path);
+                return;
+        }
+        /* Without this file, the workers assume the time of the kill. */
+        (void) snprintf(path, sizeof(path), "%s" REPLIED_SUFFIX, uuid);
+        (void) snprintf(text, sizeof(text), "%" PRIu64, sent_usec);
+        (void) marker_write(directory, path, text, false);
+}
+
+void reply_delivery_record(const char *directory, const char *uuid) {
+        record_delivery(directory, uuid, now_boottime());
 }
 
 static int delivery_end(const Delivery *d) {
@@ -46,7 +62,7 @@ static int on_delivery_hangup(sd_event_source *s, int fd, uint32_t revents, void
         if (ioctl(fd, SIOCOUTQ, &unsent) < 0)
                 unsent = 0; /* vsock, before Linux 6.11 */
         if (!(revents & EPOLLERR) && unsent == 0)
-                reply_delivery_record(d->directory, d->uuid);
+                record_delivery(d->directory, d->uuid, d->sent_usec);
         return delivery_end(d);
 }
 
@@ -67,6 +83,7 @@ void reply_delivery_await(sd_event *event, const char *directory, const char *uu
                 return;
         }
         d->directory = directory;
+        d->sent_usec = now_boottime();
         COPY_STRING(d->uuid, uuid);
         (void) sd_event_source_set_io_fd_own(d->hangup, true);
         connection = -1;

@@ -4,6 +4,7 @@
 #include "backends/absence.h"
 #include "basic/ellipsize.h"
 #include "basic/log.h"
+#include "gate/start-rule.h"
 #include "worker/intent-log.h"
 #include "worker/outcome.h"
 
@@ -40,6 +41,7 @@ struct Operation {
         bool revoked; /* no longer wanted, and the peer was sent a cancellation */
         bool is_starting; /* a reboot has killed the domain and may start it, or an "on" was granted */
         bool is_slow; /* that start has taken SLOW_START_USEC */
+        uint64_t open_until_usec; /* a reboot: only its worker may report success before that */
         WorkerEvent death; /* of a reboot: WORKER_EVENT_DEAD */
         sd_event_source *deadline_timer, *poll_timer, *slow_start_timer;
         Absence *restart_lock;
@@ -243,12 +245,29 @@ static bool is_wanted_off(const Operation *op) {
         return op->queue->wanted_off(&op->request, op->queue->userdata);
 }
 
+/* Returns WorkerGrant.wait_msec. A request whose kill has outlasted the deadline has failed, so its fence is still unknown. */
+static uint32_t keep_open(Operation *op) {
+        uint64_t now = event_now(op->backend->event), deadline_usec = op->request.deadline_usec;
+
+        if (backends_have_peers(op->queue->backends) || op->death.power == POWER_OFF)
+                return 0;
+        if (op->open_until_usec == 0)
+                op->open_until_usec = now + (now < deadline_usec ? start_request_wait(deadline_usec - now)
+                                                                 : START_REQUEST_USEC);
+        return (op->open_until_usec > now ? (uint32_t) ((op->open_until_usec - now) / USEC_PER_MSEC) : 0)
+                       ?: 1;
+}
+
+static bool stays_open(const Operation *op) {
+        return event_now(op->backend->event) < op->open_until_usec;
+}
+
 static void decide_restart(Operation *op, bool locked) {
         Restart restart = is_wanted_off(op) ? RESTART_UNWANTED : locked ? RESTART_YES : RESTART_UNLOCKED;
 
         if (restart == RESTART_YES && !op->is_starting)
                 watch_start(op);
-        task_restart(op->task, restart);
+        task_restart(op->task, restart, restart == RESTART_YES ? keep_open(op) : 0);
 }
 
 static void on_restart_lock_done(const char *why, void *userdata) {
@@ -424,7 +443,9 @@ static int on_slow_start(sd_event_source *s, uint64_t usec, void *userdata) {
         WorkerEvent fenced = op->death;
 
         task_let_wait(op->task);
-        if (operation_kills(op)) {
+        if (stays_open(op))
+                event_arm(op->slow_start_timer, op->open_until_usec);
+        else if (operation_kills(op)) {
                 fenced.kind = WORKER_EVENT_RESULT;
                 fenced.result = WORKER_OFF_PROVEN;
                 fenced.power = POWER_ON;
@@ -444,7 +465,7 @@ static int on_deadline(sd_event_source *s, uint64_t usec, void *userdata) {
         if (!op->task)
                 operation_fail(
                         op, WORKER_FAILED, "the deadline passed during another operation on this domain");
-        else if (op->is_starting && operation_kills(op))
+        else if (op->is_starting && operation_kills(op) && !stays_open(op))
                 return on_slow_start(s, usec, op);
         else if (is_granted(op))
                 answer_late(op);

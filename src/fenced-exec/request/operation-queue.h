@@ -11,14 +11,12 @@
  * fenced, and is dropped once it is terminated. If reboot and off requests for a domain overlap, it stays off.
  *
  * A start that takes longer than SLOW_START_USEC holds up nothing: a reboot is answered, since it has fenced, and the next
- * operation on the domain is submitted. */
+ * operation on the domain is submitted. Only on a single host, the reboot of a shared domain stays open for its start; see
+ * START_REQUEST_USEC. */
 
 #include "request/inventory.h"
 
 enum { OPERATIONS_MAX = 512 };
-
-/* Not zero, because callers of a reboot expect a running domain afterwards, and an ordinary start takes a second. */
-#define SLOW_START_USEC (5 * USEC_PER_SEC)
 
 typedef struct OperationQueue OperationQueue;
 typedef struct Waiter Waiter;

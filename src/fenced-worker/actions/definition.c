@@ -53,11 +53,12 @@ void definition_take(const Observer *o, IntentFile *intent, KeptDefinition *kept
         IntentRecord *record = &intent->content;
 
         keep_answer(o, intent, kept->query, 0); /* a late answer */
-        if (xml && kept->is_needed && !record->only_here) {
+        if (xml && kept->is_needed) {
                 record->has_local_disks = libvirt_located_is_shared(o->libvirt, xml, &kept->locations)
                                                   ? PRESENCE_NO
                                                   : PRESENCE_YES;
-                record->only_here = record->was_transient && record->has_local_disks == PRESENCE_YES;
+                record->only_here = record->only_here ||
+                                    (record->was_transient && record->has_local_disks == PRESENCE_YES);
         }
         locations_done(&kept->locations);
         kept->query = libvirt_abandon(o->libvirt, kept->query);

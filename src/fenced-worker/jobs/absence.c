@@ -107,10 +107,12 @@ static int check_twice(Libvirt *libvirt, Job *job) {
         if (!job_wait_for_peers(job))
                 return 0;
         /* Before the second check, which sees a start that the hook has already admitted. */
-        r = job->input.flags & WORKER_JOB_CANCELS_START ? held_remove(job->input.target) : 0;
+        r = job->input.flags & WORKER_JOB_CANCELS_START ? held_cancel(job->input.target) : 0;
         if (r < 0)
                 return job_fail(job, "Cannot cancel the held start of the domain: %s", strerror(-r));
         r = check_once(libvirt, job, true);
+        if (r > 0 && job->input.flags & WORKER_JOB_CANCELS_START)
+                (void) dropped_remove(job->input.target);
         /* a retry would not cover the same interval */
         return r < 0 ? job_fail(job, "Lost the connection to libvirt during the check") : r;
 }

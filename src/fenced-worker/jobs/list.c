@@ -63,7 +63,7 @@ static bool fill_record(virDomainPtr domain, WorkerRecord *ret) {
 }
 
 /* libvirt visits every domain for this, so it is skipped unless the inventory or the health model may need it. */
-static DomainList list_if_needed(const Libvirt *libvirt, bool needed, unsigned flags) {
+static DomainList list_if_needed(Libvirt *libvirt, bool needed, unsigned flags) {
         DomainList list = {};
 
         if (!needed)

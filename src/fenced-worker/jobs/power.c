@@ -5,25 +5,20 @@
 #include "basic/log.h"
 #include "basic/names.h"
 #include "gate/start-domain.h"
-#include "gate/start-lock.h"
 #include "jobs/handlers.h"
 #include "jobs/off.h"
+#include "jobs/permit.h"
 #include "jobs/slow-start.h"
 #include "jobs/start.h"
 #include "libvirt/call-limit.h"
 #include "libvirt/cleanup.h"
-#include "libvirt/event-loop.h"
 #include "qemu/hung-qemu.h"
 #include "rules/trace.h"
 #include "sources/evaluate.h"
 #include "sources/libvirt.h"
-#include "sources/storage.h"
 
-/* How long an on request waits for libvirt. */
-#define ON_PATIENCE_USEC (10 * USEC_PER_SEC)
-#define ON_POLL_USEC     (50 * USEC_PER_MSEC)
-/* The same for a reboot. The executor would reply in its place after five seconds, and a single host gives up earlier. */
-#define RESTART_PATIENCE_USEC (START_ALONE_USEC - START_LEAD_USEC / 2)
+/* How long a reboot waits for a start that can do without it. The executor would reply in its place soon after. */
+#define RESTART_PATIENCE_USEC (SLOW_START_USEC - START_LEAD_USEC / 2)
 /* For a restart that the request cannot make, since that may still be checking the other hosts. */
 #define CHECKS_USEC (2 * USEC_PER_SEC)
 /* See VERSION_EXIT_RACE_FIXED. That thread is only involved when a QEMU needed SIGKILL. If several such QEMUs die at once, it may reach the
@@ -40,45 +35,6 @@ static int reply_success(Job *job, WorkerResult result) {
 static void save_phase(IntentFile *intent, IntentPhase phase) {
         intent->content.phase = phase;
         intent_save(intent);
-}
-
-/* libvirt is not asked, since it may be cleaning up. */
-static bool has_local_disks(Libvirt *libvirt, const IntentRecord *record) {
-        _cleanup_(reports_done) Reports domains = {};
-        const char *uuid = record->request.uuid;
-
-        if (record->only_here || record->has_local_disks != PRESENCE_UNKNOWN)
-                return record->only_here || record->has_local_disks == PRESENCE_YES;
-        if (libvirt->proof_method != PROOF_BY_PIDFD ||
-                reports_read(libvirt, uuid, READ_DEFINITIONS, &domains) < 0)
-                return false;
-        const ReportedDomain *domain = reports_find(&domains, uuid);
-        return domain && !libvirt_definition_is_shared(&(Libvirt){ .uri = libvirt->uri }, domain->xml);
-}
-
-static StartPermit permit_after_kill(Libvirt *libvirt, const Job *job, const IntentRecord *record) {
-        const FenceRequest *request = &job->input.request;
-
-        if (job->input.flags & WORKER_JOB_HAS_PEERS)
-                return request->exclusive || migration_state_has_migrated(&marker_paths, request->uuid) ||
-                                       !has_local_disks(libvirt, record)
-                               ? PERMIT_LOCK
-                               : PERMIT_DISKS;
-        if (job->input.flags & WORKER_JOB_ONLY_HOST)
-                return PERMIT_ONLY_HOST;
-        return has_local_disks(libvirt, record) ? PERMIT_DISKS : PERMIT_KILL;
-}
-
-/* asked_usec: before the start lock was asked for. Peers may get the domain in the time that a lock would last. */
-static void set_permit(HeldStart *held, StartPermit permit, const Job *job, const IntentRecord *record,
-        uint64_t asked_usec) {
-        held->permit = permit;
-        if (permit == PERMIT_KILL)
-                held->permit_end_usec = record->dead_usec + START_ALONE_USEC;
-        else if (permit == PERMIT_LOCK || job->input.flags & WORKER_JOB_HAS_PEERS)
-                held->permit_end_usec = asked_usec + START_LOCK_USEC;
-        else
-                held->permit_end_usec = UINT64_MAX;
 }
 
 /* Leaves the restart to fence-virt-start.service, which asks the other hosts first. */
@@ -106,36 +62,44 @@ static bool has_exit_race(const Libvirt *libvirt, const IntentRecord *record) {
                libvirt->version < VERSION_EXIT_RACE_FIXED && needed_sigkill;
 }
 
+/* Asks the executor, and gives the record its permit. */
+static Restart prepare_restart(Libvirt *libvirt, Job *job, const IntentRecord *record, HeldStart *held) {
+        StartPermit permit = permit_choose(libvirt, job, record);
+        uint64_t asked_usec = now_boottime(), wait_usec = 0,
+                 latest_usec = record->dead_usec + START_REQUEST_USEC;
+        Restart restart = job_ask_restart(job, permit == PERMIT_LOCK || permit == PERMIT_KILL, &wait_usec);
+        uint64_t reply_usec = wait_usec > 0 ? asked_usec + wait_usec : permit_reply_time(&record->request);
+
+        permit_set(held, permit, job, asked_usec, reply_usec < latest_usec ? reply_usec : latest_usec);
+        held->not_before_usec = has_exit_race(libvirt, record) ? record->dead_usec + EXIT_HANDLER_USEC : 0;
+        return restart;
+}
+
 /* The last part of a reboot. */
 static int start_again(Libvirt *libvirt, Job *job, IntentFile *intent) {
         const IntentRecord *record = &intent->content;
         HeldStart held = start_record_of(record);
+        Restart restart = start_find_recorded(libvirt, &held) ? RESTART_YES
+                                                              : prepare_restart(libvirt, job, record, &held);
 
-        if (start_is_recorded(libvirt, &held))
-                held.permit = held_read(held.uuid).permit;
-        else {
-                set_permit(&held, permit_after_kill(libvirt, job, record), job, record, now_boottime());
-                held.not_before_usec =
-                        has_exit_race(libvirt, record) ? record->dead_usec + EXIT_HANDLER_USEC : 0;
-                Restart restart = job_ask_restart(job, held.permit == PERMIT_LOCK);
-                if (restart == RESTART_UNWANTED) {
-                        reply_success(job, WORKER_OFF_PROVEN);
-                        job_set_message(job, "The domain stays off because of a concurrent off request");
-                        return 0;
-                }
-                if (restart == RESTART_UNLOCKED) {
-                        job_set_message(job, "not every host granted the start lock");
-                        return reply_not_restarted(job, hold_restart(libvirt, job, record)
-                                                                ? "and its restart is held"
-                                                                : "but was not restarted");
-                }
+        if (restart == RESTART_UNWANTED) {
+                reply_success(job, WORKER_OFF_PROVEN);
+                job_set_message(job, "The domain stays off because of a concurrent off request");
+                return 0;
         }
-        /* A libvirt that the kill has done without gets only the time of one more call. But whoever learns that the guest is off may start it
-         * elsewhere, so the permit of a single host must have ended by then. */
-        bool is_silent = !libvirt->connection && streq(record->proof, proof_to_string(PROOF_SIGNAL)) &&
-                         held.permit != PERMIT_KILL;
-        switch (start_and_wait(
-                libvirt, job, intent, &held, is_silent ? CALL_LIMIT_USEC : RESTART_PATIENCE_USEC)) {
+        if (restart == RESTART_UNLOCKED) {
+                job_set_message(job, "not every host granted the start lock");
+                return reply_not_restarted(job, hold_restart(libvirt, job, record)
+                                                        ? "and its restart is held"
+                                                        : "but was not restarted");
+        }
+        /* A libvirt that the kill has done without gets only the time of one more call. */
+        bool is_silent = !libvirt->connection && streq(record->proof, proof_to_string(PROOF_SIGNAL));
+        uint64_t until_usec =
+                held.permit == PERMIT_KILL
+                        ? held.permit_end_usec
+                        : now_boottime() + (is_silent ? CALL_LIMIT_USEC : RESTART_PATIENCE_USEC);
+        switch (start_and_wait(libvirt, job, intent, &held, until_usec)) {
         case START_END_RUNNING:
                 return reply_success(job, WORKER_REBOOTED);
         case START_END_HELD:
@@ -155,10 +119,13 @@ static void record_for_repetition(const Job *job, const IntentFile *intent, bool
 
 static int after_termination(Libvirt *libvirt, Job *job, IntentFile *intent) {
         bool reboot = job->input.request.action == ACTION_REBOOT;
+        bool is_hidden = reboot && permit_may_be_kill(job, &intent->content);
 
         if (intent->content.phase != INTENT_START) {
                 /* First: an executor stops waiting for it when the phase changes. */
-                record_for_repetition(job, intent, reboot && job->result.migration == WORKER_MIGRATION_NONE);
+                if (!is_hidden)
+                        record_for_repetition(
+                                job, intent, reboot && job->result.migration == WORKER_MIGRATION_NONE);
                 intent_record_termination(intent, libvirt->uri, &job->input.request, job->result.proof,
                         reboot ? INTENT_START : INTENT_KILL);
         }
@@ -170,7 +137,7 @@ static int after_termination(Libvirt *libvirt, Job *job, IntentFile *intent) {
                 return 0;
         }
         int r = start_again(libvirt, job, intent);
-        if (job->result.result == WORKER_REBOOTED)
+        if (job->result.result == WORKER_REBOOTED || is_hidden)
                 record_for_repetition(job, intent, true);
         intent_remove_xml(intent);
         return r;
@@ -216,7 +183,7 @@ static bool outlives_off(const IntentRecord *record, const FenceRequest *request
                record->request.received_usec <= request->received_usec;
 }
 
-static int switch_off(Libvirt *libvirt, Job *job, IntentFile *intent) {
+static int switch_off(Libvirt *libvirt, Job *job, IntentFile *intent, HeldStart *cancelled) {
         const FenceRequest *request = &job->input.request;
         const IntentRecord *record = &intent->content;
         bool died_after_request =
@@ -224,7 +191,7 @@ static int switch_off(Libvirt *libvirt, Job *job, IntentFile *intent) {
 
         if (intent_is_repeated(record, libvirt->uri, request))
                 return reply_already_fenced(job, record);
-        int r = fence_request_wish(request) == ACTION_OFF ? start_cancel(libvirt, job) : 1;
+        int r = fence_request_wish(request) == ACTION_OFF ? start_cancel(libvirt, job, cancelled) : 1;
         if (r <= 0)
                 return r;
         if (died_after_request && !outlives_off(record, request))
@@ -238,7 +205,11 @@ static void start_for_on(Libvirt *libvirt, Job *job, IntentFile *intent, HeldSta
 
         if (earlier != HELD_NONE)
                 held.kind = earlier == HELD_AUTOSTART ? HELD_ONCE : earlier;
-        StartEnd end = start_and_wait(libvirt, job, intent, &held, ON_PATIENCE_USEC);
+        /* For one that is too late, the service only has to say so. */
+        uint64_t until_usec = held.permit != PERMIT_KILL ? permit_reply_time(&intent->content.request)
+                              : held.permit_end_usec > 0 ? held.permit_end_usec
+                                                         : now_boottime() + CALL_LIMIT_USEC;
+        StartEnd end = start_and_wait(libvirt, job, intent, &held, until_usec);
         if (end == START_END_HELD && held.kind == HELD_ON)
                 (void) held_remove_exactly(&held);
         if (end != START_END_RUNNING)
@@ -258,27 +229,35 @@ static void judge_start(Evaluation *e, void *userdata) {
         starting->basis = domain_assess_start(e, starting->is_exclusive);
 }
 
-/* Waits for the end of a clean-up, at first without a call, since that could block. The process that is exiting may be a mere hook named "qemu". */
-static int assess_after_cleanup(Observer *o, Starting *starting) {
-        uint64_t patience_usec = now_monotonic() + ON_PATIENCE_USEC,
-                 reply_usec = o->job->input.deadline_usec - KILL_REPLY_MARGIN_USEC,
-                 deadline_usec = patience_usec < reply_usec ? patience_usec : reply_usec;
+/* A process that is exiting may be a mere hook named "qemu", of any domain. */
+static int assess_start(Observer *o, Starting *starting) {
+        int r = observer_evaluate(o, judge_start, starting);
 
-        for (;;) {
-                if (o->libvirt->proof_method == PROOF_BY_PIDFD &&
-                        !cleanup_await(o->job, o->job->input.request.name, deadline_usec)) {
-                        starting->basis = (StartBasis){ { STANDING_UNKNOWN, CAUSE_CLEANUP } };
-                        return 0;
-                }
-                int r = observer_evaluate(o, judge_start, starting);
-                Cause cause = starting->basis.knowledge.cause;
-                if (r < 0 || (cause != CAUSE_CLEANUP && cause != CAUSE_EXITING) ||
-                        now_monotonic() + ON_POLL_USEC >= deadline_usec)
-                        return r;
-                loop_sleep(ON_POLL_USEC);
-                observer_drop_domain(o);
-                facts_forget(&o->facts);
-        }
+        if (r < 0 || starting->basis.knowledge.cause != CAUSE_EXITING)
+                return r;
+        const QemuDomain qemu = observer_qemu(o);
+        job_trace(o->job, "Waiting for process %d to exit.", (int) o->found_pid);
+        (void) qemu_wait_for_exit(
+                &qemu, NULL, o->job->input.deadline_usec - KILL_REPLY_MARGIN_USEC, &o->found_pid);
+        observer_drop_domain(o);
+        facts_forget(&o->facts);
+        return observer_evaluate(o, judge_start, starting);
+}
+
+/* asked_usec: when the start lock was asked for, or 0 if the request does not hold it. */
+static HeldStart record_of_on(
+        Libvirt *libvirt, const Job *job, const IntentFile *intent, uint64_t asked_usec) {
+        const IntentRecord *record = &intent->content;
+        HeldStart held = start_record_of(record);
+
+        if (start_find_recorded(libvirt, &held))
+                return held;
+        StartPermit permit = permit_choose(libvirt, job, record);
+        bool is_in_time = start_follows_off(record->request.received_usec, intent_reply_time(intent));
+        permit_set(&held, permit == PERMIT_LOCK && asked_usec == 0 ? PERMIT_NONE : permit, job,
+                asked_usec ?: record->run.started_usec,
+                is_in_time ? permit_reply_time(&record->request) : 0);
+        return held;
 }
 
 static int switch_on(Libvirt *libvirt, Job *job, IntentFile *intent) {
@@ -286,10 +265,8 @@ static int switch_on(Libvirt *libvirt, Job *job, IntentFile *intent) {
         Starting starting = { .is_exclusive = request->exclusive };
         IntentRecord *record = &intent->content;
 
-        if (!libvirt->connection)
-                return -ENOTCONN; /* lost while an earlier operation was finished */
         _cleanup_(observer_done) Observer o = observer_new(libvirt, job, SUBJECT_UUID, request->uuid);
-        int r = assess_after_cleanup(&o, &starting);
+        int r = assess_start(&o, &starting);
         if (r < 0)
                 return r;
         const Knowledge knowledge = starting.basis.knowledge;
@@ -308,14 +285,13 @@ static int switch_on(Libvirt *libvirt, Job *job, IntentFile *intent) {
         if (libvirt_begin(libvirt, job) < 0)
                 return 0;
         record->request = job->input.request;
-        record->has_local_disks = starting.basis.permit == PERMIT_DISKS ? PRESENCE_YES : PRESENCE_NO;
+        record->has_local_disks = starting.basis.has_local_disks ? PRESENCE_YES : PRESENCE_NO;
         record->run = (DomainInstance){ .started_usec = asked_usec };
         memcpy(record->labels, job->result.labels, sizeof(record->labels));
         COPY_STRING(record->uri, libvirt->uri);
         save_phase(intent, INTENT_START);
-        HeldStart held = start_record_of(record);
-        held.is_transient = !o.domain;
-        set_permit(&held, starting.basis.permit, job, record, asked_usec);
+        HeldStart held = record_of_on(libvirt, job, intent, request->exclusive ? asked_usec : 0);
+        held.is_transient = starting.basis.is_transient;
         start_for_on(libvirt, job, intent, held);
         return 0;
 }
@@ -330,20 +306,6 @@ static void record_completion(Job *job, IntentFile *intent) {
 
 static bool is_for_job(const IntentRecord *record, const Job *job) {
         return memcmp(record->request.id, job->input.request.id, sizeof(record->request.id)) == 0;
-}
-
-/* Unless its record exists, it gets the permit of a reboot. The lock of its request may have expired. */
-static void resume_on(Libvirt *libvirt, Job *job, IntentFile *intent) {
-        const IntentRecord *record = &intent->content;
-        HeldStart held = start_record_of(record);
-
-        if (!start_is_recorded(libvirt, &held)) {
-                StartPermit permit = permit_after_kill(libvirt, job, record);
-
-                set_permit(&held, permit == PERMIT_LOCK ? PERMIT_NONE : permit, job, record,
-                        record->request.received_usec);
-        }
-        start_for_on(libvirt, job, intent, held);
 }
 
 /* Finishes the operation of a worker that died; it has already been granted. Returns -ENOTCONN if libvirtd is
@@ -364,7 +326,7 @@ static int resume_operation(Libvirt *libvirt, const Job *job, IntentFile *intent
         COPY_STRING(resumed.result.name, record->request.name);
         COPY_STRING(resumed.result.uuid, record->request.uuid);
         if (record->phase == INTENT_START && record->request.action == ACTION_ON)
-                resume_on(libvirt, &resumed, intent);
+                start_for_on(libvirt, &resumed, intent, record_of_on(libvirt, &resumed, intent, 0));
         else if (record->phase == INTENT_START) {
                 memcpy(resumed.result.proof, record->proof, sizeof(resumed.result.proof));
                 (void) after_termination(libvirt, &resumed, intent);
@@ -419,10 +381,43 @@ static int reply_not_run_since(Job *job, const IntentRecord *other) {
         return 0;
 }
 
+static int execute_locked(Libvirt *libvirt, Job *job, IntentFile *intent, HeldStart *cancelled) {
+        const FenceRequest *request = &job->input.request;
+        IntentRecord *record = &intent->content;
+        int r = 0;
+
+        /* The start of a worker that was lost may take long, too. */
+        if (record->phase == INTENT_START && fence_request_wish(request) == ACTION_OFF &&
+                (r = start_cancel(libvirt, job, cancelled)) <= 0)
+                return r;
+        if (intent_is_unfinished(record, libvirt->uri) && finish_abandoned(libvirt, job, intent) < 0)
+                return libvirt_fail_needed(job, "an earlier operation on it was interrupted");
+        /* A request that has waited behind a reboot is about the instance that was killed, whoever has had the reply since. */
+        if (intent_reply_time(intent) > request->received_usec && record->dead_usec < request->received_usec)
+                record->undelivered = true;
+        if (record->phase == INTENT_COMPLETED && is_for_job(record, job)) {
+                /* another worker completed it, but died before replying */
+                job->result = record->result;
+                job->result.id = job->input.id;
+                r = 0;
+        } else
+                r = request->action == ACTION_ON ? switch_on(libvirt, job, intent)
+                                                 : switch_off(libvirt, job, intent, cancelled);
+        record_completion(job, intent);
+        return r;
+}
+
+static bool has_left_off(const Job *job) {
+        WorkerResult result = (WorkerResult) job->result.result;
+
+        return result == WORKER_OFF_PROVEN || result == WORKER_ALREADY_OFF ||
+               result == WORKER_ALREADY_FENCED;
+}
+
 static int execute_request(Libvirt *libvirt, Job *job) {
         _cleanup_(intent_close) IntentFile intent = INTENT_FILE_CLOSED;
-        LockResult lock = libvirt_lock_domain(libvirt, job, &intent);
-        int r = 0;
+        HeldStart cancelled = {};
+        LockResult lock = libvirt_lock_domain(libvirt, job, &intent, &cancelled);
 
         if (lock == LOCK_NOT_NEEDED)
                 return reply_not_run_since(job, &intent.content);
@@ -432,21 +427,9 @@ static int execute_request(Libvirt *libvirt, Job *job) {
                 job_record(job);
                 return 0;
         }
-        /* The start of a worker that was lost may take long, too. */
-        if (intent.content.phase == INTENT_START && fence_request_wish(&job->input.request) == ACTION_OFF &&
-                (r = start_cancel(libvirt, job)) <= 0)
-                return r;
-        if (intent_is_unfinished(&intent.content, libvirt->uri))
-                r = finish_abandoned(libvirt, job, &intent);
-        if (r < 0)
-                return libvirt_fail_needed(job, "an earlier operation on it was interrupted");
-        if (intent.content.phase == INTENT_COMPLETED && is_for_job(&intent.content, job)) {
-                /* another worker completed it, but died before replying */
-                job->result = intent.content.result;
-                job->result.id = job->input.id;
-        } else
-                r = (job->input.request.action == ACTION_ON ? switch_on : switch_off)(libvirt, job, &intent);
-        record_completion(job, &intent);
+        int r = execute_locked(libvirt, job, &intent, &cancelled);
+        if (fence_request_wish(&job->input.request) == ACTION_OFF)
+                start_settle_off(libvirt, job, &cancelled, r >= 0 && has_left_off(job));
         return r;
 }
 
@@ -467,10 +450,8 @@ static void await_cleanup_before_reply(Libvirt *libvirt, Job *job, uint64_t dead
 int libvirt_act(Libvirt *libvirt, Job *job) {
         uint64_t deadline_usec = job->input.deadline_usec; /* the grant extends it */
         int r = execute_request(libvirt, job);
-        WorkerResult result = (WorkerResult) job->result.result;
 
-        if (r >= 0 && (result == WORKER_OFF_PROVEN || result == WORKER_ALREADY_OFF ||
-                              result == WORKER_ALREADY_FENCED))
+        if (r >= 0 && has_left_off(job))
                 await_cleanup_before_reply(libvirt, job, deadline_usec);
         return r;
 }

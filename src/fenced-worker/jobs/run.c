@@ -63,12 +63,9 @@ static const struct {
         [WORKER_JOB_ABSENCE] = { libvirt_absence },
 };
 
-/* The status is to show that libvirt is down, and only libvirt can start a domain. */
+/* The status is to show that libvirt is down. */
 static bool needs_libvirt(const Job *job) {
-        bool is_start = job->input.kind == WORKER_JOB_ACT && job->input.request.action == ACTION_ON;
-
-        return is_start || job->input.flags & WORKER_JOB_CHECK_CHANGE ||
-               handlers[job->input.kind].needs_libvirt;
+        return job->input.flags & WORKER_JOB_CHECK_CHANGE || handlers[job->input.kind].needs_libvirt;
 }
 
 static void clear_result(Libvirt *libvirt, Job *job) {

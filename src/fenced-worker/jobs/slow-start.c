@@ -8,6 +8,7 @@
 #include "basic/file-io.h"
 #include "basic/names.h"
 #include "gate/start-lock.h"
+#include "jobs/permit.h"
 #include "jobs/start.h"
 #include "libvirt/call-limit.h"
 #include "libvirt/event-loop.h"
@@ -114,15 +115,22 @@ static bool is_still_off(Libvirt *libvirt, Job *job, const IntentRecord *other) 
 }
 
 /* One look at the other worker's start. Returns LOCK_TAKEN to go on waiting. */
-static LockResult meet_start(Libvirt *libvirt, Job *job, const IntentRecord *other) {
+static LockResult meet_start(Libvirt *libvirt, Job *job, const IntentRecord *other, HeldStart *cancelled) {
         const FenceRequest *request = &job->input.request;
 
         if (fence_request_wish(request) == ACTION_OFF) {
-                int r = start_cancel(libvirt, job);
+                int r = start_cancel(libvirt, job, cancelled);
 
                 return r > 0 ? LOCK_TAKEN : r == 0 ? LOCK_FAILED : LOCK_NEEDS_LIBVIRT;
         }
-        if (other->dead_usec > request->received_usec)
+        if (request->action == ACTION_ON)
+                return LOCK_TAKEN;
+        /* That start ends with its request, and this one must not reply before it. */
+        uint64_t began_usec =
+                other->request.action == ACTION_ON ? other->run.started_usec : other->dead_usec;
+        if (permit_may_be_kill(job, other) && now_boottime() < began_usec + START_REQUEST_USEC)
+                return LOCK_TAKEN;
+        if (other->dead_usec > request->received_usec || intent_is_repeated(other, libvirt->uri, request))
                 return LOCK_NOT_NEEDED;
         if (!start_is_being_attempted(libvirt, request->uuid))
                 return LOCK_TAKEN;
@@ -153,20 +161,19 @@ static LockResult await_held_start(Libvirt *libvirt, Job *job, const IntentRecor
         return LOCK_TAKEN;
 }
 
-LockResult libvirt_lock_domain(Libvirt *libvirt, Job *job, IntentFile *ret) {
+LockResult libvirt_lock_domain(Libvirt *libvirt, Job *job, IntentFile *ret, HeldStart *cancelled) {
         const FenceRequest *request = &job->input.request;
         int r;
 
         job_trace(job, "Taking the lock of the domain, which another worker may hold.");
-        while ((r = intent_open(INTENT_LOG_DIR, request->uuid, request->action == ACTION_ON, ret)) ==
-                -EAGAIN) {
+        while ((r = intent_open(INTENT_LOG_DIR, request->uuid, false, ret)) == -EAGAIN) {
                 IntentRecord *other = &ret->content;
 
                 intent_log_peek(INTENT_LOG_DIR, request->uuid, other);
                 if (call_limit_is_exceeded() && !job->granted)
                         return LOCK_NEEDS_LIBVIRT;
                 LockResult step = other->phase == INTENT_START && streq(other->uri, libvirt->uri)
-                                          ? meet_start(libvirt, job, other)
+                                          ? meet_start(libvirt, job, other, cancelled)
                                           : LOCK_TAKEN;
                 if (step == LOCK_FAILED)
                         return step;

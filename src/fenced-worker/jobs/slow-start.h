@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
+#include "gate/start-rule.h"
 #include "intent-file.h"
 #include "libvirt/connection.h"
 
@@ -14,5 +15,6 @@ typedef enum LockResult {
         LOCK_NOT_NEEDED, /* the guest has not run since the operation in ret->content found or left it off */
 } LockResult;
 
-/* Waits for the domain's intent file. An off request cancels the start that another worker waits for, and a reboot does not wait for it. */
-LockResult libvirt_lock_domain(Libvirt *libvirt, Job *job, IntentFile *ret);
+/* Waits for the domain's intent file. An off request cancels the start that another worker waits for, see start_cancel(). A reboot waits
+ * for that start only if its own request does. */
+LockResult libvirt_lock_domain(Libvirt *libvirt, Job *job, IntentFile *ret, HeldStart *cancelled);

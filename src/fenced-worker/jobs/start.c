@@ -2,6 +2,7 @@
 
 #include "jobs/start.h"
 
+#include "basic/log.h"
 #include "basic/marker.h"
 #include "gate/start-domain.h"
 #include "gate/start-lock.h"
@@ -9,6 +10,8 @@
 
 #define POLL_USEC      (5 * USEC_PER_MSEC)
 #define SLOW_POLL_USEC (100 * USEC_PER_MSEC)
+/* After an attempt that has failed, another one may follow at once. */
+#define NEXT_ATTEMPT_USEC USEC_PER_SEC
 
 static bool has_starter(const Libvirt *libvirt) {
         return libvirt->proof_method == PROOF_BY_PIDFD;
@@ -32,10 +35,19 @@ HeldStart start_record_of(const IntentRecord *record) {
         return held;
 }
 
-bool start_is_recorded(const Libvirt *libvirt, const HeldStart *held) {
+static bool start_is_recorded(const Libvirt *libvirt, const HeldStart *held) {
         return has_starter(libvirt) &&
                ((marker_exists(GATE_HELD_DIR, held->uuid) && held_read(held->uuid).id == held->id) ||
                        held_last_progress(held->uuid).id == held->id);
+}
+
+bool start_find_recorded(const Libvirt *libvirt, HeldStart *held) {
+        if (!start_is_recorded(libvirt, held))
+                return false;
+        const HeldStart recorded = held_read(held->uuid);
+        if (recorded.id == held->id)
+                *held = recorded;
+        return true;
 }
 
 bool start_hold(const Libvirt *libvirt, Job *job, const HeldStart *held) {
@@ -57,6 +69,12 @@ static int open_qemu(const FenceRequest *request, pid_t *ret_pid) {
         return qemu_pidfd_open(&qemu, ret_pid);
 }
 
+static bool has_qemu(const FenceRequest *request) {
+        _cleanup_close_ int pidfd = open_qemu(request, &(pid_t){ 0 });
+
+        return pidfd >= 0;
+}
+
 static StartEnd end_because(Job *job, StartEnd end, const char *reason) {
         size_t n = strlen(reason);
 
@@ -64,13 +82,18 @@ static StartEnd end_because(Job *job, StartEnd end, const char *reason) {
         return end;
 }
 
-static StartEnd await_starter(
-        const Libvirt *libvirt, Job *job, const HeldStart *held, uint64_t patience_usec) {
-        uint64_t began_usec = now_boottime(), until_usec = began_usec + patience_usec;
+static uint64_t after_attempt(uint64_t until_usec) {
+        uint64_t usec = now_boottime() + NEXT_ATTEMPT_USEC;
+
+        return usec > until_usec ? usec : until_usec;
+}
+
+static StartEnd await_starter(const Libvirt *libvirt, Job *job, const HeldStart *held, uint64_t until_usec) {
+        uint64_t began_usec = now_boottime();
         bool waits_out_permit = held->permit == PERMIT_KILL && held->kind != HELD_ON;
 
         job_trace(job, "Waiting for fence-virt-start.service to start the domain.");
-        for (;; loop_sleep(now_boottime() < began_usec + START_ALONE_USEC ? POLL_USEC : SLOW_POLL_USEC)) {
+        for (;; loop_sleep(now_boottime() < began_usec + SLOW_START_USEC ? POLL_USEC : SLOW_POLL_USEC)) {
                 /* The service reports before it removes the record. */
                 bool exists = marker_exists(GATE_HELD_DIR, held->uuid);
                 const HeldReport report = held_report_read(held);
@@ -82,12 +105,15 @@ static StartEnd await_starter(
                 if (!exists && report.progress.stage != START_STAGE_ATTEMPTING &&
                         held_has_instance_since(held->uuid, held->name, held->id))
                         return START_END_RUNNING; /* another client has started it first */
-                if (!exists)
+                /* The hook may have admitted an attempt before that. */
+                bool may_launch = waits_out_permit && start_is_being_attempted(libvirt, held->uuid) &&
+                                  !has_qemu(&job->input.request);
+                if (!exists && !may_launch)
                         return end_because(job, START_END_DROPPED,
                                 "an off request has ended the start, or it was cancelled");
                 if (start_is_being_attempted(libvirt, held->uuid) &&
                         now_monotonic() < job->input.deadline_usec)
-                        until_usec = now_boottime() + patience_usec;
+                        until_usec = after_attempt(until_usec);
                 else if ((start_cause_class(report.progress.cause) != START_WAITS_BRIEFLY &&
                                  !waits_out_permit) ||
                          now_boottime() >= until_usec)
@@ -124,10 +150,9 @@ static StartDaemon connect_to_libvirt(Libvirt *libvirt, Job *job) {
 
 /* Nothing but libvirt is known here, and no other host can be asked after the request has taken its lock. */
 static StartEnd start_directly(Libvirt *libvirt, Job *job, const IntentFile *intent, HeldStart held,
-        StartProgress progress, uint64_t patience_usec) {
-        uint64_t until_usec = now_boottime() + patience_usec;
-
+        StartProgress progress, uint64_t until_usec) {
         for (StartFacts facts = {};;) {
+                facts.is_only_host = job->input.flags & WORKER_JOB_ONLY_HOST;
                 facts.now_usec = now_boottime();
                 const StartStep step = start_decide(&held, &progress, &facts);
                 bool has_error = step.cause == START_CAUSE_FAILED || step.cause == START_CAUSE_INTERRUPTED;
@@ -140,7 +165,7 @@ static StartEnd start_directly(Libvirt *libvirt, Job *job, const IntentFile *int
                         facts.image = IMAGE_NONE; /* the kill has deleted it */
                 } else if (step.kind == START_STEP_ATTEMPT) {
                         progress = attempt(libvirt, job, intent, &held, &facts, progress);
-                        until_usec = now_boottime() + patience_usec;
+                        until_usec = after_attempt(until_usec);
                         facts = (StartFacts){};
                 } else if (step.kind == START_STEP_FINISH)
                         return START_END_RUNNING;
@@ -158,7 +183,7 @@ static StartEnd start_directly(Libvirt *libvirt, Job *job, const IntentFile *int
 }
 
 StartEnd start_and_wait(
-        Libvirt *libvirt, Job *job, IntentFile *intent, const HeldStart *held, uint64_t patience_usec) {
+        Libvirt *libvirt, Job *job, IntentFile *intent, const HeldStart *held, uint64_t until_usec) {
         IntentRecord *record = &intent->content;
         StartEnd end = START_END_DROPPED;
         pid_t pid = -1;
@@ -174,19 +199,13 @@ StartEnd start_and_wait(
                 intent_drop_start_lock(intent); /* left by another host's failed attempt to start it */
         if (!has_starter(libvirt) || !can_write_record())
                 end = start_directly(libvirt, job, intent, *held,
-                        (StartProgress){ held->id, .is_unanswered = is_resumed }, patience_usec);
+                        (StartProgress){ held->id, .is_unanswered = is_resumed }, until_usec);
         else if (start_hold(libvirt, job, held))
-                end = await_starter(libvirt, job, held, patience_usec);
+                end = await_starter(libvirt, job, held, until_usec);
         record->started = end == START_END_RUNNING;
         safe_close(open_qemu(&record->request, &pid));
         record->run.pid = pid;
         return end;
-}
-
-static bool has_qemu(const FenceRequest *request) {
-        _cleanup_close_ int pidfd = open_qemu(request, &(pid_t){ 0 });
-
-        return pidfd >= 0;
 }
 
 /* The fence of a running guest on a single host does not wait for its disk: a stored record would have ended with that start. */
@@ -195,11 +214,11 @@ static bool may_have_record(const Libvirt *libvirt, const Job *job) {
 
         if (job->input.flags & WORKER_JOB_HAS_PEERS || start_is_being_attempted(libvirt, request->uuid) ||
                 !has_qemu(request))
-                return held_exists(request->uuid) || marker_exists(GATE_DROPPED_DIR, request->uuid);
+                return held_exists(request->uuid);
         return marker_exists(GATE_HELD_DIR, request->uuid);
 }
 
-int start_cancel(Libvirt *libvirt, Job *job) {
+int start_cancel(Libvirt *libvirt, Job *job, HeldStart *cancelled) {
         const FenceRequest *request = &job->input.request;
 
         if (!has_starter(libvirt) ||
@@ -209,7 +228,10 @@ int start_cancel(Libvirt *libvirt, Job *job) {
                 return libvirt_fail_needed(job, "it is being started");
         if (libvirt_begin(libvirt, job) < 0)
                 return 0;
-        int r = held_remove(request->uuid);
+        const HeldStart held = held_read(request->uuid);
+        if (held.kind != HELD_NONE)
+                *cancelled = held;
+        int r = held_cancel(request->uuid);
         if (r < 0)
                 return job_fail(job, "Nothing was done: cannot cancel the held start of the domain: %s",
                         strerror(-r));
@@ -222,4 +244,23 @@ int start_cancel(Libvirt *libvirt, Job *job) {
                 loop_sleep(10 * POLL_USEC);
         }
         return 1;
+}
+
+void start_settle_off(const Libvirt *libvirt, const Job *job, const HeldStart *cancelled, bool is_off) {
+        HeldStart held = *cancelled;
+
+        if (!has_starter(libvirt))
+                return;
+        /* The start of a running guest has ended the warning, so its fence need not wait for the disk. */
+        if (is_off && job->result.result != WORKER_OFF_PROVEN)
+                (void) dropped_remove(job->input.request.uuid);
+        /* With peers, an off request that has succeeded on another host meanwhile would not be seen here. */
+        if (is_off || held.kind != HELD_RESTART || job->input.flags & WORKER_JOB_HAS_PEERS)
+                return;
+        /* Its reboot has replied by now, so only the warning is left of it. */
+        if (held.permit == PERMIT_KILL)
+                held.permit_end_usec = now_boottime();
+        int r = held_add(&held);
+        if (r < 0)
+                log_warning_errno(r, "Failed to restore the held restart of %s: %m", held.name);
 }

@@ -17,20 +17,23 @@ typedef enum StartEnd {
 /* A record for the request in the intent file, without a permit. */
 HeldStart start_record_of(const IntentRecord *record);
 
-/* True if a worker that was lost has added that record already. */
-bool start_is_recorded(const Libvirt *libvirt, const HeldStart *held);
+/* True if a worker that was lost has added that record already. *held then gets its permit, unless the record is gone again. */
+bool start_find_recorded(const Libvirt *libvirt, HeldStart *held);
 
 /* Only adds the record. False, with the message set, if that is impossible. */
 bool start_hold(const Libvirt *libvirt, Job *job, const HeldStart *held);
 
-/* Also waits: while libvirt is starting the domain, and otherwise until the start has waited for patience_usec, or will wait long. A record with
- * PERMIT_KILL is not left behind while that holds. */
+/* Also waits: while libvirt is starting the domain, and otherwise up to until_usec (CLOCK_BOOTTIME), unless the start will wait long. A restart
+ * with PERMIT_KILL is not left behind while that holds. */
 StartEnd start_and_wait(
-        Libvirt *libvirt, Job *job, IntentFile *intent, const HeldStart *held, uint64_t patience_usec);
+        Libvirt *libvirt, Job *job, IntentFile *intent, const HeldStart *held, uint64_t until_usec);
 
 /* For an off request, before it looks for the domain. Cancels the record, and waits until an attempt has ended or has a process to be killed.
- * Returns 1, or else like a job handler. */
-int start_cancel(Libvirt *libvirt, Job *job);
+ * *cancelled is set if there was one. Returns 1, or else like a job handler. */
+int start_cancel(Libvirt *libvirt, Job *job, HeldStart *cancelled);
+/* At the end of that request, with the domain's lock. A success ends the warning about a dropped start, and a failure brings back the
+ * restart that it has cancelled. */
+void start_settle_off(const Libvirt *libvirt, const Job *job, const HeldStart *cancelled, bool is_off);
 
 /* True while libvirt has been asked to start the domain, and has not answered. */
 bool start_is_being_attempted(const Libvirt *libvirt, const char *uuid);

@@ -84,7 +84,8 @@ static bool any_hook_may_hang(void) {
 }
 
 /* A hook's arguments have only the name. reads_files: worth a call to fenced-change. Leaves *name if the UUID is unknown. */
-static void find_name(Libvirt *libvirt, const char *uuid, bool reads_files, char name[static DOMAIN_NAME_SIZE]) {
+static void find_name(
+        Libvirt *libvirt, const char *uuid, bool reads_files, char name[static DOMAIN_NAME_SIZE]) {
         _cleanup_(reports_done) Reports domains = {};
         const HeldStart held = marker_exists(GATE_HELD_DIR, uuid) ? held_read(uuid) : (HeldStart){};
         IntentRecord last;

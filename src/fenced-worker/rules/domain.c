@@ -2,6 +2,8 @@
 
 #include "rules/domain.h"
 
+#include <assert.h>
+
 static Knowledge known(Standing standing, Cause cause) {
         return (Knowledge){ standing, cause };
 }
@@ -205,7 +207,7 @@ static Knowledge assess_undefined(Evaluation *e, Purpose purpose) {
         const Knowledge undefined = known(STANDING_UNDEFINED, CAUSE_UNDEFINED);
         LastOperation operation = (LastOperation) fact_intent(e).operation;
 
-        if (purpose == PURPOSE_START || operation == LAST_OPERATION_NONE)
+        if (operation == LAST_OPERATION_NONE)
                 return assess_kept(e, purpose);
         if (operation == LAST_OPERATION_UNFINISHED)
                 return purpose == PURPOSE_STATUS ? unknown(CAUSE_OPERATION) : undefined;
@@ -223,6 +225,7 @@ static Knowledge assess_undefined(Evaluation *e, Purpose purpose) {
 Knowledge domain_assess(Evaluation *e, Purpose purpose) {
         const Knowledge here = domain_locate(e);
 
+        assert(purpose != PURPOSE_START);
         if (here.standing == STANDING_STOPPED)
                 return assess_stopped(e, purpose);
         return here.standing == STANDING_UNDEFINED ? assess_undefined(e, purpose) : here;
@@ -239,25 +242,46 @@ static bool is_active_without_qemu(Evaluation *e) {
         return fact_processes(e) != PROCESSES_RUNNING;
 }
 
-StartBasis domain_assess_start(Evaluation *e, bool is_exclusive) {
-        const Knowledge knowledge = domain_assess(e, PURPOSE_START), off = known(STANDING_OFF, CAUSE_NONE);
+/* A domain that libvirt has yet to clean up after is stopped, by the same evidence as without libvirt. */
+static Knowledge locate_for_start(Evaluation *e) {
+        const Knowledge here = domain_locate(e);
 
+        if (here.standing != STANDING_RUNNING || !is_active_without_qemu(e))
+                return here;
+        const StatusFacts status = fact_status(e);
+        return status.exists == PRESENCE_NO || status.activity == ACTIVITY_QUIET ? confirm_by_processes(e)
+                                                                                 : unknown(CAUSE_CLEANUP);
+}
+
+/* A transient domain that has stopped is undefined after the clean-up. */
+static bool is_defined_for_start(Evaluation *e, Knowledge here) {
+        if (here.standing != STANDING_STOPPED)
+                return false;
+        return condition_is_shut_off(fact_condition(e)) || fact_is_persistent(e) != PRESENCE_NO;
+}
+
+StartBasis domain_assess_start(Evaluation *e, bool is_exclusive) {
+        const Knowledge here = locate_for_start(e), off = known(STANDING_OFF, CAUSE_NONE);
+
+        if (here.standing != STANDING_STOPPED && here.standing != STANDING_UNDEFINED)
+                return (StartBasis){ here };
+        bool is_defined = is_defined_for_start(e, here);
+        const Knowledge knowledge =
+                is_defined ? assess_stopped(e, PURPOSE_START) : assess_kept(e, PURPOSE_START);
+        const StartBasis shared = { off, .is_transient = !is_defined };
         if (knowledge.standing == STANDING_OFF)
-                return (StartBasis){ knowledge, is_exclusive            ? PERMIT_LOCK
-                                                : e->site->is_only_host ? PERMIT_ONLY_HOST
-                                                                        : PERMIT_DISKS };
-        if (knowledge.standing == STANDING_RUNNING && is_active_without_qemu(e))
-                return (StartBasis){ unknown(CAUSE_CLEANUP) };
+                return (StartBasis){ off,
+                        !e->site->is_only_host || (is_defined && fact_has_local_storage(e)), !is_defined };
         if (knowledge.standing != STANDING_ELSEWHERE)
                 return (StartBasis){ knowledge };
         /* The grant rules out the connected hosts, but no other. */
         if (is_exclusive)
                 return domain_may_run_outside(e) ? (StartBasis){ known(STANDING_ELSEWHERE, CAUSE_OUTSIDE) }
-                                                 : (StartBasis){ off, PERMIT_LOCK };
+                                                 : shared;
         bool has_stayed = knowledge.cause == CAUSE_SHARED || knowledge.cause == CAUSE_KILLED_SHARED;
-        return has_stayed && !e->site->has_peers && fact_intent(e).last_instance != LAST_INSTANCE_UNKNOWN
-                       ? (StartBasis){ off, PERMIT_KILL }
-                       : (StartBasis){ knowledge };
+        bool follows_kill =
+                has_stayed && !e->site->has_peers && fact_intent(e).last_instance != LAST_INSTANCE_UNKNOWN;
+        return follows_kill ? shared : (StartBasis){ knowledge };
 }
 
 static MigrationJob job_in_status(Evaluation *e) {

@@ -3,7 +3,6 @@
 
 /* What the facts say about a domain. Every kind of job asks these rules, so that their answers agree. No I/O. */
 
-#include "gate/start-rule.h"
 #include "rules/cause.h"
 #include "rules/facts.h"
 
@@ -27,7 +26,7 @@ Knowledge domain_locate(Evaluation *e);
 
 /* How much evidence "off" needs. */
 typedef enum Purpose {
-        PURPOSE_START = 0, /* no other host can run the domain */
+        PURPOSE_START = 0, /* no other host can run the domain. Only for domain_assess_start() */
         PURPOSE_STATUS, /* or it has stopped here within EndedHereSec= */
         PURPOSE_FENCE, /* or the reply to our own kill may have been lost */
         PURPOSE_EXCLUSIVE, /* none about other hosts, since the caller asks them */
@@ -35,10 +34,11 @@ typedef enum Purpose {
 
 Knowledge domain_assess(Evaluation *e, Purpose purpose);
 
-/* Whether an on request may record a start. With STANDING_OFF it may, and the rule of start-rule.h decides how long the permit holds. */
+/* Whether an on request may record a start. With STANDING_OFF it may, and start_choose_permit() says for how long. libvirt may have yet
+ * to clean up: the start waits for that. */
 typedef struct StartBasis {
         Knowledge knowledge;
-        StartPermit permit;
+        bool has_local_disks, is_transient;
 } StartBasis;
 
 /* is_exclusive: see FenceRequest.exclusive. */

@@ -271,6 +271,8 @@ void observe_image(Observer *o) {
 void observe_persistence(Observer *o) {
         if (o->domain)
                 o->facts.is_persistent = presence_of_answer(virDomainIsPersistent(o->domain));
+        else if (o->reported)
+                o->facts.is_persistent = o->reported->report.is_persistent ? PRESENCE_YES : PRESENCE_NO;
 }
 
 void observe_daemon(Observer *o) {

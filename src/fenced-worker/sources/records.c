@@ -83,6 +83,9 @@ void observe_intent(Observer *o) {
                 last = *o->intent;
         else
                 read_last_operation(o, &last);
+        /* OnlyHost=yes may have been withdrawn since the kill. */
+        if (last.has_local_disks == PRESENCE_NO && !o->site.is_only_host)
+                last.only_here = false;
         if (intent_was_killed(&last, uri))
                 o->facts.intent.operation = last.only_here ? LAST_OPERATION_LOCAL_KILL : LAST_OPERATION_KILL;
         else if (intent_is_unfinished(&last, uri))

@@ -35,6 +35,7 @@
 #define REPLAY_RUN_PATH        "/run/fence-virt-exec/replay" /* the executor's RuntimeDirectory= */
 #define INTENT_LOG_DIR         "/run/fence-virt-exec/orders" /* fenced-worker/intent-file.h */
 #define UNDELIVERED_SUFFIX     ".unheard" /* there: the result was not delivered yet */
+#define REPLIED_SUFFIX         ".replied" /* there: when it was first sent (CLOCK_BOOTTIME), once it is delivered */
 #define COMPLETED_REQUESTS_DIR "/run/fence-virt-exec/completed" /* intent-log.h */
 #define POLKIT_UNUSABLE_PATH   "/run/fence-virt-exec/polkit-unusable" /* fenced-worker/restricted-socket.h */
 #define KILLED_DIR             STATE_DIR "/killed" /* qemu/migration-state.h */

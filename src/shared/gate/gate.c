@@ -70,6 +70,18 @@ void gate_done(Gate *gate) {
         gate->old_list = policy_unref(gate->old_list);
 }
 
+bool gate_is_only_host(void) {
+        Settings *settings = NULL;
+        int level = log_mute_warnings();
+
+        if (settings_load_directory(CONFDIR, &settings, &(ConfError){}) < 0)
+                (void) settings_load_directory(LAST_GOOD_CONF_DIR, &settings, &(ConfError){});
+        log_set_max_level(level);
+        bool is_only_host = settings && settings->only_host;
+        settings_free(settings);
+        return is_only_host;
+}
+
 bool gate_is_open(void) {
         return access(GATE_DIR "/" GATE_OPEN, F_OK) == 0;
 }

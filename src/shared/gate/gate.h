@@ -50,6 +50,9 @@ void gate_done(Gate *gate);
 /* What the gate would hold if it were enforced. */
 void gate_load_lists(Gate *ret);
 
+/* Whether OnlyHost=yes is set, by the files that the executor would load now. Reads /etc and /var, too. */
+bool gate_is_only_host(void);
+
 /* Whether GATE_OPEN exists. */
 bool gate_is_open(void);
 

@@ -19,9 +19,9 @@
 
 enum { NUMBERS_SIZE = 200, RECORD_SIZE = sizeof(RESTART) + DOMAIN_NAME_SIZE + NUMBERS_SIZE };
 
-static bool take_numbers(char *text, const uint64_t *limits, size_t n, uint64_t *ret) {
+static bool take_numbers(char **text, const uint64_t *limits, size_t n, uint64_t *ret) {
         for (size_t i = 0; i < n; i++)
-                if (!text || !text_take_number(&text, limits[i], &ret[i]))
+                if (!*text || !text_take_number(text, limits[i], &ret[i]))
                         return false;
         return true;
 }
@@ -48,8 +48,8 @@ static bool parse_record(char **text, HeldStart *held) {
         if (!line || (!starts_with(line, RESTART) && !starts_with(line, START)))
                 return false;
         COPY_STRING(held->name, strchr(line, ' ') + 1);
-        if (!take_numbers(strsep(text, "\n"), limits, ELEMENTSOF(limits), n) || n[0] == HELD_NONE ||
-                n[1] == 0) {
+        if (!take_numbers(&(char *){ strsep(text, "\n") }, limits, ELEMENTSOF(limits), n) ||
+                n[0] == HELD_NONE || n[1] == 0) {
                 held->kind = starts_with(line, RESTART) ? HELD_RESTART : HELD_ONCE;
                 held->permit = alone_usec == 0            ? PERMIT_NONE
                                : alone_usec == UINT64_MAX ? PERMIT_DISKS
@@ -78,7 +78,8 @@ static HeldStart read_file_in(const char *directory, const char *uuid) {
         return held;
 }
 
-/* A report has three lines: the name, the reason, and the numbers. The hook and release 0.4.0 write only the first ones. */
+/* A report has three lines: the name, the reason, and the numbers. The hook and release 0.4.0 write only the first ones.
+ * Release 0.5.0 lacks the last number. */
 static HeldReport read_report(const char *uuid, char ret_name[static DOMAIN_NAME_SIZE]) {
         static const uint64_t limits[] = { UINT64_MAX, _START_STAGE_MAX - 1, _START_CAUSE_MAX - 1,
                 UINT32_MAX, UINT64_MAX, 1, UINT64_MAX, INT32_MAX };
@@ -89,10 +90,12 @@ static HeldReport read_report(const char *uuid, char ret_name[static DOMAIN_NAME
 
         (void) snprintf(ret_name, DOMAIN_NAME_SIZE, "%s", strsep(&rest, "\n") ?: "");
         COPY_STRING(report.reason, strsep(&rest, "\n") ?: "");
-        if (take_numbers(rest, limits, ELEMENTSOF(limits), n) &&
-                (n[1] != START_STAGE_DROPPED || start_cause_class((StartCause) n[2]) >= START_IS_OBSOLETE))
-                report.progress = (StartProgress){ n[0], (StartStage) n[1], (StartCause) n[2],
-                        (unsigned) n[3], n[4], n[5], n[6], (int32_t) n[7] };
+        if (!take_numbers(&rest, limits, ELEMENTSOF(limits), n) ||
+                (n[1] == START_STAGE_DROPPED && start_cause_class((StartCause) n[2]) < START_IS_OBSOLETE))
+                return report;
+        report.progress = (StartProgress){ n[0], (StartStage) n[1], (StartCause) n[2], (unsigned) n[3], n[4],
+                n[5], n[6], (int32_t) n[7] };
+        (void) text_take_number(&rest, UINT64_MAX, &report.progress.refused_usec);
         return report;
 }
 
@@ -113,10 +116,11 @@ void held_report_write(const HeldStart *held, const HeldReport *report) {
         char text[DOMAIN_NAME_SIZE + HELD_REASON_SIZE + NUMBERS_SIZE];
         const StartProgress *p = &report->progress;
 
-        (void) snprintf(text, sizeof(text), "%s\n%.*s\n%" PRIu64 " %d %d %u %" PRIu64 " %d %" PRIu64 " %d",
-                held->name, (int) strcspn(report->reason, "\n"), report->reason, p->id, (int) p->stage,
-                (int) p->cause, p->n_attempts, p->attempt_usec, p->is_unanswered, p->retry_usec,
-                (int) p->pid);
+        (void) snprintf(text, sizeof(text),
+                "%s\n%.*s\n%" PRIu64 " %d %d %u %" PRIu64 " %d %" PRIu64 " %d %" PRIu64, held->name,
+                (int) strcspn(report->reason, "\n"), report->reason, p->id, (int) p->stage, (int) p->cause,
+                p->n_attempts, p->attempt_usec, p->is_unanswered, p->retry_usec, (int) p->pid,
+                p->refused_usec);
         (void) marker_write(GATE_WAITING_DIR, held->uuid, text, false);
 }
 
@@ -201,7 +205,8 @@ int held_add(const HeldStart *held) {
 int held_store(const HeldStart *held) {
         char text[RECORD_SIZE];
 
-        if (held->kind != HELD_RESTART || !marker_exists(GATE_HELD_DIR, held->uuid))
+        if (held->kind != HELD_RESTART || held->permit == PERMIT_KILL ||
+                !marker_exists(GATE_HELD_DIR, held->uuid))
                 return 0;
         int r = marker_write(GATE_HELD_ONCE_DIR, held->uuid, format_record(held, text), true);
         /* An "off" may have removed it meanwhile. */
@@ -210,13 +215,19 @@ int held_store(const HeldStart *held) {
                        : marker_remove(GATE_HELD_ONCE_DIR, held->uuid, true);
 }
 
-int held_remove(const char *uuid) {
+int held_cancel(const char *uuid) {
         if (!wire_is_uuid(uuid))
                 return 0;
         int r = marker_remove(GATE_HELD_DIR, uuid, false), k = marker_remove(GATE_HELD_ONCE_DIR, uuid, true);
 
-        (void) dropped_remove(uuid);
         return r < 0 ? r : k;
+}
+
+int held_remove(const char *uuid) {
+        int r = held_cancel(uuid);
+
+        (void) dropped_remove(uuid);
+        return r;
 }
 
 /* The stored file goes first, since the record would otherwise seem to be from before the boot. Its sync takes a while. */
@@ -310,7 +321,7 @@ int dropped_add(const HeldStart *held, const char *reason) {
 }
 
 int dropped_remove(const char *uuid) {
-        return marker_remove(GATE_DROPPED_DIR, uuid, false);
+        return wire_is_uuid(uuid) ? marker_remove(GATE_DROPPED_DIR, uuid, false) : 0;
 }
 
 void dropped_each(void (*visit)(const DroppedStart *dropped, void *userdata), void *userdata) {

@@ -23,10 +23,12 @@ enum { HELD_REASON_SIZE = 700 };
 int held_add_automatic(const char *uuid, const char *name, bool once);
 /* Replaces the domain's record. A fence must not wait for a disk, so this writes only to /run unless that is full. */
 int held_add(const HeldStart *held);
-/* Lets a restart survive a boot. */
+/* Lets a restart survive a boot, unless it ends with its request. */
 int held_store(const HeldStart *held);
 
-/* Also forgets a dropped start. On success, the start does not return even after a power cut. */
+/* On success, the start does not return even after a power cut. */
+int held_cancel(const char *uuid);
+/* The same, and forgets a dropped start. */
 int held_remove(const char *uuid);
 /* Leaves a later record of the domain alone. */
 int held_remove_exactly(const HeldStart *held);

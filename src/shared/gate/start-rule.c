@@ -2,12 +2,18 @@
 
 #include "gate/start-rule.h"
 
+#include "gate/start-lock.h"
+
 #include <assert.h>
 
 /* The first attempts that were interrupted are repeated after this time. Otherwise the pause doubles with each attempt. */
 #define RETRY_SOON_USEC (100 * USEC_PER_MSEC)
 #define RETRY_USEC      (2 * USEC_PER_SEC)
 enum { RETRIES_SOON = 2, DOUBLINGS_MAX = 5 };
+/* When the last attempt within START_REFUSED_USEC is due. */
+#define LAST_RETRY_USEC (START_REFUSED_USEC - 5 * USEC_PER_SEC)
+/* For the reply of a request to reach the executor before its deadline. */
+#define REPLY_USEC (200 * USEC_PER_MSEC)
 
 static const struct {
         StartCauseClass class;
@@ -51,6 +57,12 @@ static const struct {
                 "it has migrated away, and no connected host has reported its arrival." },
         [START_CAUSE_DEFINITION_LOST] = { START_IS_GIVEN_UP,
                 "the domain is undefined, and no definition was saved." },
+        [START_CAUSE_REQUEST_ENDED] = { START_IS_GIVEN_UP,
+                "its request could not wait any longer, and after the reply it may be started on another host." },
+        [START_CAUSE_NOT_ONLY_HOST] = { START_IS_GIVEN_UP,
+                "OnlyHost=yes is no longer set, so another host may run it." },
+        [START_CAUSE_REFUSED] = { START_IS_GIVEN_UP,
+                "libvirt has not started it within a minute of its first refusal." },
 };
 
 StartCauseClass start_cause_class(StartCause cause) {
@@ -61,6 +73,35 @@ StartCauseClass start_cause_class(StartCause cause) {
 const char *start_cause_text(StartCause cause) {
         assert(cause < _START_CAUSE_MAX && causes[cause].text);
         return causes[cause].text;
+}
+
+StartPermit start_choose_permit(const PermitFacts *f) {
+        if (f->has_peers)
+                return f->has_local_disks && !f->may_have_copy ? PERMIT_DISKS : PERMIT_LOCK;
+        if (f->has_local_disks)
+                return PERMIT_DISKS;
+        return f->is_only_host ? PERMIT_ONLY_HOST : PERMIT_KILL;
+}
+
+uint64_t start_permit_end(StartPermit permit, bool has_peers, uint64_t asked_usec, uint64_t reply_usec) {
+        if (permit == PERMIT_KILL)
+                return reply_usec > START_LAUNCH_USEC ? reply_usec - START_LAUNCH_USEC : 0;
+        /* Peers may get the domain in the time that a lock would last. */
+        return has_peers ? asked_usec + START_LOCK_USEC : UINT64_MAX;
+}
+
+uint64_t start_request_wait(uint64_t left_usec) {
+        if (left_usec <= REPLY_USEC)
+                return 0;
+        return left_usec - REPLY_USEC < START_REQUEST_USEC ? left_usec - REPLY_USEC : START_REQUEST_USEC;
+}
+
+bool start_follows_off(uint64_t received_usec, uint64_t replied_usec) {
+        return received_usec <= replied_usec + START_AFTER_OFF_USEC;
+}
+
+bool start_relies_on_only_host(const HeldStart *held, bool was_edited) {
+        return held->permit == PERMIT_ONLY_HOST || (held->permit == PERMIT_DISKS && was_edited);
 }
 
 static StartStep step(StartStepKind kind) {
@@ -91,19 +132,28 @@ static bool permit_holds(const HeldStart *held, const StartProgress *progress, c
         case PERMIT_KILL:
                 return !progress->is_unanswered || f->hook_is_active;
         case PERMIT_DISKS:
-                return !f->was_edited;
+        case PERMIT_ONLY_HOST:
+                return f->is_only_host || !start_relies_on_only_host(held, f->was_edited);
         default:
-                return held->permit == PERMIT_ONLY_HOST;
+                return false;
         }
 }
 
 /* For a start without a permit: why no other host can be asked instead, or START_CAUSE_NONE. */
 static StartCause why_hopeless(const HeldStart *held, const StartFacts *f) {
         if (held->permit == PERMIT_KILL)
-                return START_CAUSE_TOO_LATE;
+                return held->permit_end_usec == 0 ? START_CAUSE_TOO_LATE : START_CAUSE_REQUEST_ENDED;
         if (held_is_automatic(held) || (f->has_peers && f->peers != START_PEERS_UNSUPPORTED))
                 return START_CAUSE_NONE;
+        if (held->permit == PERMIT_ONLY_HOST)
+                return START_CAUSE_NOT_ONLY_HOST;
         return f->was_edited && held->permit == PERMIT_DISKS ? START_CAUSE_EDITED : START_CAUSE_DISCONNECTED;
+}
+
+/* Whatever holds the start up meanwhile. A late attempt could boot an image that is half restored. */
+static bool was_refused_for_long(const StartProgress *progress, const StartFacts *f) {
+        return !f->has_peers && progress->refused_usec != 0 &&
+               f->now_usec >= progress->refused_usec + START_REFUSED_USEC;
 }
 
 /* The override lets this host's own domains start without the other hosts. A request needs its lock as long as there are any. */
@@ -173,6 +223,8 @@ StartStep start_decide(const HeldStart *held, const StartProgress *progress, con
         bool has_permit = permit_holds(held, progress, f);
         StartCause hopeless = has_permit ? START_CAUSE_NONE : why_hopeless(held, f),
                    early = why_not_yet(held, progress, f, has_permit);
+        if (hopeless == START_CAUSE_NONE && was_refused_for_long(progress, f))
+                hopeless = START_CAUSE_REFUSED;
         /* With a QEMU, libvirt is asked first whether the domain runs. */
         if (!f->has_qemu && hopeless != START_CAUSE_NONE)
                 return drop_because(hopeless);
@@ -212,7 +264,8 @@ StartProgress start_note_step(StartProgress progress, StartStep next) {
 
 StartProgress start_attempt_begin(StartProgress progress, uint64_t now_usec) {
         return (StartProgress){ progress.id, START_STAGE_ATTEMPTING, START_CAUSE_IN_PROGRESS,
-                progress.n_attempts + 1, now_usec, .is_unanswered = true };
+                progress.n_attempts + 1, now_usec, .is_unanswered = true,
+                .refused_usec = progress.refused_usec };
 }
 
 StartProgress start_attempt_end(
@@ -229,14 +282,26 @@ StartProgress start_attempt_end(
         unsigned n_doublings =
                 progress.n_attempts <= DOUBLINGS_MAX ? progress.n_attempts - 1 : DOUBLINGS_MAX;
         progress.retry_usec = now_usec + (is_soon ? RETRY_SOON_USEC : RETRY_USEC << n_doublings);
+        if (!is_soon && !progress.is_unanswered && progress.refused_usec == 0)
+                progress.refused_usec = now_usec;
+        uint64_t last_usec = progress.refused_usec + LAST_RETRY_USEC;
+        if (progress.refused_usec != 0 && now_usec + RETRY_USEC <= last_usec &&
+                progress.retry_usec > last_usec)
+                progress.retry_usec = last_usec;
         return start_note_step(
                 progress, wait_because(is_soon ? START_CAUSE_INTERRUPTED : START_CAUSE_FAILED));
 }
 
-StartVeto start_recheck(bool has_record, uint64_t expiry_usec, uint64_t now_usec) {
-        if (expiry_usec != 0 && now_usec >= expiry_usec)
+StartVeto start_recheck(const HeldStart *held, uint64_t expiry_usec, const StartFacts *f) {
+        if (expiry_usec != 0 && f->now_usec >= expiry_usec)
                 return START_VETO_EXPIRED;
-        return has_record ? START_VETO_NONE : START_VETO_CANCELLED;
+        if (held->kind == HELD_NONE)
+                return START_VETO_CANCELLED;
+        /* A host that has been connected since makes the attempt with the consent of its peers. */
+        bool has_consent = expiry_usec != 0 || f->has_gate;
+        return !has_consent && !f->is_only_host && start_relies_on_only_host(held, f->was_edited)
+                       ? START_VETO_NOT_ONLY_HOST
+                       : START_VETO_NONE;
 }
 
 HeldStart held_after_boot(HeldStart held) {

@@ -7,8 +7,15 @@
 #include "audit/fence-request.h"
 #include "gate/image-rule.h"
 
-/* How long after our own kill a single host assumes that no other host has started the domain. */
-#define START_ALONE_USEC (5 * USEC_PER_SEC)
+/* A single host cannot know who starts a shared domain elsewhere once its fence is known. So it starts one only for a request that is still
+ * open, and keeps that open for at most this long. */
+#define START_REQUEST_USEC (25 * USEC_PER_SEC)
+/* An on request counts as the second half of a reboot if it arrives within this time of the reply to the off request. */
+#define START_AFTER_OFF_USEC (5 * USEC_PER_SEC)
+/* From the hook's last check to the launch of QEMU, which must precede the reply. */
+#define START_LAUNCH_USEC (500 * USEC_PER_MSEC)
+/* A single host gives up after libvirt has refused for this long, since a person may be repairing the guest by then. */
+#define START_REFUSED_USEC (60 * USEC_PER_SEC)
 /* An attempt needs this much of a permit to reach the hook. */
 #define START_LEAD_USEC (300 * USEC_PER_MSEC)
 
@@ -26,9 +33,9 @@ typedef enum HeldKind {
 typedef enum StartPermit {
         PERMIT_NONE = 0,
         PERMIT_LOCK = 1, /* the request has taken the start lock, which the first attempt releases */
-        PERMIT_KILL = 2, /* a single host has just killed the domain */
+        PERMIT_KILL = 2, /* a single host has killed the domain, and the request is still open */
         PERMIT_DISKS = 3, /* no other host can reach the disks that it had then */
-        PERMIT_ONLY_HOST = 4, /* OnlyHost=yes */
+        PERMIT_ONLY_HOST = 4, /* OnlyHost=yes, for as long as that is set */
         _PERMIT_MAX,
 } StartPermit;
 
@@ -48,6 +55,21 @@ typedef struct HeldStart {
 static inline bool held_is_automatic(const HeldStart *held) {
         return held->kind == HELD_AUTOSTART || held->kind == HELD_ONCE;
 }
+
+typedef struct PermitFacts {
+        bool has_peers, is_only_host;
+        bool has_local_disks;
+        bool may_have_copy; /* a peer lists the domain, or has run it */
+} PermitFacts;
+
+/* The permit that the start of any request needs. */
+StartPermit start_choose_permit(const PermitFacts *facts);
+/* When it ends. asked_usec: before the start lock was asked for. reply_usec: the request stays open until then; 0 if it came too late. */
+uint64_t start_permit_end(StartPermit permit, bool has_peers, uint64_t asked_usec, uint64_t reply_usec);
+/* How long a request can wait for a start, given the time that is left until its deadline. */
+uint64_t start_request_wait(uint64_t left_usec);
+/* True if an on request is in time for PERMIT_KILL. replied_usec: when the kill was reported. */
+bool start_follows_off(uint64_t received_usec, uint64_t replied_usec);
 
 /* The values of this enum and the next pass from fenced-gate to the workers, so new ones go last. */
 typedef enum StartStage {
@@ -89,6 +111,10 @@ typedef enum StartCause {
         START_CAUSE_DISCONNECTED,
         START_CAUSE_DEPARTED,
         START_CAUSE_DEFINITION_LOST,
+
+        START_CAUSE_REQUEST_ENDED,
+        START_CAUSE_NOT_ONLY_HOST,
+        START_CAUSE_REFUSED,
         _START_CAUSE_MAX,
 } StartCause;
 
@@ -112,6 +138,7 @@ typedef struct StartProgress {
         bool is_unanswered; /* it may have succeeded */
         uint64_t retry_usec;
         int32_t pid; /* START_STAGE_DONE: of the QEMU that an attempt has started, or 0 */
+        uint64_t refused_usec; /* when libvirt first refused, or 0 */
 } StartProgress;
 
 typedef enum StartDaemon { START_DAEMON_UNASKED = 0, START_DAEMON_SILENT, START_DAEMON_ANSWERS } StartDaemon;
@@ -139,6 +166,7 @@ typedef struct StartFacts {
 
         /* Observed anew for each decision. These need neither libvirt nor the other hosts. */
         bool has_peers;
+        bool is_only_host; /* may be false unless start_relies_on_only_host() */
         bool has_gate, gate_is_open, gate_is_overridden;
         bool hook_is_active;
         bool has_qemu;
@@ -194,10 +222,19 @@ StartProgress start_attempt_begin(StartProgress progress, uint64_t now_usec);
 StartProgress start_attempt_end(
         const HeldStart *held, StartProgress progress, StartResult result, uint64_t now_usec);
 
-typedef enum StartVeto { START_VETO_NONE = 0, START_VETO_CANCELLED, START_VETO_EXPIRED } StartVeto;
+/* True if the permit of the record holds only with OnlyHost=yes. */
+bool start_relies_on_only_host(const HeldStart *held, bool was_edited);
 
-/* For the hook, each time that it can refuse an attempt. expiry_usec: of the lease, with its renewals. */
-StartVeto start_recheck(bool has_record, uint64_t expiry_usec, uint64_t now_usec);
+typedef enum StartVeto {
+        START_VETO_NONE = 0,
+        START_VETO_CANCELLED,
+        START_VETO_EXPIRED,
+        START_VETO_NOT_ONLY_HOST,
+} StartVeto;
+
+/* For the hook, each time that it can refuse an attempt. expiry_usec: of the lease, with its renewals. Reads now_usec, was_edited,
+ * is_only_host and has_gate of the facts. */
+StartVeto start_recheck(const HeldStart *held, uint64_t expiry_usec, const StartFacts *facts);
 
 /* What remains of a record after a boot. */
 HeldStart held_after_boot(HeldStart held);

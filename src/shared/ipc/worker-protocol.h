@@ -30,6 +30,9 @@ enum {
 
 /* How long a worker waits for a call to qemu:///system before it does without libvirt. */
 #define CALL_LIMIT_USEC USEC_PER_SEC
+/* How long the reply to a reboot waits for the start, unless WorkerGrant.wait_msec says otherwise. Not zero, because callers of a reboot expect
+ * a running domain afterwards, and an ordinary start takes a second. */
+#define SLOW_START_USEC (5 * USEC_PER_SEC)
 
 typedef enum WorkerJobKind {
         /* Checks that the backend's daemon responds. With WORKER_OK, a `message` says that it does not, but that fences work */
@@ -107,7 +110,8 @@ typedef enum Restart {
 typedef struct WorkerGrant {
         uint64_t id; /* of the job */
         uint32_t granted; /* READY: 1. DEAD: a Restart */
-        uint32_t reserved;
+        /* DEAD of a shared domain, on a single host: the executor reports no success for this long. 0 up to release 0.5.0 */
+        uint32_t wait_msec;
 } WorkerGrant;
 
 typedef enum WorkerEventKind {

@@ -203,14 +203,6 @@ static ChangeReply keep_definition_early(
         return r < 0 ? change_refuse(VIR_ERR_OPERATION_FAILED, "%s", strerror(-r)) : (ChangeReply){};
 }
 
-bool stored_definition_has_changed(const char *name, uint64_t since_usec) {
-        _cleanup_close_ int fd = domain_file_open(LIBVIRT_DEFINITION_DIR, name, ".xml");
-        struct stat st;
-
-        return fd >= 0 && fstat(fd, &st) >= 0 && timespec_usec(&st.st_mtim) >= since_usec &&
-               timespec_usec(&st.st_mtim) <= clock_usec(CLOCK_REALTIME);
-}
-
 /* The domain is killed even without its definition, since staying off is safer than running on. An answer that is too late
  * for the budget may still arrive during the destroy. */
 static ChangeReply destroy_for_reboot(virDomainPtr domain, const char *uuid, const ChangeContext *context) {

@@ -43,9 +43,6 @@ ChangeReply change_restart(virConnectPtr connection, const char *uuid, const cha
  * caller wipes and frees it. */
 char *definition_for_restart(const char *live_xml);
 
-/* True if libvirt has written the domain's persistent definition since that time (CLOCK_REALTIME). */
-bool stored_definition_has_changed(const char *name, uint64_t since_usec);
-
 /* These save live definitions across a reboot. Only root may write to the directory, since the domains in
  * it get started. Those of persistent domains are kept apart, so that a domain that is undefined meanwhile stays off. */
 

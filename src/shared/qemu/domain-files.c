@@ -32,6 +32,14 @@ int domain_file_open(const char *directory, const char *name, const char *suffix
         return open_readonly(AT_FDCWD, path, 0);
 }
 
+bool stored_definition_has_changed(const char *name, uint64_t since_usec) {
+        _cleanup_close_ int fd = domain_file_open(LIBVIRT_DEFINITION_DIR, name, ".xml");
+        struct stat st;
+
+        return fd >= 0 && fstat(fd, &st) >= 0 && timespec_usec(&st.st_mtim) >= since_usec &&
+               timespec_usec(&st.st_mtim) <= clock_usec(CLOCK_REALTIME);
+}
+
 int domain_status_read_dated(const char *name, DomainStatus *ret, uint64_t *ret_usec) {
         _cleanup_close_ int fd = domain_file_open(LIBVIRT_STATUS_DIR, name, ".xml");
         _cleanup_free_ char *xml = NULL;

@@ -17,6 +17,9 @@ int domain_file_read(int fd, char **ret, size_t *ret_size);
 /* Opens DIRECTORY/NAME with this suffix for reading. Returns the descriptor or a negative errno. */
 int domain_file_open(const char *directory, const char *name, const char *suffix);
 
+/* True if libvirt has written the domain's persistent definition since that time (CLOCK_REALTIME). */
+bool stored_definition_has_changed(const char *name, uint64_t since_usec);
+
 /* Reads the status of a running domain, which needs root. */
 int domain_status_read(const char *name, DomainStatus *ret);
 /* The same, with the time of the file (CLOCK_REALTIME). */

@@ -201,8 +201,8 @@ static int send_all(int fd, const void *data, size_t size) {
         return 0;
 }
 
-/* Returns `granted` of the executor's reply, or a negative errno if the executor has exited. */
-static int ask_executor(Job *job, WorkerEventKind kind, PowerState power) {
+/* Returns `granted` of the executor's reply, or a negative errno if the executor has exited. ret_wait_msec may be NULL. */
+static int ask_executor(Job *job, WorkerEventKind kind, PowerState power, uint32_t *ret_wait_msec) {
         WorkerEvent event = { .kind = kind, .id = job->input.id, .power = power };
         WorkerGrant grant;
 
@@ -218,6 +218,8 @@ static int ask_executor(Job *job, WorkerEventKind kind, PowerState power) {
         r = receive_message(job, IPC_WORKER_GRANT, &grant, sizeof(grant));
         if (r <= 0)
                 return r == 0 ? -EPIPE : r;
+        if (ret_wait_msec)
+                *ret_wait_msec = grant.wait_msec;
         return grant.id == job->input.id && grant.granted <= RESTART_UNLOCKED ? (int) grant.granted : 0;
 }
 
@@ -226,7 +228,7 @@ int job_begin(Job *job) {
                 return 0;
         if (now_monotonic() >= job->input.deadline_usec)
                 return job_fail_errno(job, -ETIME, "The deadline passed before anything was started");
-        int r = job->fd < 0 ? 1 : ask_executor(job, WORKER_EVENT_READY, POWER_UNKNOWN);
+        int r = job->fd < 0 ? 1 : ask_executor(job, WORKER_EVENT_READY, POWER_UNKNOWN, NULL);
 
         if (r < 0)
                 return job_fail_errno(job, r, "The executor exited; nothing was started");
@@ -239,21 +241,26 @@ int job_begin(Job *job) {
 }
 
 bool job_wait_for_peers(Job *job) {
-        if (ask_executor(job, WORKER_EVENT_READY, POWER_UNKNOWN) == 1)
+        if (ask_executor(job, WORKER_EVENT_READY, POWER_UNKNOWN, NULL) == 1)
                 return true;
         job_fail(job, "The executor exited");
         return false;
 }
 
-Restart job_ask_restart(Job *job, bool needs_lock) {
+Restart job_ask_restart(Job *job, bool is_shared, uint64_t *ret_wait_usec) {
+        uint32_t wait_msec = 0;
         int r = job->fd < 0 ? -EPIPE
-                            : ask_executor(job, WORKER_EVENT_DEAD, needs_lock ? POWER_NOT_HERE : POWER_OFF);
+                            : ask_executor(job, WORKER_EVENT_DEAD, is_shared ? POWER_NOT_HERE : POWER_OFF,
+                                      &wait_msec);
 
-        return r >= 0 ? (Restart) r : needs_lock ? RESTART_UNLOCKED : RESTART_YES;
+        *ret_wait_usec = r < 0 ? 0 : wait_msec * USEC_PER_MSEC ?: SLOW_START_USEC;
+        if (r >= 0)
+                return (Restart) r;
+        return is_shared && job->input.flags & WORKER_JOB_HAS_PEERS ? RESTART_UNLOCKED : RESTART_YES;
 }
 
 bool job_may_start_again(Job *job) {
-        return job_ask_restart(job, false) == RESTART_YES;
+        return job_ask_restart(job, false, &(uint64_t){ 0 }) == RESTART_YES;
 }
 
 void job_record(Job *job) {

@@ -49,8 +49,9 @@ bool job_wait_for_peers(Job *job);
 
 /* Asks whether a domain that was killed for a reboot may be restarted. True if the executor has exited. */
 bool job_may_start_again(Job *job);
-/* The same for a domain that may need the start lock, which only the executor can take. */
-Restart job_ask_restart(Job *job, bool needs_lock);
+/* The same for a domain that another host may run. With peers, that needs the start lock, which only the executor can take. *ret_wait_usec:
+ * how long the executor leaves the reply to this worker, or 0 if it has exited. */
+Restart job_ask_restart(Job *job, bool is_shared, uint64_t *ret_wait_usec);
 
 /* Writes the audit record, if the job was granted. */
 void job_record(Job *job);

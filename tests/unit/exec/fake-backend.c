@@ -177,7 +177,7 @@ static void fake_grant(Task *t) {
         cr_assert_geq(sd_event_source_set_enabled(((FakeTask *) t)->later, SD_EVENT_ONESHOT), 0);
 }
 
-static void fake_restart(Task *task, Restart restart) {
+static void fake_restart(Task *task, Restart restart, uint32_t wait_msec) {
         FakeTask *t = (FakeTask *) task;
 
         t->rebooted = restart == RESTART_YES        ? WORKER_REBOOTED

@@ -5,6 +5,7 @@
 #include <criterion/criterion.h>
 #include <stdio.h>
 
+#include "gate/start-rule.h"
 #include "rules-line.h"
 
 typedef enum Rule { RULE_KILL, RULE_STATUS, RULE_ON, RULE_LIST, RULE_ABSENCE, RULE_PREDICTION } Rule;
@@ -34,8 +35,12 @@ static void evaluate(Rule rule, const RulesInput *input, char ret[static RESULT_
                 static const char *const permits[_PERMIT_MAX] = { NULL, "lock", "kill", "disks",
                         "only-host" };
                 const StartBasis basis = domain_assess_start(&e, false);
+                const PermitFacts facts = { input->site.has_peers, input->site.is_only_host,
+                        basis.has_local_disks };
 
-                describe(permits[basis.permit] ?: standing_to_string(basis.knowledge.standing),
+                describe(basis.knowledge.standing == STANDING_OFF
+                                 ? permits[start_choose_permit(&facts)]
+                                 : standing_to_string(basis.knowledge.standing),
                         basis.knowledge.cause, ret);
         } else if (rule == RULE_LIST)
                 describe(domain_is_listed_as_running(&e) ? "running" : "stopped", CAUSE_NONE, ret);
@@ -81,9 +86,28 @@ Test(rules, a_domain_is_already_on_only_with_a_process) {
         expect(RULE_ON,
                 "method=pidfd observed=libvirt,pid-file,processes lookup=found condition=running processes=running -> running");
         expect(RULE_ON,
-                "method=pidfd observed=libvirt,pid-file,processes lookup=found condition=running emulator=exited processes=none -> unknown cleanup");
+                "method=pidfd observed=libvirt,status,pid-file,processes lookup=found condition=running status=yes emulator=exited processes=none -> unknown cleanup");
         expect(RULE_ON,
-                "method=pidfd observed=libvirt,pid-file,processes lookup=found condition=running processes=none -> unknown cleanup");
+                "method=pidfd observed=libvirt,status,pid-file,processes lookup=found condition=running processes=none -> unknown cleanup");
+}
+
+Test(rules, on_leaves_the_wait_for_a_cleanup_to_the_start) {
+        expect(RULE_ON,
+                "method=pidfd observed=libvirt,persistence,status,log,pid-file,processes,markers,storage lookup=found condition=running persistent=yes status=yes activity=quiet log=here emulator=exited processes=none local=yes -> disks");
+        expect(RULE_ON,
+                "method=pidfd observed=libvirt,persistence,definition,status,log,pid-file,processes,markers,starts,storage persistent=yes definition=found status=yes activity=quiet log=here emulator=exited processes=none start=no local=yes -> disks");
+        expect(RULE_ON,
+                "method=pidfd observed=libvirt,persistence,status,log,pid-file,processes,markers lookup=found condition=running persistent=yes status=yes activity=quiet log=departed emulator=exited processes=none -> elsewhere departed");
+        /* The saved definition is that of an earlier instance. */
+        expect(RULE_ON,
+                "method=pidfd observed=libvirt,persistence,status,pid-file,processes,intent lookup=found condition=running persistent=no status=yes activity=quiet emulator=exited processes=none -> undefined undefined");
+}
+
+Test(rules, only_a_shared_guest_depends_on_only_host) {
+        expect(RULE_ON,
+                "method=pidfd only-host=yes observed=libvirt,log,processes,markers,storage lookup=found condition=shut-off log=here processes=none -> only-host");
+        expect(RULE_ON,
+                "method=pidfd only-host=yes observed=libvirt,log,processes,markers,storage lookup=found condition=shut-off log=here processes=none local=yes -> disks");
 }
 
 Test(rules, the_log_shows_a_departure_that_the_hook_has_missed) {

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "basic/marker.h"
 #include "basic/names.h"
 #include "guests/session.h"
 #include "loop.h"
@@ -91,6 +92,26 @@ Test(reply_delivery, what_waits_goes_with_the_event_loop) {
         cr_expect(is_closed(fds[0]));
         cr_expect(is_undelivered());
         close(fds[1]);
+}
+
+static uint64_t reply_time(void) {
+        _cleanup_free_ char *text = marker_read(scratch_path("orders"), WEB1 REPLIED_SUFFIX);
+
+        return text ? strtoull(text, NULL, 10) : 0;
+}
+
+Test(reply_delivery, the_time_is_when_the_first_delivered_reply_was_sent) {
+        uint64_t before_usec = now_boottime();
+        int fds[2];
+
+        connect_pair(fds);
+        reply_delivery_await(event, scratch_path("orders"), WEB1, fds[0]);
+        uint64_t sent_usec = now_boottime();
+        cr_expect_eq(reply_time(), 0);
+        close(fds[1]);
+        loop_until(event, is_closed(fds[0]));
+        reply_delivery_record(scratch_path("orders"), WEB1);
+        cr_expect(reply_time() >= before_usec && reply_time() <= sent_usec);
 }
 
 Test(reply_delivery, no_other_file_is_removed) {
