@@ -241,12 +241,6 @@ class Trial:
         elif not refusal and not has_exited:
             self.problems.append('succeeded while the old QEMU existed')
 
-    def cure_dropped_restart(self):
-        """A single host gives up a guest with shared storage if the job keeps libvirt from its clean-up for five seconds."""
-        if self.row.variant != HEALTHY and os.path.exists(f'/var/lib/fence-virt-hook/dropped/{self.member["uuid"]}') and \
-                re.search('five seconds.*clean up', self.reason()) and self.guest.state() == 'SHUTOFF':
-            self.guest.virsh('start')
-
     def check_outcome(self):
         """The job ends once nothing holds it up, and must not bring the old instance back."""
         guest = self.guest
@@ -258,7 +252,7 @@ class Trial:
         if starts:
             try:
                 # Until its clean-up, libvirt reports the old instance as running.
-                guest.wait_for('a new instance', lambda: guest.qemu() and guest.state() == 'RUNNING' or self.cure_dropped_restart())
+                guest.wait_for('a new instance', lambda: guest.qemu() and guest.state() == 'RUNNING')
             except TimeoutError as error:
                 self.problems.append(f'{error} ({self.reason()})')
                 return
