@@ -10,7 +10,7 @@
 . "$(dirname "${BASH_SOURCE[0]}")/../harness/filer.sh"
 
 ask() {
-        host h1 fence_virt -T 127.0.0.1 -k /etc/fence-virt/keys/default.key -o "$1" ${2:+-n "$2"} -t "${3:-25}"
+        host h1 fence_virt -T 127.0.0.1 -k /etc/fence-virt/keys/default.key -o "$1" ${2:+-n "$2"} ${3:+-t "$3"}
 }
 
 serve() {

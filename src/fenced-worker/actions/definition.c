@@ -34,7 +34,7 @@ KeptDefinition definition_query(const Observer *o, IntentFile *intent) {
         /* That of an earlier instance may have a disk that belongs to another domain by now. */
         intent_remove_xml(intent);
         kept.is_needed = definition_is_needed(o, record);
-        if (kept.is_needed && !record->only_here)
+        if (kept.is_needed)
                 kept.locations = libvirt_locate_before_kill(o->libvirt, o->name);
         if (!o->domain || !kept.is_needed)
                 return kept;
