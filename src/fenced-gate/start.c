@@ -13,7 +13,6 @@
 #include "images.h"
 #include "ipc/host-command.h"
 #include "qemu/destroy.h"
-#include "qemu/domain-files.h"
 #include "qemu/domain-lock.h"
 #include "qemu/hook-state.h"
 #include "qemu/migration-state.h"
@@ -154,7 +153,7 @@ static void look_up(Starter *s) {
         start_look_up(s->connection, &s->held, &s->facts);
         /* The file has the domain's name, so it may be that of its replacement. */
         s->facts.was_edited = s->facts.domain != START_DOMAIN_REPLACED &&
-                              stored_definition_has_changed(s->held.name, s->held.accepted_usec);
+                              gate_disks_may_have_changed(s->held.name, s->held.accepted_usec);
         s->facts.image = judge_image(&s->held);
 }
 

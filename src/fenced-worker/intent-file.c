@@ -88,7 +88,7 @@ static char *read_xml(int fd) {
         return xml && pread(fd, xml, size, sizeof(IntentRecord)) == (ssize_t) size ? TAKE(xml, NULL) : NULL;
 }
 
-int intent_open(const char *directory, const char *uuid, bool wait, IntentFile *ret) {
+int intent_open(const char *directory, const char *uuid, IntentFile *ret) {
         _cleanup_close_ int dir = open_directory(directory), fd = -1;
 
         *ret = INTENT_FILE_CLOSED;
@@ -106,7 +106,7 @@ int intent_open(const char *directory, const char *uuid, bool wait, IntentFile *
                         log_warning_errno(errno, "Cannot create an intent file in %s: %m", directory);
                         return 0;
                 }
-                if (TEMP_FAILURE_RETRY(flock(fd, LOCK_EX | (wait ? 0 : LOCK_NB))) < 0)
+                if (flock(fd, LOCK_EX | LOCK_NB) < 0)
                         return -errno;
         } while (!is_linked(fd));
         read_content(dir, uuid, fd, &ret->content);

@@ -23,9 +23,8 @@ typedef struct IntentFile {
 
 #define INTENT_FILE_CLOSED ((IntentFile){ .dir = -1, .fd = -1 })
 
-/* Opens and locks a domain's file. If another worker holds the lock, blocks, or returns -EAGAIN without `wait`. A
- * missing directory is not an error. */
-int intent_open(const char *directory, const char *uuid, bool wait, IntentFile *ret);
+/* Opens and locks a domain's file. Returns -EAGAIN if another worker holds the lock. A missing directory is not an error. */
+int intent_open(const char *directory, const char *uuid, IntentFile *ret);
 void intent_close(IntentFile *intent);
 
 /* Calls `each` with every UUID that has a file. True when all calls returned true. */

@@ -215,7 +215,7 @@ static bool admits_image(const char *name, const GateDomain *domain) {
 /* For a start of fence-virt-start.service. */
 static bool admits_attempt(const char *name, const char *uuid, const StartLease *lease) {
         const HeldStart held = held_read(uuid);
-        StartFacts facts = { .was_edited = stored_definition_has_changed(name, held.accepted_usec) };
+        StartFacts facts = { .was_edited = gate_disks_may_have_changed(name, held.accepted_usec) };
 
         if (start_relies_on_only_host(&held, facts.was_edited)) {
                 _cleanup_(gate_done) Gate gate = {};

@@ -125,7 +125,7 @@ static int check_by_process(Libvirt *libvirt, Job *job) {
 
         if (watch < 0 && watch != -ENOENT)
                 return job_fail(job, "Cannot watch " QEMU_PIDS_DIR ": %s", strerror(-watch));
-        int r = intent_open(INTENT_LOG_DIR, job->input.target, false, &intent);
+        int r = intent_open(INTENT_LOG_DIR, job->input.target, &intent);
         if (r < 0 || intent_is_unfinished(&intent.content, libvirt->uri))
                 return job_fail(job, "The domain is being destroyed or restarted");
         uint64_t locked_usec = start_lock_time(intent.dir, intent.uuid);

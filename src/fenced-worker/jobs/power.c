@@ -357,7 +357,7 @@ static bool finish_one(const char *uuid, void *userdata) {
         Finishing *finishing = userdata;
         _cleanup_(intent_close) IntentFile intent = INTENT_FILE_CLOSED;
 
-        if (intent_open(INTENT_LOG_DIR, uuid, false, &intent) < 0)
+        if (intent_open(INTENT_LOG_DIR, uuid, &intent) < 0)
                 return false;
         return !intent_is_unfinished(&intent.content, finishing->libvirt->uri) ||
                finish_abandoned(finishing->libvirt, finishing->job, &intent) >= 0;

@@ -166,7 +166,7 @@ LockResult libvirt_lock_domain(Libvirt *libvirt, Job *job, IntentFile *ret, Held
         int r;
 
         job_trace(job, "Taking the lock of the domain, which another worker may hold.");
-        while ((r = intent_open(INTENT_LOG_DIR, request->uuid, false, ret)) == -EAGAIN) {
+        while ((r = intent_open(INTENT_LOG_DIR, request->uuid, ret)) == -EAGAIN) {
                 IntentRecord *other = &ret->content;
 
                 intent_log_peek(INTENT_LOG_DIR, request->uuid, other);

@@ -41,6 +41,8 @@
 #define KILLED_DIR             STATE_DIR "/killed" /* qemu/migration-state.h */
 #define STALE_MARKER_DIR       STATE_DIR "/refuted" /* fenced-worker/migration-state.h */
 #define REPLAY_STATE_PATH      STATE_DIR "/replay"
+#define NFS_EXPORTS_PATH       "/etc/exports"
+#define NFS_TABLE_PATH         "/var/lib/nfs/etab" /* the exports that are in force */
 #define LAST_GOOD_CONF_DIR     STATE_DIR "/accepted" /* last valid copy of CONFDIR */
 #define ROOT_ACCEPTED_DIR \
         "/var/lib/fence-virt-accepted" /* the same for the next files; only root writes it */

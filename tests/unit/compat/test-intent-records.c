@@ -111,7 +111,7 @@ Test(intents, each_phase_is_written_as_by_844a3ec2) {
         for (const Sample *s = samples; s < samples + ELEMENTSOF(samples); s++) {
                 _cleanup_(intent_close) IntentFile f = INTENT_FILE_CLOSED;
 
-                cr_assert_eq(intent_open(scratch_path(s->name), SAMPLE_UUID(1), false, &f), 0);
+                cr_assert_eq(intent_open(scratch_path(s->name), SAMPLE_UUID(1), &f), 0);
                 operate(s, &f);
                 /* Only that release's workers used it, among themselves. */
                 if (s->is_cancelled)
@@ -152,7 +152,7 @@ Test(intents, each_phase_keeps_its_meaning) {
                      was_killed = s->is_dead && !s->started;
 
                 golden_install_tree(golden_join(V844A3EC2 "intents", s->name).text, s->name);
-                cr_assert_eq(intent_open(directory.text, SAMPLE_UUID(1), false, &f), 0);
+                cr_assert_eq(intent_open(directory.text, SAMPLE_UUID(1), &f), 0);
                 cr_expect_eq(f.content.phase, s->phase, "%s", s->name);
                 if (s->phase != INTENT_NONE)
                         expect_members(s, &f.content);
@@ -178,7 +178,7 @@ Test(intents, a_reply_was_delivered_once_its_marker_is_gone) {
         _cleanup_(intent_close) IntentFile f = INTENT_FILE_CLOSED;
 
         golden_install(V844A3EC2 "intents/off-completed/" SAMPLE_UUID(1), SAMPLE_UUID(1));
-        cr_assert_eq(intent_open(scratch, SAMPLE_UUID(1), false, &f), 0);
+        cr_assert_eq(intent_open(scratch, SAMPLE_UUID(1), &f), 0);
         cr_expect_eq(f.content.phase, INTENT_COMPLETED);
         cr_expect(!f.content.undelivered && !intent_was_killed(&f.content, URI));
 }
@@ -235,7 +235,7 @@ Test(intents, the_progress_and_the_target_of_231e84cd_keep_their_meaning) {
                 const char *name = additions[i].name;
 
                 golden_install(golden_join(V231E84CD "intents", name).text, SAMPLE_UUID(1));
-                cr_assert_eq(intent_open(scratch, SAMPLE_UUID(1), false, &f), 0);
+                cr_assert_eq(intent_open(scratch, SAMPLE_UUID(1), &f), 0);
                 const KillProgress progress = kill_progress_resume(f.content.progress);
                 cr_expect(f.content.phase == additions[i].phase && intent_is_unfinished(&f.content, URI),
                         "%s", name);

@@ -18,7 +18,7 @@ Test(state, an_unfinished_reboot_is_read_from_the_intent_log) {
 
         golden_install("state/intent-log", SAMPLE_UUID(1));
         scratch_write_text(SAMPLE_UUID(1) ".unheard", "");
-        cr_assert_eq(intent_open(scratch, SAMPLE_UUID(1), false, &f), 0);
+        cr_assert_eq(intent_open(scratch, SAMPLE_UUID(1), &f), 0);
         const IntentRecord *b = &f.content;
         cr_expect(intent_is_unfinished(b, "qemu:///system"));
         cr_expect(intent_is_repeated(b, "qemu:///system", &sample_request));

@@ -21,7 +21,7 @@ TestSuite(intent_file, .init = scratch_set_up, .fini = scratch_tear_down, .timeo
 static IntentFile open_file(const char *uuid) {
         IntentFile f;
 
-        cr_assert_eq(intent_open(scratch_path("orders"), uuid, true, &f), 0);
+        cr_assert_eq(intent_open(scratch_path("orders"), uuid, &f), 0);
         cr_assert_geq(f.fd, 0);
         return f;
 }
@@ -71,12 +71,12 @@ Test(intent_file, records_the_progress_of_an_operation) {
 Test(intent_file, lets_one_worker_at_a_time_have_a_domain) {
         IntentFile f = open_file(WEB1), other;
 
-        cr_expect_lt(intent_open(scratch_path("orders"), WEB1, false, &other), 0);
+        cr_expect_lt(intent_open(scratch_path("orders"), WEB1, &other), 0);
         intent_close(&other);
-        cr_expect_eq(intent_open(scratch_path("orders"), WEB2, false, &other), 0);
+        cr_expect_eq(intent_open(scratch_path("orders"), WEB2, &other), 0);
         intent_close(&other);
         intent_close(&f);
-        cr_expect_eq(intent_open(scratch_path("orders"), WEB1, false, &other), 0);
+        cr_expect_eq(intent_open(scratch_path("orders"), WEB1, &other), 0);
         intent_close(&other);
 }
 
@@ -238,7 +238,7 @@ Test(intent_file, a_start_lock_expires) {
 Test(intent_file, works_without_a_directory) {
         IntentFile f;
 
-        cr_expect_eq(intent_open(scratch_path("none/orders"), WEB1, true, &f), 0);
+        cr_expect_eq(intent_open(scratch_path("none/orders"), WEB1, &f), 0);
         cr_expect_lt(f.fd, 0);
         intent_save(&f);
         cr_expect_lt(intent_take_start_lock(&f), 0);
