@@ -63,6 +63,7 @@ interface Group {
 
 interface Status {
     ready: boolean;
+    fully_ready?: boolean;
     summary: string;
     problems: Problem[];
     hosts: Host[];

@@ -6,9 +6,6 @@ import { element, table } from "./dom.js";
 
 const NONE = "–";
 
-// The warnings with which a cluster's usual request may not succeed.
-const LIMITS = ["group-without-reboot", "host-not-checked", "member-alone"];
-
 /** @type {Record<string, string | undefined>} */
 const COLOURS = {
     up: "ok", on: "ok", working: "ok",
@@ -81,8 +78,8 @@ const problemViews = problems => ["fail", "warn"]
 export function verdictView({ value, error }) {
     if (error)
         return empty(error.id === "permission-denied" ? "Administrative access is required" : "The fencing status is unknown", error.message);
-    const isLimited = value.problems.some(problem => LIMITS.includes(problem.id));
-    const [severity, title] = !value.ready ? ["fail", "Fencing would fail"] : isLimited ? ["warn", "Fencing may fail"] : ["ok", "Every member can be fenced"];
+    const isLimited = value.fully_ready === false || value.problems.some(problem => problem.id === "host-not-checked");
+    const [severity, title] = !value.ready ? ["fail", "Fencing would fail"] : isLimited ? ["warn", "Fencing or a restart may fail"] : ["ok", "Every member can be fenced"];
 
     return notice(severity, title, element("p", {}, value.summary), ...problemViews(value.problems));
 }

@@ -31,7 +31,10 @@ All are gauges, with the prefix _fence_virt\__. Those with a label _state_ or _o
 for the others; *fence-virtctl-json*(5) lists the values.
 
 *ready*
-	1 if the status of the site is _Ready_. Connected hosts have the same value.
+	1 if the status of the site begins with _Ready_. Connected hosts have the same value.
+
+*fully_ready*
+	1 unless it begins with _Not ready_ or _Ready, but_.
 
 *host_ready*{host}
 	1 if that host finds no failure when it examines itself. Absent if it was not checked.

@@ -33,6 +33,9 @@ Printed by a command that fails before it has a result. *error* has a *message*,
 *ready*, *summary*, *problems*
 	Whether no problem of any connected host is a failure; the text's first line; see PROBLEMS.
 
+*fully_ready*
+	It is *ready*, and no warning has a *limit*: stopped members could be fenced too, and rebooted ones would come back.
+
 *host*, *backend*, *transports*
 	This host's name, backend (null if unknown) and active transports.
 
@@ -90,7 +93,8 @@ its *kind* (_autostart_ or _restart_), and the *reason* why it waits. boot, resu
 
 ## doctor, test
 
-*ok* is true if no *checks* fail; see PROBLEMS. test adds *group*.
+*ok* is true if no *checks* fail; see PROBLEMS. doctor adds *fully_ready*, which is true if *ok* and that field of status are.
+test adds *group*.
 
 ## explain
 
@@ -175,6 +179,10 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	Lines for *bash*(1) that repair it, run on this host in order. Empty if the cure needs a decision,
 	stops a guest, or belongs elsewhere. Read *cure* first.
 
+*limit*
+	What fails because of a warning: _request_ (a cluster's usual request for a running member), _stopped-guest_ (the fence of a
+	member that has stopped) or _restart_ (a member's start after its reboot). Null for any other problem.
+
 *host*, *host_id*, *host_commands*
 	For a problem of another host, whose *id* is _on-other-host_: that host, the ID that the problem has there, and the lines
 	to run there. Null and empty for a problem of this host.
@@ -231,7 +239,7 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	a member's or another domain's labels are invalid or unknown
 
 *member-state-unknown*, *member-unreachable*
-	its backend or host cannot tell its state, or it has migrated to an unknown host
+	its backend or host cannot tell its state, it has migrated to an unknown host, or a failed migration is in its log
 
 *member-migrating*
 	it may run on a migration's other host
@@ -242,8 +250,11 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 *member-ungated*
 	a down host has not declared it
 
+*member-transient*
+	it is transient, so a host without peers cannot confirm it off after a crash
+
 *shared-storage*
-	once stopped, a member cannot be confirmed off
+	once stopped, a member cannot be confirmed off, because it has shared disks or may have migrated
 
 *peer-unreachable*, *peer-down*
 	a host is silent, or counts as down
@@ -303,7 +314,7 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	a unit of fence-virt has failed
 
 *hook-inactive*
-	libvirt does not run the hook (single host: doctor only)
+	libvirt does not run the hook (single host: doctor only, unless the fence of a stopped member needs it)
 
 *gate-closed*, *states-not-saved*
 	the start gate is closed; host states cannot be stored
@@ -315,7 +326,16 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	this host has given up such a start, and the guest stays off; see *fenced-gate*(8)
 
 *starter-inactive*
-	_fence-virt-start.path_ is not active, so fence-virt starts no guest
+	_fence-virt-start.path_ is not active or its service cannot run, so fence-virt starts no guest
+
+*gate-inactive*
+	the same for _fence-virt-gate.path_, so a saved guest cannot be fenced
+
+*directory-unusable*
+	a directory in _/run_ that starts need is missing, read-only or full
+
+*resource-inactive*
+	a member needs a libvirt network or storage pool that is inactive or undefined
 
 *needs-libvirt*
 	a member cannot be fenced while libvirt or its storage hangs; see *fenced-change*(8)

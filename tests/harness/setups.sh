@@ -7,6 +7,9 @@
 #   real_off                       a guest asks for the victim to be powered off
 #   victim_state                   prints "off", or something that identifies the running instance
 #   restore                        restores the healthy set-up, and starts the victim
+# and, for the last two kinds of rows:
+#   real_reboot                    a guest asks for the victim to be rebooted
+#   stop_victim, start_victim      as a crash does, and as an administrator does
 #
 # Rows. CHANGE and REPAIR are shell code; there, "on CODE" runs code in /etc/fence-virt of $site.
 #   healthy NAME [CHANGE]          status and doctor succeed, and so does off
@@ -16,6 +19,8 @@
 #   uncertain NAME ID CHANGE [REPAIR]  the same, but status cannot know that off succeeds
 #   latent NAME ID CHANGE [REPAIR] status succeeds, and so does off, but doctor reports ID
 #   unseen NAME ID CHANGE [REPAIR] the request does not reach the executor, which status cannot see. doctor reports ID
+#   stays_unfenced NAME ID CHANGE [REPAIR]   status succeeds, but its first line says that a stopped guest could not be fenced, which is so
+#   stays_off NAME ID CHANGE [REPAIR]  likewise, that a rebooted guest may not come back, and it does not
 #
 #   ctl SCHEMA ARGUMENT...         runs fence-virtctl --json on $site, and keeps the output for validate
 #   validate                       checks all that output against data/schema
@@ -190,6 +195,65 @@ unseen() {
         check "$1: off fails" off_fails
         repair "$1" "$2" "${4:-}"
         check "$1: then off works" off_works
+}
+
+first_line_is() { # REGEX FULLY-READY
+        verdict_is 0 || return
+        jq -c '[.summary, .fully_ready]' "$scratch/status"
+        # shellcheck disable=SC2016
+        holds status '(.summary | test($regex)) and .fully_ready == $fully' --arg regex "$1" --argjson fully "$2"
+}
+
+is_fully_ready() {
+        first_line_is '^Ready: ' true
+}
+
+announces() { # NAME ID CLAUSE
+        check "$1: the first line says so" first_line_is "^Ready, but .*$3" false
+        # shellcheck disable=SC2016
+        check "$1: because of $2" holds status 'any(.problems[]; .id == $id and .limit != null)' --arg id "$2"
+        check "$1: doctor agrees" holds doctor '.ok and .fully_ready == false'
+}
+
+stopped_victim_is_fenced() {
+        stop_victim && off_works
+}
+
+victim_runs_anew() { # STATE
+        local now
+        now=$(victim_state) && [ "$now" != off ] && [ "$now" != "$1" ]
+}
+
+victim_returns() {
+        local before
+        before=$(victim_state)
+        [ "$before" != off ] && real_reboot && wait_until 30 victim_runs_anew "$before"
+}
+
+victim_is_left_off() {
+        real_reboot && wait_until 30 reports 'start-(held|dropped)' && [ "$(victim_state)" = off ]
+}
+
+stays_unfenced() {
+        diagnose "$1" "$2" "$3" || return 0
+        announces "$1" "$2" 'a stopped guest could not be fenced'
+        stop_victim >&2
+        check "$1: off fails once it has stopped" off_fails
+        # A cure may need a running victim. But one with an outdated image starts only after the cure.
+        start_victim >"$scratch/change" 2>&1
+        repair "$1" "$2" "${4:-}"
+        [ "$(victim_state)" != off ] || wait_until 30 start_victim
+        check "$1: then the first line is plain" wait_until 30 is_fully_ready
+        check "$1: and a stopped guest is fenced" stopped_victim_is_fenced
+}
+
+stays_off() {
+        diagnose "$1" "$2" "$3" || return 0
+        announces "$1" "$2" 'a rebooted guest may not come back'
+        check "$1: it stays off after a reboot" victim_is_left_off
+        repair "$1" "$2" "${4:-}"
+        check "$1: then the held restart is made" wait_until 70 victim_runs_anew off
+        check "$1: and the first line is plain" wait_until 30 is_fully_ready
 }
 
 # --- for the scripts -------------------------------------------------------------------------------------------------------

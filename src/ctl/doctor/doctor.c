@@ -107,8 +107,9 @@ void doctor_print(const Problems *checks) {
 
         for (size_t i = 0; i < checks->n; i++)
                 problem_print(checks->list[i], checks);
-        output_line("%zu failure%s, %zu warning%s", n_failures, n_failures == 1 ? "" : "s", n_warnings,
-                n_warnings == 1 ? "" : "s");
+        _cleanup_free_ char *limits = problems_describe_limits(checks);
+        output_line("%zu failure%s, %zu warning%s%s%s", n_failures, n_failures == 1 ? "" : "s", n_warnings,
+                n_warnings == 1 ? "" : "s", limits ? ": " : "", limits ?: "");
 }
 
 int verb_doctor(int argc, char *argv[]) {
@@ -145,6 +146,7 @@ int verb_doctor(int argc, char *argv[]) {
                 json_object *document = output_document();
 
                 put_bool(document, "ok", ok);
+                put_bool(document, "fully_ready", ok && health_is_fully_ready(&d.health));
                 problems_put(document, "checks", &d.checks);
                 output_print(document);
         } else

@@ -11,6 +11,7 @@
 #include "doctor/doctor.h"
 #include "qemu/domain-files.h"
 #include "util/host-settings.h"
+#include "util/libvirt-file.h"
 #include "util/waiting.h"
 
 #include <libvirt/virterror.h>
@@ -48,14 +49,6 @@ static const struct {
 
 /* libvirt's files */
 
-static xmlDocPtr read_document(const char *directory, const char *name) {
-        _cleanup_close_ int fd = domain_file_open(directory, name, ".xml");
-        _cleanup_free_ char *xml = NULL;
-        size_t size = 0;
-
-        return fd >= 0 && domain_file_read(fd, &xml, &size) >= 0 ? xml_parse(xml, size) : NULL;
-}
-
 bool qemu_conf_has_dynamic_ownership(const char *text) {
         char value = '1';
 
@@ -67,8 +60,9 @@ bool qemu_conf_has_dynamic_ownership(const char *text) {
 /* NULL unless the volume is a file in a directory. */
 static char *find_volume(const xmlNode *source) {
         const char *name = xml_get(source, "pool");
-        _cleanup_(xmlFreeDocp) xmlDocPtr pool = read_document("/run/libvirt/storage", name)
-                                                        ?: read_document(LIBVIRT_CONFDIR "/storage", name);
+        _cleanup_(xmlFreeDocp) xmlDocPtr pool =
+                libvirt_file_parse("/run/libvirt/storage", name)
+                        ?: libvirt_file_parse(LIBVIRT_CONFDIR "/storage", name);
         xmlNodePtr path = xml_first(xmlDocGetRootElement(pool),
                 "(/pool|/poolstate/pool)[@type='dir' or @type='fs' or @type='netfs']/target/path", "");
         _cleanup_(xmlFreep) xmlChar *directory = path ? xmlNodeGetContent(path) : NULL;
@@ -136,8 +130,8 @@ static bool has_image(const Images *images, const ProbedDomain *domain, const ch
 }
 
 static void add_images(Images *images, const ProbedDomain *domain, bool of_definition) {
-        _cleanup_(xmlFreeDocp) xmlDocPtr document =
-                read_document(of_definition ? LIBVIRT_DEFINITION_DIR : LIBVIRT_STATUS_DIR, domain->name);
+        _cleanup_(xmlFreeDocp) xmlDocPtr document = libvirt_file_parse(
+                of_definition ? LIBVIRT_DEFINITION_DIR : LIBVIRT_STATUS_DIR, domain->name);
         _cleanup_nodes_ xmlXPathObjectPtr sources = domain_restored_sources(document);
         const xmlNode *source;
 
@@ -235,8 +229,8 @@ static void find_default_owner(const void *userdata, Answer *answer) {
 
 /* The user and group of the domain's QEMU, as chown(1) takes them. NULL if they are unknown. */
 static char *find_owner(const ProbedDomain *domain, const char *default_owner) {
-        _cleanup_(xmlFreeDocp) xmlDocPtr document =
-                read_document(domain->running ? LIBVIRT_STATUS_DIR : LIBVIRT_DEFINITION_DIR, domain->name);
+        _cleanup_(xmlFreeDocp) xmlDocPtr document = libvirt_file_parse(
+                domain->running ? LIBVIRT_STATUS_DIR : LIBVIRT_DEFINITION_DIR, domain->name);
         xmlNodePtr label = xml_first(xmlDocGetRootElement(document),
                 "(/domain|/domstatus/domain)/seclabel[@model='dac']/label", "");
         _cleanup_(xmlFreep) xmlChar *own = label ? xmlNodeGetContent(label) : NULL;

@@ -206,6 +206,8 @@ UnitState health_unit_state(const Health *h, const char *unit) {
                             *file = unit_property(h, path, "UnitFileState");
         UnitState state = {
                 .exists = *load && !streq(load, "not-found"),
+                .is_known = *load,
+                .loaded = streq(load, "loaded"),
                 .masked = streq(load, "masked"),
                 .enabled = streq(file, "enabled"),
                 .active = streq(active, "active") || streq(active, "reloading"),
@@ -227,6 +229,21 @@ int health_service_errno(const Health *h, const char *unit) {
                 (void) sd_bus_get_property_trivial(h->bus, SYSTEMD_NAME, path, SYSTEMD_NAME ".Service",
                         "StatusErrno", NULL, 'i', &error);
         return error;
+}
+
+char *health_service_program(const Health *h, const char *unit) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
+        _cleanup_free_ char *path = unit_path(h, unit);
+        const char *program;
+
+        if (!path ||
+                sd_bus_get_property(h->bus, SYSTEMD_NAME, path, SYSTEMD_NAME ".Service", "ExecStart", NULL,
+                        &reply, "a(sasbttttuii)") < 0 ||
+                sd_bus_message_enter_container(reply, 'a', "(sasbttttuii)") < 0 ||
+                sd_bus_message_enter_container(reply, 'r', "sasbttttuii") <= 0 ||
+                sd_bus_message_read(reply, "s", &program) <= 0)
+                return NULL;
+        return must(strdup(program));
 }
 
 bool health_socket_address(const Health *h, const char *unit, ListenAddress *ret) {

@@ -23,10 +23,12 @@ bool health_has_active_unit(HealthStorage *s, const char *prefix);
 const char *health_next_failed_unit(HealthStorage *s, bool *started);
 /* The last ERRNO= that a service has sent to systemd, or 0. */
 int health_service_errno(const Health *h, const char *unit);
+/* The program of its first ExecStart=, or NULL. The caller frees it. */
+char *health_service_program(const Health *h, const char *unit);
 
 /* The state of a systemd unit. All false if systemd does not answer. */
 typedef struct UnitState {
-        bool exists, masked, enabled, active, inactive, failed;
+        bool is_known, exists, loaded, masked, enabled, active, inactive, failed;
         uint64_t active_since_usec; /* its last start in this boot (CLOCK_REALTIME), or 0 */
 } UnitState;
 

@@ -29,7 +29,9 @@ static const struct {
                 "peer-unreachable/broker-permission",
                 SAME_HOST },
         { "gate-closed", OWN_TRANSPORT " peer-unreachable", SAME_HOST },
-        { "start-held", "gate-closed backend-unreachable starter-inactive", SAME_HOST },
+        { "start-held",
+                "gate-closed backend-unreachable starter-inactive directory-unusable/read-only directory-unusable/full",
+                SAME_HOST },
         { "member-unreachable", "backend-unreachable backend-timeout peer-unreachable", ANYWHERE },
         { "not-fenceable",
                 "member-absent member-ambiguous member-denied member-denied-by-peer member-labels member-migrating "

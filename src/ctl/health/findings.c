@@ -75,8 +75,6 @@ void health_add_unit_problems(Health *h) {
         for (const char *unit; (unit = health_next_failed_unit(h->storage, &started));)
                 if (!streq(unit, EXECUTOR_UNIT))
                         problem_add(&h->problems, failed_unit_problem(unit), unit);
-        if (h->bus && h->starter[0] && !health_has_active_unit(h->storage, h->starter))
-                problem_add(&h->problems, "starter-inactive", h->starter);
 }
 
 /* fenced-amqp tells systemd why it has no connection. */
@@ -170,11 +168,14 @@ static const MemberCause member_causes[] = {
         { "unreachable", "member-unreachable", "it may run where there is no answer", true },
         { "shared-storage", "shared-storage", "once stopped, it may run on a host that shares its disks",
                 true },
+        { "may-have-migrated", "shared-storage/migrated", "" },
+        { "open-migration", "member-state-unknown/open-migration",
+                "its log shows a migration that has not completed, so it would count as migrated" },
+        { "transient", "member-transient", "it is transient, so libvirt forgets it when it stops" },
         { "elsewhere", NULL, "it is not on this host, as AllowAbsent= permits" },
         { "read-only", NULL, "its backend cannot stop a domain" },
         { "group-differs", NULL, "its group differs on its host, which may deny the request" },
         { "no-requester", NULL, "no requester of its group can reach a listener" },
-        { "transient", NULL, "it is transient, so it cannot be confirmed off after a crash" },
         { "host-failure", NULL, "a failure of its host may need a manual confirmation" },
 };
 
@@ -246,6 +247,13 @@ static Affected find_affected(const Health *h, const MemberCause *cause, bool fa
         return affected;
 }
 
+/* With Default=allow, it is only a warning even if a running domain cannot be fenced. */
+static void set_severity(Problem *p, Severity severity, const HealthMember *member) {
+        p->severity = severity;
+        if (member->fenceable != HEALTH_YES && streq(member->state, "on"))
+                p->limit = LIMIT_REQUEST;
+}
+
 static void add_common_problem(
         Health *h, const MemberCause *cause, Severity severity, const Affected *affected) {
         const HealthMember *first = affected->named[0];
@@ -258,7 +266,9 @@ static void add_common_problem(
 
         Problem *p = problem_add(&h->problems, cause->problem, "", "members", names, "member", first->name,
                 "reason", first->reason);
-        p->severity = severity;
+        set_severity(p, severity, first);
+        if (streq(p->id, "shared-storage") && first->group[0] && first->group[0] != '-')
+                problem_amend(p, "shared-storage/group", "group", first->group);
 }
 
 static void add_member_problem(
@@ -268,8 +278,8 @@ static void add_member_problem(
         const char *outcome = member->fenceable == HEALTH_YES ? "confirmed off after a crash" : "fenced";
 
         Problem *p = problem_add(&h->problems, cause->problem, member->name, "member", shown, "outcome",
-                outcome, "reason", member->reason, "detail", member->detail);
-        p->severity = severity;
+                outcome, "reason", member->reason, "detail", member->detail, "uuid", member->uuid);
+        set_severity(p, severity, member);
 }
 
 static void add_problems_of_cause(Health *h, const MemberCause *cause, Severity severity) {
@@ -284,7 +294,7 @@ static void add_problems_of_cause(Health *h, const MemberCause *cause, Severity 
         if (affected.n_more > 0) {
                 Problem *p = problem_add(&h->problems, cause->problem, "");
 
-                p->severity = severity;
+                set_severity(p, severity, affected.named[0]);
                 problem_amend(p, "any/more-members", "count", DECIMAL(affected.n_more));
         }
 }

@@ -15,6 +15,7 @@
 #include "health/quiet.h"
 #include "health/requesters.h"
 #include "health/site.h"
+#include "health/starts.h"
 #include "util/host-settings.h"
 
 static void read_transports(Health *h) {
@@ -208,14 +209,11 @@ static char *count_guests(const Health *h) {
         _cleanup_free_ char *others = text_format(
                 " here; %zu more %s left to other hosts", n_elsewhere, n_elsewhere == 1 ? "is" : "are");
         _cleanup_free_ char *hosts = text_format(" on %zu hosts", health_count_hosts_up(h));
-        const Problem *limit = problems_find(&h->problems, "group-without-reboot", NULL)
-                                       ?: problems_find(&h->problems, "member-alone", NULL);
-        return text_format("Ready: %zu of %zu %s can be fenced%s%s%s", n_fenceable, n_here,
+        return text_format("Ready: %zu of %zu %s can be fenced%s", n_fenceable, n_here,
                 n_here == 1 ? "guest" : "guests",
                 n_elsewhere > 0                ? others
                 : health_count_hosts_up(h) > 1 ? hosts
-                                               : "",
-                limit ? ", but " : "", limit ? limit->summary : "");
+                                               : "");
 }
 
 static void summarize(Health *h) {
@@ -226,7 +224,10 @@ static void summarize(Health *h) {
                 if (h->problems.list[i]->severity == SEVERITY_FAIL && !h->problems.list[i]->root)
                         first = h->problems.list[i];
         h->ready = !first;
-        h->summary = first ? text_format(STATUS_NOT_READY "%s", first->summary) : count_guests(h);
+        _cleanup_free_ char *limits = problems_describe_limits(&h->problems);
+        h->summary = first    ? text_format(STATUS_NOT_READY "%s", first->summary)
+                     : limits ? text_format(STATUS_LIMITED "%s", limits)
+                              : count_guests(h);
 }
 
 static void name_libvirt_units(Health *h) {
@@ -286,6 +287,7 @@ static int load_model(uint64_t timeout_usec, HealthScope scope, Health *ret) {
                 health_add_own_state(&h);
                 health_add_listener_problem(&h);
                 health_add_unit_problems(&h);
+                health_check_starts(&h);
                 health_check_requesters(&h);
                 health_check_groups(&h);
                 health_check_quiet(&h);

@@ -69,13 +69,16 @@ typedef struct HealthHost {
 
 #define COROSYNC_UNIT "corosync.service"
 
+/* Peers and scripts take a first line that starts with "Ready" for the exit status 0. */
+#define STATUS_LIMITED "Ready, but "
+
 enum { HEALTH_TRANSPORTS_MAX = 6 };
 
 typedef struct Health {
         bool ready; /* every member can be fenced, and no host has a failure */
         bool executor_answered; /* otherwise there are no members and no peers */
         bool may_need_reload; /* a file of corosync has changed, and nothing shows that it has loaded it */
-        char *summary; /* one line, which starts with "Ready" or "Not ready" */
+        char *summary; /* one line, which starts with "Ready:", STATUS_LIMITED or STATUS_NOT_READY */
         const char *host; /* the name of this host */
         const char *backend; /* as in Backend=, never "auto"; "" if unknown */
         const char *gate; /* this host's start gate: "open", "closed", or "" if it has none */
@@ -91,6 +94,11 @@ typedef struct Health {
         sd_bus *bus; /* NULL unless systemd has answered: each further call would wait for its timeout */
         struct HealthStorage *storage; /* owns the strings */
 } Health;
+
+/* It is ready, and no warning has a Limit. */
+static inline bool health_is_fully_ready(const Health *h) {
+        return h->ready && !starts_with(h->summary, STATUS_LIMITED);
+}
 
 static inline bool health_has_transport(const Health *h, const char *transport) {
         for (size_t i = 0; i < h->n_transports; i++)
@@ -114,6 +122,19 @@ static inline size_t health_group_size(const Health *h, size_t first) {
         while (end < h->n_members && streq(h->members[end].group, h->members[first].group))
                 end++;
         return end - first;
+}
+
+/* A domain is a member once for each of its groups. */
+static inline bool health_member_is_repeated(const Health *h, const HealthMember *member) {
+        for (const HealthMember *earlier = h->members; earlier < member; earlier++)
+                if (streq(earlier->uuid, member->uuid))
+                        return true;
+        return false;
+}
+
+/* It runs on this host, or is stopped and belongs to it. */
+static inline bool health_member_is_here(const Health *h, const HealthMember *member) {
+        return h->n_hosts <= 1 || streq(member->host, h->host);
 }
 
 static inline bool health_host_is_up(const HealthHost *host) {

@@ -14,6 +14,12 @@ static const struct {
         [SEVERITY_OK] = { "ok", "ok    ", COLOUR_GREEN },
 };
 
+static const char *const limit_names[_LIMIT_MAX] = {
+        [LIMIT_REQUEST] = "request",
+        [LIMIT_STOPPED_GUEST] = "stopped-guest",
+        [LIMIT_RESTART] = "restart",
+};
+
 const char *format_decimal(char buffer[static DECIMAL_SIZE], uint64_t n) {
         (void) snprintf(buffer, DECIMAL_SIZE, "%" PRIu64, n);
         return buffer;
@@ -89,12 +95,15 @@ static Problem *problem_new(Problems *all, const char *key, const char *subject)
 Problem *problem_add_full(
         Problems *all, const char *key, const char *subject, const char *const arguments[]) {
         /* A newer executor may send an ID or a variant that the table lacks. */
-        static const ProblemType unknown = { .severity = SEVERITY_FAIL, "{id} {subject}", "{detail}" };
+        static const ProblemType unknown = {
+                .severity = SEVERITY_FAIL, .summary = "{id} {subject}", "{detail}"
+        };
         Problem *p = problem_new(all, key, subject);
         const ProblemType *base = problem_type_find(p->id) ?: &unknown;
         const ProblemType *variant = problem_type_find(key) ?: base;
 
         p->severity = variant->severity;
+        p->limit = variant->limit;
         apply_type(p, base, arguments);
         if (variant != base)
                 apply_type(p, variant, arguments);
@@ -105,6 +114,7 @@ Problem *problem_add_copy(Problems *all, const Problem *original) {
         Problem *p = problem_new(all, original->key, original->subject);
 
         p->severity = original->severity;
+        p->limit = original->limit;
         p->summary = must(strdup(original->summary));
         p->cause = original->cause ? must(strdup(original->cause)) : NULL;
         p->host = original->host ? must(strdup(original->host)) : NULL;
@@ -114,6 +124,19 @@ Problem *problem_add_copy(Problems *all, const Problem *original) {
         return p;
 }
 
+/* Release 0.5.0 and earlier send no limit. A later one may have a limit that this one lacks. */
+static Limit read_limit(json_object *entry) {
+        const ProblemType *type = problem_type_find(get_string(entry, "id"));
+        const char *name = get_string(entry, "limit");
+
+        if (!json_object_object_get_ex(entry, "limit", NULL))
+                return type ? type->limit : LIMIT_NONE;
+        for (Limit limit = LIMIT_REQUEST; limit < _LIMIT_MAX; limit++)
+                if (streq(name, limit_names[limit]))
+                        return limit;
+        return *name ? LIMIT_REQUEST : LIMIT_NONE;
+}
+
 Problem *problem_add_remote(Problems *all, const char *host, json_object *entry) {
         Problem *p = problem_new(all, get_string(entry, "id"), get_string(entry, "subject"));
         json_object *commands = json_object_object_get(entry, "commands");
@@ -121,6 +144,7 @@ Problem *problem_add_remote(Problems *all, const char *host, json_object *entry)
 
         p->severity = streq(get_string(entry, "severity"), severities[SEVERITY_WARN].name) ? SEVERITY_WARN
                                                                                            : SEVERITY_FAIL;
+        p->limit = read_limit(entry);
         p->host = must(strdup(host));
         p->summary = must(strdup(get_string(entry, "summary")));
         p->cause = *cause ? must(strdup(cause)) : NULL;
@@ -173,6 +197,34 @@ size_t problems_count_roots(const Problems *all, Severity severity) {
         return n;
 }
 
+char *problems_describe_limits(const Problems *all) {
+        const char *clauses[_LIMIT_MAX] = {};
+        char *text = NULL;
+
+        for (size_t i = 0; i < all->n; i++) {
+                const Problem *p = all->list[i];
+                Limit limit = problem_limit(p);
+
+                if (limit == LIMIT_STOPPED_GUEST)
+                        clauses[limit] = "a stopped guest could not be fenced";
+                else if (limit == LIMIT_RESTART)
+                        clauses[limit] = "a rebooted guest may not come back";
+                else if (limit == LIMIT_REQUEST &&
+                         (!clauses[limit] || strcmp(p->summary, clauses[limit]) < 0))
+                        clauses[limit] = p->summary;
+        }
+        for (Limit limit = LIMIT_REQUEST; limit < _LIMIT_MAX; limit++)
+                if (clauses[limit])
+                        text_append(&text, ", and ", clauses[limit]);
+        return text;
+}
+
+unsigned problem_rank(const Problem *p) {
+        if (p->severity != SEVERITY_WARN)
+                return p->severity == SEVERITY_FAIL ? 0 : RANK_MAX;
+        return p->limit != LIMIT_NONE ? 1 : 2;
+}
+
 char *problem_title(const char *summary, const char *host) {
         const char *last_word = strrchr(summary, ' ');
 
@@ -221,6 +273,7 @@ json_object *problem_put(json_object *array, const Problem *p) {
         /* Programs take an ID for the state of the host that they have asked. */
         put_string(o, "id", p->host ? "on-other-host" : p->id);
         put_string(o, "severity", severities[p->severity].name);
+        put_string(o, "limit", limit_names[problem_limit(p)]);
         put_string(o, "subject", p->subject);
         put_string(o, "summary", p->summary);
         put_string(o, "cause", p->cause ? p->cause : "");

@@ -17,6 +17,7 @@ typedef struct Problem {
         char *host; /* the other host that has the problem, and where the cure is typed; NULL for this one */
         const struct Problem
                 *root; /* the problem of the same list from which it follows, or NULL; see causes.h */
+        Limit limit; /* counts only for a warning; see problem_limit() */
 } Problem;
 
 typedef struct Problems {
@@ -52,6 +53,14 @@ const Problem *problems_find(const Problems *all, const char *id, const char *su
 size_t problems_count(const Problems *all, Severity severity);
 /* The same without those that follow from another. */
 size_t problems_count_roots(const Problems *all, Severity severity);
+static inline Limit problem_limit(const Problem *p) {
+        return p->severity == SEVERITY_WARN ? p->limit : LIMIT_NONE;
+}
+/* What the warnings keep from working, as a clause that does not depend on their order. NULL if nothing. The caller frees it. */
+char *problems_describe_limits(const Problems *all);
+/* The order of importance: failures, warnings with a limit, other warnings. Checks that have passed have RANK_MAX. */
+enum { RANK_MAX = 3 };
+unsigned problem_rank(const Problem *p);
 /* The summary, with the host that has reported it unless that is NULL. The caller frees it. */
 char *problem_title(const char *summary, const char *host);
 

@@ -20,15 +20,15 @@ enum { MUTE_MAX = 300, COMPARED_GROUPS_MAX = 100, REMOVED_KEYS_MAX = 16 };
 /* The warnings that another host cannot find by itself. */
 static bool is_own_warning(const Problem *p) {
         static const char *const ids[] = { "channel-disconnected", "corosync-not-enabled",
-                "corosync-not-loaded", "hook-inactive", "multicast-interface", "multicast-macvtap",
-                "needs-libvirt", "power-device-disabled", "power-device-failing", "power-switch-failing",
-                "socket-not-enabled", "start-dropped", "start-held", "starter-inactive", "states-not-saved",
+                "corosync-not-loaded", "directory-unusable", "gate-inactive", "hook-inactive",
+                "multicast-interface", "multicast-macvtap", "needs-libvirt", "power-device-disabled",
+                "power-device-failing", "power-switch-failing", "socket-not-enabled", "states-not-saved",
                 "unit-failed" };
 
         for (size_t i = 0; i < ELEMENTSOF(ids); i++)
                 if (streq(p->id, ids[i]))
                         return true;
-        return false;
+        return problem_limit(p) == LIMIT_RESTART;
 }
 
 static void put_common(json_object *digests, const Health *h) {
@@ -70,10 +70,11 @@ json_object *health_own_verdict(const Health *h) {
                         put_string(mute, NULL, h->members[i].uuid);
         put_common(put_object(verdict, "common"), h);
         put_removed_names(put_array(verdict, "removed_keys"));
-        for (Severity severity = SEVERITY_FAIL; severity <= SEVERITY_WARN; severity++)
+        for (unsigned rank = 0; rank < RANK_MAX; rank++)
                 for (size_t i = 0; i < h->problems.n; i++)
-                        if (h->problems.list[i]->severity == severity &&
-                                (severity == SEVERITY_FAIL || is_own_warning(h->problems.list[i])))
+                        if (problem_rank(h->problems.list[i]) == rank &&
+                                (h->problems.list[i]->severity == SEVERITY_FAIL ||
+                                        is_own_warning(h->problems.list[i])))
                                 put_bool(problem_put(problems, h->problems.list[i]), "is_effect",
                                         h->problems.list[i]->root);
         while (array_length(problems) > 1 && strlen(health_verdict_text(verdict)) > VERDICT_TEXT_MAX)
@@ -231,6 +232,13 @@ static char *summarize_site(const Health *h, const SiteVerdict *all, size_t n) {
                         summary = text_format(STATUS_NOT_READY "%s", h->problems.list[i]->summary);
         for (size_t i = 0; !summary && i < n; i++)
                 if (!json_object_get_boolean(json_object_object_get(all[i].document, "ready")))
+                        summary = must(strdup(get_string(all[i].document, "summary")));
+        _cleanup_free_ char *limits = problems_describe_limits(&h->problems);
+        if (!summary && limits)
+                summary = text_format(STATUS_LIMITED "%s", limits);
+        /* A host may have found a limit that it takes for visible from outside. */
+        for (size_t i = 0; !summary && i < n; i++)
+                if (starts_with(get_string(all[i].document, "summary"), STATUS_LIMITED))
                         summary = must(strdup(get_string(all[i].document, "summary")));
         return summary ?: must(strdup(get_string(all[0].document, "summary")));
 }

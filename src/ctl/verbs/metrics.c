@@ -197,6 +197,9 @@ static void put_members(MetricSink *s, const Health *h, const MemberHistory *his
 
 static void put_all(MetricSink *s, const Health *h, const MemberHistory *history, uint64_t now_usec) {
         put_single(s, "ready", "1 if fence-virtctl status would exit with 0.", h->ready);
+        put_single(s, "fully_ready",
+                "1 if stopped members could also be fenced, and rebooted ones would come back.",
+                health_is_fully_ready(h));
         put_single(s, "executor_up", "1 if the executor answers.", h->executor_answered);
         put_single(
                 s, "check_timestamp_seconds", "When these metrics were collected.", now_usec / USEC_PER_SEC);

@@ -82,9 +82,9 @@ static void print_text(const Health *h, const MemberHistory *history) {
                 print_hosts(h);
         if (h->problems.n > 0)
                 (void) puts("");
-        for (Severity severity = SEVERITY_FAIL; severity <= SEVERITY_WARN; severity++)
+        for (unsigned rank = 0; rank < RANK_MAX; rank++)
                 for (size_t i = 0; i < h->problems.n; i++)
-                        if (h->problems.list[i]->severity == severity)
+                        if (problem_rank(h->problems.list[i]) == rank)
                                 problem_print(h->problems.list[i], &h->problems);
 }
 
@@ -108,6 +108,7 @@ static void print_json(const Health *h, const MemberHistory *history) {
         json_object *document = output_document(), *members = NULL;
 
         put_bool(document, "ready", h->ready);
+        put_bool(document, "fully_ready", health_is_fully_ready(h));
         put_string(document, "summary", h->summary);
         put_string(document, "host", h->host);
         put_string(document, "backend", or_null(h->backend));

@@ -126,7 +126,9 @@ static Answer judge_failure(const TargetLookup *lookup, const DryRun *run, Asses
                 return because(a, lookup->domains[run->index]->probe ? ANSWER_NO : ANSWER_UNKNOWN,
                         "state-unknown", "", message_of(lookup, run->index));
         case PREDICT_UNCONFIRMED:
-                return because(a, ANSWER_NO, "shared-storage", "", message_of(lookup, run->index));
+                return because(a, ANSWER_NO,
+                        lookup->lookups[run->index].migration ? "may-have-migrated" : "shared-storage", "",
+                        message_of(lookup, run->index));
         default:
                 return because(a, ANSWER_NO, "ambiguous", "", resolve_outcome_reason(RESOLVE_AMBIGUOUS));
         }

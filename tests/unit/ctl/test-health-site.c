@@ -65,6 +65,11 @@ Test(health_site, every_host_prints_the_same_first_line) {
         static const Case cases[] = {
                 { .want = "Ready: as kvm1 counts" },
                 { { NULL, "hook-inactive" }, .want = "Ready: as kvm1 counts" },
+                { { NULL, "starter-inactive" }, .want = "Ready, but a rebooted guest may not come back" },
+                { { "resource-inactive", NULL, "gate-inactive" },
+                        .want = "Ready, but a stopped guest could not be fenced, and a rebooted guest may not come back" },
+                { { "start-dropped", "no-groups" },
+                        .want = "Not ready: no group is configured (reported by kvm2)" },
                 { { NULL, NULL, "no-listener" },
                         .want = "Not ready: no listener is active (reported by kvm3)" },
                 { { NULL, "no-groups", "no-listener" },
@@ -88,6 +93,30 @@ Test(health_site, every_host_prints_the_same_first_line) {
                         cr_expect_eq(h.ready, problems_count(&h.problems, SEVERITY_FAIL) == 0,
                                 "case %zu on %s", i, h.host);
                 }
+}
+
+Test(health_site, a_warning_of_an_older_host_has_the_limit_of_its_id) {
+        static const struct {
+                const char *entry;
+                Limit limit;
+        } rows[] = {
+                { "{'id':'start-dropped','severity':'warn'}", LIMIT_RESTART },
+                { "{'id':'hook-inactive','severity':'warn'}", LIMIT_NONE },
+                { "{'id':'unheard-of','severity':'warn'}", LIMIT_NONE },
+                { "{'id':'start-dropped','severity':'warn','limit':null}", LIMIT_NONE },
+                { "{'id':'unheard-of','severity':'warn','limit':'of-a-later-release'}", LIMIT_REQUEST },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                json_object *entry = json_tokener_parse(rows[i].entry);
+                Problems all = {};
+
+                cr_assert_not_null(entry);
+                cr_expect_eq(
+                        problem_limit(problem_add_remote(&all, "kvm2", entry)), rows[i].limit, "row %zu", i);
+                problems_done(&all);
+                json_object_put(entry);
+        }
 }
 
 Test(health_site, a_cure_is_given_for_each_host_that_needs_it_and_never_as_a_local_command) {

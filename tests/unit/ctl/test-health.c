@@ -46,6 +46,8 @@ Test(health, only_a_member_of_a_group_that_cannot_be_fenced_now_is_a_failure) {
                 { "web", "shared-storage", HEALTH_YES, HEALTH_NO, "shared-storage", SEVERITY_WARN },
                 { "web", "shared-storage", HEALTH_NO, HEALTH_NO, "shared-storage", SEVERITY_FAIL },
                 { "", "shared-storage", HEALTH_NO, HEALTH_NO, "shared-storage", SEVERITY_WARN },
+                { "web", "transient", HEALTH_YES, HEALTH_NO, "member-transient", SEVERITY_WARN },
+                { "web", "may-have-migrated", HEALTH_NO, HEALTH_NO, "shared-storage", SEVERITY_FAIL },
                 { "web", "absent", HEALTH_NO, HEALTH_NO, "member-absent", SEVERITY_FAIL },
                 { "web", "unreachable", HEALTH_UNKNOWN, HEALTH_UNKNOWN, "member-unreachable",
                         SEVERITY_FAIL },
@@ -56,6 +58,7 @@ Test(health, only_a_member_of_a_group_that_cannot_be_fenced_now_is_a_failure) {
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 HealthMember m = { .group = rows[i].group,
                         .name = "web1",
+                        .state = rows[i].now == HEALTH_YES ? "on" : "unknown",
                         .fenceable = rows[i].now,
                         .fenceable_if_crashed = rows[i].if_crashed,
                         .cause = rows[i].cause,
@@ -69,6 +72,9 @@ Test(health, only_a_member_of_a_group_that_cannot_be_fenced_now_is_a_failure) {
 
                         cr_expect_str_eq(p->id, rows[i].id, "row %zu", i);
                         cr_expect_eq(p->severity, rows[i].severity, "row %zu", i);
+                        cr_expect_eq(problem_limit(p),
+                                p->severity == SEVERITY_WARN ? LIMIT_STOPPED_GUEST : LIMIT_NONE, "row %zu",
+                                i);
                         cr_expect(p->cause && p->cure && strstr(p->summary, "web1"), "row %zu", i);
                 }
                 problems_done(&h.problems);
@@ -95,6 +101,7 @@ Test(metrics, names_stay_text_and_no_series_is_repeated) {
 
         static const char *const lines[] = {
                 "\nfence_virt_ready 0\n",
+                "\nfence_virt_fully_ready 0\n",
                 "\nfence_virt_check_timestamp_seconds 7\n",
                 "gauge\nfence_virt_problems{id=\"member-absent\",severity=\"fail\"} 2\n# HELP",
                 "\nfence_virt_member_fenceable{group=\"web\",domain=\"a\\\"} 1?\\\\?\"} 0\n",

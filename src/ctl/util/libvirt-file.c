@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "util/libvirt-file.h"
+#include "qemu/domain-files.h"
+
+xmlDocPtr libvirt_file_parse(const char *directory, const char *name) {
+        _cleanup_close_ int fd = domain_file_open(directory, name, ".xml");
+        _cleanup_free_ char *xml = NULL;
+        size_t size = 0;
+
+        return fd >= 0 && domain_file_read(fd, &xml, &size) >= 0 ? xml_parse(xml, size) : NULL;
+}

@@ -1,0 +1,7 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+#include "basic/xml.h"
+
+/* Parses DIRECTORY/NAME.xml, which needs root. NULL if it is missing, unreadable or invalid. */
+xmlDocPtr libvirt_file_parse(const char *directory, const char *name);
