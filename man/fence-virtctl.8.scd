@@ -65,7 +65,11 @@ _$NO\_COLOR_ is set.
 	applies only at its next start, such as that of a port. A warning can outlast its cure if a reload has turned the logging
 	down, or has dropped a line that only a start reads. It ends when corosync restarts on that host.
 
-	If a group does not allow _reboot_, or no other guest may fence a member, the first line continues with _but_.
+	The first line begins with _Ready, but_ if a warning would make a failover fail. The exit status is still 0, and these
+	warnings come first. It says that _a stopped guest could not be fenced_, as with a shared boot disk on a single host; that
+	_a rebooted guest may not come back_, as with a masked unit, a full _/run_, an inactive libvirt network or storage pool, or
+	a start that is held or was dropped; or that a group does not allow _reboot_, or no other guest may fence a member. The
+	guests' disks and bridges are not examined for this, and networks and pools only by root.
 
 	STATE is _on_, _off_, _unknown_, or _not here_ if no host has such a domain. FENCEABLE is _elsewhere_ for a member that
 	_AllowAbsent=_ leaves to another host. Times are from this host's journal; LAST ASKED requires a transport that
@@ -84,7 +88,8 @@ _$NO\_COLOR_ is set.
 *doctor*
 	Look for every known reason why fencing would fail, and print its cause and cure. Nothing is changed. Besides the
 	problems of *status*, it checks this host's files, units, shared images, domain logs, channels, firewall, bridges and power devices,
-	and the last hour's denied and refused requests. *fence-virtctl-json*(5) lists the checks.
+	and the last hour's denied and refused requests. *fence-virtctl-json*(5) lists the checks. The last line repeats what
+	follows _Ready, but_ in the status.
 
 	```
 	ok    libvirt answers in 3 ms, and has 14 domains
