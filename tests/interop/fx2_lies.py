@@ -229,7 +229,7 @@ class MalformedClient:
             return sock
         with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as group:
             group.sendto(packet, (fx2.GROUPS[socket.AF_INET], fx2.PORT))
-        self.listener.settimeout(1)
+        self.listener.settimeout(4)     # a host waits two seconds if it lacks the domain
         return self.listener.accept()[0]
 
     def bytes_of(self, packet, cg, proof=None):
