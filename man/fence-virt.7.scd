@@ -43,7 +43,8 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 
 *A hung guest can be fenced*
 	A guest can be fenced even if its backup, snapshot or QEMU process hangs. After stopping a guest for a reboot, the host waits
-	up to three seconds for the start lock of its peers and five for the start, and then reports success.
+	up to three seconds for the start lock of its peers and five for the start, and then reports success. A single host waits up to
+	25 seconds for the start of a guest with shared disks.
 
 *A lost host needs evidence*
 	The guests of a lost host count as off once its power device says "off", Pacemaker has powered it off, or a person confirms
@@ -101,7 +102,7 @@ attackers, see *fence-virt-security*(7).
 
 *Somebody else starts the guest at the same time*
 	They start it on another host while fence-virt restarts it, within 30 seconds of a single host's fence whose reply was lost, or
-	while a fence waits for a QEMU on dead storage, even though libvirt says "shut off". The start lock and the five seconds of a
+	while a fence waits for a QEMU on dead storage, even though libvirt says "shut off". The start lock and the open request of a
 	single host do not cover a launch that libvirt or a hook of the site delays after the last check. Leave the restart to one party,
 	and use libvirt's disk locking.
 
@@ -175,7 +176,7 @@ remote libvirt or a driver other than QEMU, it deletes the image.
 :  Failure.
 
 *A guest with shared disks that powers itself off therefore blocks its cluster.* _status_ and _on_ fail for it too.
-*fence-virtctl* warns of such guests beforehand. After our own kill, a single host starts such a guest only within five seconds; see
+*fence-virtctl* warns of such guests beforehand. After our own kill, a single host starts such a guest only while a request waits for that; see
 *fenced-gate*(8).
 
 It is too late to abort once all memory has been sent. If libvirt then resumes the guest, the destination may be running it too: a

@@ -57,7 +57,7 @@ finished. Meanwhile fence-virt counts the domain as shut off, and _on_ waits.
 |  any other _off_
 :  after the clean-up, or five seconds after the exit, so that *virsh start* can follow
 |  _reboot_
-:  after the restart, or five seconds into it. If it cannot begin within five seconds, it is held or dropped; see *fenced-gate*(8)
+:  after the restart, or five seconds into it. On a single host, up to 25 seconds for a guest with shared disks; see *fenced-gate*(8)
 
 A guest is known by its channel, CID or bridge port, also through a peer. No _off_ waits for a libvirt that did not answer before the
 kill. Requests that arrive during the same kill get their replies together.
@@ -133,7 +133,7 @@ _reboot_ restarts a domain from the definition that it was running with, so hot-
 come back. Edits to the stored definition take effect after _off_ and _on_. A _<transient/>_ disk gets a new overlay.
 
 _off_ keeps the definition of a transient domain too, so that _on_ can create it again within ten minutes, unless it has run since.
-A single host may allow only five seconds; see *fenced-gate*(8). Only root can read a kept definition.
+For a guest with shared disks, a single host allows only five seconds; see *fenced-gate*(8). Only root can read a kept definition.
 
 A persistent domain boots from its stored definition instead, and a transient one stays off, if:
 
