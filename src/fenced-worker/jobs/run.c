@@ -188,6 +188,10 @@ static void run_locally(Libvirt *libvirt, Job *job) {
         }
         Attempt attempt = ask_libvirt_first(libvirt, job);
         libvirt->is_unreachable = attempt == ATTEMPT_UNREACHABLE;
+        /* A start can wait for a libvirt that is busy, but one that is stopped needs the administrator. */
+        if (libvirt->is_unreachable && job->input.kind == WORKER_JOB_ACT &&
+                job->input.request.action == ACTION_ON)
+                return;
         if (attempt == ATTEMPT_SERVED || job->has_asked || serve_without_libvirt(libvirt, job) ||
                 attempt == ATTEMPT_UNREACHABLE || job->has_asked)
                 return;

@@ -10,8 +10,6 @@
 
 #define POLL_USEC      (5 * USEC_PER_MSEC)
 #define SLOW_POLL_USEC (100 * USEC_PER_MSEC)
-/* After an attempt that has failed, another one may follow at once. */
-#define NEXT_ATTEMPT_USEC USEC_PER_SEC
 
 static bool has_starter(const Libvirt *libvirt) {
         return libvirt->proof_method == PROOF_BY_PIDFD;
@@ -82,8 +80,9 @@ static StartEnd end_because(Job *job, StartEnd end, const char *reason) {
         return end;
 }
 
+/* Another attempt may follow one that has failed, for example with a new libvirt daemon. */
 static uint64_t after_attempt(uint64_t until_usec) {
-        uint64_t usec = now_boottime() + NEXT_ATTEMPT_USEC;
+        uint64_t usec = now_boottime() + SLOW_START_USEC;
 
         return usec > until_usec ? usec : until_usec;
 }
