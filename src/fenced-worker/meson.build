@@ -39,15 +39,9 @@ libworker = static_library('worker',
         'sources/libvirt.c',
         'sources/records.c',
         'sources/storage.c',
-        'storage/block-devices.c',
-        'storage/boot-device.c',
-        'storage/exported.c',
-        'storage/filesystems.c',
-        'storage/search.c',
-        'storage/storage.c',
-        dependencies: [change_dep, channel_dep, disks_dep, job_dep, worker_rules_dep, xml_dep])
+        dependencies: [change_dep, channel_dep, job_dep, storage_dep, worker_rules_dep, xml_dep])
 worker_dep = declare_dependency(link_with: libworker, include_directories: include_directories('.'),
-        dependencies: [change_dep, channel_dep, disks_dep, job_dep, worker_rules_dep, xml_dep])
+        dependencies: [change_dep, channel_dep, job_dep, storage_dep, worker_rules_dep, xml_dep])
 
 fenced_worker = executable('fenced-worker', 'main.c', dependencies: worker_dep, install: true,
         install_dir: libexecdir)

@@ -75,12 +75,16 @@ domain_files_dep = declare_dependency(dependencies: [shared_dep, xml_dep], link_
 disks_dep = declare_dependency(dependencies: [shared_dep, xml_dep], link_with: static_library('disks',
         'disks/exports.c', 'disks/locations.c', 'disks/mounts.c', 'disks/path-walk.c', dependencies: [shared_dep, xml_dep]))
 
+storage_dep = declare_dependency(dependencies: disks_dep, link_with: static_library('storage',
+        'storage/block-devices.c', 'storage/boot-device.c', 'storage/exported.c', 'storage/filesystems.c', 'storage/search.c',
+        'storage/storage.c', dependencies: disks_dep))
+
 # NAME_dep -> sources, external libraries
 foreach name, library : {
         'change': [['gate/start-domain.c', 'qemu/activity.c', 'qemu/change.c', 'qemu/destroy.c', 'qemu/hung-qemu.c', 'qemu/timed-call.c'],
                 [domain_files_dep, libvirt, dependency('threads')]],
         'channel': [['channel/channel.c', 'channel/channels-conf.c', 'channel/socket-access.c', 'channel/unit-name.c'], xml_dep],
-        'gate': [['gate/gate.c', 'ipc/systemd.c'], [libsystemd, domain_files_dep, policy_dep]],
+        'gate': [['gate/gate.c', 'ipc/systemd.c'], [libsystemd, domain_files_dep, policy_dep, storage_dep]],
         'ipc_server': ['ipc/ipc-server.c', libsystemd],
         'link': ['ipc/link-relay.c', libsystemd],
 }
