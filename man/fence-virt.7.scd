@@ -100,6 +100,10 @@ attackers, see *fence-virt-security*(7).
 	Or the guest has migrated to such a host, and the source is down. Or a host was given a second instance or a copy while it
 	was unreachable. Connect all hosts that can run a guest.
 
+*A stopped guest has run with other disks*
+	A stopped guest is judged by its stored definition. Its last instance may have had shared disks that this lacks, from
+	*virsh create* or a hot plug, and another host may run it with those. Store each change of the disks with *--config*.
+
 *Somebody else starts the guest at the same time*
 	They start it on another host while fence-virt restarts it, within 30 seconds of a single host's fence whose reply was lost, or
 	while a fence waits for a QEMU on dead storage, even though libvirt says "shut off". The start lock and the open request of a
@@ -189,7 +193,8 @@ disk, as for SBD or GFS2, does not count, wherever it is. Neither do CD-ROMs, ba
 root file system. The boot disk is the first hard disk or passed-through device in the boot order, or the one in _root=_ of a direct
 kernel boot.
 
-A guest has local disks if it writes to a disk of its own, and all its own disks are local. These are local:
+A guest has local disks if it writes to a disk of its own, and all its own disks are local. While it runs, that must hold for
+both its live and its stored definition. These are local:
 
 - images on a local file system, such as ext4, xfs or btrfs, in any directory. Symbolic links and bind mounts are followed.
 - SATA, NVMe and USB disks of the host, and their partitions and logical volumes

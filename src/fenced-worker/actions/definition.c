@@ -39,10 +39,10 @@ KeptDefinition definition_query(const Observer *o, IntentFile *intent) {
         if (!o->domain || !kept.is_needed)
                 return kept;
         (void) libvirt_change(o->libvirt, o->uuid, CHANGE_FORGET_DEFINITION);
+        /* The stored definition comes with the locations. */
         kept.query = timed_call_get_xml(&(LibvirtCall){ .domain = o->domain,
                 .read_only = o->libvirt->is_read_only,
-                .flags = needs_live_definition(o, record) ? LIVE_DEFINITION_FLAGS
-                                                          : VIR_DOMAIN_XML_INACTIVE });
+                .flags = needs_live_definition(o, record) ? LIVE_DEFINITION_FLAGS : 0 });
         keep_answer(o, intent, kept.query, o->libvirt->budget_end_usec);
         return kept;
 }

@@ -132,16 +132,28 @@ static char *stored_definition(Libvirt *libvirt, virDomainPtr domain) {
                        : NULL;
 }
 
+static bool is_domain_local(Libvirt *libvirt, virDomainPtr domain, char why[static STORAGE_WHY_SIZE]) {
+        _cleanup_free_ char *stored = stored_definition(libvirt, domain), *live = NULL;
+
+        if (!has_local_storage(libvirt, libvirt, stored, NULL, why))
+                return false;
+        /* With qemu:///system, the live definition has come with the locations. */
+        if (is_system_qemu(libvirt) || virDomainGetID(domain) == (unsigned) -1)
+                return true;
+        live = libvirt_xml_unless_stuck(libvirt, domain, 0, NULL);
+        return has_local_storage(libvirt, libvirt, live, NULL, why);
+}
+
 bool libvirt_is_shared(Libvirt *libvirt, virDomainPtr domain) {
-        _cleanup_free_ char *xml = stored_definition(libvirt, domain);
         char why[STORAGE_WHY_SIZE];
 
-        return !has_local_storage(libvirt, libvirt, xml, NULL, why);
+        return !is_domain_local(libvirt, domain, why);
 }
 
 void observe_storage(Observer *o) {
-        _cleanup_free_ char *xml = o->domain ? stored_definition(o->libvirt, o->domain) : NULL;
+        const char *xml = o->reported ? o->reported->xml : NULL;
 
-        o->facts.has_local_storage = has_local_storage(o->libvirt, o->libvirt,
-                o->domain || !o->reported ? xml : o->reported->xml, NULL, o->storage);
+        o->facts.has_local_storage =
+                o->domain ? is_domain_local(o->libvirt, o->domain, o->storage)
+                          : has_local_storage(o->libvirt, o->libvirt, xml, NULL, o->storage);
 }

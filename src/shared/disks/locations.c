@@ -175,12 +175,33 @@ static void add_volume(Collector *c, const char *pool, const char *volume) {
         add_resolved(c, LOCATION_DISK, path, path);
 }
 
+/* A worker must not see passwords and cookies. */
+static void add_definition(Collector *c, LocationKind kind, xmlNodePtr domain) {
+        static const char unwanted[] =
+                "*[not(self::os or self::devices)] | .//cookies | .//privateData | "
+                "devices/*[not(self::disk or self::filesystem or self::hostdev or boot)]";
+        xmlBufferPtr text = xmlBufferCreate();
+
+        for (xmlNodePtr node; (node = xml_first(domain, unwanted, ""));) {
+                xmlUnlinkNode(node);
+                xmlFreeNode(node);
+        }
+        bool is_formatted = text && xmlNodeDump(text, domain->doc, domain, 0, 0) >= 0;
+        add(c, &(Location){
+                       kind, .key = is_formatted ? (const char *) xmlBufferContent(text) : "", .path = "" });
+        xmlBufferFree(text);
+}
+
 /* Leaves out the devices whose location cannot matter, since their storage may hang. */
-static void add_disks(Collector *c, const char *directory, const char *name) {
+static void add_disks(Collector *c, LocationKind kind, const char *directory, const char *name) {
         static const char *const attributes[] = { "file", "dev", "dir" };
         _cleanup_(xmlFreeDocp) xmlDocPtr doc = read_document(c, directory, name);
-        _cleanup_nodes_ xmlXPathObjectPtr sources = xml_select(
-                xml_first(xmlDocGetRootElement(doc), "/domain | /domstatus/domain", ""),
+        xmlNodePtr domain = xml_first(xmlDocGetRootElement(doc), "/domain | /domstatus/domain", "");
+
+        if (!domain)
+                return;
+        add_definition(c, kind, domain);
+        _cleanup_nodes_ xmlXPathObjectPtr sources = xml_select(domain,
                 "(devices/disk[not(shareable or @device='cdrom' or @device='floppy')] | devices/filesystem[../../os/kernel])"
                 "/source/descendant-or-self::source",
                 "");
@@ -208,8 +229,8 @@ int locations_collect(const char *root, const char *name, Locations *ret) {
         c.stream = open_memstream(&locations.data, &locations.size);
         if (c.stream) {
                 add_exports(&c);
-                add_disks(&c, LIBVIRT_STATUS_DIR, name);
-                add_disks(&c, LIBVIRT_DEFINITION_DIR, name);
+                add_disks(&c, LOCATION_LIVE, LIBVIRT_STATUS_DIR, name);
+                add_disks(&c, LOCATION_STORED, LIBVIRT_DEFINITION_DIR, name);
         }
         r = c.stream ? text_stream_close(c.stream) : -ENOMEM;
         mounts_done(&c.mounts);

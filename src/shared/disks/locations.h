@@ -19,6 +19,8 @@ typedef enum LocationKind {
         LOCATION_EXPORT = 3, /* key: the file that lists the directory */
         LOCATION_EXPORT_TREE = 4, /* the same, with the file systems that are mounted below it */
         LOCATION_UNREAD = 5, /* key: such a file, which could not be read */
+        LOCATION_LIVE = 6, /* key: the XML of the running instance, reduced to what concerns its disks */
+        LOCATION_STORED = 7, /* key: the same of the stored definition */
 } LocationKind;
 
 typedef struct Location {

@@ -89,7 +89,10 @@ static bool is_disk_local(DiskCheck *check, const xmlNode *disk) {
         if (is_shareable)
                 return search_fail(
                         &check->search, "is its boot disk and shareable, so other hosts may use it");
-        return !xml_child(disk, "mirror") || search_fail(&check->search, "has an active block copy job");
+        /* A commit only writes to a backing file. */
+        const xmlNode *mirror = xml_child(disk, "mirror");
+        return !mirror || xml_is(mirror, "job", "active-commit") ||
+               search_fail(&check->search, "has an active block copy job");
 }
 
 /* Formats "its disk vda (.../web1.qcow2) is on nfs4, which other hosts may reach". A long path is truncated at the
@@ -160,17 +163,34 @@ static bool are_devices_local(
         return has_own;
 }
 
-bool storage_is_local(const char *xml, const StorageHost *host, char ret_why[static STORAGE_WHY_SIZE]) {
+static bool is_definition_local(DiskCheck *check, const char *xml, char ret_why[static STORAGE_WHY_SIZE]) {
         _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml_parse(xml, strlen(xml));
+
+        if (doc)
+                return are_devices_local(check, xmlDocGetRootElement(doc), ret_why);
+        (void) snprintf(ret_why, STORAGE_WHY_SIZE, "its definition is not valid XML");
+        return false;
+}
+
+/* A restart uses the live definition, and every other start the stored one. Another host may have either. */
+static bool are_definitions_local(DiskCheck *check, const char *xml, char ret_why[static STORAGE_WHY_SIZE]) {
+        size_t offset = 0;
+
+        if (!is_definition_local(check, xml, ret_why))
+                return false;
+        for (Location entry; locations_next(check->search.locations, &offset, &entry);)
+                if ((entry.kind == LOCATION_LIVE || entry.kind == LOCATION_STORED) &&
+                        !is_definition_local(check, entry.key, ret_why))
+                        return false;
+        return true;
+}
+
+bool storage_is_local(const char *xml, const StorageHost *host, char ret_why[static STORAGE_WHY_SIZE]) {
         _cleanup_(locations_done) Locations own = {};
         DiskCheck check = { .host = host };
         bool local;
         int r;
 
-        if (!doc) {
-                (void) snprintf(ret_why, STORAGE_WHY_SIZE, "its definition is not valid XML");
-                return false;
-        }
         r = search_begin(host->root, &check.search);
         if (r < 0) {
                 (void) snprintf(ret_why, STORAGE_WHY_SIZE, "this host's mount table cannot be read: %s",
@@ -183,7 +203,7 @@ bool storage_is_local(const char *xml, const StorageHost *host, char ret_why[sta
                         ret_why, STORAGE_WHY_SIZE, "this host's exports cannot be read: %s", strerror(-r));
         check.search.locations = host->locations ?: &own;
         check.search.skips_qemu_conf = !host->locations;
-        local = r >= 0 && are_devices_local(&check, xmlDocGetRootElement(doc), ret_why);
+        local = r >= 0 && are_definitions_local(&check, xml, ret_why);
         search_end(&check.search);
         if (!local)
                 utf8_make_printable(ret_why, strlen(ret_why));

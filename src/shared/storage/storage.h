@@ -19,8 +19,8 @@ typedef struct StorageHost {
 enum { STORAGE_WHY_SIZE = 160 };
 
 /* Returns true if the domain writes to a disk of its own, and all its own disks are accessible from this host only. The
- * domain may still have been migrated together with its disks. `xml` is the inactive virDomainGetXMLDesc(). Whatever
- * cannot be determined counts as shared.
+ * domain may still have been migrated together with its disks. `xml` is one of its definitions; those in the
+ * locations must be local too. Whatever cannot be determined counts as shared.
  *
  * Otherwise ret_why is a clause for an error message, in printable UTF-8: "its disk vda (/srv/vm/web1.qcow2) is on
  * nfs4, which other hosts may reach".

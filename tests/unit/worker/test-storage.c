@@ -270,7 +270,8 @@ static char *list_locations(const char *root, const char *name, Locations *ret) 
 
         cr_assert_eq(locations_collect(root, name, ret), 0);
         for (Location location; locations_next(ret, &offset, &location);)
-                (void) fprintf(f, "%s>%s ", location.key, location.path);
+                if (location.kind == LOCATION_DISK || location.kind == LOCATION_VOLUME)
+                        (void) fprintf(f, "%s>%s ", location.key, location.path);
         cr_assert_eq(fclose(f), 0);
         return text;
 }
@@ -303,7 +304,7 @@ Test(storage, a_located_disk_needs_neither_access_nor_libvirt) {
         char *root = tree_make("locations"), *sandbox = tree_make("root-disks"), why[STORAGE_WHY_SIZE];
         const StorageHost host = { .root = sandbox, .locations = &locations };
 
-        cr_assert_eq(locations_collect(root, "pooled", &locations), 0);
+        cr_assert_eq(locations_collect(root, "one-pool", &locations), 0);
         cr_expect(storage_is_local(DOMAIN(DISK("file", "file='/home/ann/live'")), &host, why), "%s", why);
         cr_expect(storage_is_local(DOMAIN(DISK("volume", "pool='default' volume='live'")), &host, why), "%s",
                 why);
@@ -314,6 +315,68 @@ Test(storage, a_located_disk_needs_neither_access_nor_libvirt) {
         cr_expect_not(locations_are_complete(&locations));
         tree_remove(sandbox);
         tree_remove(root);
+}
+
+typedef struct FilesRow {
+        const char *stored, *live, *why; /* a definition is NULL if libvirt has no such file */
+} FilesRow;
+
+static void put_definition(const char *root, const char *directory, const char *xml, bool is_status) {
+        char path[PATH_MAX];
+
+        (void) snprintf(path, sizeof(path), "%s%s/row.xml", root, directory);
+        (void) unlink(path);
+        if (!xml)
+                return;
+        FILE *f = fopen(path, "we");
+        cr_assert_not_null(f);
+        (void) fprintf(f, "%s%s%s", is_status ? "<domstatus>" : "", xml, is_status ? "</domstatus>" : "");
+        cr_assert_eq(fclose(f), 0);
+}
+
+/* The answer must be the same, whichever definition the caller has. */
+static void check_files(const char *description, const FilesRow *rows, size_t n) {
+        char *root = tree_make(description);
+
+        for (size_t i = 0; i < n; i++) {
+                _cleanup_(locations_done) Locations locations = {};
+                const StorageHost host = { .root = root, .locations = &locations };
+
+                put_definition(root, "/etc/libvirt/qemu", rows[i].stored, false);
+                put_definition(root, "/run/libvirt/qemu", rows[i].live, true);
+                cr_assert_eq(locations_collect(root, "row", &locations), 0);
+                cr_expect_null(memmem(locations.data, locations.size, "secret", strlen("secret")));
+                for (int is_live = 0; is_live <= 1; is_live++) {
+                        const char *xml = is_live ? rows[i].live : rows[i].stored;
+                        char got[STORAGE_WHY_SIZE] = "";
+
+                        if (!xml)
+                                continue;
+                        cr_expect_eq(storage_is_local(xml, &host, got), !rows[i].why, "row %zu", i);
+                        cr_expect_str_eq(got, rows[i].why ?: "", "row %zu: %s", i, got);
+                }
+        }
+        tree_remove(root);
+}
+
+#define AT_HOME(more) ON("/home/ann/live", "vda", more)
+#define ON_NFS        "its disk vda (/srv/nfs/a) is on nfs4, which other hosts may reach"
+
+Test(storage, a_running_domain_is_local_only_if_both_its_definitions_are) {
+        static const FilesRow rows[] = {
+                { DOMAIN(AT_HOME("")), DOMAIN(AT_HOME("")), NULL },
+                { DOMAIN(AT_HOME("")), DOMAIN(ON("/srv/nfs/a", "vda", "")), ON_NFS },
+                { DOMAIN(ON("/srv/nfs/a", "vda", "")), DOMAIN(AT_HOME("")), ON_NFS },
+                { DOMAIN(AT_HOME("")), DOMAIN(AT_HOME("") WITH("")), ELSEWHERE },
+                { DOMAIN(AT_HOME("")), DOMAIN(AT_HOME("") WITH("<shareable/>")), NULL },
+                { DOMAIN(AT_HOME("")), DOMAIN(AT_HOME("<mirror job='active-commit'/>")), NULL },
+                { NULL,
+                        DOMAIN(AT_HOME("<privateData>secret</privateData>") "<graphics passwd='secret'/>" CDROM(
+                                "<cookies>secret</cookies>")),
+                        NULL },
+        };
+
+        check_files("locations", rows, ELEMENTSOF(rows));
 }
 
 Test(storage, nothing_is_local_when_the_mounts_cannot_be_read) {
