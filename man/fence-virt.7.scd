@@ -104,6 +104,10 @@ attackers, see *fence-virt-security*(7).
 	A stopped guest is judged by its stored definition. Its last instance may have had shared disks that this lacks, from
 	*virsh create* or a hot plug, and another host may run it with those. Store each change of the disks with *--config*.
 
+*A local overlay hides a shared disk*
+	The guest is transient, or the overlay was made with *qemu-img*, so no stored definition names the backing file. The guest then
+	looks like a linked clone. Keep the overlay on the storage of its backing file.
+
 *Somebody else starts the guest at the same time*
 	They start it on another host while fence-virt restarts it, within 30 seconds of a single host's fence whose reply was lost, or
 	while a fence waits for a QEMU on dead storage, even though libvirt says "shut off". The start lock and the open request of a
@@ -189,9 +193,12 @@ request destroys the guest, and fails. Check the destination, and then start the
 ## Local and shared disks
 
 Only a guest's _own disks_ count: the disk that it boots from, and its writable disks without _<shareable/>_. A further shareable
-disk, as for SBD or GFS2, does not count, wherever it is. Neither do CD-ROMs, backing files, or a folder of the host that is not the guest's
+disk, as for SBD or GFS2, does not count, wherever it is. Neither do CD-ROMs, or a folder of the host that is not the guest's
 root file system. The boot disk is the first hard disk or passed-through device in the boot order, or the one in _root=_ of a direct
 kernel boot.
+
+A backing file counts if the stored definition names it in _<backingStore>_, as libvirt does after an external snapshot. The template of a
+linked clone is usually not named there. If it is, remove that element with *virsh edit*.
 
 A guest has local disks if it writes to a disk of its own, and all its own disks are local. While it runs, that must hold for
 both its live and its stored definition. These are local:

@@ -80,9 +80,11 @@ static bool can_do_without_helper(const Libvirt *libvirt, const ChangeReply *fai
 }
 
 /* known: may be NULL or empty. */
-static bool has_local_storage(const Libvirt *libvirt, Libvirt *helper, const char *xml,
+static bool has_local_storage(const Libvirt *libvirt, Libvirt *helper, const char *xml, bool is_stored,
         const Locations *known, char why[static STORAGE_WHY_SIZE]) {
-        StorageHost host = { .root = "", .find_volume = find_volume, .userdata = (void *) libvirt };
+        StorageHost host = {
+                .root = "", .find_volume = find_volume, .userdata = (void *) libvirt, .is_stored = is_stored
+        };
         _cleanup_(locations_done) Locations asked = {};
         bool here = is_this_host(libvirt);
 
@@ -119,7 +121,7 @@ Locations libvirt_locate_before_kill(Libvirt *libvirt, const char *name) {
 bool libvirt_located_is_shared(const Libvirt *libvirt, const char *xml, const Locations *locations) {
         char why[STORAGE_WHY_SIZE];
 
-        return !has_local_storage(libvirt, NULL, xml, locations, why);
+        return !has_local_storage(libvirt, NULL, xml, false, locations, why);
 }
 
 bool libvirt_definition_is_shared(const Libvirt *libvirt, const char *xml) {
@@ -134,14 +136,16 @@ static char *stored_definition(Libvirt *libvirt, virDomainPtr domain) {
 
 static bool is_domain_local(Libvirt *libvirt, virDomainPtr domain, char why[static STORAGE_WHY_SIZE]) {
         _cleanup_free_ char *stored = stored_definition(libvirt, domain), *live = NULL;
+        bool is_active = virDomainGetID(domain) != (unsigned) -1,
+             is_stored = !is_active || (stored && virDomainIsPersistent(domain) != 0);
 
-        if (!has_local_storage(libvirt, libvirt, stored, NULL, why))
+        if (!has_local_storage(libvirt, libvirt, stored, is_stored, NULL, why))
                 return false;
         /* With qemu:///system, the live definition has come with the locations. */
-        if (is_system_qemu(libvirt) || virDomainGetID(domain) == (unsigned) -1)
+        if (is_system_qemu(libvirt) || !is_active)
                 return true;
         live = libvirt_xml_unless_stuck(libvirt, domain, 0, NULL);
-        return has_local_storage(libvirt, libvirt, live, NULL, why);
+        return has_local_storage(libvirt, libvirt, live, false, NULL, why);
 }
 
 bool libvirt_is_shared(Libvirt *libvirt, virDomainPtr domain) {
@@ -152,8 +156,9 @@ bool libvirt_is_shared(Libvirt *libvirt, virDomainPtr domain) {
 
 void observe_storage(Observer *o) {
         const char *xml = o->reported ? o->reported->xml : NULL;
+        bool is_stored = o->reported && !o->reported->report.has_status;
 
         o->facts.has_local_storage =
                 o->domain ? is_domain_local(o->libvirt, o->domain, o->storage)
-                          : has_local_storage(o->libvirt, o->libvirt, xml, NULL, o->storage);
+                          : has_local_storage(o->libvirt, o->libvirt, xml, is_stored, NULL, o->storage);
 }

@@ -203,8 +203,8 @@ static void add_disks(Collector *c, LocationKind kind, const char *directory, co
         add_definition(c, kind, domain);
         _cleanup_nodes_ xmlXPathObjectPtr sources = xml_select(domain,
                 "(devices/disk[not(shareable or @device='cdrom' or @device='floppy')] | devices/filesystem[../../os/kernel])"
-                "/source/descendant-or-self::source",
-                "");
+                "//source[not(ancestor::backingStore or ancestor::mirror) or $id = 'stored']",
+                kind == LOCATION_STORED ? "stored" : "live");
         const xmlNode *source;
 
         for (int i = 0; (source = xml_item(sources, i)); i++) {

@@ -17,6 +17,7 @@ static xmlChar *get_attribute(const xmlNode *n, const char *attribute) {
 typedef struct DiskCheck {
         const StorageHost *host;
         StorageSearch search;
+        bool is_stored; /* the definition that is being examined */
         char source[PATH_MAX]; /* the last source examined, for messages */
 } DiskCheck;
 
@@ -46,8 +47,7 @@ static bool is_volume_local(DiskCheck *check, const xmlNode *source) {
         return search_path(&check->search, path);
 }
 
-/* `owner` is a disk, data store or filesystem element with a type and a source. Backing files are ignored: they are
- * read-only, so another host can use a copy. */
+/* `owner` is a disk, backing store, data store or filesystem element with a type and a source. */
 static bool is_source_local(DiskCheck *check, const xmlNode *owner, const char *default_type) {
         static const struct {
                 const char *type, *attribute;
@@ -80,10 +80,21 @@ static bool is_written_exclusively(const xmlNode *device) {
                !xml_child(device, "shareable");
 }
 
+/* After an external snapshot, the backing file is the disk that another host's definition has. libvirt names it in the stored definition
+ * then. The template of a linked clone, which many guests only read, appears only in the live one. */
+static bool is_chain_local(DiskCheck *check, const xmlNode *disk) {
+        for (const xmlNode *layer = disk; is_source_local(check, layer, "file");) {
+                layer = xml_child(layer, "backingStore");
+                if (!check->is_stored || !xml_child(layer, "source"))
+                        return true;
+        }
+        return false;
+}
+
 static bool is_disk_local(DiskCheck *check, const xmlNode *disk) {
         bool is_shareable = xml_child(disk, "shareable");
 
-        if (!is_source_local(check, disk, "file") && !(is_shareable && check->search.is_inaccessible))
+        if (!is_chain_local(check, disk) && !(is_shareable && check->search.is_inaccessible))
                 return false;
         /* <shareable/> may be the only sign that a local boot disk is exported to other hosts */
         if (is_shareable)
@@ -163,9 +174,11 @@ static bool are_devices_local(
         return has_own;
 }
 
-static bool is_definition_local(DiskCheck *check, const char *xml, char ret_why[static STORAGE_WHY_SIZE]) {
+static bool is_definition_local(
+        DiskCheck *check, const char *xml, bool is_stored, char ret_why[static STORAGE_WHY_SIZE]) {
         _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml_parse(xml, strlen(xml));
 
+        check->is_stored = is_stored;
         if (doc)
                 return are_devices_local(check, xmlDocGetRootElement(doc), ret_why);
         (void) snprintf(ret_why, STORAGE_WHY_SIZE, "its definition is not valid XML");
@@ -176,11 +189,11 @@ static bool is_definition_local(DiskCheck *check, const char *xml, char ret_why[
 static bool are_definitions_local(DiskCheck *check, const char *xml, char ret_why[static STORAGE_WHY_SIZE]) {
         size_t offset = 0;
 
-        if (!is_definition_local(check, xml, ret_why))
+        if (!is_definition_local(check, xml, check->host->is_stored, ret_why))
                 return false;
         for (Location entry; locations_next(check->search.locations, &offset, &entry);)
                 if ((entry.kind == LOCATION_LIVE || entry.kind == LOCATION_STORED) &&
-                        !is_definition_local(check, entry.key, ret_why))
+                        !is_definition_local(check, entry.key, entry.kind == LOCATION_STORED, ret_why))
                         return false;
         return true;
 }

@@ -14,6 +14,8 @@ typedef struct StorageHost {
         void *userdata;
         /* From fenced-change. NULL: the exports and paths are read with the caller's privileges, and qemu.conf only if they suffice. */
         const Locations *locations;
+        /* The XML is the stored definition. Only matters if the locations lack that. */
+        bool is_stored;
 } StorageHost;
 
 enum { STORAGE_WHY_SIZE = 160 };

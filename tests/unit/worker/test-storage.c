@@ -109,7 +109,7 @@ Test(storage, every_disk_that_a_domain_alone_writes_to_counts) {
                 { "<domain/>", "it has no writable disk" },
                 { "", "its definition is not valid XML" },
                 { "<domain><devices>" HERE, "its definition is not valid XML" }, /* cut off */
-                /* backing files are only read, and may be anywhere */
+                /* a live definition has all backing files, also a template */
                 { DOMAIN("<disk type='file'><source " LOCAL
                          "/><backingStore type='file'><source file='/srv/nfs/a'/>"
                          "</backingStore></disk>"),
@@ -281,7 +281,8 @@ Test(storage, only_the_paths_in_the_files_of_a_domain_are_located) {
                 const char *name, *want;
         } rows[] = {
                 { "web1",
-                        "/home/ann/live>/home/ann/live /home/ann/link>/srv/nfs/a /home/ann/data>/home/ann/data " },
+                        "/home/ann/live>/home/ann/live /home/ann/link>/srv/nfs/a /home/ann/data>/home/ann/data "
+                        "/home/ann/base>/home/ann/base " },
                 { "pooled", "default/live>/home/ann/live /home/ann/live>/home/ann/live " },
                 { "none", "" },
                 { "", "" },
@@ -374,6 +375,26 @@ Test(storage, a_running_domain_is_local_only_if_both_its_definitions_are) {
                         DOMAIN(AT_HOME("<privateData>secret</privateData>") "<graphics passwd='secret'/>" CDROM(
                                 "<cookies>secret</cookies>")),
                         NULL },
+        };
+
+        check_files("locations", rows, ELEMENTSOF(rows));
+}
+
+#define BASE(file, more) "<backingStore type='file'><source file='" file "'/>" more "</backingStore>"
+
+Test(storage, a_backing_file_counts_if_the_stored_definition_names_it) {
+        static const FilesRow rows[] = {
+                /* linked clones: as defined, transient, and after a snapshot */
+                { DOMAIN(AT_HOME("")), DOMAIN(AT_HOME(BASE("/srv/nfs/a", "<backingStore/>"))), NULL },
+                { NULL, DOMAIN(AT_HOME(BASE("/srv/nfs/a", ""))), NULL },
+                { DOMAIN(AT_HOME(BASE("/home/ann/data", ""))),
+                        DOMAIN(AT_HOME(BASE("/home/ann/data", BASE("/srv/nfs/a", "")))), NULL },
+                { DOMAIN(AT_HOME("<backingStore/>")), NULL, NULL },
+                /* snapshots of a shared disk */
+                { DOMAIN(AT_HOME(BASE("/srv/nfs/a", ""))), DOMAIN(AT_HOME(BASE("/srv/nfs/a", ""))), ON_NFS },
+                { DOMAIN(AT_HOME(BASE("/home/ann/data", BASE("/srv/nfs/a", "")))), NULL, ON_NFS },
+                { DOMAIN(AT_HOME("<backingStore type='network'><source protocol='rbd'/></backingStore>")),
+                        NULL, "its disk vda is on rbd, which other hosts may reach" },
         };
 
         check_files("locations", rows, ELEMENTSOF(rows));
