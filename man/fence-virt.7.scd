@@ -212,13 +212,16 @@ Everything else is shared, and a failed request names the disk and the cause:
 - network storage: NFS, iSCSI, Ceph, DRBD, a SAN, any FUSE file system, and a directory that autofs has not mounted
 - other disks behind a RAID controller, SAS or virtio, unless the host has mounted their file system
 - a boot disk with _<shareable/>_, a passed-through boot or SCSI device, and an image that does not exist
+- an image below the mount point of network storage that is not mounted, if _/etc/fstab_, a mount unit in _/etc/systemd/system_ or a
+  _netfs_ pool of libvirt lists it. Mount it, or remove the entry if it is obsolete.
 - an image below a directory that this host exports for writing, in _/etc/exports_, _/etc/exports.d_ or _/var/lib/nfs/etab_. That holds while
   the NFS server is stopped, too. With _crossmnt_ or _fsid=0_, it includes the file systems that are mounted below the directory.
 - an image below a directory in _shared\_filesystems_ of _/etc/libvirt/qemu.conf_
 
 If no other host runs such a guest, set _OnlyHost=yes_. fence-virt does not detect that this host shares a disk in another way, as through
 Samba, NFS-Ganesha or an iSCSI target, nor an export that a cluster manager has withdrawn. List such a directory in _shared\_filesystems_, or
-mark the boot disk as _<shareable/>_.
+mark the boot disk as _<shareable/>_. If a script or a cluster manager mounts shared storage over old images, list it in _/etc/fstab_ with
+_noauto_.
 
 Unconnected hosts that each have a copy of a guest's boot disk run different guests, even if these have one name and share a further disk.
 

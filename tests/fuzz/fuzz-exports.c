@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Input: an export table, a qemu.conf, and a reply of fenced-change. Every directory is an absolute path, and no record ends outside the reply. */
+/* Input: an export table, a qemu.conf, an fstab, a mount unit, and a reply of fenced-change. Every directory is an absolute path, and no record ends outside the reply. */
 
 #include "disks/exports.h"
+#include "disks/fstab.h"
 #include "disks/locations.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
@@ -13,14 +14,21 @@ static void on_export(const char *directory, bool has_submounts, void *userdata)
         check(directory[0] == '/' && strlen(directory) < PATH_MAX);
 }
 
+static void on_mount_point(const char *point, MountOrigin origin, const char *source, void *userdata) {
+        check(point[0] == '/' && (origin != ORIGIN_DEVICE || starts_with(source, "/dev/")));
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
-        _cleanup_free_ char *text = strndup((const char *) data, size);
+        _cleanup_free_ char *text = strndup((const char *) data, size),
+                            *unit = strndup((const char *) data, size);
         const Locations locations = { (char *) data, size };
         size_t offset = 0;
 
-        check(text);
+        check(text && unit);
         exports_parse(text, on_export, NULL);
         shared_filesystems_parse(text, on_export, NULL);
+        fstab_parse(text, on_mount_point, NULL);
+        mount_unit_parse(unit, on_mount_point, NULL);
         for (Location location; locations_next(&locations, &offset, &location);)
                 check(offset <= size &&
                         location.path + strlen(location.path) + 1 == locations.data + offset);

@@ -6,6 +6,7 @@
 #include "basic/text-file.h"
 #include "basic/xml.h"
 #include "disks/exports.h"
+#include "disks/fstab.h"
 #include "qemu/domain-files.h"
 
 #include <assert.h>
@@ -134,6 +135,82 @@ static void add_exports(Collector *c) {
         take_file(c, NFS_TABLE_PATH, take_exports);
 }
 
+/* Mount points */
+
+/* False also on a file server, which may not answer. */
+static bool find_local(const Collector *c, const char *path, mode_t type, ResolvedPath *ret) {
+        return path_resolve(c->root, &c->mounts, path, WALK_UNTIL_REMOTE, ret) >= 0 && ret->type == type;
+}
+
+/* A remote file system may still be missing on top of a local one. */
+static bool is_mounted(const Collector *c, const char *point, MountOrigin origin) {
+        const Mount *mount = point[0] == '/' ? mounts_find(&c->mounts, point) : NULL;
+
+        return mount && streq(mount->point, point) &&
+               (origin != ORIGIN_REMOTE || !mount_is_single_host(mount));
+}
+
+static void add_mount_point(const char *point, MountOrigin origin, const char *source, void *userdata) {
+        Collector *c = userdata;
+        ResolvedPath resolved;
+
+        /* The first check spares most file systems an access. */
+        if (is_full(c) || is_mounted(c, point, origin))
+                return;
+        int r = path_resolve(c->root, &c->mounts, point, WALK_UNTIL_REMOTE, &resolved);
+        if (is_mounted(c, resolved.path, origin))
+                return;
+        add(c, &(Location){ LOCATION_MOUNT_POINT, r, .key = c->file, .path = resolved.path });
+        if (origin == ORIGIN_DEVICE || origin == ORIGIN_BIND)
+                add_resolved(c, LOCATION_MOUNT_SOURCE, source, source);
+}
+
+static void take_fstab(Collector *c, char *text) {
+        fstab_parse(text, add_mount_point, c);
+}
+
+static void take_mount_unit(Collector *c, char *text) {
+        mount_unit_parse(text, add_mount_point, c);
+}
+
+static void take_pool(Collector *c, char *text) {
+        _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml_parse(text, strlen(text));
+        xmlNodePtr node = xml_first(xmlDocGetRootElement(doc), "/pool[@type='netfs']/target/path", "");
+        _cleanup_(xmlFreep) xmlChar *path = node ? xmlNodeGetContent(node) : NULL;
+
+        if (path && path[0] == '/')
+                add_mount_point((const char *) path, ORIGIN_REMOTE, "", c);
+}
+
+/* Skips what it cannot read: only root may read a pool, and a masked unit is a link to /dev/null. */
+static void take_directory(
+        Collector *c, const char *directory, const char *suffix, void (*take)(Collector *c, char *text)) {
+        char path[2 * PATH_MAX];
+        ResolvedPath found;
+
+        if (!find_local(c, directory, S_IFDIR, &found))
+                return;
+        (void) snprintf(path, sizeof(path), "%s%s", c->root, found.path);
+        _cleanup_(closedirp) DIR *dir = opendir(path);
+        for (const struct dirent *entry; dir && (entry = readdir(dir));) {
+                _cleanup_free_ char *text = NULL;
+
+                if (!streq(strrchr(entry->d_name, '.') ?: "", suffix))
+                        continue;
+                (void) snprintf(path, sizeof(path), "%s/%s", directory, entry->d_name);
+                c->file = path;
+                if (find_local(c, path, S_IFREG, &found) && read_host_file(c, found.path, &text) >= 0)
+                        take(c, text);
+                c->file = NULL;
+        }
+}
+
+static void add_mount_points(Collector *c) {
+        take_file(c, FSTAB_PATH, take_fstab);
+        take_directory(c, "/etc/systemd/system", ".mount", take_mount_unit);
+        take_directory(c, LIBVIRT_CONFDIR "/storage", ".xml", take_pool);
+}
+
 /* Disks */
 
 /* NULL also for a file on a file server. The worker then resolves the paths itself. */
@@ -144,8 +221,7 @@ static xmlDocPtr read_document(const Collector *c, const char *directory, const 
 
         if (!name[0] || strchr(name, '/') ||
                 snprintf(path, sizeof(path), "%s/%s.xml", directory, name) >= (int) sizeof(path) ||
-                path_resolve(c->root, &c->mounts, path, WALK_UNTIL_REMOTE, &file) < 0 ||
-                file.type != S_IFREG)
+                !find_local(c, path, S_IFREG, &file))
                 return NULL;
         ssize_t n = read_host_file(c, file.path, &text);
         return n < 0 ? NULL : xml_parse(text, (size_t) n);
@@ -229,6 +305,7 @@ int locations_collect(const char *root, const char *name, Locations *ret) {
         c.stream = open_memstream(&locations.data, &locations.size);
         if (c.stream) {
                 add_exports(&c);
+                add_mount_points(&c);
                 add_disks(&c, LOCATION_LIVE, LIBVIRT_STATUS_DIR, name);
                 add_disks(&c, LOCATION_STORED, LIBVIRT_DEFINITION_DIR, name);
         }

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Determines whether a file is in a directory that this host shares. Both are compared by their place in the file system, not by their
- * paths, since a bind mount gives a directory several. */
+/* Determines whether a file is in a directory that this host shares, or on which shared storage should be mounted. Both are
+ * compared by their place in the file system, not by their paths, since a bind mount gives a directory several. */
 
 #include "storage/search.h"
 
 #include <stdio.h>
+
+enum { BINDS_MAX = 3 }; /* bind mounts of bind mounts */
 
 typedef struct Place {
         const char *device;
@@ -58,7 +60,8 @@ bool search_exports(StorageSearch *s, const Mount *mount, const char *path) {
                 bool is_qemu_conf = streq(entry.key, QEMU_CONF_PATH);
 
                 if (entry.kind == LOCATION_UNREAD && !(is_qemu_conf && s->skips_qemu_conf))
-                        return search_fail(s, "may be exported: cannot read %.34s: %s", entry.key,
+                        return search_fail(s, "may be %s: cannot read %.34s: %s",
+                                streq(entry.key, FSTAB_PATH) ? "shared" : "exported", entry.key,
                                 strerror(-entry.error));
                 if ((entry.kind != LOCATION_EXPORT && entry.kind != LOCATION_EXPORT_TREE) ||
                         !export_contains(&s->mounts, &entry, &file))
@@ -70,4 +73,45 @@ bool search_exports(StorageSearch *s, const Mount *mount, const char *path) {
                                          s, "is exported in %.44s, so other hosts may reach it", entry.key);
         }
         return true;
+}
+
+static const char *find_missing_mount(
+        StorageSearch *s, const Mount *mount, const char *path, unsigned depth);
+
+/* A device that is absent counts as an unplugged one, since one on a network needs _netdev. */
+static bool is_mount_source_shared(StorageSearch *s, const char *path, unsigned depth) {
+        const Mount *mount = path[0] == '/' ? mounts_find(&s->mounts, path) : NULL;
+        StorageSearch device = *s;
+
+        if (!mount)
+                return false;
+        device.is_mounted = true;
+        if (path_names_device(mount, path))
+                return !search_device_name(&device, path + strlen("/dev/")) && !device.is_inaccessible;
+        return !mount_is_single_host(mount) ||
+               (depth < BINDS_MAX && find_missing_mount(s, mount, path, depth + 1));
+}
+
+/* Returns the file that lists it, or NULL. Once it is mounted, its mount point is on another file system than the path. */
+static const char *find_missing_mount(
+        StorageSearch *s, const Mount *mount, const char *path, unsigned depth) {
+        size_t offset = 0;
+        Place file;
+
+        find_place(mount, path, &file);
+        for (Location entry, source; s->locations && locations_next(s->locations, &offset, &entry);) {
+                if (entry.kind != LOCATION_MOUNT_POINT || !export_contains(&s->mounts, &entry, &file))
+                        continue;
+                if (!locations_next(s->locations, &(size_t){ offset }, &source) ||
+                        source.kind != LOCATION_MOUNT_SOURCE ||
+                        is_mount_source_shared(s, source.path, depth))
+                        return entry.key;
+        }
+        return NULL;
+}
+
+bool search_mount_points(StorageSearch *s, const Mount *mount, const char *path) {
+        const char *file = find_missing_mount(s, mount, path, 0);
+
+        return !file || search_fail(s, "is below a missing mount from %.56s", file);
 }

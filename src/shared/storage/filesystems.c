@@ -66,7 +66,8 @@ static bool is_local(StorageSearch *s, const Location *file) {
         }
         if (file->type != S_IFREG && file->type != S_IFDIR)
                 return search_fail(s, "is neither a file nor a disk");
-        return is_mount_local(s, mount) && search_exports(s, mount, file->path);
+        return is_mount_local(s, mount) && search_exports(s, mount, file->path) &&
+               search_mount_points(s, mount, file->path);
 }
 
 static bool is_backing_file_local(StorageSearch *s, const char *path);

@@ -72,6 +72,8 @@ void names_done(DirectoryEntries *n);
 
 /* False if this host shares a directory that contains the file, under any of its paths. path: resolved, and on this mount. */
 bool search_exports(StorageSearch *s, const Mount *mount, const char *path);
+/* False if shared storage should be mounted over the file, but is not. */
+bool search_mount_points(StorageSearch *s, const Mount *mount, const char *path);
 
 /* filesystems.c */
 

@@ -57,6 +57,10 @@ Test(storage, an_export_table_that_cannot_be_read_proves_nothing) {
         check("exports-unread");
 }
 
+Test(storage, a_file_below_a_missing_mount_of_shared_storage_is_shared) {
+        check("unmounted");
+}
+
 static char *find_volume(const char *pool, const char *volume, void *userdata) {
         cr_expect_str_eq(userdata, "libvirt");
         if (strcmp(pool, "local") == 0)

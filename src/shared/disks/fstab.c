@@ -1,0 +1,98 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "disks/fstab.h"
+
+#include "disks/mounts.h"
+
+#include <limits.h>
+#include <stdio.h>
+
+enum { SOURCE, POINT, TYPE, OPTIONS, N_FIELDS };
+
+static bool is_in_list(const char *word, const char *list) {
+        size_t n = strlen(word);
+
+        for (const char *p = list; n > 0 && (p = strstr(p, word)); p++)
+                if ((p == list || p[-1] == ',') && (p[n] == ',' || p[n] == '\0'))
+                        return true;
+        return false;
+}
+
+/* False if the source is not a block device. */
+static bool find_device(const char *source, char ret[static PATH_MAX]) {
+        static const struct {
+                const char *prefix, *directory;
+        } forms[] = { { "/dev/", "" }, { "UUID=", "disk/by-uuid/" }, { "LABEL=", "disk/by-label/" },
+                { "PARTUUID=", "disk/by-partuuid/" }, { "PARTLABEL=", "disk/by-partlabel/" },
+                { "ID=", "disk/by-id/" } };
+
+        for (size_t i = 0; i < ELEMENTSOF(forms); i++)
+                if (starts_with(source, forms[i].prefix)) {
+                        const char *name = source + strlen(forms[i].prefix);
+
+                        name += *name == '"';
+                        (void) snprintf(ret, PATH_MAX, "/dev/%s%.*s", forms[i].directory,
+                                (int) strcspn(name, "\""), name);
+                        return true;
+                }
+        return false;
+}
+
+static bool is_network_device(const char *path, const char *options) {
+        return is_in_list("_netdev", options) || starts_with(path, "/dev/drbd") ||
+               starts_with(path, "/dev/rbd") || starts_with(path, "/dev/nbd");
+}
+
+static void take_entry(const char *const fields[static N_FIELDS], MountPointHandler *each, void *userdata) {
+        const char *source = fields[SOURCE], *point = fields[POINT], *type = fields[TYPE],
+                   *options = fields[OPTIONS];
+        char device[PATH_MAX];
+
+        if (point[0] != '/' || streq(point, "/") || streq(type, "swap"))
+                return;
+        if (is_in_list("bind", options) || is_in_list("rbind", options))
+                each(point, ORIGIN_BIND, source, userdata);
+        else if (is_in_list(type, "gfs,gfs2,gpfs,lustre,ocfs2,vxfs"))
+                each(point, ORIGIN_REMOTE, source, userdata);
+        else if (find_device(source, device))
+                each(point, is_network_device(device, options) ? ORIGIN_UNKNOWN : ORIGIN_DEVICE, device,
+                        userdata);
+        else if (!mount_is_single_host(&(Mount){ .type = type }))
+                each(point, !type[0] || streq(type, "auto") ? ORIGIN_UNKNOWN : ORIGIN_REMOTE, source,
+                        userdata);
+}
+
+void fstab_parse(char *text, MountPointHandler *each, void *userdata) {
+        for (char *line; (line = strsep(&text, "\n"));) {
+                const char *fields[N_FIELDS] = { "", "", "", "" };
+                size_t n = 0;
+
+                for (char *word; n < N_FIELDS && (word = strsep(&line, " \t\r"));)
+                        if (*word)
+                                fields[n++] = unescape_octal(word);
+                if (fields[SOURCE][0] != '#')
+                        take_entry(fields, each, userdata);
+        }
+}
+
+static char *trim(char *text) {
+        text += strspn(text, " \t");
+        for (size_t n = strlen(text); n > 0 && strchr(" \t\r", text[n - 1]); n--)
+                text[n - 1] = '\0';
+        return text;
+}
+
+/* Only [Mount] has keys of these names. */
+void mount_unit_parse(char *text, MountPointHandler *each, void *userdata) {
+        static const char *const keys[N_FIELDS] = { "What", "Where", "Type", "Options" };
+        const char *fields[N_FIELDS] = { "", "", "", "" };
+
+        for (char *line; (line = strsep(&text, "\n"));) {
+                const char *key = trim(strsep(&line, "="));
+
+                for (size_t i = 0; line && i < N_FIELDS; i++)
+                        if (streq(key, keys[i]))
+                                fields[i] = trim(line);
+        }
+        take_entry(fields, each, userdata);
+}
