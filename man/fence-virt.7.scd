@@ -206,12 +206,13 @@ both its live and its stored definition. These are local:
 - images on a local file system, such as ext4, xfs or btrfs, in any directory. Symbolic links and bind mounts are followed.
 - SATA, NVMe and USB disks of the host, and their partitions and logical volumes
 - partitions and logical volumes on the disks of the host's root file system, also behind a RAID controller, SAS or virtio
+- a disk other than the boot disk that is absent, if its path is on a local file system, or is that of a USB disk in _/dev/disk/by-id_ or _by-path_
 
 Everything else is shared, and a failed request names the disk and the cause:
 
 - network storage: NFS, iSCSI, Ceph, DRBD, a SAN, any FUSE file system, and a directory that autofs has not mounted
 - other disks behind a RAID controller, SAS or virtio, unless the host has mounted their file system
-- a boot disk with _<shareable/>_, a passed-through boot or SCSI device, and an image that does not exist
+- a boot disk with _<shareable/>_, a passed-through boot or SCSI device, and any other disk that does not exist
 - an image below the mount point of network storage that is not mounted, if _/etc/fstab_, a mount unit in _/etc/systemd/system_ or a
   _netfs_ pool of libvirt lists it. Mount it, or remove the entry if it is obsolete.
 - an image below a directory that this host exports for writing, in _/etc/exports_, _/etc/exports.d_ or _/var/lib/nfs/etab_. That holds while

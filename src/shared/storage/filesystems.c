@@ -70,6 +70,12 @@ static bool is_local(StorageSearch *s, const Location *file) {
                search_mount_points(s, mount, file->path);
 }
 
+/* The name is all that is known of a device that is absent. */
+static bool names_usb_disk(const char *path) {
+        return starts_with(path, "/dev/disk/by-id/usb-") ||
+               (starts_with(path, "/dev/disk/by-path/pci-") && strstr(path, "-usb"));
+}
+
 static bool is_backing_file_local(StorageSearch *s, const char *path);
 
 /* is_resolved: the path comes from the kernel, so it has no links, and the file exists even if it is hidden. */
@@ -81,7 +87,8 @@ static bool search_file(StorageSearch *s, const char *path, bool is_resolved) {
                 return search_fail(s, "has no path on this host, and other hosts may reach it");
         if (s->depth >= SEARCH_DEPTH_MAX)
                 return search_fail(s, "is on too many storage layers");
-        if (!s->locations || !locations_find(s->locations, LOCATION_DISK, path, &file)) {
+        bool is_located = s->locations && locations_find(s->locations, LOCATION_DISK, path, &file);
+        if (!is_located) {
                 resolved = malloc(sizeof(*resolved));
                 if (!resolved)
                         return search_fail_errno(s, -ENOMEM);
@@ -91,6 +98,12 @@ static bool search_file(StorageSearch *s, const char *path, bool is_resolved) {
         }
         if (is_resolved && file.error == -EACCES)
                 file = (Location){ .type = S_IFREG, .path = path };
+        bool may_be_absent = s->may_be_absent && s->depth == 0;
+        /* In our own view, a file may only be hidden. */
+        if (may_be_absent && is_located && file.error == -ENOENT && !strstr(file.path, "/..")) {
+                file = (Location){ .type = S_IFREG, .path = file.path };
+                s->was_absent = true;
+        }
         if (file.error < 0)
                 return search_fail_errno(s, file.error);
         s->is_backing_file_local = is_backing_file_local;
@@ -98,6 +111,8 @@ static bool search_file(StorageSearch *s, const char *path, bool is_resolved) {
         s->depth++;
         bool local = is_local(s, &file);
         s->depth--;
+        if (!local && may_be_absent && s->is_inaccessible && names_usb_disk(file.path))
+                local = s->was_absent = true;
         s->is_inaccessible = false;
         return local;
 }

@@ -32,6 +32,8 @@ typedef struct StorageSearch {
         /* The search passed through a locally mounted single-host file system, so the disks below it count as local
          * unless they are known to be shared. */
         bool is_mounted;
+        bool may_be_absent; /* a disk that does not exist is judged by where it would be */
+        bool was_absent; /* that has happened */
         bool is_inaccessible; /* the last path could not be resolved */
         /* reason for the last failure, to follow a disk's name: "is on nfs4, which other hosts may reach" */
         char why[SEARCH_WHY_SIZE];

@@ -162,9 +162,13 @@ static bool are_devices_local(
         for (const xmlNode *n = devices ? devices->children : NULL; n; n = n->next) {
                 if (n->type != XML_ELEMENT_NODE)
                         continue;
+                /* A further disk that is absent is no sign of another host, unless it would be on shared storage. */
+                check->search.may_be_absent = boot && n != boot && device_is_hard_disk(n);
+                check->search.was_absent = false;
                 if (!is_device_local(check, n, n == boot, ret_why))
                         return false;
-                has_own = has_own || (device_is_hard_disk(n) && is_written_exclusively(n));
+                has_own = has_own ||
+                          (device_is_hard_disk(n) && is_written_exclusively(n) && !check->search.was_absent);
                 has_shareable = has_shareable || (device_is_hard_disk(n) && xml_child(n, "shareable"));
         }
         /* Another host can run it from a copy of what it only reads. */

@@ -404,6 +404,30 @@ Test(storage, a_backing_file_counts_if_the_stored_definition_names_it) {
         check_files("locations", rows, ELEMENTSOF(rows));
 }
 
+#define FURTHER(file) DOMAIN(AT_HOME("") ON(file, "vdb", ""))
+#define ABSENT        "does not exist, or is hidden from fence-virt"
+
+Test(storage, a_further_disk_that_is_absent_is_judged_by_its_path) {
+        static const FilesRow rows[] = {
+                { FURTHER("/home/ann/gone"), NULL, NULL },
+                { FURTHER("/media/usb/backup.img"), NULL, NULL },
+                { FURTHER("/dev/disk/by-id/usb-Portable_SSD-0:0"), NULL, NULL },
+                { FURTHER("/dev/san/web"), NULL, "its disk vdb (/dev/san/web) " ABSENT },
+                { FURTHER("/mnt/nas/a"), NULL,
+                        "its disk vdb (/mnt/nas/a) is below a missing mount from /etc/fstab" },
+                { FURTHER("/home/ann/to-nas"), NULL,
+                        "its disk vdb (/home/ann/to-nas) is below a missing mount from /etc/fstab" },
+                { FURTHER("/gone/../srv/nfs/a"), NULL, "its disk vdb (/gone/../srv/nfs/a) " ABSENT },
+                { DOMAIN(ON("/gone", "vda", "") ON("/home/ann/live", "vdb", "")), NULL,
+                        "its disk vda (/gone) " ABSENT },
+                { BOOTS("<boot dev='network'/>", ON("/gone", "vda", "")), NULL,
+                        "its disk vda (/gone) " ABSENT },
+                { DOMAIN(AT_HOME("<readonly/>") ON("/gone", "vdb", "")), NULL, "it has no writable disk" },
+        };
+
+        check_files("locations", rows, ELEMENTSOF(rows));
+}
+
 Test(storage, nothing_is_local_when_the_mounts_cannot_be_read) {
         const StorageHost host = { .root = "/nonexistent" };
         char why[STORAGE_WHY_SIZE] = "";
