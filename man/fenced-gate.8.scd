@@ -136,7 +136,7 @@ Any other guest could be started on another host by whoever learns of its fence,
 - The reply to _reboot_ waits for the launch, until shortly before the request's deadline and for at most 25 seconds. It is then a
   success, and the restart is dropped. Other _reboot_ requests for the guest wait too. An _off_ ends the wait.
 - An _on_ must arrive within five seconds of the reply to the _off_, as it does if a fencing level of Pacemaker has two devices. It then
-  waits in the same way.
+  waits in the same way, and its start is dropped if the requester gives up.
 
 The hook checks the time, or _OnlyHost=_, again just before libvirt launches QEMU. The setting counts as withdrawn once it is gone from
 the files, even before a reload.
@@ -146,15 +146,16 @@ the files, even before a reload.
 The service gives a start up, and the status warns of it with the command that starts the guest, if:
 
 - on a single host, libvirt has first refused the start a minute ago, since a person may be repairing the image by then;
-- on a single host, the request cannot wait any longer, or an _on_ has come too late;
+- on a single host, the request cannot wait any longer, or an _on_ has come too late or has failed;
 - a single host has relied on _OnlyHost=yes_, which is no longer set;
-- a single host has relied on local disks, and the domain's definition or the NFS exports have changed since;
+- a single host has relied on local disks, and an edit of the domain or a new export has made them shared;
 - the start needs the other hosts, and this host has since been made a single host;
 - the domain has migrated to an unknown host;
 - the domain is transient, and its definition was lost with a boot.
 
 The warning lasts until the guest is started here or switched off, or until *fence-virtctl gate cancel*. A request that fails leaves the
-warning as it is. On a single host, an _off_ that fails also leaves a held restart.
+warning as it is. On a single host, an _off_ that fails also leaves a held restart, unless it has only missed its deadline: such an
+operation is still finished.
 
 # START LOCK
 

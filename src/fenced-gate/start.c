@@ -7,6 +7,7 @@
 #include "basic/log.h"
 #include "basic/marker.h"
 #include "basic/text-file.h"
+#include "gate/held-disks.h"
 #include "gate/held-start.h"
 #include "gate/start-domain.h"
 #include "gate/start-lock.h"
@@ -153,7 +154,7 @@ static void look_up(Starter *s) {
         start_look_up(s->connection, &s->held, &s->facts);
         /* The file has the domain's name, so it may be that of its replacement. */
         s->facts.was_edited = s->facts.domain != START_DOMAIN_REPLACED &&
-                              gate_disks_may_have_changed(s->held.name, s->held.accepted_usec);
+                              held_disks_have_become_shared(&s->held, s->held.name);
         s->facts.image = judge_image(&s->held);
 }
 
@@ -279,6 +280,9 @@ static void report(Starter *s, StartProgress progress, const char *error) {
         bool is_news = progress.stage != last->stage || !streq(next.reason, s->report.reason);
         if (!is_news && progress.cause == last->cause)
                 return;
+        /* An "on" ends the warning about an earlier start only if it succeeds. */
+        if (s->held.kind == HELD_ON && progress.stage == START_STAGE_DONE)
+                (void) dropped_remove(s->held.uuid);
         s->report = next;
         held_report_write(&s->held, &s->report);
         if (is_news)
@@ -377,9 +381,6 @@ static void close_record(Starter *s) {
                                 progress->cause == START_CAUSE_REQUEST_ENDED);
         int r;
 
-        /* An "on" that fails leaves the warning about an earlier start. */
-        if (s->held.kind == HELD_ON && progress->stage == START_STAGE_DONE)
-                (void) dropped_remove(s->held.uuid);
         /* The status reads the record meanwhile. */
         for (bool has_failed = false;
                 is_shown && is_current(s) && (r = dropped_add(&s->held, s->report.reason)) < 0;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "gate/held-disks.h"
 #include "gate/held-start.h"
 #include "gate/saved-image.h"
 #include "hook.h"
@@ -215,7 +216,7 @@ static bool admits_image(const char *name, const GateDomain *domain) {
 /* For a start of fence-virt-start.service. */
 static bool admits_attempt(const char *name, const char *uuid, const StartLease *lease) {
         const HeldStart held = held_read(uuid);
-        StartFacts facts = { .was_edited = gate_disks_may_have_changed(name, held.accepted_usec) };
+        StartFacts facts = { .was_edited = held_disks_have_become_shared(&held, name) };
 
         if (start_relies_on_only_host(&held, facts.was_edited)) {
                 _cleanup_(gate_done) Gate gate = {};

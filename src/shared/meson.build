@@ -84,7 +84,7 @@ foreach name, library : {
         'change': [['gate/start-domain.c', 'qemu/activity.c', 'qemu/change.c', 'qemu/destroy.c', 'qemu/hung-qemu.c', 'qemu/timed-call.c'],
                 [domain_files_dep, libvirt, dependency('threads')]],
         'channel': [['channel/channel.c', 'channel/channels-conf.c', 'channel/socket-access.c', 'channel/unit-name.c'], xml_dep],
-        'gate': [['gate/gate.c', 'ipc/systemd.c'], [libsystemd, domain_files_dep, policy_dep, storage_dep]],
+        'gate': [['gate/gate.c', 'gate/held-disks.c', 'ipc/systemd.c'], [libsystemd, domain_files_dep, policy_dep, storage_dep]],
         'ipc_server': ['ipc/ipc-server.c', libsystemd],
         'link': ['ipc/link-relay.c', libsystemd],
 }

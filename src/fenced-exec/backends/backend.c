@@ -62,6 +62,11 @@ void task_restart(Task *t, Restart restart, uint32_t wait_msec) {
         t->backend->type->restart(t, restart, wait_msec);
 }
 
+void task_hang_up(Task *t) {
+        if (t->backend->type->hang_up)
+                t->backend->type->hang_up(t);
+}
+
 void task_let_wait(Task *t) {
         t->backend->type->let_wait(t);
 }

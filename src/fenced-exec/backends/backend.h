@@ -51,6 +51,7 @@ typedef struct BackendType {
         void (*grant)(Task *t);
         void (*restart)(Task *t, Restart restart, uint32_t wait_msec);
         void (*let_wait)(Task *t);
+        void (*hang_up)(Task *t); /* may be NULL */
         void (*cancel)(Task *t);
         void (*free)(Backend *b);
 } BackendType;
@@ -101,6 +102,8 @@ void task_restart(Task *t, Restart restart, uint32_t wait_msec);
 
 /* Nothing waits for the task any more. It continues without delaying others; a peer drops it unless it has started. */
 void task_let_wait(Task *t);
+/* The requester of a granted "on" has gone. The task continues, but drops a start that needs an open request. */
+void task_hang_up(Task *t);
 
 /* The handler is no longer called. A task that was not granted has no effect. Accepts NULL, returns NULL. */
 Task *task_cancel(Task *t);

@@ -211,6 +211,16 @@ static void queue_let_wait(Task *t) {
         schedule_dispatch(q);
 }
 
+/* The worker of a late job gets no other. */
+static void queue_hang_up(Task *t) {
+        QueuedJob *job = (QueuedJob *) t;
+
+        if (!job->slot || !queue_of(job)->is_direct)
+                return;
+        queue_let_wait(t);
+        worker_hang_up(job->slot->worker);
+}
+
 static void queue_restart(Task *t, Restart restart, uint32_t wait_msec) {
         if (TAKE(((QueuedJob *) t)->awaits_restart, false))
                 answer_worker((QueuedJob *) t, restart, wait_msec);
@@ -569,6 +579,7 @@ int queue_new(sd_event *event, const QueueKind *kind, const char *path, const ch
                 .grant = queue_grant,
                 .restart = queue_restart,
                 .let_wait = queue_let_wait,
+                .hang_up = queue_hang_up,
                 .cancel = queue_cancel,
                 .free = queue_free };
         TAILQ_INIT(&q->waiting);

@@ -159,6 +159,10 @@ int worker_send(Worker *w, IpcType type, const void *message, size_t size) {
         return ipc_send(w->fd, IPC_FRAMED, type, message, size, MSG_DONTWAIT) < 0 ? -EIO : 0;
 }
 
+void worker_hang_up(Worker *w) {
+        (void) shutdown(w->fd, SHUT_WR);
+}
+
 void worker_abandon(Worker *w) {
         pid_t pid;
 

@@ -25,6 +25,9 @@ int worker_new(sd_event *event, int fd, pid_t pid, const WorkerOwner *owner, voi
 /* Sends a WorkerJob, or a WorkerGrant that the worker asked for. On -EIO, the `lost` callback follows. */
 int worker_send(Worker *w, IpcType type, const void *message, size_t size);
 
+/* Shuts down our sending side, which tells the worker that no requester waits for its job. It still sends the result, and then exits. */
+void worker_hang_up(Worker *w);
+
 /* Closes the socket and kills the process if it is our child. *w is then freed when the process has been reaped, or
  * with the event loop. */
 void worker_abandon(Worker *w);

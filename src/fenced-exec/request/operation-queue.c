@@ -617,7 +617,10 @@ Waiter *waiter_free(Waiter *waiter) {
                 memcpy(uuid, op->request.uuid, sizeof(uuid));
                 operation_free(op);
                 run_next(queue, uuid);
-        } else
+        } else if (LIST_EMPTY(&op->waiters) && op->request.action == ACTION_ON &&
+                   !op->backend->type->is_peer)
+                task_hang_up(op->task);
+        else
                 try_to_grant(op);
         return NULL;
 }

@@ -210,8 +210,11 @@ static void start_for_on(Libvirt *libvirt, Job *job, IntentFile *intent, HeldSta
                               : held.permit_end_usec > 0 ? held.permit_end_usec
                                                          : now_boottime() + CALL_LIMIT_USEC;
         StartEnd end = start_and_wait(libvirt, job, intent, &held, until_usec);
-        if (end == START_END_HELD && held.kind == HELD_ON)
+        if (end == START_END_HELD && (held.kind == HELD_ON || held.permit == PERMIT_KILL))
                 (void) held_remove_exactly(&held);
+        /* Pacemaker ignores the failure of an "on" within a reboot, and a later one comes too late. */
+        if (end == START_END_HELD && held.permit == PERMIT_KILL)
+                (void) dropped_add(&held, job->result.message);
         if (end != START_END_RUNNING)
                 return;
         intent_remove_xml(intent);

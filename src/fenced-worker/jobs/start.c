@@ -89,7 +89,8 @@ static uint64_t after_attempt(uint64_t until_usec) {
 
 static StartEnd await_starter(const Libvirt *libvirt, Job *job, const HeldStart *held, uint64_t until_usec) {
         uint64_t began_usec = now_boottime();
-        bool waits_out_permit = held->permit == PERMIT_KILL && held->kind != HELD_ON;
+        bool is_for_on = job->input.request.action == ACTION_ON;
+        bool waits_out_permit = held->permit == PERMIT_KILL && !is_for_on;
 
         job_trace(job, "Waiting for fence-virt-start.service to start the domain.");
         for (;; loop_sleep(now_boottime() < began_usec + SLOW_START_USEC ? POLL_USEC : SLOW_POLL_USEC)) {
@@ -110,6 +111,10 @@ static StartEnd await_starter(const Libvirt *libvirt, Job *job, const HeldStart 
                 if (!exists && !may_launch)
                         return end_because(job, START_END_DROPPED,
                                 "an off request has ended the start, or it was cancelled");
+                /* That requester knows of the fence. The one of a reboot learns nothing by giving up. */
+                if (is_for_on && held->permit == PERMIT_KILL && job_is_abandoned(job) &&
+                        !has_qemu(&job->input.request))
+                        return end_because(job, START_END_HELD, "its requester has stopped waiting");
                 if (start_is_being_attempted(libvirt, held->uuid) &&
                         now_monotonic() < job->input.deadline_usec)
                         until_usec = after_attempt(until_usec);

@@ -8,11 +8,9 @@
 #include "basic/xml.h"
 #include "policy/settings.h"
 #include "protocol/wire.h"
-#include "qemu/domain-files.h"
 #include "qemu/labels-xml.h"
 
 #include <fcntl.h>
-#include <sys/stat.h>
 
 #define DOMAIN "(/domain|/domstatus/domain)"
 
@@ -82,21 +80,6 @@ bool gate_is_only_host(void) {
         bool is_only_host = settings && settings->only_host;
         settings_free(settings);
         return is_only_host;
-}
-
-static bool has_changed_since(const char *path, uint64_t usec) {
-        struct stat st;
-
-        return stat(path, &st) >= 0 && st.st_size > 0 && timespec_usec(&st.st_mtim) >= usec &&
-               timespec_usec(&st.st_mtim) <= clock_usec(CLOCK_REALTIME);
-}
-
-bool gate_disks_may_have_changed(const char *name, uint64_t since_usec) {
-        /* The NFS server writes its table at each boot. */
-        bool has_booted = since_usec < clock_usec(CLOCK_REALTIME) - now_boottime();
-
-        return stored_definition_has_changed(name, since_usec) ||
-               has_changed_since(has_booted ? NFS_EXPORTS_PATH : NFS_TABLE_PATH, since_usec);
 }
 
 bool gate_is_open(void) {

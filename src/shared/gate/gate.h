@@ -53,10 +53,6 @@ void gate_load_lists(Gate *ret);
 /* Whether OnlyHost=yes is set, by the files that the executor would load now. Reads /etc and /var, too. */
 bool gate_is_only_host(void);
 
-/* True if the disks of the domain may no longer be local, because its definition or this host's NFS exports have changed since that time
- * (CLOCK_REALTIME). */
-bool gate_disks_may_have_changed(const char *name, uint64_t since_usec);
-
 /* Whether GATE_OPEN exists. */
 bool gate_is_open(void);
 

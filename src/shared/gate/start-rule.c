@@ -51,7 +51,7 @@ static const struct {
         [START_CAUSE_TOO_LATE] = { START_IS_GIVEN_UP,
                 "five seconds have passed since its fence, so it may have been started on another host." },
         [START_CAUSE_EDITED] = { START_IS_GIVEN_UP,
-                "its definition or the NFS exports have changed since, so another host may be able to run it." },
+                "its disks are no longer known to be local, so another host may be able to run it." },
         [START_CAUSE_DISCONNECTED] = { START_IS_GIVEN_UP, "this host cannot ask the others any more." },
         [START_CAUSE_DEPARTED] = { START_IS_GIVEN_UP,
                 "it has migrated away, and no connected host has reported its arrival." },

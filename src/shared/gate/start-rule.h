@@ -181,7 +181,7 @@ typedef struct StartFacts {
         /* A step asks for each of these. They must not outlast a wait or an attempt. */
         StartDaemon daemon;
         StartDomain domain;
-        bool has_autostart, was_edited; /* with `domain`. The second: see gate_disks_may_have_changed() */
+        bool has_autostart, was_edited; /* with `domain`. The second: see held-disks.h */
         ImageState image; /* likewise */
         bool image_stays; /* START_STEP_SET_ASIDE has failed */
         StartPeers peers;

@@ -10,7 +10,8 @@
  * job by killing the worker. After the grant the worker finishes the job even if the executor has exited, and writes
  * the audit record before it replies.
  *
- * A worker exits when its socketpair is closed. The receiver validates every field. The values of WorkerJobKind,
+ * The executor shuts down its sending side if the requester of a granted "on" has gone. A worker exits
+ * when its socketpair is closed. The receiver validates every field. The values of WorkerJobKind,
  * WorkerResult and WorkerMigration are also wire numbers of docs/peer-protocol.md, and never change. */
 
 #include "audit/fence-request.h"

@@ -5,6 +5,7 @@
 #include "protocol/wire.h"
 #include "worker/outcome.h"
 
+#include <poll.h>
 #include <stdarg.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
@@ -238,6 +239,10 @@ int job_begin(Job *job) {
         job->granted = true;
         job->input.deadline_usec = now_monotonic() + JOB_FINISH_USEC;
         return 0;
+}
+
+bool job_is_abandoned(const Job *job) {
+        return poll(&(struct pollfd){ job->fd, POLLRDHUP }, 1, 0) > 0;
 }
 
 bool job_wait_for_peers(Job *job) {

@@ -44,6 +44,9 @@ bool job_check(Job *job);
  * and nothing may be changed. */
 int job_begin(Job *job);
 
+/* For a granted "on": true if the requester has gone, or the executor. */
+bool job_is_abandoned(const Job *job);
+
 /* Waits until the other hosts have reached the same point. On false the result is set. */
 bool job_wait_for_peers(Job *job);
 
