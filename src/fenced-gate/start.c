@@ -396,7 +396,8 @@ static void close_record(Starter *s) {
 }
 
 static void serve_record(Starter *s) {
-        while (is_current(s)) {
+        for (HeldStart current; (current = held_read(s->held.uuid)).id == s->held.id;) {
+                s->held.permit_end_usec = current.permit_end_usec;
                 observe(s);
                 const StartStep step = start_decide(&s->held, &s->report.progress, &s->facts);
 

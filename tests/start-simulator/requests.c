@@ -8,8 +8,9 @@
 #define CHECKS_USEC       (2 * SEC)
 #define OFF_USEC          (20 * SEC)
 /* As the manual promises. */
-#define REQUEST_USEC   (25 * SEC)
-#define AFTER_OFF_USEC (5 * SEC)
+#define REQUEST_USEC     (25 * SEC)
+#define SLOW_LAUNCH_USEC (5 * SEC)
+#define AFTER_OFF_USEC   (5 * SEC)
 
 static bool is_involved(const Host *h, const Host *other) {
         return other == h || h->world->site == SITE_CONNECTED;
@@ -75,6 +76,11 @@ static bool needs_open_request(const World *w) {
 void requests_reply(World *w) {
         Host *h = w->open_host;
 
+        if (h && h->record.kind == HELD_RESTART && h->record.permit == PERMIT_KILL && h->lease.is_held &&
+                has_qemu(h) && is_starting(h) && !lasts(h, h->launched_usec + SLOW_LAUNCH_USEC)) {
+                h->record.permit_end_usec = host_clock(h);
+                w->secret_until = h->wish.reply_usec = world_now(w);
+        }
         if (!h ||
                 (lasts(h, w->secret_until) && h->is_up && (h->record.kind != HELD_NONE || h->lease.is_held)))
                 return;

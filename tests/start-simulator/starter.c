@@ -99,6 +99,8 @@ static void observe_site(Host *h) {
         StartFacts *f = &h->starter.facts;
 
         h->starter.observed_usec = world_now(w);
+        if (is_current(h))
+                h->starter.held.permit_end_usec = h->record.permit_end_usec;
         f->has_peers = f->has_gate = w->site == SITE_CONNECTED;
         f->is_only_host = w->site == SITE_ONLY_HOST;
         f->gate_is_open = f->has_gate && h->gate_is_open;

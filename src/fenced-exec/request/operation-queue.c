@@ -249,8 +249,11 @@ static bool is_wanted_off(const Operation *op) {
 static uint32_t keep_open(Operation *op) {
         uint64_t now = event_now(op->backend->event), deadline_usec = op->request.deadline_usec;
 
-        if (backends_have_peers(op->queue->backends) || op->death.power == POWER_OFF)
+        if (backends_have_peers(op->queue->backends) || op->death.power == POWER_OFF) {
+                if (TAKE(op->open_until_usec, 0) != 0)
+                        event_arm(op->slow_start_timer, 0);
                 return 0;
+        }
         if (op->open_until_usec == 0)
                 op->open_until_usec = now + (now < deadline_usec ? start_request_wait(deadline_usec - now)
                                                                  : START_REQUEST_USEC);

@@ -87,10 +87,29 @@ static uint64_t after_attempt(uint64_t until_usec) {
         return usec > until_usec ? usec : until_usec;
 }
 
+/* 0 unless the attempt in progress has a QEMU. */
+static unsigned launched_attempt(const Libvirt *libvirt, const Job *job, const HeldStart *held) {
+        unsigned number = held_report_read(held).progress.n_attempts;
+
+        return start_is_being_attempted(libvirt, held->uuid) && has_qemu(&job->input.request) ? number : 0;
+}
+
+/* A QEMU that hangs before its guest runs, as on dead storage, must not hold up the reply. No further attempt may follow then, so the
+ * permit ends first. */
+static bool release_reply(const Libvirt *libvirt, Job *job, HeldStart held) {
+        unsigned number = launched_attempt(libvirt, job, &held);
+
+        held.permit_end_usec = now_boottime();
+        if (number == 0 || held_add(&held) < 0 || launched_attempt(libvirt, job, &held) != number)
+                return false;
+        (void) job_may_start_again(job);
+        return true;
+}
+
 static StartEnd await_starter(const Libvirt *libvirt, Job *job, const HeldStart *held, uint64_t until_usec) {
-        uint64_t began_usec = now_boottime();
+        uint64_t began_usec = now_boottime(), unlaunched_usec = began_usec;
         bool is_for_on = job->input.request.action == ACTION_ON;
-        bool waits_out_permit = held->permit == PERMIT_KILL && !is_for_on;
+        bool waits_out_permit = held->permit == PERMIT_KILL && !is_for_on, holds_reply = waits_out_permit;
 
         job_trace(job, "Waiting for fence-virt-start.service to start the domain.");
         for (;; loop_sleep(now_boottime() < began_usec + SLOW_START_USEC ? POLL_USEC : SLOW_POLL_USEC)) {
@@ -111,6 +130,10 @@ static StartEnd await_starter(const Libvirt *libvirt, Job *job, const HeldStart 
                 if (!exists && !may_launch)
                         return end_because(job, START_END_DROPPED,
                                 "an off request has ended the start, or it was cancelled");
+                if (holds_reply && launched_attempt(libvirt, job, held) == 0)
+                        unlaunched_usec = now_boottime();
+                else if (holds_reply && exists && now_boottime() >= unlaunched_usec + SLOW_START_USEC)
+                        holds_reply = !release_reply(libvirt, job, *held);
                 /* That requester knows of the fence. The one of a reboot learns nothing by giving up. */
                 if (is_for_on && held->permit == PERMIT_KILL && job_is_abandoned(job) &&
                         !has_qemu(&job->input.request))

@@ -39,7 +39,7 @@ typedef enum StartPermit {
         _PERMIT_MAX,
 } StartPermit;
 
-/* The record of a start. It never changes; a later one replaces it. */
+/* The record of a start. Only PERMIT_KILL can be ended early; otherwise a later record replaces it. */
 typedef struct HeldStart {
         HeldKind kind;
         char uuid[DOMAIN_UUID_SIZE];

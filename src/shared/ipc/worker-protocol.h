@@ -117,7 +117,9 @@ typedef struct WorkerGrant {
 
 typedef enum WorkerEventKind {
         WORKER_EVENT_READY = 1, /* ACT: requests the grant. ABSENCE: waits for the other hosts */
-        WORKER_EVENT_DEAD, /* ACT reboot: asks to restart; has the proof. POWER_OFF if no other host has its disks */
+        /* ACT reboot: asks to restart; has the proof. POWER_OFF if no other host has its disks. Repeated with that value, it ends the wait
+         * of WorkerGrant.wait_msec */
+        WORKER_EVENT_DEAD,
         WORKER_EVENT_RESULT,
         _WORKER_EVENT_MAX,
 } WorkerEventKind;
