@@ -134,8 +134,8 @@ Any other guest could be started on another host by whoever learns of its fence,
 *fence-virt*(7). So it starts such a guest only *while the request is open*:
 
 - The reply to _reboot_ waits for the launch, until shortly before the request's deadline and for at most 25 seconds. It is then a
-  success, and the restart is dropped. Other _reboot_ requests for the guest wait too. An _off_ ends the wait. So does a QEMU
-  that takes more than five seconds from its launch; if that start fails, it is not repeated.
+  success, and the restart is dropped. Other _reboot_ requests for the guest wait too. An _off_ ends the wait. After five seconds, so does
+  a QEMU that was launched two seconds ago and is still starting; if that start fails, it is not repeated.
 - An _on_ must arrive within five seconds of the reply to the _off_, as it does if a fencing level of Pacemaker has two devices. It then
   waits in the same way, and its start is dropped if the requester gives up.
 

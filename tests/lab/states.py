@@ -254,7 +254,8 @@ class Trial:
                 # Until its clean-up, libvirt reports the old instance as running.
                 guest.wait_for('a new instance', lambda: guest.qemu() and guest.state() == 'RUNNING')
             except TimeoutError as error:
-                self.problems.append(f'{error} ({self.reason()})')
+                starter = hosts.run('journalctl', '-t', 'fenced-gate', '-o', 'cat', '-g', rf'{guest.name}\b', check=False).stdout
+                self.problems.append(f'{error} ({self.reason()}; {" ".join(starter.splitlines()[-2:])})')
                 return
         if not starts:
             with contextlib.suppress(TimeoutError):     # libvirt cleans up after the reply

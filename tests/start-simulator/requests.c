@@ -9,7 +9,7 @@
 #define OFF_USEC          (20 * SEC)
 /* As the manual promises. */
 #define REQUEST_USEC     (25 * SEC)
-#define SLOW_LAUNCH_USEC (5 * SEC)
+#define SLOW_LAUNCH_USEC (2 * SEC)
 #define AFTER_OFF_USEC   (5 * SEC)
 
 static bool is_involved(const Host *h, const Host *other) {

@@ -10,6 +10,8 @@
 
 #define POLL_USEC      (5 * USEC_PER_MSEC)
 #define SLOW_POLL_USEC (100 * USEC_PER_MSEC)
+/* An ordinary start has ended, or has failed and can be repeated, within this time of the launch. */
+#define SLOW_LAUNCH_USEC (2 * USEC_PER_SEC)
 
 static bool has_starter(const Libvirt *libvirt) {
         return libvirt->proof_method == PROOF_BY_PIDFD;
@@ -132,7 +134,8 @@ static StartEnd await_starter(const Libvirt *libvirt, Job *job, const HeldStart 
                                 "an off request has ended the start, or it was cancelled");
                 if (holds_reply && launched_attempt(libvirt, job, held) == 0)
                         unlaunched_usec = now_boottime();
-                else if (holds_reply && exists && now_boottime() >= unlaunched_usec + SLOW_START_USEC)
+                else if (holds_reply && exists && now_boottime() >= began_usec + SLOW_START_USEC &&
+                         now_boottime() >= unlaunched_usec + SLOW_LAUNCH_USEC)
                         holds_reply = !release_reply(libvirt, job, *held);
                 /* That requester knows of the fence. The one of a reboot learns nothing by giving up. */
                 if (is_for_on && held->permit == PERMIT_KILL && job_is_abandoned(job) &&
