@@ -260,7 +260,9 @@ Test(gate, a_start_lease_keeps_its_expiry) {
                 golden_install(rows[i].file, GATE_LEASE_DIR "/" SAMPLE_UUID(1));
                 const StartLease lease = start_lease_read(GATE_LEASE_DIR, SAMPLE_UUID(1));
                 cr_expect(lease.exists);
-                cr_expect_eq(start_recheck(true, lease.expiry_usec, now_boottime()), rows[i].want);
+                cr_expect_eq(start_recheck(&(HeldStart){ HELD_RESTART }, lease.expiry_usec,
+                                     &(StartFacts){ now_boottime() }),
+                        rows[i].want);
         }
 }
 
