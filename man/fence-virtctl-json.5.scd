@@ -337,6 +337,13 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 *resource-inactive*
 	a member needs a libvirt network or storage pool that is inactive or undefined
 
+*file-missing*
+	a disk, medium, backing file, boot file or shared directory that the start of a member needs does not exist.
+	Files on a file server or a cluster file system are not checked, since that could hang
+
+*bridge-missing*
+	the same for the host bridge of an interface
+
 *needs-libvirt*
 	a member cannot be fenced while libvirt or its storage hangs; see *fenced-change*(8)
 

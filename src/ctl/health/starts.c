@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* Finds what would keep this host from starting a member again, or from setting its managed save image aside: the units and directories of
- * fenced-gate(8), and the networks and pools of libvirt. It touches no storage of a guest. What the caller may not read is assumed to work. */
+ * fenced-gate(8), the networks and pools of libvirt, and the files of the guest. It touches no file server.
+ * What the caller may not read is assumed to work. */
 
 #include "health/starts.h"
 #include "gate/saved-image.h"
 #include "gate/start-lock.h"
 #include "health/bus.h"
+#include "health/missing-files.h"
 #include "qemu/daemon-uri.h"
 #include "qemu/domain-files.h"
 #include "util/libvirt-file.h"
@@ -132,7 +134,8 @@ typedef struct ResourceKind {
 static const ResourceKind resource_kinds[] = {
         { "network", "net-start", DEVICES "interface[@type='network']/source", "network",
                 "/run/libvirt/network", LIBVIRT_DEFINITION_DIR "/networks" },
-        { "storage pool", "pool-start", DEVICES "disk[@type='volume']/source[not(@startupPolicy)]", "pool",
+        { "storage pool", "pool-start",
+                DEVICES "disk[@type='volume']/source[not(@startupPolicy='optional')]", "pool",
                 "/run/libvirt/storage", LIBVIRT_CONFDIR "/storage" },
 };
 
@@ -172,18 +175,34 @@ static Resource find_inactive(xmlDocPtr domain) {
         return (Resource){};
 }
 
-/* A restart tries the live definition, and then the stored one. */
-static Resource find_obstacle(const char *name) {
-        _cleanup_(xmlFreeDocp) xmlDocPtr live = libvirt_file_parse(LIBVIRT_STATUS_DIR, name);
-        Resource resource = find_inactive(live);
+static bool can_start(const Mounts *mounts, const Definition *definition) {
+        _cleanup_(problems_done) Problems missing = {};
+        Resource resource = find_inactive(definition->doc);
 
-        if (live && !resource.kind)
-                return resource;
-        _cleanup_(xmlFreeDocp) xmlDocPtr stored = libvirt_file_parse(LIBVIRT_DEFINITION_DIR, name);
-        if (!stored)
-                return resource;
         free(resource.name);
-        return find_inactive(stored);
+        missing_files_find(&missing, mounts, definition);
+        return !resource.kind && missing.n == 0;
+}
+
+/* A restart tries the live definition, and then the stored one. Adds what the last of them lacks to `missing`. */
+static Resource find_obstacles(const Mounts *mounts, const HealthMember *member, Problems *missing) {
+        _cleanup_(xmlFreeDocp) xmlDocPtr live = libvirt_file_parse(LIBVIRT_STATUS_DIR, member->name);
+        Definition definition = { member->name, member->uuid, live, live };
+
+        if (live && can_start(mounts, &definition))
+                return (Resource){};
+        _cleanup_(xmlFreeDocp) xmlDocPtr stored = libvirt_file_parse(LIBVIRT_DEFINITION_DIR, member->name);
+        definition.doc = stored ?: live;
+        missing_files_find(missing, mounts, &definition);
+        return find_inactive(definition.doc);
+}
+
+/* All guests may lack the same directory. */
+static void report_missing(Health *h, const Problems *missing) {
+        for (size_t i = 0; i < missing->n && i < NAMED_MAX; i++)
+                problem_add_copy(&h->problems, missing->list[i]);
+        if (missing->n > NAMED_MAX)
+                problem_add(&h->problems, "file-missing/more", "", "count", DECIMAL(missing->n - NAMED_MAX));
 }
 
 static void report_resource(Health *h, const Resource *r) {
@@ -206,10 +225,14 @@ static bool may_be_started_here(const Health *h, const HealthMember *member) {
 
 static void check_resources(Health *h) {
         _cleanup_free_ Resource *all = must(calloc(h->n_members + 1, sizeof(*all)));
+        _cleanup_(problems_done) Problems missing = {};
+        _cleanup_(mounts_done) Mounts mounts = {};
 
+        (void) mounts_read("", &mounts);
         for (size_t i = 0; i < h->n_members; i++) {
                 const HealthMember *member = &h->members[i];
-                Resource found = may_be_started_here(h, member) ? find_obstacle(member->name) : (Resource){},
+                Resource found = may_be_started_here(h, member) ? find_obstacles(&mounts, member, &missing)
+                                                                : (Resource){},
                          *r = all;
 
                 if (!found.kind)
@@ -228,6 +251,7 @@ static void check_resources(Health *h) {
                 free(r->name);
                 free(r->members);
         }
+        report_missing(h, &missing);
 }
 
 /* For any other hypervisor, the workers make the starts. */
