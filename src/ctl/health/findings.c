@@ -188,6 +188,11 @@ static const MemberCause *cause_of(const HealthMember *member) {
         return &other_cause;
 }
 
+static bool has_cause(const HealthMember *member, const MemberCause *cause) {
+        return streq(cause->name, "shared-storage") ? health_member_has_shared_storage(member)
+                                                    : member->cause[0] && cause_of(member) == cause;
+}
+
 static bool is_member(const Health *h, const char *word) {
         for (size_t i = 0; i < h->n_members; i++)
                 if (streq(h->members[i].name, word) || streq(h->members[i].uuid, word))
@@ -233,8 +238,7 @@ static Affected find_affected(const Health *h, const MemberCause *cause, bool fa
 
         for (const HealthMember *member = h->members; member && member < h->members + h->n_members;
                 member++) {
-                bool wanted = member->cause[0] && cause_of(member) == cause &&
-                              is_failure(member) == failures &&
+                bool wanted = has_cause(member, cause) && is_failure(member) == failures &&
                               (member->fenceable != HEALTH_YES || member->fenceable_if_crashed == HEALTH_NO);
 
                 for (size_t i = 0; wanted && i < affected.n_named; i++)
@@ -265,7 +269,7 @@ static void add_common_problem(
                 free(TAKE(names, text_format("%s and %zu more", names, affected->n_more)));
 
         Problem *p = problem_add(&h->problems, cause->problem, "", "members", names, "member", first->name,
-                "reason", first->reason);
+                "reason", cause_of(first) == cause ? first->reason : cause->reason);
         set_severity(p, severity, first);
         if (streq(p->id, "shared-storage") && first->group[0] && first->group[0] != '-')
                 problem_amend(p, "shared-storage/group", "group", first->group);

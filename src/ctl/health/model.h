@@ -37,6 +37,12 @@ static inline bool health_member_is_elsewhere(const HealthMember *member) {
         return member->cause && streq(member->cause, "elsewhere");
 }
 
+/* Only one cause is named, but a transient domain may have this one too. */
+static inline bool health_member_has_shared_storage(const HealthMember *member) {
+        return streq(member->cause, "shared-storage") ||
+               (streq(member->cause, "transient") && member->detail[0]);
+}
+
 typedef struct HealthDevice {
         const char *agent;
         const char *state; /* "unchecked", "working", "failing" or "disabled" */

@@ -473,7 +473,7 @@ int verb_add(int argc, char *argv[]) {
         for (size_t i = 0; i < a.n; i++)
                 nodes[i] = cut_node(operands[i + 1]);
         r = membership_end(&a.m, add_to_group(&a, operands[0]));
-        if (a.shared_guests)
+        if (r == EXIT_SUCCESS && a.shared_guests)
                 r = only_host_ask(a.shared_guests, operands[0]);
         free(a.shared_guests);
         for (size_t i = 0; i < a.n; i++)

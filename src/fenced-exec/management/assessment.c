@@ -181,9 +181,12 @@ static Answer judge_crash(TargetLookup *lookup, const Hosts *hosts, size_t i, As
         else
                 set_stopped(lookup, i, true);
         const DryRun run = run_once(lookup);
-        if (transient && run.prediction == PREDICT_NOT_FOUND)
-                return because(a, ANSWER_NO, "transient", "", "");
-        return judge(lookup, hosts, &run, a);
+        if (!transient || run.prediction != PREDICT_NOT_FOUND)
+                return judge(lookup, hosts, &run, a);
+        set_stopped(lookup, i, true); /* as if it had been made persistent */
+        bool is_shared = lookup->lookups[i].power == POWER_NOT_HERE && !lookup->is_guess[i];
+        return because(
+                a, ANSWER_NO, "transient", "", is_shared ? "another host may reach its disks as well" : "");
 }
 
 /* The dead host answers for its domains once it is down. All other hosts must answer, too. */
