@@ -136,11 +136,38 @@ static const char *finding_variant(const Health *h, const Finding *finding) {
         return "";
 }
 
+/* The units through which the executor uses its backend, without their suffix; or NULL. */
+static const char *helper_of(const Health *h, const Finding *finding) {
+        if (streq(finding->id, "backend-read-only") && strstr(finding->subject, ":///"))
+                return "fence-virt-change";
+        if (!streq(finding->id, "backend-unreachable"))
+                return NULL;
+        return health_backend_is_engine(h)     ? "fence-virt-manager"
+               : streq(h->backend, "delegate") ? "fence-virt-delegate"
+                                               : NULL;
+}
+
+/* The executor sees only a connection that fails. systemd has no state for a template, but loads any instance of it. */
+static void explain_mask(const Health *h, Problem *p, const char *helper) {
+        _cleanup_free_ char *socket = text_format("%s.socket", helper),
+                            *service = text_format("%s@.service", helper),
+                            *instance = text_format("%s@status.service", helper);
+        const char *masked = health_unit_state(h, instance).masked ? service
+                             : health_unit_state(h, socket).masked ? socket
+                                                                   : NULL;
+
+        if (masked)
+                problem_amend(p, "any/helper-masked", "unit", masked, "socket", socket, "service", service);
+}
+
 void health_add_finding(Health *h, const Finding *finding) {
         _cleanup_free_ char *key = text_format("%s/%s", finding->id, finding_variant(h, finding));
+        const char *helper = helper_of(h, finding);
 
-        problem_add(&h->problems, problem_type_find(key) ? key : finding->id, finding->subject, "id",
-                finding->id, "detail", finding->detail, "hint", finding->hint, "backend", h->backend);
+        Problem *p = problem_add(&h->problems, problem_type_find(key) ? key : finding->id, finding->subject,
+                "id", finding->id, "detail", finding->detail, "hint", finding->hint, "backend", h->backend);
+        if (helper)
+                explain_mask(h, p, helper);
 }
 
 /* Why a member cannot be fenced. */

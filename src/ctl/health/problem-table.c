@@ -160,6 +160,8 @@ static const ProblemType types[] = {
         { "backend-read-only", FAIL, "{subject} cannot stop a domain", "{detail}",
                 "give fenced-change(8) access to libvirt on that host" },
         { "backend-read-only/socket", FAIL, .commands = "systemctl restart fence-virt-change.socket" },
+        { "any/helper-masked", FAIL, .cause = "{unit} is masked", .cure = "unmask it",
+                .commands = "systemctl unmask {socket} {service}\nsystemctl unmask --runtime {socket} {service}\nsystemctl restart {socket}" },
         /* The remedy is no command: declaring a running host down corrupts data. */
         { "peer-unreachable", FAIL, "{subject}: {detail}",
                 "no domain that may run on {subject} can be confirmed off until that host answers or is down",
