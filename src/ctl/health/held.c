@@ -4,6 +4,8 @@
 
 #include "health/held.h"
 #include "basic/marker.h"
+#include "conf/labels.h"
+#include "health/storage.h"
 #include "ipc/worker-protocol.h"
 #include "qemu/domain-files.h"
 #include "qemu/migration-state.h"
@@ -70,6 +72,34 @@ static bool runs(const Health *h, const HeldStart *held) {
         return false;
 }
 
+static bool uses_labels(const GroupFiles *files) {
+        for (size_t i = 0; i < files->n; i++) {
+                const ConfWords *members = &files->list[i].words[GROUP_MEMBERS];
+
+                for (size_t j = 0; j < members->n; j++)
+                        if (starts_with(members->list[j].text, LABEL_PREFIX))
+                                return true;
+        }
+        return false;
+}
+
+/* A stopped transient domain is listed only where a group names it, not for a label or Default=allow. */
+static bool may_be_member(const Health *h, const HeldStart *held) {
+        const GroupFiles *files = &h->storage->files;
+
+        for (const HealthMember *m = h->members; m && m < h->members + h->n_members; m++)
+                if (uuid_equal(m->uuid, held->uuid) || uuid_equal(m->name, held->uuid) ||
+                        streq(m->name, held->name))
+                        return true;
+        return !h->executor_answered || (held->is_transient && (files->n == 0 || uses_labels(files)));
+}
+
+/* The first line of the status is about the members. */
+static void set_limit(const Health *h, Problem *p, const HeldStart *held) {
+        if (!may_be_member(h, held))
+                p->limit = LIMIT_NONE;
+}
+
 /* libvirt forgets a transient domain with its QEMU. That is no mistake in Members=. */
 static void explain_absence(Health *h, const HeldStart *held) {
         for (size_t i = 0; held->is_transient && i < h->problems.n; i++) {
@@ -95,13 +125,15 @@ static void add_dropped_start(const DroppedStart *dropped, void *userdata) {
         bool is_undefined =
                 !held->is_transient && stored == -ENOENT && member_name(h, held->uuid) == held->uuid;
         explain_absence(h, held);
-        if (!runs(h, held) && !is_undefined)
-                problem_add(&h->problems,
-                        !held->is_transient ? "start-dropped"
-                        : has_definition    ? "start-dropped/transient"
-                                            : "start-dropped/lost",
-                        name, "start", health_held_kind(held), "reason", reason, "domain",
-                        name[0] == '-' ? held->uuid : name);
+        if (runs(h, held) || is_undefined)
+                return;
+        Problem *p = problem_add(&h->problems,
+                !held->is_transient ? "start-dropped"
+                : has_definition    ? "start-dropped/transient"
+                                    : "start-dropped/lost",
+                name, "start", health_held_kind(held), "reason", reason, "domain",
+                name[0] == '-' ? held->uuid : name);
+        set_limit(h, p, held);
 }
 
 static void add_held_start(const HeldStart *held, void *userdata) {
@@ -121,9 +153,10 @@ static void add_held_start(const HeldStart *held, void *userdata) {
         if (!health_start_is_held(held))
                 return;
         explain_absence(h, held);
-        problem_add(&h->problems, "start-held", held->name[0] ? held->name : member_name(h, held->uuid),
-                "start", health_held_kind(held), "reason", reason, "domain",
-                held->name[0] && held->name[0] != '-' ? held->name : held->uuid);
+        Problem *p = problem_add(&h->problems, "start-held",
+                held->name[0] ? held->name : member_name(h, held->uuid), "start", health_held_kind(held),
+                "reason", reason, "domain", held->name[0] && held->name[0] != '-' ? held->name : held->uuid);
+        set_limit(h, p, held);
 }
 
 void health_add_held_starts(Health *h) {
