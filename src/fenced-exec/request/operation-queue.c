@@ -24,6 +24,7 @@ struct Waiter {
         OperationDone done;
         OperationReady ready; /* NULL: this waiter needs no grant */
         bool is_notified; /* `ready` was called */
+        bool has_left; /* its requester has disconnected */
         uint64_t grant_expiry_usec; /* with `ready`: the operation may start until then (CLOCK_BOOTTIME) */
         void *userdata;
         LIST_ENTRY(Waiter) entry;
@@ -598,11 +599,24 @@ bool waiter_started(const Waiter *waiter) {
         return is_granted(waiter->operation);
 }
 
-void waiter_revoke(const Waiter *waiter) {
-        bool is_only_waiter = LIST_FIRST(&waiter->operation->waiters) == waiter && !LIST_NEXT(waiter, entry);
+static bool has_requester(const Operation *op) {
+        const Waiter *waiter;
 
+        LIST_FOREACH(waiter, &op->waiters, entry)
+                if (!waiter->has_left)
+                        return true;
+        return false;
+}
+
+void waiter_revoke(Waiter *waiter) {
+        Operation *op = waiter->operation;
+        bool is_only_waiter = LIST_FIRST(&op->waiters) == waiter && !LIST_NEXT(waiter, entry);
+
+        waiter->has_left = true;
         if (is_only_waiter)
-                revoke_on_peer(waiter->operation);
+                revoke_on_peer(op);
+        if (op->request.action == ACTION_ON && is_granted(op) && !has_requester(op))
+                task_hang_up(op->task);
 }
 
 Waiter *waiter_free(Waiter *waiter) {
@@ -620,10 +634,7 @@ Waiter *waiter_free(Waiter *waiter) {
                 memcpy(uuid, op->request.uuid, sizeof(uuid));
                 operation_free(op);
                 run_next(queue, uuid);
-        } else if (LIST_EMPTY(&op->waiters) && op->request.action == ACTION_ON &&
-                   !op->backend->type->is_peer)
-                task_hang_up(op->task);
-        else
+        } else
                 try_to_grant(op);
         return NULL;
 }

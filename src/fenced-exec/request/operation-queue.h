@@ -69,8 +69,9 @@ const Backend *waiter_backend(const Waiter *waiter);
 /* True once the domain may have changed. */
 bool waiter_started(const Waiter *waiter);
 
-/* The requester has disconnected. If this is the only waiter, a peer that has not started the request drops it. */
-void waiter_revoke(const Waiter *waiter);
+/* The requester has disconnected. If this is the only waiter, a peer that has not started the request drops it. See also
+ * task_hang_up(). */
+void waiter_revoke(Waiter *waiter);
 
 /* Invokes no callback. Accepts NULL, returns NULL. */
 Waiter *waiter_free(Waiter *waiter);
