@@ -105,7 +105,7 @@ attackers, see *fence-virt-security*(7).
 	*virsh create* or a hot plug, and another host may run it with those. Store each change of the disks with *--config*.
 
 *A local overlay hides a shared disk*
-	The guest is transient, or the overlay was made with *qemu-img*, so no stored definition names the backing file. The guest then
+	The guest is transient, or the overlay was made with *qemu-img* or by a snapshot of the stopped guest, so no stored definition names the backing file. The guest then
 	looks like a linked clone. Keep the overlay on the storage of its backing file.
 
 *Somebody else starts the guest at the same time*
@@ -197,7 +197,8 @@ disk, as for SBD or GFS2, does not count, wherever it is. Neither do CD-ROMs, or
 root file system. The boot disk is the first hard disk or passed-through device in the boot order, or the one in _root=_ of a direct
 kernel boot.
 
-A backing file counts if the stored definition names it in _<backingStore>_, as libvirt does after an external snapshot. The template of a
+A backing file counts if the stored definition names it in _<backingStore>_, as libvirt does after an external snapshot of a running
+guest. The template of a
 linked clone is usually not named there. If it is, remove that element with *virsh edit*.
 
 A guest has local disks if it writes to a disk of its own, and all its own disks are local. While it runs, that must hold for
@@ -222,7 +223,7 @@ Everything else is shared, and a failed request names the disk and the cause:
 If no other host runs such a guest, set _OnlyHost=yes_. fence-virt does not detect that this host shares a disk in another way, as through
 Samba, NFS-Ganesha or an iSCSI target, nor an export that a cluster manager has withdrawn. List such a directory in _shared\_filesystems_, or
 mark the boot disk as _<shareable/>_. If a script or a cluster manager mounts shared storage over old images, list it in _/etc/fstab_ with
-_noauto_.
+_noauto,\_netdev_.
 
 Unconnected hosts that each have a copy of a guest's boot disk run different guests, even if these have one name and share a further disk.
 

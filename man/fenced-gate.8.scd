@@ -149,7 +149,7 @@ The service gives a start up, and the status warns of it with the command that s
 - on a single host, libvirt has first refused the start a minute ago, since a person may be repairing the image by then;
 - on a single host, the request cannot wait any longer, or an _on_ has come too late or has failed;
 - a single host has relied on _OnlyHost=yes_, which is no longer set;
-- a single host has relied on local disks, and an edit of the domain or a new export has made them shared;
+- a single host has relied on local disks, and an edit of the domain, an export or a mount has made them shared;
 - the start needs the other hosts, and this host has since been made a single host;
 - the domain has migrated to an unknown host;
 - the domain is transient, and its definition was lost with a boot.

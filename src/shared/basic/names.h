@@ -41,8 +41,6 @@
 #define KILLED_DIR             STATE_DIR "/killed" /* qemu/migration-state.h */
 #define STALE_MARKER_DIR       STATE_DIR "/refuted" /* fenced-worker/migration-state.h */
 #define REPLAY_STATE_PATH      STATE_DIR "/replay"
-#define NFS_EXPORTS_PATH       "/etc/exports"
-#define NFS_TABLE_PATH         "/var/lib/nfs/etab" /* the exports that are in force */
 #define LAST_GOOD_CONF_DIR     STATE_DIR "/accepted" /* last valid copy of CONFDIR */
 #define ROOT_ACCEPTED_DIR \
         "/var/lib/fence-virt-accepted" /* the same for the next files; only root writes it */
@@ -60,14 +58,15 @@
 
 /* The hook's markers (migration-state.h). Not in STATE_DIR, where the user fence-virt could plant symlinks for root to
  * follow. */
-#define HOOK_STATE_DIR   "/var/lib/fence-virt-hook"
-#define HOOK_RUN_DIR     "/run/fence-virt-hook"
-#define GATE_HELD_DIR    HOOK_RUN_DIR "/held" /* gate/held-start.h */
-#define GATE_DROPPED_DIR HOOK_STATE_DIR "/dropped" /* likewise */
-#define DEPARTED_DIR     HOOK_STATE_DIR "/departed" /* qemu/migration-state.h */
-#define WATCHED_DIR      HOOK_STATE_DIR "/watched" /* likewise */
-#define DEFINITIONS_DIR  "/run/fence-virt-change" /* RuntimeDirectory= of fenced-change */
-#define ABORTED_DIR      DEFINITIONS_DIR "/aborted" /* qemu/migration-state.h */
+#define HOOK_STATE_DIR    "/var/lib/fence-virt-hook"
+#define HOOK_RUN_DIR      "/run/fence-virt-hook"
+#define GATE_HELD_DIR     HOOK_RUN_DIR "/held" /* gate/held-start.h */
+#define GATE_DROPPED_DIR  HOOK_STATE_DIR "/dropped" /* likewise */
+#define DEPARTED_DIR      HOOK_STATE_DIR "/departed" /* qemu/migration-state.h */
+#define WATCHED_DIR       HOOK_STATE_DIR "/watched" /* likewise */
+#define DEFINITIONS_DIR   "/run/fence-virt-change" /* RuntimeDirectory= of fenced-change */
+#define PERSISTENT_SUBDIR "/persistent" /* there: the live definitions of persistent domains */
+#define ABORTED_DIR       DEFINITIONS_DIR "/aborted" /* qemu/migration-state.h */
 /* Namespace of our element in a domain's metadata. */
 #define METADATA_URI            "https://fence-virt.org/xmlns/libvirt/1"
 #define HOOK_SCRIPT_PATH        LIBVIRT_CONFDIR "/hooks/qemu.d/50-fence-virt"

@@ -131,8 +131,8 @@ static void take_with_drop_ins(
 static void add_exports(Collector *c) {
         take_file(c, QEMU_CONF_PATH, take_qemu_conf);
         take_with_drop_ins(c, "/etc/nfs.conf", ".conf", take_nfs_conf);
-        take_with_drop_ins(c, NFS_EXPORTS_PATH, ".exports", take_exports);
-        take_file(c, NFS_TABLE_PATH, take_exports);
+        take_with_drop_ins(c, "/etc/exports", ".exports", take_exports);
+        take_file(c, "/var/lib/nfs/etab", take_exports);
 }
 
 /* Mount points */

@@ -3,40 +3,45 @@
 #include "gate/held-disks.h"
 
 #include "basic/marker.h"
+#include "gate/held-start.h"
 #include "qemu/domain-files.h"
 #include "storage/storage.h"
 
-#include <sys/stat.h>
+/* An ordinary restart has been made by then, on the worker's verdict. */
+#define FRESH_USEC USEC_PER_SEC
 
-static bool exports_have_changed(uint64_t since_usec) {
-        static const char *const paths[] = { NFS_TABLE_PATH, NFS_EXPORTS_PATH, NFS_EXPORTS_PATH ".d",
-                QEMU_CONF_PATH };
-        struct stat st;
-
-        for (size_t i = 0; i < ELEMENTSOF(paths); i++)
-                if (stat(paths[i], &st) >= 0 && timespec_usec(&st.st_ctim) >= since_usec)
-                        return true;
-        return false;
-}
-
-/* A domain without a stored definition is transient, and starts from the one that was saved at its kill. */
-static char *read_definition(const HeldStart *held, const char *name) {
+static char *read_stored(const char *name) {
         _cleanup_close_ int fd = domain_file_open(LIBVIRT_DEFINITION_DIR, name, ".xml");
         char *xml = NULL;
 
-        if (fd < 0)
-                return marker_read(DEFINITIONS_DIR, held->uuid);
-        return domain_file_read(fd, &xml, &(size_t){ 0 }) < 0 ? NULL : xml;
+        return fd < 0 || domain_file_read(fd, &xml, &(size_t){ 0 }) < 0 ? NULL : xml;
+}
+
+/* The definition that the domain will start from. */
+static char *read_definition(const HeldStart *held, const char *name, bool was_edited) {
+        char *xml = NULL;
+
+        if (held->is_transient)
+                xml = marker_read(DEFINITIONS_DIR, held->uuid);
+        else if (held->kind == HELD_RESTART && !was_edited)
+                xml = marker_read(DEFINITIONS_DIR PERSISTENT_SUBDIR, held->uuid);
+        return xml ?: read_stored(name);
 }
 
 bool held_disks_have_become_shared(const HeldStart *held, const char *name) {
         _cleanup_(locations_done) Locations locations = {};
+        StorageVerdict verdict = STORAGE_UNDECIDED;
 
-        if (held->permit != PERMIT_DISKS || (!stored_definition_has_changed(name, held->accepted_usec) &&
-                                                    !exports_have_changed(held->accepted_usec)))
+        if (held->permit != PERMIT_DISKS)
                 return false;
-        _cleanup_free_ char *xml = read_definition(held, name);
-        return !xml || locations_collect("", name, &locations) < 0 ||
-               !storage_is_local(xml, &(StorageHost){ .root = "", .locations = &locations },
-                       (char[STORAGE_WHY_SIZE]){});
+        bool was_edited = stored_definition_has_changed(name, held->accepted_usec);
+        if (!was_edited && held_age(held) < FRESH_USEC)
+                return false;
+        _cleanup_free_ char *xml = read_definition(held, name, was_edited);
+        if (xml && locations_collect("", name, &locations) >= 0)
+                verdict = storage_judge(xml, &(StorageHost){ .root = "", .locations = &locations },
+                        (char[STORAGE_WHY_SIZE]){});
+        if (xml)
+                explicit_bzero(xml, strlen(xml));
+        return verdict == STORAGE_SHARED || (was_edited && verdict != STORAGE_LOCAL);
 }

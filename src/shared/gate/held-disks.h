@@ -5,6 +5,6 @@
 
 #include "gate/start-rule.h"
 
-/* True if the domain's definition or this host's exports have changed since the record was accepted, and its disks are not known to be local
- * now. name: its present one. */
+/* True if the disks are now known to be shared, or if the domain's definition has changed and they are not known to be local. A disk that is
+ * merely absent is left to libvirt, which refuses the start. name: the domain's present one. */
 bool held_disks_have_become_shared(const HeldStart *held, const char *name);

@@ -31,7 +31,7 @@ static bool is_fresh(int directory, const char *name) {
 }
 
 static void definitions_path(const char *directory, bool persistent, char ret[static PATH_MAX]) {
-        (void) snprintf(ret, PATH_MAX, "%s%s", directory, persistent ? "/persistent" : "");
+        (void) snprintf(ret, PATH_MAX, "%s%s", directory, persistent ? PERSISTENT_SUBDIR : "");
 }
 
 static int open_directory(const char *directory, bool persistent) {

@@ -59,10 +59,14 @@ bool search_exports(StorageSearch *s, const Mount *mount, const char *path) {
         for (Location entry; s->locations && locations_next(s->locations, &offset, &entry);) {
                 bool is_qemu_conf = streq(entry.key, QEMU_CONF_PATH);
 
-                if (entry.kind == LOCATION_UNREAD && !(is_qemu_conf && s->skips_qemu_conf))
-                        return search_fail(s, "may be %s: cannot read %.34s: %s",
+                if (entry.kind == LOCATION_UNREAD && !(is_qemu_conf && s->skips_qemu_conf)) {
+                        char why[SEARCH_WHY_SIZE];
+
+                        (void) snprintf(why, sizeof(why), "may be %s: cannot read %.34s: %s",
                                 streq(entry.key, FSTAB_PATH) ? "shared" : "exported", entry.key,
                                 strerror(-entry.error));
+                        return search_fail_undecided(s, why);
+                }
                 if ((entry.kind != LOCATION_EXPORT && entry.kind != LOCATION_EXPORT_TREE) ||
                         !export_contains(&s->mounts, &entry, &file))
                         continue;
@@ -78,7 +82,17 @@ bool search_exports(StorageSearch *s, const Mount *mount, const char *path) {
 static const char *find_missing_mount(
         StorageSearch *s, const Mount *mount, const char *path, unsigned depth);
 
-/* A device that is absent counts as an unplugged one, since one on a network needs _netdev. */
+/* The names that a removable disk has in fstab. Any other device that is absent may be a volume or a LUN that another host has active. */
+static bool may_be_unplugged(const char *path) {
+        static const char *const prefixes[] = { "/dev/disk/by-label/", "/dev/disk/by-partlabel/",
+                "/dev/disk/by-partuuid/", "/dev/disk/by-uuid/", "/dev/mmcblk", "/dev/nvme", "/dev/sd" };
+
+        for (size_t i = 0; i < ELEMENTSOF(prefixes); i++)
+                if (starts_with(path, prefixes[i]))
+                        return true;
+        return names_usb_disk(path);
+}
+
 static bool is_mount_source_shared(StorageSearch *s, const char *path, unsigned depth) {
         const Mount *mount = path[0] == '/' ? mounts_find(&s->mounts, path) : NULL;
         StorageSearch device = *s;
@@ -87,7 +101,8 @@ static bool is_mount_source_shared(StorageSearch *s, const char *path, unsigned 
                 return false;
         device.is_mounted = true;
         if (path_names_device(mount, path))
-                return !search_device_name(&device, path + strlen("/dev/")) && !device.is_inaccessible;
+                return !search_device_name(&device, path + strlen("/dev/")) &&
+                       !(device.is_inaccessible && may_be_unplugged(path));
         return !mount_is_single_host(mount) ||
                (depth < BINDS_MAX && find_missing_mount(s, mount, path, depth + 1));
 }

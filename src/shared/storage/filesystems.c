@@ -71,7 +71,7 @@ static bool is_local(StorageSearch *s, const Location *file) {
 }
 
 /* The name is all that is known of a device that is absent. */
-static bool names_usb_disk(const char *path) {
+bool names_usb_disk(const char *path) {
         return starts_with(path, "/dev/disk/by-id/usb-") ||
                (starts_with(path, "/dev/disk/by-path/pci-") && strstr(path, "-usb"));
 }

@@ -27,7 +27,7 @@ bool search_fail(StorageSearch *s, const char *format, ...) {
         if (vsnprintf(s->why, sizeof(s->why), format, ap) < 0)
                 s->why[0] = '\0';
         va_end(ap);
-        s->is_inaccessible = false;
+        s->is_inaccessible = s->is_undecided = false;
         return false;
 }
 
@@ -52,12 +52,18 @@ bool search_ambiguous(StorageSearch *s, const char *what, const char *kind) {
         return s->is_mounted || holds_root(s, what) || search_fail_shared(s, what, kind);
 }
 
+bool search_fail_undecided(StorageSearch *s, const char *why) {
+        (void) search_fail(s, "%s", why);
+        s->is_undecided = true;
+        return false;
+}
+
 bool search_fail_errno(StorageSearch *s, int error) {
         if (error == -ENOENT || error == -ENOTDIR)
                 (void) search_fail(s, "does not exist, or is hidden from fence-virt");
         else
                 (void) search_fail(s, "cannot be examined: %s", strerror(-error));
-        s->is_inaccessible = true;
+        s->is_inaccessible = s->is_undecided = true;
         return false;
 }
 

@@ -34,6 +34,7 @@ typedef struct StorageSearch {
         bool is_mounted;
         bool may_be_absent; /* a disk that does not exist is judged by where it would be */
         bool was_absent; /* that has happened */
+        bool is_undecided; /* the last failure is no sign of shared storage: something is absent or unreadable */
         bool is_inaccessible; /* the last path could not be resolved */
         /* reason for the last failure, to follow a disk's name: "is on nfs4, which other hosts may reach" */
         char why[SEARCH_WHY_SIZE];
@@ -46,6 +47,7 @@ void search_end(StorageSearch *s);
 /* Each sets `why` and returns false. */
 bool search_fail(StorageSearch *s, const char *format, ...) _printf_(2, 3);
 bool search_fail_shared(StorageSearch *s, const char *what, const char *kind); /* kind: may be NULL */
+bool search_fail_undecided(StorageSearch *s, const char *why);
 bool search_fail_errno(StorageSearch *s, int error);
 
 /* For a device that may be local or shared. Returns true if its file system is mounted here, or if it holds this host's root file
@@ -80,6 +82,7 @@ bool search_mount_points(StorageSearch *s, const Mount *mount, const char *path)
 /* filesystems.c */
 
 bool search_path(StorageSearch *s, const char *path);
+bool names_usb_disk(const char *path);
 
 /* block-devices.c */
 

@@ -43,7 +43,8 @@ static bool is_volume_local(DiskCheck *check, const xmlNode *source) {
                 path = check->host->find_volume(
                         (const char *) pool, (const char *) volume, check->host->userdata);
         if (!path)
-                return search_fail(&check->search, "cannot be found: libvirt reports no path for it");
+                return search_fail_undecided(
+                        &check->search, "cannot be found: libvirt reports no path for it");
         return search_path(&check->search, path);
 }
 
@@ -164,7 +165,7 @@ static bool are_devices_local(
                         continue;
                 /* A further disk that is absent is no sign of another host, unless it would be on shared storage. */
                 check->search.may_be_absent = boot && n != boot && device_is_hard_disk(n);
-                check->search.was_absent = false;
+                check->search.was_absent = check->search.is_undecided = false;
                 if (!is_device_local(check, n, n == boot, ret_why))
                         return false;
                 has_own = has_own ||
@@ -202,7 +203,8 @@ static bool are_definitions_local(DiskCheck *check, const char *xml, char ret_wh
         return true;
 }
 
-bool storage_is_local(const char *xml, const StorageHost *host, char ret_why[static STORAGE_WHY_SIZE]) {
+StorageVerdict storage_judge(
+        const char *xml, const StorageHost *host, char ret_why[static STORAGE_WHY_SIZE]) {
         _cleanup_(locations_done) Locations own = {};
         DiskCheck check = { .host = host };
         bool local;
@@ -212,7 +214,7 @@ bool storage_is_local(const char *xml, const StorageHost *host, char ret_why[sta
         if (r < 0) {
                 (void) snprintf(ret_why, STORAGE_WHY_SIZE, "this host's mount table cannot be read: %s",
                         strerror(-r));
-                return false;
+                return STORAGE_UNDECIDED;
         }
         r = host->locations ? 0 : locations_collect(host->root, "", &own);
         if (r < 0)
@@ -224,5 +226,11 @@ bool storage_is_local(const char *xml, const StorageHost *host, char ret_why[sta
         search_end(&check.search);
         if (!local)
                 utf8_make_printable(ret_why, strlen(ret_why));
-        return local;
+        return local                                ? STORAGE_LOCAL
+               : r < 0 || check.search.is_undecided ? STORAGE_UNDECIDED
+                                                    : STORAGE_SHARED;
+}
+
+bool storage_is_local(const char *xml, const StorageHost *host, char ret_why[static STORAGE_WHY_SIZE]) {
+        return storage_judge(xml, host, ret_why) == STORAGE_LOCAL;
 }
