@@ -62,6 +62,7 @@ Test(health, only_a_member_of_a_group_that_cannot_be_fenced_now_is_a_failure) {
                         .fenceable = rows[i].now,
                         .fenceable_if_crashed = rows[i].if_crashed,
                         .cause = rows[i].cause,
+                        .detail = "",
                         .reason = (char[]){ "why" } };
                 Health h = { .members = &m, .n_members = 1 };
 
