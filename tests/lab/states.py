@@ -344,6 +344,9 @@ def fence_all(controls, peer, settings):
     for action in 'off', 'reboot':
         for control, trial in zip(controls, run([control.row for control in controls], action, peer, BATCH)):
             needed = control.seconds - KILL_DELAY if control.seconds >= KILL_DELAY else control.seconds
+            # The reboot of a guest with shared disks waits for its launch, and so for a clean-up that a stuck job of its batch holds up.
+            if action == 'reboot' and not trial.problems and trial.member['fenceable_if_crashed'] is False:
+                needed += KILL_DELAY
             if not trial.problems and not trial.row.refusal and not trial.crashed and trial.seconds > needed + SLACK[action]:
                 trial.problems.append(f'took {trial.seconds:.1f} s, and virsh destroy {control.seconds:.1f} s')
             report(f'{trial.row}: {action} {"is refused" if trial.row.refusal else "succeeds"}, as status says', '; '.join(trial.problems))
