@@ -308,7 +308,7 @@ was_recorded() { # DOMAIN RESULT
 
 upgrade_with_unfinished_kills() { # COMMIT VERSION
         local action
-        local -A pid
+        local -A pid_of
         release_build "$1"
         BUILD=$release host_up h
         libvirt_up h
@@ -317,15 +317,15 @@ upgrade_with_unfinished_kills() { # COMMIT VERSION
         host h systemctl -q enable --now fence-virt-listen@tcp.socket
         for action in off reboot; do
                 domain_start h $action
-                pid[$action]=$(qemu_pid h $action)
-                host h kill -STOP "${pid[$action]}"
+                pid_of[$action]=$(qemu_pid h $action)
+                host h kill -STOP "${pid_of[$action]}"
         done
         wait_until 60 agent h -o status -n off || die "the old release does not answer"
         for action in off reboot; do
                 host h systemd-run -q --unit="ask-$action" fence_virt -T 127.0.0.1 -k /etc/fence-virt/keys/default.key -o $action -n $action
         done
         for action in off reboot; do
-                wait_until 30 has_sigterm "${pid[$action]}" || die "the old release does not begin the $action"
+                wait_until 30 has_sigterm "${pid_of[$action]}" || die "the old release does not begin the $action"
         done
         # Nothing is left that would send SIGKILL, or repeat a request.
         host h systemctl kill -s STOP libvirtd.service fence-virt-exec.service --kill-who=main
@@ -336,9 +336,9 @@ upgrade_with_unfinished_kills() { # COMMIT VERSION
                 systemctl kill -s KILL fence-virt-exec.service "fence-virt-change@*.service"; systemctl kill --kill-who=main -s KILL libvirtd.service'
         check "the upgrade" configure h "$2"
         for action in off reboot; do
-                check "$action: the old QEMU is ended" wait_until 90 qemu_gone h "${pid[$action]}"
+                check "$action: the old QEMU is ended" wait_until 90 qemu_gone h "${pid_of[$action]}"
         done
         check "the off is recorded" wait_until 60 was_recorded off off-proven
-        check "the rebooted guest boots" wait_until 90 qemu_replaced h reboot "${pid[reboot]}"
+        check "the rebooted guest boots" wait_until 90 qemu_replaced h reboot "${pid_of[reboot]}"
         check "the other one stays off" not qemu_pid h off
 }
