@@ -181,6 +181,12 @@ static bool is_device_local(StorageSearch *s, const char *name) {
         return local;
 }
 
+/* The name is all that is known of a device that is absent. */
+bool names_usb_disk(const char *path) {
+        return starts_with(path, "/dev/disk/by-id/usb-") ||
+               (starts_with(path, "/dev/disk/by-path/pci-") && strstr(path, "-usb"));
+}
+
 bool search_device_number(StorageSearch *s, const char *number) {
         char link[PATH_MAX];
         const char *slash;

@@ -70,12 +70,6 @@ static bool is_local(StorageSearch *s, const Location *file) {
                search_mount_points(s, mount, file->path);
 }
 
-/* The name is all that is known of a device that is absent. */
-bool names_usb_disk(const char *path) {
-        return starts_with(path, "/dev/disk/by-id/usb-") ||
-               (starts_with(path, "/dev/disk/by-path/pci-") && strstr(path, "-usb"));
-}
-
 static bool is_backing_file_local(StorageSearch *s, const char *path);
 
 /* is_resolved: the path comes from the kernel, so it has no links, and the file exists even if it is hidden. */

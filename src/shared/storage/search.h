@@ -82,9 +82,11 @@ bool search_mount_points(StorageSearch *s, const Mount *mount, const char *path)
 /* filesystems.c */
 
 bool search_path(StorageSearch *s, const char *path);
-bool names_usb_disk(const char *path);
 
 /* block-devices.c */
+
+/* For a path in /dev. */
+bool names_usb_disk(const char *path);
 
 /* A device by its number, "8:1". */
 bool search_device_number(StorageSearch *s, const char *number);
