@@ -108,6 +108,9 @@ If libvirt fails to start the domain, the service tries again, with pauses that 
 the status say what each start waits for. A held start stays pending when the host reboots. An _on_ is not held. It waits for
 libvirt, a clean-up or a hook until shortly before its deadline and for at most 25 seconds, and then fails with the cause.
 
+Before version 11.3, libvirt can handle the exit of a fenced QEMU so late that it kills the new one instead, as behind a slow hook
+of another domain. The hook recognizes that in the domain's log, and the start is then held again, as after the reply to its request.
+
 These events make a held start obsolete:
 
 - An _off_ for the domain has succeeded on any host.

@@ -302,6 +302,15 @@ static bool has_survived(const HeldStart *held, unsigned long version, pid_t *re
         return age_usec > YOUNG_USEC && age_usec < held_age(held);
 }
 
+/* libvirt's thread may get to the old instance's exit at any later time, as after a slow hook of another domain. */
+static void leave_standby(const Starter *s) {
+        const HeldStart standby = held_as_standby(s->held, now_boottime());
+
+        /* An off request removes the record first, and then the standby record. */
+        if (standby_add(&standby) >= 0 && !is_current(s))
+                (void) standby_remove(standby.uuid);
+}
+
 static StartResult ask_libvirt_to_start(Starter *s, ChangeReply *ret_reply, pid_t *ret_pid) {
         unsigned long version = 0;
 
@@ -310,8 +319,13 @@ static StartResult ask_libvirt_to_start(Starter *s, ChangeReply *ret_reply, pid_
                 &(ChangeContext){ held_is_automatic(&s->held) ? NULL : DEFINITIONS_DIR },
                 s->held.kind == HELD_RESTART ? CHANGE_RESTART : CHANGE_START, s->held.uuid);
         StartResult result = start_result_of(ret_reply, virConnectIsAlive(s->connection) == 1, version);
-        if (result != START_RESULT_STARTED || has_survived(&s->held, version, ret_pid))
+        if (result != START_RESULT_STARTED)
                 return result;
+        if (has_survived(&s->held, version, ret_pid)) {
+                if (version < VERSION_EXIT_RACE_FIXED && !held_is_automatic(&s->held))
+                        leave_standby(s);
+                return result;
+        }
         *ret_reply = change_refuse(VIR_ERR_OPERATION_FAILED,
                 "QEMU exited immediately after starting; see /var/log/libvirt/qemu/%s.log", s->held.name);
         return START_RESULT_INTERRUPTED;

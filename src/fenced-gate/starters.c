@@ -108,12 +108,17 @@ static void serve(const HeldStart *held, void *userdata) {
                 spawn(s, held->uuid, held_is_automatic(held));
 }
 
+static bool is_standby_record(const char *name) {
+        return name[0] == '.' && wire_is_uuid(name + 1);
+}
+
 static bool has_files(const char *directory) {
         _cleanup_(closedirp) DIR *dir = opendir(directory);
         const struct dirent *entry;
 
         while (dir && (entry = readdir(dir)))
-                if (!streq(entry->d_name, ".") && !streq(entry->d_name, ".."))
+                if (!streq(entry->d_name, ".") && !streq(entry->d_name, "..") &&
+                        !is_standby_record(entry->d_name))
                         return true;
         return false;
 }

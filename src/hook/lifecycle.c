@@ -8,6 +8,7 @@
 #include "gate/start-lock.h"
 #include "hook.h"
 #include "qemu/domain-files.h"
+#include "qemu/domain-lock.h"
 #include "qemu/hook-state.h"
 #include "qemu/migration-state.h"
 
@@ -197,6 +198,23 @@ static int write_stop_markers(const char *uuid, StopKind stop, const char *why) 
         return migration_marker_write(&marker_paths, uuid, MARKER_STOPPED, NULL);
 }
 
+static bool was_killed_by_mistake(const char *name) {
+        _cleanup_free_ char *tail = NULL;
+        ssize_t n = domain_log_read(name, &tail);
+
+        return n > 0 && log_shows_mistaken_kill(tail, (size_t) n, qemu_daemon_pid());
+}
+
+static void settle_standby(const char *name, const char *uuid, bool has_stayed_here) {
+        if (has_stayed_here && standby_exists(uuid) && was_killed_by_mistake(name) &&
+                standby_activate(uuid) >= 0)
+                log_notice(
+                        "Domain %s: libvirt has killed its new QEMU in place of the fenced one. Repeating the start.",
+                        name);
+        else
+                (void) standby_remove(uuid);
+}
+
 int lifecycle_stopped(const char *name, const char *uuid) {
         DomainStatus status;
         StopKind stop = read_status(name, &status) < 0 ? STOP_BEFORE_START
@@ -209,6 +227,7 @@ int lifecycle_stopped(const char *name, const char *uuid) {
         /* A start that has failed early leaves the previous instance at the end of the log. */
         if (r >= 0)
                 record_watched(name, uuid, stop == STOP_BEFORE_START ? prepared_usec : 0);
+        settle_standby(name, uuid, !why);
         if (why && stop != STOP_MIGRATED)
                 log_notice("Domain %s stopped here, but may be running on another host: %s", name, why);
         return log_marker_error(name, r);

@@ -248,11 +248,19 @@ static bool may_have_record(const Libvirt *libvirt, const Job *job) {
         return marker_exists(GATE_HELD_DIR, request->uuid);
 }
 
+/* Ends a standby record, in the order of held_cancel(). That changes nothing about the guest, and so needs no grant. */
+static bool has_start_to_cancel(const Libvirt *libvirt, const Job *job) {
+        const char *uuid = job->input.request.uuid;
+
+        if (may_have_record(libvirt, job) || start_is_being_attempted(libvirt, uuid))
+                return true;
+        return standby_remove(uuid) < 0 || marker_exists(GATE_HELD_DIR, uuid);
+}
+
 int start_cancel(Libvirt *libvirt, Job *job, HeldStart *cancelled) {
         const FenceRequest *request = &job->input.request;
 
-        if (!has_starter(libvirt) ||
-                (!may_have_record(libvirt, job) && !start_is_being_attempted(libvirt, request->uuid)))
+        if (!has_starter(libvirt) || !has_start_to_cancel(libvirt, job))
                 return 1;
         if (!libvirt->connection && !job->granted && start_is_being_attempted(libvirt, request->uuid))
                 return libvirt_fail_needed(job, "it is being started");

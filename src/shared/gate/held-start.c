@@ -215,11 +215,50 @@ int held_store(const HeldStart *held) {
                        : marker_remove(GATE_HELD_ONCE_DIR, held->uuid, true);
 }
 
+enum { STANDBY_NAME_SIZE = 1 + DOMAIN_UUID_SIZE };
+
+static const char *standby_name(const char *uuid, char ret[static STANDBY_NAME_SIZE]) {
+        (void) snprintf(ret, STANDBY_NAME_SIZE, ".%.36s", uuid);
+        return ret;
+}
+
+int standby_add(const HeldStart *held) {
+        char name[STANDBY_NAME_SIZE], text[RECORD_SIZE];
+
+        return marker_write(GATE_HELD_DIR, standby_name(held->uuid, name), format_record(held, text), false);
+}
+
+int standby_remove(const char *uuid) {
+        char name[STANDBY_NAME_SIZE];
+
+        return wire_is_uuid(uuid) ? marker_remove(GATE_HELD_DIR, standby_name(uuid, name), false) : 0;
+}
+
+bool standby_exists(const char *uuid) {
+        char name[STANDBY_NAME_SIZE];
+
+        return wire_is_uuid(uuid) && marker_exists(GATE_HELD_DIR, standby_name(uuid, name));
+}
+
+int standby_activate(const char *uuid) {
+        _cleanup_close_ int dir = open(GATE_HELD_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        char name[STANDBY_NAME_SIZE];
+
+        return dir < 0 || renameat2(dir, standby_name(uuid, name), dir, uuid, RENAME_NOREPLACE) < 0 ? -errno
+                                                                                                    : 0;
+}
+
+/* The starter turns a record into a standby record, and the hook turns that back. The removals follow that order, so that neither move can
+ * take the start past them. */
 int held_cancel(const char *uuid) {
         if (!wire_is_uuid(uuid))
                 return 0;
-        int r = marker_remove(GATE_HELD_DIR, uuid, false), k = marker_remove(GATE_HELD_ONCE_DIR, uuid, true);
-
+        int r = marker_remove(GATE_HELD_DIR, uuid, false);
+        if (r >= 0)
+                r = standby_remove(uuid);
+        if (r >= 0)
+                r = marker_remove(GATE_HELD_DIR, uuid, false);
+        int k = marker_remove(GATE_HELD_ONCE_DIR, uuid, true);
         return r < 0 ? r : k;
 }
 

@@ -33,6 +33,14 @@ int held_remove(const char *uuid);
 /* Leaves a later record of the domain alone. */
 int held_remove_exactly(const HeldStart *held);
 
+/* A standby record belongs to the running instance, and becomes the domain's record only if libvirt ends that instance by mistake; see
+ * VERSION_EXIT_RACE_FIXED. It is a hidden file in GATE_HELD_DIR, which starts no service. held_cancel() removes it too. */
+int standby_add(const HeldStart *held);
+int standby_remove(const char *uuid);
+bool standby_exists(const char *uuid);
+/* Fails if it was cancelled, or if the domain has a record. */
+int standby_activate(const char *uuid);
+
 bool held_exists(const char *uuid);
 /* HELD_NONE if there is no record. */
 HeldStart held_read(const char *uuid);

@@ -310,3 +310,11 @@ HeldStart held_after_boot(HeldStart held) {
         held.not_before_usec = 0;
         return held;
 }
+
+HeldStart held_as_standby(HeldStart held, uint64_t now_usec) {
+        held.kind = HELD_RESTART;
+        held.id = now_usec;
+        if (held.permit_end_usec != UINT64_MAX)
+                held.permit_end_usec = now_usec;
+        return held;
+}

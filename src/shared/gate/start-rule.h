@@ -238,3 +238,6 @@ StartVeto start_recheck(const HeldStart *held, uint64_t expiry_usec, const Start
 
 /* What remains of a record after a boot. */
 HeldStart held_after_boot(HeldStart held);
+
+/* The record that repeats a start which has just succeeded. Its request is answered by then, so only an unlimited permit remains. */
+HeldStart held_as_standby(HeldStart held, uint64_t now_usec);

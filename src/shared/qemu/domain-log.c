@@ -82,6 +82,16 @@ LogInstance log_last_guest(const char *log, size_t size) {
         }
 }
 
+bool log_shows_mistaken_kill(const char *log, size_t size, pid_t daemon) {
+        const char *end = log + size, *start = find_last(log, end, START_LINE);
+        char line[64];
+
+        (void) snprintf(line, sizeof(line), ": terminating on signal 15 from pid %d ", (int) daemon);
+        const char *signal = start ? find_last(start, end, line) : NULL;
+        return signal && !find_last(start, signal, STOP_LINE) &&
+               find_last(signal, end, STOP_LINE "crashed\n");
+}
+
 LogEnd log_end(const LogInstance *instance, uint64_t aborted_usec) {
         /* libvirt creates a log at a start, so one without a trace of an instance was rotated. */
         if (!instance->is_read || (log_mark(instance) == 0 && instance->stop == LOG_STOP_NONE))

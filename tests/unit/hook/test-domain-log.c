@@ -128,3 +128,26 @@ Test(domain_log, a_migration_that_begins_during_the_kill_is_noticed_whatever_the
         cr_expect(files_stayed_quiet(&before, &ended));
         cr_expect_not(files_stayed_quiet(&before, &left));
 }
+
+#define SIGNAL_FROM(pid) \
+        "qemu-system-x86_64: terminating on signal 15 from pid " pid " (<unknown process>)\n"
+
+Test(domain_log, only_a_crash_after_the_signal_of_libvirt_is_a_mistaken_kill) {
+        static const struct {
+                const char *log;
+                bool want;
+        } table[] = {
+                { START SIGNAL_FROM("831") END("crashed"), true },
+                { START SIGNAL_FROM("8310") END("crashed"), false },
+                { START SIGNAL_FROM("831") END("destroyed"), false },
+                { START SIGNAL_FROM("831") END("shutdown"), false },
+                { START END("crashed"), false },
+                { START END("crashed") SIGNAL_FROM("831"), false },
+                { START SIGNAL_FROM("831") END("crashed") START END("crashed"), false },
+                { SIGNAL_FROM("831") END("crashed"), false },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++)
+                cr_expect_eq(log_shows_mistaken_kill(table[i].log, strlen(table[i].log), 831), table[i].want,
+                        "%s", table[i].log);
+}
