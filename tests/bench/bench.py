@@ -228,7 +228,7 @@ class Bench:
                  ratio=f'{median(eight) / median(one):.1f} x one', failed=failures(answers))
 
     def qemu_reboots(self):
-        for n, name, goal in (1, 'one QEMU machine rebooted', 0.4), (8, '8 QEMU machines rebooted at once', 0.15):
+        for n, name, goal in (1, 'one QEMU machine rebooted', 0.35), (8, '8 QEMU machines rebooted at once', 0.15):
             theirs, ours = self.turns(self.rounds(5, 3), 'machines_reboot', n=n)
             for part, until in ('replied', 'reply'), ('running', 'running again'):
                 self.timed(f'{name}: {until}', [r[part] for r in theirs], [r[part] for r in ours], ratio=goal if part == 'running' else None)

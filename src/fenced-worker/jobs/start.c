@@ -8,7 +8,8 @@
 #include "gate/start-lock.h"
 #include "libvirt/event-loop.h"
 
-#define POLL_USEC      (5 * USEC_PER_MSEC)
+/* Each round reads several files, and many workers may wait at once. The guest does not wait for this. */
+#define POLL_USEC      (25 * USEC_PER_MSEC)
 #define SLOW_POLL_USEC (100 * USEC_PER_MSEC)
 /* An ordinary start has ended, or has failed and can be repeated, within this time of the launch. */
 #define SLOW_LAUNCH_USEC (2 * USEC_PER_SEC)
@@ -279,7 +280,7 @@ int start_cancel(Libvirt *libvirt, Job *job, HeldStart *cancelled) {
                 if (now_monotonic() >= job->input.deadline_usec)
                         return job_fail(
                                 job, "The start of the domain is cancelled, but libvirt does not end it");
-                loop_sleep(10 * POLL_USEC);
+                loop_sleep(2 * POLL_USEC);
         }
         return 1;
 }
