@@ -42,7 +42,8 @@ Empty fields are omitted.
 	The requester's address; on channels, its domain name.
 
 *FENCE_SOURCE_UUID*, *FENCE_SOURCE_PORT*
-	The requesting domain, if identified; and with _LocalGuestsOnly=yes_, its bridge port.
+	The requesting domain, if identified; and over TCP and multicast, its bridge port. With _LocalGuestsOnly=no_, neither has
+	given the requester any right.
 
 *FENCE_SOURCE_FILTER*
 	The requesting domain is uncertain, so only the key counted: its port (_none_) or another port of the bridge

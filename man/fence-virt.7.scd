@@ -65,7 +65,8 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 
 *One survivor*
 	If two guests fence each other at once, one of them survives. For this, the host must know which domains are asking. A channel
-	tells it that, but a key alone does not. If the guests run on different hosts, these must be connected.
+	tells it that, and so does a port of one of its Linux bridges; Open vSwitch, macvtap and a router do not.
+	If the guests run on different hosts, these must be connected.
 
 *No access by default*
 	The host permits only what a group allows, and logs every decision. See *fence-virt-security*(7).

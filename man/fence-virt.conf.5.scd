@@ -111,7 +111,10 @@ continues the list. Ambiguous text loads with a warning:
 	device on top of a bridge, in containers, on other hosts or behind routers. A guest on macvtap cannot reach its own
 	host at all, so only another host can serve it.
 
-	An identified requester has the rights of its domain: a group member needs a key, but no _Sources=_ entry. Since guests
+	With _no_, a local guest that asks for _off_, _on_ or _reboot_ is identified all the same, so that one of two guests that fence
+	each other survives. It has only the rights of its key and address.
+
+	With _yes_, an identified requester has the rights of its domain: a group member needs a key, but no _Sources=_ entry. Since guests
 	can spoof addresses, this applies only while *every* bridge port that is up belongs to a running domain with this
 	filter:
 

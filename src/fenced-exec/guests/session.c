@@ -334,6 +334,10 @@ static const char *submit_request(Session *session) {
 static void on_identified(const char *reason, void *userdata) {
         Session *session = userdata;
 
+        if (session->identify.has_stopped) {
+                session_abort(session, "the requester was stopped before the operation started");
+                return;
+        }
         make_idempotency_key(session);
         session->is_not_local = reason && session->identify.local_only;
         if (!reason)
@@ -529,6 +533,8 @@ const char *session_prove(
         if (!handshake_prove(&session->handshake, session->keyring, guest_challenge, random, response,
                     challenge, &reason))
                 return reason;
+        if (action_changes_power(session->handshake.request.action))
+                identify_note_port(&session->identify);
         if (sd_bus_message_new_method_return(call, &m) < 0 ||
                 sd_bus_message_append_array(m, 'y', response, sizeof(response)) < 0 ||
                 sd_bus_message_append_array(m, 'y', challenge, sizeof(challenge)) < 0 ||

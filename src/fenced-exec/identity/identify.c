@@ -132,6 +132,9 @@ static void port_scan_done(PortScan *s) {
 
 /* --- requests --- */
 
+/* How long a request waits for a domain that it can do without. It allows for a worker's fallback from a hung libvirt. */
+#define LIKELY_DOMAIN_USEC (3 * USEC_PER_SEC)
+
 static const char busy[] = "too many requests are waiting for the hypervisors";
 
 void identities_done(Identities *all) {
@@ -241,6 +244,26 @@ static void on_port(const QueryResult *result, void *userdata) {
         i->done(NULL, i->userdata);
 }
 
+/* With LocalGuestsOnly=no. The loser of a duel may die during the lookup, and must not then count as a guest of another host. */
+static void on_likely_port(const QueryResult *result, void *userdata) {
+        Identify *i = userdata;
+        PortCache *cache = &i->all->ports.ports;
+        bool found = result->outcome == RESOLVE_FOUND && result->domain->power == POWER_ON;
+
+        i->query = NULL;
+        if (found)
+                port_cache_learn(cache, i->port.name, result->domain->uuid);
+        const char *uuid = found || result->outcome == RESOLVE_UNREACHABLE
+                                   ? port_cache_find(cache, i->port.name)
+                                   : NULL;
+        if (uuid) {
+                COPY_STRING(i->requester->likely_uuid, uuid);
+                memcpy(i->requester->port, i->port.name, sizeof(i->requester->port));
+        }
+        i->has_stopped = neighbour_port_is_gone(&i->all->kernel, &i->port);
+        i->done(NULL, i->userdata);
+}
+
 static IdentifyStatus query_port(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {
         const TaskRequest request = { .kind = WORKER_JOB_IDENTIFY_PORT,
                 .trace = i->trace,
@@ -249,7 +272,7 @@ static IdentifyStatus query_port(Identify *i, bool labels, uint64_t deadline_use
                 .labels = labels,
                 .deadline_usec = deadline_usec };
 
-        return start_query(i, &request, on_port, ret_reason);
+        return start_query(i, &request, i->local_only ? on_port : on_likely_port, ret_reason);
 }
 
 static void take_port(Identify *i, const Neighbour *port) {
@@ -292,6 +315,13 @@ IdentifyStatus identify(Identify *i, bool labels, uint64_t deadline_usec, const 
                                                      : IDENTIFY_OK;
 }
 
+void identify_note_port(Identify *i) {
+        Neighbour port;
+
+        if (!i->local_only && find_neighbour(i, i->requester, &port) == NEIGHBOUR_FOUND && port.is_tap)
+                i->port = port;
+}
+
 static bool is_same_process(const Identify *i, int fd) {
         PeerProcess now;
 
@@ -330,7 +360,13 @@ const char *identify_check_port(Identify *i, int fd) {
 }
 
 IdentifyStatus identify_late(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {
-        return i->local_only && !requester_uuid(i->requester)[0]
-                       ? query_port(i, labels, deadline_usec, ret_reason)
-                       : IDENTIFY_OK;
+        if (i->local_only)
+                return requester_uuid(i->requester)[0] ? IDENTIFY_OK
+                                                       : query_port(i, labels, deadline_usec, ret_reason);
+        if (i->port.port == 0)
+                return IDENTIFY_OK;
+        uint64_t until_usec = event_now(i->all->dispatcher->event) + LIKELY_DOMAIN_USEC;
+        IdentifyStatus status =
+                query_port(i, false, until_usec < deadline_usec ? until_usec : deadline_usec, ret_reason);
+        return status == IDENTIFY_REFUSED ? IDENTIFY_OK : status;
 }

@@ -5,10 +5,10 @@
  *
  *   channel          the QEMU process at the other end
  *   vsock            the CID
- *   tcp, multicast   with LocalGuestsOnly=: the bridge port that leads to the guest's address
+ *   tcp, multicast   the bridge port that leads to the guest's address
  *
- * A domain identified by its port gets its rights only if no domain on that bridge can spoof addresses. Otherwise it
- * only appears in the audit record.
+ * A domain identified by its port gets its rights only with LocalGuestsOnly=yes, and if no domain on that bridge can spoof
+ * addresses. Otherwise it is the likely requester: it appears in the audit record, and its requests end when it is fenced.
  *
  * With multicast, the kernel may not learn the guest's MAC address until the host connects back. The domain is then
  * identified at Commit. */
@@ -85,6 +85,7 @@ typedef struct Identify {
 
         bool local_only; /* LocalGuestsOnly= was on at Open */
         Neighbour port; /* zero if not known yet */
+        bool has_stopped; /* the guest at that port has, since it asked */
         Query *query;
         IdentifyDone done;
         void *userdata;
@@ -101,6 +102,10 @@ bool identify_is_local_only(const Identities *all, RequestFormat format);
 
 /* At Open. labels: also fetch the domain's labels. */
 IdentifyStatus identify(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason);
+
+/* At Prove, for a request whose likely domain matters with LocalGuestsOnly=no: notes the guest's port, if it has one here. Commit would be too
+ * late, since a guest can be killed right after it has answered the challenge. */
+void identify_note_port(Identify *i);
 
 /* At Commit: is the peer at the other end of fd still the same? */
 bool identify_is_same_peer(const Identify *i, int fd);

@@ -115,6 +115,7 @@ static NeighbourOutcome find_neighbour(
         if (r < 0)
                 return log_unknown(r, "a port");
         memcpy(n.name, port.name, sizeof(n.name));
+        n.is_tap = port.is_tap;
         *ret = n;
         return NEIGHBOUR_FOUND;
 }
@@ -130,6 +131,13 @@ NeighbourOutcome neighbour_find(const NeighbourKernel *kernel, int family, const
                 return NEIGHBOUR_UNKNOWN;
         NeighbourQuery query = { .kernel = kernel, .answer = buffer };
         return find_neighbour(&query, family, address, interface, ret);
+}
+
+bool neighbour_port_is_gone(const NeighbourKernel *kernel, const Neighbour *neighbour) {
+        _cleanup_free_ void *buffer = malloc(RTNETLINK_BUFFER_SIZE);
+        NeighbourQuery query = { .kernel = kernel, .answer = buffer };
+
+        return buffer && find_link(&query, neighbour->port, &(LinkReply){}) == -ENODEV;
 }
 
 bool neighbour_knows_all_ports(const NeighbourKernel *kernel, uint32_t bridge,

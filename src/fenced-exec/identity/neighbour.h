@@ -23,6 +23,7 @@ typedef enum NeighbourOutcome {
 typedef struct Neighbour {
         uint32_t bridge, port; /* interface indices, which the kernel does not reuse */
         char name[IFNAMSIZ]; /* of the port */
+        bool is_tap; /* as the port of a QEMU domain is, unlike an uplink */
 } Neighbour;
 
 /* Lets tests replace the kernel. `ask` behaves like rtnetlink_call(). */
@@ -38,6 +39,9 @@ int neighbour_call_socket(const struct nlmsghdr *request, void *answer, size_t *
  * address. Only NEIGHBOUR_FOUND sets *ret. */
 NeighbourOutcome neighbour_find(const NeighbourKernel *kernel, int family, const uint8_t *address,
         uint32_t interface, Neighbour *ret);
+
+/* True if the kernel says that the port no longer exists. A tap device vanishes with its QEMU. */
+bool neighbour_port_is_gone(const NeighbourKernel *kernel, const Neighbour *neighbour);
 
 /* True if `is_known` returns true for every bridge port that is up. False on any error. */
 bool neighbour_knows_all_ports(const NeighbourKernel *kernel, uint32_t bridge,
@@ -77,6 +81,7 @@ typedef struct NeighbourReply {
 typedef struct LinkReply {
         char name[IFNAMSIZ];
         bool bridge; /* a Linux bridge */
+        bool is_tap;
         uint16_t vlan; /* the default VLAN of a bridge that filters by VLAN, else 0 */
 } LinkReply;
 

@@ -34,7 +34,7 @@ typedef struct Requester {
 
         char unknown[160]; /* why the requester's domain cannot be identified; the request will fail */
 
-        /* for the audit record only: the bridge port and, if it permits spoofing, the domain attached to it and the
+        /* these grant nothing: the bridge port and, unless it proves the requester, the domain attached to it and the
          * filter status */
         char port[16];
         char likely_uuid[DOMAIN_UUID_SIZE];
