@@ -29,6 +29,8 @@
 _Static_assert(
         (int) _FORMAT_MAX <= (int) LIMITS_CLASSES_MAX, "each request format needs its own limit class");
 
+static const char left_to_others[] = "the requester may fence no domain here; another host may answer";
+
 static uint64_t now_of(const Session *session) {
         return event_now(session->guests->dispatcher->event);
 }
@@ -75,9 +77,36 @@ Session *session_free(Session *session) {
         return NULL;
 }
 
+/* A guest repeats its multicast request every two seconds, from each of its addresses. It completes one callback, and drops the others. */
+static bool is_copy_of(const Session *session, const Session *other) {
+        return other != session && memcmp(other->request.idempotency_key, session->request.idempotency_key,
+                                           sizeof(session->request.idempotency_key)) == 0;
+}
+
+/* True if another copy has the audit record of this request: one that was answered, or else the last of those that have got furthest. */
+static bool is_spare_copy(const Session *session) {
+        const Session *other;
+
+        if (session->format != FORMAT_MULTICAST || session->phase >= PHASE_COMMITTED)
+                return false;
+        LIST_FOREACH(other, &session->guests->sessions, entry)
+                if (is_copy_of(session, other) && other->phase >= session->phase)
+                        return true;
+        const ReplyCacheEntry *reply =
+                reply_cache_find(&session->guests->multicast_replies, &session->request, now_of(session));
+        return reply && reply->delivered;
+}
+
+/* For a refusal that depends on the source address. */
+static bool is_refused_for_address(const Session *session, const char *reason) {
+        return session->is_not_local || reason == left_to_others;
+}
+
 void session_refuse(Session *session, const char *reason) {
-        fence_request_audit_rejection(session->guests->dispatcher->audit, &session->request, AUDIT_REFUSED,
-                reason, session->is_not_local ? "not-local" : session->handshake.cause);
+        if (!is_refused_for_address(session, reason) || !is_spare_copy(session))
+                fence_request_audit_rejection(session->guests->dispatcher->audit, &session->request,
+                        AUDIT_REFUSED, reason,
+                        session->is_not_local ? "not-local" : session->handshake.cause);
         session_free(session);
 }
 
@@ -428,8 +457,13 @@ static bool calls_back_elsewhere(const Session *session) {
                !requester_same_address(&named, &session->request.requester);
 }
 
-/* A guest repeats its multicast request every two seconds, from each of its addresses. Only one of them may be
- * reachable, so each address gets a callback, but only one at a time. */
+static bool may_ask(const Session *session) {
+        return policy_check_requester(session->policy, &session->request.requester,
+                       session->handshake.request.action, NULL) == VERDICT_ALLOW;
+}
+
+/* Only one of the guest's addresses may be reachable, so each gets a callback, but only one at a time. An address that Sources= lacks must
+ * not take the guest's connection from one that it has. */
 static bool is_duplicate(const Session *session) {
         const FenceRequest *request = &session->request;
         const Session *other;
@@ -437,11 +471,12 @@ static bool is_duplicate(const Session *session) {
         if (operation_is_awaited(session->guests->dispatcher->operations, request))
                 return true;
         LIST_FOREACH(other, &session->guests->sessions, entry) {
-                bool same_request = memcmp(other->request.idempotency_key, request->idempotency_key,
-                                            sizeof(request->idempotency_key)) == 0;
-                bool same_address = requester_same_address(&other->request.requester, &request->requester);
-
-                if (other != session && same_request && (other->phase == PHASE_COMMITTED || same_address))
+                if (!is_copy_of(session, other))
+                        continue;
+                if (other->phase == PHASE_COMMITTED ||
+                        requester_same_address(&other->request.requester, &request->requester))
+                        return true;
+                if (!may_ask(session) && may_ask(other))
                         return true;
         }
         return false;
@@ -492,8 +527,7 @@ static bool needs_delay(const Session *session) {
 /* Another host may have this guest's group, and the guest uses the first reply. */
 static bool leaves_monitor_to_others(const Session *session) {
         return session->handshake.request.action == ACTION_MONITOR && may_reach_other_hosts(session) &&
-               policy_check_requester(session->policy, &session->request.requester, ACTION_MONITOR, NULL) !=
-                       VERDICT_ALLOW;
+               !may_ask(session);
 }
 
 const char *session_identify(Session *session, sd_bus_message *call) {
@@ -505,7 +539,7 @@ const char *session_identify(Session *session, sd_bus_message *call) {
         if (is_poll_or_cancel(session))
                 return answer_open(session);
         if (leaves_monitor_to_others(session))
-                return "the requester may fence no domain here; another host may answer";
+                return left_to_others;
         if (needs_delay(session))
                 return multicast_delay_start(session) < 0
                                ? "too many requests are waiting for the hypervisors"
@@ -664,23 +698,14 @@ static bool on_answer(const RequestResult *result, void *userdata) {
         bool delivered = r >= 0 && deliver_reply(session, bytes, size);
         if (delivered && uuid[0])
                 await_delivery(session, uuid);
-        if (session->format == FORMAT_MULTICAST && !changes && result->reply != REPLY_DENIED)
-                reply_cache_add(&session->guests->dispatcher->reply_cache, result->request, result->reply,
+        if (session->format == FORMAT_MULTICAST)
+                reply_cache_add(&session->guests->multicast_replies, result->request, result->reply,
                         delivered, now_of(session));
         session_free(session);
         return delivered;
 }
 
 /* --- abort --- */
-
-/* The guest sent the request more than once, and already has its reply. */
-static bool was_answered(const Session *session) {
-        const ReplyCacheEntry *cached = reply_cache_find(
-                &session->guests->dispatcher->reply_cache, &session->request, now_of(session));
-
-        return session->format == FORMAT_MULTICAST && session->phase == PHASE_OPENED && cached &&
-               cached->delivered;
-}
 
 void session_abort(Session *session, const char *reason) {
         static const char *const before[_HANDSHAKE_STATE_MAX] = {
@@ -709,7 +734,7 @@ void session_abort(Session *session, const char *reason) {
         }
         if (session->context)
                 session->context = request_cancel(session->context, reason);
-        else if (!was_answered(session) && !is_announcement(session) && !is_poll_or_cancel(session))
+        else if (!is_spare_copy(session) && !is_announcement(session) && !is_poll_or_cancel(session))
                 fence_request_audit_rejection(session->guests->dispatcher->audit, &session->request,
                         AUDIT_CANCELLED, reason, cause);
         session_free(session);

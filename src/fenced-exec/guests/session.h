@@ -35,6 +35,7 @@ typedef struct Guests {
         Replay *replay;
         Limits *limits;
         Announcements announcements;
+        ReplyCache multicast_replies; /* only to recognize the late copies of their requests */
         const char *callback; /* the socket of fenced-callback */
         LIST_HEAD(, Session) sessions;
         size_t n;
