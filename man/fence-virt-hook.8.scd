@@ -32,7 +32,8 @@ that stop while libvirtd is not running are not recorded.
 
 If the hook has not seen the last instance of a stopped domain, the domain's log counts instead. A domain that the log shows to have
 migrated, to have been killed after a migration began, or to have been migrating in or restored without a later shutdown, is then not
-off until it is started here again. _OnlyHost=yes_ overrides all but the first. A log that was rotated twice since
+off until it is started here again. _OnlyHost=yes_ overrides all but the first, and so does a new UUID. A restore right after a
+save of the same domain counts like a boot. A log that was rotated twice since
 shows nothing, and the domain then counts as off if the hook is active now.
 
 A domain gets a _migration marker_ if it migrates away, if its incoming migration fails, or if it is destroyed or crashes

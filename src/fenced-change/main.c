@@ -117,9 +117,10 @@ static int send_locations(const ChangeRequest *request) {
 }
 
 static int send_log_end(const char *name) {
-        uint64_t mark = 0;
-        LogEnd end = domain_log_end(name, &mark);
-        const ChangeReply reply = change_refuse(0, "%d %" PRIu64, (int) end, mark);
+        LogInstance guest;
+        LogEnd end = domain_log_end(name, &guest);
+        const ChangeReply reply =
+                change_refuse(0, "%d %" PRIu64 " %s", (int) end, log_mark(&guest), guest.uuid);
 
         return ipc_send(STDIN_FILENO, IPC_FRAMED, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0);
 }

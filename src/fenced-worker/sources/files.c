@@ -85,6 +85,13 @@ void observe_image_file(Observer *o) {
         o->facts.image_file = reported ? reported->report.image : PRESENCE_UNKNOWN;
 }
 
+/* The domain was deleted and defined again, and has not run since. For an undefined one, the log may show its successor instead. */
+static bool is_log_of_namesake(const Observer *o, const char *logged_uuid) {
+        bool is_defined = o->facts.libvirt.lookup == LOOKUP_FOUND || o->facts.definition == LOOKUP_FOUND;
+
+        return is_defined && wire_is_uuid(logged_uuid) && !uuid_equal(logged_uuid, o->uuid);
+}
+
 void observe_log(Observer *o) {
         ChangeRequest request = { .kind = CHANGE_READ_LOG };
         char *rest;
@@ -95,7 +102,10 @@ void observe_log(Observer *o) {
         unsigned long end = strtoul(reply.message, &rest, 10);
         if (reply.error != 0 || end >= _LOG_END_MAX || !o->name[0])
                 return;
-        uint64_t mark = strtoull(rest, NULL, 10);
+        uint64_t mark = strtoull(rest, &rest, 10);
+        /* A namesake that is known to have left may still be the guest that a request means. */
+        if (end != LOG_END_DEPARTED && is_log_of_namesake(o, rest + strspn(rest, " ")))
+                end = LOG_END_HERE;
         o->facts.log = (LogFacts){ .end = (uint8_t) end,
                 .is_accounted = end > LOG_END_HERE && mark > 0 &&
                                 (mark == log_mark_read(WATCHED_DIR, o->uuid) ||

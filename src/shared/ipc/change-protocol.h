@@ -57,7 +57,8 @@ typedef enum ChangeKind {
         CHANGE_SIGNAL,
         /* The same, but saves its live definition for CHANGE_RESTART */
         CHANGE_SIGNAL_FOR_REBOOT,
-        /* Reads the log of the domain whose name is in `uri`. The reply's message has a LogEnd and the log_mark(), as decimal numbers */
+        /* Reads the log of the domain whose name is in `uri`. The reply's message has a LogEnd and the log_mark(), as decimal numbers,
+         * and after release 0.5.0 the UUID of that instance */
         CHANGE_READ_LOG,
         /* Resolves the paths of the disks of the domain whose name is in `uri`, and of the directories that this host exports. The reply has
          * a file with the Locations. VIR_ERR_OPERATION_TIMEOUT: storage hangs */

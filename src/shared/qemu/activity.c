@@ -74,11 +74,11 @@ DomainFiles domain_files_read_after_exit(const char *name, const char *uuid) {
         return read_files(name, uuid, FILE_AFTER_EXIT_USEC);
 }
 
-LogEnd domain_log_end(const char *name, uint64_t *ret_mark) {
+LogEnd domain_log_end(const char *name, LogInstance *ret_guest) {
         LogInstance guest = {};
         int r = read_log(name, FILE_USEC, log_last_guest, &guest);
 
-        *ret_mark = log_mark(&guest);
+        *ret_guest = guest;
         return r == -ENOENT ? LOG_END_HERE : log_end(&guest, log_mark_read(ABORTED_DIR, name));
 }
 

@@ -9,6 +9,7 @@
 #define STOP_LINE      ": shutting down, reason="
 /* libvirt logs each option of QEMU on a line of its own. */
 #define INCOMING_LINE "\n-incoming "
+#define UUID_LINE     "\n-uuid "
 #define TIME_EXAMPLE  "2000-01-01 00:00:00.000+0000"
 
 static const char *find_last(const char *p, const char *end, const char *wanted) {
@@ -56,14 +57,40 @@ static LogStop find_stop(const char *begin, const char *end) {
         return LOG_STOP_NONE;
 }
 
-LogInstance log_last_instance(const char *log, size_t size) {
-        const char *end = log + size, *start = find_last(log, end, START_LINE), *begin = start ?: log;
+static void find_uuid(const char *begin, const char *end, char ret[static WIRE_UUID_SIZE + 1]) {
+        const char *line = memmem(begin, (size_t) (end - begin), UUID_LINE, strlen(UUID_LINE));
+        char uuid[WIRE_UUID_SIZE + 1] = "";
 
-        return (LogInstance){ .is_read = true,
+        if (line && (size_t) (end - line) >= strlen(UUID_LINE) + WIRE_UUID_SIZE)
+                memcpy(uuid, line + strlen(UUID_LINE), WIRE_UUID_SIZE);
+        if (wire_is_uuid(uuid))
+                memcpy(ret, uuid, sizeof(uuid));
+}
+
+/* start: its START_LINE, or NULL. */
+static LogInstance read_instance(const char *log, const char *start, const char *end) {
+        const char *begin = start ?: log;
+        LogInstance instance = { .is_read = true,
                 .is_incoming = memmem(begin, (size_t) (end - begin), INCOMING_LINE, strlen(INCOMING_LINE)),
                 .stop = find_stop(begin, end),
                 .start_usec = time_of_line(log, start),
                 .migration_usec = time_of_line(log, find_last(begin, end, MIGRATION_LINE)) };
+
+        find_uuid(begin, end, instance.uuid);
+        return instance;
+}
+
+LogInstance log_last_instance(const char *log, size_t size) {
+        const char *start = find_last(log, log + size, START_LINE);
+        LogInstance instance = read_instance(log, start, log + size);
+
+        if (start && instance.is_incoming && instance.uuid[0]) {
+                const LogInstance previous = read_instance(log, find_last(log, start, START_LINE), start);
+
+                instance.follows_save = previous.stop == LOG_STOP_SAVED && previous.migration_usec == 0 &&
+                                        streq(previous.uuid, instance.uuid);
+        }
+        return instance;
 }
 
 LogInstance log_last_guest(const char *log, size_t size) {
@@ -102,6 +129,9 @@ LogEnd log_end(const LogInstance *instance, uint64_t aborted_usec) {
                 return LOG_END_HERE;
         if (instance->migration_usec > 0)
                 return instance->migration_usec == aborted_usec ? LOG_END_HERE : LOG_END_MIGRATION;
+        /* A resume has the options of an arrival, but nothing shows that the guest has left this host since its save. */
+        if (instance->follows_save && instance->stop != LOG_STOP_FAILED)
+                return LOG_END_HERE;
         return instance->is_incoming && instance->stop != LOG_STOP_SAVED ? LOG_END_ARRIVAL : LOG_END_HERE;
 }
 

@@ -5,6 +5,7 @@
  * assumptions against the installed version. */
 
 #include "basic/base.h"
+#include "protocol/wire.h"
 
 typedef enum LogStop {
         LOG_STOP_NONE = 0, /* it runs, or the host has lost power */
@@ -20,10 +21,12 @@ typedef enum LogStop {
 typedef struct LogInstance {
         bool is_read; /* otherwise all is unknown */
         bool is_incoming; /* its memory was to come from a migration or an image */
+        bool follows_save; /* the instance before it had the same UUID, and was saved */
         LogStop stop;
         uint64_t start_usec; /* 0 also if that line has been rotated away */
         /* When its last outgoing migration began. The log does not show whether that was aborted. */
         uint64_t migration_usec;
+        char uuid[WIRE_UUID_SIZE + 1]; /* or "". A log belongs to a name, and outlasts its domain */
 } LogInstance;
 
 /* The tail of the log is sufficient. */

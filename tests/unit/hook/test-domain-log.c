@@ -9,6 +9,7 @@
 #define START \
         "2026-12-17 08:09:28.086+0000: starting up libvirt version: 9.0.0, qemu version: 7.2, hostname: h1\n"
 #define INCOMING "-incoming defer \\\n-msg timestamp=on\n"
+#define UUID(n)  "-uuid 00000000-0000-4000-8000-00000000000" #n " \\\n"
 #define MIGRATE  "2026-12-17 08:09:57.841+0000: initiating migration\n"
 #define SIGNAL   "2026-12-17T08:10:10.730705Z qemu-system-x86_64: terminating on signal 15 from pid 831\n"
 #define END(why) "2026-12-17 08:10:10.931+0000: shutting down, reason=" why "\n"
@@ -38,6 +39,15 @@ Test(domain_log, the_end_shows_whether_the_guest_may_have_left) {
                 { START INCOMING END("failed"), LOG_END_ARRIVAL },
                 { START INCOMING END("destroyed"), LOG_END_ARRIVAL },
                 { START INCOMING, LOG_END_ARRIVAL },
+                /* a resume */
+                { START UUID(1) END("saved") START UUID(1) INCOMING, LOG_END_HERE },
+                { START UUID(1) END("saved") START UUID(1) INCOMING END("destroyed"), LOG_END_HERE },
+                { START UUID(1) END("saved") START UUID(1) INCOMING END("failed"), LOG_END_ARRIVAL },
+                { START UUID(1) END("saved") START UUID(1) INCOMING MIGRATE, LOG_END_MIGRATION },
+                { START UUID(1) END("saved") START UUID(2) INCOMING, LOG_END_ARRIVAL },
+                { START UUID(1) MIGRATE END("saved") START UUID(1) INCOMING, LOG_END_ARRIVAL },
+                { START UUID(1) END("migrated") START UUID(1) INCOMING, LOG_END_ARRIVAL },
+                { START END("saved") START INCOMING, LOG_END_ARRIVAL },
                 /* earlier instances */
                 { START MIGRATE END("migrated") START END("destroyed"), LOG_END_HERE },
                 { START INCOMING END("failed") START END("destroyed"), LOG_END_HERE },
