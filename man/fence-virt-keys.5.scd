@@ -19,7 +19,7 @@ _web.key_ is _key:web_ in *fence-virt-groups*(5); a name has no whitespace. fenc
 also accepted, under the name _fence_xvm_. Identical files count as one key, under the alphabetically first name.
 
 A key must be a regular file of the user fence-virt, with mode 0600. While one is invalid, a reload fails, and the last valid
-configuration stays in effect. To install an existing key:
+configuration stays in effect. An invalid _fence_xvm.key_ that no guest depends on is ignored, with a warning. To install an existing key:
 
 ```
 install -m 0600 -o fence-virt -g fence-virt web.key /etc/fence-virt/keys/
@@ -38,12 +38,13 @@ off. fence-virt's protocol, _FX2_ (specified in _docs/fx2.md_), does. The key de
 	agents, those of fence_virtd, cannot use it. Do not make one from the bytes of a raw key: the executor rejects both.
 
 *Raw key*
-	Any other 16 to 4096 bytes, used verbatim, including a trailing newline. fence-virt's programs use FX2 with it, and
+	Any other file that is not empty. Its first 4096 bytes are used verbatim, including a trailing newline.
+	fence-virt's programs use FX2 with it, and
 	legacy ones v1. Replies can be forged while any legacy agent or host has the key, so use it only until these are
 	replaced. At startup, the executor logs which keys still allow v1.
 
 	A raw key should have 64 or 128 bytes. The executor warns about short keys, and about lengths that permit length
-	extension attacks on fence_virtd.
+	extension attacks on fence_virtd. _amqp.key_ needs at least 16 bytes.
 
 # KEY ROTATION
 

@@ -345,16 +345,68 @@ static void warn_if_not_in_hosts(const ConfList *hosts, const char *self) {
                 self, *nearest ? "; the nearest name is " : "", nearest);
 }
 
-int configuration_load(
-        const char *directory, const char *credentials, Configuration *ret, ConfError *ret_error) {
-        _cleanup_(configuration_done) Configuration c = {};
-        char keys[4096];
+/* systemd turns this file into a credential, which hides its mode, and silently ignores a directory. */
+static int check_legacy_key(ConfError *ret_error) {
+        struct stat st;
+
+        if (stat(LEGACY_KEY_PATH, &st) < 0 || (S_ISREG(st.st_mode) && !(st.st_mode & 077)))
+                return 0;
+        return conf_refuse(ret_error, LEGACY_KEY_PATH, 0,
+                "a key must be a file that only root may read; run chmod 0600 on it, or remove it");
+}
+
+static bool admits_by_key(const Configuration *c) {
+        _cleanup_free_ GroupSummary *groups = policy_summarize(c->policy);
+        size_t n = policy_n_groups(c->policy);
+
+        for (size_t i = 0; i < n; i++)
+                if (!groups || groups[i].has_network_sources)
+                        return true;
+        return n == 0 && c->settings->policy_default == POLICY_DEFAULT_ALLOW;
+}
+
+/* c->keyring lacks it. */
+static bool needs_legacy_key(const Configuration *c) {
+        const char *key, *group;
+
+        for (size_t i = 0; policy_next_key(c->policy, &i, &key, &group);)
+                if (streq(key, KEYRING_LEGACY))
+                        return true;
+        bool was_in_force = access(LAST_GOOD_CONF_DIR "/keys/" KEYRING_LEGACY ".key", F_OK) == 0;
+        return admits_by_key(c) && (was_in_force || keyring_size(c->keyring) == 0);
+}
+
+/* fence_virtd's key belongs to another program, so a fault of that file counts only if guests depend on it. */
+static int load_keys(const char *directory, const char *credentials, bool checks_legacy_file,
+        Configuration *c, ConfError *ret_error) {
+        char keys[PATH_MAX];
+        ConfError error = {};
 
         (void) snprintf(keys, sizeof(keys), "%s/keys", directory);
+        int r = checks_legacy_file ? check_legacy_key(&error) : 0;
+        if (r >= 0)
+                r = keyring_load(keys, credentials, &c->keyring, &error);
+        if (r != -EBADMSG)
+                return r;
+        r = keyring_load_without_legacy(keys, credentials, &c->keyring, ret_error);
+        if (r < 0)
+                return r;
+        if (needs_legacy_key(c)) {
+                *ret_error = error;
+                return -EBADMSG;
+        }
+        log_warning("Ignoring " LEGACY_KEY_PATH ": %s", error.message);
+        return 0;
+}
+
+static int load_directory(const char *directory, const char *credentials, bool checks_legacy_file,
+        Configuration *ret, ConfError *ret_error) {
+        _cleanup_(configuration_done) Configuration c = {};
+
         int r = load_rules(directory, &c, ret_error);
         if (r < 0)
                 return r;
-        r = keyring_load(keys, credentials, &c.keyring, ret_error);
+        r = load_keys(directory, credentials, checks_legacy_file, &c, ret_error);
         if (r < 0)
                 return r;
         r = load_cluster(credentials, &c, ret_error);
@@ -367,20 +419,13 @@ int configuration_load(
         return 0;
 }
 
-/* systemd turns this file into a credential, which hides its mode, and silently ignores a directory. */
-static int check_legacy_key(ConfError *ret_error) {
-        struct stat st;
-
-        if (stat(LEGACY_KEY_PATH, &st) < 0 || (S_ISREG(st.st_mode) && !(st.st_mode & 077)))
-                return 0;
-        return conf_refuse(ret_error, LEGACY_KEY_PATH, 0,
-                "a key must be a file that only root may read; run chmod 0600 on it, or remove it");
+int configuration_load(
+        const char *directory, const char *credentials, Configuration *ret, ConfError *ret_error) {
+        return load_directory(directory, credentials, false, ret, ret_error);
 }
 
 int configuration_load_current(Configuration *ret, ConfError *ret_error) {
-        int r = check_legacy_key(ret_error);
-
-        return r < 0 ? r : configuration_load(CONFDIR, getenv("CREDENTIALS_DIRECTORY"), ret, ret_error);
+        return load_directory(CONFDIR, getenv("CREDENTIALS_DIRECTORY"), true, ret, ret_error);
 }
 
 bool configuration_has_objection(const Settings *s, const char *directory, OtherFiles *o) {

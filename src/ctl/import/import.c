@@ -96,7 +96,7 @@ static int read_key(Import *i) {
 
         _cleanup_close_ int fd = open_readonly(AT_FDCWD, path, 0);
         int r = fd < 0 ? fd : auth_key_load_fd(fd, forbidden, &key, NULL);
-        ssize_t n = r < 0 ? 0 : pread(fd, i->key, sizeof(i->key), 0);
+        ssize_t n = r < 0 ? 0 : pread(fd, i->key, AUTH_KEY_MAX, 0);
         if (r < 0 || n < 0) {
                 log_error("%s: %s", path,
                         r == -EACCES ? "run this command as root" : auth_key_error_hint(r < 0 ? r : errno));

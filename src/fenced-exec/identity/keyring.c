@@ -31,6 +31,7 @@ typedef struct KeyringLoad {
         ConfError *error;
         Keyring *bad; /* collects the names of bad files; if NULL, a bad file is an error */
         bool distrusts_legacy;
+        bool omits_legacy;
 } KeyringLoad;
 
 static size_t length_without_next(const char *s, size_t n) {
@@ -51,11 +52,11 @@ static bool take_name(const char *file, KeyringKey *ret) {
         return wire_target_is_valid(ret->name) && !strchr(ret->name, ' ');
 }
 
-static void warn_about_key(const char *path, unsigned warnings) {
+static void warn_about_key(const char *path, const char *name, unsigned warnings) {
         if (warnings & AUTH_KEY_SHORT)
                 log_warning(
-                        "%s: the key has fewer than %d bytes; make a better one with: head -c 64 /dev/urandom",
-                        path, AUTH_KEY_RECOMMENDED);
+                        "%s: the key has fewer than %d bytes, and may be guessed from a recorded request; replace it with: fence-virtctl key rotate %.*s",
+                        path, AUTH_KEY_RECOMMENDED, (int) length_without_next(name, strlen(name)), name);
         if (warnings & AUTH_KEY_LENGTH_EXTENSION)
                 log_warning(
                         "%s: with a key of this length, recorded requests can be extended and sent to hosts that "
@@ -89,7 +90,7 @@ static int load_key(const char *path, const char *name, const KeyringLoad *load,
         int r = auth_key_load_fd(fd, forbidden, ret, &warnings);
         if (r < 0)
                 return r == -ENOMEM ? r : conf_refuse(load->error, path, 0, "%s", auth_key_error_hint(r));
-        warn_about_key(path, warnings);
+        warn_about_key(path, name, warnings);
         return 0;
 }
 
@@ -160,9 +161,11 @@ static int add_key(const char *path, const char *file, const KeyringLoad *load) 
 
 static int add_file(const char *path, const char *file, void *userdata) {
         const KeyringLoad *load = userdata;
-        bool distrusted = load->distrusts_legacy && load->credentials && streq(file, KEYRING_LEGACY);
+        bool is_legacy = load->credentials && streq(file, KEYRING_LEGACY);
 
-        int r = distrusted ? -EBADMSG : add_key(path, file, load);
+        if (is_legacy && load->omits_legacy)
+                return 0;
+        int r = is_legacy && load->distrusts_legacy ? -EBADMSG : add_key(path, file, load);
         if (r != -EBADMSG || !load->bad)
                 return r;
         if (load->bad->n < ELEMENTSOF(load->bad->keys))
@@ -221,6 +224,12 @@ static int load_directories(
 
 int keyring_load(const char *keys_dir, const char *credentials_dir, Keyring **ret, ConfError *ret_error) {
         return load_directories(keys_dir, credentials_dir, &(KeyringLoad){ .error = ret_error }, ret);
+}
+
+int keyring_load_without_legacy(
+        const char *keys_dir, const char *credentials_dir, Keyring **ret, ConfError *ret_error) {
+        return load_directories(
+                keys_dir, credentials_dir, &(KeyringLoad){ .error = ret_error, .omits_legacy = true }, ret);
 }
 
 static KeyringKey *find_file(Keyring *k, const char *file) {

@@ -32,6 +32,9 @@ typedef struct KeyringKey {
  * Fails closed: one bad file rejects the whole keyring with -EBADMSG and *ret_error. Weak keys are accepted with a
  * warning. An empty keyring is valid and authenticates nothing. */
 int keyring_load(const char *keys_dir, const char *credentials_dir, Keyring **ret, ConfError *ret_error);
+/* The same without the credential fence_xvm.key. */
+int keyring_load_without_legacy(
+        const char *keys_dir, const char *credentials_dir, Keyring **ret, ConfError *ret_error);
 
 /* Loads the keys for the last known good configuration. They are those in old_dir, except that
  *

@@ -334,13 +334,22 @@ static int parse_fx2_key(AuthKey *k, const uint8_t *text, size_t size) {
         return r >= 0 && k->size < AUTH_KEY_RECOMMENDED ? -EBADMSG : r;
 }
 
+static bool has_fx2_header(const uint8_t *bytes, size_t size) {
+        uint8_t text[AUTH_KEY_MAX];
+        size_t n = normalize(bytes, size, text);
+        bool found = memmem(text, n, AUTH_KEY_FX2, strlen(AUTH_KEY_FX2));
+
+        OPENSSL_cleanse(text, n);
+        return found;
+}
+
 /* A file that contains AUTH_KEY_FX2 is never used as a raw key, which would compute v1 MACs. */
 static int parse_key(AuthKey *k, const uint8_t *bytes, size_t size) {
         uint8_t text[AUTH_KEY_MAX];
         size_t n = normalize(bytes, size, text);
         int r = 0;
 
-        k->fx2_only = memmem(text, n, AUTH_KEY_FX2, strlen(AUTH_KEY_FX2)) != NULL;
+        k->fx2_only = has_fx2_header(bytes, size);
         if (k->fx2_only)
                 r = parse_fx2_key(k, text, n);
         else {
@@ -354,7 +363,7 @@ static int parse_key(AuthKey *k, const uint8_t *bytes, size_t size) {
 static int key_new(const void *bytes, size_t size, bool lazy, AuthKey **ret, unsigned *ret_warnings) {
         _cleanup_(auth_key_freep) AuthKey *k = NULL;
 
-        if (size < AUTH_KEY_MIN || size > AUTH_KEY_MAX)
+        if (size == 0 || size > AUTH_KEY_MAX)
                 return -EINVAL;
         k = calloc(1, sizeof(*k));
         if (!k)
@@ -374,6 +383,10 @@ static int key_new(const void *bytes, size_t size, bool lazy, AuthKey **ret, uns
 
 int auth_key_new(const void *bytes, size_t size, AuthKey **ret, unsigned *ret_warnings) {
         return key_new(bytes, size, false, ret, ret_warnings);
+}
+
+size_t auth_key_size(const AuthKey *k) {
+        return k->size;
 }
 
 bool auth_key_is_fx2_only(const AuthKey *k) {
@@ -450,6 +463,8 @@ static int key_load(int fd, mode_t forbidden, bool lazy, AuthKey **ret, unsigned
         if (st.st_mode & forbidden)
                 return -EPERM;
         ssize_t n = read_all(fd, buffer, sizeof(buffer)); /* one byte more than a key may have */
+        if (n > AUTH_KEY_MAX && !has_fx2_header(buffer, AUTH_KEY_MAX))
+                n = AUTH_KEY_MAX;
         int r = n < 0 ? (int) n : key_new(buffer, (size_t) n, lazy, ret, ret_warnings);
         OPENSSL_cleanse(buffer, sizeof(buffer));
         return n >= 0 && r == -EINVAL ? -EMSGSIZE : r;
@@ -467,13 +482,13 @@ const char *auth_key_error_hint(int error) {
         static const char *const hints[] = {
                 [ENOENT] = "the file does not exist; copy the shared key to this path, with mode 0600",
                 [EACCES] = "this user may not read the file; make the user its owner, with mode 0600",
-                [EISDIR] = "this is a directory; a key is a regular file of 16 to 4096 bytes",
-                [EINVAL] = "this is not a regular file; a key is a regular file of 16 to 4096 bytes",
+                [EISDIR] = "this is a directory; a key is a regular file",
+                [EINVAL] = "this is not a regular file, as a key must be",
                 [EPERM] =
                         "others may access the file; chmod 0600 it, and make a new key if they have read it",
                 [EBADMSG] =
                         "this is not a valid FX2 key; copy it again, or make one with: fence-virt-keygen --fx2",
-                [EMSGSIZE] = "a key has 16 to 4096 bytes; make one with: fence-virt-keygen",
+                [EMSGSIZE] = "a key has 1 to 4096 bytes; make one with: fence-virt-keygen",
                 [EOPNOTSUPP] =
                         "OpenSSL does not provide SHA-2, HMAC or HKDF; check the providers in openssl.cnf",
         };

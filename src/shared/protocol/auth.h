@@ -11,7 +11,7 @@
 #include <sys/types.h>
 
 enum {
-        AUTH_KEY_MIN = 16,
+        AUTH_KEY_MIN = 16, /* for the key that hosts share. Guests may have any key that fence_virtd takes */
         AUTH_KEY_RECOMMENDED = 32,
         AUTH_KEY_MAX = 4096,
         AUTH_FINGERPRINT_SIZE = 8,
@@ -32,7 +32,7 @@ typedef enum AuthKeyWarning {
  * and heap. Not for programs that use TLS. */
 void auth_init(bool load_configuration);
 
-/* Creates a key from the contents of a key file: either 16 to 4096 raw bytes, including any newline (else -EINVAL), or
+/* Creates a key from the contents of a key file: either 1 to 4096 raw bytes, including any newline (else -EINVAL), or
  * the line AUTH_KEY_FX2 and at least 32 bytes in base64 (else -EBADMSG). -EOPNOTSUPP if OpenSSL lacks an algorithm.
  * auth_key_free() wipes the key. */
 int auth_key_new(const void *bytes, size_t size, AuthKey **ret, unsigned *ret_warnings);
@@ -40,7 +40,7 @@ AuthKey *auth_key_free(AuthKey *k);
 DEFINE_CLEANUP(AuthKey *, auth_key_free)
 
 /* Loads a key file. -EPERM if it has any of the `forbidden` mode bits. -EISDIR, -EINVAL: not a regular file. -EMSGSIZE:
- * not 16 to 4096 bytes. Other errors are those of auth_key_new(). */
+ * empty. Like fence_virtd and its agents, uses the first 4096 bytes of a longer raw key. Other errors are those of auth_key_new(). */
 int auth_key_load_fd(int fd, mode_t forbidden, AuthKey **ret, unsigned *ret_warnings);
 
 /* The same, but leaves the FX2 keys to auth_key_derive() unless the first packet needs them. The agent can then set up HMAC
@@ -51,6 +51,7 @@ int auth_key_load_fd_lazy(int fd, AuthKey **ret);
  * too, but abort on failure. */
 int auth_key_derive(const AuthKey *k);
 
+size_t auth_key_size(const AuthKey *k);
 bool auth_key_is_fx2_only(const AuthKey *k);
 
 /* True if both have the same bytes, and both or neither are for FX2 only. */

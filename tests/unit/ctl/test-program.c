@@ -106,9 +106,9 @@ Test(program, import_keeps_a_key_that_exists) {
 }
 
 Test(program, import_refuses_a_key_that_the_executor_would_refuse) {
-        scratch_write("old.key", "redhat\n", 7, 0600);
+        scratch_write("old.key", "", 0, 0600);
         cr_expect_eq(run("import old.conf --apply --root=."), 1);
-        cr_expect(has("output", "a key has 16 to 4096 bytes"));
+        cr_expect(has("output", "a key has 1 to 4096 bytes"));
         cr_expect_not(exists("etc"));
 }
 

@@ -59,19 +59,19 @@ static int load(const char *name, AuthKey **ret, unsigned *ret_warnings) {
         return r;
 }
 
-Test(auth_key, takes_16_to_4096_bytes_as_they_are) {
+Test(auth_key, takes_the_first_4096_bytes_as_they_are) {
         static const struct {
                 size_t size;
                 int result;
         } table[] = {
                 { 0, -EMSGSIZE },
-                { 1, -EMSGSIZE },
-                { 15, -EMSGSIZE },
+                { 1, 0 },
+                { 15, 0 },
                 { 16, 0 },
                 { 33, 0 },
                 { 4095, 0 },
                 { 4096, 0 },
-                { 4097, -EMSGSIZE },
+                { 4097, 0 },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
@@ -82,7 +82,7 @@ Test(auth_key, takes_16_to_4096_bytes_as_they_are) {
                 cr_assert_eq(load("key", &k, &warnings), table[i].result, "%zu bytes", table[i].size);
                 if (table[i].result < 0)
                         continue;
-                cr_expect_eq(k->size, table[i].size);
+                cr_expect_eq(k->size, table[i].size < AUTH_KEY_MAX ? table[i].size : AUTH_KEY_MAX);
                 for (size_t j = 0; j < k->size; j++)
                         cr_assert_eq(k->bytes[j], (uint8_t) j, "%zu bytes", table[i].size);
         }
@@ -181,7 +181,7 @@ Test(auth_key, warns_of_short_keys_and_length_extension) {
 }
 
 Test(auth_key, an_invalid_size_leaves_the_outputs_untouched) {
-        static const size_t sizes[] = { 0, 15, 4097, SIZE_MAX };
+        static const size_t sizes[] = { 0, 4097, SIZE_MAX };
         static const uint8_t bytes[AUTH_KEY_MAX + 1] = {};
 
         for (size_t i = 0; i < ELEMENTSOF(sizes); i++) {

@@ -101,7 +101,11 @@ static int cluster_key_load(const char *credentials, AuthKey **ret, ConfError *r
 
         if (fd < 0)
                 return conf_refuse(ret_error, COROSYNC_KEY, 0, KEY_IS_MISSING);
-        int r = auth_key_load_fd(fd, S_IWGRP | S_IXGRP | S_IRWXO, ret, &warnings);
+        struct stat st;
+        bool has_wrong_size =
+                fstat(fd, &st) >= 0 && (st.st_size < AUTH_KEY_MIN || st.st_size > AUTH_KEY_MAX);
+        int r = has_wrong_size ? -EMSGSIZE
+                               : auth_key_load_fd(fd, S_IWGRP | S_IXGRP | S_IRWXO, ret, &warnings);
         if (r >= 0 || r == -ENOMEM)
                 return r;
         return conf_refuse(ret_error, COROSYNC_KEY, 0, "%s",
@@ -220,6 +224,10 @@ int cluster_load_amqp(char *const *names, const AuthKey *key, Cluster **ret, Con
         if (!key)
                 return conf_refuse(ret_error, AMQP_KEY, 0,
                         "Backend=amqp needs this key; make it with fence-virt-keygen, and copy it to every host");
+        if (auth_key_size(key) < AUTH_KEY_MIN)
+                return conf_refuse(ret_error, AMQP_KEY, 0,
+                        "this key needs at least %d bytes; make one with fence-virt-keygen, and copy it to every host",
+                        AUTH_KEY_MIN);
         r = make_key(key, &c->nodes, &c->key);
         if (r < 0)
                 return r;

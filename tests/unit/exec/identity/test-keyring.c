@@ -208,12 +208,11 @@ Test(keyring, one_bad_file_refuses_the_whole_ring_and_is_named) {
                 mode_t mode;
                 const char *message;
         } table[] = {
-                { "keys/x.key", 15, 0600, "16 to 4096 bytes" },
-                { "keys/x.key", 4097, 0600, "16 to 4096 bytes" },
+                { "keys/x.key", 0, 0600, "1 to 4096 bytes" },
                 { "keys/x.key", 64, 0640, "chmod 0600" },
                 { "keys/x.key", 64, 0604, "chmod 0600" },
                 { "keys/x.key", 64, 0610, "chmod 0600" },
-                { "credentials/x.key", 15, 0400, "16 to 4096 bytes" },
+                { "credentials/x.key", 0, 0400, "1 to 4096 bytes" },
                 { "credentials/x.key", 64, 0460, "chmod 0600" },
                 { "credentials/x.key", 64, 0404, "chmod 0600" },
                 { "keys/with blank.key", 64, 0600, "rename the file" },
