@@ -14,6 +14,7 @@
 #include "images.h"
 #include "ipc/host-command.h"
 #include "qemu/destroy.h"
+#include "qemu/domain-files.h"
 #include "qemu/domain-lock.h"
 #include "qemu/hook-state.h"
 #include "qemu/migration-state.h"
@@ -291,6 +292,10 @@ static void report(Starter *s, StartProgress progress, const char *error) {
 
 /* The steps */
 
+static void sleep_for(uint64_t usec) {
+        (void) poll(NULL, 0, (int) (usec / USEC_PER_MSEC));
+}
+
 static bool has_survived(const HeldStart *held, unsigned long version, pid_t *ret_pid) {
         _cleanup_close_ int pidfd = open_qemu(held, ret_pid);
         uint64_t age_usec = held_instance_age(held->uuid, held->name);
@@ -300,6 +305,17 @@ static bool has_survived(const HeldStart *held, unsigned long version, pid_t *re
         if (pidfd != -ENOENT && pidfd != -ESRCH)
                 return true; /* the check has failed */
         return age_usec > YOUNG_USEC && age_usec < held_age(held);
+}
+
+/* A QEMU that has not survived is started again, unless it was stopped on purpose. libvirt logs the reason when it notices the exit. */
+static bool was_destroyed(const HeldStart *held) {
+        uint64_t end_usec = now_monotonic() + PAUSE_USEC;
+        _cleanup_free_ char *log = NULL;
+
+        while (qemu_cleanup_is_pending(held->name) && now_monotonic() < end_usec)
+                sleep_for(CLEANUP_POLL_USEC);
+        ssize_t n = domain_log_read(held->name, &log);
+        return n > 0 && log_shows_destroy(log, (size_t) n);
 }
 
 /* libvirt's thread may get to the old instance's exit at any later time, as after a slow hook of another domain. */
@@ -326,6 +342,8 @@ static StartResult ask_libvirt_to_start(Starter *s, ChangeReply *ret_reply, pid_
                         leave_standby(s);
                 return result;
         }
+        if (is_current(s) && was_destroyed(&s->held))
+                return result;
         *ret_reply = change_refuse(VIR_ERR_OPERATION_FAILED,
                 "QEMU exited immediately after starting; see /var/log/libvirt/qemu/%s.log", s->held.name);
         return START_RESULT_INTERRUPTED;
@@ -356,10 +374,6 @@ static void attempt(Starter *s, uint64_t expiry_usec) {
                 report(s, after, reply.message);
         }
         start_lease_end(GATE_LEASE_DIR, s->held.uuid, lease);
-}
-
-static void sleep_for(uint64_t usec) {
-        (void) poll(NULL, 0, (int) (usec / USEC_PER_MSEC));
 }
 
 static void wait_for_change(Starter *s, StartCause cause) {

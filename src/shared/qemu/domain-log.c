@@ -119,6 +119,12 @@ bool log_shows_mistaken_kill(const char *log, size_t size, pid_t daemon) {
                find_last(signal, end, STOP_LINE "crashed\n");
 }
 
+bool log_shows_destroy(const char *log, size_t size) {
+        const char *start = find_last(log, log + size, START_LINE);
+
+        return start && find_last(start, log + size, STOP_LINE "destroyed\n");
+}
+
 LogEnd log_end(const LogInstance *instance, uint64_t aborted_usec) {
         /* libvirt creates a log at a start, so one without a trace of an instance was rotated. */
         if (!instance->is_read || (log_mark(instance) == 0 && instance->stop == LOG_STOP_NONE))

@@ -37,6 +37,7 @@ LogInstance log_last_guest(const char *log, size_t size);
 /* True if this libvirt daemon has terminated the last QEMU, and then taken that for a crash. It does so when it attributes the exit of the
  * previous QEMU to this one. A destroy is logged with another reason, and after a guest's panic the signal follows the reason. */
 bool log_shows_mistaken_kill(const char *log, size_t size, pid_t daemon);
+bool log_shows_destroy(const char *log, size_t size);
 
 /* How the guest may have left this host. The values are sent to workers. */
 typedef enum LogEnd {
