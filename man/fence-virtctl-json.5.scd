@@ -370,6 +370,12 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 *fence-virtd-running*
 	the old daemon still runs
 
+*import-outdated*
+	an earlier release has imported fence_virtd's configuration, and lacked a drop-in
+
+*key-weak*
+	fence_virtd's key is shorter than 16 bytes
+
 *tpm-not-persistent*
 	a fence would delete a transient member's TPM state
 

@@ -380,7 +380,7 @@ in doubt.
 
 *import* _FILE_ [--apply] [--only-host] [--root=_DIR_]
 	Translate a legacy configuration. Prints the new files as a diff, and every line that has no equivalent or changes
-	meaning. _FILE_, or _-_ for standard input, is one of:
+	meaning, and where this host will answer otherwise than fence_virtd. _FILE_, or _-_ for standard input, is one of:
 
 	- fence_virtd's _fence_virt.conf_
 	- a host's _cluster.conf_ with a _<fence_xvmd>_ element
@@ -396,6 +396,10 @@ in doubt.
 	Like *add*, *--apply* asks or warns about domains that boot from shared storage, except with *--root*. To find them, it starts
 	or reloads the executor, which does not disturb fence_virtd. If fence_virtd has another backend than libvirt, there is no
 	question, and *--only-host* is refused.
+
+*import* _FILE_ --compare
+	Succeed only if each file that *--apply* would write, including the copy of the key, exists with those contents. After the swap,
+	a start of _fence_virtd.service_ runs this for _/etc/fence_virt.conf_, and then restarts the executor in its place.
 
 *import* --verify
 	Check that the running executor could fence, like *status*. A missing listener is expected, and absent members and

@@ -22,7 +22,8 @@ and then 1000 per second. Each refusal is logged.
 
 *--allow-local*
 	Also connect to this host's own addresses, for tests and for hosts that are also clients. The listener needs the same
-	option. For 127.0.0.1 and ::1, also reset _IPAddressDeny=_ in _fence-virt-callback.service_.
+	option. _FENCE\_VIRT\_ALLOW\_LOCAL=1_ in the environment has the same effect on both, and *fence-virtctl import* sets it.
+	For 127.0.0.1 and ::1, also reset _IPAddressDeny=_ in _fence-virt-callback.service_.
 
 # SEE ALSO
 

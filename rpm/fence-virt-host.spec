@@ -106,6 +106,7 @@ DESTDIR=%{buildroot} meson install -C build --no-rebuild
         case $path in
         */cockpit/*) list=cockpit ;;
         */fence_virt.pp | */selinux-module) list=selinux ;;
+        */fence_virtd.service.d/*) list=host ;;
         */fence_virt* | */fence_xvm* | */udev/* | */fence-virt-agent.conf) list=agent ;;
         *) list=host ;;
         esac

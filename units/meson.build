@@ -76,6 +76,11 @@ foreach unit : ['fence-virt-dial@.service', 'fence-virt-vm@.service']
         endforeach
 endforeach
 
+install_data('listen/allow-local.conf', install_dir: libexecdir)
+configure_file(input: 'listen/fence_virtd.conf.in', output: 'fence-virt.conf', configuration: unit_paths, install_dir: unitdir / 'fence_virtd.service.d')
+configure_file(input: 'listen/fence-virtd-condition.in', output: 'fence-virtd-condition', configuration: unit_paths,
+        install_dir: libexecdir, install_mode: 'rwxr-xr-x')
+
 configure_file(input: 'restart-units.in', output: 'restart-units', configuration: {'UNITDIR': unitdir, 'SBINDIR': sbindir, 'LIBEXECDIR': libexecdir},
         install_dir: libexecdir, install_mode: 'rwxr-xr-x')
 meson.add_install_script('sh', '-c', 'test -n "$DESTDIR" || echo "$0"',

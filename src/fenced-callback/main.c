@@ -163,8 +163,9 @@ int main(int argc, char *argv[]) {
         Server s = { .fds = { { .fd = -1 } }, .n_fds = 1, .netlink_fd = -1 };
 
         log_parse_environment();
-        s.allow_local = argc == 2 && streq(argv[1], "--allow-local");
-        if (argc > 1 && !s.allow_local) {
+        bool has_option = argc == 2 && streq(argv[1], "--allow-local");
+        s.allow_local = has_option || environment_allows_local();
+        if (argc > 1 && !has_option) {
                 log_error("Expected no arguments, or only --allow-local");
                 return EXIT_FAILURE;
         }

@@ -7,6 +7,7 @@
 #include "basic/names.h"
 #include "channel.h"
 #include "conf/conf.h"
+#include "ipc/callback-protocol.h"
 #include "seccomp-filter.h"
 
 #include <getopt.h>
@@ -62,6 +63,8 @@ static int settle_options(Arguments *a) {
                 return log_error_errno(EINVAL, "--transport=%s does not support %s", t->name, misplaced);
         if (a->idle_given && a->connect)
                 return log_error_errno(EINVAL, "--idle= and --connect= are mutually exclusive");
+        if (t->joins && environment_allows_local())
+                o->filter.local = true;
         if (!t->idles || a->connect)
                 o->idle_usec = 0;
         return 0;

@@ -91,6 +91,7 @@ void doctor_examine(Doctor *d) {
         doctor_add_health_problems(d);
         count_fenceable(d);
         doctor_check_network(d);
+        doctor_check_imported(d);
         doctor_check_activity(d);
 }
 

@@ -50,6 +50,7 @@ void doctor_check_channels(Doctor *d);
 /* Adds a copy of each problem of the health model that is of interest, with what doctor knows about it. */
 void doctor_add_health_problems(Doctor *d);
 void doctor_check_network(Doctor *d);
+void doctor_check_imported(Doctor *d);
 void doctor_check_activity(Doctor *d);
 
 /* These add a more precise cause or cure to such a copy, if they find one. */

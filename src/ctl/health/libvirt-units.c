@@ -27,6 +27,10 @@ void health_name_libvirt_units(const Health *h, Problem *p) {
         char daemon[UNIT_SIZE];
         DaemonUri uri;
 
+        if (strstr(p->subject, ":///session")) {
+                problem_amend(p, "any/libvirt-session");
+                return;
+        }
         if (!daemon_uri_parse(p->subject, &uri))
                 return;
         choose_daemon(h, &uri, daemon);

@@ -12,6 +12,7 @@
 #include "journal/history.h"
 #include "qemu/hook-state.h"
 #include "util/group-file.h"
+#include "util/imported-files.h"
 
 /* Each fills two columns, since a warning has to name its Limit. A failure that the code can reduce to a warning has one with FAIL_OR(). */
 #define FAIL           SEVERITY_FAIL, LIMIT_NONE
@@ -154,6 +155,8 @@ static const ProblemType types[] = {
                         ", name resolution and the firewall" },
         { "backend-unreachable/delegate", FAIL,
                 .cure = "check the platform, and the agent's options in " DELEGATE_CONF },
+        { "any/libvirt-session", FAIL, .cause = "fence-virt cannot reach the libvirt of a user's session",
+                .cure = "let fence_virsh do that as this user: see \"Guests of a user session\" in the guide migration.md" },
         { "backend-timeout", FAIL, "{subject} did not answer in time",
                 "it hangs or is slow, so the state of its domains is unknown",
                 "to tell which, wait longer: fence-virtctl status --timeout=30" },
@@ -546,6 +549,17 @@ static const ProblemType types[] = {
         { "fence-virtd-running/blocks", FAIL,
                 .cause = "it holds the port of a listener, and ignores the groups of fence-virt",
                 .commands = "systemctl disable --now {unit}\nkill {pid}" },
+        { "import-outdated", WARN(NONE), "fence_xvm gets no answer on this host itself, unlike with fence_virtd",
+                "an earlier release has imported the configuration",
+                "admit the holders of the key here. To keep them out instead, create both files empty",
+                "install -D -m 0644 " LIBEXECDIR "/allow-local.conf " LOCAL_LISTENER_DROPIN "\n"
+                "install -D -m 0644 " LIBEXECDIR "/allow-local.conf " LOCAL_CALLBACK_DROPIN "\n"
+                "systemctl daemon-reload\nsystemctl try-restart fence-virt-callback.service " MULTICAST_SERVICE_UNIT },
+        { "import-outdated/conflicts", WARN(NONE), "a restart of fence_virtd can stop {subject}",
+                .cure = "update the drop-in of that socket", .commands = LIBEXECDIR "/restart-units" },
+        { "key-weak", WARN(NONE), "{subject} has only {size} bytes",
+                "such a key can be guessed from one recorded request",
+                "replace it without an interruption. To begin, run: fence-virtctl key rotate fence_xvm" },
         { "channels", OK, "{count} {members_have} a connected channel" },
         { "channel-disconnected", FAIL, "the channel of {subject} is not connected",
                 "no listener serves its socket, or QEMU may not connect to it. See journalctl -t fence-virt-hook",

@@ -5,6 +5,7 @@
 #include "basic/file-io.h"
 #include "basic/log.h"
 #include "basic/names.h"
+#include "import/differences.h"
 #include "import/plan.h"
 #include "import/translate.h"
 #include "import/verify.h"
@@ -22,9 +23,9 @@
 
 typedef struct Import {
         const char *file, *root;
-        bool apply, only_host;
+        bool apply, only_host, compare;
         Plan plan;
-        uint8_t key[AUTH_KEY_MAX + 1]; /* one byte more than a key may have */
+        uint8_t key[AUTH_KEY_MAX];
         size_t n_key; /* 0: there is nothing to copy */
 } Import;
 
@@ -81,11 +82,31 @@ static int compare_key(Import *i) {
         if (n < 0)
                 return n == -ENOENT ? 0 : log_read_error(n, path);
         if (!same) {
-                log_error("%s exists and contains a different key. Move or rename it.", path);
+                _cleanup_free_ char *from = shell_quote(i->plan.legacy_key), *to = shell_quote(path);
+
+                log_error(
+                        "%s exists and contains a different key. To keep it, rename it. To replace it, run: install -m 0600 -o " EXEC_USER
+                        " %s %s && systemctl try-reload-or-restart " EXECUTOR_UNIT,
+                        path, from, to);
                 return -EEXIST;
         }
         i->n_key = 0;
         return 0;
+}
+
+/* The name of a file without its directory and suffix. The caller frees it. */
+static char *stem_of(const char *path) {
+        const char *name = strrchr(path, '/') + 1;
+
+        return must(strndup(name, (size_t) (strrchr(name, '.') - name)));
+}
+
+static void warn_of_weak_key(const Plan *plan, size_t size) {
+        _cleanup_free_ char *name = stem_of(plan->new_key ?: LEGACY_KEY_PATH);
+
+        log_warning(
+                "%s has only %zu bytes, and can be guessed from one recorded request. After the swap, replace it: fence-virtctl key rotate %s",
+                plan->legacy_key, size, name);
 }
 
 /* Validates the key now, because the executor does not start with an invalid one. */
@@ -96,12 +117,14 @@ static int read_key(Import *i) {
 
         _cleanup_close_ int fd = open_readonly(AT_FDCWD, path, 0);
         int r = fd < 0 ? fd : auth_key_load_fd(fd, forbidden, &key, NULL);
-        ssize_t n = r < 0 ? 0 : pread(fd, i->key, AUTH_KEY_MAX, 0);
+        ssize_t n = r < 0 ? 0 : pread(fd, i->key, sizeof(i->key), 0);
         if (r < 0 || n < 0) {
                 log_error("%s: %s", path,
                         r == -EACCES ? "run this command as root" : auth_key_error_hint(r < 0 ? r : errno));
                 return r < 0 ? r : -EIO;
         }
+        if (n < AUTH_KEY_MIN)
+                warn_of_weak_key(&i->plan, (size_t) n);
         if (!i->plan.new_key)
                 return 0;
         i->n_key = (size_t) n;
@@ -113,6 +136,17 @@ static int count_file(const char *path, const char *stem, void *userdata) {
         return 0;
 }
 
+static bool is_local_dropin(const PlanFile *file) {
+        return streq(file->path, LOCAL_LISTENER_DROPIN) || streq(file->path, LOCAL_CALLBACK_DROPIN);
+}
+
+/* For a file that exists. It may be from an earlier release, from doctor, or emptied on purpose. */
+static bool needs_no_change(const PlanFile *file) {
+        return is_local_dropin(file) ||
+               (starts_with(file->current, OLD_SWAP_LINES) && starts_with(file->text, SWAP_LINES) &&
+                       streq(file->current + strlen(OLD_SWAP_LINES), file->text + strlen(SWAP_LINES)));
+}
+
 /* Reads the current contents of the files in the plan. */
 static int read_host(Import *i) {
         for (size_t k = 0; k < i->plan.n_files; k++) {
@@ -122,6 +156,8 @@ static int read_host(Import *i) {
                 ssize_t n = read_text(path, &file->current);
                 if (n < 0 && n != -ENOENT)
                         return log_read_error(n, path);
+                if (file->current && needs_no_change(file))
+                        free(TAKE(file->current, must(strdup(file->text))));
         }
         return 0;
 }
@@ -149,6 +185,19 @@ static int check_host(Import *i) {
                         groups, i->file);
                 r = -EEXIST;
         }
+        return r;
+}
+
+static int compare_with_host(Import *i) {
+        int r = i->plan.legacy_key ? read_key(i) : 0;
+
+        if (r >= 0 && i->n_key > 0)
+                r = log_error_errno(ENOENT, "%s has no copy in %s.", i->plan.legacy_key, i->plan.new_key);
+        for (const PlanFile *file = i->plan.files; file < i->plan.files + i->plan.n_files; file++)
+                if (!is_local_dropin(file) && !streq(file->current ?: "", file->text))
+                        r = log_error_errno(ESTALE,
+                                "%s does not match %s. To see what to change, run: fence-virtctl import %s",
+                                file->path, i->file, i->file);
         return r;
 }
 
@@ -193,13 +242,6 @@ static void warn_about_host(const Import *i) {
                             " as well. Remove it if its holders must not fence here.");
 }
 
-/* The name of a file without its directory and suffix. The caller frees it. */
-static char *stem_of(const char *path) {
-        const char *name = strrchr(path, '/') + 1;
-
-        return must(strndup(name, (size_t) (strrchr(name, '.') - name)));
-}
-
 static void parse_groups(const Plan *plan, GroupFiles *groups) {
         groups->list = must(calloc(plan->n_files + 1, sizeof(*groups->list)));
         for (const PlanFile *file = plan->files; file < plan->files + plan->n_files; file++) {
@@ -212,9 +254,8 @@ static void parse_groups(const Plan *plan, GroupFiles *groups) {
         }
 }
 
-static void report_planned_access(const Plan *plan) {
+static void report_planned_access(const Plan *plan, const Domains *domains) {
         _cleanup_(group_files_done) GroupFiles groups = {};
-        _cleanup_(domains_done) Domains domains = {};
         _cleanup_(access_done) Access access = {};
         _cleanup_(keys_done) Keys keys = {};
         _cleanup_free_ char *key = plan->new_key ? stem_of(plan->new_key) : NULL;
@@ -227,14 +268,21 @@ static void report_planned_access(const Plan *plan) {
         if (key)
                 keys_plan(&keys, key, false, plan->legacy_key);
         parse_groups(plan, &groups);
-        domains_load_quietly(&domains);
         _cleanup_free_ char *why = host_access_compare(
-                &(AccessPlan){ groups.list, groups.n, plan->allows_all, &keys, &domains }, &access);
+                &(AccessPlan){ groups.list, groups.n, plan->allows_all, &keys, domains }, &access);
         if (why)
                 log_warning("%s", why);
         access_print(&access);
         if (access.n_rows > 0)
                 output_line("%s", "");
+}
+
+static void report_effects(const Import *i) {
+        _cleanup_(domains_done) Domains domains = {};
+
+        domains_load_quietly(&domains);
+        report_planned_access(&i->plan, &domains);
+        differences_print(&i->plan, &domains, i->only_host || !only_host_is_undecided());
 }
 
 /* The setting comes first, because it can be refused and undone. */
@@ -310,6 +358,8 @@ static int import(Import *i) {
         r = read_host(i);
         if (r < 0)
                 return r;
+        if (i->compare)
+                return compare_with_host(i);
         report_plan(stdout, i->file, &i->plan);
         (void) fflush(stdout);
         r = check_host(i);
@@ -320,7 +370,7 @@ static int import(Import *i) {
                 return r;
         }
         if (!*i->root)
-                report_planned_access(&i->plan);
+                report_effects(i);
         r = write_all_files(i);
         /* With --root, the commands would act on the wrong system. */
         if (r >= 0 && !(i->apply && *i->root))
@@ -334,6 +384,8 @@ int verb_import(int argc, char *argv[]) {
         const Option options[] = {
                 { "apply", NULL, "write the new files; existing files are never changed", .flag = &i.apply },
                 OPTION_ONLY_HOST(&i.only_host),
+                { "compare", NULL, "only check that the file and its key are imported as they are now",
+                        .flag = &i.compare },
                 { "verify", NULL, "check that the executor could replace fence_virtd", .flag = &verify },
                 { "root", "DIR", "operate on DIR, which other users must not write to", .string = &i.root },
                 {},
@@ -348,7 +400,7 @@ int verb_import(int argc, char *argv[]) {
         int r = options_parse(&syntax, argc, argv, &operands, &n);
         if (r != OPTIONS_PARSED)
                 return r;
-        if (verify ? argc != 2 : n != 1)
+        if ((verify ? argc != 2 : n != 1) || (i.compare && (i.apply || i.only_host)))
                 return options_usage_error(&syntax);
         if (verify)
                 return import_verify();

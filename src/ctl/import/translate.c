@@ -5,6 +5,7 @@
 #include "channel/unit-name.h"
 #include "conf/conf-list.h"
 #include "conf/corosync-conf.h"
+#include "ipc/callback-protocol.h"
 #include "policy/policy.h"
 #include "policy/settings.h"
 #include "protocol/wire.h"
@@ -176,12 +177,10 @@ static void write_socket(Translation *t, const char *lines) {
         plan_write(t->plan, path, "%s", lines);
 }
 
-/* Swaps the daemons in one systemd transaction; two commands would leave a gap without a listener. */
-static void write_conflict(Translation *t) {
-        write_socket(t, "[Unit]\n"
-                        "# Starting this socket stops fence_virtd: both use the same address.\n"
-                        "After=fence_virtd.service\n"
-                        "Conflicts=fence_virtd.service\n");
+static void allow_own_host(Translation *t, const char *path) {
+        plan_write(t->plan, path,
+                "[Service]\n# As with fence_virtd, fence_xvm works on this host too. To prevent that, empty this file.\n"
+                "Environment=" ALLOW_LOCAL_VARIABLE "=1\n");
 }
 
 /* No BindToDevice=: it would stop the socket when libvirt restarts the network. */
@@ -219,6 +218,8 @@ static int translate_multicast(Translation *t, const LegacyNode *listener, const
         if (!streq(endpoint, "225.0.0.12:1229") && !streq(endpoint, "[ff05::3:1]:1229"))
                 write_socket(t, lines);
         take_interface(t, block);
+        allow_own_host(t, LOCAL_LISTENER_DROPIN);
+        allow_own_host(t, LOCAL_CALLBACK_DROPIN);
         take_key(t, block);
         HashType packet = take_hash(t, block, "hash", "-c"), challenge = take_hash(t, block, "auth", "-C");
         write_authentication(t, packet, challenge);
@@ -302,7 +303,7 @@ static int translate_listener(Translation *t, const LegacyNode *listener) {
         for (size_t i = 0; i < ELEMENTSOF(table); i++)
                 if (strcasecmp(table[i].transport, listener->value) == 0) {
                         t->plan->transport = table[i].transport;
-                        write_conflict(t);
+                        write_socket(t, SWAP_LINES);
                         return table[i].translate(
                                 t, listener, translation_find_block(t, listeners, listener->value));
                 }
@@ -537,8 +538,8 @@ static bool translate_uri(Translation *t, const LegacyNode *uri) {
         plan_write(t->plan, IMPORTED_CONF, "URI=%s\n", word);
         if (strstr(uri->value, ":///session"))
                 plan_note(t->plan, uri->line,
-                        "%s: off and reboot fail for domains of a session libvirtd, because fence-virt "
-                        "cannot verify that their processes have exited",
+                        "%s: fence-virt cannot reach the libvirt of a user's session. Before the swap, let fence_virsh do that as "
+                        "this user: see \"Guests of a user session\" in the guide migration.md",
                         uri->name);
         return true;
 }

@@ -8,11 +8,10 @@
 #include "conf/conf.h"
 #include "import/legacy-tree.h"
 #include "import/plan.h"
+#include "util/imported-files.h"
 
 #define GROUPS_DIR    CONFDIR "/groups.d"
 #define IMPORTED_CONF CONFDIR "/fence-virt.conf.d/imported.conf"
-
-#define UNIT_DROPIN "/etc/systemd/system/fence-virt-listen@%s.%s.d/imported.conf" /* transport, unit type */
 
 /* The limits of the executor. */
 enum { IMPORT_GROUPS_MAX = 4096, IMPORT_NAME_SIZE = 256 };

@@ -22,3 +22,10 @@ typedef struct CallbackReply {
 
 static_assert(sizeof(CallbackRequest) == 24, "see IPC_VERSION");
 static_assert(sizeof(CallbackReply) == 4, "see IPC_VERSION");
+
+/* Has the effect of --allow-local on fenced-callback and the listener, and leaves ExecStart= to other drop-ins. */
+#define ALLOW_LOCAL_VARIABLE "FENCE_VIRT_ALLOW_LOCAL"
+
+static inline bool environment_allows_local(void) {
+        return streq(getenv(ALLOW_LOCAL_VARIABLE) ?: "", "1");
+}

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The drop-ins that import writes for our units. */
+
+#define UNIT_DROPIN "/etc/systemd/system/fence-virt-listen@%s.%s.d/imported.conf" /* transport, unit type */
+
+/* With these two, a holder of the key can ask by multicast on the host itself. Releases up to 0.5.0 did not write them. */
+#define LOCAL_DROPIN_NAME     "imported-local.conf"
+#define LOCAL_LISTENER_DROPIN "/etc/systemd/system/fence-virt-listen@multicast.service.d/" LOCAL_DROPIN_NAME
+#define LOCAL_CALLBACK_DROPIN "/etc/systemd/system/fence-virt-callback.service.d/" LOCAL_DROPIN_NAME
+
+/* The drop-in of the socket begins with this. The stop is part of its start, because two commands would leave a longer gap without a listener. */
+#define SWAP_COMMENT "# Starting this socket stops fence_virtd: both use the same address.\n"
+#define SWAP_LINES \
+        "[Socket]\n" SWAP_COMMENT "ExecStartPre=-/bin/sh -c 'systemctl stop fence_virtd.service'\n"
+/* Releases up to 0.5.0 wrote this instead. restart-units replaces it. */
+#define OLD_SWAP_LINES "[Unit]\n" SWAP_COMMENT "After=fence_virtd.service\nConflicts=fence_virtd.service\n"
