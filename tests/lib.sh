@@ -34,6 +34,7 @@
 #
 # Hosts (tools/lab: a real systemd as PID 1, on a common bridge; names up to 10 characters)
 #   host_up NAME [ADDR/LEN]        boots a host with the product installed, nothing of it started
+#   product_install NAME           installs it on a host that is up
 #   bare_up NAME [ADDR/LEN]        boots a host without it: Debian's programs, and our agent as /usr/local/sbin/fence_{virt,xvm}
 #   host NAME CMD...               runs CMD there, with its exit status
 #   put NAME PATH                  writes standard input to a file there (0644, root)
@@ -238,6 +239,10 @@ boot() {
 
 host_up() {
         boot "$@"
+        product_install "$1"
+}
+
+product_install() {
         DESTDIR=$(root_of "$1") meson install -C "$BUILD" --no-rebuild --quiet >"$scratch/install" 2>&1 ||
                 die "cannot install on $1: $(tail -n 1 "$scratch/install")"
         host "$1" sh -c 'systemd-sysusers && systemd-tmpfiles --create fence-virt.conf && systemctl daemon-reload && systemctl try-reload-or-restart dbus' \

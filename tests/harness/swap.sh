@@ -1,0 +1,54 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+# shellcheck shell=bash
+# A host that runs Debian's fence_virtd and then swaps it for fence-virt, on top of tests/lib.sh.
+#
+#   share_key PATH HOST...         installs standard input there, with mode 0600
+#   virtd_up HOST LISTENER SETTINGS [GROUPS [URI]]   writes /etc/fence_virt.conf, and starts fence_virtd
+#   import_virtd HOST [OPTION...]  runs "import --apply". Its output is in $scratch/import
+#   swap_daemons HOST              types the commands that it has printed; fails if fence_virtd stays
+#   swap HOST [OPTION...]          both
+#
+# With tests/guest/lib.sh:
+#   bridged_guests_up HOST [FILE=PATH...]   guests_up, with the bridge virbr7 at 10.99.0.1, a key, and /opt/debian/fence_xvm in the guests
+#   guest_join NAME ADDRESS        gives a guest that has booted this address and the key
+[ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
+
+xvm_key=/etc/cluster/fence_xvm.key
+
+share_key() {
+        local name
+        cat >"$scratch/key"
+        for name in "${@:2}"; do
+                install -D -m 0600 "$scratch/key" "$(root_of "$name")$1"
+        done
+}
+
+virtd_up() {
+        printf '%s\n' "fence_virtd { listener = \"$2\"; backend = \"libvirt\"; }" "listeners { $2 { $3 } }" \
+                "backends { libvirt { uri = \"${5:-qemu:///system}\"; } }" "${4:-}" | put "$1" /etc/fence_virt.conf
+        host "$1" sh -c 'systemctl -q enable fence_virtd && systemctl restart fence_virtd' >&2 || die "fence_virtd does not start on $1"
+}
+
+import_virtd() {
+        host "$1" fence-virtctl import /etc/fence_virt.conf --apply "${@:2}" >"$scratch/import" 2>&1 || ! cat "$scratch/import" >&2
+}
+
+swap_daemons() {
+        host "$1" sh -c "$(sed -n '/^Now type/,$s/^  //p' "$scratch/import")" >&2
+        [ "$(host "$1" systemctl is-active fence_virtd)" = inactive ]
+}
+
+swap() {
+        import_virtd "$@" && swap_daemons "$1"
+}
+
+bridged_guests_up() {
+        guests_up "$@" /usr/sbin/fence_virt=/opt/debian/fence_xvm /lib/*/lib{softokn3,freeblpriv3}.so
+        host "$1" sh -ec 'ip link add virbr7 address 52:54:00:00:00:07 type bridge; ip addr add 10.99.0.1/24 dev virbr7; ip link set virbr7 up'
+        share_key $xvm_key "$1" <<<"a key of sixty-four bytes for the guests on the bridge, as text"
+}
+
+guest_join() {
+        guest_network "$1" "$2/24"
+        guest_run "$1" "mkdir -p /etc/cluster; umask 077; echo '$(<"$scratch/key")' >$xvm_key" || die "$1 takes no key"
+}
