@@ -54,7 +54,9 @@ Sources=key:web
 	For a fence device with _node\_names=1_, the host that is asked translates the name with all groups of the requester. It
 	denies the request if two of their members have that name, or the domain has two; the status warns of that
 	once a guest has used such a device. A domain that is another node is never
-	fenced under its own name. For a device with a map, the host only warns if the request contradicts these pairs.
+	fenced under its own name. Every connected host that answers checks the translation, and the request fails if one of them
+	disagrees; releases up to 0.5.0 take no part in that. The status fails while the pairs differ between hosts.
+	For a device with a map, the host only warns if the request contradicts these pairs.
 
 *AllowAbsent=*
 	Members, written as in _Members=_, that may be on another host that is not connected to this one. It is then no problem

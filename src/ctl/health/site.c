@@ -170,6 +170,13 @@ static void add_unchecked(Health *h, const HealthHost *host, const SiteVerdict *
         problem_add(&h->problems, key, host->name);
 }
 
+/* The cure of that failure covers Nodes= too. */
+static bool has_other_group(const Health *h, const char *host) {
+        const Problem *p = problems_find(&h->problems, "groups-differ", host);
+
+        return p && p->severity == SEVERITY_FAIL;
+}
+
 static void compare_settings(Health *h, json_object *own, const SiteVerdict *v) {
         json_object *ours = NULL;
 
@@ -177,10 +184,13 @@ static void compare_settings(Health *h, json_object *own, const SiteVerdict *v) 
                 return;
         for (const char *what;
                 (what = common_find_difference(ours, json_object_object_get(v->document, "common")));) {
-                if (!starts_with(what, "Nodes=") || !problems_find(&h->problems, "groups-differ", v->host))
+                if (!starts_with(what, COMMON_NODES_PREFIX))
                         problem_add(&h->problems,
                                 *what == '/' ? "settings-differ/corosync" : "settings-differ", v->host,
                                 "what", what);
+                else if (!has_other_group(h, v->host))
+                        problem_add(&h->problems, "settings-differ/nodes", v->host, "what", what, "group",
+                                what + strlen(COMMON_NODES_PREFIX));
                 json_object_object_del(ours, what);
         }
         json_object_put(ours);

@@ -268,6 +268,27 @@ static void warn_of_mixed_transports(Membership *m, const Health *h) {
                         with, without, without);
 }
 
+static bool is_known_to_agree(const Health *h, const HealthHost *host) {
+        static const char *const ids[] = { "groups-differ", "settings-differ", "host-not-checked" };
+
+        for (size_t i = 0; i < ELEMENTSOF(ids); i++)
+                if (problems_find(&h->problems, ids[i], host->name))
+                        return false;
+        return health_host_is_up(host);
+}
+
+static void warn_of_unchanged_hosts(Membership *m, const Health *h) {
+        _cleanup_free_ char *names = NULL;
+
+        for (size_t i = 0; i < h->n_hosts; i++)
+                if (!h->hosts[i].local && !is_known_to_agree(h, &h->hosts[i]))
+                        text_append(&names, ", ", h->hosts[i].name);
+        if (names)
+                report_warning(&m->t,
+                        "Not changed: %s. Fences fail while the hosts differ, so run the same command with --all-hosts, or there.",
+                        names);
+}
+
 /* Asks the executor whether the result works. What it finds is no reason to undo the change: the cause may be a host on
  * which the command has not been run yet. */
 static void report_health(Membership *m) {
@@ -291,6 +312,8 @@ static void report_health(Membership *m) {
                                         ? "Run the same command with --all-hosts, or on each host."
                                         : "For the cure, run: fence-virtctl status");
         }
+        if (role_of_process() == ROLE_ALONE)
+                warn_of_unchanged_hosts(m, &h);
         warn_of_mixed_transports(m, &h);
 }
 

@@ -43,7 +43,7 @@ void common_settings_put(json_object *digests, const Settings *s) {
 }
 
 void common_nodes_put(json_object *digests, const GroupFile *g) {
-        _cleanup_free_ char *what = text_format("Nodes= of group %s", g->name);
+        _cleanup_free_ char *what = text_format(COMMON_NODES_PREFIX "%s", g->name);
         uint64_t sum = 0;
 
         for (size_t i = 0; i < g->words[GROUP_NODES].n; i++)

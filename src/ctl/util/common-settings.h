@@ -9,6 +9,7 @@
 
 /* These add entries to an object: a description such as "Never=", and a digest that does not depend on order and spelling. */
 void common_settings_put(json_object *digests, const Settings *s);
+#define COMMON_NODES_PREFIX "Nodes= of group "
 void common_nodes_put(json_object *digests, const GroupFile *g);
 /* Leaves out a file that cannot be read. */
 void common_corosync_put(json_object *digests);

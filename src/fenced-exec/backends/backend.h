@@ -7,6 +7,7 @@
  * IDENTIFY. A task changes nothing before it is granted. Once granted, it always runs to completion. */
 
 #include "backends/resolve.h"
+#include "policy/nodes.h"
 #include "protocol/wire.h"
 
 #include <systemd/sd-event.h>
@@ -30,6 +31,7 @@ typedef struct TaskRequest {
         bool needs_reply; /* ABSENCE: the host must reply; being down is not enough */
         Action fence; /* ABSENCE: ACTION_OFF or ACTION_REBOOT if the proof answers such a request */
         Trace trace; /* of the request that it serves */
+        const NodeClaim *claim; /* RESOLVE: a peer that disputes it answers "ambiguous". May be NULL */
 } TaskRequest;
 
 typedef struct TaskHandler {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "backends/query.h"
+#include "basic/ellipsize.h"
 #include "protocol/wire.h"
 
 #include <stdio.h>
@@ -28,6 +29,7 @@ struct Query {
         WorkerRecord *records;
         size_t n_records;
         char last_error[QUERY_ERROR_SIZE];
+        char dispute[QUERY_ERROR_SIZE];
         bool has_unreachable; /* last_error names an unreachable backend, which takes precedence */
 };
 
@@ -57,6 +59,7 @@ static void query_finish(Query *q, QueryResult *result) {
         result->records = q->records;
         result->n_records = q->n_records;
         result->last_error = q->last_error;
+        result->dispute = q->dispute[0] ? q->dispute : NULL;
         q->done(result, q->userdata);
         query_free(q);
 }
@@ -226,6 +229,10 @@ static void on_task_done(Task *t, const WorkerEvent *event, const WorkerRecord *
                 if (lookup->kind != LOOKUP_AMBIGUOUS && event->message[0] && !q->has_unreachable)
                         COPY_STRING(q->last_error, event->message);
         }
+        if (lookup->kind == LOOKUP_AMBIGUOUS && lookup->other_host && event->message[0])
+                ellipsize(q->dispute, sizeof(q->dispute),
+                        "the hosts differ in Nodes=. On %s, %s. Repeat the right fence-virtctl add with --all-hosts",
+                        part->backend->address, event->message);
         lookup->started_msec = event->started_msec;
         if (lookup->kind == LOOKUP_FOUND) {
                 lookup->power = (PowerState) event->power;

@@ -25,6 +25,7 @@ typedef struct QueryResult {
         size_t n_answered, n_asked;
         /* why a backend did not answer, found nothing, or cannot tell whether the domain runs; may be "" */
         const char *last_error;
+        const char *dispute; /* with RESOLVE_AMBIGUOUS: why a peer rejects TaskRequest.claim, or NULL */
 } QueryResult;
 
 /* An error is a backend's address and its message. */

@@ -6,6 +6,7 @@
 #include "basic/ellipsize.h"
 #include "basic/log.h"
 #include "peers/link/message.h"
+#include "request/authorization.h"
 #include "request/listing.h"
 
 #include <stdio.h>
@@ -26,6 +27,8 @@ struct InboundRequest {
         Query *query;
         bool survey; /* see TaskRequest */
         bool ready_due;
+        NodeClaim claim; /* of a lookup */
+        char target[DOMAIN_NAME_SIZE];
         Absence *absence;
         RequestContext *context;
         Trace trace; /* of that request */
@@ -55,6 +58,19 @@ static void send_refusal(PeerBackend *peer, const PeerCall *call, WorkerResult r
         peer_write_result(peer, call, &event, NULL);
 }
 
+/* A domain that this host has never heard of is judged by the text alone. */
+static bool disputes_claim(const InboundRequest *inbound, const Lookup *found, Reason *ret_reason) {
+        const Dispatcher *dispatcher = inbound->owner->dispatcher;
+        CachedLocation known;
+
+        if (!inbound->claim.node[0])
+                return false;
+        if (!found && inventory_find(&dispatcher->inventory, inbound->target, &known))
+                found = &known.domain;
+        const PolicyDomain domain = found ? policy_domain_of(found) : policy_domain_of_text(inbound->target);
+        return node_is_disputed(dispatcher->rules.policy, &inbound->claim, &domain, ret_reason);
+}
+
 static void on_resolved(const QueryResult *result, void *userdata) {
         static const WorkerResult results[] = { [RESOLVE_NOT_FOUND] = WORKER_NOT_FOUND,
                 [RESOLVE_AMBIGUOUS] = WORKER_AMBIGUOUS,
@@ -66,6 +82,12 @@ static void on_resolved(const QueryResult *result, void *userdata) {
         InboundRequest *inbound = userdata;
 
         inbound->query = NULL;
+        Reason dispute;
+        if (disputes_claim(inbound, result->domain, &dispute)) {
+                send_refusal(inbound->peer, &inbound->call, WORKER_AMBIGUOUS, dispute.text);
+                inbound_free(inbound);
+                return;
+        }
         for (size_t i = 0; i < result->n_asked; i++)
                 event.started_msec = event.started_msec ?: result->lookups[i].started_msec;
         if (result->domain) {
@@ -184,6 +206,9 @@ static int start_query(InboundRequest *inbound, PeerMessage *m) {
         trace_log(request.trace, "Received a query from %s.", inbound->peer->backend.address);
         switch (query.kind) {
         case WORKER_JOB_RESOLVE:
+                COPY_STRING(inbound->target, query.target);
+                if (message_get_claim(m, &inbound->claim) < 0)
+                        return -EBADMSG;
                 return query_new(&dispatcher->local, &request, false, on_resolved, inbound, &inbound->query);
         case WORKER_JOB_LIST:
                 return query_new(&dispatcher->local, &request, false, on_listed, inbound, &inbound->query);

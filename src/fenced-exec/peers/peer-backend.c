@@ -31,6 +31,7 @@ typedef struct PeerTask {
         bool awaits_disk; /* see OFF_PENDING */
         bool needs_reply, survey; /* see TaskRequest */
         Action fence; /* likewise */
+        NodeClaim claim; /* likewise */
         uint64_t number;
         uint64_t sent_usec; /* CLOCK_BOOTTIME; 0: not sent yet */
         uint64_t deadline_usec; /* CLOCK_MONOTONIC */
@@ -259,6 +260,7 @@ static void send_query(PeerBackend *peer, PeerTask *t) {
                 if (t->survey)
                         message_put_extension(&m, PEER_TAG_SURVEY, "", 0);
                 message_put_fence(&m, t->fence);
+                message_put_claim(&m, &t->claim);
                 message_put_trace(&m, t->task.trace);
                 peer_link_send(peer->link, peer->backend.node, &m);
         }
@@ -320,6 +322,8 @@ static int submit_task(Backend *b, const TaskRequest *request, Task **ret) {
                 .query = { .kind = request->kind,
                         .labels = request->labels,
                         .lock_start = request->lock_start } };
+        if (request->claim)
+                t->claim = *request->claim;
         if (request->target)
                 COPY_STRING(t->query.target, request->target);
         int r = random_bytes(&t->number, sizeof(t->number));

@@ -7,7 +7,7 @@ PolicyDomain policy_domain_of(const Lookup *lookup) {
         return (PolicyDomain){ lookup->name, lookup->uuid, lookup->labels };
 }
 
-static PolicyDomain domain_of_text(const char *text) {
+PolicyDomain policy_domain_of_text(const char *text) {
         return wire_is_uuid(text) ? (PolicyDomain){ "", text, "" } : (PolicyDomain){ text, "", "" };
 }
 
@@ -55,7 +55,7 @@ static Verdict check_candidates(const Policy *policy, const Requester *requester
         const LookupResult *found, Reason *ret_reason) {
         bool is_definite = found->outcome == RESOLVE_FOUND;
         const PolicyDomain domain =
-                is_definite ? policy_domain_of(found->domain) : domain_of_text(found->text);
+                is_definite ? policy_domain_of(found->domain) : policy_domain_of_text(found->text);
         Verdict verdict = policy_check(policy, requester, action, &domain, ret_reason);
 
         if (is_definite || verdict == VERDICT_ALLOW)

@@ -17,6 +17,8 @@ typedef struct LookupResult {
 
 /* Borrows from the lookup. */
 PolicyDomain policy_domain_of(const Lookup *lookup);
+/* For a name or a UUID. */
+PolicyDomain policy_domain_of_text(const char *text);
 
 /* The result borrows from all arguments. */
 LookupResult lookup_result_of(const QueryResult *result, const char *text, const LocationCache *locations);

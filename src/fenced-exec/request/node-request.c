@@ -35,6 +35,8 @@ bool request_translate_node(RequestContext *request, const QueryResult *list, Re
                 if (!node_consider(&names, node, &c.domain, &target, ret_reason))
                         return false;
         COPY_STRING(request->fence.target, target.text);
+        request->claim.requester = request->fence.requester;
+        COPY_STRING(request->claim.node, request->node.name);
         trace_request(&request->fence, "The node %s is %s.", node, target.text);
         return true;
 }

@@ -526,7 +526,8 @@ static void on_resolved(const QueryResult *result, void *userdata) {
                 request_fail_unreachable(request, result);
                 break;
         case STEP_FAIL_AMBIGUOUS:
-                request_fail(request, resolve_outcome_reason(result->outcome), "ambiguous");
+                request_fail(
+                        request, result->dispute ?: resolve_outcome_reason(result->outcome), "ambiguous");
                 break;
         default:
                 execute_step(request, step, NULL);
@@ -561,7 +562,7 @@ static TaskRequest task_request_of(const RequestContext *request) {
                         .labels = wants_labels(request), .trace = trace };
         return (TaskRequest){ WORKER_JOB_RESOLVE, fence->deadline_usec,
                 .target = request->decision.step == STEP_VERIFY ? fence->uuid : fence->target,
-                .labels = wants_labels(request), .trace = trace };
+                .claim = &request->claim, .labels = wants_labels(request), .trace = trace };
 }
 
 /* With peers, a status request first asks only the host where the domain was found last. */

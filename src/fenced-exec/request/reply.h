@@ -25,6 +25,7 @@ struct RequestContext {
         Backends *backends; /* the backends to search */
         FenceRequest fence;
         RequestedNode node;
+        NodeClaim claim; /* once the node is translated */
         Policy *initial_policy; /* at the time of the request */
         RequestDone done;
         OperationReady ready; /* NULL: needs no grant */

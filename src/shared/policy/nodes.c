@@ -174,6 +174,11 @@ bool node_consider(const NodeNames *names, const char *node, const PolicyDomain 
         return false;
 }
 
+static void set_other_domain(Reason *ret, const char *node, const char *member, const PolicyDomain *domain) {
+        set_reason(ret, "the node %.*s is the domain %.*s, not %.*s", SHOWN, node, SHOWN, member, SHOWN,
+                domain->name);
+}
+
 bool node_contradicts(
         const NodeNames *names, const char *node, const PolicyDomain *domain, Reason *ret_reason) {
         const PolicyTable *nodes = &names->policy->nodes;
@@ -182,11 +187,24 @@ bool node_contradicts(
                 return !node_is_domain(names, node, domain, ret_reason);
         for (size_t i = 0; i < nodes->n; i++)
                 if (assigns(names, &nodes->entries[i], node)) {
-                        set_reason(ret_reason, "the node %.*s is the domain %.*s, not %.*s", SHOWN, node,
-                                SHOWN, nodes->entries[i].text, SHOWN, domain->name);
+                        set_other_domain(ret_reason, node, nodes->entries[i].text, domain);
                         return true;
                 }
         return false;
+}
+
+bool node_is_disputed(
+        const Policy *policy, const NodeClaim *claim, const PolicyDomain *domain, Reason *ret_reason) {
+        const NodeNames names = node_names_for(policy, &claim->requester);
+        NodeTarget target;
+
+        if (node_contradicts(&names, claim->node, domain, ret_reason) ||
+                !node_find_target(&names, claim->node, &target, ret_reason))
+                return true;
+        if (!target.is_member || policy_word_matches(target.text, domain))
+                return false;
+        set_other_domain(ret_reason, claim->node, target.text, domain);
+        return true;
 }
 
 /* --- all nodes --- */

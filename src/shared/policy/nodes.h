@@ -43,6 +43,16 @@ bool node_consider(const NodeNames *names, const char *node, const PolicyDomain 
 bool node_contradicts(
         const NodeNames *names, const char *node, const PolicyDomain *domain, Reason *ret_reason);
 
+/* What a host asks its peers to check when it looks up the domain that it takes for a requester's node. */
+typedef struct NodeClaim {
+        char node[WIRE_TARGET_MAX + 1]; /* "": none */
+        Requester requester;
+} NodeClaim;
+
+/* True, with a reason, if this policy makes the domain another node, or another member that node. It disputes nothing that it does not know. */
+bool node_is_disputed(
+        const Policy *policy, const NodeClaim *claim, const PolicyDomain *domain, Reason *ret_reason);
+
 /* Finds the members that a request could not name. Groups with a common source or member count as one. A domain may be given
  * several times. Returns 0 or -ENOMEM. */
 typedef void (*AmbiguousNode)(const char *node, const Reason *reason, void *userdata);

@@ -172,7 +172,12 @@ void message_put_extension(PeerMessage *m, uint16_t tag, const void *value, uint
         put_bytes(m, value, size);
 }
 
-int message_get_extension(PeerMessage *m, uint16_t tag, void *ret, size_t size) {
+typedef struct Extent {
+        size_t at, size;
+} Extent;
+
+/* Returns like message_get_extension(). */
+static int find_extension(PeerMessage *m, uint16_t tag, Extent *ret) {
         size_t start = m->at;
         bool found = false;
 
@@ -180,15 +185,27 @@ int message_get_extension(PeerMessage *m, uint16_t tag, void *ret, size_t size) 
                 bool wanted = get_number(m, 2) == tag;
                 size_t n = get_number(m, 2);
 
-                if (m->bad || n > m->n - m->at || (wanted && (found || n < size)))
+                if (m->bad || n > m->n - m->at || (wanted && found))
                         return -EBADMSG;
                 if (wanted)
-                        memcpy(ret, m->bytes + m->at, size);
+                        *ret = (Extent){ m->at, n };
                 found = found || wanted;
                 m->at += n;
         }
         m->at = start;
         return m->bad ? -EBADMSG : found;
+}
+
+int message_get_extension(PeerMessage *m, uint16_t tag, void *ret, size_t size) {
+        Extent value = {};
+        int r = find_extension(m, tag, &value);
+
+        if (r <= 0)
+                return r;
+        if (value.size < size)
+                return -EBADMSG;
+        memcpy(ret, m->bytes + value.at, size);
+        return 1;
 }
 
 /* Versions */
@@ -236,6 +253,42 @@ Action message_get_fence(PeerMessage *m) {
                                (action == ACTION_OFF || action == ACTION_REBOOT)
                        ? (Action) action
                        : ACTION_NULL;
+}
+
+/* Of the requester, only what selects its groups. */
+static const Field claim_fields[] = {
+        TEXT(NodeClaim, node),
+        NUMBER(NodeClaim, requester.family, UINT16_MAX),
+        BYTES(NodeClaim, requester.address),
+        NUMBER(NodeClaim, requester.cid, UINT32_MAX),
+        TEXT(NodeClaim, requester.key),
+        TEXT(NodeClaim, requester.uuid),
+        TEXT(NodeClaim, requester.name),
+        TEXT(NodeClaim, requester.labels),
+};
+static const Layout claim_layout = LAYOUT(claim_fields);
+
+void message_put_claim(PeerMessage *m, const NodeClaim *claim) {
+        if (!claim->node[0])
+                return;
+        PeerMessage value = {};
+        message_put(&value, &claim_layout, claim);
+        message_put_extension(m, PEER_TAG_NODE, value.bytes, (uint16_t) value.n);
+}
+
+int message_get_claim(PeerMessage *m, NodeClaim *ret) {
+        NodeClaim claim = {};
+        Extent extent = {};
+        int r = find_extension(m, PEER_TAG_NODE, &extent);
+
+        if (r <= 0)
+                return r;
+        PeerMessage value = {};
+        put_bytes(&value, m->bytes + extent.at, extent.size);
+        if (!message_get(&value, &claim_layout, &claim))
+                return -EBADMSG;
+        *ret = claim;
+        return 1;
 }
 
 void message_put_started(PeerMessage *m, uint32_t msec) {

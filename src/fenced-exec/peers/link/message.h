@@ -10,7 +10,7 @@
 #include "ipc/worker-protocol.h"
 #include "peers/states/clocks.h"
 #include "peers/states/host-states.h"
-#include "policy/policy.h"
+#include "policy/nodes.h"
 #include "protocol/auth.h"
 
 enum { MESSAGE_MAC_SIZE = 64 };
@@ -98,6 +98,7 @@ enum {
         PEER_TAG_FENCE = 6,
         PEER_TAG_RELEASE = 7,
         PEER_TAG_STARTED = 8,
+        PEER_TAG_NODE = 9,
 };
 
 /* Adds the range of versions that this host supports to a HELLO. */
@@ -115,6 +116,10 @@ Trace message_get_trace(PeerMessage *m);
 void message_put_fence(PeerMessage *m, Action action);
 /* ACTION_NULL if the message does not say. */
 Action message_get_fence(PeerMessage *m);
+
+/* For a QUERY that locates a domain. The first adds nothing without a node. The second returns like message_get_extension(). */
+void message_put_claim(PeerMessage *m, const NodeClaim *claim);
+int message_get_claim(PeerMessage *m, NodeClaim *ret);
 
 /* For the RESULT of a lookup: WorkerEvent.started_msec. Adds nothing for 0, which a message without it yields. */
 void message_put_started(PeerMessage *m, uint32_t msec);
