@@ -215,7 +215,10 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	a group's requesters reach no listener
 
 *wrong-node*, *node-ambiguous*
-	the last fence of a node contradicted _Nodes=_; guests name nodes, and a name is ambiguous
+	the last fence of a node contradicted _Nodes=_; guests name nodes, and a name cannot be translated
+
+*node-names-multicast*
+	node names arrive by multicast from other than a local guest
 
 *member-alone*, *group-without-reboot*
 	no other guest may fence a member; a group allows off, but not reboot

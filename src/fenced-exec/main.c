@@ -224,6 +224,7 @@ static int run_executor(void) {
                 return log_error_errno(r, "Cannot start: %m");
         if (netlink >= 0)
                 executor->guests.identities.kernel = (NeighbourKernel){ neighbour_call_socket, &netlink };
+        node_users_load(&executor->dispatcher.node_users, NODE_USERS_PATH);
         r = load_first(executor);
         if (r < 0) {
                 (void) sd_notifyf(false, "STATUS=" STATUS_NOT_READY "%s", executor->rejected);

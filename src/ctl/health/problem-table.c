@@ -31,7 +31,8 @@
         "systemctl reset-failed {failed_service}\nsystemctl reset-failed {failed_path}\nsystemctl restart {path}"
 #define CREATE_FILES \
         "systemd-tmpfiles --create fence-virt.conf\nsystemctl restart fence-virt-gate.path fence-virt-start.path " EXECUTOR_UNIT
-#define UNMASK_LIBVIRT "systemctl unmask {masked_service} {socket} {read_only_socket}\n"
+#define FORGET_NODE_USERS "rm " NODE_USERS_PATH " && systemctl restart fence-virt-exec"
+#define UNMASK_LIBVIRT    "systemctl unmask {masked_service} {socket} {read_only_socket}\n"
 
 /* The summary and the cause of a problem of one member. */
 #define MEMBER_TEXTS "{member} cannot be {outcome}: {reason}", "{reason}"
@@ -321,8 +322,11 @@ static const ProblemType types[] = {
         { "wrong-node", WARN(NONE), "the guests' cluster asked for the wrong domain to fence {subject}",
                 "according to Nodes=, {detail}. The request was not refused",
                 "correct Nodes=, or pcmk_host_map of the fence device, or use a device with node_names=1. The next correct fence of that node ends this warning; so does: systemctl restart fence-virt-exec" },
-        { "node-ambiguous", WARN(NONE), "a fence device with node_names=1 cannot fence {subject}", "{detail}",
-                "correct the name with fence-virtctl add. If two clusters have this name, give each its own key, or devices with pcmk_host_map" },
+        { "node-ambiguous", FAIL, "a fence device with node_names=1 cannot fence {subject}", "{detail}",
+                "give each member one node of its own, with fence-virtctl add GROUP DOMAIN=NODE, and --all-hosts on connected hosts. If two clusters have this name, give each its own key, or a device with pcmk_host_map. The next monitor of such a device on {hint} ends this failure; so does: " FORGET_NODE_USERS },
+        { "node-names-multicast", WARN(NONE), "{subject} sends node names by multicast, and is not known as a guest of this host",
+                "every host with its key answers, and may fence the node of that name in another cluster",
+                "replace its fence device with the one that fence-virtctl add prints for a key, which has a map. The next monitor from that address ends this warning; so does: " FORGET_NODE_USERS },
         { "member-alone", WARN(REQUEST), "no other guest may fence {subject}",
                 "it is the only member of group {group}, which has no Sources=",
                 "add the other nodes of its cluster: fence-virtctl add {group:q} DOMAIN..." },

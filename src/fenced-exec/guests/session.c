@@ -567,7 +567,8 @@ const char *session_prove(
         if (!handshake_prove(&session->handshake, session->keyring, guest_challenge, random, response,
                     challenge, &reason))
                 return reason;
-        if (action_changes_power(session->handshake.request.action))
+        if (action_changes_power(session->handshake.request.action) ||
+                session->extension.kind == EXTENSION_NODE)
                 identify_note_port(&session->identify);
         if (sd_bus_message_new_method_return(call, &m) < 0 ||
                 sd_bus_message_append_array(m, 'y', response, sizeof(response)) < 0 ||

@@ -294,11 +294,27 @@ static void collect_domain(HealthReply *h, const PolicyDomain *domain, void *use
         list[all->n++] = *domain;
 }
 
-static void put_ambiguous_node(const char *node, const Reason *reason, void *userdata) {
-        put_finding(userdata, "node-ambiguous", node, reason->text, "");
+enum { NODE_FAULTS_MAX = 16 };
+
+typedef struct NodeFaults {
+        HealthReply *reply;
+        const Requester *user;
+        const char *nodes[NODE_FAULTS_MAX]; /* those that were reported */
+        size_t n;
+} NodeFaults;
+
+static void put_node_fault(const char *node, const Reason *reason, void *userdata) {
+        NodeFaults *faults = userdata;
+
+        for (size_t i = 0; i < faults->n; i++)
+                if (strcasecmp(faults->nodes[i], node) == 0)
+                        return;
+        if (faults->n == NODE_FAULTS_MAX)
+                return;
+        faults->nodes[faults->n++] = node;
+        put_finding(faults->reply, "node-ambiguous", node, reason->text, faults->user->source);
 }
 
-/* Two clusters with maps may well have the same node names, so ambiguity counts only where guests name nodes. */
 static void put_nodes(HealthReply *h) {
         const Dispatcher *dispatcher = h->executor->dispatcher;
         DomainList all = {};
@@ -308,12 +324,16 @@ static void put_nodes(HealthReply *h) {
                 w++)
                 if (wrong_node_persists(w, h->survey->policy, &reason))
                         put_finding(h, "wrong-node", w->node, reason.text, "");
-        if (!dispatcher->has_translated)
-                return;
-        visit_domains(h, collect_domain, &all);
-        if (all.list && h->error >= 0 &&
-                nodes_find_ambiguous(h->survey->policy, all.list, all.n, put_ambiguous_node, h) < 0)
-                h->error = -ENOMEM;
+        if (dispatcher->node_users.n > 0)
+                visit_domains(h, collect_domain, &all);
+        NodeFaults faults = { h };
+        for (size_t i = 0; i < dispatcher->node_users.n; i++) {
+                const Requester *user = faults.user = &dispatcher->node_users.list[i];
+
+                nodes_dry_run(h->survey->policy, user, all.list, all.n, put_node_fault, &faults);
+                if (streq(user->transport, "multicast") && !requester_uuid(user)[0])
+                        put_finding(h, "node-names-multicast", user->source, "", "");
+        }
         free(all.list);
 }
 

@@ -658,7 +658,10 @@ static int request_start(RequestContext *request) {
          * that it does not bury the audit records of real decisions. */
         if (action == ACTION_NULL)
                 return request_reply_at(request, REPLY_FAILURE, request->start_usec);
-        request->dispatcher->has_translated |= request->node.is_target;
+        if (request->node.is_target)
+                node_users_add(&request->dispatcher->node_users, current_policy, requester);
+        else if (action == ACTION_MONITOR)
+                node_users_remove(&request->dispatcher->node_users, requester);
         if (!request->node.is_target || !action_has_target(action))
                 return request_proceed(request);
         return request_node_needs_list(request) ? list_members(request)
@@ -773,6 +776,7 @@ int dispatcher_init(Dispatcher *dispatcher, sd_event *event, Audit *audit) {
 
 void dispatcher_done(Dispatcher *dispatcher) {
         inventory_done(&dispatcher->inventory);
+        node_users_done(&dispatcher->node_users);
         operations_free(dispatcher->operations);
         backends_replace(&dispatcher->backends, NULL, 0);
         backends_replace(&dispatcher->local, NULL, 0);

@@ -6,6 +6,7 @@
 
 #include "policy/nodes.h"
 #include "policy/settings.h"
+#include "request/node-users.h"
 #include "request/operation-queue.h"
 
 #include <sys/queue.h>
@@ -62,7 +63,7 @@ typedef struct Dispatcher {
         FenceLimit *fence_limit;
         ReplyCache reply_cache;
         WrongNode wrong_nodes[WRONG_NODES_MAX];
-        bool has_translated; /* a request has asked for the names of nodes */
+        NodeUsers node_users;
         const char *completed_requests; /* for completed_request_find(); NULL: none */
         LIST_HEAD(, RequestContext) requests;
 } Dispatcher;

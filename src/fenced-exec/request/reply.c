@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "request/reply.h"
+#include "basic/ellipsize.h"
 #include "request/listing.h"
 #include "worker/intent-log.h"
 #include "worker/outcome.h"
@@ -312,13 +313,38 @@ static bool monitor_knows_target(const RequestContext *request) {
         return false;
 }
 
+static void note_node_fault(const char *node, const Reason *reason, void *userdata) {
+        ellipsize(userdata, WORKER_MESSAGE_SIZE, "the node %s cannot be fenced: %s", node, reason->text);
+}
+
+/* The inventory stands in for the hosts that have not answered. */
+static bool finds_node_fault(
+        const RequestContext *request, QueryResult list, char ret[static WORKER_MESSAGE_SIZE]) {
+        _cleanup_free_ WorkerRecord *completed = NULL;
+        size_t n = 0;
+
+        (void) inventory_complete(&request->dispatcher->inventory, &list, &completed);
+        _cleanup_free_ PolicyDomain *domains = calloc(list.n_records + 1, sizeof(*domains));
+        for (ListCursor c = { list.records, list.n_records }; domains && list_next(&c);)
+                domains[n++] = c.domain;
+        ret[0] = '\0';
+        nodes_dry_run(request->dispatcher->rules.policy, &request->fence.requester, domains, n,
+                note_node_fault, ret);
+        return ret[0];
+}
+
 static void on_monitor_listed(const QueryResult *result, void *userdata) {
         RequestContext *request = userdata;
         const FenceScope scope = fence_scope_of(request);
-        bool found = result->n_answered < result->n_asked; /* they may be on a host that is down */
+        /* They may be on a host that is down. */
+        bool found = result->n_answered < result->n_asked || monitor_knows_target(request);
         char reason[2 * WORKER_MESSAGE_SIZE];
 
         request->query = NULL;
+        if (request->node.is_target && finds_node_fault(request, *result, reason)) {
+                request_fail(request, reason, "ambiguous");
+                return;
+        }
         for (ListCursor c = { result->records, result->n_records }; !found && list_next(&c);)
                 found = may_fence(&scope, &c.domain);
         if (found) {
@@ -331,8 +357,8 @@ static void on_monitor_listed(const QueryResult *result, void *userdata) {
         request_fail(request, reason, "not-found");
 }
 
-/* Pacemaker stops a device whose monitor fails, so it fails only if a local backend does not answer, or if all backends have answered and
- * none has a domain that the requester may fence. */
+/* Pacemaker stops a device whose monitor fails, so it fails only if a local backend does not answer, if a node cannot be translated,
+ * or if all backends have answered and none has a domain that the requester may fence. */
 void request_reply_monitor(const QueryResult *result, void *userdata) {
         RequestContext *request = userdata;
         uint64_t now = event_now(request->dispatcher->event),
@@ -345,7 +371,7 @@ void request_reply_monitor(const QueryResult *result, void *userdata) {
         request->query = NULL;
         if (result->n_answered < result->n_asked)
                 request_fail(request, result->last_error, "unreachable");
-        else if (monitor_knows_target(request) ||
+        else if ((!request->node.is_target && monitor_knows_target(request)) ||
                  query_new(request->backends, &list, false, on_monitor_listed, request, &request->query) < 0)
                 monitor_succeed(request);
 }

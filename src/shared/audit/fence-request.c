@@ -67,3 +67,9 @@ bool fence_request_repeats(const FenceRequest *request, const uint8_t key[static
         return dead_usec > 0 && dead_usec + REPEAT_USEC >= now_boottime() &&
                memcmp(key, request->idempotency_key, sizeof(request->idempotency_key)) == 0;
 }
+
+bool requester_is_valid(const Requester *r) {
+        return IS_TEXT(r->transport) && IS_TEXT(r->source) && IS_TEXT(r->key) && IS_TEXT(r->key_file) &&
+               IS_TEXT(r->protocol) && IS_TEXT(r->uuid) && IS_TEXT(r->name) && IS_TEXT(r->labels) &&
+               IS_TEXT(r->port) && IS_TEXT(r->likely_uuid) && IS_TEXT(r->filter);
+}

@@ -76,6 +76,17 @@ Trace fence_request_trace(const FenceRequest *request);
 void fence_request_set_trace(FenceRequest *request, Trace trace);
 #define trace_request(request, ...) trace_log(fence_request_trace(request), __VA_ARGS__)
 
+/* For a struct that was read from a file or socket: the field is terminated and printable. */
+static inline bool field_is_text(const char *s, size_t size) {
+        const char *end = memchr(s, '\0', size);
+
+        return end && utf8_is_printable((const uint8_t *) s, (size_t) (end - s));
+}
+
+#define IS_TEXT(field) field_is_text(field, sizeof(field))
+
+bool requester_is_valid(const Requester *r);
+
 /* The UUID of the requester's domain, even if it is only likely. */
 const char *requester_uuid(const Requester *r);
 

@@ -209,77 +209,90 @@ bool node_is_disputed(
 
 /* --- all nodes --- */
 
-static uint32_t find_root(uint32_t *parents, uint32_t group) {
-        while (parents[group] != group)
-                group = parents[group] = parents[parents[group]];
-        return group;
+typedef struct DryRun {
+        const PolicyDomain *domains;
+        size_t n;
+        NodeFault report;
+        void *userdata;
+} DryRun;
+
+static bool is_member(const NodeNames *names, const PolicyDomain *domain) {
+        return find_entries(names, &names->policy->members, domain).first;
 }
 
-static void join_groups(const PolicyTable *t, uint32_t *parents) {
-        for (size_t i = 1; i < t->n; i++)
-                if (t->entries[i].again)
-                        parents[find_root(parents, t->entries[i].group)] =
-                                find_root(parents, t->entries[i - 1].group);
+static bool translates_to(
+        const NodeNames *names, const char *node, const PolicyDomain *domain, Reason *ret_reason) {
+        NodeTarget target;
+
+        if (!node_is_domain(names, node, domain, ret_reason) ||
+                !node_find_target(names, node, &target, ret_reason))
+                return false;
+        return node_consider(names, node, domain, &target, ret_reason);
 }
 
-typedef struct NamedMember {
-        uint32_t root; /* of its groups */
-        const char *node;
-        const PolicyDomain *domain;
-} NamedMember;
-
-static int compare_members(const void *a, const void *b) {
-        const NamedMember *x = a, *y = b;
-        int r = x->root != y->root ? (x->root > y->root ? 1 : -1) : strcasecmp(x->node, y->node);
-
-        return r != 0 ? r : strcmp(x->domain->name, y->domain->name);
+static bool is_known(const DryRun *run, const char *word) {
+        for (size_t i = 0; i < run->n; i++)
+                if (policy_word_matches(word, &run->domains[i]))
+                        return true;
+        return false;
 }
 
-static void note_group(const PolicyEntry *e, void *userdata) {
-        *(uint32_t *) userdata = e->group;
-}
-
-int nodes_find_ambiguous(
-        const Policy *policy, const PolicyDomain *domains, size_t n, AmbiguousNode found, void *userdata) {
-        _cleanup_free_ uint32_t *parents = calloc(policy->n_groups + 1, sizeof(*parents));
-        _cleanup_free_ NodeNames *names = calloc(policy->n_groups + 1, sizeof(*names));
-        _cleanup_free_ NamedMember *members = calloc(n + 1, sizeof(*members));
-        size_t n_members = 0;
+/* A member by UUID or label stays one when it is renamed, but loses a pair that has its old name. */
+static void find_lost_pairs(const NodeNames *names, const PolicyDomain *unpaired, const DryRun *run) {
+        const PolicyTable *nodes = &names->policy->nodes;
         Reason reason;
 
-        if (!parents || !names || !members)
-                return -ENOMEM;
-        for (uint32_t group = 0; group < policy->n_groups; group++)
-                parents[group] = group;
-        join_groups(&policy->members, parents);
-        join_groups(&policy->sources, parents);
-        for (uint32_t group = 0; group < policy->n_groups; group++) {
-                NodeNames *joined = &names[find_root(parents, group)];
+        for (size_t i = 0; i < nodes->n; i++) {
+                const PolicyEntry *e = &nodes->entries[i];
 
-                joined->policy = policy;
-                policy_group_set_add(&joined->groups, group);
-        }
-        for (const PolicyDomain *d = domains; d < domains + n; d++) {
-                uint32_t group = UINT32_MAX;
-
-                policy_table_visit(&policy->members, d, note_group, &group);
-                if (group == UINT32_MAX)
+                if (!counts(names, e) || e->alias || !is_name(e->text) ||
+                        is_member(names, &(PolicyDomain){ e->text, "", "" }) || is_known(run, e->text))
                         continue;
-                uint32_t root = find_root(parents, group);
-                const Assignment a = assignment_of(&names[root], d);
-                const char *node = assigned_node(&a, d);
-                if (a.other) {
-                        set_assigned_twice(&reason, &a, d);
-                        found(node, &reason, userdata);
-                } else
-                        members[n_members++] = (NamedMember){ root, node, d };
+                set_reason(&reason,
+                        "its domain %.*s does not exist, and the member %.*s has no pair in Nodes=", SHOWN,
+                        e->text, SHOWN, unpaired->name);
+                run->report(e->node, &reason, run->userdata);
         }
-        qsort(members, n_members, sizeof(*members), compare_members);
-        for (const NamedMember *m = members + 1; m < members + n_members; m++)
-                if (m->root == m[-1].root && strcasecmp(m->node, m[-1].node) == 0 &&
-                        !streq(m->domain->name, m[-1].domain->name)) {
-                        set_ambiguous(&reason, m->node, m[-1].domain->name, m->domain->name);
-                        found(m->node, &reason, userdata);
-                }
-        return 0;
+}
+
+static void translate_members(const NodeNames *names, const DryRun *run) {
+        const PolicyDomain *unpaired = NULL;
+        Reason reason;
+
+        for (size_t i = 0; i < run->n; i++) {
+                const PolicyDomain *domain = &run->domains[i];
+
+                if (!is_member(names, domain))
+                        continue;
+                const Assignment a = assignment_of(names, domain);
+                const char *node = assigned_node(&a, domain);
+                if (!a.first)
+                        unpaired = domain;
+                if (!translates_to(names, node, domain, &reason))
+                        run->report(node, &reason, run->userdata);
+        }
+        if (unpaired)
+                find_lost_pairs(names, unpaired, run);
+}
+
+bool node_names_equal(const NodeNames *a, const NodeNames *b) {
+        return memcmp(&a->groups, &b->groups, sizeof(a->groups)) == 0;
+}
+
+void nodes_dry_run(const Policy *policy, const Requester *requester, const PolicyDomain *domains, size_t n,
+        NodeFault report, void *userdata) {
+        const NodeNames names = node_names_for(policy, requester);
+        const DryRun run = { domains, n, report, userdata };
+
+        translate_members(&names, &run);
+        for (size_t i = 0; requester->uuid[0] && i < n; i++) {
+                Requester member = *requester;
+
+                if (!is_member(&names, &domains[i]))
+                        continue;
+                requester_set_domain(&member, domains[i].name, domains[i].uuid, domains[i].labels);
+                const NodeNames theirs = node_names_for(policy, &member);
+                if (!node_names_equal(&names, &theirs))
+                        translate_members(&theirs, &run);
+        }
 }

@@ -53,8 +53,10 @@ typedef struct NodeClaim {
 bool node_is_disputed(
         const Policy *policy, const NodeClaim *claim, const PolicyDomain *domain, Reason *ret_reason);
 
-/* Finds the members that a request could not name. Groups with a common source or member count as one. A domain may be given
- * several times. Returns 0 or -ENOMEM. */
-typedef void (*AmbiguousNode)(const char *node, const Reason *reason, void *userdata);
-int nodes_find_ambiguous(
-        const Policy *policy, const PolicyDomain *domains, size_t n, AmbiguousNode found, void *userdata);
+/* Translates the node of each member as a request would, and reports those for which that fails. If the requester is a domain, it does so for
+ * the other members as requesters too. A domain may be given several times, and a node reported several times. */
+typedef void (*NodeFault)(const char *node, const Reason *reason, void *userdata);
+void nodes_dry_run(const Policy *policy, const Requester *requester, const PolicyDomain *domains, size_t n,
+        NodeFault report, void *userdata);
+
+bool node_names_equal(const NodeNames *a, const NodeNames *b);

@@ -119,20 +119,6 @@ void job_succeed(Job *job, WorkerResult result, const char *proof) {
                 COPY_STRING(job->result.proof, proof);
 }
 
-static bool is_text(const char *s, size_t size) {
-        const char *end = memchr(s, '\0', size);
-
-        return end && utf8_is_printable((const uint8_t *) s, (size_t) (end - s));
-}
-
-#define IS_TEXT(field) is_text(field, sizeof(field))
-
-static bool requester_is_valid(const Requester *r) {
-        return IS_TEXT(r->transport) && IS_TEXT(r->source) && IS_TEXT(r->key) && IS_TEXT(r->key_file) &&
-               IS_TEXT(r->protocol) && IS_TEXT(r->uuid) && IS_TEXT(r->name) && IS_TEXT(r->labels) &&
-               IS_TEXT(r->port) && IS_TEXT(r->likely_uuid) && IS_TEXT(r->filter);
-}
-
 static bool fence_request_is_valid(const FenceRequest *request) {
         return request->action < _ACTION_MAX && action_changes_power((Action) request->action) &&
                IS_TEXT(request->uuid) && wire_is_uuid(request->uuid) && IS_TEXT(request->target) &&

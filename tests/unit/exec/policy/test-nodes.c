@@ -76,9 +76,8 @@ Test(nodes, a_name_stands_for_one_domain_or_is_refused) {
                 const char *got = translate(&names, table[i].node, &why);
                 unsigned n_ambiguous = 0;
 
-                cr_assert_eq(
-                        nodes_find_ambiguous(p, domains, ELEMENTSOF(domains), count_node, &n_ambiguous), 0);
-                cr_expect_eq(n_ambiguous, strstr(table[i].wanted, "both") ? 1 : 0, "%zu", i);
+                nodes_dry_run(p, &guest, domains, ELEMENTSOF(domains), count_node, &n_ambiguous);
+                cr_expect_eq(n_ambiguous > 0, strstr(table[i].wanted, "both") != NULL, "%zu", i);
 
                 cr_expect(strlen(table[i].wanted) == 1 ? streq(got, table[i].wanted)
                                                        : starts_with(got, table[i].wanted),
@@ -99,4 +98,35 @@ Test(nodes, a_map_contradicts_only_what_the_group_states) {
         for (size_t i = 0; i < ELEMENTSOF(table); i++)
                 cr_expect_eq(node_contradicts(&names, table[i].node, &domains[table[i].domain], &(Reason){}),
                         table[i].contradicts, "%zu", i);
+}
+
+Test(nodes, the_dry_run_finds_the_pair_of_a_renamed_member) {
+        _cleanup_(policy_unrefp) Policy *p = policy_of("Members=" UUID1 "\nNodes=former=n1", NULL);
+        unsigned n = 0;
+
+        nodes_dry_run(p, &guest, domains, ELEMENTSOF(domains), count_node, &n);
+        cr_expect_eq(n, 1);
+}
+
+Test(nodes, a_peer_disputes_only_what_its_groups_contradict) {
+        static const struct {
+                const char *lines;
+                bool is_disputed;
+        } table[] = {
+                { "Members=a b\nNodes=a=N1", false },
+                { "Members=" UUID1 "\nNodes=" UUID1 "=n1", false },
+                { "Members=a b", false },
+                { "Members=c", false },
+                { "Members=a b\nNodes=a=n2", true },
+                { "Members=a b\nNodes=b=n1", true },
+                { "Members=a n1", true },
+                { "Members=a b\nNodes=a=n1 b=n1", true },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                _cleanup_(policy_unrefp) Policy *p = policy_of(table[i].lines, NULL);
+
+                cr_expect_eq(node_is_disputed(p, &(NodeClaim){ "n1", guest }, &domains[0], &(Reason){}),
+                        table[i].is_disputed, "%zu", i);
+        }
 }

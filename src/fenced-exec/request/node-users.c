@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "request/node-users.h"
+
+#include "basic/file-io.h"
+#include "basic/log.h"
+
+void node_users_load(NodeUsers *users, const char *path) {
+        _cleanup_free_ Requester *list = calloc(NODE_USERS_MAX, sizeof(*list));
+        ssize_t size =
+                list ? read_file(AT_FDCWD, path, O_NOFOLLOW, list, NODE_USERS_MAX * sizeof(*list)) : 0;
+
+        users->path = path;
+        if (size <= 0 || (size_t) size % sizeof(*list) != 0)
+                return;
+        for (size_t i = 0; i < (size_t) size / sizeof(*list); i++)
+                if (requester_is_valid(&list[i]))
+                        list[users->n++] = list[i];
+        users->list = TAKE(list, NULL);
+}
+
+void node_users_done(NodeUsers *users) {
+        free(users->list);
+        *users = (NodeUsers){};
+}
+
+static void save_users(const NodeUsers *users) {
+        const FileContents contents = { .bytes = users->list, .size = users->n * sizeof(*users->list) };
+        int r = users->path ? write_file_atomic(users->path, &contents) : 0;
+
+        if (r < 0)
+                log_full_errno(LOG_DEBUG, r, "Failed to write %s, ignoring: %m", users->path);
+}
+
+static size_t find_cluster(const NodeUsers *users, const Policy *policy, const Requester *requester) {
+        const NodeNames names = node_names_for(policy, requester);
+
+        for (size_t i = 0; i < users->n; i++) {
+                const NodeNames theirs = node_names_for(policy, &users->list[i]);
+
+                if (node_names_equal(&names, &theirs))
+                        return i;
+        }
+        return users->n < NODE_USERS_MAX ? users->n : NODE_USERS_MAX - 1;
+}
+
+void node_users_add(NodeUsers *users, const Policy *policy, const Requester *requester) {
+        size_t i = find_cluster(users, policy, requester);
+
+        if (i == users->n) {
+                Requester *list = reallocarray(users->list, users->n + 1, sizeof(*list));
+
+                if (!list)
+                        return;
+                users->list = list;
+                users->n++;
+        }
+        users->list[i] = *requester;
+        save_users(users);
+}
+
+void node_users_remove(NodeUsers *users, const Requester *requester) {
+        size_t n = 0;
+
+        for (size_t i = 0; i < users->n; i++)
+                if (!streq(users->list[i].source, requester->source))
+                        users->list[n++] = users->list[i];
+        if (TAKE(users->n, n) != n)
+                save_users(users);
+}
