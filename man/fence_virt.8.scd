@@ -88,7 +88,7 @@ Without them, *fence_virt* uses the first available of the following, and tries 
 
 . The virtio port _org.fencevirt.0_, even while the host is not connected.
 . _/dev/ttyS1_, if a host replies within two seconds. If something else is attached there, specify a transport, so that the
-  agent does not write to it.
+  agent does not write to it. On a machine whose processor, firmware and devices show no sign of a hypervisor, it takes *-D*.
 . vsock, if the host accepts connections.
 . Multicast, if there is a key.
 
@@ -151,7 +151,8 @@ To tolerate service restarts, the agent retries up to once a second until the ho
 executes a request only once if it is repeated within two minutes. The agent gives up earlier:
 
 - if the host only closes the connection, as for a wrong key: after 5 seconds, or one for _status_, _list_ and _monitor_.
-- if the host is unreachable: after one second for _list_ and _monitor_.
+- if the host's port is closed: after one second for _list_ and _monitor_.
+- over TCP, if the host is unreachable or silent: after about three seconds, so that Pacemaker tries its next device.
 - if the connection to fence_virtd is lost during _reboot_, which it might execute twice.
 
 Over multicast, a host that lacks the domain may reply before the right one, so a failed _off_, _on_ or _reboot_ is retried

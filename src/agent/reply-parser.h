@@ -38,7 +38,8 @@ typedef enum ReplyParserState {
 /* Why a request got no reply, which decides whether it may be retried. */
 typedef enum RetryClass {
         RETRY_NEVER = 0, /* there is a reply, or a retry would not help */
-        RETRY_UNREACHABLE,
+        RETRY_UNREACHABLE, /* the host's service, which may be restarting */
+        RETRY_ABSENT, /* the host itself does not answer on the network */
         RETRY_DISCONNECTED, /* the host did nothing, or will recognise the same request */
         RETRY_IN_DOUBT, /* the host may have acted, and would act a second time */
 } RetryClass;

@@ -17,6 +17,8 @@
 /* How long to retry a host that keeps disconnecting. Power actions get longer, to outlast a host upgrade. */
 #define RETRY_POWER_USEC (5 * USEC_PER_SEC)
 #define RETRY_QUERY_USEC USEC_PER_SEC
+/* For an absent host. Pacemaker runs the agent twice before it tries the device of the next one. */
+#define RETRY_ABSENT_USEC (2 * USEC_PER_SEC)
 /* A host that rejects a request disconnects within this time. A later disconnect means that it was processing it. */
 #define REJECT_USEC USEC_PER_SEC
 
@@ -30,6 +32,8 @@ typedef struct Backoff {
 static uint64_t retry_timeout(Action action, RetryClass retry) {
         if (retry == RETRY_UNREACHABLE && action_has_target(action))
                 return UINT64_MAX;
+        if (retry == RETRY_ABSENT && action_has_target(action))
+                return RETRY_ABSENT_USEC;
         return action_changes_power(action) ? RETRY_POWER_USEC : RETRY_QUERY_USEC;
 }
 

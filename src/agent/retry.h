@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Retries requests while a host is rebooting or restarting its services. */
+/* Retries requests while a host is restarting its services. */
 
 #include "transport.h"
 
@@ -9,7 +9,7 @@
  *
  * - "reboot" is resent only if the host cannot have started it or will detect the duplicate.
  * - A host rejects a request by disconnecting, so repeated disconnects are retried for a few seconds only. The same
- *   limit applies to an unreachable host if the action has no target domain.
+ *   limit applies to a closed port if the action has no target domain, and to a host that is absent from the network.
  *
  * fence_virtd confirms "off" without proof, so an untagged success is followed by "status", and becomes a failure if
  * the domain is still on. Other results are ignored: the host may deny "status" or no longer know the domain. A tagged

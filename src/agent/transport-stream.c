@@ -5,7 +5,7 @@
 #include "io.h"
 
 /* Long enough for three SYNs: the kernel retransmits after 1 s and 3 s. */
-#define CONNECT_USEC_MAX (4 * USEC_PER_SEC)
+#define CONNECT_USEC_MAX (3200 * USEC_PER_MSEC)
 
 int stream_start(const RequestSpec *spec, GuestHandshake *ret) {
         uint8_t random[WIRE_FX2_RANDOM_SIZE];
@@ -154,8 +154,9 @@ void stream_session(int fd, const RequestSpec *spec, ReplyParser *ret) {
         stream_finish(fd, spec, &handshake, ret);
 }
 
-/* Tries the addresses in order, giving each an equal share of the remaining time. */
+/* Tries the addresses in order, giving each an equal share of the remaining time. A refusal at any of them shows that the host is up. */
 static int connect_any(const Address *addresses, int n, uint64_t deadline) {
+        bool was_refused = false;
         int r = -EHOSTUNREACH;
 
         for (int i = 0; i < n; i++) {
@@ -165,8 +166,9 @@ static int connect_any(const Address *addresses, int n, uint64_t deadline) {
                 if (r >= 0)
                         return r;
                 log_debug("Address %d of %d: %s", i + 1, n, strerror(-r));
+                was_refused = was_refused || r == -ECONNREFUSED;
         }
-        return r;
+        return was_refused ? -ECONNREFUSED : r;
 }
 
 void tcp_request(const RequestSpec *spec, ReplyParser *ret) {
@@ -189,6 +191,8 @@ void tcp_request(const RequestSpec *spec, ReplyParser *ret) {
                 reply_parser_fail(ret, VERDICT_FAILED, "Unable to connect to fence_virtd host %s%s%s:%u: %s",
                         colon ? "[" : "", o->host, colon ? "]" : "", o->port, strerror(-fd));
                 ret->retry = retry_class_from_errno(fd);
+                if (ret->retry == RETRY_UNREACHABLE && fd != -ECONNREFUSED && fd != -ECONNRESET)
+                        ret->retry = RETRY_ABSENT;
                 return;
         }
         stream_session(fd, spec, ret);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "transport.h"
+#include "basic/file-io.h"
 #include "basic/log.h"
 #include "io.h"
 #include "serial-device.h"
@@ -58,14 +59,38 @@ static bool detect_port(Options *o, uint64_t deadline) {
         return true;
 }
 
-/* Most guests have a second serial port, but few have a listener behind it, so probe it. */
+/* A guest can hide any one of these signs. */
+static bool is_virtual_machine(void) {
+        static const struct {
+                const char *path, *text;
+        } signs[] = {
+                { "/proc/cpuinfo", " hypervisor" },
+                { "/sys/class/dmi/id/modalias", "QEMU" },
+                { "/sys/class/dmi/id/modalias", "KVM" },
+                { "/sys/bus/virtio/devices/virtio0/modalias", "virtio" },
+                { "/sys/firmware/devicetree/base/compatible", "dummy-virt" },
+                { "/sys/firmware/devicetree/base/compatible", "qemu" },
+        };
+        char text[4096];
+
+        for (size_t i = 0; i < ELEMENTSOF(signs); i++) {
+                ssize_t n = read_file(AT_FDCWD, signs[i].path, 0, text, sizeof(text));
+
+                if (n > 0 && memmem(text, (size_t) n, signs[i].text, strlen(signs[i].text)))
+                        return true;
+        }
+        return false;
+}
+
+/* Most guests have a second serial port, but few have a listener behind it, so probe it. On a physical machine, that port leads
+ * to a console or a device. */
 static bool detect_device_within(Options *o, uint64_t deadline, uint64_t limit_usec) {
         Options probe = *o;
         RequestSpec spec = { .options = &probe, .action = ACTION_NULL };
 
         spec.deadline = probe_deadline(deadline, limit_usec);
         probe.device = DISCOVER_DEVICE;
-        if (access(DISCOVER_DEVICE, R_OK | W_OK) < 0 || !device_answers(&spec))
+        if (access(DISCOVER_DEVICE, R_OK | W_OK) < 0 || !is_virtual_machine() || !device_answers(&spec))
                 return false;
         o->device = DISCOVER_DEVICE;
         return true;

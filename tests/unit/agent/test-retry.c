@@ -193,6 +193,8 @@ Test(retry, waits_for_an_unreachable_host_only_with_a_target) {
 
         msec = ask_lost(ACTION_MONITOR, RETRY_UNREACHABLE, RETRY_UNREACHABLE, RETRY_UNREACHABLE, 60000, &v);
         cr_expect(v == VERDICT_FAILED && msec >= 700 && msec < 5000, "%u ms", msec);
+        msec = ask_lost(ACTION_REBOOT, RETRY_ABSENT, RETRY_ABSENT, RETRY_ABSENT, 60000, &v);
+        cr_expect_lt(msec, 30000);
         msec = ask_lost(ACTION_STATUS, RETRY_UNREACHABLE, RETRY_UNREACHABLE, RETRY_UNREACHABLE, 4000, &v);
         cr_expect(v == VERDICT_FAILED && msec >= 2500 && msec <= 4000, "%u ms", msec);
 }
