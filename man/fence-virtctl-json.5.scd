@@ -132,11 +132,13 @@ and these fields of *fence-virt-journal*(7):
 Unless it is given _--only-host_ without a domain, add also has *pending*,
 the domains whose channel is not yet active; *absent*, the named domains that this host lacks, or null if
 it cannot tell; *keys*, those that the group names; and *next*, the commands creating the fence device:
-*pcs* and *crm*. With several hosts, *pcs_property* and *crm_property* there keep Pacemaker from giving up. key new and key rotate have *path*, the new key's file, except with _--finish_.
+*pcs* and *crm*. With several hosts or more than two members, *pcs_property* and *crm_property* there set the cluster's properties.
+key new and key rotate have *path*, the new key's file, except with _--finish_.
 
 There, *pcs_update* and *crm_update* update an existing device. *device* has *id*, *agent*, and the string maps *parameters*
 and *meta*. All of these describe a device with _pcmk\_host\_map_. *without_map* has the same five members for one with
-_node\_names=1_; it is absent if the group's node names conflict with those of another group.
+_node\_names=1_; it is absent if the group's node names conflict with those of another group. *transports* has them for the
+recommended device of each transport: *channel*, *tcp*, *multicast* and *vsock*.
 
 *access* lists who is affected, also for each of *hosts*; null if an invalid group prevents that. Each entry
 has *requesters*, their *change* (_gains_, _loses_ or _keeps_), *actions* and *targets*. A requester has a *domain*,

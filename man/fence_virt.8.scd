@@ -174,7 +174,7 @@ mistyped action, such as _acton=status_, on an empty action, and on two differen
 
 ## The domain under Pacemaker
 
-The simplest device has these parameters, and needs no change when guests come and go:
+For guests with a channel, the device has these parameters, and needs no change when guests come and go:
 
 _node\_names=1_
 	The agent sends _nodename_, and disregards the other names.
@@ -187,7 +187,11 @@ _pcmk\_host\_argument=none_
 	Pacemaker passes no domain. An agent older than 0.5.0 then fails. Otherwise it would ignore _node\_names_, and fence the
 	domain that has the node's name.
 
-With older agents or hosts, name the domains either in _pcmk\_host\_map_, with one device for all nodes, or in _plug_, with one
+_pcmk\_action\_limit=-1_
+	For every device. Otherwise a node runs one action at a time, and a fence waits behind those for the guests of a lost host.
+
+Over multicast with _LocalGuestsOnly=no_, another host with the key may translate a node's name for its own cluster. So with a key, and
+with older agents or hosts, name the domains either in _pcmk\_host\_map_, with one device for all nodes, or in _plug_, with one
 device for each node and _pcmk\_host\_list=NODE_. The agent tells the host _nodename_ before an _off_ or _reboot_, and the
 host warns if the domain contradicts _Nodes=_. That needs a name of at most 52 bytes, and over multicast an FX2-only key.
 

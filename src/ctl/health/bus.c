@@ -279,19 +279,31 @@ sd_bus *health_open_bus(void) {
         return bus;
 }
 
-NetworkEndpoint health_network_endpoint(void) {
-        _cleanup_(sd_bus_close_unrefp) sd_bus *bus = health_open_bus();
-        NetworkEndpoint e = { .transport = ENDPOINT_TCP, .address = { "::", WIRE_PORT } };
-        const Health systemd = { .bus = bus };
+static NetworkEndpoint read_endpoint(const Health *systemd, EndpointTransport transport) {
+        NetworkEndpoint e = { .transport = transport, .address = { "::", WIRE_PORT } };
 
-        if (!health_unit_state(&systemd, TCP_SOCKET_UNIT).active) {
-                if (health_unit_state(&systemd, MULTICAST_SOCKET_UNIT).active)
-                        e.transport = ENDPOINT_MULTICAST;
-                else if (health_unit_state(&systemd, VSOCK_SOCKET_UNIT).active)
-                        return (NetworkEndpoint){ .transport = ENDPOINT_VSOCK };
-        }
+        if (transport == ENDPOINT_VSOCK)
+                return (NetworkEndpoint){ .transport = transport };
         (void) health_socket_address(
-                &systemd, e.transport == ENDPOINT_TCP ? TCP_SOCKET_UNIT : MULTICAST_SOCKET_UNIT, &e.address);
+                systemd, transport == ENDPOINT_TCP ? TCP_SOCKET_UNIT : MULTICAST_SOCKET_UNIT, &e.address);
         e.is_wildcard = streq(e.address.host, "::") || streq(e.address.host, "0.0.0.0");
         return e;
+}
+
+NetworkEndpoint health_endpoint_of(EndpointTransport transport) {
+        _cleanup_(sd_bus_close_unrefp) sd_bus *bus = health_open_bus();
+
+        return read_endpoint(&(Health){ .bus = bus }, transport);
+}
+
+NetworkEndpoint health_network_endpoint(void) {
+        _cleanup_(sd_bus_close_unrefp) sd_bus *bus = health_open_bus();
+        const Health systemd = { .bus = bus };
+
+        if (health_unit_state(&systemd, TCP_SOCKET_UNIT).active)
+                return read_endpoint(&systemd, ENDPOINT_TCP);
+        if (health_unit_state(&systemd, MULTICAST_SOCKET_UNIT).active)
+                return read_endpoint(&systemd, ENDPOINT_MULTICAST);
+        return read_endpoint(&systemd,
+                health_unit_state(&systemd, VSOCK_SOCKET_UNIT).active ? ENDPOINT_VSOCK : ENDPOINT_TCP);
 }

@@ -42,12 +42,16 @@ typedef struct ListenAddress {
 /* The first IP address of a socket unit. False if there is none. */
 bool health_socket_address(const Health *h, const char *unit, ListenAddress *ret);
 
+typedef enum EndpointTransport { ENDPOINT_TCP, ENDPOINT_MULTICAST, ENDPOINT_VSOCK } EndpointTransport;
+
 /* How a guest without a channel reaches this host. */
 typedef struct NetworkEndpoint {
-        enum { ENDPOINT_TCP, ENDPOINT_MULTICAST, ENDPOINT_VSOCK } transport;
+        EndpointTransport transport;
         ListenAddress address; /* of the first two */
         bool is_wildcard;
 } NetworkEndpoint;
 
 /* The first of these transports that listens; TCP if none does, because "add" then advises to enable it. */
 NetworkEndpoint health_network_endpoint(void);
+/* Whether it listens or not. */
+NetworkEndpoint health_endpoint_of(EndpointTransport transport);

@@ -10,8 +10,8 @@
 #include <net/if.h>
 #include <netdb.h>
 
-/* Pacemaker gives up after ten attempts, long before a person has confirmed the loss of a host. All of 2.1 and 3.0 take this name. */
-#define KEEP_TRYING "stonith-max-attempts=INFINITY"
+#define PCS_PROPERTY "pcs property set "
+#define CRM_PROPERTY "crm configure property "
 
 #define META_NAME  "failure-timeout"
 #define META_VALUE "30s"
@@ -19,13 +19,12 @@
 /* The agent's default. */
 #define DEFAULT_GROUP "225.0.0.12"
 
-enum { PARAMETERS_MAX = 7 };
+enum { PARAMETERS_MAX = 8 };
 
 /* The values have only the characters of addresses and host maps, which are safe within double quotes. */
 typedef struct Device {
         char id[DEVICE_ID_SIZE];
         const char *agent;
-        bool uses_network, uses_tcp;
         struct {
                 const char *name;
                 char *value;
@@ -149,9 +148,18 @@ static bool warn_of_other_groups(Membership *m) {
         return false;
 }
 
-static char *format_map(const Membership *m, const GroupFile *g) {
+/* Every host with the key then answers, and another one may have domains of the same names. */
+static bool map_needs_uuids(const Membership *m, const NetworkEndpoint *e) {
+        return e && e->transport == ENDPOINT_MULTICAST && !m->settings->multicast_local_only;
+}
+
+static char *format_map(const Membership *m, const GroupFile *g, const NetworkEndpoint *e) {
         _cleanup_(host_map_done) HostMap map = host_map_of(m, g);
 
+        for (size_t i = 0; i < map.n && map_needs_uuids(m, e); i++)
+                if (map.list[i].uuid)
+                        map.list[i] = (HostMapEntry){ .node = host_map_node(&map.list[i]),
+                                .uuid = map.list[i].uuid };
         return must(host_map_format(map.list, map.n));
 }
 
@@ -244,34 +252,28 @@ static void find_host_address(const Membership *m, bool only_ipv4, char ret[stat
         freeifaddrs(all);
 }
 
-/* Without a channel, the agent finds vsock by itself. Multicast and TCP are chosen by the device. */
-static void choose_transport(const Membership *m, Device *d) {
+static void set_transport(const Membership *m, const NetworkEndpoint *e, Device *d) {
         char address[NI_MAXHOST];
 
-        if ((!m->no_channel && m->domains.has_qemu) ||
-                (m->group.words[GROUP_SOURCES].n == 0 && !m->settings->tcp_local_only))
+        if (e->transport == ENDPOINT_VSOCK) {
+                device_set(d, "vsock", "2");
                 return;
-        const NetworkEndpoint e = health_network_endpoint();
-        if (e.transport == ENDPOINT_VSOCK)
-                return;
-
-        d->uses_network = true;
-        d->uses_tcp = e.transport == ENDPOINT_TCP;
-        if (d->uses_tcp) {
-                if (e.is_wildcard)
-                        find_host_address(m, !streq(e.address.host, "::"), address);
-                device_set(d, "ipaddr", e.is_wildcard ? address : e.address.host);
+        }
+        if (e->transport == ENDPOINT_TCP) {
+                if (e->is_wildcard)
+                        find_host_address(m, !streq(e->address.host, "::"), address);
+                device_set(d, "ipaddr", e->is_wildcard ? address : e->address.host);
         } else {
                 d->agent = "fence_xvm";
                 /* The agent sends to the IPv4 group unless it is told otherwise. */
                 find_host_address(m, false, address);
-                if (strchr(address, ':') && streq(e.address.host, DEFAULT_GROUP))
+                if (strchr(address, ':') && streq(e->address.host, DEFAULT_GROUP))
                         device_set(d, "ip_family", "ipv6");
-                if (!e.is_wildcard && !streq(e.address.host, DEFAULT_GROUP))
-                        device_set(d, "multicast_address", e.address.host);
+                if (!e->is_wildcard && !streq(e->address.host, DEFAULT_GROUP))
+                        device_set(d, "multicast_address", e->address.host);
         }
-        if (e.address.port != WIRE_PORT)
-                device_set(d, "ipport", DECIMAL(e.address.port));
+        if (e->address.port != WIRE_PORT)
+                device_set(d, "ipport", DECIMAL(e->address.port));
 }
 
 /* NAME=VALUE for each parameter. */
@@ -313,10 +315,13 @@ static char *format_pcs_create(const Device *d) {
                 "pcs stonith create %s %s %s meta " META_NAME "=" META_VALUE, d->id, d->agent, parameters);
 }
 
+/* pcs adds this monitor by itself. */
 static char *format_crm_create(const Device *d) {
         _cleanup_free_ char *parameters = format_parameters(d);
 
-        return text_format("crm configure primitive %s stonith:%s params %s meta " META_NAME "=" META_VALUE,
+        return text_format(
+                "crm configure primitive %s stonith:%s params %s op monitor interval=60s meta " META_NAME
+                "=" META_VALUE,
                 d->id, d->agent, parameters);
 }
 
@@ -337,57 +342,129 @@ static void put_device(json_object *next, const Device *d) {
         put_string(put_object(device, "meta"), META_NAME, META_VALUE);
 }
 
-/* map: NULL for a device that names nodes. Pacemaker then uses the device for every node, since it would not find a new one in
- * the list that it has cached. And it passes only nodename=, so that an old agent fails instead of fencing a domain of that name. */
-static Device make_device(const Membership *m, const Device *transport, const char *map) {
-        Device d = *transport;
+typedef enum Naming { NAMING_NODES, NAMING_MAP } Naming;
 
-        d.n = 0;
-        for (size_t i = 0; i < transport->n; i++)
-                device_set(&d, transport->parameters[i].name, transport->parameters[i].value);
+/* Makes every device that is printed or returned. endpoint: NULL if the agent finds a channel or vsock by itself, and needs no key. */
+static Device make_device(const Membership *m, const NetworkEndpoint *endpoint, Naming naming) {
+        Device d = { .agent = "fence_virt" };
+
         host_map_device_id(m->group.name, d.id);
-        if (map)
+        if (endpoint)
+                set_transport(m, endpoint, &d);
+        if (naming == NAMING_MAP) {
+                _cleanup_free_ char *map = format_map(m, &m->group, endpoint);
+
                 device_set(&d, "pcmk_host_map", map);
-        else {
+        } else {
                 device_set(&d, "node_names", "1");
+                /* Pacemaker would not find a new node in the list that it has cached. */
                 device_set(&d, "pcmk_host_check", "none");
+                /* An old agent then fails, instead of fencing a domain with the node's name. */
                 device_set(&d, "pcmk_host_argument", "none");
         }
+        /* By default, a fence would queue behind one that waits for a lost host. */
+        device_set(&d, "pcmk_action_limit", "-1");
         if (group_file_has_only_off(&m->group))
                 device_set(&d, "pcmk_reboot_action", "off");
         return d;
 }
 
-static void report_creation(
-        Membership *m, const Device *transport, const Device *with_map, const char *map) {
-        _cleanup_(device_done) Device without_map = make_device(m, transport, NULL);
-        bool needs_map = warn_of_other_groups(m);
-        const Device *d = needs_map ? with_map : &without_map;
-        _cleanup_free_ char *pcs = format_pcs_create(d), *crm = format_crm_create(d);
+static void put_new_device(
+        json_object *parent, const Membership *m, const NetworkEndpoint *endpoint, Naming naming) {
+        _cleanup_(device_done) Device d = make_device(m, endpoint, naming);
+
+        put_device(parent, &d);
+}
+
+/* For a caller that knows which transport the guests use. */
+static void put_transports(json_object *parent, const Membership *m, Naming on_channel) {
+        static const char *const names[] = {
+                [ENDPOINT_TCP] = "tcp", [ENDPOINT_MULTICAST] = "multicast", [ENDPOINT_VSOCK] = "vsock"
+        };
+
+        put_new_device(put_object(parent, "channel"), m, NULL, on_channel);
+        for (size_t i = 0; i < ELEMENTSOF(names); i++) {
+                const NetworkEndpoint endpoint = health_endpoint_of((EndpointTransport) i);
+
+                put_new_device(put_object(parent, names[i]), m, &endpoint, NAMING_MAP);
+        }
+}
+
+static bool may_have_three_nodes(const Membership *m) {
+        _cleanup_(host_map_done) HostMap map = host_map_of(m, &m->group);
+
+        add_labelled_domains(m, &map);
+        return map.n >= 3;
+}
+
+/* All of Pacemaker 2.1 and 3.0 take these names. */
+static void report_properties(Membership *m, json_object *next) {
+        const struct {
+                bool is_needed;
+                const char *setting, *purpose, *remark;
+        } properties[] = {
+                /* It gives up after ten attempts, long before a person has confirmed the loss of a host. */
+                { backend_kind_has_peers(m->settings->backend), "stonith-max-attempts=INFINITY",
+                        "So that Pacemaker keeps trying after the loss of a host",
+                        "Pacemaker 3.0.2 and later prefer the name fencing-max-attempts." },
+                { may_have_three_nodes(m), "concurrent-fencing=true",
+                        "So that Pacemaker fences several nodes at once",
+                        "That is the default since Pacemaker 3.0." },
+        };
+        _cleanup_free_ char *all = NULL;
+
+        for (size_t i = 0; i < ELEMENTSOF(properties); i++) {
+                if (!properties[i].is_needed)
+                        continue;
+                const char *word = properties[i].setting;
+                _cleanup_free_ char *pcs = text_format(PCS_PROPERTY "%s", word),
+                                    *crm = text_format(CRM_PROPERTY "%s", word);
+                advise(m, properties[i].purpose, pcs, crm);
+                report_advice(&m->t, "%s", properties[i].remark);
+                text_append(&all, " ", word);
+        }
+        if (!all)
+                return;
+        _cleanup_free_ char *pcs = text_format(PCS_PROPERTY "%s", all),
+                            *crm = text_format(CRM_PROPERTY "%s", all);
+        put_string(next, "pcs_property", pcs);
+        put_string(next, "crm_property", crm);
+}
+
+static void advise_on_key(Membership *m, const NetworkEndpoint *endpoint) {
+        bool is_tcp = endpoint->transport == ENDPOINT_TCP;
+
+        report_advice(&m->t, "Each node needs the key in " LEGACY_KEY_PATH "%s.",
+                is_tcp ? ", and must reach this host at ipaddr=" : "");
+        if (is_tcp && backend_kind_has_peers(m->settings->backend))
+                report_advice(&m->t,
+                        "If only this host has that address, create one more device with the address of each other host.");
+        if (map_needs_uuids(m, endpoint))
+                report_advice(&m->t,
+                        "Every host with that key answers, so the map has the UUIDs that are known here. A name will do if no other host has it.");
+}
+
+/* Guests with a key may have their distribution's agent, and may share the key with another cluster, so they get a map. */
+static void report_creation(Membership *m, const NetworkEndpoint *endpoint, const char *map) {
+        Naming on_channel = warn_of_other_groups(m) ? NAMING_MAP : NAMING_NODES,
+               naming = endpoint ? NAMING_MAP : on_channel;
+        _cleanup_(device_done) Device d = make_device(m, endpoint, naming);
+        _cleanup_free_ char *pcs = format_pcs_create(&d), *crm = format_crm_create(&d);
         json_object *next = put_object(m->t.document, "next");
 
-        put_device(next, with_map);
+        put_new_device(next, m, endpoint, NAMING_MAP);
+        if (on_channel == NAMING_NODES)
+                put_new_device(put_object(next, "without_map"), m, endpoint, NAMING_NODES);
+        put_transports(put_object(next, "transports"), m, on_channel);
         warn_of_gaps(m);
         advise(m, "Next", pcs, crm);
-        if (!needs_map) {
-                put_device(put_object(next, "without_map"), &without_map);
+        if (naming == NAMING_NODES)
                 report_advice(&m->t,
                         "With an agent or a host older than 0.5.0, replace node_names and pcmk_host_* with pcmk_host_map=\"%s\".",
                         map);
-        }
-        if (d->uses_network)
-                report_advice(&m->t, "Each node needs the key in " LEGACY_KEY_PATH "%s.",
-                        d->uses_tcp ? ", and must reach this host at ipaddr=" : "");
-        if (!backend_kind_has_peers(m->settings->backend))
-                return;
-        if (d->uses_tcp)
-                report_advice(&m->t,
-                        "If only this host has that address, create one more device with the address of each other host.");
-        put_string(next, "pcs_property", "pcs property set " KEEP_TRYING);
-        put_string(next, "crm_property", "crm configure property " KEEP_TRYING);
-        advise(m, "So that Pacemaker keeps trying after the loss of a host", "pcs property set " KEEP_TRYING,
-                "crm configure property " KEEP_TRYING);
-        report_advice(&m->t, "Pacemaker 3.0.2 and later prefer the name fencing-max-attempts.");
+        if (endpoint)
+                advise_on_key(m, endpoint);
+        report_properties(m, next);
 }
 
 /* Since 0.11.10 and 0.12.1, pcs deletes the last fence device only with --force. Earlier versions accept the option. */
@@ -410,22 +487,33 @@ static void report_update(Membership *m, const Device *d, const char *state) {
                         "Without another fence device, the cluster cannot recover from the loss of a node.");
 }
 
-void fence_device_report(Membership *m, bool creates) {
-        _cleanup_free_ char *map = format_map(m, &m->group), *before = m->old ? format_map(m, m->old) : NULL;
-        _cleanup_(device_done) Device transport = { .agent = "fence_virt" }, whole = {}, only_map = {};
+/* "remove" cannot know whether the guests have channels. */
+static bool guests_use_key(const Membership *m, const NetworkEndpoint *endpoint, bool creates) {
+        if (creates && !m->no_channel && m->domains.has_qemu)
+                return false;
+        return m->group.words[GROUP_SOURCES].n > 0 ||
+               (m->settings->tcp_local_only && endpoint->transport != ENDPOINT_VSOCK);
+}
 
-        host_map_device_id(m->group.name, only_map.id);
-        device_set(&only_map, "pcmk_host_map", map);
-        if (creates) {
-                choose_transport(m, &transport);
-                whole = make_device(m, &transport, map);
-                report_creation(m, &transport, &whole, map);
-        }
+void fence_device_report(Membership *m, bool creates) {
+        const NetworkEndpoint listener = health_network_endpoint(),
+                              *endpoint = guests_use_key(m, &listener, creates) ? &listener : NULL;
+        _cleanup_free_ char *map = format_map(m, &m->group, endpoint),
+                            *before = m->old ? format_map(m, m->old, endpoint) : NULL;
+        bool gets_first_key =
+                m->old && m->old->words[GROUP_SOURCES].n == 0 && m->group.words[GROUP_SOURCES].n > 0;
+        _cleanup_(device_done) Device update = {};
+
+        if (creates)
+                report_creation(m, endpoint, map);
         /* A device that already uses the network keeps its address, which the administrator may have corrected. */
-        if (m->old && whole.uses_tcp && m->old->words[GROUP_SOURCES].n == 0 &&
-                m->group.words[GROUP_SOURCES].n > 0)
-                report_update(m, &whole, "exists");
-        else if (before && !streq(before, map))
+        if (gets_first_key && endpoint && endpoint->transport == ENDPOINT_TCP) {
+                update = make_device(m, endpoint, NAMING_MAP);
+                report_update(m, &update, "exists");
+        } else if (before && !streq(before, map)) {
+                host_map_device_id(m->group.name, update.id);
+                device_set(&update, "pcmk_host_map", map);
                 report_update(
-                        m, &only_map, m->group.words[GROUP_MEMBERS].n > 0 ? "has pcmk_host_map" : "exists");
+                        m, &update, m->group.words[GROUP_MEMBERS].n > 0 ? "has pcmk_host_map" : "exists");
+        }
 }

@@ -4,7 +4,10 @@
 - name: Return the fence devices
   vars:
     __fence_virt_resources: "{{ lookup('ansible.builtin.template', 'fence-devices.json.j2', convert_data=false) | from_json }}"
-    __fence_virt_retry: "{{ __fence_virt_all_answers | map(attribute='next') | map(attribute='pcs_property', default='') | select | unique }}"
+    __fence_virt_property_commands: >-
+      {{ __fence_virt_all_answers | map(attribute='next') | map(attribute='pcs_property', default='') | select | unique }}
+    __fence_virt_properties: >-
+      {{ dict(__fence_virt_property_commands | map('split') | flatten | select('search', '=') | map('split', '=')) | dict2items(key_name='name') }}
     # The guests that still ask with a key, although their group has channels now.
     __fence_virt_switching: >-
       {%- set domains = [] -%}
@@ -35,10 +38,10 @@
     - name: Set the variables for ha_cluster
       ansible.builtin.set_fact:
         fence_virt_stonith_resources: "{{ __fence_virt_resources | map(attribute='resource') }}"
-        fence_virt_cluster_properties: "{{ [{'attrs': [{'name': 'stonith-max-attempts', 'value': 'INFINITY'}]}] if __fence_virt_retry else [] }}"
+        fence_virt_cluster_properties: "{{ [{'attrs': __fence_virt_properties}] if __fence_virt_properties else [] }}"
         __fence_virt_report: >-
           {{ __fence_virt_report + ['On one node of each cluster, create the fence devices:'] + __fence_virt_resources | map(attribute='create')
-             + __fence_virt_retry + ['Or, if they exist:'] + __fence_virt_resources | map(attribute='change') }}
+             + __fence_virt_property_commands + ['Or, if they exist:'] + __fence_virt_resources | map(attribute='change') }}
       when:
         - (__fence_virt_present if __fence_virt_is_host else __fence_virt_own) | length > 0
         - not __fence_virt_unreachable
