@@ -189,6 +189,7 @@ _pcmk\_host\_argument=none_
 
 _pcmk\_action\_limit=-1_
 	For every device. Otherwise a node runs one action at a time, and a fence waits behind those for the guests of a lost host.
+	Pacemaker also runs fewer actions at once while a node is above its _load-threshold_.
 
 Over multicast with _LocalGuestsOnly=no_, another host with the key may translate a node's name for its own cluster. So with a key, and
 with older agents or hosts, name the domains either in _pcmk\_host\_map_, with one device for all nodes, or in _plug_, with one

@@ -53,6 +53,11 @@ pacemaker_up() {
         done
 }
 
+# A lab host sees the load of the whole machine, and a Pacemaker under load runs one action at a time.
+ignore_machine_load() { # NODE
+        host "$1" crm_attribute --name load-threshold --update 10000%
+}
+
 # The agent writes a request file, and the switch, which runs outside the hosts, executes it.
 power_switch_up() {
         power_switch "$@" &
