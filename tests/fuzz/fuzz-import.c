@@ -21,12 +21,12 @@ static int parse_any(const char *value, void *target, const char **reason) {
 }
 
 static const ConfItem unit_items[] = {
-        { "Unit", "After", parse_word },
-        { "Unit", "Conflicts", parse_word },
+        { "Socket", "ExecStartPre", parse_any },
         { "Socket", "ListenStream", parse_any, 0, CONF_REPEATABLE },
         { "Socket", "ListenDatagram", parse_any, 0, CONF_REPEATABLE },
         { "Socket", "ListenNetlink", parse_any, 0, CONF_REPEATABLE },
         { "Service", "ExecStart", parse_any, 0, CONF_REPEATABLE },
+        { "Service", "Environment", parse_word },
 };
 
 static void check_file(Policy *p, const PlanFile *file) {

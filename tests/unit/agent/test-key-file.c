@@ -156,7 +156,7 @@ Test(key_file, only_vsock_tolerates_an_absent_key) {
         cr_expect_eq(load("vsock", true, &k), -ENOENT);
         cr_expect_eq(load("vsock", false, &k), 0);
         cr_expect_null(k);
-        put(2, "short", 5, 0600);
+        put(2, "", 0, 0600);
         cr_expect_eq(load("vsock", false, &k), -EMSGSIZE);
         cr_expect_null(k);
 }

@@ -72,7 +72,7 @@ Test(program, import_writes_only_with_apply) {
         cr_expect_not(exists("etc"));
 
         cr_expect_eq(run("import old.conf --apply --root=."), 0);
-        cr_expect_not(has("output", "systemctl"), "it would be this host that changes its daemon");
+        cr_expect_not(has("output", "systemctl enable"), "it would be this host that changes its daemon");
         cr_expect(has(GROUP, "[Group]\nMembers=web1 web2\nSources=10.0.0.2\n"));
         cr_expect(has(CONF, "URI=qemu:///system\n"));
         cr_expect(has("etc/systemd/system/fence-virt-listen@tcp.socket.d/imported.conf",

@@ -209,7 +209,7 @@ Test(bus_fx2, a_key_is_rotated_during_sessions) {
 
 Test(bus_fx2, a_bad_new_key_keeps_the_old_ones) {
         static const char *const bad[] = { AUTH_KEY_FX2 "\nYWFhYWFh\n",
-                AUTH_KEY_FX2 "-and no more than that", "a short raw key" };
+                AUTH_KEY_FX2 "-and no more than that", "" };
         Fixture *f = fixture();
         _cleanup_(auth_key_freep) AuthKey *only = new_only_key();
         char path[128];

@@ -155,6 +155,26 @@ Test(message, the_last_start_is_an_extension_field) {
         cr_expect_eq(message_get_started(&m), 0x102);
 }
 
+Test(message, the_node_of_a_request_is_an_extension_field) {
+        static const NodeClaim sent = { .node = "node2",
+                .requester = { .cid = 7, .key = "web", .name = "web1" } };
+        static NodeClaim received;
+        static PeerMessage m;
+
+        message_put_claim(&m, &received);
+        cr_expect_eq(m.n, 0);
+        cr_expect_eq(message_get_claim(&m, &received), 0);
+        message_put_claim(&m, &sent);
+        cr_expect_eq(m.bytes[0], 9);
+        cr_assert_eq(message_get_claim(&m, &received), 1);
+        cr_expect_str_eq(received.node, "node2");
+        cr_expect_str_eq(received.requester.key, "web");
+        cr_expect_str_eq(received.requester.name, "web1");
+        cr_expect_eq(received.requester.cid, 7);
+        m.n--;
+        cr_expect_eq(message_get_claim(&m, &received), -EBADMSG);
+}
+
 Test(message, the_release_of_a_start_lock_is_an_extension_field) {
         static const char field[] = "\7\0\54\0"
                                     "5b1f0c52-7a44-4d0e-9c11-000000000001"
