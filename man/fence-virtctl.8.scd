@@ -172,7 +172,8 @@ Access: key:web may no longer fence web3.
 *add* _GROUP_ _DOMAIN_[=_NODE_]...
 	Let these domains fence each other: add them to the group, enable _fence-virt-listen@serial.socket_, and give each a
 	channel. Prints the commands for the guests' cluster. For a group without channels, these name the active listener and
-	its address, so enable that first.
+	its address, so enable that first. Such a group gets a device with a map, which has UUIDs if multicast requests can reach
+	other hosts. On a connected host, *add* and *remove* name the hosts that they have not changed.
 
 	_DOMAIN_ is a name, a UUID or _metadata:LABEL_, see *fence-virt-groups*(5). _NODE_ is its name in the cluster, if that
 	differs. The argument is split at its last "=", so append "=" to a name that contains one.

@@ -62,7 +62,8 @@ ExecStart=/usr/lib/fence-virt/fenced-listen --transport=multicast --interface=vi
 
 *--allow-local*
 	For tests, and for hosts that are also clients. multicast: accept this host's own addresses, and join on the loopback
-	interface. vsock: accept CIDs 0 to 2, if a running domain has that CID.
+	interface. vsock: accept CIDs 0 to 2, if a running domain has that CID. _FENCE\_VIRT\_ALLOW\_LOCAL=1_ in the
+	environment has the same effect.
 
 *--idle*=_SECONDS_
 	tcp, serial, vsock: exit after this long without a connection. 0 disables the timeout. Default: 30.
