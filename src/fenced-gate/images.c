@@ -186,8 +186,22 @@ static int run_job(Sweep *sweep, const ImageJob *job) {
         return 0;
 }
 
+/* Removes a link or a file in its place, which would start this service for ever. A worker creates the queue again. */
+static DIR *open_queue(void) {
+        int fd = image_queue_open();
+
+        if (fd < 0) {
+                (void) unlink(IMAGE_QUEUE_DIR);
+                return NULL;
+        }
+        DIR *dir = fdopendir(fd);
+        if (!dir)
+                safe_close(fd);
+        return dir;
+}
+
 int images_run_jobs(void) {
-        _cleanup_(closedirp) DIR *dir = opendir(IMAGE_QUEUE_DIR);
+        _cleanup_(closedirp) DIR *dir = open_queue();
         Sweep sweep = {};
         ImageJob job;
         int r = 0;

@@ -287,8 +287,12 @@ static FileName job_file(ImageJobKind kind, const char *uuid, const char *prefix
         return file;
 }
 
+int image_queue_open(void) {
+        return open(IMAGE_QUEUE_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC | O_NOFOLLOW);
+}
+
 static int lock_queue(void) {
-        int dir = open(IMAGE_QUEUE_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC | O_NOFOLLOW);
+        int dir = image_queue_open();
 
         if (dir >= 0)
                 (void) TEMP_FAILURE_RETRY(flock(dir, LOCK_EX));
@@ -336,14 +340,14 @@ bool image_job_read(const char *file, ImageJob *ret) {
 
 void image_job_finish(const ImageJob *job, bool succeeded) {
         const FileName file = job_file(job->kind, job->uuid, "");
-        int lock = lock_queue();
+        _cleanup_close_ int dir = lock_queue();
         ImageJob current;
 
-        if (image_job_read(file.text, &current) && current.usec == job->usec && current.kind == job->kind) {
-                if (!succeeded)
-                        (void) marker_touch(
-                                IMAGE_QUEUE_DIR, job_file(job->kind, job->uuid, ".").text, false);
-                (void) marker_remove(IMAGE_QUEUE_DIR, file.text, false);
-        }
-        safe_close(lock);
+        if (dir < 0 || !image_job_read(file.text, &current) || current.usec != job->usec ||
+                current.kind != job->kind)
+                return;
+        if (!succeeded)
+                safe_close(openat(dir, job_file(job->kind, job->uuid, ".").text,
+                        O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644));
+        (void) unlinkat(dir, file.text, 0);
 }

@@ -84,6 +84,8 @@ int image_job_add(ImageJobKind kind, const char *uuid, const char *name);
 /* -EINPROGRESS, -EIO if the image could not be set aside, or 0. */
 int image_job_result(ImageJobKind kind, const char *uuid);
 
+/* The executor's user can replace the queue with a link, so root changes it only through this descriptor. Returns like open(). */
+int image_queue_open(void);
 /* For fenced-gate. file: in IMAGE_QUEUE_DIR. False if it is no job. */
 bool image_job_read(const char *file, ImageJob *ret);
 /* Leaves a later job for the same domain in the queue. */
