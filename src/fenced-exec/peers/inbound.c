@@ -60,7 +60,7 @@ static void send_refusal(PeerBackend *peer, const PeerCall *call, WorkerResult r
 
 /* A domain that this host has never heard of is judged by the text alone. */
 static bool disputes_claim(const InboundRequest *inbound, const Lookup *found, Reason *ret_reason) {
-        const Dispatcher *dispatcher = inbound->owner->dispatcher;
+        Dispatcher *dispatcher = inbound->owner->dispatcher;
         CachedLocation known;
 
         if (!inbound->claim.node[0])
@@ -68,7 +68,10 @@ static bool disputes_claim(const InboundRequest *inbound, const Lookup *found, R
         if (!found && inventory_find(&dispatcher->inventory, inbound->target, &known))
                 found = &known.domain;
         const PolicyDomain domain = found ? policy_domain_of(found) : policy_domain_of_text(inbound->target);
-        return node_is_disputed(dispatcher->rules.policy, &inbound->claim, &domain, ret_reason);
+        bool is_disputed = node_is_disputed(dispatcher->rules.policy, &inbound->claim, &domain, ret_reason);
+        node_disputes_set(&dispatcher->node_disputes, dispatcher->rules.policy, inbound->peer->backend.node,
+                &inbound->claim, is_disputed);
+        return is_disputed;
 }
 
 static void on_resolved(const QueryResult *result, void *userdata) {

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "request/node-request.h"
+#include "basic/ellipsize.h"
+#include "basic/names.h"
 #include "request/listing.h"
 
 static NodeNames current_names(const RequestContext *request) {
@@ -39,6 +41,31 @@ bool request_translate_node(RequestContext *request, const QueryResult *list, Re
         COPY_STRING(request->claim.node, request->node.name);
         trace_request(&request->fence, "The node %s is %s.", node, target.text);
         return true;
+}
+
+bool request_node_is_disputed(RequestContext *request, const QueryResult *result) {
+        NodeDisputes *disputes = &request->dispatcher->node_disputes;
+        const Policy *policy = request->dispatcher->rules.policy;
+        const Backend *silent = NULL;
+
+        for (size_t i = 0; request->claim.node[0] && i < result->n_asked; i++) {
+                const Lookup *lookup = &result->lookups[i];
+
+                if (!lookup->other_host)
+                        continue;
+                if (!lookup_is_missing(lookup))
+                        node_disputes_set(disputes, policy, lookup->node, &request->claim,
+                                result->dispute && lookup->kind == LOOKUP_AMBIGUOUS);
+                else if (node_disputes_has(disputes, policy, lookup->node, &request->claim))
+                        silent = result->backends[i];
+        }
+        if (result->dispute)
+                ellipsize(request->dispute, sizeof(request->dispute), "%s", result->dispute);
+        else if (silent)
+                ellipsize(request->dispute, sizeof(request->dispute),
+                        "%s had another pair for %s in Nodes=, and does not answer. Correct it here with fence-virtctl add, or if it is right: systemctl reload " EXECUTOR_UNIT,
+                        silent->address, request->claim.node);
+        return result->dispute || silent;
 }
 
 static bool is_node(const NodeNames *names, const char *node, const Lookup *lookup, Reason *ret_reason) {

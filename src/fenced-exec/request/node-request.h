@@ -21,3 +21,7 @@ void request_compare_node(RequestContext *request, const Lookup *domain);
 
 /* True, with a reason, if this entry of Dispatcher.wrong_nodes is in use, and contradicts the policy. */
 bool wrong_node_persists(const WrongNode *wrong, const Policy *policy, Reason *ret_reason);
+
+/* For a lookup with the request's claim: records what the peers have said. If one disputes it, or did so and has not
+ * answered now, this sets `dispute` and returns true. */
+bool request_node_is_disputed(RequestContext *request, const QueryResult *result);

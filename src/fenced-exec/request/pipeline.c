@@ -4,6 +4,7 @@
 
 #include "basic/names.h"
 #include "request/authorization.h"
+#include "request/monitor.h"
 #include "request/node-request.h"
 #include "request/reply.h"
 #include "worker/intent-log.h"
@@ -497,6 +498,10 @@ static void on_resolved(const QueryResult *result, void *userdata) {
                 request_deny_delayed(request, &reason);
                 return;
         }
+        if (request_node_is_disputed(request, result)) {
+                request_fail(request, request->dispute, "ambiguous");
+                return;
+        }
         request_compare_node(request, result->domain ?: found.cached ? &found.cached->domain : NULL);
         if (result->domain) {
                 trace_request(&request->fence, "Authorized for %s (%s): %s.", result->domain->name,
@@ -526,8 +531,7 @@ static void on_resolved(const QueryResult *result, void *userdata) {
                 request_fail_unreachable(request, result);
                 break;
         case STEP_FAIL_AMBIGUOUS:
-                request_fail(
-                        request, result->dispute ?: resolve_outcome_reason(result->outcome), "ambiguous");
+                request_fail(request, resolve_outcome_reason(result->outcome), "ambiguous");
                 break;
         default:
                 execute_step(request, step, NULL);
@@ -777,6 +781,7 @@ int dispatcher_init(Dispatcher *dispatcher, sd_event *event, Audit *audit) {
 void dispatcher_done(Dispatcher *dispatcher) {
         inventory_done(&dispatcher->inventory);
         node_users_done(&dispatcher->node_users);
+        node_disputes_clear(&dispatcher->node_disputes);
         operations_free(dispatcher->operations);
         backends_replace(&dispatcher->backends, NULL, 0);
         backends_replace(&dispatcher->local, NULL, 0);

@@ -1,15 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "request/reply.h"
-#include "basic/ellipsize.h"
 #include "request/listing.h"
 #include "worker/intent-log.h"
 #include "worker/outcome.h"
 
 #include <stdio.h>
-
-/* A list can block while a domain is being destroyed. */
-#define MONITOR_LIST_MAX_USEC (5 * USEC_PER_SEC)
 
 void reply_cache_add(
         ReplyCache *cache, const FenceRequest *request, Reply reply, bool delivered, uint64_t now_usec) {
@@ -46,6 +42,7 @@ RequestContext *request_free(RequestContext *request) {
         absence_free(request->start_lock);
         sd_event_source_disable_unref(request->reply_timer);
         sd_event_source_disable_unref(request->retry_timer);
+        free(request->unchecked.list);
         policy_unref(request->initial_policy);
         free(request);
         return NULL;
@@ -268,110 +265,4 @@ void request_reply_list(const QueryResult *result, void *userdata) {
         request_record(request, AUDIT_DONE, "allow", reason, "listed", NULL);
         request_reply_with(
                 request, &(RequestResult){ .reply = REPLY_LIST, .records = records, .n_records = n });
-}
-
-typedef struct FenceScope {
-        PolicyScope off, reboot;
-} FenceScope;
-
-static FenceScope fence_scope_of(const RequestContext *request) {
-        const Policy *policy = request->dispatcher->rules.policy;
-        FenceScope scope;
-
-        policy_scope(policy, &request->fence.requester, ACTION_OFF, &scope.off);
-        policy_scope(policy, &request->fence.requester, ACTION_REBOOT, &scope.reboot);
-        return scope;
-}
-
-static bool may_fence(const FenceScope *scope, const PolicyDomain *domain) {
-        return policy_scope_check(&scope->off, domain) == VERDICT_ALLOW ||
-               policy_scope_check(&scope->reboot, domain) == VERDICT_ALLOW;
-}
-
-static void monitor_succeed(RequestContext *request) {
-        request_record(request, AUDIT_DONE, "allow", "every hypervisor can fence", "ok", NULL);
-        request_reply(request, REPLY_SUCCESS);
-}
-
-/* Avoids a list in the usual cases. The requester's own domain counts, because its only peer may be a transient domain
- * that it has just fenced. */
-static bool monitor_knows_target(const RequestContext *request) {
-        const Requester *self = &request->fence.requester;
-        const Inventory *inventory = &request->dispatcher->inventory;
-        const FenceScope scope = fence_scope_of(request);
-
-        if (self->uuid[0] && !backend_kind_is_remote(request->dispatcher->rules.settings->backend) &&
-                may_fence(&scope, &(PolicyDomain){ self->name, self->uuid, self->labels }))
-                return true;
-        for (size_t i = 0; i < inventory->n; i++) {
-                const KnownDomain *domain = &inventory->list[i];
-
-                if (domain_is_target(domain->flags) &&
-                        may_fence(&scope, &(PolicyDomain){ domain->name, domain->uuid, domain->labels }))
-                        return true;
-        }
-        return false;
-}
-
-static void note_node_fault(const char *node, const Reason *reason, void *userdata) {
-        ellipsize(userdata, WORKER_MESSAGE_SIZE, "the node %s cannot be fenced: %s", node, reason->text);
-}
-
-/* The inventory stands in for the hosts that have not answered. */
-static bool finds_node_fault(
-        const RequestContext *request, QueryResult list, char ret[static WORKER_MESSAGE_SIZE]) {
-        _cleanup_free_ WorkerRecord *completed = NULL;
-        size_t n = 0;
-
-        (void) inventory_complete(&request->dispatcher->inventory, &list, &completed);
-        _cleanup_free_ PolicyDomain *domains = calloc(list.n_records + 1, sizeof(*domains));
-        for (ListCursor c = { list.records, list.n_records }; domains && list_next(&c);)
-                domains[n++] = c.domain;
-        ret[0] = '\0';
-        nodes_dry_run(request->dispatcher->rules.policy, &request->fence.requester, domains, n,
-                note_node_fault, ret);
-        return ret[0];
-}
-
-static void on_monitor_listed(const QueryResult *result, void *userdata) {
-        RequestContext *request = userdata;
-        const FenceScope scope = fence_scope_of(request);
-        /* They may be on a host that is down. */
-        bool found = result->n_answered < result->n_asked || monitor_knows_target(request);
-        char reason[2 * WORKER_MESSAGE_SIZE];
-
-        request->query = NULL;
-        if (request->node.is_target && finds_node_fault(request, *result, reason)) {
-                request_fail(request, reason, "ambiguous");
-                return;
-        }
-        for (ListCursor c = { result->records, result->n_records }; !found && list_next(&c);)
-                found = may_fence(&scope, &c.domain);
-        if (found) {
-                monitor_succeed(request);
-                return;
-        }
-        (void) snprintf(reason, sizeof(reason),
-                "none of the domains that the requester may fence exists. %s",
-                result->last_error[0] ? result->last_error : "For the cause, run: fence-virtctl");
-        request_fail(request, reason, "not-found");
-}
-
-/* Pacemaker stops a device whose monitor fails, so it fails only if a local backend does not answer, if a node cannot be translated,
- * or if all backends have answered and none has a domain that the requester may fence. */
-void request_reply_monitor(const QueryResult *result, void *userdata) {
-        RequestContext *request = userdata;
-        uint64_t now = event_now(request->dispatcher->event),
-                 half = request->fence.deadline_usec > now ? (request->fence.deadline_usec - now) / 2 : 0;
-        const TaskRequest list = { .kind = WORKER_JOB_LIST,
-                .trace = fence_request_trace(&request->fence),
-                .labels = policy_uses_labels(request->dispatcher->rules.policy),
-                .deadline_usec = now + (half < MONITOR_LIST_MAX_USEC ? half : MONITOR_LIST_MAX_USEC) };
-
-        request->query = NULL;
-        if (result->n_answered < result->n_asked)
-                request_fail(request, result->last_error, "unreachable");
-        else if ((!request->node.is_target && monitor_knows_target(request)) ||
-                 query_new(request->backends, &list, false, on_monitor_listed, request, &request->query) < 0)
-                monitor_succeed(request);
 }

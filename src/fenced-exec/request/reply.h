@@ -26,6 +26,7 @@ struct RequestContext {
         FenceRequest fence;
         RequestedNode node;
         NodeClaim claim; /* once the node is translated */
+        char dispute[QUERY_ERROR_SIZE]; /* why a peer rejects it, or "" */
         Policy *initial_policy; /* at the time of the request */
         RequestDone done;
         OperationReady ready; /* NULL: needs no grant */
@@ -34,6 +35,11 @@ struct RequestContext {
         Decision decision;
         uint64_t inventory_serial; /* when the lookup began */
         Query *query;
+        struct {
+                RequestedNode *list;
+                size_t n;
+                uint64_t deadline_usec;
+        } unchecked; /* the nodes about which a monitor has yet to ask the peers */
 
         Waiter *waiter;
         Absence *proof, *start_lock;
@@ -73,6 +79,5 @@ int request_reply_at(RequestContext *request, Reply reply, uint64_t usec);
 /* Writes the audit record, and replies at the next multiple of REQUEST_GRID_USEC. */
 void request_deny_delayed(RequestContext *request, const Reason *reason);
 
-/* The QueryDone callbacks of the LIST of a list request, and of the PING of a monitor request. userdata: the RequestContext. */
+/* The QueryDone callback of the LIST of a list request. userdata: the RequestContext. */
 void request_reply_list(const QueryResult *result, void *userdata);
-void request_reply_monitor(const QueryResult *result, void *userdata);
