@@ -383,7 +383,7 @@ static const ProblemType types[] = {
                 "make it the same in " CONFDIR " on both hosts, and run on both: " RELOAD_TEXT },
         { "settings-differ/nodes", FAIL, "{what} differs between the hosts",
                 "{subject} has other pairs than this host, and hosts that disagree about a node fence nobody for it",
-                "give every member its right node, also where both names are the same: fence-virtctl add {group:q} DOMAIN=NODE... --all-hosts" },
+                "give every member its right node, also where both names are the same, with --no-channel if it uses a key: fence-virtctl add {group:q} DOMAIN=NODE... --all-hosts" },
         { "settings-differ/corosync", WARN(NONE), .cause = "the hosts may lose each other when either restarts corosync",
                 .cure = "copy the right file to the other host, then run: corosync-cfgtool -R" },
 

@@ -153,14 +153,52 @@ static bool map_needs_uuids(const Membership *m, const NetworkEndpoint *e) {
         return e && e->transport == ENDPOINT_MULTICAST && !m->settings->multicast_local_only;
 }
 
+/* NULL if no connected host has the domain. */
+static const char *find_uuid(const Membership *m, const HostMapEntry *e) {
+        for (size_t i = 0; !e->uuid && e->name && i < m->site->n_members; i++)
+                if (streq(m->site->members[i].name, e->name) && wire_is_uuid(m->site->members[i].uuid))
+                        return m->site->members[i].uuid;
+        return e->uuid;
+}
+
 static char *format_map(const Membership *m, const GroupFile *g, const NetworkEndpoint *e) {
         _cleanup_(host_map_done) HostMap map = host_map_of(m, g);
 
-        for (size_t i = 0; i < map.n && map_needs_uuids(m, e); i++)
-                if (map.list[i].uuid)
-                        map.list[i] = (HostMapEntry){ .node = host_map_node(&map.list[i]),
-                                .uuid = map.list[i].uuid };
+        for (size_t i = 0; i < map.n && map_needs_uuids(m, e); i++) {
+                const char *uuid = find_uuid(m, &map.list[i]);
+
+                if (uuid)
+                        map.list[i] = (HostMapEntry){ .node = host_map_node(&map.list[i]), .uuid = uuid };
+        }
         return must(host_map_format(map.list, map.n));
+}
+
+static void explain_uuids(Membership *m) {
+        _cleanup_(host_map_done) HostMap map = host_map_of(m, &m->group);
+
+        report_advice(&m->t,
+                "Every host with the key answers by multicast, so the map has UUIDs. Run fence-virtctl add again when a domain gets a new one.");
+        report_advice(&m->t,
+                "If no other host has the key, use the domains' names instead, which need no update.");
+        for (size_t i = 0; i < map.n; i++)
+                if (host_map_node(&map.list[i]) && !find_uuid(m, &map.list[i]))
+                        report_warning(&m->t,
+                                "The UUID of %s is not known here. Put it into the map, or another host with the key may fence its own domain of that name.",
+                                name_of(&map.list[i]));
+}
+
+/* An imported group has no pairs, although its device may have a map. */
+static void advise_on_unpaired(Membership *m) {
+        _cleanup_(host_map_done) HostMap map = host_map_of(m, &m->group);
+        _cleanup_free_ char *names = NULL;
+
+        for (size_t i = 0; i < map.n; i++)
+                if (!map.list[i].node && host_map_node(&map.list[i]))
+                        text_append(&names, ", ", name_of(&map.list[i]));
+        if (names)
+                report_advice(&m->t,
+                        "That map takes these domains for nodes of the same name: %s. If they are not, first add them as DOMAIN=NODE.",
+                        names);
 }
 
 static void warn_of_gaps(Membership *m) {
@@ -439,9 +477,6 @@ static void advise_on_key(Membership *m, const NetworkEndpoint *endpoint) {
         if (is_tcp && backend_kind_has_peers(m->settings->backend))
                 report_advice(&m->t,
                         "If only this host has that address, create one more device with the address of each other host.");
-        if (map_needs_uuids(m, endpoint))
-                report_advice(&m->t,
-                        "Every host with that key answers, so the map has the UUIDs that are known here. A name will do if no other host has it.");
 }
 
 /* Guests with a key may have their distribution's agent, and may share the key with another cluster, so they get a map. */
@@ -495,11 +530,16 @@ static bool guests_use_key(const Membership *m, const NetworkEndpoint *endpoint,
                (m->settings->tcp_local_only && endpoint->transport != ENDPOINT_VSOCK);
 }
 
-void fence_device_report(Membership *m, bool creates) {
+static void report_device(Membership *m, bool creates) {
         const NetworkEndpoint listener = health_network_endpoint(),
                               *endpoint = guests_use_key(m, &listener, creates) ? &listener : NULL;
-        _cleanup_free_ char *map = format_map(m, &m->group, endpoint),
-                            *before = m->old ? format_map(m, m->old, endpoint) : NULL;
+        /* An existing device may use multicast whichever listeners are active now, and its map works with the others too. */
+        const NetworkEndpoint multicast = { .transport = ENDPOINT_MULTICAST },
+                              *of_existing = guests_use_key(m, &listener, false) ? &multicast : NULL;
+        _cleanup_free_ char *map = format_map(m, &m->group, of_existing),
+                            *before = m->old ? format_map(m, m->old, of_existing) : NULL;
+        bool has_uuids = creates && map_needs_uuids(m, endpoint);
+        bool may_have_old_uuids = creates && map_needs_uuids(m, of_existing);
         bool gets_first_key =
                 m->old && m->old->words[GROUP_SOURCES].n == 0 && m->group.words[GROUP_SOURCES].n > 0;
         _cleanup_(device_done) Device update = {};
@@ -510,10 +550,24 @@ void fence_device_report(Membership *m, bool creates) {
         if (gets_first_key && endpoint && endpoint->transport == ENDPOINT_TCP) {
                 update = make_device(m, endpoint, NAMING_MAP);
                 report_update(m, &update, "exists");
-        } else if (before && !streq(before, map)) {
+        } else if (before && (may_have_old_uuids || !streq(before, map))) {
                 host_map_device_id(m->group.name, update.id);
                 device_set(&update, "pcmk_host_map", map);
                 report_update(
                         m, &update, m->group.words[GROUP_MEMBERS].n > 0 ? "has pcmk_host_map" : "exists");
+                advise_on_unpaired(m);
+                has_uuids = has_uuids || (map[0] && map_needs_uuids(m, of_existing));
         }
+        if (has_uuids)
+                explain_uuids(m);
+}
+
+void fence_device_report(Membership *m, bool creates) {
+        _cleanup_(health_done) Health site = {};
+
+        if (!m->settings->multicast_local_only && backend_kind_has_peers(m->settings->backend))
+                (void) health_load_executor(HEALTH_TIMEOUT_USEC, &site);
+        m->site = &site;
+        report_device(m, creates);
+        m->site = NULL;
 }

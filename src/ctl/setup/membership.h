@@ -18,6 +18,7 @@ typedef struct Membership {
         Keys keys;
         char *dropped; /* the names of the removed members, or NULL */
         Access access; /* set by membership_compare() */
+        const struct Health *site; /* during fence_device_report(): has the members on other hosts */
 } Membership;
 
 /* Begins the transaction and reads the host. */
