@@ -399,7 +399,8 @@ in doubt.
 	question, and *--only-host* is refused.
 
 *import* _FILE_ --compare
-	Succeed only if each file that *--apply* would write, including the copy of the key, exists with those contents. After the swap,
+	Succeed only if the key is imported, and either _FILE_ equals _/var/lib/fence-virt-accepted/fence\_virt.conf_, where *--apply*
+	keeps a copy, or each file that *--apply* would write exists with those contents. After the swap,
 	a start of _fence_virtd.service_ runs this for _/etc/fence_virt.conf_, and then restarts the executor in its place.
 
 *import* --verify

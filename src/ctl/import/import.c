@@ -11,6 +11,7 @@
 #include "import/verify.h"
 #include "protocol/auth.h"
 #include "setup/host-access.h"
+#include "setup/key-files.h"
 #include "setup/only-host.h"
 #include "util/install-file.h"
 #include "verbs.h"
@@ -21,15 +22,22 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
+/* The old configuration as it was imported. Our own files may be edited afterwards. */
+#define IMPORTED_COPY ROOT_ACCEPTED_DIR "/fence_virt.conf"
+/* Where "key rotate" has fence_virtd's key moved. */
+#define MOVED_KEY_PATH KEYS_DIR "/" KEY_LEGACY ".key"
+
 typedef struct Import {
         const char *file, *root;
         bool apply, only_host, compare;
+        char *text; /* of the file */
         Plan plan;
         uint8_t key[AUTH_KEY_MAX];
         size_t n_key; /* 0: there is nothing to copy */
 } Import;
 
 static void import_done(Import *i) {
+        free(i->text);
         plan_done(&i->plan);
         OPENSSL_cleanse(i->key, sizeof(i->key));
 }
@@ -52,12 +60,11 @@ static int log_read_error(ssize_t error, const char *path) {
 static int read_plan(Import *i) {
         _cleanup_(legacy_conf_done) LegacyConf old = {};
         ConfError error = {};
-        _cleanup_free_ char *text = NULL;
 
-        ssize_t size = read_text(i->file, &text);
+        ssize_t size = read_text(i->file, &i->text);
         if (size < 0)
                 return log_read_error(size, i->file);
-        int r = legacy_conf_read(i->file, text, (size_t) size, &old, &error);
+        int r = legacy_conf_read(i->file, i->text, (size_t) size, &old, &error);
         if (r >= 0)
                 r = translate(i->file, &old, &i->plan, &error);
         if (r == -EBADMSG)
@@ -188,16 +195,33 @@ static int check_host(Import *i) {
         return r;
 }
 
-static int compare_with_host(Import *i) {
-        int r = i->plan.legacy_key ? read_key(i) : 0;
-
+static int compare_imported_key(Import *i) {
+        if (!i->plan.legacy_key)
+                return 0;
+        if (!*i->root && !i->plan.new_key && access(MOVED_KEY_PATH, F_OK) == 0) {
+                if (access(LEGACY_KEY_PATH, F_OK) < 0)
+                        return 0;
+                return log_error_errno(EEXIST,
+                        "The key is now " MOVED_KEY_PATH ". To keep it, delete " LEGACY_KEY_PATH
+                        ". Only if the guests have that file instead, run: " KEY_MOVE_LEGACY_COMMAND);
+        }
+        int r = read_key(i);
         if (r >= 0 && i->n_key > 0)
-                r = log_error_errno(ENOENT, "%s has no copy in %s.", i->plan.legacy_key, i->plan.new_key);
+                return log_error_errno(ENOENT, "%s has no copy in %s.", i->plan.legacy_key, i->plan.new_key);
+        return r;
+}
+
+static int compare_with_host(Import *i) {
+        _cleanup_free_ char *copy = NULL;
+        int r = compare_imported_key(i);
+
+        if (!*i->root && read_text(IMPORTED_COPY, &copy) >= 0 && streq(copy, i->text))
+                return r;
         for (const PlanFile *file = i->plan.files; file < i->plan.files + i->plan.n_files; file++)
                 if (!is_local_dropin(file) && !streq(file->current ?: "", file->text))
                         r = log_error_errno(ESTALE,
-                                "%s does not match %s. To see what to change, run: fence-virtctl import %s",
-                                file->path, i->file, i->file);
+                                "%s does not match %s. To see what to change, run: fence-virtctl import %s. If the difference is wanted, run: cp %s " IMPORTED_COPY,
+                                file->path, i->file, i->file, i->file);
         return r;
 }
 
@@ -372,6 +396,9 @@ static int import(Import *i) {
         if (!*i->root)
                 report_effects(i);
         r = write_all_files(i);
+        if (r >= 0 && i->apply && !*i->root) /* without it, --compare is only stricter */
+                (void) write_file_atomic(
+                        IMPORTED_COPY, &(FileContents){ .bytes = i->text, .size = strlen(i->text) });
         /* With --root, the commands would act on the wrong system. */
         if (r >= 0 && !(i->apply && *i->root))
                 report_next(stdout, &i->plan, i->apply);

@@ -12,6 +12,9 @@
 #define KEY_NEXT   ".next"
 #define KEY_AMQP   "amqp"
 #define KEY_LEGACY "fence_xvm"
+#define KEY_MOVE_LEGACY_COMMAND                                                                    \
+        "install -m 0600 -o " EXEC_USER " " LEGACY_KEY_PATH " " KEYS_DIR " && rm " LEGACY_KEY_PATH \
+        " && systemctl restart " EXECUTOR_UNIT
 /* The executor's copy of its configuration has NAME.credential for each credential. */
 #define KEY_CREDENTIALS_DIR LAST_GOOD_CONF_DIR "/keys"
 

@@ -257,8 +257,7 @@ static int key_new(KeyCommand *k) {
 
 static int refuse_legacy(KeyCommand *k) {
         report_cure(&k->t, "Move it first:");
-        report_cure(&k->t, "  install -m 0600 -o " EXEC_USER " " LEGACY_KEY_PATH " " KEYS_DIR
-                           " && rm " LEGACY_KEY_PATH " && systemctl restart " EXECUTOR_UNIT);
+        report_cure(&k->t, "  " KEY_MOVE_LEGACY_COMMAND);
         return transaction_fail(&k->t, "This is fence_virtd's key");
 }
 

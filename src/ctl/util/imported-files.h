@@ -12,7 +12,8 @@
 
 /* The drop-in of the socket begins with this. The stop is part of its start, because two commands would leave a longer gap without a listener. */
 #define SWAP_COMMENT "# Starting this socket stops fence_virtd: both use the same address.\n"
-#define SWAP_LINES \
-        "[Socket]\n" SWAP_COMMENT "ExecStartPre=-/bin/sh -c 'systemctl stop fence_virtd.service'\n"
+#define SWAP_LINES                \
+        "[Socket]\n" SWAP_COMMENT \
+        "ExecStartPre=-/bin/sh -c 'systemctl stop fence_virtd.service; chmod -f go= /etc/cluster/fence_xvm.key'\n"
 /* Releases up to 0.5.0 wrote this instead. restart-units replaces it. */
 #define OLD_SWAP_LINES "[Unit]\n" SWAP_COMMENT "After=fence_virtd.service\nConflicts=fence_virtd.service\n"
