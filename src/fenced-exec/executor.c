@@ -148,7 +148,6 @@ int executor_configure(Executor *executor, Configuration *c) {
                 log_info("Backend=auto means %s, because %s.", backend_kind_name(c->settings->backend), why);
         const Configuration old = { rules->settings, rules->policy, executor->guests.keyring, c->cluster };
         *rules = (Rules){ .settings = c->settings, .policy = c->policy };
-        node_disputes_clear(&executor->dispatcher.node_disputes);
 
         executor->guests.keyring = c->keyring;
         *c = old;

@@ -8,6 +8,7 @@
 #include "peers/link/message.h"
 #include "request/authorization.h"
 #include "request/listing.h"
+#include "request/node-disputes.h"
 
 #include <stdio.h>
 
@@ -60,7 +61,7 @@ static void send_refusal(PeerBackend *peer, const PeerCall *call, WorkerResult r
 
 /* A domain that this host has never heard of is judged by the text alone. */
 static bool disputes_claim(const InboundRequest *inbound, const Lookup *found, Reason *ret_reason) {
-        Dispatcher *dispatcher = inbound->owner->dispatcher;
+        const Dispatcher *dispatcher = inbound->owner->dispatcher;
         CachedLocation known;
 
         if (!inbound->claim.node[0])
@@ -69,8 +70,8 @@ static bool disputes_claim(const InboundRequest *inbound, const Lookup *found, R
                 found = &known.domain;
         const PolicyDomain domain = found ? policy_domain_of(found) : policy_domain_of_text(inbound->target);
         bool is_disputed = node_is_disputed(dispatcher->rules.policy, &inbound->claim, &domain, ret_reason);
-        node_disputes_set(&dispatcher->node_disputes, dispatcher->rules.policy, inbound->peer->backend.node,
-                &inbound->claim, is_disputed);
+        node_dispute_set(
+                dispatcher->rules.policy, inbound->peer->backend.node, &inbound->claim, is_disputed);
         return is_disputed;
 }
 

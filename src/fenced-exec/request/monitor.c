@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* SPDX-License-Identifier: LGPL-2.1-or-later */
-
 #include "request/monitor.h"
 #include "basic/ellipsize.h"
 #include "request/listing.h"

@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* SPDX-License-Identifier: LGPL-2.1-or-later */
-#pragma once
-
 /* Answers a monitor request with a dry run. */
 
 #include "request/reply.h"

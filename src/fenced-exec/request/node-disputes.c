@@ -1,47 +1,46 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* SPDX-License-Identifier: LGPL-2.1-or-later */
-
 #include "request/node-disputes.h"
+#include "basic/hash.h"
+#include "basic/log.h"
+#include "basic/marker.h"
+#include "basic/names.h"
 
-void node_disputes_clear(NodeDisputes *disputes) {
-        free(disputes->list);
-        *disputes = (NodeDisputes){};
-}
+#include <ctype.h>
+#include <inttypes.h>
+#include <stdio.h>
 
-/* Another cluster may have a node of the same name. */
-static bool is_same_node(const Policy *policy, const NodeClaim *a, const NodeClaim *b) {
-        if (strcasecmp(a->node, b->node) != 0)
+enum { MARKER_NAME_SIZE = 64 };
+
+/* False if this host cannot translate the node, and so refuses it anyway. */
+static bool name_marker(
+        const Policy *policy, uint32_t peer, const NodeClaim *claim, char ret[static MARKER_NAME_SIZE]) {
+        const NodeNames names = node_names_for(policy, &claim->requester);
+        char node[sizeof(claim->node)] = "";
+        NodeTarget target;
+
+        for (size_t i = 0; claim->node[i]; i++)
+                node[i] = (char) tolower((unsigned char) claim->node[i]);
+        if (!node_find_target(&names, node, &target, &(Reason){}))
                 return false;
-        const NodeNames of_a = node_names_for(policy, &a->requester),
-                        of_b = node_names_for(policy, &b->requester);
-        return node_names_equal(&of_a, &of_b);
+        (void) snprintf(ret, MARKER_NAME_SIZE, "%" PRIu32 "-%" PRIx64 "-%" PRIx64, peer,
+                hash64_add(HASH64_INIT, node), hash64_add(HASH64_INIT, target.text));
+        return true;
 }
 
-static NodeDispute *find_dispute(
-        const NodeDisputes *disputes, const Policy *policy, uint32_t peer, const NodeClaim *claim) {
-        for (size_t i = 0; i < disputes->n; i++)
-                if (disputes->list[i].peer == peer && is_same_node(policy, &disputes->list[i].claim, claim))
-                        return &disputes->list[i];
-        return NULL;
+bool node_dispute_exists(const Policy *policy, uint32_t peer, const NodeClaim *claim) {
+        char name[MARKER_NAME_SIZE];
+
+        return name_marker(policy, peer, claim, name) && marker_exists(NODE_DISPUTES_DIR, name);
 }
 
-bool node_disputes_has(
-        const NodeDisputes *disputes, const Policy *policy, uint32_t peer, const NodeClaim *claim) {
-        return find_dispute(disputes, policy, peer, claim);
-}
+void node_dispute_set(const Policy *policy, uint32_t peer, const NodeClaim *claim, bool is_disputed) {
+        char name[MARKER_NAME_SIZE];
 
-void node_disputes_set(NodeDisputes *disputes, const Policy *policy, uint32_t peer, const NodeClaim *claim,
-        bool is_disputed) {
-        NodeDispute *known = find_dispute(disputes, policy, peer, claim);
-
-        if (known && !is_disputed)
-                *known = disputes->list[--disputes->n];
-        if (known || !is_disputed || disputes->n == NODE_DISPUTES_MAX)
+        if (!name_marker(policy, peer, claim, name))
                 return;
-        NodeDispute *list = reallocarray(disputes->list, disputes->n + 1, sizeof(*list));
-        if (!list)
-                return;
-        list[disputes->n++] = (NodeDispute){ peer, *claim };
-        disputes->list = list;
+        int r = is_disputed ? marker_touch(NODE_DISPUTES_DIR, name, false)
+                            : marker_remove(NODE_DISPUTES_DIR, name, false);
+        if (r < 0)
+                log_warning_errno(r, "Failed to write to " NODE_DISPUTES_DIR ": %m");
 }

@@ -4,6 +4,7 @@
 #include "basic/ellipsize.h"
 #include "basic/names.h"
 #include "request/listing.h"
+#include "request/node-disputes.h"
 
 static NodeNames current_names(const RequestContext *request) {
         return node_names_for(request->dispatcher->rules.policy, &request->fence.requester);
@@ -44,7 +45,6 @@ bool request_translate_node(RequestContext *request, const QueryResult *list, Re
 }
 
 bool request_node_is_disputed(RequestContext *request, const QueryResult *result) {
-        NodeDisputes *disputes = &request->dispatcher->node_disputes;
         const Policy *policy = request->dispatcher->rules.policy;
         const Backend *silent = NULL;
 
@@ -53,17 +53,18 @@ bool request_node_is_disputed(RequestContext *request, const QueryResult *result
 
                 if (!lookup->other_host)
                         continue;
-                if (!lookup_is_missing(lookup))
-                        node_disputes_set(disputes, policy, lookup->node, &request->claim,
+                /* This host itself answers for a peer that is down. */
+                if (!lookup_is_missing(lookup) && !result->backends[i]->off)
+                        node_dispute_set(policy, lookup->node, &request->claim,
                                 result->dispute && lookup->kind == LOOKUP_AMBIGUOUS);
-                else if (node_disputes_has(disputes, policy, lookup->node, &request->claim))
+                else if (node_dispute_exists(policy, lookup->node, &request->claim))
                         silent = result->backends[i];
         }
         if (result->dispute)
                 ellipsize(request->dispute, sizeof(request->dispute), "%s", result->dispute);
         else if (silent)
                 ellipsize(request->dispute, sizeof(request->dispute),
-                        "%s had another pair for %s in Nodes=, and does not answer. Correct it here with fence-virtctl add, or if it is right: systemctl reload " EXECUTOR_UNIT,
+                        "%s had another pair for %s in Nodes=, and does not answer. Correct it here with fence-virtctl add, or if it is right: rm -r " NODE_DISPUTES_DIR,
                         silent->address, request->claim.node);
         return result->dispute || silent;
 }

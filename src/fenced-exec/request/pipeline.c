@@ -781,7 +781,6 @@ int dispatcher_init(Dispatcher *dispatcher, sd_event *event, Audit *audit) {
 void dispatcher_done(Dispatcher *dispatcher) {
         inventory_done(&dispatcher->inventory);
         node_users_done(&dispatcher->node_users);
-        node_disputes_clear(&dispatcher->node_disputes);
         operations_free(dispatcher->operations);
         backends_replace(&dispatcher->backends, NULL, 0);
         backends_replace(&dispatcher->local, NULL, 0);

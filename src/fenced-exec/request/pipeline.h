@@ -6,7 +6,6 @@
 
 #include "policy/nodes.h"
 #include "policy/settings.h"
-#include "request/node-disputes.h"
 #include "request/node-users.h"
 #include "request/operation-queue.h"
 
@@ -65,7 +64,6 @@ typedef struct Dispatcher {
         ReplyCache reply_cache;
         WrongNode wrong_nodes[WRONG_NODES_MAX];
         NodeUsers node_users;
-        NodeDisputes node_disputes;
         const char *completed_requests; /* for completed_request_find(); NULL: none */
         LIST_HEAD(, RequestContext) requests;
 } Dispatcher;

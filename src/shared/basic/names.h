@@ -36,6 +36,7 @@
 #define INTENT_LOG_DIR         "/run/fence-virt-exec/orders" /* fenced-worker/intent-file.h */
 #define UNDELIVERED_SUFFIX     ".unheard" /* there: the result was not delivered yet */
 #define REPLIED_SUFFIX         ".replied" /* there: when it was first sent (CLOCK_BOOTTIME), once it is delivered */
+#define NODE_DISPUTES_DIR      "/run/fence-virt-exec/disputes" /* node-disputes.h */
 #define NODE_USERS_PATH        "/run/fence-virt-exec/node-users" /* node-users.h */
 #define COMPLETED_REQUESTS_DIR "/run/fence-virt-exec/completed" /* intent-log.h */
 #define POLKIT_UNUSABLE_PATH   "/run/fence-virt-exec/polkit-unusable" /* fenced-worker/restricted-socket.h */
