@@ -5,6 +5,7 @@
 #include "basic/file-io.h"
 #include "basic/log.h"
 #include "basic/names.h"
+#include "basic/text-file.h"
 #include "import/differences.h"
 #include "import/plan.h"
 #include "import/translate.h"
@@ -215,7 +216,7 @@ static int compare_with_host(Import *i) {
         _cleanup_free_ char *copy = NULL;
         int r = compare_imported_key(i);
 
-        if (!*i->root && read_text(IMPORTED_COPY, &copy) >= 0 && streq(copy, i->text))
+        if (!*i->root && text_file_read(IMPORTED_COPY, &copy) >= 0 && streq(copy, i->text))
                 return r;
         for (const PlanFile *file = i->plan.files; file < i->plan.files + i->plan.n_files; file++)
                 if (!is_local_dropin(file) && !streq(file->current ?: "", file->text))
