@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # shellcheck shell=bash
-# shellcheck disable=SC2034 # the variables are for "differential"
+# shellcheck disable=SC2034,SC2154 # it shares its variables with "differential"
 # The words of differential.rows. h1 is the host under test, h2 the destination of migrations, and g1 has the agent.
 
 vm() { host h1 virsh -q "$@"; }
