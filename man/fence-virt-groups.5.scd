@@ -56,7 +56,8 @@ Sources=key:web
 	fails, and so does the status, from that device's first request until a _monitor_ without node names from the same guest. A domain that is another node is never
 	fenced under its own name. Every connected host checks the translation, also for a _monitor_, and the request fails if one of them
 	disagrees; releases up to 0.5.0 take no part in that. If that host then stops answering, its objection stands until the pair
-	is changed here, or _/run/fence-virt-exec/disputes_ is deleted, as by a boot. The status fails while the pairs differ between hosts.
+	is changed here, or _/run/fence-virt-exec/disputes_ is deleted, as by a boot. Only a host that is asked and itself runs
+	both domains in question goes by its own pairs. The status fails while the pairs differ between hosts.
 	For a device with a map, the host only warns if the request contradicts these pairs.
 
 *AllowAbsent=*

@@ -59,6 +59,29 @@ static void send_refusal(PeerBackend *peer, const PeerCall *call, WorkerResult r
         peer_write_result(peer, call, &event, NULL);
 }
 
+static bool runs_on_asking_host(const InboundRequest *inbound, const char *word) {
+        const Inventory *inventory = &inbound->owner->dispatcher->inventory;
+
+        for (size_t i = 0; i < inventory->n; i++) {
+                const KnownDomain *d = &inventory->list[i];
+
+                if (d->node == inbound->peer->backend.node && d->flags & DOMAIN_RUNNING &&
+                        policy_word_matches(word, &(PolicyDomain){ d->name, d->uuid, d->labels }))
+                        return true;
+        }
+        return false;
+}
+
+/* True if the asking host runs both its own and our domain for the node. This host then neither executes nor proves anything. */
+static bool concerns_only_asking_host(const InboundRequest *inbound) {
+        const NodeNames names =
+                node_names_for(inbound->owner->dispatcher->rules.policy, &inbound->claim.requester);
+        NodeTarget ours;
+
+        return node_find_target(&names, inbound->claim.node, &ours, &(Reason){}) &&
+               runs_on_asking_host(inbound, inbound->target) && runs_on_asking_host(inbound, ours.text);
+}
+
 /* A domain that this host has never heard of is judged by the text alone. */
 static bool disputes_claim(const InboundRequest *inbound, const Lookup *found, Reason *ret_reason) {
         const Dispatcher *dispatcher = inbound->owner->dispatcher;
@@ -72,7 +95,7 @@ static bool disputes_claim(const InboundRequest *inbound, const Lookup *found, R
         bool is_disputed = node_is_disputed(dispatcher->rules.policy, &inbound->claim, &domain, ret_reason);
         node_dispute_set(
                 dispatcher->rules.policy, inbound->peer->backend.node, &inbound->claim, is_disputed);
-        return is_disputed;
+        return is_disputed && !concerns_only_asking_host(inbound);
 }
 
 static void on_resolved(const QueryResult *result, void *userdata) {
