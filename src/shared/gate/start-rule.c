@@ -128,7 +128,10 @@ static bool permit_holds(const HeldStart *held, const StartProgress *progress, c
         switch (held->permit) {
         case PERMIT_LOCK:
                 return progress->n_attempts == 0;
-        /* Only the hook would show that such an attempt has succeeded, and that the guest has migrated. */
+        /* Without the hook, an unanswered attempt ends the permit. A repetition could come too late:
+         * 1. The attempt starts the domain, but libvirt's reply is lost.
+         * 2. The domain migrates to another host. Only the hook would record either event.
+         * 3. The next attempt finds the domain stopped here, and starts a second instance. */
         case PERMIT_KILL:
                 return !progress->is_unanswered || f->hook_is_active;
         case PERMIT_DISKS:
@@ -150,7 +153,10 @@ static StartCause why_hopeless(const HeldStart *held, const StartFacts *f) {
         return f->was_edited && held->permit == PERMIT_DISKS ? START_CAUSE_EDITED : START_CAUSE_DISCONNECTED;
 }
 
-/* Whatever holds the start up meanwhile. A late attempt could boot an image that is half restored. */
+/* The time counts from the first refusal, even if the start waits for another reason by now. Otherwise:
+ * 1. libvirt refuses the start because a disk image is damaged.
+ * 2. The administrator begins to restore the image from a backup.
+ * 3. A late attempt succeeds, and boots the half-restored image. */
 static bool was_refused_for_long(const StartProgress *progress, const StartFacts *f) {
         return !f->has_peers && progress->refused_usec != 0 &&
                f->now_usec >= progress->refused_usec + START_REFUSED_USEC;
@@ -216,7 +222,13 @@ StartStep start_decide(const HeldStart *held, const StartProgress *progress, con
                 return step(START_STEP_FINISH);
         if (progress->stage == START_STAGE_DROPPED)
                 return drop_because(progress->cause);
-        /* Whatever has become of that instance. That of an attempt which libvirt has failed does not count. */
+        /* An instance that has begun here completes the start, even if it has ended again. This is checked
+         * before the state of the domain. Otherwise:
+         * 1. The administrator starts the domain, or an attempt does and libvirt's reply is lost.
+         * 2. The domain migrates to another host, or is shut down on purpose.
+         * 3. The starter finds it stopped, and starts a second instance or undoes the shutdown.
+         * If libvirt has reported the last attempt as failed, the instance belongs to that failure, and the
+         * start is still due. */
         if (f->has_started && (progress->n_attempts == 0 || progress->is_unanswered))
                 return step(START_STEP_FINISH);
 
@@ -225,7 +237,10 @@ StartStep start_decide(const HeldStart *held, const StartProgress *progress, con
                    early = why_not_yet(held, progress, f, has_permit);
         if (hopeless == START_CAUSE_NONE && was_refused_for_long(progress, f))
                 hopeless = START_CAUSE_REFUSED;
-        /* With a QEMU, libvirt is asked first whether the domain runs. */
+        /* While the domain has a QEMU, libvirt is asked before the start is dropped or delayed. Otherwise:
+         * 1. An attempt launches QEMU, but gets no reply.
+         * 2. The permit ends.
+         * 3. The start is reported as given up, and the operator starts a running domain on another host. */
         if (!f->has_qemu && hopeless != START_CAUSE_NONE)
                 return drop_because(hopeless);
         if (!f->has_qemu && early != START_CAUSE_NONE)
