@@ -34,10 +34,13 @@ static const char facts_script[] =
         "succeeds() { \"$@\" >/dev/null 2>&1; }\n"
         "echo \"machine=$(cat /etc/machine-id)\"; echo \"hostname=$(uname -n)\"\n"
         "echo \"host-id=$(systemd-id128 machine-id -a " HOST_ID_APPLICATION ")\"\n"
+        /* The executor chooses these names and contents, so only digits pass. A NUL would hide all later facts. */
+        "read_state() { " AS_EXECUTOR "dd if=\"$1\" iflag=nofollow,nonblock bs=4096 count=1 2>/dev/null; }\n"
         "for file in " STATE_DIR "/" GATE_DECLARATION ".[0-9]*; do\n"
-        "  " AS_EXECUTOR
-        "sed -n \"s/^machine /host-id:${file##*.}=/p\" \"$file\" 2>/dev/null && echo has=met-peers; done\n" AS_EXECUTOR
-        "sed -n '2s/^\\([0-9]*\\) .*/own-node=\\1/p' " STATE_DIR "/hosts 2>/dev/null\n"
+        "  node=${file#" STATE_DIR "/" GATE_DECLARATION ".}; case $node in *[!0-9]*) continue ;; esac\n"
+        "  echo has=met-peers; read_state \"$file\" | sed -n \"s/^machine \\([0-9a-f]\\{32\\}\\)\\$/host-id:$node=\\1/p\"\n"
+        "done\n"
+        "read_state " STATE_DIR "/hosts | sed -n '2s/^\\([0-9]\\{1,10\\}\\) .*/own-node=\\1/p'\n"
         "for address in $(hostname -I); do echo \"address=$address\"; done\n"
         "for name in \"$@\" $(sed -n 's/^[[:space:]]*ring[0-7]_addr:[[:space:]]*\\([A-Za-z][-A-Za-z0-9._]*\\)[[:space:]]*$/\\1/p' $conf 2>/dev/null); do\n"
         "  echo \"looked-up=$name\"; getent ahosts \"$name\" | sed -n \"s/^\\([^ ]*\\) *DGRAM.*/resolves:$name=\\1/p\"\n"
@@ -77,7 +80,8 @@ static const char facts_script[] =
         "for file in " AMQP_CONF " " DELEGATE_CONF " " MANAGER_CONF " /etc/vdsm/vdsm.id; do\n"
         "  [ ! -e $file ] || echo other-backend=$file\n"
         "done\n"
-        "errors=$(" SBINDIR "/fence-virtctl check 2>&1) || echo \"$errors\" | sed 's/^/invalid=/'\n";
+        "errors=$(" SBINDIR
+        "/fence-virtctl check 2>&1) || printf '%s\\n' \"$errors\" | sed 's/^/invalid=/'\n";
 
 static const char state_script[] =
         "echo; systemctl -q is-active corosync && timeout -s KILL 10 corosync-cmapctl nodelist.node. runtime.members. 2>/dev/null | awk '\n"

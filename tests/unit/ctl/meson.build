@@ -5,6 +5,7 @@ ctl_tests = {
         'channel-device': [ctl_dep],
         'connect': [ctl_dep],
         'connect-copy': [ctl_dep],
+        'connect-scripts': [ctl_dep],
         'connect-sites': [ctl_dep],
         'doctor': [ctl_dep],
         'explain-rules': [ctl_dep],
@@ -22,6 +23,7 @@ ctl_tests = {
         'rights': [ctl_dep, exec_core_dep],
 }
 ctl_args = ['-DIMPORT_DIR="@0@"'.format(meson.project_source_root() / 'tests/import'),
+            '-DFAKE_PROGRAM="@0@"'.format(meson.current_source_dir() / 'fake-program'),
             '-DFENCE_VIRTCTL="@0@"'.format(fence_virtctl.full_path())]
 foreach name, deps : ctl_tests
         test('ctl-' + name,
