@@ -43,9 +43,11 @@ int channel_units_start_all(const ChannelsConf *conf, const char *directory, uin
 /* lifecycle.c: records domain lifecycle events as markers (migration-state.h), and logs failures. After a failure the "ended"
  * markers are unreliable, and fence-virt-hook-wrapper removes them. */
 
-/* libvirt does not touch the domain until these return. lifecycle_prepare() returns -EALREADY if another host is starting
- * the domain (start-lock.h). */
-int lifecycle_prepare(const char *name, const char *uuid);
+/* Returns -EALREADY if another host is starting the domain (start-lock.h). Uses only /run, and leaves its failure to log_marker_error(). */
+int lifecycle_prepare(const char *uuid);
+int log_marker_error(const char *name, int r);
+
+/* libvirt does not touch the domain until these return. */
 int lifecycle_started(const char *name, const char *uuid);
 int lifecycle_stopped(const char *name, const char *uuid);
 
@@ -77,7 +79,7 @@ StopKind job_instance_stop_kind(const char *directory, const char *uuid, const D
 
 /* Returns false if libvirt must not start the domain; the reason is then on standard error, which libvirt passes to its client. Waits up
  * to three seconds for the gate to open. For "prepare" only. xml: NULL if it cannot be read. */
-bool start_gate_admits(const char *name, const char *xml, size_t size);
+bool start_gate_admits(const char *name, const char *xml, size_t size, GateDomain *ret);
 
 /* The same for "start", the last operation that can refuse. The site's hooks may have taken long since "prepare". */
 bool start_gate_admits_launch(const char *name, const char *xml, size_t size);

@@ -111,22 +111,21 @@ static void record_watched(const char *name, const char *uuid, uint64_t since_us
                 log_warning_errno(r, "Domain %s: cannot write to " WATCHED_DIR ", ignoring: %m", name);
 }
 
-static int log_marker_error(const char *name, int r) {
+int log_marker_error(const char *name, int r) {
         return r < 0 ? log_error_errno(r, "Domain %s: cannot record its migration state: %m", name) : 0;
 }
 
 /* A worker that takes the start lock later sees this start: libvirt already reports the domain as active, and the job's file comes first. */
-int lifecycle_prepare(const char *name, const char *uuid) {
+int lifecycle_prepare(const char *uuid) {
         _cleanup_close_ int intent_dir = open(INTENT_LOG_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         int k = job_instance_prepare(HOOK_RUN_DIR, uuid);
 
         if (intent_dir >= 0 && start_lock_is_held(intent_dir, uuid)) {
                 job_instance_forget(HOOK_RUN_DIR, uuid);
-                return log_error_errno(EALREADY,
-                        "Not starting domain %s: another host is starting it for a fence request", name);
+                return -EALREADY;
         }
         int r = migration_marker_remove(&marker_paths, uuid, MARKER_STOPPED);
-        return log_marker_error(name, r < 0 ? r : k);
+        return r < 0 ? r : k;
 }
 
 int lifecycle_migrate(const char *name, const char *uuid) {

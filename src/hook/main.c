@@ -45,7 +45,7 @@ typedef struct HookPhase {
 
 static const HookPhase phases[] = {
         { "migrate", "begin", lifecycle_migrate, 0, ALONE_MSEC, ALONE_MSEC },
-        { "prepare", "begin", lifecycle_prepare, UNITS_SOCKET, PREPARE_MSEC, 0 },
+        { "prepare", "begin", NULL, UNITS_SOCKET, PREPARE_MSEC, 0 },
         { "started", "begin", lifecycle_started, UNITS_SOCKET | UNITS_DIAL, STARTED_MSEC, ALONE_MSEC },
         { "reconnect", "begin", NULL, UNITS_SOCKET | UNITS_DIAL, ALONE_MSEC, ALONE_MSEC },
         { "stopped", "end", lifecycle_stopped, 0, ALONE_MSEC, ALONE_MSEC },
@@ -65,6 +65,10 @@ static void on_alarm(int number) {
 
 static void on_alarm_too_early(int number) {
         _exit(EXIT_FAILURE);
+}
+
+static void on_alarm_while_refusing(int number) {
+        _exit(EXIT_START_REFUSED);
 }
 
 /* The last resort, if anything blocks. */
@@ -161,6 +165,22 @@ static bool has_units_for_phase(const HookPhase *phase, const Channels *channels
                (channels->binds.n > 0 && phase->units & UNITS_DIAL);
 }
 
+/* Everything that can refuse a start. It comes before the time limit, whose expiry lets the domain start. Returns -ESHUTDOWN or -EALREADY
+ * for a refusal, and otherwise the result of recording the start. */
+static int admit_start(const char *name, const char *xml, size_t size) {
+        GateDomain domain;
+
+        if (!start_gate_admits(name, xml, size, &domain))
+                return -ESHUTDOWN;
+        int r = domain.uuid[0] ? lifecycle_prepare(domain.uuid) : 0;
+        if (r != -EALREADY)
+                return r;
+        limit_time(now_monotonic() + PREPARE_MSEC * USEC_PER_MSEC, on_alarm_while_refusing);
+        send_output_to_journal();
+        return log_error_errno(
+                r, "Not starting domain %s: another host is starting it for a fence request", name);
+}
+
 static int domain_hook(const char *name, const HookPhase *phase) {
         _cleanup_(channels_conf_done) ChannelsConf conf = {};
         /* Reading the list can stall, and libvirt waits for the hook also when it destroys a domain. */
@@ -168,13 +188,13 @@ static int domain_hook(const char *name, const HookPhase *phase) {
         _cleanup_free_ char *xml = NULL;
         Channels channels = {};
         size_t size = 0;
-        int r;
+        int r, recorded = 0;
 
-        /* Before the time limit, whose expiry lets the domain start. */
         if (is_prepare) {
                 (void) domain_file_read(STDIN_FILENO, &xml, &size);
-                if (!start_gate_admits(name, xml, size))
-                        return -ESHUTDOWN;
+                recorded = admit_start(name, xml, size);
+                if (recorded == -ESHUTDOWN || recorded == -EALREADY)
+                        return recorded;
         }
 
         uint64_t start = now_monotonic(), deadline;
@@ -186,11 +206,9 @@ static int domain_hook(const char *name, const HookPhase *phase) {
                 : channel_units_read(&conf, name, STDIN_FILENO, &channels);
         if (r < 0)
                 return r;
-        r = phase->record ? phase->record(name, channels.uuid) : 0;
+        r = phase->record ? phase->record(name, channels.uuid) : log_marker_error(name, recorded);
         if (!is_prepare)
                 start_gate_end_start(channels.uuid);
-        if (r == -EALREADY)
-                return r;
         if (channels.unserved && phase->units & UNITS_DIAL && !(phase->units & UNITS_STOP))
                 log_warning("Domain %s: a fence channel is not served: %s", name, channels.unserved);
         update_access(name, phase, &channels);

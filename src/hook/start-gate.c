@@ -262,7 +262,7 @@ bool start_gate_admits_launch(const char *name, const char *xml, size_t size) {
         return !lease.exists || admits_attempt(name, domain.uuid, &lease);
 }
 
-bool start_gate_admits(const char *name, const char *xml, size_t size) {
+bool start_gate_admits(const char *name, const char *xml, size_t size, GateDomain *ret) {
         _cleanup_(gate_done) Gate gate = {};
         bool enforced = gate_load(&gate);
 
@@ -276,8 +276,10 @@ bool start_gate_admits(const char *name, const char *xml, size_t size) {
         forget_lost_attempt(domain.uuid);
         /* Set before the gate is read, so that fenced-gate sees it if it closes the gate now. */
         set_marker(GATE_STARTING_DIR, domain.uuid, enforced && domain.fenceable);
-        if (admits_domain(name, &domain, enforced))
-                return true;
-        start_gate_end_start(domain.uuid);
-        return false;
+        if (!admits_domain(name, &domain, enforced)) {
+                start_gate_end_start(domain.uuid);
+                return false;
+        }
+        *ret = domain;
+        return true;
 }
