@@ -85,9 +85,7 @@ static bool is_locked_by_peer(const HeldStart *held) {
 }
 
 static void observe_site(StartFacts *f) {
-        _cleanup_(gate_done) Gate gate = {};
-
-        f->has_gate = gate_load(&gate);
+        f->has_gate = gate_is_enforced();
         f->gate_is_open = gate_is_open();
         f->gate_is_overridden = gate_is_overridden();
         f->has_peers =

@@ -142,12 +142,6 @@ static void remove_strays(void) {
                         (void) unlinkat(dirfd(dir), entry->d_name, 0);
 }
 
-static bool gate_is_closed(void) {
-        _cleanup_(gate_done) Gate gate = {};
-
-        return !gate_is_open() && gate_load(&gate);
-}
-
 /* Both descriptors only shorten the wait. */
 static void await_event(int records, int exits) {
         struct pollfd fds[] = { { records, POLLIN }, { exits, POLLIN } };
@@ -174,7 +168,7 @@ void gate_start_held(void) {
         for (;; await_event(records, exits)) {
                 reap(&s);
                 s.has_records = false;
-                s.gate_is_closed = gate_is_closed();
+                s.gate_is_closed = !gate_is_open() && gate_is_enforced();
                 held_each(serve, &s);
                 serve_images(&s);
                 if (!s.has_records && s.n == 0)

@@ -219,9 +219,7 @@ static bool admits_attempt(const char *name, const char *uuid, const StartLease 
         StartFacts facts = { .was_edited = held_disks_have_become_shared(&held, name) };
 
         if (start_relies_on_only_host(&held, facts.was_edited)) {
-                _cleanup_(gate_done) Gate gate = {};
-
-                facts.has_gate = gate_load(&gate);
+                facts.has_gate = gate_is_enforced();
                 facts.is_only_host = gate_is_only_host();
         }
         facts.now_usec = now_boottime();

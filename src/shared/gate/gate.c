@@ -64,6 +64,12 @@ bool gate_load(Gate *ret) {
                access(EXEC_RUN_DIR "/" OLD_INVENTORY_NAME, F_OK) < 0;
 }
 
+bool gate_is_enforced(void) {
+        _cleanup_(gate_done) Gate gate = {};
+
+        return socket_is_enabled() && (path_may_exist(STATE_DIR "/" GATE_DECLARATION) || gate_load(&gate));
+}
+
 void gate_done(Gate *gate) {
         declaration_done(&gate->declaration);
         gate->groups = policy_unref(gate->groups);

@@ -47,6 +47,8 @@ typedef struct Gate {
 /* Returns false if the gate is not enforced now; *ret is set in any case. Reads /etc and /var, so it can stall. */
 bool gate_load(Gate *ret);
 void gate_done(Gate *gate);
+/* The result of gate_load() alone. Parses no file once the executor has stored a declaration. */
+bool gate_is_enforced(void);
 /* What the gate would hold if it were enforced. */
 void gate_load_lists(Gate *ret);
 
