@@ -26,6 +26,11 @@ static bool take_numbers(char **text, const uint64_t *limits, size_t n, uint64_t
         return true;
 }
 
+/* Root builds paths from the name. One that libvirt's QEMU driver would reject counts as unknown, and a lookup of the UUID supplies it. */
+static void take_name(const char *text, char ret[static DOMAIN_NAME_SIZE]) {
+        copy_string_sized(ret, DOMAIN_NAME_SIZE, text && !strchr(text, '/') ? text : "");
+}
+
 static const char *format_record(const HeldStart *held, char ret[static RECORD_SIZE]) {
         (void) snprintf(ret, RECORD_SIZE, "%s%s\n%d %" PRIu64 " %" PRIu64 " %d %" PRIu64 " %" PRIu64 " %d",
                 held_is_automatic(held) ? START : RESTART, held->name, (int) held->kind, held->id,
@@ -47,7 +52,7 @@ static bool parse_record(char **text, HeldStart *held) {
         }
         if (!line || (!starts_with(line, RESTART) && !starts_with(line, START)))
                 return false;
-        COPY_STRING(held->name, strchr(line, ' ') + 1);
+        take_name(strchr(line, ' ') + 1, held->name);
         if (!take_numbers(&(char *){ strsep(text, "\n") }, limits, ELEMENTSOF(limits), n) ||
                 n[0] == HELD_NONE || n[1] == 0) {
                 held->kind = starts_with(line, RESTART) ? HELD_RESTART : HELD_ONCE;
@@ -88,7 +93,7 @@ static HeldReport read_report(const char *uuid, char ret_name[static DOMAIN_NAME
         HeldReport report = {};
         char *rest = text;
 
-        (void) snprintf(ret_name, DOMAIN_NAME_SIZE, "%s", strsep(&rest, "\n") ?: "");
+        take_name(strsep(&rest, "\n"), ret_name);
         COPY_STRING(report.reason, strsep(&rest, "\n") ?: "");
         if (!take_numbers(&rest, limits, ELEMENTSOF(limits), n) ||
                 (n[1] == START_STAGE_DROPPED && start_cause_class((StartCause) n[2]) < START_IS_OBSOLETE))

@@ -90,6 +90,14 @@ Test(held, a_damaged_record_has_no_permit) {
         }
 }
 
+Test(held, a_name_that_would_leave_a_directory_counts_as_unknown) {
+        cr_assert_eq(marker_write(GATE_HELD_DIR, SAMPLE_UUID(1), "restart ../../web2", false), 0);
+        cr_assert_eq(held_add_automatic(SAMPLE_UUID(2), "../web2", false), 0);
+        const HeldStart record = held_read(SAMPLE_UUID(1)), automatic = held_read(SAMPLE_UUID(2));
+        cr_expect(record.kind == HELD_RESTART && streq(record.name, ""));
+        cr_expect(automatic.kind == HELD_AUTOSTART && streq(automatic.name, ""));
+}
+
 static void take_dropped(const DroppedStart *dropped, void *userdata) {
         *(DroppedStart *) userdata = *dropped;
 }
