@@ -1,38 +1,16 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "io.h"
+#include "basic/child.h"
 
-#include <fcntl.h>
-#include <limits.h>
 #include <netdb.h>
 #include <netinet/tcp.h>
 #include <nss.h>
-#include <signal.h>
 #include <stdio.h>
-#include <sys/wait.h>
-
-int io_poll(struct pollfd *fds, nfds_t n, uint64_t until) {
-        for (;;) {
-                uint64_t msec = (usec_until(until) + USEC_PER_MSEC - 1) / USEC_PER_MSEC;
-                int r = poll(fds, n, msec > INT_MAX ? INT_MAX : (int) msec);
-
-                if (r > 0 || (r == 0 && now_monotonic() >= until))
-                        return r;
-                if (r < 0 && errno != EINTR)
-                        return -errno;
-        }
-}
-
-bool io_pause(uint64_t deadline) {
-        if (usec_until(deadline) == 0)
-                return false;
-        (void) io_poll(NULL, 0, deadline_within(deadline, 100 * USEC_PER_MSEC));
-        return true;
-}
 
 static int wait_for_events(int fd, short events, uint64_t deadline) {
         struct pollfd p = { .fd = fd, .events = events };
-        int r = io_poll(&p, 1, deadline);
+        int r = poll_until(&p, 1, deadline);
 
         if (r <= 0)
                 return r < 0 ? r : -ETIMEDOUT;
@@ -144,33 +122,33 @@ static int lookup_addresses(const char *host, uint16_t port, int flags, Address 
         return n > 0 ? n : -ENOENT;
 }
 
+typedef struct Lookup {
+        const char *host;
+        uint16_t port;
+} Lookup;
+
+typedef struct Found {
+        int n; /* or negative errno */
+        Address addresses[ADDRESSES_MAX];
+} Found;
+
+static void lookup_in_child(const void *userdata, size_t index, void *result) {
+        const Lookup *lookup = userdata;
+        Found *found = result;
+
+        /* A static binary must not load the NSS modules of the guest's libc. */
+        (void) __nss_configure_lookup("hosts", "files dns");
+        found->n = lookup_addresses(lookup->host, lookup->port, 0, found->addresses);
+}
+
 int address_resolve(const char *host, uint16_t port, uint64_t deadline, Address ret[static ADDRESSES_MAX]) {
-        struct {
-                int n; /* or negative errno */
-                Address addresses[ADDRESSES_MAX];
-        } found = {};
-        int pipes[2], r = lookup_addresses(host, port, AI_NUMERICHOST, ret);
-        pid_t child;
+        const Lookup lookup = { host, port };
+        Found found;
+        int r = lookup_addresses(host, port, AI_NUMERICHOST, ret);
 
         if (r > 0)
                 return r;
-        if (pipe2(pipes, O_CLOEXEC | O_NONBLOCK) < 0)
-                return -errno;
-        child = fork();
-        if (child == 0) {
-                /* A static binary must not load the NSS modules of the guest's libc. */
-                (void) __nss_configure_lookup("hosts", "files dns");
-                found.n = lookup_addresses(host, port, 0, found.addresses);
-                _exit(write(pipes[1], &found, sizeof(found)) < 0); /* fits in the pipe buffer */
-        }
-        r = child < 0 ? -errno : 0;
-        (void) close(pipes[1]);
-        if (child > 0) {
-                r = io_read(pipes[0], &found, sizeof(found), deadline);
-                (void) kill(child, SIGKILL);
-                (void) waitpid(child, NULL, 0);
-        }
-        (void) close(pipes[0]);
+        r = child_call(&(ChildCall){ lookup_in_child, &lookup, sizeof(found), deadline }, &found);
         if (r < 0)
                 return r;
         if (found.n > 0)
@@ -191,7 +169,7 @@ int address_connect(const Address *a, uint64_t deadline) {
         if (connect(fd, &a->any, address_size(a)) < 0) {
                 if (errno != EINPROGRESS && errno != EINTR)
                         return -errno;
-                r = io_poll(&p, 1, deadline);
+                r = poll_until(&p, 1, deadline);
                 if (r <= 0)
                         return r < 0 ? r : -ETIMEDOUT;
                 if (getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &size) < 0)

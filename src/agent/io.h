@@ -3,10 +3,9 @@
 
 /* I/O on non-blocking descriptors, with absolute CLOCK_MONOTONIC deadlines in microseconds. */
 
-#include "basic/base.h"
+#include "basic/wait.h"
 
 #include <netinet/in.h>
-#include <poll.h>
 #include <sys/socket.h>
 
 #include <linux/vm_sockets.h>
@@ -15,23 +14,13 @@ static inline uint64_t min_usec(uint64_t a, uint64_t b) {
         return a < b ? a : b;
 }
 
-/* The time until the deadline, or 0 if it has passed. */
-static inline uint64_t usec_until(uint64_t deadline) {
-        uint64_t now = now_monotonic();
-
-        return deadline > now ? deadline - now : 0;
-}
-
 /* The deadline of a step that may take `usec`, within the overall deadline. */
 static inline uint64_t deadline_within(uint64_t deadline, uint64_t usec) {
         return min_usec(deadline, now_monotonic() + usec);
 }
 
-/* Like poll(). Returns the number of ready descriptors, 0 once `until` has passed, or a negative errno. */
-int io_poll(struct pollfd *fds, nfds_t n, uint64_t until);
-
-/* Sleeps up to 100 ms before a retry. Returns false if the deadline has passed. */
-bool io_pause(uint64_t deadline);
+/* Between two tests of a device or a lock. */
+#define IO_POLL_USEC (100 * USEC_PER_MSEC)
 
 /* Transfer exactly `size` bytes. Fail with -ETIMEDOUT, -ECONNRESET on EOF or hangup, or another negative errno. */
 int io_write(int fd, const void *data, size_t size, uint64_t deadline);

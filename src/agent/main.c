@@ -147,7 +147,7 @@ static int run_request(Options *o) {
         delay_began = now_monotonic();
         /* The delay decides the winner of a fence race. */
         if (action_changes_power(o->action))
-                (void) io_poll(NULL, 0, delay_began + o->delay_sec * USEC_PER_SEC);
+                sleep_usec(usec_until(delay_began + o->delay_sec * USEC_PER_SEC));
         log_debug("Sending request over %s: %s %s, timeout %u s", t->name, action_to_string(o->action),
                 o->target ? o->target : "", o->timeout_sec);
         spec = (RequestSpec){ .options = o,

@@ -63,7 +63,7 @@ static void wait_for_next(Backoff *backoff, const RequestSpec *spec, const Reply
                 backoff->logged = true;
         } else
                 log_debug("%s. Trying again", rp->reason);
-        (void) io_poll(NULL, 0, now + backoff->pause);
+        sleep_usec(backoff->pause);
 }
 
 /* Tells the host which node Pacemaker means. */

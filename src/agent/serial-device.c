@@ -130,7 +130,7 @@ int serial_device_open(const Options *o, uint64_t deadline, SerialDevice *ret) {
         int r;
 
         serial_device_find(o, VIRTIO_PORTS_DIR, path);
-        while ((d.fd = open_exclusive(path)) == -EBUSY && io_pause(deadline))
+        while ((d.fd = open_exclusive(path)) == -EBUSY && wait_interval(IO_POLL_USEC, deadline))
                 log_debug("%s was in use; trying again", path);
         if (d.fd < 0)
                 return d.fd;

@@ -86,8 +86,7 @@ static uint8_t await_result(const RequestSpec *spec, uint64_t began) {
         log_debug("The request is pending; releasing the device between polls");
         cancel_on_exit_setup(&helper, -1, cancel_pending, &pending);
         while (code == REPLY_PENDING) {
-                (void) io_poll(
-                        NULL, 0, deadline_within(deadline, pause_usec(now_monotonic() - began, poll_usec)));
+                (void) wait_interval(pause_usec(now_monotonic() - began, poll_usec), deadline);
                 uint64_t now = now_monotonic();
                 if (now >= deadline)
                         break;

@@ -213,7 +213,7 @@ bool callbacks_wait(Callbacks *callbacks, const RequestSpec *spec, const SentPac
 
                 for (size_t i = 0; i < CALLBACKS_MAX; i++)
                         fds[1 + i] = (struct pollfd){ .fd = callbacks->slots[i].fd, .events = POLLIN };
-                if (io_poll(fds, ELEMENTSOF(fds), until) <= 0)
+                if (poll_until(fds, ELEMENTSOF(fds), until) <= 0)
                         return false;
                 for (size_t i = 0; i < CALLBACKS_MAX; i++) {
                         Callback *callback = callbacks->slots + i;
@@ -264,7 +264,7 @@ static int listen_when_free(Callbacks *callbacks, const RequestSpec *spec, int f
         int r;
 
         while ((r = callbacks_listen(callbacks, family, (uint16_t) spec->options->port)) == -EADDRINUSE &&
-                io_pause(spec->deadline))
+                wait_interval(IO_POLL_USEC, spec->deadline))
                 log_debug("Port %u was in use; trying again", spec->options->port);
         return r;
 }
@@ -351,7 +351,8 @@ void multicast_request(const RequestSpec *spec, ReplyParser *ret) {
                                 spec->options->target);
                 refused = *ret;
                 request_start_parser(spec, ret);
-                (void) io_pause(spec->deadline); /* the same host may answer again, at once */
+                (void) wait_interval(
+                        IO_POLL_USEC, spec->deadline); /* the same host may answer again, at once */
         }
         if (refused.state == PARSER_COMPLETE && ret->state != PARSER_COMPLETE &&
                 ret->verdict == VERDICT_FAILED)

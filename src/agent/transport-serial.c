@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "transport-serial.h"
+#include "basic/child.h"
 #include "basic/log.h"
 #include "io.h"
 #include "serial-device.h"
@@ -11,24 +12,14 @@
 
 /* --- cancelling on exit --- */
 
-/* Also closes stdout and stderr: their reader must not have to wait for the child. */
-static void close_all_but(int a, int b) {
-        unsigned low = (unsigned) (a < b ? a : b), high = (unsigned) (a < b ? b : a);
-
-        if (low > 0)
-                (void) close_range(0, low - 1, 0);
-        if (high - low > 1)
-                (void) close_range(low + 1, high - 1, 0);
-        (void) close_range(high + 1, ~0U, 0);
-}
-
 static _Noreturn void wait_for_parent(const CancelOnExit *helper, int parent, int fd) {
         static const int signals[] = { SIGHUP, SIGINT, SIGTERM };
         char unneeded;
 
         for (size_t i = 0; i < ELEMENTSOF(signals); i++)
                 (void) signal(signals[i], SIG_IGN);
-        close_all_but(parent, fd < 0 ? parent : fd);
+        /* The reader of stdout and stderr must not have to wait for the child. */
+        child_close_fds(parent, fd);
         if (read(parent, &unneeded, 1) != 1)
                 helper->cancel(helper->userdata);
         _exit(0);
@@ -43,7 +34,7 @@ void cancel_on_exit_setup(CancelOnExit *helper, int fd, void (*cancel)(void *use
                         LOG_DEBUG, errno, "Failed to create a pipe for the cancel-on-exit helper: %m");
                 return;
         }
-        helper->child = fork();
+        helper->child = fork(); /* not child_fork(): it must outlive the agent */
         if (helper->child == 0) {
                 (void) setpgid(0, 0);
                 wait_for_parent(helper, pipes[0], fd);
@@ -94,9 +85,9 @@ static int wait_for_host(SerialSession *s, int error) {
                 return error;
         s->disconnected = true;
         log_debug("The host side of the line is not connected; waiting");
-        while (io_pause(s->deadline)) {
+        while (wait_interval(IO_POLL_USEC, s->deadline)) {
                 struct pollfd p = { .fd = s->fd };
-                int r = io_poll(&p, 1, now_monotonic());
+                int r = poll_until(&p, 1, now_monotonic());
 
                 if (r < 0)
                         return r;
@@ -309,7 +300,7 @@ static void wait_for_new_port(const RequestSpec *spec) {
         uint64_t until = deadline_within(spec->deadline, REPLUG_USEC_MAX);
         _cleanup_(serial_device_close) SerialDevice d = { .fd = -1 };
 
-        while (serial_device_open(spec->options, until, &d) < 0 && io_pause(until))
+        while (serial_device_open(spec->options, until, &d) < 0 && wait_interval(IO_POLL_USEC, until))
                 log_debug("%s was unplugged; waiting", spec->options->device);
 }
 

@@ -2,6 +2,7 @@
 
 #include "images.h"
 
+#include "basic/child.h"
 #include "basic/file-io.h"
 #include "basic/log.h"
 #include "qemu/domain-files.h"
@@ -9,12 +10,11 @@
 #include <limits.h>
 #include <stdio.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 
 /* A reboot on another host waits three seconds for the image to go. */
-enum { FIRST_ATTEMPT_SEC = 2, RETRY_SEC = 10 };
+#define FIRST_ATTEMPT_USEC (2 * USEC_PER_SEC)
+#define RETRY_USEC         (10 * USEC_PER_SEC)
 
-/* Also the exit status of the child. */
 typedef enum Removal { REMOVAL_UNANSWERED = 0, REMOVAL_FAILED, REMOVAL_DONE } Removal;
 
 typedef enum RemovalScope {
@@ -121,34 +121,45 @@ static bool needs_libvirt(const char *name, RemovalScope scope) {
         return scope == SCOPE_OUTDATED && directory_is_libvirts();
 }
 
-/* In a child, because neither libvirt's calls nor the storage have a timeout. */
-static Removal remove_within(const char *name, RemovalScope scope, unsigned seconds, bool ask_libvirt) {
-        pid_t child = fork();
-        int status;
+typedef struct RemovalJob {
+        const char *name;
+        RemovalScope scope;
+        bool ask_libvirt;
+} RemovalJob;
 
-        if (child == 0) {
-                (void) alarm(seconds);
-                _exit(!needs_libvirt(name, scope) ? REMOVAL_DONE
-                        : ask_libvirt             ? (int) set_aside(name, scope)
-                                                  : REMOVAL_UNANSWERED);
-        }
-        if (child < 0 || waitpid(child, &status, 0) < 0 || !WIFEXITED(status))
+static void remove_in_child(const void *userdata, size_t index, void *result) {
+        const RemovalJob *job = userdata;
+        Removal *removal = result;
+
+        if (!needs_libvirt(job->name, job->scope))
+                *removal = REMOVAL_DONE;
+        else if (job->ask_libvirt)
+                *removal = set_aside(job->name, job->scope);
+}
+
+/* In a child, because neither libvirt's calls nor the storage have a timeout. */
+static Removal remove_within(const char *name, RemovalScope scope, uint64_t usec, bool ask_libvirt) {
+        const RemovalJob job = { name, scope, ask_libvirt };
+        Removal removal;
+        const ChildCall call = { remove_in_child, &job, sizeof(removal), now_monotonic() + usec };
+
+        if (child_call(&call, &removal) < 0)
                 return REMOVAL_UNANSWERED;
-        if (WEXITSTATUS(status) == REMOVAL_DONE)
+        if (removal == REMOVAL_DONE)
                 image_unmark(name);
-        else if (WEXITSTATUS(status) == REMOVAL_FAILED)
+        else if (removal == REMOVAL_FAILED)
                 log_error(
                         "Failed to set aside the managed save image of %s, which must not be restored. Check " LIBVIRT_SAVE_DIR
                         ", or delete the image: virsh managedsave-remove %s",
                         name, name);
-        return (Removal) WEXITSTATUS(status);
+        return removal;
 }
 
 /* Leaves an image for which libvirt does not answer to fence-virt-start.service. */
 static Removal sweep_one(Sweep *sweep, const char *name, RemovalScope scope) {
         bool is_awaited = scope == SCOPE_ANY;
         Removal removal = remove_within(
-                name, scope, is_awaited ? RETRY_SEC : FIRST_ATTEMPT_SEC, is_awaited || !sweep->unanswered);
+                name, scope, is_awaited ? RETRY_USEC : FIRST_ATTEMPT_USEC, is_awaited || !sweep->unanswered);
 
         if (removal == REMOVAL_UNANSWERED && !TAKE(sweep->unanswered, true))
                 log_notice(
@@ -219,7 +230,7 @@ int images_run_jobs(void) {
 }
 
 bool images_set_aside(const char *name, bool discard) {
-        return remove_within(name, discard ? SCOPE_ANY : SCOPE_OUTDATED_FILE, RETRY_SEC, true) ==
+        return remove_within(name, discard ? SCOPE_ANY : SCOPE_OUTDATED_FILE, RETRY_USEC, true) ==
                REMOVAL_DONE;
 }
 
@@ -233,7 +244,7 @@ bool images_retry_all(void) {
                 if (!suffix || !streq(suffix, IMAGE_SUFFIX))
                         continue;
                 *suffix = '\0';
-                if (remove_within(entry->d_name, SCOPE_OUTDATED, RETRY_SEC, true) == REMOVAL_UNANSWERED)
+                if (remove_within(entry->d_name, SCOPE_OUTDATED, RETRY_USEC, true) == REMOVAL_UNANSWERED)
                         return false;
         }
         return true;

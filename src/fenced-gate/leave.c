@@ -5,6 +5,7 @@
 #include "basic/file-io.h"
 #include "basic/log.h"
 #include "basic/text-file.h"
+#include "basic/wait.h"
 #include "gate/saved-image.h"
 #include "ipc/host-command.h"
 #include "qemu/domain-files.h"
@@ -16,12 +17,12 @@
 #include <fcntl.h>
 #include <glob.h>
 #include <inttypes.h>
-#include <poll.h>
 #include <sys/file.h>
 
 /* For QEMU processes to exit after their managers have stopped. */
 #define EXIT_USEC (5 * USEC_PER_SEC)
-enum { POLL_MSEC = 250, REPLY_SEC = 3, ATTEMPTS = 4 };
+#define POLL_USEC (250 * USEC_PER_MSEC)
+enum { REPLY_SEC = 3, ATTEMPTS = 4 };
 
 typedef struct Scan {
         const Gate *gate;
@@ -108,9 +109,8 @@ static bool wait_until_evacuated(Scan *s, Systemd *systemd, bool shutdown) {
                 for (size_t i = 0; i < ELEMENTSOF(managers); i++)
                         if (systemd_has_job(systemd, managers[i], "stop") > 0)
                                 deadline = now_monotonic() + EXIT_USEC;
-                if (now_monotonic() >= deadline)
+                if (!wait_interval(POLL_USEC, deadline))
                         return false;
-                (void) poll(NULL, 0, POLL_MSEC);
         }
         return true;
 }
@@ -162,7 +162,7 @@ int gate_leave(const Gate *gate, Systemd *systemd) {
                 return log_error_errno(errno, "Failed to lock " GATE_DIR ": %m");
         const char *why = announce(&s, shutdown, &reply);
         for (unsigned i = 1; reply.error == ESTALE && i < ATTEMPTS; i++) {
-                (void) poll(NULL, 0, POLL_MSEC);
+                sleep_usec(POLL_USEC);
                 why = announce(&s, shutdown, &reply);
         }
         if (why)

@@ -4,14 +4,14 @@
 
 #include "basic/file-io.h"
 #include "basic/log.h"
+#include "basic/wait.h"
 #include "verbs.h"
 
-#include <poll.h>
 #include <signal.h>
 
 /* Just below TimeoutStopSec= of the units. */
-#define TIMEOUT_USEC (590 * USEC_PER_SEC)
-enum { QUEUEING_MSEC = 300 };
+#define TIMEOUT_USEC  (590 * USEC_PER_SEC)
+#define QUEUEING_USEC (300 * USEC_PER_MSEC)
 
 /* fence-virt-start.path sees only the domains that were held in this boot. */
 static bool hand_over(void) {
@@ -40,7 +40,7 @@ static bool others_are_stopped(Systemd *systemd) {
                                                                      : "fence-virt-amqp.socket";
 
         /* systemctl queues the jobs of a pattern one after the other, in no particular order. */
-        (void) poll(NULL, 0, QUEUEING_MSEC);
+        sleep_usec(QUEUEING_USEC);
         return systemd_is_stopped(systemd, transport) != 0 ||
                systemd_is_stopped(systemd, EXECUTOR_UNIT) != 0;
 }

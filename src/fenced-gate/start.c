@@ -7,6 +7,7 @@
 #include "basic/log.h"
 #include "basic/marker.h"
 #include "basic/text-file.h"
+#include "basic/wait.h"
 #include "gate/held-disks.h"
 #include "gate/held-start.h"
 #include "gate/start-domain.h"
@@ -19,8 +20,6 @@
 #include "qemu/hook-state.h"
 #include "qemu/migration-state.h"
 #include "qemu/procfs.h"
-
-#include <poll.h>
 
 #define CLEANUP_POLL_USEC (5 * USEC_PER_MSEC)
 #define POLL_USEC         (100 * USEC_PER_MSEC)
@@ -290,10 +289,6 @@ static void report(Starter *s, StartProgress progress, const char *error) {
 
 /* The steps */
 
-static void sleep_for(uint64_t usec) {
-        (void) poll(NULL, 0, (int) (usec / USEC_PER_MSEC));
-}
-
 static bool has_survived(const HeldStart *held, unsigned long version, pid_t *ret_pid) {
         _cleanup_close_ int pidfd = open_qemu(held, ret_pid);
         uint64_t age_usec = held_instance_age(held->uuid, held->name);
@@ -310,8 +305,8 @@ static bool was_destroyed(const HeldStart *held) {
         uint64_t end_usec = now_monotonic() + PAUSE_USEC;
         _cleanup_free_ char *log = NULL;
 
-        while (qemu_cleanup_is_pending(held->name) && now_monotonic() < end_usec)
-                sleep_for(CLEANUP_POLL_USEC);
+        while (qemu_cleanup_is_pending(held->name) && wait_interval(CLEANUP_POLL_USEC, end_usec))
+                continue;
         ssize_t n = domain_log_read(held->name, &log);
         return n > 0 && log_shows_destroy(log, (size_t) n);
 }
@@ -389,13 +384,12 @@ static void wait_for_change(Starter *s, StartCause cause) {
         if (start_cause_class(cause) == START_WAITS_LONG || cause == START_CAUSE_NO_LIBVIRT)
                 disconnect(s);
         if (cause == START_CAUSE_CLEANUP && s->facts.is_cleaning_up) {
-                while (now_monotonic() < end_usec && is_cleaning_up(&s->held))
-                        sleep_for(CLEANUP_POLL_USEC);
+                while (is_cleaning_up(&s->held) && wait_interval(CLEANUP_POLL_USEC, end_usec))
+                        continue;
                 return;
         }
-        do
-                sleep_for(POLL_USEC);
-        while (now_monotonic() < end_usec && is_current(s));
+        while (wait_interval(POLL_USEC, end_usec) && is_current(s))
+                continue;
 }
 
 static void close_record(Starter *s) {
@@ -410,13 +404,13 @@ static void close_record(Starter *s) {
         /* The status reads the record meanwhile. */
         for (bool has_failed = false;
                 is_shown && is_current(s) && (r = dropped_add(&s->held, s->report.reason)) < 0;
-                sleep_for(PAUSE_USEC))
+                sleep_usec(PAUSE_USEC))
                 if (!TAKE(has_failed, true))
                         log_warning_errno(r, "Failed to write to " GATE_DROPPED_DIR ", retrying: %m");
         /* An off request or a start has come between. */
         if (is_shown && !is_current(s))
                 (void) dropped_remove(s->held.uuid);
-        for (bool has_failed = false; (r = held_remove_exactly(&s->held)) < 0; sleep_for(PAUSE_USEC))
+        for (bool has_failed = false; (r = held_remove_exactly(&s->held)) < 0; sleep_usec(PAUSE_USEC))
                 if (!TAKE(has_failed, true))
                         log_error_errno(r, "Failed to remove the held start of %s: %m", name_of(&s->held));
 }

@@ -6,6 +6,7 @@
 #include "basic/file-io.h"
 #include "basic/log.h"
 #include "basic/marker.h"
+#include "basic/wait.h"
 #include "gate/held-start.h"
 #include "images.h"
 #include "protocol/wire.h"
@@ -26,7 +27,7 @@ enum { AUTOMATIC_MAX = 256 };
 /* After a child has crashed, or libvirt has not answered about an image. */
 #define RETRY_USEC  (2 * USEC_PER_SEC)
 #define SETTLE_USEC (30 * USEC_PER_SEC)
-enum { POLL_MSEC = 200 };
+#define POLL_USEC   (200 * USEC_PER_MSEC)
 
 typedef struct Child {
         char uuid[DOMAIN_UUID_SIZE]; /* "" for the images */
@@ -147,7 +148,7 @@ static void await_event(int records, int exits) {
         struct pollfd fds[] = { { records, POLLIN }, { exits, POLLIN } };
         char events[4096];
 
-        (void) poll(fds, ELEMENTSOF(fds), POLL_MSEC);
+        (void) poll_until(fds, ELEMENTSOF(fds), now_monotonic() + POLL_USEC);
         for (size_t i = 0; i < ELEMENTSOF(fds); i++)
                 while (read(fds[i].fd, events, sizeof(events)) > 0)
                         continue;
@@ -192,8 +193,6 @@ static void note_if_due(const HeldStart *held, void *userdata) {
 void gate_await_automatic_starts(void) {
         uint64_t deadline_usec = now_monotonic() + SETTLE_USEC;
 
-        for (bool is_due = true; TAKE(is_due, false) && now_monotonic() < deadline_usec;) {
-                (void) poll(NULL, 0, POLL_MSEC);
+        for (bool is_due = true; TAKE(is_due, false) && wait_interval(POLL_USEC, deadline_usec);)
                 held_each(note_if_due, &is_due);
-        }
 }

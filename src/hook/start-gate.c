@@ -8,6 +8,7 @@
 #include "basic/file-io.h"
 #include "basic/marker.h"
 #include "basic/text-file.h"
+#include "basic/wait.h"
 #include "gate/start-lock.h"
 #include "protocol/wire.h"
 #include "qemu/domain-files.h"
@@ -16,7 +17,6 @@
 
 #include <fcntl.h>
 #include <limits.h>
-#include <poll.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 
@@ -78,7 +78,8 @@ static StartOrigin start_origin(const char *name, const char *uuid) {
  * hook waits, so after one timeout further starts are refused at once. */
 #define WAIT_USEC   (3 * USEC_PER_SEC)
 #define WAITED_PATH HOOK_RUN_DIR "/waited"
-enum { WAIT_INTERVAL_SEC = 10, POLL_MSEC = 50 };
+#define POLL_USEC   (50 * USEC_PER_MSEC)
+enum { WAIT_INTERVAL_SEC = 10 };
 
 static void touch(const char *path) {
         (void) safe_close(open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0644));
@@ -106,11 +107,9 @@ static bool wait_until_open(void) {
 
         if (stat(WAITED_PATH, &st) >= 0 && llabs(time(NULL) - st.st_mtime) < WAIT_INTERVAL_SEC)
                 return false;
-        while (now_monotonic() < deadline) {
-                (void) poll(NULL, 0, POLL_MSEC);
+        while (wait_interval(POLL_USEC, deadline))
                 if (is_open_and_unlocked())
                         return true;
-        }
         touch(WAITED_PATH);
         return false;
 }

@@ -3,6 +3,7 @@
 #include "basic/subprocess.h"
 #include "basic/file-io.h"
 #include "basic/text-file.h"
+#include "basic/wait.h"
 
 #include <fcntl.h>
 #include <limits.h>
@@ -19,13 +20,6 @@
 /* A dying process may leave children, which must be killed too. */
 enum { POLL_MSEC = 20 };
 enum { STOP_MSEC = 500 };
-
-/* Rounds up, so that 0 means that the time has passed. */
-static int msec_until(uint64_t usec) {
-        uint64_t t = now_monotonic(), left = usec > t ? (usec - t) / USEC_PER_MSEC + 1 : 0;
-
-        return left < INT_MAX ? (int) left : INT_MAX;
-}
 
 /* Kills all current children and returns the PID of one, or 0. Orphans are reparented to this process
  * (PR_SET_CHILD_SUBREAPER), so repeated calls reach all descendants. */

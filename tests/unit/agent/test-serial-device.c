@@ -179,7 +179,7 @@ Test(serial_device, waits_for_a_busy_device) {
         pid = fork();
         cr_assert_geq(pid, 0);
         if (pid == 0) { /* keeps the device open for a moment */
-                (void) io_poll(NULL, 0, now_monotonic() + 50 * USEC_PER_MSEC);
+                sleep_usec(50 * USEC_PER_MSEC);
                 _exit(0);
         }
         serial_device_close(&first);

@@ -36,7 +36,7 @@ static _Noreturn void play(int fd, const Script *s) {
                 if (r.action != expected[i] || strcmp(r.target, "vm1") != 0 || r.flags != 0)
                         _exit(3);
                 /* a new host drops a request when the next one arrives */
-                if (io_poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1,
+                if (poll_until(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1,
                             now_monotonic() + 20 * USEC_PER_MSEC) != 0)
                         _exit(5);
                 for (size_t k = 0; i == 0 && k < s->n_late; k++) {
@@ -275,7 +275,7 @@ static void stay(int fd) {
 
 static void comes_late(const char *name, int fd) {
         (void) close(fd);
-        (void) io_poll(NULL, 0, now_monotonic() + 50 * USEC_PER_MSEC);
+        sleep_usec(50 * USEC_PER_MSEC);
         fd = come(name);
         say_nulls(fd);
         want(fd, ACTION_OFF, false, (uint8_t[WIRE_SERIAL_SIZE]){});
