@@ -6,6 +6,7 @@
  *
  * The domains and pools are read from libvirt's files, and only child processes touch an image, since its server may hang. */
 
+#include "basic/child.h"
 #include "basic/file-io.h"
 #include "basic/xml.h"
 #include "doctor/doctor.h"
@@ -16,11 +17,8 @@
 
 #include <libvirt/virterror.h>
 #include <limits.h>
-#include <poll.h>
-#include <signal.h>
 #include <sys/stat.h>
 #include <sys/vfs.h>
-#include <sys/wait.h>
 
 #define STORAGE_TIMEOUT_USEC (3 * USEC_PER_SEC)
 #define LIBVIRT_TIMEOUT_USEC (10 * USEC_PER_SEC)
@@ -150,55 +148,13 @@ static void add_images(Images *images, const ProbedDomain *domain, bool of_defin
 /* Questions that may block */
 
 typedef struct Answer {
-        size_t index;
-        bool has_arrived;
         char text[64];
 } Answer;
 
-typedef void (*Question)(const void *userdata, Answer *answer);
-
-static _Noreturn void answer_in_child(int fd, Question question, const void *userdata, size_t index) {
-        Answer answer = { .index = index, .has_arrived = true };
-
-        /* A process that waits for storage may survive SIGKILL, and must not keep the caller's pipes open. */
-        if (fd > 0)
-                (void) close_range(0, (unsigned) fd - 1, 0);
-        (void) close_range((unsigned) fd + 1, ~0U, 0);
-        question(userdata, &answer);
-        _exit(write_all(fd, &answer, sizeof(answer)) < 0 ? EXIT_FAILURE : EXIT_SUCCESS);
-}
-
-/* Asks n times at once, each in a process of its own, so that one dead server hides nothing else. The caller frees the n answers. */
-static Answer *ask_within(uint64_t timeout_usec, Question question, const void *userdata, size_t n) {
-        Answer *answers = must(calloc(n, sizeof(*answers))), answer;
-        _cleanup_free_ pid_t *pids = must(calloc(n, sizeof(*pids)));
-        int fds[2];
-
-        if (pipe2(fds, O_CLOEXEC) < 0)
-                return answers;
-        for (size_t i = 0; i < n; i++)
-                if ((pids[i] = fork()) == 0)
-                        answer_in_child(fds[1], question, userdata, i);
-        (void) close(fds[1]);
-
-        _cleanup_close_ int fd = fds[0];
-        WAITING_FOR(timeout_usec, "the images of the domains");
-        for (uint64_t end = now_monotonic() + timeout_usec, now; (now = now_monotonic()) < end;) {
-                if (poll(&(struct pollfd){ fd, POLLIN }, 1, (int) ((end - now) / USEC_PER_MSEC) + 1) <= 0)
-                        continue;
-                if (read(fd, &answer, sizeof(answer)) != sizeof(answer) || answer.index >= n)
-                        break;
-                answers[answer.index] = answer;
-        }
-        for (size_t i = 0; i < n; i++)
-                if (pids[i] > 0 && kill(pids[i], SIGKILL) >= 0)
-                        (void) waitpid(pids[i], NULL, answers[i].has_arrived ? 0 : WNOHANG);
-        return answers;
-}
-
 /* Answers with the file system if it is shared, and if libvirt can lock QEMU out of the image. It cannot if the server squashes root. */
-static void examine_image(const void *userdata, Answer *answer) {
-        const char *path = ((const Images *) userdata)->list[answer->index].path;
+static void examine_image(const void *userdata, size_t index, void *result) {
+        const char *path = ((const Images *) userdata)->list[index].path;
+        Answer *answer = result;
         struct statfs fs;
         struct stat st;
 
@@ -210,10 +166,21 @@ static void examine_image(const void *userdata, Answer *answer) {
                         COPY_STRING(answer->text, shared_filesystems[i].name);
 }
 
+/* All at once, so that one dead server hides nothing else. */
+static void examine_images(const Images *images, Answer *answers, bool *answered) {
+        const ChildCall call = { examine_image, images, sizeof(*answers),
+                now_monotonic() + STORAGE_TIMEOUT_USEC, .is_silent = true };
+        WAITING_FOR(STORAGE_TIMEOUT_USEC, "the images of the domains");
+
+        (void) child_call_each(&call, images->n, answers, answered);
+}
+
 static void ignore_error(void *userdata, virErrorPtr error) {}
 
-/* Answers with QEMU's user and group, as "+107:+107". The process exits afterwards, so nothing is freed. */
-static void find_default_owner(const void *userdata, Answer *answer) {
+/* Answers with QEMU's user and group, as "+107:+107". */
+static void read_default_owner(const void *userdata, size_t index, void *result) {
+        Answer *answer = result;
+
         virSetErrorFunc(NULL, ignore_error);
         virConnectPtr connection = virConnectOpenReadOnly("qemu:///system");
         _cleanup_free_ char *xml = connection ? virConnectGetCapabilities(connection) : NULL;
@@ -223,6 +190,17 @@ static void find_default_owner(const void *userdata, Answer *answer) {
 
         if (owner)
                 COPY_STRING(answer->text, (const char *) owner);
+}
+
+/* The text is empty if libvirt does not answer. */
+static Answer find_default_owner(void) {
+        const ChildCall call = { read_default_owner, NULL, sizeof(Answer),
+                now_monotonic() + LIBVIRT_TIMEOUT_USEC, .is_silent = true };
+        Answer answer = {};
+        WAITING_FOR(LIBVIRT_TIMEOUT_USEC, "the images of the domains");
+
+        (void) child_call(&call, &answer);
+        return answer;
 }
 
 /* The check */
@@ -282,17 +260,22 @@ void doctor_check_images(Doctor *d) {
         if (images.n == 0)
                 return;
 
-        _cleanup_free_ Answer *answers = ask_within(STORAGE_TIMEOUT_USEC, examine_image, &images, images.n),
-                              *owner = NULL;
+        _cleanup_free_ Answer *answers = must(calloc(images.n, sizeof(*answers)));
+        _cleanup_free_ bool *answered = must(calloc(images.n, sizeof(*answered)));
+        bool has_asked_owner = false;
+        Answer owner = {};
+
+        examine_images(&images, answers, answered);
         for (size_t i = 0; i < images.n; i++) {
                 const Image *image = &images.list[i];
 
-                if (!answers[i].has_arrived)
+                if (!answered[i])
                         problem_add(&d->checks, "image-unresponsive", image->domain->name, "path",
                                 image->path, "seconds", DECIMAL(STORAGE_TIMEOUT_USEC / USEC_PER_SEC));
                 else if (answers[i].text[0]) {
-                        owner = owner ?: ask_within(LIBVIRT_TIMEOUT_USEC, find_default_owner, NULL, 1);
-                        report_image(d, image, answers[i].text, owner->text);
+                        if (!TAKE(has_asked_owner, true))
+                                owner = find_default_owner();
+                        report_image(d, image, answers[i].text, owner.text);
                 }
         }
 }

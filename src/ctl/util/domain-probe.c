@@ -1,16 +1,14 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "util/domain-probe.h"
+#include "basic/child.h"
 #include "basic/names.h"
 #include "channel/channels-conf.h"
 #include "util/waiting.h"
 
 #include <libvirt/virterror.h>
-#include <signal.h>
 #include <stdio.h>
 #include <sys/mman.h>
-#include <sys/time.h>
-#include <sys/wait.h>
 
 enum { DOMAINS_MAX = 65536 };
 
@@ -38,9 +36,16 @@ static void inspect(virDomainPtr domain, char *const *bind_directories, ProbedDo
         d->flaw = details->flaw;
 }
 
-/* The process exits afterwards, so nothing is freed. */
-static bool probe(
-        DomainProbe *p, bool (*wanted)(const char *uuid, const void *userdata), const void *userdata) {
+typedef struct ProbeJob {
+        DomainProbe *probe; /* in shared memory, since it exceeds CHILD_RESULT_MAX */
+        bool (*wanted)(const char *uuid, const void *userdata);
+        const void *userdata;
+} ProbeJob;
+
+/* The result says whether the list is complete. */
+static void probe_in_child(const void *userdata, size_t index, void *result) {
+        const ProbeJob *job = userdata;
+        DomainProbe *p = job->probe;
         uint64_t start = now_monotonic();
         ChannelsConf conf = {};
         virDomainPtr *domains = NULL;
@@ -49,7 +54,7 @@ static bool probe(
         virConnectPtr connection = virConnectOpenReadOnly("qemu:///system");
         int n = connection ? virConnectListAllDomains(connection, &domains, 0) : -1;
         if (n < 0 || n > DOMAINS_MAX)
-                return false;
+                return;
         p->latency_usec = now_monotonic() - start;
         (void) channels_conf_load(CHANNELS_PATH, &conf, &(ConfError){});
         for (int i = 0; i < n; i++) {
@@ -57,42 +62,27 @@ static bool probe(
                 const char *name = virDomainGetName(domains[i]);
 
                 if (!name || virDomainGetUUIDString(domains[i], d->uuid) < 0)
-                        return false;
+                        return;
                 COPY_STRING(d->name, name);
-                if (wanted && wanted(d->uuid, userdata))
+                if (job->wanted && job->wanted(d->uuid, job->userdata))
                         inspect(domains[i], conf.bind_directories, d);
         }
-        return true;
-}
-
-static void die_after(uint64_t usec) {
-        sigset_t none;
-
-        (void) sigemptyset(&none);
-        (void) sigprocmask(SIG_SETMASK, &none, NULL);
-        (void) signal(SIGALRM, SIG_DFL);
-        (void) setitimer(ITIMER_REAL,
-                &(struct itimerval){ .it_value = { (time_t) (usec / USEC_PER_SEC),
-                                             (suseconds_t) (usec % USEC_PER_SEC) } },
-                NULL);
+        *(bool *) result = true;
 }
 
 DomainProbe *domain_probe(uint64_t timeout_usec, bool (*wanted)(const char *uuid, const void *userdata),
         const void *userdata) {
         void *memory = mmap(
                 NULL, PROBE_SIZE, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
-        int status;
+        bool is_complete;
 
         if (memory == MAP_FAILED)
                 return NULL;
         _cleanup_(domain_probe_freep) DomainProbe *p = memory;
-        pid_t pid = fork();
-        if (pid == 0) {
-                die_after(timeout_usec);
-                _exit(probe(p, wanted, userdata) ? EXIT_SUCCESS : EXIT_FAILURE);
-        }
+        const ProbeJob job = { p, wanted, userdata };
+        const ChildCall call = { probe_in_child, &job, sizeof(is_complete), now_monotonic() + timeout_usec };
         WAITING_FOR(timeout_usec, "libvirt");
-        return pid > 0 && waitpid(pid, &status, 0) == pid && status == 0 ? TAKE(p, NULL) : NULL;
+        return child_call(&call, &is_complete) >= 0 && is_complete ? TAKE(p, NULL) : NULL;
 }
 
 void domain_probe_free(DomainProbe *p) {

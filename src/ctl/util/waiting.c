@@ -1,21 +1,17 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "util/waiting.h"
+#include "basic/child.h"
 #include "basic/log.h"
+#include "basic/wait.h"
 #include "util/output.h"
 
 #include <inttypes.h>
-#include <poll.h>
-#include <signal.h>
-#include <sys/prctl.h>
-#include <sys/wait.h>
 
 enum { FIRST_SEC = 2, SHORT_INTERVAL_SEC = 15, LONG_INTERVAL_SEC = 60 };
 
-static _Noreturn void print_notices(pid_t parent, uint64_t limit_usec, const char *what) {
-        if (prctl(PR_SET_PDEATHSIG, SIGKILL) < 0 || getppid() != parent)
-                _exit(EXIT_FAILURE);
-        (void) poll(NULL, 0, FIRST_SEC * 1000);
+static _Noreturn void print_notices(uint64_t limit_usec, const char *what) {
+        sleep_usec(FIRST_SEC * USEC_PER_SEC);
         if (limit_usec > 0)
                 log_notice("Waiting up to %" PRIu64 " s for %s.",
                         (limit_usec + USEC_PER_SEC - 1) / USEC_PER_SEC, what);
@@ -24,14 +20,13 @@ static _Noreturn void print_notices(pid_t parent, uint64_t limit_usec, const cha
         for (int waited = FIRST_SEC;;) {
                 int interval = waited < LONG_INTERVAL_SEC ? SHORT_INTERVAL_SEC : LONG_INTERVAL_SEC;
 
-                (void) poll(NULL, 0, (interval - waited % interval) * 1000);
+                sleep_usec((uint64_t) (interval - waited % interval) * USEC_PER_SEC);
                 waited += interval - waited % interval;
                 log_notice("Still waiting for %s, after %d s.", what, waited);
         }
 }
 
 Waiting waiting_begin(uint64_t limit_usec, const char *format, ...) {
-        pid_t parent = getpid();
         va_list ap;
 
         if (log_get_max_level() < LOG_NOTICE || log_is_to_journal())
@@ -39,17 +34,17 @@ Waiting waiting_begin(uint64_t limit_usec, const char *format, ...) {
         va_start(ap, format);
         _cleanup_free_ char *what = text_vformat(format, ap);
         va_end(ap);
-        pid_t pid = fork();
+        pid_t pid = child_fork(-1);
         if (pid == 0)
-                print_notices(parent, limit_usec, what);
+                print_notices(limit_usec, what);
         return (Waiting){ pid };
 }
 
 void waiting_done(Waiting *w) {
         int error = errno;
 
-        if (w->pid > 0 && kill(w->pid, SIGKILL) >= 0)
-                (void) waitpid(w->pid, NULL, 0);
+        if (w->pid > 0)
+                child_kill(w->pid);
         w->pid = 0;
         errno = error;
 }

@@ -3,6 +3,7 @@
 /* The states are written twice. The copy in /run is read after a service restart. The one in /var/lib is read after a boot, without
  * its evidence, so a failed write there cannot revive a withdrawn "down". A child process writes to /var/lib. */
 
+#include "basic/child.h"
 #include "basic/file-io.h"
 #include "basic/log.h"
 #include "basic/marker.h"
@@ -17,7 +18,6 @@
 #include <inttypes.h>
 #include <signal.h>
 #include <sys/file.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 
 #define STATES_NAME    "hosts"
@@ -198,29 +198,21 @@ static DiskResult disk_job_run(const HostsPaths *paths, const DiskJob *job) {
         return result;
 }
 
-static int run_child(const HostsPaths *paths, const DiskJob *job, pid_t parent, int fd) {
-        if (prctl(PR_SET_PDEATHSIG, SIGKILL) < 0 || getppid() != parent || dup2(fd, STDOUT_FILENO) < 0)
-                return -ECHILD;
-        /* A stalled child must not keep the connections of guests and workers open. */
-        closefrom(STDERR_FILENO + 1);
-
-        const DiskResult result = disk_job_run(paths, job);
-        return write_all(STDOUT_FILENO, &result, sizeof(result));
-}
-
 /* Returns a pipe for the DiskResult. The child ends with its parent. No exec: the parent would wait for it, and it reads from disk. */
 static int disk_job_fork(const HostsPaths *paths, const DiskJob *job, pid_t *ret_pid) {
-        pid_t parent = getpid();
         int fds[2];
 
         if (pipe2(fds, O_CLOEXEC) < 0)
                 return -errno;
         _cleanup_close_ int reading = fds[0], writing = fds[1];
-        pid_t pid = fork();
+        pid_t pid = child_fork(writing);
         if (pid < 0)
-                return -errno;
-        if (pid == 0)
-                _exit(run_child(paths, job, parent, writing) < 0 ? EXIT_FAILURE : EXIT_SUCCESS);
+                return pid;
+        if (pid == 0) {
+                const DiskResult result = disk_job_run(paths, job);
+
+                _exit(write_all(writing, &result, sizeof(result)) < 0 ? EXIT_FAILURE : EXIT_SUCCESS);
+        }
         *ret_pid = pid;
         return TAKE(reading, -1);
 }
