@@ -11,6 +11,7 @@
 #include "basic/log.h"
 #include "basic/names.h"
 #include "basic/text-file.h"
+#include "basic/wait.h"
 #include "ipc/change-protocol.h"
 
 #include <dirent.h>
@@ -385,7 +386,7 @@ static bool restore_abandoned(const LimitRecord *record) {
 
         if (admin_connect(&admin)) {
                 record_newest_client(&admin);
-                (void) poll(NULL, 0, POLL_MS);
+                sleep_usec(POLL_MS * USEC_PER_MSEC);
         }
         if (!restore_limit(&admin)) {
                 log_error(

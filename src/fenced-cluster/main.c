@@ -5,6 +5,7 @@
  * One process serves one executor and exits when it disconnects; corosync then notifies the other hosts. */
 
 #include "basic/log.h"
+#include "basic/wait.h"
 #include "ipc/link-relay.h"
 
 #include <corosync/cpg.h>
@@ -105,7 +106,7 @@ static int join(Relay *c) {
                 return log_error_errno(EPROTO, "Cannot get the local node ID from corosync");
         notify_executor(c, LINK_SELF, c->self, NULL, 0);
         while ((e = cpg_join(c->corosync, &group)) == CS_ERR_TRY_AGAIN)
-                (void) poll(NULL, 0, FULL_MS);
+                sleep_usec(FULL_MS * USEC_PER_MSEC);
         return e == CS_OK ? 1
                           : log_error_errno(
                                     EPROTO, "Cannot join the corosync process group (error %d)", (int) e);

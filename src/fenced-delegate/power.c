@@ -3,16 +3,16 @@
 /* Powers a machine off or on through its fence agent, and verifies the result. */
 
 #include "basic/log.h"
+#include "basic/wait.h"
 #include "delegate.h"
 
 #include <fcntl.h>
 #include <limits.h>
-#include <poll.h>
 #include <stdio.h>
 
 #define PROOF "agent" /* its "status" action reports off */
 
-enum { POLL_MSEC = 500 };
+#define POLL_USEC (500 * USEC_PER_MSEC)
 
 /* Extra time to verify an action that ran just before the deadline. */
 #define FINISH_USEC (10 * USEC_PER_SEC)
@@ -116,7 +116,7 @@ static bool change_power(PowerOperation *operation, Job *job, PowerState wanted,
                                         power == POWER_ON ? "on" : "off");
                         return false;
                 }
-                (void) poll(NULL, 0, POLL_MSEC);
+                sleep_usec(POLL_USEC);
         }
 }
 

@@ -2,18 +2,16 @@
 
 /* Stops and starts a VM through the engine, and waits for its status to confirm that. */
 
+#include "basic/wait.h"
 #include "engine.h"
 
 #include <libxml/entities.h>
-#include <poll.h>
 #include <stdio.h>
 
 #define PROOF "engine" /* it reports "down" */
 
-enum {
-        POLL_MSEC = 200,
-        RETRY_MSEC = 1000, /* the engine logs an event for each rejected action */
-};
+#define POLL_USEC  (200 * USEC_PER_MSEC)
+#define RETRY_USEC USEC_PER_SEC /* the engine logs an event for each rejected action */
 
 /* An accepted action may take longer than the requester waits. */
 #define FINISH_USEC (60 * USEC_PER_SEC)
@@ -93,7 +91,7 @@ static bool change_power(Engine *engine, Job *job, const char *verb, VmState wan
                                         verb, vm.status);
                         return false;
                 }
-                (void) poll(NULL, 0, submitted == SUBMIT_ACCEPTED ? POLL_MSEC : RETRY_MSEC);
+                sleep_usec(submitted == SUBMIT_ACCEPTED ? POLL_USEC : RETRY_USEC);
         }
 }
 

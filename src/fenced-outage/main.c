@@ -4,6 +4,7 @@
  * permanently, because a fence counts only if no membership change was missed. */
 
 #include "basic/log.h"
+#include "basic/wait.h"
 #include "fence-history.h"
 #include "ipc/ipc-server.h"
 #include "pacemaker.h"
@@ -11,7 +12,6 @@
 
 #include <corosync/cpg.h>
 #include <corosync/quorum.h>
-#include <poll.h>
 #include <stdio.h>
 #include <sys/socket.h>
 #include <systemd/sd-daemon.h>
@@ -22,7 +22,7 @@
 #define POLL_MIN_USEC USEC_PER_SEC
 #define POLL_MAX_USEC (60 * USEC_PER_SEC)
 
-enum { COROSYNC_RETRY_MSEC = 500 };
+#define COROSYNC_RETRY_USEC (500 * USEC_PER_MSEC)
 
 typedef struct Watch {
         sd_event *event;
@@ -237,7 +237,7 @@ static int wait_for_corosync(Watch *w, uint32_t *ret_quorum_type) {
                 }
                 if (!logged)
                         log_notice("corosync is not running, waiting for it.");
-                (void) poll(NULL, 0, COROSYNC_RETRY_MSEC);
+                sleep_usec(COROSYNC_RETRY_USEC);
         }
 }
 

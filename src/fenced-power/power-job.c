@@ -3,6 +3,7 @@
 #include "power-job.h"
 #include "audit/host-power.h"
 #include "basic/utf8.h"
+#include "basic/wait.h"
 #include "device.h"
 
 #include <poll.h>
@@ -17,7 +18,7 @@
 /* For the real test, which has no executor to go on. A BMC that shares the host's port may be unreachable for a while. */
 #define TEST_SWITCH_ON_USEC (100 * USEC_PER_SEC)
 #define SWITCH_ON_USEC      (30 * USEC_PER_SEC)
-enum { PAUSE_MSEC = 500 };
+#define PAUSE_USEC          (500 * USEC_PER_MSEC)
 
 typedef struct Operation {
         const PowerCall *call;
@@ -66,9 +67,8 @@ static uint64_t await_power(Device *d, DevicePower wanted, uint64_t end_usec, ui
 
                 if (device_read_power(d, deadline_usec) == wanted)
                         return began_usec;
-                if (now_monotonic() >= end_usec || !may_ask_again(d))
+                if (!may_ask_again(d) || !wait_interval(PAUSE_USEC, end_usec))
                         return 0;
-                (void) poll(NULL, 0, PAUSE_MSEC);
         }
 }
 
@@ -126,13 +126,13 @@ static CommandResult send_off(Operation *o) {
         for (;;) {
                 CommandResult result = device_command(d, DEVICE_OFF, deadline_usec, may_send_off, o);
                 bool is_busy = result == COMMAND_NOT_SENT && d->reply.failure == DEVICE_FAILURE_BUSY;
-                bool has_time = now_monotonic() + (uint64_t) 2 * PAUSE_MSEC * USEC_PER_MSEC < deadline_usec;
+                bool has_time = now_monotonic() + 2 * PAUSE_USEC < deadline_usec;
 
                 if (is_busy && o->was_cleared)
                         o->may_have_begun = true;
                 if (!is_busy || !has_time)
                         return o->may_have_begun && result != COMMAND_ACCEPTED ? COMMAND_UNCERTAIN : result;
-                (void) poll(NULL, 0, PAUSE_MSEC);
+                sleep_usec(PAUSE_USEC);
         }
 }
 
@@ -147,7 +147,7 @@ static uint64_t await_off(Operation *o) {
                 device_read(d, o->end_usec);
                 if (d->reply.probe != PROBE_ANSWERED || now_monotonic() >= end_usec)
                         break;
-                (void) poll(NULL, 0, 4 * PAUSE_MSEC);
+                sleep_usec(4 * PAUSE_USEC);
                 off_usec = now_monotonic();
         }
         return off_usec;
@@ -256,7 +256,7 @@ static int run_test(Operation *o) {
                         record(o, HOST_POWER_ON_FAILED, d->reply.message);
                         break;
                 }
-                (void) poll(NULL, 0, 10 * PAUSE_MSEC);
+                sleep_usec(10 * PAUSE_USEC);
         }
         return power_job_reply(o->call, d->reply);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "probe.h"
+#include "basic/wait.h"
 #include "carrier.h"
 
 #include <linux/errqueue.h>
@@ -235,7 +236,7 @@ static bool await_connections(Probe *p, uint64_t end_usec) {
 
                 for (size_t i = 0; i < n; i++)
                         events[i] = (struct pollfd){ .fd = p->attempts[i].fd, .events = POLLOUT };
-                (void) poll(events, n, now < end_usec ? (int) ((end_usec - now) / USEC_PER_MSEC) + 1 : 0);
+                (void) poll(events, n, msec_until(end_usec));
                 for (size_t i = 0; i < n; i++)
                         if (events[i].revents && collect_connection(&p->attempts[i]))
                                 return true;
@@ -255,7 +256,7 @@ static bool await_answer(Probe *p, uint64_t end_usec) {
         } while (!answered && now_monotonic() < end_usec);
         collect_echoes(p, true);
         if (answered && p->is_learning && count_echoes(p) < p->learned->n_targets) {
-                (void) poll(NULL, 0, (int) (ECHO_USEC / USEC_PER_MSEC));
+                sleep_usec(ECHO_USEC);
                 collect_echoes(p, true);
         }
         return answered;

@@ -3,10 +3,9 @@
 /* The client of systemd and of GetHealth. The first calls are asynchronous: sd_bus_call() would wait for a hung bus beyond its timeout. */
 
 #include "health/bus.h"
+#include "basic/wait.h"
 #include "ipc/verdict-protocol.h"
 #include "util/waiting.h"
-
-#include <poll.h>
 
 #define SYSTEMD_NAME   "org.freedesktop.systemd1"
 #define SYSTEMD_PATH   "/org/freedesktop/systemd1"
@@ -15,7 +14,7 @@
 
 #define CALL_TIMEOUT_USEC (3 * USEC_PER_SEC) /* of the synchronous calls */
 
-enum { RETRY_MSEC = 100 };
+#define RETRY_USEC (100 * USEC_PER_MSEC)
 
 static bool has_arrived(const BusReply *reply) {
         return reply->message || sd_bus_error_is_set(&reply->error);
@@ -162,7 +161,7 @@ int health_query(HealthStorage *s, uint64_t timeout_usec) {
                 read_executor_unit(s);
                 if (r < 0 || !is_worth_retrying(s))
                         break;
-                (void) poll(NULL, 0, RETRY_MSEC);
+                sleep_usec(RETRY_USEC);
                 /* With less time, healthy backends would be reported as slow. */
                 uint64_t now = now_monotonic();
                 if (now + timeout_usec / 4 > deadline_usec)

@@ -2,6 +2,7 @@
 
 #include "setup/channel-device.h"
 #include "basic/names.h"
+#include "basic/wait.h"
 #include "basic/xml.h"
 #include "channel/socket-access.h"
 #include "util/command.h"
@@ -9,7 +10,6 @@
 #include "util/waiting.h"
 
 #include <libvirt/virterror.h>
-#include <poll.h>
 
 #define NAMED "/domain/devices/channel[target/@type='virtio' and target/@name='" CHANNEL_NAME "']"
 #define OURS  NAMED "[source/@mode='connect' and source/@path='" CHANNEL_SHARED "']"
@@ -18,7 +18,7 @@
         "<reconnect enabled='yes' timeout='1'/><seclabel model='dac' relabel='no'/>"
 #define XML_TAIL "</source><target type='virtio' name='" CHANNEL_NAME "'/></channel>"
 
-enum { CONNECT_POLL_MSEC = 20 };
+#define CONNECT_POLL_USEC (20 * USEC_PER_MSEC)
 
 static bool xml_matches(const char *xml, const char *xpath) {
         _cleanup_(xmlFreeDocp) xmlDocPtr document = xml ? xml_parse(xml, strlen(xml)) : NULL;
@@ -243,13 +243,11 @@ static int complete_definition(
 
 /* QEMU connects in the background, and nothing reports when it has. */
 static bool stays_disconnected(const Domain *d, const DomainChannel *c) {
-        uint64_t deadline = now_monotonic() + CHANNEL_CONNECT_MSEC * USEC_PER_MSEC;
+        uint64_t deadline = now_monotonic() + CHANNEL_CONNECT_USEC;
 
-        while (domain_channel_link(d->name, c) == LINK_DISCONNECTED) {
-                if (now_monotonic() >= deadline)
+        while (domain_channel_link(d->name, c) == LINK_DISCONNECTED)
+                if (!wait_interval(CONNECT_POLL_USEC, deadline))
                         return true;
-                (void) poll(NULL, 0, CONNECT_POLL_MSEC);
-        }
         return false;
 }
 

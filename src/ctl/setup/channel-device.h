@@ -16,7 +16,7 @@ int channel_socket_enable(Transaction *t);
 int channel_device_add(Transaction *t, const Domain *d, char *const *bind_directories);
 
 /* A QEMU that reconnects by itself has done so within this time. */
-enum { CHANNEL_CONNECT_MSEC = 3000 };
+#define CHANNEL_CONNECT_USEC (3 * USEC_PER_SEC)
 
 /* Unplugs the live channel and plugs it in again. Returns 0 if the domain has none of the form that channel_device_add() makes, else 1. */
 int channel_device_reattach(Transaction *t, const Domain *d);

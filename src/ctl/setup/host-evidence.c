@@ -5,6 +5,7 @@
 #include "agents/power-conf.h"
 #include "basic/file-io.h"
 #include "basic/names.h"
+#include "basic/wait.h"
 #include "health/own-state.h"
 #include "setup/power-client.h"
 #include "util/host-probe.h"
@@ -37,12 +38,9 @@ static HostProbe make_probe(const PowerJob *job, const HostDevice *device) {
 
 /* An outlet stays on when its host shuts down. */
 static bool bmc_says_on(int fd, uint64_t deadline_usec) {
-        uint64_t now = now_monotonic();
         PowerReply reply;
 
-        return fd >= 0 &&
-               poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1,
-                       now < deadline_usec ? (int) ((deadline_usec - now) / USEC_PER_MSEC) : 0) > 0 &&
+        return fd >= 0 && poll_until(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, deadline_usec) > 0 &&
                ipc_recv(fd, IPC_POWER_REPLY, &reply, sizeof(reply), 0, NULL) >= 0 &&
                reply.power == DEVICE_ON && !reply.is_outlet;
 }

@@ -4,6 +4,7 @@
 #include "basic/file-io.h"
 #include "basic/names.h"
 #include "basic/unix-connect.h"
+#include "basic/wait.h"
 #include "util/waiting.h"
 
 #include <poll.h>
@@ -11,7 +12,8 @@
 #include <sys/socket.h>
 
 #define DECLARATION_USEC (10 * USEC_PER_SEC)
-enum { COMMAND_SEC = 10, CHECK_SEC = 70, REPLY_MSEC = 240 * 1000, POLL_MSEC = 200 };
+#define POLL_USEC        (200 * USEC_PER_MSEC)
+enum { COMMAND_SEC = 10, CHECK_SEC = 70, REPLY_MSEC = 240 * 1000 };
 
 static int send_command(Transaction *t, const HostCommand *command, unsigned timeout_sec, HostReply *ret) {
         WAITING_FOR(timeout_sec * USEC_PER_SEC, "%s",
@@ -56,7 +58,7 @@ int power_peer_await(Transaction *t, const char *name, PeerDescription *ret) {
 
                 if (r < 0 || (ret->boot != 0 && ret->job.system_uuid[0]))
                         return r;
-                (void) poll(NULL, 0, POLL_MSEC);
+                sleep_usec(POLL_USEC);
         } while (now_monotonic() < end_usec);
         if (ret->boot == 0)
                 return transaction_fail(t,

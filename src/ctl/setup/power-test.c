@@ -2,15 +2,14 @@
 
 #include "setup/power-test.h"
 #include "basic/log.h"
+#include "basic/wait.h"
 #include "gate/gate.h"
 #include "util/waiting.h"
 
-#include <poll.h>
-
-#define SEND_USEC   (45 * USEC_PER_SEC)
-#define LOSS_USEC   (POWER_STAY_OFF_USEC - 5 * USEC_PER_SEC)
-#define RETURN_USEC (20 * 60 * USEC_PER_SEC)
-enum { TEST_POLL_MSEC = 500 };
+#define SEND_USEC      (45 * USEC_PER_SEC)
+#define LOSS_USEC      (POWER_STAY_OFF_USEC - 5 * USEC_PER_SEC)
+#define RETURN_USEC    (20 * 60 * USEC_PER_SEC)
+#define TEST_POLL_USEC (500 * USEC_PER_MSEC)
 
 static int refuse_guests(Transaction *t, const char *host, uint32_t node) {
         int n = inventory_count_running(node);
@@ -38,7 +37,7 @@ static bool await_peer(Transaction *t, const PeerDescription *before, bool retur
                 if (power_peer_describe(t, before->job.host, &now) >= 0 &&
                         (returns ? now.boot != 0 : now.boot == 0))
                         return now.boot != before->boot;
-                (void) poll(NULL, 0, TEST_POLL_MSEC);
+                sleep_usec(TEST_POLL_USEC);
         }
         return false;
 }

@@ -3,16 +3,17 @@
 /* fence-virtctl reattach, for fence-virt-reattach.service: repairs the channels that QEMU does not connect again by itself. */
 
 #include "basic/log.h"
+#include "basic/wait.h"
 #include "qemu/domain-files.h"
 #include "setup/channel-device.h"
 #include "util/domain-channel.h"
 #include "verbs.h"
 
 #include <libvirt/virterror.h>
-#include <poll.h>
 
 /* The listener may exit again meanwhile. Beyond this, the unit fails and is restarted. */
-enum { PASSES_MAX = 3, POLL_MSEC = 250 };
+enum { PASSES_MAX = 3 };
+#define POLL_USEC (250 * USEC_PER_MSEC)
 
 /* Reads libvirt's status file, so that a healthy host needs no libvirt for this. */
 static bool is_cut(const char *name) {
@@ -28,16 +29,14 @@ static int add_if_cut(const char *name, int fd, void *userdata) {
 
 /* Leaves in the list the domains that are still cut off after QEMU has had its time. */
 static void await_reconnection(ConfList *cut) {
-        uint64_t deadline_usec = now_monotonic() + CHANNEL_CONNECT_MSEC * USEC_PER_MSEC;
+        uint64_t deadline_usec = now_monotonic() + CHANNEL_CONNECT_USEC;
 
-        while (cut->n > 0 && now_monotonic() < deadline_usec) {
-                (void) poll(NULL, 0, POLL_MSEC);
+        while (cut->n > 0 && wait_interval(POLL_USEC, deadline_usec))
                 for (size_t i = cut->n; i-- > 0;)
                         if (!is_cut(cut->words[i])) {
                                 cut->words[i] = TAKE(cut->words[cut->n - 1], cut->words[i]);
                                 conf_list_truncate(cut, cut->n - 1);
                         }
-        }
 }
 
 /* An unplug would wait behind a job or a hung QEMU, and delay the other domains. */

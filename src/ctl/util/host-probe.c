@@ -2,6 +2,7 @@
 
 #include "util/host-probe.h"
 #include "basic/ip-address.h"
+#include "basic/wait.h"
 #include "util/output.h"
 
 #include <poll.h>
@@ -45,9 +46,8 @@ static bool has_answered(Attempts *a, size_t i, bool counts_refusal) {
 
 char *host_probe(const HostProbe *probe, uint64_t deadline_usec) {
         _cleanup_(attempts_done) Attempts a = {};
-        uint64_t now = now_monotonic();
         /* The name server may be on the lost host. */
-        uint64_t resolved_usec = deadline_usec > now ? now + (deadline_usec - now) / 2 : now;
+        uint64_t resolved_usec = now_monotonic() + usec_until(deadline_usec) / 2;
 
         for (size_t i = 0; i < POWER_ADDRESSES_MAX; i++) {
                 Address found[TARGETS_MAX];
@@ -58,8 +58,8 @@ char *host_probe(const HostProbe *probe, uint64_t deadline_usec) {
                 for (size_t k = 0; k < n && k < TARGETS_MAX; k++)
                         begin_attempt(&a, found[k], probe->port);
         }
-        while (a.n_open > 0 && (now = now_monotonic()) < deadline_usec) {
-                if (poll(a.events, a.n, (int) ((deadline_usec - now) / USEC_PER_MSEC) + 1) <= 0)
+        while (a.n_open > 0 && now_monotonic() < deadline_usec) {
+                if (poll_until(a.events, a.n, deadline_usec) <= 0)
                         continue;
                 for (size_t i = 0; i < a.n; i++)
                         if (a.events[i].revents && has_answered(&a, i, probe->counts_refusal))

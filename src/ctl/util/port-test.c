@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "util/port-test.h"
+#include "basic/wait.h"
 
 #include <linux/filter.h>
 #include <netinet/ip.h>
@@ -132,7 +133,7 @@ static void exchange(PortTest *t, const Tap *wire, const Tap *inside, uint64_t d
                         rounds_left -= is_complete(t, has_heard_us);
                         round_usec = now + INTERVAL_USEC;
                 }
-                (void) poll(events, ELEMENTSOF(events), (int) ((round_usec - now) / USEC_PER_MSEC) + 1);
+                (void) poll_until(events, ELEMENTSOF(events), round_usec);
                 receive(t, wire, has_heard_us);
                 receive(t, inside, has_heard_us);
         }

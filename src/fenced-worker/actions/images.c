@@ -34,10 +34,8 @@ int libvirt_discard_image(Job *job, virDomainPtr domain) {
         if (r < 0)
                 return r;
         job_trace(job, "Waiting for fenced-gate to set the managed save image aside.");
-        while ((r = image_job_result(IMAGE_JOB_DISCARD, uuid)) == -EINPROGRESS) {
-                if (now_monotonic() >= deadline_usec)
+        while ((r = image_job_result(IMAGE_JOB_DISCARD, uuid)) == -EINPROGRESS)
+                if (!loop_wait_interval(POLL_USEC, deadline_usec))
                         return -ETIME;
-                loop_sleep(POLL_USEC);
-        }
         return r;
 }

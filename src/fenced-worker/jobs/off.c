@@ -39,11 +39,9 @@ static bool is_quiet(const KillProgress *progress) {
 /* False at the deadline. */
 static bool reconnect(Observer *o) {
         call_limit_end();
-        while (libvirt_connect(o->libvirt, o->job) < 0) {
-                if (now_monotonic() >= o->job->input.deadline_usec)
+        while (libvirt_connect(o->libvirt, o->job) < 0)
+                if (!loop_wait_interval(RECONNECT_USEC, o->job->input.deadline_usec))
                         return false;
-                loop_sleep(RECONNECT_USEC);
-        }
         return true;
 }
 

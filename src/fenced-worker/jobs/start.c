@@ -276,12 +276,10 @@ int start_cancel(Libvirt *libvirt, Job *job, HeldStart *cancelled) {
                         strerror(-r));
         if (start_is_being_attempted(libvirt, request->uuid))
                 job_trace(job, "Waiting for a start of the domain that is in progress.");
-        while (start_is_being_attempted(libvirt, request->uuid) && !has_qemu(request)) {
-                if (now_monotonic() >= job->input.deadline_usec)
+        while (start_is_being_attempted(libvirt, request->uuid) && !has_qemu(request))
+                if (!loop_wait_interval(2 * POLL_USEC, job->input.deadline_usec))
                         return job_fail(
                                 job, "The start of the domain is cancelled, but libvirt does not end it");
-                loop_sleep(2 * POLL_USEC);
-        }
         return 1;
 }
 

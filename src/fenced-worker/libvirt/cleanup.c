@@ -12,11 +12,9 @@
 bool cleanup_await(const Job *job, const char *name, uint64_t deadline_usec) {
         if (qemu_cleanup_is_pending(name))
                 job_trace(job, "Waiting for libvirt to clean up after the exit of QEMU.");
-        while (qemu_cleanup_is_pending(name)) {
-                if (now_monotonic() >= deadline_usec)
+        while (qemu_cleanup_is_pending(name))
+                if (!loop_wait_interval(POLL_USEC, deadline_usec))
                         return false;
-                loop_sleep(POLL_USEC);
-        }
         return true;
 }
 
@@ -45,8 +43,7 @@ bool cleanup_await_libvirt(Libvirt *libvirt, Job *job, uint64_t deadline_usec) {
                 if (answers_about_domain(libvirt, job, deadline_usec))
                         return true;
                 libvirt_disconnect(libvirt);
-                if (now_monotonic() >= deadline_usec)
+                if (!loop_wait_interval(10 * POLL_USEC, deadline_usec)) /* libvirtd may be restarting */
                         return false;
-                loop_sleep(10 * POLL_USEC); /* libvirtd may be restarting */
         }
 }

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "libvirt/event-loop.h"
+#include "basic/wait.h"
 #include "libvirt/call-limit.h"
 #include "worker/job.h"
 
 #include <libvirt/libvirt.h>
-#include <limits.h>
 
 #define RESTART_USEC USEC_PER_SEC
 
@@ -27,18 +27,10 @@ int loop_init(void) {
         return virEventRegisterDefaultImpl() < 0 ? -EIO : 0;
 }
 
-static int to_msec(uint64_t deadline_usec) {
-        uint64_t now = now_monotonic(), left = now < deadline_usec ? deadline_usec - now : 0;
-
-        if (deadline_usec == UINT64_MAX)
-                return -1;
-        left = (left + USEC_PER_MSEC - 1) / USEC_PER_MSEC;
-        return left < INT_MAX ? (int) left : INT_MAX;
-}
-
 int loop_wait(int fd, const bool *stop, uint64_t deadline_usec) {
         LoopWait wait = {};
-        int timer = virEventAddTimeout(to_msec(deadline_usec), on_timeout, &wait, NULL), r = 0;
+        int msec = deadline_usec == UINT64_MAX ? -1 : msec_until(deadline_usec);
+        int timer = virEventAddTimeout(msec, on_timeout, &wait, NULL), r = 0;
         int watch = fd >= 0 ? virEventAddHandle(fd, VIR_EVENT_HANDLE_READABLE | VIR_EVENT_HANDLE_HANGUP,
                                       on_event, &wait, NULL)
                             : 0;
@@ -61,13 +53,20 @@ void loop_sleep(uint64_t usec) {
         (void) loop_wait(-1, NULL, now_monotonic() + usec);
 }
 
+bool loop_wait_interval(uint64_t interval_usec, uint64_t deadline_usec) {
+        uint64_t left_usec = usec_until(deadline_usec);
+
+        if (left_usec == 0)
+                return false;
+        loop_sleep(interval_usec < left_usec ? interval_usec : left_usec);
+        return true;
+}
+
 int job_wait(int fd) {
         return loop_wait(fd, NULL, UINT64_MAX);
 }
 
 bool loop_wait_for_restart(uint64_t first_try_usec) {
-        if (call_limit_is_exceeded() || now_monotonic() >= first_try_usec + RESTART_USEC)
-                return false;
-        loop_sleep(100 * USEC_PER_MSEC);
-        return true;
+        return !call_limit_is_exceeded() &&
+               loop_wait_interval(100 * USEC_PER_MSEC, first_try_usec + RESTART_USEC);
 }

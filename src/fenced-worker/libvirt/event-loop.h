@@ -12,8 +12,9 @@ int loop_init(void);
  * be -1 and stop NULL. deadline_usec is CLOCK_MONOTONIC, or UINT64_MAX for none. */
 int loop_wait(int fd, const bool *stop, uint64_t deadline_usec);
 
-/* Waits for that long. */
+/* sleep_usec() and wait_interval() of basic/wait.h, with the event loop running. */
 void loop_sleep(uint64_t usec);
+bool loop_wait_interval(uint64_t interval_usec, uint64_t deadline_usec);
 
 /* Waits briefly before a retry, as a restarting libvirtd drops new connections. False once the retry period is over. */
 bool loop_wait_for_restart(uint64_t first_try_usec);

@@ -6,6 +6,7 @@
 #include "basic/hash.h"
 #include "basic/marker.h"
 #include "basic/names.h"
+#include "basic/wait.h"
 #include "gate/held-start.h"
 #include "gate/start-lock.h"
 #include "intent-file.h"
@@ -14,7 +15,6 @@
 #include "protocol/wire.h"
 #include "qemu/domain-lock.h"
 
-#include <poll.h>
 #include <stdio.h>
 
 /* Each fact is the time of a file. */
@@ -26,7 +26,7 @@
 
 /* Domains share the files, so that their number is limited. */
 enum { DOMAIN_FILES_MAX = 1024, FILE_SIZE = 16 };
-enum { HOOK_POLL_MSEC = 20 };
+#define HOOK_POLL_USEC (20 * USEC_PER_MSEC)
 
 static const char *file_of(const char *domain, char ret[static FILE_SIZE]) {
         (void) snprintf(ret, FILE_SIZE, "%u", node_number(domain) % DOMAIN_FILES_MAX);
@@ -112,7 +112,7 @@ void silence_await_hook(Libvirt *libvirt, const char *domain) {
                 return;
         const QemuDomain qemu = qemu_domain(name, "");
         while (!call_limit_is_exceeded() && qemu_waits_for_hook(&qemu, HOOKS_ALL))
-                (void) poll(NULL, 0, HOOK_POLL_MSEC);
+                sleep_usec(HOOK_POLL_USEC);
 }
 
 bool silence_is_total(const Libvirt *libvirt) {

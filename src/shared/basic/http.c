@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "basic/http.h"
+#include "basic/wait.h"
 
 #include <assert.h>
 #include <curl/curl.h>
@@ -134,17 +135,15 @@ static int transfer(Http *h, const HttpCall *call) {
         struct curl_waitfd watch = { .fd = call->watch, .events = CURL_WAIT_POLLIN };
 
         for (int running = 1;;) {
-                uint64_t now = now_monotonic(),
-                         left = now < call->deadline_usec ? call->deadline_usec - now : 0;
+                int left_msec = msec_until(call->deadline_usec);
 
                 if (curl_multi_perform(h->multi, &running) != CURLM_OK)
                         return -EIO;
                 if (!running)
                         return 0;
-                if (left == 0)
+                if (left_msec == 0)
                         return -ETIME;
-                if (curl_multi_poll(h->multi, &watch, call->watch >= 0, (int) (left / USEC_PER_MSEC) + 1,
-                            NULL) != CURLM_OK)
+                if (curl_multi_poll(h->multi, &watch, call->watch >= 0, left_msec, NULL) != CURLM_OK)
                         return -EIO;
                 if (watch.revents)
                         return -ECANCELED;

@@ -4,11 +4,12 @@
 
 #include "basic/names.h"
 #include "basic/unix-connect.h"
+#include "basic/wait.h"
 
 #include <poll.h>
 #include <sys/socket.h>
 
-enum { RETRY_MSEC = 50 };
+#define RETRY_USEC (50 * USEC_PER_MSEC)
 
 static int call(const HostCommand *command, unsigned timeout_sec, HostReply *ret) {
         _cleanup_close_ int fd =
@@ -31,8 +32,7 @@ int host_command(const HostCommand *command, unsigned timeout_sec, HostReply *re
                 int r = call(command, timeout_sec, ret);
                 bool retry = r == -ENOENT || r == -ECONNREFUSED || (r >= 0 && ret->error == EAGAIN);
 
-                if (!retry || now_monotonic() >= deadline)
+                if (!retry || !wait_interval(RETRY_USEC, deadline))
                         return r;
-                (void) poll(NULL, 0, RETRY_MSEC);
         }
 }

@@ -5,13 +5,13 @@
 #include "basic/hash.h"
 #include "basic/log.h"
 #include "basic/names.h"
+#include "basic/wait.h"
 #include "qemu/activity.h"
 #include "qemu/helper-record.h"
 #include "qemu/helper-search.h"
 #include "qemu/hung-qemu.h"
 
 #include <fcntl.h>
-#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <sys/pidfd.h>
@@ -200,7 +200,7 @@ bool destroy_is_pending(const char *uuid) {
 
 void destroy_await(const char *uuid) {
         while (destroy_is_pending(uuid))
-                (void) poll(NULL, 0, POLL_USEC / USEC_PER_MSEC);
+                sleep_usec(POLL_USEC);
 }
 
 static SignalResult refuse(const char *why, const char **ret_why) {
