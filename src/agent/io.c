@@ -148,6 +148,8 @@ int address_resolve(const char *host, uint16_t port, uint64_t deadline, Address 
 
         if (r > 0)
                 return r;
+        if (usec_until(deadline) == 0)
+                return -ETIMEDOUT;
         r = child_call(&(ChildCall){ lookup_in_child, &lookup, sizeof(found), deadline }, &found);
         if (r < 0)
                 return r;

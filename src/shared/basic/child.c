@@ -123,9 +123,10 @@ static pid_t start_call(const ChildCall *call, size_t index, int fd) {
         _exit(write_all(fd, &reply, reply_size(call)) < 0 ? EXIT_FAILURE : EXIT_SUCCESS);
 }
 
-static int collect_replies(const ChildCall *call, int fd, size_t n, uint8_t *results, bool *answered) {
+static int collect_replies(
+        const ChildCall *call, int fd, uint64_t deadline_usec, size_t n, uint8_t *results, bool *answered) {
         for (size_t i = 0; i < n; i++) {
-                int r = poll_until(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, call->deadline_usec);
+                int r = poll_until(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, deadline_usec);
                 Reply reply;
 
                 if (r <= 0)
@@ -154,13 +155,16 @@ int child_call_each(const ChildCall *call, size_t n, void *results, bool *answer
                 return -errno;
         _cleanup_close_ int reading = fds[0];
 
+        uint64_t began_usec = now_monotonic(), deadline_usec = call->deadline_usec;
         for (size_t i = 0; i < n; i++) {
                 pids[i] = start_call(call, i, fds[1]);
                 if (pids[i] < 0)
                         fork_error = pids[i];
         }
         safe_close(fds[1]);
-        int r = collect_replies(call, reading, n, results, answered);
+        if (n > 1 && deadline_usec != UINT64_MAX)
+                deadline_usec += now_monotonic() - began_usec;
+        int r = collect_replies(call, reading, deadline_usec, n, results, answered);
         kill_and_reap(pids, n);
         return fork_error < 0 ? fork_error : r;
 }

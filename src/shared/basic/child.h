@@ -33,7 +33,8 @@ typedef struct ChildCall {
 int child_call(const ChildCall *call, void *ret_result);
 
 /* Makes n calls at once, each in its own child, so that one that blocks does not hide the others. Fills in
- * results[i] and sets answered[i] for each that has returned, also on failure. Returns 0 if all have. */
+ * results[i] and sets answered[i] for each that has returned, also on failure. Returns 0 if all have.
+ * Creating thousands of children takes seconds, so that time is added to the deadline. */
 int child_call_each(const ChildCall *call, size_t n, void *results, bool *answered);
 
 /* For a child without a deadline. Returns as fork(2) does, but with a negative errno. The child keeps standard
