@@ -183,7 +183,7 @@ bool has_process(Domain *d, unsigned host) {
 bool may_start(World *w, const Domain *d, const Host *h) {
         return gate_admits(w, h, d, &d->definitions[h->number]) &&
                !(restart_is_held(d, h) && h->intents[d->number].starter) &&
-               h->intents[d->number].locked_until <= events_now(w->events);
+               !lock_is_held(&h->intents[d->number].lock, events_now(w->events));
 }
 
 /* The product assumes that no guest is copied to a host while that host is cut off. */

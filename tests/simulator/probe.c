@@ -2,7 +2,6 @@
 
 /* A simulated backend for absence.c: each host can probe every host to confirm that a domain is not running there. */
 
-#include "gate/start-lock.h"
 #include "world.h"
 
 #include <stdio.h>
@@ -87,7 +86,7 @@ static void on_probe(World *w, Host *from, Host *to, const void *message) {
                                          to->stored[l->domain->number].has_departed)) &&
                    (!a.second || l->n_starts == n_starts);
         if (a.absent && l->locks)
-                b->locked_until = events_now(w->events) + START_LOCK_USEC;
+                lock_take(&b->lock, events_now(w->events));
         if (!a.second) {
                 l->boot = to->boot;
                 l->incarnation = to->incarnation;

@@ -1,16 +1,15 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The start lock of held restarts, as start-permission.c and start-locks.c take it. A hook of the site may delay each start.
+/* Held restarts, and which hosts they ask for the start lock of lock.h, as in start-permission.c. A hook of the site may delay each start.
  * tests/start-simulator has the rule of the starter. */
 
 #include "backends/absence.h"
-#include "gate/start-lock.h"
+#include "gate/start-rule.h"
 #include "world.h"
 
 #include <string.h>
 
 #define LOCK_TIMEOUT (3 * SEC)
-#define RENEW        (3 * SEC)
 #define REQUEST_MAX  (25 * SEC) /* how long after its receipt a request can act */
 
 typedef struct Attempt {
@@ -35,7 +34,7 @@ static Stored *stored_of(const Attempt *a) {
 static void end_attempt(Stored *s) {
         s->attempt++;
         s->lock = absence_free(s->lock);
-        s->expiry_usec = 0;
+        s->lease = (StartLease){};
         if (s->host && s->host->intents[s->domain->number].starter == s)
                 s->host->intents[s->domain->number].starter = NULL;
 }
@@ -192,8 +191,10 @@ static void on_hook(void *userdata, void *data) {
                 return;
         Domain *d = s->domain;
         Host *h = s->host;
-        if (events_now(w->events) >= s->expiry_usec || !gate_admits(w, h, d, &d->definitions[h->number]) ||
-                events_now(w->events) < h->intents[d->number].locked_until || find_instance(d, h->number)) {
+        const StartFacts facts = { events_now(w->events) };
+        StartVeto veto = start_recheck(&(HeldStart){ HELD_RESTART }, s->lease.expiry_usec, &facts);
+        if (veto != START_VETO_NONE || !gate_admits(w, h, d, &d->definitions[h->number]) ||
+                lock_is_held(&h->intents[d->number].lock, facts.now_usec) || find_instance(d, h->number)) {
                 postpone(s);
                 return;
         }
@@ -209,7 +210,7 @@ static void on_renewed(const char *why, void *userdata) {
 
         s->lock = NULL;
         if (!why)
-                s->expiry_usec = s->renewal_usec + START_LOCK_USEC;
+                lease_renew(&s->lease, s->renewal_usec, events_now(s->world->events));
 }
 
 static void on_renewal_due(void *userdata, void *data) {
@@ -217,9 +218,9 @@ static void on_renewal_due(void *userdata, void *data) {
 
         if (!s)
                 return;
-        if (!s->lock)
+        if (!s->lock && lease_needs_renewal(&s->lease, events_now(s->world->events)))
                 take_lock(s, on_renewed);
-        later(s, RENEW, on_renewal_due);
+        later(s, LOCK_RENEW_USEC, on_renewal_due);
 }
 
 static void on_locked(const char *why, void *userdata) {
@@ -234,8 +235,8 @@ static void on_locked(const char *why, void *userdata) {
         trace_add(s->world, s->domain, s->host, "begins its held start");
         s->host->intents[s->domain->number].starter = s;
         s->locked_usec = s->renewal_usec;
-        s->expiry_usec = s->locked_usec + START_LOCK_USEC;
-        later(s, RENEW, on_renewal_due);
+        s->lease = (StartLease){ true, lock_expiry(s->locked_usec), true };
+        later(s, LOCK_RENEW_USEC, on_renewal_due);
         later(s, random_between(events, 0, random_percent(events, 85) ? 50 * MSEC : 25 * SEC), on_hook);
 }
 

@@ -8,6 +8,7 @@
 #include "events.h"
 #include "fence-history.h"
 #include "gate/image-rule.h"
+#include "lock.h"
 #include "peers/states/clocks.h"
 #include "peers/states/declarations.h"
 #include "peers/states/fence-records.h"
@@ -75,7 +76,7 @@ typedef struct Domain {
 /* What the libvirt hook has recorded about a domain since the host booted. */
 typedef struct IntentRecord {
         uint64_t n;
-        uint64_t locked_until; /* the start lock */
+        LockFile lock;
         const void *starter; /* the request that is about to start it here */
 } IntentRecord;
 
@@ -89,8 +90,8 @@ typedef struct Stored {
         uint64_t held_boot;
         unsigned uuid;
         uint64_t attempt; /* its number, for the events that belong to it */
-        uint64_t locked_usec, expiry_usec; /* of the start lock. The second is 0 before the start */
-        uint64_t renewal_usec;
+        StartLease lease;
+        uint64_t locked_usec, renewal_usec; /* when the start lock was first and last asked for */
         uint64_t skipped; /* the hosts that have not granted it */
         uint64_t lacking; /* of those, the ones whose last list lacked the domain */
         struct Absence *lock;

@@ -143,7 +143,7 @@ static unsigned truths_of(const Host *h) {
                when(image == IMAGE_IN_DOUBT, TRUTH_IN_DOUBT) |
                when(held->kind == HELD_RESTART && h->image.doubt_usec >= held->accepted_usec,
                        TRUTH_MAY_BE_OFF) |
-               when(lasts(h, h->lock_until), TRUTH_LOCKED) | when(is_elsewhere, TRUTH_ELSEWHERE) |
+               when(is_locked_by_peer(h), TRUTH_LOCKED) | when(is_elsewhere, TRUTH_ELSEWHERE) |
                when(is_automatic && h->was_seen_elsewhere, TRUTH_SEEN_ELSEWHERE) |
                when(held->kind == HELD_AUTOSTART && !h->has_autostart, TRUTH_NO_AUTOSTART) |
                when(!w->is_transient && h->definition != DEFINITION_STORED, TRUTH_UNDEFINED) |

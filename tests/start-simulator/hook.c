@@ -12,7 +12,7 @@ bool hook_admits(Host *h) {
         if (!h->world->has_hook)
                 return true;
         if (h->phase == PHASE_PREPARE_BEFORE &&
-                (gate_holds(h) || image_judge(&h->image) < IMAGE_CURRENT || lasts(h, h->lock_until))) {
+                (gate_holds(h) || image_judge(&h->image) < IMAGE_CURRENT || is_locked_by_peer(h))) {
                 trace(h, "hook: refuses because of the gate, the image or the start lock");
                 return false;
         }

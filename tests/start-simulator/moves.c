@@ -40,7 +40,7 @@ static void admin_start(Host *h) {
                 if (has_qemu(other))
                         return;
         trace(h, "administrator: starts the guest");
-        libvirt_start(h, (Call){ .began_under_lock = lasts(h, h->lock_until) });
+        libvirt_start(h, (Call){ .began_under_lock = is_locked_by_peer(h) });
 }
 
 static void admin_stop(Host *h) {

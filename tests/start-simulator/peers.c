@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The executors of connected hosts: start-permission.c, start-locks.c, the inventory and the gate. */
+/* The executors of connected hosts: start-permission.c, the requests for the start lock, the inventory and the gate. */
 
 #include "world.h"
-
-#define RENEW_USEC (3 * SEC)
 
 bool can_reach(const Host *h, const Host *peer) {
         return h->world->site == SITE_CONNECTED && h->is_up && peer->is_up && !lasts(h, h->silent_until) &&
                !lasts(h, peer->silent_until);
+}
+
+bool is_locked_by_peer(const Host *h) {
+        return lock_is_held(&h->lock, world_now(h->world));
 }
 
 static bool reaches_all(const Host *h) {
@@ -60,7 +62,7 @@ bool peers_lock(Host *h) {
                         return false;
         for (Host *peer = w->hosts; peer < w->hosts + w->n_hosts; peer++)
                 if (peer != h && can_reach(h, peer))
-                        peer->lock_until = world_now(w) + START_LOCK_USEC;
+                        lock_take(&peer->lock, world_now(w));
         trace(h, "executor: takes the start lock");
         return true;
 }
@@ -69,7 +71,7 @@ void peers_release(Host *h) {
         note_release(h);
         for (Host *peer = h->world->hosts; peer < h->world->hosts + h->world->n_hosts; peer++)
                 if (peer != h && can_reach(h, peer))
-                        peer->lock_until = 0;
+                        lock_release(&peer->lock);
 }
 
 static void update_inventory(Host *h) {
@@ -102,7 +104,6 @@ void peers_tick(Host *h) {
         update_inventory(h);
         if (reaches_all(h) && !lasts(h, h->gate_closed_until))
                 open_gate(h);
-        if (h->lease.is_held && host_clock(h) < h->lease.expiry_usec &&
-                h->lease.expiry_usec + RENEW_USEC <= host_clock(h) + START_LOCK_USEC && peers_lock(h))
-                h->lease.expiry_usec = host_clock(h) + START_LOCK_USEC;
+        if (lease_needs_renewal(&h->lease, host_clock(h)) && peers_lock(h))
+                lease_renew(&h->lease, host_clock(h), host_clock(h));
 }

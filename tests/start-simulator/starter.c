@@ -109,7 +109,7 @@ static void observe_site(Host *h) {
         f->may_be_fenced = h->image.doubt_usec >= h->starter.held.accepted_usec;
         f->was_seen_elsewhere = held_is_automatic(&h->starter.held) && h->was_seen_elsewhere;
         f->has_departed = h->has_departed;
-        f->is_locked_by_peer = lasts(h, h->lock_until);
+        f->is_locked_by_peer = is_locked_by_peer(h);
 }
 
 static void observe_lock(Host *h) {
@@ -195,7 +195,7 @@ static void lock_peers(Host *h) {
         Starter *s = &h->starter;
         const World *w = h->world;
 
-        s->facts.lock_expiry_usec = host_clock(h) + START_LOCK_USEC;
+        s->facts.lock_expiry_usec = lock_expiry(host_clock(h));
         if (!peers_lock(h))
                 s->facts.peers = START_PEERS_WAIT;
         else
@@ -294,7 +294,7 @@ static void on_timer(void *userdata, void *data) {
                 go(h, STARTER_BEGIN);
                 break;
         case STARTER_BEGIN:
-                if (!is_current(h) || lasts(h, h->lock_until)) {
+                if (!is_current(h) || is_locked_by_peer(h)) {
                         end_lease(h);
                         break;
                 }

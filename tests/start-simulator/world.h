@@ -21,7 +21,7 @@
  * The product has the windows of `Gap`. The model enters them, and counts the violations that follow separately. */
 
 #include "../simulator/events.h"
-#include "gate/start-lock.h"
+#include "../simulator/lock.h"
 #include "gate/start-rule.h"
 
 enum { HOSTS_MAX = 3 };
@@ -163,7 +163,8 @@ typedef struct Host {
         HeldStart record, stored;
         StartProgress report;
         StartLease lease;
-        uint64_t started_usec, lock_until, known_started_usec[HOSTS_MAX], withdraw_usec;
+        LockFile lock;
+        uint64_t started_usec, known_started_usec[HOSTS_MAX], withdraw_usec;
 
         Starter starter;
         Wish wish;
@@ -228,6 +229,7 @@ void hook_end_start(Host *h);
 
 /* peers.c */
 bool can_reach(const Host *h, const Host *peer);
+bool is_locked_by_peer(const Host *h);
 StartPeers peers_search(Host *h, uint64_t accepted_usec);
 bool peers_lock(Host *h);
 void peers_release(Host *h);
