@@ -23,7 +23,8 @@ static bool is_renewable(const StartLease *lease, uint64_t now_usec) {
 }
 
 bool lease_needs_renewal(const StartLease *lease, uint64_t now_usec) {
-        return is_renewable(lease, now_usec) && lease->expiry_usec + LOCK_RENEW_USEC <= lock_expiry(now_usec);
+        return is_renewable(lease, now_usec) &&
+               lease->expiry_usec + LOCK_RENEW_USEC <= lock_expiry(now_usec);
 }
 
 void lease_renew(StartLease *lease, uint64_t asked_usec, uint64_t now_usec) {

@@ -17,8 +17,6 @@
 #define ACCEPTED_USEC (50 * SEC)
 enum { ATTEMPTS_PER_MINUTE_MAX = 12 };
 
-#define BIT(n) (1U << (n))
-
 typedef enum Truth {
         TRUTH_NO_LIBVIRT = BIT(0),
         TRUTH_BUSY = BIT(1), /* with a start or a clean-up, or a QEMU is left over */
@@ -49,70 +47,30 @@ typedef enum Truth {
         TRUTH_REFUSED_FOR_LONG = BIT(26),
 } Truth;
 
-#define ALL_STARTS (BIT(VIOLATION_SECOND_INSTANCE) | BIT(VIOLATION_START_AFTER_STOP))
-
-static const struct {
-        const char *name, *text;
-        unsigned violations;
-} gaps[_GAP_MAX] = {
-        [GAP_LATE_LAUNCH] = { "late-launch", "the permit ends between its last check and the launch of QEMU",
-                ALL_STARTS | BIT(VIOLATION_OUTDATED_IMAGE) },
-        [GAP_OUTLASTED_LOCK] = { "outlasted-lock",
-                "the administrator's start on a peer begins under the start lock, and reaches our hook after that",
-                BIT(VIOLATION_SECOND_INSTANCE) },
-        [GAP_FOREIGN_RELEASE] = { "foreign-release",
-                "the end of one lease releases the start lock of another host", ALL_STARTS },
-        [GAP_LATE_EDIT] = { "late-edit", "the disks become shared between the lookup and the attempt",
-                ALL_STARTS },
-        [GAP_UNSTORED] = { "unstored", "the host is reset before the starter has stored a restart",
-                BIT(VIOLATION_LOST_RESTART) },
-        [GAP_UNNOTED] = { "unnoted", "an instance comes and goes without our \"started\" hook", ALL_STARTS },
-        [GAP_TAKEN_FOR_OURS] = { "taken-for-ours",
-                "the hook notes an instance under the lease of another attempt, which libvirt refuses",
-                ALL_STARTS },
-        [GAP_FAILED_UNANSWERED] = { "failed-unanswered",
-                "a \"started\" hook after ours fails an attempt, and the answer is lost or for an earlier record",
-                BIT(VIOLATION_LOST_RESTART) },
-        [GAP_BEFORE_LOCK] = { "before-lock",
-                "an instance comes and goes on a peer between its answer and the lock", ALL_STARTS },
-        [GAP_UNREPORTED] = { "unreported", "a peer goes down before it has reported an instance",
-                ALL_STARTS },
-};
-
 const char *violation_name(Violation violation) {
         static const char *const names[_VIOLATION_MAX] = { "second instance",
                 "resume from an outdated image", "lost restart", "start after a later stop",
-                "lookup of a locked domain", "false cause", "futile call", "needless delay",
-                "start during a repair" };
+                "start after off", "lookup of a locked domain", "false cause", "futile call",
+                "needless delay", "start during a repair" };
 
         return names[violation];
 }
 
-const char *gap_name(Gap gap) {
-        return gaps[gap].name;
-}
-
-const char *gap_text(Gap gap) {
-        return gaps[gap].text;
-}
-
-void gap_enter(Host *h, Gap gap) {
-        trace(h, "gap: %s", gaps[gap].text);
-        h->world->gaps |= BIT(gap);
-}
-
-static void violate(Host *h, Violation violation, const char *why) {
+/* entered: the gaps of the attempt or the record that the violation comes from. */
+static void violate_in(Host *h, Gaps entered, Violation violation, const char *why) {
         World *w = h->world;
 
         if (w->is_over)
                 return;
         trace(h, "VIOLATION: %s: %s", violation_name(violation), why);
-        for (int gap = 0; gap < _GAP_MAX; gap++)
-                if (w->gaps & BIT(gap) && gaps[gap].violations & BIT(violation))
-                        w->explaining_gap = gap;
+        w->explaining_gap = gaps_explain(entered, violation);
         w->is_over = w->has_failed = true;
         w->violation = violation;
         w->why = why;
+}
+
+static void violate(Host *h, Violation violation, const char *why) {
+        violate_in(h, 0, violation, why);
 }
 
 static unsigned when(bool condition, Truth truth) {
@@ -164,7 +122,7 @@ static unsigned truths_of(const Host *h) {
 }
 
 void note_new_round(Host *h) {
-        h->starter.ever = 0;
+        h->starter.gaps = h->starter.ever = 0;
         h->starter.always = ~0U;
         h->starter.has_moved_image = false;
 }
@@ -180,11 +138,20 @@ void note_answer(Host *h, StartResult result) {
                 h->wish.first_failed_usec = h->wish.first_failed_usec ?: world_now(h->world);
 }
 
+/* A host has no lock of its own, so only a third one can lose the lock of another. */
 void note_release(Host *h) {
-        for (const Host *other = h->world->hosts; other < h->world->hosts + h->world->n_hosts; other++)
-                if (other != h && ((other->record.permit == PERMIT_LOCK && other->wish.n_attempts == 0) ||
-                                          other->starter.facts.peers == START_PEERS_GRANT))
-                        gap_enter(h, GAP_FOREIGN_RELEASE);
+        World *w = h->world;
+
+        for (Host *other = w->hosts; other < w->hosts + w->n_hosts && w->n_hosts > 2; other++) {
+                if (other == h)
+                        continue;
+                if (other->starter.facts.peers == START_PEERS_GRANT &&
+                        other->starter.state != STARTER_LOCK_PEERS)
+                        gap_enter_attempt(other, GAP_FOREIGN_RELEASE);
+                else if (other->record.kind != HELD_NONE && other->record.permit == PERMIT_LOCK &&
+                         other->wish.n_attempts == 0)
+                        other->wish.lock_gaps |= gap_enter(other, GAP_FOREIGN_RELEASE);
+        }
 }
 
 void note_stop(Host *h) {
@@ -197,16 +164,20 @@ void note_stop(Host *h) {
                 if ((other != h && w->site != SITE_CONNECTED) ||
                         h->launched_usec <= other->wish.accepted_usec)
                         continue;
-                other->wish.was_stopped = other->wish.was_stopped || h->phase == PHASE_RUNNING;
-                if (other->record.kind == HELD_NONE && other->stored.kind == HELD_NONE &&
-                        !other->queued.exists)
-                        continue;
-                if (h->started_usec < h->launched_usec && !is_covered &&
-                        !(other == h && h->report.id == h->wish.id && h->report.stage == START_STAGE_DONE))
-                        gap_enter(h, GAP_UNNOTED);
-                else if (other == h && h->started_usec >= h->launched_usec && h->wish.n_attempts > 0 &&
+                bool is_noted = h->started_usec >= h->launched_usec;
+                bool is_done =
+                        other == h && h->report.id == h->wish.id && h->report.stage == START_STAGE_DONE;
+                bool is_pending = other->record.kind != HELD_NONE || other->stored.kind != HELD_NONE ||
+                                  other->queued.exists;
+
+                other->wish.was_stopped = true;
+                if (is_pending && !is_noted && !is_covered && !is_done)
+                        other->wish.gaps |= gap_enter(other, GAP_UNNOTED);
+                else if (is_pending && is_noted && other == h && h->wish.n_attempts > 0 &&
                          (h->call.record_id != h->wish.id || h->call.number != h->wish.n_attempts))
-                        gap_enter(h, GAP_TAKEN_FOR_OURS);
+                        h->wish.gaps |= gap_enter(h, GAP_TAKEN_FOR_OURS);
+                else if (is_noted)
+                        other->wish.has_noted_stop = true;
         }
 }
 
@@ -227,6 +198,21 @@ void check_host(Host *h) {
                 wish->n_interruptions <= n_tolerated && wish->refused_usec == 0 &&
                 !wish->was_starter_killed && !lasts(h, wish->accepted_usec + PROMPT_USEC))
                 violate(h, VIOLATION_DELAY, "nothing hinders the start, but the guest does not run");
+}
+
+/* The start counts as done, although the guest has not run. */
+static void check_early_finish(Host *h) {
+        Gaps entered = 0;
+
+        if ((h->wish.lacks_answer || h->wish.n_attempts == 0 || h->started_usec < h->boot_usec) &&
+                h->started_usec > h->wish.accepted_usec)
+                entered = gap_enter(h, GAP_FAILED_UNANSWERED);
+        if (!has_qemu(h))
+                violate_in(h, entered, VIOLATION_LOST_RESTART,
+                        "the start counts as done, but the guest has not run");
+        else if (h->phase <= PHASE_LAUNCH)
+                violate_in(h, entered, VIOLATION_LOST_RESTART,
+                        "the start counts as done, but libvirt has not finished it");
 }
 
 void check_step(Host *h, StartStep step) {
@@ -269,15 +255,8 @@ void check_step(Host *h, StartStep step) {
         if (step.kind == START_STEP_ATTEMPT && !s->facts.has_peers && h->wish.first_refused_usec != 0 &&
                 !lasts(h, h->wish.first_refused_usec + REPAIR_USEC))
                 violate(h, VIOLATION_START_DURING_REPAIR, "libvirt has refused it more than a minute ago");
-        if (step.kind == START_STEP_FINISH && !h->wish.has_run &&
-                (h->wish.lacks_answer || h->wish.n_attempts == 0 || h->started_usec < h->boot_usec) &&
-                h->started_usec > h->wish.accepted_usec)
-                gap_enter(h, GAP_FAILED_UNANSWERED);
-        if (step.kind == START_STEP_FINISH && !h->wish.has_run && !has_qemu(h))
-                violate(h, VIOLATION_LOST_RESTART, "the start counts as done, but the guest has not run");
-        if (step.kind == START_STEP_FINISH && !h->wish.has_run && h->phase <= PHASE_LAUNCH)
-                violate(h, VIOLATION_LOST_RESTART,
-                        "the start counts as done, but libvirt has not finished it");
+        if (step.kind == START_STEP_FINISH && !h->wish.has_run)
+                check_early_finish(h);
         if ((start_cause_class(step.cause) == START_IS_GIVEN_UP ||
                     start_cause_class(step.cause) == START_WAITS_LONG) &&
                 h->phase == PHASE_RUNNING && s->progress.stage != START_STAGE_DROPPED &&
@@ -314,17 +293,19 @@ void check_attempt(Host *h, Call *call) {
         Wish *wish = &h->wish;
 
         check_lock(h);
+        call->gaps = s->gaps;
         if (h->record.kind == HELD_NONE || wish->id != call->record_id)
                 return;
         check_host(h);
         call->number = ++wish->n_attempts;
+        if (call->number == 1 && call->expiry_usec == h->record.permit_end_usec)
+                call->gaps |= wish->lock_gaps;
         call->is_unguarded =
                 s->ever & TRUTH_UNGUARDED && !(s->always & (TRUTH_SEEN_ELSEWHERE | TRUTH_DEPARTED));
         if (s->always & obstacles || (call->is_automatic && s->always & TRUTH_UNDEFINED))
                 violate(h, VIOLATION_FUTILE_CALL, "an attempt despite an obstacle that was there all along");
         if (s->always & TRUTH_MAY_BE_OFF && wish->truths & TRUTH_RESET)
-                violate(h, VIOLATION_START_AFTER_STOP,
-                        "an off request during the reset cannot be ruled out");
+                violate(h, VIOLATION_START_AFTER_OFF, "an off request during the reset cannot be ruled out");
         if (!lasts(h, wish->minute_usec + 60 * SEC)) {
                 wish->minute_usec = world_now(h->world);
                 wish->n_recent_attempts = 0;
@@ -334,33 +315,51 @@ void check_attempt(Host *h, Call *call) {
                 violate(h, VIOLATION_FUTILE_CALL, "the attempts follow each other too fast");
 }
 
+/* The gaps of an instance's own start, and of the record that it was for. */
+static Gaps gaps_of_call(const Host *h) {
+        bool is_misled = h->call.record_id == h->wish.id && !h->wish.has_noted_stop;
+
+        return h->call.gaps | (is_misled ? h->wish.gaps : 0);
+}
+
 void check_launch(Host *h) {
         World *w = h->world;
-        const Call *call = &h->call;
+        Call *call = &h->call;
         bool is_ours = call->record_id != 0;
         uint64_t expiry_usec =
                 h->lease.expiry_usec > call->expiry_usec ? h->lease.expiry_usec : call->expiry_usec;
 
         if (is_ours && call->checked_usec < expiry_usec && host_clock(h) >= expiry_usec)
-                gap_enter(h, GAP_LATE_LAUNCH);
+                call->gaps |= gap_enter(h, GAP_LATE_LAUNCH);
         if (call->began_under_lock)
-                gap_enter(h, GAP_OUTLASTED_LOCK);
+                call->gaps |= gap_enter(h, GAP_OUTLASTED_LOCK);
+        Gaps own = gaps_of_call(h), crossing = 0;
+        /* A single host relies on its kill. */
+        uint64_t informed_usec =
+                is_ours && w->site != SITE_CONNECTED ? h->wish.accepted_usec : call->began_usec;
         bool is_second = w->runs_outside, is_unguarded = call->is_unguarded;
         for (const Host *other = w->hosts; other < w->hosts + w->n_hosts; other++) {
                 is_second = is_second || has_qemu(other);
                 is_unguarded = is_unguarded || (has_qemu(other) && other->call.is_unguarded);
+                /* This start could not know of a QEMU that was launched since. */
+                if (has_qemu(other) && other->launched_usec >= informed_usec)
+                        crossing |= other->call.gaps;
         }
-        bool is_unwanted = is_ours && call->record_id == h->wish.id && h->wish.was_stopped;
+        bool is_unwanted = is_ours && call->record_id == h->wish.id &&
+                           (h->wish.was_stopped || h->wish.was_switched_off);
         if ((is_second || is_unwanted) && is_unguarded)
                 w->is_over = true;
         if (is_second)
-                violate(h, VIOLATION_SECOND_INSTANCE, "the guest has a QEMU already");
+                violate_in(h, own | crossing, VIOLATION_SECOND_INSTANCE, "the guest has a QEMU already");
+        if (is_unwanted && h->wish.was_switched_off)
+                violate_in(h, own, VIOLATION_START_AFTER_OFF,
+                        "an off request has succeeded after the record was accepted");
         if (is_unwanted)
-                violate(h, VIOLATION_START_AFTER_STOP,
+                violate_in(h, own, VIOLATION_START_AFTER_STOP,
                         "the guest was stopped on purpose after the record was accepted");
         if (is_ours && h->image.saved_usec != 0 && h->image.saved_usec <= h->fenced_usec &&
                 !h->world->is_over)
-                violate(h, VIOLATION_OUTDATED_IMAGE, "the guest was fenced after it was saved");
+                violate_in(h, own, VIOLATION_OUTDATED_IMAGE, "the guest was fenced after it was saved");
 }
 
 void check_reset(Host *h) {
@@ -369,7 +368,7 @@ void check_reset(Host *h) {
         h->wish.refused_usec = h->wish.minute_usec = h->wish.first_failed_usec = h->wish.first_refused_usec =
                 0;
         if (h->stored.kind != HELD_NONE && h->wish.has_run && h->started_usec < h->wish.accepted_usec)
-                gap_enter(h, GAP_UNNOTED);
+                h->wish.gaps |= gap_enter(h, GAP_UNNOTED);
         if (h->record.kind != HELD_RESTART || h->wish.has_run)
                 return;
         /* An earlier record serves as well, unless its instance has run. */
@@ -387,8 +386,7 @@ void check_reset(Host *h) {
                 h->wish.has_run = true;
                 return;
         }
-        gap_enter(h, GAP_UNSTORED);
-        violate(h, VIOLATION_LOST_RESTART, "the record was only in /run");
+        violate_in(h, gap_enter(h, GAP_UNSTORED), VIOLATION_LOST_RESTART, "the record was only in /run");
 }
 
 /* check_step() has judged each record that the starter has closed. */

@@ -43,6 +43,9 @@ void hook_note_instance(Host *h) {
 }
 
 void hook_end_start(Host *h) {
-        if (h->world->has_hook && !h->lease.is_held)
-                h->lease = (StartLease){};
+        if (!h->world->has_hook || !h->lease.exists || h->lease.is_held)
+                return;
+        h->lease = (StartLease){};
+        if (h->queued.exists && h->queued.record_id != 0)
+                h->queued.gaps |= gap_enter(h, GAP_LOST_LEASE);
 }

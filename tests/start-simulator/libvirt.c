@@ -149,6 +149,7 @@ static void on_timer(void *userdata, void *data) {
 
 void libvirt_start(Host *h, Call call) {
         call.exists = true;
+        call.began_usec = world_now(h->world);
         if (lasts(h, h->crashed_until) || h->needs_activation) {
                 reply(h, &call, START_RESULT_UNANSWERED);
                 return;

@@ -46,6 +46,7 @@ static int find_gap(const char *name) {
 static int usage(void) {
         (void) fputs(
                 "Usage: start-simulator SEED RUNS [shortest|GAP]\n"
+                "       start-simulator self-test\n"
                 "  shortest: fail with the shortest violation, not the first. GAP: with the shortest that this gap explains:\n",
                 stderr);
         for (int gap = 0; gap < _GAP_MAX; gap++)
@@ -53,11 +54,30 @@ static int usage(void) {
         return EXIT_FAILURE;
 }
 
+static int report(uint64_t n_runs, uint64_t n_events, const uint64_t n_in_gap[static _GAP_MAX]) {
+        for (int gap = 0; gap < _GAP_MAX; gap++)
+                if (n_in_gap[gap] > gap_limit(gap, n_runs)) {
+                        (void) printf("FAIL " NAME ": the gap %s has grown: %" PRIu64
+                                      " violations in %" PRIu64 " runs\n",
+                                gap_name(gap), n_in_gap[gap], n_runs);
+                        return EXIT_FAILURE;
+                }
+        (void) printf("PASS " NAME ": no violations in %" PRIu64 " runs with %" PRIu64
+                      " events, except in the known gaps:",
+                n_runs, n_events);
+        for (int gap = 0; gap < _GAP_MAX; gap++)
+                (void) printf(" %s=%" PRIu64, gap_name(gap), n_in_gap[gap]);
+        (void) putchar('\n');
+        return EXIT_SUCCESS;
+}
+
 int main(int argc, char *argv[]) {
         uint64_t n_events = 0, n_in_gap[_GAP_MAX] = {};
         int wanted_gap = argc == 4 ? find_gap(argv[3]) : -1;
         Outcome shortest = {};
 
+        if (argc == 2 && streq(argv[1], "self-test"))
+                return self_test() ? EXIT_SUCCESS : EXIT_FAILURE;
         if (argc != 3 && (argc != 4 || (wanted_gap < 0 && !streq(argv[3], "shortest"))))
                 return usage();
         uint64_t seed = strtoull(argv[1], NULL, 10), n_runs = strtoull(argv[2], NULL, 10);
@@ -76,11 +96,5 @@ int main(int argc, char *argv[]) {
         }
         if (shortest.has_failed)
                 return fail(shortest);
-        (void) printf("PASS " NAME ": no violations in %" PRIu64 " runs with %" PRIu64
-                      " events, except in the known gaps:",
-                n_runs, n_events);
-        for (int gap = 0; gap < _GAP_MAX; gap++)
-                (void) printf(" %s=%" PRIu64, gap_name(gap), n_in_gap[gap]);
-        (void) putchar('\n');
-        return EXIT_SUCCESS;
+        return report(n_runs, n_events, n_in_gap);
 }

@@ -83,8 +83,8 @@ static void admin_edit(Host *h) {
         trace(h, "administrator: edits the guest, which has shared disks now");
         h->edited_usec = world_now(w);
         if (!w->is_shared && h->starter.facts.domain != START_DOMAIN_UNASKED &&
-                h->record.permit == PERMIT_DISKS)
-                gap_enter(h, GAP_LATE_EDIT);
+                h->record.permit == PERMIT_DISKS && (!w->has_hook || w->site == SITE_CONNECTED))
+                gap_enter_attempt(h, GAP_LATE_EDIT);
         for (Host *other = w->hosts; other < w->hosts + w->n_hosts && !w->is_shared; other++)
                 other->definition = DEFINITION_STORED;
         w->is_shared = w->is_gated = true;
@@ -140,7 +140,7 @@ static void admin_withdraw_only_host(Host *h) {
         w->hosts[0].was_killed = false;
         if (w->has_hook ? first->phase == PHASE_START_AFTER
                         : first->starter.facts.is_only_host || first->lease.exists)
-                gap_enter(w->hosts, GAP_LATE_LAUNCH);
+                gap_enter_attempt(w->hosts, GAP_LATE_LAUNCH);
 }
 
 static void block_libvirt(Host *h) {

@@ -45,7 +45,7 @@ StartPeers peers_search(Host *h, uint64_t accepted_usec) {
                 if (!answers(h, peer) && !is_ruled_out(peer))
                         result = START_PEERS_WAIT;
                 else if (!peer->is_up && peer->started_usec > accepted_usec)
-                        gap_enter(h, GAP_UNREPORTED);
+                        gap_enter_attempt(h, GAP_UNREPORTED);
         }
         return result;
 }

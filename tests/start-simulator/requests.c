@@ -182,7 +182,7 @@ static void continue_off(Host *h) {
         }
         for (Host *other = w->hosts; other < w->hosts + w->n_hosts; other++)
                 if (is_involved(h, other)) {
-                        other->wish.was_stopped = true;
+                        other->wish.was_switched_off = true;
                         other->owed_off_usec = world_now(w);
                 }
 }

@@ -202,7 +202,7 @@ static void lock_peers(Host *h) {
                 for (const Host *peer = w->hosts; peer < w->hosts + w->n_hosts; peer++)
                         if (peer != h && peer->started_usec > s->held.accepted_usec &&
                                 peer->started_usec > s->observed_usec)
-                                gap_enter(h, GAP_BEFORE_LOCK);
+                                gap_enter_attempt(h, GAP_BEFORE_LOCK);
         go(h, STARTER_OBSERVE_SITE);
 }
 

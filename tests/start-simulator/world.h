@@ -18,13 +18,16 @@
  * - Local disks become shared only by an edit of the definition. Only the first host has autostart.
  * - Without the peers (override, executor of 0.2.0, disconnected), an automatic start is only as safe as the stored inventory.
  *
- * The product has the windows of `Gap`. The model enters them, and counts the violations that follow separately. */
+ * The product has the windows of `Gap`. The model enters them, and counts separately the violations of the attempt that has
+ * entered one. A gap that hides an instance from a record belongs to that record. */
 
 #include "../simulator/events.h"
 #include "../simulator/lock.h"
 #include "gate/start-rule.h"
 
 enum { HOSTS_MAX = 3 };
+
+#define BIT(n) (1U << (n))
 
 typedef enum Site { SITE_CONNECTED, SITE_UNCONNECTED, SITE_ONLY_HOST } Site;
 
@@ -50,6 +53,7 @@ typedef enum Violation {
         VIOLATION_OUTDATED_IMAGE,
         VIOLATION_LOST_RESTART,
         VIOLATION_START_AFTER_STOP,
+        VIOLATION_START_AFTER_OFF,
         VIOLATION_LOCKED_LOOKUP,
         VIOLATION_FALSE_CAUSE,
         VIOLATION_FUTILE_CALL,
@@ -58,7 +62,7 @@ typedef enum Violation {
         _VIOLATION_MAX,
 } Violation;
 
-/* checks.c describes each, and has the violations that it explains. */
+/* gaps.c describes each, and has the violations that it explains. */
 typedef enum Gap {
         GAP_LATE_LAUNCH,
         GAP_OUTLASTED_LOCK,
@@ -70,8 +74,11 @@ typedef enum Gap {
         GAP_FAILED_UNANSWERED,
         GAP_BEFORE_LOCK,
         GAP_UNREPORTED,
+        GAP_LOST_LEASE,
         _GAP_MAX,
 } Gap;
+
+typedef unsigned Gaps; /* BIT() of each */
 
 /* A start that libvirt has been asked for. */
 typedef struct Call {
@@ -81,6 +88,8 @@ typedef struct Call {
         bool is_awaited; /* by the starter */
         bool is_automatic, is_unguarded, began_under_lock;
         uint64_t checked_usec, expiry_usec; /* the last check of its lease */
+        uint64_t began_usec;
+        Gaps gaps;
         StartResult result;
 } Call;
 
@@ -88,7 +97,11 @@ typedef struct Call {
 typedef struct Wish {
         uint64_t id, accepted_usec;
         unsigned truths; /* those that have held at some time */
-        bool was_stopped; /* by an off request, or a later instance on purpose */
+        bool was_stopped; /* a later instance, on purpose */
+        bool has_noted_stop; /* no gap has hidden that instance */
+        bool was_switched_off;
+        Gaps gaps; /* those that have hidden an instance */
+        Gaps lock_gaps; /* for the attempt that relies on the start lock of its request */
         bool has_run, had_peers, was_starter_killed;
         bool lacks_answer; /* to its last attempt */
         unsigned n_interruptions; /* any other mishap counts as two */
@@ -131,6 +144,7 @@ typedef struct Starter {
         /* For the checks: the truths since it last forgot its facts, and when its last observation began. */
         unsigned ever, always;
         uint64_t observed_usec;
+        Gaps gaps; /* for the attempt that these facts lead to */
         bool has_moved_image;
         bool is_connected;
 } Starter;
@@ -187,7 +201,6 @@ typedef struct World {
         uint64_t off_deadline_usec;
 
         bool is_traced, is_over, has_failed;
-        unsigned gaps;
         int explaining_gap; /* or -1 */
         Violation violation;
         const char *why;
@@ -255,11 +268,23 @@ void moves_begin(World *w);
 /* Lets the world interfere with what has just happened. */
 void moves_provoke(World *w);
 
-/* checks.c */
-const char *violation_name(Violation violation);
+/* gaps.c */
 const char *gap_name(Gap gap);
 const char *gap_text(Gap gap);
-void gap_enter(Host *h, Gap gap);
+/* The most violations that it may excuse in so many runs. */
+uint64_t gap_limit(Gap gap, uint64_t n_runs);
+/* Returns the gap as a set, for the attempt or the record that it belongs to. */
+Gaps gap_enter(const Host *h, Gap gap) __attribute__((warn_unused_result));
+/* For the attempt that the starter is preparing, or that libvirt has yet to launch. */
+void gap_enter_attempt(Host *h, Gap gap);
+/* One of these gaps that excuses the violation, or -1. */
+int gaps_explain(Gaps entered, Violation violation);
+
+/* self-test.c */
+bool self_test(void);
+
+/* checks.c */
+const char *violation_name(Violation violation);
 void note_stop(Host *h);
 void note_release(Host *h);
 void note_answer(Host *h, StartResult result);
