@@ -33,8 +33,6 @@ static const struct {
         [GAP_FAILED_UNANSWERED] = { "failed-unanswered",
                 "a \"started\" hook after ours fails an attempt, and the answer is lost or for an earlier record",
                 LOST, 1200 },
-        [GAP_BEFORE_LOCK] = { "before-lock",
-                "an instance comes and goes on a peer between its answer and the lock", SECOND | STOP, 40 },
         [GAP_UNREPORTED] = { "unreported", "a peer goes down before it has reported an instance", STOP, 20 },
         [GAP_LOST_LEASE] = { "lost-lease",
                 "the starter has died, and the end of another start removes its lease while its call is queued",

@@ -44,8 +44,6 @@ StartPeers peers_search(Host *h, uint64_t accepted_usec) {
                         return START_PEERS_HAVE_RUN_IT;
                 if (!answers(h, peer) && !is_ruled_out(peer))
                         result = START_PEERS_WAIT;
-                else if (!peer->is_up && peer->started_usec > accepted_usec)
-                        gap_enter_attempt(h, GAP_UNREPORTED);
         }
         return result;
 }
@@ -65,6 +63,17 @@ bool peers_lock(Host *h) {
                         lock_take(&peer->lock, world_now(w));
         trace(h, "executor: takes the start lock");
         return true;
+}
+
+bool peers_report_start(Host *h, uint64_t accepted_usec) {
+        for (const Host *peer = h->world->hosts; peer < h->world->hosts + h->world->n_hosts; peer++) {
+                if (peer == h || peer->started_usec <= accepted_usec)
+                        continue;
+                if (can_reach(h, peer))
+                        return true;
+                gap_enter_attempt(h, GAP_UNREPORTED);
+        }
+        return false;
 }
 
 void peers_release(Host *h) {

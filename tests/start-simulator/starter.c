@@ -184,25 +184,22 @@ static void ask_peers(Host *h) {
 
         s->facts.peers = peers_search(h, s->held.accepted_usec);
         /* The lock follows the slowest answer. */
-        if (s->facts.peers == START_PEERS_GRANT)
+        if (s->facts.peers == START_PEERS_GRANT) {
                 go_after(h, STARTER_LOCK_PEERS,
                         between(h->world, MSEC, mishap(h->world, 20) ? 3 * SEC : 20 * MSEC));
-        else
+                moves_provoke(h->world);
+        } else
                 go(h, STARTER_OBSERVE_SITE);
 }
 
 static void lock_peers(Host *h) {
         Starter *s = &h->starter;
-        const World *w = h->world;
 
         s->facts.lock_expiry_usec = lock_expiry(host_clock(h));
         if (!peers_lock(h))
                 s->facts.peers = START_PEERS_WAIT;
-        else
-                for (const Host *peer = w->hosts; peer < w->hosts + w->n_hosts; peer++)
-                        if (peer != h && peer->started_usec > s->held.accepted_usec &&
-                                peer->started_usec > s->observed_usec)
-                                gap_enter_attempt(h, GAP_BEFORE_LOCK);
+        else if (peers_report_start(h, s->held.accepted_usec))
+                s->facts.peers = START_PEERS_HAVE_RUN_IT;
         go(h, STARTER_OBSERVE_SITE);
 }
 

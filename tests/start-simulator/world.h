@@ -6,7 +6,8 @@
  * - The clocks agree and are never set. Files can be written. A reset loses /run, and takes at least 20 seconds.
  * - A reboot kills, takes the start lock and writes its record in one step. Likewise an on request. Requests do not overlap, and
  *   their workers are not lost. A reboot's fence reaches every connected host that is up.
- * - A start lock is taken on all peers in one step, or on none. A silent peer holds back a guest with shared disks.
+ * - A start lock is taken on all peers in one step, or on none. A silent peer holds back a guest with shared disks. A peer
+ *   reports an instance before it grants the lock.
  * - Connected hosts have a start gate and an active hook. A host that is down is known to be so. After a boot, nothing starts there until
  *   the start locks of that time have expired or been renewed.
  * - libvirt holds the domain's lock during each hook and its clean-up. It serves calls in order. Its crash ends a start unless the guest's
@@ -72,7 +73,6 @@ typedef enum Gap {
         GAP_UNNOTED,
         GAP_TAKEN_FOR_OURS,
         GAP_FAILED_UNANSWERED,
-        GAP_BEFORE_LOCK,
         GAP_UNREPORTED,
         GAP_LOST_LEASE,
         _GAP_MAX,
@@ -245,6 +245,8 @@ bool can_reach(const Host *h, const Host *peer);
 bool is_locked_by_peer(const Host *h);
 StartPeers peers_search(Host *h, uint64_t accepted_usec);
 bool peers_lock(Host *h);
+/* After peers_lock(): true if a peer has reported a later instance. */
+bool peers_report_start(Host *h, uint64_t accepted_usec);
 void peers_release(Host *h);
 void peers_tick(Host *h);
 

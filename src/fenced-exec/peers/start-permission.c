@@ -67,10 +67,36 @@ static void permission_decide(StartPermission *p, int error) {
         p->decided_usec = now_monotonic();
 }
 
+static void refuse_as_started(StartPermission *p, const Backend *peer) {
+        ellipsize(p->text, sizeof(p->text), "it has been started on %s since. " ANYWAY, peer->address);
+        permission_decide(p, EEXIST);
+}
+
+/* For a host that is down by now, of a release that does not tell its last start, or that has answered before that start. */
+static const Backend *find_reported_start(const StartPermission *p) {
+        const Inventory *inventory = &p->dispatcher->inventory;
+
+        for (size_t i = 0; inventory->backends && i < inventory->backends->n; i++) {
+                const Backend *b = inventory->backends->list[i];
+
+                if (b->type->is_peer &&
+                        inventory_has_started(inventory, b->node, &p->request, p->accepted_usec))
+                        return b;
+        }
+        return NULL;
+}
+
 static void on_locked(const char *why, void *userdata) {
         StartPermission *p = userdata;
 
         p->absence = NULL;
+        /* A peer answers the lookup, an administrator starts and stops the domain there, and the peer grants the lock. Only its report of
+         * that start, which precedes the grant, keeps us from undoing the stop. */
+        const Backend *starter = why ? NULL : find_reported_start(p);
+        if (starter) {
+                refuse_as_started(p, starter);
+                return;
+        }
         /* The lock has brought the peers' reports. A record in them may cancel the start. */
         if (!why && fence_records_are_pending(&p->hosts->states)) {
                 COPY_STRING(p->text,
@@ -98,25 +124,6 @@ static bool holds_back(StartPermission *p, const Backend *silent) {
                 listed == LISTED_UNKNOWN ? "its domains are unknown" : "has this domain too",
                 silent->unresponsive ? silent->remedy : "Check libvirt there");
         return true;
-}
-
-static void refuse_as_started(StartPermission *p, const Backend *peer) {
-        ellipsize(p->text, sizeof(p->text), "it has been started on %s since. " ANYWAY, peer->address);
-        permission_decide(p, EEXIST);
-}
-
-/* For a host that is down by now, or of a release that does not tell its last start. */
-static const Backend *find_reported_start(const StartPermission *p) {
-        const Inventory *inventory = &p->dispatcher->inventory;
-
-        for (size_t i = 0; inventory->backends && i < inventory->backends->n; i++) {
-                const Backend *b = inventory->backends->list[i];
-
-                if (b->type->is_peer &&
-                        inventory_has_started(inventory, b->node, &p->request, p->accepted_usec))
-                        return b;
-        }
-        return NULL;
 }
 
 static void take_lock(StartPermission *p) {

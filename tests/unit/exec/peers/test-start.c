@@ -127,6 +127,27 @@ Test(start, a_reboot_does_not_start_what_another_host_has_started_meanwhile) {
         fixture_stop(&t);
 }
 
+Test(start, a_held_start_is_obsolete_if_a_peer_runs_the_guest_between_its_answer_and_the_lock) {
+        FILE *reply = fopen("/dev/null", "we");
+        const HostCommand command = { HOST_START, .name = VM("9") " spare" };
+        WorkerRecord event = { .name = "spare", .uuid = VM("9"), .state = WORKER_STATE_RUNNING };
+        ClusterFixture t;
+        int error;
+
+        share(&t);
+        t.held_kind = MESSAGE_GRANT;
+        cr_assert_eq(start_permission_poll(t.members[0].hosts, &command, reply), EAGAIN);
+        loop_until(t.event, t.n_held > 0);
+        hosts_domain_changed(t.members[1].hosts, &event);
+        event.state = WORKER_STATE_SHUTOFF;
+        hosts_domain_changed(t.members[1].hosts, &event);
+        release(&t);
+        loop_until(t.event, (error = start_permission_poll(t.members[0].hosts, &command, reply)) != EAGAIN);
+        cr_expect_eq(error, EEXIST);
+        (void) fclose(reply);
+        fixture_stop(&t);
+}
+
 Test(start, down_does_not_cover_a_domain_that_the_gate_of_that_host_lets_start) {
         ClusterFixture t;
 
