@@ -137,6 +137,15 @@ int lifecycle_migrate(const char *name, const char *uuid) {
         return 0;
 }
 
+static bool may_be_our_instance(const char *uuid) {
+        const StartLease lease = start_lease_read(GATE_LEASE_DIR, uuid);
+
+        if (!lease.exists)
+                return false;
+        const StartProgress last = held_last_progress(uuid);
+        return start_may_own_instance(lease.is_held, &last);
+}
+
 int lifecycle_started(const char *name, const char *uuid) {
         DomainStatus status;
         int r = read_status(name, &status);
@@ -151,7 +160,7 @@ int lifecycle_started(const char *name, const char *uuid) {
         if (start == START_UNDECIDED)
                 return log_marker_error(name, job_instance_bind(HOOK_RUN_DIR, uuid, &status));
         job_instance_forget(HOOK_RUN_DIR, uuid);
-        held_note_instance(uuid, name, start_lease_read(GATE_LEASE_DIR, uuid).exists);
+        held_note_instance(uuid, name, may_be_our_instance(uuid));
         if (start == START_BOOT)
                 return log_marker_error(
                         name, migration_marker_remove(&marker_paths, uuid,

@@ -173,7 +173,7 @@ void note_stop(Host *h) {
                 other->wish.was_stopped = true;
                 if (is_pending && !is_noted && !is_covered && !is_done)
                         other->wish.gaps |= gap_enter(other, GAP_UNNOTED);
-                else if (is_pending && is_noted && other == h && h->wish.n_attempts > 0 &&
+                else if (is_pending && is_noted && other == h && h->was_noted_in_attempt && h->wish.n_attempts > 0 &&
                          (h->call.record_id != h->wish.id || h->call.number != h->wish.n_attempts))
                         h->wish.gaps |= gap_enter(h, GAP_TAKEN_FOR_OURS);
                 else if (is_noted)

@@ -35,7 +35,8 @@ void hook_note_instance(Host *h) {
                 return;
         h->started_usec = world_now(h->world);
         h->has_departed = false;
-        if (!h->lease.exists)
+        h->was_noted_in_attempt = h->lease.is_held || (h->lease.exists && h->wish.lacks_answer);
+        if (!h->lease.exists || !start_may_own_instance(h->lease.is_held, &h->report))
                 record_remove(h);
         else if (h->call.record_id == 0)
                 h->wish.has_run = true; /* a later instance, even if libvirt fails it */

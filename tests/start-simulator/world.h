@@ -177,6 +177,7 @@ typedef struct Host {
         HeldStart record, stored;
         StartProgress report;
         StartLease lease;
+        bool was_noted_in_attempt; /* the last instance, while an attempt was in progress or unanswered */
         LockFile lock;
         uint64_t started_usec, known_started_usec[HOSTS_MAX], withdraw_usec;
 

@@ -319,6 +319,10 @@ StartVeto start_recheck(const HeldStart *held, uint64_t expiry_usec, const Start
                        : START_VETO_NONE;
 }
 
+bool start_may_own_instance(bool lease_is_held, const StartProgress *last) {
+        return lease_is_held || last->is_unanswered;
+}
+
 HeldStart held_after_boot(HeldStart held) {
         if (held.permit_end_usec != UINT64_MAX)
                 held.permit_end_usec = 0;

@@ -236,6 +236,10 @@ typedef enum StartVeto {
  * is_only_host and has_gate of the facts. */
 StartVeto start_recheck(const HeldStart *held, uint64_t expiry_usec, const StartFacts *facts);
 
+/* For the hook, when an instance runs under a lease: false if another client must have started it, since the lease's writer has died
+ * without a call that libvirt has yet to answer. last: the domain's last progress. */
+bool start_may_own_instance(bool lease_is_held, const StartProgress *last);
+
 /* What remains of a record after a boot. */
 HeldStart held_after_boot(HeldStart held);
 
