@@ -173,7 +173,8 @@ void note_stop(Host *h) {
                 other->wish.was_stopped = true;
                 if (is_pending && !is_noted && !is_covered && !is_done)
                         other->wish.gaps |= gap_enter(other, GAP_UNNOTED);
-                else if (is_pending && is_noted && other == h && h->was_noted_in_attempt && h->wish.n_attempts > 0 &&
+                else if (is_pending && is_noted && other == h && h->was_noted_in_attempt &&
+                         h->wish.n_attempts > 0 &&
                          (h->call.record_id != h->wish.id || h->call.number != h->wish.n_attempts))
                         h->wish.gaps |= gap_enter(h, GAP_TAKEN_FOR_OURS);
                 else if (is_noted)
@@ -207,6 +208,8 @@ static void check_early_finish(Host *h) {
         if ((h->wish.lacks_answer || h->wish.n_attempts == 0 || h->started_usec < h->boot_usec) &&
                 h->started_usec > h->wish.accepted_usec)
                 entered = gap_enter(h, GAP_FAILED_UNANSWERED);
+        else if (h->started_usec < h->boot_usec && h->started_usec + 1 == h->wish.accepted_usec)
+                entered = gap_enter(h, GAP_STANDBY_RESET);
         if (!has_qemu(h))
                 violate_in(h, entered, VIOLATION_LOST_RESTART,
                         "the start counts as done, but the guest has not run");
@@ -360,6 +363,16 @@ void check_launch(Host *h) {
         if (is_ours && h->image.saved_usec != 0 && h->image.saved_usec <= h->fenced_usec &&
                 !h->world->is_over)
                 violate_in(h, own, VIOLATION_OUTDATED_IMAGE, "the guest was fenced after it was saved");
+}
+
+void check_standby(Host *h) {
+        bool is_open = h->record.kind != HELD_NONE && h->record.id == h->call.record_id;
+
+        /* A later record serves as well. */
+        if (!h->was_killed_by_mistake || h->wish.was_cancelled || h->wish.id != h->call.record_id)
+                return;
+        violate_in(h, is_open || h->wish.was_starter_killed ? gap_enter(h, GAP_NO_STANDBY) : 0,
+                VIOLATION_LOST_RESTART, "libvirt has killed the new QEMU, and no record repeats the start");
 }
 
 void check_reset(Host *h) {

@@ -33,10 +33,17 @@ static const struct {
         [GAP_FAILED_UNANSWERED] = { "failed-unanswered",
                 "a \"started\" hook after ours fails an attempt, and the answer is lost or for an earlier record",
                 LOST, 1200 },
-        [GAP_UNREPORTED] = { "unreported", "a peer goes down before it has reported an instance", STOP, 20 },
+        [GAP_UNREPORTED] = { "unreported", "a peer goes down before it has reported an instance",
+                SECOND | STOP, 20 },
         [GAP_LOST_LEASE] = { "lost-lease",
                 "the starter has died, and the end of another start removes its lease while its call is queued",
                 SECOND | STOP | BIT(VIOLATION_START_AFTER_OFF), 20 },
+        [GAP_NO_STANDBY] = { "no-standby",
+                "libvirt kills the new QEMU by mistake before the starter has replaced its record with a standby record",
+                LOST, 6000 },
+        [GAP_STANDBY_RESET] = { "standby-reset",
+                "the host is reset before it has repeated the start of a QEMU that libvirt has killed by mistake",
+                LOST, 1400 },
 };
 
 const char *gap_name(Gap gap) {

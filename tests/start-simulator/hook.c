@@ -37,7 +37,7 @@ void hook_note_instance(Host *h) {
         h->has_departed = false;
         h->was_noted_in_attempt = h->lease.is_held || (h->lease.exists && h->wish.lacks_answer);
         if (!h->lease.exists || !start_may_own_instance(h->lease.is_held, &h->report))
-                record_remove(h);
+                record_cancel(h);
         else if (h->call.record_id == 0)
                 h->wish.has_run = true; /* a later instance, even if libvirt fails it */
         hook_end_start(h);
@@ -49,4 +49,13 @@ void hook_end_start(Host *h) {
         h->lease = (StartLease){};
         if (h->queued.exists && h->queued.record_id != 0)
                 h->queued.gaps |= gap_enter(h, GAP_LOST_LEASE);
+}
+
+void hook_settle_standby(Host *h) {
+        if (h->was_killed_by_mistake && h->standby.kind != HELD_NONE && h->record.kind == HELD_NONE)
+                record_activate_standby(h);
+        else
+                check_standby(h);
+        h->standby.kind = HELD_NONE;
+        h->was_killed_by_mistake = false;
 }

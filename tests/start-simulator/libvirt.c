@@ -93,7 +93,21 @@ static void serve_call(Host *h) {
         }
 }
 
+/* See VERSION_EXIT_RACE_FIXED. */
+static void on_late_exit(void *userdata, void *data) {
+        Host *h = userdata;
+
+        if (!timer_fires(h, &h->exit_timer) || h->phase != PHASE_RUNNING || !libvirt_answers(h))
+                return;
+        trace(h, "libvirt: kills the new QEMU in place of the fenced one");
+        h->was_killed_by_mistake = true;
+        enter(h, PHASE_CLEANUP);
+}
+
 static void begin_running(Host *h) {
+        h->exit_timer = 0;
+        if (TAKE(h->owes_exit, false) && h->call.record_id != 0 && !h->call.is_automatic)
+                timer_set(h, &h->exit_timer, between(h->world, 100 * MSEC, 3 * SEC), on_late_exit);
         h->wish.has_run = true;
         h->was_killed = false;
         enter(h, PHASE_RUNNING);
@@ -139,6 +153,7 @@ static void on_timer(void *userdata, void *data) {
                         h->phantom_until = fault_end(h->world);
                         trace(h, "libvirt: a stale status says that the domain is active");
                 }
+                hook_settle_standby(h);
                 enter(h, PHASE_RELEASE);
         } else if (h->phase == PHASE_RELEASE) {
                 reply(h, &h->call, h->call.result);
@@ -180,7 +195,8 @@ void libvirt_crash(Host *h) {
         h->needs_activation = chance(w, 50);
         reply(h, &h->call, START_RESULT_UNANSWERED);
         reply(h, &h->queued, START_RESULT_UNANSWERED);
-        h->starter.is_connected = false;
+        h->starter.is_connected = h->owes_exit = false;
+        h->exit_timer = 0;
         if (h->phase == PHASE_STARTED_BEFORE || h->phase == PHASE_STARTED_AFTER)
                 begin_running(h);
         else if (h->phase != PHASE_RUNNING && h->phase != PHASE_CLEANUP) {

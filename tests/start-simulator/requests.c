@@ -37,6 +37,7 @@ static void kill_guest(Host *h) {
         h->was_killed = h->has_kept_definition = true;
         w->fenced_usec = h->killed_usec = world_now(w);
         h->replied_usec = 0;
+        h->owes_exit = w->has_old_libvirt && w->has_hook && mishap(w, 30);
         libvirt_end_qemu(h);
 }
 
@@ -148,7 +149,8 @@ void request_on(Host *h) {
 
 /* Returns true if no instance can come of what is in progress there. */
 static bool switch_off(Host *h) {
-        record_remove(h);
+        record_cancel(h);
+        h->wish.was_cancelled = true;
         if (h->phase == PHASE_RUNNING)
                 kill_guest(h);
         if (has_qemu(h) || h->lease.is_held)

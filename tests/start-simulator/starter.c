@@ -24,20 +24,37 @@ static void begin_round(Host *h, uint64_t delay_usec) {
         go_after(h, STARTER_OBSERVE_SITE, delay_usec);
 }
 
-void record_add(Host *h, HeldStart held) {
+static void record_put(Host *h, HeldStart held) {
         static const char *const kinds[] = { "none", "autostart", "once", "restart", "on" },
                                  *const permits[] = { "none", "lock", "kill", "disks", "only host" };
 
+        h->record = held;
+        h->withdraw_usec = 0;
+        trace(h, "record: %s, permit: %s", kinds[held.kind], permits[held.permit]);
+        starter_wake(h);
+}
+
+void record_add(Host *h, HeldStart held) {
         held.id = ++h->world->next_id;
         held.accepted_usec = world_now(h->world);
-        h->record = held;
         h->wish = (Wish){ held.id, held.accepted_usec, .had_peers = h->world->site == SITE_CONNECTED };
-        h->withdraw_usec = 0;
         /* What delays the last record delays this one too. */
         if (h->timer > held.accepted_usec + POLL_USEC || h->starter.timer > held.accepted_usec + POLL_USEC)
                 h->wish.n_interruptions += 2;
-        trace(h, "record: %s, permit: %s", kinds[held.kind], permits[held.permit]);
-        starter_wake(h);
+        record_put(h, held);
+}
+
+void record_activate_standby(Host *h) {
+        /* It follows the instance that was killed, and its request is over. */
+        h->wish = (Wish){ h->standby.id, h->started_usec + 1, .was_switched_off = h->wish.was_switched_off,
+                .had_peers = h->wish.had_peers, .n_interruptions = 2, .reply_usec = world_now(h->world) };
+        h->standby_id = h->standby.id;
+        record_put(h, h->standby);
+}
+
+void record_cancel(Host *h) {
+        record_remove(h);
+        h->standby.kind = HELD_NONE;
 }
 
 void record_remove(Host *h) {
@@ -48,6 +65,13 @@ void record_remove(Host *h) {
 
 static bool is_current(const Host *h) {
         return h->record.kind != HELD_NONE && h->record.id == h->starter.held.id;
+}
+
+/* As held_age(), which goes by the ID during the boot that wrote the record. */
+static uint64_t record_time(const Host *h) {
+        const HeldStart *held = &h->starter.held;
+
+        return held->id == h->standby_id ? h->boot_usec + held->id : held->accepted_usec;
 }
 
 void starter_wake(Host *h) {
@@ -67,8 +91,11 @@ void starter_kill(Host *h) {
 }
 
 void starter_reply(Host *h, StartResult result) {
+        bool leaves_standby = result == START_RESULT_STARTED && h->world->has_old_libvirt &&
+                              !held_is_automatic(&h->starter.held);
+
         h->starter.result = result;
-        go(h, STARTER_END);
+        go(h, leaves_standby ? STARTER_STANDBY : STARTER_END);
 }
 
 static void report(Host *h, StartProgress progress) {
@@ -140,8 +167,8 @@ static void decide(Host *h) {
         Starter *s = &h->starter;
 
         s->facts.has_started =
-                h->started_usec > (s->progress.n_attempts > 0 ? h->boot_usec + s->progress.attempt_usec
-                                                              : s->held.accepted_usec);
+                h->started_usec >
+                (s->progress.n_attempts > 0 ? h->boot_usec + s->progress.attempt_usec : record_time(h));
         s->facts.now_usec = host_clock(h);
         s->step = start_decide(&s->held, &s->progress, &s->facts);
         if (is_current(h))
@@ -182,7 +209,7 @@ static void connect_to_libvirt(Host *h) {
 static void ask_peers(Host *h) {
         Starter *s = &h->starter;
 
-        s->facts.peers = peers_search(h, s->held.accepted_usec);
+        s->facts.peers = peers_search(h, record_time(h));
         /* The lock follows the slowest answer. */
         if (s->facts.peers == START_PEERS_GRANT) {
                 go_after(h, STARTER_LOCK_PEERS,
@@ -198,7 +225,7 @@ static void lock_peers(Host *h) {
         s->facts.lock_expiry_usec = lock_expiry(host_clock(h));
         if (!peers_lock(h))
                 s->facts.peers = START_PEERS_WAIT;
-        else if (peers_report_start(h, s->held.accepted_usec))
+        else if (peers_report_start(h, record_time(h)))
                 s->facts.peers = START_PEERS_HAVE_RUN_IT;
         go(h, STARTER_OBSERVE_SITE);
 }
@@ -301,6 +328,11 @@ static void on_timer(void *userdata, void *data) {
                 break;
         case STARTER_CALL:
                 call_libvirt(h);
+                break;
+        case STARTER_STANDBY:
+                if (is_current(h))
+                        h->standby = held_as_standby(s->held, host_clock(h));
+                go(h, STARTER_END);
                 break;
         case STARTER_END:
                 note_answer(h, s->result);

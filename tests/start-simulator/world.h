@@ -16,6 +16,7 @@
  *   yet. Between unconnected hosts, he has no start in progress at a fence. He starts a fenced guest elsewhere only after the reply to a
  *   reboot or an on request, and five seconds after that to an off request. Migrations take no time.
  * - So our hook's last check shows only that libvirt had begun the start in time, not that QEMU exists by then: GAP_LATE_LAUNCH.
+ * - An old libvirt kills a running instance by mistake only if it is the first after a fence, a request has started it, and the hook is active.
  * - Local disks become shared only by an edit of the definition. Only the first host has autostart.
  * - Without the peers (override, executor of 0.2.0, disconnected), an automatic start is only as safe as the stored inventory.
  *
@@ -75,6 +76,8 @@ typedef enum Gap {
         GAP_FAILED_UNANSWERED,
         GAP_UNREPORTED,
         GAP_LOST_LEASE,
+        GAP_NO_STANDBY,
+        GAP_STANDBY_RESET,
         _GAP_MAX,
 } Gap;
 
@@ -99,7 +102,7 @@ typedef struct Wish {
         unsigned truths; /* those that have held at some time */
         bool was_stopped; /* a later instance, on purpose */
         bool has_noted_stop; /* no gap has hidden that instance */
-        bool was_switched_off;
+        bool was_cancelled, was_switched_off; /* an off request has reached the host, and has succeeded */
         Gaps gaps; /* those that have hidden an instance */
         Gaps lock_gaps; /* for the attempt that relies on the start lock of its request */
         bool has_run, had_peers, was_starter_killed;
@@ -129,6 +132,7 @@ typedef enum StarterState {
         STARTER_BEGIN,
         STARTER_CALL,
         STARTER_AWAIT_CALL,
+        STARTER_STANDBY,
         STARTER_END,
         STARTER_CLOSE,
 } StarterState;
@@ -160,12 +164,14 @@ typedef struct Host {
         Definition definition;
         bool has_autostart, has_kept_definition, was_killed, needs_activation;
         Phase phase;
-        uint64_t timer, locked_usec, launched_usec, edited_usec, killed_usec, replied_usec;
+        uint64_t timer, exit_timer, locked_usec, launched_usec, edited_usec, killed_usec, replied_usec;
         Call call, queued;
         uint64_t blocked_until, crashed_until, leftover_until, phantom_until, exit_race_until, failing_until;
         uint64_t settled_usec; /* the worker knows that an attempt before this is futile */
         uint64_t crashing_until; /* at each of our starts */
         Phase failing_phase;
+        bool owes_exit; /* it has yet to handle the exit of the fenced QEMU */
+        bool was_killed_by_mistake;
 
         /* The gate and the images */
         bool gate_is_open, gate_is_overridden, was_seen_elsewhere, has_departed;
@@ -174,7 +180,8 @@ typedef struct Host {
         uint64_t fenced_usec, owed_off_usec; /* the truth, which a host that is down learns later */
 
         /* Our files */
-        HeldStart record, stored;
+        HeldStart record, stored, standby;
+        uint64_t standby_id; /* of the last standby record that has become the record in this boot */
         StartProgress report;
         StartLease lease;
         bool was_noted_in_attempt; /* the last instance, while an attempt was in progress or unanswered */
@@ -240,6 +247,7 @@ bool gate_holds(const Host *h);
 bool hook_admits(Host *h);
 void hook_note_instance(Host *h);
 void hook_end_start(Host *h);
+void hook_settle_standby(Host *h);
 
 /* peers.c */
 bool can_reach(const Host *h, const Host *peer);
@@ -254,6 +262,9 @@ void peers_tick(Host *h);
 /* starter.c */
 void record_add(Host *h, HeldStart held);
 void record_remove(Host *h);
+/* Removes the standby record too. */
+void record_cancel(Host *h);
+void record_activate_standby(Host *h);
 void starter_wake(Host *h);
 void starter_kill(Host *h);
 void starter_reply(Host *h, StartResult result);
@@ -297,5 +308,6 @@ void check_step(Host *h, StartStep step);
 void check_lookup(Host *h);
 void check_attempt(Host *h, Call *call);
 void check_launch(Host *h);
+void check_standby(Host *h);
 void check_reset(Host *h);
 void check_end(World *w);
