@@ -191,43 +191,109 @@ Step decision_located(Decision *d, const Located *located, uint64_t now_usec) {
         }
 }
 
-Step decision_operated(Decision *d, const WorkerEvent *result, uint64_t now_usec) {
-        WorkerResult code = (WorkerResult) result->result;
-        bool moved = code == WORKER_NOT_FOUND || (code == WORKER_FAILED && result->power == POWER_NOT_HERE),
-             terminated = code == WORKER_OFF_PROVEN || code == WORKER_OFF_START_FAILED,
-             was_off = code == WORKER_ALREADY_OFF || code == WORKER_ALREADY_FENCED,
-             restarted = code == WORKER_REBOOTED || (code == WORKER_OFF_PROVEN && result->power == POWER_ON);
-        bool may_have_run = d->was_running || (d->was_unknown && d->has_peers),
-             is_stopped = code == WORKER_ALREADY_OFF && (d->was_unknown || result->power == POWER_OFF);
+/* What the result of an operation says about the domain on that backend. */
+typedef enum Effect {
+        EFFECT_OTHER = 0, /* any other failure, or the success of an on request */
+        EFFECT_MOVED, /* it is not there any more */
+        EFFECT_FOUND_OFF,
+        EFFECT_TERMINATED,
+        EFFECT_RESTARTED, /* terminated, and started again or about to be */
+} Effect;
 
-        /* The worker may have waited long for a leftover or unrelated QEMU. What it says of a stopped domain does not cover the
-         * other hosts. */
-        if (may_have_run && d->has_peers && (moved || is_stopped)) {
-                d->first_retry_usec = 0;
-                if (is_stopped)
-                        return decision_blocked(d, now_usec);
+static Effect effect_of(const WorkerEvent *result) {
+        switch ((WorkerResult) result->result) {
+        case WORKER_NOT_FOUND:
+                return EFFECT_MOVED;
+        case WORKER_FAILED:
+                return result->power == POWER_NOT_HERE ? EFFECT_MOVED : EFFECT_OTHER;
+        case WORKER_ALREADY_OFF:
+        case WORKER_ALREADY_FENCED:
+                return EFFECT_FOUND_OFF;
+        case WORKER_OFF_PROVEN:
+                return result->power == POWER_ON ? EFFECT_RESTARTED : EFFECT_TERMINATED;
+        case WORKER_OFF_START_FAILED:
+                return EFFECT_TERMINATED;
+        case WORKER_REBOOTED:
+                return EFFECT_RESTARTED;
+        default:
+                return EFFECT_OTHER;
         }
-        if (may_have_run && moved && plan_retry(d, now_usec))
-                return enter_step(d, STEP_RETRY);
-        if (!d->has_peers || d->action == ACTION_ON || restarted)
-                return enter_step(d, STEP_REPLY_RESULT);
-        /* After a restart, its start lock has shown that the image is gone. */
-        if (d->has_other_image)
-                d->needs_proof = true;
-        if (was_off && d->needs_proof)
-                return decision_blocked(d, now_usec);
-        if (!result->migration && !(terminated && d->needs_proof))
-                return enter_step(d, STEP_REPLY_RESULT);
+}
 
-        /* A failed migration can leave a second instance. */
+/* True if the worker has found the domain stopped, and that says nothing about the other hosts:
+ * 1. The lookup finds the domain running or in an unknown state, so no proof of its absence is planned.
+ * 2. The domain stops, or only a leftover or unrelated QEMU was running. Another host starts the domain.
+ * 3. The worker sees no process, and reports "already off". */
+static bool is_off_only_there(const Decision *d, const WorkerEvent *result) {
+        if (result->result != WORKER_ALREADY_OFF)
+                return false;
+        return d->was_unknown || (d->was_running && result->power == POWER_OFF);
+}
+
+/* Looks for a second instance, which a failed migration can leave. */
+static Step enter_verification(Decision *d, const WorkerEvent *result) {
         d->killed = true;
         d->first_retry_usec = 0;
         d->action = ACTION_OFF;
-        d->needs_proof = d->needs_proof || !terminated;
-        d->wait = d->needs_proof                              ? WAIT_FOR_ALL
-                  : result->migration == WORKER_MIGRATION_OLD ? WAIT_FOR_NONE
-                                                              : WAIT_IF_NEEDED;
+        if (d->needs_proof)
+                d->wait = WAIT_FOR_ALL;
+        else if (result->migration == WORKER_MIGRATION_OLD)
+                d->wait = WAIT_FOR_NONE;
+        else
+                d->wait = WAIT_IF_NEEDED;
         return enter_step(d, STEP_VERIFY);
+}
+
+/* With peers, for an off or reboot request that has not restarted the domain. */
+static Step decide_after_kill(Decision *d, const WorkerEvent *result, Effect effect, uint64_t now_usec) {
+        bool may_have_twin = result->migration != WORKER_MIGRATION_NONE;
+
+        if (d->has_other_image)
+                d->needs_proof = true;
+
+        /* One instance has ended. That suffices unless another one, or an image, may exist. */
+        if (effect == EFFECT_TERMINATED)
+                return may_have_twin || d->needs_proof ? enter_verification(d, result)
+                                                       : enter_step(d, STEP_REPLY_RESULT);
+        /* There was nothing to kill on that host, and the proof needs a new lookup. */
+        if (effect == EFFECT_FOUND_OFF && d->needs_proof)
+                return decision_blocked(d, now_usec);
+        /* A migration was involved, and no termination is proven. Only all hosts together can show "off". */
+        if (may_have_twin) {
+                d->needs_proof = true;
+                return enter_verification(d, result);
+        }
+        return enter_step(d, STEP_REPLY_RESULT);
+}
+
+/* The worker may have waited long, so the search for a domain that has stopped or left gets all of
+ * RETRY_TOTAL_USEC again. */
+static Step decide_operated_with_peers(Decision *d, const WorkerEvent *result, uint64_t now_usec) {
+        Effect effect = effect_of(result);
+
+        if (is_off_only_there(d, result)) {
+                d->first_retry_usec = 0;
+                return decision_blocked(d, now_usec);
+        }
+        /* The domain has left since the lookup. It is followed while there is time. */
+        if (effect == EFFECT_MOVED && (d->was_running || d->was_unknown)) {
+                d->first_retry_usec = 0;
+                if (plan_retry(d, now_usec))
+                        return enter_step(d, STEP_RETRY);
+        }
+        /* The domain is meant to run now. The start lock, where one was needed, has covered the other hosts. */
+        if (d->action == ACTION_ON || effect == EFFECT_RESTARTED)
+                return enter_step(d, STEP_REPLY_RESULT);
+        return decide_after_kill(d, result, effect, now_usec);
+}
+
+Step decision_operated(Decision *d, const WorkerEvent *result, uint64_t now_usec) {
+        if (d->has_peers)
+                return decide_operated_with_peers(d, result, now_usec);
+        /* The domain has left since the lookup, and another backend may have it now. */
+        if (effect_of(result) == EFFECT_MOVED && d->was_running && plan_retry(d, now_usec))
+                return enter_step(d, STEP_RETRY);
+        return enter_step(d, STEP_REPLY_RESULT);
 }
 
 Step decision_repeated(Decision *d, bool is_final) {
