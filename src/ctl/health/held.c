@@ -12,7 +12,7 @@
 
 /* The executor confirms an ordinary migration within this time. */
 #define CONFIRMED_USEC (5 * USEC_PER_SEC)
-/* A request has replied by then. */
+/* A younger start may belong to a request that is still waiting for it, and is not reported as held. */
 #define UNDER_WAY_USEC (SLOW_START_USEC - START_LEAD_USEC)
 
 bool health_start_is_held(const HeldStart *held) {

@@ -21,8 +21,8 @@
 
 #include <stdio.h>
 
-/* A call that was cut off keeps a thread of libvirtd, so its domain does without libvirt for a while. Other jobs, like the later ones of the
- * same request, wait only this long meanwhile. */
+/* A call that has exceeded its limit still occupies a thread of libvirtd. While silence_is_recent(), jobs for
+ * the domain of that call therefore begin without libvirt, and all other jobs limit their calls to this. */
 #define SILENT_LIMIT_USEC (250 * USEC_PER_MSEC)
 /* libvirt notices an exit within 200 ms. */
 #define CLEANUP_USEC (600 * USEC_PER_MSEC)
@@ -139,7 +139,8 @@ static Attempt ask_libvirt_within(Libvirt *libvirt, Job *job, uint64_t usec, con
         return attempt;
 }
 
-/* If it is not served, the result is the better of the two reasons. */
+/* Returns false if the job needs libvirt after all. Its result is then the handler's reason for that, or the
+ * earlier failure to reach libvirt if the handler gives none. */
 static bool serve_without_libvirt(Libvirt *libvirt, Job *job) {
         const WorkerEvent failure = job->result;
 

@@ -57,13 +57,20 @@ static Cause start_obstacle(Evaluation *e) {
 }
 
 static Knowledge locate_by_files(Evaluation *e) {
-        /* In this order, the status covers the time up to an exit, and the process table a start that has completed since. */
+        /* The PID file is read before the status. Otherwise:
+         * 1. The status shows a quiet domain.
+         * 2. A migration or a save begins and completes, and QEMU exits.
+         * 3. No process is found, and the outdated status hides why: the domain counts as stopped. */
         const PidFileFacts pid_file = fact_pid_file(e);
         const StatusFacts status = fact_status(e);
 
-        /* The process table comes second, since it blocks on the command line of any hung process. */
+        /* This avoids the process table, which blocks on the command line of any hung process. */
         if (emulator_exists((Emulator) pid_file.emulator) && pid_file.pid == status.pid)
                 return known(STANDING_RUNNING, CAUSE_NONE);
+        /* start_obstacle() needs this fact, and it must be older than the process table. Otherwise:
+         * 1. The process table has no QEMU, because a start is still in one of its hooks.
+         * 2. The hook returns, and libvirt launches QEMU.
+         * 3. No hook is found either, so a running domain can count as stopped. */
         (void) fact_start(e);
         Processes processes = fact_processes(e);
         if (processes == PROCESSES_RUNNING)
@@ -125,7 +132,11 @@ Cause domain_departure(Evaluation *e, bool has_arrived) {
         /* libvirt forgets that reason when it restarts, and with a transient domain. */
         if (!is_local_qemu(e))
                 return CAUSE_NONE;
-        (void) fact_log(e); /* the hook accounts for it only after it has written its markers */
+        /* The log is read before the markers, since the hook writes in the opposite order. Otherwise:
+         * 1. The guest has left, but the hook has yet to run, so there is no marker.
+         * 2. The hook marks the departure, and then records that the log is accounted for.
+         * 3. departure_in_log() skips that log, and neither source shows the departure. */
+        (void) fact_log(e);
         if (is_marked_as_away(e))
                 return CAUSE_DEPARTED;
         if (fact_markers(e).state == MIGRATION_STOPPED_HERE)
@@ -350,11 +361,19 @@ Cause domain_image_obstacle(Evaluation *e) {
         }
 }
 
+/* The image is read before the process table. Otherwise:
+ * 1. The domain is saved, so it has no process.
+ * 2. A restore launches QEMU, and removes the image.
+ * 3. No image is found either, and a running domain counts as off. */
 void domain_read_image(Evaluation *e) {
         if (condition_is_shut_off(fact_condition(e)))
                 (void) fact_image(e);
         else if (!libvirt_answers(e) && is_local_qemu(e) && fact_definition(e) == LOOKUP_FOUND) {
-                (void) fact_pid_file(e); /* a save has ended by the time of an exit */
+                /* The PID file is read before the image. Otherwise:
+                 * 1. The domain runs, so it has no image.
+                 * 2. A managed save writes the image, and QEMU exits.
+                 * 3. No process is found either, and a domain that would resume counts as off. */
+                (void) fact_pid_file(e);
                 (void) fact_image_file(e);
         }
 }

@@ -62,7 +62,7 @@ bool domain_is_saved(Evaluation *e, Knowledge knowledge);
 /* Without libvirt: why a noted fence would not keep the domain from resuming, or CAUSE_NONE. */
 Cause domain_image_obstacle(Evaluation *e);
 
-/* A restore removes the image once its QEMU runs. So whoever relies on the lack of both calls this before it looks for processes. */
+/* A rule that relies on the lack of both an image and a process calls this before it looks for processes. */
 void domain_read_image(Evaluation *e);
 
 /* For a list, which is no proof: false only if the domain's QEMU is not running here. Needs no process table. */

@@ -27,6 +27,10 @@ static KillStep conclude_after_exit(Deciding *d, Proof proof, KillStage next) {
         return cause != CAUSE_NONE ? fail(d, cause) : conclude(d, proof, next);
 }
 
+/* A rule that judges an exit by libvirt's files calls this before it reads them. In the other order:
+ * 1. The files show a quiet domain.
+ * 2. A migration begins and completes, and QEMU exits.
+ * 3. The exit is seen, and is taken for the end of a guest that runs on the destination. */
 static bool target_has_exited(Evaluation *e) {
         TargetState state = (TargetState) fact_target(e).state;
 
@@ -76,8 +80,7 @@ static KillStep end_by_signals(Deciding *d) {
         Cause cause = d->progress.stage == KILL_QUIET ? CAUSE_NONE : domain_image_obstacle(e);
         if (cause != CAUSE_NONE)
                 return fail(d, cause);
-        /* Before the files, which then also cover the time up to the exit. */
-        bool has_exited = target_has_exited(e);
+        bool has_exited = target_has_exited(e); /* before the status */
         cause = target_signal_obstacle(e, fact_target(e).pid);
         if (!has_exited)
                 return cause != CAUSE_NONE ? fail(d, cause) : step_into(d, STEP_SIGNAL, KILL_AFTER_SIGNAL);
@@ -121,7 +124,10 @@ static KillStep destroy(Deciding *d) {
 }
 
 static KillStep abort_migration(Deciding *d) {
-        /* An early abort would hide that. */
+        /* A split brain is recorded before the abort, which would hide it:
+         * 1. A migration fails after all memory was sent. The guest resumes here, and may run there too.
+         * 2. A second migration begins, and this kill aborts it early.
+         * 3. libvirt's reason, "migration canceled", is attributed to that harmless abort. */
         if (migration_may_be_split(d))
                 d->progress.doubt = DOUBT_SPLIT_BRAIN;
         if (is_local_qemu(d->e))
@@ -135,61 +141,100 @@ static bool has_ended_quietly(Evaluation *e) {
                fact_markers(e).state != MIGRATION_OTHER_HOST;
 }
 
-/* For a domain without a job: its migration has ended after its state was read, and the event may be missing. */
+/* For a domain without a job. Its state is read before the job, and can be outdated:
+ * 1. The state shows a domain that is paused for a migration.
+ * 2. The migration fails after all memory was sent, and libvirt resumes the guest. That event may be missing.
+ * 3. The query finds no job, as for a domain that was only restored paused. The log tells the two apart. */
 static bool may_have_just_resumed(const Deciding *d) {
         return is_local_qemu(d->e) && fact_condition(d->e) == CONDITION_PAUSED_MIGRATION &&
                fact_log(d->e).end == LOG_END_MIGRATION && !migration_was_aborted_early(d);
 }
 
-KillStep target_end(Deciding *d) {
-        KillProgress *progress = &d->progress;
+/* The mark that has_migrated_unnoticed() compares after the destroy. It is read before the job. Otherwise:
+ * 1. The query finds that a paused domain has no job.
+ * 2. A migration begins, and the mark that is read now is already that of the migration.
+ * 3. The migration completes without an event. The mark is unchanged, so the guest counts as terminated. */
+static uint64_t read_log_mark(const Deciding *d) {
+        return could_leave_unnoticed(d) ? fact_log(d->e).mark : d->progress.log_mark;
+}
+
+/* The target has exited, but libvirt reports the domain as active. */
+static KillStep conclude_exited(Deciding *d) {
+        Evaluation *e = d->e;
+
+        /* libvirt has yet to say why the target has ended. */
+        if (!emulator_exists(emulator(e)) && !has_ended_quietly(e))
+                return wait_because(d, CAUSE_JOB_ENDED);
+        /* A restore or a migration continues the guest, and may yet fail. */
+        if (emulator(e) == EMULATOR_INCOMING) {
+                d->progress.stage = KILL_EXAMINING;
+                return wait_because(d, CAUSE_STARTING);
+        }
+        /* The target has ended quietly, or a new instance has followed it. That one is left alone. */
+        Proof proof = fact_target(e).state == TARGET_GONE ? PROOF_NO_PROCESS : PROOF_PIDFD;
+        return conclude_after_exit(d, proof, KILL_CLEARING);
+}
+
+static Doubt doubt_before_destroy(const Deciding *d, Settlement settlement) {
+        /* Nothing that happens here ends a split brain. */
+        if (d->progress.doubt == DOUBT_SPLIT_BRAIN)
+                return DOUBT_SPLIT_BRAIN;
+        if (migration_may_be_split(d) || may_have_just_resumed(d) || is_marked_as_split(d->e))
+                return DOUBT_SPLIT_BRAIN;
+        return settlement == SETTLEMENT_IN_DOUBT ? DOUBT_UNDECIDED : DOUBT_NONE;
+}
+
+/* The target has not exited, and no migration is known to be in the way. */
+static KillStep destroy_settled(Deciding *d, Settlement settlement, uint64_t log_mark) {
+        d->progress.doubt = (uint8_t) doubt_before_destroy(d, settlement);
+        /* ABORT_EARLY is about the migration at the stored mark, and must not pass to a later one. */
+        if (d->progress.abort == ABORT_EARLY && log_mark != d->progress.log_mark)
+                d->progress.abort = ABORT_ACCEPTED;
+        d->progress.log_mark = log_mark;
+        return destroy(d);
+}
+
+static KillStep end_active(Deciding *d) {
         Evaluation *e = d->e;
         Cause cause = CAUSE_NONE;
+
+        /* In this order; target_has_exited() and read_log_mark() say why. */
+        bool has_exited = is_local_qemu(e) && target_has_exited(e);
+        uint64_t log_mark = read_log_mark(d);
+        Settlement settlement = migration_settle(d, true, &cause);
+
+        /* The abort seemed early, but all memory has been sent. */
+        if (d->progress.abort == ABORT_EARLY && fact_status(e).job == STATUS_JOB_SENT)
+                d->progress.abort = ABORT_ACCEPTED;
+
+        switch (settlement) {
+        case SETTLEMENT_FAIL:
+                return fail(d, cause);
+        case SETTLEMENT_ABORT:
+                return abort_migration(d);
+        case SETTLEMENT_WAIT:
+                d->progress.stage = KILL_ORDERED; /* the domain is not quiet */
+                return wait_because(d, cause);
+        case SETTLEMENT_IN_DOUBT:
+        case SETTLEMENT_SETTLED:
+                break;
+        }
+        return has_exited ? conclude_exited(d) : destroy_settled(d, settlement, log_mark);
+}
+
+KillStep target_end(Deciding *d) {
+        Evaluation *e = d->e;
 
         if (!libvirt_answers(e))
                 return end_by_signals(d);
         Condition condition = fact_condition(e);
         if (fact_libvirt(e).lookup == LOOKUP_NOT_FOUND || condition_is_shut_off(condition))
                 return conclude_stopped(d);
+        /* libvirt has answered with an error, or without a state. */
         if (!condition_is_active(condition))
                 return fail(d, domain_locate(e).cause);
-        progress->condition = (uint8_t) condition;
-        /* Before the files, which then also cover the time up to the exit. */
-        bool has_exited = is_local_qemu(e) && target_has_exited(e);
-        /* Before the job, so that a migration which that does not show has a later mark. */
-        uint64_t log_mark = could_leave_unnoticed(d) ? fact_log(e).mark : progress->log_mark;
-        Settlement settlement = migration_settle(d, true, &cause);
-        if (progress->abort == ABORT_EARLY && fact_status(e).job == STATUS_JOB_SENT)
-                progress->abort = ABORT_ACCEPTED;
-        if (settlement == SETTLEMENT_FAIL)
-                return fail(d, cause);
-        if (settlement == SETTLEMENT_ABORT)
-                return abort_migration(d);
-        if (settlement == SETTLEMENT_WAIT) {
-                progress->stage = KILL_ORDERED;
-                return wait_because(d, cause);
-        }
-        /* libvirt has yet to say why the target has ended. */
-        if (has_exited && !emulator_exists(emulator(e)) && !has_ended_quietly(e))
-                return wait_because(d, CAUSE_JOB_ENDED);
-        /* A restore or a migration continues the guest, and may yet fail. */
-        if (has_exited && emulator(e) == EMULATOR_INCOMING) {
-                progress->stage = KILL_EXAMINING;
-                return wait_because(d, CAUSE_STARTING);
-        }
-        /* An instance that has followed the target is left alone. */
-        if (has_exited)
-                return conclude_after_exit(d,
-                        fact_target(e).state == TARGET_GONE ? PROOF_NO_PROCESS : PROOF_PIDFD, KILL_CLEARING);
-        if (progress->doubt == DOUBT_SPLIT_BRAIN || migration_may_be_split(d) || may_have_just_resumed(d) ||
-                is_marked_as_split(e))
-                progress->doubt = DOUBT_SPLIT_BRAIN;
-        else
-                progress->doubt = settlement == SETTLEMENT_IN_DOUBT ? DOUBT_UNDECIDED : DOUBT_NONE;
-        if (log_mark != progress->log_mark && progress->abort == ABORT_EARLY)
-                progress->abort = ABORT_ACCEPTED;
-        progress->log_mark = log_mark;
-        return destroy(d);
+        d->progress.condition = (uint8_t) condition;
+        return end_active(d);
 }
 
 KillStep target_after_abort(Deciding *d) {
