@@ -429,29 +429,16 @@ static void put_backend(HealthReply *h, const SurveyPart *part) {
                 put_key_differences(h, backend, peer.name);
 }
 
-static bool runs_on(const SurveyPart *part, const char *uuid) {
-        const SurveyDomain *d = survey_find(part, uuid, &(bool){ false });
-
-        return d && d->still_runs_twice;
-}
-
 /* The first host that runs a member reports it. */
-static void put_second_instance(HealthReply *h, const SurveyPart *first, const WorkerRecord *member) {
-        for (const SurveyPart *p = h->survey->parts; p < h->survey->parts + h->survey->n; p++) {
-                if (p == first || !runs_on(p, member->uuid))
-                        continue;
-                if (p > first)
-                        put_finding(h, "member-runs-twice", member->name, host_of(h, first->backend),
-                                host_of(h, p->backend));
-                return;
-        }
-}
-
 static void put_second_instances(HealthReply *h) {
         for (const SurveyPart *p = h->survey->parts; p < h->survey->parts + h->survey->n; p++)
-                for (const SurveyDomain *d = p->domains; d && d < p->domains + p->n_domains; d++)
-                        if (d->still_runs_twice)
-                                put_second_instance(h, p, d->record);
+                for (const SurveyDomain *d = p->domains; d && d < p->domains + p->n_domains; d++) {
+                        const SurveyPart *other = survey_find_second_instance(p, d);
+
+                        if (other && other > p)
+                                put_finding(h, "member-runs-twice", d->record->name, host_of(h, p->backend),
+                                        host_of(h, other->backend));
+                }
 }
 
 static void put_hook(HealthReply *h) {

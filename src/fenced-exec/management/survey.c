@@ -126,24 +126,42 @@ static SurveyDomain *next_probe(SurveyPart *part) {
 }
 
 static bool was_executing(const SurveyPart *part, const SurveyDomain *d) {
-        return d && d->probe && !part->error[0] && worker_event_is_executing(d->probe);
+        return d->probe && !part->error[0] && worker_event_is_executing(d->probe);
 }
 
-static bool was_executing_elsewhere(const SurveyPart *part, const char *uuid) {
-        for (const SurveyPart *other = part->survey->parts; other < part->survey->parts + part->survey->n;
-                other++)
-                if (other != part && other->n_domains > 0 &&
-                        (other->backend->type->is_peer || part->backend->type->is_peer) &&
-                        was_executing(other, find_uuid(other, uuid)))
-                        return true;
-        return false;
+static bool is_still_executing(const SurveyPart *part, const SurveyDomain *d) {
+        return d->still_runs_twice;
+}
+
+typedef bool (*DomainTest)(const SurveyPart *part, const SurveyDomain *d);
+
+/* If the domain passes the test on this host: the first other host on which it does so too. Otherwise NULL. */
+static const SurveyPart *find_other_host(const SurveyPart *part, const SurveyDomain *d, DomainTest test) {
+        const Survey *s = part->survey;
+
+        if (!test(part, d))
+                return NULL;
+        for (const SurveyPart *other = s->parts; other < s->parts + s->n; other++) {
+                bool are_both_local = !other->backend->type->is_peer && !part->backend->type->is_peer;
+
+                if (other == part || are_both_local || other->n_domains == 0)
+                        continue;
+                const SurveyDomain *copy = find_uuid(other, d->record->uuid);
+                if (copy && test(other, copy))
+                        return other;
+        }
+        return NULL;
+}
+
+const SurveyPart *survey_find_second_instance(const SurveyPart *part, const SurveyDomain *d) {
+        return find_other_host(part, d, is_still_executing);
 }
 
 static SurveyDomain *next_recheck(SurveyPart *part) {
         while (part->next_probe < part->n_domains) {
                 SurveyDomain *d = &part->domains[part->next_probe++];
 
-                if (was_executing(part, d) && was_executing_elsewhere(part, d->record->uuid))
+                if (find_other_host(part, d, was_executing))
                         return d;
         }
         return NULL;
@@ -196,7 +214,7 @@ static int submit_probe(SurveyPart *part, SurveyPhase phase) {
 static bool submit_next(SurveyPart *part) {
         if (part->state != SURVEY_LISTED)
                 return false;
-        if (part->survey->is_rechecking) {
+        if (part->phase == PHASE_RECHECK) {
                 part->probed = next_recheck(part);
                 return part->probed && submit_probe(part, PHASE_RECHECK) >= 0;
         }
@@ -217,9 +235,13 @@ static bool has_task(const Survey *s) {
         return false;
 }
 
+/* All parts enter PHASE_RECHECK together, when the last one has finished the earlier phases. */
 static void check_finished(Survey *s) {
-        if (!has_task(s) && !TAKE(s->is_rechecking, true))
-                for (SurveyPart *part = s->parts; part < s->parts + s->n; part++) {
+        if (has_task(s))
+                return;
+        for (SurveyPart *part = s->parts; part < s->parts + s->n; part++)
+                if (part->phase != PHASE_RECHECK) {
+                        part->phase = PHASE_RECHECK;
                         part->next_probe = 0;
                         (void) submit_next(part);
                 }

@@ -70,7 +70,7 @@ struct Survey {
         size_t n;
 
         /* private */
-        bool has_peers, is_rechecking;
+        bool has_peers;
         uint64_t timeout_usec;
         sd_event_source *timer;
         SurveyDone done;
@@ -84,6 +84,9 @@ DEFINE_CLEANUP(Survey *, survey_free)
 
 /* Finds a domain by name or UUID, or returns NULL. ret_ambiguous: whether several have that name. */
 const SurveyDomain *survey_find(const SurveyPart *part, const char *target, bool *ret_ambiguous);
+
+/* The first other host that was also running this domain of the part in both lookups, or NULL. */
+const SurveyPart *survey_find_second_instance(const SurveyPart *part, const SurveyDomain *d);
 
 /* The state of the part now. A peer that has stopped being down since the survey began was not asked, and counts as timed out. */
 SurveyState survey_state(const SurveyPart *part);
