@@ -40,14 +40,20 @@ static const char *verdict_to_wait(PowerVerdict verdict) {
         return waits[verdict];
 }
 
+static const char *why_spent(const PeerPower *power) {
+        if (power->off_usec != 0)
+                return "it was powered off in the last ten minutes";
+        if (power->struck_usec != 0)
+                return "it has powered this host off in the last ten minutes";
+        return "it has not connected since it was last powered off";
+}
+
 const char *peer_verdict_reason(const Peer *p, PowerVerdict verdict) {
         static const char *const reasons[POWER_GO + 1] = {
                 [POWER_LEFT_TO_PACEMAKER] = "Pacemaker fences the hosts, or did so when that one was lost",
                 [POWER_GATE_CLOSED] = "the start gate of this host is closed",
                 [POWER_TRANSPORT_DOWN] = "this host is not connected to corosync or the broker",
                 [POWER_CANNOT_LAST] = "this host lacks a majority, or cannot rely on that host's start gate",
-                [POWER_SPENT] =
-                        "one of the two hosts has powered the other off in the last ten minutes, or that host has not connected since",
                 [POWER_PROBE_NOT_SILENT] = "its kernel answers, or this host cannot send the probe",
                 [POWER_TURNS_UNKNOWN] =
                         "the two hosts differ in TurnSec=, or have not compared their clocks lately",
@@ -63,6 +69,8 @@ const char *peer_verdict_reason(const Peer *p, PowerVerdict verdict) {
         const PeerDevice *first = &p->control->devices[0];
         bool has_read = first->reading.ticket.began_usec > p->control->up_usec && first->step == DEVICE_IDLE;
 
+        if (verdict == POWER_SPENT)
+                return why_spent(&peer_state(p)->power);
         return verdict == POWER_NO_DEVICE && has_read ? why_no_device(p) : reasons[verdict];
 }
 

@@ -18,10 +18,12 @@ static PowerForecast forecast_loss(const Peer *p) {
                 &p->hosts->states, peer_state(p), peer_power_conditions(p), expected, now_boottime());
 }
 
-uint32_t peer_own_abilities(const Peer *p) {
-        const PowerForecast forecast = forecast_loss(p);
-
+static uint32_t abilities_of(PowerForecast forecast) {
         return (forecast.counts_off ? VIEW_READS : 0) | (forecast.powers_off ? VIEW_SWITCHES : 0);
+}
+
+uint32_t peer_own_abilities(const Peer *p) {
+        return abilities_of(forecast_loss(p));
 }
 
 /* Without the broker, the remaining hosts cannot tell the loss of a host from their own isolation. */
@@ -43,9 +45,9 @@ static const char *why_nothing_lasts(const HostStates *s, const HostState *h) {
 }
 
 /* Evidence from any host's device reaches the others. But only the host that gets a request powers off for it. */
-static uint32_t abilities_for(const Hosts *hosts, const Peer *lost) {
+static uint32_t abilities_for(const Hosts *hosts, const Peer *lost, PowerForecast forecast) {
         uint32_t node = lost ? peer_node(lost) : hosts->states.own.node;
-        uint32_t any = lost ? peer_own_abilities(lost) : 0, every = lost ? any : VIEW_SWITCHES;
+        uint32_t any = abilities_of(forecast), every = lost ? any : VIEW_SWITCHES;
 
         for (size_t i = 0; i < hosts->n; i++) {
                 const HostState *other = peer_state(hosts->peers[i]);
@@ -87,7 +89,7 @@ static bool is_rate_limited_with_any_peer(const Hosts *hosts) {
         return false;
 }
 
-static const char *why_only_read(const Hosts *hosts, const Peer *p) {
+static const char *why_only_read(const Hosts *hosts, const Peer *p, PowerForecast forecast) {
         static const char others[] = "not every other host may power it off";
 
         if (pacemaker_may_fence(hosts, p))
@@ -96,14 +98,9 @@ static const char *why_only_read(const Hosts *hosts, const Peer *p) {
                 return is_rate_limited_with_any_peer(hosts)
                                ? "it was powered off, or has powered another host off, in the last ten minutes"
                                : others;
-        const PowerForecast forecast = forecast_loss(p);
         switch (forecast.verdict) {
         case POWER_NO_DEVICE:
                 return find_device_obstacle(p) ?: others;
-        case POWER_SPENT:
-                return peer_state(p)->power.off_usec != 0
-                               ? "it was powered off in the last ten minutes"
-                               : "it has powered this host off in the last ten minutes";
         case POWER_TURNS_UNKNOWN:
                 return p->control->turn_usec != p->declaration.declaration.turn_usec
                                ? "its TurnSec= differs from this host's"
@@ -153,7 +150,9 @@ static LossOutlook find_outcome(const Hosts *hosts, const Peer *p) {
                         "the broker runs on that host; move it to a machine that is not one of the hosts" };
         if (!rejection[0] && pacemaker_may_fence(hosts, p))
                 return (LossOutlook){ LOSS_PACEMAKER, "" };
-        uint32_t abilities = abilities_for(hosts, p);
+        /* The devices of this host do nothing about its own loss. */
+        const PowerForecast forecast = p ? forecast_loss(p) : (PowerForecast){};
+        uint32_t abilities = abilities_for(hosts, p, forecast);
         /* The flags of release 0.4.0 ignore the witnesses. */
         if (!(abilities & VIEW_READS) || has_older_witness(hosts, p))
                 return explain_lack_of_evidence(hosts, p, rejection);
@@ -162,10 +161,10 @@ static LossOutlook find_outcome(const Hosts *hosts, const Peer *p) {
                 return (LossOutlook){ p->control->verdict >= POWER_NO_QUORUM ? LOSS_POWER_OFF
                                                                              : LOSS_NEEDS_PERSON,
                         p->control->reason };
-        if (p && !peer_backend(p)->off && seems_to_run(p) && !forecast_loss(p).powers_off)
-                return (LossOutlook){ LOSS_NEEDS_PERSON, why_only_read(hosts, p) };
+        if (p && !peer_backend(p)->off && seems_to_run(p) && !forecast.powers_off)
+                return (LossOutlook){ LOSS_NEEDS_PERSON, why_only_read(hosts, p, forecast) };
         return abilities & VIEW_SWITCHES ? (LossOutlook){ LOSS_POWER_OFF, "" }
-                                         : (LossOutlook){ LOSS_READ, why_only_read(hosts, p) };
+                                         : (LossOutlook){ LOSS_READ, why_only_read(hosts, p, forecast) };
 }
 
 LossOutlook hosts_loss_outlook(const Hosts *hosts, uint32_t node) {
