@@ -17,6 +17,7 @@
 
 #include <limits.h>
 #include <linux/capability.h>
+#include <search.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
@@ -187,12 +188,13 @@ struct Walk {
         ReadDepth depth;
         int fd;
         char found[DOMAIN_NAME_SIZE]; /* the last domain that was visited */
-        DomainList visited;
+        void *names, *uuids; /* trees of tsearch(3), for the domains that were visited */
         TimedCall *misnamed;
 };
 
 static void walk_done(Walk *walk) {
-        free(walk->visited.entries);
+        tdestroy(walk->names, free);
+        tdestroy(walk->uuids, free);
         timed_call_free(walk->misnamed);
 }
 
@@ -225,13 +227,33 @@ static Presence find_definition(Walk *walk, const DomainFile *file) {
         return domain_list_has(&misnamed, file->name, file->uuid) ? PRESENCE_YES : PRESENCE_NO;
 }
 
+static int compare_names(const void *a, const void *b) {
+        return strcmp(a, b);
+}
+
+static int compare_uuids(const void *a, const void *b) {
+        return strcasecmp(a, b);
+}
+
+/* The tree must not have the text yet. */
+static int tree_add(void **tree, const char *text, int (*compare)(const void *a, const void *b)) {
+        char *copy = strdup(text);
+
+        if (copy && tsearch(copy, tree, compare))
+                return 0;
+        free(copy);
+        return -ENOMEM;
+}
+
 /* Visits each domain once, so the file that takes precedence must come first. */
-static int visit_once(Walk *walk, const char *file_name, const DomainFile *file, bool is_status) {
-        if (domain_list_has(&walk->visited, file->name, file->uuid))
+static int visit_once(Walk *walk, const DomainFile *file, bool is_status) {
+        if (tfind(file->name, &walk->names, compare_names) || tfind(file->uuid, &walk->uuids, compare_uuids))
                 return 0;
         COPY_STRING(walk->found, file->name);
-        int r = domain_list_add(&walk->visited, file_name, file)
-                        ?: walk->visit(walk, file->name, file, is_status);
+        if (tree_add(&walk->names, file->name, compare_names) < 0 ||
+                tree_add(&walk->uuids, file->uuid, compare_uuids) < 0)
+                return -ENOMEM;
+        int r = walk->visit(walk, file->name, file, is_status);
         return r < 0 ? r : 1;
 }
 
@@ -247,7 +269,7 @@ static int visit_file(Walk *walk, const char *name, bool is_status) {
                 return r;
         if (!streq(file.name, name))
                 return is_status ? -EBADMSG : 0; /* left to visit_misnamed() */
-        return visit_once(walk, name, &file, is_status);
+        return visit_once(walk, &file, is_status);
 }
 
 /* name: NULL for any. Comes last, because libvirt writes every change of a domain to NAME.xml, and leaves the other file as it is. */
@@ -265,7 +287,7 @@ static int visit_misnamed(Walk *walk, const char *name) {
                 if (!name || streq(entry->name, name))
                         r = domain_file_load(LIBVIRT_DEFINITION_DIR, entry->file, walk->uuid, &file);
                 if (file.doc)
-                        r = visit_once(walk, entry->file, &file, false);
+                        r = visit_once(walk, &file, false);
         }
         return r;
 }
@@ -281,7 +303,7 @@ static int on_status(const char *name, int fd, void *userdata) {
 static int on_definition(const char *name, int fd, void *userdata) {
         Walk *walk = userdata;
 
-        return domain_list_has(&walk->visited, name, "") ? 0 : visit_file(walk, name, false);
+        return tfind(name, &walk->names, compare_names) ? 0 : visit_file(walk, name, false);
 }
 
 /* All domains, or the one with the walk's UUID. */
