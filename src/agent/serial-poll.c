@@ -52,21 +52,6 @@ static int poll_host(const RequestSpec *spec, uint64_t deadline) {
         return code;
 }
 
-typedef struct PendingRequest {
-        const RequestSpec *spec;
-        uint64_t cancel_usec;
-} PendingRequest;
-
-/* If this fails, the host cancels the request when it misses the polls. */
-static void cancel_pending(void *userdata) {
-        _cleanup_(serial_device_close) SerialDevice d = { .fd = -1 };
-        const PendingRequest *pending = userdata;
-        uint64_t deadline = now_monotonic() + pending->cancel_usec;
-
-        if (serial_device_open(pending->spec->options, deadline, &d) >= 0)
-                serial_cancel(d.fd, pending->spec, usec_until(deadline));
-}
-
 static uint64_t pause_usec(uint64_t request_usec, uint64_t poll_usec) {
         uint64_t usual = min_usec(request_usec / PAUSE_FRACTION, PAUSE_USEC_MAX),
                  crowded = min_usec(poll_usec * CROWDED_FACTOR, CROWDED_PAUSE_USEC_MAX);
@@ -77,14 +62,14 @@ static uint64_t pause_usec(uint64_t request_usec, uint64_t poll_usec) {
 
 /* Returns the last code of the host: REPLY_PENDING after a timeout. */
 static uint8_t await_result(const RequestSpec *spec, uint64_t began) {
-        PendingRequest pending = { spec, serial_cancel_usec(spec->deadline) };
-        uint64_t deadline = spec->deadline - pending.cancel_usec, poll_usec = 0;
+        Cancellation cancellation = { spec, -1, serial_cancel_usec(spec->deadline) };
+        uint64_t deadline = spec->deadline - cancellation.limit_usec, poll_usec = 0;
         unsigned n_unanswered = 0;
         uint8_t code = REPLY_PENDING;
         CancelOnExit helper;
 
         log_debug("The request is pending; releasing the device between polls");
-        cancel_on_exit_setup(&helper, -1, cancel_pending, &pending);
+        cancel_on_exit_setup(&helper, -1, serial_cancel, &cancellation);
         while (code == REPLY_PENDING) {
                 (void) wait_interval(pause_usec(now_monotonic() - began, poll_usec), deadline);
                 uint64_t now = now_monotonic();

@@ -231,42 +231,36 @@ static void fail_session(const SerialSession *s, const RequestSpec *spec, int er
                         ret, VERDICT_NO_REPLY, "Lost the connection to the host: %s", strerror(-error));
 }
 
-typedef struct Cancellation {
-        const SerialSession *line;
-        const RequestSpec *spec;
-        uint64_t limit_usec;
-} Cancellation;
-
 uint64_t serial_cancel_usec(uint64_t deadline) {
         return min_usec(usec_until(deadline) / 8, CANCEL_USEC_MAX);
 }
 
 /* Any null cancels a request that holds the line, and the extension one that is pending. The reply confirms delivery, and
  * must not be left for the next agent. */
-void serial_cancel(int fd, const RequestSpec *spec, uint64_t limit_usec) {
+void serial_cancel(void *cancellation) {
+        _cleanup_(serial_device_close) SerialDevice d = { .fd = -1 };
+        const Cancellation *c = cancellation;
         SerialSession s = {
-                .fd = fd, .deadline = now_monotonic() + limit_usec, .retransmit_usec = limit_usec
+                .fd = c->fd, .deadline = now_monotonic() + c->limit_usec, .retransmit_usec = c->limit_usec
         };
 
-        (void) send_null(&s, spec, EXTENSION_CANCEL);
-}
-
-static void cancel_request(void *userdata) {
-        const Cancellation *cancellation = userdata;
-
-        serial_cancel(cancellation->line->fd, cancellation->spec, cancellation->limit_usec);
+        if (c->fd < 0) {
+                /* If this fails, the host cancels the request when it misses the polls. */
+                if (serial_device_open(c->spec->options, s.deadline, &d) < 0)
+                        return;
+                s.fd = d.fd;
+        }
+        (void) send_null(&s, c->spec, EXTENSION_CANCEL);
 }
 
 /* The host cannot see the agent exit. Unless cancelled, it could act long after the agent has reported failure. */
 static int exchange_or_cancel(SerialSession *s, const RequestSpec *spec, ReplyParser *ret) {
-        Cancellation cancellation = {
-                .line = s, .spec = spec, .limit_usec = serial_cancel_usec(s->deadline)
-        };
+        Cancellation cancellation = { spec, s->fd, serial_cancel_usec(s->deadline) };
         CancelOnExit helper;
         int r;
 
         s->deadline -= cancellation.limit_usec;
-        cancel_on_exit_setup(&helper, s->fd, cancel_request, &cancellation);
+        cancel_on_exit_setup(&helper, s->fd, serial_cancel, &cancellation);
         r = exchange_request(s, spec, ret);
         cancel_on_exit_finish(&helper, r < 0);
         return r;

@@ -33,8 +33,14 @@ uint64_t serial_cancel_usec(uint64_t deadline);
 
 int serial_make_frame(const RequestSpec *spec, uint8_t ret[static WIRE_SERIAL_SIZE]);
 
-/* Cancels the request within this time. */
-void serial_cancel(int fd, const RequestSpec *spec, uint64_t limit_usec);
+typedef struct Cancellation {
+        const RequestSpec *spec;
+        int fd; /* negative: the device was released, and is opened again */
+        uint64_t limit_usec;
+} Cancellation;
+
+/* Cancels the request of a Cancellation within its limit. For cancel_on_exit_setup(). */
+void serial_cancel(void *cancellation);
 
 /* If ret->may_be_pending, the host is told so. */
 void device_request(const RequestSpec *spec, ReplyParser *ret);
