@@ -116,8 +116,7 @@ static bool look_up_next_node(RequestContext *request) {
         const char *node = request->unchecked.list[--request->unchecked.n].name;
         if (!node_find_target(&names, node, &target, &(Reason){}))
                 return false; /* after a reload */
-        request->claim.requester = request->fence.requester;
-        COPY_STRING(request->claim.node, node);
+        request_claim_node(request, node);
         const TaskRequest lookup = { WORKER_JOB_RESOLVE, request->unchecked.deadline_usec,
                 .target = target.text, .claim = &request->claim, .labels = policy_uses_labels(names.policy),
                 .trace = fence_request_trace(&request->fence) };
@@ -146,8 +145,10 @@ static void on_node_looked_up(const QueryResult *result, void *userdata) {
 static void on_monitor_listed(const QueryResult *result, void *userdata) {
         RequestContext *request = userdata;
         const FenceScope scope = fence_scope_of(request);
-        /* They may be on a host that is down. */
-        bool found = result->n_answered < result->n_asked || monitor_knows_target(request);
+        /* The targets may be on a host that is down. Without node names, the list was requested only because
+         * no target is known. */
+        bool found = result->n_answered < result->n_asked ||
+                     (request->node.is_target && monitor_knows_target(request));
         char reason[2 * WORKER_MESSAGE_SIZE];
 
         request->query = NULL;

@@ -18,6 +18,11 @@ bool request_node_needs_list(const RequestContext *request) {
                node_find_target(&names, request->node.name, &target, &(Reason){}) && target.needs_domains;
 }
 
+void request_claim_node(RequestContext *request, const char *node) {
+        request->claim.requester = request->fence.requester;
+        COPY_STRING(request->claim.node, node);
+}
+
 bool request_translate_node(RequestContext *request, const QueryResult *list, Reason *ret_reason) {
         const Inventory *inventory = &request->dispatcher->inventory;
         const NodeNames names = current_names(request);
@@ -38,8 +43,7 @@ bool request_translate_node(RequestContext *request, const QueryResult *list, Re
                 if (!node_consider(&names, node, &c.domain, &target, ret_reason))
                         return false;
         COPY_STRING(request->fence.target, target.text);
-        request->claim.requester = request->fence.requester;
-        COPY_STRING(request->claim.node, request->node.name);
+        request_claim_node(request, request->node.name);
         trace_request(&request->fence, "The node %s is %s.", node, target.text);
         return true;
 }

@@ -9,6 +9,9 @@
 /* True if request_translate_node() needs the list of the domains. With peers, the inventory serves instead. */
 bool request_node_needs_list(const RequestContext *request);
 
+/* Sets the claim that the request's next lookups present to the peers. */
+void request_claim_node(RequestContext *request, const char *node);
+
 /* Replaces the target with the node's domain. Returns false, with a reason, if the name is ambiguous. list may be NULL. */
 bool request_translate_node(RequestContext *request, const QueryResult *list, Reason *ret_reason);
 

@@ -24,10 +24,11 @@ void node_users_done(NodeUsers *users) {
         *users = (NodeUsers){};
 }
 
-static void save_users(const NodeUsers *users) {
+static void save_users(NodeUsers *users) {
         const FileContents contents = { .bytes = users->list, .size = users->n * sizeof(*users->list) };
         int r = users->path ? write_file_atomic(users->path, &contents) : 0;
 
+        users->is_saved = r >= 0;
         if (r < 0)
                 log_full_errno(LOG_DEBUG, r, "Failed to write %s, ignoring: %m", users->path);
 }
@@ -47,6 +48,9 @@ static size_t find_cluster(const NodeUsers *users, const Policy *policy, const R
 void node_users_add(NodeUsers *users, const Policy *policy, const Requester *requester) {
         size_t i = find_cluster(users, policy, requester);
 
+        /* NOLINTNEXTLINE(bugprone-suspicious-memory-comparison): padding can only cause a needless write */
+        if (i < users->n && users->is_saved && memcmp(&users->list[i], requester, sizeof(*requester)) == 0)
+                return;
         if (i == users->n) {
                 Requester *list = reallocarray(users->list, users->n + 1, sizeof(*list));
 

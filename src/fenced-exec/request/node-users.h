@@ -13,6 +13,7 @@ typedef struct NodeUsers {
         const char *path; /* or NULL */
         Requester *list;
         size_t n;
+        bool is_saved; /* the last write has succeeded */
 } NodeUsers;
 
 /* The file lets them outlast a restart. After a boot, the next monitor of each fence device brings them back. */
