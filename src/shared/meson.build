@@ -75,7 +75,8 @@ domain_files_dep = declare_dependency(dependencies: [shared_dep, xml_dep], link_
         'qemu/pid-file.c', 'qemu/quiet.c', dependencies: [shared_dep, xml_dep]))
 
 disks_dep = declare_dependency(dependencies: [shared_dep, xml_dep], link_with: static_library('disks',
-        'disks/exports.c', 'disks/fstab.c', 'disks/locations.c', 'disks/mounts.c', 'disks/path-walk.c', dependencies: [shared_dep, xml_dep]))
+        'disks/exports.c', 'disks/fstab.c', 'disks/locations.c', 'disks/mounts.c', 'disks/path-walk.c', 'disks/pool.c',
+        dependencies: [shared_dep, xml_dep]))
 
 storage_dep = declare_dependency(dependencies: disks_dep, link_with: static_library('storage',
         'storage/block-devices.c', 'storage/boot-device.c', 'storage/exported.c', 'storage/filesystems.c', 'storage/search.c',

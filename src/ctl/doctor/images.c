@@ -9,6 +9,7 @@
 #include "basic/child.h"
 #include "basic/file-io.h"
 #include "basic/xml.h"
+#include "disks/pool.h"
 #include "doctor/doctor.h"
 #include "qemu/domain-files.h"
 #include "util/host-settings.h"
@@ -55,17 +56,20 @@ bool qemu_conf_has_dynamic_ownership(const char *text) {
         return value != '0';
 }
 
-/* NULL unless the volume is a file in a directory. */
-static char *find_volume(const xmlNode *source) {
-        const char *name = xml_get(source, "pool");
-        _cleanup_(xmlFreeDocp) xmlDocPtr pool =
-                libvirt_file_parse("/run/libvirt/storage", name)
-                        ?: libvirt_file_parse(LIBVIRT_CONFDIR "/storage", name);
-        xmlNodePtr path = xml_first(xmlDocGetRootElement(pool),
-                "(/pool|/poolstate/pool)[@type='dir' or @type='fs' or @type='netfs']/target/path", "");
-        _cleanup_(xmlFreep) xmlChar *directory = path ? xmlNodeGetContent(path) : NULL;
+static xmlDocPtr read_pool(const char *directory, const char *name, const void *userdata) {
+        return libvirt_file_parse(directory, name);
+}
 
-        return directory ? text_format("%s/%s", (const char *) directory, xml_get(source, "volume")) : NULL;
+/* NULL unless the source is a file, by its path or as a volume. */
+static char *find_file(const xmlNode *source) {
+        const char *file = xml_get(source, "file");
+        PoolVolume volume;
+
+        if (*file)
+                return must(strdup(file));
+        if (!pool_find_volume(source, read_pool, NULL, &volume) || !volume.is_file)
+                return NULL;
+        return must(strdup(volume.path));
 }
 
 xmlXPathObjectPtr domain_restored_sources(xmlDocPtr domain) {
@@ -134,8 +138,7 @@ static void add_images(Images *images, const ProbedDomain *domain, bool of_defin
         const xmlNode *source;
 
         for (int i = 0; images->n < IMAGES_MAX && (source = xml_item(sources, i)); i++) {
-                const char *file = xml_get(source, "file");
-                _cleanup_free_ char *path = *file ? must(strdup(file)) : find_volume(source);
+                _cleanup_free_ char *path = find_file(source);
 
                 if (!path || has_image(images, domain, path))
                         continue;

@@ -7,6 +7,7 @@
 #include "basic/xml.h"
 #include "disks/exports.h"
 #include "disks/fstab.h"
+#include "disks/pool.h"
 #include "qemu/domain-files.h"
 
 #include <assert.h>
@@ -208,13 +209,14 @@ static void take_directory(
 static void add_mount_points(Collector *c) {
         take_file(c, FSTAB_PATH, take_fstab);
         take_directory(c, "/etc/systemd/system", ".mount", take_mount_unit);
-        take_directory(c, LIBVIRT_CONFDIR "/storage", ".xml", take_pool);
+        take_directory(c, POOL_DEFINITION_DIR, ".xml", take_pool);
 }
 
 /* Disks */
 
 /* NULL also for a file on a file server. The worker then resolves the paths itself. */
-static xmlDocPtr read_document(const Collector *c, const char *directory, const char *name) {
+static xmlDocPtr read_document(const char *directory, const char *name, const void *collector) {
+        const Collector *c = collector;
         _cleanup_free_ char *text = NULL;
         char path[PATH_MAX];
         ResolvedPath file;
@@ -227,28 +229,16 @@ static xmlDocPtr read_document(const Collector *c, const char *directory, const 
         return n < 0 ? NULL : xml_parse(text, (size_t) n);
 }
 
-/* The directory in which each volume of the pool has its name, or NULL. That of an inactive pool may be an empty mount point. */
-static xmlChar *find_pool_directory(const Collector *c, const char *pool) {
-        _cleanup_(xmlFreeDocp) xmlDocPtr doc = read_document(c, "/run/libvirt/storage", pool)
-                                                       ?: read_document(c, LIBVIRT_CONFDIR "/storage", pool);
-        xmlNodePtr path = xml_first(xmlDocGetRootElement(doc),
-                "(/poolstate/pool[@type='dir' or @type='logical' or @type='fs' or @type='netfs' or @type='zfs']"
-                " | /pool[@type='dir' or @type='logical'])/target/path",
-                "");
+static void add_volume(Collector *c, const xmlNode *source) {
+        char key[PATH_MAX];
+        PoolVolume volume;
 
-        return path ? xmlNodeGetContent(path) : NULL;
-}
-
-static void add_volume(Collector *c, const char *pool, const char *volume) {
-        _cleanup_(xmlFreep) xmlChar *directory = find_pool_directory(c, pool);
-        char key[PATH_MAX], path[PATH_MAX];
-
-        if (!directory || snprintf(key, sizeof(key), "%s/%s", pool, volume) >= (int) sizeof(key) ||
-                snprintf(path, sizeof(path), "%s/%s", (const char *) directory, volume) >=
-                        (int) sizeof(path))
+        if (!pool_find_volume(source, read_document, c, &volume) || volume.needs_start ||
+                snprintf(key, sizeof(key), "%s/%s", xml_get(source, "pool"), xml_get(source, "volume")) >=
+                        (int) sizeof(key))
                 return;
-        add(c, &(Location){ LOCATION_VOLUME, .key = key, .path = path });
-        add_resolved(c, LOCATION_DISK, path, path);
+        add(c, &(Location){ LOCATION_VOLUME, .key = key, .path = volume.path });
+        add_resolved(c, LOCATION_DISK, volume.path, volume.path);
 }
 
 /* A worker must not see passwords and cookies. */
@@ -271,7 +261,7 @@ static void add_definition(Collector *c, LocationKind kind, xmlNodePtr domain) {
 /* Leaves out the devices whose location cannot matter, since their storage may hang. */
 static void add_disks(Collector *c, LocationKind kind, const char *directory, const char *name) {
         static const char *const attributes[] = { "file", "dev", "dir" };
-        _cleanup_(xmlFreeDocp) xmlDocPtr doc = read_document(c, directory, name);
+        _cleanup_(xmlFreeDocp) xmlDocPtr doc = read_document(directory, name, c);
         xmlNodePtr domain = xml_first(xmlDocGetRootElement(doc), "/domain | /domstatus/domain", "");
 
         if (!domain)
@@ -285,7 +275,7 @@ static void add_disks(Collector *c, LocationKind kind, const char *directory, co
 
         for (int i = 0; (source = xml_item(sources, i)); i++) {
                 if (xml_get(source, "volume")[0])
-                        add_volume(c, xml_get(source, "pool"), xml_get(source, "volume"));
+                        add_volume(c, source);
                 for (size_t j = 0; j < ELEMENTSOF(attributes); j++) {
                         const char *path = xml_get(source, attributes[j]);
 
