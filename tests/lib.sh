@@ -63,6 +63,7 @@
 #   has_cleaned_up HOST NAME       succeeds once libvirt no longer reports an instance whose QEMU has exited
 #   qemu_replaced HOST NAME PID    succeeds when the domain runs, and as another process than PID
 #   ends_qemu HOST NAME CMD...     succeeds when the domain runs, CMD succeeds, and that QEMU is gone when CMD returns
+#   reboots_over_tcp HOST OWNER NAME [KEY]   succeeds when a request to HOST, with that key [default], reboots the domain on OWNER
 #   libvirt_silence HOST           stops libvirtd with a signal and hides its definitions, so that nothing can answer for it;
 #                                  libvirt_revive HOST undoes that
 #   libvirt_lock HOST              as vdsm does on hosts of oVirt: to change a domain now takes a password. /run/vdsm/auth.conf
@@ -411,6 +412,10 @@ ends_qemu() {
 
 reboots_guest() { # OWNER DOMAIN COMMAND...
         ends_qemu "$@" && wait_until 30 qemu_pid "$1" "$2" && wait_until 30 started_as "$1" "$2" booted
+}
+
+reboots_over_tcp() {
+        reboots_guest "$2" "$3" host "$1" fence_virt -T 127.0.0.1 -k "/etc/fence-virt/keys/${4:-default}.key" -t 60 -o reboot -n "$3"
 }
 
 libvirt_lock() {

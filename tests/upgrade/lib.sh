@@ -54,10 +54,6 @@ fences() {
         ends_qemu "$2" "$3" agent "$1" -o off -n "$3" && agent "$1" -o on -n "$3" && qemu_pid "$2" "$3"
 }
 
-reboots() { # HOST OWNER DOMAIN
-        reboots_guest "$2" "$3" agent "$1" -o reboot -n "$3"
-}
-
 workers() { # HOST
         local pid
         pid=$(host "$1" systemctl show -P MainPID fence-virt-exec.service) && [ "$pid" -gt 0 ] && host "$1" pgrep -P "$pid" -x fenced-worker
@@ -101,7 +97,7 @@ site_works() { # STEP
                         [ $to = $from ] || check "$1: kvm$from fences on kvm$to" fences kvm$from kvm$to web$to
                 done
                 to=$((from % 3 + 1))
-                check "$1: kvm$from reboots on kvm$to" reboots kvm$from kvm$to web$to
+                check "$1: kvm$from reboots on kvm$to" reboots_over_tcp kvm$from kvm$to web$to
         done
 }
 
