@@ -80,6 +80,7 @@ typedef struct OptionRow OptionRow;
 /* Sets an option, or logs an error and returns a negative errno. `value` may be NULL if it takes no argument. */
 typedef int OptionParser(const OptionRow *row, const char *value, Options *o);
 
+/* NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): each row begins with its letter and its name */
 struct OptionRow {
         char letter; /* 0: standard input only */
         const char *name; /* on standard input; NULL: command line only */

@@ -264,7 +264,7 @@ typedef enum MoveKind {
         MOVE_REQUEST,
 } MoveKind;
 
-typedef struct Move {
+typedef struct Move { /* NOLINT(clang-analyzer-optin.performance.Padding): ordered by meaning */
         MoveKind kind;
         bool (*make)(Run *run); /* false, and nothing has changed, if it is impossible now */
         const char *text;

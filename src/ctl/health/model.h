@@ -15,7 +15,7 @@
 typedef enum HealthAnswer { HEALTH_UNKNOWN = 0, HEALTH_NO, HEALTH_YES } HealthAnswer;
 
 /* All strings are borrowed from the Health, and are never NULL. Unknown ones are "". */
-typedef struct HealthMember {
+typedef struct HealthMember { /* NOLINT(clang-analyzer-optin.performance.Padding): ordered by meaning */
         const char *group; /* "" with Default=allow, which covers all domains */
         const char *name; /* of the domain; as written in Members= if there is none */
         const char *uuid;
@@ -56,7 +56,7 @@ static inline bool health_device_is_untested(const HealthDevice *device) {
         return device->may_power_off && device->tested == HEALTH_NO && streq(device->state, "working");
 }
 
-typedef struct HealthHost {
+typedef struct HealthHost { /* NOLINT(clang-analyzer-optin.performance.Padding): ordered by meaning */
         const char *name;
         const char *state; /* "up", "unresponsive", "down" or "maintenance" */
         bool local;

@@ -25,7 +25,7 @@ typedef enum Listed {
         LISTED_RUNNING,
 } Listed;
 
-typedef struct Lookup {
+typedef struct Lookup { /* NOLINT(clang-analyzer-optin.performance.Padding): ordered by meaning */
         LookupKind kind;
         uint32_t node; /* see Backend */
         Listed listed;

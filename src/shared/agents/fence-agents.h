@@ -22,7 +22,7 @@ typedef enum AgentKind {
         AGENT_NO_POWER,
 } AgentKind;
 
-typedef struct FenceAgent {
+typedef struct FenceAgent { /* NOLINT(clang-analyzer-optin.performance.Padding): ordered by meaning */
         const char *name;
         AgentKind kind;
         const char *also_off; /* the other states that it reports as off, as in "... machines"; or NULL */

@@ -25,10 +25,10 @@
         })
 
 /* DEFINE_CLEANUP(Peer *, peer_free) defines peer_freep() for _cleanup_(). */
-#define DEFINE_CLEANUP(type, func)            \
-        static inline void func##p(type *p) { \
-                if (*p)                       \
-                        func(*p);             \
+#define DEFINE_CLEANUP(type, func)                    \
+        static inline void func##p(typeof(type) *p) { \
+                if (*p)                               \
+                        func(*p);                     \
         }
 
 #define USEC_PER_SEC  ((uint64_t) 1000000)
@@ -95,7 +95,7 @@ static inline int safe_close(int fd) {
         return -1;
 }
 
-static inline void closep(int *fd) {
+static inline void closep(const int *fd) {
         (void) safe_close(*fd);
 }
 

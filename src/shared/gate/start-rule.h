@@ -40,7 +40,7 @@ typedef enum StartPermit {
 } StartPermit;
 
 /* The record of a start. Only PERMIT_KILL can be ended early; otherwise a later record replaces it. */
-typedef struct HeldStart {
+typedef struct HeldStart { /* NOLINT(clang-analyzer-optin.performance.Padding): ordered by meaning */
         HeldKind kind;
         char uuid[DOMAIN_UUID_SIZE];
         char name[DOMAIN_NAME_SIZE]; /* "" if unknown */
