@@ -350,7 +350,8 @@ void check_launch(Host *h) {
         }
         bool is_unwanted = is_ours && call->record_id == h->wish.id &&
                            (h->wish.was_stopped || h->wish.was_switched_off);
-        if ((is_second || is_unwanted) && is_unguarded)
+        bool was_fenced_meanwhile = h->image.saved_usec != 0 && h->fenced_usec >= call->began_usec;
+        if (((is_second || is_unwanted) && is_unguarded) || (was_fenced_meanwhile && call->is_unguarded))
                 w->is_over = true;
         if (is_second)
                 violate_in(h, own | crossing, VIOLATION_SECOND_INSTANCE, "the guest has a QEMU already");

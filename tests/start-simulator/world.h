@@ -18,7 +18,8 @@
  * - So our hook's last check shows only that libvirt had begun the start in time, not that QEMU exists by then: GAP_LATE_LAUNCH.
  * - An old libvirt kills a running instance by mistake only if it is the first after a fence, a request has started it, and the hook is active.
  * - Local disks become shared only by an edit of the definition. Only the first host has autostart.
- * - Without the peers (override, executor of 0.2.0, disconnected), an automatic start is only as safe as the stored inventory.
+ * - Without the peers (override, executor of 0.2.0, disconnected), an automatic start is only as safe as the stored inventory. It
+ *   holds no lock, so the guest may also be fenced on another host after our hook has admitted its image.
  *
  * The product has the windows of `Gap`. The model enters them, and counts separately the violations of the attempt that has
  * entered one. A gap that hides an instance from a record belongs to that record. */
