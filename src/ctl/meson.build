@@ -117,8 +117,21 @@ ctl_deps = [
         xml_dep,
 ]
 
+scripts_h = custom_target('setup-scripts.h', output: 'setup-scripts.h',
+        command: [find_program('setup/scripts/embed'), '@OUTPUT@', '@INPUT@'],
+        input: files(
+                'setup/scripts/facts.sh',
+                'setup/scripts/files.sh',
+                'setup/scripts/state.sh',
+                'setup/scripts/status.sh',
+                'setup/scripts/steps.sh',
+                'setup/scripts/write-conf.sh',
+                'setup/scripts/write-file.sh',
+        ),
+        depend_files: files('setup/scripts/executor-files.sh', 'setup/scripts/settings.sh'))
+
 # Everything but main() is a library, so that the tests and the fuzzers can link it.
-libctl = static_library('ctl', ctl_sources, include_directories: ctl_inc, dependencies: ctl_deps)
-ctl_dep = declare_dependency(link_with: libctl, include_directories: ctl_inc, dependencies: ctl_deps)
+libctl = static_library('ctl', ctl_sources, scripts_h, include_directories: ctl_inc, dependencies: ctl_deps)
+ctl_dep = declare_dependency(link_with: libctl, sources: scripts_h, include_directories: ctl_inc, dependencies: ctl_deps)
 
 fence_virtctl = executable('fence-virtctl', 'main.c', version_h, dependencies: ctl_dep, install: true, install_dir: sbindir)

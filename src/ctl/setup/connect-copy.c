@@ -4,6 +4,7 @@
 #include "agents/power-conf.h"
 #include "basic/log.h"
 #include "basic/text-file.h"
+#include "setup-scripts.h"
 #include "setup/key-files.h"
 #include "util/common-settings.h"
 #include "util/removed-keys.h"
@@ -466,19 +467,11 @@ char *copy_plan_describe(const CopyPlan *p) {
                 "%s%s%s copied", list ?: "", list ? " and " : "", last ?: "the list of removed keys");
 }
 
-/* The arguments are the umask and the path. The executor ignores a name that begins with a dot. */
-static const char write_script[] =
-        "umask 022 && mkdir -p \"${2%/*}\" && umask \"$1\" && new=\"${2%/*}/.connect.new\" && rm -f \"$new\" && cat >\"$new\" && sync \"$new\" && "
-        "mv -fT \"$new\" \"$2\" && { [ ! -e /sys/fs/selinux/enforce ] || restorecon \"$2\" || :; }";
-
 char *copy_plan_apply(const CopyPlan *p, SiteHost *h) {
         for (const SiteFile *file = p->files.list; file && file < p->files.list + p->files.n; file++) {
                 const char *mask = file->kind == FILE_GROUP || file->kind == FILE_SETTINGS ? "022" : "077";
-                const char *runner =
-                        starts_with(file->path, KEYS_DIR "/") ? "exec " AS_EXECUTOR "\"$@\"" : "exec \"$@\"";
-                char *error = site_run(h,
-                        COMMAND("sh", "-c", runner, "sh", "sh", "-c", write_script, "sh", mask, file->path),
-                        file->bytes, NULL);
+                char *error =
+                        site_run_script(h, SCRIPT_WRITE_FILE, COMMAND(mask, file->path), file->bytes, NULL);
 
                 if (error)
                         return error;

@@ -52,8 +52,6 @@
 #define RESTART_DROPIN     RESTART_DROPIN_DIR "/fence-virt.conf"
 /* The file of "add --only-host", until the executor has dropped the setting. */
 #define ONLY_HOST_REMOVED_PATH CONFDIR "/fence-virt.conf.d/.only-host.conf.removed"
-/* The directory of the keys belongs to that user, who could plant a symlink for root. */
-#define AS_EXECUTOR "setpriv --reuid=" EXEC_USER " --regid=" EXEC_USER " --clear-groups "
 
 /* These change nothing there, and return like site_run(). names: to look up besides those of the site, or NULL. */
 char *facts_gather(const Site *s, SiteHost *h, const Nodes *names, Bytes *ret);

@@ -3,7 +3,6 @@
 #include "setup/connect-files.h"
 
 #include "setup/connect-nodes.h"
-#include "setup/key-files.h"
 
 typedef struct AllFiles {
         SiteFiles of_host[NODES_MAX];
@@ -35,9 +34,7 @@ static bool is_named(const ConnectPlan *p, uint32_t node) {
 /* A host that is not named may have removed a key which the source still has. */
 static char *check_unnamed_hosts(Connect *c, size_t source) {
         const ConnectPlan *p = &c->plan;
-        json_object *status = connect_find_unnamed(p)
-                                      ? site_ask(&c->site.hosts[source], "status --timeout=20")
-                                      : NULL,
+        json_object *status = connect_find_unnamed(p) ? site_ask_status(&c->site.hosts[source]) : NULL,
                     *problems = json_object_object_get(status, "problems");
         char *why = NULL;
 
@@ -97,17 +94,19 @@ static char *plan_copies(Connect *c, const AllFiles *all) {
         return why;
 }
 
-/* A key that only the leaving host has is its own. */
-static void add_shared_keys(char **commands, const SiteFiles *theirs, const SiteFiles *ours) {
-        for (const SiteFile *file = theirs->list; file && file < theirs->list + theirs->n; file++) {
-                _cleanup_free_ char *path = shell_quote(file->path),
-                                    *command = text_format("%srm -f %s && ",
-                                            starts_with(file->path, KEYS_DIR "/") ? AS_EXECUTOR : "", path);
+static bool is_listed(const ConfList *paths, const char *path) {
+        for (size_t i = 0; i < paths->n; i++)
+                if (streq(paths->words[i], path))
+                        return true;
+        return false;
+}
 
+/* A key that only the leaving host has is its own. */
+static void add_shared_keys(ConfList *paths, const SiteFiles *theirs, const SiteFiles *ours) {
+        for (const SiteFile *file = theirs->list; file && file < theirs->list + theirs->n; file++)
                 if (file->kind == FILE_KEY && site_files_have_key(ours, file) &&
-                        !strstr(*commands ?: "", command))
-                        text_append(commands, "", command);
-        }
+                        !is_listed(paths, file->path))
+                        (void) must(conf_list_add(paths, file->path) < 0 ? NULL : paths);
 }
 
 static char *plan_deletion(Connect *c, const AllFiles *all, size_t leaving) {

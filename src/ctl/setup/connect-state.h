@@ -3,6 +3,7 @@
 
 /* One run of "connect": its plan, and the way to its hosts. */
 
+#include "conf/conf-list.h"
 #include "setup/connect-copy.h"
 #include "setup/connect-model.h"
 
@@ -11,7 +12,7 @@ typedef struct Connect {
         ConnectPlan plan; /* has the same hosts, in the same order */
         CopyPlan copies[NODES_MAX]; /* likewise */
         bool gives_files[NODES_MAX]; /* for these copies */
-        char *delete_keys
-                [NODES_MAX]; /* for a host that leaves: commands for those of its keys that the cluster has, too; or NULL */
+        /* Of a host that leaves: the paths of those keys that the cluster has, too. */
+        ConfList delete_keys[NODES_MAX];
         uint64_t timeout_usec;
 } Connect;

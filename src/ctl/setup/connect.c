@@ -17,7 +17,7 @@ static void connect_done(Connect *c) {
         connect_plan_done(&c->plan);
         for (size_t i = 0; i < NODES_MAX; i++) {
                 copy_plan_done(&c->copies[i]);
-                free(c->delete_keys[i]);
+                conf_list_done(&c->delete_keys[i]);
         }
 }
 

@@ -4,6 +4,7 @@
 #include "basic/log.h"
 #include "basic/names.h"
 #include "basic/text-file.h"
+#include "setup-scripts.h"
 #include "util/host-settings.h"
 #include "util/waiting.h"
 
@@ -247,6 +248,20 @@ char *site_run(SiteHost *h, const char *const argv[], Bytes input, Bytes *ret_ou
         return site_run_full(h, argv, input, ret_output, &(bool){ false });
 }
 
+char *site_run_script(
+        SiteHost *h, const char *script, const char *const arguments[], Bytes input, Bytes *ret_output) {
+        const char *const shell[] = { "sh", "-c", script, "sh" };
+        size_t n = 0;
+
+        while (arguments && arguments[n])
+                n++;
+        _cleanup_free_ const char **argv = must(calloc(ELEMENTSOF(shell) + n + 1, sizeof(*argv)));
+        memcpy(argv, shell, sizeof(shell));
+        for (size_t i = 0; i < n; i++)
+                argv[ELEMENTSOF(shell) + i] = arguments[i];
+        return site_run(h, argv, input, ret_output);
+}
+
 void site_warn(const Site *s, const SiteHost *h, const char *text) {
         put_string(json_object_object_get(h->report, "warnings"), NULL, text);
         if (!s->json)
@@ -273,11 +288,10 @@ json_object *site_parse_json(Bytes output) {
         return NULL;
 }
 
-json_object *site_ask(SiteHost *h, const char *arguments) {
-        _cleanup_free_ char *line = text_format(SBINDIR "/fence-virtctl %s --json || :", arguments);
+json_object *site_ask_status(SiteHost *h) {
         _cleanup_(bytes_done) Bytes output = {};
 
-        free(site_run(h, COMMAND("sh", "-c", line), (Bytes){}, &output));
+        free(site_run_script(h, SCRIPT_STATUS, NULL, (Bytes){}, &output));
         return site_parse_json(output);
 }
 

@@ -44,7 +44,10 @@ char *site_run(SiteHost *h, const char *const argv[], Bytes input, Bytes *ret_ou
 /* *ret_refused: the program has run, and exited with 1. */
 char *site_run_full(
         SiteHost *h, const char *const argv[], Bytes input, Bytes *ret_output, bool *ret_refused);
-/* Its parts, for programs that must run at the same time. */
+/* The same as site_run() for one of setup-scripts.h, which is made from the folder "scripts". arguments may be NULL. */
+char *site_run_script(
+        SiteHost *h, const char *script, const char *const arguments[], Bytes input, Bytes *ret_output);
+/* The parts of site_run_full(), for programs that must run at the same time. */
 char *site_log_in(SiteHost *h);
 CommandRun site_start(const SiteHost *h, const char *const argv[], Bytes input);
 char *site_finish(
@@ -52,8 +55,8 @@ char *site_finish(
 /* The JSON object in the last line of a program's output, or NULL. Login scripts may print something before it. */
 json_object *site_parse_json(Bytes output);
 
-/* The JSON of fence-virtctl there, whatever its exit status; or NULL. The arguments are read by a shell. */
-json_object *site_ask(SiteHost *h, const char *arguments);
+/* The JSON of "fence-virtctl status" there, whatever its exit status; or NULL. */
+json_object *site_ask_status(SiteHost *h);
 
 /* These add to the host's entry, and print the line unless the output is JSON. */
 void site_warn(const Site *s, const SiteHost *h, const char *text);

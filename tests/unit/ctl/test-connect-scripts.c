@@ -3,8 +3,13 @@
 /* Runs the shell scripts of "connect" on a host whose files are in the scratch directory; see fake-program. */
 
 #include "basic/names.h"
+#include "basic/text-file.h"
 #include "scratch.h"
-#include "setup/connect-facts.h"
+#include "setup-scripts.h"
+#include "setup/connect-steps.h"
+#include "setup/key-files.h"
+#include "setup/only-host.h"
+#include "util/group-file.h"
 
 #define MACHINE     "0123456789abcdef0123456789abcdef"
 #define DECLARATION "fence-virt declaration 1\nmachine " MACHINE "\n"
@@ -40,10 +45,25 @@ static void put_oversized(const char *path) {
         cr_assert_eq(truncate(scratch_path(path), 64LL << 30), 0);
 }
 
+static bool exists(const char *path) {
+        return lstat(scratch_path(path), &(struct stat){}) >= 0;
+}
+
+static void expect_file(const char *path, const char *text) {
+        _cleanup_free_ char *found = NULL;
+
+        cr_assert_geq(text_file_read(scratch_path(path), &found), 0, "%s", path);
+        cr_expect_str_eq(found, text, "%s has: %s", path, found);
+}
+
+static Bytes bytes_of(const char *text) {
+        return (Bytes){ (char *) text, strlen(text) };
+}
+
 static void set_up(void) {
         static const char *const programs[] = { "/bin/sh", "/bin/setpriv", "/bin/systemctl",
                 "/bin/systemd-id128", "/bin/hostname", "/bin/getent", "/bin/corosync", "/bin/dpkg-query",
-                (SBINDIR "/fence-virtctl") };
+                "/bin/corosync-cmapctl", (SBINDIR "/fence-virtctl") };
 
         scratch_set_up();
         for (size_t i = 0; i < ELEMENTSOF(programs); i++)
@@ -130,4 +150,228 @@ Test(scripts, a_link_a_fifo_and_an_oversized_state_file_give_no_fact) {
 
         cr_expect_null(strstr(facts.data, "host-id:"));
         expect_fact(facts, "own-node", NULL);
+}
+
+Test(scripts, a_state_file_that_cannot_be_read_in_time_is_an_error) {
+        _cleanup_(bytes_done) Bytes facts = {};
+
+        put(STATE_DIR "/declaration.2", DECLARATION);
+        cr_assert_eq(setenv("FAKE_FAILS", "^setpriv.*declaration", 1), 0);
+        _cleanup_free_ char *why = facts_gather(&(Site){}, &host, NULL, &facts);
+        cr_expect(why && strstr(why, "Timed out reading"), "%s", why);
+}
+
+Test(scripts, too_many_state_files_are_an_error) {
+        _cleanup_(bytes_done) Bytes facts = {};
+
+        for (unsigned i = 0; i < 300; i++) {
+                _cleanup_free_ char *path = text_format(STATE_DIR "/declaration.%u", i);
+
+                put(path, "");
+        }
+        _cleanup_free_ char *why = facts_gather(&(Site){}, &host, NULL, &facts);
+        cr_expect(why && strstr(why, "too many files"), "%s", why);
+}
+
+Test(scripts, the_settings_give_the_backend_and_only_host) {
+        put(CONFDIR "/fence-virt.conf", "Backend = \"amqp\" # a comment\n");
+        put(ONLY_HOST_PATH, ONLY_HOST_TEXT);
+        _cleanup_(bytes_done) Bytes facts = gather();
+
+        expect_fact(facts, "other-backend", "Backend=amqp");
+        expect_fact(facts, "only-host", NULL);
+        cr_expect(facts_have(facts, "has", "only-host-file"));
+}
+
+Test(scripts, the_state_has_the_nodes_of_corosync_and_no_fact_from_the_name_of_a_peer) {
+        _cleanup_(bytes_done) Bytes state = {};
+
+        put("/corosync-cmapctl.output",
+                "nodelist.node.0.name (str) = kvm2\nnodelist.node.0.nodeid (u32) = 2\nruntime.members.2.status (str) = joined\n");
+        put("/fence-virtctl.output",
+                "{\"hosts\":[{\"name\":\"kvm2\",\"state\":\"up\"},{\"name\":\"x\\nmember=3\\n\"}]}\n");
+        cr_assert_null(facts_gather_state(&host, &state));
+        expect_fact(state, "loaded-name:2", "kvm2");
+        expect_fact(state, "member", "2");
+        expect_fact(state, "peer:kvm2", "up");
+}
+
+/* Copying files */
+
+static void expect_listed(Bytes facts, const char *base64) {
+        _cleanup_free_ char *end = text_format(" %s\n", base64);
+
+        cr_expect(strstr(facts.data, end), "%s in: %s", base64, facts.data);
+}
+
+Test(scripts, keys_and_groups_are_read_as_they_are) {
+        static const char largest[AUTH_KEY_MAX];
+        _cleanup_(bytes_done) Bytes facts = {};
+
+        put(GROUP_FILES_DIR "/web.conf", "group");
+        put(KEYS_DIR "/$(a)'\\n*.key", "odd");
+        scratch_write(KEYS_DIR "/web.key", "\0\n\n", 3, 0600);
+        scratch_write(KEYS_DIR "/largest.key", largest, sizeof(largest), 0600);
+        cr_assert_null(facts_gather_files(&host, &facts));
+        expect_listed(facts, "Z3JvdXA=");
+        expect_listed(facts, "b2Rk");
+        expect_listed(facts, "AAoK");
+}
+
+static void expect_key_refused(const char *path, const char *message) {
+        _cleanup_(bytes_done) Bytes facts = {};
+        _cleanup_free_ char *why = facts_gather_files(&host, &facts);
+
+        cr_expect(why && strstr(why, message) && !strchr(why, '\n'), "%s: %s", path, why);
+        cr_assert_eq(unlink(scratch_path(path)), 0);
+}
+
+Test(scripts, a_link_a_fifo_an_oversized_file_and_a_name_with_a_newline_are_no_key) {
+        put_link(KEYS_DIR "/link.key", scratch_path(COROSYNC_KEY));
+        expect_key_refused(KEYS_DIR "/link.key", "link.key is not a regular file");
+        put_fifo(KEYS_DIR "/fifo.key");
+        expect_key_refused(KEYS_DIR "/fifo.key", "fifo.key is not a regular file");
+        put_oversized(KEYS_DIR "/large.key");
+        expect_key_refused(KEYS_DIR "/large.key", "large.key is not a regular file");
+        put(KEYS_DIR "/a\nb.key", "key");
+        expect_key_refused(KEYS_DIR "/a\nb.key", "a?b.key has a control character");
+}
+
+static void copy_key(const char *path) {
+        SiteFile file = { FILE_KEY, (char *) path, bytes_of("new") };
+        struct stat st;
+
+        cr_assert_null(copy_plan_apply(&(CopyPlan){ .files = { .list = &file, .n = 1 } }, &host));
+        cr_assert_eq(lstat(scratch_path(path), &st), 0);
+        cr_expect_eq(st.st_mode, S_IFREG | 0600);
+        expect_file(path, "new");
+}
+
+Test(scripts, a_key_replaces_a_link_or_a_fifo_and_is_written_by_the_executors_user) {
+        _cleanup_free_ char *calls = NULL;
+
+        put("/outside/file", "old");
+        put_link(KEYS_DIR "/.connect.new", scratch_path("/outside/file"));
+        put_link(KEYS_DIR "/a.key", scratch_path("/outside/file"));
+        copy_key(KEYS_DIR "/a.key");
+        put_fifo(KEYS_DIR "/.connect.new");
+        put_link(KEYS_DIR "/b.key", scratch_path("/outside"));
+        copy_key(KEYS_DIR "/b.key");
+        put_fifo(KEYS_DIR "/$(c) '.key");
+        copy_key(KEYS_DIR "/$(c) '.key");
+        expect_file("/outside/file", "old");
+        cr_assert_geq(text_file_read(scratch_path("/calls"), &calls), 0);
+        cr_expect(
+                strstr(calls, "--reuid=" EXEC_USER " --regid=" EXEC_USER " --clear-groups dd of=" KEYS_DIR));
+}
+
+Test(scripts, the_power_devices_follow_a_renamed_host) {
+        put(POWER_CONF, "Host=a.b\n Host = \"a.b\"\nHost=axb\nHost=a.bc\nHost=c\n");
+        put(COROSYNC_CONF_REMOVED, "");
+        cr_assert_null(site_run_script(
+                &host, SCRIPT_WRITE_CONF, COMMAND("a.b", "kvm1", "c", "2"), bytes_of("new"), NULL));
+        expect_file(POWER_CONF, "Host=kvm1\n Host = \"kvm1\"\nHost=axb\nHost=a.bc\nHost=2\n");
+        expect_file(COROSYNC_CONF, "new");
+        cr_expect_not(exists(COROSYNC_CONF_REMOVED));
+}
+
+Test(scripts, an_empty_input_replaces_no_file_of_corosync) {
+        _cleanup_free_ char *conf = site_run_script(&host, SCRIPT_WRITE_CONF, NULL, (Bytes){}, NULL),
+                            *key = site_run_script(&host, SCRIPT_STEP_COPY_KEY, NULL, (Bytes){}, NULL);
+
+        cr_expect(conf && key);
+        expect_file(COROSYNC_CONF, CONF);
+        expect_file(COROSYNC_KEY, "key");
+}
+
+/* Steps */
+
+typedef enum Way { TAKEN, TYPED, N_WAYS } Way;
+
+/* Takes the step on kvm1, or types there what a dry run prints. kvm2 and kvm3 are being removed. key may be NULL. */
+static void take_step(ConnectStep step, Way way, const char *key) {
+        _cleanup_free_ Connect *c = must(calloc(1, sizeof(*c)));
+        json_object *report = json_tokener_parse("{\"changes\":[],\"commands\":[]}");
+
+        c->site = (Site){ .json = true, .dry_run = way == TYPED, .hosts = { host }, .n = 1 };
+        c->site.hosts[0].report = report;
+        c->plan.n = 3;
+        c->plan.hosts[0] = (ConnectHost){ .name = "kvm1", .facts = bytes_of("\ndevice=kvm3\n") };
+        c->plan.hosts[0].needs[step] = true;
+        c->plan.hosts[1] = (ConnectHost){ .name = "kvm2", .wish = WISH_REMOVED };
+        c->plan.hosts[2] = (ConnectHost){ .name = "kvm3", .wish = WISH_REMOVED };
+        c->delete_keys[0] = (ConfList){ (char **) &key, key ? 1 : 0 };
+        cr_assert_eq(connect_take_steps(c), EXIT_SUCCESS);
+        const char *command = json_object_get_string(
+                json_object_array_get_idx(json_object_object_get(report, "commands"), 0));
+        cr_expect(!strchr(command, '\n') && !strstr(command, "$@"), "%s", command);
+        if (way == TYPED)
+                cr_assert_null(site_run(&host, COMMAND("sh", "-c", command), (Bytes){}, NULL));
+        json_object_put(report);
+}
+
+Test(scripts, the_steps_for_removed_hosts_get_their_names) {
+        for (Way way = 0; way < N_WAYS; way++) {
+                put("/calls", "");
+                take_step(STEP_FORGET, way, NULL);
+                take_step(STEP_REMOVE_DEVICES, way, NULL);
+                take_step(STEP_SOCKET, way, NULL);
+                expect_file("/calls", "systemctl try-reload-or-restart " EXECUTOR_UNIT "\n"
+                                      "fence-virtctl host kvm2 forget\n"
+                                      "fence-virtctl host kvm3 forget\n"
+                                      "fence-virtctl host kvm3 power --remove\n"
+                                      "systemctl -q enable --now " CLUSTER_UNIT "\n");
+        }
+}
+
+Test(scripts, forgetting_fails_only_for_a_host_that_is_still_listed) {
+        cr_assert_eq(setenv("FAKE_FAILS", "kvm2 forget", 1), 0);
+        cr_expect_null(site_run_script(&host, SCRIPT_STEP_FORGET, COMMAND("kvm2", "kvm3"), (Bytes){}, NULL));
+        put("/fence-virtctl.output", "kvm2 down\n");
+        _cleanup_free_ char *why =
+                site_run_script(&host, SCRIPT_STEP_FORGET, COMMAND("kvm2", "kvm3"), (Bytes){}, NULL);
+        cr_expect_not_null(why);
+}
+
+Test(scripts, the_file_of_only_host_stays_if_the_executor_keeps_the_setting) {
+        put(ONLY_HOST_PATH, ONLY_HOST_TEXT);
+        cr_assert_eq(setenv("FAKE_FAILS", "try-reload", 1), 0);
+        free(site_run_script(&host, SCRIPT_STEP_DROP_ONLY_HOST, NULL, (Bytes){}, NULL));
+        cr_expect(exists(ONLY_HOST_PATH));
+        cr_assert_eq(unsetenv("FAKE_FAILS"), 0);
+        take_step(STEP_DROP_ONLY_HOST, TYPED, NULL);
+        cr_expect_not(exists(ONLY_HOST_PATH) || exists(ONLY_HOST_REMOVED_PATH));
+}
+
+Test(scripts, deleting_the_secrets_follows_no_link) {
+        put("/outside/keys/file", "kept");
+        put(KEYS_DIR "/own.key", "kept");
+        put(STATE_DIR "/accepted.1/groups.d/keys.conf", "kept");
+        put_link(STATE_DIR "/accepted", scratch_path("/outside"));
+        for (Way way = 0; way < N_WAYS; way++) {
+                put(COROSYNC_KEY, "key");
+                put(STATE_DIR "/accepted.1/keys/web.key", "key");
+                put_fifo(STATE_DIR "/accepted.1/keys/a\nb");
+                put_link(STATE_DIR "/accepted.2/keys", scratch_path("/outside/keys"));
+                put_link(KEYS_DIR "/* $(a)'.key", scratch_path("/outside/keys/file"));
+                take_step(STEP_DELETE_SECRETS, way, KEYS_DIR "/* $(a)'.key");
+                cr_expect_not(exists(STATE_DIR "/accepted.1/keys") || exists(KEYS_DIR "/* $(a)'.key"));
+                cr_expect_not(exists(COROSYNC_KEY) || exists(COROSYNC_CONF));
+                expect_file("/outside/keys/file", "kept");
+                expect_file(KEYS_DIR "/own.key", "kept");
+                expect_file(STATE_DIR "/accepted.1/groups.d/keys.conf", "kept");
+        }
+}
+
+Test(scripts, dropping_the_peers_follows_no_link) {
+        put("/outside", "kept");
+        put_link(STATE_DIR "/hosts", scratch_path("/outside"));
+        put_fifo(EXEC_RUN_DIR "/hosts");
+        put_oversized(STATE_DIR "/declaration.2 *\n");
+        put(STATE_DIR "/declaration", "kept");
+        take_step(STEP_SEPARATE, TAKEN, NULL);
+        cr_expect_not(exists(STATE_DIR "/hosts") || exists(EXEC_RUN_DIR "/hosts") ||
+                      exists(STATE_DIR "/declaration.2 *\n"));
+        expect_file("/outside", "kept");
+        expect_file(STATE_DIR "/declaration", "kept");
 }
