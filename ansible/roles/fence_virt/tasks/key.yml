@@ -6,26 +6,30 @@
   vars:
     __fence_virt_key_path: /etc/fence-virt/keys/{{ __fence_virt_key }}.key
     __fence_virt_next_path: /etc/fence-virt/keys/{{ __fence_virt_key }}.next.key
-    __fence_virt_found: "{{ __fence_virt_stats.results | selectattr('stat.exists') }}"
+    __fence_virt_found: "{{ __fence_virt_stats.results | selectattr('stdout') }}"
     __fence_virt_holders: "{{ __fence_virt_found | selectattr('item.1', 'eq', __fence_virt_key_path) | map(attribute='item.0') }}"
     __fence_virt_source: "{{ (__fence_virt_holders + fence_virt_hosts) | first }}"
   block:
     - name: Look on every host for the key {{ __fence_virt_key }}
-      ansible.builtin.stat:
-        path: "{{ item.1 }}"
-        checksum_algorithm: sha256
+      ansible.builtin.command:
+        argv: "{{ __fence_virt_key_file + ['sum', item.1] }}"
       delegate_to: "{{ item.0 }}"
       loop: "{{ fence_virt_hosts | product([__fence_virt_key_path, __fence_virt_next_path]) }}"
       register: __fence_virt_stats
+      changed_when: false
+      check_mode: false
       run_once: true # noqa: run-once[task]
       no_log: true
 
     - name: Require one version of the key {{ __fence_virt_key }}
       vars:
+        __fence_virt_invalid: "{{ __fence_virt_found | selectattr('stdout', 'eq', 'invalid') | map(attribute='item') }}"
         __fence_virt_refusal: >-
-          {%- if __fence_virt_found | selectattr('item.1', 'eq', __fence_virt_next_path) -%}
+          {%- if __fence_virt_invalid -%}
+            On {{ __fence_virt_invalid[0][0] }}, {{ __fence_virt_invalid[0][1] }} {{ __fence_virt_invalid_key }}
+          {%- elif __fence_virt_found | selectattr('item.1', 'eq', __fence_virt_next_path) -%}
             The key is being rotated. Finish that first, with: fence-virtctl key rotate {{ __fence_virt_key | quote }} --finish
-          {%- elif __fence_virt_found | map(attribute='stat.checksum') | unique | length > 1 -%}
+          {%- elif __fence_virt_found | map(attribute='stdout') | unique | length > 1 -%}
             The hosts have different versions of {{ __fence_virt_key_path }}. Delete the wrong copies.
           {%- endif -%}
       ansible.builtin.assert:
@@ -71,37 +75,36 @@
       when: __fence_virt_holders or not ansible_check_mode
       block:
         - name: Read the key {{ __fence_virt_key }}
-          ansible.builtin.slurp:
-            src: "{{ __fence_virt_key_path }}"
+          ansible.builtin.command:
+            argv: "{{ __fence_virt_key_file + ['read', __fence_virt_key_path] }}"
           delegate_to: "{{ __fence_virt_source }}"
           register: __fence_virt_secret
+          changed_when: false
+          check_mode: false
           run_once: true # noqa: run-once[task]
           no_log: true
 
         # Ansible cannot copy arbitrary bytes from a variable.
         - name: Require the FX2 format of the key {{ __fence_virt_key }}
           ansible.builtin.assert:
-            that: "'FENCE-FX2-KEY' in __fence_virt_secret.content | b64decode(encoding='latin-1')"
+            that: "'FENCE-FX2-KEY' in __fence_virt_secret.stdout | b64decode(encoding='latin-1')"
             fail_msg: "{{ __fence_virt_key_path }} is a raw key. Replace it with: fence-virtctl key rotate {{ __fence_virt_key | quote }}"
             quiet: true
 
         - name: Give the hosts the key {{ __fence_virt_key }}
-          ansible.builtin.copy:
-            content: "{{ __fence_virt_secret.content | b64decode }}"
-            dest: "{{ __fence_virt_key_path }}"
-            owner: fence-virt
-            group: fence-virt
-            mode: "0600"
-          diff: false
+          ansible.builtin.command:
+            argv: "{{ __fence_virt_key_file + ['compare' if ansible_check_mode else 'write', __fence_virt_key_path] }}"
+            stdin: "{{ __fence_virt_secret.stdout }}"
+          check_mode: false
           no_log: true
           register: __fence_virt_key_copied
-          changed_when: __fence_virt_key_copied is changed or __fence_virt_created is changed
+          changed_when: __fence_virt_key_copied.stdout == 'changed' or __fence_virt_created is changed
           notify: Reload the executor
           when: __fence_virt_is_host and __fence_virt_installed
 
     - name: Keep for the guests the key {{ __fence_virt_key }}
       ansible.builtin.set_fact:
-        __fence_virt_key_sums: "{{ __fence_virt_key_sums | default([]) + __fence_virt_found | map(attribute='stat.checksum') }}"
+        __fence_virt_key_sums: "{{ __fence_virt_key_sums | default([]) + __fence_virt_found | map(attribute='stdout') }}"
         __fence_virt_own_secret: >-
-          {{ __fence_virt_secret.content | default('') if __fence_virt_key in __fence_virt_own_keys else __fence_virt_own_secret | default('') }}
+          {{ __fence_virt_secret.stdout | default('') if __fence_virt_key in __fence_virt_own_keys else __fence_virt_own_secret | default('') }}
       no_log: true

@@ -25,15 +25,25 @@
         {%- endfor -%}
       {%- endfor -%}
       {{- files -}}
-  ansible.builtin.stat:
-    path: "{{ item.path }}"
-    follow: true
-    checksum_algorithm: sha256
+  ansible.builtin.command:
+    argv: "{{ __fence_virt_key_file + ['sum', item.path or ''] }}"
   delegate_to: "{{ item.host }}"
   loop: "{{ __fence_virt_key_files }}"
   register: __fence_virt_unlisted_keys
+  changed_when: false
+  check_mode: false
   run_once: true # noqa: run-once[task]
   no_log: true
+
+- name: Require that these keys can be compared
+  vars:
+    __fence_virt_invalid: >-
+      {{ __fence_virt_unlisted_keys.results | selectattr('stdout', 'eq', 'invalid') | map(attribute='item') | first | default({}) }}
+  ansible.builtin.assert:
+    that: not __fence_virt_invalid
+    fail_msg: On {{ __fence_virt_invalid.host | default('') }}, {{ __fence_virt_invalid.path | default('') }} {{ __fence_virt_invalid_key }}
+    quiet: true
+  any_errors_fatal: true
 
 - name: Look at the key of the guest
   ansible.builtin.stat:
@@ -47,7 +57,7 @@
   vars:
     __fence_virt_affected: >-
       {%- set names, sum = [], __fence_virt_guest_key.stat.checksum | default('') -%}
-      {%- for file in __fence_virt_unlisted_keys.results if sum and file.stat.checksum | default('') == sum -%}
+      {%- for file in __fence_virt_unlisted_keys.results if sum and file.stdout | default('') == sum -%}
         {%- set is_replaced = __fence_virt_own_keys and file.item.key not in __fence_virt_own_keys -%}
         {%- set is_deleted = not __fence_virt_is_host and not __fence_virt_own and file.item.key in __fence_virt_key_names -%}
         {{- names.extend(file.item.groups if is_replaced or is_deleted else []) or '' -}}
