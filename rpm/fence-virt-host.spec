@@ -136,9 +136,13 @@ if [ "$1" = 0 ]; then
 elif fence-virtctl --version 2>/dev/null | grep -qE ' 0\.[12]\.'; then
         what="the older release does not hold all guests that the closed start gate holds now"
 fi
+# The directory belongs to the user fence-virt, whose link could lead to a mount that hangs.
+gate_is_closed() {
+        [ -h /run/fence-virt-gate/open ] || [ ! -e /run/fence-virt-gate/open ]
+}
 # A closed gate means that the other hosts may count this one as down, and cannot be told.
 for socket in fence-virt-amqp.socket fence-virt-cluster.socket; do
-        if [ -n "${what:-}" ] && [ ! -e /run/fence-virt-gate/open ] && systemctl --quiet is-enabled $socket 2>/dev/null; then
+        if [ -n "${what:-}" ] && gate_is_closed && systemctl --quiet is-enabled $socket 2>/dev/null; then
                 echo "Warning: $what. The other hosts may still report this host's guests as off." >&2
                 echo "On each of them, run \"fence-virtctl host NAME unknown\" with the name of this host." >&2
                 break
