@@ -2,6 +2,7 @@
 
 #include "setup/connect-steps.h"
 
+#include "basic/wait.h"
 #include "gate/gate.h"
 #include "setup-scripts.h"
 #include "setup/connect-nodes.h"
@@ -12,9 +13,7 @@
 #include "util/interrupts.h"
 #include "util/waiting.h"
 
-#include <poll.h>
-
-enum { POLL_MSEC = 500 };
+#define POLL_USEC (500 * USEC_PER_MSEC)
 
 #define DROP_ONLY_HOST_STEP \
         { "remove OnlyHost=yes", "OnlyHost=yes removed, with " ONLY_HOST_PATH, SCRIPT_STEP_DROP_ONLY_HOST }
@@ -192,10 +191,9 @@ static char *await_step(Connect *c, size_t i, ConnectStep step, uint64_t deadlin
         for (;;) {
                 char *why = find_obstacle(c, i, step);
 
-                if (!why || now_monotonic() >= deadline_usec || interrupt_is_pending())
+                if (!why || interrupt_is_pending() || !wait_interval(POLL_USEC, deadline_usec))
                         return why;
                 free(why);
-                (void) poll(NULL, 0, POLL_MSEC);
         }
 }
 
