@@ -368,6 +368,31 @@ Test(transport_serial, cancels_an_unanswered_power_action) {
                 VERDICT_NO_REPLY);
 }
 
+Test(transport_serial, opens_a_released_device_to_cancel) {
+        struct termios raw = { .c_cflag = CS8 | CREAD };
+        uint8_t frame[WIRE_SERIAL_SIZE];
+        int host, line;
+        char name[128];
+        Options o;
+        RequestSpec q;
+
+        cr_assert_eq(openpty(&host, &line, name, &raw, NULL), 0);
+        cr_assert_geq(fcntl(host, F_SETFL, O_NONBLOCK), 0);
+        fake_spec(&q, &o, NULL, ACTION_OFF);
+        o.device = name;
+        pid_t pid = fork();
+        cr_assert_geq(pid, 0);
+        if (pid == 0) {
+                want(host, ACTION_NULL, false, frame);
+                say(host, REPLY_FAILURE);
+                _exit(0);
+        }
+        serial_cancel(&(Cancellation){ &q, -1, 30 * USEC_PER_SEC });
+        cr_expect_eq(fake_host_wait(pid), 0);
+        (void) close(line);
+        (void) close(host);
+}
+
 /* Pacemaker sends SIGKILL to the process group. */
 Test(transport_serial, cancels_its_request_when_killed) {
         struct termios raw = { .c_cflag = CS8 | CREAD };
