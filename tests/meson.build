@@ -4,7 +4,10 @@ vectors_dir = meson.current_source_dir() / 'vectors'
 unit_args = ['-DVECTORS_DIR="@0@"'.format(vectors_dir)]
 # The suite root runs only when it is named: sudo meson test --suite root
 add_test_setup('default', exclude_suites: 'root', timeout_multiplier: 4, is_default: true)
+no_state_dep = declare_dependency(link_whole: static_library('no-state', 'no-state.c',
+        dependencies: shared_dep.partial_dependency(compile_args: true, includes: true)))
 if criterion.found()
+        criterion = declare_dependency(dependencies: [criterion, no_state_dep])
         subdir('unit/shared')
         if want_host
                 subdir('unit/callback')

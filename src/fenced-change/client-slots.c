@@ -13,6 +13,7 @@
 #include "basic/text-file.h"
 #include "basic/wait.h"
 #include "ipc/change-protocol.h"
+#include "state/files.h"
 
 #include <dirent.h>
 #include <libvirt/libvirt-admin.h>
@@ -28,8 +29,6 @@
 /* Records that a limit of libvirt is raised, so that it can be restored even if the process that raised it is killed. Each daemon
  * has one file, which is locked by the process that is responsible for the limit, and is empty while that is not raised. */
 
-#define LIMIT_RECORD_DIR "/run/fence-virt-change" /* RuntimeDirectory= of the units */
-
 typedef struct LimitRecord {
         unsigned configured, raised;
         char uri[DAEMON_SOCKET_SIZE + 64]; /* of the admin socket */
@@ -41,18 +40,18 @@ typedef struct LimitRecord {
 enum { TEXT_SIZE = 256 };
 
 /* The files are never removed, since two processes could then lock different ones. */
-static int open_locked(int directory, const char *name, int flags) {
-        _cleanup_close_ int fd = openat(directory, name, O_RDWR | O_CLOEXEC | O_NOFOLLOW | flags, 0600);
+static int open_locked(const char *name, int flags) {
+        _cleanup_close_ int fd = state_open(DIR_CHANGE_RUN, name, O_RDWR | flags);
 
-        return fd < 0 || flock(fd, LOCK_EX | LOCK_NB) < 0 ? -errno : TAKE(fd, -1);
+        return fd < 0 ? fd : flock(fd, LOCK_EX | LOCK_NB) < 0 ? -errno : TAKE(fd, -1);
 }
 
 /* Returns the locked file of that daemon. -EWOULDBLOCK: another process has it. */
 static int limit_record_open(const char *uri) {
-        char path[PATH_MAX];
+        char name[sizeof(PREFIX) + 8];
 
-        (void) snprintf(path, sizeof(path), LIMIT_RECORD_DIR "/" PREFIX "%08x", node_number(uri));
-        return open_locked(AT_FDCWD, path, O_CREAT);
+        (void) snprintf(name, sizeof(name), PREFIX "%08x", node_number(uri));
+        return open_locked(name, O_CREAT);
 }
 
 static int limit_record_write(int fd, const LimitRecord *record) {
@@ -66,7 +65,7 @@ static int limit_record_write(int fd, const LimitRecord *record) {
 /* Empties and closes the file, which may be -1. */
 static void limit_record_release(int fd) {
         if (fd >= 0 && ftruncate(fd, 0) < 0)
-                log_warning_errno(errno, "Failed to empty a file in " LIMIT_RECORD_DIR ": %m");
+                log_warning_errno(errno, "Failed to empty a file in " CHANGE_RUN_DIR ": %m");
         (void) safe_close(fd);
 }
 
@@ -86,8 +85,8 @@ static int read_record(int fd, LimitRecord *ret) {
         return 1;
 }
 
-static int restore_file(int directory, const char *name, bool (*restore)(const LimitRecord *record)) {
-        _cleanup_close_ int fd = open_locked(directory, name, 0);
+static int restore_file(const char *name, bool (*restore)(const LimitRecord *record)) {
+        _cleanup_close_ int fd = open_locked(name, 0);
         LimitRecord record;
 
         if (fd == -EWOULDBLOCK)
@@ -95,7 +94,7 @@ static int restore_file(int directory, const char *name, bool (*restore)(const L
         int r = fd < 0 ? fd : read_record(fd, &record);
         if (r < 0)
                 return log_error_errno(r,
-                        "Failed to read " LIMIT_RECORD_DIR
+                        "Failed to read " CHANGE_RUN_DIR
                         "/%s: %m. Remove it, and restart libvirt to restore its limits.",
                         name);
         if (r > 0 && !restore(&record))
@@ -107,15 +106,13 @@ static int restore_file(int directory, const char *name, bool (*restore)(const L
 /* Calls `restore` for each record that no process has locked, and releases it if that returns true. Returns 0, or a negative
  * errno if a record remains. */
 static int limit_records_each_abandoned(bool (*restore)(const LimitRecord *record)) {
-        _cleanup_(closedirp) DIR *dir = opendir(LIMIT_RECORD_DIR);
+        _cleanup_listing_ StateListing listing = state_list(DIR_CHANGE_RUN);
         int r = 0;
 
-        if (!dir)
-                return errno == ENOENT ? 0
-                                       : log_error_errno(errno, "Failed to open " LIMIT_RECORD_DIR ": %m");
-        for (const struct dirent *entry; (entry = readdir(dir));) {
-                int k = starts_with(entry->d_name, PREFIX) ? restore_file(dirfd(dir), entry->d_name, restore)
-                                                           : 0;
+        if (listing.error < 0)
+                return log_error_errno(listing.error, "Failed to open " CHANGE_RUN_DIR ": %m");
+        for (const char *name; (name = state_next(&listing));) {
+                int k = starts_with(name, PREFIX) ? restore_file(name, restore) : 0;
 
                 r = r < 0 ? r : k;
         }
@@ -295,7 +292,7 @@ static void raise_limit(Admin *admin, const ClientLimits *limits) {
                 r = limit_record_write(admin->record, &admin->limit);
         }
         if (r < 0)
-                log_warning_errno(r, "Failed to record libvirt's client limit in " LIMIT_RECORD_DIR
+                log_warning_errno(r, "Failed to record libvirt's client limit in " CHANGE_RUN_DIR
                                      ": %m. If this process is killed, restart libvirt to restore it.");
         (void) set_unauth_max(admin->server, limits->max);
 }

@@ -60,7 +60,7 @@ static uint64_t budget_end(const ChangeRequest *request, uint64_t default_usec) 
 
 static ChangeReply execute_change(const ChangeRequest *request, virConnectPtr connection) {
         ChangeKind kind = (ChangeKind) request->kind;
-        const ChangeContext context = { DEFINITIONS_DIR, budget_end(request, KILL_BUDGET_USEC),
+        const ChangeContext context = { true, budget_end(request, KILL_BUDGET_USEC),
                 request->reports_exit ? report_exit : NULL };
 
         trace_log(request->trace, "Waiting for %s to %s the domain %s.",

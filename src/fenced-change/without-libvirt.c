@@ -4,7 +4,6 @@
 
 #include "basic/file-io.h"
 #include "basic/log.h"
-#include "basic/marker.h"
 #include "channel/channel.h"
 #include "disks/locations.h"
 #include "protocol/wire.h"
@@ -433,13 +432,6 @@ static int keep_nothing(Walk *walk, const char *name, const DomainFile *file, bo
         return 0;
 }
 
-static uint64_t file_time(const char *directory, const char *name) {
-        char file[DOMAIN_NAME_SIZE + sizeof(".xml")];
-
-        (void) snprintf(file, sizeof(file), "%s.xml", name);
-        return marker_time(directory, file);
-}
-
 /* An external snapshot or a pivot changes the disks in both files. If /run was full then, the status names a backing file. So it
  * does while the snapshot is being taken. */
 static bool status_may_be_outdated(const char *name, bool is_persistent) {
@@ -447,7 +439,7 @@ static bool status_may_be_outdated(const char *name, bool is_persistent) {
 
         if (is_persistent && domain_status_read(name, &status) >= 0 && streq(status.job, "snapshot"))
                 return true;
-        return file_time(LIBVIRT_DEFINITION_DIR, name) > file_time(LIBVIRT_STATUS_DIR, name);
+        return domain_file_time(LIBVIRT_DEFINITION_DIR, name) > domain_file_time(LIBVIRT_STATUS_DIR, name);
 }
 
 /* The domain is killed even without it, as through libvirt. */
@@ -459,13 +451,13 @@ static int keep_live_definition(Walk *walk, const char *name, const DomainFile *
                 log_notice(
                         "The definition of domain %s may be newer than its status file, so it will restart from that definition.",
                         file->uuid);
-                (void) change_domain(
-                        NULL, &(ChangeContext){ DEFINITIONS_DIR }, CHANGE_FORGET_DEFINITION, file->uuid);
+                (void) change_domain(NULL, &(ChangeContext){ .has_definitions = true },
+                        CHANGE_FORGET_DEFINITION, file->uuid);
                 return 0;
         }
         remove_display_addresses(file);
         _cleanup_free_ char *xml = format_domain(file);
-        int r = xml ? definition_keep(DEFINITIONS_DIR, is_persistent, file->uuid, xml) : -ENOMEM;
+        int r = xml ? definition_keep(is_persistent, file->uuid, xml) : -ENOMEM;
 
         if (xml)
                 explicit_bzero(xml, strlen(xml));

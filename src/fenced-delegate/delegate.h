@@ -8,8 +8,6 @@
 #include "worker/remote-operation.h"
 #include "worker/serve.h"
 
-#define DELEGATE_RUNTIME_DIR "/run/fence-virt-delegate" /* RuntimeDirectory= of the unit */
-
 typedef struct Delegate {
         ConfError conf_error; /* why the map could not be loaded */
         Map *map;

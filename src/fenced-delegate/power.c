@@ -5,6 +5,7 @@
 #include "basic/log.h"
 #include "basic/wait.h"
 #include "delegate.h"
+#include "state/files.h"
 
 #include <fcntl.h>
 #include <limits.h>
@@ -28,25 +29,21 @@ typedef struct PowerOperation {
         bool too_slow; /* the agent has reported success, but only after FenceAgent.gives_up_sec */
 } PowerOperation;
 
-static void left_off_path(const Machine *machine, char ret[static PATH_MAX]) {
-        (void) snprintf(ret, PATH_MAX, "%s/%s.off", remote_directory(DELEGATE_RUNTIME_DIR), machine->uuid);
+static const char *left_off_name(const Machine *machine, char ret[static NAME_MAX]) {
+        (void) snprintf(ret, NAME_MAX, "%s.off", machine->uuid);
+        return ret;
 }
 
 bool machine_was_left_off(const Machine *machine) {
-        char path[PATH_MAX];
-
-        left_off_path(machine, path);
-        return access(path, F_OK) == 0;
+        return state_exists(remote_directory(DIR_DELEGATE), left_off_name(machine, (char[NAME_MAX]){}));
 }
 
 void machine_set_left_off(const Machine *machine, bool off) {
-        char path[PATH_MAX];
+        StateDir dir = remote_directory(DIR_DELEGATE);
+        char name[NAME_MAX];
 
-        left_off_path(machine, path);
-        if (off)
-                (void) safe_close(open(path, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
-        else
-                (void) unlink(path);
+        (void) left_off_name(machine, name);
+        (void) (off ? state_touch(dir, name, 0) : state_remove(dir, name));
 }
 
 static void explain_missing_proof(const PowerOperation *operation, Job *job) {
@@ -189,7 +186,7 @@ static void execute_request(void *state, Job *job, RemoteOperation *op) {
 }
 
 static RemoteBackend remote_backend(Delegate *delegate) {
-        return (RemoteBackend){ .directory = remote_directory(DELEGATE_RUNTIME_DIR),
+        return (RemoteBackend){ .directory = remote_directory(DIR_DELEGATE),
                 .proof = PROOF,
                 .resume_usec = REMOTE_RESUME_USEC,
                 .state = delegate,

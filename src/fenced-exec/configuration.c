@@ -10,6 +10,7 @@
 #include "conf/secret-file.h"
 #include "conf/suggestion.h"
 #include "policy/slips.h"
+#include "state/files.h"
 
 #include <limits.h>
 #include <stdio.h>
@@ -18,8 +19,9 @@
 
 /* --- files of other programs --- */
 
-#define RESULT_PATH "/run/fence-virt-key/objection"
-#define GROUPS_PATH "/run/fence-virt-key/groups" /* a credential of fenced-manager */
+/* In PREPARED_DIR. */
+#define RESULT_NAME "objection"
+#define GROUPS_NAME "groups" /* a credential of fenced-manager */
 
 /* systemd refuses to start a service whose credentials exceed 1 MiB together. */
 enum { SECRET_FILE_MAX = 1000 * 1024 };
@@ -112,7 +114,7 @@ static bool check_file(const OtherFile *f, const char *directory, OtherFiles *o)
                 return true;
         if (!o->objection.message[0]) {
                 o->objection = e;
-                o->has_copy = !is_missing(file_path(ROOT_ACCEPTED_DIR, f, path));
+                o->has_copy = state_time(DIR_ROOT_ACCEPTED, f->name) != 0;
         }
         return false;
 }
@@ -136,7 +138,7 @@ void other_files_recall_secret(OtherFiles *o) {
         char path[PATH_MAX];
         PrepareResult result = {};
 
-        if (read_file(AT_FDCWD, RESULT_PATH, 0, &result, sizeof(result)) != sizeof(result) ||
+        if (state_read_bytes(DIR_PREPARED, RESULT_NAME, &result, sizeof(result)) != sizeof(result) ||
                 result.index >= ELEMENTSOF(other_files))
                 return;
         if (!result.files.objection.message[0] ||
@@ -147,25 +149,21 @@ void other_files_recall_secret(OtherFiles *o) {
 /* changed: the ctime of the file before it was checked. */
 static int save_copy(const OtherFile *f, const struct timespec *changed) {
         _cleanup_free_ char *text = NULL, *old = NULL;
-        char path[PATH_MAX], copy[PATH_MAX];
+        char path[PATH_MAX];
         ssize_t n = read_file_alloc(AT_FDCWD, file_path(CONFDIR, f, path), CONF_FILE_MAX, &text);
         bool too_large = f->program && n > SECRET_FILE_MAX / 2;
 
-        (void) file_path(ROOT_ACCEPTED_DIR, f, copy);
         if (too_large)
                 log_warning("%s is larger than %d bytes, so no copy is kept in case it becomes invalid.",
                         path, SECRET_FILE_MAX / 2);
         if (n == -ENOENT || too_large)
-                return is_missing(copy) || unlink(copy) >= 0 ? 0 : -errno;
+                return state_remove(DIR_ROOT_ACCEPTED, f->name);
         if (!text)
                 return (int) n;
-        if (has_changed(path, changed) || (read_file_alloc(AT_FDCWD, copy, CONF_FILE_MAX, &old) == n &&
-                                                  old && memcmp(old, text, (size_t) n) == 0))
+        if (has_changed(path, changed) ||
+                (state_read(DIR_ROOT_ACCEPTED, f->name, &old) >= 0 && streq(old, text)))
                 return 0;
-        const FileContents c = {
-                .bytes = text, .size = (size_t) n, .group_readable = !f->program, .durable = true
-        };
-        return write_file_atomic(copy, &c);
+        return state_write(DIR_ROOT_ACCEPTED, f->name, text, f->program ? STATE_PRIVATE : 0);
 }
 
 static int print_group(const char *path, const char *name, void *userdata) {
@@ -183,7 +181,7 @@ static int save_group_names(void) {
         int r = conf_each_file(CONFDIR "/groups.d", ".conf", print_group, f), k = text_stream_close(f);
         if (r < 0 || k < 0)
                 return r < 0 ? r : k;
-        return text_file_write(GROUPS_PATH, text, false);
+        return state_write(DIR_PREPARED, GROUPS_NAME, text, STATE_PRIVATE);
 }
 
 int other_files_prepare(bool starting) {
@@ -212,11 +210,11 @@ int other_files_prepare(bool starting) {
         if (starting || !result.files.objection.message[0]) {
                 r = save_group_names();
                 if (r < 0)
-                        log_warning_errno(r, "Cannot write " GROUPS_PATH ": %m");
+                        log_warning_errno(r, "Cannot write " PREPARED_DIR "/" GROUPS_NAME ": %m");
         }
-        r = write_file_atomic(RESULT_PATH,
-                &(FileContents){ .bytes = &result, .size = sizeof(result), .group_readable = true });
-        return r < 0 ? log_error_errno(r, "Cannot write " RESULT_PATH ": %m") : 0;
+        r = state_write_bytes(
+                DIR_PREPARED, RESULT_NAME, &(FileContents){ .bytes = &result, .size = sizeof(result) }, 0);
+        return r < 0 ? log_error_errno(r, "Cannot write " PREPARED_DIR "/" RESULT_NAME ": %m") : 0;
 }
 
 /* --- the executor's files --- */

@@ -34,7 +34,7 @@ int executor_new(
         r = dispatcher_init(&executor->dispatcher, event, audit);
         if (r < 0)
                 return r;
-        executor->dispatcher.completed_requests = COMPLETED_REQUESTS_DIR;
+        executor->dispatcher.completed_requests = DIR_COMPLETED;
         r = replay_open(paths->replay_run, paths->replay_state, &executor->guests.replay);
         if (r < 0)
                 return r;

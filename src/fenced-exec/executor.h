@@ -8,10 +8,11 @@
 #include "management/health.h"
 #include "management/load-check.h"
 #include "peers/hosts.h"
+#include "state/directories.h"
 
 typedef struct ExecutorPaths {
         const char *worker;
-        const char *replay_run, *replay_state; /* replay.h */
+        StateDir replay_run, replay_state; /* replay.h */
         const char *callback; /* the socket of fenced-callback */
         HostsPaths cluster, amqp;
 

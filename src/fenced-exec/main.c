@@ -196,14 +196,13 @@ static int set_up_event(sd_event **ret) {
 }
 
 static int run_executor(void) {
-        const ExecutorPaths paths = { LIBEXECDIR "/fenced-worker", REPLAY_RUN_PATH, REPLAY_STATE_PATH,
+        const ExecutorPaths paths = { LIBEXECDIR "/fenced-worker", DIR_EXEC_RUN, DIR_EXEC_STATE,
                 CALLBACK_SOCKET_PATH,
-                { CLUSTER_SOCKET_PATH, OUTAGE_SOCKET_PATH, CLUSTER_ENABLED_PATH, HOOK_REPORT_PATH, STATE_DIR,
-                        EXEC_RUN_DIR, GATE_DIR, POWER_SOCKET_PATH, POWER_CONF, DEPARTED_DIR, GATE_LEASE_DIR,
+                { CLUSTER_SOCKET_PATH, OUTAGE_SOCKET_PATH, CLUSTER_ENABLED_PATH, DIR_EXEC_STATE,
+                        DIR_EXEC_RUN, DIR_GATE, DIR_HOOK_RUN, POWER_SOCKET_PATH, POWER_CONF,
                         VERDICT_SOCKET_PATH },
-                { AMQP_SOCKET_PATH, NULL, AMQP_ENABLED_PATH, HOOK_REPORT_PATH, STATE_DIR, EXEC_RUN_DIR,
-                        GATE_DIR, POWER_SOCKET_PATH, POWER_CONF, DEPARTED_DIR, GATE_LEASE_DIR,
-                        VERDICT_SOCKET_PATH },
+                { AMQP_SOCKET_PATH, NULL, AMQP_ENABLED_PATH, DIR_EXEC_STATE, DIR_EXEC_RUN, DIR_GATE,
+                        DIR_HOOK_RUN, POWER_SOCKET_PATH, POWER_CONF, VERDICT_SOCKET_PATH },
                 MANAGER_SOCKET_PATH, DELEGATE_SOCKET_PATH };
         _cleanup_(sd_event_unrefp) sd_event *event = NULL;
         _cleanup_(executor_freep) Executor *executor = NULL;
@@ -224,7 +223,7 @@ static int run_executor(void) {
                 return log_error_errno(r, "Cannot start: %m");
         if (netlink >= 0)
                 executor->guests.identities.kernel = (NeighbourKernel){ neighbour_call_socket, &netlink };
-        node_users_load(&executor->dispatcher.node_users, NODE_USERS_PATH);
+        node_users_load(&executor->dispatcher.node_users, DIR_EXEC_RUN);
         r = load_first(executor);
         if (r < 0) {
                 (void) sd_notifyf(false, "STATUS=" STATUS_NOT_READY "%s", executor->rejected);
@@ -252,10 +251,10 @@ static int run_executor(void) {
                 return log_error_errno(r, "Event loop failed: %m");
         (void) sd_notify(false, "STOPPING=1");
 
-        r = replay_save(executor->guests.replay, REPLAY_STATE_PATH);
+        r = replay_save(executor->guests.replay, DIR_EXEC_STATE);
         if (r < 0)
-                log_warning_errno(r, "Cannot write %s: %m. After a reboot, old requests could be replayed.",
-                        REPLAY_STATE_PATH);
+                log_warning_errno(r, "Cannot write " STATE_DIR "/" REPLAY_NAME
+                                     ": %m. After a reboot, old requests could be replayed.");
         return 0;
 }
 

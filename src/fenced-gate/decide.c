@@ -3,10 +3,11 @@
 /* Executes what an operator decides about a domain that the gate holds back: fence-virtctl gate boot|resume|cancel. */
 
 #include "basic/log.h"
-#include "basic/marker.h"
 #include "gate/held-start.h"
+#include "gate/inventory-text.h"
 #include "gate/start-lock.h"
 #include "images.h"
+#include "state/files.h"
 #include "verbs.h"
 
 #include <stdio.h>
@@ -94,20 +95,21 @@ static void find_start(Search *search) {
 
 /* Only we have its definition. */
 static int create_transient(const HeldStart *held) {
-        char way_out[sizeof("run: virsh create " DEFINITIONS_DIR "/") + DOMAIN_UUID_SIZE] =
+        char way_out[sizeof("run: virsh create " CHANGE_RUN_DIR "/") + DOMAIN_UUID_SIZE] =
                 "create it again with virsh create.";
 
-        if (marker_exists(DEFINITIONS_DIR, held->uuid))
+        if (state_exists(DIR_CHANGE_RUN, held->uuid))
                 (void) snprintf(
-                        way_out, sizeof(way_out), "run: virsh create " DEFINITIONS_DIR "/%s", held->uuid);
+                        way_out, sizeof(way_out), "run: virsh create " CHANGE_RUN_DIR "/%s", held->uuid);
         int r = check_gate(held->name, NULL) ?: check_not_elsewhere(held->uuid, held->name, way_out);
         if (r < 0)
                 return r;
         _cleanup_(virConnectClosep) virConnectPtr connection =
                 libvirt_initialize() < 0 ? NULL : virConnectOpen("qemu:///system");
-        const ChangeReply reply = connection ? change_domain(connection, &(ChangeContext){ DEFINITIONS_DIR },
-                                                       CHANGE_START, held->uuid)
-                                             : change_libvirt_failed();
+        const ChangeReply reply =
+                connection ? change_domain(connection, &(ChangeContext){ .has_definitions = true },
+                                     CHANGE_START, held->uuid)
+                           : change_libvirt_failed();
 
         if (reply.error != 0)
                 return log_error_errno(EIO, "Failed to start %s: %s.%s", held->name, reply.message,
@@ -149,11 +151,11 @@ int gate_resume_domain(const char *name) {
                         state == IMAGE_NONE ? "has no managed save image"
                                             : "was fenced after it was saved, and must not resume",
                         name);
-        int lease = start_lease_begin(GATE_RESUMING_DIR, target.gate.uuid, 0);
+        int lease = start_lease_begin(DIR_RESUMING, target.gate.uuid, 0);
         if (lease < 0)
                 return log_error_errno(lease, "Failed to write to " GATE_RESUMING_DIR ": %m");
         r = start_domain(name, &target, "resumed");
-        start_lease_end(GATE_RESUMING_DIR, target.gate.uuid, lease);
+        start_lease_end(DIR_RESUMING, target.gate.uuid, lease);
         return r;
 }
 

@@ -6,6 +6,7 @@
 #include "basic/file-io.h"
 #include "basic/log.h"
 #include "qemu/domain-files.h"
+#include "state/files.h"
 
 #include <limits.h>
 #include <stdio.h>
@@ -66,7 +67,7 @@ static bool remove_through_libvirt(virDomainPtr domain, const char *image) {
 }
 
 /* A fence is reported next. */
-static void sync_directory(void) {
+static void sync_images(void) {
         _cleanup_close_ int dir = open(LIBVIRT_SAVE_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
         if (dir < 0 || fsync(dir) < 0)
@@ -105,7 +106,7 @@ static Removal set_aside(const char *name, RemovalScope scope) {
         if (has_data && r >= 0) {
                 log_warning(
                         "%s will boot instead of resuming. Its managed save image is now %s.", name, aside);
-                sync_directory();
+                sync_images();
         }
         return REMOVAL_DONE;
 }
@@ -197,35 +198,16 @@ static int run_job(Sweep *sweep, const ImageJob *job) {
         return 0;
 }
 
-/* Removes a link or a file in its place, which would start this service for ever. A worker creates the queue again. */
-static DIR *open_queue(void) {
-        int fd = image_queue_open();
-
-        if (fd < 0) {
-                (void) unlink(IMAGE_QUEUE_DIR);
-                return NULL;
-        }
-        DIR *dir = fdopendir(fd);
-        if (!dir)
-                safe_close(fd);
-        return dir;
-}
-
 int images_run_jobs(void) {
-        _cleanup_(closedirp) DIR *dir = open_queue();
+        state_remove_strays(DIR_IMAGE_JOBS, image_job_name_is_valid);
+        _cleanup_listing_ StateListing listing = state_list(DIR_IMAGE_JOBS);
         Sweep sweep = {};
         ImageJob job;
         int r = 0;
 
-        for (const struct dirent *entry; dir && (entry = readdir(dir));) {
-                const char *file = entry->d_name;
-
+        for (const char *file; (file = state_next(&listing));)
                 if (image_job_read(file, &job))
                         r = run_job(&sweep, &job) ?: r;
-                else if (file[0] != '.' &&
-                         file[strlen(file) - 1] != '~') /* it would start this service for ever */
-                        (void) unlinkat(dirfd(dir), file, 0);
-        }
         return r;
 }
 
@@ -235,16 +217,16 @@ bool images_set_aside(const char *name, bool discard) {
 }
 
 bool images_retry_all(void) {
-        _cleanup_(closedirp) DIR *dir = opendir(GATE_OUTDATED_DIR);
-        struct dirent *entry;
+        _cleanup_listing_ StateListing listing = state_list(DIR_OUTDATED);
 
-        while (dir && (entry = readdir(dir))) {
-                char *suffix = strrchr(entry->d_name, '.');
+        for (const char *file; (file = state_next(&listing));) {
+                const char *suffix = strrchr(file, '.');
+                char name[DOMAIN_NAME_SIZE];
 
                 if (!suffix || !streq(suffix, IMAGE_SUFFIX))
                         continue;
-                *suffix = '\0';
-                if (remove_within(entry->d_name, SCOPE_OUTDATED, RETRY_USEC, true) == REMOVAL_UNANSWERED)
+                (void) snprintf(name, sizeof(name), "%.*s", (int) (suffix - file), file);
+                if (remove_within(name, SCOPE_OUTDATED, RETRY_USEC, true) == REMOVAL_UNANSWERED)
                         return false;
         }
         return true;

@@ -11,6 +11,7 @@
 #include "qemu/domain-files.h"
 #include "qemu/hook-state.h"
 #include "qemu/procfs.h"
+#include "state/files.h"
 #include "verbs.h"
 
 #include <dirent.h>
@@ -38,6 +39,12 @@ static bool exists(const char *pattern) {
         if (r == 0)
                 globfree(&found);
         return r != GLOB_NOMATCH;
+}
+
+static bool may_be_starting(void) {
+        _cleanup_listing_ StateListing listing = state_list(DIR_STARTING);
+
+        return listing.error < 0 || state_next(&listing);
 }
 
 static int collect_unrelated(const char *name, int fd, void *userdata) {
@@ -79,7 +86,7 @@ static bool is_evacuated(Scan *s) {
 
         (void) snprintf(
                 s->obstacle, sizeof(s->obstacle), "a domain in " GATE_STARTING_DIR " is being started");
-        if (exists(GATE_STARTING_DIR "/*"))
+        if (may_be_starting())
                 return false;
         COPY_STRING(s->obstacle, "the processes cannot be listed");
         s->any_qemu = false;
@@ -157,9 +164,10 @@ int gate_leave(const Gate *gate, Systemd *systemd) {
         if (!wait_until_evacuated(&s, systemd, shutdown))
                 return refuse(s.obstacle);
 
-        _cleanup_close_ int lock = open(GATE_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-        if (lock < 0 || flock(lock, LOCK_EX) < 0)
-                return log_error_errno(errno, "Failed to lock " GATE_DIR ": %m");
+        _cleanup_close_ int lock = state_dir_open(DIR_GATE);
+        int r = lock < 0 ? lock : lock_within(lock, LOCK_EX, LOCK_WAIT_USEC);
+        if (r < 0)
+                return log_error_errno(r, "Failed to lock " GATE_DIR ": %m");
         const char *why = announce(&s, shutdown, &reply);
         for (unsigned i = 1; reply.error == ESTALE && i < ATTEMPTS; i++) {
                 sleep_usec(POLL_USEC);

@@ -2,15 +2,12 @@
 
 /* Acts on the files of the executor and its workers: applies fences, and opens the start gate. */
 
-#include "basic/file-io.h"
 #include "basic/log.h"
-#include "basic/marker.h"
-#include "basic/text-file.h"
 #include "gate/held-start.h"
 #include "images.h"
+#include "state/files.h"
 #include "verbs.h"
 
-#include <fcntl.h>
 #include <sys/file.h>
 
 /* The autostart of a host that was down begins when its gate opens, and so after the fences of that time. */
@@ -45,7 +42,7 @@ static int consume_fenced(void) {
         int r = images_apply_list(&list);
         if (r < 0)
                 return r;
-        r = marker_remove(GATE_DIR, GATE_FENCED, false);
+        r = state_remove(DIR_GATE, GATE_FENCED);
         return r < 0 ? log_error_errno(r, "Failed to remove " GATE_DIR "/" GATE_FENCED ": %m") : 0;
 }
 
@@ -62,15 +59,16 @@ static int use_permit(void) {
                 return 0;
         /* It writes the list first. */
         (void) consume_fenced();
-        if (rename(GATE_DIR "/" GATE_PERMIT, GATE_DIR "/" GATE_OPEN) < 0)
-                return errno == ENOENT ? 0 : log_error_errno(errno, "Failed to open the start gate: %m");
+        r = state_rename(DIR_GATE, GATE_PERMIT, DIR_GATE, GATE_OPEN, 0);
+        if (r < 0)
+                return r == -ENOENT ? 0 : log_error_errno(r, "Failed to open the start gate: %m");
         log_info("The start gate is open.");
         return 0;
 }
 
 int gate_doubt_images(void) {
         /* Without that file, this host knows of no peer. */
-        int r = path_may_exist(STATE_DIR "/hosts") ? doubt_write(GATE_DIR, NULL) : 0;
+        int r = state_time(DIR_EXEC_STATE, GATE_HOST_STATES) != 0 ? doubt_write(DIR_GATE, NULL) : 0;
 
         return r < 0 ? log_error_errno(r, "Failed to write " GATE_DIR "/" GATE_DOUBT ": %m") : 0;
 }
@@ -80,7 +78,7 @@ static int open_regardless(void) {
 
         if (r < 0)
                 return r;
-        r = text_file_write(GATE_DIR "/" GATE_OPEN, GATE_OVERRIDDEN, false);
+        r = state_write(DIR_GATE, GATE_OPEN, GATE_OVERRIDDEN, 0);
         if (r < 0)
                 return log_error_errno(r, "Failed to open the start gate: %m");
         log_info("The start gate is open.");
@@ -89,7 +87,7 @@ static int open_regardless(void) {
 
 int gate_open(bool override) {
         /* Otherwise the slower of two processes could remove a GATE_FENCED that it has not read. */
-        _cleanup_close_ int lock = open(FENCE_TIMES_RUN_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        _cleanup_close_ int lock = state_dir_open(DIR_FENCE_TIMES_RUN);
 
         if (lock >= 0)
                 (void) flock(lock, LOCK_EX);

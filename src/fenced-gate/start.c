@@ -5,11 +5,11 @@
 #include "basic/ellipsize.h"
 #include "basic/file-io.h"
 #include "basic/log.h"
-#include "basic/marker.h"
 #include "basic/text-file.h"
 #include "basic/wait.h"
 #include "gate/held-disks.h"
 #include "gate/held-start.h"
+#include "gate/inventory-text.h"
 #include "gate/start-domain.h"
 #include "gate/start-lock.h"
 #include "images.h"
@@ -20,6 +20,7 @@
 #include "qemu/hook-state.h"
 #include "qemu/migration-state.h"
 #include "qemu/procfs.h"
+#include "state/files.h"
 
 #define CLEANUP_POLL_USEC (5 * USEC_PER_MSEC)
 #define POLL_USEC         (100 * USEC_PER_MSEC)
@@ -71,16 +72,10 @@ static pid_t find_orphaned_cleanup(const QemuDomain *qemu) {
 }
 
 static bool was_seen_elsewhere(const HeldStart *held) {
-        _cleanup_free_ char *permit = marker_read(GATE_DIR, GATE_OPEN);
+        _cleanup_free_ char *permit = state_text(DIR_GATE, GATE_OPEN);
 
         return (permit && text_has_line(permit, "running ", held->uuid)) ||
                held_was_seen_elsewhere(held->uuid, held->name);
-}
-
-static bool is_locked_by_peer(const HeldStart *held) {
-        _cleanup_close_ int dir = open(INTENT_LOG_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-
-        return dir >= 0 && start_lock_is_held(dir, held->uuid);
 }
 
 static void observe_site(StartFacts *f) {
@@ -89,7 +84,7 @@ static void observe_site(StartFacts *f) {
         f->gate_is_overridden = gate_is_overridden();
         f->has_peers =
                 f->has_gate || path_may_exist(CLUSTER_SOCKET_PATH) || path_may_exist(AMQP_SOCKET_PATH);
-        f->hook_is_active = hook_report_read(HOOK_REPORT_PATH).state == HOOK_ACTIVE;
+        f->hook_is_active = hook_report_read(DIR_HOOK_RUN).state == HOOK_ACTIVE;
 }
 
 static void observe(Starter *s) {
@@ -102,8 +97,8 @@ static void observe(Starter *s) {
         f->is_only_host = start_relies_on_only_host(held, f->was_edited) && gate_is_only_host();
         f->may_be_fenced = doubt_covers(held->uuid, held->accepted_usec);
         f->was_seen_elsewhere = held_is_automatic(held) && was_seen_elsewhere(held);
-        f->has_departed = migration_state_is_unaccounted(&marker_paths, held->uuid);
-        f->is_locked_by_peer = is_locked_by_peer(held);
+        f->has_departed = migration_state_is_unaccounted(held->uuid);
+        f->is_locked_by_peer = start_lock_is_held(held->uuid);
         /* In the order of an instance's life, so that one cannot pass unseen. */
         _cleanup_close_ int pidfd = open_qemu(held, &(pid_t){ 0 });
         f->has_qemu = pidfd >= 0;
@@ -325,7 +320,7 @@ static StartResult ask_libvirt_to_start(Starter *s, ChangeReply *ret_reply, pid_
 
         (void) virConnectGetLibVersion(s->connection, &version);
         *ret_reply = change_domain(s->connection,
-                &(ChangeContext){ held_is_automatic(&s->held) ? NULL : DEFINITIONS_DIR },
+                &(ChangeContext){ .has_definitions = !held_is_automatic(&s->held) },
                 s->held.kind == HELD_RESTART ? CHANGE_RESTART : CHANGE_START, s->held.uuid);
         StartResult result = start_result_of(ret_reply, virConnectIsAlive(s->connection) == 1, version);
         if (result != START_RESULT_STARTED)
@@ -349,11 +344,11 @@ static void attempt(Starter *s, uint64_t expiry_usec) {
         ChangeReply reply = {};
         pid_t pid = 0;
 
-        int lease = start_lease_begin(GATE_LEASE_DIR, s->held.uuid, expiry_usec);
+        int lease = start_lease_begin(DIR_LEASES, s->held.uuid, expiry_usec);
         if (lease < 0)
                 reply = change_refuse(
                         VIR_ERR_SYSTEM_ERROR, "cannot write to " GATE_LEASE_DIR ": %s", strerror(-lease));
-        if (is_current(s) && !is_locked_by_peer(&s->held)) {
+        if (is_current(s) && !start_lock_is_held(s->held.uuid)) {
                 StartProgress begun = start_attempt_begin(before, now_boottime());
 
                 if (s->facts.image != IMAGE_NONE)
@@ -366,7 +361,7 @@ static void attempt(Starter *s, uint64_t expiry_usec) {
                 after.pid = pid;
                 report(s, after, reply.message);
         }
-        start_lease_end(GATE_LEASE_DIR, s->held.uuid, lease);
+        start_lease_end(DIR_LEASES, s->held.uuid, lease);
 }
 
 static void wait_for_change(Starter *s, StartCause cause) {

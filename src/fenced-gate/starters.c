@@ -5,12 +5,12 @@
 
 #include "basic/file-io.h"
 #include "basic/log.h"
-#include "basic/marker.h"
 #include "basic/wait.h"
 #include "gate/held-start.h"
 #include "images.h"
 #include "protocol/wire.h"
 #include "start.h"
+#include "state/files.h"
 #include "verbs.h"
 
 #include <poll.h>
@@ -41,7 +41,7 @@ typedef struct Starters {
         size_t n;
         bool has_records; /* in this round */
         bool gate_is_closed;
-        uint64_t marks_usec; /* the time of GATE_OUTDATED_DIR when its last child began */
+        uint64_t marks_usec; /* the time of DIR_OUTDATED when its last child began */
 } Starters;
 
 static Child *find_child(const Starters *s, const char *uuid) {
@@ -109,38 +109,24 @@ static void serve(const HeldStart *held, void *userdata) {
                 spawn(s, held->uuid, held_is_automatic(held));
 }
 
-static bool is_standby_record(const char *name) {
-        return name[0] == '.' && wire_is_uuid(name + 1);
-}
+/* A standby record does not count. */
+static bool has_files(StateDir dir) {
+        _cleanup_listing_ StateListing listing = state_list(dir);
 
-static bool has_files(const char *directory) {
-        _cleanup_(closedirp) DIR *dir = opendir(directory);
-        const struct dirent *entry;
-
-        while (dir && (entry = readdir(dir)))
-                if (!streq(entry->d_name, ".") && !streq(entry->d_name, "..") &&
-                        !is_standby_record(entry->d_name))
+        for (const char *name; (name = state_next(&listing));)
+                if (dir != DIR_HELD || wire_is_uuid(name))
                         return true;
         return false;
 }
 
 static void serve_images(Starters *s) {
-        uint64_t usec = marker_time(GATE_OUTDATED_DIR, ".");
+        uint64_t usec = file_time(AT_FDCWD, state_dir_path(DIR_OUTDATED));
 
         if (usec == s->marks_usec || find_child(s, ""))
                 return;
         s->marks_usec = usec;
-        if (has_files(GATE_OUTDATED_DIR))
+        if (has_files(DIR_OUTDATED))
                 spawn(s, "", false);
-}
-
-/* Any file makes fence-virt-start.path start us again. */
-static void remove_strays(void) {
-        _cleanup_(closedirp) DIR *dir = opendir(GATE_HELD_DIR);
-
-        for (const struct dirent *entry; dir && (entry = readdir(dir));)
-                if (entry->d_name[0] != '.' && !wire_is_uuid(entry->d_name) && !strchr(entry->d_name, '~'))
-                        (void) unlinkat(dirfd(dir), entry->d_name, 0);
 }
 
 /* Both descriptors only shorten the wait. */
@@ -163,9 +149,9 @@ void gate_start_held(void) {
         (void) sigprocmask(SIG_BLOCK, &signals, NULL);
         _cleanup_close_ int records = inotify_init1(IN_NONBLOCK | IN_CLOEXEC),
                             exits = signalfd(-1, &signals, SFD_NONBLOCK | SFD_CLOEXEC);
-        (void) inotify_add_watch(records, GATE_HELD_DIR, IN_CLOSE_WRITE | IN_MOVED_TO);
+        (void) inotify_add_watch(records, state_dir_path(DIR_HELD), IN_CLOSE_WRITE | IN_MOVED_TO);
         (void) libvirt_initialize();
-        remove_strays();
+        state_remove_strays(DIR_HELD, wire_is_uuid);
         for (;; await_event(records, exits)) {
                 reap(&s);
                 s.has_records = false;
@@ -179,7 +165,7 @@ void gate_start_held(void) {
 }
 
 bool gate_has_unfinished_work(void) {
-        return has_files(GATE_HELD_DIR) || has_files(GATE_HELD_ONCE_DIR) || has_files(GATE_OUTDATED_DIR);
+        return has_files(DIR_HELD) || has_files(DIR_HELD_STORED) || has_files(DIR_OUTDATED);
 }
 
 static void note_if_due(const HeldStart *held, void *userdata) {

@@ -8,8 +8,6 @@
 #include "settings.h"
 #include "worker/remote-operation.h"
 
-#define MANAGER_RUNTIME_DIR "/run/fence-virt-manager" /* RuntimeDirectory= of the unit */
-
 typedef struct Engine {
         ConfError conf_error; /* why the settings could not be loaded */
         ManagerSettings settings;

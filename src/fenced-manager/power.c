@@ -184,7 +184,7 @@ static void execute_request(void *state, Job *job, RemoteOperation *op) {
 }
 
 static RemoteBackend remote_backend(Engine *engine) {
-        return (RemoteBackend){ .directory = remote_directory(MANAGER_RUNTIME_DIR),
+        return (RemoteBackend){ .directory = remote_directory(DIR_MANAGER),
                 .proof = PROOF,
                 .resume_usec = REMOTE_RESUME_USEC,
                 .state = engine,

@@ -17,7 +17,6 @@
 #include <systemd/sd-daemon.h>
 #include <systemd/sd-event.h>
 
-#define STATE_PATH "/run/fence-virt-outage/state"
 /* Pacemaker's poll interval is a tenth of the time since the last membership change, within these limits. */
 #define POLL_MIN_USEC USEC_PER_SEC
 #define POLL_MAX_USEC (60 * USEC_PER_SEC)
@@ -150,7 +149,7 @@ static void poll_pacemaker(Watch *w) {
                 log_notice("A lost host must be confirmed manually: %s.", poll_error);
         w->poll_error = poll_error;
         record_nodes(w);
-        state_save(STATE_PATH, &w->state);
+        state_save(&w->state);
         w->polled_usec = now_boottime();
         schedule_poll(w);
         notify(w);
@@ -184,13 +183,13 @@ static void on_members(quorum_handle_t corosync, uint32_t quorate, struct quorum
         w->state.history.ring = ring.seq;
         w->state.ring_node = ring.nodeid;
         if (w->is_first)
-                state_restore(STATE_PATH, &w->state);
+                state_restore(&w->state);
         w->is_first = false;
 
         history_set_members(&w->state.history, members, n, quorate, now_boottime());
         sbd_record_quorum(&w->state.sbd, &w->state.history);
 
-        state_save(STATE_PATH, &w->state);
+        state_save(&w->state);
         schedule_poll(w);
         notify(w);
 }
@@ -278,7 +277,7 @@ static int on_query(int fd, void *userdata) {
                 return r;
         if (q.shutdown_ring > 0) {
                 (void) history_record_shutdown(&w->state.history, q.shutdown_node, q.shutdown_ring);
-                state_save(STATE_PATH, &w->state);
+                state_save(&w->state);
         }
         /* After the reply, because Pacemaker may be slow. */
         if (due) {

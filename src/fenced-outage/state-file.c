@@ -1,19 +1,22 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "state-file.h"
-#include "basic/file-io.h"
 #include "basic/log.h"
+#include "state/files.h"
 
-void state_save(const char *path, const State *s) {
-        int r = write_file_atomic(path, &(FileContents){ .bytes = s, .size = sizeof(*s) });
+#define FILE_NAME "state"
+
+void state_save(const State *s) {
+        int r = state_write_bytes(
+                DIR_OUTAGE, FILE_NAME, &(FileContents){ .bytes = s, .size = sizeof(*s) }, 0);
 
         if (r < 0)
-                log_warning_errno(r, "Cannot write %s: %m", path);
+                log_warning_errno(r, "Cannot write %s/" FILE_NAME ": %m", state_dir_path(DIR_OUTAGE));
 }
 
-void state_restore(const char *path, State *s) {
+void state_restore(State *s) {
         State old = {};
-        ssize_t size = read_file(AT_FDCWD, path, 0, &old, sizeof(old));
+        ssize_t size = state_read_bytes(DIR_OUTAGE, FILE_NAME, &old, sizeof(old));
         bool is_complete = (old.version == STATE_VERSION && size == sizeof(old)) ||
                            (old.version == 2 && size == offsetof(State, sbd));
 

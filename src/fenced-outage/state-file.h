@@ -14,7 +14,7 @@ typedef struct State {
 enum { STATE_VERSION = 3 };
 
 /* Replaces the file atomically. Logs a warning on failure. */
-void state_save(const char *path, const State *s);
+void state_save(const State *s);
 
 /* Restores s->history and s->sbd only if the file is from the corosync ring in *s, so that no membership change was missed. */
-void state_restore(const char *path, State *s);
+void state_restore(State *s);

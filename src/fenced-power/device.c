@@ -4,6 +4,7 @@
 #include "basic/hash.h"
 #include "conf/system-uuid.h"
 #include "config.h"
+#include "state/directories.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -5,6 +5,7 @@
 #include "basic/hash.h"
 #include "basic/text-file.h"
 #include "bmc-reply.h"
+#include "state/files.h"
 
 #include <inttypes.h>
 #include <netinet/ether.h>
@@ -15,17 +16,17 @@
 
 enum { MAC_TEXT_SIZE = 18 };
 
-typedef struct LearnedPath {
-        char text[sizeof(LEARNED_DIR) + 32];
-} LearnedPath;
+typedef struct LearnedFile {
+        char text[32];
+} LearnedFile;
 
 /* A host has at most one device with each agent. */
-static LearnedPath path_of(const HostDevice *d) {
-        LearnedPath path;
+static LearnedFile file_of(const HostDevice *d) {
+        LearnedFile file;
 
-        (void) snprintf(path.text, sizeof(path.text), LEARNED_DIR "/%016" PRIx64,
+        (void) snprintf(file.text, sizeof(file.text), "%016" PRIx64,
                 hash64_add(hash64_add(hash64_add(HASH64_INIT, d->host), " "), d->agent));
-        return path;
+        return file;
 }
 
 int learned_format(const Learned *l, char **ret) {
@@ -98,7 +99,8 @@ Learned learned_load(const HostDevice *d, uint64_t digest) {
         _cleanup_free_ char *text = NULL;
         Learned l;
 
-        if (text_file_read(path_of(d).text, &text) >= 0 && learned_parse(text, &l) && l.digest == digest)
+        if (state_read(DIR_POWER, file_of(d).text, &text) >= 0 && learned_parse(text, &l) &&
+                l.digest == digest)
                 return l;
         return (Learned){ .digest = digest };
 }
@@ -109,11 +111,11 @@ int learned_store(const HostDevice *d, const Learned *l) {
 
         if (r < 0)
                 return r;
-        if (text_file_read(path_of(d).text, &old) >= 0 && streq(old, text))
+        if (state_read(DIR_POWER, file_of(d).text, &old) >= 0 && streq(old, text))
                 return 0;
         /* A check that was withdrawn may still be running. */
-        _cleanup_close_ int lock = open_readonly(AT_FDCWD, LEARNED_DIR, 0);
+        _cleanup_close_ int lock = state_dir_open(DIR_POWER);
         if (lock < 0)
                 return lock;
-        return flock(lock, LOCK_EX) < 0 ? -errno : text_file_write(path_of(d).text, text, true);
+        return flock(lock, LOCK_EX) < 0 ? -errno : state_write(DIR_POWER, file_of(d).text, text, 0);
 }

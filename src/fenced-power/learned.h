@@ -7,8 +7,6 @@
 #include "agents/power-conf.h"
 #include "basic/ip-address.h"
 
-#define LEARNED_DIR "/var/lib/fence-virt-power"
-
 enum { PROBE_TARGETS_MAX = 16, CIPHER_SIZE = 4 };
 
 /* An address of the host. */

@@ -8,6 +8,7 @@
 #include "gate/start-lock.h"
 #include "ipc/change-protocol.h"
 #include "protocol/wire.h"
+#include "state/files.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -22,52 +23,42 @@ static void marker_name(const char *uuid, const char *suffix, char ret[static MA
         (void) snprintf(ret, MARKER_NAME_SIZE, "%.36s%s", uuid, suffix);
 }
 
-static void remove_marker(int dir, const char *uuid, const char *suffix) {
+static void remove_marker(const char *uuid, const char *suffix) {
         char name[MARKER_NAME_SIZE];
 
         marker_name(uuid, suffix, name);
-        (void) unlinkat(dir, name, 0);
+        (void) state_remove(DIR_INTENTS, name);
 }
 
-static void read_content(int dir, const char *uuid, int fd, IntentRecord *ret) {
+static void read_content(const char *uuid, int fd, IntentRecord *ret) {
         char undelivered[MARKER_NAME_SIZE];
 
         intent_log_read(fd, ret);
         marker_name(uuid, UNDELIVERED_SUFFIX, undelivered);
-        ret->undelivered = faccessat(dir, undelivered, F_OK, 0) >= 0;
+        ret->undelivered = state_exists(DIR_INTENTS, undelivered);
 }
 
 /* Removes the files of domains that were terminated long ago, except those locked by another worker. */
-static void remove_expired_files(const char *directory) {
-        _cleanup_(closedirp) DIR *dir = opendir(directory);
-        const struct dirent *entry;
+static void remove_expired_files(void) {
+        _cleanup_listing_ StateListing listing = state_list(DIR_INTENTS);
 
-        while (dir && (entry = readdir(dir))) {
-                _cleanup_close_ int fd = wire_is_uuid(entry->d_name)
-                                                 ? openat(dirfd(dir), entry->d_name, O_RDWR | O_CLOEXEC)
-                                                 : -1;
+        for (const char *uuid; (uuid = state_next(&listing));) {
+                _cleanup_close_ int fd = wire_is_uuid(uuid) ? state_open(DIR_INTENTS, uuid, O_RDWR) : -1;
                 IntentRecord record;
 
                 if (fd < 0 || flock(fd, LOCK_EX | LOCK_NB) < 0)
                         continue;
-                read_content(dirfd(dir), entry->d_name, fd, &record);
+                read_content(uuid, fd, &record);
                 bool is_idle = record.phase == INTENT_COMPLETED || record.phase == INTENT_NONE;
 
-                if (is_idle && !start_lock_is_held(dirfd(dir), entry->d_name) &&
+                if (is_idle && !start_lock_is_held(uuid) &&
                         record.dead_usec + DEFINITION_KEEP_SEC * USEC_PER_SEC < now_boottime()) {
-                        remove_marker(dirfd(dir), entry->d_name, UNDELIVERED_SUFFIX);
-                        remove_marker(dirfd(dir), entry->d_name, REPLIED_SUFFIX);
-                        remove_marker(dirfd(dir), entry->d_name, START_LOCK_SUFFIX);
-                        (void) unlinkat(dirfd(dir), entry->d_name, 0);
+                        remove_marker(uuid, UNDELIVERED_SUFFIX);
+                        remove_marker(uuid, REPLIED_SUFFIX);
+                        remove_marker(uuid, START_LOCK_SUFFIX);
+                        (void) state_remove(DIR_INTENTS, uuid);
                 }
         }
-}
-
-static int open_directory(const char *path) {
-        if (mkdir(path, 0700) < 0 && errno != EEXIST)
-                return -errno;
-        int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-        return fd < 0 ? -errno : fd;
 }
 
 /* Another worker may have unlinked the file before we acquired the lock. */
@@ -88,60 +79,45 @@ static char *read_xml(int fd) {
         return xml && pread(fd, xml, size, sizeof(IntentRecord)) == (ssize_t) size ? TAKE(xml, NULL) : NULL;
 }
 
-int intent_open(const char *directory, const char *uuid, IntentFile *ret) {
-        _cleanup_close_ int dir = open_directory(directory), fd = -1;
+int intent_open(const char *uuid, IntentFile *ret) {
+        _cleanup_close_ int fd = -1;
 
         *ret = INTENT_FILE_CLOSED;
         COPY_STRING(ret->uuid, uuid);
-        if (dir < 0) {
-                log_debug("Cannot open the intent log directory %s: %s", directory, strerror(-dir));
-                return 0;
-        }
-        if (faccessat(dir, uuid, F_OK, 0) < 0)
-                remove_expired_files(directory);
+        if (!state_exists(DIR_INTENTS, uuid))
+                remove_expired_files();
         do {
                 safe_close(fd);
-                fd = openat(dir, uuid, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+                fd = state_open(DIR_INTENTS, uuid, O_RDWR | O_CREAT);
                 if (fd < 0) {
-                        log_warning_errno(errno, "Cannot create an intent file in %s: %m", directory);
+                        log_full_errno(fd == -ENOENT ? LOG_DEBUG : LOG_WARNING, fd,
+                                "Cannot create an intent file in " INTENT_LOG_DIR ": %m");
                         return 0;
                 }
                 if (flock(fd, LOCK_EX | LOCK_NB) < 0)
                         return -errno;
         } while (!is_linked(fd));
-        read_content(dir, uuid, fd, &ret->content);
+        read_content(uuid, fd, &ret->content);
         ret->xml = read_xml(fd);
-        ret->dir = TAKE(dir, -1);
         ret->fd = TAKE(fd, -1);
         return 0;
 }
 
-bool intent_each(const char *directory, bool (*each)(const char *uuid, void *userdata), void *userdata) {
-        _cleanup_(closedirp) DIR *dir = opendir(directory);
-        const struct dirent *entry;
+bool intent_each(bool (*each)(const char *uuid, void *userdata), void *userdata) {
+        _cleanup_listing_ StateListing listing = state_list(DIR_INTENTS);
         bool all = true;
 
-        while (dir && (entry = readdir(dir)))
-                if (wire_is_uuid(entry->d_name))
-                        all = each(entry->d_name, userdata) && all;
+        for (const char *name; (name = state_next(&listing));)
+                if (wire_is_uuid(name))
+                        all = each(name, userdata) && all;
         return all;
 }
 
-static int write_marker(int dir, const char *uuid, const char *suffix) {
+static int write_marker(const char *uuid, const char *suffix) {
         char name[MARKER_NAME_SIZE];
 
         marker_name(uuid, suffix, name);
-        remove_marker(dir, uuid, suffix); /* recreate it: its age matters */
-        _cleanup_close_ int fd = openat(dir, name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-        return fd < 0 ? -errno : 0;
-}
-
-int intent_take_start_lock(const IntentFile *intent) {
-        return start_lock_take(intent->dir, intent->uuid);
-}
-
-void intent_drop_start_lock(const IntentFile *intent) {
-        start_lock_release(intent->dir, intent->uuid, UINT64_MAX);
+        return state_touch(DIR_INTENTS, name, 0);
 }
 
 void intent_save(IntentFile *intent) {
@@ -184,7 +160,6 @@ void intent_remove_xml(IntentFile *intent) {
 
 void intent_close(IntentFile *intent) {
         drop_xml(intent);
-        intent->dir = safe_close(intent->dir);
         intent->fd = safe_close(intent->fd);
 }
 
@@ -201,18 +176,16 @@ void intent_record_termination(IntentFile *intent, const char *uri, const FenceR
         COPY_STRING(record->uri, uri);
         COPY_STRING(record->proof, proof);
         /* Before the termination is saved, or an undelivered reply could pass for a delivered one. */
-        record->undelivered = write_marker(intent->dir, intent->uuid, UNDELIVERED_SUFFIX) >= 0;
+        record->undelivered = write_marker(intent->uuid, UNDELIVERED_SUFFIX) >= 0;
         intent_save(intent);
 }
 
 uint64_t intent_reply_time(const IntentFile *intent) {
-        char name[MARKER_NAME_SIZE], text[32];
+        char name[MARKER_NAME_SIZE];
 
         static_assert(sizeof(REPLIED_SUFFIX) <= sizeof(UNDELIVERED_SUFFIX), "see MARKER_NAME_SIZE");
         marker_name(intent->uuid, REPLIED_SUFFIX, name);
-        uint64_t usec = read_file_string(intent->dir, name, O_NOFOLLOW, text, sizeof(text)) > 0
-                                ? strtoull(text, NULL, 10)
-                                : 0;
+        uint64_t usec = state_read_number(DIR_INTENTS, name);
         return usec > intent->content.dead_usec ? usec : intent->content.dead_usec;
 }
 
@@ -237,42 +210,35 @@ bool intent_may_be_last(const IntentRecord *record, const char *uri) {
                terminated_within(record, uri, DEFINITION_KEEP_SEC * USEC_PER_SEC);
 }
 
-typedef struct NameSearch {
-        const char *directory, *name;
-} NameSearch;
-
 static bool has_not_ended(const char *uuid, void *userdata) {
-        const NameSearch *search = userdata;
+        const char *name = userdata;
         IntentRecord record;
 
-        intent_log_peek(search->directory, uuid, &record);
-        return record.dead_usec == 0 || record.started || !streq(record.request.name, search->name);
+        intent_log_peek(uuid, &record);
+        return record.dead_usec == 0 || record.started || !streq(record.request.name, name);
 }
 
-bool intent_has_ended(const char *directory, const char *name) {
-        return !intent_each(directory, has_not_ended, &(NameSearch){ directory, name });
+bool intent_has_ended(const char *name) {
+        return !intent_each(has_not_ended, (void *) name);
 }
 
 bool intent_is_unfinished(const IntentRecord *record, const char *uri) {
         return (record->phase == INTENT_KILL || record->phase == INTENT_START) && streq(record->uri, uri);
 }
 
-bool intent_find_killed(const char *directory, const char *uri, const char *target, IntentRecord *ret) {
-        _cleanup_(closedirp) DIR *dir = opendir(directory);
-        const struct dirent *entry;
+bool intent_find_killed(const char *uri, const char *target, IntentRecord *ret) {
+        _cleanup_listing_ StateListing listing = state_list(DIR_INTENTS);
         bool found = false;
 
-        while (dir && (entry = readdir(dir))) {
+        for (const char *uuid; (uuid = state_next(&listing));) {
                 IntentRecord record;
 
-                if (!wire_is_uuid(entry->d_name) ||
-                        (wire_is_uuid(target) && strcasecmp(entry->d_name, target) != 0))
+                if (!wire_is_uuid(uuid) || (wire_is_uuid(target) && strcasecmp(uuid, target) != 0))
                         continue;
-                _cleanup_close_ int fd =
-                        openat(dirfd(dir), entry->d_name, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+                _cleanup_close_ int fd = state_open(DIR_INTENTS, uuid, O_RDONLY);
                 if (fd < 0)
                         continue;
-                read_content(dirfd(dir), entry->d_name, fd, &record);
+                read_content(uuid, fd, &record);
                 bool is_relevant = intent_was_killed(&record, uri) || intent_is_unfinished(&record, uri) ||
                                    (record.was_transient && intent_may_be_last(&record, uri));
                 bool is_target = wire_is_uuid(target) || streq(record.request.name, target);

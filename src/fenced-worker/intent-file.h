@@ -14,25 +14,21 @@
 #define INTENT_UNDELIVERED_USEC (30 * USEC_PER_SEC)
 
 typedef struct IntentFile {
-        int dir, fd; /* -1: there is no directory */
+        int fd; /* -1: there is no directory */
         char uuid[WORKER_UUID_SIZE];
         IntentRecord content;
         /* owned; live definition of a domain on another host that is to be started again, or NULL */
         char *xml;
 } IntentFile;
 
-#define INTENT_FILE_CLOSED ((IntentFile){ .dir = -1, .fd = -1 })
+#define INTENT_FILE_CLOSED ((IntentFile){ .fd = -1 })
 
 /* Opens and locks a domain's file. Returns -EAGAIN if another worker holds the lock. A missing directory is not an error. */
-int intent_open(const char *directory, const char *uuid, IntentFile *ret);
+int intent_open(const char *uuid, IntentFile *ret);
 void intent_close(IntentFile *intent);
 
 /* Calls `each` with every UUID that has a file. True when all calls returned true. */
-bool intent_each(const char *directory, bool (*each)(const char *uuid, void *userdata), void *userdata);
-
-/* See start-lock.h. Returns a negative errno if the lock was not taken. */
-int intent_take_start_lock(const IntentFile *intent);
-void intent_drop_start_lock(const IntentFile *intent);
+bool intent_each(bool (*each)(const char *uuid, void *userdata), void *userdata);
 
 /* Writes the content. Logs a warning if that fails. */
 void intent_save(IntentFile *intent);
@@ -63,10 +59,10 @@ bool intent_was_killed(const IntentRecord *record, const char *uri);
 bool intent_may_be_last(const IntentRecord *record, const char *uri);
 
 /* True if we have killed a domain of this name, however long ago, and no request has started it since. */
-bool intent_has_ended(const char *directory, const char *name);
+bool intent_has_ended(const char *name);
 
 /* Finds by name or UUID a kill that can be repeated, a transient domain that can be created again, or one that is being killed or started. */
-bool intent_find_killed(const char *directory, const char *uri, const char *target, IntentRecord *ret);
+bool intent_find_killed(const char *uri, const char *target, IntentRecord *ret);
 
 /* True if fence-virt-start.service has asked libvirt for an instance since that time (CLOCK_BOOTTIME), and may have got one. */
 bool instance_is_ours_since(const char *uuid, uint64_t usec);

@@ -5,6 +5,7 @@
 #include "basic/log.h"
 #include "qemu/hook-state.h"
 #include "qemu/procfs.h"
+#include "state/files.h"
 
 #include <fcntl.h>
 #include <limits.h>
@@ -25,7 +26,7 @@ void activity_record_call(void) {
         _cleanup_close_ int proc = open("/proc", O_PATH | O_DIRECTORY | O_CLOEXEC);
         ProcessStat wrapper;
 
-        (void) safe_close(open(GATE_HOOK_ACTIVE, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0644));
+        (void) safe_close(state_open(DIR_HOOK_RUN, HOOK_CALLED_NAME, O_WRONLY | O_CREAT));
         if (proc >= 0 && process_stat(proc, getppid(), &wrapper) >= 0)
                 (void) hook_record_call(&hook_paths, wrapper.parent);
 }
@@ -79,7 +80,7 @@ int activity_watch(void) {
 
                 hook_expire_calls(&hook_paths);
                 const HookReport report = hook_report_make(&hook_paths);
-                int r = hook_report_write(HOOK_REPORT_PATH, &report);
+                int r = hook_report_write(DIR_HOOK_RUN, &report);
                 if (r < 0)
                         return log_error_errno(r,
                                 "Failed to write " HOOK_REPORT_PATH

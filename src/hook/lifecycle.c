@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "basic/file-io.h"
 #include "basic/log.h"
 #include "basic/names.h"
-#include "basic/text-file.h"
 #include "gate/held-start.h"
 #include "gate/start-lock.h"
 #include "hook.h"
@@ -11,33 +9,33 @@
 #include "qemu/domain-lock.h"
 #include "qemu/hook-state.h"
 #include "qemu/migration-state.h"
+#include "state/files.h"
 
-#include <dirent.h>
-#include <fcntl.h>
-#include <limits.h>
 #include <stdio.h>
-#include <sys/stat.h>
 
 /* The file has one of these texts, or a DomainStatus.job_id. */
 #define UNKNOWN_JOB "" /* needs no space in /run */
 #define ABANDONED   "abandoned"
 
-static const char *job_instance_path(const char *directory, const char *uuid, char ret[static PATH_MAX]) {
-        (void) snprintf(ret, PATH_MAX, "%s/" HOOK_JOB_PREFIX "%.36s", directory, uuid);
-        return ret;
+typedef struct JobFile {
+        char name[sizeof(HOOK_JOB_PREFIX) + WIRE_UUID_SIZE];
+} JobFile;
+
+static JobFile job_file(const char *uuid) {
+        JobFile file;
+
+        (void) snprintf(file.name, sizeof(file.name), HOOK_JOB_PREFIX "%.36s", uuid);
+        return file;
 }
 
-static int job_instance_write(const char *directory, const char *uuid, const char *text) {
-        char path[PATH_MAX];
-
-        return text_file_write(job_instance_path(directory, uuid, path), text, false);
+static int job_instance_write(const char *uuid, const char *text) {
+        return state_write(DIR_HOOK_RUN, job_file(uuid).name, text, 0);
 }
 
 /* True if in doubt, which keeps the migration markers. */
-static bool belongs_to_job(const char *directory, const char *uuid, const DomainStatus *status) {
+static bool belongs_to_job(const char *uuid, const DomainStatus *status) {
         _cleanup_free_ char *text = NULL;
-        char path[PATH_MAX];
-        int r = text_file_read(job_instance_path(directory, uuid, path), &text);
+        int r = state_read(DIR_HOOK_RUN, job_file(uuid).name, &text);
 
         if (r < 0)
                 return r != -ENOENT && status_has_local_job(status);
@@ -45,38 +43,32 @@ static bool belongs_to_job(const char *directory, const char *uuid, const Domain
                (status_has_local_job(status) && (streq(text, UNKNOWN_JOB) || streq(text, status->job_id)));
 }
 
-int job_instance_prepare(const char *directory, const char *uuid) {
-        return job_instance_write(directory, uuid, UNKNOWN_JOB);
+int job_instance_prepare(const char *uuid) {
+        return job_instance_write(uuid, UNKNOWN_JOB);
 }
 
-int job_instance_bind(const char *directory, const char *uuid, const DomainStatus *status) {
-        return job_instance_write(directory, uuid, status->job_id);
+int job_instance_bind(const char *uuid, const DomainStatus *status) {
+        return job_instance_write(uuid, status->job_id);
 }
 
-int job_instance_abandon(const char *directory, const char *uuid, const DomainStatus *status) {
-        return belongs_to_job(directory, uuid, status) ? job_instance_write(directory, uuid, ABANDONED) : 0;
+int job_instance_abandon(const char *uuid, const DomainStatus *status) {
+        return belongs_to_job(uuid, status) ? job_instance_write(uuid, ABANDONED) : 0;
 }
 
-void job_instance_forget(const char *directory, const char *uuid) {
-        char path[PATH_MAX];
-
-        (void) unlink(job_instance_path(directory, uuid, path));
+void job_instance_forget(const char *uuid) {
+        (void) state_remove(DIR_HOOK_RUN, job_file(uuid).name);
 }
 
 /* UINT64_MAX if there is no such instance. */
-static uint64_t job_instance_time(const char *directory, const char *uuid) {
-        char path[PATH_MAX];
-        struct stat st;
-
-        return stat(job_instance_path(directory, uuid, path), &st) < 0 ? UINT64_MAX
-                                                                       : timespec_usec(&st.st_mtim);
+static uint64_t job_instance_time(const char *uuid) {
+        return state_time(DIR_HOOK_RUN, job_file(uuid).name) ?: UINT64_MAX;
 }
 
-StopKind job_instance_stop_kind(const char *directory, const char *uuid, const DomainStatus *status) {
+StopKind job_instance_stop_kind(const char *uuid, const DomainStatus *status) {
         StopKind stop = status_stop_kind(status);
         bool seems_to_have_run = stop == STOP_HERE || stop == STOP_UNSEEN;
 
-        return seems_to_have_run && belongs_to_job(directory, uuid, status) ? STOP_BEFORE_START : stop;
+        return seems_to_have_run && belongs_to_job(uuid, status) ? STOP_BEFORE_START : stop;
 }
 
 static int read_status(const char *name, DomainStatus *ret) {
@@ -96,7 +88,7 @@ static LogInstance read_log(const char *name) {
 static bool has_open_migration(const char *name) {
         const LogInstance log = read_log(name);
 
-        return log.migration_usec > 0 && log_end(&log, log_mark_read(ABORTED_DIR, name)) != LOG_END_HERE;
+        return log.migration_usec > 0 && log_end(&log, log_mark_read(DIR_ABORTED, name)) != LOG_END_HERE;
 }
 
 /* Tells the workers that the markers cover the log's last instance, unless that began before since_usec (CLOCK_REALTIME). Without the
@@ -106,7 +98,7 @@ static void record_watched(const char *name, const char *uuid, uint64_t since_us
 
         if (log_end(&log, 0) <= LOG_END_HERE || log.start_usec < since_usec)
                 return;
-        int r = log_mark_record(WATCHED_DIR, uuid, log_mark(&log));
+        int r = log_mark_record(DIR_WATCHED, uuid, log_mark(&log));
         if (r < 0)
                 log_warning_errno(r, "Domain %s: cannot write to " WATCHED_DIR ", ignoring: %m", name);
 }
@@ -117,28 +109,23 @@ int log_marker_error(const char *name, int r) {
 
 /* A worker that takes the start lock later sees this start: libvirt already reports the domain as active, and the job's file comes first. */
 int lifecycle_prepare(const char *uuid) {
-        _cleanup_close_ int intent_dir = open(INTENT_LOG_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-        int k = job_instance_prepare(HOOK_RUN_DIR, uuid);
+        int k = job_instance_prepare(uuid);
 
-        if (intent_dir >= 0 && start_lock_is_held(intent_dir, uuid)) {
-                job_instance_forget(HOOK_RUN_DIR, uuid);
+        if (start_lock_is_held(uuid)) {
+                job_instance_forget(uuid);
                 return -EALREADY;
         }
-        int r = migration_marker_remove(&marker_paths, uuid, MARKER_STOPPED);
+        int r = migration_marker_remove(uuid, MARKER_STOPPED);
         return r < 0 ? r : k;
 }
 
 int lifecycle_migrate(const char *name, const char *uuid) {
-        _cleanup_close_ int intent_dir =
-                open(INTENT_LOG_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC | O_NOFOLLOW);
-
-        if (intent_dir >= 0)
-                start_lock_release(intent_dir, uuid, UINT64_MAX);
+        start_lock_release(uuid, UINT64_MAX);
         return 0;
 }
 
 static bool may_be_our_instance(const char *uuid) {
-        const StartLease lease = start_lease_read(GATE_LEASE_DIR, uuid);
+        const StartLease lease = start_lease_read(DIR_LEASES, uuid);
 
         if (!lease.exists)
                 return false;
@@ -158,19 +145,19 @@ int lifecycle_started(const char *name, const char *uuid) {
                 record_watched(name, uuid, 0);
         /* Existing markers remain valid, until lifecycle_stopped() knows better. */
         if (start == START_UNDECIDED)
-                return log_marker_error(name, job_instance_bind(HOOK_RUN_DIR, uuid, &status));
-        job_instance_forget(HOOK_RUN_DIR, uuid);
+                return log_marker_error(name, job_instance_bind(uuid, &status));
+        job_instance_forget(uuid);
         held_note_instance(uuid, name, may_be_our_instance(uuid));
         if (start == START_BOOT)
                 return log_marker_error(
-                        name, migration_marker_remove(&marker_paths, uuid,
-                                      MARKER_OTHER_HOST | MARKER_SPLIT_BRAIN | MARKER_DEPARTED));
+                        name, migration_marker_remove(
+                                      uuid, MARKER_OTHER_HOST | MARKER_SPLIT_BRAIN | MARKER_DEPARTED));
         /* libvirt calls no hook when the migration completes; lifecycle_stopped() learns the outcome. */
-        r = migration_marker_write(&marker_paths, uuid, MARKER_OTHER_HOST,
-                "It came from another host; whether it arrived is not known.");
+        r = migration_marker_write(
+                uuid, MARKER_OTHER_HOST, "It came from another host; whether it arrived is not known.");
         if (r < 0)
                 return log_marker_error(name, r);
-        return log_marker_error(name, migration_marker_remove(&marker_paths, uuid, MARKER_SPLIT_BRAIN));
+        return log_marker_error(name, migration_marker_remove(uuid, MARKER_SPLIT_BRAIN));
 }
 
 /* Why the guest may run on another host, or NULL. */
@@ -179,7 +166,7 @@ static const char *why_on_other_host(const char *name, const char *uuid, StopKin
                 return "It went to another host.";
         if (stop == STOP_BEFORE_ARRIVAL)
                 return "It came from another host, and did not arrive.";
-        if (migration_state_read(&marker_paths, uuid, NULL) == MIGRATION_SPLIT_BRAIN)
+        if (migration_state_read(uuid, NULL) == MIGRATION_SPLIT_BRAIN)
                 return "libvirtd did not run when its migration to another host ended.";
         if (has_open_migration(name))
                 return "It was killed after a migration to another host had begun, which may have succeeded.";
@@ -191,19 +178,19 @@ static int write_stop_markers(const char *uuid, StopKind stop, const char *why) 
         int r = 0;
 
         if (why) {
-                r = migration_marker_write(&marker_paths, uuid, MARKER_OTHER_HOST | MARKER_DURABLE, why);
+                r = migration_marker_write(uuid, MARKER_OTHER_HOST | MARKER_DURABLE, why);
                 if (r < 0) /* needs no disk, and is equivalent for a stopped domain */
-                        (void) migration_marker_write(&marker_paths, uuid, MARKER_SPLIT_BRAIN, why);
+                        (void) migration_marker_write(uuid, MARKER_SPLIT_BRAIN, why);
         } else if (stop != STOP_BEFORE_START)
-                r = migration_marker_remove(&marker_paths, uuid, MARKER_OTHER_HOST | MARKER_DEPARTED);
+                r = migration_marker_remove(uuid, MARKER_OTHER_HOST | MARKER_DEPARTED);
         if (r >= 0 && stop == STOP_MIGRATED)
-                r = migration_marker_write(&marker_paths, uuid, MARKER_DEPARTED | MARKER_DURABLE, why);
+                r = migration_marker_write(uuid, MARKER_DEPARTED | MARKER_DURABLE, why);
         if (r < 0)
                 return r;
-        r = migration_marker_remove(&marker_paths, uuid, MARKER_SPLIT_BRAIN);
+        r = migration_marker_remove(uuid, MARKER_SPLIT_BRAIN);
         if (r < 0 || (stop != STOP_HERE && stop != STOP_MIGRATED))
                 return r;
-        return migration_marker_write(&marker_paths, uuid, MARKER_STOPPED, NULL);
+        return migration_marker_write_stop(uuid, HOOK_SCRIPT_PATH);
 }
 
 static bool was_killed_by_mistake(const char *name) {
@@ -225,12 +212,12 @@ static void settle_standby(const char *name, const char *uuid, bool has_stayed_h
 
 int lifecycle_stopped(const char *name, const char *uuid) {
         DomainStatus status;
-        StopKind stop = read_status(name, &status) < 0 ? STOP_BEFORE_START
-                                                       : job_instance_stop_kind(HOOK_RUN_DIR, uuid, &status);
+        StopKind stop =
+                read_status(name, &status) < 0 ? STOP_BEFORE_START : job_instance_stop_kind(uuid, &status);
         const char *why = why_on_other_host(name, uuid, stop);
-        uint64_t prepared_usec = job_instance_time(HOOK_RUN_DIR, uuid);
+        uint64_t prepared_usec = job_instance_time(uuid);
 
-        job_instance_forget(HOOK_RUN_DIR, uuid);
+        job_instance_forget(uuid);
         int r = write_stop_markers(uuid, stop, why);
         /* A start that has failed early leaves the previous instance at the end of the log. */
         if (r >= 0)
@@ -281,7 +268,7 @@ static int read_left_status(const char *name, int fd, char ret_uuid[static WIRE_
         if (r < 0)
                 return r;
         if (status_has_local_job(&status) && read_uuid(xml, size, ret_uuid) >= 0) {
-                r = job_instance_abandon(HOOK_RUN_DIR, ret_uuid, &status);
+                r = job_instance_abandon(ret_uuid, &status);
                 if (r < 0)
                         log_warning_errno(
                                 r, "Domain %s: cannot record its interrupted %s job: %m", name, status.job);
@@ -302,10 +289,10 @@ static int mark_if_unsettled(const char *name, int fd, void *userdata) {
         if (r <= 0)
                 return r < 0 ? log_error_errno(r, "Domain %s: cannot read its status: %m", name) : 0;
         scan->found = true;
-        r = migration_marker_write(&marker_paths, uuid, MARKER_SPLIT_BRAIN, UNSETTLED);
+        r = migration_marker_write(uuid, MARKER_SPLIT_BRAIN, UNSETTLED);
         if (r >= 0)
-                r = migration_marker_write(&marker_paths, uuid,
-                        MARKER_OTHER_HOST | (scan->second_pass ? MARKER_DURABLE : 0), UNSETTLED);
+                r = migration_marker_write(
+                        uuid, MARKER_OTHER_HOST | (scan->second_pass ? MARKER_DURABLE : 0), UNSETTLED);
         if (scan->second_pass)
                 log_warning("Domain %s may be running on two hosts: " UNSETTLED
                             " If it also runs on the other host, destroy it on one of them",
@@ -313,15 +300,15 @@ static int mark_if_unsettled(const char *name, int fd, void *userdata) {
         return log_marker_error(name, r);
 }
 
-static bool is_expired(int directory, const char *record) {
+static bool is_expired(StateDir dir, const char *name) {
         struct stat st;
 
-        return fstatat(directory, record, &st, AT_SYMLINK_NOFOLLOW) == 0 && S_ISREG(st.st_mode) &&
+        return state_stat(dir, name, &st) >= 0 && S_ISREG(st.st_mode) &&
                st.st_mtim.tv_sec < time(NULL) - KEEP_SEC;
 }
 
 /* Recent markers are not touched, because that would change their migration_marker_stamp(). */
-static int renew_marker(int directory, int definition_fd) {
+static int renew_marker(StateDir dir, int definition_fd) {
         _cleanup_free_ char *xml = NULL;
         char uuid[WIRE_UUID_SIZE + 1];
         size_t size = 0;
@@ -330,54 +317,42 @@ static int renew_marker(int directory, int definition_fd) {
         if (r < 0)
                 return r;
         r = read_uuid(xml, size, uuid);
-        if (r < 0 || !is_expired(directory, uuid))
+        if (r < 0 || !is_expired(dir, uuid))
                 return r;
-        return utimensat(directory, uuid, NULL, AT_SYMLINK_NOFOLLOW) < 0 ? -errno : 0;
+        return state_touch(dir, uuid, STATE_NO_SYNC);
 }
 
 static int on_defined_domain(const char *name, int fd, void *userdata) {
-        int r = renew_marker(*(int *) userdata, fd);
+        int r = renew_marker(*(StateDir *) userdata, fd);
 
         return r < 0 ? log_error_errno(r, "Domain %s: cannot renew its migration marker: %m", name) : 0;
 }
 
-/* Returns whether there are expired markers, and optionally removes them. */
-static bool find_expired(DIR *dir, bool remove) {
-        struct dirent *entry;
+/* Returns 1 if there are expired markers, otherwise 0. Optionally removes them. */
+static int find_expired(StateDir dir, bool remove) {
+        _cleanup_listing_ StateListing listing = state_list(dir);
         bool found = false;
 
-        rewinddir(dir);
-        while ((entry = readdir(dir)))
-                if (is_expired(dirfd(dir), entry->d_name)) {
+        for (const char *name; (name = state_next(&listing));)
+                if (is_expired(dir, name)) {
                         found = true;
                         if (remove)
-                                (void) unlinkat(dirfd(dir), entry->d_name, 0);
+                                (void) state_remove(dir, name);
                 }
-        return found;
+        return listing.error ?: found;
 }
 
 /* Removes the expired markers of transient domains, after renewing those of defined domains. */
-static int expire_markers(const char *directory) {
-        _cleanup_(closedirp) DIR *dir = opendir(directory);
+static int expire_markers(StateDir dir) {
+        int r = find_expired(dir, false);
 
-        if (!dir)
-                return errno == ENOENT ? 0 : log_error_errno(errno, "Cannot read %s: %m", directory);
-        if (!find_expired(dir, false))
-                return 0;
-        int r = domain_files_each(LIBVIRT_DEFINITION_DIR, on_defined_domain, &(int){ dirfd(dir) });
-
+        if (r <= 0)
+                return r < 0 ? log_error_errno(r, "Cannot read %s: %m", state_dir_path(dir)) : 0;
+        r = domain_files_each(LIBVIRT_DEFINITION_DIR, on_defined_domain, &dir);
         if (r < 0)
                 return r;
         (void) find_expired(dir, true);
         return 0;
-}
-
-/* Their times must stay as they are. */
-static void expire_starts(void) {
-        _cleanup_(closedirp) DIR *dir = opendir(GATE_STARTED_DIR);
-
-        if (dir)
-                (void) find_expired(dir, true);
 }
 
 int lifecycle_daemon_start(void) {
@@ -390,13 +365,14 @@ int lifecycle_daemon_start(void) {
         scan.second_pass = true;
         if (scan.found)
                 r = domain_files_each(LIBVIRT_STATUS_DIR, mark_if_unsettled, &scan);
-        expire_starts();
-        k = expire_markers(HOOK_STATE_DIR);
+        /* The times of starts must stay as they are. */
+        (void) find_expired(DIR_STARTED, true);
+        k = expire_markers(DIR_HOOK_STATE);
         if (k >= 0)
-                k = expire_markers(HOOK_STATE_DIR "/moved");
+                k = expire_markers(DIR_MIGRATED);
         if (k >= 0)
-                k = expire_markers(DEPARTED_DIR);
+                k = expire_markers(DIR_DEPARTED);
         if (k >= 0)
-                k = expire_markers(WATCHED_DIR);
+                k = expire_markers(DIR_WATCHED);
         return r < 0 ? r : k;
 }

@@ -11,6 +11,7 @@
 #include "qemu/domain-files.h"
 #include "qemu/helper-record.h"
 #include "qemu/helper-search.h"
+#include "state/files.h"
 
 #include <fcntl.h>
 #include <signal.h>
@@ -20,7 +21,7 @@
 #include <systemd/sd-journal.h>
 
 /* fence-virt-arm.path waits for this file. `--arm` removes it first. */
-#define AGAIN_PATH "/run/fence-virt/arm-again"
+#define AGAIN_NAME "arm-again"
 
 enum {
         EXIT_START_REFUSED = 3, /* fence-virt-hook-wrapper tests for these two */
@@ -123,9 +124,7 @@ static int update_units(
 }
 
 static bool trigger_arm(void) {
-        _cleanup_close_ int fd = open(AGAIN_PATH, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
-
-        return fd >= 0;
+        return state_touch(DIR_SOCKETS, AGAIN_NAME, 0) >= 0;
 }
 
 /* `--arm` starts the missing units once systemd responds again. */
@@ -154,7 +153,6 @@ static void update_helpers(const char *name, const char *uuid, const HookPhase *
                 helper_record_prune(&qemu);
         if (!streq(phase->operation, "started") && !streq(phase->operation, "reconnect"))
                 return;
-        (void) mkdir(QEMU_HELPERS_DIR, 0711);
         int r = helper_search(&qemu, true);
         if (r < 0)
                 log_warning_errno(r, "Domain %s: cannot record its helper processes: %m", name);
@@ -238,9 +236,10 @@ static int daemon_hook(void) {
 
 static int start_all_channels(void) {
         _cleanup_(channels_conf_done) ChannelsConf conf = {};
+        int r = state_remove(DIR_SOCKETS, AGAIN_NAME);
 
-        if (unlink(AGAIN_PATH) < 0 && errno != ENOENT)
-                log_warning_errno(errno, "Cannot remove %s: %m", AGAIN_PATH);
+        if (r < 0)
+                log_warning_errno(r, "Cannot remove " EXEC_SOCKET_DIR "/" AGAIN_NAME ": %m");
         load_conf(&conf);
         return channel_units_start_all(
                 &conf, LIBVIRT_STATUS_DIR, now_monotonic() + START_ALL_MSEC * USEC_PER_MSEC);
@@ -261,7 +260,6 @@ int main(int argc, char *argv[]) {
         }
         if (geteuid() != 0)
                 return EXIT_SUCCESS; /* a session libvirtd, whose domains are not served */
-        (void) umask(0022); /* workers read the markers */
         activity_record_call();
         if (streq(argv[2], "start") && streq(argv[3], "-"))
                 return daemon_hook() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;

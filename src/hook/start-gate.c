@@ -6,14 +6,15 @@
 #include "hook.h"
 
 #include "basic/file-io.h"
-#include "basic/marker.h"
 #include "basic/text-file.h"
 #include "basic/wait.h"
+#include "gate/inventory-text.h"
 #include "gate/start-lock.h"
 #include "protocol/wire.h"
 #include "qemu/domain-files.h"
 #include "qemu/domain-lock.h"
 #include "qemu/procfs.h"
+#include "state/files.h"
 
 #include <fcntl.h>
 #include <limits.h>
@@ -62,7 +63,7 @@ static bool daemon_is_initializing(void) {
 static bool libvirt_guests_is_starting(const char *uuid) {
         _cleanup_free_ char *list = NULL;
 
-        return uuid[0] && access(GATE_GUESTS_PATH, F_OK) == 0 &&
+        return uuid[0] && state_exists(DIR_HOOK_RUN, GATE_GUESTS) &&
                text_file_read(LIBVIRT_GUESTS_LIST, &list) >= 0 && strstr(list, uuid);
 }
 
@@ -77,47 +78,34 @@ static StartOrigin start_origin(const char *name, const char *uuid) {
 /* Pacemaker starts a domain as soon as it has fenced the peer, just before the gate opens. "virsh list" blocks while a
  * hook waits, so after one timeout further starts are refused at once. */
 #define WAIT_USEC   (3 * USEC_PER_SEC)
-#define WAITED_PATH HOOK_RUN_DIR "/waited"
+#define WAITED_NAME "waited"
 #define POLL_USEC   (50 * USEC_PER_MSEC)
 enum { WAIT_INTERVAL_SEC = 10 };
 
-static void touch(const char *path) {
-        (void) safe_close(open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0644));
-}
-
-static void set_marker(const char *directory, const char *uuid, bool set) {
-        char path[PATH_MAX];
-
-        (void) snprintf(path, sizeof(path), "%s/%s", directory, uuid);
-        if (set)
-                touch(path);
-        else
-                (void) unlink(path);
-}
-
 static bool is_open_and_unlocked(void) {
-        _cleanup_close_ int dir = open(GATE_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        _cleanup_close_ int dir = state_dir_open(DIR_GATE);
 
-        return dir >= 0 && flock(dir, LOCK_SH | LOCK_NB) >= 0 && faccessat(dir, GATE_OPEN, F_OK, 0) >= 0;
+        return dir >= 0 && flock(dir, LOCK_SH | LOCK_NB) >= 0 && gate_is_open();
 }
 
 static bool wait_until_open(void) {
         uint64_t deadline = now_monotonic() + WAIT_USEC;
         struct stat st;
 
-        if (stat(WAITED_PATH, &st) >= 0 && llabs(time(NULL) - st.st_mtime) < WAIT_INTERVAL_SEC)
+        if (state_stat(DIR_HOOK_RUN, WAITED_NAME, &st) >= 0 &&
+                llabs(time(NULL) - st.st_mtime) < WAIT_INTERVAL_SEC)
                 return false;
         while (wait_interval(POLL_USEC, deadline))
                 if (is_open_and_unlocked())
                         return true;
-        touch(WAITED_PATH);
+        (void) state_touch(DIR_HOOK_RUN, WAITED_NAME, 0);
         return false;
 }
 
 static bool refuse_closed(bool held) {
         _cleanup_free_ char *reason = NULL;
 
-        if (text_file_read(GATE_DIR "/" GATE_REASON, &reason) >= 0)
+        if (state_read(DIR_GATE, GATE_REASON, &reason) >= 0)
                 utf8_make_printable(reason, strlen(reason));
         (void) fprintf(stderr, "fence-virt: the start gate is closed%s: %.500s\n",
                 held ? ", and the domain will be started when it opens" : "",
@@ -133,8 +121,8 @@ static bool refuse_start(const char *why) {
 }
 
 void start_gate_end_start(const char *uuid) {
-        set_marker(GATE_STARTING_DIR, uuid, false);
-        start_lease_tidy(GATE_LEASE_DIR, uuid);
+        (void) state_remove(DIR_STARTING, uuid);
+        start_lease_tidy(DIR_LEASES, uuid);
 }
 
 /* The stored definition stands in for XML that cannot be read. */
@@ -153,7 +141,7 @@ static GateDomain identify_domain(const Gate *gate, const char *name, const char
 
 /* Keeps libvirt-guests.service from failing; see its drop-in. */
 static void excuse_libvirt_guests(void) {
-        _cleanup_close_ int fd = open(GATE_GUESTS_PATH, O_WRONLY | O_CLOEXEC | O_NOFOLLOW);
+        _cleanup_close_ int fd = state_open(DIR_HOOK_RUN, GATE_GUESTS, O_WRONLY);
 
         if (fd >= 0)
                 (void) write_all(fd, "held\n", strlen("held\n"));
@@ -240,12 +228,12 @@ static bool admits_attempt(const char *name, const char *uuid, const StartLease 
 
 /* A start cannot outlast the daemon that has taken it. */
 static void forget_lost_attempt(const char *uuid) {
-        if (marker_time(GATE_LEASE_DIR, uuid) < marker_time(LIBVIRT_STATUS_DIR, "driver.pid"))
-                start_lease_tidy(GATE_LEASE_DIR, uuid);
+        if (state_time(DIR_LEASES, uuid) < file_time(AT_FDCWD, LIBVIRT_DRIVER_PID_PATH))
+                start_lease_tidy(DIR_LEASES, uuid);
 }
 
 static bool admits_domain(const char *name, const GateDomain *domain, bool enforced) {
-        const StartLease lease = start_lease_read(GATE_LEASE_DIR, domain->uuid);
+        const StartLease lease = start_lease_read(DIR_LEASES, domain->uuid);
 
         if (enforced && domain->fenceable && !admits_member(name, domain, lease.exists))
                 return false;
@@ -254,7 +242,7 @@ static bool admits_domain(const char *name, const GateDomain *domain, bool enfor
 
 bool start_gate_admits_launch(const char *name, const char *xml, size_t size) {
         const GateDomain domain = identify_domain(&(Gate){}, name, xml, size);
-        const StartLease lease = start_lease_read(GATE_LEASE_DIR, domain.uuid);
+        const StartLease lease = start_lease_read(DIR_LEASES, domain.uuid);
 
         return !lease.exists || admits_attempt(name, domain.uuid, &lease);
 }
@@ -272,7 +260,8 @@ bool start_gate_admits(const char *name, const char *xml, size_t size, GateDomai
 
         forget_lost_attempt(domain.uuid);
         /* Set before the gate is read, so that fenced-gate sees it if it closes the gate now. */
-        set_marker(GATE_STARTING_DIR, domain.uuid, enforced && domain.fenceable);
+        (void) (enforced && domain.fenceable ? state_touch(DIR_STARTING, domain.uuid, 0)
+                                             : state_remove(DIR_STARTING, domain.uuid));
         if (!admits_domain(name, &domain, enforced)) {
                 start_gate_end_start(domain.uuid);
                 return false;

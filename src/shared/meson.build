@@ -11,7 +11,6 @@ shared_dep = declare_dependency(include_directories: shared_inc, link_with: stat
         'basic/ellipsize.c',
         'basic/file-io.c',
         'basic/log.c',
-        'basic/marker.c',
         'basic/ip-address.c',
         'basic/rtnetlink.c',
         'basic/subprocess.c',
@@ -30,6 +29,7 @@ shared_dep = declare_dependency(include_directories: shared_inc, link_with: stat
         'conf/system-uuid.c',
         'gate/held-start.c',
         'gate/image-rule.c',
+        'gate/inventory-text.c',
         'gate/saved-image.c',
         'gate/start-lock.c',
         'gate/start-rule.c',
@@ -42,6 +42,9 @@ shared_dep = declare_dependency(include_directories: shared_inc, link_with: stat
         'qemu/hook-state.c',
         'qemu/migration-state.c',
         'qemu/procfs.c',
+        'state/directories.c',
+        'state/files.c',
+        'state/paths.c',
         include_directories: shared_inc))
 
 libauth = static_library('auth', 'protocol/auth.c', dependencies: [shared_dep, libcrypto])

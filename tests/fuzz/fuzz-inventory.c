@@ -7,11 +7,12 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         _cleanup_(inventory_done) Inventory c = {}, again = {};
-        const char *path = fuzz_write("inventory", data, size);
 
-        if (inventory_load(&c, path) < 0)
+        fuzz_write_state(DIR_EXEC_STATE, INVENTORY_NAME, data, size);
+        if (inventory_load(&c, DIR_EXEC_STATE, INVENTORY_NAME) < 0)
                 check(c.n_complete == 0);
-        check(inventory_save(&c, path) == 0 && inventory_load(&again, path) == 0);
+        check(inventory_save(&c, DIR_EXEC_STATE, INVENTORY_NAME) == 0 &&
+                inventory_load(&again, DIR_EXEC_STATE, INVENTORY_NAME) == 0);
         check(again.n == c.n && again.n_complete == c.n_complete);
         for (size_t i = 0; i < c.n; i++)
                 check(strcmp(again.list[i].uuid, c.list[i].uuid) == 0 &&

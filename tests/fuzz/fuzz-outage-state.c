@@ -6,15 +6,15 @@
 #include "state-file.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
-        const char *path = fuzz_write("state", data, size);
         State file = {};
 
+        fuzz_write_state(DIR_OUTAGE, "state", data, size);
         if (size > 0)
                 memcpy(&file, data, size < sizeof(file) ? size : sizeof(file));
         State same = { .ring_node = file.ring_node, .history.ring = file.history.ring }, other = same;
         other.history.ring++;
-        state_restore(path, &same);
-        state_restore(path, &other);
+        state_restore(&same);
+        state_restore(&other);
         check(same.history.n <= HISTORY_NODES_MAX && other.history.n == 0);
         check(same.history.n == 0 || (size >= sizeof(file) && file.version == STATE_VERSION) ||
                 (size >= offsetof(State, sbd) && file.version == 2));

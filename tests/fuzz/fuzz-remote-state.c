@@ -62,11 +62,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         static ssize_t n;
         _cleanup_(audit_freep) Audit *audit = NULL;
         Platform p = {};
-        const RemoteBackend b = { fuzz_directory(), "state", REMOTE_RESUME_USEC, &p, act, start };
+        const RemoteBackend b = { DIR_DELEGATE, "state", REMOTE_RESUME_USEC, &p, act, start };
         uint8_t progress[PROGRESS_MAX];
         FenceRecord record = {};
 
         check(audit_new(check_record, NULL, &audit) == 0);
+        state_dir_relocate(DIR_DELEGATE, fuzz_directory());
         if (n == 0) {
                 const char *path = fuzz_write(UUID ".lock", "", 0);
 

@@ -8,7 +8,8 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         _cleanup_(replay_freep) Replay *r = NULL;
 
-        check(replay_open(NULL, fuzz_write("replay", data, size), &r) == 0);
+        fuzz_write_state(DIR_EXEC_STATE, REPLAY_NAME, data, size);
+        check(replay_open(DIR_NONE, DIR_EXEC_STATE, &r) == 0);
         const ReplayRing *ring = replay_ring(r);
         size_t n = replay_ring_size(ring) * REPLAY_DIGEST_SIZE, start = offsetof(ReplayRing, digests);
         check(replay_ring_is_valid(ring));

@@ -56,9 +56,10 @@ foreach name, dep : fuzz_targets
         corpus = meson.current_source_dir() / 'corpus' / name
         if get_option('fuzz')
                 test('fuzz-' + name, fuzz_run,
-                        args: [executable('fuzz-' + name, source, dependencies: dep, link_args: '-fsanitize=fuzzer'), corpus],
+                        args: [executable('fuzz-' + name, source, dependencies: [dep, no_state_dep], link_args: '-fsanitize=fuzzer'), corpus],
                         suite: 'fuzz', timeout: 0)
         else
-                test('corpus-' + name, executable('corpus-' + name, source, link_whole: replay, dependencies: dep), args: corpus, suite: 'corpus')
+                test('corpus-' + name, executable('corpus-' + name, source, link_whole: replay, dependencies: [dep, no_state_dep]),
+                        args: corpus, suite: 'corpus')
         endif
 endforeach

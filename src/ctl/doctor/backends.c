@@ -21,7 +21,7 @@ static void check_hook(Doctor *d) {
                 (!d->domains && state != HOOK_NO_POLICY))
                 return;
         if (state == HOOK_ACTIVE && d->health.executor_answered &&
-                hook_report_read(HOOK_REPORT_PATH).state == HOOK_UNKNOWN)
+                hook_report_read(DIR_HOOK_RUN).state == HOOK_UNKNOWN)
                 state = HOOK_UNKNOWN;
         if (state == HOOK_ACTIVE)
                 return;

@@ -3,12 +3,12 @@
 /* The starts that this host holds or has dropped, and the members that it has lost track of. */
 
 #include "health/held.h"
-#include "basic/marker.h"
 #include "conf/labels.h"
 #include "health/storage.h"
 #include "ipc/worker-protocol.h"
 #include "qemu/domain-files.h"
 #include "qemu/migration-state.h"
+#include "state/files.h"
 
 /* The executor confirms an ordinary migration within this time. */
 #define CONFIRMED_USEC (5 * USEC_PER_SEC)
@@ -117,7 +117,7 @@ static void add_dropped_start(const DroppedStart *dropped, void *userdata) {
         const HeldStart *held = &dropped->held;
         const char *name = member_name(h, held->uuid);
         _cleanup_free_ char *reason = word_reason(held, dropped->reason);
-        bool has_definition = marker_exists(DEFINITIONS_DIR, held->uuid);
+        bool has_definition = state_exists(DIR_CHANGE_RUN, held->uuid);
 
         if (held->is_transient || name == held->uuid)
                 name = held->name;
@@ -144,7 +144,7 @@ static void add_held_start(const HeldStart *held, void *userdata) {
         /* Its record stays while it cannot be stored as dropped. */
         if (report.progress.stage == START_STAGE_DROPPED &&
                 start_cause_class(report.progress.cause) == START_IS_GIVEN_UP &&
-                !marker_exists(GATE_DROPPED_DIR, held->uuid)) {
+                !state_exists(DIR_DROPPED, held->uuid)) {
                 DroppedStart dropped = { *held };
 
                 COPY_STRING(dropped.reason, report.reason);
@@ -167,10 +167,10 @@ void health_add_held_starts(Health *h) {
 void health_check_departures(Health *h) {
         for (HealthMember *member = h->members;
                 h->n_hosts > 1 && member && member < h->members + h->n_members; member++) {
-                bool is_lost = member->fenceable == HEALTH_YES && streq(member->state, "off") &&
-                               migration_state_is_unaccounted(&marker_paths, member->uuid) &&
-                               marker_time(DEPARTED_DIR, member->uuid) + CONFIRMED_USEC <
-                                       clock_usec(CLOCK_REALTIME);
+                bool is_lost =
+                        member->fenceable == HEALTH_YES && streq(member->state, "off") &&
+                        migration_state_is_unaccounted(member->uuid) &&
+                        state_time(DIR_DEPARTED, member->uuid) + CONFIRMED_USEC < clock_usec(CLOCK_REALTIME);
 
                 if (!is_lost)
                         continue;

@@ -31,7 +31,7 @@
         "systemctl reset-failed {failed_service}\nsystemctl reset-failed {failed_path}\nsystemctl restart {path}"
 #define CREATE_FILES \
         "systemd-tmpfiles --create fence-virt.conf\nsystemctl restart fence-virt-gate.path fence-virt-start.path " EXECUTOR_UNIT
-#define FORGET_NODE_USERS "rm " NODE_USERS_PATH " && systemctl restart fence-virt-exec"
+#define FORGET_NODE_USERS "rm " EXEC_RUN_DIR "/" NODE_USERS_NAME " && systemctl restart fence-virt-exec"
 #define UNMASK_LIBVIRT    "systemctl unmask {masked_service} {socket} {read_only_socket}\n"
 
 /* The summary and the cause of a problem of one member. */
@@ -683,7 +683,7 @@ static const ProblemType types[] = {
         { "fence-not-observed", FAIL, "cannot follow the journal", "{error}" },
         { "fence-not-observed/no-proof", FAIL, "the request proves nothing", "{subject} {event}",
                 "repeat the test while {subject} runs, and give the command on another node" },
-        { "proof-not-saved", WARN(NONE), "cannot save the proof in " PROOF_DIR, "{error}" },
+        { "proof-not-saved", WARN(NONE), "cannot save the proof in " CTL_STATE_DIR, "{error}" },
         { "not-returned", WARN(NONE), "{subject} has sent no request since it was started",
                 "it is still booting, its cluster services do not start at boot, or another node monitors the fence device",
                 "check that {node} has rejoined its cluster" },

@@ -21,8 +21,8 @@ static void predict_stop(Health *h, HealthMember *member, const LogInstance *log
 
         if (h->n_hosts > 1 || !settings || member->fenceable != HEALTH_YES)
                 return;
-        HookState hook = hook_report_read(HOOK_REPORT_PATH).state;
-        LogEnd end = log_end(log, log_mark_read(ABORTED_DIR, member->name));
+        HookState hook = hook_report_read(DIR_HOOK_RUN).state;
+        LogEnd end = log_end(log, log_mark_read(DIR_ABORTED, member->name));
         if (end == LOG_END_MIGRATION && (hook == HOOK_ACTIVE || !settings->only_host)) {
                 member->fenceable_if_crashed = HEALTH_NO;
                 member->cause = "open-migration";

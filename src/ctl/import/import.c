@@ -14,6 +14,7 @@
 #include "setup/host-access.h"
 #include "setup/key-files.h"
 #include "setup/only-host.h"
+#include "state/files.h"
 #include "util/install-file.h"
 #include "verbs.h"
 
@@ -24,7 +25,8 @@
 #include <sys/stat.h>
 
 /* The old configuration as it was imported. Our own files may be edited afterwards. */
-#define IMPORTED_COPY ROOT_ACCEPTED_DIR "/fence_virt.conf"
+#define IMPORTED_NAME "fence_virt.conf"
+#define IMPORTED_COPY ROOT_ACCEPTED_DIR "/" IMPORTED_NAME
 /* Where "key rotate" has fence_virtd's key moved. */
 #define MOVED_KEY_PATH KEYS_DIR "/" KEY_LEGACY ".key"
 
@@ -216,7 +218,7 @@ static int compare_with_host(Import *i) {
         _cleanup_free_ char *copy = NULL;
         int r = compare_imported_key(i);
 
-        if (!*i->root && text_file_read(IMPORTED_COPY, &copy) >= 0 && streq(copy, i->text))
+        if (!*i->root && state_read(DIR_ROOT_ACCEPTED, IMPORTED_NAME, &copy) >= 0 && streq(copy, i->text))
                 return r;
         for (const PlanFile *file = i->plan.files; file < i->plan.files + i->plan.n_files; file++)
                 if (!is_local_dropin(file) && !streq(file->current ?: "", file->text))
@@ -398,8 +400,7 @@ static int import(Import *i) {
                 report_effects(i);
         r = write_all_files(i);
         if (r >= 0 && i->apply && !*i->root) /* without it, --compare is only stricter */
-                (void) write_file_atomic(
-                        IMPORTED_COPY, &(FileContents){ .bytes = i->text, .size = strlen(i->text) });
+                (void) state_write(DIR_ROOT_ACCEPTED, IMPORTED_NAME, i->text, STATE_PRIVATE | STATE_NO_SYNC);
         /* With --root, the commands would act on the wrong system. */
         if (r >= 0 && !(i->apply && *i->root))
                 report_next(stdout, &i->plan, i->apply);

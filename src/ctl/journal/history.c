@@ -4,6 +4,7 @@
 
 #include "basic/file-io.h"
 #include "basic/names.h"
+#include "state/files.h"
 
 #include <pwd.h>
 #include <stdio.h>
@@ -181,19 +182,18 @@ static uint64_t time_of_last(History *h, const char *const matches[]) {
         return usec;
 }
 
-static bool proof_path(const char *uuid, char ret[static MATCH_SIZE]) {
-        (void) snprintf(ret, MATCH_SIZE, PROOF_DIR "/%s", uuid);
+static bool is_canonical_uuid(const char *uuid) {
         return strlen(uuid) == UUID_LENGTH && strspn(uuid, "0123456789abcdef-") == UUID_LENGTH;
 }
 
 MemberHistory history_of_member(History *h, const char *uuid) {
-        char source[MATCH_SIZE], target[MATCH_SIZE], path[MATCH_SIZE];
+        char source[MATCH_SIZE], target[MATCH_SIZE];
         MemberHistory m = {};
         struct stat st;
 
-        if (!uuid || !proof_path(uuid, path))
+        if (!uuid || !is_canonical_uuid(uuid))
                 return m;
-        if (stat(path, &st) == 0 && st.st_size > 0)
+        if (state_stat(DIR_CTL_STATE, uuid, &st) >= 0 && st.st_size > 0)
                 m.proven_usec = (uint64_t) st.st_mtime * USEC_PER_SEC;
         if (!h)
                 return m;
@@ -207,15 +207,13 @@ MemberHistory history_of_member(History *h, const char *uuid) {
 }
 
 int history_add_proof(const char *uuid, const char *requester) {
-        char path[MATCH_SIZE], line[32 + HISTORY_FIELD_SIZE];
+        char line[32 + HISTORY_FIELD_SIZE];
 
-        if (!proof_path(uuid, path))
+        if (!is_canonical_uuid(uuid))
                 return -EINVAL;
-        if (mkdir(PROOF_DIR, 0755) < 0 && errno != EEXIST)
-                return -errno;
-        _cleanup_close_ int fd = open(path, O_WRONLY | O_CREAT | O_APPEND | O_NOFOLLOW | O_CLOEXEC, 0644);
+        _cleanup_close_ int fd = state_open(DIR_CTL_STATE, uuid, O_WRONLY | O_CREAT | O_APPEND);
         if (fd < 0)
-                return -errno;
+                return fd;
         (void) snprintf(
                 line, sizeof(line), "%lld %.*s\n", (long long) time(NULL), HISTORY_FIELD_SIZE, requester);
         return write_all(fd, line, strlen(line));

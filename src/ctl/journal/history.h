@@ -6,8 +6,7 @@
 
 #include "basic/base.h"
 
-/* One file for each target's UUID, with a line for each proof. Root writes it, so it is not in STATE_DIR. */
-#define PROOF_DIR "/var/lib/fence-virtctl"
+/* CTL_STATE_DIR has a file for each target's UUID, with a line for each proof. */
 
 typedef struct History History;
 

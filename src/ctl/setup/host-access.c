@@ -2,6 +2,7 @@
 
 #include "setup/host-access.h"
 #include "basic/log.h"
+#include "state/directories.h"
 #include "util/host-settings.h"
 
 #define UNKNOWN "Cannot tell who gains or loses access: %s."

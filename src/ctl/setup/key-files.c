@@ -3,6 +3,7 @@
 #include "setup/key-files.h"
 #include "basic/file-io.h"
 #include "conf/conf.h"
+#include "state/paths.h"
 #include "util/host-settings.h"
 
 #include <sys/stat.h>
@@ -36,9 +37,11 @@ bool key_has_file(const char *name, bool next) {
 }
 
 bool key_is_credential(const char *name) {
+        if (streq(name, KEY_LEGACY))
+                return exists(LEGACY_KEY_PATH);
         _cleanup_free_ char *marker = text_format(KEY_CREDENTIALS_DIR "/%s.credential", name);
-
-        return exists(streq(name, KEY_LEGACY) ? LEGACY_KEY_PATH : marker);
+        _cleanup_close_ int fd = state_open_path(marker, O_PATH);
+        return fd >= 0;
 }
 
 static int refuse_guest_key(const char *path, const char *stem, void *userdata) {
@@ -82,7 +85,7 @@ int key_refuse_missing(Transaction *t, const char *name) {
 }
 
 static int load_key(const char *path, mode_t forbidden, AuthKey **ret) {
-        _cleanup_close_ int fd = open_readonly(AT_FDCWD, path, 0);
+        _cleanup_close_ int fd = state_open_path(path, 0);
 
         return fd < 0 ? fd : auth_key_load_fd(fd, forbidden, ret, NULL);
 }

@@ -6,9 +6,9 @@
 #include "basic/names.h"
 #include "protocol/auth.h"
 #include "setup/transaction.h"
+#include "state/directories.h"
 #include "util/command.h"
 
-#define KEYS_DIR   CONFDIR "/keys"
 #define KEY_NEXT   ".next"
 #define KEY_AMQP   "amqp"
 #define KEY_LEGACY "fence_xvm"

@@ -7,6 +7,7 @@
 #include "setup/host-access.h"
 #include "setup/key-users.h"
 #include "setup/site.h"
+#include "state/files.h"
 #include "util/command.h"
 #include "util/group-file.h"
 #include "util/install-file.h"
@@ -384,7 +385,7 @@ static int undo_finish(Transaction *t, const Undo *u) {
 }
 
 static int undo_record(Transaction *t, const Undo *u) {
-        int r = text_file_write(REMOVED_KEYS_PATH, u->text, true);
+        int r = state_write(DIR_CTL_STATE, REMOVED_KEYS_NAME, u->text, STATE_PRIVATE);
 
         return r < 0 ? transaction_fail(t, "Cannot restore " REMOVED_KEYS_PATH ": %s", strerror(-r)) : 0;
 }
@@ -400,8 +401,7 @@ static void record_removal(KeyCommand *k, const char *path) {
         if (k->t.dry_run || !fingerprint || removed_keys_have(before, fingerprint))
                 return;
         _cleanup_free_ char *text = text_format("%s%s %s\n", before ?: "", fingerprint, k->name);
-        (void) mkdir(REMOVED_KEYS_DIR, 0755);
-        int r = before ? text_file_write(REMOVED_KEYS_PATH, text, true) : -EBADMSG;
+        int r = before ? state_write(DIR_CTL_STATE, REMOVED_KEYS_NAME, text, STATE_PRIVATE) : -EBADMSG;
         if (r < 0)
                 report_warning(&k->t,
                         "Cannot record the key in " REMOVED_KEYS_PATH

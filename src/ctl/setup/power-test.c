@@ -4,6 +4,7 @@
 #include "basic/log.h"
 #include "basic/wait.h"
 #include "gate/gate.h"
+#include "gate/inventory-text.h"
 #include "util/waiting.h"
 
 #define SEND_USEC      (45 * USEC_PER_SEC)

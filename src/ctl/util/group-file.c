@@ -3,6 +3,7 @@
 #include "util/group-file.h"
 #include "basic/file-io.h"
 #include "protocol/wire.h"
+#include "state/paths.h"
 #include "util/output.h"
 
 static void drop_words(GroupFile *g) {
@@ -53,7 +54,7 @@ static int load_file(const char *path, const char *name, void *userdata) {
         if (!list)
                 return -ENOMEM;
         all->list = list;
-        ssize_t size = read_file_alloc(AT_FDCWD, path, CONF_FILE_MAX, &text);
+        ssize_t size = state_read_path(path, CONF_FILE_MAX, &text);
         int r = group_file_parse(
                 name, path, size < 0 ? "" : text, size < 0 ? 0 : (size_t) size, &list[all->n]);
         if (r < 0)

@@ -2,9 +2,10 @@
 
 #include "util/removed-keys.h"
 #include "basic/file-io.h"
-#include "basic/text-file.h"
+#include "state/files.h"
 
 #include <openssl/sha.h>
+#include <stdio.h>
 #include <sys/mman.h>
 
 static char *format_hex(const uint8_t bytes[static AUTH_FINGERPRINT_SIZE]) {
@@ -34,7 +35,7 @@ char *key_file_fingerprint(const void *bytes, size_t size) {
 
 char *removed_keys_read(void) {
         char *text = NULL;
-        int r = text_file_read(REMOVED_KEYS_PATH, &text);
+        int r = state_read(DIR_CTL_STATE, REMOVED_KEYS_NAME, &text);
 
         return r == -ENOENT ? must(strdup("")) : text;
 }

@@ -5,10 +5,11 @@
  * has a fingerprint, a space and the name. */
 
 #include "protocol/auth.h"
+#include "state/directories.h"
 #include "util/output.h"
 
-#define REMOVED_KEYS_DIR  "/var/lib/fence-virtctl"
-#define REMOVED_KEYS_PATH REMOVED_KEYS_DIR "/removed-keys"
+#define REMOVED_KEYS_NAME "removed-keys"
+#define REMOVED_KEYS_PATH CTL_STATE_DIR "/" REMOVED_KEYS_NAME
 
 /* As "key list" shows it. NULL if there is no key, or it has none. The caller frees it. */
 char *key_fingerprint(const AuthKey *key);

@@ -3,9 +3,9 @@
 /* fence-virtctl gate: lists the held starts, and has fenced-gate execute the operator's decisions. */
 
 #include "gate/gate.h"
-#include "basic/marker.h"
 #include "health/health.h"
 #include "health/held.h"
+#include "state/files.h"
 #include "util/command.h"
 #include "verbs.h"
 
@@ -52,7 +52,7 @@ static int list_starts(bool json) {
         Listing listing = { state && streq(state, "closed"),
                 { .n_columns = ELEMENTSOF(heading), .ends_with_prose = true },
                 json ? put_array(document, "held_starts") : NULL };
-        _cleanup_free_ char *reason = listing.is_closed ? marker_read(GATE_DIR, GATE_REASON) : NULL;
+        _cleanup_free_ char *reason = listing.is_closed ? state_text(DIR_GATE, GATE_REASON) : NULL;
 
         table_add_row(&listing.table, heading);
         held_each(list_start, &listing);

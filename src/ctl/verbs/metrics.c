@@ -228,8 +228,7 @@ static int write_file(const char *path, const Health *h, const MemberHistory *hi
         metrics_write(f, h, history, clock_usec(CLOCK_REALTIME));
         if (text_stream_close(f) < 0)
                 return -ENOMEM;
-        return write_file_atomic(
-                path, &(FileContents){ .bytes = text, .size = size, .world_readable = true });
+        return write_file_atomic(path, &(FileContents){ .bytes = text, .size = size, .mode = 0644 });
 }
 
 static int output_metrics(const Health *h, const char *path, bool json) {

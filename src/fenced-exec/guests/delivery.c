@@ -2,9 +2,9 @@
 
 #include "guests/delivery.h"
 #include "basic/log.h"
-#include "basic/marker.h"
 #include "basic/names.h"
 #include "protocol/wire.h"
+#include "state/files.h"
 
 #include <inttypes.h>
 #include <linux/sockios.h>
@@ -16,31 +16,29 @@
 #define DELIVERY_TIMEOUT_USEC (30 * USEC_PER_SEC)
 
 typedef struct Delivery {
-        const char *directory;
         char uuid[37];
         uint64_t sent_usec;
         sd_event_source *hangup, *deadline; /* the event loop owns both; `hangup` owns this struct */
 } Delivery;
 
-static void record_delivery(const char *directory, const char *uuid, uint64_t sent_usec) {
-        char path[256], text[32];
+static void record_delivery(const char *uuid, uint64_t sent_usec) {
+        char name[WIRE_UUID_SIZE + sizeof(UNDELIVERED_SUFFIX REPLIED_SUFFIX)];
 
-        if (!wire_is_uuid(uuid))
+        (void) snprintf(name, sizeof(name), "%.36s" UNDELIVERED_SUFFIX, uuid);
+        if (!wire_is_uuid(uuid) || !state_exists(DIR_INTENTS, name))
                 return;
-        (void) snprintf(path, sizeof(path), "%s/%s" UNDELIVERED_SUFFIX, directory, uuid);
-        if (unlink(path) < 0) {
-                if (errno != ENOENT)
-                        log_warning_errno(errno, "Cannot remove %s: %m", path);
+        int r = state_remove(DIR_INTENTS, name);
+        if (r < 0) {
+                log_warning_errno(r, "Cannot remove " INTENT_LOG_DIR "/%s: %m", name);
                 return;
         }
         /* Without this file, the workers assume the time of the kill. */
-        (void) snprintf(path, sizeof(path), "%s" REPLIED_SUFFIX, uuid);
-        (void) snprintf(text, sizeof(text), "%" PRIu64, sent_usec);
-        (void) marker_write(directory, path, text, false);
+        (void) snprintf(name, sizeof(name), "%.36s" REPLIED_SUFFIX, uuid);
+        (void) state_write_number(DIR_INTENTS, name, sent_usec);
 }
 
-void reply_delivery_record(const char *directory, const char *uuid) {
-        record_delivery(directory, uuid, now_boottime());
+void reply_delivery_record(const char *uuid) {
+        record_delivery(uuid, now_boottime());
 }
 
 static int delivery_end(const Delivery *d) {
@@ -62,7 +60,7 @@ static int on_delivery_hangup(sd_event_source *s, int fd, uint32_t revents, void
         if (ioctl(fd, SIOCOUTQ, &unsent) < 0)
                 unsent = 0; /* vsock, before Linux 6.11 */
         if (!(revents & EPOLLERR) && unsent == 0)
-                record_delivery(d->directory, d->uuid, d->sent_usec);
+                record_delivery(d->uuid, d->sent_usec);
         return delivery_end(d);
 }
 
@@ -71,7 +69,7 @@ static void give_to_loop(sd_event_source *s) {
         sd_event_source_unref(s);
 }
 
-void reply_delivery_await(sd_event *event, const char *directory, const char *uuid, int fd) {
+void reply_delivery_await(sd_event *event, const char *uuid, int fd) {
         _cleanup_free_ Delivery *d = calloc(1, sizeof(*d));
         _cleanup_close_ int connection = fd;
 
@@ -82,7 +80,6 @@ void reply_delivery_await(sd_event *event, const char *directory, const char *uu
                 sd_event_source_disable_unref(d->hangup);
                 return;
         }
-        d->directory = directory;
         d->sent_usec = now_boottime();
         COPY_STRING(d->uuid, uuid);
         (void) sd_event_source_set_io_fd_own(d->hangup, true);

@@ -8,7 +8,7 @@
 #include <systemd/sd-event.h>
 
 /* The reply is being sent through fd; the guest closes the connection after reading it. Consumes fd. */
-void reply_delivery_await(sd_event *event, const char *directory, const char *uuid, int fd);
+void reply_delivery_await(sd_event *event, const char *uuid, int fd);
 
 /* Records that the reply was delivered. */
-void reply_delivery_record(const char *directory, const char *uuid);
+void reply_delivery_record(const char *uuid);

@@ -224,7 +224,7 @@ static void answer_poll_or_cancel(Session *session) {
                         await_poll(a->session);
                 extension_encode_poll_reply(session->handshake.request.seqno, announcement_poll(a), reply);
                 if (deliver_reply(session, reply, sizeof(reply)) && a && a->fenced_uuid[0]) {
-                        reply_delivery_record(INTENT_LOG_DIR, a->fenced_uuid);
+                        reply_delivery_record(a->fenced_uuid);
                         a->fenced_uuid[0] = '\0';
                 }
         }
@@ -665,10 +665,9 @@ static bool deliver_reply(Session *session, const uint8_t *bytes, size_t size) {
 static void await_delivery(Session *session, const char *uuid) {
         session->hangup = sd_event_source_disable_unref(session->hangup);
         if (session->format == FORMAT_FRAME)
-                reply_delivery_record(INTENT_LOG_DIR, uuid);
+                reply_delivery_record(uuid);
         else
-                reply_delivery_await(
-                        session->guests->dispatcher->event, INTENT_LOG_DIR, uuid, TAKE(session->fd, -1));
+                reply_delivery_await(session->guests->dispatcher->event, uuid, TAKE(session->fd, -1));
 }
 
 /* If no reply can be built, the connection is closed, which the guest treats as a failure. */

@@ -5,6 +5,7 @@
 #include "basic/file-io.h"
 #include "basic/log.h"
 #include "protocol/auth.h"
+#include "state/files.h"
 
 #include <assert.h>
 #include <fcntl.h>
@@ -136,28 +137,21 @@ static size_t copy_size(const ReplayRing *ring) {
         return HEADER_SIZE + replay_ring_size(ring) * REPLAY_DIGEST_SIZE;
 }
 
-static void set_aside(const char *path) {
-        char aside[4096];
-
-        (void) snprintf(aside, sizeof(aside), "%s.bad", path);
-        log_warning("%s is damaged or was not written by fenced-exec, so its replay cache is lost: "
-                    "recorded requests could be replayed. Renaming it to %s.",
-                path, aside);
-        if (rename(path, aside) < 0)
-                log_warning_errno(errno, "Cannot rename %s to %s: %m", path, aside);
+static void set_aside(StateDir dir) {
+        log_warning("%s/" REPLAY_NAME
+                    " is damaged or was not written by fenced-exec, so its replay cache is lost: "
+                    "recorded requests could be replayed. Renaming it to " REPLAY_NAME ".bad.",
+                state_dir_path(dir));
+        int r = state_rename(dir, REPLAY_NAME, dir, REPLAY_NAME ".bad", 0);
+        if (r < 0)
+                log_warning_errno(r, "Cannot rename %s/" REPLAY_NAME ": %m", state_dir_path(dir));
 }
 
 /* -EBADMSG for a symlink or anything else that is not a regular file. */
-static int open_file(const char *path, int flags, struct stat *ret) {
-        _cleanup_close_ int fd = open(path, flags | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+static int open_file(StateDir dir, int flags, struct stat *ret) {
+        _cleanup_close_ int fd = state_open(dir, REPLAY_NAME, flags);
 
-        if (fd < 0)
-                return errno == ELOOP || errno == EISDIR ? -EBADMSG : -errno;
-        if (fstat(fd, ret) < 0)
-                return -errno;
-        if (!S_ISREG(ret->st_mode))
-                return -EBADMSG;
-        return TAKE(fd, -1);
+        return fd < 0 ? fd : fstat(fd, ret) < 0 ? -errno : TAKE(fd, -1);
 }
 
 static int map_ring(int fd, ReplayRing **ret) {
@@ -169,10 +163,10 @@ static int map_ring(int fd, ReplayRing **ret) {
         return 0;
 }
 
-static int map_existing(const char *path, ReplayRing **ret) {
+static int map_existing(StateDir dir, ReplayRing **ret) {
         struct stat st = {};
         ReplayRing *ring = NULL;
-        _cleanup_close_ int fd = open_file(path, O_RDWR, &st);
+        _cleanup_close_ int fd = open_file(dir, O_RDWR, &st);
 
         if (fd < 0)
                 return fd;
@@ -191,16 +185,16 @@ static int map_existing(const char *path, ReplayRing **ret) {
 }
 
 /* Allocates the whole file now, because failing to allocate a page later would raise SIGBUS. */
-static int map_new(const char *path, ReplayRing **ret) {
-        _cleanup_close_ int fd = open(path, O_RDWR | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
+static int map_new(StateDir dir, ReplayRing **ret) {
+        _cleanup_close_ int fd = state_open(dir, REPLAY_NAME, O_RDWR | O_CREAT | O_EXCL);
 
         if (fd < 0)
-                return -errno;
+                return fd;
         int r = -posix_fallocate(fd, 0, sizeof(**ret));
         if (r >= 0)
                 r = map_ring(fd, ret);
         if (r < 0)
-                (void) unlink(path);
+                (void) state_remove(dir, REPLAY_NAME);
         return r;
 }
 
@@ -213,10 +207,10 @@ static int read_exactly(int fd, void *buffer, size_t size) {
 }
 
 /* A copy is the used part of a ring, followed by the SHA-256 of that part. */
-static int read_copy(const char *path, ReplayRing *ret) {
+static int read_copy(StateDir dir, ReplayRing *ret) {
         uint8_t expected[CHECKSUM_SIZE], found[CHECKSUM_SIZE];
         struct stat st = {};
-        _cleanup_close_ int fd = open_file(path, O_RDONLY, &st);
+        _cleanup_close_ int fd = open_file(dir, O_RDONLY, &st);
         int r = fd < 0 ? fd : read_exactly(fd, ret, HEADER_SIZE);
 
         if (r < 0)
@@ -233,44 +227,48 @@ static int read_copy(const char *path, ReplayRing *ret) {
         return memcmp(expected, found, sizeof(found)) == 0 ? 0 : -EBADMSG;
 }
 
-static void fill_from_copy(ReplayRing *ring, const char *path) {
+static void fill_from_copy(ReplayRing *ring, StateDir dir) {
         _cleanup_free_ ReplayRing *copy = malloc(sizeof(*copy));
-        int r = copy ? read_copy(path, copy) : -ENOMEM;
+        int r = copy ? read_copy(dir, copy) : -ENOMEM;
 
         if (r >= 0) {
                 memcpy(ring->digests, copy->digests, copy_size(copy) - HEADER_SIZE);
                 ring->n = copy->n;
         } else if (r == -EBADMSG)
-                set_aside(path);
+                set_aside(dir);
         else if (r != -ENOENT)
                 log_warning_errno(r,
-                        "Cannot read the replay cache %s: %m. Recorded requests could be replayed.", path);
+                        "Cannot read the replay cache %s/" REPLAY_NAME
+                        ": %m. Recorded requests could be replayed.",
+                        state_dir_path(dir));
 }
 
 /* Maps or creates the file in /run, and falls back to anonymous memory. NULL if out of memory. */
-static ReplayRing *get_ring(const char *path, bool *ret_new) {
+static ReplayRing *get_ring(StateDir dir, bool *ret_new) {
         ReplayRing *ring = NULL;
-        int r = map_existing(path, &ring);
+        int r = map_existing(dir, &ring);
 
         *ret_new = r < 0;
         if (r == -EBADMSG)
-                set_aside(path);
+                set_aside(dir);
         if (r == -EBADMSG || r == -ENOENT)
-                r = map_new(path, &ring);
+                r = map_new(dir, &ring);
         if (r < 0) {
-                log_warning_errno(
-                        r, "Cannot use %s: %m. If the executor is killed, the replay cache is lost.", path);
+                log_warning_errno(r,
+                        "Cannot use %s/" REPLAY_NAME
+                        ": %m. If the executor is killed, the replay cache is lost.",
+                        state_dir_path(dir));
                 (void) replay_ring_new(&ring);
         }
         return ring;
 }
 
-int replay_open(const char *run_path, const char *state_path, Replay **ret) {
+int replay_open(StateDir run, StateDir stored, Replay **ret) {
         ReplayRing *ring = NULL;
         bool is_new = true;
 
-        if (run_path)
-                ring = get_ring(run_path, &is_new);
+        if (run != DIR_NONE)
+                ring = get_ring(run, &is_new);
         else
                 (void) replay_ring_new(&ring);
         if (!ring)
@@ -278,21 +276,21 @@ int replay_open(const char *run_path, const char *state_path, Replay **ret) {
         if (is_new) {
                 replay_ring_init(ring);
                 ring->magic = 0; /* a crash must not leave a half-filled ring that looks valid */
-                if (state_path)
-                        fill_from_copy(ring, state_path);
+                fill_from_copy(ring, stored);
                 __atomic_store_n(&ring->magic, REPLAY_MAGIC, __ATOMIC_RELEASE);
         }
         return replay_new(ring, ret);
 }
 
-int replay_save(const Replay *replay, const char *state_path) {
+int replay_save(const Replay *replay, StateDir stored) {
         const ReplayRing *ring = replay_ring(replay);
         uint8_t checksum[CHECKSUM_SIZE];
 
         auth_sha256(ring, copy_size(ring), checksum);
-        return write_file_atomic(state_path, &(FileContents){ .bytes = ring,
-                                                     .size = copy_size(ring),
-                                                     .trailer = checksum,
-                                                     .trailer_size = sizeof(checksum),
-                                                     .durable = true });
+        return state_write_bytes(stored, REPLAY_NAME,
+                &(FileContents){ .bytes = ring,
+                        .size = copy_size(ring),
+                        .trailer = checksum,
+                        .trailer_size = sizeof(checksum) },
+                0);
 }

@@ -8,6 +8,7 @@
  * restart. */
 
 #include "protocol/wire.h"
+#include "state/directories.h"
 
 enum { REPLAY_MAX = 65536, REPLAY_DIGEST_SIZE = 16 };
 
@@ -50,9 +51,11 @@ const ReplayRing *replay_ring(const Replay *replay);
  * loses nothing. A clean shutdown also saves a copy to disk, which is read after a reboot. A power failure loses the
  * packets since the last copy. */
 
-/* Starts empty if there is no usable file. Renames a bad file to NAME.bad and logs that. Either path may be NULL. Fails
+#define REPLAY_NAME "replay" /* of both files */
+
+/* Starts empty if there is no usable file. Renames a bad file to NAME.bad and logs that. Either directory may be DIR_NONE. Fails
  * only with -ENOMEM. */
-int replay_open(const char *run_path, const char *state_path, Replay **ret);
+int replay_open(StateDir run, StateDir stored, Replay **ret);
 
 /* Replaces the copy atomically and syncs it to disk. */
-int replay_save(const Replay *replay, const char *state_path);
+int replay_save(const Replay *replay, StateDir stored);

@@ -442,7 +442,7 @@ static void put_second_instances(HealthReply *h) {
 }
 
 static void put_hook(HealthReply *h) {
-        HookState state = hook_report_read(HOOK_REPORT_PATH).state;
+        HookState state = hook_report_read(DIR_HOOK_RUN).state;
 
         if (state != HOOK_ACTIVE)
                 put_finding(h, "hook-inactive", HOOK_SCRIPT_PATH, hook_state_to_string(state), "");

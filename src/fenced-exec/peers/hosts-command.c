@@ -8,6 +8,7 @@
 #include "ipc/host-command.h"
 #include "peers/hosts-private.h"
 #include "peers/power/control.h"
+#include "state/files.h"
 
 #include <stdarg.h>
 #include <sys/socket.h>
@@ -208,7 +209,7 @@ static void notify_older_peers(const Hosts *hosts) {
                 PeerBackend *h = hosts->peers[i]->host;
 
                 if (h->connected && h->version < PEER_VERSION_STATES &&
-                        text_file_write(path_join(hosts->paths->gate_dir, GATE_FINAL).text, "", false) >= 0)
+                        state_write(hosts->paths->gate_dir, GATE_FINAL, "", 0) >= 0)
                         peer_write(h, MESSAGE_SHUTDOWN, &(PeerCall){}, &shutdown_layout, &notice);
         }
 }
@@ -302,7 +303,8 @@ int hosts_listen(Hosts *hosts) {
         if (fd < 0)
                 return -errno;
         tzset(); /* otherwise the first command would read /etc/localtime */
-        (void) snprintf(sa.sun_path, sizeof(sa.sun_path), "%s/" HOSTS_SOCKET_NAME, hosts->paths->run_dir);
+        (void) snprintf(sa.sun_path, sizeof(sa.sun_path), "%s/" HOSTS_SOCKET_NAME,
+                state_dir_path(hosts->paths->run_dir));
         (void) unlink(sa.sun_path);
         if (bind(fd, (const void *) &sa, sizeof(sa)) < 0 || listen(fd, IPC_CLIENTS_MAX) < 0)
                 return -errno;

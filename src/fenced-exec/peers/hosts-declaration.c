@@ -6,6 +6,7 @@
 #include "basic/text-file.h"
 #include "gate/gate.h"
 #include "peers/hosts-private.h"
+#include "state/files.h"
 
 MachineText machine_text(const HostId *id) {
         MachineText machine;
@@ -33,7 +34,7 @@ static int import_old_list(Hosts *hosts) {
         _cleanup_(declaration_done) Declaration old = {};
         _cleanup_(policy_unrefp) Policy *policy = NULL;
         _cleanup_free_ char *text = NULL;
-        int r = text_file_read(path_join(hosts->paths->state_dir, GATE_FENCEABLE).text, &text);
+        int r = state_read(hosts->paths->state_dir, GATE_FENCEABLE, &text);
 
         if (r < 0)
                 return r == -ENOMEM ? r : 0;
@@ -45,16 +46,15 @@ static int import_old_list(Hosts *hosts) {
 }
 
 int hosts_load_own_declaration(Hosts *hosts) {
-        const Path path = path_join(hosts->paths->state_dir, GATE_DECLARATION);
         _cleanup_free_ char *text = NULL;
-        int read = text_file_read(path.text, &text);
+        int read = state_read(hosts->paths->state_dir, GATE_DECLARATION, &text);
         int r = own_declaration_load(&hosts->declaration, &hosts->states, text);
 
         if (read == -ENOMEM || r == -ENOMEM)
                 return -ENOMEM;
         if (r < 0 || (read < 0 && read != -ENOENT))
-                log_error_errno(r < 0 ? r : read,
-                        "Failed to read %s, writing it anew: %m. " GATE_WITHDRAW_HINT, path.text);
+                log_error_errno(r < 0 ? r : read, "Failed to read " STATE_DIR "/" GATE_DECLARATION
+                                                  ", writing it anew: %m. " GATE_WITHDRAW_HINT);
         return import_old_list(hosts);
 }
 
@@ -68,16 +68,15 @@ void peer_accept_uuid(const Peer *p) {
 }
 
 static void load_uuid_owners(Hosts *hosts) {
-        const Path path = path_join(hosts->paths->state_dir, UUID_OWNERS_NAME);
         _cleanup_free_ char *text = NULL;
-        int r = text_file_read(path.text, &text);
+        int r = state_read(hosts->paths->state_dir, UUID_OWNERS_NAME, &text);
 
         if (r >= 0 && !uuid_owners_parse(text, &hosts->uuid_owners))
                 r = -EBADMSG;
         if (r < 0 && r != -ENOENT)
                 log_error_errno(r,
-                        "Failed to read %s: %m. If a host has been replaced, check that its power devices are its own.",
-                        path.text);
+                        "Failed to read " STATE_DIR "/" UUID_OWNERS_NAME
+                        ": %m. If a host has been replaced, check that its power devices are its own.");
 }
 
 /* A peer whose copy cannot be read sends it again. Until then, only a confirmation marks it down. */
@@ -87,7 +86,7 @@ void hosts_load_peer_declarations(Hosts *hosts) {
                 Peer *p = hosts->peers[i];
                 _cleanup_free_ char *text = NULL;
 
-                if (text_file_read(declaration_path(hosts->paths, peer_node(p)).text, &text) >= 0)
+                if (state_read(hosts->paths->state_dir, declaration_name(peer_node(p)).text, &text) >= 0)
                         (void) peer_declaration_load(&p->declaration, peer_state(p), text);
                 if (!peer_has_borrowed_uuid(p))
                         peer_accept_uuid(p);

@@ -8,6 +8,7 @@
 #include "gate/saved-image.h"
 #include "peers/hosts-private.h"
 #include "qemu/daemon-uri.h"
+#include "state/files.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
@@ -58,38 +59,31 @@ static bool stage_has_lasted(const Hosts *hosts, uint64_t usec) {
         return event_now(hosts->dispatcher->event) >= hosts->gate->stage_usec + usec;
 }
 
-static bool has_file(const char *directory, const char *name) {
-        return access(path_join(directory, name).text, F_OK) == 0;
-}
-
 static int write_gate_file(const HostsPaths *paths, const char *name, const char *text) {
-        int r = text_file_write(path_join(paths->gate_dir, name).text, text, false);
+        int r = state_write(paths->gate_dir, name, text, 0);
 
         if (r < 0)
                 return log_error_errno(r,
-                        "Failed to write %s/%s: %m. Run: systemd-tmpfiles --create fence-virt.conf",
-                        paths->gate_dir, name);
+                        "Failed to write " GATE_DIR
+                        "/%s: %m. Run: systemd-tmpfiles --create fence-virt.conf",
+                        name);
         return 0;
-}
-
-static void remove_gate_file(const HostsPaths *paths, const char *name) {
-        (void) unlink(path_join(paths->gate_dir, name).text);
 }
 
 int hosts_gate_new(Hosts *hosts) {
         hosts->gate = calloc(1, sizeof(*hosts->gate));
         if (!hosts->gate)
                 return -ENOMEM;
-        hosts->gate->was_enabled = has_file(hosts->paths->gate_dir, GATE_REASON) ||
-                                   has_file(hosts->paths->gate_dir, GATE_DOUBT);
+        hosts->gate->was_enabled = state_exists(hosts->paths->gate_dir, GATE_REASON) ||
+                                   state_exists(hosts->paths->gate_dir, GATE_DOUBT);
         return 0;
 }
 
 /* The socket was disabled. For a closed gate that is an override, but does not open it. */
 static void note_lifting(const HostsPaths *paths) {
-        if (has_file(paths->gate_dir, GATE_REASON) && !has_file(paths->gate_dir, GATE_OPEN))
+        if (state_exists(paths->gate_dir, GATE_REASON) && !state_exists(paths->gate_dir, GATE_OPEN))
                 log_warning("The start gate is lifted while the socket is disabled. " GATE_WITHDRAW_HINT);
-        remove_gate_file(paths, GATE_REASON);
+        (void) state_remove(paths->gate_dir, GATE_REASON);
 }
 
 void hosts_gate_remove(const HostsPaths *paths, const char *enabled_socket) {
@@ -98,12 +92,13 @@ void hosts_gate_remove(const HostsPaths *paths, const char *enabled_socket) {
         if (!enabled_socket) {
                 note_lifting(paths);
                 /* No peer will send its records any more. If fenced-gate is still busy with a list, the doubt lasts for this boot. */
-                if (has_file(paths->gate_dir, GATE_DOUBT) && !has_file(paths->gate_dir, GATE_FENCED) &&
+                if (state_exists(paths->gate_dir, GATE_DOUBT) &&
+                        !state_exists(paths->gate_dir, GATE_FENCED) &&
                         write_gate_file(paths, GATE_FENCED, FENCED_ALL) >= 0)
-                        remove_gate_file(paths, GATE_DOUBT);
+                        (void) state_remove(paths->gate_dir, GATE_DOUBT);
                 return;
         }
-        if (!has_file(paths->state_dir, GATE_DECLARATION))
+        if (!state_exists(paths->state_dir, GATE_DECLARATION))
                 return;
         (void) snprintf(reason, sizeof(reason),
                 "the backend has no other hosts to ask. If this host has left the cluster, undefine the cluster's guests here, then run: systemctl disable --now %s",
@@ -156,7 +151,7 @@ static bool concerns_this_host(const Hosts *hosts) {
 static void hand_over_records(Hosts *hosts) {
         HostStates *s = &hosts->states;
 
-        if (!fence_records_are_pending(s) || has_file(hosts->paths->gate_dir, GATE_FENCED))
+        if (!fence_records_are_pending(s) || state_exists(hosts->paths->gate_dir, GATE_FENCED))
                 return;
         if (s->fenced.n > 0 && !concerns_this_host(hosts))
                 s->fenced.n = 0;
@@ -178,7 +173,7 @@ static void update_doubt(const Hosts *hosts, bool enabled) {
 
         if (!enabled || fence_records_are_complete(s)) {
                 if (s->fenced.n == 0)
-                        remove_gate_file(hosts->paths, GATE_DOUBT);
+                        (void) state_remove(hosts->paths->gate_dir, GATE_DOUBT);
                 return;
         }
         for (size_t i = 0, n = 0; i < s->n && n < sizeof(names); i++)
@@ -200,7 +195,7 @@ static bool is_settled(const Hosts *hosts, Admission admission) {
 /* If GATE_DOUBT cannot be written, the doubt is stored for good instead. */
 static int write_permit(const Hosts *hosts) {
         bool is_covered = !hosts->gate->was_enabled || fence_records_are_complete(&hosts->states) ||
-                          has_file(hosts->paths->gate_dir, GATE_DOUBT);
+                          state_exists(hosts->paths->gate_dir, GATE_DOUBT);
 
         return write_gate_file(hosts->paths, GATE_PERMIT, is_covered ? "" : FENCED_ALL);
 }
@@ -210,7 +205,7 @@ static void advance_closed_gate(Hosts *hosts) {
         Admission admission =
                 may_open ? host_states_admission(&hosts->states, now_boottime()) : ADMISSION_NONE;
 
-        if (has_file(hosts->paths->gate_dir, GATE_FINAL))
+        if (state_exists(hosts->paths->gate_dir, GATE_FINAL))
                 set_stage(hosts, STAGE_FINAL);
         else if (hosts->states.own.evidence == EVIDENCE_MAINTENANCE)
                 set_stage(hosts, STAGE_MAINTENANCE);
@@ -220,7 +215,7 @@ static void advance_closed_gate(Hosts *hosts) {
                 set_stage(hosts, STAGE_SETTLING);
 
         if (!hosts_gate_is_opening(hosts))
-                remove_gate_file(hosts->paths, GATE_PERMIT);
+                (void) state_remove(hosts->paths->gate_dir, GATE_PERMIT);
         if (hosts->gate->stage == STAGE_SETTLING && is_settled(hosts, admission) && write_permit(hosts) >= 0)
                 set_stage(hosts, STAGE_PERMITTED);
 }
@@ -238,8 +233,7 @@ static void update_reason(Hosts *hosts) {
                 COPY_STRING(reason, "this host is in maintenance until it rejoins the cluster");
         else if (!hosts_own_epoch_is_stored(hosts))
                 (void) snprintf(reason, sizeof(reason),
-                        "waiting for a write to %s. If this lasts, check its storage",
-                        hosts->paths->state_dir);
+                        "waiting for a write to %s. If this lasts, check its storage", STATE_DIR);
         else if (hosts_gate_is_opening(hosts))
                 COPY_STRING(reason, "waiting for fence-virt-gate.service to open it");
         else if (hosts->n_unlisted > 0)
@@ -270,7 +264,7 @@ void hosts_gate_update(Hosts *hosts) {
         HostStates *s = &hosts->states;
         bool has_gate = gate->is_possible && files.enabled && files.has_hook && files.has_declaration &&
                         s->own.digest != 0;
-        bool is_open = has_file(hosts->paths->gate_dir, GATE_OPEN);
+        bool is_open = state_exists(hosts->paths->gate_dir, GATE_OPEN);
 
         host_states_declare(s, has_gate ? GATE_HOOK : GATE_NONE);
         if (s->own.evidence == EVIDENCE_MAINTENANCE &&
@@ -298,7 +292,7 @@ void hosts_gate_update(Hosts *hosts) {
                 update_reason(hosts);
         else {
                 gate->reason[0] = '\0';
-                remove_gate_file(hosts->paths, GATE_REASON);
+                (void) state_remove(hosts->paths->gate_dir, GATE_REASON);
         }
 }
 
@@ -315,11 +309,11 @@ void hosts_gate_end_maintenance(Hosts *hosts) {
 }
 
 const char *hosts_gate_close(Hosts *hosts) {
-        _cleanup_close_ int dir = open(hosts->paths->gate_dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        _cleanup_close_ int dir = state_dir_open(hosts->paths->gate_dir);
 
         if (dir < 0 || hosts->states.own.gate != GATE_HOOK)
                 return "this host has no start gate";
-        (void) unlinkat(dir, GATE_PERMIT, 0);
+        (void) state_remove(hosts->paths->gate_dir, GATE_PERMIT);
         set_stage(hosts, STAGE_WAITING);
         bool was_open = unlinkat(dir, GATE_OPEN, 0) >= 0;
         if (!was_open && errno != ENOENT)
@@ -331,7 +325,7 @@ const char *hosts_gate_close(Hosts *hosts) {
                 return "the command arrived too late";
         }
         /* A doubt that has lasted since the boot would date the coming fences before what was saved meanwhile. */
-        (void) unlinkat(dir, GATE_DOUBT, 0);
+        (void) state_remove(hosts->paths->gate_dir, GATE_DOUBT);
         (void) doubt_write(hosts->paths->gate_dir, NULL);
         host_states_enter_maintenance(&hosts->states);
         set_stage(hosts, STAGE_MAINTENANCE);

@@ -5,8 +5,10 @@
 #include "basic/hash.h"
 #include "basic/log.h"
 #include "basic/text-file.h"
+#include "gate/start-lock.h"
 #include "peers/hosts-private.h"
 #include "peers/power/control.h"
+#include "state/files.h"
 
 /* In the gate's directory. Writing it makes fence-virt-nodes.path reload the executor. */
 #define RELOAD_REQUEST_NAME "reload"
@@ -234,8 +236,7 @@ static void reject_greeting(Peer *p) {
 
         p->greeting = GREETING_WRONG_KEY;
         if (hosts->cluster->kind == &cluster_corosync)
-                (void) text_file_write(
-                        path_join(hosts->paths->gate_dir, RELOAD_REQUEST_NAME).text, "", false);
+                (void) state_write(hosts->paths->gate_dir, RELOAD_REQUEST_NAME, "", 0);
 }
 
 /* The sender's node ID is not authenticated, so this never changes the state of a connected host. */
@@ -335,7 +336,7 @@ static void on_call(Peer *p, const MessageHeader *head, PeerMessage *m) {
         if (head->kind == MESSAGE_READY && peer_version(p) >= PEER_VERSION_STATES && !on_report(p, m))
                 return;
         if (head->kind == MESSAGE_CANCEL && message_get_release(m, &release))
-                start_locks_receive_release(p->hosts, &release);
+                start_lock_release(release.uuid, release.ended_usec);
         else if (!peer_backend_receive(p->host, head, m))
                 inbound_requests_receive(&p->hosts->inbound, p->host, head, m);
         else if (!TAKE(p->has_replied, true))

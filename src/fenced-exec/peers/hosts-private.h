@@ -61,9 +61,9 @@ struct Peer {
         PeerControl *control; /* of its power */
 };
 
-typedef struct Path {
-        char text[PATH_MAX];
-} Path;
+typedef struct DeclarationName {
+        char text[32];
+} DeclarationName;
 
 /* What decides whether the start gate is enforced. */
 typedef struct GateFiles {
@@ -157,12 +157,10 @@ static inline void hosts_report_soon(Hosts *hosts) {
 /* hosts-store.c */
 
 /* In /run, until the file in /var/lib has caught up with it. */
-#define PENDING_INVENTORY_NAME "inventory.pending"
-#define UUID_OWNERS_NAME       "system-uuids"
+#define UUID_OWNERS_NAME "system-uuids"
 
-Path path_join(const char *directory, const char *name);
 /* Of the copy of a peer's declaration. */
-Path declaration_path(const HostsPaths *paths, uint32_t node);
+DeclarationName declaration_name(uint32_t node);
 
 /* Loads states and inventory, and saves the inventory whenever it changes. */
 int hosts_restore(Hosts *hosts);
@@ -281,7 +279,6 @@ int start_locks_new(Hosts *hosts, StartLocks **ret);
 StartLocks *start_locks_free(StartLocks *locks);
 /* Looks for starts, in case an event was missed. */
 void start_locks_poll(StartLocks *locks);
-void start_locks_receive_release(const Hosts *hosts, const LockRelease *release);
 
 /* verdicts.c */
 

@@ -6,24 +6,22 @@
 #include "basic/child.h"
 #include "basic/file-io.h"
 #include "basic/log.h"
-#include "basic/marker.h"
 #include "basic/text-file.h"
 #include "gate/gate.h"
 #include "peers/hosts-private.h"
 #include "peers/inventory-file.h"
 #include "peers/power/rules.h"
 #include "qemu/hook-state.h"
+#include "state/files.h"
 
-#include <glob.h>
+#include <ctype.h>
 #include <inttypes.h>
 #include <signal.h>
 #include <sys/file.h>
 #include <sys/wait.h>
 
-#define STATES_NAME    "hosts"
-#define INVENTORY_NAME "inventory"
-#define RING_NAME      "ring"
-#define LOCK_NAME      "disk.lock"
+#define RING_NAME "ring"
+#define LOCK_NAME "disk.lock"
 
 #define SAVE_INTERVAL_USEC (200 * USEC_PER_MSEC)
 #define STALL_USEC         (10 * USEC_PER_SEC)
@@ -72,18 +70,11 @@ typedef struct DiskResult {
         int states, declaration, copies, inventory; /* 0 or a negative errno */
 } DiskResult;
 
-Path path_join(const char *directory, const char *name) {
-        Path p;
+DeclarationName declaration_name(uint32_t node) {
+        DeclarationName name;
 
-        (void) snprintf(p.text, sizeof(p.text), "%s/%s", directory, name);
-        return p;
-}
-
-Path declaration_path(const HostsPaths *paths, uint32_t node) {
-        Path p;
-
-        (void) snprintf(p.text, sizeof(p.text), "%s/" GATE_DECLARATION ".%u", paths->state_dir, node);
-        return p;
+        (void) snprintf(name.text, sizeof(name.text), GATE_DECLARATION ".%u", node);
+        return name;
 }
 
 static void disk_job_done(DiskJob *job) {
@@ -91,50 +82,47 @@ static void disk_job_done(DiskJob *job) {
         *job = (DiskJob){};
 }
 
-static int write_if_changed(const char *path, const char *text) {
-        _cleanup_free_ char *old = NULL;
+static int write_if_changed(const HostsPaths *paths, const char *name, const char *text) {
+        _cleanup_free_ char *old = state_text(paths->state_dir, name);
 
-        if (text_file_read(path, &old) >= 0 && streq(old, text))
-                return 0;
-        return text_file_write(path, text, true);
+        return old && streq(old, text) ? 0 : state_write(paths->state_dir, name, text, 0);
 }
 
 static int write_declaration(const HostsPaths *paths, const char *text) {
-        int r = write_if_changed(path_join(paths->state_dir, GATE_DECLARATION).text, text);
+        int r = write_if_changed(paths, GATE_DECLARATION, text);
 
         if (r < 0)
                 return r;
-        (void) unlink(path_join(paths->state_dir, GATE_FENCEABLE).text);
+        (void) state_remove(paths->state_dir, GATE_FENCEABLE);
         return 0;
 }
 
-static bool has_copy(const HostsPaths *paths, const DiskJob *job, const char *path) {
+static bool is_obsolete_copy(const DiskJob *job, const char *name) {
+        if (!starts_with(name, GATE_DECLARATION ".") ||
+                !isdigit((unsigned char) name[sizeof(GATE_DECLARATION)]))
+                return false;
         for (size_t i = 0; i < job->n_copies; i++)
-                if (job->copies[i].text && streq(declaration_path(paths, job->copies[i].node).text, path))
-                        return true;
-        return false;
+                if (job->copies[i].text && streq(declaration_name(job->copies[i].node).text, name))
+                        return false;
+        return true;
 }
 
 static int write_uuid_owners(const HostsPaths *paths, const UuidOwners *owners) {
         _cleanup_free_ char *text = NULL;
         int r = uuid_owners_format(owners, &text);
 
-        return r < 0 || owners->n == 0
-                       ? r
-                       : write_if_changed(path_join(paths->state_dir, UUID_OWNERS_NAME).text, text);
+        return r < 0 || owners->n == 0 ? r : write_if_changed(paths, UUID_OWNERS_NAME, text);
 }
 
 static int write_copies(const HostsPaths *paths, const DiskJob *job) {
         int r = write_uuid_owners(paths, job->uuid_owners);
-        glob_t found = {};
+        _cleanup_listing_ StateListing listing = state_list(paths->state_dir);
 
-        (void) glob(path_join(paths->state_dir, GATE_DECLARATION ".[0-9]*").text, GLOB_NOSORT, NULL, &found);
-        for (size_t i = 0; i < found.gl_pathc; i++)
-                if (!has_copy(paths, job, found.gl_pathv[i]))
-                        (void) unlink(found.gl_pathv[i]);
-        globfree(&found);
+        for (const char *name; (name = state_next(&listing));)
+                if (is_obsolete_copy(job, name))
+                        (void) state_remove(paths->state_dir, name);
         for (const DeclarationCopy *copy = job->copies; copy < job->copies + job->n_copies; copy++) {
-                int k = copy->text ? write_if_changed(declaration_path(paths, copy->node).text, copy->text)
+                int k = copy->text ? write_if_changed(paths, declaration_name(copy->node).text, copy->text)
                                    : 0;
 
                 r = r < 0 ? r : k;
@@ -143,34 +131,31 @@ static int write_copies(const HostsPaths *paths, const DiskJob *job) {
 }
 
 static int copy_inventory(const HostsPaths *paths) {
-        const Path path = path_join(paths->state_dir, INVENTORY_NAME);
         _cleanup_free_ char *text = NULL;
-        int r = text_file_read(path_join(paths->run_dir, PENDING_INVENTORY_NAME).text, &text);
+        int r = state_read(paths->run_dir, PENDING_INVENTORY_NAME, &text);
 
         if (r >= 0)
-                r = text_file_write(path.text, text, true);
+                r = state_write(paths->state_dir, INVENTORY_NAME, text, 0);
         /* An outdated list could lack a domain. Without a list, an unresponsive peer vetoes every domain. */
         if (r < 0)
-                (void) unlink(path.text);
+                (void) state_remove(paths->state_dir, INVENTORY_NAME);
         return r;
 }
 
-static void confirm_departures(const char *directory, const Inventory *inventory) {
-        _cleanup_(closedirp) DIR *dir = directory ? opendir(directory) : NULL;
+static void confirm_departures(const Inventory *inventory) {
+        _cleanup_listing_ StateListing listing = state_list(DIR_DEPARTED);
 
-        for (const struct dirent *entry; dir && (entry = readdir(dir));) {
-                uint64_t departed_usec =
-                        wire_is_uuid(entry->d_name) ? marker_time(directory, entry->d_name) : 0;
+        for (const char *uuid; (uuid = state_next(&listing));) {
+                uint64_t departed_usec = state_time(DIR_DEPARTED, uuid);
 
-                if (departed_usec != 0 && inventory_has_arrived(inventory, entry->d_name, departed_usec))
-                        (void) marker_remove(directory, entry->d_name, true);
+                if (departed_usec != 0 && inventory_has_arrived(inventory, uuid, departed_usec))
+                        (void) state_remove_synced(DIR_DEPARTED, uuid);
         }
 }
 
 /* Without the lock file, /run is full or broken, and writing is still better than not. */
 static int take_lock(const HostsPaths *paths) {
-        int fd = open(
-                path_join(paths->run_dir, LOCK_NAME).text, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+        int fd = state_open(paths->run_dir, LOCK_NAME, O_RDWR | O_CREAT);
 
         if (fd >= 0)
                 (void) TEMP_FAILURE_RETRY(flock(fd, LOCK_EX));
@@ -181,15 +166,14 @@ static int take_lock(const HostsPaths *paths) {
 static DiskResult disk_job_run(const HostsPaths *paths, const DiskJob *job) {
         int lock = take_lock(paths);
         DiskResult result = { .gate = { .enabled = access(paths->enabled, F_OK) == 0,
-                                      .has_hook = hook_report_read(paths->hook).state == HOOK_ACTIVE } };
+                                      .has_hook = hook_report_read(paths->hook_dir).state == HOOK_ACTIVE } };
 
-        confirm_departures(paths->departures, job->arrivals);
+        confirm_departures(job->arrivals);
         if (job->states)
-                result.states =
-                        text_file_write(path_join(paths->state_dir, STATES_NAME).text, job->states, true);
+                result.states = state_write(paths->state_dir, GATE_HOST_STATES, job->states, 0);
         if (job->declaration)
                 result.declaration = write_declaration(paths, job->declaration);
-        result.gate.has_declaration = access(path_join(paths->state_dir, GATE_DECLARATION).text, F_OK) == 0;
+        result.gate.has_declaration = state_exists(paths->state_dir, GATE_DECLARATION);
         if (job->has_copies)
                 result.copies = write_copies(paths, job);
         if (job->inventory)
@@ -220,14 +204,13 @@ static int disk_job_fork(const HostsPaths *paths, const DiskJob *job, pid_t *ret
 /* The executor's side */
 
 void hosts_save(Hosts *hosts) {
-        const Path runtime = path_join(hosts->paths->run_dir, STATES_NAME);
         _cleanup_free_ char *text = NULL;
         int r = host_states_format(&hosts->states, &text);
 
         if (r >= 0 && hosts->store->saved && streq(text, hosts->store->saved))
                 return;
-        if (r < 0 || text_file_write(runtime.text, text, false) < 0)
-                (void) unlink(runtime.text);
+        if (r < 0 || state_write(hosts->paths->run_dir, GATE_HOST_STATES, text, 0) < 0)
+                (void) state_remove(hosts->paths->run_dir, GATE_HOST_STATES);
         free(hosts->store->saved);
         hosts->store->saved = TAKE(text, NULL);
         hosts->store->states_due = true;
@@ -239,26 +222,14 @@ bool hosts_ring_is_saved(const Hosts *hosts) {
 }
 
 void hosts_save_ring(Hosts *hosts) {
-        char text[32];
-
         if (hosts->ring == 0 || hosts_ring_is_saved(hosts))
                 return;
         hosts_save(hosts);
         hosts->store->saved_ring = hosts->ring;
-        (void) snprintf(text, sizeof(text), "%" PRIu64, hosts->ring);
-        (void) text_file_write(path_join(hosts->paths->run_dir, RING_NAME).text, text, false);
-}
-
-static uint64_t load_ring(const HostsPaths *paths) {
-        _cleanup_free_ char *text = NULL;
-
-        return text_file_read(path_join(paths->run_dir, RING_NAME).text, &text) >= 0
-                       ? strtoull(text, NULL, 10)
-                       : 0;
+        (void) state_write_number(hosts->paths->run_dir, RING_NAME, hosts->ring);
 }
 
 void hosts_save_inventory(Hosts *hosts) {
-        const Path path = path_join(hosts->paths->run_dir, PENDING_INVENTORY_NAME);
         Inventory *inventory = &hosts->dispatcher->inventory;
 
         if (!TAKE(inventory->changed, false))
@@ -266,11 +237,11 @@ void hosts_save_inventory(Hosts *hosts) {
         hosts->store->inventory_saved_usec = now_monotonic();
         hosts->store->inventory_due = hosts->declaration_is_outdated = true;
         hosts_changed(hosts);
-        int r = inventory_save(inventory, path.text);
+        int r = inventory_save(inventory, hosts->paths->run_dir, PENDING_INVENTORY_NAME);
         if (r >= 0)
                 return;
-        log_warning_errno(r, "Failed to write %s, removing it: %m", path.text);
-        (void) unlink(path.text);
+        log_warning_errno(r, "Failed to write " EXEC_RUN_DIR "/" PENDING_INVENTORY_NAME ", removing it: %m");
+        (void) state_remove(hosts->paths->run_dir, PENDING_INVENTORY_NAME);
 }
 
 void hosts_check_files(Hosts *hosts) {
@@ -371,8 +342,7 @@ static void repeat_job(Hosts *hosts, int error) {
         HostsStore *store = hosts->store;
 
         if (!TAKE(store->stalled, true))
-                log_error_errno(error, "Failed to run the process that writes %s, retrying: %m",
-                        hosts->paths->state_dir);
+                log_error_errno(error, "Failed to run the process that writes %s, retrying: %m", STATE_DIR);
         store->states_due = store->states_due || store->job.states;
         store->copies_due = store->copies_due || store->job.has_copies;
         store->inventory_due = store->inventory_due || store->job.inventory;
@@ -386,7 +356,7 @@ static void apply_states(Hosts *hosts, int error) {
         HostsStore *store = hosts->store;
 
         if (error < 0 && !store->states_failed)
-                log_error_errno(error, "Failed to write %s/" STATES_NAME ": %m", hosts->paths->state_dir);
+                log_error_errno(error, "Failed to write %s/" GATE_HOST_STATES ": %m", STATE_DIR);
         store->states_failed = error < 0;
         store->stored = store->writing;
         if (TAKE(hosts->store->report_withheld, false))
@@ -400,15 +370,15 @@ static void apply_declaration(Hosts *hosts, int error) {
                 log_error_errno(error,
                         "Failed to write %s/" GATE_DECLARATION
                         ": %m. The other hosts will not rely on this host's start gate for new members.",
-                        hosts->paths->state_dir);
+                        STATE_DIR);
         store->declaration_failed = error < 0;
         hosts->declaration.stored_digest = error < 0 ? 0 : store->declaration_digest;
 }
 
 static void apply_copies(Hosts *hosts, int error) {
         if (error < 0 && !hosts->store->copies_failed)
-                log_error_errno(error, "Failed to write the declaration of another host to %s: %m",
-                        hosts->paths->state_dir);
+                log_error_errno(
+                        error, "Failed to write the declaration of another host to %s: %m", STATE_DIR);
         hosts->store->copies_failed = error < 0;
 }
 
@@ -417,7 +387,7 @@ static void finish_job(Hosts *hosts, const DiskResult *result) {
 
         (void) sd_event_source_set_enabled(store->timer, SD_EVENT_OFF);
         if (TAKE(store->stalled, false))
-                log_notice("Access to %s works again.", hosts->paths->state_dir);
+                log_notice("Access to %s works again.", STATE_DIR);
         store->gate = result->gate;
         if (store->job.states)
                 apply_states(hosts, result->states);
@@ -427,9 +397,9 @@ static void finish_job(Hosts *hosts, const DiskResult *result) {
                 apply_copies(hosts, result->copies);
         if (result->inventory < 0)
                 log_warning_errno(result->inventory,
-                        "Failed to write %s/" INVENTORY_NAME ", removing it: %m", hosts->paths->state_dir);
+                        "Failed to write %s/" INVENTORY_NAME ", removing it: %m", STATE_DIR);
         if (store->job.inventory && !store->inventory_due)
-                (void) unlink(path_join(hosts->paths->run_dir, PENDING_INVENTORY_NAME).text);
+                (void) state_remove(hosts->paths->run_dir, PENDING_INVENTORY_NAME);
         disk_job_done(&store->job);
         hosts_changed(hosts);
 }
@@ -483,7 +453,7 @@ static int on_job_timer(sd_event_source *source, uint64_t usec, void *userdata) 
                 log_warning(
                         "Access to %s or /etc is stalled. Until it completes, no host can rejoin, and the guests "
                         "of a host that is down cannot be confirmed off. Check the storage.",
-                        hosts->paths->state_dir);
+                        STATE_DIR);
         return 0;
 }
 
@@ -537,45 +507,43 @@ static int on_post(sd_event_source *s, void *userdata) {
         return 0;
 }
 
-static int load_states(Hosts *hosts, const char *directory) {
-        const Path path = path_join(directory, STATES_NAME);
+static int load_states(Hosts *hosts, StateDir dir) {
         _cleanup_free_ char *text = NULL;
-        int r = text_file_read(path.text, &text);
+        int r = state_read(dir, GATE_HOST_STATES, &text);
 
         if (r >= 0)
                 r = host_states_parse(text, &hosts->states);
         if (r < 0 && r != -ENOENT) {
                 log_error_errno(r,
-                        "Failed to read %s, renaming it to " STATES_NAME
+                        "Failed to read %s/" GATE_HOST_STATES ", renaming it to " GATE_HOST_STATES
                         ".damaged: %m. Check that \"fence-virtctl host\" lists every host.",
-                        path.text);
-                (void) rename(path.text, path_join(directory, STATES_NAME ".damaged").text);
+                        state_dir_path(dir));
+                (void) state_rename(dir, GATE_HOST_STATES, dir, GATE_HOST_STATES ".damaged", 0);
         }
         return r;
 }
 
 static void load_inventory(Hosts *hosts) {
         Inventory *inventory = &hosts->dispatcher->inventory;
-        const Path old = path_join(hosts->paths->run_dir, OLD_INVENTORY_NAME);
-        int r = inventory_load(inventory, path_join(hosts->paths->run_dir, PENDING_INVENTORY_NAME).text);
+        int r = inventory_load(inventory, hosts->paths->run_dir, PENDING_INVENTORY_NAME);
 
         if (r == -ENOENT)
-                r = inventory_load(inventory, path_join(hosts->paths->state_dir, INVENTORY_NAME).text);
+                r = inventory_load(inventory, hosts->paths->state_dir, INVENTORY_NAME);
         else
                 inventory->changed = true;
         if (r < 0 && r != -ENOENT)
                 log_warning_errno(r,
                         "Failed to read %s/" INVENTORY_NAME
                         ": %m. Every host must answer or be down until it has been listed again.",
-                        hosts->paths->state_dir);
+                        STATE_DIR);
         inventory->backends = &hosts->dispatcher->backends;
-        hosts->upgraded = inventory_load(inventory, old.text) != -ENOENT;
+        hosts->upgraded = inventory_load(inventory, hosts->paths->run_dir, OLD_INVENTORY_NAME) != -ENOENT;
         if (hosts->upgraded) {
                 inventory->n_complete = 0;
                 hosts_save_inventory(hosts);
                 /* The peers of that release have seen this host, and its guests could start until now. */
-                (void) text_file_write(path_join(hosts->paths->gate_dir, GATE_OPEN).text, "", false);
-                (void) unlink(old.text);
+                (void) state_write(hosts->paths->gate_dir, GATE_OPEN, "", 0);
+                (void) state_remove(hosts->paths->run_dir, OLD_INVENTORY_NAME);
         }
 }
 
@@ -588,7 +556,7 @@ int hosts_restore(Hosts *hosts) {
                 return -ENOMEM;
         bool restarted = load_states(hosts, hosts->paths->run_dir) >= 0;
         if (restarted)
-                hosts->store->saved_ring = load_ring(hosts->paths);
+                hosts->store->saved_ring = state_read_number(hosts->paths->run_dir, RING_NAME);
         else
                 (void) load_states(hosts, hosts->paths->state_dir);
         for (size_t i = 0; !restarted && i < s->n; i++) {

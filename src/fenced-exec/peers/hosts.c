@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "peers/hosts-private.h"
+#include "qemu/hook-state.h"
 
 #include "basic/log.h"
 #include "gate/gate.h"
@@ -34,16 +35,27 @@ static int on_gate_file(sd_event_source *s, const struct inotify_event *event, v
         return 0;
 }
 
+typedef struct Path {
+        char text[PATH_MAX];
+} Path;
+
+static Path parent_of(const char *path) {
+        Path copy, parent;
+
+        COPY_STRING(copy.text, path);
+        COPY_STRING(parent.text, dirname(copy.text));
+        return parent;
+}
+
 /* If a directory cannot be watched, the next heartbeat notices the change. */
-static void watch_parent(Hosts *hosts, Path file, uint32_t mask, sd_event_inotify_handler_t handler,
+static void watch(Hosts *hosts, const char *directory, uint32_t mask, sd_event_inotify_handler_t handler,
         sd_event_source **source) {
         *source = sd_event_source_disable_unref(*source);
-        (void) sd_event_add_inotify(
-                hosts->dispatcher->event, source, dirname(file.text), mask, handler, hosts);
+        (void) sd_event_add_inotify(hosts->dispatcher->event, source, directory, mask, handler, hosts);
 }
 
 static void watch_link(Hosts *hosts) {
-        watch_parent(hosts, path_join(hosts->paths->enabled, ""), IN_CREATE | IN_DELETE | IN_MOVE, on_file,
+        watch(hosts, parent_of(hosts->paths->enabled).text, IN_CREATE | IN_DELETE | IN_MOVE, on_file,
                 &hosts->watches[0]);
 }
 
@@ -51,29 +63,24 @@ static void watch_link(Hosts *hosts) {
  * been created is in the kernel's cache. */
 static int on_unit_directory(sd_event_source *s, const struct inotify_event *event, void *userdata) {
         Hosts *hosts = userdata;
-        Path link = path_join(hosts->paths->enabled, "");
+        Path directory = parent_of(hosts->paths->enabled);
 
-        if (event->len > 0 && streq(event->name, basename(dirname(link.text))))
+        if (event->len > 0 && streq(event->name, basename(directory.text)))
                 watch_link(hosts);
         return on_file(s, event, userdata);
 }
 
 static int on_hook_file(sd_event_source *s, const struct inotify_event *event, void *userdata) {
-        const Hosts *hosts = userdata;
-        Path report = path_join(hosts->paths->hook, "");
-
-        return event->len == 0 || streq(event->name, basename(report.text)) ? on_file(s, event, userdata)
-                                                                            : 0;
+        return event->len == 0 || streq(event->name, HOOK_REPORT_NAME) ? on_file(s, event, userdata) : 0;
 }
 
 static void watch_gate(Hosts *hosts) {
-        Path link = path_join(hosts->paths->enabled, "");
+        const Path directory = parent_of(hosts->paths->enabled);
 
-        watch_parent(
-                hosts, path_join(dirname(link.text), ""), IN_CREATE, on_unit_directory, &hosts->watches[1]);
-        watch_parent(hosts, path_join(hosts->paths->gate_dir, GATE_OPEN), IN_MOVED_TO | IN_DELETE,
-                on_gate_file, &hosts->watches[2]);
-        watch_parent(hosts, path_join(hosts->paths->hook, ""), IN_MOVED_TO | IN_DELETE, on_hook_file,
+        watch(hosts, parent_of(directory.text).text, IN_CREATE, on_unit_directory, &hosts->watches[1]);
+        watch(hosts, state_dir_path(hosts->paths->gate_dir), IN_MOVED_TO | IN_DELETE, on_gate_file,
+                &hosts->watches[2]);
+        watch(hosts, state_dir_path(hosts->paths->hook_dir), IN_MOVED_TO | IN_DELETE, on_hook_file,
                 &hosts->watches[3]);
         watch_link(hosts);
         hosts_check_files(hosts);
@@ -264,7 +271,7 @@ void hosts_remove_gate(Hosts *hosts, const HostsPaths *cluster, const HostsPaths
                 hosts_update(hosts); /* sends the reports that waited for the disk */
                 peer_link_close(hosts->link);
         }
-        if (cluster->state_dir)
+        if (cluster->state_dir != DIR_NONE)
                 hosts_gate_remove(cluster, is_enabled(cluster) ? cluster->enabled
                                            : is_enabled(amqp)  ? amqp->enabled
                                                                : NULL);

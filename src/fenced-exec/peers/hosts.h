@@ -15,10 +15,9 @@ typedef struct HostsPaths {
         const char *link; /* the socket of fenced-cluster or fenced-amqp */
         const char *outage; /* that of fenced-outage; NULL with AMQP */
         const char *enabled; /* exists if the socket unit of the link is enabled */
-        const char *hook; /* for hook_report_read() */
-        const char *state_dir, *run_dir, *gate_dir;
+        StateDir state_dir, run_dir, gate_dir,
+                hook_dir; /* DIR_EXEC_STATE, DIR_EXEC_RUN, DIR_GATE and DIR_HOOK_RUN */
         const char *power, *power_conf; /* the socket of fenced-power, and its configuration; may be NULL */
-        const char *departures, *gate_leases; /* DEPARTED_DIR and GATE_LEASE_DIR; may be NULL */
         const char *verdict; /* the socket of fence-virt-verdict@.service; may be NULL */
 } HostsPaths;
 

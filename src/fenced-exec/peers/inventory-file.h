@@ -4,9 +4,10 @@
 /* Saves and loads the inventory. docs/host-states.md has the format. */
 
 #include "request/inventory.h"
+#include "state/directories.h"
 
-int inventory_save(const Inventory *inventory, const char *path);
+int inventory_save(const Inventory *inventory, StateDir dir, const char *name);
 
 /* Also reads the file of release 0.1.0. -EBADMSG: the file is damaged; the entries before the damage are loaded, and no list counts as
  * complete. */
-int inventory_load(Inventory *inventory, const char *path);
+int inventory_load(Inventory *inventory, StateDir dir, const char *name);

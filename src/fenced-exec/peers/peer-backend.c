@@ -3,6 +3,7 @@
 #include "peers/peer-backend.h"
 #include "basic/ellipsize.h"
 #include "basic/names.h"
+#include "state/directories.h"
 
 #include <stdio.h>
 

@@ -6,10 +6,10 @@
 #include "backends/absence.h"
 #include "basic/file-io.h"
 #include "basic/log.h"
-#include "basic/marker.h"
 #include "gate/held-start.h"
 #include "gate/start-lock.h"
 #include "peers/hosts-private.h"
+#include "state/files.h"
 
 #include <sys/inotify.h>
 
@@ -29,7 +29,6 @@ typedef struct Start {
 
 struct StartLocks {
         Hosts *hosts;
-        const char *leases; /* their directory */
         sd_event_source *timer, *watch;
         LIST_HEAD(, Start) starts;
 };
@@ -42,7 +41,7 @@ static void start_free(Start *start) {
 
 /* Another host may have run the domain since, so an expired lease stays so. */
 static bool is_renewable(const Start *start) {
-        return now_boottime() < start_lease_read(start->locks->leases, start->request.uuid).expiry_usec;
+        return now_boottime() < start_lease_read(DIR_LEASES, start->request.uuid).expiry_usec;
 }
 
 static void on_renewed(const char *why, void *userdata) {
@@ -92,7 +91,7 @@ static void renew(Start *start) {
 
 /* A request has taken the lock anew, for a start that has yet to begin. */
 static bool is_lock_needed(const char *uuid) {
-        const HeldStart held = marker_exists(GATE_HELD_DIR, uuid) ? held_read(uuid) : (HeldStart){};
+        const HeldStart held = state_exists(DIR_HELD, uuid) ? held_read(uuid) : (HeldStart){};
         const StartProgress progress = held_last_progress(uuid);
 
         return held.permit == PERMIT_LOCK && (progress.id != held.id || progress.n_attempts == 0);
@@ -111,7 +110,7 @@ static void release(const Start *start) {
 }
 
 static void update_start(Start *start) {
-        const StartLease lease = start_lease_read(start->locks->leases, start->request.uuid);
+        const StartLease lease = start_lease_read(DIR_LEASES, start->request.uuid);
 
         if (!lease.exists)
                 release(start);
@@ -141,12 +140,11 @@ static void add_start(StartLocks *locks, const char *uuid) {
 }
 
 static void find_starts(StartLocks *locks) {
-        _cleanup_(closedirp) DIR *dir = locks->leases ? opendir(locks->leases) : NULL;
+        _cleanup_listing_ StateListing leases = state_list(DIR_LEASES);
 
-        for (const struct dirent *entry; dir && (entry = readdir(dir));)
-                if (wire_is_uuid(entry->d_name) &&
-                        start_lease_read(locks->leases, entry->d_name).expiry_usec != 0)
-                        add_start(locks, entry->d_name);
+        for (const char *uuid; (uuid = state_next(&leases));)
+                if (start_lease_read(DIR_LEASES, uuid).expiry_usec != 0)
+                        add_start(locks, uuid);
 }
 
 static int on_timer(sd_event_source *s, uint64_t usec, void *userdata) {
@@ -168,14 +166,12 @@ static int on_lease(sd_event_source *s, const struct inotify_event *event, void 
 }
 
 static void watch_leases(StartLocks *locks) {
-        int r = locks->leases ? sd_event_add_inotify(locks->hosts->dispatcher->event, &locks->watch,
-                                        locks->leases, IN_MODIFY | IN_DELETE, on_lease, locks)
-                              : 0;
+        int r = sd_event_add_inotify(locks->hosts->dispatcher->event, &locks->watch,
+                state_dir_path(DIR_LEASES), IN_MODIFY | IN_DELETE, on_lease, locks);
 
         if (r < 0)
-                log_warning_errno(r,
-                        "Failed to watch %s: %m. The lock of a slow start will be renewed late.",
-                        locks->leases);
+                log_warning_errno(r, "Failed to watch " GATE_LEASE_DIR
+                                     ": %m. The lock of a slow start will be renewed late.");
 }
 
 void start_locks_poll(StartLocks *locks) {
@@ -187,7 +183,7 @@ int start_locks_new(Hosts *hosts, StartLocks **ret) {
 
         if (!locks)
                 return -ENOMEM;
-        *locks = (StartLocks){ hosts, hosts->paths->gate_leases };
+        *locks = (StartLocks){ hosts };
         int r = event_add_timer(hosts->dispatcher->event, &locks->timer, USEC_PER_MSEC, on_timer, locks);
         if (r < 0)
                 return r;
@@ -207,12 +203,4 @@ StartLocks *start_locks_free(StartLocks *locks) {
         sd_event_source_disable_unref(locks->watch);
         free(locks);
         return NULL;
-}
-
-void start_locks_receive_release(const Hosts *hosts, const LockRelease *release) {
-        _cleanup_close_ int dir = open(path_join(hosts->paths->run_dir, basename(INTENT_LOG_DIR)).text,
-                O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-
-        if (dir >= 0)
-                start_lock_release(dir, release->uuid, release->ended_usec);
 }

@@ -5,21 +5,9 @@
  * down, and the UUIDs behind a name whose host is down or whose transient domain has stopped. No I/O; peers/inventory-sync.c keeps it current. */
 
 #include "backends/query.h"
+#include "gate/inventory-text.h"
 #include "policy/policy.h"
 #include "request/decision.h"
-
-/* Node IDs of this host, and of the entries that release 0.1.0 stored without a host. */
-#define INVENTORY_LOCAL 0U
-#define INVENTORY_ANY   UINT32_MAX
-
-/* These values are stored. */
-typedef enum DomainFlags {
-        DOMAIN_PRESENT = 1 << 0, /* without it, the entry only records the name; see inventory_expire() */
-        DOMAIN_RUNNING = 1 << 1,
-        DOMAIN_TRANSIENT = 1 << 2,
-        DOMAIN_UNGATED = 1 << 3, /* the host's groups cannot fence it */
-        DOMAIN_SAVED = 1 << 4, /* it has a managed save image there */
-} DomainFlags;
 
 /* Whether a request can name the domain of an entry with these flags. A transient domain that has stopped is still confirmed off. */
 static inline bool domain_is_target(uint32_t flags) {

@@ -3,8 +3,8 @@
 #include "request/node-disputes.h"
 #include "basic/hash.h"
 #include "basic/log.h"
-#include "basic/marker.h"
 #include "basic/names.h"
+#include "state/files.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -31,7 +31,7 @@ static bool name_marker(
 bool node_dispute_exists(const Policy *policy, uint32_t peer, const NodeClaim *claim) {
         char name[MARKER_NAME_SIZE];
 
-        return name_marker(policy, peer, claim, name) && marker_exists(NODE_DISPUTES_DIR, name);
+        return name_marker(policy, peer, claim, name) && state_exists(DIR_DISPUTES, name);
 }
 
 void node_dispute_set(const Policy *policy, uint32_t peer, const NodeClaim *claim, bool is_disputed) {
@@ -39,8 +39,7 @@ void node_dispute_set(const Policy *policy, uint32_t peer, const NodeClaim *clai
 
         if (!name_marker(policy, peer, claim, name))
                 return;
-        int r = is_disputed ? marker_touch(NODE_DISPUTES_DIR, name, false)
-                            : marker_remove(NODE_DISPUTES_DIR, name, false);
+        int r = is_disputed ? state_touch(DIR_DISPUTES, name, 0) : state_remove(DIR_DISPUTES, name);
         if (r < 0)
                 log_warning_errno(r, "Failed to write to " NODE_DISPUTES_DIR ": %m");
 }

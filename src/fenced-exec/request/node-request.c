@@ -5,6 +5,7 @@
 #include "basic/names.h"
 #include "request/listing.h"
 #include "request/node-disputes.h"
+#include "state/directories.h"
 
 static NodeNames current_names(const RequestContext *request) {
         return node_names_for(request->dispatcher->rules.policy, &request->fence.requester);

@@ -4,13 +4,14 @@
 
 #include "basic/file-io.h"
 #include "basic/log.h"
+#include "state/files.h"
 
-void node_users_load(NodeUsers *users, const char *path) {
+void node_users_load(NodeUsers *users, StateDir dir) {
         _cleanup_free_ Requester *list = calloc(NODE_USERS_MAX, sizeof(*list));
         ssize_t size =
-                list ? read_file(AT_FDCWD, path, O_NOFOLLOW, list, NODE_USERS_MAX * sizeof(*list)) : 0;
+                list ? state_read_bytes(dir, NODE_USERS_NAME, list, NODE_USERS_MAX * sizeof(*list)) : 0;
 
-        users->path = path;
+        users->dir = dir;
         if (size <= 0 || (size_t) size % sizeof(*list) != 0)
                 return;
         for (size_t i = 0; i < (size_t) size / sizeof(*list); i++)
@@ -26,11 +27,12 @@ void node_users_done(NodeUsers *users) {
 
 static void save_users(NodeUsers *users) {
         const FileContents contents = { .bytes = users->list, .size = users->n * sizeof(*users->list) };
-        int r = users->path ? write_file_atomic(users->path, &contents) : 0;
+        int r = users->dir == DIR_NONE ? 0 : state_write_bytes(users->dir, NODE_USERS_NAME, &contents, 0);
 
         users->is_saved = r >= 0;
         if (r < 0)
-                log_full_errno(LOG_DEBUG, r, "Failed to write %s, ignoring: %m", users->path);
+                log_full_errno(
+                        LOG_DEBUG, r, "Failed to write " EXEC_RUN_DIR "/" NODE_USERS_NAME ", ignoring: %m");
 }
 
 static size_t find_cluster(const NodeUsers *users, const Policy *policy, const Requester *requester) {

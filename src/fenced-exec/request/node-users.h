@@ -5,19 +5,20 @@
  * can be translated. The requesters with the same groups count as one cluster, for which the last of them stands. */
 
 #include "policy/nodes.h"
+#include "state/directories.h"
 
 enum { NODE_USERS_MAX = 256 }; /* beyond this, the last entry is replaced */
 
 /* Zero-initialize. */
 typedef struct NodeUsers {
-        const char *path; /* or NULL */
+        StateDir dir; /* of the file; may be DIR_NONE */
         Requester *list;
         size_t n;
         bool is_saved; /* the last write has succeeded */
 } NodeUsers;
 
 /* The file lets them outlast a restart. After a boot, the next monitor of each fence device brings them back. */
-void node_users_load(NodeUsers *users, const char *path);
+void node_users_load(NodeUsers *users, StateDir dir);
 void node_users_done(NodeUsers *users);
 
 void node_users_add(NodeUsers *users, const Policy *policy, const Requester *requester);

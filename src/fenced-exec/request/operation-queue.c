@@ -56,7 +56,6 @@ struct OperationQueue {
         Audit *audit;
         Backends *backends;
         const Inventory *inventory;
-        const char *intent_log;
         OperationWantedOff wanted_off;
         OperationDied died;
         void *userdata;
@@ -66,7 +65,7 @@ struct OperationQueue {
         size_t n;
 };
 
-int operations_new(Audit *audit, Backends *backends, const Inventory *inventory, const char *intent_log,
+int operations_new(Audit *audit, Backends *backends, const Inventory *inventory,
         OperationWantedOff wanted_off, OperationDied died, void *userdata, OperationQueue **ret) {
         OperationQueue *queue = calloc(1, sizeof(*queue));
 
@@ -75,7 +74,6 @@ int operations_new(Audit *audit, Backends *backends, const Inventory *inventory,
         queue->audit = audit;
         queue->backends = backends;
         queue->inventory = inventory;
-        queue->intent_log = intent_log;
         queue->wanted_off = wanted_off;
         queue->died = died;
         queue->userdata = userdata;
@@ -168,7 +166,7 @@ static bool requester_is_being_fenced(const Operation *op) {
                         is_from(op, other->request.uuid) && !wins_tie_break(op, other))
                         return true;
         /* A worker of an earlier executor does not report to this one. */
-        if (intent_log_requester_state(op->queue->intent_log, &op->request) == REQUESTER_ALIVE)
+        if (intent_log_requester_state(&op->request) == REQUESTER_ALIVE)
                 return false;
         event_arm(op->poll_timer, event_now(op->backend->event) + INTENT_LOG_POLL_USEC);
         return true;
@@ -340,8 +338,7 @@ static const char requester_fenced[] = "The requester was fenced before the oper
 static int on_poll(sd_event_source *s, uint64_t usec, void *userdata) {
         Operation *op = userdata;
 
-        if (!is_granted(op) &&
-                intent_log_requester_state(op->queue->intent_log, &op->request) == REQUESTER_FENCED)
+        if (!is_granted(op) && intent_log_requester_state(&op->request) == REQUESTER_FENCED)
                 operation_fail(op, WORKER_CANCELLED, requester_fenced);
         else
                 try_to_grant(op);

@@ -30,8 +30,8 @@ typedef bool (*OperationWantedOff)(const FenceRequest *request, void *userdata);
 /* The domain was terminated, so its requests that have no operation yet must be cancelled. */
 typedef void (*OperationDied)(const char *uuid, void *userdata);
 
-/* audit: borrowed, for records that no worker could write. backends, inventory: borrowed, for the start lock of a reboot. intent_log: its directory. */
-int operations_new(Audit *audit, Backends *backends, const Inventory *inventory, const char *intent_log,
+/* audit: borrowed, for records that no worker could write. backends, inventory: borrowed, for the start lock of a reboot. */
+int operations_new(Audit *audit, Backends *backends, const Inventory *inventory,
         OperationWantedOff wanted_off, OperationDied died, void *userdata, OperationQueue **ret);
 /* Cancels the operations that were not granted. Workers complete the rest. */
 OperationQueue *operations_free(OperationQueue *queue);

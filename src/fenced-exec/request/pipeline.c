@@ -144,7 +144,7 @@ static bool has_unrecorded_kill(const RequestContext *request, const QueryResult
                         lookup->kind == LOOKUP_FOUND && !lookup->other_host && lookup->power != POWER_ON;
 
                 if (is_stopped_here && may_be_repeated(request) &&
-                        intent_log_is_killing_for(INTENT_LOG_DIR, lookup->uuid, &request->fence))
+                        intent_log_is_killing_for(lookup->uuid, &request->fence))
                         return true;
         }
         return false;
@@ -773,8 +773,8 @@ int dispatcher_init(Dispatcher *dispatcher, sd_event *event, Audit *audit) {
         dispatcher->event = event;
         dispatcher->audit = audit;
         LIST_INIT(&dispatcher->requests);
-        int r = operations_new(audit, &dispatcher->backends, &dispatcher->inventory, INTENT_LOG_DIR,
-                is_wanted_off, on_domain_terminated, dispatcher, &dispatcher->operations);
+        int r = operations_new(audit, &dispatcher->backends, &dispatcher->inventory, is_wanted_off,
+                on_domain_terminated, dispatcher, &dispatcher->operations);
         return r < 0 ? r : fence_limit_new(&dispatcher->fence_limit);
 }
 

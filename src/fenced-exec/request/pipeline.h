@@ -8,6 +8,7 @@
 #include "policy/settings.h"
 #include "request/node-users.h"
 #include "request/operation-queue.h"
+#include "state/directories.h"
 
 #include <sys/queue.h>
 
@@ -64,7 +65,7 @@ typedef struct Dispatcher {
         ReplyCache reply_cache;
         WrongNode wrong_nodes[WRONG_NODES_MAX];
         NodeUsers node_users;
-        const char *completed_requests; /* for completed_request_find(); NULL: none */
+        StateDir completed_requests; /* for completed_request_find(); may be DIR_NONE */
         LIST_HEAD(, RequestContext) requests;
 } Dispatcher;
 

@@ -3,6 +3,7 @@
 #include "request/recovery.h"
 #include "basic/file-io.h"
 #include "basic/names.h"
+#include "state/files.h"
 
 /* One operation can take long, so several workers share them. */
 enum { WORKERS = 4 };
@@ -54,13 +55,10 @@ static int on_timer(sd_event_source *s, uint64_t usec, void *userdata) {
         return 0;
 }
 
-static bool has_intents(const char *path) {
-        _cleanup_(closedirp) DIR *dir = opendir(path);
+static bool has_intents(void) {
+        _cleanup_listing_ StateListing listing = state_list(DIR_INTENTS);
 
-        for (const struct dirent *entry; dir && (entry = readdir(dir));)
-                if (entry->d_name[0] != '.')
-                        return true;
-        return false;
+        return state_next(&listing);
 }
 
 int recovery_new(Dispatcher *dispatcher, Recovery **ret) {
@@ -71,7 +69,7 @@ int recovery_new(Dispatcher *dispatcher, Recovery **ret) {
         int r = event_add_timer(dispatcher->event, &recovery->timer, 10 * USEC_PER_MSEC, on_timer, recovery);
         if (r < 0)
                 return r;
-        if (has_intents(INTENT_LOG_DIR))
+        if (has_intents())
                 event_arm(recovery->timer, event_now(dispatcher->event));
         *ret = TAKE(recovery, NULL);
         return 0;

@@ -170,7 +170,7 @@ static ActionOutcome set_image_aside(Observer *o) {
         if (r >= 0)
                 return was_reported ? OUTCOME_DONE : OUTCOME_NEEDLESS;
         /* The job stays queued, so the hook refuses an image that libvirt has yet to report. */
-        if (r == -ETIME && !was_reported && hook_report_read(HOOK_REPORT_PATH).state == HOOK_ACTIVE)
+        if (r == -ETIME && !was_reported && hook_report_read(DIR_HOOK_RUN).state == HOOK_ACTIVE)
                 return OUTCOME_NEEDLESS;
         return report(o, OUTCOME_FAILED,
                 r == -ETIME ? "fence-virt-gate.service does not answer" : "see journalctl -t fenced-gate");
@@ -183,15 +183,15 @@ static ActionOutcome record_end(Observer *o) {
         /* The marker and the end of the log are then no longer about the target. */
         if (successor >= 0 && !process_exits_within(successor, 0))
                 return OUTCOME_DONE;
-        stale_marker_record(STALE_MARKER_DIR, &marker_paths, o->uuid);
+        stale_marker_record(o->uuid);
         /* Before the clean-up, the log is left to the hook, which spares the usual fence a second fenced-change. */
         bool hook_is_due =
-                !o->facts.events.has_stopped && hook_report_read(HOOK_REPORT_PATH).state == HOOK_ACTIVE;
+                !o->facts.events.has_stopped && hook_report_read(DIR_HOOK_RUN).state == HOOK_ACTIVE;
         if (o->site.method != PROOF_BY_PIDFD || hook_is_due)
                 return OUTCOME_DONE;
         observe_log(o);
         int r = o->facts.log.end > LOG_END_HERE && !o->facts.log.is_accounted
-                        ? log_mark_record(KILLED_DIR, o->uuid, o->facts.log.mark)
+                        ? log_mark_record(DIR_KILLED, o->uuid, o->facts.log.mark)
                         : 0;
         if (r < 0)
                 log_warning_errno(r,

@@ -24,8 +24,8 @@
 static int watch_pid_files(void) {
         _cleanup_close_ int fd = inotify_init1(IN_CLOEXEC | IN_NONBLOCK);
 
-        if (fd < 0 ||
-                inotify_add_watch(fd, QEMU_PIDS_DIR, IN_CREATE | IN_MODIFY | IN_MOVED_TO | IN_ONLYDIR) < 0)
+        if (fd < 0 || inotify_add_watch(
+                              fd, LIBVIRT_STATUS_DIR, IN_CREATE | IN_MODIFY | IN_MOVED_TO | IN_ONLYDIR) < 0)
                 return -errno;
         return TAKE(fd, -1);
 }
@@ -36,7 +36,7 @@ static bool belongs_to_other_domain(const char *file, const char *uuid) {
         char path[PATH_MAX];
         pid_t pid;
 
-        (void) snprintf(path, sizeof(path), QEMU_PIDS_DIR "/%s", file);
+        (void) snprintf(path, sizeof(path), LIBVIRT_STATUS_DIR "/%s", file);
         _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
         return fd >= 0 && process_read_pid(fd, &pid) >= 0 && qemu_has_uuid(&qemu, pid) == 0;
 }
@@ -50,7 +50,7 @@ static bool may_have_started(int watch, const char *uuid) {
         ssize_t n;
 
         if (watch == -ENOENT) /* libvirt had not run in this boot */
-                return path_may_exist(QEMU_PIDS_DIR);
+                return path_may_exist(LIBVIRT_STATUS_DIR);
         while ((n = read(watch, &buffer, sizeof(buffer))) > 0)
                 for (const char *p = buffer.bytes; p < buffer.bytes + n;) {
                         const struct inotify_event *event = (const void *) p;
@@ -124,22 +124,22 @@ static int check_by_process(Libvirt *libvirt, Job *job) {
         _cleanup_(intent_close) IntentFile intent = INTENT_FILE_CLOSED;
 
         if (watch < 0 && watch != -ENOENT)
-                return job_fail(job, "Cannot watch " QEMU_PIDS_DIR ": %s", strerror(-watch));
-        int r = intent_open(INTENT_LOG_DIR, job->input.target, &intent);
+                return job_fail(job, "Cannot watch " LIBVIRT_STATUS_DIR ": %s", strerror(-watch));
+        int r = intent_open(job->input.target, &intent);
         if (r < 0 || intent_is_unfinished(&intent.content, libvirt->uri))
                 return job_fail(job, "The domain is being destroyed or restarted");
-        uint64_t locked_usec = start_lock_time(intent.dir, intent.uuid);
-        if (lock_start && (r = intent_take_start_lock(&intent)) < 0)
+        uint64_t locked_usec = start_lock_time(intent.uuid);
+        if (lock_start && (r = start_lock_take(intent.uuid)) < 0)
                 r = job_fail(job, "Cannot take the start lock: %s", strerror(-r));
         /* fenced-gate writes its lease, and then looks for a lock. */
-        else if (lock_start && start_lease_read(GATE_LEASE_DIR, job->input.target).is_held)
+        else if (lock_start && start_lease_read(DIR_LEASES, job->input.target).is_held)
                 r = job_fail(job, "The domain is being started");
         else
                 r = check_twice(libvirt, job);
         if (r > 0 && may_have_started(watch, job->input.target))
                 r = job_fail(job, "The domain may have been started during the check");
         if (r <= 0 && lock_start)
-                start_lock_restore(intent.dir, intent.uuid, locked_usec);
+                start_lock_restore(intent.uuid, locked_usec);
         return r;
 }
 

@@ -32,7 +32,7 @@ static int refuse_requester(Job *job, const char *why) {
  * the same PID; the right one is locked by the process. An unlocked file is only a candidate, which qemu_pidfd_open()
  * confirms by the UUID on the command line. */
 static bool find_pid_file(pid_t pid, char *ret_name, size_t size) {
-        _cleanup_(closedirp) DIR *directory = opendir(QEMU_PIDS_DIR);
+        _cleanup_(closedirp) DIR *directory = opendir(LIBVIRT_STATUS_DIR);
         const struct dirent *entry;
         bool found = false;
 

@@ -97,8 +97,7 @@ static bool add_if_killed(const char *uuid, void *userdata) {
         Job *job = listing->job;
         IntentRecord last;
 
-        if (listing->n >= WORKER_DOMAINS_MAX ||
-                !intent_find_killed(INTENT_LOG_DIR, listing->libvirt->uri, uuid, &last))
+        if (listing->n >= WORKER_DOMAINS_MAX || !intent_find_killed(listing->libvirt->uri, uuid, &last))
                 return true;
         for (size_t i = 0; i < listing->n; i++) {
                 const WorkerRecord *listed = &job->records[i * listing->n_each];
@@ -136,7 +135,7 @@ static bool lists_killed(const Job *job) {
 static int finish_list(Listing *listing) {
         Job *job = listing->job;
 
-        if (lists_killed(job) && !intent_each(INTENT_LOG_DIR, add_if_killed, listing))
+        if (lists_killed(job) && !intent_each(add_if_killed, listing))
                 return job_fail(job, "Out of memory listing %zu domains", listing->n);
         for (size_t i = 0; i < listing->n * listing->n_each; i++)
                 if (job->records[i].name[0])

@@ -35,7 +35,7 @@ StartPermit permit_choose(Libvirt *libvirt, const Job *job, const IntentRecord *
         const char *uuid = record->request.uuid;
 
         if (facts.has_peers && !facts.may_have_copy)
-                facts.may_have_copy = migration_state_has_migrated(&marker_paths, uuid);
+                facts.may_have_copy = migration_state_has_migrated(uuid);
         if (record->has_local_disks == PRESENCE_UNKNOWN && !facts.has_local_disks && !facts.may_have_copy)
                 facts.has_local_disks = files_show_local_disks(libvirt, uuid);
         return start_choose_permit(&facts);

@@ -114,7 +114,7 @@ static void record_for_repetition(const Job *job, const IntentFile *intent, bool
         WorkerEvent result = job->result;
 
         memcpy(result.labels, intent->content.labels, sizeof(result.labels));
-        completed_request_write(COMPLETED_REQUESTS_DIR, &job->input.request, &result, is_final);
+        completed_request_write(DIR_COMPLETED, &job->input.request, &result, is_final);
 }
 
 static int after_termination(Libvirt *libvirt, Job *job, IntentFile *intent) {
@@ -360,7 +360,7 @@ static bool finish_one(const char *uuid, void *userdata) {
         Finishing *finishing = userdata;
         _cleanup_(intent_close) IntentFile intent = INTENT_FILE_CLOSED;
 
-        if (intent_open(INTENT_LOG_DIR, uuid, &intent) < 0)
+        if (intent_open(uuid, &intent) < 0)
                 return false;
         return !intent_is_unfinished(&intent.content, finishing->libvirt->uri) ||
                finish_abandoned(finishing->libvirt, finishing->job, &intent) >= 0;
@@ -369,7 +369,7 @@ static bool finish_one(const char *uuid, void *userdata) {
 int libvirt_finish(Libvirt *libvirt, Job *job) {
         Finishing finishing = { libvirt, job };
 
-        if (!intent_each(INTENT_LOG_DIR, finish_one, &finishing))
+        if (!intent_each(finish_one, &finishing))
                 return job_fail(job, "Another worker is still executing an operation");
         job->result.result = WORKER_OK;
         return 0;
@@ -440,7 +440,7 @@ static int execute_request(Libvirt *libvirt, Job *job) {
 static void await_cleanup_before_reply(Libvirt *libvirt, Job *job, uint64_t deadline_usec) {
         IntentRecord last;
 
-        intent_log_peek(INTENT_LOG_DIR, job->input.request.uuid, &last);
+        intent_log_peek(job->input.request.uuid, &last);
         uint64_t until_usec = kill_reply_time(&job->input.request, &last), now_usec = now_boottime();
         if (until_usec <= now_usec)
                 return;

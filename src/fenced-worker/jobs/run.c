@@ -82,7 +82,7 @@ static void find_target_name(const Job *job, char ret[static WORKER_NAME_SIZE]) 
         if (job->input.kind == WORKER_JOB_RESOLVE || job->input.kind == WORKER_JOB_ABSENCE)
                 name = job->input.target;
         if (wire_is_uuid(name)) {
-                intent_log_peek(INTENT_LOG_DIR, name, &record);
+                intent_log_peek(name, &record);
                 name = record.request.name;
         }
         (void) snprintf(ret, WORKER_NAME_SIZE, "%s", name);

@@ -15,6 +15,7 @@
 #include "libvirt/reports.h"
 #include "protocol/wire.h"
 #include "sources/evaluate.h"
+#include "state/files.h"
 
 /* Shorter than the executor's wait for a start. */
 #define SLOW_USEC (4 * USEC_PER_SEC)
@@ -26,7 +27,7 @@ static bool identify_start(Libvirt *libvirt, const char *uuid, WorkerEvent *ret)
         IntentRecord record;
 
         COPY_STRING(ret->uuid, uuid);
-        intent_log_peek(INTENT_LOG_DIR, uuid, &record);
+        intent_log_peek(uuid, &record);
         if (streq(record.uri, libvirt->uri) && !held_has_instance_since(uuid, "", record.run.started_usec)) {
                 COPY_STRING(ret->name, record.request.name);
                 memcpy(ret->labels, record.labels, sizeof(ret->labels));
@@ -43,12 +44,10 @@ static bool identify_start(Libvirt *libvirt, const char *uuid, WorkerEvent *ret)
 }
 
 static bool find_start(Libvirt *libvirt, const char *target, WorkerEvent *ret) {
-        _cleanup_(closedirp) DIR *dir = opendir(GATE_LEASE_DIR);
+        _cleanup_listing_ StateListing leases = state_list(DIR_LEASES);
 
-        for (const struct dirent *entry; dir && (entry = readdir(dir));) {
-                const char *uuid = entry->d_name;
-
-                if (!wire_is_uuid(uuid) || !start_is_being_attempted(libvirt, uuid))
+        for (const char *uuid; (uuid = state_next(&leases));) {
+                if (!start_is_being_attempted(libvirt, uuid))
                         continue;
                 const HeldStart held = held_read(uuid);
                 if (wire_is_uuid(target) ? !uuid_equal(target, uuid)
@@ -100,7 +99,7 @@ static bool has_not_run_yet(Libvirt *libvirt, Job *job, pid_t pid) {
 /* True if the guest has executed nothing since that start began, and will boot. */
 static bool is_still_off(Libvirt *libvirt, Job *job, const IntentRecord *other) {
         const QemuDomain qemu = qemu_domain(other->request.name, other->request.uuid);
-        uint64_t expiry_usec = start_lease_read(GATE_LEASE_DIR, other->request.uuid).expiry_usec;
+        uint64_t expiry_usec = start_lease_read(DIR_LEASES, other->request.uuid).expiry_usec;
         pid_t pid = 0;
         _cleanup_close_ int pidfd = qemu_pidfd_open(&qemu, &pid);
 
@@ -166,10 +165,10 @@ LockResult libvirt_lock_domain(Libvirt *libvirt, Job *job, IntentFile *ret, Held
         int r;
 
         job_trace(job, "Taking the lock of the domain, which another worker may hold.");
-        while ((r = intent_open(INTENT_LOG_DIR, request->uuid, ret)) == -EAGAIN) {
+        while ((r = intent_open(request->uuid, ret)) == -EAGAIN) {
                 IntentRecord *other = &ret->content;
 
-                intent_log_peek(INTENT_LOG_DIR, request->uuid, other);
+                intent_log_peek(request->uuid, other);
                 if (call_limit_is_exceeded() && !job->granted)
                         return LOCK_NEEDS_LIBVIRT;
                 LockResult step = other->phase == INTENT_START && streq(other->uri, libvirt->uri)

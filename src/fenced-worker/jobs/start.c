@@ -3,10 +3,10 @@
 #include "jobs/start.h"
 
 #include "basic/log.h"
-#include "basic/marker.h"
 #include "gate/start-domain.h"
 #include "gate/start-lock.h"
 #include "libvirt/event-loop.h"
+#include "state/files.h"
 
 /* Each round reads several files, and many workers may wait at once. The guest does not wait for this. */
 #define POLL_USEC      (25 * USEC_PER_MSEC)
@@ -38,7 +38,7 @@ HeldStart start_record_of(const IntentRecord *record) {
 
 static bool start_is_recorded(const Libvirt *libvirt, const HeldStart *held) {
         return has_starter(libvirt) &&
-               ((marker_exists(GATE_HELD_DIR, held->uuid) && held_read(held->uuid).id == held->id) ||
+               ((state_exists(DIR_HELD, held->uuid) && held_read(held->uuid).id == held->id) ||
                        held_last_progress(held->uuid).id == held->id);
 }
 
@@ -61,7 +61,7 @@ bool start_hold(const Libvirt *libvirt, Job *job, const HeldStart *held) {
 }
 
 bool start_is_being_attempted(const Libvirt *libvirt, const char *uuid) {
-        return has_starter(libvirt) && start_lease_read(GATE_LEASE_DIR, uuid).is_held;
+        return has_starter(libvirt) && start_lease_read(DIR_LEASES, uuid).is_held;
 }
 
 static int open_qemu(const FenceRequest *request, pid_t *ret_pid) {
@@ -117,7 +117,7 @@ static StartEnd await_starter(const Libvirt *libvirt, Job *job, const HeldStart 
         job_trace(job, "Waiting for fence-virt-start.service to start the domain.");
         for (;; loop_sleep(now_boottime() < began_usec + SLOW_START_USEC ? POLL_USEC : SLOW_POLL_USEC)) {
                 /* The service reports before it removes the record. */
-                bool exists = marker_exists(GATE_HELD_DIR, held->uuid);
+                bool exists = state_exists(DIR_HELD, held->uuid);
                 const HeldReport report = held_report_read(held);
 
                 if (report.progress.stage == START_STAGE_DONE)
@@ -227,7 +227,8 @@ StartEnd start_and_wait(
                 record->run = (DomainInstance){ .started_usec = now_boottime() };
         intent_save(intent);
         if (held->permit != PERMIT_NONE)
-                intent_drop_start_lock(intent); /* left by another host's failed attempt to start it */
+                start_lock_release(
+                        intent->uuid, UINT64_MAX); /* left by another host's failed attempt to start it */
         if (!has_starter(libvirt) || !can_write_record())
                 end = start_directly(libvirt, job, intent, *held,
                         (StartProgress){ held->id, .is_unanswered = is_resumed }, until_usec);
@@ -246,7 +247,7 @@ static bool may_have_record(const Libvirt *libvirt, const Job *job) {
         if (job->input.flags & WORKER_JOB_HAS_PEERS || start_is_being_attempted(libvirt, request->uuid) ||
                 !has_qemu(request))
                 return held_exists(request->uuid);
-        return marker_exists(GATE_HELD_DIR, request->uuid);
+        return state_exists(DIR_HELD, request->uuid);
 }
 
 /* Ends a standby record, in the order of held_cancel(). That changes nothing about the guest, and so needs no grant. */
@@ -255,7 +256,7 @@ static bool has_start_to_cancel(const Libvirt *libvirt, const Job *job) {
 
         if (may_have_record(libvirt, job) || start_is_being_attempted(libvirt, uuid))
                 return true;
-        return standby_remove(uuid) < 0 || marker_exists(GATE_HELD_DIR, uuid);
+        return standby_remove(uuid) < 0 || state_exists(DIR_HELD, uuid);
 }
 
 int start_cancel(Libvirt *libvirt, Job *job, HeldStart *cancelled) {

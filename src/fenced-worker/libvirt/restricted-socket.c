@@ -16,6 +16,7 @@
 #include "libvirt/call-limit.h"
 #include "qemu/daemon-uri.h"
 #include "qemu/timed-call.h"
+#include "state/files.h"
 
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -92,13 +93,14 @@ static int call_open_read_only(LibvirtCall *call) {
 static bool polkit_was_unusable(void) {
         struct stat st;
 
-        return stat(POLKIT_UNUSABLE_PATH, &st) >= 0 && llabs(time(NULL) - st.st_mtime) < POLKIT_UNUSABLE_SEC;
+        return state_stat(DIR_EXEC_RUN, POLKIT_UNUSABLE_NAME, &st) >= 0 &&
+               llabs(time(NULL) - st.st_mtime) < POLKIT_UNUSABLE_SEC;
 }
 
 static void record_polkit_unusable(void) {
         log_warning("libvirt accepts root, but does not answer the user " EXEC_USER
                     ", probably because polkit hangs. Using a read-only connection of fenced-change.");
-        safe_close(open(POLKIT_UNUSABLE_PATH, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600));
+        (void) state_touch(DIR_EXEC_RUN, POLKIT_UNUSABLE_NAME, 0);
 }
 
 virConnectPtr restricted_socket_open(const char *uri, int *ret_helper_fd) {

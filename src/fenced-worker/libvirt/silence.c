@@ -4,7 +4,6 @@
 
 #include "basic/file-io.h"
 #include "basic/hash.h"
-#include "basic/marker.h"
 #include "basic/names.h"
 #include "basic/wait.h"
 #include "gate/held-start.h"
@@ -14,11 +13,11 @@
 #include "libvirt/reports.h"
 #include "protocol/wire.h"
 #include "qemu/domain-lock.h"
+#include "state/files.h"
 
 #include <stdio.h>
 
 /* Each fact is the time of a file. */
-#define SILENT_DIR  EXEC_RUN_DIR "/silent"
 #define ANY_CALL    "any"
 #define CONNECTING  "daemon"
 #define HOOK        "hook" /* exists from a call that was cut off until no hook runs */
@@ -34,7 +33,7 @@ static const char *file_of(const char *domain, char ret[static FILE_SIZE]) {
 }
 
 static bool is_recent(const char *file) {
-        uint64_t usec = marker_time(SILENT_DIR, file), now = clock_usec(CLOCK_REALTIME);
+        uint64_t usec = state_time(DIR_SILENT, file), now = clock_usec(CLOCK_REALTIME);
 
         return usec <= now && now - usec < RECENT_USEC;
 }
@@ -50,13 +49,13 @@ bool silence_was_about(const char *domain) {
 void silence_record(const char *domain) {
         /* If this were renewed, a libvirt that is merely slow would never get the full time again. */
         if (!silence_is_recent())
-                (void) marker_touch(SILENT_DIR, ANY_CALL, false);
+                (void) state_touch(DIR_SILENT, ANY_CALL, 0);
         if (domain[0])
-                (void) marker_touch(SILENT_DIR, file_of(domain, (char[FILE_SIZE]){}), false);
+                (void) state_touch(DIR_SILENT, file_of(domain, (char[FILE_SIZE]){}), 0);
 }
 
 void silence_suspect_hook(void) {
-        (void) marker_touch(SILENT_DIR, HOOK, false);
+        (void) state_touch(DIR_SILENT, HOOK, 0);
 }
 
 /* The process table is read only for a domain that we have killed. */
@@ -64,22 +63,21 @@ static bool may_be_released(const char *name) {
         const QemuDomain qemu = qemu_domain(name, "");
         _cleanup_close_ int pid_file = name[0] ? qemu_pid_file_open(&qemu, &(pid_t){ 0 }) : -EINVAL;
 
-        return pid_file == -ENOENT && intent_has_ended(INTENT_LOG_DIR, name);
+        return pid_file == -ENOENT && intent_has_ended(name);
 }
 
 /* Spares most calls the search of the process table. */
 static bool any_hook_may_hang(void) {
-        _cleanup_(closedirp) DIR *leases = opendir(GATE_LEASE_DIR);
+        _cleanup_listing_ StateListing leases = state_list(DIR_LEASES);
         const QemuDomain any = qemu_domain("", "");
 
-        for (const struct dirent *entry; leases && (entry = readdir(leases));)
-                if (wire_is_uuid(entry->d_name))
-                        return true;
-        if (!marker_exists(SILENT_DIR, HOOK))
+        if (state_next(&leases))
+                return true;
+        if (!state_exists(DIR_SILENT, HOOK))
                 return false;
         if (qemu_waits_for_hook(&any, HOOKS_ALL))
                 return true;
-        (void) marker_remove(SILENT_DIR, HOOK, false);
+        (void) state_remove(DIR_SILENT, HOOK);
         return false;
 }
 
@@ -87,10 +85,10 @@ static bool any_hook_may_hang(void) {
 static void find_name(
         Libvirt *libvirt, const char *uuid, bool reads_files, char name[static DOMAIN_NAME_SIZE]) {
         _cleanup_(reports_done) Reports domains = {};
-        const HeldStart held = marker_exists(GATE_HELD_DIR, uuid) ? held_read(uuid) : (HeldStart){};
+        const HeldStart held = state_exists(DIR_HELD, uuid) ? held_read(uuid) : (HeldStart){};
         IntentRecord last;
 
-        intent_log_peek(INTENT_LOG_DIR, uuid, &last);
+        intent_log_peek(uuid, &last);
         const char *known = held.name[0] ? held.name : last.request.name;
         if (!known[0] && reads_files && reports_read(libvirt, uuid, READ_DEFINITIONS, &domains) >= 0 &&
                 reports_find(&domains, uuid))
@@ -107,7 +105,7 @@ void silence_await_hook(Libvirt *libvirt, const char *domain) {
         bool is_suspected = any_hook_may_hang();
         COPY_STRING(name, domain);
         if (wire_is_uuid(domain))
-                find_name(libvirt, domain, is_suspected && marker_exists(SILENT_DIR, HOOK), name);
+                find_name(libvirt, domain, is_suspected && state_exists(DIR_SILENT, HOOK), name);
         if (!is_suspected && !may_be_released(name))
                 return;
         const QemuDomain qemu = qemu_domain(name, "");
@@ -126,6 +124,6 @@ bool silence_is_total(const Libvirt *libvirt) {
         libvirt_disconnect(&probe);
         safe_close(probe.change_fd);
         if (!connects)
-                (void) marker_touch(SILENT_DIR, CONNECTING, false);
+                (void) state_touch(DIR_SILENT, CONNECTING, 0);
         return !connects;
 }

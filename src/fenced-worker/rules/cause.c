@@ -31,7 +31,7 @@ static const struct {
 
         [CAUSE_RUNNING] = { "running", "The domain is running" },
         [CAUSE_NO_QEMU] = { "no-qemu",
-                "libvirt says running, but the domain has no QEMU. Remove " QEMU_PIDS_DIR
+                "libvirt says running, but the domain has no QEMU. Remove " LIBVIRT_STATUS_DIR
                 "/$n.xml, and restart libvirtd" },
         [CAUSE_CLEANUP] = { "cleanup",
                 "Nothing was done: libvirt has yet to clean up after the last QEMU of the domain" },

@@ -108,7 +108,7 @@ void observe_log(Observer *o) {
                 end = LOG_END_HERE;
         o->facts.log = (LogFacts){ .end = (uint8_t) end,
                 .is_accounted = end > LOG_END_HERE && mark > 0 &&
-                                (mark == log_mark_read(WATCHED_DIR, o->uuid) ||
-                                        mark == log_mark_read(KILLED_DIR, o->uuid)),
+                                (mark == log_mark_read(DIR_WATCHED, o->uuid) ||
+                                        mark == log_mark_read(DIR_KILLED, o->uuid)),
                 .mark = mark };
 }

@@ -3,8 +3,8 @@
 #include "sources/kernel.h"
 
 #include "basic/file-io.h"
-#include "basic/marker.h"
 #include "libvirt/event-loop.h"
+#include "qemu/domain-files.h"
 #include "qemu/domain-lock.h"
 #include "qemu/procfs.h"
 
@@ -14,10 +14,8 @@
 #define PREPARE_USEC (3 * USEC_PER_SEC)
 
 static bool has_old_status(const char *name) {
-        char file[WORKER_NAME_SIZE + sizeof(".xml")];
+        uint64_t usec = domain_file_time(LIBVIRT_STATUS_DIR, name);
 
-        (void) snprintf(file, sizeof(file), "%s.xml", name);
-        uint64_t usec = marker_time(QEMU_PIDS_DIR, file);
         return usec > 0 && usec < clock_usec(CLOCK_REALTIME) - PREPARE_USEC;
 }
 

@@ -2,12 +2,12 @@
 
 #include "sources/records.h"
 
-#include "basic/marker.h"
 #include "basic/names.h"
 #include "gate/held-start.h"
 #include "gate/start-lock.h"
 #include "qemu/domain-lock.h"
 #include "qemu/hook-state.h"
+#include "state/files.h"
 
 #include <stdio.h>
 
@@ -17,8 +17,8 @@ static MigrationState libvirt_migration_state(const Libvirt *libvirt, const char
 
         *ret_usec = 0;
         if (libvirt->proof_method == PROOF_BY_PIDFD)
-                state = migration_state_read(&marker_paths, uuid, ret_usec);
-        if (state == MIGRATION_OTHER_HOST && stale_marker_is_recorded(STALE_MARKER_DIR, &marker_paths, uuid))
+                state = migration_state_read(uuid, ret_usec);
+        if (state == MIGRATION_OTHER_HOST && stale_marker_is_recorded(uuid))
                 state = *ret_usec > 0 ? MIGRATION_STOPPED_HERE : MIGRATION_UNKNOWN;
         return state;
 }
@@ -34,10 +34,10 @@ void observe_markers(Observer *o) {
         MigrationState state = libvirt_migration_state(o->libvirt, o->uuid, &stopped_usec);
 
         o->facts.markers = (MarkerFacts){ .state = state,
-                .hook_is_active = hook_report_read(HOOK_REPORT_PATH).state == HOOK_ACTIVE,
+                .hook_is_active = hook_report_read(DIR_HOOK_RUN).state == HOOK_ACTIVE,
                 .has_stopped_recently = is_recent(o, stopped_usec),
-                .has_stayed_here = !migration_state_has_migrated(&marker_paths, o->uuid),
-                .is_accounted = !migration_state_is_unaccounted(&marker_paths, o->uuid) };
+                .has_stayed_here = !migration_state_has_migrated(o->uuid),
+                .is_accounted = !migration_state_is_unaccounted(o->uuid) };
 }
 
 /* The site's hooks may run before ours. */
@@ -47,18 +47,18 @@ void observe_starts(Observer *o) {
 
         (void) snprintf(file, sizeof(file), HOOK_JOB_PREFIX "%.36s", o->uuid);
         bool is_starting = qemu_waits_for_hook(&qemu, HOOKS_BEFORE_START) ||
-                           marker_time(HOOK_RUN_DIR, file) != 0 ||
-                           start_lease_read(GATE_LEASE_DIR, o->uuid).is_held;
+                           state_time(DIR_HOOK_RUN, file) != 0 ||
+                           start_lease_read(DIR_LEASES, o->uuid).is_held;
         o->facts.start = is_starting ? PRESENCE_YES : PRESENCE_NO;
 }
 
 /* Only the intent log still knows the name, UUID and labels of a transient domain that was killed. */
 static void read_last_operation(Observer *o, IntentRecord *ret) {
         if (o->facts.libvirt.lookup == LOOKUP_FOUND || o->facts.definition == LOOKUP_FOUND) {
-                intent_log_peek(INTENT_LOG_DIR, o->uuid, ret);
+                intent_log_peek(o->uuid, ret);
                 return;
         }
-        if (!intent_find_killed(INTENT_LOG_DIR, o->libvirt->uri, o->text, ret))
+        if (!intent_find_killed(o->libvirt->uri, o->text, ret))
                 return;
         COPY_STRING(o->name, ret->request.name);
         COPY_STRING(o->uuid, ret->request.uuid);

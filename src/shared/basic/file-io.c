@@ -2,10 +2,12 @@
 
 #include "basic/file-io.h"
 
-#include <libgen.h>
+#include "basic/wait.h"
+
+#include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
-#include <sys/stat.h>
+#include <sys/file.h>
 
 int open_readonly(int dir, const char *path, int flags) {
         int fd = openat(dir, path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK | flags);
@@ -77,41 +79,97 @@ int write_all(int fd, const void *buffer, size_t size) {
         return 0;
 }
 
-static int fill(int fd, const char *directory, const FileContents *c) {
+int lock_within(int fd, int operation, uint64_t usec) {
+        uint64_t deadline_usec = now_monotonic() + usec;
+
+        while (flock(fd, operation | LOCK_NB) < 0) {
+                int r = -errno;
+
+                if (r != -EWOULDBLOCK || !wait_interval(USEC_PER_MSEC, deadline_usec))
+                        return r;
+        }
+        return 0;
+}
+
+int sync_directory(int dir) {
+        _cleanup_close_ int fd = open_readonly(dir, ".", O_DIRECTORY);
+
+        return fd < 0 ? fd : fsync(fd) < 0 ? -errno : 0;
+}
+
+const char *unique_draft_name(char ret[static DRAFT_NAME_SIZE]) {
+        (void) snprintf(
+                ret, DRAFT_NAME_SIZE, ".draft-%d-%" PRIx64 "~", (int) gettid(), clock_usec(CLOCK_REALTIME));
+        return ret;
+}
+
+static int set_owner(int fd, int dir, const FileContents *c) {
         struct stat st;
+
+        if (c->owner)
+                return fchown(fd, c->owner->st_uid, c->owner->st_gid) < 0 ? -errno : 0;
+        if (c->mode != 0640)
+                return 0;
+        return fstat(dir, &st) < 0 || fchown(fd, (uid_t) -1, st.st_gid) < 0 ? -errno : 0;
+}
+
+/* Sets the mode last; until then the file is private. */
+static int fill(int fd, int dir, const FileContents *c) {
         int r = write_all(fd, c->bytes, c->size);
 
+        if (r >= 0)
+                r = write_all(fd, c->trailer, c->trailer_size);
+        if (r >= 0)
+                r = set_owner(fd, dir, c);
         if (r < 0)
                 return r;
-        r = write_all(fd, c->trailer, c->trailer_size);
-        if (r < 0)
-                return r;
-        if (c->world_readable && fchmod(fd, 0644) < 0)
-                return -errno;
-        if (c->group_readable &&
-                (stat(directory, &st) < 0 || fchown(fd, (uid_t) -1, st.st_gid) < 0 || fchmod(fd, 0640) < 0))
+        if (c->mode != 0 && c->mode != 0600 && fchmod(fd, c->mode) < 0)
                 return -errno;
         return c->durable && fsync(fd) < 0 ? -errno : 0;
 }
 
-int write_file_atomic(const char *path, const FileContents *c) {
-        char draft[PATH_MAX], copy[PATH_MAX];
+/* Unlike a rename, a link never replaces a file. */
+static int publish(int dir, const char *draft, const char *name, bool is_new) {
+        return (is_new ? linkat(dir, draft, dir, name, 0) : renameat(dir, draft, dir, name)) < 0 ? -errno
+                                                                                                 : 0;
+}
 
-        if (snprintf(draft, sizeof(draft), "%s~", path) >= PATH_MAX)
+int write_file_at(int dir, const char *name, const FileContents *c) {
+        char draft[NAME_MAX + 1];
+
+        if (c->has_other_writers)
+                (void) unique_draft_name(draft);
+        else if (snprintf(draft, sizeof(draft), "%s~", name) >= (int) sizeof(draft))
                 return -ENAMETOOLONG;
-        COPY_STRING(copy, path);
-        const char *directory = dirname(copy);
-        (void) unlink(draft);
-        _cleanup_close_ int fd = open(draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600), dir = -1;
-        int r = fd < 0 ? -errno : fill(fd, directory, c);
-        if (r >= 0 && rename(draft, path) < 0)
-                r = -errno;
-        if (r < 0)
-                (void) unlink(draft);
-        if (r < 0 || !c->durable)
-                return r;
-        dir = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-        return dir < 0 || fsync(dir) < 0 ? -errno : 0;
+        else
+                (void) unlinkat(dir, draft, 0);
+        _cleanup_close_ int fd = openat(dir, draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+        if (fd < 0)
+                return -errno;
+        int r = fill(fd, dir, c);
+        if (r >= 0)
+                r = publish(dir, draft, name, c->is_new);
+        if (r < 0 || c->is_new)
+                (void) unlinkat(dir, draft, 0);
+        return r < 0 || !c->durable ? r : sync_directory(dir);
+}
+
+int write_file_atomic(const char *path, const FileContents *c) {
+        const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
+        char directory[PATH_MAX];
+
+        if (snprintf(directory, sizeof(directory), "%.*s.", (int) (name - path), path) >= PATH_MAX)
+                return -ENAMETOOLONG;
+        _cleanup_close_ int dir = open_readonly(AT_FDCWD, directory, O_PATH | O_DIRECTORY);
+        return dir < 0 ? dir : write_file_at(dir, name, c);
+}
+
+uint64_t file_time(int dir, const char *path) {
+        struct stat st;
+
+        if (fstatat(dir, path, &st, AT_SYMLINK_NOFOLLOW) < 0)
+                return errno == ENOENT || errno == ENAMETOOLONG ? 0 : UINT64_MAX;
+        return st.st_mtim.tv_sec > 0 ? timespec_usec(&st.st_mtim) : 1;
 }
 
 bool path_may_exist(const char *path) {

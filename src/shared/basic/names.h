@@ -17,7 +17,6 @@
 #define EXEC_SOCKET_DIR        "/run/fence-virt"
 #define EXEC_SOCKET_NAME       "exec.sock"
 #define EXEC_SOCKET_PATH       EXEC_SOCKET_DIR "/" EXEC_SOCKET_NAME
-#define STATE_DIR              "/var/lib/fence-virt"
 #define EXECUTOR_UNIT          "fence-virt-exec.service"
 #define SERIAL_SOCKET_UNIT     "fence-virt-listen@serial.socket"
 #define VSOCK_SOCKET_UNIT      "fence-virt-listen@vsock.socket"
@@ -27,48 +26,26 @@
 #define STATUS_NOT_READY       "Not ready: " /* prefix of its STATUS= when it cannot start */
 #define PACEMAKER_SOCKET_PATH \
         "/run/fence-virt/pacemaker.sock" /* fence-virt-pacemaker@.service writes to it */
-#define EXEC_RUN_DIR           "/run/fence-virt-exec"
-#define HOSTS_SOCKET_NAME      "hosts.sock" /* in EXEC_RUN_DIR: host-command.h */
-#define ENABLED_DIR            "/etc/systemd/system/sockets.target.wants"
-#define AMQP_ENABLED_PATH      ENABLED_DIR "/fence-virt-amqp.socket"
-#define CLUSTER_ENABLED_PATH   ENABLED_DIR "/fence-virt-cluster.socket"
-#define REPLAY_RUN_PATH        "/run/fence-virt-exec/replay" /* the executor's RuntimeDirectory= */
-#define INTENT_LOG_DIR         "/run/fence-virt-exec/orders" /* fenced-worker/intent-file.h */
-#define UNDELIVERED_SUFFIX     ".unheard" /* there: the result was not delivered yet */
-#define REPLIED_SUFFIX         ".replied" /* there: when it was first sent (CLOCK_BOOTTIME), once it is delivered */
-#define NODE_DISPUTES_DIR      "/run/fence-virt-exec/disputes" /* node-disputes.h */
-#define NODE_USERS_PATH        "/run/fence-virt-exec/node-users" /* node-users.h */
-#define COMPLETED_REQUESTS_DIR "/run/fence-virt-exec/completed" /* intent-log.h */
-#define POLKIT_UNUSABLE_PATH   "/run/fence-virt-exec/polkit-unusable" /* fenced-worker/restricted-socket.h */
-#define KILLED_DIR             STATE_DIR "/killed" /* qemu/migration-state.h */
-#define STALE_MARKER_DIR       STATE_DIR "/refuted" /* fenced-worker/migration-state.h */
-#define REPLAY_STATE_PATH      STATE_DIR "/replay"
-#define LAST_GOOD_CONF_DIR     STATE_DIR "/accepted" /* last valid copy of CONFDIR */
-#define ROOT_ACCEPTED_DIR \
-        "/var/lib/fence-virt-accepted" /* the same for the next files; only root writes it */
-#define CHANNELS_PATH    CONFDIR "/channels.conf" /* read by the hook */
-#define AMQP_CONF        CONFDIR "/amqp.conf" /* contains a password */
-#define AMQP_KEY         CONFDIR "/keys/amqp.key" /* authenticates peer messages */
-#define AMQP_CERTIFICATE CONFDIR "/amqp.pem" /* a certificate and its key */
-#define DELEGATE_CONF    CONFDIR "/delegate.conf" /* contains passwords */
-#define MANAGER_CONF     CONFDIR "/manager.conf" /* contains a password */
-#define POWER_CONF       CONFDIR "/power.conf" /* contains passwords */
-#define LEGACY_KEY_PATH  "/etc/cluster/fence_xvm.key"
+#define HOSTS_SOCKET_NAME    "hosts.sock" /* in EXEC_RUN_DIR: host-command.h */
+#define NODE_USERS_NAME      "node-users" /* there: node-users.h */
+#define POLKIT_UNUSABLE_NAME "polkit-unusable" /* there: restricted-socket.h */
+#define ENABLED_DIR          "/etc/systemd/system/sockets.target.wants"
+#define AMQP_ENABLED_PATH    ENABLED_DIR "/fence-virt-amqp.socket"
+#define CLUSTER_ENABLED_PATH ENABLED_DIR "/fence-virt-cluster.socket"
+#define UNDELIVERED_SUFFIX   ".unheard" /* in INTENT_LOG_DIR: the result was not delivered yet */
+#define REPLIED_SUFFIX       ".replied" /* there: when it was first sent (CLOCK_BOOTTIME), once it is delivered */
+#define CHANNELS_PATH        CONFDIR "/channels.conf" /* read by the hook */
+#define AMQP_CONF            CONFDIR "/amqp.conf" /* contains a password */
+#define AMQP_KEY             CONFDIR "/keys/amqp.key" /* authenticates peer messages */
+#define AMQP_CERTIFICATE     CONFDIR "/amqp.pem" /* a certificate and its key */
+#define DELEGATE_CONF        CONFDIR "/delegate.conf" /* contains passwords */
+#define MANAGER_CONF         CONFDIR "/manager.conf" /* contains a password */
+#define POWER_CONF           CONFDIR "/power.conf" /* contains passwords */
+#define LEGACY_KEY_PATH      "/etc/cluster/fence_xvm.key"
 
 /* The ID by which its peers know a host is derived from this and the machine ID. */
 #define HOST_ID_APPLICATION "5f2c810b7d6e4a319c551e40b392d768"
 
-/* The hook's markers (migration-state.h). Not in STATE_DIR, where the user fence-virt could plant symlinks for root to
- * follow. */
-#define HOOK_STATE_DIR    "/var/lib/fence-virt-hook"
-#define HOOK_RUN_DIR      "/run/fence-virt-hook"
-#define GATE_HELD_DIR     HOOK_RUN_DIR "/held" /* gate/held-start.h */
-#define GATE_DROPPED_DIR  HOOK_STATE_DIR "/dropped" /* likewise */
-#define DEPARTED_DIR      HOOK_STATE_DIR "/departed" /* qemu/migration-state.h */
-#define WATCHED_DIR       HOOK_STATE_DIR "/watched" /* likewise */
-#define DEFINITIONS_DIR   "/run/fence-virt-change" /* RuntimeDirectory= of fenced-change */
-#define PERSISTENT_SUBDIR "/persistent" /* there: the live definitions of persistent domains */
-#define ABORTED_DIR       DEFINITIONS_DIR "/aborted" /* qemu/migration-state.h */
 /* Namespace of our element in a domain's metadata. */
 #define METADATA_URI            "https://fence-virt.org/xmlns/libvirt/1"
 #define HOOK_SCRIPT_PATH        LIBVIRT_CONFDIR "/hooks/qemu.d/50-fence-virt"
@@ -78,6 +55,7 @@
 #define EXEC_USER     "fence-virt"
 #define DELEGATE_USER "fence-virt-delegate" /* of fenced-delegate */
 #define MANAGER_USER  "fence-virt-manager" /* of fenced-manager */
+#define OUTAGE_USER   "fence-virt-outage" /* of fenced-outage */
 #define POWER_USER    "fence-virt-power" /* of fenced-power */
 #define LISTEN_GROUP  "fence-virt-listen" /* of all listeners; their users differ */
 
@@ -139,6 +117,10 @@ typedef enum RefusalReason {
         REFUSED_CALLBACK_PORT, /* a port below 1024 that is not 1229 */
         _REFUSAL_REASON_MAX,
 } RefusalReason;
+
+#define LIBVIRT_STATUS_DIR "/run/libvirt/qemu" /* the status and the PID file of each running domain */
+#define LIBVIRT_DRIVER_PID_PATH \
+        LIBVIRT_STATUS_DIR "/driver.pid" /* written and locked by the daemon that runs the QEMU driver */
 
 /* Not configurable, but may be a link or a mount point. An image belongs to a name: libvirt renames no domain that has one. */
 #define LIBVIRT_SAVE_DIR "/var/lib/libvirt/qemu/save"

@@ -8,13 +8,12 @@
 
 enum { TEXT_FILE_MAX = 256 * 1024 * 1024 };
 
-int text_file_read(const char *path, char **ret) {
-        _cleanup_close_ int fd = open_readonly(AT_FDCWD, path, O_NOFOLLOW);
+int text_read(int fd, size_t max, char **ret) {
         struct stat st;
 
-        if (fd < 0 || fstat(fd, &st) < 0)
+        if (fstat(fd, &st) < 0)
                 return errno > 0 ? -errno : -EIO;
-        if (!S_ISREG(st.st_mode) || st.st_size > TEXT_FILE_MAX)
+        if (!S_ISREG(st.st_mode) || (uint64_t) st.st_size > max)
                 return -EBADMSG;
         _cleanup_free_ char *text = calloc(1, (size_t) st.st_size + 1);
         if (!text)
@@ -23,6 +22,12 @@ int text_file_read(const char *path, char **ret) {
                 return -EBADMSG;
         *ret = TAKE(text, NULL);
         return 0;
+}
+
+int text_file_read(const char *path, char **ret) {
+        _cleanup_close_ int fd = open_readonly(AT_FDCWD, path, O_NOFOLLOW);
+
+        return fd < 0 ? fd : text_read(fd, TEXT_FILE_MAX, ret);
 }
 
 int text_file_write(const char *path, const char *text, bool durable) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Small state files that are read and replaced as a whole. */
+/* Texts that are read and replaced as a whole. For our state files, see state/files.h. */
 
 #include "basic/base.h"
 
@@ -10,8 +10,9 @@
 
 DEFINE_CLEANUP(FILE *, fclose)
 
-/* The caller frees *ret. Does not follow a symlink, since root reads the executor's files. -EBADMSG: not a regular
- * file, larger than 256 MiB, or contains a NUL. */
+/* The caller frees *ret. -EBADMSG: not a regular file, larger than `max`, or contains a NUL. */
+int text_read(int fd, size_t max, char **ret);
+/* The same for up to 256 MiB. Does not follow a link. */
 int text_file_read(const char *path, char **ret);
 
 /* Replaces the file atomically, with mode 0600. durable: it is on disk when this returns. */

@@ -4,6 +4,7 @@
 #include "basic/log.h"
 #include "basic/names.h"
 #include "channel/unit-name.h"
+#include "state/directories.h"
 
 enum { DIRECTORIES_MAX = 64 };
 

@@ -3,6 +3,7 @@
 #include "basic/file-io.h"
 #include "basic/names.h"
 #include "conf/conf.h"
+#include "state/paths.h"
 
 #include <dirent.h>
 #include <grp.h>
@@ -84,14 +85,14 @@ int conf_parse_file(
 
 int conf_parse_file_as(const char *path, const char *shown, const ConfItem *items, size_t n_items,
         void *userdata, ConfError *ret_error) {
-        _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
+        _cleanup_close_ int fd = state_open_path(path, 0);
         _cleanup_free_ char *text = NULL;
         size_t size = 0;
 
-        if (fd < 0 && errno == ENOENT && !is_symlink(path))
+        if (fd == -ENOENT && !is_symlink(path))
                 return -ENOENT;
         if (fd < 0)
-                return conf_refuse_access(ret_error, path, "cannot be opened", errno);
+                return conf_refuse_access(ret_error, path, "cannot be opened", fd);
         int r = read_conf(shown, fd, &text, &size, ret_error);
         if (text) {
                 r = conf_parse(shown, text, size, items, n_items, userdata, ret_error);
@@ -120,11 +121,14 @@ static int call_each(const char *directory, const char *name, size_t n_stem,
 int conf_each_file(const char *directory, const char *suffix,
         int (*each)(const char *path, const char *stem, void *userdata), void *userdata) {
         size_t n_suffix = strlen(suffix);
+        _cleanup_close_ int fd = state_open_path(directory, O_DIRECTORY);
         struct dirent **entries;
-        int n = scandir(directory, &entries, NULL, compare_names), r = 0;
 
+        if (fd < 0)
+                return fd == -ENOENT ? 0 : fd;
+        int n = scandirat(fd, ".", &entries, NULL, compare_names), r = 0;
         if (n < 0)
-                return errno == ENOENT ? 0 : -errno;
+                return -errno;
         for (int i = 0; i < n; i++) {
                 const char *name = entries[i]->d_name;
                 size_t length = strlen(name);

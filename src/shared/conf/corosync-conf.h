@@ -4,10 +4,12 @@
 /* Reads the node list and the key settings from corosync.conf. */
 
 #include "conf/conf.h"
+#include "state/directories.h"
 
-#define COROSYNC_CONF     "/etc/corosync/corosync.conf"
-#define COROSYNC_KEY      "/etc/corosync/authkey"
-#define COROSYNC_KEY_COPY "/run/fence-virt-key/corosync.authkey" /* which the executor can read */
+#define COROSYNC_CONF          "/etc/corosync/corosync.conf"
+#define COROSYNC_KEY           "/etc/corosync/authkey"
+#define COROSYNC_KEY_COPY_NAME "corosync.authkey" /* which the executor can read */
+#define COROSYNC_KEY_COPY      PREPARED_DIR "/" COROSYNC_KEY_COPY_NAME
 /* Where "fence-virtctl connect --remove" leaves the file on the removed host. */
 #define COROSYNC_CONF_REMOVED COROSYNC_CONF ".removed"
 

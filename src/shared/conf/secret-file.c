@@ -4,6 +4,7 @@
 #include "basic/file-io.h"
 #include "basic/log.h"
 #include "basic/names.h"
+#include "state/directories.h"
 
 #include <grp.h>
 #include <limits.h>

@@ -4,13 +4,11 @@
 
 #include "basic/file-io.h"
 #include "basic/log.h"
-#include "basic/text-file.h"
 #include "basic/xml.h"
 #include "policy/settings.h"
 #include "protocol/wire.h"
 #include "qemu/labels-xml.h"
-
-#include <fcntl.h>
+#include "state/files.h"
 
 #define DOMAIN "(/domain|/domstatus/domain)"
 
@@ -18,16 +16,20 @@ static bool socket_is_enabled(void) {
         return path_may_exist(CLUSTER_ENABLED_PATH) || path_may_exist(AMQP_ENABLED_PATH);
 }
 
+static bool may_have_declaration(void) {
+        return state_time(DIR_EXEC_STATE, GATE_DECLARATION) != 0;
+}
+
 /* False if there is no valid list. */
 static bool load_stored(Gate *gate) {
         _cleanup_free_ char *declaration = NULL, *old_list = NULL;
         bool is_valid = false;
 
-        if (text_file_read(STATE_DIR "/" GATE_DECLARATION, &declaration) >= 0) {
+        if (state_read(DIR_EXEC_STATE, GATE_DECLARATION, &declaration) >= 0) {
                 is_valid = declaration_parse(declaration, &gate->declaration) >= 0;
                 gate->digest = declaration_digest(declaration);
         }
-        if (text_file_read(STATE_DIR "/" GATE_FENCEABLE, &old_list) >= 0)
+        if (state_read(DIR_EXEC_STATE, GATE_FENCEABLE, &old_list) >= 0)
                 (void) policy_parse_fenceable(old_list, &gate->old_list);
         return is_valid || gate->old_list;
 }
@@ -57,17 +59,17 @@ bool gate_load(Gate *ret) {
         if (!socket_is_enabled())
                 return false;
         load_lists(ret, &rules);
-        if (ret->old_list || path_may_exist(STATE_DIR "/" GATE_DECLARATION))
+        if (ret->old_list || may_have_declaration())
                 return true;
         /* This host is new or reinstalled, so its peers may treat it as down. Nothing would open the gate of one without peers. */
         return rules.settings && settings_may_have_peers(rules.settings, "") &&
-               access(EXEC_RUN_DIR "/" OLD_INVENTORY_NAME, F_OK) < 0;
+               !state_exists(DIR_EXEC_RUN, OLD_INVENTORY_NAME);
 }
 
 bool gate_is_enforced(void) {
         _cleanup_(gate_done) Gate gate = {};
 
-        return socket_is_enabled() && (path_may_exist(STATE_DIR "/" GATE_DECLARATION) || gate_load(&gate));
+        return socket_is_enabled() && (may_have_declaration() || gate_load(&gate));
 }
 
 void gate_done(Gate *gate) {
@@ -89,7 +91,7 @@ bool gate_is_only_host(void) {
 }
 
 bool gate_is_open(void) {
-        return access(GATE_DIR "/" GATE_OPEN, F_OK) == 0;
+        return state_exists(DIR_GATE, GATE_OPEN);
 }
 
 GateDomain gate_match(const Gate *gate, const char *name, const char *xml, size_t size) {
@@ -112,75 +114,8 @@ GateDomain gate_match(const Gate *gate, const char *name, const char *xml, size_
         return d;
 }
 
-/* See "Files" in docs/host-states.md. */
-enum { INVENTORY_FLAG_RUNNING = 1 << 1 };
-
 bool gate_is_overridden(void) {
-        char text[sizeof(GATE_OVERRIDDEN)];
+        _cleanup_free_ char *text = state_text(DIR_GATE, GATE_OPEN);
 
-        return read_file_string(AT_FDCWD, GATE_DIR "/" GATE_OPEN, O_NOFOLLOW, text, sizeof(text)) > 0 &&
-               streq(text, GATE_OVERRIDDEN);
-}
-
-typedef struct RunningDomain {
-        const char *uuid, *name;
-        uint64_t node;
-} RunningDomain;
-
-/* False unless the line is that of a running domain. */
-static bool parse_running(char *line, RunningDomain *d) {
-        d->uuid = strsep(&line, " ");
-        char *numbers = strsep(&line, "\t");
-        uint64_t seen, flags;
-
-        (void) strsep(&line, "\t"); /* the labels */
-        d->name = line;
-        return line && text_take_number(&numbers, UINT64_MAX, &seen) &&
-               text_take_number(&numbers, UINT32_MAX, &flags) &&
-               text_take_number(&numbers, UINT32_MAX, &d->node) && flags & INVENTORY_FLAG_RUNNING;
-}
-
-static bool line_runs_elsewhere(char *line, const char *uuid, const char *name) {
-        RunningDomain d;
-
-        return parse_running(line, &d) && d.node != 0 && d.node != UINT32_MAX &&
-               (uuid_equal(d.uuid, uuid) || streq(d.name, name));
-}
-
-bool inventory_text_runs_elsewhere(const char *text, const char *uuid, const char *name) {
-        _cleanup_free_ char *copy = strdup(text);
-
-        for (char *rest = copy; rest;)
-                if (line_runs_elsewhere(strsep(&rest, "\n"), uuid, name))
-                        return true;
-        return !copy;
-}
-
-static bool read_inventory(char **ret) {
-        return text_file_read(EXEC_RUN_DIR "/inventory.pending", ret) >= 0 ||
-               text_file_read(STATE_DIR "/inventory", ret) >= 0;
-}
-
-bool held_was_seen_elsewhere(const char *uuid, const char *name) {
-        _cleanup_free_ char *text = NULL;
-
-        return read_inventory(&text) && inventory_text_runs_elsewhere(text, uuid, name);
-}
-
-int inventory_count_running(uint32_t node) {
-        _cleanup_free_ char *text = NULL;
-        char word[16];
-        int n = 0;
-
-        if (node == 0 || !read_inventory(&text))
-                return -ENODATA;
-        (void) snprintf(word, sizeof(word), " %u ", node);
-        for (char *rest = text, *line; (line = strsep(&rest, "\n"));) {
-                RunningDomain d;
-
-                if (starts_with(line, "complete ") && strstr(line, word))
-                        return n;
-                n += parse_running(line, &d) && d.node == node;
-        }
-        return -ENODATA;
+        return text && streq(text, GATE_OVERRIDDEN);
 }

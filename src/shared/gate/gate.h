@@ -3,12 +3,11 @@
 
 /* The files of the start gate; see fenced-gate(8). The executor decides, fenced-gate opens, and libvirt's hook enforces. */
 
-#include "basic/names.h"
 #include "policy/declaration.h"
+#include "state/directories.h"
 
-/* Owned by the executor. The gate counts as closed while fenced-gate holds flock() on it to scan for running
+/* In GATE_DIR. The gate counts as closed while fenced-gate holds flock() on it to scan for running
  * domains. */
-#define GATE_DIR    "/run/fence-virt-gate"
 #define GATE_OPEN   "open"
 #define GATE_REASON "reason" /* why it is closed, and the remedy */
 #define GATE_FINAL  "final" /* it stays closed until the next boot */
@@ -22,6 +21,8 @@
 /* Exists while the records of a peer have yet to arrive. */
 #define GATE_DOUBT "doubt"
 
+/* In STATE_DIR and EXEC_RUN_DIR, once this host knows of a peer. */
+#define GATE_HOST_STATES "hosts"
 /* In STATE_DIR: all that a peer may rely on (declaration.h). */
 #define GATE_DECLARATION "declaration"
 /* In its place, release 0.2.0 wrote the lines "all", "member WORD" and "never WORD", with the words of Members= and Never=. */
@@ -29,9 +30,7 @@
 /* In EXEC_RUN_DIR, while the executor of release 0.1.0 runs, which opens no gate. */
 #define OLD_INVENTORY_NAME "census"
 
-/* These belong to the hook. The directories have an empty file for each UUID. */
-#define GATE_STARTING_DIR HOOK_RUN_DIR "/starting" /* admitted, but there may be no QEMU process yet */
-#define GATE_HOOK_ACTIVE  HOOK_RUN_DIR "/active" /* called since the boot; no proof, see hook-state.h */
+/* The hook keeps an empty file in GATE_STARTING_DIR for each UUID that it has admitted, and that may have no QEMU process yet. */
 
 #define GATE_WITHDRAW_HINT \
         "If another host treats this one as down, withdraw that there now; see \"Overriding the gate\" in runbook.md."
@@ -66,16 +65,9 @@ typedef struct GateDomain {
 /* xml: a <domain> or <domstatus>. If it is invalid, only the name is matched. No I/O. */
 GateDomain gate_match(const Gate *gate, const char *name, const char *xml, size_t size);
 
-/* Exists while libvirt-guests.service starts. The hook writes to it if a failure of that unit may be ours. */
-#define GATE_GUESTS_PATH HOOK_RUN_DIR "/guests"
+/* In HOOK_RUN_DIR, while libvirt-guests.service starts. The hook writes to it if a failure of that unit may be ours. */
+#define GATE_GUESTS "guests"
 /* The contents of GATE_OPEN after the override. */
 #define GATE_OVERRIDDEN "overridden\n"
 
 bool gate_is_overridden(void);
-
-/* True if the text of the executor's inventory shows a domain with this UUID or name as running on another host. */
-bool inventory_text_runs_elsewhere(const char *text, const char *uuid, const char *name);
-/* The same for the stored inventory. */
-bool held_was_seen_elsewhere(const char *uuid, const char *name);
-/* The number of domains that the stored inventory shows as running on this peer. -ENODATA: it has no complete list of that host. */
-int inventory_count_running(uint32_t node);

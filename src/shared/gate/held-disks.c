@@ -2,9 +2,9 @@
 
 #include "gate/held-disks.h"
 
-#include "basic/marker.h"
 #include "gate/held-start.h"
 #include "qemu/domain-files.h"
+#include "state/files.h"
 #include "storage/storage.h"
 
 /* An ordinary restart has been made by then, on the worker's verdict. */
@@ -22,9 +22,9 @@ static char *read_definition(const HeldStart *held, const char *name, bool was_e
         char *xml = NULL;
 
         if (held->is_transient)
-                xml = marker_read(DEFINITIONS_DIR, held->uuid);
+                xml = state_text(DIR_CHANGE_RUN, held->uuid);
         else if (held->kind == HELD_RESTART && !was_edited)
-                xml = marker_read(DEFINITIONS_DIR PERSISTENT_SUBDIR, held->uuid);
+                xml = state_text(DIR_PERSISTENT, held->uuid);
         return xml ?: read_stored(name);
 }
 

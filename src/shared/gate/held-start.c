@@ -2,11 +2,10 @@
 
 #include "gate/held-start.h"
 
-#include "basic/file-io.h"
 #include "basic/hash.h"
-#include "basic/marker.h"
 #include "basic/text-file.h"
 #include "protocol/wire.h"
+#include "state/files.h"
 
 #include <inttypes.h>
 
@@ -73,9 +72,9 @@ static bool parse_record(char **text, HeldStart *held) {
 }
 
 /* HELD_NONE unless the file has a text. `id` is 0 if there is no file. */
-static HeldStart read_file_in(const char *directory, const char *uuid) {
-        HeldStart held = { .id = marker_time(directory, uuid) };
-        _cleanup_free_ char *text = held.id != 0 ? marker_read(directory, uuid) : NULL;
+static HeldStart read_file_in(StateDir directory, const char *uuid) {
+        HeldStart held = { .id = state_time(directory, uuid) };
+        _cleanup_free_ char *text = held.id != 0 ? state_text(directory, uuid) : NULL;
 
         COPY_STRING(held.uuid, uuid);
         held.accepted_usec = held.id;
@@ -88,7 +87,7 @@ static HeldStart read_file_in(const char *directory, const char *uuid) {
 static HeldReport read_report(const char *uuid, char ret_name[static DOMAIN_NAME_SIZE]) {
         static const uint64_t limits[] = { UINT64_MAX, _START_STAGE_MAX - 1, _START_CAUSE_MAX - 1,
                 UINT32_MAX, UINT64_MAX, 1, UINT64_MAX, INT32_MAX };
-        _cleanup_free_ char *text = marker_read(GATE_WAITING_DIR, uuid);
+        _cleanup_free_ char *text = state_text(DIR_REPORTS, uuid);
         uint64_t n[ELEMENTSOF(limits)];
         HeldReport report = {};
         char *rest = text;
@@ -126,16 +125,16 @@ void held_report_write(const HeldStart *held, const HeldReport *report) {
                 (int) strcspn(report->reason, "\n"), report->reason, p->id, (int) p->stage, (int) p->cause,
                 p->n_attempts, p->attempt_usec, p->is_unanswered, p->retry_usec, (int) p->pid,
                 p->refused_usec);
-        (void) marker_write(GATE_WAITING_DIR, held->uuid, text, false);
+        (void) state_write(DIR_REPORTS, held->uuid, text, 0);
 }
 
 HeldStart held_read(const char *uuid) {
         if (!wire_is_uuid(uuid))
                 return (HeldStart){};
-        HeldStart held = read_file_in(GATE_HELD_DIR, uuid);
+        HeldStart held = read_file_in(DIR_HELD, uuid);
         if (held.kind != HELD_NONE)
                 return held;
-        const HeldStart stored = read_file_in(GATE_HELD_ONCE_DIR, uuid);
+        const HeldStart stored = read_file_in(DIR_HELD_STORED, uuid);
         if (stored.kind != HELD_NONE)
                 return held_after_boot(stored);
         if (!held_exists(uuid) || (held.id == 0 && stored.id == 0))
@@ -148,24 +147,25 @@ HeldStart held_read(const char *uuid) {
 }
 
 bool held_exists(const char *uuid) {
-        return wire_is_uuid(uuid) &&
-               (marker_exists(GATE_HELD_DIR, uuid) || marker_exists(GATE_HELD_ONCE_DIR, uuid));
+        return wire_is_uuid(uuid) && (state_exists(DIR_HELD, uuid) || state_exists(DIR_HELD_STORED, uuid));
+}
+
+static void visit_directory(
+        StateDir dir, void (*visit)(const HeldStart *held, void *userdata), void *userdata) {
+        _cleanup_listing_ StateListing listing = state_list(dir);
+
+        for (const char *uuid; (uuid = state_next(&listing));) {
+                bool comes_later = dir == DIR_HELD_STORED && state_exists(DIR_HELD, uuid);
+                const HeldStart held = held_read(uuid);
+
+                if (held.kind != HELD_NONE && !comes_later)
+                        visit(&held, userdata);
+        }
 }
 
 void held_each(void (*visit)(const HeldStart *held, void *userdata), void *userdata) {
-        static const char *const directories[] = { GATE_HELD_ONCE_DIR, GATE_HELD_DIR };
-
-        for (size_t i = 0; i < ELEMENTSOF(directories); i++) {
-                _cleanup_(closedirp) DIR *dir = opendir(directories[i]);
-
-                for (const struct dirent *entry; dir && (entry = readdir(dir));) {
-                        bool comes_later = i == 0 && marker_exists(GATE_HELD_DIR, entry->d_name);
-                        const HeldStart held = held_read(entry->d_name);
-
-                        if (held.kind != HELD_NONE && !comes_later)
-                                visit(&held, userdata);
-                }
-        }
+        visit_directory(DIR_HELD_STORED, visit, userdata);
+        visit_directory(DIR_HELD, visit, userdata);
 }
 
 /* The clock may have been set since. A record in /run is not older than the boot, and the ID of a request's is its CLOCK_BOOTTIME. */
@@ -173,23 +173,23 @@ uint64_t held_age(const HeldStart *held) {
         uint64_t now_usec = clock_usec(CLOCK_REALTIME), uptime_usec = now_boottime(),
                  age_usec = now_usec > held->accepted_usec ? now_usec - held->accepted_usec : 0;
 
-        if (held->id <= uptime_usec && read_file_in(GATE_HELD_DIR, held->uuid).id == held->id)
+        if (held->id <= uptime_usec && read_file_in(DIR_HELD, held->uuid).id == held->id)
                 return uptime_usec - held->id;
-        return age_usec > uptime_usec && marker_exists(GATE_HELD_DIR, held->uuid) ? uptime_usec : age_usec;
+        return age_usec > uptime_usec && state_exists(DIR_HELD, held->uuid) ? uptime_usec : age_usec;
 }
 
 int held_add_automatic(const char *uuid, const char *name, bool once) {
         if (!wire_is_uuid(uuid))
                 return -EINVAL;
-        if (!marker_exists(GATE_HELD_DIR, uuid)) {
-                (void) marker_write(GATE_WAITING_DIR, uuid, name, false);
+        if (!state_exists(DIR_HELD, uuid)) {
+                (void) state_write(DIR_REPORTS, uuid, name, 0);
                 /* This start replaces one from before the boot, which a fence of that time would cancel. */
-                if (read_file_in(GATE_HELD_ONCE_DIR, uuid).kind == HELD_RESTART)
-                        (void) marker_remove(GATE_HELD_ONCE_DIR, uuid, false);
+                if (read_file_in(DIR_HELD_STORED, uuid).kind == HELD_RESTART)
+                        (void) state_remove(DIR_HELD_STORED, uuid);
         }
         /* Without a sync, which would delay the boot. An orderly shutdown keeps the file. */
-        int r = once ? marker_touch(GATE_HELD_ONCE_DIR, uuid, false) : 0;
-        return r < 0 ? r : marker_touch(GATE_HELD_DIR, uuid, false);
+        int r = once ? state_touch(DIR_HELD_STORED, uuid, STATE_NO_SYNC) : 0;
+        return r < 0 ? r : state_touch(DIR_HELD, uuid, 0);
 }
 
 int held_add(const HeldStart *held) {
@@ -197,27 +197,24 @@ int held_add(const HeldStart *held) {
 
         if (!wire_is_uuid(held->uuid))
                 return -EINVAL;
-        int r = marker_write(GATE_HELD_DIR, held->uuid, format_record(held, text), false);
+        int r = state_write(DIR_HELD, held->uuid, format_record(held, text), 0);
         if (r != -ENOSPC || held->kind == HELD_ON)
                 return r;
         /* An empty file needs no space, and makes systemd start the service. */
-        r = marker_write(GATE_HELD_ONCE_DIR, held->uuid, text, false);
+        r = state_write(DIR_HELD_STORED, held->uuid, text, STATE_NO_SYNC);
         if (r >= 0)
-                r = marker_remove(GATE_HELD_DIR, held->uuid, false);
-        return r < 0 ? r : marker_touch(GATE_HELD_DIR, held->uuid, false);
+                r = state_remove(DIR_HELD, held->uuid);
+        return r < 0 ? r : state_touch(DIR_HELD, held->uuid, 0);
 }
 
 int held_store(const HeldStart *held) {
         char text[RECORD_SIZE];
 
-        if (held->kind != HELD_RESTART || held->permit == PERMIT_KILL ||
-                !marker_exists(GATE_HELD_DIR, held->uuid))
+        if (held->kind != HELD_RESTART || held->permit == PERMIT_KILL || !state_exists(DIR_HELD, held->uuid))
                 return 0;
-        int r = marker_write(GATE_HELD_ONCE_DIR, held->uuid, format_record(held, text), true);
+        int r = state_write(DIR_HELD_STORED, held->uuid, format_record(held, text), 0);
         /* An "off" may have removed it meanwhile. */
-        return marker_exists(GATE_HELD_DIR, held->uuid)
-                       ? r
-                       : marker_remove(GATE_HELD_ONCE_DIR, held->uuid, true);
+        return state_exists(DIR_HELD, held->uuid) ? r : state_remove_synced(DIR_HELD_STORED, held->uuid);
 }
 
 enum { STANDBY_NAME_SIZE = 1 + DOMAIN_UUID_SIZE };
@@ -230,27 +227,25 @@ static const char *standby_name(const char *uuid, char ret[static STANDBY_NAME_S
 int standby_add(const HeldStart *held) {
         char name[STANDBY_NAME_SIZE], text[RECORD_SIZE];
 
-        return marker_write(GATE_HELD_DIR, standby_name(held->uuid, name), format_record(held, text), false);
+        return state_write(DIR_HELD, standby_name(held->uuid, name), format_record(held, text), 0);
 }
 
 int standby_remove(const char *uuid) {
         char name[STANDBY_NAME_SIZE];
 
-        return wire_is_uuid(uuid) ? marker_remove(GATE_HELD_DIR, standby_name(uuid, name), false) : 0;
+        return wire_is_uuid(uuid) ? state_remove(DIR_HELD, standby_name(uuid, name)) : 0;
 }
 
 bool standby_exists(const char *uuid) {
         char name[STANDBY_NAME_SIZE];
 
-        return wire_is_uuid(uuid) && marker_exists(GATE_HELD_DIR, standby_name(uuid, name));
+        return wire_is_uuid(uuid) && state_exists(DIR_HELD, standby_name(uuid, name));
 }
 
 int standby_activate(const char *uuid) {
-        _cleanup_close_ int dir = open(GATE_HELD_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         char name[STANDBY_NAME_SIZE];
 
-        return dir < 0 || renameat2(dir, standby_name(uuid, name), dir, uuid, RENAME_NOREPLACE) < 0 ? -errno
-                                                                                                    : 0;
+        return state_rename(DIR_HELD, standby_name(uuid, name), DIR_HELD, uuid, RENAME_NOREPLACE);
 }
 
 /* The starter turns a record into a standby record, and the hook turns that back. The removals follow that order, so that neither move can
@@ -258,12 +253,12 @@ int standby_activate(const char *uuid) {
 int held_cancel(const char *uuid) {
         if (!wire_is_uuid(uuid))
                 return 0;
-        int r = marker_remove(GATE_HELD_DIR, uuid, false);
+        int r = state_remove(DIR_HELD, uuid);
         if (r >= 0)
                 r = standby_remove(uuid);
         if (r >= 0)
-                r = marker_remove(GATE_HELD_DIR, uuid, false);
-        int k = marker_remove(GATE_HELD_ONCE_DIR, uuid, true);
+                r = state_remove(DIR_HELD, uuid);
+        int k = state_remove_synced(DIR_HELD_STORED, uuid);
         return r < 0 ? r : k;
 }
 
@@ -278,13 +273,11 @@ int held_remove(const char *uuid) {
 int held_remove_exactly(const HeldStart *held) {
         if (held_read(held->uuid).id != held->id)
                 return 0;
-        int r = held->kind == HELD_ON ? 0 : marker_remove(GATE_HELD_ONCE_DIR, held->uuid, true);
+        int r = held->kind == HELD_ON ? 0 : state_remove_synced(DIR_HELD_STORED, held->uuid);
         if (r < 0)
                 return r;
-        const HeldStart current = read_file_in(GATE_HELD_DIR, held->uuid);
-        return current.kind == HELD_NONE || current.id == held->id
-                       ? marker_remove(GATE_HELD_DIR, held->uuid, false)
-                       : 0;
+        const HeldStart current = read_file_in(DIR_HELD, held->uuid);
+        return current.kind == HELD_NONE || current.id == held->id ? state_remove(DIR_HELD, held->uuid) : 0;
 }
 
 enum { NAME_FILE_SIZE = 32 };
@@ -304,14 +297,11 @@ static void remove_dropped_if_named(const DroppedStart *dropped, void *userdata)
 }
 
 static void note_start(const char *file) {
-        char text[NUMBERS_SIZE];
-
-        (void) snprintf(text, sizeof(text), "%" PRIu64, now_boottime());
-        (void) marker_touch(GATE_STARTED_DIR, file, false);
+        (void) state_touch(DIR_STARTED, file, 0);
         /* An empty file needs no space. */
-        if (marker_write(GATE_STARTED_RUN_DIR, file, text, false) < 0 &&
-                marker_remove(GATE_STARTED_RUN_DIR, file, false) >= 0)
-                (void) marker_touch(GATE_STARTED_RUN_DIR, file, false);
+        if (state_write_number(DIR_STARTED_RUN, file, now_boottime()) < 0 &&
+                state_remove(DIR_STARTED_RUN, file) >= 0)
+                (void) state_touch(DIR_STARTED_RUN, file, 0);
 }
 
 void held_note_instance(const char *uuid, const char *name, bool is_ours) {
@@ -325,22 +315,21 @@ void held_note_instance(const char *uuid, const char *name, bool is_ours) {
         if (is_ours)
                 return;
         (void) held_remove(uuid);
-        (void) marker_remove(GATE_WAITING_DIR, uuid, false);
+        (void) state_remove(DIR_REPORTS, uuid);
         held_each(remove_if_named, (void *) name);
         dropped_each(remove_dropped_if_named, (void *) name);
 }
 
 static uint64_t age_of_start(const char *file) {
-        _cleanup_free_ char *text = marker_read(GATE_STARTED_RUN_DIR, file);
-        uint64_t usec = text ? strtoull(text, NULL, 10) : 0, uptime_usec = now_boottime();
+        uint64_t usec = state_read_number(DIR_STARTED_RUN, file), uptime_usec = now_boottime();
 
         if (usec != 0 && usec <= uptime_usec)
                 return uptime_usec - usec;
         uint64_t now_usec = clock_usec(CLOCK_REALTIME);
-        usec = marker_time(GATE_STARTED_DIR, file);
+        usec = state_time(DIR_STARTED, file);
         if (usec == 0 || usec > now_usec)
                 return UINT64_MAX;
-        bool is_of_this_boot = marker_exists(GATE_STARTED_RUN_DIR, file);
+        bool is_of_this_boot = state_exists(DIR_STARTED_RUN, file);
         return is_of_this_boot || now_usec - usec > uptime_usec ? now_usec - usec : uptime_usec;
 }
 
@@ -361,25 +350,24 @@ int dropped_add(const HeldStart *held, const char *reason) {
         char record[RECORD_SIZE], text[RECORD_SIZE + HELD_REASON_SIZE];
 
         (void) snprintf(text, sizeof(text), "%s\n%s", format_record(held, record), reason);
-        return marker_write(GATE_DROPPED_DIR, held->uuid, text, true);
+        return state_write(DIR_DROPPED, held->uuid, text, 0);
 }
 
 int dropped_remove(const char *uuid) {
-        return wire_is_uuid(uuid) ? marker_remove(GATE_DROPPED_DIR, uuid, false) : 0;
+        return state_remove(DIR_DROPPED, uuid);
 }
 
 void dropped_each(void (*visit)(const DroppedStart *dropped, void *userdata), void *userdata) {
-        _cleanup_(closedirp) DIR *dir = opendir(GATE_DROPPED_DIR);
+        _cleanup_listing_ StateListing listing = state_list(DIR_DROPPED);
 
-        for (const struct dirent *entry; dir && (entry = readdir(dir));) {
-                _cleanup_free_ char *text =
-                        wire_is_uuid(entry->d_name) ? marker_read(GATE_DROPPED_DIR, entry->d_name) : NULL;
+        for (const char *uuid; (uuid = state_next(&listing));) {
+                _cleanup_free_ char *text = state_text(DIR_DROPPED, uuid);
                 DroppedStart dropped = {};
                 char *rest = text;
 
                 if (!parse_record(&rest, &dropped.held))
                         continue;
-                COPY_STRING(dropped.held.uuid, entry->d_name);
+                COPY_STRING(dropped.held.uuid, uuid);
                 COPY_STRING(dropped.reason, rest ?: "");
                 visit(&dropped, userdata);
         }

@@ -2,20 +2,18 @@
 #pragma once
 
 /* The files of the starts that fence-virt-start.service is to make; see STARTS in fenced-gate(8). The hook and the workers add records, and
- * an "off" or another start removes them. Each file is named after the UUID. Functions that write return 0 or a negative errno. */
+ * an "off" or another start removes them. Each file is named after the UUID. Functions that write return 0 or a negative errno.
+ *
+ *   DIR_HELD         the records
+ *   DIR_HELD_STORED  those of the starts that libvirt does not repeat at the next boot
+ *   DIR_REPORTS      a HeldReport, which outlasts its record
+ *   DIR_DROPPED      a DroppedStart
+ *   DIR_STARTED      the file's time is that of the domain's last start on this host, by anyone. The same goes for HASH.name, since a
+ *                    transient guest may have a new UUID each time
+ *   DIR_STARTED_RUN  the same files for the starts of this boot. They contain CLOCK_BOOTTIME, since the clock may be set */
 
-#include "basic/names.h"
 #include "gate/start-rule.h"
-
-/* Like GATE_HELD_DIR, for the starts that libvirt does not repeat at the next boot. */
-#define GATE_HELD_ONCE_DIR HOOK_STATE_DIR "/held"
-/* A HeldReport. It outlasts its record. */
-#define GATE_WAITING_DIR HOOK_RUN_DIR "/waiting"
-/* The time of the file UUID is that of the domain's last start on this host, by anyone. The same goes for HASH.name, since a transient guest
- * may have a new UUID each time. */
-#define GATE_STARTED_DIR HOOK_STATE_DIR "/started"
-/* The same files for the starts of this boot. They contain CLOCK_BOOTTIME, since the clock may be set. */
-#define GATE_STARTED_RUN_DIR HOOK_RUN_DIR "/started"
+#include "state/directories.h"
 
 enum { HELD_REASON_SIZE = 700 };
 

@@ -4,10 +4,10 @@
 
 #include "basic/file-io.h"
 #include "basic/hash.h"
-#include "basic/marker.h"
 #include "basic/text-file.h"
 #include "gate/start-lock.h"
 #include "protocol/wire.h"
+#include "state/files.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
@@ -21,6 +21,9 @@
 #define TIDY_SUFFIX ".tidy"
 /* A fence may be stored between two readings of the clock. */
 #define CLOCK_SLACK_USEC (5 * USEC_PER_SEC)
+
+/* No release lists as many. A longer list counts as "all". */
+enum { LIST_HASHES_MAX = 256 };
 
 typedef struct FileName {
         char text[DOMAIN_NAME_SIZE + 16];
@@ -47,11 +50,11 @@ static uint64_t realtime_of(uint64_t boottime_usec) {
 /* Lists of the executor */
 
 bool fence_list_read(const char *name, FenceList *ret) {
-        *ret = (FenceList){ .usec = marker_time(GATE_DIR, name) };
+        *ret = (FenceList){ .usec = state_time(DIR_GATE, name) };
         if (ret->usec == 0)
                 return false;
-        ret->text = marker_read(GATE_DIR, name);
-        if (!ret->text && marker_time(GATE_DIR, name) == 0)
+        ret->text = state_text(DIR_GATE, name);
+        if (!ret->text && state_time(DIR_GATE, name) == 0)
                 return false;
         ret->was_owed = ret->text && starts_with(ret->text, FENCED_BEFORE);
         if (ret->was_owed)
@@ -72,24 +75,31 @@ bool fence_list_has(const FenceList *list, const GateDomain *domain) {
 static int store_time(const char *file, uint64_t usec) {
         if (usec == UINT64_MAX)
                 usec = clock_usec(CLOCK_REALTIME);
-        if (marker_advance(FENCE_TIMES_DIR, file, usec, true) >= 0)
+        if (state_advance(DIR_FENCE_TIMES, file, usec) >= 0)
                 return 0;
-        return marker_advance(FENCE_TIMES_RUN_DIR, file, usec, false);
+        return state_advance(DIR_FENCE_TIMES_RUN, file, usec);
 }
 
 int fence_time_store(const char *uuid, uint64_t usec) {
         return store_time(hash_file(uuid).text, usec);
 }
 
+/* Each hash costs a file and a sync. */
 int fence_list_store(const FenceList *list) {
         _cleanup_free_ char *copy = strdup(list->text ?: "");
         int r = !copy ? -ENOMEM : list->all ? store_time(ALL, list->usec) : 0;
+        size_t n = 0;
 
         for (char *rest = copy, *line; r >= 0 && (line = strsep(&rest, "\n"));) {
-                const char *hash = starts_with(line, LIST_PREFIX) ? line + strlen(LIST_PREFIX) : "";
-
-                if (hash[0] && hash[strspn(hash, "0123456789")] == '\0')
-                        r = store_time(hash, list->usec);
+                if (!starts_with(line, LIST_PREFIX))
+                        continue;
+                char *hash = line + strlen(LIST_PREFIX), *end = hash;
+                if (!text_take_number(&end, UINT32_MAX, &(uint64_t){ 0 }) ||
+                        !state_name_is_valid(DIR_FENCE_TIMES, hash))
+                        continue;
+                if (++n > LIST_HASHES_MAX)
+                        return store_time(ALL, list->usec);
+                r = store_time(hash, list->usec);
         }
         return r;
 }
@@ -101,30 +111,30 @@ typedef struct Doubt {
         char hosts[128];
 } Doubt;
 
-static Doubt doubt_read(const char *gate_directory) {
-        _cleanup_free_ char *text = marker_read(gate_directory, GATE_DOUBT);
+static Doubt doubt_read(StateDir gate_dir) {
+        _cleanup_free_ char *text = state_text(gate_dir, GATE_DOUBT);
         char *hosts = text;
         Doubt doubt = {};
 
         if (text && text_take_number(&hosts, now_boottime(), &doubt.usec))
                 COPY_STRING(doubt.hosts, hosts);
         else
-                doubt.usec = marker_time(gate_directory, GATE_DOUBT) != 0 ? now_boottime() : 0;
+                doubt.usec = state_time(gate_dir, GATE_DOUBT) != 0 ? now_boottime() : 0;
         return doubt;
 }
 
-uint64_t doubt_began(const char *gate_directory) {
-        return doubt_read(gate_directory).usec;
+uint64_t doubt_began(StateDir gate_dir) {
+        return doubt_read(gate_dir).usec;
 }
 
-int doubt_write(const char *gate_directory, const char *hosts) {
-        const Doubt old = doubt_read(gate_directory);
+int doubt_write(StateDir gate_dir, const char *hosts) {
+        const Doubt old = doubt_read(gate_dir);
         char text[sizeof(old.hosts) + 32];
 
         if (old.usec != 0 && (!hosts || strncmp(old.hosts, hosts, sizeof(old.hosts) - 1) == 0))
                 return 0;
         (void) snprintf(text, sizeof(text), "%" PRIu64 " %s", old.usec ?: now_boottime(), hosts ?: "");
-        return marker_write(gate_directory, GATE_DOUBT, text, false);
+        return state_write(gate_dir, GATE_DOUBT, text, 0);
 }
 
 const char *domain_in_command(const char *name) {
@@ -135,7 +145,7 @@ const char *domain_in_command(const char *name) {
 }
 
 void doubt_explain(char ret[static DOUBT_CAUSE_SIZE]) {
-        Doubt doubt = doubt_read(GATE_DIR);
+        Doubt doubt = doubt_read(DIR_GATE);
 
         utf8_make_printable(doubt.hosts, strlen(doubt.hosts));
         if (doubt.usec == 0)
@@ -167,6 +177,8 @@ static uint64_t saved_time(const char *name) {
         char path[PATH_MAX];
         struct statx st;
 
+        if (strchr(name, '/'))
+                return 0;
         (void) snprintf(path, sizeof(path), LIBVIRT_SAVE_DIR "/%s", image_file(name).text);
         if (statx(AT_FDCWD, path, 0, STATX_MTIME | STATX_BTIME, &st) < 0)
                 return errno == ENOENT || errno == ENAMETOOLONG ? 0 : UINT64_MAX;
@@ -205,8 +217,8 @@ static void apply_list(const char *name, const GateDomain *domain, ImageTimes *t
 }
 
 static void apply_stored(const char *file, uint64_t *usec) {
-        take_later(usec, marker_time(FENCE_TIMES_RUN_DIR, file));
-        take_later(usec, marker_time(FENCE_TIMES_DIR, file));
+        take_later(usec, state_time(DIR_FENCE_TIMES_RUN, file));
+        take_later(usec, state_time(DIR_FENCE_TIMES, file));
 }
 
 /* A fence from the future was stored by a clock that was ahead, so it may be older than the image. */
@@ -221,7 +233,7 @@ static void apply_last_fence(const GateDomain *domain, ImageTimes *times) {
 
 /* In this order, because what is read later is written before what is read earlier is removed. */
 static void apply_records(const GateDomain *domain, ImageTimes *times) {
-        uint64_t doubt_usec = doubt_read(GATE_DIR).usec;
+        uint64_t doubt_usec = doubt_read(DIR_GATE).usec;
 
         if (doubt_usec != 0)
                 take_recent(&times->doubt_usec, realtime_of(doubt_usec), times->saved_usec);
@@ -246,35 +258,33 @@ ImageState image_state(const char *name, const GateDomain *domain) {
                 return IMAGE_NONE;
         apply_records(domain, &times);
         if (domain->uuid[0]) {
-                take_recent(
-                        &times.fenced_usec, marker_time(IMAGE_QUEUE_DIR, domain->uuid), times.saved_usec);
+                take_recent(&times.fenced_usec, state_time(DIR_IMAGE_JOBS, domain->uuid), times.saved_usec);
                 apply_last_fence(domain, &times);
         }
-        take_later(&times.fenced_usec, marker_time(GATE_OUTDATED_DIR, image_file(name).text));
+        take_later(&times.fenced_usec, state_time(DIR_OUTDATED, image_file(name).text));
         /* The clock has gone back, so the fence may be the later of the two. */
         if (times.fenced_usec != 0 && times.saved_usec > clock_usec(CLOCK_REALTIME))
                 take_later(&times.doubt_usec, times.saved_usec);
-        if (!domain->fenceable ||
-                (domain->uuid[0] && start_lease_read(GATE_RESUMING_DIR, domain->uuid).is_held))
+        if (!domain->fenceable || (domain->uuid[0] && start_lease_read(DIR_RESUMING, domain->uuid).is_held))
                 times.doubt_usec = 0;
         return image_judge(&times);
 }
 
 int image_mark_outdated(const char *name) {
-        if (marker_time(GATE_OUTDATED_DIR, image_file(name).text) > clock_usec(CLOCK_REALTIME))
+        if (state_time(DIR_OUTDATED, image_file(name).text) > clock_usec(CLOCK_REALTIME))
                 return 0;
-        return marker_touch(GATE_OUTDATED_DIR, image_file(name).text, true);
+        return state_touch(DIR_OUTDATED, image_file(name).text, 0);
 }
 
 void image_mark_if_ahead(const char *name) {
         uint64_t saved_usec = saved_time(name);
 
         if (saved_usec != UINT64_MAX && saved_usec > clock_usec(CLOCK_REALTIME))
-                (void) marker_advance(GATE_OUTDATED_DIR, image_file(name).text, saved_usec, true);
+                (void) state_advance(DIR_OUTDATED, image_file(name).text, saved_usec);
 }
 
 void image_unmark(const char *name) {
-        (void) marker_remove(GATE_OUTDATED_DIR, image_file(name).text, false);
+        (void) state_remove(DIR_OUTDATED, image_file(name).text);
 }
 
 /* The queue. A job's file has the domain's name. A hidden one remains after a failure; systemd ignores those. */
@@ -287,50 +297,44 @@ static FileName job_file(ImageJobKind kind, const char *uuid, const char *prefix
         return file;
 }
 
-int image_queue_open(void) {
-        return open(IMAGE_QUEUE_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC | O_NOFOLLOW);
-}
-
-static int lock_queue(void) {
-        int dir = image_queue_open();
-
-        if (dir >= 0)
-                (void) TEMP_FAILURE_RETRY(flock(dir, LOCK_EX));
-        return dir;
-}
-
 int image_job_add(ImageJobKind kind, const char *uuid, const char *name) {
         char text[sizeof(DISCARD) + DOMAIN_NAME_SIZE + 1];
-        int lock = lock_queue();
+        _cleanup_close_ int lock = state_dir_open(DIR_IMAGE_JOBS);
 
+        if (lock >= 0)
+                (void) TEMP_FAILURE_RETRY(flock(lock, LOCK_EX));
         (void) snprintf(text, sizeof(text), "%s/%s", kind == IMAGE_JOB_DISCARD ? DISCARD : "", name);
-        (void) marker_remove(IMAGE_QUEUE_DIR, job_file(kind, uuid, ".").text, false);
-        int r = marker_write(IMAGE_QUEUE_DIR, job_file(kind, uuid, "").text, text, false);
+        (void) state_remove(DIR_IMAGE_JOBS, job_file(kind, uuid, ".").text);
+        int r = state_write(DIR_IMAGE_JOBS, job_file(kind, uuid, "").text, text, 0);
         /* The time alone needs no space in /run. */
         if (r == -ENOSPC && kind == IMAGE_JOB_FENCED)
-                r = marker_touch(IMAGE_QUEUE_DIR, uuid, false);
-        safe_close(lock);
+                r = state_touch(DIR_IMAGE_JOBS, uuid, 0);
         return r;
 }
 
 int image_job_result(ImageJobKind kind, const char *uuid) {
-        if (marker_exists(IMAGE_QUEUE_DIR, job_file(kind, uuid, "").text))
+        if (state_exists(DIR_IMAGE_JOBS, job_file(kind, uuid, "").text))
                 return -EINPROGRESS;
-        return marker_exists(IMAGE_QUEUE_DIR, job_file(kind, uuid, ".").text) ? -EIO : 0;
+        return state_exists(DIR_IMAGE_JOBS, job_file(kind, uuid, ".").text) ? -EIO : 0;
+}
+
+bool image_job_name_is_valid(const char *file) {
+        char uuid[DOMAIN_UUID_SIZE];
+
+        COPY_STRING(uuid, file);
+        return wire_is_uuid(uuid) && (!file[WIRE_UUID_SIZE] || streq(file + WIRE_UUID_SIZE, TIDY_SUFFIX));
 }
 
 bool image_job_read(const char *file, ImageJob *ret) {
-        ImageJob job = { .kind = IMAGE_JOB_FENCED, .usec = marker_time(IMAGE_QUEUE_DIR, file) };
+        ImageJob job = { .kind = IMAGE_JOB_FENCED, .usec = state_time(DIR_IMAGE_JOBS, file) };
 
         COPY_STRING(job.uuid, file);
-        if (!wire_is_uuid(job.uuid) || job.usec == 0)
+        if (!image_job_name_is_valid(file) || job.usec == 0)
                 return false;
-        _cleanup_free_ char *text = marker_read(IMAGE_QUEUE_DIR, file);
+        _cleanup_free_ char *text = state_text(DIR_IMAGE_JOBS, file);
         const char *slash = text ? strrchr(text, '/') : NULL;
         if (streq(file + WIRE_UUID_SIZE, TIDY_SUFFIX))
                 job.kind = IMAGE_JOB_TIDY;
-        else if (file[WIRE_UUID_SIZE])
-                return false;
         else if (text && starts_with(text, DISCARD "/"))
                 job.kind = IMAGE_JOB_DISCARD;
         COPY_STRING(job.name, slash ? slash + 1 : "");
@@ -340,14 +344,14 @@ bool image_job_read(const char *file, ImageJob *ret) {
 
 void image_job_finish(const ImageJob *job, bool succeeded) {
         const FileName file = job_file(job->kind, job->uuid, "");
-        _cleanup_close_ int dir = lock_queue();
+        _cleanup_close_ int lock = state_dir_open(DIR_IMAGE_JOBS);
         ImageJob current;
 
-        if (dir < 0 || !image_job_read(file.text, &current) || current.usec != job->usec ||
+        if (lock < 0 || lock_within(lock, LOCK_EX, LOCK_WAIT_USEC) < 0 ||
+                !image_job_read(file.text, &current) || current.usec != job->usec ||
                 current.kind != job->kind)
                 return;
         if (!succeeded)
-                safe_close(openat(dir, job_file(job->kind, job->uuid, ".").text,
-                        O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644));
-        (void) unlinkat(dir, file.text, 0);
+                (void) state_touch(DIR_IMAGE_JOBS, job_file(job->kind, job->uuid, ".").text, 0);
+        (void) state_remove(DIR_IMAGE_JOBS, file.text);
 }

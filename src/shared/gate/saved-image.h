@@ -3,22 +3,18 @@
 
 /* The files that say when a domain was last fenced, and so whether its managed save image may be restored. The executor lists the
  * fences of other hosts in GATE_FENCED, and workers queue those of this host. fenced-gate stores their times, and sets the images
- * aside. The hook reads all three places. Functions that write return 0 or a negative errno. */
+ * aside. The hook reads all three places. Functions that write return 0 or a negative errno.
+ *
+ *   DIR_IMAGE_JOBS       a file for each ImageJob. fence-virt-gate.path watches it
+ *   DIR_FENCE_TIMES      the time of the file HASH, as in GATE_FENCED, is that of the domain's last fence. Until that of "all", fences may be
+ *                        unknown
+ *   DIR_FENCE_TIMES_RUN  the same, in case that directory cannot be written
+ *   DIR_OUTDATED         NAME.save: the image could not be set aside yet. The time of this file counts as a fence
+ *   DIR_RESUMING         a lease (start-lock.h) while the operator is resuming the domain in spite of a doubt */
 
 #include "audit/fence-request.h"
 #include "gate/gate.h"
 #include "gate/image-rule.h"
-
-/* A file for each ImageJob. fence-virt-gate.path watches it. */
-#define IMAGE_QUEUE_DIR GATE_DIR "/images"
-/* The time of the file HASH, as in GATE_FENCED, is that of the domain's last fence. Until that of "all", fences may be unknown. */
-#define FENCE_TIMES_DIR HOOK_STATE_DIR "/fenced"
-/* The same, in case that directory cannot be written. */
-#define FENCE_TIMES_RUN_DIR HOOK_RUN_DIR "/fenced"
-/* NAME.save: the image could not be set aside yet. The time of this file counts as a fence. */
-#define GATE_OUTDATED_DIR HOOK_STATE_DIR "/outdated"
-/* A lease (start-lock.h) while the operator is resuming the domain in spite of a doubt. */
-#define GATE_RESUMING_DIR HOOK_RUN_DIR "/resuming"
 
 #define FENCED_ALL "fenced all\n"
 /* Begins a list whose fences are older than its file. A time of CLOCK_BOOTTIME follows. */
@@ -35,13 +31,13 @@ void image_explain_doubt(const char *name, char ret[static DOUBT_TEXT_SIZE]);
 const char *domain_in_command(const char *name);
 
 /* Creates GATE_DOUBT, or replaces only its list of hosts. hosts: NULL if unknown, which keeps an existing list. */
-int doubt_write(const char *gate_directory, const char *hosts);
+int doubt_write(StateDir gate_dir, const char *hosts);
 /* True if a fence of the domain after that time (CLOCK_REALTIME) may be unknown here. */
 bool doubt_covers(const char *uuid, uint64_t usec);
 /* The cause, as a clause. */
 void doubt_explain(char ret[static DOUBT_CAUSE_SIZE]);
 /* CLOCK_BOOTTIME, or 0 if there is no doubt. */
-uint64_t doubt_began(const char *gate_directory);
+uint64_t doubt_began(StateDir gate_dir);
 
 /* GATE_FENCED or GATE_PERMIT. */
 typedef struct FenceList {
@@ -84,8 +80,8 @@ int image_job_add(ImageJobKind kind, const char *uuid, const char *name);
 /* -EINPROGRESS, -EIO if the image could not be set aside, or 0. */
 int image_job_result(ImageJobKind kind, const char *uuid);
 
-/* The executor's user can replace the queue with a link, so root changes it only through this descriptor. Returns like open(). */
-int image_queue_open(void);
+/* Whether a file of this name in IMAGE_QUEUE_DIR would be a job. */
+bool image_job_name_is_valid(const char *file);
 /* For fenced-gate. file: in IMAGE_QUEUE_DIR. False if it is no job. */
 bool image_job_read(const char *file, ImageJob *ret);
 /* Leaves a later job for the same domain in the queue. */

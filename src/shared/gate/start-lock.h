@@ -5,28 +5,25 @@
  * refuses to start the domain there. The starting host renews the lock until the start has ended, and then releases it. Times are
  * CLOCK_BOOTTIME. */
 
-#include "basic/base.h"
-#include "basic/names.h"
+#include "state/directories.h"
 
 #define START_LOCK_SUFFIX ".claimed" /* appended to the UUID, in INTENT_LOG_DIR */
 /* The lock of a host that is lost expires after this time. */
 #define START_LOCK_USEC (10 * USEC_PER_SEC)
 
-/* dir: a descriptor of INTENT_LOG_DIR. start_lock_take() returns 0 or a negative errno. */
-int start_lock_take(int dir, const char *uuid);
-bool start_lock_is_held(int dir, const char *uuid);
+/* Returns 0 or a negative errno. */
+int start_lock_take(const char *uuid);
+bool start_lock_is_held(const char *uuid);
 /* When it was taken, or 0. */
-uint64_t start_lock_time(int dir, const char *uuid);
+uint64_t start_lock_time(const char *uuid);
 /* After a failed attempt. usec: start_lock_time() before that; a start may still rely on that lock. */
-void start_lock_restore(int dir, const char *uuid, uint64_t usec);
+void start_lock_restore(const char *uuid, uint64_t usec);
 /* Keeps a lock that was taken after until_usec, which belongs to a later start. */
-void start_lock_release(int dir, const char *uuid, uint64_t until_usec);
+void start_lock_release(const char *uuid, uint64_t until_usec);
 
 /* fenced-gate has a lease while libvirt executes its start: a file with the expiry of the lock, or of the time that a single host has. The hook
- * recognizes the start by it, and refuses one that has expired. */
-#define GATE_LEASE_DIR HOOK_RUN_DIR "/leases"
-/* The executor's files, with the expiry of the last renewal. */
-#define START_RENEWAL_DIR EXEC_RUN_DIR "/renewed"
+ * recognizes the start by it, and refuses one that has expired. The executor's file in DIR_RENEWALS has the expiry of the last renewal.
+ * `dir` is DIR_LEASES, or DIR_RESUMING for an operator's start. */
 
 typedef struct StartLease {
         bool exists;
@@ -35,11 +32,11 @@ typedef struct StartLease {
 } StartLease;
 
 /* Returns a descriptor for start_lease_end(), or a negative errno. */
-int start_lease_begin(const char *directory, const char *uuid, uint64_t expiry_usec);
-void start_lease_end(const char *directory, const char *uuid, int fd);
-StartLease start_lease_read(const char *directory, const char *uuid);
+int start_lease_begin(StateDir dir, const char *uuid, uint64_t expiry_usec);
+void start_lease_end(StateDir dir, const char *uuid, int fd);
+StartLease start_lease_read(StateDir dir, const char *uuid);
 /* For the hook, at the end of a start. Removes a lease whose writer has died, so that it applies to a single start. */
-void start_lease_tidy(const char *directory, const char *uuid);
+void start_lease_tidy(StateDir dir, const char *uuid);
 
 /* For the executor. expiry_usec: 0 once the start has ended. */
 void start_lease_renew(const char *uuid, uint64_t expiry_usec);

@@ -3,8 +3,8 @@
 #include "ipc/host-command.h"
 
 #include "basic/names.h"
-#include "basic/unix-connect.h"
 #include "basic/wait.h"
+#include "state/files.h"
 
 #include <poll.h>
 #include <sys/socket.h>
@@ -13,7 +13,7 @@
 
 static int call(const HostCommand *command, unsigned timeout_sec, HostReply *ret) {
         _cleanup_close_ int fd =
-                unix_connect(EXEC_RUN_DIR "/" HOSTS_SOCKET_NAME, SOCK_SEQPACKET | SOCK_NONBLOCK);
+                state_connect(DIR_EXEC_RUN, HOSTS_SOCKET_NAME, SOCK_SEQPACKET | SOCK_NONBLOCK);
         int r = fd < 0 ? fd : ipc_send(fd, IPC_FRAMED, IPC_HOST_COMMAND, command, sizeof(*command), 0);
 
         if (r < 0)

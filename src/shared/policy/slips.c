@@ -7,6 +7,7 @@
 #include "conf/suggestion.h"
 #include "policy/policy.h"
 #include "protocol/wire.h"
+#include "state/paths.h"
 
 #include <limits.h>
 #include <stdarg.h>
@@ -52,7 +53,7 @@ static size_t stem_length(const char *name) {
 static bool has_section(const char *path) {
         _cleanup_free_ char *text = NULL;
 
-        return read_file_alloc(AT_FDCWD, path, CONF_FILE_MAX, &text) > 0 &&
+        return state_read_path(path, CONF_FILE_MAX, &text) > 0 &&
                (*text == '[' || strstr(text, "\n[") || starts_with(text, "\xef\xbb\xbf["));
 }
 
@@ -185,7 +186,7 @@ static void check_nodes(Search *s, const char *path, ConfWords *members, ConfWor
 static int check_group(const char *path, const char *name, void *userdata) {
         ConfWords words[_GROUP_KEY_MAX] = {};
         _cleanup_free_ char *text = NULL;
-        ssize_t size = read_file_alloc(AT_FDCWD, path, CONF_FILE_MAX, &text);
+        ssize_t size = state_read_path(path, CONF_FILE_MAX, &text);
 
         if (size > 0 && policy_read_group(path, text, (size_t) size, words, &(ConfError){}) >= 0 &&
                 words[GROUP_MEMBERS].n > 0) {

@@ -60,8 +60,8 @@ static DomainFiles read_files(const char *name, const char *uuid, uint64_t usec)
         if (files.status_usec > clock_usec(CLOCK_REALTIME))
                 files.status_usec = 0;
         files.has_space = has_space(LIBVIRT_STATUS_DIR);
-        files.has_marker = presence_of(migration_marker_stamp(&marker_paths, uuid, files.marker_stamp));
-        files.is_split = migration_state_read(&marker_paths, uuid, NULL) == MIGRATION_SPLIT_BRAIN;
+        files.has_marker = presence_of(migration_marker_stamp(uuid, files.marker_stamp));
+        files.is_split = migration_state_read(uuid, NULL) == MIGRATION_SPLIT_BRAIN;
         (void) read_log(name, usec, log_last_instance, &files.log);
         return files;
 }
@@ -79,7 +79,7 @@ LogEnd domain_log_end(const char *name, LogInstance *ret_guest) {
         int r = read_log(name, FILE_USEC, log_last_guest, &guest);
 
         *ret_guest = guest;
-        return r == -ENOENT ? LOG_END_HERE : log_end(&guest, log_mark_read(ABORTED_DIR, name));
+        return r == -ENOENT ? LOG_END_HERE : log_end(&guest, log_mark_read(DIR_ABORTED, name));
 }
 
 static Presence presence_of_error(void) {

@@ -5,12 +5,12 @@
 #include "basic/ellipsize.h"
 #include "basic/file-io.h"
 #include "basic/log.h"
-#include "basic/marker.h"
 #include "basic/names.h"
 #include "basic/xml.h"
 #include "protocol/wire.h"
 #include "qemu/destroy.h"
 #include "qemu/domain-files.h"
+#include "state/files.h"
 
 #include <dirent.h>
 #include <limits.h>
@@ -18,80 +18,45 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
-enum { SIZE_MAX_XML = 4 * 1024 * 1024 };
+static StateDir definitions_dir(bool persistent) {
+        return persistent ? DIR_PERSISTENT : DIR_CHANGE_RUN;
+}
 
-static bool is_fresh(int directory, const char *name) {
-        time_t now = time(NULL);
+static bool is_fresh(StateDir dir, const char *uuid) {
         struct stat st;
 
-        if (fstatat(directory, name, &st, AT_SYMLINK_NOFOLLOW) < 0)
+        if (state_stat(dir, uuid, &st) < 0)
                 return false;
-        return llabs(now - st.st_mtime) < DEFINITION_KEEP_SEC || marker_exists(GATE_HELD_DIR, name) ||
-               marker_exists(GATE_DROPPED_DIR, name);
+        return llabs(time(NULL) - st.st_mtime) < DEFINITION_KEEP_SEC || state_exists(DIR_HELD, uuid) ||
+               state_exists(DIR_DROPPED, uuid);
 }
 
-static void definitions_path(const char *directory, bool persistent, char ret[static PATH_MAX]) {
-        (void) snprintf(ret, PATH_MAX, "%s%s", directory, persistent ? PERSISTENT_SUBDIR : "");
+static void remove_old_definitions(StateDir dir) {
+        _cleanup_listing_ StateListing listing = state_list(dir);
+
+        for (const char *name; (name = state_next(&listing));)
+                if (wire_is_uuid(name) && !is_fresh(dir, name))
+                        (void) state_remove(dir, name);
 }
 
-static int open_directory(const char *directory, bool persistent) {
-        char path[PATH_MAX];
-
-        definitions_path(directory, persistent, path);
-        (void) mkdir(path, 0700);
-        return open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+static void definition_forget(const char *uuid) {
+        (void) state_remove(DIR_CHANGE_RUN, uuid);
+        (void) state_remove(DIR_PERSISTENT, uuid);
 }
 
-static void remove_old_definitions(const char *directory, bool persistent) {
-        char path[PATH_MAX];
+int definition_keep(bool persistent, const char *uuid, const char *xml) {
+        StateDir dir = definitions_dir(persistent);
 
-        definitions_path(directory, persistent, path);
-        _cleanup_(closedirp) DIR *dir = opendir(path);
-        const struct dirent *entry;
-
-        while (dir && (entry = readdir(dir)))
-                if (wire_is_uuid(entry->d_name) && !is_fresh(dirfd(dir), entry->d_name))
-                        (void) unlinkat(dirfd(dir), entry->d_name, 0);
+        remove_old_definitions(dir);
+        definition_forget(uuid);
+        return strlen(xml) > state_dir_rules(dir)->size_max ? -EFBIG : state_write(dir, uuid, xml, 0);
 }
 
-static void definition_forget(const char *directory, const char *uuid) {
-        for (int persistent = 0; persistent <= 1; persistent++) {
-                _cleanup_close_ int dir = open_directory(directory, persistent);
+char *definition_find(bool persistent, const char *uuid) {
+        StateDir dir = definitions_dir(persistent);
+        _cleanup_free_ char *xml = is_fresh(dir, uuid) ? state_text(dir, uuid) : NULL;
 
-                if (dir >= 0)
-                        (void) unlinkat(dir, uuid, 0);
-        }
-}
-
-int definition_keep(const char *directory, bool persistent, const char *uuid, const char *xml) {
-        _cleanup_close_ int dir = open_directory(directory, persistent), fd = -1;
-        size_t size = strlen(xml);
-
-        if (dir < 0)
-                return -errno;
-        remove_old_definitions(directory, persistent);
-        definition_forget(directory, uuid);
-        fd = openat(dir, uuid, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-        if (fd < 0)
-                return -errno;
-        if (size <= SIZE_MAX_XML && write_all(fd, xml, size) >= 0)
-                return 0;
-        (void) unlinkat(dir, uuid, 0);
-        return -EIO;
-}
-
-char *definition_find(const char *directory, bool persistent, const char *uuid) {
-        _cleanup_close_ int dir = open_directory(directory, persistent), fd = -1;
-        _cleanup_free_ char *xml = NULL;
-        struct stat st;
-
-        if (dir < 0 || !is_fresh(dir, uuid))
-                return NULL;
-        fd = open_readonly(dir, uuid, O_NOFOLLOW);
-        if (fd < 0 || fstat(fd, &st) < 0 || st.st_size <= 0 || st.st_size > SIZE_MAX_XML)
-                return NULL;
-        xml = calloc(1, (size_t) st.st_size + 1);
-        return xml && read_all(fd, xml, (size_t) st.st_size) == st.st_size ? TAKE(xml, NULL) : NULL;
+        return xml && xml[0] ? TAKE(xml, NULL) : NULL;
 }
 
 /* Turns a live definition into one that can be started again. For a <transient/> disk it names the overlay, which libvirt
@@ -177,7 +142,7 @@ static ChangeReply reply_of(const LibvirtCall *call) {
 
 static ChangeReply destroy_domain(virDomainPtr domain, const char *uuid, const ChangeContext *context) {
         _cleanup_(timed_call_freep) TimedCall *call =
-                context->directory ? destroy_watched(domain, uuid, context->exited) : NULL;
+                context->has_definitions ? destroy_watched(domain, uuid, context->exited) : NULL;
 
         return call ? reply_of(timed_call_wait(call, 0)) : make_reply(virDomainDestroyFlags(domain, 0));
 }
@@ -187,18 +152,16 @@ static TimedCall *query_definition(virDomainPtr domain) {
 }
 
 /* answer: NULL if there is none yet. */
-static int keep_definition(
-        const LibvirtCall *answer, const char *directory, bool persistent, const char *uuid) {
-        return !answer       ? -ETIME
-               : answer->xml ? definition_keep(directory, persistent, uuid, answer->xml)
-                             : -EIO;
+static int keep_definition(const LibvirtCall *answer, bool persistent, const char *uuid) {
+        return !answer ? -ETIME : answer->xml ? definition_keep(persistent, uuid, answer->xml) : -EIO;
 }
 
 static ChangeReply keep_definition_early(
-        virDomainPtr domain, const char *directory, const char *uuid, uint64_t budget_end_usec) {
-        _cleanup_(timed_call_freep) TimedCall *query = directory ? query_definition(domain) : NULL;
-        int r = keep_definition(timed_call_wait(query, budget_end_usec), directory,
-                virDomainIsPersistent(domain) != 0, uuid);
+        virDomainPtr domain, const ChangeContext *context, const char *uuid) {
+        _cleanup_(timed_call_freep) TimedCall *query =
+                context->has_definitions ? query_definition(domain) : NULL;
+        int r = keep_definition(
+                timed_call_wait(query, context->budget_end_usec), virDomainIsPersistent(domain) != 0, uuid);
 
         return r < 0 ? change_refuse(VIR_ERR_OPERATION_FAILED, "%s", strerror(-r)) : (ChangeReply){};
 }
@@ -206,25 +169,23 @@ static ChangeReply keep_definition_early(
 /* The domain is killed even without its definition, since staying off is safer than running on. An answer that is too late
  * for the budget may still arrive during the destroy. */
 static ChangeReply destroy_for_reboot(virDomainPtr domain, const char *uuid, const ChangeContext *context) {
-        const char *directory = context->directory;
         /* If the domain is off, this is a repeated request, and the first one has saved the live definition. */
-        if (!directory || virDomainGetID(domain) == (unsigned) -1)
+        if (!context->has_definitions || virDomainGetID(domain) == (unsigned) -1)
                 return destroy_domain(domain, uuid, context);
 
         bool persistent = virDomainIsPersistent(domain) != 0;
         uint64_t asked_usec = clock_usec(CLOCK_REALTIME_COARSE); /* the clock of file times */
         _cleanup_(timed_call_freep) TimedCall *query = query_definition(domain);
-        int r = keep_definition(
-                timed_call_wait(query, context->budget_end_usec), directory, persistent, uuid);
+        int r = keep_definition(timed_call_wait(query, context->budget_end_usec), persistent, uuid);
         ChangeReply reply = destroy_domain(domain, uuid, context);
         if (r == -ETIME)
-                r = keep_definition(timed_call_wait(query, 0), directory, persistent, uuid);
+                r = keep_definition(timed_call_wait(query, 0), persistent, uuid);
         /* An external snapshot or a pivot changes the disks in both definitions. */
         if (persistent && stored_definition_has_changed(virDomainGetName(domain), asked_usec)) {
                 log_notice(
                         "Domain %s was changed during its kill, so it will restart from its stored definition.",
                         uuid);
-                definition_forget(directory, uuid);
+                definition_forget(uuid);
         } else if (r < 0)
                 log_warning_errno(r,
                         "Cannot save the live definition of domain %s: %m. Unless it was saved before, it will %s.",
@@ -292,13 +253,13 @@ ChangeReply change_restart(virConnectPtr connection, const char *uuid, const cha
         /* It was started and saved since the kill. Creating it would leave the image for a later start to resume. */
         if (domain && virDomainHasManagedSaveImage(domain, 0) > 0)
                 return start_domain(domain);
-        bool was_held = marker_exists(GATE_HELD_DIR, uuid);
+        bool was_held = state_exists(DIR_HELD, uuid);
         created = create_from(connection, xml);
         if (created)
                 return (ChangeReply){};
         ChangeReply refused = change_libvirt_failed();
         /* An off request has ended the start, and would have to wait for a second one. */
-        bool is_cancelled = was_held && !marker_exists(GATE_HELD_DIR, uuid);
+        bool is_cancelled = was_held && !state_exists(DIR_HELD, uuid);
         if (!domain || is_cancelled || virDomainIsActive(domain) != 0)
                 return refused;
         log_warning("Cannot restart domain %s from its live definition, trying the stored one: %s", uuid,
@@ -307,18 +268,15 @@ ChangeReply change_restart(virConnectPtr connection, const char *uuid, const cha
 }
 
 /* A held restart can wait for days. Meanwhile the domain may get other disks. */
-static bool was_edited_since_kill(virDomainPtr domain, const char *directory, const char *uuid) {
-        char path[PATH_MAX];
-
-        definitions_path(directory, true, path);
-        return marker_exists(GATE_HELD_DIR, uuid) &&
-               stored_definition_has_changed(virDomainGetName(domain), marker_time(path, uuid) + 1);
+static bool was_edited_since_kill(virDomainPtr domain, const char *uuid) {
+        return state_exists(DIR_HELD, uuid) &&
+               stored_definition_has_changed(virDomainGetName(domain), state_time(DIR_PERSISTENT, uuid) + 1);
 }
 
 /* A kill without libvirt takes a domain for persistent if it has NAME.xml. libvirt deletes that file when it undefines the domain. So if the
  * file is still there and libvirt does not know the domain, it was transient. */
-static char *find_definition_of_transient(const char *directory, const char *uuid) {
-        _cleanup_free_ char *xml = definition_find(directory, true, uuid);
+static char *find_definition_of_transient(const char *uuid) {
+        _cleanup_free_ char *xml = definition_find(true, uuid);
         _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml ? xml_parse(xml, strlen(xml)) : NULL;
         _cleanup_(xmlFreep) xmlChar *name =
                 doc ? xmlNodeGetContent(xml_child(xmlDocGetRootElement(doc), "name")) : NULL;
@@ -335,12 +293,12 @@ static char *find_definition_of_transient(const char *directory, const char *uui
 
 /* domain: NULL if libvirt does not know the domain. */
 static ChangeReply restart_domain(
-        virConnectPtr connection, virDomainPtr domain, const char *directory, const char *uuid) {
-        bool is_usable = directory && !(domain && was_edited_since_kill(domain, directory, uuid));
-        _cleanup_free_ char *xml = is_usable ? definition_find(directory, domain != NULL, uuid) : NULL;
+        virConnectPtr connection, virDomainPtr domain, const ChangeContext *context, const char *uuid) {
+        bool is_usable = context->has_definitions && !(domain && was_edited_since_kill(domain, uuid));
+        _cleanup_free_ char *xml = is_usable ? definition_find(domain != NULL, uuid) : NULL;
 
         if (!xml && is_usable && !domain)
-                xml = find_definition_of_transient(directory, uuid);
+                xml = find_definition_of_transient(uuid);
         if (!xml)
                 return domain ? start_domain(domain)
                               : change_refuse(VIR_ERR_NO_DOMAIN,
@@ -371,10 +329,9 @@ const char *change_describe(ChangeKind kind) {
 
 ChangeReply change_domain(
         virConnectPtr connection, const ChangeContext *context, ChangeKind kind, const char *uuid) {
-        const char *directory = context->directory;
         if (kind == CHANGE_FORGET_DEFINITION) {
-                if (directory)
-                        definition_forget(directory, uuid);
+                if (context->has_definitions)
+                        definition_forget(uuid);
                 return (ChangeReply){};
         }
         if (kind == CHANGE_START || kind == CHANGE_RESTART)
@@ -386,7 +343,7 @@ ChangeReply change_domain(
         if (!domain) {
                 ChangeReply reply = change_libvirt_failed();
                 return (kind == CHANGE_START || kind == CHANGE_RESTART) && reply.error == VIR_ERR_NO_DOMAIN
-                               ? restart_domain(connection, NULL, directory, uuid)
+                               ? restart_domain(connection, NULL, context, uuid)
                                : reply;
         }
         switch (kind) {
@@ -397,13 +354,13 @@ ChangeReply change_domain(
         case CHANGE_ABORT_MIGRATION:
                 return abort_migration(domain, context->budget_end_usec);
         case CHANGE_KEEP_DEFINITION:
-                return keep_definition_early(domain, directory, uuid, context->budget_end_usec);
+                return keep_definition_early(domain, context, uuid);
         case CHANGE_REMOVE_MANAGED_SAVE:
                 return remove_managed_save(domain);
         case CHANGE_START:
                 return start_domain(domain);
         case CHANGE_RESTART:
-                return restart_domain(connection, domain, directory, uuid);
+                return restart_domain(connection, domain, context, uuid);
         default:
                 return change_refuse(VIR_ERR_INVALID_ARG, "Unknown request type");
         }

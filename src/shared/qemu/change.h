@@ -21,9 +21,9 @@ ChangeReply change_refuse(int error, const char *format, ...) _printf_(2, 3);
 ChangeReply change_libvirt_failed(void);
 
 typedef struct ChangeContext {
-        /* Where fenced-change saves live definitions during a reboot. NULL in a worker, which then does not speed up the kill of a hung
+        /* Whether live definitions are saved and used during a reboot. False in a worker, which then does not speed up the kill of a hung
          * QEMU either. */
-        const char *directory;
+        bool has_definitions;
         uint64_t budget_end_usec; /* see KILL_BUDGET_USEC (CLOCK_MONOTONIC) */
         void (*exited)(void); /* see destroy_watched() */
 } ChangeContext;
@@ -43,10 +43,10 @@ ChangeReply change_restart(virConnectPtr connection, const char *uuid, const cha
  * caller wipes and frees it. */
 char *definition_for_restart(const char *live_xml);
 
-/* These save live definitions across a reboot. Only root may write to the directory, since the domains in
- * it get started. Those of persistent domains are kept apart, so that a domain that is undefined meanwhile stays off. */
+/* These save live definitions across a reboot. Only root may write to their directories, since these domains
+ * get started. Those of persistent domains are kept apart, so that a domain that is undefined meanwhile stays off. */
 
 /* Also deletes old definitions. 0 or negative errno. */
-int definition_keep(const char *directory, bool persistent, const char *uuid, const char *xml);
+int definition_keep(bool persistent, const char *uuid, const char *xml);
 /* The caller frees the result. NULL: no definition. */
-char *definition_find(const char *directory, bool persistent, const char *uuid);
+char *definition_find(bool persistent, const char *uuid);

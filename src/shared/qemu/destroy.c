@@ -10,6 +10,7 @@
 #include "qemu/helper-record.h"
 #include "qemu/helper-search.h"
 #include "qemu/hung-qemu.h"
+#include "state/files.h"
 
 #include <fcntl.h>
 #include <signal.h>
@@ -17,7 +18,7 @@
 #include <sys/pidfd.h>
 
 /* Each destroy locks the byte at the hash of its UUID. */
-#define DESTROYS_PATH DEFINITIONS_DIR "/destroys"
+#define DESTROYS_NAME "destroys"
 /* Between two looks at libvirt's call. */
 #define POLL_USEC   (25 * USEC_PER_MSEC)
 #define SEARCH_USEC (500 * USEC_PER_MSEC)
@@ -121,7 +122,7 @@ static void sample_activity(Destroying *destroying, const HungQemu *process) {
         destroying->activity = strtol(files->status.pid, NULL, 10) == process->pid ? files_activity(files)
                                                                                    : ACTIVITY_UNKNOWN;
         if (destroying->activity == ACTIVITY_QUIET && files->log.migration_usec > 0)
-                (void) log_mark_record(ABORTED_DIR, destroying->qemu.name, files->log.migration_usec);
+                (void) log_mark_record(DIR_ABORTED, destroying->qemu.name, files->log.migration_usec);
 }
 
 static bool has_stayed_quiet(const Destroying *destroying) {
@@ -185,14 +186,14 @@ static struct flock range_of(const char *uuid, short type) {
 }
 
 int destroy_announce(const char *uuid) {
-        _cleanup_close_ int fd = open(DESTROYS_PATH, O_RDONLY | O_CREAT | O_CLOEXEC, 0600);
+        _cleanup_close_ int fd = state_open(DIR_CHANGE_RUN, DESTROYS_NAME, O_RDONLY | O_CREAT);
         struct flock range = range_of(uuid, F_RDLCK);
 
         return fd >= 0 && fcntl(fd, F_OFD_SETLK, &range) >= 0 ? TAKE(fd, -1) : -1;
 }
 
 bool destroy_is_pending(const char *uuid) {
-        _cleanup_close_ int fd = open(DESTROYS_PATH, O_RDONLY | O_CLOEXEC);
+        _cleanup_close_ int fd = state_open(DIR_CHANGE_RUN, DESTROYS_NAME, O_RDONLY);
         struct flock range = range_of(uuid, F_WRLCK);
 
         return fd >= 0 && fcntl(fd, F_OFD_GETLK, &range) >= 0 && range.l_type != F_UNLCK;

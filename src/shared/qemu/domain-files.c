@@ -32,6 +32,13 @@ int domain_file_open(const char *directory, const char *name, const char *suffix
         return open_readonly(AT_FDCWD, path, 0);
 }
 
+uint64_t domain_file_time(const char *directory, const char *name) {
+        char path[PATH_MAX];
+
+        (void) snprintf(path, sizeof(path), "%s/%s.xml", directory, name);
+        return strchr(name, '/') ? 0 : file_time(AT_FDCWD, path);
+}
+
 bool stored_definition_has_changed(const char *name, uint64_t since_usec) {
         _cleanup_close_ int fd = domain_file_open(LIBVIRT_DEFINITION_DIR, name, ".xml");
         struct stat st;

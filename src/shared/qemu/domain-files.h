@@ -7,7 +7,6 @@
 #include "qemu/domain-log.h"
 #include "qemu/domain-status.h"
 
-#define LIBVIRT_STATUS_DIR     "/run/libvirt/qemu" /* running domains */
 #define LIBVIRT_DEFINITION_DIR LIBVIRT_CONFDIR "/qemu" /* all domains except transient ones */
 #define LIBVIRT_LOG_DIR        "/var/log/libvirt/qemu"
 
@@ -16,6 +15,9 @@ int domain_file_read(int fd, char **ret, size_t *ret_size);
 
 /* Opens DIRECTORY/NAME with this suffix for reading. Returns the descriptor or a negative errno. */
 int domain_file_open(const char *directory, const char *name, const char *suffix);
+
+/* file_time() of DIRECTORY/NAME.xml. */
+uint64_t domain_file_time(const char *directory, const char *name);
 
 /* True if libvirt has written the domain's persistent definition since that time (CLOCK_REALTIME). */
 bool stored_definition_has_changed(const char *name, uint64_t since_usec);

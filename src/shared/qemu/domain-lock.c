@@ -3,8 +3,8 @@
 #include "qemu/domain-lock.h"
 
 #include "basic/file-io.h"
-#include "basic/marker.h"
 #include "basic/names.h"
+#include "qemu/domain-files.h"
 #include "qemu/procfs.h"
 
 #include <fcntl.h>
@@ -14,12 +14,10 @@
 /* The time of the status file that a QEMU has left, or 0. */
 static uint64_t left_status_usec(const char *name) {
         const QemuDomain qemu = qemu_domain(name, "");
-        char file[PATH_MAX];
 
         if (!name[0] || strchr(name, '/') || !qemu_pid_file_is_left_over(&qemu))
                 return 0;
-        (void) snprintf(file, sizeof(file), "%s.xml", name);
-        uint64_t usec = marker_time(QEMU_PIDS_DIR, file);
+        uint64_t usec = domain_file_time(LIBVIRT_STATUS_DIR, name);
         return usec == UINT64_MAX ? 0 : usec;
 }
 
@@ -33,12 +31,12 @@ bool qemu_has_left_files(const char *name) {
 bool qemu_cleanup_is_pending(const char *name) {
         uint64_t usec = left_status_usec(name);
 
-        return usec > 0 && usec >= marker_time(QEMU_PIDS_DIR, "driver.pid") &&
+        return usec > 0 && usec >= file_time(AT_FDCWD, LIBVIRT_DRIVER_PID_PATH) &&
                usec <= clock_usec(CLOCK_REALTIME);
 }
 
 pid_t qemu_daemon_pid(void) {
-        _cleanup_close_ int pid_file = open_readonly(AT_FDCWD, QEMU_PIDS_DIR "/driver.pid", 0);
+        _cleanup_close_ int pid_file = open_readonly(AT_FDCWD, LIBVIRT_DRIVER_PID_PATH, 0);
         pid_t pid;
 
         return pid_file >= 0 && process_read_pid(pid_file, &pid) >= 0 ? pid : 0;

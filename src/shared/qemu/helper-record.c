@@ -6,8 +6,9 @@
 
 #include "basic/file-io.h"
 #include "basic/log.h"
-#include "basic/marker.h"
+#include "protocol/wire.h"
 #include "qemu/procfs.h"
+#include "state/files.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -19,11 +20,15 @@
 
 enum { FILE_NAME_SIZE = 48, ADD_ATTEMPTS_MAX = 3 };
 
-static const char *record_path(const QemuDomain *qemu, char ret[static PATH_MAX]) {
-        (void) snprintf(ret, PATH_MAX, "%s/%s", qemu->helpers, qemu->uuid);
-        for (char *p = strrchr(ret, '/'); *p; p++)
+static const char *record_name(const QemuDomain *qemu, char ret[static WIRE_UUID_SIZE + 1]) {
+        copy_string_sized(ret, WIRE_UUID_SIZE + 1, qemu->uuid);
+        for (char *p = ret; *p; p++)
                 *p = (char) tolower((unsigned char) *p);
         return ret;
+}
+
+static int open_record(const QemuDomain *qemu, bool create) {
+        return state_subdir_open(qemu->helpers, record_name(qemu, (char[WIRE_UUID_SIZE + 1]){}), create);
 }
 
 static const char *file_name(const Helper *helper, char ret[static FILE_NAME_SIZE]) {
@@ -32,17 +37,23 @@ static const char *file_name(const Helper *helper, char ret[static FILE_NAME_SIZ
         return ret;
 }
 
+static int add_file(const QemuDomain *qemu, const char *name) {
+        _cleanup_close_ int dir = open_record(qemu, true), fd = -1;
+
+        if (dir < 0)
+                return dir;
+        fd = openat(dir, name, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0644);
+        /* Its creator may have died before it could override its umask. */
+        return fd < 0 || fchmod(dir, 0755) < 0 ? -errno : 0;
+}
+
 int helper_record_add(const QemuDomain *qemu, const Helper *helper) {
-        char path[PATH_MAX], name[FILE_NAME_SIZE];
+        char name[FILE_NAME_SIZE];
         int r = -ENOENT;
 
-        (void) record_path(qemu, path);
         /* Another process may prune the directory while it is empty. */
-        for (unsigned i = 0; r == -ENOENT && i < ADD_ATTEMPTS_MAX; i++) {
-                r = marker_touch(path, file_name(helper, name), false);
-                if (r >= 0 && chmod(path, 0755) < 0) /* regardless of the umask */
-                        r = -errno;
-        }
+        for (unsigned i = 0; r == -ENOENT && i < ADD_ATTEMPTS_MAX; i++)
+                r = add_file(qemu, file_name(helper, name));
         return r;
 }
 
@@ -67,13 +78,14 @@ typedef int (*HelperVisitor)(const QemuDomain *qemu, const Helper *helper, int p
 
 /* Stops at the first result other than 0, and returns it. */
 static int each_helper(const QemuDomain *qemu, HelperVisitor visit, void *userdata) {
-        char path[PATH_MAX];
+        _cleanup_close_ int fd = open_record(qemu, false);
 
-        if (!qemu->helpers)
-                return 0;
-        _cleanup_(closedirp) DIR *dir = opendir(record_path(qemu, path));
+        if (fd < 0)
+                return fd == -ENOENT ? 0 : fd;
+        _cleanup_(closedirp) DIR *dir = fdopendir(fd);
         if (!dir)
-                return errno == ENOENT ? 0 : -errno;
+                return -errno;
+        fd = -1;
         for (const struct dirent *entry; (entry = readdir(dir));) {
                 Helper helper;
 
@@ -92,16 +104,17 @@ static int forget_if_exited(const QemuDomain *qemu, const Helper *helper, int pi
         char name[FILE_NAME_SIZE];
 
         if (pidfd == -ESRCH)
-                (void) marker_remove(userdata, file_name(helper, name), false);
+                (void) unlinkat(*(int *) userdata, file_name(helper, name), 0);
         return 0;
 }
 
 void helper_record_prune(const QemuDomain *qemu) {
-        char path[PATH_MAX];
+        _cleanup_close_ int dir = open_record(qemu, false);
 
-        (void) record_path(qemu, path);
-        (void) each_helper(qemu, forget_if_exited, path);
-        (void) rmdir(path);
+        if (dir < 0)
+                return;
+        (void) each_helper(qemu, forget_if_exited, &dir);
+        (void) state_subdir_remove(qemu->helpers, record_name(qemu, (char[WIRE_UUID_SIZE + 1]){}));
 }
 
 /* What a visitor selects, and its result. */

@@ -4,6 +4,7 @@
 #include "basic/file-io.h"
 #include "qemu/domain-files.h"
 #include "qemu/procfs.h"
+#include "state/files.h"
 
 #include <fcntl.h>
 #include <libgen.h>
@@ -20,6 +21,7 @@ enum {
         FINGERPRINT_LEVELS = 3, /* hooks/qemu.d/script */
         DIRECTORY_LEVELS = 3, /* libvirt/hooks/qemu.d */
         ATTEMPTS_MAX = 3,
+        RECORD_NAME_SIZE = 32,
 };
 
 typedef struct Inode {
@@ -38,8 +40,7 @@ const HookPaths hook_paths = {
         .script = HOOK_SCRIPT_PATH,
         .daemon_script = HOOK_DAEMON_SCRIPT_PATH,
         .program = HOOK_PROGRAM_PATH,
-        .driver_lock = LIBVIRT_STATUS_DIR "/driver.pid",
-        .run = HOOK_RUN_DIR,
+        .driver_lock = LIBVIRT_DRIVER_PID_PATH,
         .needs_policy = true,
 };
 
@@ -141,13 +142,14 @@ int hook_fingerprint(const char *script, char ret[static HOOK_FINGERPRINT_SIZE])
         return 0;
 }
 
-static int record_path(const HookPaths *paths, const char *daemon, char ret[static PATH_MAX]) {
-        return snprintf(ret, PATH_MAX, "%s/called-by-%s", paths->run, daemon) < PATH_MAX ? 0 : -ENAMETOOLONG;
+static const char *record_name(const char *daemon, char ret[static RECORD_NAME_SIZE]) {
+        (void) snprintf(ret, RECORD_NAME_SIZE, "called-by-%.16s", daemon);
+        return ret;
 }
 
 /* What a call by this process would record now, and where. Returns 0 if it is not one of the daemons. */
 static int describe_call(
-        const HookPaths *paths, pid_t pid, CallRecord *ret, char ret_path[static PATH_MAX]) {
+        const HookPaths *paths, pid_t pid, CallRecord *ret, char ret_name[static RECORD_NAME_SIZE]) {
         _cleanup_close_ int proc = open("/proc", O_PATH | O_DIRECTORY | O_CLOEXEC);
         Inode inodes[1 + DIRECTORY_LEVELS] = {};
         ProcessStat process;
@@ -170,54 +172,42 @@ static int describe_call(
         r = read_inodes(paths->script, inodes, ELEMENTSOF(inodes));
         if (r < 0)
                 return r;
-        r = record_path(paths, process.comm, ret_path);
-        if (r < 0)
-                return r;
+        (void) record_name(process.comm, ret_name);
         call.script = inodes[0];
         memcpy(call.directories, inodes + 1, sizeof(call.directories));
         *ret = call;
         return 1;
 }
 
-/* Replaces the file unless it has these contents. Unlike write_file_atomic(), for concurrent writers and any reader. */
-static int update_file(const char *path, const void *bytes, size_t size) {
-        char draft[PATH_MAX], old[REPORT_SIZE];
+/* Replaces the file unless it has these contents. */
+static int update_file(StateDir dir, const char *name, const void *bytes, size_t size) {
+        char old[REPORT_SIZE];
 
-        if (read_file(AT_FDCWD, path, O_NOFOLLOW, old, sizeof(old)) == (ssize_t) size &&
-                memcmp(old, bytes, size) == 0)
+        if (state_read_bytes(dir, name, old, sizeof(old)) == (ssize_t) size && memcmp(old, bytes, size) == 0)
                 return 0;
-        if (snprintf(draft, sizeof(draft), "%s.XXXXXX", path) >= (int) sizeof(draft))
-                return -ENAMETOOLONG;
-        _cleanup_close_ int fd = mkostemp(draft, O_CLOEXEC);
-        if (fd < 0)
-                return -errno;
-        int r = write_all(fd, bytes, size);
-        if (r >= 0 && (fchmod(fd, 0644) < 0 || rename(draft, path) < 0))
-                r = -errno;
-        if (r < 0)
-                (void) unlink(draft);
-        return r;
+        return state_write_bytes(dir, name, &(FileContents){ .bytes = bytes, .size = size }, 0);
 }
 
 int hook_record_call(const HookPaths *paths, pid_t caller) {
-        char path[PATH_MAX];
+        char name[RECORD_NAME_SIZE];
         CallRecord call;
-        int r = describe_call(paths, caller, &call, path);
+        int r = describe_call(paths, caller, &call, name);
 
         if (r <= 0)
                 return r;
         /* A call of the daemon hook proves only that libvirt has just looked for the script. */
-        return file_state(paths->script) == HOOK_ACTIVE ? update_file(path, &call, sizeof(call)) : 0;
+        return file_state(paths->script) == HOOK_ACTIVE
+                       ? update_file(DIR_HOOK_RUN, name, &call, sizeof(call))
+                       : 0;
 }
 
 void hook_expire_calls(const HookPaths *paths) {
-        char path[PATH_MAX];
+        char name[RECORD_NAME_SIZE];
 
         if (file_state(paths->script) == HOOK_ACTIVE)
                 return;
         for (size_t i = 0; i < ELEMENTSOF(daemons); i++)
-                if (record_path(paths, daemons[i], path) >= 0)
-                        (void) unlink(path);
+                (void) state_remove(DIR_HOOK_RUN, record_name(daemons[i], name));
 }
 
 static bool inode_equal(const Inode *a, const Inode *b) {
@@ -234,11 +224,11 @@ static bool has_stayed_in_place(const CallRecord *then, const CallRecord *now) {
 }
 
 static bool has_called(const HookPaths *paths, pid_t daemon) {
-        char path[PATH_MAX];
+        char name[RECORD_NAME_SIZE];
         CallRecord then, now = {};
 
-        return describe_call(paths, daemon, &now, path) > 0 &&
-               read_file(AT_FDCWD, path, O_NOFOLLOW, &then, sizeof(then)) == sizeof(then) &&
+        return describe_call(paths, daemon, &now, name) > 0 &&
+               state_read_bytes(DIR_HOOK_RUN, name, &then, sizeof(then)) == sizeof(then) &&
                then.pid == now.pid && then.started_usec == now.started_usec &&
                has_stayed_in_place(&then, &now);
 }
@@ -289,19 +279,19 @@ HookReport hook_report_make(const HookPaths *paths) {
 }
 
 /* One line: the state, then the fingerprint, which begins with a space. */
-int hook_report_write(const char *path, const HookReport *report) {
+int hook_report_write(StateDir dir, const HookReport *report) {
         char text[REPORT_SIZE];
 
         (void) snprintf(
                 text, sizeof(text), "%s%s\n", hook_state_to_string(report->state), report->fingerprint);
-        return update_file(path, text, strlen(text));
+        return update_file(dir, HOOK_REPORT_NAME, text, strlen(text));
 }
 
-HookReport hook_report_read(const char *path) {
-        char text[REPORT_SIZE];
+HookReport hook_report_read(StateDir dir) {
+        char text[REPORT_SIZE] = "";
         HookReport report = {};
 
-        if (read_file_string(AT_FDCWD, path, O_NOFOLLOW, text, sizeof(text)) <= 0)
+        if (state_read_bytes(dir, HOOK_REPORT_NAME, text, sizeof(text) - 1) <= 0)
                 return report;
         char *rest = text + strcspn(text, " \n");
         size_t n = strcspn(rest, "\n");

@@ -8,13 +8,14 @@
  *
  * /etc/libvirt may be closed to all but root. Other users read the report of fence-virt-hook-watch.service. */
 
-#include "basic/base.h"
-#include "basic/names.h"
+#include "state/directories.h"
 
 #include <sys/types.h>
 
 #define HOOK_WATCH_UNIT  "fence-virt-hook-watch.service"
-#define HOOK_REPORT_PATH HOOK_RUN_DIR "/state" /* exists only while that unit runs */
+#define HOOK_REPORT_NAME "state" /* in HOOK_RUN_DIR, only while that unit runs */
+#define HOOK_REPORT_PATH HOOK_RUN_DIR "/" HOOK_REPORT_NAME
+#define HOOK_CALLED_NAME "active" /* there: the hook was called since the boot, which is no proof */
 
 /* With a UUID, a file in HOOK_RUN_DIR. It exists at least from "prepare" to "started" or "stopped". */
 #define HOOK_JOB_PREFIX "job-"
@@ -24,7 +25,6 @@ typedef struct HookPaths {
                 *daemon_script; /* what libvirt runs for each domain, and when it starts or reloads */
         const char *program; /* what the scripts run */
         const char *driver_lock; /* held by the daemon that runs the QEMU driver */
-        const char *run; /* the directory for the records of calls */
         bool needs_policy; /* with SELinux, the program must have its label */
 } HookPaths;
 
@@ -65,12 +65,12 @@ typedef struct HookReport {
 } HookReport;
 
 HookReport hook_report_make(const HookPaths *paths);
-/* Leaves the file alone if it is up to date. */
-int hook_report_write(const char *path, const HookReport *report);
+/* dir: DIR_HOOK_RUN. Leaves the file alone if it is up to date. */
+int hook_report_write(StateDir dir, const HookReport *report);
 
 /* For all users. */
 
-HookReport hook_report_read(const char *path);
+HookReport hook_report_read(StateDir dir);
 
 /* True if SELinux is active, and the program lacks the label of our module. */
 bool hook_lacks_policy(const char *program);

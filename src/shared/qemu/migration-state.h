@@ -4,21 +4,13 @@
 /* Markers for the last lifecycle event that libvirt's hook saw of a domain. The hook writes them as root, and workers
  * read them. Each is a file named after the UUID. Its contents are informational, except for the stop time:
  *
- *   state/UUID        the domain may be running on another host. Stays until it is booted here
- *   state/moved/UUID  that was the case earlier. The other host may still have a copy of its disks
- *   state/departed/UUID  it has left for another host, and the executor has not seen it on a peer yet
- *   run/torn/UUID     split brain: it is also running here
- *   run/ended/UUID    its last instance here has stopped, and the hook has been in place ever since */
+ *   DIR_HOOK_STATE   the domain may be running on another host. Stays until it is booted here
+ *   DIR_MIGRATED     that was the case earlier. The other host may still have a copy of its disks
+ *   DIR_DEPARTED     it has left for another host, and the executor has not seen it on a peer yet
+ *   DIR_SPLIT_BRAIN  split brain: it is also running here
+ *   DIR_STOPPED      its last instance here has stopped, and the hook has been in place ever since */
 
-#include "basic/base.h"
-
-typedef struct MarkerPaths {
-        const char *state, *run; /* directories */
-        const char *script; /* what libvirt runs for each domain; only writers use it */
-        const char *report; /* for hook_report_read(); only readers use it */
-} MarkerPaths;
-
-extern const MarkerPaths marker_paths; /* those of names.h */
+#include "state/directories.h"
 
 typedef enum MigrationState {
         MIGRATION_UNKNOWN = 0,
@@ -32,18 +24,18 @@ typedef enum MigrationState {
  *
  * The optional *ret_usec: when its last instance here stopped (CLOCK_BOOTTIME), or 0 if unknown, for example after a host reboot or
  * a hook failure. Always known with STOPPED_HERE. */
-MigrationState migration_state_read(const MarkerPaths *paths, const char *uuid, uint64_t *ret_usec);
+MigrationState migration_state_read(const char *uuid, uint64_t *ret_usec);
 
 /* True if the domain was ever on another host, or migrating. That host may then start it from its own copy of the
  * disks, even without shared storage. Also true unless libvirt calls the hook, which would have recorded that. */
-bool migration_state_has_migrated(const MarkerPaths *paths, const char *uuid);
+bool migration_state_has_migrated(const char *uuid);
 
 /* True if the domain has migrated away, and no connected host is known to have received it. */
-bool migration_state_is_unaccounted(const MarkerPaths *paths, const char *uuid);
+bool migration_state_is_unaccounted(const char *uuid);
 
 /* Identifies the current MARKER_OTHER_HOST file: a later one has a different stamp. -ENOENT if there is none. */
 enum { MARKER_STAMP_SIZE = 80 };
-int migration_marker_stamp(const MarkerPaths *paths, const char *uuid, char ret[static MARKER_STAMP_SIZE]);
+int migration_marker_stamp(const char *uuid, char ret[static MARKER_STAMP_SIZE]);
 
 typedef enum MigrationMarker {
         MARKER_OTHER_HOST = 1 << 0,
@@ -54,26 +46,27 @@ typedef enum MigrationMarker {
         MARKER_DEPARTED = 1 << 5, /* counts only beside MARKER_OTHER_HOST */
 } MigrationMarker;
 
-/* For the hook, whose umask must let others read. text: one line; not used with MARKER_STOPPED. */
-int migration_marker_write(
-        const MarkerPaths *paths, const char *uuid, MigrationMarker marker, const char *text);
-int migration_marker_remove(const MarkerPaths *paths, const char *uuid, MigrationMarker markers);
+/* For the hook. text: one line. Not for MARKER_STOPPED. */
+int migration_marker_write(const char *uuid, MigrationMarker marker, const char *text);
+/* Writes MARKER_STOPPED. script: what libvirt runs for each domain. */
+int migration_marker_write_stop(const char *uuid, const char *script);
+int migration_marker_remove(const char *uuid, MigrationMarker markers);
 
 /* Records that a migration marker is stale. The hook cannot tell a completed outgoing migration from a domain killed
  * during one, so it marks both as possibly running on another host. A worker with proof of termination overrides the
  * marker here. Marker and record both survive a reboot. */
 
-void stale_marker_record(const char *directory, const MarkerPaths *paths, const char *uuid);
+void stale_marker_record(const char *uuid);
 
 /* True if the hook's current marker is the one recorded as stale. */
-bool stale_marker_is_recorded(const char *directory, const MarkerPaths *paths, const char *uuid);
+bool stale_marker_is_recorded(const char *uuid);
 
 /* Records that say what libvirt's log does not: where the guest was after the line with a log_mark(). Each holds that number.
  *
- *   WATCHED_DIR/UUID  the hook has seen that instance, so its markers apply
- *   KILLED_DIR/UUID   a worker has proven that the guest ended here
- *   ABORTED_DIR/NAME  fenced-change has seen that this migration left the guest here */
+ *   DIR_WATCHED, UUID  the hook has seen that instance, so its markers apply
+ *   DIR_KILLED, UUID   a worker has proven that the guest ended here
+ *   DIR_ABORTED, name  fenced-change has seen that this migration left the guest here */
 
-int log_mark_record(const char *directory, const char *file, uint64_t mark);
+int log_mark_record(StateDir dir, const char *file, uint64_t mark);
 /* 0 if there is none. */
-uint64_t log_mark_read(const char *directory, const char *file);
+uint64_t log_mark_read(StateDir dir, const char *file);

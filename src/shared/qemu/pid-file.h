@@ -3,14 +3,11 @@
 
 /* Finds a domain's QEMU process through libvirt's PID file. */
 
-#include "basic/base.h"
+#include "state/directories.h"
 
 #include <sys/types.h>
 
-#define PROC_DIR      "/proc"
-#define QEMU_PIDS_DIR "/run/libvirt/qemu"
-/* helper-record.h. A RuntimeDirectory= of fenced-change. */
-#define QEMU_HELPERS_DIR "/run/fence-virt-helpers"
+#define PROC_DIR "/proc"
 
 /* The name of a domain's pid file. libvirt escapes it like XML: "a&b" has "a&amp;b.pid". */
 int qemu_pid_file_name(const char *domain, char *ret, size_t size);
@@ -21,14 +18,14 @@ bool qemu_domain_name(char *file);
 /* A domain, and the directories in which to find its process. */
 typedef struct QemuDomain {
         const char *proc; /* PROC_DIR */
-        const char *pids; /* QEMU_PIDS_DIR */
+        const char *pids; /* LIBVIRT_STATUS_DIR */
         const char *name;
         const char *uuid;
-        const char *helpers; /* QEMU_HELPERS_DIR */
+        StateDir helpers; /* DIR_HELPERS; see helper-record.h */
 } QemuDomain;
 
 static inline QemuDomain qemu_domain(const char *name, const char *uuid) {
-        return (QemuDomain){ PROC_DIR, QEMU_PIDS_DIR, name, uuid, QEMU_HELPERS_DIR };
+        return (QemuDomain){ PROC_DIR, LIBVIRT_STATUS_DIR, name, uuid, DIR_HELPERS };
 }
 
 /* process_has_uuid() for this process and the domain's UUID. */

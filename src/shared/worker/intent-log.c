@@ -4,11 +4,7 @@
 
 #include "basic/file-io.h"
 #include "basic/log.h"
-
-#include <fcntl.h>
-#include <limits.h>
-#include <stdio.h>
-#include <sys/stat.h>
+#include "state/files.h"
 
 /* The file may be truncated, or from another version. Checks that its strings are terminated. */
 static bool is_valid(const IntentRecord *record, ssize_t size) {
@@ -30,30 +26,28 @@ void intent_log_read(int fd, IntentRecord *ret) {
         *ret = is_valid(&record, pread(fd, &record, sizeof(record), 0)) ? record : (IntentRecord){};
 }
 
-void intent_log_peek(const char *directory, const char *uuid, IntentRecord *ret) {
-        char path[PATH_MAX];
+void intent_log_peek(const char *uuid, IntentRecord *ret) {
+        _cleanup_close_ int fd = wire_is_uuid(uuid) ? state_open(DIR_INTENTS, uuid, O_RDONLY) : -1;
 
-        (void) snprintf(path, sizeof(path), "%s/%s", directory, uuid);
-        _cleanup_close_ int fd = wire_is_uuid(uuid) ? open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW) : -1;
         intent_log_read(fd, ret);
 }
 
-bool intent_log_is_killing_for(const char *directory, const char *uuid, const FenceRequest *request) {
+bool intent_log_is_killing_for(const char *uuid, const FenceRequest *request) {
         IntentRecord record;
 
-        intent_log_peek(directory, uuid, &record);
+        intent_log_peek(uuid, &record);
         return record.phase == INTENT_KILL &&
                memcmp(record.request.idempotency_key, request->idempotency_key,
                        sizeof(request->idempotency_key)) == 0;
 }
 
-RequesterState intent_log_requester_state(const char *directory, const FenceRequest *request) {
+RequesterState intent_log_requester_state(const FenceRequest *request) {
         const char *uuid = requester_uuid(&request->requester);
         IntentRecord record;
 
         if (uuid_equal(uuid, request->uuid))
                 return REQUESTER_ALIVE;
-        intent_log_peek(directory, uuid, &record);
+        intent_log_peek(uuid, &record);
         return record.dead_usec > request->received_usec ? REQUESTER_FENCED
                : record.phase == INTENT_KILL             ? REQUESTER_BEING_FENCED
                                                          : REQUESTER_ALIVE;
@@ -62,45 +56,36 @@ RequesterState intent_log_requester_state(const char *directory, const FenceRequ
 /* Change this whenever CompletedRequest changes. Files of other versions are ignored. */
 #define COMPLETED_REQUEST_VERSION "fence-virt 1"
 
-static void completed_request_path(
-        const char *directory, const FenceRequest *request, char ret[static PATH_MAX]) {
-        char key[AUDIT_ID_SIZE];
-
-        audit_id_text(request->idempotency_key, key);
-        (void) snprintf(ret, PATH_MAX, "%s/%s", directory, key);
-}
-
 /* Goes by the files' times, so that no file has to be read. A step of the clock can only cost a repetition. */
-static void remove_expired(const char *directory) {
-        _cleanup_(closedirp) DIR *dir = opendir(directory);
+static void remove_expired(StateDir dir) {
+        _cleanup_listing_ StateListing listing = state_list(dir);
         uint64_t now = clock_usec(CLOCK_REALTIME);
-        const struct dirent *entry;
         struct stat st;
 
-        while (dir && (entry = readdir(dir)))
-                if (fstatat(dirfd(dir), entry->d_name, &st, AT_SYMLINK_NOFOLLOW) >= 0 &&
-                        S_ISREG(st.st_mode) && timespec_usec(&st.st_mtim) + 2 * REPEAT_USEC < now)
-                        (void) unlinkat(dirfd(dir), entry->d_name, 0);
+        for (const char *name; (name = state_next(&listing));)
+                if (state_stat(dir, name, &st) >= 0 && S_ISREG(st.st_mode) &&
+                        timespec_usec(&st.st_mtim) + 2 * REPEAT_USEC < now)
+                        (void) state_remove(dir, name);
 }
 
 void completed_request_write(
-        const char *directory, const FenceRequest *request, const WorkerEvent *result, bool is_final) {
+        StateDir dir, const FenceRequest *request, const WorkerEvent *result, bool is_final) {
         CompletedRequest completed = { COMPLETED_REQUEST_VERSION, now_boottime(), .is_final = is_final,
                 .result = *result };
-        char path[PATH_MAX];
+        char name[AUDIT_ID_SIZE];
 
         memcpy(completed.id, request->id, sizeof(completed.id));
         memcpy(completed.backend, request->backend, sizeof(completed.backend));
         memcpy(completed.result.name, request->name, sizeof(completed.result.name));
         memcpy(completed.result.uuid, request->uuid, sizeof(completed.result.uuid));
-        if (!directory || (mkdir(directory, 0700) < 0 && errno != EEXIST))
+        if (dir == DIR_NONE)
                 return;
-        remove_expired(directory);
-        completed_request_path(directory, request, path);
-        _cleanup_close_ int fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+        remove_expired(dir);
+        audit_id_text(request->idempotency_key, name);
+        _cleanup_close_ int fd = state_open(dir, name, O_WRONLY | O_CREAT);
         if (fd < 0 || write_all(fd, &completed, sizeof(completed)) < 0)
-                log_warning("Cannot write %s. A repetition of the request may fail, or fence %s again.",
-                        path, request->name);
+                log_warning("Cannot write %s/%s. A repetition of the request may fail, or fence %s again.",
+                        state_dir_path(dir), name, request->name);
 }
 
 static bool is_terminated(const char *text, size_t size) {
@@ -120,14 +105,12 @@ static bool completed_request_is_valid(const CompletedRequest *completed) {
                is_terminated(event->proof, sizeof(event->proof));
 }
 
-bool completed_request_find(const char *directory, const FenceRequest *request, CompletedRequest *ret) {
-        char path[PATH_MAX];
+bool completed_request_find(StateDir dir, const FenceRequest *request, CompletedRequest *ret) {
+        char name[AUDIT_ID_SIZE];
         CompletedRequest completed;
 
-        if (!directory)
-                return false;
-        completed_request_path(directory, request, path);
-        if (read_file(AT_FDCWD, path, O_NOFOLLOW, &completed, sizeof(completed)) != sizeof(completed) ||
+        audit_id_text(request->idempotency_key, name);
+        if (state_read_bytes(dir, name, &completed, sizeof(completed)) != sizeof(completed) ||
                 !completed_request_is_valid(&completed) ||
                 !fence_request_repeats(request, request->idempotency_key, completed.usec))
                 return false;

@@ -5,6 +5,7 @@
  * only reads it. */
 
 #include "ipc/worker-protocol.h"
+#include "state/directories.h"
 
 /* Change this whenever IntentRecord changes. Files of other versions are ignored. */
 #define INTENT_LOG_VERSION "fence-virt 6"
@@ -57,15 +58,15 @@ typedef struct IntentRecord {
 void intent_log_read(int fd, IntentRecord *ret);
 
 /* The same for the file of a domain, without taking its lock. */
-void intent_log_peek(const char *directory, const char *uuid, IntentRecord *ret);
+void intent_log_peek(const char *uuid, IntentRecord *ret);
 
 /* True if a kill of the domain for an attempt of this request has begun, and its result is not recorded yet. */
-bool intent_log_is_killing_for(const char *directory, const char *uuid, const FenceRequest *request);
+bool intent_log_is_killing_for(const char *uuid, const FenceRequest *request);
 
 typedef enum RequesterState { REQUESTER_ALIVE = 0, REQUESTER_BEING_FENCED, REQUESTER_FENCED } RequesterState;
 
 /* Tells whether the requester's own domain is being fenced or has been, also by an earlier executor process. */
-RequesterState intent_log_requester_state(const char *directory, const FenceRequest *request);
+RequesterState intent_log_requester_state(const FenceRequest *request);
 
 /* The part of the intent log that is indexed by idempotency key: the requests that have fenced a domain within
  * REPEAT_USEC. An agent repeats a request when it misses the reply. That must neither fail nor fence again, even if the
@@ -83,6 +84,6 @@ typedef struct CompletedRequest {
 
 /* Also removes expired files. Nothing is recorded or found if the directory is NULL, or its parent is missing. */
 void completed_request_write(
-        const char *directory, const FenceRequest *request, const WorkerEvent *result, bool is_final);
+        StateDir dir, const FenceRequest *request, const WorkerEvent *result, bool is_final);
 
-bool completed_request_find(const char *directory, const FenceRequest *request, CompletedRequest *ret);
+bool completed_request_find(StateDir dir, const FenceRequest *request, CompletedRequest *ret);

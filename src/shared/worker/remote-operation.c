@@ -4,34 +4,25 @@
 
 #include "basic/file-io.h"
 #include "basic/log.h"
+#include "state/files.h"
 
-#include <dirent.h>
-#include <fcntl.h>
-#include <limits.h>
 #include <stdio.h>
 #include <sys/file.h>
 #include <sys/socket.h>
 
-static int open_fence_record(const char *directory, const FenceRequest *request, int flags) {
-        char path[256];
-
-        (void) snprintf(path, sizeof(path), "%s/%s", directory, request->uuid);
-        return open(path, flags | O_CLOEXEC | O_NOFOLLOW, 0600);
-}
-
-void fence_record_write(const char *directory, const FenceRequest *request) {
-        _cleanup_close_ int fd = open_fence_record(directory, request, O_WRONLY | O_CREAT);
+void fence_record_write(StateDir directory, const FenceRequest *request) {
+        _cleanup_close_ int fd = state_open(directory, request->uuid, O_WRONLY | O_CREAT);
         FenceRecord record = { .dead_usec = now_boottime() };
 
         memcpy(record.id, request->id, sizeof(record.id));
         memcpy(record.idempotency_key, request->idempotency_key, sizeof(record.idempotency_key));
         if (fd < 0 || pwrite(fd, &record, sizeof(record), 0) != sizeof(record))
-                log_warning("Cannot write to %s. A repeated request would fence %s again", directory,
-                        request->uuid);
+                log_warning("Cannot write to %s. A repeated request would fence %s again",
+                        state_dir_path(directory), request->uuid);
 }
 
-bool fence_record_find(const char *directory, const FenceRequest *request, FenceRecord *ret) {
-        _cleanup_close_ int fd = open_fence_record(directory, request, O_RDONLY);
+bool fence_record_find(StateDir directory, const FenceRequest *request, FenceRecord *ret) {
+        _cleanup_close_ int fd = state_open(directory, request->uuid, O_RDONLY);
         FenceRecord record;
 
         if (fd < 0 || pread(fd, &record, sizeof(record), 0) != sizeof(record))
@@ -42,7 +33,7 @@ bool fence_record_find(const char *directory, const FenceRequest *request, Fence
 }
 
 /* fence_record_find() for a job, whose result is set to this proof on true. */
-static bool fence_record_satisfies(const char *directory, Job *job, const char *proof) {
+static bool fence_record_satisfies(StateDir directory, Job *job, const char *proof) {
         char id[AUDIT_ID_SIZE];
         FenceRecord record;
 
@@ -84,10 +75,9 @@ struct RemoteOperation {
         Progress progress;
 };
 
-const char *remote_directory(const char *fallback) {
-        const char *directory = getenv("RUNTIME_DIRECTORY");
-
-        return directory ? directory : fallback;
+StateDir remote_directory(StateDir dir) {
+        state_dir_relocate(dir, getenv("RUNTIME_DIRECTORY"));
+        return dir;
 }
 
 static void operation_close(RemoteOperation *op) {
@@ -95,13 +85,15 @@ static void operation_close(RemoteOperation *op) {
 }
 
 /* how: for flock(). */
-static int operation_open(const char *directory, const char *uuid, int how, RemoteOperation *ret) {
-        char path[PATH_MAX];
+static int operation_open(StateDir directory, const char *uuid, int how, RemoteOperation *ret) {
+        char name[WIRE_UUID_SIZE + sizeof(LOCK_SUFFIX)];
         Progress progress;
 
-        (void) snprintf(path, sizeof(path), "%s/%.36s" LOCK_SUFFIX, directory, uuid);
-        _cleanup_close_ int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
-        if (fd < 0 || TEMP_FAILURE_RETRY(flock(fd, how)) < 0)
+        (void) snprintf(name, sizeof(name), "%.36s" LOCK_SUFFIX, uuid);
+        _cleanup_close_ int fd = state_open(directory, name, O_RDWR | O_CREAT);
+        if (fd < 0)
+                return fd;
+        if (TEMP_FAILURE_RETRY(flock(fd, how)) < 0)
                 return -errno;
         if (pread(fd, &progress, sizeof(progress), 0) != sizeof(progress) ||
                 memcmp(progress.version, PROGRESS_VERSION, sizeof(PROGRESS_VERSION)) != 0 ||
@@ -233,7 +225,7 @@ void remote_act(const RemoteBackend *backend, Job *job) {
 
         if (r < 0) {
                 errno = -r;
-                job_fail(job, "Cannot lock the domain in %s: %m", backend->directory);
+                job_fail(job, "Cannot lock the domain in %s: %m", state_dir_path(backend->directory));
                 return;
         }
         if (op.progress.phase != PHASE_NONE && is_same_request(request, &op.progress.request)) {
@@ -253,13 +245,11 @@ void remote_act(const RemoteBackend *backend, Job *job) {
 }
 
 /* Opens the next unfinished operation that no process has locked. A worker that holds a lock completes the operation. */
-static bool next_abandoned(const char *directory, DIR *dir, RemoteOperation *op) {
-        for (const struct dirent *entry; dir && (entry = readdir(dir));) {
+static bool next_abandoned(StateListing *listing, RemoteOperation *op) {
+        for (const char *name; (name = state_next(listing));) {
                 operation_close(op);
-                if (strlen(entry->d_name) > WIRE_UUID_SIZE &&
-                        streq(entry->d_name + WIRE_UUID_SIZE, LOCK_SUFFIX) &&
-                        operation_open(directory, entry->d_name, LOCK_EX | LOCK_NB, op) >= 0 &&
-                        is_unfinished(op))
+                if (strlen(name) > WIRE_UUID_SIZE && streq(name + WIRE_UUID_SIZE, LOCK_SUFFIX) &&
+                        operation_open(listing->dir, name, LOCK_EX | LOCK_NB, op) >= 0 && is_unfinished(op))
                         return true;
         }
         return false;
@@ -267,17 +257,17 @@ static bool next_abandoned(const char *directory, DIR *dir, RemoteOperation *op)
 
 void remote_finish(const RemoteBackend *backend, Audit *audit) {
         _cleanup_(operation_close) RemoteOperation op = { .fd = -1 };
-        _cleanup_(closedirp) DIR *dir = opendir(backend->directory);
+        _cleanup_listing_ StateListing listing = state_list(backend->directory);
 
-        while (next_abandoned(backend->directory, dir, &op))
+        while (next_abandoned(&listing, &op))
                 resume_abandoned(backend, &op, audit, false);
 }
 
-static bool has_abandoned(const char *directory) {
+static bool has_abandoned(StateDir directory) {
         _cleanup_(operation_close) RemoteOperation op = { .fd = -1 };
-        _cleanup_(closedirp) DIR *dir = opendir(directory);
+        _cleanup_listing_ StateListing listing = state_list(directory);
 
-        return next_abandoned(directory, dir, &op);
+        return next_abandoned(&listing, &op);
 }
 
 void remote_idle(const RemoteBackend *backend, uint64_t *next_usec) {

@@ -7,6 +7,7 @@
  * An interrupted operation is resumed by the next process that takes the lock: the worker to which the executor gives
  * the job again, a worker with another request for that machine, or any worker that has become idle. */
 
+#include "state/directories.h"
 #include "worker/job.h"
 
 #define REMOTE_RESUME_USEC (300 * USEC_PER_SEC)
@@ -14,7 +15,7 @@
 typedef struct RemoteOperation RemoteOperation;
 
 typedef struct RemoteBackend {
-        const char *directory; /* shared by all workers */
+        StateDir directory; /* shared by all workers */
         const char *proof; /* FENCE_PROOF */
         uint64_t
                 resume_usec; /* this long after its deadline, an operation is recorded as failed instead of resumed */
@@ -26,7 +27,7 @@ typedef struct RemoteBackend {
 } RemoteBackend;
 
 /* RuntimeDirectory= of the unit, or else the fallback. */
-const char *remote_directory(const char *fallback);
+StateDir remote_directory(StateDir dir);
 
 /* Executes and records an ACT job. */
 void remote_act(const RemoteBackend *backend, Job *job);
@@ -52,7 +53,7 @@ typedef struct FenceRecord {
 } FenceRecord;
 
 /* Records that the request's target is down. */
-void fence_record_write(const char *directory, const FenceRequest *request);
+void fence_record_write(StateDir directory, const FenceRequest *request);
 
 /* True if the instance that the request refers to was already killed. */
-bool fence_record_find(const char *directory, const FenceRequest *request, FenceRecord *ret);
+bool fence_record_find(StateDir directory, const FenceRequest *request, FenceRecord *ret);

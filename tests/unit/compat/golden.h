@@ -51,3 +51,19 @@ static inline void golden_install(const char *name, const char *target) {
 
         scratch_write(target, golden, golden_read(name, golden, sizeof(golden)), 0600);
 }
+
+typedef struct InstalledPath {
+        StateDir dir; /* DIR_NONE: `name` is the whole path */
+        const char *name; /* NULL: the directory itself */
+} InstalledPath;
+
+/* The vector has a line for each. */
+static inline void golden_expect_paths(const char *name, const InstalledPath *paths, size_t n) {
+        char text[1024] = "";
+
+        for (const InstalledPath *p = paths; p < paths + n; p++)
+                (void) snprintf(text + strlen(text), sizeof(text) - strlen(text), "%s%s%s\n",
+                        p->dir == DIR_NONE ? "" : state_dir_rules(p->dir)->path,
+                        p->dir != DIR_NONE && p->name ? "/" : "", p->name ?: "");
+        golden_expect_text(name, text);
+}

@@ -12,11 +12,7 @@
 /* For its static writer. */
 #include "setup/host-power.c" /* NOLINT(bugprone-suspicious-include) */
 
-static const char installed_directory[] = PROOF_DIR;
-
-/* The module has a fixed path, so it is compiled here with one below the working directory. */
-#undef PROOF_DIR
-#define PROOF_DIR "proofs"
+/* With a fixed time. */
 #define time(ret) SAMPLE_CLOCK_SEC
 #include "journal/history.c" /* NOLINT(bugprone-suspicious-include) */
 
@@ -24,6 +20,7 @@ static const char installed_directory[] = PROOF_DIR;
 
 static void set_up(void) {
         scratch_set_up();
+        scratch_relocate(DIR_CTL_STATE, "proofs");
         cr_assert_eq(chdir(scratch), 0);
 }
 
@@ -32,7 +29,7 @@ TestSuite(proofs, .init = set_up, .fini = scratch_tear_down);
 Test(proofs, a_member_stays_proven) {
         const struct timespec times[] = { { SAMPLE_CLOCK_SEC }, { SAMPLE_CLOCK_SEC } };
 
-        cr_expect_str_eq(installed_directory, "/var/lib/fence-virtctl");
+        cr_expect_str_eq(state_dir_rules(DIR_CTL_STATE)->path, "/var/lib/fence-virtctl");
         scratch_mkdir("proofs");
         golden_install("state/" PROOF, PROOF);
         cr_assert_eq(utimensat(AT_FDCWD, PROOF, times, 0), 0);

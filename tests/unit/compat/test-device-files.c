@@ -8,14 +8,8 @@
 #include "learned.h"
 #include "peers/power/rules.h"
 
-static const char installed_directory[] = LEARNED_DIR;
-
-/* The module has a fixed path, so it is compiled here with one below the working directory. */
-#undef LEARNED_DIR
-#define LEARNED_DIR "devices"
-#include "learned.c" /* NOLINT(bugprone-suspicious-include) */
-
-#define SYSTEM "/redfish/v1/Systems/1"
+#define DEVICES "devices"
+#define SYSTEM  "/redfish/v1/Systems/1"
 
 static const HostDevice ipmi = { .host = "kvm2", .agent = "fence_ipmilan" },
                         redfish = { .host = "kvm2", .agent = "fence_redfish" },
@@ -24,8 +18,9 @@ static const struct ether_addr sample_mac = { { 0x52, 0x54, 0x00, 0x0a, 0xbc, 0x
 
 static void set_up(void) {
         scratch_set_up();
+        scratch_relocate(DIR_POWER, DEVICES);
         cr_assert_eq(chdir(scratch), 0);
-        scratch_mkdir(LEARNED_DIR);
+        scratch_mkdir(DEVICES);
 }
 
 TestSuite(devices, .init = set_up, .fini = scratch_tear_down);
@@ -48,18 +43,18 @@ Test(devices, their_files_are_named_and_written_as_by_844a3ec2) {
                 .digest = UINT64_MAX, .device = address_of("2001:db8::112"), .system = SYSTEM
         };
 
-        cr_expect_str_eq(installed_directory, "/var/lib/fence-virt-power");
+        cr_expect_str_eq(state_dir_rules(DIR_POWER)->path, "/var/lib/fence-virt-power");
         cr_assert_eq(learned_store(&ipmi, &of_ipmi), 0);
         cr_assert_eq(learned_store(&redfish, &of_redfish), 0);
         cr_assert_eq(learned_store(&outlet, &(Learned){ .digest = 53,
                                                     .n_targets = 1,
                                                     .targets = { { address_of("10.77.0.13"), "br0" } } }),
                 0);
-        golden_expect_tree(V844A3EC2 "state/devices", LEARNED_DIR);
+        golden_expect_tree(V844A3EC2 "state/devices", DEVICES);
 }
 
 Test(devices, their_files_are_found_and_read) {
-        golden_install_tree(V844A3EC2 "state/devices", LEARNED_DIR);
+        golden_install_tree(V844A3EC2 "state/devices", DEVICES);
 
         Learned l = learned_load(&ipmi, 51);
         cr_expect_str_eq(address_format(&l.device).text, "10.78.0.112");
@@ -100,7 +95,7 @@ Test(devices, the_bmc_of_a_site_stays_trusted_and_known) {
         cr_expect(power_device_is_trusted(&h->power.devices[0], device_digest(bmc, &job)));
         cr_expect_eq(h->power.devices[0].key, power_agent_key(bmc->agent));
 
-        golden_install_tree(V844A3EC2 "site/devices", LEARNED_DIR);
+        golden_install_tree(V844A3EC2 "site/devices", DEVICES);
         const Learned l = learned_load(bmc, device_digest(bmc, &job));
         cr_expect(streq(l.cipher, "3") && l.n_targets == 1 && l.targets[0].has_mac);
 }

@@ -8,13 +8,20 @@
 #include "identity/replay.h"
 #include "peers/inventory-file.h"
 
-TestSuite(state, .init = scratch_set_up, .fini = scratch_tear_down);
+static void set_up(void) {
+        scratch_set_up();
+        scratch_relocate(DIR_EXEC_STATE, ".");
+}
+
+TestSuite(state, .init = set_up, .fini = scratch_tear_down);
 
 Test(state, packets_in_the_replay_file_stay_refused) {
         _cleanup_(replay_freep) Replay *r = NULL;
 
         golden_install("state/replay", "replay");
-        cr_assert_eq(replay_open(scratch_path("run"), scratch_path("replay"), &r), 0);
+        scratch_mkdir("run");
+        scratch_relocate(DIR_EXEC_RUN, "run");
+        cr_assert_eq(replay_open(DIR_EXEC_RUN, DIR_EXEC_STATE, &r), 0);
         for (uint8_t i = 1; i <= 4; i++) {
                 const uint8_t packet[WIRE_PACKET_SIZE] = { i };
 
@@ -29,7 +36,7 @@ Test(state, the_domain_inventory_is_restored) {
 
         golden_install("state/census", "census");
 
-        cr_assert_geq(inventory_load(&c, scratch_path("census")), 0);
+        cr_assert_geq(inventory_load(&c, DIR_EXEC_STATE, "census"), 0);
         cr_expect_eq(c.n, 2);
         cr_assert(inventory_find(&c, "web1", &found));
         cr_expect_str_eq(found.domain.uuid, SAMPLE_UUID(1));

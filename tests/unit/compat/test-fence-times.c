@@ -2,18 +2,16 @@
 
 /* The fences that release 844a3ec2 has stored, queued or listed, and its doubts, still decide about managed save images. */
 
-#include "gate/gate.h"
-#include "gate/held-start.h"
-#include "gate/saved-image.h"
-#include "gate/start-lock.h"
-
-/* The second is no longer used. */
-static const char *const installed_paths[] = { GATE_WAITING_DIR, (HOOK_RUN_DIR "/made-up"),
-        GATE_RESUMING_DIR, FENCE_TIMES_DIR, FENCE_TIMES_RUN_DIR, IMAGE_QUEUE_DIR, (GATE_DIR "/" GATE_DOUBT),
-        DEPARTED_DIR, START_RENEWAL_DIR, INTENT_LOG_DIR, DEFINITIONS_DIR, VERDICT_SOCKET_PATH };
-
 #include "gate-files.h"
 #include "golden-tree.h"
+
+#include "gate/gate.h"
+
+/* The second is no longer used. */
+static const InstalledPath installed_paths[] = { { DIR_REPORTS }, { DIR_HOOK_RUN, "made-up" },
+        { DIR_RESUMING }, { DIR_FENCE_TIMES }, { DIR_FENCE_TIMES_RUN }, { DIR_IMAGE_JOBS },
+        { DIR_GATE, GATE_DOUBT }, { DIR_DEPARTED }, { DIR_RENEWALS }, { DIR_INTENTS }, { DIR_CHANGE_RUN },
+        { DIR_NONE, VERDICT_SOCKET_PATH } };
 
 /* Of the UUIDs of web1 and web3 */
 #define HASH_1 "3480239522"
@@ -40,19 +38,16 @@ static void expect_until(const GateDomain *domain, time_t sec, ImageState want) 
 }
 
 Test(fences, the_files_that_844a3ec2_added_keep_their_names) {
-        char text[1024] = "";
-
-        for (size_t i = 0; i < ELEMENTSOF(installed_paths); i++)
-                (void) snprintf(
-                        text + strlen(text), sizeof(text) - strlen(text), "%s\n", installed_paths[i]);
-        golden_expect_text(V844A3EC2 "paths", text);
+        golden_expect_paths(V844A3EC2 "paths", installed_paths, ELEMENTSOF(installed_paths));
 }
 
 Test(fences, their_times_are_stored_as_by_844a3ec2) {
         cr_assert_eq(fence_time_store(web1.uuid, 900 * USEC_PER_SEC), 0);
         cr_assert_eq(fence_list_store(&(FenceList){ .all = true, .usec = 800 * USEC_PER_SEC }), 0);
         cr_assert_eq(rename(HOOK_STATE_DIR, "away"), 0);
+        scratch_write_text(HOOK_STATE_DIR, "no directory");
         cr_assert_eq(fence_time_store(web3.uuid, 950 * USEC_PER_SEC), 0);
+        cr_assert_eq(unlink(HOOK_STATE_DIR), 0);
         cr_assert_eq(rename("away", HOOK_STATE_DIR), 0);
 
         golden_expect_tree(V844A3EC2 "fence-times", ".");
@@ -83,10 +78,10 @@ Test(fences, a_doubt_keeps_its_beginning_and_its_hosts) {
         char cause[DOUBT_CAUSE_SIZE];
 
         scratch_write_text(GATE_DIR "/" GATE_DOUBT, "900000000 ");
-        cr_assert_eq(doubt_write(GATE_DIR, "kvm2"), 0);
+        cr_assert_eq(doubt_write(DIR_GATE, "kvm2"), 0);
         golden_expect_file(V844A3EC2 "gate/doubt", GATE_DIR "/" GATE_DOUBT);
         cr_assert_eq(unlink(GATE_DIR "/" GATE_DOUBT), 0);
-        cr_assert_eq(doubt_write(GATE_DIR, NULL), 0);
+        cr_assert_eq(doubt_write(DIR_GATE, NULL), 0);
         golden_expect_file(V844A3EC2 "gate/doubt-new", GATE_DIR "/" GATE_DOUBT);
 
         golden_install(V844A3EC2 "gate/doubt", GATE_DIR "/" GATE_DOUBT);
@@ -94,7 +89,7 @@ Test(fences, a_doubt_keeps_its_beginning_and_its_hosts) {
         doubt_explain(cause);
         cr_expect(starts_with(cause, "kvm2 "), "%s", cause);
         golden_install(V844A3EC2 "gate/doubt-new", GATE_DIR "/" GATE_DOUBT);
-        cr_expect_eq(doubt_began(GATE_DIR), SAMPLE_CLOCK_SEC * USEC_PER_SEC);
+        cr_expect_eq(doubt_began(DIR_GATE), SAMPLE_CLOCK_SEC * USEC_PER_SEC);
 }
 
 static const struct {

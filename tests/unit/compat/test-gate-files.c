@@ -3,6 +3,7 @@
 /* The hook and fenced-gate read the files that releases da320ab4 and af47f23f have written. They do so from the moment when
  * a new package is unpacked. */
 
+#include "gate/gate.h"
 #include "gate/held-start.h"
 #include "gate/saved-image.h"
 #include "golden.h"
@@ -14,15 +15,15 @@
 #include "qemu/domain-files.h"
 #include "qemu/hook-state.h"
 
-static const char installed_paths[] =
-        STATE_DIR "/" GATE_FENCEABLE "\n" GATE_DIR "/" GATE_OPEN "\n" GATE_DIR "/" GATE_PERMIT "\n" GATE_DIR
-                  "/" GATE_REASON "\n" GATE_DIR "/" GATE_FINAL "\n" GATE_HELD_DIR "\n" GATE_STARTING_DIR
-                  "\n" GATE_HOOK_ACTIVE "\n";
+static const InstalledPath installed_paths[] = { { DIR_EXEC_STATE, GATE_FENCEABLE }, { DIR_GATE, GATE_OPEN },
+        { DIR_GATE, GATE_PERMIT }, { DIR_GATE, GATE_REASON }, { DIR_GATE, GATE_FINAL }, { DIR_HELD },
+        { DIR_STARTING }, { DIR_HOOK_RUN, HOOK_CALLED_NAME } };
 
-static const char *const paths_of_af47f23f[] = { STATE_DIR "/" GATE_DECLARATION, GATE_DIR "/" GATE_FENCED,
-        GATE_HELD_ONCE_DIR, GATE_OUTDATED_DIR, HOOK_RUN_DIR "/booted", GATE_LEASE_DIR, GATE_GUESTS_PATH,
-        HOOK_REPORT_PATH, EXEC_RUN_DIR "/starting", COMPLETED_REQUESTS_DIR, POLKIT_UNUSABLE_PATH,
-        ROOT_ACCEPTED_DIR };
+static const InstalledPath paths_of_af47f23f[] = { { DIR_EXEC_STATE, GATE_DECLARATION },
+        { DIR_GATE, GATE_FENCED }, { DIR_HELD_STORED }, { DIR_OUTDATED }, { DIR_HOOK_RUN, "booted" },
+        { DIR_LEASES }, { DIR_HOOK_RUN, GATE_GUESTS }, { DIR_HOOK_RUN, HOOK_REPORT_NAME },
+        { DIR_EXEC_RUN, "starting" }, { DIR_COMPLETED }, { DIR_EXEC_RUN, POLKIT_UNUSABLE_NAME },
+        { DIR_ROOT_ACCEPTED } };
 
 #include "gate-files.h"
 
@@ -33,8 +34,6 @@ static const char *const paths_of_af47f23f[] = { STATE_DIR "/" GATE_DECLARATION,
 static bool libvirt_answers = true;
 #include "../../../src/fenced-gate/images.c" /* NOLINT(bugprone-suspicious-include) */
 #include "../../../src/fenced-gate/open.c" /* NOLINT(bugprone-suspicious-include) */
-#include "../../../src/shared/gate/gate.c" /* NOLINT(bugprone-suspicious-include) */
-#include "../../../src/shared/gate/held-start.c" /* NOLINT(bugprone-suspicious-include) */
 #include "../../../src/shared/gate/saved-image.c" /* NOLINT(bugprone-suspicious-include) */
 
 #define XML(uuid, labels)                                                                     \
@@ -44,7 +43,7 @@ static bool libvirt_answers = true;
 TestSuite(gate, .init = set_up, .fini = scratch_tear_down);
 
 Test(gate, the_files_keep_their_names) {
-        golden_expect("gate/paths", installed_paths, strlen(installed_paths));
+        golden_expect_paths("gate/paths", installed_paths, ELEMENTSOF(installed_paths));
 }
 
 Test(gate, the_same_domains_are_fenceable) {
@@ -129,7 +128,7 @@ Test(gate, an_image_that_stays_is_marked_until_it_is_gone) {
         cr_expect(images_retry_all());
         cr_expect_eq(image_state("web1", &web1), IMAGE_NONE);
         cr_expect_eq(access(LIBVIRT_SAVE_DIR "/web1.fenced", F_OK), 0);
-        cr_expect_lt(access(GATE_OUTDATED_DIR "/web1.save", F_OK), 0);
+        cr_expect_lt(access(HOOK_STATE_DIR "/outdated/web1.save", F_OK), 0);
 }
 
 Test(gate, a_fence_applies_to_an_older_image_whenever_it_appears_but_not_to_a_later_one) {
@@ -137,8 +136,8 @@ Test(gate, a_fence_applies_to_an_older_image_whenever_it_appears_but_not_to_a_la
         save_at(LIBVIRT_SAVE_DIR "/web1.save", -60);
         cr_expect_eq(image_state("web1", &web1), IMAGE_OUTDATED);
 
-        uint64_t earlier_usec = marker_time(FENCE_TIMES_DIR, hash_file(web1.uuid).text) - 30 * USEC_PER_SEC;
-        cr_assert_eq(marker_remove(FENCE_TIMES_DIR, hash_file(web1.uuid).text, false), 0);
+        uint64_t earlier_usec = state_time(DIR_FENCE_TIMES, hash_file(web1.uuid).text) - 30 * USEC_PER_SEC;
+        cr_assert_eq(state_remove(DIR_FENCE_TIMES, hash_file(web1.uuid).text), 0);
         cr_assert_eq(fence_time_store(web1.uuid, earlier_usec), 0);
         save_at(LIBVIRT_SAVE_DIR "/web1.save", 0);
         cr_expect_eq(image_state("web1", &(GateDomain){ SAMPLE_UUID(1), false }), IMAGE_CURRENT);
@@ -169,12 +168,7 @@ Test(gate, a_new_fence_also_applies_to_an_image_from_the_future) {
 }
 
 Test(gate, the_files_that_af47f23f_added_keep_their_names) {
-        char text[1024] = "";
-
-        for (size_t i = 0; i < ELEMENTSOF(paths_of_af47f23f); i++)
-                (void) snprintf(
-                        text + strlen(text), sizeof(text) - strlen(text), "%s\n", paths_of_af47f23f[i]);
-        golden_expect_text(AF47F23F "gate/paths", text);
+        golden_expect_paths(AF47F23F "gate/paths", paths_of_af47f23f, ELEMENTSOF(paths_of_af47f23f));
 }
 
 Test(gate, a_declaration_holds_the_same_domains) {
@@ -231,7 +225,7 @@ Test(gate, held_starts_and_outdated_images_are_marked_as_by_af47f23f) {
         cr_expect_eq(held_read(SAMPLE_UUID(1)).kind, HELD_AUTOSTART);
         cr_expect_eq(held_read(SAMPLE_UUID(2)).kind, HELD_ONCE);
         cr_expect_eq(held_read(SAMPLE_UUID(3)).kind, HELD_NONE);
-        cr_expect(marker_exists(GATE_OUTDATED_DIR, image_file("my vm").text));
+        cr_expect(state_exists(DIR_OUTDATED, image_file("my vm").text));
 }
 
 Test(gate, an_override_is_recognized) {
@@ -254,11 +248,10 @@ Test(gate, a_start_lease_keeps_its_expiry) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
-                safe_close(start_lease_begin(
-                        GATE_LEASE_DIR, SAMPLE_UUID(1), rows[i].expiry_sec * USEC_PER_SEC));
+                safe_close(start_lease_begin(DIR_LEASES, SAMPLE_UUID(1), rows[i].expiry_sec * USEC_PER_SEC));
                 golden_expect_file(rows[i].file, GATE_LEASE_DIR "/" SAMPLE_UUID(1));
                 golden_install(rows[i].file, GATE_LEASE_DIR "/" SAMPLE_UUID(1));
-                const StartLease lease = start_lease_read(GATE_LEASE_DIR, SAMPLE_UUID(1));
+                const StartLease lease = start_lease_read(DIR_LEASES, SAMPLE_UUID(1));
                 cr_expect(lease.exists);
                 cr_expect_eq(start_recheck(&(HeldStart){ HELD_RESTART }, lease.expiry_usec,
                                      &(StartFacts){ now_boottime() }),
@@ -270,28 +263,29 @@ Test(gate, the_report_of_the_hook_is_read) {
         const HookReport sample = { HOOK_ACTIVE,
                 " 801:11:1000.000000001 801:12:1000.000000002 801:13:1000.000000003" };
 
-        cr_assert_eq(hook_report_write("report", &sample), 0);
-        golden_expect_file(AF47F23F "gate/hook-state", "report");
-        const HookReport report = hook_report_read(GOLDEN_DIR "/" AF47F23F "gate/hook-state");
+        cr_assert_eq(hook_report_write(DIR_HOOK_RUN, &sample), 0);
+        golden_expect_file(AF47F23F "gate/hook-state", HOOK_REPORT_PATH);
+        golden_install(AF47F23F "gate/hook-state", HOOK_REPORT_PATH);
+        const HookReport report = hook_report_read(DIR_HOOK_RUN);
         cr_expect_eq(report.state, HOOK_ACTIVE);
         cr_expect_str_eq(report.fingerprint, sample.fingerprint);
 }
 
 Test(gate, an_instance_stays_bound_to_its_job) {
-        static const char file[] = "job-" SAMPLE_UUID(1);
+        static const char file[] = HOOK_RUN_DIR "/job-" SAMPLE_UUID(1);
         DomainStatus status = {
                 .state = "paused", .has_job = true, .job = "snapshot", .job_id = "1000000", .complete = true
         };
 
-        cr_assert_eq(job_instance_bind(".", SAMPLE_UUID(1), &status), 0);
+        cr_assert_eq(job_instance_bind(SAMPLE_UUID(1), &status), 0);
         golden_expect_file(AF47F23F "gate/job", file);
-        cr_assert_eq(job_instance_abandon(".", SAMPLE_UUID(1), &status), 0);
+        cr_assert_eq(job_instance_abandon(SAMPLE_UUID(1), &status), 0);
         golden_expect_file(AF47F23F "gate/job-abandoned", file);
 
         golden_install(AF47F23F "gate/job", file);
-        cr_expect_eq(job_instance_stop_kind(".", SAMPLE_UUID(1), &status), STOP_BEFORE_START);
+        cr_expect_eq(job_instance_stop_kind(SAMPLE_UUID(1), &status), STOP_BEFORE_START);
         COPY_STRING(status.job_id, "2000000");
-        cr_expect_eq(job_instance_stop_kind(".", SAMPLE_UUID(1), &status), STOP_HERE);
+        cr_expect_eq(job_instance_stop_kind(SAMPLE_UUID(1), &status), STOP_HERE);
         golden_install(AF47F23F "gate/job-abandoned", file);
-        cr_expect_eq(job_instance_stop_kind(".", SAMPLE_UUID(1), &status), STOP_BEFORE_START);
+        cr_expect_eq(job_instance_stop_kind(SAMPLE_UUID(1), &status), STOP_BEFORE_START);
 }

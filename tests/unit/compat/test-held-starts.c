@@ -6,8 +6,6 @@
 #include "gate-files.h"
 #include "golden-tree.h"
 
-#include "basic/marker.h"
-
 #define REASON "libvirt does not answer."
 
 static const struct {
@@ -39,7 +37,7 @@ Test(held, a_record_is_read_as_it_was_added_and_844a3ec2_takes_it_for_a_restart_
         cr_assert_eq(held_add(&restart), 0);
         const HeldStart held = held_read(restart.uuid);
         cr_expect(is_same(&held, &restart));
-        _cleanup_free_ char *text = marker_read(GATE_HELD_DIR, restart.uuid);
+        _cleanup_free_ char *text = state_text(DIR_HELD, restart.uuid);
         cr_expect(starts_with(text, "restart my vm\n"));
 }
 
@@ -52,8 +50,7 @@ Test(held, a_boot_ends_a_permit_that_has_an_end) {
         COPY_STRING(local.uuid, SAMPLE_UUID(2));
         cr_assert(held_add(&restart) == 0 && held_store(&restart) == 0 && held_add(&local) == 0 &&
                   held_store(&local) == 0);
-        cr_assert(marker_remove(GATE_HELD_DIR, restart.uuid, false) == 0 &&
-                  marker_remove(GATE_HELD_DIR, local.uuid, false) == 0);
+        cr_assert(state_remove(DIR_HELD, restart.uuid) == 0 && state_remove(DIR_HELD, local.uuid) == 0);
         const HeldStart held = held_read(restart.uuid);
         cr_expect(is_same(&held, &want));
         cr_expect_eq(held_read(local.uuid).permit_end_usec, UINT64_MAX);
@@ -83,7 +80,7 @@ Test(held, a_damaged_record_has_no_permit) {
                 "restart web1\n\377" };
 
         for (size_t i = 0; i < ELEMENTSOF(texts); i++) {
-                cr_assert_eq(marker_write(GATE_HELD_DIR, SAMPLE_UUID(1), texts[i], false), 0);
+                cr_assert_eq(state_write(DIR_HELD, SAMPLE_UUID(1), texts[i], 0), 0);
                 const HeldStart held = held_read(SAMPLE_UUID(1));
                 cr_expect(held.kind != HELD_NONE && held.id != 0 && held.permit == PERMIT_NONE, "%s",
                         texts[i]);
@@ -91,7 +88,7 @@ Test(held, a_damaged_record_has_no_permit) {
 }
 
 Test(held, a_name_that_would_leave_a_directory_counts_as_unknown) {
-        cr_assert_eq(marker_write(GATE_HELD_DIR, SAMPLE_UUID(1), "restart ../../web2", false), 0);
+        cr_assert_eq(state_write(DIR_HELD, SAMPLE_UUID(1), "restart ../../web2", 0), 0);
         cr_assert_eq(held_add_automatic(SAMPLE_UUID(2), "../web2", false), 0);
         const HeldStart record = held_read(SAMPLE_UUID(1)), automatic = held_read(SAMPLE_UUID(2));
         cr_expect(record.kind == HELD_RESTART && streq(record.name, ""));

@@ -9,9 +9,7 @@
 
 #include "peers/hosts-store.c" /* NOLINT(bugprone-suspicious-include) */
 
-/* /sys and the state directory are below the working directory. */
-#undef STATE_DIR
-#define STATE_DIR         "."
+/* /sys is below the working directory. */
 #define fopen(path, mode) fopen(&(path)[1], mode)
 #include "peers/link/own-uuid.c" /* NOLINT(bugprone-suspicious-include) */
 
@@ -20,6 +18,8 @@
 
 static void set_up(void) {
         scratch_set_up();
+        scratch_relocate(DIR_EXEC_STATE, ".");
+        scratch_relocate(DIR_EXEC_RUN, ".");
         cr_assert_eq(chdir(scratch), 0);
 }
 
@@ -28,9 +28,9 @@ TestSuite(identity, .init = set_up, .fini = scratch_tear_down);
 Test(identity, an_override_stays_bound_to_its_hardware) {
         golden_install_tree(V231E84CD "state/sys", "sys");
         cr_expect(was_written_here(SAMPLE_SYSTEM_UUID));
-        golden_expect_file(V231E84CD "state/hardware", HARDWARE_PATH);
+        golden_expect_file(V231E84CD "state/hardware", HARDWARE_NAME);
 
-        golden_install(V231E84CD "state/hardware", HARDWARE_PATH);
+        golden_install(V231E84CD "state/hardware", HARDWARE_NAME);
         cr_expect(was_written_here(SAMPLE_SYSTEM_UUID));
         scratch_write_text("sys/class/dmi/id/board_serial", "another\n");
         cr_expect_not(was_written_here(SAMPLE_SYSTEM_UUID));
@@ -44,7 +44,7 @@ Test(identity, a_system_uuid_keeps_its_owner) {
         char text[512] = "";
 
         cr_assert(uuid_owners_set(&written, &first) && uuid_owners_set(&written, &second));
-        cr_assert_eq(write_uuid_owners(&(HostsPaths){ .state_dir = "." }, &written), 0);
+        cr_assert_eq(write_uuid_owners(&(HostsPaths){ .state_dir = DIR_EXEC_STATE }, &written), 0);
         golden_expect_file(V231E84CD "state/system-uuids", "system-uuids");
 
         (void) golden_read(V231E84CD "state/system-uuids", text, sizeof(text));
@@ -71,5 +71,5 @@ Test(identity, a_declaration_says_that_its_uuid_is_from_the_firmware) {
 
 Test(identity, the_ring_is_read) {
         golden_install(V231E84CD "state/ring", "ring");
-        cr_expect_eq(load_ring(&(HostsPaths){ .run_dir = "." }), 0x100000002a);
+        cr_expect_eq(state_read_number(DIR_EXEC_RUN, RING_NAME), 0x100000002a);
 }

@@ -4,11 +4,19 @@
 
 #include "state-file.h"
 
+static void set_up(void) {
+        scratch_set_up();
+        scratch_relocate(DIR_OUTAGE, ".");
+}
+
+TestSuite(state, .init = set_up, .fini = scratch_tear_down);
+
 Test(state, a_host_that_0303184_knew_to_be_off_stays_off) {
         State s = { .ring_node = 1, .history.ring = 0x1234 };
         const NodeHistory *h = &s.history.list[1];
 
-        state_restore(GOLDEN_DIR "/state/outage", &s);
+        golden_install("state/outage", "state");
+        state_restore(&s);
         cr_assert_eq(s.history.n, 2);
         cr_expect(s.history.quorate && s.history.changed_usec == 11);
         cr_expect(history_is_member(&s.history, 1) && !history_is_off(&s.history, 1));
@@ -20,11 +28,12 @@ Test(state, a_host_that_0303184_knew_to_be_off_stays_off) {
 Test(state, the_state_of_another_ring_is_not_restored) {
         State s = { .ring_node = 1, .history.ring = 0x1235 };
 
-        state_restore(GOLDEN_DIR "/state/outage", &s);
+        golden_install("state/outage", "state");
+        state_restore(&s);
         cr_expect_eq(s.history.n, 0);
 }
 
-TestSuite(state_3, .init = scratch_set_up, .fini = scratch_tear_down);
+TestSuite(state_3, .init = set_up, .fini = scratch_tear_down);
 
 Test(state_3, the_evidence_of_sbd_is_written_and_restored_as_by_af47f23f) {
         /* Static, so that the padding is zero. */
@@ -48,10 +57,11 @@ Test(state_3, the_evidence_of_sbd_is_written_and_restored_as_by_af47f23f) {
         State s = { .ring_node = 1, .history.ring = 0x1234 };
         const NodeHistory *h = &s.history.list[1];
 
-        state_save(scratch_path("state"), &sample);
+        state_save(&sample);
         golden_expect_file(AF47F23F "state/outage", scratch_path("state"));
 
-        state_restore(GOLDEN_DIR "/" AF47F23F "state/outage", &s);
+        golden_install(AF47F23F "state/outage", "state");
+        state_restore(&s);
         cr_assert_eq(s.history.n, 3);
         cr_expect(s.history.quorate && s.history.changed_usec == 11);
         cr_expect(history_is_member(&s.history, 1) && history_is_off(&s.history, 2) &&

@@ -49,7 +49,12 @@ static const Sample samples[] = {
                 .started = true },
 };
 
-TestSuite(intents, .init = scratch_set_up, .fini = scratch_tear_down);
+static void set_up(void) {
+        scratch_set_up();
+        scratch_relocate(DIR_INTENTS, ".");
+}
+
+TestSuite(intents, .init = set_up, .fini = scratch_tear_down);
 
 /* memcpy() keeps the padding zero. */
 static void make_request(const Sample *s, FenceRequest *ret) {
@@ -75,7 +80,7 @@ static void operate(const Sample *s, IntentFile *f) {
         FenceRequest request;
 
         if (s->step == STEP_OPENED) {
-                cr_assert_eq(intent_take_start_lock(f), 0);
+                cr_assert_eq(start_lock_take(f->uuid), 0);
                 return;
         }
         make_request(s, &request);
@@ -111,7 +116,8 @@ Test(intents, each_phase_is_written_as_by_844a3ec2) {
         for (const Sample *s = samples; s < samples + ELEMENTSOF(samples); s++) {
                 _cleanup_(intent_close) IntentFile f = INTENT_FILE_CLOSED;
 
-                cr_assert_eq(intent_open(scratch_path(s->name), SAMPLE_UUID(1), &f), 0);
+                scratch_relocate(DIR_INTENTS, s->name);
+                cr_assert_eq(intent_open(SAMPLE_UUID(1), &f), 0);
                 operate(s, &f);
                 /* Only that release's workers used it, among themselves. */
                 if (s->is_cancelled)
@@ -147,12 +153,12 @@ static void expect_members(const Sample *s, const IntentRecord *record) {
 Test(intents, each_phase_keeps_its_meaning) {
         for (const Sample *s = samples; s < samples + ELEMENTSOF(samples); s++) {
                 _cleanup_(intent_close) IntentFile f = INTENT_FILE_CLOSED;
-                const GoldenPath directory = golden_join(scratch, s->name);
                 bool is_unfinished = s->phase == INTENT_KILL || s->phase == INTENT_START,
                      was_killed = s->is_dead && !s->started;
 
                 golden_install_tree(golden_join(V844A3EC2 "intents", s->name).text, s->name);
-                cr_assert_eq(intent_open(directory.text, SAMPLE_UUID(1), &f), 0);
+                scratch_relocate(DIR_INTENTS, s->name);
+                cr_assert_eq(intent_open(SAMPLE_UUID(1), &f), 0);
                 cr_expect_eq(f.content.phase, s->phase, "%s", s->name);
                 if (s->phase != INTENT_NONE)
                         expect_members(s, &f.content);
@@ -162,15 +168,14 @@ Test(intents, each_phase_keeps_its_meaning) {
                 cr_expect_eq(
                         intent_is_repeated(&f.content, URI, &sample_request), s->is_dead, "%s", s->name);
                 cr_expect_eq(intent_was_killed(&f.content, URI), was_killed, "%s", s->name);
-                cr_expect_eq(intent_find_killed(directory.text, URI, "web1", &(IntentRecord){}),
-                        is_unfinished || was_killed, "%s", s->name);
-                cr_expect_eq(intent_log_is_killing_for(directory.text, SAMPLE_UUID(1), &sample_request),
+                cr_expect_eq(intent_find_killed(URI, "web1", &(IntentRecord){}), is_unfinished || was_killed,
+                        "%s", s->name);
+                cr_expect_eq(intent_log_is_killing_for(SAMPLE_UUID(1), &sample_request),
                         s->phase == INTENT_KILL, "%s", s->name);
 
                 cr_expect_eq(f.content.undelivered, s->is_dead, "%s", s->name);
                 cr_expect(!f.content.was_transient && f.content.has_local_disks == 0, "%s", s->name);
-                cr_expect_eq(
-                        start_lock_is_held(f.dir, SAMPLE_UUID(1)), s->phase == INTENT_NONE, "%s", s->name);
+                cr_expect_eq(start_lock_is_held(SAMPLE_UUID(1)), s->phase == INTENT_NONE, "%s", s->name);
         }
 }
 
@@ -178,7 +183,7 @@ Test(intents, a_reply_was_delivered_once_its_marker_is_gone) {
         _cleanup_(intent_close) IntentFile f = INTENT_FILE_CLOSED;
 
         golden_install(V844A3EC2 "intents/off-completed/" SAMPLE_UUID(1), SAMPLE_UUID(1));
-        cr_assert_eq(intent_open(scratch, SAMPLE_UUID(1), &f), 0);
+        cr_assert_eq(intent_open(SAMPLE_UUID(1), &f), 0);
         cr_expect_eq(f.content.phase, INTENT_COMPLETED);
         cr_expect(!f.content.undelivered && !intent_was_killed(&f.content, URI));
 }
@@ -196,7 +201,7 @@ Test(intents, those_of_the_installed_worker_are_read) {
                 IntentRecord record;
 
                 golden_install(golden_join(V844A3EC2 "site/intents", s->name).text, SAMPLE_UUID(1));
-                intent_log_peek(scratch, SAMPLE_UUID(1), &record);
+                intent_log_peek(SAMPLE_UUID(1), &record);
                 cr_expect(record.phase == s->phase && record.request.action == s->action &&
                                   record.started == s->started,
                         "%s", s->name);
@@ -235,7 +240,7 @@ Test(intents, the_progress_and_the_target_of_231e84cd_keep_their_meaning) {
                 const char *name = additions[i].name;
 
                 golden_install(golden_join(V231E84CD "intents", name).text, SAMPLE_UUID(1));
-                cr_assert_eq(intent_open(scratch, SAMPLE_UUID(1), &f), 0);
+                cr_assert_eq(intent_open(SAMPLE_UUID(1), &f), 0);
                 const KillProgress progress = kill_progress_resume(f.content.progress);
                 cr_expect(f.content.phase == additions[i].phase && intent_is_unfinished(&f.content, URI),
                         "%s", name);
@@ -257,7 +262,7 @@ Test(intents, those_of_the_installed_worker_of_231e84cd_are_read) {
         for (size_t i = 0; i < ELEMENTSOF(uuids); i++) {
                 IntentRecord record;
 
-                intent_log_peek(scratch, uuids[i], &record);
+                intent_log_peek(uuids[i], &record);
                 cr_expect(record.phase == INTENT_COMPLETED && record.request.action == ACTION_REBOOT, "%zu",
                         i);
                 cr_expect(record.result.result == WORKER_OFF_START_FAILED && !record.started, "%zu", i);

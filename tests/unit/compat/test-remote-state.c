@@ -6,7 +6,12 @@
 
 #include "worker/remote-operation.h"
 
-TestSuite(state, .init = scratch_set_up, .fini = scratch_tear_down);
+static void set_up(void) {
+        scratch_set_up();
+        scratch_relocate(DIR_DELEGATE, ".");
+}
+
+TestSuite(state, .init = set_up, .fini = scratch_tear_down);
 
 typedef struct Calls {
         unsigned n_stops, n_starts, n_records;
@@ -41,7 +46,7 @@ Test(state, a_reboot_continues_from_its_phase) {
                 { "state/remote/recorded", { 0, 0, 0 } },
         };
         Calls calls;
-        const RemoteBackend b = { .directory = scratch,
+        const RemoteBackend b = { .directory = DIR_DELEGATE,
                 .proof = "test",
                 .resume_usec = REMOTE_RESUME_USEC,
                 .state = &calls,

@@ -6,13 +6,10 @@
 
 #include "util/removed-keys.h"
 
-static const char installed_path[] = REMOVED_KEYS_PATH;
-
-/* The modules have a fixed path, so they are compiled here with one below the working directory. */
-#undef REMOVED_KEYS_DIR
-#define REMOVED_KEYS_DIR "state"
+/* For its static writer. */
 #include "setup/key.c" /* NOLINT(bugprone-suspicious-include) */
-#include "util/removed-keys.c" /* NOLINT(bugprone-suspicious-include) */
+
+#define STORED "state/" REMOVED_KEYS_NAME
 
 /* A guessable key has another kind of fingerprint. */
 #define GUESSABLE_KEY "a guessable password"
@@ -20,7 +17,8 @@ static const char installed_path[] = REMOVED_KEYS_PATH;
 static void set_up(void) {
         scratch_set_up();
         cr_assert_eq(chdir(scratch), 0);
-        scratch_mkdir(REMOVED_KEYS_DIR);
+        scratch_mkdir("state");
+        scratch_relocate(DIR_CTL_STATE, "state");
 }
 
 TestSuite(removed_keys, .init = set_up, .fini = scratch_tear_down);
@@ -42,21 +40,22 @@ static bool is_removed(const void *key, size_t size) {
 }
 
 Test(removed_keys, they_are_recorded_as_by_844a3ec2) {
-        cr_expect_str_eq(installed_path, "/var/lib/fence-virtctl/removed-keys");
+        cr_expect_str_eq(state_dir_rules(DIR_CTL_STATE)->path, "/var/lib/fence-virtctl");
+        cr_expect_str_eq(REMOVED_KEYS_NAME, "removed-keys");
         golden_install(V844A3EC2 "site/old.key", "key");
         remove_key("old");
-        golden_expect_file(V844A3EC2 "site/removed-keys", REMOVED_KEYS_PATH);
+        golden_expect_file(V844A3EC2 "site/removed-keys", STORED);
         golden_install(AF47F23F "site/keys/web.key", "key");
         remove_key("web");
         scratch_write("key", GUESSABLE_KEY, strlen(GUESSABLE_KEY), 0600);
         remove_key("weak");
-        golden_expect_file(V844A3EC2 "state/removed-keys", REMOVED_KEYS_PATH);
+        golden_expect_file(V844A3EC2 "state/removed-keys", STORED);
 }
 
 Test(removed_keys, they_are_recognized) {
         uint8_t key[8192];
 
-        golden_install(V844A3EC2 "state/removed-keys", REMOVED_KEYS_PATH);
+        golden_install(V844A3EC2 "state/removed-keys", STORED);
         cr_expect(is_removed(key, golden_read(V844A3EC2 "site/old.key", key, sizeof(key))));
         cr_expect(is_removed(key, golden_read(AF47F23F "site/keys/web.key", key, sizeof(key))));
         cr_expect(is_removed(GUESSABLE_KEY, strlen(GUESSABLE_KEY)));

@@ -2,16 +2,11 @@
 
 /* The records, reports and leases of the starts that release 231e84cd has left keep their meaning. */
 
-#include "gate/held-start.h"
-#include "gate/start-lock.h"
-#include "qemu/pid-file.h"
-
-static const char installed_paths[] =
-        GATE_DROPPED_DIR "\n" GATE_STARTED_DIR "\n" GATE_STARTED_RUN_DIR "\n" WATCHED_DIR "\n" KILLED_DIR
-                         "\n" ABORTED_DIR "\n" QEMU_HELPERS_DIR "\n";
-
 #include "gate-files.h"
 #include "golden-tree.h"
+
+static const InstalledPath installed_paths[] = { { DIR_DROPPED }, { DIR_STARTED }, { DIR_STARTED_RUN },
+        { DIR_WATCHED }, { DIR_KILLED }, { DIR_ABORTED }, { DIR_HELPERS } };
 
 #define SEC(n) ((n) *USEC_PER_SEC)
 #define REASON "Größe: a reason. And a second sentence."
@@ -125,7 +120,7 @@ static DroppedList list_dropped(void) {
 }
 
 Test(starts, the_files_that_231e84cd_added_keep_their_names) {
-        golden_expect_text(V231E84CD "paths", installed_paths);
+        golden_expect_paths(V231E84CD "paths", installed_paths, ELEMENTSOF(installed_paths));
 }
 
 Test(starts, every_kind_and_permit_is_read) {
@@ -170,12 +165,12 @@ Test(starts, every_record_can_be_cancelled) {
 }
 
 Test(starts, a_report_keeps_its_stage_and_cause) {
-        scratch_mkdir(GATE_WAITING_DIR);
+        scratch_mkdir(HOOK_RUN_DIR "/waiting");
         for (size_t i = 0; i < ELEMENTSOF(reports); i++) {
                 const char *file = reports[i].file;
 
                 golden_install(golden_join(V231E84CD "starts/reports", file).text,
-                        GATE_WAITING_DIR "/" SAMPLE_UUID(3));
+                        HOOK_RUN_DIR "/waiting/" SAMPLE_UUID(3));
                 const HeldReport report = held_report_read(&requested[0]);
                 const StartProgress *p = &report.progress, *want = &reports[i].progress;
                 cr_expect(p->stage == want->stage && p->cause == want->cause, "%s", file);
@@ -190,12 +185,12 @@ Test(starts, a_report_keeps_its_stage_and_cause) {
 
 Test(starts, a_lease_has_an_expiry_or_none) {
         golden_install_tree(V231E84CD "starts/leases", GATE_LEASE_DIR);
-        const StartLease limited = start_lease_read(GATE_LEASE_DIR, SAMPLE_UUID(5)),
-                         unlimited = start_lease_read(GATE_LEASE_DIR, SAMPLE_UUID(6));
+        const StartLease limited = start_lease_read(DIR_LEASES, SAMPLE_UUID(5)),
+                         unlimited = start_lease_read(DIR_LEASES, SAMPLE_UUID(6));
 
         cr_expect(limited.exists && limited.expiry_usec == SEC(1003) && !limited.is_held);
         cr_expect(unlimited.exists && unlimited.expiry_usec == 0 && !unlimited.is_held);
-        cr_expect_not(start_lease_read(GATE_LEASE_DIR, SAMPLE_UUID(7)).exists);
+        cr_expect_not(start_lease_read(DIR_LEASES, SAMPLE_UUID(7)).exists);
 }
 
 Test(starts, a_dropped_start_keeps_its_record_and_reason_until_it_is_cancelled) {
@@ -228,8 +223,8 @@ Test(starts, the_last_start_is_found_by_uuid_and_by_name) {
 
 Test(starts, a_start_before_the_boot_is_at_least_as_old_as_that) {
         golden_install_tree(V231E84CD "starts/started/hook-lib", "hook-lib");
-        golden_set_time(GATE_STARTED_DIR "/" SAMPLE_UUID(1), 900);
-        golden_set_time(GATE_STARTED_DIR "/" NAME_FILE, 900);
+        golden_set_time(HOOK_STATE_DIR "/started/" SAMPLE_UUID(1), 900);
+        golden_set_time(HOOK_STATE_DIR "/started/" NAME_FILE, 900);
         cr_expect_eq(held_instance_age(SAMPLE_UUID(1), "other"), SEC(SAMPLE_CLOCK_SEC));
         cr_expect_eq(held_instance_age(SAMPLE_UUID(2), "my vm"), SEC(SAMPLE_CLOCK_SEC));
 }

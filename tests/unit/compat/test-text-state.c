@@ -22,7 +22,14 @@
 #include "../../../src/fenced-change/client-slots.c" /* NOLINT(bugprone-suspicious-include) */
 #include "peers/hosts-gate.c" /* NOLINT(bugprone-suspicious-include) */
 
-TestSuite(state, .init = scratch_set_up, .fini = scratch_tear_down);
+static void set_up(void) {
+        scratch_set_up();
+        scratch_relocate(DIR_EXEC_STATE, ".");
+        scratch_relocate(DIR_GATE, ".");
+        scratch_relocate(DIR_CHANGE_RUN, ".");
+}
+
+TestSuite(state, .init = set_up, .fini = scratch_tear_down);
 
 Test(state, the_host_states_are_restored) {
         char text[4096] = "";
@@ -71,7 +78,8 @@ Test(state, the_inventory_is_restored) {
         };
         _cleanup_(inventory_done) Inventory c = {};
 
-        cr_assert_geq(inventory_load(&c, GOLDEN_DIR "/state/inventory"), 0);
+        golden_install("state/inventory", "inventory");
+        cr_assert_geq(inventory_load(&c, DIR_EXEC_STATE, INVENTORY_NAME), 0);
         cr_assert_eq(c.n, ELEMENTSOF(want));
         for (size_t i = 0; i < c.n; i++) {
                 const KnownDomain *d = &c.list[i];
@@ -92,12 +100,12 @@ Test(state, a_reboot_finds_the_saved_definition) {
         golden_install("state/definitions/" SAMPLE_UUID(1), SAMPLE_UUID(1));
         golden_install("state/definitions/persistent/" SAMPLE_UUID(2), "persistent/" SAMPLE_UUID(2));
 
-        _cleanup_free_ char *transient = definition_find(scratch, false, SAMPLE_UUID(1)),
-                            *persistent = definition_find(scratch, true, SAMPLE_UUID(2));
+        _cleanup_free_ char *transient = definition_find(false, SAMPLE_UUID(1)),
+                            *persistent = definition_find(true, SAMPLE_UUID(2));
         cr_assert(transient && persistent);
         cr_expect_str_eq(transient, "<domain><name>web1</name></domain>\n");
         cr_expect_str_eq(persistent, "<domain><name>web2</name></domain>\n");
-        cr_expect_null(definition_find(scratch, false, SAMPLE_UUID(2)), "undefined during its reboot");
+        cr_expect_null(definition_find(false, SAMPLE_UUID(2)), "undefined during its reboot");
 }
 
 /* The parser is right if its output is written the same as the sample that the file was recorded from. */
@@ -171,10 +179,11 @@ Test(state, the_inventory_of_af47f23f_has_the_saved_domains) {
         for (size_t i = 0; i < ELEMENTSOF(sample); i++)
                 cr_assert_geq(inventory_put(&written, &sample[i]), 0);
         inventory_set_complete(&written, 2, true);
-        cr_assert_eq(inventory_save(&written, scratch_path("inventory")), 0);
+        cr_assert_eq(inventory_save(&written, DIR_EXEC_STATE, INVENTORY_NAME), 0);
         golden_expect_file(AF47F23F "state/inventory", scratch_path("inventory"));
 
-        cr_assert_geq(inventory_load(&c, GOLDEN_DIR "/" AF47F23F "state/inventory"), 0);
+        golden_install(AF47F23F "state/inventory", "inventory");
+        cr_assert_geq(inventory_load(&c, DIR_EXEC_STATE, INVENTORY_NAME), 0);
         cr_assert_eq(c.n, ELEMENTSOF(sample));
         for (size_t i = 0; i < c.n; i++) {
                 const KnownDomain *d = &c.list[i];
@@ -259,7 +268,7 @@ Test(state, a_damaged_list_of_system_uuids_keeps_its_whole_lines) {
 
 /* test-gate-files.c reads them. */
 Test(state, the_fenced_domains_are_listed_as_by_af47f23f) {
-        const HostsPaths paths = { .gate_dir = scratch };
+        const HostsPaths paths = { .gate_dir = DIR_GATE };
         HostState h = {};
 
         fence_records_add(&h, SAMPLE_UUID(1));
@@ -272,7 +281,7 @@ Test(state, the_fenced_domains_are_listed_as_by_af47f23f) {
 
 /* test-fence-times.c reads it. */
 Test(state, owed_fences_are_listed_as_by_844a3ec2) {
-        const HostsPaths paths = { .gate_dir = scratch };
+        const HostsPaths paths = { .gate_dir = DIR_GATE };
         HostState h = {};
 
         golden_install(V844A3EC2 "gate/doubt", GATE_DOUBT);
@@ -285,7 +294,7 @@ Test(state, a_raised_limit_of_libvirt_is_read) {
         const LimitRecord sample = { .configured = 20,
                 .raised = 5000,
                 .uri = "libvirtd:///system?socket=/run/libvirt/libvirt-admin-sock" };
-        _cleanup_close_ int written = open_locked(AT_FDCWD, scratch_path("limit"), O_CREAT);
+        _cleanup_close_ int written = open_locked("limit", O_CREAT);
         LimitRecord record = {};
 
         cr_assert_eq(limit_record_write(written, &sample), 0);

@@ -11,14 +11,26 @@
 #include "qemu/migration-state.h"
 #include "worker/remote-operation.h"
 
-TestSuite(state, .init = scratch_set_up, .fini = scratch_tear_down);
+static void set_up(void) {
+        scratch_set_up();
+        scratch_relocate(DIR_INTENTS, ".");
+        scratch_relocate(DIR_COMPLETED, ".");
+        scratch_relocate(DIR_DELEGATE, ".");
+        scratch_relocate(DIR_EXEC_STATE, ".");
+        scratch_relocate(DIR_HOOK_STATE, ".");
+        scratch_relocate(DIR_HOOK_RUN, ".");
+        scratch_relocate(DIR_ABORTED, ".");
+        scratch_relocate(DIR_HELPERS, ".");
+}
+
+TestSuite(state, .init = set_up, .fini = scratch_tear_down);
 
 Test(state, an_unfinished_reboot_is_read_from_the_intent_log) {
         IntentFile f;
 
         golden_install("state/intent-log", SAMPLE_UUID(1));
         scratch_write_text(SAMPLE_UUID(1) ".unheard", "");
-        cr_assert_eq(intent_open(scratch, SAMPLE_UUID(1), &f), 0);
+        cr_assert_eq(intent_open(SAMPLE_UUID(1), &f), 0);
         const IntentRecord *b = &f.content;
         cr_expect(intent_is_unfinished(b, "qemu:///system"));
         cr_expect(intent_is_repeated(b, "qemu:///system", &sample_request));
@@ -38,52 +50,46 @@ Test(state, a_completed_fence_of_a_remote_backend_is_found) {
         FenceRecord k;
 
         golden_install("state/completed-fence", SAMPLE_UUID(1));
-        cr_assert(fence_record_find(scratch, &sample_request, &k));
+        cr_assert(fence_record_find(DIR_DELEGATE, &sample_request, &k));
         cr_expect_eq(k.dead_usec, SAMPLE_CLOCK_SEC * USEC_PER_SEC);
         cr_expect_arr_eq(k.id, sample_request.id, sizeof(k.id));
         cr_expect_arr_eq(k.idempotency_key, sample_request.idempotency_key, sizeof(k.idempotency_key));
 }
 
 Test(state, migration_markers_keep_their_meaning) {
-        _cleanup_free_ char *report = strdup(scratch_path("report"));
-        const MarkerPaths p = {
-                .state = GOLDEN_DIR "/state/hook-lib", .run = GOLDEN_DIR "/state/hook-run", .report = report
-        };
         uint64_t usec;
 
-        cr_assert_eq(hook_report_write(report, &(HookReport){ HOOK_ACTIVE }), 0);
-        cr_expect_eq(migration_state_read(&p, SAMPLE_UUID(1), &usec), MIGRATION_OTHER_HOST);
-        cr_expect_eq(migration_state_read(&p, SAMPLE_UUID(2), &usec), MIGRATION_SPLIT_BRAIN);
-        cr_expect_eq(migration_state_read(&p, SAMPLE_UUID(3), &usec), MIGRATION_UNKNOWN);
-        cr_expect(migration_state_has_migrated(&p, SAMPLE_UUID(3)));
-        cr_expect_not(migration_state_has_migrated(&p, SAMPLE_UUID(4)));
+        state_tree_relocate(DIR_HOOK_STATE, GOLDEN_DIR "/state/hook-lib");
+        golden_install_tree("state/hook-run", ".");
+        cr_assert_eq(hook_report_write(DIR_HOOK_RUN, &(HookReport){ HOOK_ACTIVE }), 0);
+        cr_expect_eq(migration_state_read(SAMPLE_UUID(1), &usec), MIGRATION_OTHER_HOST);
+        cr_expect_eq(migration_state_read(SAMPLE_UUID(2), &usec), MIGRATION_SPLIT_BRAIN);
+        cr_expect_eq(migration_state_read(SAMPLE_UUID(3), &usec), MIGRATION_UNKNOWN);
+        cr_expect(migration_state_has_migrated(SAMPLE_UUID(3)));
+        cr_expect_not(migration_state_has_migrated(SAMPLE_UUID(4)));
 }
 
 Test(state, a_departure_is_marked_as_by_844a3ec2) {
         static const char why[] = "It went to another host.";
-        const MarkerPaths written = { .state = scratch, .run = scratch },
-                          p = { .state = GOLDEN_DIR "/" V844A3EC2 "departure",
-                                  .run = scratch,
-                                  .report = GOLDEN_DIR "/" AF47F23F "gate/hook-state" };
 
         scratch_mkdir("departed");
-        cr_assert_eq(migration_marker_write(&written, SAMPLE_UUID(1), MARKER_OTHER_HOST, why), 0);
-        cr_assert_eq(migration_marker_write(&written, SAMPLE_UUID(1), MARKER_DEPARTED, why), 0);
-        cr_assert_eq(migration_marker_write(&written, SAMPLE_UUID(2), MARKER_OTHER_HOST, why), 0);
+        cr_assert_eq(migration_marker_write(SAMPLE_UUID(1), MARKER_OTHER_HOST, why), 0);
+        cr_assert_eq(migration_marker_write(SAMPLE_UUID(1), MARKER_DEPARTED, why), 0);
+        cr_assert_eq(migration_marker_write(SAMPLE_UUID(2), MARKER_OTHER_HOST, why), 0);
         golden_expect_tree(V844A3EC2 "departure", ".");
 
-        cr_expect(migration_state_is_unaccounted(&p, SAMPLE_UUID(1)));
-        cr_expect_not(migration_state_is_unaccounted(&p, SAMPLE_UUID(2)), "a peer has received it");
-        cr_expect_eq(migration_state_read(&p, SAMPLE_UUID(2), NULL), MIGRATION_OTHER_HOST);
+        state_tree_relocate(DIR_HOOK_STATE, GOLDEN_DIR "/" V844A3EC2 "departure");
+        golden_install(AF47F23F "gate/hook-state", HOOK_REPORT_NAME);
+        cr_expect(migration_state_is_unaccounted(SAMPLE_UUID(1)));
+        cr_expect_not(migration_state_is_unaccounted(SAMPLE_UUID(2)), "a peer has received it");
+        cr_expect_eq(migration_state_read(SAMPLE_UUID(2), NULL), MIGRATION_OTHER_HOST);
 }
 
 /* These two markers name inodes, so they cannot be recorded. They are written here in the format of 0303184. */
 Test(state, markers_that_name_inodes_keep_their_format) {
         static const char *const levels[] = { "hooks/qemu.d/script", "hooks/qemu.d", "hooks" };
-        _cleanup_free_ char *script = strdup(scratch_path(levels[0])),
-                            *report = strdup(scratch_path("report"));
+        _cleanup_free_ char *script = strdup(scratch_path(levels[0]));
         HookReport hook = { HOOK_ACTIVE };
-        const MarkerPaths p = { .state = scratch, .run = scratch, .report = report };
         char text[512] = "5000000";
         struct stat st;
         uint64_t usec;
@@ -98,10 +104,10 @@ Test(state, markers_that_name_inodes_keep_their_format) {
                         st.st_dev, st.st_ino, st.st_ctim.tv_sec, st.st_ctim.tv_nsec, i == 2 ? "\n" : "");
         }
         cr_assert_eq(hook_fingerprint(script, hook.fingerprint), 0);
-        cr_assert_eq(hook_report_write(report, &hook), 0);
+        cr_assert_eq(hook_report_write(DIR_HOOK_RUN, &hook), 0);
         scratch_mkdir("ended");
         scratch_write_text("ended/" SAMPLE_UUID(1), text);
-        cr_expect_eq(migration_state_read(&p, SAMPLE_UUID(1), &usec), MIGRATION_STOPPED_HERE);
+        cr_expect_eq(migration_state_read(SAMPLE_UUID(1), &usec), MIGRATION_STOPPED_HERE);
         cr_expect_eq(usec, 5000000);
 
         golden_install("state/hook-lib/" SAMPLE_UUID(1), SAMPLE_UUID(1));
@@ -110,7 +116,7 @@ Test(state, markers_that_name_inodes_keep_their_format) {
                 text, sizeof(text), "%lu %ld.%09ld", st.st_ino, st.st_ctim.tv_sec, st.st_ctim.tv_nsec);
         scratch_mkdir("refuted");
         scratch_write_text("refuted/" SAMPLE_UUID(1), text);
-        cr_expect(stale_marker_is_recorded(scratch_path("refuted"), &p, SAMPLE_UUID(1)));
+        cr_expect(stale_marker_is_recorded(SAMPLE_UUID(1)));
 }
 
 Test(state, a_request_that_af47f23f_has_completed_is_not_repeated) {
@@ -120,11 +126,11 @@ Test(state, a_request_that_af47f23f_has_completed_is_not_repeated) {
 
         COPY_STRING(request.name, "web1");
         COPY_STRING(request.backend, "libvirt");
-        completed_request_write(scratch, &request, &sample_result, true);
-        cr_assert(completed_request_find(scratch, &sample_request, &written));
+        completed_request_write(DIR_COMPLETED, &request, &sample_result, true);
+        cr_assert(completed_request_find(DIR_COMPLETED, &sample_request, &written));
 
         golden_install(AF47F23F "state/completed-request", file);
-        cr_assert(completed_request_find(scratch, &sample_request, &c));
+        cr_assert(completed_request_find(DIR_COMPLETED, &sample_request, &c));
         cr_expect(c.is_final && c.usec == SAMPLE_CLOCK_SEC * USEC_PER_SEC);
         cr_expect_arr_eq(c.id, sample_request.id, sizeof(c.id));
         cr_expect_str_eq(c.backend, "libvirt");
@@ -150,14 +156,15 @@ Test(state, a_log_keeps_the_marks_of_231e84cd) {
                 const LogInstance instance = log_last_instance((const char *) log.bytes, log.size);
 
                 cr_assert_neq(log_mark(&instance), 0);
-                cr_assert_eq(log_mark_record(scratch, files[i], log_mark(&instance)), 0);
+                cr_assert_eq(log_mark_record(DIR_ABORTED, files[i], log_mark(&instance)), 0);
                 golden_expect_file(golden_join(V231E84CD "marks", files[i]).text, scratch_path(files[i]));
-                cr_expect_eq(log_mark_read(GOLDEN_DIR "/" V231E84CD "marks", files[i]), log_mark(&instance));
+                golden_install(golden_join(V231E84CD "marks", files[i]).text, files[i]);
+                cr_expect_eq(log_mark_read(DIR_ABORTED, files[i]), log_mark(&instance));
         }
 }
 
 Test(state, a_helper_process_is_recorded_as_by_231e84cd) {
-        const QemuDomain qemu = { PROC_DIR, .name = "web1", .uuid = SAMPLE_UUID(1), .helpers = scratch };
+        const QemuDomain qemu = { PROC_DIR, .name = "web1", .uuid = SAMPLE_UUID(1), .helpers = DIR_HELPERS };
         /* No process can have this PID. */
         const Helper helper = { .pid = 4194305, .started_usec = 5000000, .qemu_pid = 4711 };
 

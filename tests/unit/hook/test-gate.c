@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include <criterion/criterion.h>
-#include <fcntl.h>
 #include <string.h>
 
 #include "gate/gate.h"
 #include "gate/image-rule.h"
+#include "gate/inventory-text.h"
 #include "gate/start-lock.h"
 #include "scratch.h"
+#include "state/files.h"
 
 #define UUID "4dea22b3-1d52-d8f3-2516-782e98ab3fa0"
 #define XML                                                                       \
@@ -63,55 +64,61 @@ Test(gate, holds_a_declared_domain_whatever_the_groups_say) {
         cr_expect_not(gate_match(&gate, "dns", "<dom", 4).fenceable);
 }
 
-Test(gate, the_inventory_shows_other_instances_by_uuid_and_by_name) {
-        static const char inventory[] =
-                "fence-virt inventory 1\n" UUID " 5 3 2\t\tweb1\n"
-                "a 5 3 0\t\tlocal\nb 5 1 2\tdb\tstopped\nc 5 3 2\tdb\tmy vm\ncomplete 2 \n";
-
-        cr_expect(inventory_text_runs_elsewhere(inventory, UUID, "renamed"));
-        cr_expect(inventory_text_runs_elsewhere(inventory, "d", "my vm"));
-        cr_expect_not(inventory_text_runs_elsewhere(inventory, "a", "local"));
-        cr_expect_not(inventory_text_runs_elsewhere(inventory, "b", "stopped"));
+static void set_up(void) {
+        scratch_set_up();
+        scratch_relocate_state();
 }
 
-Test(gate, a_lease_lasts_as_long_as_its_starter_or_else_for_one_start, .init = scratch_set_up,
+#define VM(last) "00000000-0000-4000-8000-00000000000" last
+
+Test(gate, the_inventory_shows_other_instances_by_uuid_and_by_name, .init = set_up,
         .fini = scratch_tear_down) {
-        cr_expect_not(start_lease_read(scratch, UUID).exists);
-        start_lease_end(scratch, UUID, start_lease_begin(scratch, UUID, 0));
-        cr_expect_not(start_lease_read(scratch, UUID).exists);
-        int fd = start_lease_begin(scratch, UUID, 7);
-        cr_expect_not(start_lease_read(scratch, "").exists);
-        start_lease_tidy(scratch, UUID);
-        StartLease lease = start_lease_read(scratch, UUID);
+        static const char inventory[] =
+                "fence-virt inventory 1\n" UUID " 5 3 2\t\tweb1\n" VM("a") " 5 3 0\t\tlocal\n" VM(
+                        "b") " 5 1 2\tdb\tstopped\n" VM("c") " 5 3 2\tdb\tmy vm\ncomplete 2 \n";
+
+        cr_assert_eq(state_write(DIR_EXEC_STATE, INVENTORY_NAME, inventory, 0), 0);
+        cr_expect(held_was_seen_elsewhere(UUID, "renamed"));
+        cr_expect(held_was_seen_elsewhere(VM("d"), "my vm"));
+        cr_expect_not(held_was_seen_elsewhere(VM("a"), "local"));
+        cr_expect_not(held_was_seen_elsewhere(VM("b"), "stopped"));
+}
+
+Test(gate, a_lease_lasts_as_long_as_its_starter_or_else_for_one_start, .init = set_up,
+        .fini = scratch_tear_down) {
+        cr_expect_not(start_lease_read(DIR_LEASES, UUID).exists);
+        start_lease_end(DIR_LEASES, UUID, start_lease_begin(DIR_LEASES, UUID, 0));
+        cr_expect_not(start_lease_read(DIR_LEASES, UUID).exists);
+        int fd = start_lease_begin(DIR_LEASES, UUID, 7);
+        cr_expect_not(start_lease_read(DIR_LEASES, "").exists);
+        start_lease_tidy(DIR_LEASES, UUID);
+        StartLease lease = start_lease_read(DIR_LEASES, UUID);
         cr_expect(lease.exists && lease.is_held && lease.expiry_usec == 7);
         safe_close(fd);
-        lease = start_lease_read(scratch, UUID);
+        lease = start_lease_read(DIR_LEASES, UUID);
         cr_expect(lease.exists && !lease.is_held && lease.expiry_usec == 7, "the start of a lost starter");
-        start_lease_tidy(scratch, UUID);
-        cr_expect_not(start_lease_read(scratch, UUID).exists);
+        start_lease_tidy(DIR_LEASES, UUID);
+        cr_expect_not(start_lease_read(DIR_LEASES, UUID).exists);
 }
 
-Test(gate, a_release_keeps_the_lock_of_a_later_start, .init = scratch_set_up, .fini = scratch_tear_down) {
-        _cleanup_close_ int dir = open(scratch, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+Test(gate, a_release_keeps_the_lock_of_a_later_start, .init = set_up, .fini = scratch_tear_down) {
         uint64_t before_usec = now_boottime() - 1;
 
-        cr_assert_eq(start_lock_take(dir, UUID), 0);
-        start_lock_release(dir, UUID, before_usec);
-        cr_expect(start_lock_is_held(dir, UUID));
-        start_lock_release(dir, UUID, now_boottime());
-        cr_expect_not(start_lock_is_held(dir, UUID));
+        cr_assert_eq(start_lock_take(UUID), 0);
+        start_lock_release(UUID, before_usec);
+        cr_expect(start_lock_is_held(UUID));
+        start_lock_release(UUID, now_boottime());
+        cr_expect_not(start_lock_is_held(UUID));
 }
 
-Test(gate, a_failed_attempt_leaves_the_lock_as_it_was, .init = scratch_set_up, .fini = scratch_tear_down) {
-        _cleanup_close_ int dir = open(scratch, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-
-        cr_assert_eq(start_lock_take(dir, UUID), 0);
-        uint64_t earlier_usec = start_lock_time(dir, UUID) - USEC_PER_SEC;
-        start_lock_restore(dir, UUID, earlier_usec);
-        cr_expect_eq(start_lock_time(dir, UUID), earlier_usec);
-        cr_expect(start_lock_is_held(dir, UUID));
-        start_lock_restore(dir, UUID, 0);
-        cr_expect_not(start_lock_is_held(dir, UUID));
+Test(gate, a_failed_attempt_leaves_the_lock_as_it_was, .init = set_up, .fini = scratch_tear_down) {
+        cr_assert_eq(start_lock_take(UUID), 0);
+        uint64_t earlier_usec = start_lock_time(UUID) - USEC_PER_SEC;
+        start_lock_restore(UUID, earlier_usec);
+        cr_expect_eq(start_lock_time(UUID), earlier_usec);
+        cr_expect(start_lock_is_held(UUID));
+        start_lock_restore(UUID, 0);
+        cr_expect_not(start_lock_is_held(UUID));
 }
 
 Test(gate, an_image_is_judged_by_the_last_fence_and_the_last_doubt) {

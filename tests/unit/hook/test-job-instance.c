@@ -5,7 +5,12 @@
 
 #define UUID "00000000-0000-4000-8000-000000000001"
 
-TestSuite(job_instance, .init = scratch_set_up, .fini = scratch_tear_down);
+static void set_up(void) {
+        scratch_set_up();
+        scratch_relocate(DIR_HOOK_RUN, ".");
+}
+
+TestSuite(job_instance, .init = set_up, .fini = scratch_tear_down);
 
 /* As at a stop: QEMU has answered SIGTERM, so the state no longer shows whether the guest was running. */
 #define STOPPING .state = "shutdown", .has_job = true, .complete = true
@@ -16,12 +21,12 @@ static const DomainStatus destroy = { STOPPING, .job = "none" };
 static const DomainStatus migration = { STOPPING, .job = "migration out", .job_id = "3000" };
 
 static StopKind stop_kind(const DomainStatus *s) {
-        return job_instance_stop_kind(scratch, UUID, s);
+        return job_instance_stop_kind(UUID, s);
 }
 
 static void start_paused(void) {
-        cr_assert_eq(job_instance_prepare(scratch, UUID), 0);
-        cr_assert_eq(job_instance_bind(scratch, UUID, &snapshot), 0);
+        cr_assert_eq(job_instance_prepare(UUID), 0);
+        cr_assert_eq(job_instance_bind(UUID, &snapshot), 0);
 }
 
 Test(job_instance, the_qemu_of_a_snapshot_deletion_has_not_run_the_guest) {
@@ -30,7 +35,7 @@ Test(job_instance, the_qemu_of_a_snapshot_deletion_has_not_run_the_guest) {
 }
 
 Test(job_instance, nor_has_that_of_a_failed_revert) {
-        cr_assert_eq(job_instance_prepare(scratch, UUID), 0);
+        cr_assert_eq(job_instance_prepare(UUID), 0);
         cr_expect_eq(stop_kind(&snapshot), STOP_BEFORE_START);
 }
 
@@ -42,20 +47,20 @@ Test(job_instance, a_reverted_guest_stops_like_any_other) {
 }
 
 Test(job_instance, so_does_a_booted_guest_during_a_snapshot) {
-        cr_assert_eq(job_instance_prepare(scratch, UUID), 0);
-        job_instance_forget(scratch, UUID);
-        cr_assert_eq(job_instance_abandon(scratch, UUID, &snapshot), 0);
+        cr_assert_eq(job_instance_prepare(UUID), 0);
+        job_instance_forget(UUID);
+        cr_assert_eq(job_instance_abandon(UUID, &snapshot), 0);
         cr_expect_eq(stop_kind(&snapshot), STOP_HERE);
 }
 
 Test(job_instance, an_interrupted_job_leaves_a_qemu_that_is_not_known_to_run_the_guest) {
         start_paused();
-        cr_assert_eq(job_instance_abandon(scratch, UUID, &later_snapshot), 0);
+        cr_assert_eq(job_instance_abandon(UUID, &later_snapshot), 0);
         cr_expect_eq(stop_kind(&destroy), STOP_HERE);
-        cr_assert_eq(job_instance_abandon(scratch, UUID, &snapshot), 0);
+        cr_assert_eq(job_instance_abandon(UUID, &snapshot), 0);
         cr_expect_eq(stop_kind(&destroy), STOP_BEFORE_START);
         cr_expect_eq(stop_kind(&migration), STOP_MIGRATED);
-        cr_assert_eq(job_instance_prepare(scratch, UUID), 0);
+        cr_assert_eq(job_instance_prepare(UUID), 0);
         cr_expect_eq(stop_kind(&destroy), STOP_HERE, "the next instance");
 }
 

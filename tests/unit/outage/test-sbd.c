@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "state-file.h"
+#include "state/files.h"
 
 typedef struct Cluster {
         State state;
@@ -39,13 +40,14 @@ static void poll_node(Cluster *c, bool sbd_runs, bool online, bool unclean, bool
 
 static void restart_service(Cluster *c) {
         char path[] = "/tmp/test-outage-sbd-XXXXXX";
-        _cleanup_close_ int fd = mkstemp(path);
 
-        cr_assert_geq(fd, 0);
-        state_save(path, &c->state);
+        cr_assert(mkdtemp(path));
+        state_dir_relocate(DIR_OUTAGE, path);
+        state_save(&c->state);
         c->state = (State){ .version = STATE_VERSION };
-        state_restore(path, &c->state);
-        cr_assert_eq(unlink(path), 0);
+        state_restore(&c->state);
+        cr_assert(state_remove(DIR_OUTAGE, "state") == 0 && rmdir(path) == 0);
+        state_dir_relocate(DIR_OUTAGE, "");
 }
 
 static void run_step(Cluster *c, char step) {

@@ -18,7 +18,7 @@ int main(int argc, char *argv[]) {
 
         if (argc != 2)
                 return EXIT_FAILURE;
-        w = migration_state_read(&marker_paths, argv[1], &usec);
+        w = migration_state_read(argv[1], &usec);
         (void) printf("%s%s\n", names[w], usec > 0 ? " timed" : "");
         return EXIT_SUCCESS;
 }

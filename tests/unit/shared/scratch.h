@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 
 #include "basic/base.h"
+#include "state-tree.h"
 
 static char scratch[] = "/tmp/test-exec-XXXXXX";
 
@@ -63,6 +64,16 @@ static inline void scratch_remove(const char *path) {
 
 static inline void scratch_set_up(void) {
         cr_assert(mkdtemp(scratch));
+}
+
+/* Moves every state directory to its installed path below the scratch directory. */
+static inline void scratch_relocate_state(void) {
+        state_tree_relocate_all(scratch);
+}
+
+/* Moves one state directory, and those in it. Does not create it. */
+static inline void scratch_relocate(StateDir dir, const char *name) {
+        state_tree_relocate(dir, scratch_path(name));
 }
 
 static inline void scratch_tear_down(void) {

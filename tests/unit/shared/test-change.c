@@ -21,6 +21,7 @@ static void set_up(void) {
 
         scratch_set_up();
         scratch_mkdir("kept");
+        scratch_relocate(DIR_CHANGE_RUN, "kept");
         scratch_write_text("domains.xml",
                 "<node xmlns:test='http://libvirt.org/schemas/domain/test/1.0'>"
                 "<domain type='test'><name>web</name><uuid>" WEB
@@ -41,8 +42,7 @@ static void tear_down(void) {
 TestSuite(change, .init = set_up, .fini = tear_down, .timeout = 60);
 
 static int change(ChangeKind kind, const char *uuid) {
-        return change_domain(connection, &(ChangeContext){ scratch_path("kept"), UINT64_MAX }, kind, uuid)
-                .error;
+        return change_domain(connection, &(ChangeContext){ true, UINT64_MAX }, kind, uuid).error;
 }
 
 /* -1: libvirt does not know it */
@@ -120,7 +120,7 @@ Test(change, only_a_reboot_keeps_the_live_definition) {
 
 Test(change, the_stored_definition_replaces_a_live_one_that_is_refused) {
         cr_assert_eq(change(CHANGE_KILL, WEB), 0);
-        cr_assert_eq(definition_keep(scratch_path("kept"), true, WEB, "<domain/>"), 0);
+        cr_assert_eq(definition_keep(true, WEB, "<domain/>"), 0);
         cr_expect_eq(change(CHANGE_RESTART, WEB), 0);
         cr_expect_eq(runs(WEB), 1);
 }
@@ -159,13 +159,12 @@ Test(change, invalid_kinds_and_unknown_domains_are_rejected) {
 
 Test(change, a_saved_definition_expires) {
         const struct timespec old[2] = { { .tv_sec = time(NULL) - 3600 }, { .tv_sec = time(NULL) - 3600 } };
-        const char *kept = scratch_path("kept");
 
-        cr_assert_eq(definition_keep(kept, false, WEB, "<domain/>"), 0);
-        _cleanup_free_ char *xml = definition_find(kept, false, WEB);
+        cr_assert_eq(definition_keep(false, WEB, "<domain/>"), 0);
+        _cleanup_free_ char *xml = definition_find(false, WEB);
         cr_expect_str_eq(xml, "<domain/>");
         cr_assert_eq(utimensat(AT_FDCWD, scratch_path("kept/" WEB), old, 0), 0);
-        cr_expect_null(definition_find(kept, false, WEB));
-        cr_assert_eq(definition_keep(kept, false, TRANSIENT, "<domain/>"), 0);
+        cr_expect_null(definition_find(false, WEB));
+        cr_assert_eq(definition_keep(false, TRANSIENT, "<domain/>"), 0);
         cr_expect_neq(access(scratch_path("kept/" WEB), F_OK), 0);
 }

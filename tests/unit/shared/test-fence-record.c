@@ -6,7 +6,12 @@
 #include "scratch.h"
 #include "worker/remote-operation.h"
 
-TestSuite(fence_record, .init = scratch_set_up, .fini = scratch_tear_down);
+static void set_up(void) {
+        scratch_set_up();
+        scratch_relocate(DIR_DELEGATE, ".");
+}
+
+TestSuite(fence_record, .init = set_up, .fini = scratch_tear_down);
 
 static FenceRequest request(uint8_t idempotency_key, uint64_t received_usec) {
         return (FenceRequest){ .id = { 7 },
@@ -21,29 +26,30 @@ Test(fence_record, satisfies_older_and_repeated_requests) {
         FenceRecord k;
 
         strcpy(other.uuid, "two");
-        cr_expect_not(fence_record_find(scratch, &older, &k));
-        fence_record_write(scratch, &first);
+        cr_expect_not(fence_record_find(DIR_DELEGATE, &older, &k));
+        fence_record_write(DIR_DELEGATE, &first);
         FenceRequest newer = request(2, now_boottime() + 1), again = request(1, now_boottime() + 1);
-        cr_expect(fence_record_find(scratch, &older, &k));
+        cr_expect(fence_record_find(DIR_DELEGATE, &older, &k));
         cr_expect_eq(k.id[0], 7);
-        cr_expect(fence_record_find(scratch, &again, &k), "the same idempotency key");
-        cr_expect_not(fence_record_find(scratch, &newer, &k));
-        cr_expect_not(fence_record_find(scratch, &other, &k));
+        cr_expect(fence_record_find(DIR_DELEGATE, &again, &k), "the same idempotency key");
+        cr_expect_not(fence_record_find(DIR_DELEGATE, &newer, &k));
+        cr_expect_not(fence_record_find(DIR_DELEGATE, &other, &k));
 }
 
 Test(fence_record, a_truncated_record_is_ignored) {
         FenceRequest o = request(1, 0);
         FenceRecord k;
 
-        fence_record_write(scratch, &o);
+        fence_record_write(DIR_DELEGATE, &o);
         cr_assert_eq(truncate(scratch_path("one"), sizeof(k) - 1), 0);
-        cr_expect_not(fence_record_find(scratch, &o, &k));
+        cr_expect_not(fence_record_find(DIR_DELEGATE, &o, &k));
 }
 
 Test(fence_record, nothing_is_recorded_without_the_directory) {
         FenceRequest o = request(1, 0);
         FenceRecord k;
 
-        fence_record_write("/nowhere", &o);
-        cr_expect_not(fence_record_find("/nowhere", &o, &k));
+        scratch_relocate(DIR_DELEGATE, "nowhere");
+        fence_record_write(DIR_DELEGATE, &o);
+        cr_expect_not(fence_record_find(DIR_DELEGATE, &o, &k));
 }

@@ -128,7 +128,7 @@ Test(file_io, atomic_write_replaces_contents_and_mode) {
         /* Only root can give the directory a foreign group. */
         cr_assert(geteuid() != 0 || chown(scratch, (uid_t) -1, 1) == 0);
         (void) umask(0077);
-        c.group_readable = true;
+        c.mode = 0640;
         cr_assert_eq(write_file_atomic(scratch_path("file"), &c), 0);
         cr_expect_eq(stat_of("file").st_mode & 07777, 0640);
         cr_expect_eq(stat_of("file").st_gid, stat_of(".").st_gid);
@@ -165,9 +165,8 @@ Test(file_io, atomic_write_reports_an_unusable_path) {
         cr_expect_eq(replace("directory", "new"), -EISDIR);
         cr_expect_eq(access(scratch_path("directory~"), F_OK), -1);
         cr_expect_eq(replace("missing/file", "new"), -ENOENT);
-        /* Fits PATH_MAX, but not with the suffix. */
-        int n = snprintf(path, sizeof(path), "%s", scratch);
-        memset(path + n, '/', sizeof(path) - 2 - (size_t) n);
-        path[sizeof(path) - 2] = 'a';
+        /* Fits NAME_MAX, but not with the suffix. */
+        int n = snprintf(path, sizeof(path), "%s/", scratch);
+        memset(path + n, 'a', NAME_MAX);
         cr_expect_eq(write_file_atomic(path, &(FileContents){}), -ENAMETOOLONG);
 }

@@ -22,11 +22,12 @@ enum { QEMU_PID = 4242 };
 #define SURVIVES_USEC (100 * USEC_PER_MSEC)
 #define DIES_USEC     (60 * USEC_PER_SEC)
 
-static const QemuDomain domain = { PROC_DIR, scratch, "a&b", UUID, scratch };
+static const QemuDomain domain = { PROC_DIR, scratch, "a&b", UUID, DIR_HELPERS };
 static int lifeline[2]; /* the processes exit with the test */
 
 static void set_up(void) {
         scratch_set_up();
+        scratch_relocate(DIR_HELPERS, ".");
         scratch_mkdir("swtpm");
         scratch_mkdir("domain-7-a&b");
         cr_assert(pipe(lifeline) == 0 && chdir(scratch) == 0);

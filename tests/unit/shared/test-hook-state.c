@@ -12,10 +12,11 @@
 #define SCRIPT        "libvirt/hooks/qemu.d/50"
 #define DAEMON_SCRIPT "libvirt/hooks/daemon.d/50"
 
-static const HookPaths paths = { SCRIPT, DAEMON_SCRIPT, "program", "driver.pid", "." };
+static const HookPaths paths = { SCRIPT, DAEMON_SCRIPT, "program", "driver.pid" };
 
 static void set_up(void) {
         scratch_set_up();
+        scratch_relocate(DIR_HOOK_RUN, ".");
         cr_assert_eq(chdir(scratch), 0);
         scratch_mkdir("libvirt");
         scratch_mkdir("libvirt/hooks");
@@ -197,21 +198,21 @@ Test(hook_state, every_user_can_read_the_report) {
         struct stat first, second;
 
         (void) umask(0077);
-        cr_assert_eq(hook_report_write("report", &made), 0);
-        cr_assert_eq(stat("report", &first), 0);
+        cr_assert_eq(hook_report_write(DIR_HOOK_RUN, &made), 0);
+        cr_assert_eq(stat(HOOK_REPORT_NAME, &first), 0);
         cr_expect_eq(first.st_mode & 07777, 0644);
-        const HookReport found = hook_report_read("report");
+        const HookReport found = hook_report_read(DIR_HOOK_RUN);
         cr_expect_eq(found.state, HOOK_ACTIVE);
         cr_expect_str_not_empty(found.fingerprint);
         cr_expect_str_eq(found.fingerprint, made.fingerprint);
 
-        cr_assert_eq(hook_report_write("report", &made), 0);
-        cr_assert_eq(stat("report", &second), 0);
+        cr_assert_eq(hook_report_write(DIR_HOOK_RUN, &made), 0);
+        cr_assert_eq(stat(HOOK_REPORT_NAME, &second), 0);
         cr_expect_eq(first.st_ino, second.st_ino, "an unchanged report wakes no reader");
 
         for (HookState state = HOOK_UNKNOWN; state <= HOOK_ACTIVE; state++) {
-                cr_assert_eq(hook_report_write("report", &(HookReport){ state }), 0);
-                cr_expect_eq(hook_report_read("report").state, state);
+                cr_assert_eq(hook_report_write(DIR_HOOK_RUN, &(HookReport){ state }), 0);
+                cr_expect_eq(hook_report_read(DIR_HOOK_RUN).state, state);
         }
 }
 
@@ -219,12 +220,12 @@ Test(hook_state, a_missing_or_malformed_report_proves_nothing) {
         static const char *const texts[] = { "", "\n", "active", "active 1:2:3", "actively\n", " active\n" };
         char text[sizeof("active \n") + HOOK_FINGERPRINT_SIZE];
 
-        cr_expect_eq(hook_report_read("report").state, HOOK_UNKNOWN);
+        cr_expect_eq(hook_report_read(DIR_HOOK_RUN).state, HOOK_UNKNOWN);
         for (size_t i = 0; i < ELEMENTSOF(texts); i++) {
-                scratch_write_text("report", texts[i]);
-                cr_expect_eq(hook_report_read("report").state, HOOK_UNKNOWN, "%s", texts[i]);
+                scratch_write_text(HOOK_REPORT_NAME, texts[i]);
+                cr_expect_eq(hook_report_read(DIR_HOOK_RUN).state, HOOK_UNKNOWN, "%s", texts[i]);
         }
         (void) snprintf(text, sizeof(text), "active %0*d\n", HOOK_FINGERPRINT_SIZE - 1, 0);
-        scratch_write_text("report", text);
-        cr_expect_eq(hook_report_read("report").state, HOOK_UNKNOWN);
+        scratch_write_text(HOOK_REPORT_NAME, text);
+        cr_expect_eq(hook_report_read(DIR_HOOK_RUN).state, HOOK_UNKNOWN);
 }

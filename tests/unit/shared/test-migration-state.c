@@ -11,13 +11,12 @@
 
 #include "qemu/hook-state.h"
 #include "qemu/migration-state.h"
+#include "state-tree.h"
 
 #define UUID "6ee9d9e2-43a5-4e8c-a0f6-f4f9bd2e3a11"
 
 static char directory[] = "/tmp/test-migration-state-XXXXXX";
 static char state[64], run[64], script[64], report[64];
-static const MarkerPaths paths = { .state = state, .run = run, .script = script, .report = report };
-static const MarkerPaths reader = { .state = state, .run = run, .report = report };
 
 static const char *in_directory(const char *name) {
         static char path[2][256];
@@ -41,7 +40,7 @@ static void update_report(void) {
         HookReport hook = {};
 
         hook.state = hook_fingerprint(script, hook.fingerprint) < 0 ? HOOK_MISSING : HOOK_ACTIVE;
-        cr_assert_eq(hook_report_write(report, &hook), 0);
+        cr_assert_eq(hook_report_write(DIR_HOOK_RUN, &hook), 0);
 }
 
 static void set_up(void) {
@@ -53,7 +52,9 @@ static void set_up(void) {
         cr_assert_eq(mkdir(in_directory("hooks"), 0755), 0);
         cr_assert_eq(mkdir(in_directory("hooks/qemu.d"), 0755), 0);
         write_file(script, "#!/bin/sh\n");
-        (void) snprintf(report, sizeof(report), "%s", in_directory("report"));
+        (void) snprintf(report, sizeof(report), "%s", in_directory("run/" HOOK_REPORT_NAME));
+        state_tree_relocate(DIR_HOOK_STATE, state);
+        state_tree_relocate(DIR_HOOK_RUN, run);
         update_report();
 }
 
@@ -68,29 +69,29 @@ static void tear_down(void) {
 TestSuite(migration_state, .init = set_up, .fini = tear_down);
 
 Test(migration_state, without_the_hook_any_domain_may_have_migrated) {
-        cr_expect_not(migration_state_has_migrated(&paths, UUID));
+        cr_expect_not(migration_state_has_migrated(UUID));
         cr_assert_eq(unlink(script), 0);
         update_report();
-        cr_expect(migration_state_has_migrated(&paths, UUID));
+        cr_expect(migration_state_has_migrated(UUID));
 }
 
 static void expect(const char *what, MigrationState want, bool timed) {
         uint64_t usec = 1;
 
-        cr_expect_eq(migration_state_read(&reader, UUID, &usec), want, "%s", what);
+        cr_expect_eq(migration_state_read(UUID, &usec), want, "%s", what);
         cr_expect_eq(usec > 0, timed, "%s", what);
 }
 
 Test(migration_state, markers_prove_nothing_unless_the_hook_is_reported_active) {
-        cr_assert_eq(migration_marker_write(&paths, UUID, MARKER_STOPPED, NULL), 0);
+        cr_assert_eq(migration_marker_write_stop(UUID, script), 0);
         expect("active", MIGRATION_STOPPED_HERE, true);
-        cr_expect_not(migration_state_has_migrated(&reader, UUID));
-        cr_assert_eq(hook_report_write(report, &(HookReport){ HOOK_NOT_LOADED }), 0);
+        cr_expect_not(migration_state_has_migrated(UUID));
+        cr_assert_eq(hook_report_write(DIR_HOOK_RUN, &(HookReport){ HOOK_NOT_LOADED }), 0);
         expect("not loaded", MIGRATION_UNKNOWN, false);
-        cr_expect(migration_state_has_migrated(&reader, UUID));
+        cr_expect(migration_state_has_migrated(UUID));
         cr_assert_eq(unlink(report), 0);
         expect("no report", MIGRATION_UNKNOWN, false);
-        cr_expect(migration_state_has_migrated(&reader, UUID));
+        cr_expect(migration_state_has_migrated(UUID));
 }
 
 Test(migration_state, markers_combine_to_one_state) {
@@ -112,29 +113,31 @@ Test(migration_state, markers_combine_to_one_state) {
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 for (size_t j = 0; j < ELEMENTSOF(each); j++)
                         if (table[i].markers & each[j])
-                                cr_assert_eq(migration_marker_write(&paths, UUID, each[j], "why"), 0);
+                                cr_assert_eq(each[j] == MARKER_STOPPED
+                                                     ? migration_marker_write_stop(UUID, script)
+                                                     : migration_marker_write(UUID, each[j], "why"),
+                                        0);
                 (void) snprintf(what, sizeof(what), "row %zu", i);
                 expect(what, table[i].want, table[i].timed);
                 cr_assert_eq(migration_marker_remove(
-                                     &paths, UUID, MARKER_OTHER_HOST | MARKER_SPLIT_BRAIN | MARKER_STOPPED),
+                                     UUID, MARKER_OTHER_HOST | MARKER_SPLIT_BRAIN | MARKER_STOPPED),
                         0);
                 expect("removed", MIGRATION_UNKNOWN, false);
         }
 }
 
 Test(migration_state, the_migrated_marker_is_permanent) {
-        cr_assert_eq(migration_marker_remove(
-                             &paths, UUID, MARKER_OTHER_HOST | MARKER_SPLIT_BRAIN | MARKER_STOPPED),
-                0);
-        cr_expect_not(migration_state_has_migrated(&paths, UUID));
+        cr_assert_eq(
+                migration_marker_remove(UUID, MARKER_OTHER_HOST | MARKER_SPLIT_BRAIN | MARKER_STOPPED), 0);
+        cr_expect_not(migration_state_has_migrated(UUID));
         for (unsigned i = 0; i < 2; i++) {
-                cr_assert_eq(migration_marker_write(&paths, UUID, MARKER_OTHER_HOST, "why"), 0);
-                cr_assert_eq(migration_marker_remove(&paths, UUID, MARKER_OTHER_HOST), 0);
-                cr_expect(migration_state_has_migrated(&paths, UUID));
+                cr_assert_eq(migration_marker_write(UUID, MARKER_OTHER_HOST, "why"), 0);
+                cr_assert_eq(migration_marker_remove(UUID, MARKER_OTHER_HOST), 0);
+                cr_expect(migration_state_has_migrated(UUID));
                 cr_assert_eq(migration_marker_remove(
-                                     &paths, UUID, MARKER_OTHER_HOST | MARKER_SPLIT_BRAIN | MARKER_STOPPED),
+                                     UUID, MARKER_OTHER_HOST | MARKER_SPLIT_BRAIN | MARKER_STOPPED),
                         0);
-                cr_expect(migration_state_has_migrated(&paths, UUID));
+                cr_expect(migration_state_has_migrated(UUID));
                 expect("removed", MIGRATION_UNKNOWN, false);
         }
 }
@@ -142,8 +145,8 @@ Test(migration_state, the_migrated_marker_is_permanent) {
 Test(migration_state, a_stop_marker_records_the_time) {
         uint64_t before = now_boottime(), usec = 0;
 
-        cr_assert_eq(migration_marker_write(&paths, UUID, MARKER_STOPPED, NULL), 0);
-        cr_assert_eq(migration_state_read(&paths, UUID, &usec), MIGRATION_STOPPED_HERE);
+        cr_assert_eq(migration_marker_write_stop(UUID, script), 0);
+        cr_assert_eq(migration_state_read(UUID, &usec), MIGRATION_STOPPED_HERE);
         cr_expect_geq(usec, before);
         cr_expect_leq(usec, now_boottime());
 }
@@ -193,7 +196,7 @@ Test(migration_state, a_stop_marker_is_invalid_after_the_hook_has_changed) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
-                cr_assert_eq(migration_marker_write(&paths, UUID, MARKER_STOPPED, NULL), 0);
+                cr_assert_eq(migration_marker_write_stop(UUID, script), 0);
                 expect("untouched", MIGRATION_STOPPED_HERE, true);
                 /* file timestamps have the resolution of a kernel tick */
                 for (uint64_t t = now_boottime(); now_boottime() < t + 20 * USEC_PER_MSEC;)
@@ -202,15 +205,14 @@ Test(migration_state, a_stop_marker_is_invalid_after_the_hook_has_changed) {
                 update_report();
                 expect(table[i].what, MIGRATION_UNKNOWN, false);
         }
-        cr_expect_eq(migration_marker_write(&paths, UUID, MARKER_STOPPED, NULL), -ENOENT,
-                "a stop marker needs the hook");
+        cr_expect_eq(migration_marker_write_stop(UUID, script), -ENOENT, "a stop marker needs the hook");
 }
 
 Test(migration_state, a_malformed_stop_marker_is_ignored) {
         char path[256], record[512] = {}, changed[600];
         int fd;
 
-        cr_assert_eq(migration_marker_write(&paths, UUID, MARKER_STOPPED, NULL), 0);
+        cr_assert_eq(migration_marker_write_stop(UUID, script), 0);
         (void) snprintf(path, sizeof(path), "%s/ended/" UUID, run);
         fd = open(path, O_RDONLY | O_CLOEXEC);
         cr_assert_gt(read(fd, record, sizeof(record) - 1), 0);
@@ -238,12 +240,12 @@ Test(migration_state, restrictive_markers_hold_on_io_errors) {
         (void) signal(SIGXFSZ, SIG_IGN);
         cr_assert_eq(getrlimit(RLIMIT_FSIZE, &before), 0);
         cr_assert_eq(setrlimit(RLIMIT_FSIZE, &nothing), 0);
-        cr_expect_eq(migration_marker_write(&paths, UUID, MARKER_OTHER_HOST | MARKER_DURABLE, "why"), 0);
-        cr_expect_lt(migration_marker_write(&paths, UUID, MARKER_STOPPED, NULL), 0);
+        cr_expect_eq(migration_marker_write(UUID, MARKER_OTHER_HOST | MARKER_DURABLE, "why"), 0);
+        cr_expect_lt(migration_marker_write_stop(UUID, script), 0);
         cr_assert_eq(setrlimit(RLIMIT_FSIZE, &before), 0);
         expect("nothing can be written", MIGRATION_OTHER_HOST, false);
 
-        cr_assert_eq(migration_marker_remove(&paths, UUID, MARKER_OTHER_HOST | MARKER_STOPPED), 0);
+        cr_assert_eq(migration_marker_remove(UUID, MARKER_OTHER_HOST | MARKER_STOPPED), 0);
         cr_assert_eq(rename(state, in_directory("away")), 0);
         write_file(state, "no directory");
         expect("nothing can be read", MIGRATION_OTHER_HOST, false);
@@ -254,9 +256,9 @@ Test(migration_state, markers_are_world_readable_and_owner_writable) {
         static const char *const files[] = { "state/" UUID, "run/torn/" UUID, "run/ended/" UUID };
         struct stat st;
 
-        cr_assert_eq(migration_marker_write(&paths, UUID, MARKER_OTHER_HOST | MARKER_DURABLE, "why"), 0);
-        cr_assert_eq(migration_marker_write(&paths, UUID, MARKER_SPLIT_BRAIN, "why"), 0);
-        cr_assert_eq(migration_marker_write(&paths, UUID, MARKER_STOPPED, NULL), 0);
+        cr_assert_eq(migration_marker_write(UUID, MARKER_OTHER_HOST | MARKER_DURABLE, "why"), 0);
+        cr_assert_eq(migration_marker_write(UUID, MARKER_SPLIT_BRAIN, "why"), 0);
+        cr_assert_eq(migration_marker_write_stop(UUID, script), 0);
         for (size_t i = 0; i < ELEMENTSOF(directories); i++) {
                 cr_assert_eq(stat(in_directory(directories[i]), &st), 0, "%s", directories[i]);
                 cr_expect_eq(st.st_mode & 07777, 0755);
@@ -272,9 +274,9 @@ Test(migration_state, only_uuids_name_files) {
         uint64_t usec = 1;
 
         for (size_t i = 0; i < ELEMENTSOF(names); i++) {
-                cr_expect_eq(migration_marker_write(&paths, names[i], MARKER_OTHER_HOST, "why"), -EINVAL);
-                cr_expect_eq(migration_marker_remove(&paths, names[i], MARKER_OTHER_HOST), -EINVAL);
-                cr_expect_neq(migration_state_read(&paths, names[i], &usec), MIGRATION_STOPPED_HERE);
+                cr_expect_eq(migration_marker_write(names[i], MARKER_OTHER_HOST, "why"), -EINVAL);
+                cr_expect_eq(migration_marker_remove(names[i], MARKER_OTHER_HOST), -EINVAL);
+                cr_expect_neq(migration_state_read(names[i], &usec), MIGRATION_STOPPED_HERE);
                 cr_expect_eq(usec, 0);
         }
 }

@@ -8,7 +8,12 @@
 #include "scratch.h"
 #include "worker/remote-operation.h"
 
-TestSuite(remote_operation, .init = scratch_set_up, .fini = scratch_tear_down);
+static void set_up(void) {
+        scratch_set_up();
+        scratch_relocate(DIR_DELEGATE, ".");
+}
+
+TestSuite(remote_operation, .init = set_up, .fini = scratch_tear_down);
 
 typedef enum Death { NEVER = 0, BEFORE_GRANT, BEFORE_STOP, AFTER_STOP, BEFORE_START, AFTER_START } Death;
 
@@ -116,7 +121,9 @@ Test(remote_operation, an_interrupted_operation_is_finished_and_recorded_once) {
                 { ACTION_ON, BEFORE_START, NEW_OFF, WORKER_ALREADY_OFF, "failed ", 0, false },
         };
         Platform *p = mmap(NULL, sizeof(*p), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-        RemoteBackend b = { .directory = scratch, .proof = "test", .state = p, .act = act, .start = start };
+        RemoteBackend b = {
+                .directory = DIR_DELEGATE, .proof = "test", .state = p, .act = act, .start = start
+        };
         _cleanup_(audit_freep) Audit *audit = NULL;
 
         cr_assert(p != MAP_FAILED && audit_new(on_record, p, &audit) >= 0);

@@ -16,12 +16,17 @@
 #define WEB2 "00000000-0000-4000-8000-000000000002"
 #define URI  "qemu:///system"
 
-TestSuite(intent_file, .init = scratch_set_up, .fini = scratch_tear_down, .timeout = 60);
+static void set_up(void) {
+        scratch_set_up();
+        scratch_relocate(DIR_INTENTS, "orders");
+}
+
+TestSuite(intent_file, .init = set_up, .fini = scratch_tear_down, .timeout = 60);
 
 static IntentFile open_file(const char *uuid) {
         IntentFile f;
 
-        cr_assert_eq(intent_open(scratch_path("orders"), uuid, &f), 0);
+        cr_assert_eq(intent_open(uuid, &f), 0);
         cr_assert_geq(f.fd, 0);
         return f;
 }
@@ -71,12 +76,12 @@ Test(intent_file, records_the_progress_of_an_operation) {
 Test(intent_file, lets_one_worker_at_a_time_have_a_domain) {
         IntentFile f = open_file(WEB1), other;
 
-        cr_expect_lt(intent_open(scratch_path("orders"), WEB1, &other), 0);
+        cr_expect_lt(intent_open(WEB1, &other), 0);
         intent_close(&other);
-        cr_expect_eq(intent_open(scratch_path("orders"), WEB2, &other), 0);
+        cr_expect_eq(intent_open(WEB2, &other), 0);
         intent_close(&other);
         intent_close(&f);
-        cr_expect_eq(intent_open(scratch_path("orders"), WEB1, &other), 0);
+        cr_expect_eq(intent_open(WEB1, &other), 0);
         intent_close(&other);
 }
 
@@ -85,45 +90,42 @@ Test(intent_file, finds_a_domain_that_was_killed_by_name_and_uuid) {
         IntentRecord b;
 
         die(WEB1, "web1");
-        cr_expect(intent_find_killed(scratch_path("orders"), URI, "web1", &b));
+        cr_expect(intent_find_killed(URI, "web1", &b));
         cr_expect_str_eq(b.request.uuid, WEB1);
-        cr_expect(intent_find_killed(scratch_path("orders"), URI, WEB1, &b));
-        cr_expect_not(intent_find_killed(scratch_path("orders"), URI, "web2", &b));
-        cr_expect_not(intent_find_killed(scratch_path("orders"), URI, WEB2, &b));
-        cr_expect_not(
-                intent_find_killed(scratch_path("orders"), "lxc:///", "web1", &b), "another hypervisor");
+        cr_expect(intent_find_killed(URI, WEB1, &b));
+        cr_expect_not(intent_find_killed(URI, "web2", &b));
+        cr_expect_not(intent_find_killed(URI, WEB2, &b));
+        cr_expect_not(intent_find_killed("lxc:///", "web1", &b), "another hypervisor");
 
         f = open_file(WEB1);
         f.content.started = true;
         intent_save(&f);
         intent_close(&f);
-        cr_expect_not(intent_find_killed(scratch_path("orders"), URI, "web1", &b), "it was started again");
+        cr_expect_not(intent_find_killed(URI, "web1", &b), "it was started again");
 
         die(WEB1, "web1");
         cr_assert_eq(unlink(scratch_path("orders/" WEB1 UNDELIVERED_SUFFIX)), 0);
-        cr_expect_not(
-                intent_find_killed(scratch_path("orders"), URI, "web1", &b), "the reply was delivered");
+        cr_expect_not(intent_find_killed(URI, "web1", &b), "the reply was delivered");
         f = open_file(WEB1);
         f.content.only_here = true;
         intent_save(&f);
         intent_close(&f);
-        cr_expect(
-                intent_find_killed(scratch_path("orders"), URI, "web1", &b), "but nobody else can start it");
+        cr_expect(intent_find_killed(URI, "web1", &b), "but nobody else can start it");
 
         die(WEB1, "web1");
         f = open_file(WEB1);
         f.content.only_here = false;
         f.content.dead_usec = now_boottime() - INTENT_UNDELIVERED_USEC;
         intent_save(&f);
-        cr_expect_not(intent_find_killed(scratch_path("orders"), URI, "web1", &b),
+        cr_expect_not(intent_find_killed(URI, "web1", &b),
                 "too long ago: it may have been started on another host");
         f.content.only_here = true;
         intent_save(&f);
-        cr_expect(intent_find_killed(scratch_path("orders"), URI, "web1", &b), "but not this one");
+        cr_expect(intent_find_killed(URI, "web1", &b), "but not this one");
         f.content.dead_usec = now_boottime() > REPEAT_USEC ? now_boottime() - REPEAT_USEC : 0;
         intent_save(&f);
         intent_close(&f);
-        cr_expect_not(intent_find_killed(scratch_path("orders"), URI, "web1", &b), "too long ago for all");
+        cr_expect_not(intent_find_killed(URI, "web1", &b), "too long ago for all");
 }
 
 Test(intent_file, finds_a_domain_that_is_being_killed) {
@@ -135,13 +137,12 @@ Test(intent_file, finds_a_domain_that_is_being_killed) {
         f.content.dead_usec = 0;
         f.content.phase = INTENT_KILL;
         intent_save(&f);
-        cr_expect(intent_find_killed(scratch_path("orders"), URI, "web1", &b),
-                "others see it while we hold it");
+        cr_expect(intent_find_killed(URI, "web1", &b), "others see it while we hold it");
         cr_expect_not(intent_was_killed(&b, URI));
         f.content.phase = INTENT_COMPLETED;
         intent_save(&f);
         intent_close(&f);
-        cr_expect_not(intent_find_killed(scratch_path("orders"), URI, "web1", &b), "that kill failed");
+        cr_expect_not(intent_find_killed(URI, "web1", &b), "that kill failed");
 }
 
 Test(intent_file, recognizes_a_repeated_request_in_any_domain_state) {
@@ -194,7 +195,7 @@ Test(intent_file, removes_expired_files) {
         intent_close(&f);
         f = open_file("00000000-0000-4000-8000-000000000003");
         intent_close(&f);
-        cr_expect(intent_each(scratch_path("orders"), count, &n));
+        cr_expect(intent_each(count, &n));
         cr_expect_eq(n, 2);
 }
 
@@ -208,40 +209,39 @@ static void grow_old(const char *path, time_t sec) {
 }
 
 Test(intent_file, a_start_lock_expires) {
-        _cleanup_close_ int dir = -1;
         IntentFile f = open_file(WEB1);
 
-        dir = open(scratch_path("orders"), O_RDONLY | O_DIRECTORY);
-        cr_expect_not(start_lock_is_held(dir, WEB1));
-        cr_expect_eq(intent_take_start_lock(&f), 0);
+        cr_expect_not(start_lock_is_held(WEB1));
+        cr_expect_eq(start_lock_take(f.uuid), 0);
         intent_close(&f);
         f = open_file(WEB2); /* removes expired files */
         intent_close(&f);
-        cr_expect(start_lock_is_held(dir, WEB1));
-        cr_expect_not(start_lock_is_held(dir, WEB2));
+        cr_expect(start_lock_is_held(WEB1));
+        cr_expect_not(start_lock_is_held(WEB2));
         grow_old(scratch_path("orders/" WEB1 START_LOCK_SUFFIX), START_LOCK_USEC / USEC_PER_SEC);
-        cr_expect(start_lock_is_held(dir, WEB1), "a step of the clock changes nothing");
+        cr_expect(start_lock_is_held(WEB1), "a step of the clock changes nothing");
         scratch_write_text("orders/" WEB1 START_LOCK_SUFFIX, "1");
-        cr_expect_not(start_lock_is_held(dir, WEB1));
+        cr_expect_not(start_lock_is_held(WEB1));
         scratch_write_text("orders/" WEB1 START_LOCK_SUFFIX, "");
-        cr_expect(start_lock_is_held(dir, WEB1), "as release 0.3.0 writes it");
+        cr_expect(start_lock_is_held(WEB1), "as release 0.3.0 writes it");
         grow_old(scratch_path("orders/" WEB1 START_LOCK_SUFFIX), START_LOCK_USEC / USEC_PER_SEC);
-        cr_expect_not(start_lock_is_held(dir, WEB1));
+        cr_expect_not(start_lock_is_held(WEB1));
         f = open_file(WEB1);
-        cr_expect_eq(intent_take_start_lock(&f), 0, "a new one");
-        cr_expect(start_lock_is_held(dir, WEB1));
-        intent_drop_start_lock(&f);
-        cr_expect_not(start_lock_is_held(dir, WEB1));
+        cr_expect_eq(start_lock_take(f.uuid), 0, "a new one");
+        cr_expect(start_lock_is_held(WEB1));
+        start_lock_release(f.uuid, UINT64_MAX);
+        cr_expect_not(start_lock_is_held(WEB1));
         intent_close(&f);
 }
 
 Test(intent_file, works_without_a_directory) {
         IntentFile f;
 
-        cr_expect_eq(intent_open(scratch_path("none/orders"), WEB1, &f), 0);
+        scratch_relocate(DIR_INTENTS, "none/orders");
+        cr_expect_eq(intent_open(WEB1, &f), 0);
         cr_expect_lt(f.fd, 0);
         intent_save(&f);
-        cr_expect_lt(intent_take_start_lock(&f), 0);
+        cr_expect_lt(start_lock_take(f.uuid), 0);
         intent_keep_xml(&f, strdup("<domain/>"));
         cr_expect_str_eq(f.xml, "<domain/>");
         intent_close(&f);

@@ -20,6 +20,7 @@ static void setup(void) {
         (void) snprintf(uuid, sizeof(uuid), "%08x-aaaa-4111-8111-111111111111", (unsigned) getpid());
         (void) snprintf(other, sizeof(other), "%08x-aaaa-4111-8111-222222222222", (unsigned) getpid());
         scratch_set_up();
+        scratch_relocate(DIR_HELPERS, ".");
         cr_assert_eq(loop_init(), 0);
 }
 
@@ -27,7 +28,7 @@ TestSuite(qemu_process, .init = setup, .fini = scratch_tear_down, .timeout = 120
 
 static QemuDomain domain(void) {
         return (QemuDomain){
-                .proc = "/proc", .pids = scratch, .name = "vm", .uuid = uuid, .helpers = scratch
+                .proc = "/proc", .pids = scratch, .name = "vm", .uuid = uuid, .helpers = DIR_HELPERS
         };
 }
 

@@ -6,8 +6,9 @@
 #include "basic/hash.h"
 #include "basic/log.h"
 #include "basic/names.h"
-#include "basic/text-file.h"
+#include "gate/gate.h"
 #include "peers/states/host-states.h"
+#include "state/files.h"
 
 #include <fcntl.h>
 #include <limits.h>
@@ -76,15 +77,15 @@ int cluster_key_copy(void) {
 
         if (read_original_key(&key, &(ConfError){}) < 0)
                 return 0;
-        int r = write_file_atomic(COROSYNC_KEY_COPY,
-                &(FileContents){ .bytes = key.bytes, .size = key.size, .group_readable = true });
+        int r = state_write_bytes(DIR_PREPARED, COROSYNC_KEY_COPY_NAME,
+                &(FileContents){ .bytes = key.bytes, .size = key.size }, 0);
         return r < 0 ? log_error_errno(r, "Failed to write " COROSYNC_KEY_COPY ": %m") : 0;
 }
 
 /* The credential dates from the start of the service, so it only stands in for a missing copy. */
 static int open_key(const char *credentials) {
         char path[PATH_MAX], text[sizeof("none")];
-        int fd = open(COROSYNC_KEY_COPY, O_RDONLY | O_CLOEXEC);
+        int fd = state_open(DIR_PREPARED, COROSYNC_KEY_COPY_NAME, O_RDONLY);
 
         if (fd >= 0)
                 return fd;
@@ -139,8 +140,8 @@ static bool has_shrunk_to_one(void) {
         _cleanup_free_ char *text = NULL;
         HostStates s;
 
-        return (text_file_read(EXEC_RUN_DIR "/hosts", &text) >= 0 ||
-                       text_file_read(STATE_DIR "/hosts", &text) >= 0) &&
+        return (state_read(DIR_EXEC_RUN, GATE_HOST_STATES, &text) >= 0 ||
+                       state_read(DIR_EXEC_STATE, GATE_HOST_STATES, &text) >= 0) &&
                host_states_parse(text, &s) >= 0 && s.n == 0 && !s.is_new;
 }
 

@@ -7,16 +7,18 @@
 #include "basic/log.h"
 #include "basic/names.h"
 #include "basic/text-file.h"
+#include "state/files.h"
 
 #include <ctype.h>
 #include <fcntl.h>
 #include <inttypes.h>
 
 #define OVERRIDE_PATH      CONFDIR "/system-uuid"
-#define HARDWARE_PATH      STATE_DIR "/hardware"
+#define HARDWARE_NAME      "hardware"
+#define HARDWARE_PATH      STATE_DIR "/" HARDWARE_NAME
 #define SMBIOS_PATH        "/sys/class/dmi/id/product_uuid"
-#define COPY_PATH          "/run/fence-virt-key/system-uuid"
-#define FIRMWARE_COPY_PATH "/run/fence-virt-key/firmware-uuid"
+#define COPY_NAME          "system-uuid"
+#define FIRMWARE_COPY_NAME "firmware-uuid"
 #define CONSEQUENCE        "The other hosts cannot verify this host's power devices."
 
 /* -EBADMSG: the file holds anything but one usable UUID. */
@@ -57,19 +59,25 @@ static bool was_written_here(const char *uuid) {
         char line[SYSTEM_UUID_SIZE + 32];
 
         (void) snprintf(line, sizeof(line), "%s %016" PRIx64 "\n", uuid, identify_hardware());
-        if (text_file_read(HARDWARE_PATH, &noted) >= 0 && starts_with(noted, uuid))
+        if (state_read(DIR_EXEC_STATE, HARDWARE_NAME, &noted) >= 0 && starts_with(noted, uuid))
                 return streq(noted, line);
-        int r = text_file_write(HARDWARE_PATH, line, true);
+        int r = state_write(DIR_EXEC_STATE, HARDWARE_NAME, line, 0);
         if (r < 0)
                 log_warning_errno(r, "Failed to write " HARDWARE_PATH ": %m");
         return true;
 }
 
-static int write_copy(const char *path, const char *uuid) {
-        int r = write_file_atomic(
-                path, &(FileContents){ .bytes = uuid, .size = strlen(uuid), .group_readable = true });
+static int write_copy(const char *name, const char *uuid) {
+        int r = state_write(DIR_PREPARED, name, uuid, 0);
 
-        return r < 0 ? log_error_errno(r, "Failed to write %s: %m", path) : 0;
+        return r < 0 ? log_error_errno(r, "Failed to write " PREPARED_DIR "/%s: %m", name) : 0;
+}
+
+static void read_copy(const char *name, char ret[static SYSTEM_UUID_SIZE]) {
+        _cleanup_free_ char *text = state_text(DIR_PREPARED, name);
+
+        if (text && strlen(text) == SYSTEM_UUID_SIZE - 1 && system_uuid_is_usable(text))
+                memcpy(ret, text, SYSTEM_UUID_SIZE);
 }
 
 int own_uuid_copy(void) {
@@ -92,16 +100,16 @@ int own_uuid_copy(void) {
                         "Ignoring " OVERRIDE_PATH ": it was written on other hardware. " CONSEQUENCE
                         " Write the UUID of this machine's BMC to it. If it has that, remove " HARDWARE_PATH
                         ". Then reload " EXECUTOR_UNIT ".");
-        r = write_copy(FIRMWARE_COPY_PATH, firmware);
-        return r < 0 ? r : write_copy(COPY_PATH, uuid);
+        r = write_copy(FIRMWARE_COPY_NAME, firmware);
+        return r < 0 ? r : write_copy(COPY_NAME, uuid);
 }
 
 OwnUuid own_uuid_load(void) {
         char firmware[SYSTEM_UUID_SIZE] = "";
         OwnUuid own = {};
 
-        (void) read_uuid(COPY_PATH, own.uuid);
-        (void) read_uuid(FIRMWARE_COPY_PATH, firmware);
+        read_copy(COPY_NAME, own.uuid);
+        read_copy(FIRMWARE_COPY_NAME, firmware);
         own.is_from_firmware = system_uuid_matches(own.uuid, firmware);
         return own;
 }

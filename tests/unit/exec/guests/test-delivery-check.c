@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "basic/marker.h"
 #include "basic/names.h"
 #include "guests/session.h"
 #include "loop.h"
+#include "state/files.h"
 
 #include <netinet/in.h>
 #include <sys/socket.h>
@@ -18,6 +18,7 @@ static sd_event *event;
 
 static void set_up(void) {
         scratch_set_up();
+        scratch_relocate(DIR_INTENTS, "orders");
         scratch_mkdir("orders");
         scratch_write(MARK, "", 0, 0600);
         event = loop_new();
@@ -62,7 +63,7 @@ Test(reply_delivery, a_guest_that_read_the_answer_closes_the_connection) {
         int fds[2];
 
         connect_pair(fds);
-        reply_delivery_await(event, scratch_path("orders"), WEB1, fds[0]);
+        reply_delivery_await(event, WEB1, fds[0]);
         cr_assert_eq(write(fds[0], "", 1), 1);
         cr_assert_geq(sd_event_run(event, 0), 0);
         cr_expect(is_undelivered(), "not before that");
@@ -76,7 +77,7 @@ Test(reply_delivery, a_reply_left_unread_by_a_dead_guest_is_undelivered) {
         int fds[2];
 
         connect_pair(fds);
-        reply_delivery_await(event, scratch_path("orders"), WEB1, fds[0]);
+        reply_delivery_await(event, WEB1, fds[0]);
         cr_assert_eq(write(fds[0], "", 1), 1);
         close(fds[1]);
         loop_until(event, is_closed(fds[0]));
@@ -87,7 +88,7 @@ Test(reply_delivery, what_waits_goes_with_the_event_loop) {
         int fds[2];
 
         connect_pair(fds);
-        reply_delivery_await(event, scratch_path("orders"), WEB1, fds[0]);
+        reply_delivery_await(event, WEB1, fds[0]);
         event = sd_event_unref(event);
         cr_expect(is_closed(fds[0]));
         cr_expect(is_undelivered());
@@ -95,9 +96,7 @@ Test(reply_delivery, what_waits_goes_with_the_event_loop) {
 }
 
 static uint64_t reply_time(void) {
-        _cleanup_free_ char *text = marker_read(scratch_path("orders"), WEB1 REPLIED_SUFFIX);
-
-        return text ? strtoull(text, NULL, 10) : 0;
+        return state_read_number(DIR_INTENTS, WEB1 REPLIED_SUFFIX);
 }
 
 Test(reply_delivery, the_time_is_when_the_first_delivered_reply_was_sent) {
@@ -105,18 +104,18 @@ Test(reply_delivery, the_time_is_when_the_first_delivered_reply_was_sent) {
         int fds[2];
 
         connect_pair(fds);
-        reply_delivery_await(event, scratch_path("orders"), WEB1, fds[0]);
+        reply_delivery_await(event, WEB1, fds[0]);
         uint64_t sent_usec = now_boottime();
         cr_expect_eq(reply_time(), 0);
         close(fds[1]);
         loop_until(event, is_closed(fds[0]));
-        reply_delivery_record(scratch_path("orders"), WEB1);
+        reply_delivery_record(WEB1);
         cr_expect(reply_time() >= before_usec && reply_time() <= sent_usec);
 }
 
 Test(reply_delivery, no_other_file_is_removed) {
-        reply_delivery_record(scratch_path("orders"), "../orders/" WEB1);
+        reply_delivery_record("../orders/" WEB1);
         cr_expect(is_undelivered());
-        reply_delivery_record(scratch_path("orders"), WEB1);
+        reply_delivery_record(WEB1);
         cr_expect_not(is_undelivered());
 }

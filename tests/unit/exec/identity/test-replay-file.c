@@ -5,8 +5,16 @@
 #include "basic/log.h"
 #include "identity/replay.h"
 
+#define RUN     "run/" REPLAY_NAME
+#define STORED  "state/" REPLAY_NAME
+#define MISSING state_dir_instance(DIR_EXEC_RUN, 1)
+
 static void set_up(void) {
         scratch_set_up();
+        scratch_mkdir("run");
+        scratch_mkdir("state");
+        scratch_relocate(DIR_EXEC_RUN, "run");
+        scratch_relocate(DIR_EXEC_STATE, "state");
         log_set_max_level(LOG_EMERG);
 }
 
@@ -22,7 +30,7 @@ static bool is_fresh(Replay *r, uint32_t number) {
 static Replay *open_replay(void) {
         Replay *r = NULL;
 
-        cr_assert_eq(replay_open(scratch_path("run"), scratch_path("state"), &r), 0);
+        cr_assert_eq(replay_open(DIR_EXEC_RUN, DIR_EXEC_STATE, &r), 0);
         return r;
 }
 
@@ -78,9 +86,9 @@ Test(replay_file, survives_a_crash) {
                 r = open_replay();
                 expect_seen(r, n + 1, n + 1000);
                 replay_free(r);
-                cr_assert_eq(unlink(scratch_path("run")), 0);
+                cr_assert_eq(unlink(scratch_path(RUN)), 0);
         }
-        cr_expect(!exists("state"), "only an orderly end writes it");
+        cr_expect(!exists(STORED), "only an orderly end writes it");
 }
 
 Test(replay_file, the_copy_on_disk_is_read_when_the_file_in_run_is_gone) {
@@ -89,10 +97,10 @@ Test(replay_file, the_copy_on_disk_is_read_when_the_file_in_run_is_gone) {
                 uint32_t n = counts[i], kept = n < REPLAY_MAX ? n : REPLAY_MAX;
 
                 see(r, 0, n);
-                cr_assert_eq(replay_save(r, scratch_path("state")), 0);
-                cr_expect_eq(size_of("state"), 64 + REPLAY_DIGEST_SIZE * kept + 32);
+                cr_assert_eq(replay_save(r, DIR_EXEC_STATE), 0);
+                cr_expect_eq(size_of(STORED), 64 + REPLAY_DIGEST_SIZE * kept + 32);
                 replay_free(r);
-                cr_assert_eq(unlink(scratch_path("run")), 0);
+                cr_assert_eq(unlink(scratch_path(RUN)), 0);
                 r = open_replay();
                 cr_expect_eq(replay_ring_size(replay_ring(r)), kept);
                 expect_seen(r, n - kept, n);
@@ -100,17 +108,17 @@ Test(replay_file, the_copy_on_disk_is_read_when_the_file_in_run_is_gone) {
                 r = open_replay(); /* this time from the file in /run */
                 expect_seen(r, n - kept, n);
                 replay_free(r);
-                cr_assert_eq(unlink(scratch_path("run")), 0);
-                cr_assert_eq(unlink(scratch_path("state")), 0);
+                cr_assert_eq(unlink(scratch_path(RUN)), 0);
+                cr_assert_eq(unlink(scratch_path(STORED)), 0);
         }
-        cr_expect(!exists("state~"));
+        cr_expect(!exists(STORED "~"));
 }
 
 Test(replay_file, the_file_in_run_is_newer_than_the_copy) {
         Replay *r = open_replay();
 
         see(r, 0, 10);
-        cr_assert_eq(replay_save(r, scratch_path("state")), 0);
+        cr_assert_eq(replay_save(r, DIR_EXEC_STATE), 0);
         see(r, 10, 20);
         replay_free(r);
         r = open_replay();
@@ -122,25 +130,25 @@ Test(replay_file, files_are_for_its_user_only_and_all_memory_is_taken_at_once) {
         Replay *r = open_replay();
         struct stat st;
 
-        cr_assert_eq(replay_save(r, scratch_path("state")), 0);
-        cr_assert_eq(stat(scratch_path("run"), &st), 0);
+        cr_assert_eq(replay_save(r, DIR_EXEC_STATE), 0);
+        cr_assert_eq(stat(scratch_path(RUN), &st), 0);
         cr_expect_eq(st.st_mode & 07777, 0600);
         cr_expect_eq(st.st_size, (off_t) sizeof(ReplayRing));
         cr_expect_geq(st.st_blocks * 512, (off_t) sizeof(ReplayRing));
-        cr_assert_eq(stat(scratch_path("state"), &st), 0);
+        cr_assert_eq(stat(scratch_path(STORED), &st), 0);
         cr_expect_eq(st.st_mode & 07777, 0600);
         replay_free(r);
 }
 
 /* Leaves a good pair of files with ten packets, and no .bad files. */
 static void make_good(void) {
-        static const char *const names[] = { "run", "state", "run.bad", "state.bad" };
+        static const char *const names[] = { RUN, STORED, RUN ".bad", STORED ".bad" };
 
         for (size_t i = 0; i < ELEMENTSOF(names); i++)
                 (void) remove(scratch_path(names[i]));
         Replay *r = open_replay();
         see(r, 0, 10);
-        cr_assert_eq(replay_save(r, scratch_path("state")), 0);
+        cr_assert_eq(replay_save(r, DIR_EXEC_STATE), 0);
         replay_free(r);
 }
 
@@ -159,21 +167,21 @@ Test(replay_file, a_bad_file_in_run_is_set_aside_and_the_copy_taken) {
         for (size_t i = 0; i <= ELEMENTSOF(damages) + 2; i++) {
                 make_good();
                 if (i < ELEMENTSOF(damages))
-                        overwrite("run", damages[i].offset, &damages[i].byte, 1);
+                        overwrite(RUN, damages[i].offset, &damages[i].byte, 1);
                 else if (i == ELEMENTSOF(damages))
-                        cr_assert_eq(truncate(scratch_path("run"), 1000), 0);
+                        cr_assert_eq(truncate(scratch_path(RUN), 1000), 0);
                 else if (i == ELEMENTSOF(damages) + 1)
-                        scratch_write_text("run", "");
+                        scratch_write_text(RUN, "");
                 else {
-                        cr_assert_eq(unlink(scratch_path("run")), 0);
-                        cr_assert_eq(symlink("state", scratch_path("run")), 0);
+                        cr_assert_eq(unlink(scratch_path(RUN)), 0);
+                        cr_assert_eq(symlink("../" STORED, scratch_path(RUN)), 0);
                 }
                 Replay *r = open_replay();
                 expect_seen(r, 0, 10);
                 see(r, 10, 20);
                 replay_free(r);
                 struct stat st;
-                cr_expect_eq(lstat(scratch_path("run.bad"), &st), 0, "%zu", i);
+                cr_expect_eq(lstat(scratch_path(RUN ".bad"), &st), 0, "%zu", i);
                 r = open_replay();
                 expect_seen(r, 0, 20);
                 replay_free(r);
@@ -184,25 +192,25 @@ Test(replay_file, a_bad_copy_is_set_aside_and_ignored) {
         size_t size;
 
         make_good();
-        size = size_of("state");
+        size = size_of(STORED);
         for (size_t i = 0; i <= size; i++) { /* change a byte, or cut the file there */
                 uint8_t byte;
                 _cleanup_close_ int fd = -1;
 
                 make_good();
-                cr_assert_eq(unlink(scratch_path("run")), 0);
-                fd = open(scratch_path("state"), O_RDONLY | O_CLOEXEC);
+                cr_assert_eq(unlink(scratch_path(RUN)), 0);
+                fd = open(scratch_path(STORED), O_RDONLY | O_CLOEXEC);
                 if (i < size && i % 2 == 0) {
                         cr_assert_eq(pread(fd, &byte, 1, (off_t) i), 1);
                         byte ^= 0x10;
-                        overwrite("state", (off_t) i, &byte, 1);
+                        overwrite(STORED, (off_t) i, &byte, 1);
                 } else if (i < size)
-                        cr_assert_eq(truncate(scratch_path("state"), (off_t) i), 0);
+                        cr_assert_eq(truncate(scratch_path(STORED), (off_t) i), 0);
                 else
-                        cr_assert_eq(truncate(scratch_path("state"), (off_t) size + 1), 0);
+                        cr_assert_eq(truncate(scratch_path(STORED), (off_t) size + 1), 0);
                 Replay *r = open_replay();
                 cr_expect_eq(replay_ring_size(replay_ring(r)), 0, "byte %zu", i);
-                cr_expect(exists("state.bad"), "byte %zu", i);
+                cr_expect(exists(STORED ".bad"), "byte %zu", i);
                 see(r, 0, 10);
                 replay_free(r);
         }
@@ -211,15 +219,15 @@ Test(replay_file, a_bad_copy_is_set_aside_and_ignored) {
 Test(replay_file, falls_back_to_memory_without_a_file_in_run) {
         Replay *r = NULL;
 
-        cr_assert_eq(replay_open(scratch_path("no/such/directory"), scratch_path("state"), &r), 0);
+        cr_assert_eq(replay_open(MISSING, DIR_EXEC_STATE, &r), 0);
         see(r, 0, 100);
         expect_seen(r, 0, 100);
-        cr_assert_eq(replay_save(r, scratch_path("state")), 0);
+        cr_assert_eq(replay_save(r, DIR_EXEC_STATE), 0);
         replay_free(r);
-        cr_assert_eq(replay_open(NULL, scratch_path("state"), &r), 0);
+        cr_assert_eq(replay_open(DIR_NONE, DIR_EXEC_STATE, &r), 0);
         expect_seen(r, 0, 100);
         replay_free(r);
-        cr_assert_eq(replay_open(NULL, NULL, &r), 0);
+        cr_assert_eq(replay_open(DIR_NONE, DIR_NONE, &r), 0);
         see(r, 0, 100);
         replay_free(r);
 }
@@ -228,12 +236,12 @@ Test(replay_file, a_copy_that_cannot_be_written_leaves_the_old_one) {
         Replay *r = open_replay();
 
         see(r, 0, 10);
-        cr_expect_lt(replay_save(r, scratch_path("no/such/directory")), 0);
-        cr_assert_eq(replay_save(r, scratch_path("state")), 0);
-        scratch_mkdir("state~");
-        cr_expect_lt(replay_save(r, scratch_path("state")), 0);
+        cr_expect_lt(replay_save(r, MISSING), 0);
+        cr_assert_eq(replay_save(r, DIR_EXEC_STATE), 0);
+        scratch_mkdir(STORED "~");
+        cr_expect_lt(replay_save(r, DIR_EXEC_STATE), 0);
         replay_free(r);
-        cr_assert_eq(unlink(scratch_path("run")), 0);
+        cr_assert_eq(unlink(scratch_path(RUN)), 0);
         r = open_replay();
         expect_seen(r, 0, 10);
         replay_free(r);

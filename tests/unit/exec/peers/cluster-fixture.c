@@ -151,6 +151,20 @@ static Cluster *cluster_new(uint8_t machine, const char *key) {
         return c;
 }
 
+Path path_join(const char *directory, const char *name) {
+        Path p;
+
+        cr_assert_lt((size_t) snprintf(p.text, sizeof(p.text), "%s/%s", directory, name), sizeof(p.text));
+        return p;
+}
+
+static StateDir own_directory(const Member *m, StateDir dir, const char *path) {
+        StateDir own = state_dir_instance(dir, m->node);
+
+        state_dir_relocate(own, path);
+        return own;
+}
+
 /* id: the machine ID. */
 void start_host(ClusterFixture *t, uint32_t node, uint8_t id, const char *key, PolicyDefault policy) {
         static const char *const names[] = { "web1", "web2", "web3" }, *const uuids[] = { VM("1"), VM("2"),
@@ -172,10 +186,12 @@ void start_host(ClusterFixture *t, uint32_t node, uint8_t id, const char *key, P
         (void) mkdir(m->directory, 0700);
         (void) snprintf(m->state_directory, sizeof(m->state_directory), "%s/var%u", t->directory, node);
         (void) mkdir(m->state_directory, 0700);
-        (void) snprintf(m->hook_report, sizeof(m->hook_report), "%s/hook%u", t->directory, node);
-        cr_assert_eq(hook_report_write(m->hook_report, &(HookReport){ HOOK_ACTIVE }), 0);
-        m->paths = (HostsPaths){ m->path, t->host_state_path, m->directory, m->hook_report,
-                m->state_directory, m->directory, m->directory };
+        (void) snprintf(m->hook_directory, sizeof(m->hook_directory), "%s/hook%u", t->directory, node);
+        m->paths = (HostsPaths){ m->path, t->host_state_path, m->directory,
+                own_directory(m, DIR_EXEC_STATE, m->state_directory),
+                own_directory(m, DIR_EXEC_RUN, m->directory), own_directory(m, DIR_GATE, m->directory),
+                own_directory(m, DIR_HOOK_RUN, m->hook_directory) };
+        cr_assert_eq(hook_report_write(m->paths.hook_dir, &(HookReport){ HOOK_ACTIVE }), 0);
         cr_assert_eq(text_file_write(path_join(m->directory, GATE_OPEN).text, "", false), 0);
         m->listening = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
         cr_assert_eq(bind(m->listening, (const void *) &sa, sizeof(sa)), 0);

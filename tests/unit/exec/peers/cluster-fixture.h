@@ -26,7 +26,7 @@ typedef struct Member {
         char record[2048]; /* the last audit record */
         unsigned n_records;
 
-        char path[64], directory[64] /* as in /run */, state_directory[64], hook_report[64];
+        char path[64], directory[64] /* as in /run */, state_directory[64], hook_directory[64];
         HostsPaths paths;
         int listening, relay; /* the relay's end; -1: not connected */
         bool deaf; /* messages to it are dropped */
@@ -68,6 +68,12 @@ typedef struct Outcome {
         Record records[8]; /* the first ones of a list */
         RequestContext *context;
 } Outcome;
+
+typedef struct Path {
+        char text[512];
+} Path;
+
+Path path_join(const char *directory, const char *name);
 
 extern const char secret[]; /* the cluster key */
 

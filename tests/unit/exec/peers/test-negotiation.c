@@ -152,7 +152,7 @@ Test(key_change, a_host_that_joins_with_another_key_is_named_and_connects_after_
         const char *remedy = peer_backend(known_peer(t.members[0].hosts, 2))->remedy;
         loop_until(t.event, strstr(remedy, COROSYNC_KEY));
         cr_expect(strstr(remedy, "systemctl reload fence-virt-exec"), "it is not truncated: %s", remedy);
-        cr_expect_eq(access(path_join(t.members[0].paths.gate_dir, "reload").text, F_OK), 0);
+        cr_expect_eq(access(path_join(state_dir_path(t.members[0].paths.gate_dir), "reload").text, F_OK), 0);
         set_key(&t.members[0], new_secret);
         set_key(&t.members[2], new_secret);
         expect_all_connected(&t, "");

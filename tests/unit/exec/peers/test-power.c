@@ -245,7 +245,8 @@ Test(power, the_clocks_are_stored_while_the_peer_is_still_connected) {
 
         site_start(&s, true);
         hosts_update(kvm1(&s));
-        cr_assert_eq(text_file_read(path_join(kvm1(&s)->paths->run_dir, "hosts").text, &text), 0);
+        cr_assert_eq(
+                text_file_read(path_join(state_dir_path(kvm1(&s)->paths->run_dir), "hosts").text, &text), 0);
         cr_assert_eq(host_states_parse(text, &stored), 0);
         const HostState *h = host_states_find(&stored, 2);
         cr_expect(h->power.clocks.compared_usec != 0 && h->power.clocks_boot == h->record.boot);

@@ -20,7 +20,12 @@ static const WorkerRecord domains[] = {
         { .name = "web3", .uuid = VM("3"), .state = WORKER_STATE_RUNNING, .transient = 1 },
 };
 
-TestSuite(inventory, .init = scratch_set_up, .fini = scratch_tear_down);
+static void set_up(void) {
+        scratch_set_up();
+        scratch_relocate(DIR_EXEC_STATE, ".");
+}
+
+TestSuite(inventory, .init = set_up, .fini = scratch_tear_down);
 
 static void list(size_t n) {
         inventory_replace(&c, 2, domains, n, c.serial);
@@ -43,7 +48,7 @@ static bool is_undefined(const char *text) {
 static int reload(void) {
         inventory_done(&c);
         c.backends = &where;
-        return inventory_load(&c, scratch_path("inventory"));
+        return inventory_load(&c, DIR_EXEC_STATE, "inventory");
 }
 
 Test(inventory, a_peer_vetoes_by_name_and_by_uuid) {
@@ -81,7 +86,7 @@ Test(inventory, a_former_definition_vetoes_only_while_its_host_does_not_answer) 
         list(0);
         inventory_annotate(&c, "web1", VM("1"), &answered, 1);
         cr_expect_eq(answered.listed, LISTED_NOT);
-        cr_assert_eq(inventory_save(&c, scratch_path("inventory")), 0);
+        cr_assert_eq(inventory_save(&c, DIR_EXEC_STATE, "inventory"), 0);
         cr_assert_eq(reload(), 0);
         cr_expect_eq(listed("web1", VM("9")), LISTED_FORMERLY);
 }
@@ -153,7 +158,7 @@ Test(inventory, a_restart_loses_nothing_and_a_truncated_file_vetoes) {
         CachedLocation p;
 
         list(4);
-        cr_assert_eq(inventory_save(&c, scratch_path("inventory")), 0);
+        cr_assert_eq(inventory_save(&c, DIR_EXEC_STATE, "inventory"), 0);
         cr_assert_eq(reload(), 0);
         cr_expect_eq(listed(domains[2].name, ""), LISTED_DEFINED);
         cr_expect_eq(listed("web9", ""), LISTED_NOT);

@@ -52,14 +52,14 @@ static void fixture_start(Fixture *f) {
 
         *f = (Fixture){ .directory = "/tmp/test-operation-XXXXXX", .event = loop_new() };
         cr_assert_not_null(mkdtemp(f->directory));
+        state_dir_relocate(DIR_INTENTS, f->directory);
         (void) snprintf(uri, sizeof(uri), "fake:good:%s", f->directory);
         cr_assert_eq(hypervisor_new(f->event, FAKE_WORKER, uri, &f->hypervisor), 0);
         queue_configure(f->hypervisor, &settings);
         cr_assert_eq(audit_new(count_record, &f->n_records, &f->audit), 0);
         static Backends no_peers;
-        cr_assert_eq(operations_new(f->audit, &no_peers, NULL, f->directory, is_wanted_off, on_died, f,
-                             &f->operations),
-                0);
+        cr_assert_eq(
+                operations_new(f->audit, &no_peers, NULL, is_wanted_off, on_died, f, &f->operations), 0);
 }
 
 static void fixture_end(Fixture *f) {

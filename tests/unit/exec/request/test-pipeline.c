@@ -94,15 +94,16 @@ Test(context, a_reboot_that_is_repeated_after_a_restart_and_other_requests_is_no
         .init = scratch_set_up, .fini = scratch_tear_down) {
         Fixture s;
 
+        scratch_relocate(DIR_COMPLETED, ".");
         set_up(&s);
-        s.dispatcher.completed_requests = scratch;
+        s.dispatcher.completed_requests = DIR_COMPLETED;
         cr_expect_eq(execute_as(&s, 201, ACTION_REBOOT, "web1").reply, REPLY_SUCCESS);
         cr_expect_eq(execute_as(&s, 202, ACTION_REBOOT, "web1").reply, REPLY_SUCCESS);
         cr_expect_not_null(strstr(s.record, "FENCE_RESULT=rebooted\n"), "%s", s.record);
         tear_down(&s);
 
         set_up(&s);
-        s.dispatcher.completed_requests = scratch;
+        s.dispatcher.completed_requests = DIR_COMPLETED;
         s.here[0].error = "the lookup is not needed";
         Outcome o = execute_as(&s, 201, ACTION_REBOOT, "web1");
         cr_expect_eq(o.reply, REPLY_SUCCESS);
