@@ -5,7 +5,6 @@
 #include "basic/file-io.h"
 #include "basic/log.h"
 #include "basic/names.h"
-#include "basic/text-file.h"
 #include "import/differences.h"
 #include "import/plan.h"
 #include "import/translate.h"

@@ -2,7 +2,6 @@
 
 /* fence-virtctl key: lists, creates and removes keys, and replaces them without an interruption. */
 
-#include "basic/text-file.h"
 #include "health/health.h"
 #include "setup/host-access.h"
 #include "setup/key-users.h"

@@ -3,7 +3,6 @@
 /* Executes the commands of host-command.h, from fence-virtctl and fenced-gate. */
 
 #include "basic/log.h"
-#include "basic/text-file.h"
 #include "gate/gate.h"
 #include "ipc/host-command.h"
 #include "peers/hosts-private.h"

@@ -3,7 +3,6 @@
 /* Connects the declarations (declarations.h) to the groups, the peers and the stored files. */
 
 #include "basic/log.h"
-#include "basic/text-file.h"
 #include "gate/gate.h"
 #include "peers/hosts-private.h"
 #include "state/files.h"

@@ -3,7 +3,6 @@
 /* The executor's part of the start gate (gate.h). */
 
 #include "basic/log.h"
-#include "basic/text-file.h"
 #include "gate/gate.h"
 #include "gate/saved-image.h"
 #include "peers/hosts-private.h"

@@ -4,7 +4,6 @@
 
 #include "basic/hash.h"
 #include "basic/log.h"
-#include "basic/text-file.h"
 #include "gate/start-lock.h"
 #include "peers/hosts-private.h"
 #include "peers/power/control.h"

@@ -6,7 +6,6 @@
 #include "basic/child.h"
 #include "basic/file-io.h"
 #include "basic/log.h"
-#include "basic/text-file.h"
 #include "gate/gate.h"
 #include "peers/hosts-private.h"
 #include "peers/inventory-file.h"
