@@ -6,6 +6,7 @@
 #include "conf/secret-file.h"
 #include "conf/suggestion.h"
 #include "doctor/doctor.h"
+#include "state/paths.h"
 #include "util/command.h"
 #include "util/host-map.h"
 
@@ -87,7 +88,7 @@ static void inspect_permissions(Doctor *d) {
 
 /* A bundle that includes a private key must not be made readable. */
 static bool is_unreadable_certificate(const char *path) {
-        _cleanup_close_ int fd = open_readonly(AT_FDCWD, path, 0);
+        _cleanup_close_ int fd = state_open_path(path, 0);
         _cleanup_free_ char *text = NULL;
         struct stat st;
 

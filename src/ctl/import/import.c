@@ -14,6 +14,7 @@
 #include "setup/key-files.h"
 #include "setup/only-host.h"
 #include "state/files.h"
+#include "state/paths.h"
 #include "util/install-file.h"
 #include "verbs.h"
 
@@ -85,7 +86,8 @@ static int compare_key(Import *i) {
         _cleanup_free_ char *path = below_root(i, i->plan.new_key);
         uint8_t current[sizeof(i->key)];
 
-        ssize_t n = read_file(AT_FDCWD, path, 0, current, sizeof(current));
+        _cleanup_close_ int fd = state_open_path(path, 0);
+        ssize_t n = fd < 0 ? fd : read_all(fd, current, sizeof(current));
         bool same = n == (ssize_t) i->n_key && memcmp(current, i->key, i->n_key) == 0;
         OPENSSL_cleanse(current, sizeof(current));
         if (n < 0)
@@ -124,7 +126,7 @@ static int read_key(Import *i) {
         _cleanup_(auth_key_freep) AuthKey *key = NULL;
         mode_t forbidden = i->plan.new_key ? 0 : S_IRWXG | S_IRWXO; /* a copy gets its own mode */
 
-        _cleanup_close_ int fd = open_readonly(AT_FDCWD, path, 0);
+        _cleanup_close_ int fd = state_open_path(path, 0);
         int r = fd < 0 ? fd : auth_key_load_fd(fd, forbidden, &key, NULL);
         ssize_t n = r < 0 ? 0 : pread(fd, i->key, sizeof(i->key), 0);
         if (r < 0 || n < 0) {

@@ -3,7 +3,9 @@
 #include "setup/key-users.h"
 #include "journal/history.h"
 #include "setup/site.h"
+#include "state/paths.h"
 
+#include <fcntl.h>
 #include <sys/stat.h>
 
 enum { KEY_USERS_DAYS = 7, KEY_USERS_MAX = 4096 };
@@ -45,8 +47,9 @@ int key_users_load(const char *name, KeyUsers *ret) {
         HistoryRecord record;
         struct stat st;
 
-        if (stat(path, &st) < 0)
-                return -errno;
+        _cleanup_close_ int fd = state_open_path(path, O_PATH);
+        if (fd < 0 || fstat(fd, &st) < 0)
+                return fd < 0 ? fd : -errno;
         uint64_t created = timespec_usec(&st.st_mtim), window = USEC_PER_SEC * KEY_USERS_DAYS * 24 * 3600;
         int r = history_open(&history);
         /* A refused request may be a replay from any address. */
