@@ -35,6 +35,7 @@ static int parse_trailer(char *nodes, const InventoryVisitor *visitor, void *use
 
 int inventory_parse(char *text, const InventoryVisitor *visitor, void *userdata) {
         bool versioned = starts_with(text, INVENTORY_HEADER);
+        bool is_damaged = false;
         int r = 0;
 
         for (char *rest = text + (versioned ? strlen(INVENTORY_HEADER) : 0); r >= 0;) {
@@ -42,11 +43,17 @@ int inventory_parse(char *text, const InventoryVisitor *visitor, void *userdata)
                 InventoryLine parsed;
 
                 if (!rest)
-                        return versioned || *line ? -EBADMSG : 0;
+                        return is_damaged || versioned || *line ? -EBADMSG : 0;
                 if (versioned && starts_with(line, INVENTORY_TRAILER))
-                        return *rest ? -EBADMSG
-                                     : parse_trailer(line + strlen(INVENTORY_TRAILER), visitor, userdata);
-                r = parse_line(line, versioned, &parsed) ? visitor->domain(&parsed, userdata) : -EBADMSG;
+                        return is_damaged || *rest
+                                       ? -EBADMSG
+                                       : parse_trailer(line + strlen(INVENTORY_TRAILER), visitor, userdata);
+                if (parse_line(line, versioned, &parsed))
+                        r = visitor->domain(&parsed, userdata);
+                else if (visitor->skips_damage)
+                        is_damaged = true;
+                else
+                        r = -EBADMSG;
         }
         return r;
 }
@@ -77,7 +84,7 @@ static int find_other_instance(const InventoryLine *line, void *userdata) {
 bool held_was_seen_elsewhere(const char *uuid, const char *name) {
         InstanceSearch search = { uuid, name };
 
-        visit_stored(&(InventoryVisitor){ find_other_instance }, &search);
+        visit_stored(&(InventoryVisitor){ find_other_instance, .skips_damage = true }, &search);
         return search.found;
 }
 

@@ -33,6 +33,7 @@ typedef struct InventoryLine {
 typedef struct InventoryVisitor {
         int (*domain)(const InventoryLine *line, void *userdata); /* a negative errno ends the parsing */
         void (*complete)(uint32_t node, void *userdata); /* that host's list is complete; may be NULL */
+        bool skips_damage; /* also visits the domains after a damaged line */
 } InventoryVisitor;
 
 /* Changes the text. Also reads that of release 0.1.0. -EBADMSG: it is damaged. What precedes the damage has been visited, but no list is

@@ -84,6 +84,15 @@ Test(gate, the_inventory_shows_other_instances_by_uuid_and_by_name, .init = set_
         cr_expect_not(held_was_seen_elsewhere(VM("b"), "stopped"));
 }
 
+Test(gate, damage_to_the_inventory_hides_no_other_instance, .init = set_up, .fini = scratch_tear_down) {
+        static const char inventory[] =
+                "fence-virt inventory 1\ndamage\n" UUID " 5 3 2\t\tweb1\ncomplete 2 \n";
+
+        cr_assert_eq(state_write(DIR_EXEC_STATE, INVENTORY_NAME, inventory, 0), 0);
+        cr_expect(held_was_seen_elsewhere(UUID, "web1"));
+        cr_expect_eq(inventory_count_running(2), -ENODATA);
+}
+
 Test(gate, a_lease_lasts_as_long_as_its_starter_or_else_for_one_start, .init = set_up,
         .fini = scratch_tear_down) {
         cr_expect_not(start_lease_read(DIR_LEASES, UUID).exists);
