@@ -21,6 +21,8 @@ shared_tests = {
         'ellipsize': [shared_dep],
         'file-io': [shared_dep],
         'hook-state': [shared_dep],
+        'state-directories': [shared_dep],
+        'state-files': [shared_dep],
         'suggestion': [shared_dep],
         'system-uuid': [shared_dep],
         'ipc': [shared_dep],
@@ -58,6 +60,7 @@ endif
 foreach name, deps : shared_tests
         test('shared-' + name,
                 executable('test-shared-' + name, 'test-' + name + '.c', dependencies: [deps, criterion],
+                        c_args: '-DSOURCE_DIR="@0@"'.format(meson.project_source_root()),
                         link_args: '-Wl,--no-gc-sections'),
                 args: ['--tap'], protocol: 'tap', suite: 'unit')
 endforeach

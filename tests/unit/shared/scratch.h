@@ -44,7 +44,8 @@ static inline void scratch_mkdir(const char *name) {
 
 static inline void scratch_remove(const char *path) {
         struct dirent **entries;
-        int n = scandir(path, &entries, NULL, NULL);
+        struct stat st;
+        int n = lstat(path, &st) == 0 && S_ISDIR(st.st_mode) ? scandir(path, &entries, NULL, NULL) : -1;
 
         if (n < 0) {
                 cr_expect_eq(unlink(path), 0, "%s", path);
