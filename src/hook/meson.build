@@ -5,7 +5,7 @@ hook_dep = declare_dependency(link_with: libhook, include_directories: include_d
 
 # In sbin, because libvirtd's AppArmor profile lets its children execute programs there (PUx), but nothing below
 # /usr/lib/fence-virt, not even through a symlink.
-executable('fence-virt-hook', 'main.c', dependencies: hook_dep, install: true, install_dir: sbindir)
+hook = executable('fence-virt-hook', 'main.c', dependencies: hook_dep, install: true, install_dir: sbindir)
 to_root = []
 foreach component : libexecdir.strip('/').split('/')
         to_root += '..'

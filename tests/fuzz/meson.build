@@ -29,6 +29,7 @@ if want_host
                 'remote-state': job_dep,
                 'replay-file': exec_core_dep,
                 'settings': [channel_dep, exec_core_dep],
+                'start-files': gate_dep,
                 'stop-marker': shared_dep,
                 'sysfs': worker_dep,
                 'worker-xml': worker_dep,

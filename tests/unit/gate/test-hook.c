@@ -1,0 +1,121 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The program fence-virt-hook. */
+
+#include "host-fixture.h"
+
+#include "basic/unix-connect.h"
+#include "gate/saved-image.h"
+#include "gate/start-lock.h"
+#include "qemu/hook-state.h"
+#include "qemu/migration-state.h"
+
+#include <sys/socket.h>
+#include <sys/un.h>
+
+#define JOURNAL_STREAM "/run/systemd/journal/stdout"
+#define JOB_FILE       HOOK_JOB_PREFIX WEB_UUID
+
+TestSuite(hook, .init = host_set_up, .fini = host_tear_down, .timeout = 60);
+
+static void expect_refusal(const char *operation, const char *reason) {
+        const HookResult result = hook_call(operation, "begin");
+
+        cr_expect_eq(result.status, HOOK_REFUSED);
+        cr_expect(strstr(result.errors, reason), "%s", result.errors);
+}
+
+Test(hook, a_start_is_visible_to_the_workers_from_prepare_until_started) {
+        cr_expect_eq(hook_call("prepare", "begin").status, 0);
+        cr_expect(state_exists(DIR_HOOK_RUN, JOB_FILE));
+        put_status("start");
+        cr_expect_eq(hook_call("started", "begin").status, 0);
+        cr_expect_not(state_exists(DIR_HOOK_RUN, JOB_FILE));
+        cr_expect_neq(held_instance_age(WEB_UUID, "web"), UINT64_MAX);
+}
+
+Test(hook, the_lock_of_a_peer_refuses_a_start_until_the_domain_migrates_here) {
+        cr_assert_eq(start_lock_take(WEB_UUID), 0);
+        cr_expect_eq(hook_call("prepare", "begin").status, HOOK_LOCKED);
+        cr_expect_not(state_exists(DIR_HOOK_RUN, JOB_FILE));
+        cr_expect_eq(hook_call("migrate", "begin").status, 0);
+        cr_expect_eq(hook_call("prepare", "begin").status, 0);
+}
+
+/* A listener whose queue is full. */
+static void stall_journal(void) {
+        const struct sockaddr_un address = { AF_UNIX, JOURNAL_STREAM };
+        int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0), r;
+
+        put_directory("/run/systemd/journal");
+        cr_assert(bind(fd, (const void *) &address, sizeof(address)) == 0 && listen(fd, 0) == 0);
+        while ((r = unix_connect(JOURNAL_STREAM, SOCK_STREAM | SOCK_NONBLOCK)) >= 0)
+                continue;
+        cr_assert_eq(r, -EAGAIN);
+}
+
+Test(hook, the_lock_of_a_peer_holds_while_the_journal_stalls) {
+        stall_journal();
+        cr_expect_eq(hook_call("prepare", "begin").status, EXIT_FAILURE, "the time limit admits a start");
+        cr_expect(state_exists(DIR_HOOK_RUN, JOB_FILE), "which a later lock must see");
+        cr_assert_eq(start_lock_take(WEB_UUID), 0);
+        cr_expect_eq(hook_call("prepare", "begin").status, HOOK_LOCKED);
+}
+
+Test(hook, a_closed_gate_refuses_a_member_with_the_reason_of_the_executor) {
+        host_connect("web");
+        cr_assert_eq(state_write(DIR_GATE, GATE_REASON, "waiting for\033 kvm2", 0), 0);
+        expect_refusal("prepare", "the start gate is closed: waiting for? kvm2");
+        cr_expect_not(state_exists(DIR_STARTING, WEB_UUID));
+        cr_assert_eq(state_write(DIR_GATE, GATE_OPEN, "", 0), 0);
+        cr_expect_eq(hook_call("prepare", "begin").status, 0);
+        cr_expect(state_exists(DIR_STARTING, WEB_UUID));
+}
+
+Test(hook, a_closed_gate_admits_other_domains) {
+        host_connect("db");
+        cr_expect_eq(hook_call("prepare", "begin").status, 0);
+}
+
+Test(hook, an_image_from_before_a_fence_is_not_restored) {
+        put_file(LIBVIRT_SAVE_DIR "/web.save", "memory");
+        cr_expect_eq(hook_call("prepare", "begin").status, 0);
+        cr_assert_eq(fence_time_store(WEB_UUID, clock_usec(CLOCK_REALTIME)), 0);
+        expect_refusal("prepare", "older than a fence");
+}
+
+Test(hook, an_attempt_is_refused_once_its_lease_has_expired) {
+        const HeldStart held = open_reboot();
+
+        cr_assert_eq(held_add(&held), 0);
+        _cleanup_close_ int lease = start_lease_begin(DIR_LEASES, WEB_UUID, now_boottime());
+        cr_assert_geq(lease, 0);
+        expect_refusal("start", "its request cannot wait any longer");
+        start_lease_renew(WEB_UUID, held.permit_end_usec);
+        cr_expect_eq(hook_call("start", "begin").status, 0);
+}
+
+Test(hook, an_instance_under_the_lease_of_a_dead_starter_ends_the_record_unless_its_call_is_unanswered) {
+        const HeldStart held = open_reboot();
+
+        put_status("start");
+        for (int is_unanswered = 1; is_unanswered >= 0; is_unanswered--) {
+                cr_assert_eq(held_add(&held), 0);
+                held_report_write(&held, &(HeldReport){ { held.id, START_STAGE_ATTEMPTING, .n_attempts = 1,
+                                                 .is_unanswered = is_unanswered } });
+                safe_close(start_lease_begin(DIR_LEASES, WEB_UUID, 0));
+                cr_expect_eq(hook_call("started", "begin").status, 0);
+                cr_expect_eq(held_exists(WEB_UUID), is_unanswered);
+        }
+}
+
+Test(hook, a_migration_leaves_a_marker_until_the_next_boot_here) {
+        put_status("migration out");
+        cr_expect_eq(hook_call("stopped", "end").status, 0);
+        cr_expect_eq(migration_state_read(WEB_UUID, NULL), MIGRATION_OTHER_HOST);
+        cr_expect(migration_state_is_unaccounted(WEB_UUID));
+        put_status("start");
+        cr_expect_eq(hook_call("started", "begin").status, 0);
+        cr_expect_eq(migration_state_read(WEB_UUID, NULL), MIGRATION_UNKNOWN);
+        cr_expect(state_exists(DIR_MIGRATED, WEB_UUID));
+}
