@@ -154,6 +154,10 @@ _fence-virt-start.service_ makes those starts. It runs as root with write access
 no devices. It writes only to the directories of the gate, the hook and the managed save images. A record gives it a UUID, a name and times;
 the definition comes from libvirt, or from a directory that only root can write.
 
+The attacker *cannot* make root open, change or delete a file outside the directories that it can write itself. There, root follows none of
+its links, reads only regular files of a limited size, and ignores odd names (_lab/untrusted-state_). The exception is systemd, whose path
+units test whether the target of a link in _/run/fence-virt-gate_ exists or is empty.
+
 Through _/run/fence-virt/power.sock_, the attacker *can* read the power devices in _power.conf_. It *can* also power off and on every host
 whose device has _MayPowerOff=yes_, with all its guests, because the executor decides when that is due. It *cannot* read or change
 the devices' passwords and addresses.
