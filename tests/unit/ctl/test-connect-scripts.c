@@ -31,8 +31,10 @@ static void put(const char *path, const char *text) {
 }
 
 static void put_link(const char *path, const char *target) {
+        _cleanup_free_ char *copy = must(strdup(target)); /* it may be a scratch_path() */
+
         make_parents(path);
-        cr_assert_eq(symlink(target, scratch_path(path)), 0);
+        cr_assert_eq(symlink(copy, scratch_path(path)), 0);
 }
 
 static void put_fifo(const char *path) {
@@ -205,7 +207,7 @@ static void expect_listed(Bytes facts, const char *base64) {
 }
 
 Test(scripts, keys_and_groups_are_read_as_they_are) {
-        static const char largest[AUTH_KEY_MAX];
+        static const char largest[2 * AUTH_KEY_MAX];
         _cleanup_(bytes_done) Bytes facts = {};
 
         put(GROUP_FILES_DIR "/web.conf", "group");
@@ -226,8 +228,17 @@ static void expect_key_refused(const char *path, const char *message) {
         cr_assert_eq(unlink(scratch_path(path)), 0);
 }
 
-Test(scripts, a_link_a_fifo_an_oversized_file_and_a_name_with_a_newline_are_no_key) {
-        put_link(KEYS_DIR "/link.key", scratch_path(COROSYNC_KEY));
+Test(scripts, a_linked_key_is_read_by_the_executors_user) {
+        _cleanup_(bytes_done) Bytes facts = {};
+
+        put("/secrets/web", "linked");
+        put_link(KEYS_DIR "/web.key", scratch_path("/secrets/web"));
+        cr_assert_null(facts_gather_files(&host, &facts));
+        expect_listed(facts, "bGlua2Vk");
+}
+
+Test(scripts, a_dangling_link_a_fifo_an_oversized_file_and_a_name_with_a_newline_are_no_key) {
+        put_link(KEYS_DIR "/link.key", scratch_path("/none"));
         expect_key_refused(KEYS_DIR "/link.key", "link.key is not a regular file");
         put_fifo(KEYS_DIR "/fifo.key");
         expect_key_refused(KEYS_DIR "/fifo.key", "fifo.key is not a regular file");

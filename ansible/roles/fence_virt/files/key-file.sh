@@ -3,7 +3,7 @@
 # key-file.sh VERB PATH: reads or writes a key on a host. The directory of the keys belongs to the user fence-virt, who may plant links, FIFOs
 # and huge files there. Ansible's modules stat, slurp and copy would follow or read them as root.
 #
-#   sum       prints its SHA-256; nothing if it is missing; "invalid" unless it is a regular file of 1 to 4096 bytes
+#   sum       prints its SHA-256; nothing if it is missing; "invalid" unless it is a regular file of 1 byte to 1 MiB
 #   read      prints it in base64
 #   compare   prints "changed" unless it has the contents on standard input, in base64, and the owner and mode of a key
 #   write     the same, and then makes it so
@@ -15,12 +15,21 @@ as_executor() { # COMMAND...
         timeout -s KILL 30 setpriv --reuid=fence-virt --regid=fence-virt --clear-groups "$@"
 }
 
-# Sets "bytes". fence_virtd's key is in a directory of root, and may be a link.
+too_large=1048577
+
+# In its directory, only that user follows a link. fence_virtd's key is in a directory of root.
+read_key() {
+        set -- dd if="$path" bs=$too_large count=1
+        case $path in
+        /etc/fence-virt/keys/*) if [ -h "$path" ]; then as_executor "$@" iflag=nonblock; else "$@" iflag=nonblock,nofollow; fi ;;
+        *) "$@" iflag=nonblock ;;
+        esac
+}
+
+# Sets "bytes".
 load() {
-        flags=nonblock
-        case $path in /etc/fence-virt/keys/*) flags=nonblock,nofollow ;; esac
-        bytes=$(dd if="$path" iflag=$flags bs=4097 count=1 2>/dev/null | base64 -w 0)
-        case $(printf %s "$bytes" | base64 -d | wc -c) in 0 | 4097) return 1 ;; esac
+        bytes=$(read_key </dev/null 2>/dev/null | base64 -w 0)
+        case $(printf %s "$bytes" | base64 -d | wc -c) in 0 | "$too_large") return 1 ;; esac
 }
 
 case $verb in

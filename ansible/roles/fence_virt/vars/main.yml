@@ -51,7 +51,7 @@ __fence_virt_key_names: "{{ __fence_virt_keyed | map(attribute='name') + (['amqp
 __fence_virt_host_keys: "{{ (__fence_virt_listed.stdout | from_json)['keys'] }}"
 # The beginning of a command; the script's verb and path follow.
 __fence_virt_key_file: [sh, -c, "{{ lookup('ansible.builtin.file', 'key-file.sh') }}", key-file.sh]
-__fence_virt_invalid_key: is not a regular file of 1 to 4096 bytes. Replace or delete it.
+__fence_virt_invalid_key: is not a regular file of 1 byte to 1 MiB that the user fence-virt can read. Replace or delete it.
 # Has an empty file for each listener that the role has enabled.
 __fence_virt_marks: /var/lib/fence-virt-ansible/
 # The output of add, for each host of the play and each group.

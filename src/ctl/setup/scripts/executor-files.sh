@@ -7,9 +7,15 @@ as_executor() { # COMMAND...
         timeout -s KILL 30 setpriv --reuid=@EXEC_USER@ --regid=@EXEC_USER@ --clear-groups "$@"
 }
 
-# Prints one byte more than a key can have, at most. Only root may be able to write to the file's ancestors, other than its directory.
+# Prints the beginning of a state file. Only root may be able to write to its ancestors, other than its directory.
 read_as_executor() { # FILE
         as_executor dd if="$1" iflag=nofollow,nonblock bs=4097 count=1 </dev/null 2>/dev/null
+}
+
+# Prints one byte more than the limit, at most. A key may be a link, which leads that user only to what it can read anyway.
+key_size_max=1048576
+read_key() { # FILE
+        as_executor dd if="$1" iflag=nonblock bs=$((key_size_max + 1)) count=1 </dev/null 2>/dev/null
 }
 
 # The words may contain the name of such a file.

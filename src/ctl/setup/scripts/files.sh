@@ -16,9 +16,9 @@ for file in @KEYS_DIR@/*.key; do
         [ -h "$file" ] || [ -e "$file" ] || continue
         # Messages and the commands of a dry run contain the name.
         case $file in *[[:cntrl:]]*) fail "The name of $file has a control character. Rename or delete that file." ;; esac
-        bytes=$(read_as_executor "$file" | base64 -w 0)
+        bytes=$(read_key "$file" | base64 -w 0)
         case $(printf %s "$bytes" | base64 -d | wc -c) in
-        0 | 4097) fail "$file is not a regular file of 1 to 4096 bytes that the user @EXEC_USER@ can read. Replace or delete it." ;;
+        0 | "$((key_size_max + 1))") fail "$file is not a regular file of 1 byte to 1 MiB that the user @EXEC_USER@ can read. Replace or delete it." ;;
         esac
         begin_fact "$file"
         printf '%s\n' "$bytes"
