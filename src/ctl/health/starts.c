@@ -14,6 +14,7 @@
 #include "util/libvirt-file.h"
 
 #include <fcntl.h>
+#include <pwd.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
@@ -109,9 +110,32 @@ static bool check_writable(Health *h, const char *directory) {
         return true;
 }
 
+/* A worker that cannot look for a marker has to assume that it exists. */
+static void check_closed_directories(Health *h) {
+        const struct passwd *user = getpwnam(EXEC_USER);
+
+        for (StateDir dir = DIR_NONE + 1; user && dir < _STATE_DIR_MAX; dir++) {
+                const StateDirRules *rules = state_dir_rules(dir);
+                struct stat st;
+
+                /* The executor's own directories are checked by their use, and systemd resets those of a unit. */
+                if (!(rules->readers & BY_WORKER) || !streq(rules->owner, "root") ||
+                        rules->creator == MADE_BY_UNIT || stat(rules->path, &st) < 0)
+                        continue;
+                mode_t search = st.st_uid == user->pw_uid   ? S_IXUSR
+                                : st.st_gid == user->pw_gid ? S_IXGRP
+                                                            : S_IXOTH;
+                if (st.st_mode & search)
+                        continue;
+                problem_add(&h->problems, "directory-unusable/closed", rules->path);
+                return;
+        }
+}
+
 static void check_directories(Health *h) {
         struct stat st;
 
+        check_closed_directories(h);
         if (!check_writable(h, GATE_LEASE_DIR))
                 (void) check_writable(h, LIBVIRT_STATUS_DIR);
         /* A worker creates a missing IMAGE_QUEUE_DIR. Without GATE_HELD_DIR, it makes the start itself. */
