@@ -120,7 +120,8 @@ static bool has_files(StateDir dir) {
 }
 
 static void serve_images(Starters *s) {
-        uint64_t usec = file_time(AT_FDCWD, state_dir_path(DIR_OUTDATED));
+        _cleanup_close_ int dir = state_dir_open(DIR_OUTDATED);
+        uint64_t usec = dir < 0 ? 0 : file_time(dir, ".");
 
         if (usec == s->marks_usec || find_child(s, ""))
                 return;

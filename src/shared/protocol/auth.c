@@ -483,6 +483,8 @@ const char *auth_key_error_hint(int error) {
                 [ENOENT] = "the file does not exist; copy the shared key to this path, with mode 0600",
                 [EACCES] = "this user may not read the file; make the user its owner, with mode 0600",
                 [EISDIR] = "this is a directory; a key is a regular file",
+                [ELOOP] =
+                        "this is a link that loops or does not belong to root; if its target is right, run chown -h root on the link",
                 [EINVAL] = "this is not a regular file, as a key must be",
                 [EPERM] =
                         "others may access the file; chmod 0600 it, and make a new key if they have read it",

@@ -120,6 +120,7 @@ typedef enum StateUsers {
 typedef enum StateCreator {
         MADE_BY_WRITER = 1,
         MADE_BY_TMPFILES, /* or else by a writer, but then for nobody else to write */
+        MADE_ONLY_BY_TMPFILES, /* its files get its group, which a writer cannot give it */
         MADE_BY_UNIT, /* RuntimeDirectory= or StateDirectory=; or else by a writer, if the owner is root */
 } StateCreator;
 

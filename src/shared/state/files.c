@@ -41,7 +41,8 @@ static int make_directory(int parent, const char *path, mode_t mode) {
 static int create_one(StateDir dir) {
         const StateDirRules *rules = state_dir_rules(dir);
 
-        if (rules->creator == MADE_BY_UNIT && state_dir_is_untrusted(dir))
+        if (rules->creator == MADE_ONLY_BY_TMPFILES ||
+                (rules->creator == MADE_BY_UNIT && state_dir_is_untrusted(dir)))
                 return -ENOENT;
         if (is_replaceable(dir))
                 (void) unlink(state_dir_path(dir));

@@ -52,8 +52,12 @@ static int walk(int *directory, char path[static PATH_MAX], int flags) {
 
                         if (is_local < 0)
                                 return is_local;
-                        if (!is_local)
-                                return st.st_uid == 0 ? open_readonly(*directory, path, flags) : -ELOOP;
+                        if (!is_local && st.st_uid != 0)
+                                return -ELOOP;
+                        if (path[0] == '/') {
+                                safe_close(*directory);
+                                *directory = open_readonly(AT_FDCWD, "/", O_PATH | O_DIRECTORY);
+                        }
                         n_links++;
                 } else if (!rest[0])
                         return open_readonly(*directory, name[0] ? name : ".", flags | O_NOFOLLOW);
