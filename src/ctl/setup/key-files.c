@@ -8,6 +8,9 @@
 
 #include <sys/stat.h>
 
+/* Only the beginning of a long file is the key, but the hosts compare whole files. scripts/executor-files.sh has the same limit. */
+enum { KEY_FILE_MAX = 1024 * 1024 };
+
 int key_check_name(Transaction *t, const char *name) {
         const char *suffix = strrchr(name, '.');
 
@@ -174,7 +177,7 @@ int key_is_fx2(const char *path) {
 }
 
 int key_read_fd(int fd, Bytes *ret) {
-        ssize_t n = read_all_alloc(fd, AUTH_KEY_MAX, &ret->data);
+        ssize_t n = read_all_alloc(fd, KEY_FILE_MAX, &ret->data);
 
         if (n < 0)
                 return (int) n;
@@ -183,7 +186,7 @@ int key_read_fd(int fd, Bytes *ret) {
 }
 
 int key_read(const char *path, Bytes *ret) {
-        _cleanup_close_ int fd = open_readonly(AT_FDCWD, path, O_NOFOLLOW);
+        _cleanup_close_ int fd = state_open_path(path, 0);
 
         return fd < 0 ? fd : key_read_fd(fd, ret);
 }

@@ -65,6 +65,6 @@ const Key *keys_first_equal(const Keys *keys, const Key *key, Moment when);
 /* Returns 1 for an FX2-only key, 0 for a raw key, or an error for auth_key_error_hint(). */
 int key_is_fx2(const char *path);
 
-/* For copying a key file as it is. KEYS_DIR belongs to the executor's user, so no symlink is followed. */
+/* For copying a key file as it is. Follows links as state_open_path() does. */
 int key_read(const char *path, Bytes *ret);
 int key_read_fd(int fd, Bytes *ret);
