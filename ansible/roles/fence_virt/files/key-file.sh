@@ -46,7 +46,7 @@ read)
         ;;
 compare | write)
         wanted=$(cat)
-        if load && [ "$bytes" = "$wanted" ] && [ "$(stat -c %U:%G:%a "$path")" = fence-virt:fence-virt:600 ]; then
+        if load && [ "$bytes" = "$wanted" ] && [ "$(stat -L -c %U:%G:%a "$path")" = fence-virt:fence-virt:600 ]; then
                 exit 0
         fi
         echo changed
