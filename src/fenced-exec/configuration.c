@@ -214,7 +214,9 @@ int other_files_prepare(bool starting) {
         }
         r = state_write_bytes(
                 DIR_PREPARED, RESULT_NAME, &(FileContents){ .bytes = &result, .size = sizeof(result) }, 0);
-        return r < 0 ? log_error_errno(r, "Cannot write " PREPARED_DIR "/" RESULT_NAME ": %m") : 0;
+        return r < 0 ? log_error_errno(r, "Cannot write " PREPARED_DIR "/" RESULT_NAME
+                                          ": %m. Run: systemd-tmpfiles --create fence-virt.conf")
+                     : 0;
 }
 
 /* --- the executor's files --- */

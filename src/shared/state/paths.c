@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
-enum { LINKS_MAX = 8 };
+enum { LINKS_MAX = 40 };
 
 /* The topmost directory of a service that the path leads through. */
 static StateDir find_untrusted(const char *path) {
@@ -37,6 +37,11 @@ static int expand_link(int link, char path[static PATH_MAX]) {
 
 /* Takes one component at a time from `path`, and moves *directory along. */
 static int walk(int *directory, char path[static PATH_MAX], int flags) {
+        bool has_left = false; /* by a link of root. The way may lead back */
+        struct stat top;
+
+        if (fstat(*directory, &top) < 0)
+                return -errno;
         for (unsigned n_links = 0; n_links <= LINKS_MAX;) {
                 const char *rest = strchrnul(path, '/');
                 char name[PATH_MAX];
@@ -52,8 +57,10 @@ static int walk(int *directory, char path[static PATH_MAX], int flags) {
 
                         if (is_local < 0)
                                 return is_local;
-                        if (!is_local && st.st_uid != 0)
+                        bool may_be_planted = st.st_uid != 0 && (!has_left || st.st_uid == top.st_uid);
+                        if (!is_local && may_be_planted)
                                 return -ELOOP;
+                        has_left = has_left || !is_local;
                         if (path[0] == '/') {
                                 safe_close(*directory);
                                 *directory = open_readonly(AT_FDCWD, "/", O_PATH | O_DIRECTORY);

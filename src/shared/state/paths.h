@@ -2,7 +2,7 @@
 #pragma once
 
 /* For the readers of configuration files and keys, which take a path. It may lead through a directory that a service can write: KEYS_DIR, or
- * STATE_DIR with the last valid configuration. Links are in use in both. From there on, a link is followed only if it belongs to root, or if it names
+ * STATE_DIR with the last valid configuration. Links are in use in both. A link is followed only if the service cannot have made it, or if it names
  * another entry of the same directory. Otherwise the result is -ELOOP. */
 
 #include "basic/base.h"
