@@ -65,6 +65,10 @@ if get_option('tests').enabled() and (meson.is_cross_build() or host_machine.cpu
         subdir('tests/runner')
 else
         criterion = dependency('criterion', required: get_option('tests'))
+        if criterion.found()
+                # Optimizing the expansions of its macros would take longer than compiling the programs.
+                criterion = declare_dependency(dependencies: criterion, compile_args: ['-O0', '-U_FORTIFY_SOURCE'])
+        endif
 endif
 libsystemd = dependency('libsystemd', version: '>= 252', required: want_host)
 libvirt = dependency('libvirt', version: '>= 9.0', required: want_host)

@@ -8,25 +8,39 @@ cd "$top"
 export LAB_TAG=${LAB_TAG:-chk}
 . tools/check.d/resume.sh
 
+build_targets() { # DIRECTORY
+        ninja -C "$1" build.ninja && ninja -C "$1" -t targets all | cut -d : -f 1 | grep -xE "${targets:-all}" | xargs ninja -C "$1"
+}
+
+has_werror() { # DIRECTORY
+        grep -qE '^ ARGS = .* -Werror ' "$1/build.ninja"
+}
+
 # build NAME MESON-OPTION...: builds build-check/NAME, with the compiler of $CC. Two stages may ask for the same one.
-# $targets: a regular expression, to build only some targets.
+# $targets: a regular expression, to build only some targets. $WERROR: true if a warning is an error. Otherwise a build that the linters
+# have made is used as it is, unless that fails.
 build() {
         local name=$1 dir=build-check/$1
         shift
         mkdir -p build-check
         (
-                flock 9
-                if [ ! -e "$dir/build.ninja" ]; then
-                        rm -rf "$dir" # a setup that was interrupted
-                        meson setup "$dir" -Dwerror=true -D{corosync,amqp,ovirt,delegate}=enabled "$@" 9>&-
-                fi
-                ninja -C "$dir" build.ninja 9>&-
-                ninja -C "$dir" -t targets all | cut -d : -f 1 | grep -xE "${targets:-all}" | xargs ninja -C "$dir" 9>&-
+                flock 9 || exit
+                # In a further subshell, since the first must keep the lock, and no child may inherit it.
+                (
+                        if [ ! -e "$dir/build.ninja" ]; then
+                                rm -rf "$dir" # a setup that was interrupted
+                                meson setup "$dir" "-Dwerror=${WERROR:-false}" -D{corosync,amqp,ovirt,delegate}=enabled "$@" || exit
+                        fi
+                        [ -z "${WERROR:-}" ] || has_werror "$dir" || meson configure "$dir" -Dwerror=true
+                        ! build_targets "$dir" || exit 0
+                        [ -z "${WERROR:-}" ] && has_werror "$dir" && meson configure "$dir" -Dwerror=false && build_targets "$dir"
+                ) 9>&-
         ) 9>"build-check/$name.lock"
 }
 
+# -g1 is enough for a backtrace, and much quicker to compile and link.
 build_gcc() {
-        CC=gcc build gcc -Dtests=enabled
+        CC=gcc build gcc -Dtests=enabled -Ddebug=false -Dc_args=-g1
 }
 
 # Without the unit tests, which take most of the time.

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # shellcheck shell=bash disable=SC2034
 # The linters that look at single files, for the stages lint and changed.
+WERROR=true
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 shopt -s nullglob
 failed=0

@@ -18,7 +18,7 @@ tree_hash() {
 settings_hash() {
         local name
         grep -rIhoE '(\$\{|(environ\.get|getenv)\(.)[A-Z][A-Z_]+' tests tools | grep -oE '[A-Z_]+$' | LC_ALL=C sort -u | while read -r name; do
-                [[ " HOME PASSED PATH PWD RESUME RUN_BEGAN TAKEN TERM " = *" $name "* ]] || ! printenv "$name" || echo "is $name"
+                [[ " HOME PASSED PATH PWD RESUME RUN_BEGAN TAKEN TERM WERROR " = *" $name "* ]] || ! printenv "$name" || echo "is $name"
         done | cksum | cut -d ' ' -f 1
 }
 
