@@ -49,37 +49,45 @@ static int read_interface(const struct nlmsghdr *h, Interface *ret) {
 
 /* Adds the interfaces in one chunk of a dump. Returns 1 if more follow, 0 at the end, and -EINTR at the end of a dump
  * that a change interrupted. */
-static int read_chunk(RtnetlinkBytes chunk, Interface *table, size_t *n, bool *interrupted) {
+static int read_chunk(RtnetlinkBytes chunk, Interface *table, size_t *n, bool *interrupted, bool *is_cut) {
         const struct nlmsghdr *h;
 
         while ((h = rtnetlink_next(&chunk))) {
                 Interface interface;
 
                 *interrupted = *interrupted || h->nlmsg_flags & NLM_F_DUMP_INTR;
-                if (h->nlmsg_type == NLMSG_DONE)
+                if (h->nlmsg_type == NLMSG_DONE) {
+                        *is_cut = *is_cut || rtnetlink_dump_result(h) < 0;
                         return *interrupted ? -EINTR : 0;
+                }
                 int r = read_interface(h, &interface);
                 if (r < 0)
                         return r;
                 if (*n < INTERFACES_MAX)
                         table[(*n)++] = interface;
+                else
+                        *is_cut = true;
         }
         return 1;
 }
 
-static int list_interfaces(int fd, void *buffer, Interface *table, size_t *n) {
+static int list_interfaces(int fd, void *buffer, Interface *table, size_t *n, bool *is_cut) {
         RtnetlinkRequest request;
         bool interrupted = false;
         size_t size;
         int r = 1;
 
         *n = 0;
+        *is_cut = false;
         (void) rtnetlink_begin(&request.h, RTM_GETLINK, sizeof(struct ifinfomsg));
         request.h.nlmsg_flags |= NLM_F_DUMP;
         for (const struct nlmsghdr *q = &request.h; r > 0; q = NULL) {
                 r = rtnetlink_call(fd, q, buffer, &size);
-                if (r >= 0)
-                        r = read_chunk((RtnetlinkBytes){ buffer, size }, table, n, &interrupted);
+                if (r == -EMSGSIZE) {
+                        *is_cut = true;
+                        r = 1;
+                } else if (r >= 0)
+                        r = read_chunk((RtnetlinkBytes){ buffer, size }, table, n, &interrupted, is_cut);
         }
         return r;
 }
@@ -88,17 +96,18 @@ int netlink_interfaces(int fd, Interface **ret, size_t *ret_n) {
         _cleanup_free_ Interface *table = calloc(INTERFACES_MAX, sizeof(*table));
         _cleanup_free_ void *buffer = malloc(RTNETLINK_BUFFER_SIZE);
         size_t n = 0;
+        bool is_cut = false;
         int r = -EINTR;
 
         if (!table || !buffer)
                 return -ENOMEM;
         for (int i = 0; i < DUMP_ATTEMPTS && r == -EINTR; i++)
-                r = list_interfaces(fd, buffer, table, &n);
+                r = list_interfaces(fd, buffer, table, &n, &is_cut);
         if (r < 0 && r != -EINTR)
                 return r;
         *ret = TAKE(table, NULL);
         *ret_n = n;
-        return 0;
+        return is_cut;
 }
 
 /* --- memberships --- */
@@ -227,11 +236,16 @@ static int multicast_groups_update(MulticastGroups *m) {
 
         if (r < 0)
                 return r;
+        bool is_cut = r > 0;
+        if (is_cut)
+                log_warning(
+                        "Only %zu network interfaces could be listed (the limit is %d). Multicast requests may not be received on the others.",
+                        n, INTERFACES_MAX);
         members = calloc(n + 1, sizeof(*members));
         if (!members)
                 return -ENOMEM;
         /* Until a socket leaves a vanished interface, it counts against the kernel's limit. */
-        for (size_t i = 0; i < m->n_members; i++)
+        for (size_t i = 0; !is_cut && i < m->n_members; i++)
                 if (!still_there(table, n, m->members[i].ifindex))
                         leave_groups(m, m->members[i].ifindex);
         for (size_t i = 0; i < n; i++)

@@ -30,7 +30,7 @@ typedef struct NetlinkSockets {
 /* Stores a socket from systemd. Returns false if it is of neither kind, or a duplicate. */
 bool netlink_take(NetlinkSockets *s, int fd);
 
-/* Lists at most INTERFACES_MAX interfaces. fd: the `query` socket. The caller frees *ret. */
+/* Lists at most INTERFACES_MAX interfaces, and returns 1 if any is left out. fd: the `query` socket. The caller frees *ret. */
 int netlink_interfaces(int fd, Interface **ret, size_t *ret_n);
 
 /* --- memberships --- */

@@ -72,10 +72,12 @@ int rtnetlink_call(int fd, const struct nlmsghdr *request, void *reply, size_t *
         do {
                 socklen_t length = sizeof(from);
 
-                n = recvfrom(fd, reply, RTNETLINK_BUFFER_SIZE, MSG_DONTWAIT, &from.sa, &length);
+                n = recvfrom(fd, reply, RTNETLINK_BUFFER_SIZE, MSG_TRUNC | MSG_DONTWAIT, &from.sa, &length);
                 if (n < 0 && errno != EINTR)
                         return -errno;
         } while (n < 0 || from.nl.nl_pid != 0); /* trust only the kernel */
+        if (n > RTNETLINK_BUFFER_SIZE)
+                return -EMSGSIZE;
         *ret_size = (size_t) n;
         return 0;
 }
@@ -89,6 +91,14 @@ const struct nlmsghdr *rtnetlink_next(RtnetlinkBytes *chunk) {
         size_t n = NLMSG_ALIGN(h->nlmsg_len) < chunk->size ? NLMSG_ALIGN(h->nlmsg_len) : chunk->size;
         *chunk = (RtnetlinkBytes){ chunk->first + n, chunk->size - n };
         return h;
+}
+
+int rtnetlink_dump_result(const struct nlmsghdr *done) {
+        int error = 0;
+
+        if (done->nlmsg_len >= NLMSG_LENGTH(sizeof(error)))
+                memcpy(&error, NLMSG_DATA(done), sizeof(error));
+        return error < 0 ? error : 0;
 }
 
 int rtnetlink_reply(

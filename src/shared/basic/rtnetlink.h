@@ -40,11 +40,14 @@ void rtnetlink_request_route(RtnetlinkRequest *q, int family, const uint8_t *add
 int rtnetlink_drain(int fd);
 
 /* Sends a request and reads the first chunk of the reply, at most RTNETLINK_BUFFER_SIZE bytes. If request is NULL,
- * reads the next chunk. Returns 0 or a negative errno. */
+ * reads the next chunk. Returns 0 or a negative errno; -EMSGSIZE if the chunk was larger, and is lost. */
 int rtnetlink_call(int fd, const struct nlmsghdr *request, void *reply, size_t *ret_size);
 
 /* Returns the first message and advances the chunk. NULL if no complete message is left. */
 const struct nlmsghdr *rtnetlink_next(RtnetlinkBytes *chunk);
+
+/* A dump that has failed halfway ends with NLMSG_DONE, too. Returns 0, or the negative errno in that message. */
+int rtnetlink_dump_result(const struct nlmsghdr *done);
 
 /* Extracts the attributes of a reply that starts with a message of this type. Returns the kernel's error for
  * NLMSG_ERROR, and -EBADMSG for any other message. */

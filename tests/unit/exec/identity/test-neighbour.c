@@ -144,6 +144,19 @@ Test(neighbour, every_port_that_is_up_has_to_be_known) {
         cr_expect(!neighbour_knows_all_ports(&none, FAKE_BRIDGE, is_vnet, NULL));
 }
 
+Test(neighbour, a_dump_that_failed_or_was_cut_is_not_complete) {
+        RtnetlinkRequest q = {};
+        int *error = rtnetlink_begin(&q.h, NLMSG_DONE, sizeof(*error));
+
+        cr_expect_eq(netlink_parse_ports(&q, q.h.nlmsg_len, FAKE_BRIDGE, is_vnet, NULL), 0);
+        *error = -EMSGSIZE;
+        cr_expect_eq(netlink_parse_ports(&q, q.h.nlmsg_len, FAKE_BRIDGE, is_vnet, NULL), -EMSGSIZE);
+
+        (void) rtnetlink_begin(&q.h, RTM_NEWLINK, sizeof(struct ifinfomsg));
+        cr_expect_eq(netlink_parse_ports(&q, q.h.nlmsg_len, FAKE_BRIDGE, is_vnet, NULL), 1);
+        cr_expect_eq(netlink_parse_ports(&q, q.h.nlmsg_len + 8, FAKE_BRIDGE, is_vnet, NULL), -EBADMSG);
+}
+
 /* The real kernel, limited to what holds on any machine. */
 Test(neighbour, the_kernel_knows_its_own_addresses) {
         int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
