@@ -35,7 +35,7 @@ static void add_target(Probe *p, const ProbeTarget *target) {
         if (l->n_targets < PROBE_TARGETS_MAX)
                 l->targets[l->n_targets++] = *target;
         else
-                COPY_STRING(p->unusable, "the host has too many addresses");
+                p->has_too_many = true;
 }
 
 static bool add_name(Probe *p, const char *name, Learned *before, uint64_t deadline_usec) {
@@ -285,6 +285,14 @@ ProbeResult probe_end(Probe *p, uint64_t duration_usec, char message[static POWE
                 p->attempts[i].fd = safe_close(p->attempts[i].fd);
                 if (p->attempts[i].error != 0)
                         failure = describe_error(p->attempts[i].error);
+        }
+        if (p->has_too_many)
+                failure = "it has too many addresses";
+        /* Once stored, a part of the addresses would count as all of them. */
+        if (answered && p->is_learning && p->has_too_many) {
+                if (!*message)
+                        describe_silence(p, failure, message);
+                return PROBE_FAILED;
         }
         if (answered) {
                 if (p->is_learning)

@@ -21,6 +21,7 @@ typedef struct Probe {
         unsigned port;
         char names[160]; /* for messages */
         char unusable[POWER_MESSAGE_SIZE / 2]; /* why an address is missing from the targets */
+        bool has_too_many; /* addresses for the targets */
 
         ProbeAttempt attempts[PROBE_TARGETS_MAX];
         int echo_error; /* why no echo request could be sent, or 0 */

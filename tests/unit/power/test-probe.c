@@ -4,6 +4,7 @@
 
 #include "carrier.h"
 #include "learned.h"
+#include "probe.h"
 #include "scratch.h"
 
 static void add_entry(const char *interface, const char *entry, const char *text) {
@@ -77,5 +78,30 @@ Test(probe, every_truncation_of_that_is_refused) {
                 _cleanup_free_ char *copy = strndup(learned, size);
 
                 cr_expect_not(learned_parse(copy, &(Learned){}), "%zu bytes", size);
+        }
+}
+
+/* Sends nothing: a socket pair stands for the connection that the host has accepted. */
+Test(probe, a_part_of_the_addresses_is_not_learned) {
+        char names[PROBE_TARGETS_MAX + 1][POWER_NAME_SIZE];
+        EchoSockets echo = {};
+
+        for (size_t i = 0; i < ELEMENTSOF(echo.fds); i++)
+                echo.fds[i] = -EPERM;
+        for (size_t i = 0; i < ELEMENTSOF(names); i++)
+                (void) snprintf(names[i], sizeof(names[i]), "192.0.2.%zu", i + 1);
+        for (size_t n = PROBE_TARGETS_MAX; n <= ELEMENTSOF(names); n++) {
+                char message[POWER_MESSAGE_SIZE] = "";
+                Probe p = { &echo, &(Learned){}, true };
+                int pair[2];
+
+                probe_init(&p, (const char(*)[POWER_NAME_SIZE]) names, n);
+                cr_assert_eq(socketpair(AF_UNIX, SOCK_STREAM, 0, pair), 0);
+                for (size_t i = 0; i < PROBE_TARGETS_MAX; i++)
+                        p.attempts[i].fd = i == 0 ? pair[0] : -1;
+                cr_expect_eq(
+                        probe_end(&p, 0, message), n > PROBE_TARGETS_MAX ? PROBE_FAILED : PROBE_ANSWERED);
+                cr_expect_eq(strstr(message, "too many addresses") != NULL, n > PROBE_TARGETS_MAX);
+                close(pair[1]);
         }
 }
