@@ -37,7 +37,14 @@ A BMC belongs to a host if it reports the host's SMBIOS UUID, which is checked b
 UUID, or the BMC reports one of its own, write the BMC's UUID to _/etc/fence-virt/system-uuid_ on that host, and reload
 _fence-virt-exec.service_ there.
 
-That file counts only on the machine that it was written for, since a backup or a disk can carry it to another:
+*With the UUID of another machine in that file, the other hosts power that machine off, and count this host's guests as fenced
+while they run.* Only the real test, *--test-by-power-off*, shows that the UUID is right.
+
+If a Redfish service lists several systems, the one with the host's UUID is used. Without a match, set _systems_uri=_ to the path
+of the host's system, such as _/redfish/v1/Systems/7_; its UUID is still checked. A system without a UUID needs that option unless the list is
+complete, and no other system has a reset action.
+
+The file _system-uuid_ counts only on the machine that it was written for, since a backup or a disk can carry it to another:
 
 - A host ignores it once its hardware has changed, as far as the firmware shows a UUID or a serial number. The journal says how to
   accept it again.
@@ -202,7 +209,12 @@ if it cannot. With the default turn, that allows four seconds for each Redfish r
 A host whose address is answered by proxy ARP is never powered off. The ports below an Open vSwitch bridge are not seen, so it
 always has a carrier. An agent that verifies a certificate needs the name server.
 
-A Redfish reply may have 1 MiB, and only the first 16 systems of a BMC are considered.
+A Redfish reply may have 1 MiB. The search for the host covers 1024 systems, on any number of pages of the same server. It
+takes one request for each page and system, beginning with a system that has the UUID in its path, and must end within the 32 seconds of a
+reading. A check stores the result, so later jobs read only that system. If the list is longer or incomplete, or the BMC too slow, set
+_systems_uri=_.
+
+The probe takes 16 addresses of a host. With more, the check fails; name one with _Probe=_.
 
 Only simulated IPMI, Redfish and NETIO devices have been tested.
 

@@ -14,9 +14,12 @@ DEFINE_CLEANUP(json_tokener *, json_tokener_free)
 
 /* Redfish */
 
+static bool is_path_of(const char *text, const char *characters) {
+        return text && *text == '/' && !text[strspn(text, characters)] && strlen(text) < POWER_VALUE_SIZE;
+}
+
 bool redfish_is_path(const char *text) {
-        return text && *text == '/' && !text[strspn(text, PATH_CHARACTERS)] &&
-               strlen(text) < POWER_VALUE_SIZE;
+        return is_path_of(text, PATH_CHARACTERS);
 }
 
 static json_object *parse_object(const char *body, size_t size) {
@@ -61,15 +64,65 @@ bool redfish_parse_root(const char *body, size_t size, char ret[static POWER_VAL
         return take_path(member(root, "Systems", json_type_object), "@odata.id", ret);
 }
 
-bool redfish_parse_systems(const char *body, size_t size, RedfishSystems *ret) {
-        _cleanup_(json_object_putp) json_object *collection = parse_object(body, size);
-        json_object *members = member(collection, "Members", json_type_array);
+/* False if the system is left out. A page may repeat one, if the collection has changed since the last page. */
+static bool add_system(RedfishSystems *systems, json_object *link) {
+        char path[POWER_VALUE_SIZE];
 
-        ret->n = 0;
-        for (size_t i = 0; members && i < json_object_array_length(members) && ret->n < REDFISH_SYSTEMS_MAX;
-                i++)
-                ret->n += take_path(json_object_array_get_idx(members, i), "@odata.id", ret->paths[ret->n]);
-        return ret->n > 0;
+        if (!take_path(link, "@odata.id", path))
+                return false;
+        for (size_t i = 0; i < systems->n; i++)
+                if (streq(systems->paths[i], path))
+                        return true;
+        if (systems->n == REDFISH_SYSTEMS_MAX)
+                return false;
+        copy_string_sized(systems->paths[systems->n++], POWER_VALUE_SIZE, path);
+        return true;
+}
+
+static void take_count(RedfishSystems *systems, json_object *page) {
+        json_object *value = json_object_object_get(page, "Members@odata.count");
+        int64_t count = json_object_is_type(value, json_type_int) ? json_object_get_int64(value) : -1;
+
+        if (value && count < 0)
+                systems->has_gap = true;
+        else if (value && (uint64_t) count > systems->n_announced)
+                systems->n_announced = (uint64_t) count;
+}
+
+static void take_next_link(RedfishSystems *systems, json_object *page, const char *origin, bool has_grown) {
+        json_object *value = json_object_object_get(page, "Members@odata.nextLink")
+                                     ?: json_object_object_get(page, "@odata.nextLink");
+        const char *link = string_of(value);
+
+        systems->next[0] = '\0';
+        if (!value ||
+                (json_object_is_type(value, json_type_string) && json_object_get_string_len(value) == 0))
+                return;
+        if (starts_with(link, origin))
+                link += strlen(origin);
+        if (has_grown && is_path_of(link, PATH_CHARACTERS "?$&=,;") && !starts_with(link, "//"))
+                COPY_STRING(systems->next, link);
+        else
+                systems->has_gap = true;
+}
+
+bool redfish_parse_systems(const char *body, size_t size, const char *origin, RedfishSystems *systems) {
+        _cleanup_(json_object_putp) json_object *page = parse_object(body, size);
+        json_object *members = member(page, "Members", json_type_array);
+        size_t n_before = systems->n;
+
+        if (!members)
+                return false;
+        for (size_t i = 0; i < json_object_array_length(members); i++)
+                if (!add_system(systems, json_object_array_get_idx(members, i)))
+                        systems->has_gap = true;
+        take_count(systems, page);
+        take_next_link(systems, page, origin, systems->n > n_before);
+        return systems->n > 0;
+}
+
+bool redfish_systems_are_complete(const RedfishSystems *systems) {
+        return !systems->has_gap && !systems->next[0] && systems->n >= systems->n_announced;
 }
 
 /* A system that is on its way from one state to the other may be running. */

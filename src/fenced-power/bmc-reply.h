@@ -6,8 +6,8 @@
 #include "agents/power-conf.h"
 #include "conf/system-uuid.h"
 
-/* Of one Redfish reply, and of the systems that a BMC may list. */
-enum { REDFISH_BODY_MAX = 1024 * 1024, REDFISH_SYSTEMS_MAX = 16 };
+/* Of one Redfish reply, and of the systems on all pages of a collection. */
+enum { REDFISH_BODY_MAX = 1024 * 1024, REDFISH_SYSTEMS_MAX = 1024 };
 
 /* A path on the same server, which can be put into a URL and a message as it is. */
 bool redfish_is_path(const char *text);
@@ -17,12 +17,19 @@ bool redfish_is_path(const char *text);
 /* The service root. *ret: the path of its systems. */
 bool redfish_parse_root(const char *body, size_t size, char ret[static POWER_VALUE_SIZE]);
 
+/* The pages of the collection that have been read so far. Begins zeroed, and is too large for the stack. */
 typedef struct RedfishSystems {
-        size_t n; /* those beyond REDFISH_SYSTEMS_MAX are left out */
-        char paths[REDFISH_SYSTEMS_MAX][POWER_VALUE_SIZE];
+        size_t n;
+        uint64_t n_announced; /* the largest Members@odata.count */
+        bool has_gap; /* a member or a next link was unusable, or there are more than REDFISH_SYSTEMS_MAX */
+        char next[POWER_VALUE_SIZE]; /* the path and query of the next page, or "" */
+        char paths[REDFISH_SYSTEMS_MAX][POWER_VALUE_SIZE]; /* all different */
 } RedfishSystems;
 
-bool redfish_parse_systems(const char *body, size_t size, RedfishSystems *ret);
+/* Adds a page. origin: "https://HOST[:PORT]". There is a next page only on that server, and only if this one had a new member, so following
+ * them ends. */
+bool redfish_parse_systems(const char *body, size_t size, const char *origin, RedfishSystems *systems);
+bool redfish_systems_are_complete(const RedfishSystems *systems);
 
 typedef struct RedfishSystem {
         char uuid[SYSTEM_UUID_SIZE]; /* "" if it has none */

@@ -135,7 +135,7 @@ static bool begin_request(Device *d, uint64_t deadline_usec) {
         if (!system_uuid_is_usable(c->job->system_uuid))
                 return connection_fail(c, DEVICE_FAILURE_NOT_ASKED,
                         "%s has declared no system UUID that identifies it. Write the one that its BMC shows to " CONFDIR
-                        "/system-uuid there, and run: systemctl reload fence-virt-exec",
+                        "/system-uuid there, and run: systemctl reload fence-virt-exec. " SYSTEM_UUID_WARNING,
                         c->settings->host);
         return look_up(d);
 }

@@ -25,10 +25,10 @@ bool connection_verify(Connection *c, const char *uuid) {
                 return true;
         if (system_uuid_is_usable(uuid))
                 return connection_fail(c, DEVICE_FAILURE_IDENTITY,
-                        "The BMC belongs to another machine: its system UUID is %s, and that of %s is %s. Set ip= to the BMC of %s. "
-                        "If this is its BMC, write the former UUID to " CONFDIR
-                        "/system-uuid on that host, and run there: systemctl reload fence-virt-exec",
-                        uuid, s->host, c->job->system_uuid, s->host);
+                        "The BMC belongs to another machine: its system UUID is %s, and that of %s is %s. Correct ip=. "
+                        "Only if this is the right BMC, write the former UUID to " CONFDIR
+                        "/system-uuid on that host, and run there: systemctl reload fence-virt-exec. " SYSTEM_UUID_WARNING,
+                        uuid, s->host, c->job->system_uuid);
         if (s->tested == host_device_test_mark(s, c->job->system_uuid, true))
                 return connection_fail(c, DEVICE_FAILURE_BAD_REPLY,
                         "The device of %s reports no system UUID, although it did in its real test. If that lasts, check its address, and "

@@ -170,9 +170,13 @@ static bool explain(Connection *c, const Call *call) {
                 return connection_fail(c, DEVICE_FAILURE_NOT_ASKED, "Failed to run " IPMITOOL ": %s%s",
                         strerror(-call->status), call->status == -ENOENT ? ". Install ipmitool" : "");
         switch (call->status == -ETIMEDOUT ? IPMI_ERROR_SILENCE : call->failure.error) {
-        case IPMI_ERROR_SILENCE:
+        case IPMI_ERROR_SILENCE: /* also the deadline, at an unknown step */
         case IPMI_ERROR_LOGIN_STALLED:
         case IPMI_ERROR_ACTIVATION_IGNORED:
+                return connection_fail(c, DEVICE_FAILURE_BUSY,
+                        "The BMC at %.64s has stopped answering. Check the user name, since some BMCs ignore the login of an unknown user. "
+                        "If it is right and this recurs, check the BMC's network, or raise ipmitool_timeout=",
+                        at.host);
         case IPMI_ERROR_COMMAND_UNANSWERED:
                 return connection_fail(c, DEVICE_FAILURE_BUSY,
                         "The BMC at %.64s has stopped answering. If that recurs, check its network, or raise ipmitool_timeout=",

@@ -3,6 +3,7 @@
 /* Redfish. Once the host's system is known, a reading is one GET, and a command that and one POST. */
 
 #include "basic/http.h"
+#include "basic/wait.h"
 #include "bmc-reply.h"
 #include "driver.h"
 
@@ -12,6 +13,8 @@
 #define CONNECT_USEC (10 * USEC_PER_SEC)
 #define LOG_OUT_USEC (3 * USEC_PER_SEC)
 #define SESSIONS     "/SessionService/Sessions"
+/* Takes the host's name. */
+#define SET_SYSTEMS_URI "set systems_uri= to the path of the system of %s"
 
 enum { URL_SIZE = 4 * POWER_VALUE_SIZE };
 
@@ -276,7 +279,22 @@ static bool get_system(Connection *c, const char *path) {
                refuse_reply(c, path, "a computer system");
 }
 
-static bool list_systems(Connection *c, RedfishSystems *ret) {
+static void forget_failure(Connection *c) {
+        c->failure = DEVICE_FAILURE_NONE;
+        c->message[0] = '\0';
+}
+
+static bool get_page(Connection *c, const char *path, RedfishSystems *systems) {
+        const Redfish *r = c->state;
+
+        if (!request(c, path, NULL))
+                return false;
+        return redfish_parse_systems(r->response.body, r->response.size, r->origin, systems) ||
+               refuse_reply(c, path, "a list of computer systems");
+}
+
+/* The list may be incomplete. */
+static bool list_systems(Connection *c, RedfishSystems *systems) {
         const Redfish *r = c->state;
         char path[POWER_VALUE_SIZE];
 
@@ -284,51 +302,132 @@ static bool list_systems(Connection *c, RedfishSystems *ret) {
                 return false;
         if (!redfish_parse_root(r->response.body, r->response.size, path))
                 return refuse_reply(c, r->root, "a Redfish service with computer systems");
-        if (!request(c, path, NULL))
+        if (!get_page(c, path, systems))
                 return false;
-        return redfish_parse_systems(r->response.body, r->response.size, ret) ||
-               refuse_reply(c, path, "a list of computer systems");
-}
-
-/* GPU boards and hypervisors are listed as systems, too. The UUID decides, and then the reset action. */
-static unsigned rank_system(const Connection *c, const RedfishSystem *s) {
-        unsigned identity = system_uuid_matches(s->uuid, c->job->system_uuid) ? 2 : 0;
-
-        return 1 + identity + (s->reset[0] ? 1 : 0);
-}
-
-/* Of equals, it takes the last, as fence_redfish does: a real test may have been made with that. */
-static bool find_system(Connection *c) {
-        enum { BEST_RANK = 4 };
-        Redfish *r = c->state;
-        RedfishSystems systems = {};
-        RedfishSystem best = {};
-        unsigned best_rank = 0;
-        const char *best_path = NULL;
-
-        if (!list_systems(c, &systems))
-                return false;
-        for (size_t i = 0; i < systems.n && best_rank < BEST_RANK; i++) {
-                if (!get_system(c, systems.paths[i])) {
-                        if (c->failure != DEVICE_FAILURE_BAD_REPLY)
-                                return false;
-                        continue;
-                }
-                if (rank_system(c, &r->system) < best_rank)
-                        continue;
-                best_rank = rank_system(c, &r->system);
-                best = r->system;
-                best_path = systems.paths[i];
+        while (systems->next[0]) {
+                COPY_STRING(path, systems->next);
+                if (!get_page(c, path, systems))
+                        return c->failure == DEVICE_FAILURE_BAD_REPLY;
         }
-        /* Only the UUID shows that a system which could not be read is not the host. */
-        bool is_complete = c->failure == DEVICE_FAILURE_NONE;
-        if (!best_path || (!is_complete && !system_uuid_matches(best.uuid, c->job->system_uuid)))
-                return false;
-        c->failure = DEVICE_FAILURE_NONE;
-        c->message[0] = '\0';
-        r->system = best;
-        COPY_STRING(c->learned->system, best_path);
         return true;
+}
+
+typedef struct Search {
+        RedfishSystems systems;
+        size_t n_read;
+        /* Those with a reset action. GPU boards are listed as systems, too, but have none. */
+        size_t n_switchable, n_switchable_without_uuid;
+        RedfishSystem best;
+        const char *best_path;
+        unsigned best_rank;
+} Search;
+
+enum { RANK_RESET = 1, RANK_UUID = 2 };
+
+static void consider_system(const Connection *c, Search *s, const char *path, const RedfishSystem *system) {
+        unsigned rank = (system_uuid_matches(system->uuid, c->job->system_uuid) ? RANK_UUID : 0) |
+                        (system->reset[0] ? RANK_RESET : 0);
+
+        s->n_read++;
+        s->n_switchable += rank & RANK_RESET;
+        s->n_switchable_without_uuid += rank & RANK_RESET && !system_uuid_is_usable(system->uuid);
+        if (rank < s->best_rank)
+                return;
+        s->best = *system;
+        s->best_path = path;
+        s->best_rank = rank;
+}
+
+/* Reads the systems whose path has the host's UUID, or else the others, until the host is found. Skips those with a bad reply. */
+static bool read_systems(Connection *c, Search *s, bool has_uuid_in_path) {
+        const Redfish *r = c->state;
+
+        for (size_t i = 0; i < s->systems.n && s->best_rank != (RANK_UUID | RANK_RESET); i++) {
+                const char *path = s->systems.paths[i];
+
+                if ((strcasestr(path, c->job->system_uuid) != NULL) != has_uuid_in_path)
+                        continue;
+                if (get_system(c, path))
+                        consider_system(c, s, path, &r->system);
+                else if (c->failure != DEVICE_FAILURE_BAD_REPLY)
+                        return false;
+        }
+        return true;
+}
+
+/* Only the UUID shows that a system which was not read is not the host. Without it, a real test decides, and that must not power off
+ * one of several systems at random. */
+static bool has_found_system(const Search *s) {
+        if (s->best_rank & RANK_UUID)
+                return true;
+        if (!redfish_systems_are_complete(&s->systems) || s->n_read < s->systems.n)
+                return false;
+        return s->systems.n == 1 || (s->n_switchable == 1 && s->n_switchable_without_uuid == 1);
+}
+
+/* Names no system and no UUID of the BMC, since any of them may be another machine's. Returns false. */
+static bool explain_search(Connection *c, const Search *s) {
+        const Redfish *r = c->state;
+        const char *host = c->settings->host;
+        bool is_complete = redfish_systems_are_complete(&s->systems);
+        char cause[POWER_MESSAGE_SIZE];
+
+        if (s->systems.n == 0 || (s->systems.n == 1 && is_complete) ||
+                (c->failure != DEVICE_FAILURE_NONE && c->failure != DEVICE_FAILURE_BAD_REPLY &&
+                        c->failure != DEVICE_FAILURE_BUSY))
+                return false;
+        if (c->failure == DEVICE_FAILURE_NONE && is_complete)
+                return connection_fail(c,
+                        s->n_switchable_without_uuid > 0 ? DEVICE_FAILURE_BAD_REPLY
+                                                         : DEVICE_FAILURE_IDENTITY,
+                        "The BMC at %.64s lists %zu systems, and none has the system UUID of %s, %s. Check ip=, or " SET_SYSTEMS_URI,
+                        r->at.host, s->systems.n, host, c->job->system_uuid, host);
+        if (c->failure == DEVICE_FAILURE_NONE && s->systems.n == REDFISH_SYSTEMS_MAX)
+                (void) snprintf(cause, sizeof(cause), "No more than %d are searched", REDFISH_SYSTEMS_MAX);
+        else if (c->failure == DEVICE_FAILURE_NONE)
+                COPY_STRING(cause, "Its list of systems is incomplete");
+        else if (msec_until(c->deadline_usec) == 0)
+                COPY_STRING(cause, "The time for the search has run out");
+        else
+                COPY_STRING(cause, c->message);
+        return connection_fail(c,
+                c->failure == DEVICE_FAILURE_BUSY ? DEVICE_FAILURE_BUSY : DEVICE_FAILURE_BAD_REPLY,
+                "%s is not among the %zu systems that could be read from the BMC at %.64s. %.200s. To do without the search, " SET_SYSTEMS_URI,
+                host, s->n_read, r->at.host, cause, host);
+}
+
+static bool find_system(Connection *c) {
+        _cleanup_free_ Search *s = calloc(1, sizeof(*s));
+        Redfish *r = c->state;
+
+        if (!s)
+                return explain_error(c, -ENOMEM);
+        if (!list_systems(c, &s->systems) || !read_systems(c, s, true) || !read_systems(c, s, false) ||
+                !has_found_system(s))
+                return explain_search(c, s);
+        forget_failure(c);
+        r->system = s->best;
+        COPY_STRING(c->learned->system, s->best_path);
+        return true;
+}
+
+static bool is_another_machine(const Connection *c, const RedfishSystem *system) {
+        return system_uuid_is_usable(system->uuid) &&
+               !system_uuid_matches(system->uuid, c->job->system_uuid);
+}
+
+/* The BMC may have other systems, so the message does not offer the UUID of this one. */
+static bool get_named_system(Connection *c, const char *path) {
+        const Redfish *r = c->state;
+        const char *host = c->settings->host;
+
+        if (!get_system(c, path))
+                return false;
+        return !is_another_machine(c, &r->system) ||
+               connection_fail(c, DEVICE_FAILURE_IDENTITY,
+                       "The system in systems_uri= is another machine: it lacks the system UUID of %s, %s. Correct ip= or systems_uri=. "
+                       "If the BMC has a UUID of its own for %s, see DEVICES in fenced-power(8)",
+                       host, c->job->system_uuid, host);
 }
 
 static bool read_system(Connection *c) {
@@ -336,18 +435,15 @@ static bool read_system(Connection *c) {
         char path[POWER_VALUE_SIZE];
 
         if (host_device_option(c->settings, "systems_uri", path))
-                return get_system(c, path);
+                return get_named_system(c, path);
         if (!c->learned->system[0])
                 return find_system(c);
         /* New firmware may have moved the system. */
         bool is_read = get_system(c, c->learned->system);
-        bool has_moved = is_read ? system_uuid_is_usable(r->system.uuid) &&
-                                           !system_uuid_matches(r->system.uuid, c->job->system_uuid)
-                                 : r->response.status == 404;
+        bool has_moved = is_read ? is_another_machine(c, &r->system) : r->response.status == 404;
         if (!has_moved)
                 return is_read;
-        c->failure = DEVICE_FAILURE_NONE;
-        c->message[0] = '\0';
+        forget_failure(c);
         return find_system(c);
 }
 

@@ -10,7 +10,7 @@ import subprocess
 import sys
 import time
 
-from harness.faulty_bmc import UUID, IpmiBmc, Pdu, RedfishBmc
+from harness.faulty_bmc import UUID, CrowdedBmc, IpmiBmc, Pdu, RedfishBmc
 from harness.power_job import format_job, parse_reply
 
 OPTIONS = {"lan": "auth=password", "lanplus": "lanplus=1 cipher=1", "redfish": "auth=session ssl_insecure=1"}
@@ -18,6 +18,7 @@ LOGINS = {"lan": ["challenge", "activate", "privilege"], "lanplus": ["open", "ra
 # The failure, of which only "login" pauses the device, and the message
 WORKS = "none", ""
 SILENT, STALLED, BUSY = ("silent", "No BMC answers"), ("busy", "has stopped answering"), ("busy", "is busy")
+IGNORED = "busy", "has stopped answering. Check the user name"
 PASSWORD, PRIVILEGE = ("login", "refuses the user name or password"), ("bad-reply", "refuses the privilege level")
 
 
@@ -28,7 +29,7 @@ def ipmi_rows(protocol):
         yield step, "late", WORKS
         yield step, 1 if step in ("open", "rakp1", "rakp3") else 0xc0, BUSY
         # IPMI 1.5 refuses a password in this way.
-        yield step, "lose-all", {"capabilities": SILENT, "activate": PASSWORD}.get(step, STALLED)
+        yield step, "lose-all", {"capabilities": SILENT, "activate": PASSWORD, "challenge": IGNORED, "rakp1": IGNORED}.get(step, STALLED)
     for step in LOGINS[protocol]:
         yield step, "outage", WORKS
     yield "privilege", 0x81, PRIVILEGE
@@ -48,6 +49,32 @@ def redfish_rows():
         yield step, "lose-all", SILENT if step == "login" else STALLED
         yield step, 503, BUSY
         yield step, 403, ("busy", "refuses another session") if step == "login" else ("bad-reply", "role Operator")
+
+
+def crowded_rows():
+    machines, systems = CrowdedBmc.machines, CrowdedBmc.SYSTEMS
+    cut = "bad-reply", "list of systems is incomplete.*systems_uri="
+    yield "the 33rd of 42 systems", CrowdedBmc(machines(42, 33)), WORKS
+    yield "the last of 300, in pages", CrowdedBmc(machines(300, 300), page=50), WORKS
+    yield "pages with absolute links", CrowdedBmc(machines(9, 9), page=2, link="https://127.0.0.1:{port}{path}?$skip={skip}"), WORKS
+    yield "none of 42 systems", CrowdedBmc(machines(42)), ("identity", "lists 42 systems.*systems_uri=")
+    yield "none of two systems", CrowdedBmc(machines(2)), ("identity", "lists 2 systems.*systems_uri=")
+    yield "a list that is shorter than its count", CrowdedBmc(machines(42, 33), page=1, link=None), cut
+    yield "a cut list that has the host", CrowdedBmc(machines(42, 3), page=5, link=None), WORKS
+    yield "a cut list of one system without a UUID", CrowdedBmc([None, UUID], page=1, link=None), cut
+    yield "pages in a loop", CrowdedBmc(machines(9, 9), page=2, link="{path}", count=False), cut
+    yield "a next page on another server", CrowdedBmc(machines(9, 9), page=2, link="https://127.0.0.2:{port}{path}", count=False), cut
+    yield "a page that fails", CrowdedBmc(machines(9, 9), page=2, broken=systems + "?$skip=2"), ("bad-reply", "the 2 systems.*status 500")
+    yield "the host's system fails", CrowdedBmc(machines(3, 2), broken=systems + "/2"), ("bad-reply", "the 2 systems.*status 500")
+    yield "another system fails", CrowdedBmc(machines(3, 3), broken=systems + "/2"), WORKS
+    yield "several systems without a UUID", CrowdedBmc([None] * 3), ("bad-reply", "lists 3 systems.*systems_uri=")
+    yield "boards and one system without a UUID", CrowdedBmc([None] * 3, n_boards=2), ("identity", "only after a real test")
+    slow = {"step": "system", "fault": "slow"}
+    yield "too slow for the search", CrowdedBmc(machines(42, 33), **slow), ("busy", "has run out.*systems_uri=")
+    yield "slow, with UUIDs in the paths", CrowdedBmc(machines(42, 33), named_by_uuid=True, **slow), WORKS
+    login = "username=fence", "password=secret"
+    yield "slow, with systems_uri=", CrowdedBmc(machines(42, 33), **slow), WORKS, *login, f"systems_uri={systems}/33"
+    yield "a wrong systems_uri=", CrowdedBmc(machines(42, 33)), ("identity", "another machine"), *login, f"systems_uri={systems}/32"
 
 
 def run_job(kind, agent, options, *settings, digest=0):
@@ -83,12 +110,19 @@ def check(bmc, protocol, expected, *options):
         return str(reply)
     if reply.failure != expected[0] or not re.search(expected[1], reply.message):
         return str(reply)
+    if CrowdedBmc.OTHER in reply.message and len(bmc.uuids) > 1:
+        return "the UUID of one of several systems is offered: " + reply.message
     if expected == SILENT and reply.command_msec != 0:
         return "a silence was measured as the speed of the device"
     # Neither a login whose last reply is late, nor a logout that is lost, can be helped.
     if bmc.sessions and (bmc.step, bmc.fault) not in (("rakp3", "late"), ("privilege", "outage")):
         return "a session stays open"
     return None
+
+
+def check_crowded_command():
+    bmc = CrowdedBmc(CrowdedBmc.machines(42, 33), page=10, is_on=False)
+    return check(bmc, "redfish", WORKS) or (None if bmc.switched == [bmc.SYSTEMS + "/33/reset"] else f"it switched {bmc.switched}")
 
 
 def check_withdrawal(protocol):
@@ -127,6 +161,11 @@ def cases():
     yield "pdu: a slow login works, as under Pacemaker", check_pdu, Pdu({"1": 1}, greeting_sec=7), "read", []
     yield "pdu: a failure after the command is followed by on", check_pdu, Pdu({"1": 1}, hangs_up=True), "test", ["1=0", "1=1"]
     yield "pdu: an outlet is switched on although another is on", check_pdu, Pdu({"1": 1, "2": 0}), "on", ["2=1"]
+    for name, bmc, *rest in crowded_rows():
+        yield "redfish: " + name, check, bmc, "redfish", *rest
+    yield "redfish: only the host is switched among 42 systems", check_crowded_command
+    yield ("redfish: the UUID of the only system comes with a warning", check, CrowdedBmc(CrowdedBmc.machines(1)), "redfish",
+           ("identity", CrowdedBmc.OTHER + ".*With a wrong UUID.*--test-by-power-off$"))
     for protocol in OPTIONS:
         kind = RedfishBmc if protocol == "redfish" else IpmiBmc
         for step, fault, expected in redfish_rows() if protocol == "redfish" else ipmi_rows(protocol):

@@ -6,15 +6,27 @@
 #include "fuzz.h"
 #include "protocol/wire.h"
 
+static void check_systems(const char *body, size_t size) {
+        _cleanup_free_ RedfishSystems *systems = calloc(1, sizeof(*systems));
+
+        if (!systems || !redfish_parse_systems(body, size, "https://bmc", systems))
+                return;
+        size_t n = systems->n;
+        bool has_next = systems->next[0];
+        for (size_t i = 0; i < n; i++)
+                check(i < REDFISH_SYSTEMS_MAX && redfish_is_path(systems->paths[i]));
+        check(!has_next || (systems->next[0] == '/' && !strpbrk(systems->next, " \r\n#@")));
+        /* A page that leads to itself. */
+        check(redfish_parse_systems(body, size, "https://bmc", systems));
+        check(systems->n == n && !systems->next[0]);
+        check(!has_next || !redfish_systems_are_complete(systems));
+}
+
 static void check_redfish(const char *body, size_t size) {
         char path[POWER_VALUE_SIZE];
-        RedfishSystems systems;
         RedfishSystem system;
 
         check(!redfish_parse_root(body, size, path) || redfish_is_path(path));
-        if (redfish_parse_systems(body, size, &systems))
-                for (size_t i = 0; i < systems.n; i++)
-                        check(i < REDFISH_SYSTEMS_MAX && redfish_is_path(systems.paths[i]));
         if (!redfish_parse_system(body, size, &system))
                 return;
         check(!system.uuid[0] || wire_is_uuid(system.uuid));
@@ -25,6 +37,7 @@ static void check_redfish(const char *body, size_t size) {
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         char uuid[SYSTEM_UUID_SIZE];
 
+        check_systems((const char *) data, size);
         check_redfish((const char *) data, size);
         _cleanup_free_ char *output = fuzz_take_string(&data, &size);
         check(!ipmi_parse_guid(output, uuid) || wire_is_uuid(uuid));

@@ -2,6 +2,7 @@
 """Power devices that lose, delay or refuse one step of the exchange, and count their sessions. ipmi_sim can do neither.
 
 User fence, password secret. IPMI 1.5 authenticates with the plain password, and IPMI 2.0 has only the cipher suite 1."""
+import contextlib
 import hmac
 import http.server
 import json
@@ -9,6 +10,7 @@ import os
 import re
 import socket
 import socketserver
+import ssl
 import struct
 import threading
 import time
@@ -125,6 +127,10 @@ class RedfishBmc(Bmc):
     SESSIONS, SYSTEMS = "/redfish/v1/SessionService/Sessions", "/redfish/v1/Systems"
     STEPS = {SESSIONS: "login", "/redfish/v1": "root", SYSTEMS: "systems", SYSTEMS + "/1": "system", SYSTEMS + "/1/reset": "command"}
     location = "{path}"  # of a session; None: it is named only in the body
+    protocol_version = "HTTP/1.0"
+
+    def step_of(self, path):
+        return self.STEPS[path]
 
     def execute(self, step, path, token, body):
         if step == "login":
@@ -147,9 +153,15 @@ class RedfishBmc(Bmc):
         bmc = self
 
         class Handler(http.server.BaseHTTPRequestHandler):
+            protocol_version, disable_nagle_algorithm = bmc.protocol_version, True
+
+            def handle(self):
+                with contextlib.suppress(ConnectionError, ssl.SSLEOFError):  # the client has given up
+                    super().handle()
+
             def serve(self):
                 body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-                step = "close" if self.command == "DELETE" else bmc.STEPS[self.path]
+                step = "close" if self.command == "DELETE" else bmc.step_of(self.path)
                 delay, code = bmc.plan(step)
                 if delay is None:
                     return
@@ -171,6 +183,47 @@ class RedfishBmc(Bmc):
         server.socket = tls.wrap_socket(server.socket, server_side=True)
         self.port = server.server_address[1]
         threading.Thread(target=server.serve_forever, daemon=True).start()
+
+
+class CrowdedBmc(RedfishBmc):
+    """A Redfish service for many machines, which share one power state. uuids: one for each, or None. The first n_boards have no reset action.
+    link: the next link of a page, or None for none. count: whether the pages have the total. broken: the path that gets 500."""
+    OTHER = "7e57ab1e-0000-4000-8000-"  # begins the UUIDs of the other machines
+    protocol_version = "HTTP/1.1"
+
+    def __init__(self, uuids, page=10000, link="{path}?$skip={skip}", count=True, named_by_uuid=False, n_boards=0, broken=None, **fault):
+        super().__init__(**fault)
+        self.page, self.link, self.count, self.broken, self.switched = page, link, count, broken, []
+        paths = [f"{self.SYSTEMS}/{uuid if named_by_uuid else i}" for i, uuid in enumerate(uuids, 1)]
+        self.uuids, self.boards = dict(zip(paths, uuids)), paths[:n_boards]
+
+    @classmethod
+    def machines(cls, n, host=None):
+        """host: its position, from 1."""
+        return [UUID if i == host else f"{cls.OTHER}{i:012}" for i in range(1, n + 1)]
+
+    def step_of(self, path):
+        return "system" if path in self.uuids else "command" if path.endswith("/reset") else self.STEPS[path.partition("?")[0]]
+
+    def list_page(self, skip):
+        page = {"Members": [{"@odata.id": path} for path in list(self.uuids)[skip:skip + self.page]]}
+        if self.count:
+            page["Members@odata.count"] = len(self.uuids)
+        if self.link and skip + self.page < len(self.uuids):
+            page["Members@odata.nextLink"] = self.link.format(path=self.SYSTEMS, skip=skip + self.page, port=self.port)
+        return page
+
+    def execute(self, step, path, token, body):
+        status, document, headers = super().execute(step, path, token, body)
+        if status != 200 or path == self.broken:
+            return 500 if status == 200 else status, document, headers
+        if step == "command":
+            self.switched.append(path)
+        elif step == "systems":
+            document = self.list_page(int(path.partition("=")[2] or 0))
+        elif step == "system":
+            document.update(UUID=self.uuids[path], **{"Actions": {}} if path in self.boards else {})
+        return status, document, headers
 
 
 class Pdu:

@@ -351,7 +351,7 @@ static int set_device(Transaction *t, const Arguments *a, const PowerFile *f, co
         if (r < 0)
                 return r;
         if (peer.has_borrowed_uuid && power_conf_count(f->conf, peer.job.host) > 0)
-                return transaction_fail(t, BORROWED_UUID_FORMAT, peer.job.host, peer.job.host);
+                return transaction_fail(t, BORROWED_UUID_FORMAT, peer.job.host);
         if (peer.has_borrowed_uuid)
                 report_warning(t,
                         "%s has the system UUID of an earlier installation. If that ran on other hardware, this device belongs to the wrong "

@@ -69,7 +69,7 @@ int power_peer_await(Transaction *t, const char *name, PeerDescription *ret) {
         return transaction_fail(t,
                 "%s has declared no system UUID that only it has. Upgrade fence-virt there if it is older. Otherwise write the UUID that its BMC shows "
                 "(for a PDU, any new one) to " CONFDIR
-                "/system-uuid there, and run: systemctl reload fence-virt-exec",
+                "/system-uuid there, and run: systemctl reload fence-virt-exec. " SYSTEM_UUID_WARNING,
                 name);
 }
 

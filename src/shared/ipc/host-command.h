@@ -75,12 +75,12 @@ typedef struct PeerDescription {
                 has_borrowed_uuid; /* another machine has declared it first. Setting up a device accepts it */
 } PeerDescription;
 
-/* Takes the peer's name twice. */
-#define BORROWED_UUID_FORMAT                                                                                                                    \
-        "%s is a new machine or installation, but has the system UUID of an earlier one, so the device may belong to that. On other hardware, " \
-        "write the UUID of its own BMC (for a PDU, any new one) to " CONFDIR                                                                    \
-        "/system-uuid there, and reload fence-virt-exec. On the same "                                                                          \
-        "hardware, run here: fence-virtctl host %s power --remove. Then set its devices up again"
+/* Takes the peer's name. With the longest one, it still fits POWER_MESSAGE_SIZE. */
+#define BORROWED_UUID_FORMAT                                                                                    \
+        "The host is a new machine or installation with the system UUID of an earlier one. On other hardware, " \
+        "write its own BMC's UUID (for a PDU, any new one) to " CONFDIR                                         \
+        "/system-uuid there, and reload fence-virt-exec. On the same, "                                         \
+        "run here: fence-virtctl host %s power --remove. Then set its devices up again. " SYSTEM_UUID_WARNING
 
 static_assert(sizeof(HostCommand) == 264, "see IPC_VERSION");
 static_assert(sizeof(HostReply) == 16384, "see IPC_VERSION");

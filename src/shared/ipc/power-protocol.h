@@ -10,6 +10,10 @@
 
 enum { POWER_DEVICES_MAX = 2, POWER_NAME_SIZE = 64, POWER_ADDRESSES_MAX = 8, POWER_MESSAGE_SIZE = 512 };
 
+/* Follows any advice to type a system UUID. */
+#define SYSTEM_UUID_WARNING \
+        "With a wrong UUID, another machine is powered off, and running guests count as fenced. Verify it with --test-by-power-off"
+
 /* A job replies within this time, whatever the device does. The second is for the jobs that send a command. */
 #define POWER_READ_USEC   (40 * USEC_PER_SEC)
 #define POWER_SWITCH_USEC (90 * USEC_PER_SEC)

@@ -3,7 +3,9 @@
 #include <criterion/criterion.h>
 
 #include "bmc-reply.h"
+#include "config.h"
 #include "driver.h"
+#include "ipc/host-command.h"
 
 #include <stdio.h>
 
@@ -51,15 +53,84 @@ Test(bmc_reply, a_system_names_its_uuid_and_how_it_is_switched_on) {
         cr_expect_str_eq(s.on_type, "ForceOn");
 }
 
-Test(bmc_reply, a_link_cannot_lead_to_another_server) {
-        static const char body[] =
-                "{\"Members\":[{\"@odata.id\":\"https://other/x\"},{\"@odata.id\":\"@other/x\"},"
-                "{\"@odata.id\":\"/a b\"},7,{\"@odata.id\":\"/redfish/v1/Systems/1\"}]}";
-        RedfishSystems systems;
+#define PAGE(path, rest) "{\"Members\":[{\"@odata.id\":\"" path "\"}]" rest "}"
+#define NEXT(value)      ",\"Members@odata.nextLink\":" value
+#define COUNT(value)     ",\"Members@odata.count\":" value
 
-        cr_assert(redfish_parse_systems(body, strlen(body), &systems));
+static bool add_page(RedfishSystems *systems, const char *body) {
+        return redfish_parse_systems(body, strlen(body), "https://bmc", systems);
+}
+
+Test(bmc_reply, a_link_cannot_lead_to_another_server) {
+        static RedfishSystems systems;
+
+        cr_assert(add_page(&systems,
+                "{\"Members\":[{\"@odata.id\":\"https://other/x\"},{\"@odata.id\":\"@other/x\"},"
+                "{\"@odata.id\":\"/a b\"},7,{\"@odata.id\":\"/redfish/v1/Systems/1\"}]}"));
         cr_assert_eq(systems.n, 1);
         cr_expect_str_eq(systems.paths[0], "/redfish/v1/Systems/1");
+        cr_expect_not(redfish_systems_are_complete(&systems));
+}
+
+Test(bmc_reply, a_collection_is_complete_only_with_all_its_pages_and_members) {
+        static const struct {
+                const char *first, *second, *next;
+                bool is_complete;
+        } rows[] = {
+                { PAGE("/1", ""), NULL, "", true },
+                { PAGE("/1", COUNT("1") NEXT("null")), NULL, "", true },
+                { PAGE("/1", NEXT("\"\"")), NULL, "", true },
+                { PAGE("/1", COUNT("2")), NULL, "" },
+                { PAGE("/1", COUNT("\"2\"")), NULL, "" },
+                { PAGE("/1", NEXT("\"/s?$skip=1&$top=1\"")), NULL, "/s?$skip=1&$top=1" },
+                { PAGE("/1", ",\"@odata.nextLink\":\"/s\""), NULL, "/s" },
+                { PAGE("/1", NEXT("\"https://bmc/s\"")), NULL, "/s" },
+                { PAGE("/1", NEXT("\"https://other/s\"")), NULL, "" },
+                { PAGE("/1", NEXT("\"https://bmc.other/s\"")), NULL, "" },
+                { PAGE("/1", NEXT("\"https://bmc@other/s\"")), NULL, "" },
+                { PAGE("/1", NEXT("\"//other/s\"")), NULL, "" },
+                { PAGE("/1", NEXT("7")), NULL, "" },
+                { PAGE("/1", COUNT("2") NEXT("\"/s\"")), PAGE("/2", COUNT("2")), "", true },
+                { PAGE("/1", NEXT("\"/s\"")), "{\"Members\":[]}", "", true },
+                { PAGE("/1", COUNT("3") NEXT("\"/s\"")), PAGE("/2", COUNT("1")), "" },
+                { PAGE("/1", COUNT("2") NEXT("\"/s\"")), PAGE("/1", COUNT("2")), "" },
+                { PAGE("/1", NEXT("\"/s\"")), PAGE("/1", NEXT("\"/s\"")), "" },
+                { PAGE("/1", NEXT("\"/s\"")), "<html>", "/s" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_free_ RedfishSystems *systems = calloc(1, sizeof(*systems));
+
+                cr_assert(systems && add_page(systems, rows[i].first), "row %zu", i);
+                if (rows[i].second)
+                        (void) add_page(systems, rows[i].second);
+                cr_expect_str_eq(systems->next, rows[i].next, "row %zu", i);
+                cr_expect_eq(redfish_systems_are_complete(systems), rows[i].is_complete, "row %zu", i);
+        }
+}
+
+Test(bmc_reply, a_collection_beyond_the_limit_is_incomplete) {
+        static RedfishSystems systems;
+
+        for (unsigned i = 0; i <= REDFISH_SYSTEMS_MAX; i++) {
+                char page[64];
+
+                (void) snprintf(page, sizeof(page), PAGE("/%u", ""), i);
+                cr_assert(add_page(&systems, page));
+                cr_assert_eq(redfish_systems_are_complete(&systems), i < REDFISH_SYSTEMS_MAX);
+        }
+        cr_expect_eq(systems.n, REDFISH_SYSTEMS_MAX);
+}
+
+Test(bmc_reply, the_warning_about_a_wrong_uuid_fits_behind_the_longest_name) {
+        static HostDevice settings;
+        PowerJob job = { .system_uuid = UUID };
+        Connection c = { .job = &job, .settings = &settings };
+
+        memset(settings.host, 'x', POWER_NAME_SIZE - 1);
+        cr_assert_not(connection_verify(&c, "7e57ab1e-0000-4000-8000-000000000009"));
+        cr_expect(strstr(c.message, SYSTEM_UUID_WARNING), "%s", c.message);
+        cr_expect_lt(snprintf(NULL, 0, BORROWED_UUID_FORMAT, settings.host), POWER_MESSAGE_SIZE);
 }
 
 Test(bmc_reply, ipmi_needs_whole_replies) {

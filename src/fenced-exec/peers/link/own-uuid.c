@@ -7,6 +7,7 @@
 #include "basic/log.h"
 #include "basic/names.h"
 #include "basic/text-file.h"
+#include "ipc/power-protocol.h"
 #include "state/files.h"
 
 #include <ctype.h>
@@ -99,7 +100,7 @@ int own_uuid_copy(void) {
                 log_warning(
                         "Ignoring " OVERRIDE_PATH ": it was written on other hardware. " CONSEQUENCE
                         " Write the UUID of this machine's BMC to it. If it has that, remove " HARDWARE_PATH
-                        ". Then reload " EXECUTOR_UNIT ".");
+                        ". Then reload " EXECUTOR_UNIT ". " SYSTEM_UUID_WARNING ".");
         r = write_copy(FIRMWARE_COPY_NAME, firmware);
         return r < 0 ? r : write_copy(COPY_NAME, uuid);
 }

@@ -38,7 +38,7 @@ static void describe_problem(const PeerDevice *device, char *text, size_t size) 
         const char *name = peer_state(p)->name;
 
         if (peer_has_borrowed_uuid(p))
-                (void) snprintf(text, size, BORROWED_UUID_FORMAT, name, name);
+                (void) snprintf(text, size, BORROWED_UUID_FORMAT, name);
         else if (is_disabled(device) && power_device_is_doubted(peer_state(p), device_state(device)->key))
                 (void) snprintf(text, size,
                         "it has not passed its last real test, or has said \"off\" while %s was up, and is not used. It may switch another machine, or "
@@ -52,7 +52,7 @@ static void describe_problem(const PeerDevice *device, char *text, size_t size) 
         else if (device->has_reply && !peer_system_uuid(p)[0])
                 (void) snprintf(text, size,
                         "%s has declared no system UUID of its own. Upgrade fence-virt there, or write its BMC's UUID to " CONFDIR
-                        "/system-uuid there and run: systemctl reload fence-virt-exec",
+                        "/system-uuid there and run: systemctl reload fence-virt-exec. " SYSTEM_UUID_WARNING,
                         name);
         else if (!has_passed_check(device))
                 (void) snprintf(text, size, "%s", device_error(device));
