@@ -5,7 +5,7 @@
 #include "basic/little-endian.h"
 
 /* The last byte is the version. Different versions ignore each other. */
-static const uint8_t magic[3] = "FV\x01";
+static const uint8_t magic[3] = { 'F', 'V', 1 };
 
 void frame_header_write(const FrameHeader *header, uint8_t ret[static FRAME_HEADER_SIZE]) {
         memcpy(ret, magic, sizeof(magic));

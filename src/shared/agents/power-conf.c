@@ -74,7 +74,7 @@ static HostDevice *add_setting(PowerConf *c, Key key, const char **reason) {
 }
 
 /* What CONF_SCALAR does, which CONF_LOCATED excludes. */
-static const char *scalar(const char *value, char buffer[static POWER_VALUE_SIZE]) {
+static char *scalar(const char *value, char buffer[static POWER_VALUE_SIZE]) {
         (void) snprintf(buffer, POWER_VALUE_SIZE, "%s", value);
         (void) conf_scalar_clean(buffer);
         return buffer;
