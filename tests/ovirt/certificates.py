@@ -9,14 +9,28 @@ import ssl
 import subprocess
 
 NAMES = 'DNS:localhost,DNS:engine.test,IP:127.0.0.1,IP:::1'
-# kind -> who signs, for how many days, for which names
+VALID = ('-days', '30')
+# kind -> who signs, for which period, for which names
 KINDS = {
-    'good': ('ca', 30, NAMES),
-    'expired': ('ca', -1, NAMES),
-    'foreign-name': ('ca', 30, 'DNS:elsewhere.test'),
-    'foreign-ca': ('stranger', 30, NAMES),
+    'good': ('ca', VALID, NAMES),
+    'expired': ('ca', ('-startdate', '200101000000Z', '-enddate', '200201000000Z'), NAMES),
+    'foreign-name': ('ca', VALID, 'DNS:elsewhere.test'),
+    'foreign-ca': ('stranger', VALID, NAMES),
 }
 NEW_KEY = ('-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes')
+# Before OpenSSL 3.4, only "openssl ca" takes dates, and later versions refuse a negative number of days.
+CA_CONFIG = '''[ca]
+default_ca = signer
+[signer]
+database = issued
+new_certs_dir = .
+rand_serial = yes
+default_md = sha256
+policy = subject
+[subject]
+organizationName = supplied
+commonName = supplied
+'''
 
 
 def openssl(directory, *arguments):
@@ -30,12 +44,13 @@ def make(directory):
     for name in ('ca', 'stranger'):
         openssl(directory, 'req', '-x509', *NEW_KEY, '-keyout', f'{name}.key', '-out', f'{name}.pem', '-days', '30',
                 '-subj', f'/O=fence-virt tests/CN={name}')
-    for kind, (signer, days, names) in KINDS.items():
-        with open(os.path.join(directory, 'names'), 'w', encoding='ascii') as file:
-            file.write(f'subjectAltName={names}\n')
+    for kind, (signer, period, names) in KINDS.items():
+        for name, text in (('names', f'subjectAltName={names}\n'), ('ca.conf', CA_CONFIG), ('issued', '')):
+            with open(os.path.join(directory, name), 'w', encoding='ascii') as file:
+                file.write(text)
         openssl(directory, 'req', *NEW_KEY, '-keyout', 'key', '-out', 'request', '-subj', '/O=fence-virt tests/CN=engine')
-        openssl(directory, 'x509', '-req', '-in', 'request', '-CA', f'{signer}.pem', '-CAkey', f'{signer}.key',
-                '-CAcreateserial', '-days', str(days), '-extfile', 'names', '-out', 'certificate')
+        openssl(directory, 'ca', '-batch', '-notext', '-config', 'ca.conf', '-in', 'request', '-cert', f'{signer}.pem',
+                '-keyfile', f'{signer}.key', *period, '-extfile', 'names', '-out', 'certificate')
         with open(os.path.join(directory, kind + '.pem'), 'wb') as whole:
             for part in ('certificate', 'key'):
                 with open(os.path.join(directory, part), 'rb') as file:
