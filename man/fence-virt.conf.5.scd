@@ -125,7 +125,8 @@ continues the list. Ambiguous text loads with a warning:
 	```
 
 	_clean-traffic-gateway_ is accepted too; custom filters are not. Without _IP_, the guest could pick its address. The
-	filter passes only IPv4. With the modular daemon virtqemud, which does not report filters, no guest counts as filtered.
+	filter passes only IPv4. With modular daemons, virtnwfilterd reports the filters, and may have to start first. The request of a
+	guest that has a filter waits up to 3 seconds for that. Without an answer, no guest counts as filtered.
 
 	While a port is unfiltered, such as that of a container or the uplink, requesters have only the rights of their key
 	and address. Domains without the filter are logged after each start and reload.

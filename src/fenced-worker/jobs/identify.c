@@ -15,6 +15,7 @@
 #include "qemu/procfs.h"
 #include "sources/evaluate.h"
 #include "sources/files.h"
+#include "sources/filters.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -212,22 +213,23 @@ static int find_report(Observer *o, DefinitionMatch match) {
 }
 
 /* Returns 1 with WORKER_FOUND if a running domain matches, or else like a job handler. */
-static int identify_by_definition(Libvirt *libvirt, Job *job, DefinitionMatch match, const char *why_not) {
-        _cleanup_(observer_done) Observer o = observer_new(libvirt, job, SUBJECT_NAME, "");
-        int r = libvirt->connection ? find_domain(libvirt, job, match, &o.domain) : find_report(&o, match);
+static int identify_by_definition(Observer *o, DefinitionMatch match, const char *why_not) {
+        int r = o->libvirt->connection ? find_domain(o->libvirt, o->job, match, &o->domain)
+                                       : find_report(o, match);
 
         if (r <= 0)
-                return r < 0 ? r : refuse_requester(job, why_not);
-        r = check_running(&o);
+                return r < 0 ? r : refuse_requester(o->job, why_not);
+        r = check_running(o);
         if (r > 0)
-                job->result.result = WORKER_FOUND;
+                o->job->result.result = WORKER_FOUND;
         return r;
 }
 
 int libvirt_identify_cid(Libvirt *libvirt, Job *job) {
         if (libvirt->proof_method != PROOF_BY_PIDFD)
                 return refuse_requester(job, "only a domain of qemu:///system can be identified by its CID");
-        return identify_by_definition(libvirt, job, has_cid, NO_CID);
+        _cleanup_(observer_done) Observer o = observer_new(libvirt, job, SUBJECT_NAME, "");
+        return identify_by_definition(&o, has_cid, NO_CID);
 }
 
 /* Maps bridge ports to domains. */
@@ -253,63 +255,56 @@ static void add_record(Job *job, const WorkerRecord *record) {
         job->records[job->result.n_records++] = *record;
 }
 
-static bool is_clean(virNWFilterBindingPtr binding) {
-        _cleanup_free_ char *xml = virNWFilterBindingGetXMLDesc(binding, 0);
+static void add_clean_port(const char *port, void *userdata) {
+        WorkerRecord record = {};
 
-        return xml && filter_xml_is_clean(xml);
+        if (strlen(port) >= sizeof(record.port))
+                return;
+        COPY_STRING(record.port, port);
+        add_record(userdata, &record);
 }
 
-/* Lists the ports whose active nwfilter prevents address spoofing. Does not block on any domain. If libvirt cannot tell
- * (virtqemud lacks the call), no port is listed. */
-static void list_clean_ports(Libvirt *libvirt, Job *job) {
-        virNWFilterBindingPtr *list = NULL;
-        int n = virConnectListAllNWFilterBindings(libvirt->connection, &list, 0);
-
-        for (int i = 0; i < n; i++) {
-                const char *port = virNWFilterBindingGetPortDev(list[i]);
-                WorkerRecord record = {};
-
-                if (port && strlen(port) < sizeof(record.port) && is_clean(list[i])) {
-                        COPY_STRING(record.port, port);
-                        add_record(job, &record);
-                }
-                (void) virNWFilterBindingFree(list[i]);
-        }
-        free(list);
-}
-
-static bool is_listed(const Job *job, size_t n, const char *port) {
-        for (size_t i = 0; i < n; i++)
+static bool is_listed(const Job *job, const char *port) {
+        for (size_t i = 0; i < job->result.n_records; i++)
                 if (streq(job->records[i].port, port))
                         return true;
         return false;
+}
+
+/* Lists the clean ports of the host if the requester's is one of them. */
+static void list_clean_ports(Libvirt *libvirt, Job *job, virDomainPtr requester) {
+        _cleanup_free_ char *xml = libvirt_xml_unless_stuck(libvirt, requester, 0, NULL);
+
+        if (xml && !domain_xml_has_filter(xml))
+                return;
+        libvirt_each_clean_port(libvirt, job, requester, add_clean_port, job);
+        if (!is_listed(job, job->input.target))
+                job->result.n_records = 0;
 }
 
 int libvirt_identify_port(Libvirt *libvirt, Job *job) {
         if (libvirt->proof_method != PROOF_BY_PIDFD)
                 return refuse_requester(
                         job, "only a domain of qemu:///system can be identified by its port");
-        int r = identify_by_definition(libvirt, job, has_port, NO_PORT);
+        _cleanup_(observer_done) Observer o = observer_new(libvirt, job, SUBJECT_NAME, "");
+        int r = identify_by_definition(&o, has_port, NO_PORT);
 
         /* Only libvirt knows its filters, so without it no port counts as protected against spoofing. */
         if (r <= 0 || !libvirt->connection)
                 return r;
-        list_clean_ports(libvirt, job);
-        if (!is_listed(job, job->result.n_records, job->input.target))
-                job->result.n_records = 0;
+        list_clean_ports(libvirt, job, o.domain);
         return 0;
 }
 
 typedef struct PortListing {
         Job *job;
         virDomainPtr domain;
-        size_t n_clean;
 } PortListing;
 
 static bool add_port(const char *port, void *userdata) {
         const PortListing *listing = userdata;
         const char *name = virDomainGetName(listing->domain);
-        WorkerRecord record = { .state = is_listed(listing->job, listing->n_clean, port) };
+        WorkerRecord record = {};
 
         if (!name || strlen(name) >= sizeof(record.name) || strlen(port) >= sizeof(record.port) ||
                 virDomainGetUUIDString(listing->domain, record.uuid) < 0)
@@ -320,30 +315,38 @@ static bool add_port(const char *port, void *userdata) {
         return false;
 }
 
+static void mark_clean_port(const char *port, void *userdata) {
+        Job *job = userdata;
+
+        for (size_t i = 0; i < job->result.n_records; i++)
+                if (streq(job->records[i].port, port))
+                        job->records[i].state = 1;
+}
+
 /* Only this host's QEMU domains have ports on its bridges. */
 int libvirt_list_ports(Libvirt *libvirt, Job *job) {
         PortListing listing = { .job = job };
+        virDomainPtr filtered = NULL;
 
         if (libvirt->proof_method == PROOF_BY_PIDFD) {
                 int r = libvirt_list_domains(libvirt, job, VIR_CONNECT_LIST_DOMAINS_ACTIVE);
 
                 if (r < 0)
                         return r;
-                list_clean_ports(libvirt, job);
         }
-        listing.n_clean = job->result.n_records;
         for (int i = 0; i < libvirt->listed.n; i++) {
                 _cleanup_free_ char *xml =
                         libvirt_xml_unless_stuck(libvirt, libvirt->listed.domains[i], 0, NULL);
 
                 listing.domain = libvirt->listed.domains[i];
-                if (xml)
-                        (void) domain_xml_any_port(xml, add_port, &listing);
+                if (!xml)
+                        continue;
+                (void) domain_xml_any_port(xml, add_port, &listing);
+                if (!filtered && domain_xml_has_filter(xml))
+                        filtered = listing.domain;
         }
-        job->result.n_records -= (uint32_t) listing.n_clean;
-        if (listing.n_clean > 0)
-                memmove(job->records, job->records + listing.n_clean,
-                        job->result.n_records * sizeof(*job->records));
+        if (filtered)
+                libvirt_each_clean_port(libvirt, job, filtered, mark_clean_port, job);
         job->result.result = WORKER_OK;
         return 0;
 }

@@ -46,6 +46,10 @@ static bool take_any(const char *value, void *userdata) {
         return true;
 }
 
+bool domain_xml_has_filter(const char *xml) {
+        return any_value(xml, "/domain/devices/interface/filterref/@filter", take_any, NULL);
+}
+
 bool filter_xml_is_clean(const char *xml) {
         return any_value(xml,
                 "/filterbinding/filterref[@filter='clean-traffic' or @filter='clean-traffic-gateway']"

@@ -3,6 +3,7 @@ worker_headless = executable('headless', 'headless.c', dependencies: dependency(
 worker_tests = {
         'intent-file': [],
         'domain-xml': [],
+        'filters': [],
         'job': [],
         'mounts': [],
         'procfs': [],
