@@ -68,10 +68,10 @@ failures. *Do not replace the links by copies*, which SELinux does not let libvi
 and kills the running ones when it restarts.
 
 libvirt looks for hooks only when it starts or reloads. The packages reload it. After any other change to these files, run
-the following (or the same for _virtqemud.service_); domains keep running.
+the following; domains keep running.
 
 ```
-systemctl try-reload-or-restart libvirtd.service
+systemctl try-reload-or-restart 'libvirtd*.service' 'virtqemud*.service'
 ```
 
 # HOOK STATE

@@ -8,18 +8,20 @@
 
 enum { UNIT_SIZE = 64 };
 
-/* Like libvirt's client, prefers the driver's own daemon if its socket file exists. */
+/* Like libvirt's client, prefers the driver's own daemon if its socket file exists. Also if other modular daemons are in use. */
 static void choose_daemon(const Health *h, const DaemonUri *uri, char ret[static UNIT_SIZE]) {
-        char path[DAEMON_SOCKET_SIZE], socket[2 * UNIT_SIZE];
+        char path[DAEMON_SOCKET_SIZE], socket[2 * UNIT_SIZE], by_files[DAEMON_NAME_SIZE];
 
         (void) snprintf(ret, UNIT_SIZE, "virt%sd", uri->driver);
         (void) snprintf(socket, sizeof(socket), "%s.socket", ret);
         daemon_uri_socket(uri, path);
+        daemon_uri_daemon(uri, "", by_files);
 
         UnitState modular = health_unit_state(h, socket),
                   monolithic = health_unit_state(h, "libvirtd.socket");
         if (!modular.exists || modular.masked ||
-                !(strstr(path, ret) || modular.enabled || !monolithic.exists || monolithic.masked))
+                !(strstr(path, ret) || streq(by_files, ret) || modular.enabled || !monolithic.exists ||
+                        monolithic.masked))
                 (void) snprintf(ret, UNIT_SIZE, "libvirtd");
 }
 

@@ -10,9 +10,12 @@
 #include "qemu/daemon-uri.h"
 
 #include <poll.h>
+#include <stdio.h>
 #include <sys/socket.h>
 
 #define CLOSE_USEC (100 * USEC_PER_MSEC)
+
+enum { ADVICE_SIZE = 96 };
 
 /* Client of fenced-change. Workers have read-only access to the local libvirt, like any user, so fenced-change makes
  * their changes. On a remote connection, a worker has the identity given in the URI and makes changes itself. */
@@ -249,8 +252,12 @@ static bool detect_proof_method(Libvirt *libvirt) {
 }
 
 /* daemon_runs: fenced-change has just reached the daemon through its read-write socket. */
-static const char *connect_advice(bool daemon_runs) {
+static const char *connect_advice(
+        const Libvirt *libvirt, bool daemon_runs, char buffer[static ADVICE_SIZE]) {
         const virError *error = virGetLastError();
+        bool lacks_read_only = false;
+        char daemon[DAEMON_NAME_SIZE];
+        DaemonUri uri;
 
         switch (libvirt_error_code()) {
         case VIR_ERR_AUTH_FAILED:
@@ -261,13 +268,20 @@ static const char *connect_advice(bool daemon_runs) {
         case VIR_ERR_SYSTEM_ERROR:
                 if (error->int1 == EACCES)
                         return "no access to its socket; see RESTRICTED SOCKETS in fenced-change(8)";
-                if (daemon_runs)
-                        return "its read-only socket is needed: unmask and start libvirtd-ro.socket or virtqemud-ro.socket";
+                lacks_read_only = daemon_runs;
                 break;
         default:
                 break;
         }
-        return "is it running? systemctl start libvirtd.socket";
+        if (!daemon_uri_parse(libvirt->uri, &uri))
+                return "is it running? Check libvirtd or virtqemud";
+        daemon_uri_daemon(&uri, "", daemon);
+        if (lacks_read_only)
+                (void) snprintf(buffer, ADVICE_SIZE,
+                        "its read-only socket is needed: unmask and start %s-ro.socket", daemon);
+        else
+                (void) snprintf(buffer, ADVICE_SIZE, "is it running? systemctl start %s.socket", daemon);
+        return buffer;
 }
 
 /* Read-only access is sufficient. If only libvirtd.socket was started, the read-only socket is not listening yet, so
@@ -317,6 +331,7 @@ static bool was_dropped(void) {
 
 int libvirt_connect(Libvirt *libvirt, Job *job) {
         uint64_t first_try = now_monotonic();
+        char advice[ADVICE_SIZE];
         bool daemon_runs;
 
         if (libvirt->connection)
@@ -329,7 +344,7 @@ int libvirt_connect(Libvirt *libvirt, Job *job) {
                 }
         while (was_dropped() && loop_wait_for_restart(first_try));
         job_set_result(job, WORKER_UNREACHABLE, "Cannot connect to %s (%s): %s", libvirt->uri,
-                connect_advice(daemon_runs), libvirt_error());
+                connect_advice(libvirt, daemon_runs, advice), libvirt_error());
         close_connection(libvirt);
         return -EHOSTUNREACH;
 }

@@ -32,7 +32,7 @@ static const struct {
         [CAUSE_RUNNING] = { "running", "The domain is running" },
         [CAUSE_NO_QEMU] = { "no-qemu",
                 "libvirt says running, but the domain has no QEMU. Remove " LIBVIRT_STATUS_DIR
-                "/$n.xml, and restart libvirtd" },
+                "/$n.xml, and restart libvirt's daemon" },
         [CAUSE_CLEANUP] = { "cleanup",
                 "Nothing was done: libvirt has yet to clean up after the last QEMU of the domain" },
         [CAUSE_LEFTOVER] = { "leftover", "libvirt says shut off, but QEMU process $p still exists" },

@@ -29,7 +29,7 @@ static const struct {
         [START_CAUSE_IN_PROGRESS] = { START_WAITS_BRIEFLY, "libvirt is starting it." },
         [START_CAUSE_RESUMING] = { START_WAITS_BRIEFLY, "libvirt is restoring its managed save image." },
         [START_CAUSE_NO_QEMU] = { START_WAITS_BRIEFLY,
-                "libvirt says running, but the domain has no QEMU. Remove its XML file in /run/libvirt/qemu, and restart libvirtd." },
+                "libvirt says running, but the domain has no QEMU. Remove its XML file in /run/libvirt/qemu, and restart libvirt's daemon." },
         [START_CAUSE_INTERRUPTED] = { START_WAITS_BRIEFLY, "the last attempt has failed:" },
 
         [START_CAUSE_FAILED] = { START_WAITS_LONG, "the last attempt has failed:" },

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "qemu/daemon-uri.h"
+#include "basic/names.h"
 
+#include <limits.h>
 #include <stdio.h>
 
 #define SOCKET_PARAMETER "socket="
@@ -76,6 +78,49 @@ void daemon_uri_socket(const DaemonUri *u, char ret[static DAEMON_SOCKET_SIZE]) 
         (void) snprintf(ret, DAEMON_SOCKET_SIZE, "/run/libvirt/virt%sd-sock", u->driver);
         if (access(ret, F_OK) < 0)
                 (void) snprintf(ret, DAEMON_SOCKET_SIZE, "/run/libvirt/libvirt-sock");
+}
+
+static bool has_file(const char *root, const char *prefix, const char *daemon, const char *suffix) {
+        char path[PATH_MAX];
+
+        (void) snprintf(path, sizeof(path), "%s%s%s%s", root, prefix, daemon, suffix);
+        return access(path, F_OK) >= 0;
+}
+
+static bool is_libvirtd_usable(const char *root) {
+        char path[PATH_MAX], target[sizeof("/dev/null") + 1] = "";
+
+        (void) snprintf(path, sizeof(path), "%s/etc/systemd/system/libvirtd.socket", root);
+        if (readlink(path, target, sizeof(target) - 1) > 0 && streq(target, "/dev/null"))
+                return false;
+        return has_file(root, "/usr/sbin/", "libvirtd", "");
+}
+
+static bool is_in_use(const char *root, const char *daemon) {
+        return has_file(root, "/run/libvirt/", daemon, "-sock") ||
+               has_file(root, ENABLED_DIR "/", daemon, ".socket");
+}
+
+/* Both kinds may be installed. virtlogd and virtlockd tell nothing, since they serve libvirtd too. */
+static bool is_modular(const char *root, const char *own) {
+        const char *const daemons[] = { own, "virtnetworkd", "virtnwfilterd", "virtstoraged" };
+
+        if (!has_file(root, "/usr/sbin/", own, ""))
+                return false;
+        for (size_t i = 0; i < ELEMENTSOF(daemons); i++)
+                if (is_in_use(root, daemons[i]))
+                        return true;
+        return !is_libvirtd_usable(root);
+}
+
+void daemon_uri_daemon(const DaemonUri *u, const char *root, char ret[static DAEMON_NAME_SIZE]) {
+        (void) snprintf(ret, DAEMON_NAME_SIZE, "virt%sd", u->driver);
+        if (strstr(u->socket, ret))
+                return;
+        if (!is_modular(root, ret))
+                (void) snprintf(ret, DAEMON_NAME_SIZE, "libvirtd");
+        else if (u->socket[0])
+                (void) snprintf(ret, DAEMON_NAME_SIZE, "virtproxyd"); /* it has libvirtd's socket */
 }
 
 char *daemon_uri_read_only(const char *uri) {

@@ -3,6 +3,7 @@
 #include <criterion/criterion.h>
 
 #include "qemu/daemon-uri.h"
+#include "scratch.h"
 
 Test(daemon_uri, accepts_local_system_daemons) {
         static const struct {
@@ -101,4 +102,54 @@ Test(daemon_uri, only_read_only_sockets_of_libvirt_count_as_read_only) {
         for (size_t i = 0; i < ELEMENTSOF(table); i++)
                 cr_expect_eq(
                         daemon_socket_is_read_only(table[i].path), table[i].read_only, "%s", table[i].path);
+}
+
+#define BOTH    "usr/sbin/libvirtd", "usr/sbin/virtqemud"
+#define ENABLED "etc/systemd/system/sockets.target.wants/"
+#define MASK    "etc/systemd/system/libvirtd.socket"
+
+static void make_file(const char *name) {
+        char path[256];
+
+        for (const char *slash = strchr(name, '/'); slash; slash = strchr(slash + 1, '/')) {
+                (void) snprintf(path, sizeof(path), "root/%.*s", (int) (slash - name), name);
+                (void) mkdir(scratch_path(path), 0700);
+        }
+        (void) snprintf(path, sizeof(path), "root/%s", name);
+        if (streq(name, MASK))
+                cr_assert_eq(symlink("/dev/null", scratch_path(path)), 0);
+        else
+                scratch_write_text(path, "");
+}
+
+Test(daemon_uri, names_the_daemon_that_the_host_uses, .init = scratch_set_up, .fini = scratch_tear_down) {
+        static const struct {
+                const char *uri, *daemon, *files[5];
+        } table[] = {
+                { "qemu:///system", "libvirtd", {} },
+                { "qemu:///system", "libvirtd", { "usr/sbin/libvirtd" } },
+                { "qemu:///system", "virtqemud", { "usr/sbin/virtqemud" } },
+                { "qemu:///system", "libvirtd", { BOTH, "run/libvirt/virtlogd-sock" } },
+                { "qemu:///system", "virtqemud", { BOTH, ENABLED "virtqemud.socket" } },
+                { "qemu:///system", "virtqemud", { BOTH, "run/libvirt/virtqemud-sock" } },
+                { "qemu:///system", "virtqemud", { BOTH, "run/libvirt/virtnetworkd-sock" } },
+                { "qemu:///system", "virtqemud", { BOTH, MASK } },
+                { "lxc:///", "virtlxcd", { "usr/sbin/virtlxcd" } },
+                { "qemu:///system?socket=/run/libvirt/virtqemud-sock", "virtqemud", { BOTH } },
+                { "qemu:///system?socket=/run/libvirt/libvirt-sock", "libvirtd", { BOTH } },
+                { "qemu:///system?socket=/run/libvirt/libvirt-sock", "virtproxyd", { BOTH, MASK } },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                char daemon[DAEMON_NAME_SIZE];
+                DaemonUri uri;
+
+                scratch_mkdir("root");
+                for (const char *const *file = table[i].files; *file; file++)
+                        make_file(*file);
+                cr_assert(daemon_uri_parse(table[i].uri, &uri));
+                daemon_uri_daemon(&uri, scratch_path("root"), daemon);
+                cr_expect_str_eq(daemon, table[i].daemon, "row %zu: %s", i, daemon);
+                scratch_remove(scratch_path("root"));
+        }
 }

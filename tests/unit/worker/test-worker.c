@@ -271,9 +271,18 @@ Test(worker, reports_an_unreachable_daemon_at_once_with_a_remedy) {
 
                 cr_expect_eq(e.result, WORKER_UNREACHABLE);
                 cr_expect_not(started);
-                cr_expect_not_null(strstr(e.message, "systemctl start libvirtd.socket"), "%s", e.message);
+                cr_expect_not_null(strstr(e.message, "Check libvirtd or virtqemud"), "%s", e.message);
         }
         cr_expect_eq(ask(&d, WORKER_JOB_PING, ACTION_NULL, "", NULL).result, WORKER_UNREACHABLE);
+        cr_assert_eq(drive_stop(&d), 0);
+}
+
+Test(worker, names_the_socket_unit_of_a_modular_daemon) {
+        Drive d = drive_start("none+unix:///system?socket=/run/libvirt/virtnoned-sock");
+        WorkerEvent e = ask(&d, WORKER_JOB_PING, ACTION_NULL, "", NULL);
+
+        cr_expect_eq(e.result, WORKER_UNREACHABLE);
+        cr_expect_not_null(strstr(e.message, "systemctl start virtnoned.socket"), "%s", e.message);
         cr_assert_eq(drive_stop(&d), 0);
 }
 
