@@ -81,60 +81,80 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 
 # REMAINING RISKS
 
-In these cases a running guest can still be reported as off, or a guest can be started twice. Each ends with what prevents it. For
-attackers, see *fence-virt-security*(7).
+The table has the known cases in which a running guest is reported as off, a guest is started twice, or a restart is lost. The likeliest
+come first. For attackers, see *fence-virt-security*(7).
 
-*The cluster names the wrong guest*
-	_Nodes=_ or _pcmk\_host\_map_ is wrong. Fence each node once with *fence-virtctl test --real*, and see that this very node reboots.
-
-*A host counts as down, but runs*
-	A person has confirmed it too early, or has stopped its cluster while its fence by sbd was pending. Or it hibernates. Or a PDU
-	was recabled, or does not feed a second power supply while no BMC answers. Confirm only what you have seen, disable
-	hibernation, and repeat the real test after work on the cables.
-
-*A returning host starts guests that count as off*
-	Its gate was overridden or disabled, or its hook has crashed. Or it was removed, forgotten or listed in _VotingOnly=_, or
-	has lost _/var/lib/fence-virt_. Follow "Overriding the gate" in _runbook.md_, and restore a host before its guests.
-
-*A host that fence-virt does not ask runs the guest*
-	The hosts are not connected, and _OnlyHost=_, _EndedHereSec=_ or _UnknownIsOff=_ is set, or one shares its local disks undetected.
-	Or the guest has migrated to such a host, and the source is down. Or a host was given a second instance or a copy while it
-	was unreachable. Connect all hosts that can run a guest.
-
-*A stopped guest has run with other disks*
-	A stopped guest is judged by its stored definition. Its last instance may have had shared disks that this lacks, from
-	*virsh create* or a hot plug, and another host may run it with those. Store each change of the disks with *--config*.
-
-*A local overlay hides a shared disk*
-	The guest is transient, or the overlay was made with *qemu-img* or by a snapshot of the stopped guest, so no stored definition names the backing file. The guest then
-	looks like a linked clone. Keep the overlay on the storage of its backing file.
-
-*Somebody else starts the guest at the same time*
-	They start it on another host while fence-virt restarts it, within 30 seconds of a single host's fence whose reply was lost, or
-	while a fence waits for a QEMU on dead storage, even though libvirt says "shut off". The start lock and the open request of a
-	single host do not cover a launch that libvirt or a hook of the site delays after the last check. Leave the restart to one party,
-	and use libvirt's disk locking.
-
-*A migration is interrupted*
-	libvirtd restarts during it, the source loses power at its end, or a person resumes the guest after it has failed. Check the
-	other host before you go on; see *fence-virt-hook*(8).
-
-*libvirt's files hide a migration*
-	_/run_ is full, and so is _/var_, or the domain's log was emptied or rotated twice. Or the hook has missed the migration, and the
-	log is gone or the domain was renamed. Monitor the free space, and run *fence-virtctl doctor* after a change to libvirt's hooks.
-
-*The guest resumes from old memory*
-	Only managed save images are set aside, by their time. After a fence, restore no image of *virsh save* _FILE_ and no snapshot
-	with memory, and do not use *gate resume*. Copy images with their modification time, and boot hosts with a correct clock.
-
-*Another process still writes for the guest*
-	A fence does not end a daemon that libvirt has not started, such as the server of a vhost-user disk. Without the hook, it also
-	misses a helper that libvirt has given up on. Let libvirt start the daemon, and keep the hook active.
-
-*The reply, the platform or its agent is wrong*
-	A reply of protocol v1 can be forged, so use FX2-only keys or channels. With a remote libvirt, an engine or a fence agent, the
-	proof is their report. Test them, above all an agent that you accept with _PowerAgents=_ or _TrustOff=_, or that RISKS in
-	*fenced-power*(8) names.
+[< *Situation*
+:< *Consequence*
+:< *Prevention*
+|  *Wrong guest.* _Nodes=_ or _pcmk\_host\_map_ names another guest for a node.
+:  That guest is killed, and the node runs on.
+:  Fence each node once with *fence-virtctl test --real*, and see that this very node reboots.
+|  *Unknown host.* A host that is not connected runs the guest, and _OnlyHost=_, _EndedHereSec=_ or _UnknownIsOff=_ is
+   set, or local disks are shared undetected. The same goes for a guest that has migrated there from a host that is down,
+   or within seconds of its previous migration.
+:  A running guest is reported as off.
+:  Connect all hosts that can run a guest.
+|  *Early confirmation.* A person confirms a host as off while it runs or hibernates, or stops its cluster while a fence
+   by sbd is pending.
+:  Its running guests are reported as off.
+:  Confirm only what you have seen. Disable hibernation.
+|  *Concurrent start.* A person or another host starts the guest while fence-virt restarts it. The start lock and the open
+   request do not cover a start that libvirt or a slow hook delays past our last check. Also unsafe are the 30 seconds
+   after a single host's lost reply, and a fence that waits for a QEMU on dead storage.
+:  The guest runs twice.
+:  Leave the restart to one party. Use libvirt's disk locking.
+|  *Held start.* While a start is held, a person edits the guest's disks, or starts and stops the guest unnoticed: without
+   the hook, during our attempt, or on a peer that then fails.
+:  The held start makes a second instance or undoes the stop. If the starter has died, it can even follow an _off_.
+:  Run *fence-virtctl gate cancel* first. Keep the hook active.
+|  *Returning host.* A host boots with its gate overridden or disabled, without its hook, or without
+   _/var/lib/fence-virt_. Or it was removed, forgotten or listed in _VotingOnly=_.
+:  It starts guests that count as off.
+:  Follow "Overriding the gate" in _runbook.md_. Restore a host before its guests.
+|  *Unreachable host.* A host gets a copy or an instance of the guest while its peers cannot reach it.
+:  The guest runs twice, or is reported as off.
+:  Give no guest to a host that is not up.
+|  *Old memory.* After a fence, a person restores an image of *virsh save*, a snapshot with memory, or uses *gate resume*.
+   Or an image's time or the clock is wrong, or the host crashes before it has stored the fence.
+:  The guest resumes with memory from before its fence.
+:  Boot fenced guests. Copy images with their times, and keep the clock right.
+|  *Wrong power device.* A PDU was recabled, or misses a second power supply while no BMC answers. Or _system-uuid_ names
+   another machine.
+:  The wrong machine loses power, and running guests are reported as off.
+:  Repeat the real test after each such change. See RISKS in *fenced-power*(8).
+|  *Other disks.* A stopped guest's last instance had shared disks that its stored definition lacks, from *virsh create*
+   or a hot plug.
+:  It is reported as off, although another host may run it.
+:  Store each change of the disks with *--config*.
+|  *Local overlay.* No stored definition names the shared backing file of an overlay: the guest is transient, or the
+   overlay is from *qemu-img* or a snapshot of the stopped guest.
+:  It is reported as off, although another host may run it.
+:  Keep the overlay on the storage of its backing file.
+|  *Interrupted migration.* Near the end of a migration, libvirtd restarts, the source loses power, the client dies, or
+   the destination's reply is lost. Or a person resumes, saves or stops a guest that such a failure has left on both
+   hosts.
+:  It is reported as off while the destination runs it.
+:  Check the other host before you go on; see *fence-virt-hook*(8). Connect the hosts.
+|  *Hidden migration.* The status file, the log and the hook's markers all miss a migration: _/run_ and _/var_ are full,
+   the log was emptied or rotated twice, or the domain was renamed.
+:  It is reported as off while the destination runs it.
+:  Monitor the free space. Run *fence-virtctl doctor* after a change to libvirt's hooks.
+|  *Other process.* A daemon that libvirt has not started writes for the guest, such as the server of a vhost-user disk.
+   Without the hook, so may a helper that libvirt has given up on.
+:  Writes continue after the fence.
+:  Let libvirt start the daemon. Keep the hook active.
+|  *Wrong report.* A reply of protocol v1 is forged. Or a remote libvirt, an engine or a fence agent reports wrongly.
+:  A running guest is reported as off.
+:  Use channels or FX2-only keys. Test each agent that you accept with _PowerAgents=_ or _TrustOff=_.
+|  *Lost restart.* The host is reset just after a fence. Or a _started_ hook of the site fails the restart while libvirt's
+   answer is lost. Or libvirt before 11.3 kills the new QEMU by mistake within moments of its start.
+:  The guest stays off.
+:  Enable autostart. Use libvirt 11.3.
+|  *Save during a fence.* After a fence has found the guest off, a person restores it and saves it again, and its QEMU is
+   killed just before that save ends.
+:  It is reported as off, but can resume.
+:  Do not start a guest while it is being fenced.
 
 # WHAT FENCED MEANS
 
@@ -188,8 +208,9 @@ remote libvirt or a driver other than QEMU, it deletes the image.
 *fence-virtctl* warns of such guests beforehand. After our own kill, a single host starts such a guest only while a request waits for that; see
 *fenced-gate*(8).
 
-It is too late to abort once all memory has been sent. If libvirt then resumes the guest, the destination may be running it too: a
-request destroys the guest, and fails. Check the destination, and then start the guest here with _virsh start_.
+Once a migration has sent all memory, it is too late to abort it. If libvirt then resumes the guest here, the destination may be running
+it too. A request destroys the local instance, but fails. Check that the destination does not run the guest, and then start it here with
+_virsh start_.
 
 ## Local and shared disks
 
@@ -237,9 +258,11 @@ domain runs on two hosts, _off_ and _reboot_ wait ten seconds for a migration to
 A domain that is not running counts as off once every host has either reported that or is down. If the domain has local
 disks, the reply of its host suffices, unless another host was last known to have the same name or UUID.
 
-A domain that was undefined or renamed on all hosts does not count as off, since it may run under another name. A transient domain
-is the exception: it counts as off once it has stopped, and _list_ shows it until another domain takes its name. A domain that may
-have migrated to a host outside the cluster does not count as off either; see *fence-virt-hook*(8).
+A domain that was undefined or renamed on all hosts does not count as off, since it may run under another name. Neither does a domain that
+may have migrated to a host outside the cluster; see *fence-virt-hook*(8).
+
+A transient domain disappears from libvirt when it stops. It counts as off from then on, and _list_ shows it until another domain takes
+its name.
 
 If a host is unresponsive, the domains that it was last seen running may still run there. _list_ shows them as on, and
 destroying an instance on another host does not fence them.
@@ -335,6 +358,12 @@ _/etc/fence-virt_
 
 _/var/lib/fence-virt_, _/var/lib/fence-virt-hook_
 	The last valid configuration, the states of hosts, migration markers, fence times and held starts.
+
+_/var/lib/fence-virt-accepted_
+	The last valid copies of _channels.conf_ and of the files with passwords. A copy is removed at the next reload after its original.
+
+_/var/lib/fence-virtctl_
+	The proofs of real tests, and the list of revoked keys.
 
 _/run/fence-virt_
 	The sockets of channels, and those between the services.
