@@ -35,7 +35,8 @@ build() {
                         ! build_targets "$dir" || exit 0
                         [ -z "${WERROR:-}" ] && has_werror "$dir" && meson configure "$dir" -Dwerror=false && build_targets "$dir"
                 ) 9>&-
-        ) 9>"build-check/$name.lock"
+        ) 9>"build-check/$name.lock" || return
+        echo "Built $dir" # ends the count of steps in the progress
 }
 
 # -g1 is enough for a backtrace, and much quicker to compile and link.
