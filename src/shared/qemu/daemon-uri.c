@@ -103,12 +103,15 @@ static bool is_in_use(const char *root, const char *daemon) {
 
 /* Both kinds may be installed. virtlogd and virtlockd tell nothing, since they serve libvirtd too. */
 static bool is_modular(const char *root, const char *own) {
-        const char *const daemons[] = { own, "virtnetworkd", "virtnwfilterd", "virtstoraged" };
+        static const char *const daemons[] = { "virtnetworkd", "virtnwfilterd", "virtstoraged" };
 
         if (!has_file(root, "/usr/sbin/", own, ""))
                 return false;
+        if (is_in_use(root, own))
+                return true;
+        /* One of these may be left over from a trial. */
         for (size_t i = 0; i < ELEMENTSOF(daemons); i++)
-                if (is_in_use(root, daemons[i]))
+                if (is_in_use(root, daemons[i]) && !is_in_use(root, "libvirtd"))
                         return true;
         return !is_libvirtd_usable(root);
 }

@@ -133,6 +133,8 @@ Test(daemon_uri, names_the_daemon_that_the_host_uses, .init = scratch_set_up, .f
                 { "qemu:///system", "virtqemud", { BOTH, ENABLED "virtqemud.socket" } },
                 { "qemu:///system", "virtqemud", { BOTH, "run/libvirt/virtqemud-sock" } },
                 { "qemu:///system", "virtqemud", { BOTH, "run/libvirt/virtnetworkd-sock" } },
+                { "qemu:///system", "libvirtd",
+                        { BOTH, ENABLED "virtnetworkd.socket", ENABLED "libvirtd.socket" } },
                 { "qemu:///system", "virtqemud", { BOTH, MASK } },
                 { "lxc:///", "virtlxcd", { "usr/sbin/virtlxcd" } },
                 { "qemu:///system?socket=/run/libvirt/virtqemud-sock", "virtqemud", { BOTH } },
