@@ -120,7 +120,7 @@ come first. For attackers, see *fence-virt-security*(7).
 :  The guest resumes with memory from before its fence.
 :  Boot fenced guests. Copy images with their times, and keep the clock right.
 |  *Wrong power device.* A PDU was recabled, or misses a second power supply while no BMC answers. Or _system-uuid_ names
-   another machine.
+   another machine, or two systems of a Redfish service have one UUID.
 :  The wrong machine loses power, and running guests are reported as off.
 :  Repeat the real test after each such change. See RISKS in *fenced-power*(8).
 |  *Other disks.* A stopped guest's last instance had shared disks that its stored definition lacks, from *virsh create*

@@ -42,7 +42,8 @@ while they run.* Only the real test, *--test-by-power-off*, shows that the UUID 
 
 If a Redfish service lists several systems, the one with the host's UUID is used. Without a match, set _systems_uri=_ to the path
 of the host's system, such as _/redfish/v1/Systems/7_; its UUID is still checked. A system without a UUID needs that option unless the list is
-complete, and no other system has a reset action.
+complete, and no other system has a reset action. It also needs it if its path changes. After you set the option, repeat the real test of such
+a system.
 
 The file _system-uuid_ counts only on the machine that it was written for, since a backup or a disk can carry it to another:
 

@@ -293,8 +293,7 @@ static bool get_page(Connection *c, const char *path, RedfishSystems *systems) {
                refuse_reply(c, path, "a list of computer systems");
 }
 
-/* The list may be incomplete. */
-static bool list_systems(Connection *c, RedfishSystems *systems) {
+static bool list_first_page(Connection *c, RedfishSystems *systems) {
         const Redfish *r = c->state;
         char path[POWER_VALUE_SIZE];
 
@@ -302,8 +301,13 @@ static bool list_systems(Connection *c, RedfishSystems *systems) {
                 return false;
         if (!redfish_parse_root(r->response.body, r->response.size, path))
                 return refuse_reply(c, r->root, "a Redfish service with computer systems");
-        if (!get_page(c, path, systems))
-                return false;
+        return get_page(c, path, systems);
+}
+
+/* The list may be incomplete. */
+static bool list_further_pages(Connection *c, RedfishSystems *systems) {
+        char path[POWER_VALUE_SIZE];
+
         while (systems->next[0]) {
                 COPY_STRING(path, systems->next);
                 if (!get_page(c, path, systems))
@@ -314,6 +318,7 @@ static bool list_systems(Connection *c, RedfishSystems *systems) {
 
 typedef struct Search {
         RedfishSystems systems;
+        bool was_asked[REDFISH_SYSTEMS_MAX];
         size_t n_read;
         /* Those with a reset action. GPU boards are listed as systems, too, but have none. */
         size_t n_switchable, n_switchable_without_uuid;
@@ -323,6 +328,7 @@ typedef struct Search {
 } Search;
 
 enum { RANK_RESET = 1, RANK_UUID = 2 };
+enum { SYSTEMS_BEFORE_PAGES = 16 };
 
 static void consider_system(const Connection *c, Search *s, const char *path, const RedfishSystem *system) {
         unsigned rank = (system_uuid_matches(system->uuid, c->job->system_uuid) ? RANK_UUID : 0) |
@@ -338,14 +344,20 @@ static void consider_system(const Connection *c, Search *s, const char *path, co
         s->best_rank = rank;
 }
 
-/* Reads the systems whose path has the host's UUID, or else the others, until the host is found. Skips those with a bad reply. */
-static bool read_systems(Connection *c, Search *s, bool has_uuid_in_path) {
+static bool has_best_rank(const Search *s) {
+        return s->best_rank == (RANK_UUID | RANK_RESET);
+}
+
+/* Of the first n systems, reads those whose path has the host's UUID, or else the others, until the host is found. Skips those with a bad
+ * reply. */
+static bool read_systems(Connection *c, Search *s, size_t n, bool has_uuid_in_path) {
         const Redfish *r = c->state;
 
-        for (size_t i = 0; i < s->systems.n && s->best_rank != (RANK_UUID | RANK_RESET); i++) {
+        for (size_t i = 0; i < n && i < s->systems.n && !has_best_rank(s); i++) {
                 const char *path = s->systems.paths[i];
 
-                if ((strcasestr(path, c->job->system_uuid) != NULL) != has_uuid_in_path)
+                if ((strcasestr(path, c->job->system_uuid) != NULL) != has_uuid_in_path ||
+                        TAKE(s->was_asked[i], true))
                         continue;
                 if (get_system(c, path))
                         consider_system(c, s, path, &r->system);
@@ -396,15 +408,29 @@ static bool explain_search(Connection *c, const Search *s) {
                 host, s->n_read, r->at.host, cause, host);
 }
 
+/* A host near the beginning of the list must not depend on slow or failing pages behind it. */
+static bool search_systems(Connection *c, Search *s) {
+        if (!list_first_page(c, &s->systems) || !read_systems(c, s, SIZE_MAX, true) ||
+                !read_systems(c, s, SYSTEMS_BEFORE_PAGES, false))
+                return false;
+        return has_best_rank(s) ||
+               (list_further_pages(c, &s->systems) && read_systems(c, s, SIZE_MAX, true) &&
+                       read_systems(c, s, SIZE_MAX, false));
+}
+
 static bool find_system(Connection *c) {
         _cleanup_free_ Search *s = calloc(1, sizeof(*s));
         Redfish *r = c->state;
 
         if (!s)
                 return explain_error(c, -ENOMEM);
-        if (!list_systems(c, &s->systems) || !read_systems(c, s, true) || !read_systems(c, s, false) ||
-                !has_found_system(s))
+        if (!search_systems(c, s) || !has_found_system(s))
                 return explain_search(c, s);
+        /* A real test has shown only that the stored system is the host. */
+        if (!(s->best_rank & RANK_UUID) && c->learned->system[0] && !streq(c->learned->system, s->best_path))
+                return connection_fail(c, DEVICE_FAILURE_BAD_REPLY,
+                        "The BMC at %.64s no longer has the system of %s, and the one that it lists may be another machine. If the path has changed, " SET_SYSTEMS_URI,
+                        r->at.host, c->settings->host, c->settings->host);
         forget_failure(c);
         r->system = s->best;
         COPY_STRING(c->learned->system, s->best_path);
@@ -430,6 +456,10 @@ static bool get_named_system(Connection *c, const char *path) {
                        host, c->job->system_uuid, host);
 }
 
+static bool is_gone(long status) {
+        return status == 400 || status == 404 || status == 410;
+}
+
 static bool read_system(Connection *c) {
         const Redfish *r = c->state;
         char path[POWER_VALUE_SIZE];
@@ -440,7 +470,7 @@ static bool read_system(Connection *c) {
                 return find_system(c);
         /* New firmware may have moved the system. */
         bool is_read = get_system(c, c->learned->system);
-        bool has_moved = is_read ? is_another_machine(c, &r->system) : r->response.status == 404;
+        bool has_moved = is_read ? is_another_machine(c, &r->system) : is_gone(r->response.status);
         if (!has_moved)
                 return is_read;
         forget_failure(c);

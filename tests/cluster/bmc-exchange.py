@@ -65,6 +65,7 @@ def crowded_rows():
     yield "pages in a loop", CrowdedBmc(machines(9, 9), page=2, link="{path}", count=False), cut
     yield "a next page on another server", CrowdedBmc(machines(9, 9), page=2, link="https://127.0.0.2:{port}{path}", count=False), cut
     yield "a page that fails", CrowdedBmc(machines(9, 9), page=2, broken=systems + "?$skip=2"), ("bad-reply", "the 2 systems.*status 500")
+    yield "slow pages behind the host's", CrowdedBmc(machines(250, 1), page=2, step="systems", fault="slow"), WORKS
     yield "the host's system fails", CrowdedBmc(machines(3, 2), broken=systems + "/2"), ("bad-reply", "the 2 systems.*status 500")
     yield "another system fails", CrowdedBmc(machines(3, 3), broken=systems + "/2"), WORKS
     yield "several systems without a UUID", CrowdedBmc([None] * 3), ("bad-reply", "lists 3 systems.*systems_uri=")
@@ -157,12 +158,36 @@ def check_pdu(pdu, kind, commands):
     return None if reply.power == ("off" if kind == "test" else "on") and pdu.commands == commands else f"{reply} after {pdu.commands}"
 
 
+def check_replaced_system():
+    """The real test was that of the first system, which has no UUID. Now only the second is listed."""
+    bmc = CrowdedBmc([None])
+    bmc.start(tls)
+    options = ["ip=127.0.0.1", f"ipport={bmc.port}", *OPTIONS["redfish"].split(), "username=fence"]
+    mark = (fnv(f"{UUID}fence_redfish=") + sum(map(fnv, options))) % 2**64
+
+    def read():
+        connection, process = run_job("read", "fence_redfish", [*options, "password=secret"], f"Tested={mark:016x}")
+        with connection:
+            reply = parse_reply("read", connection.recv(4096))
+        process.wait()
+        return reply
+
+    tested = read()
+    with open(f"/var/lib/fence-virt-power/{fnv('kvm2 fence_redfish'):016x}", "w", encoding="ascii") as file:
+        file.write(f"fence-virt device 1\ndigest {tested.digest} \nsystem {bmc.SYSTEMS}/1\nend\n")
+    bmc.uuids = {bmc.SYSTEMS + "/2": None}
+    bmc.gone = bmc.SYSTEMS + "/1"
+    reply = read()
+    return None if tested.power == "on" and reply.power != "on" and "may be another machine" in reply.message else f"{tested} {reply}"
+
+
 def cases():
     yield "pdu: a slow login works, as under Pacemaker", check_pdu, Pdu({"1": 1}, greeting_sec=7), "read", []
     yield "pdu: a failure after the command is followed by on", check_pdu, Pdu({"1": 1}, hangs_up=True), "test", ["1=0", "1=1"]
     yield "pdu: an outlet is switched on although another is on", check_pdu, Pdu({"1": 1, "2": 0}), "on", ["2=1"]
     for name, bmc, *rest in crowded_rows():
         yield "redfish: " + name, check, bmc, "redfish", *rest
+    yield "redfish: the real test of one system does not cover another", check_replaced_system
     yield "redfish: only the host is switched among 42 systems", check_crowded_command
     yield ("redfish: the UUID of the only system comes with a warning", check, CrowdedBmc(CrowdedBmc.machines(1)), "redfish",
            ("identity", CrowdedBmc.OTHER + ".*With a wrong UUID.*--test-by-power-off$"))

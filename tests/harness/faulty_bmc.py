@@ -190,6 +190,7 @@ class CrowdedBmc(RedfishBmc):
     link: the next link of a page, or None for none. count: whether the pages have the total. broken: the path that gets 500."""
     OTHER = "7e57ab1e-0000-4000-8000-"  # begins the UUIDs of the other machines
     protocol_version = "HTTP/1.1"
+    gone = None  # the path that gets 404
 
     def __init__(self, uuids, page=10000, link="{path}?$skip={skip}", count=True, named_by_uuid=False, n_boards=0, broken=None, **fault):
         super().__init__(**fault)
@@ -203,7 +204,7 @@ class CrowdedBmc(RedfishBmc):
         return [UUID if i == host else f"{cls.OTHER}{i:012}" for i in range(1, n + 1)]
 
     def step_of(self, path):
-        return "system" if path in self.uuids else "command" if path.endswith("/reset") else self.STEPS[path.partition("?")[0]]
+        return "system" if path in self.uuids or path == self.gone else "command" if path.endswith("/reset") else self.STEPS[path.partition("?")[0]]
 
     def list_page(self, skip):
         page = {"Members": [{"@odata.id": path} for path in list(self.uuids)[skip:skip + self.page]]}
@@ -214,6 +215,8 @@ class CrowdedBmc(RedfishBmc):
         return page
 
     def execute(self, step, path, token, body):
+        if path == self.gone:
+            return 404, {}, {}
         status, document, headers = super().execute(step, path, token, body)
         if status != 200 or path == self.broken:
             return 500 if status == 200 else status, document, headers
