@@ -32,7 +32,7 @@ static const struct {
         { "start-held",
                 "gate-closed backend-unreachable starter-inactive directory-unusable/read-only directory-unusable/full",
                 SAME_HOST },
-        { "member-state-unknown shared-storage/migrated", "directory-unusable/closed", SAME_HOST },
+        { "member-state-unknown shared-storage", "directory-unusable/closed", SAME_HOST },
         { "member-unreachable", "backend-unreachable backend-timeout peer-unreachable", ANYWHERE },
         { "not-fenceable",
                 "member-absent member-ambiguous member-denied member-denied-by-peer member-labels member-migrating "
