@@ -20,14 +20,15 @@ static inline void tear_down(void) {
 }
 
 static inline void begin(PeerMessage *m, MessageType kind) {
-        message_begin(m, &(MessageHeader){ .kind = kind,
-                                 .from = { "sending-host-001" },
-                                 .to = kind == MESSAGE_HELLO ? (HostId){} : (HostId){ "receiving-host-2" },
-                                 .boot = 0x0102030405060708,
-                                 .incarnation = 0x1112131415161718,
-                                 .clock_usec = 0x2122232425262728,
-                                 .number = 0x3132333435363738,
-                                 .arrived_usec = 0x4142434445464748 });
+        message_begin(m,
+                &(MessageHeader){ .kind = kind,
+                        .from = { ID_BYTES("sending-host-001") },
+                        .to = kind == MESSAGE_HELLO ? (HostId){} : (HostId){ ID_BYTES("receiving-host-2") },
+                        .boot = 0x0102030405060708,
+                        .incarnation = 0x1112131415161718,
+                        .clock_usec = 0x2122232425262728,
+                        .number = 0x3132333435363738,
+                        .arrived_usec = 0x4142434445464748 });
 }
 
 /* Compares the message with the file, and opens it for reading. Once the encoder is known to be right, the decoder is right

@@ -11,6 +11,11 @@
 #define SAMPLE_UUID(n)   "00000000-0000-4000-8000-00000000000" #n
 #define SAMPLE_CLOCK_SEC 1000
 
+/* Initializes an ID with 16 characters, without their NUL. */
+#define ID_BYTES(s) \
+        { FOUR_BYTES(s, 0), FOUR_BYTES(s, 4), FOUR_BYTES(s, 8), FOUR_BYTES(s, 12) }
+#define FOUR_BYTES(s, i) (s)[i], (s)[(i) + 1], (s)[(i) + 2], (s)[(i) + 3]
+
 /* Of kvm2 */
 #define SAMPLE_SYSTEM_UUID "0a1b2c3d-4e5f-4061-8273-000000000012"
 #define SAMPLE_ADDRESS     "10.77.0.12"
@@ -20,8 +25,8 @@
         "[Group]\nMembers=web1 " SAMPLE_UUID(2) " metadata:web db1\nSources=key:web 192.0.2.0/24\n"
 
 static const FenceRequest sample_request = {
-        .id = "request-id-00001",
-        .idempotency_key = "idempotency-key1",
+        .id = ID_BYTES("request-id-00001"),
+        .idempotency_key = ID_BYTES("idempotency-key1"),
         .received_usec = 999000000,
         .action = ACTION_REBOOT,
         .exclusive = 1,

@@ -4,7 +4,7 @@
 
 #include "peer-messages.h"
 
-static const Trace sample_trace = { "request-id-00001", 1 };
+static const Trace sample_trace = { ID_BYTES("request-id-00001"), 1 };
 
 TestSuite(peer_5, .init = set_up, .fini = tear_down);
 
@@ -117,8 +117,8 @@ Test(peer_5, a_cancel_without_a_call_releases_a_start_lock) {
         PeerMessage m;
 
         message_begin(&m, &(MessageHeader){ .kind = MESSAGE_CANCEL,
-                                  .from = { "sending-host-001" },
-                                  .to = { "receiving-host-2" } });
+                                  .from = { ID_BYTES("sending-host-001") },
+                                  .to = { ID_BYTES("receiving-host-2") } });
         message_put_release(&m, &(LockRelease){ SAMPLE_UUID(1), 0x5152535455565758 });
         expect_message(V844A3EC2 "peer/release", &m);
 

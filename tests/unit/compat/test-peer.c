@@ -10,8 +10,8 @@
 static void round_trip(const char *name, MessageType kind, const Layout *layout, const void *objects,
         size_t size, size_t n) {
         const MessageHeader head = { .kind = kind,
-                .from = { "sending-host-001" },
-                .to = kind == MESSAGE_HELLO ? (HostId){} : (HostId){ "receiving-host-2" },
+                .from = { ID_BYTES("sending-host-001") },
+                .to = kind == MESSAGE_HELLO ? (HostId){} : (HostId){ ID_BYTES("receiving-host-2") },
                 .boot = 0x0102030405060708,
                 .incarnation = 0x1112131415161718,
                 .clock_usec = 0x2122232425262728,

@@ -471,14 +471,14 @@ Test(inbound, hosts_with_a_wrong_key_or_a_cloned_machine_id_are_rejected) {
 Test(inbound, the_relay_reports_why_the_peers_are_unreachable) {
         const struct {
                 LinkHeader header;
-                char reason[18];
+                char reason[19];
         } gone = { link_header(LINK_LEFT, 0), "the broker is full" };
+        const size_t size = sizeof(gone.header) + strlen(gone.reason);
         Outcome o = {};
         ClusterFixture t;
 
         fixture_start(&t);
-        cr_assert_eq(send(t.members[0].relay, &gone, sizeof(gone.header) + sizeof(gone.reason), 0),
-                sizeof(gone.header) + sizeof(gone.reason));
+        cr_assert_eq(send(t.members[0].relay, &gone, size, 0), size);
         loop_until(t.event, n_known(&t.members[0]) == 0);
         request(&t, ACTION_STATUS, "web2", 100 * USEC_PER_MSEC, &o);
         loop_until(t.event, o.done);
