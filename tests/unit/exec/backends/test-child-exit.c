@@ -3,9 +3,12 @@
 #include "backends/backend.h"
 #include "loop.h"
 
+#include <linux/filter.h>
+#include <linux/seccomp.h>
 #include <signal.h>
 #include <sys/epoll.h>
 #include <sys/prctl.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 
 static _Thread_local pid_t helper; /* Criterion has threads that poll, too */
@@ -31,6 +34,20 @@ __attribute__((visibility("default"))) int epoll_pwait2(int epfd, struct epoll_e
                 epfd, events, maxevents, timeout ? (int) (timespec_usec(timeout) / USEC_PER_MSEC) : -1);
 }
 
+/* systemd 262 makes that system call without the function, and falls back to epoll_wait(). qemu-user has no seccomp. */
+static void refuse_epoll_pwait2(void) {
+        struct sock_filter rules[] = {
+                BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
+                BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_epoll_pwait2, 0, 1),
+                BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOSYS),
+                BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
+        };
+        const struct sock_fprog program = { ELEMENTSOF(rules), rules };
+
+        (void) prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+        (void) prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program);
+}
+
 static int on_exit_seen(sd_event_source *s, const siginfo_t *si, void *userdata) {
         sd_event_source **source = userdata;
 
@@ -54,6 +71,7 @@ Test(child_exit, an_exit_is_seen_while_that_of_a_worker_is_handled) {
         sd_event_source *worker_source = NULL, *helper_source = NULL;
         pid_t worker = spawn(false);
 
+        refuse_epoll_pwait2();
         wait_for_exit(worker);
         helper = spawn(true);
         cr_assert_geq(sd_event_add_child(event, &worker_source, worker, WEXITED | WSTOPPED, on_exit_seen,
