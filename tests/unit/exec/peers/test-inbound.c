@@ -478,7 +478,7 @@ Test(inbound, the_relay_reports_why_the_peers_are_unreachable) {
         ClusterFixture t;
 
         fixture_start(&t);
-        cr_assert_eq(send(t.members[0].relay, &gone, size, 0), size);
+        cr_assert_eq(send(t.members[0].relay, &gone, size, 0), (ssize_t) size);
         loop_until(t.event, n_known(&t.members[0]) == 0);
         request(&t, ACTION_STATUS, "web2", 100 * USEC_PER_MSEC, &o);
         loop_until(t.event, o.done);
