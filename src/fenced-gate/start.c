@@ -447,7 +447,7 @@ static void serve_record(Starter *s) {
         }
 }
 
-void start_serve_domain(const char *uuid) {
+TimedCall *start_serve_domain(const char *uuid) {
         Starter s = {};
 
         while ((s.held = held_read(uuid)).kind != HELD_NONE) {
@@ -464,4 +464,5 @@ void start_serve_domain(const char *uuid) {
                 s.facts = (StartFacts){};
                 serve_record(&s);
         }
+        return s.connecting;
 }

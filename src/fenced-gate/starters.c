@@ -60,7 +60,7 @@ static void spawn(Starters *s, const char *uuid, bool is_automatic) {
         pid_t pid = fork();
         if (pid == 0) {
                 if (uuid[0])
-                        start_serve_domain(uuid);
+                        (void) start_serve_domain(uuid);
                 _exit(uuid[0] || images_retry_all() ? EXIT_SUCCESS : EXIT_FAILURE);
         }
         if (pid < 0)

@@ -19,7 +19,7 @@ static void add(HeldStart held) {
 }
 
 static void serve(void) {
-        start_serve_domain(WEB_UUID);
+        timed_call_free(start_serve_domain(WEB_UUID));
         cr_expect_not(held_exists(WEB_UUID));
         cr_expect_not(start_lease_read(DIR_LEASES, WEB_UUID).exists);
 }
