@@ -4,7 +4,7 @@
 %global programs %{_libexecdir}/fence-virt
 
 Name:           fence-virt-host
-Version:        0.5.0
+Version:        0.6.0
 Release:        1%{?dist}
 Summary:        Fencing for virtual machines: host services
 Group:          System Environment/Daemons
@@ -189,6 +189,9 @@ fi
 %files -n fence-virt-cockpit -f cockpit.files
 
 %changelog
+* Fri Jan 01 2027 fence-virt maintainers <maintainers@fence-virt.org> - 0.6.0-1
+- See NEWS.
+
 * Thu Dec 31 2026 fence-virt maintainers <maintainers@fence-virt.org> - 0.5.0-1
 - See NEWS.
 
