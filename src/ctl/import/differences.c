@@ -68,6 +68,9 @@ void differences_print(const Plan *plan, const Domains *domains, bool is_only_ho
         output_line("Differences from fence_virtd on this host; the guide migration.md has the reasons:");
         print_difference(
                 "The status of an unknown domain is a failure, not \"off\", unless you set UnknownIsOff=yes.");
+        if (!domains->has_qemu)
+                print_difference(
+                        "libvirt has not listed its domains, so the differences for individual guests are missing here.");
         if (!is_only_host && !plan->spans_hosts)
                 print_for_domains(domains, has_shared_disks,
                         "another host may have the disks, so a fence after a crash fails, unless this is the only host (--only-host).");

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "setup/domains.h"
+#include "basic/child.h"
 #include "basic/names.h"
 #include "qemu/daemon-uri.h"
 #include "qemu/labels-xml.h"
@@ -8,6 +9,8 @@
 #include "util/waiting.h"
 
 #include <libvirt/virterror.h>
+
+#define OPTIONAL_LIST_USEC (10 * USEC_PER_SEC)
 
 static void ignore_error(void *userdata, virErrorPtr error) {}
 
@@ -52,6 +55,24 @@ static char *list_domains(const char *uri, bool read_only, Domains *all) {
         return error;
 }
 
+static void list_in_child(const void *uri, size_t index, void *result) {
+        _cleanup_free_ char *read_only_uri = daemon_uri_read_only(uri);
+        virConnectPtr connection = read_only_uri ? virConnectOpenReadOnly(read_only_uri) : NULL;
+
+        *(int *) result = connection ? virConnectListAllDomains(connection, NULL, 0) : -1;
+        if (connection)
+                (void) virConnectClose(connection);
+}
+
+/* Calls to libvirt have no timeout. Other failures are left to list_domains(), which has libvirt's message. */
+static bool libvirt_hangs(const char *uri) {
+        int n;
+        const ChildCall call = { list_in_child, uri, sizeof(n), now_monotonic() + OPTIONAL_LIST_USEC };
+        WAITING_FOR(OPTIONAL_LIST_USEC, "libvirt at %s", uri);
+
+        return child_call(&call, &n) == -ETIMEDOUT;
+}
+
 static bool is_local_qemu(const Settings *s, const char *uri) {
         char socket[DAEMON_SOCKET_SIZE];
         DaemonUri daemon;
@@ -73,7 +94,9 @@ int domains_load(Transaction *t, const Settings *s, bool read_only, bool optiona
                         all.complete_here = false;
                         continue;
                 }
-                _cleanup_free_ char *error = list_domains(*uri, read_only, &all);
+                _cleanup_free_ char *error = optional && libvirt_hangs(*uri)
+                                                     ? must(strdup("libvirt does not answer"))
+                                                     : list_domains(*uri, read_only, &all);
                 if (error && !optional)
                         return transaction_fail(t,
                                 "Cannot list the domains of %s: %s. Start libvirt, or use --no-channel to "
