@@ -26,7 +26,7 @@
 
 #define QEMU_CONF LIBVIRT_CONFDIR "/qemu.conf"
 
-enum { IMAGES_MAX = 4096, QEMU_CONF_MAX = 1024 * 1024 };
+enum { IMAGES_AT_ONCE = 4096, QEMU_CONF_MAX = 1024 * 1024 };
 
 /* By the f_type of statfs(2). */
 static const struct {
@@ -137,7 +137,7 @@ static void add_images(Images *images, const ProbedDomain *domain, bool of_defin
         _cleanup_nodes_ xmlXPathObjectPtr sources = domain_restored_sources(document);
         const xmlNode *source;
 
-        for (int i = 0; images->n < IMAGES_MAX && (source = xml_item(sources, i)); i++) {
+        for (int i = 0; (source = xml_item(sources, i)); i++) {
                 _cleanup_free_ char *path = find_file(source);
 
                 if (!path || has_image(images, domain, path))
@@ -245,6 +245,27 @@ static bool may_start_elsewhere(const Doctor *d) {
         return d->health.n_hosts > 1 || host_settings_load(&settings, &error) < 0 || !settings->only_host;
 }
 
+static void check_images(Doctor *d, const Images *images) {
+        _cleanup_free_ Answer *answers = must(calloc(images->n, sizeof(*answers)));
+        _cleanup_free_ bool *answered = must(calloc(images->n, sizeof(*answered)));
+        bool has_asked_owner = false;
+        Answer owner = {};
+
+        examine_images(images, answers, answered);
+        for (size_t i = 0; i < images->n; i++) {
+                const Image *image = &images->list[i];
+
+                if (!answered[i])
+                        problem_add(&d->checks, "image-unresponsive", image->domain->name, "path",
+                                image->path, "seconds", DECIMAL(STORAGE_TIMEOUT_USEC / USEC_PER_SEC));
+                else if (answers[i].text[0]) {
+                        if (!TAKE(has_asked_owner, true))
+                                owner = find_default_owner();
+                        report_image(d, image, answers[i].text, owner.text);
+                }
+        }
+}
+
 void doctor_check_images(Doctor *d) {
         _cleanup_(images_done) Images images = {};
         _cleanup_free_ char *conf = NULL;
@@ -260,25 +281,11 @@ void doctor_check_images(Doctor *d) {
                 if (domain->running)
                         add_images(&images, domain, false);
         }
-        if (images.n == 0)
-                return;
+        /* Each image takes a process. */
+        for (size_t i = 0; i < images.n; i += IMAGES_AT_ONCE) {
+                size_t n_left = images.n - i;
 
-        _cleanup_free_ Answer *answers = must(calloc(images.n, sizeof(*answers)));
-        _cleanup_free_ bool *answered = must(calloc(images.n, sizeof(*answered)));
-        bool has_asked_owner = false;
-        Answer owner = {};
-
-        examine_images(&images, answers, answered);
-        for (size_t i = 0; i < images.n; i++) {
-                const Image *image = &images.list[i];
-
-                if (!answered[i])
-                        problem_add(&d->checks, "image-unresponsive", image->domain->name, "path",
-                                image->path, "seconds", DECIMAL(STORAGE_TIMEOUT_USEC / USEC_PER_SEC));
-                else if (answers[i].text[0]) {
-                        if (!TAKE(has_asked_owner, true))
-                                owner = find_default_owner();
-                        report_image(d, image, answers[i].text, owner.text);
-                }
+                check_images(
+                        d, &(Images){ images.list + i, n_left < IMAGES_AT_ONCE ? n_left : IMAGES_AT_ONCE });
         }
 }
