@@ -113,7 +113,17 @@ static bool host_was_removed(void) {
         return access(COROSYNC_CONF_REMOVED, F_OK) == 0 && !path_may_exist(COROSYNC_CONF);
 }
 
+/* No service creates these again, and the executor runs without them. */
+static void check_prepared_directories(Health *h) {
+        for (StateDir dir = DIR_NONE + 1; dir < _STATE_DIR_MAX; dir++)
+                if (state_dir_rules(dir)->creator == MADE_ONLY_BY_TMPFILES &&
+                        !path_may_exist(state_dir_path(dir)))
+                        problem_add(&h->problems, "directory-unusable/prepared", state_dir_path(dir));
+}
+
 void health_add_own_state(Health *h) {
+        if (h->executor_answered)
+                check_prepared_directories(h);
         if (host_was_removed() && access(CLUSTER_ENABLED_PATH, F_OK) == 0)
                 problem_add(&h->problems, "host-removed", h->host);
         else if (streq(h->backend, "cluster")) {

@@ -257,6 +257,8 @@ static const ProblemType types[] = {
                 "{subject} is missing, or the executor may not write to it", "create it again", CREATE_FILES },
         { "directory-unusable/images", WARN(STOPPED_GUEST), "a guest with a managed save image cannot be fenced",
                 "{subject} is missing", .commands = CREATE_FILES },
+        { "directory-unusable/prepared", WARN(NONE), "an error in a file with passwords may go unnoticed, or lose its last valid settings",
+                "{subject} is missing", .commands = CREATE_FILES },
         { "directory-unusable/closed", FAIL, "the workers cannot enter {subject}, so a stopped guest may not be fenced",
                 "its mode or group excludes the user " EXEC_USER, "restore the modes",
                 "chmod -R go+rX {subject}\nsystemd-tmpfiles --create fence-virt.conf" },
