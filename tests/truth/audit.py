@@ -91,8 +91,11 @@ def records_without_death(entries):
 
 
 def ends_earlier_start(entries, record, process):
-    """Whether the record is of an "off", and the process was started for a request that had been received before it."""
-    return record['action'] == 'off' and \
+    """Whether the record is of an "off", and the start of the process had been asked for before it, by a request or an administrator."""
+    if record['action'] != 'off':
+        return False
+    return any(op['begin'] <= record['begin'] and overlaps(op, process['begin'])
+               for op in of(entries, 'operation', guest=record['guest'], name='start')) or \
         any(other['action'] in ('on', 'reboot') and other['result'] in MAY_HAVE_STARTED and other['begin'] <= record['begin'] and
             process in starts(entries, other) for other in of(entries, 'record', guest=record['guest'], host=record['host']))
 

@@ -168,6 +168,8 @@ CASES = {
         [process(14, 15), record(12.5, 14.5, 'on', 'on'), RESTART_IS_ENDED[-1]], ['deaths of next runs']),
     'a guest that its administrator starts after an "on" that did nothing, and that an earlier "off" kills': (
         [op(13.9, 14.2, 'start', guest='vm'), process(14, 15), record(11, 14.5, 'on', 'already-on'), RESTART_IS_ENDED[-1]], ['deaths of next runs']),
+    'a guest whose start by its administrator is ended by a later "off"': (
+        [op(11.3, 14.2, 'start', guest='vm'), process(14, 15), record(11, 14.5, 'on', 'already-on'), RESTART_IS_ENDED[-1]], []),
     'a slow reboot that has two records': (REBOOTED + [INTERIM], []),
     'a slow reboot, and another that claims the same kill': (REBOOTED + [{**INTERIM, 'begin': 9.8}], ['records without death']),
     'a guest that an "on" resumes': ([entry('image', 5, 10.8), process(10.2, None, incoming=True), record(10, 11, 'on', 'on')], []),
