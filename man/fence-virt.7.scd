@@ -22,6 +22,8 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 :  installing, and fencing a first guest
 |  _several-hosts.md_, _amqp.md_, _sbd.md_
 :  connecting hosts and power devices
+|  _shared-storage.md_
+:  labelling images, disk locking
 |  _rehearsal.md_
 :  rehearsing the loss of a host
 |  _changes.md_
@@ -82,14 +84,15 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 # REMAINING RISKS
 
 The table has the known cases in which a running guest is reported as off, a guest is started twice, or a restart is lost. The likeliest
-come first. For attackers, see *fence-virt-security*(7).
+come first. If a guest runs twice, follow "A guest runs twice" in _runbook.md_. For attackers, see *fence-virt-security*(7).
 
 [< *Situation*
 :< *Consequence*
 :< *Prevention*
 |  *Wrong guest.* _Nodes=_ or _pcmk\_host\_map_ names another guest for a node.
 :  That guest is killed, and the node runs on.
-:  Fence each node once with *fence-virtctl test --real*, and see that this very node reboots.
+:  Fence each node once with *fence-virtctl test --real*, and see that this very node reboots. See "Renaming a guest" and
+   "Converting a device to node names" in _changes.md_.
 |  *Unknown host.* A host that is not connected runs the guest, and _OnlyHost=_, _EndedHereSec=_ or _UnknownIsOff=_ is
    set, or local disks are shared undetected. The same goes for a guest that has migrated there from a host that is down,
    or within seconds of its previous migration.
@@ -103,22 +106,27 @@ come first. For attackers, see *fence-virt-security*(7).
    request do not cover a start that libvirt or a slow hook delays past our last check. Also unsafe are the 30 seconds
    after a single host's lost reply, and a fence that waits for a QEMU on dead storage.
 :  The guest runs twice.
-:  Leave the restart to one party. Use libvirt's disk locking.
+:  Leave the restart to one party. Follow "Enabling disk locking" in _shared-storage.md_.
 |  *Held start.* While a start is held, a person edits the guest's disks, or starts and stops the guest unnoticed: without
-   the hook, during our attempt, or on a peer that then fails.
+   the hook, during our attempt, or on a peer that then fails. Or the starter dies while its call waits behind another start.
 :  The held start makes a second instance or undoes the stop. If the starter has died, it can even follow an _off_.
-:  Run *fence-virtctl gate cancel* first. Keep the hook active.
+:  Run *fence-virtctl gate cancel* first. Keep the hook active. Follow "Enabling disk locking" in _shared-storage.md_.
 |  *Returning host.* A host boots with its gate overridden or disabled, without its hook, or without
    _/var/lib/fence-virt_. Or it was removed, forgotten or listed in _VotingOnly=_.
-:  It starts guests that count as off.
+:  It starts or resumes guests that count as off, or that run elsewhere.
 :  Follow "Overriding the gate" in _runbook.md_. Restore a host before its guests.
-|  *Unreachable host.* A host gets a copy or an instance of the guest while its peers cannot reach it.
+|  *Unreachable host.* A host gets a copy or an instance of the guest while its peers cannot reach it. Or a domain there
+   gets the name or UUID of a guest with local disks.
 :  The guest runs twice, or is reported as off.
-:  Give no guest to a host that is not up.
+:  Give no guest to a host that is not up, and rename none there. Follow "Enabling disk locking" in _shared-storage.md_.
 |  *Old memory.* After a fence, a person restores an image of *virsh save*, a snapshot with memory, or uses *gate resume*.
    Or an image's time or the clock is wrong, or the host crashes before it has stored the fence.
 :  The guest resumes with memory from before its fence.
 :  Boot fenced guests. Copy images with their times, and keep the clock right.
+|  *Unknown image.* A guest is started and fenced on one host while another has a managed save image of it. That host is
+   not connected, or has not reported the image.
+:  The guest can resume there with memory from before its fence.
+:  Run *virsh managedsave-remove* before you start a saved guest elsewhere.
 |  *Wrong power device.* A PDU was recabled, or misses a second power supply while no BMC answers. Or _system-uuid_ names
    another machine, or two systems of a Redfish service have one UUID.
 :  The wrong machine loses power, and running guests are reported as off.
@@ -135,8 +143,9 @@ come first. For attackers, see *fence-virt-security*(7).
    the destination's reply is lost. Or a person resumes, saves or stops a guest that such a failure has left on both
    hosts.
 :  It is reported as off while the destination runs it.
-:  Check the other host before you go on; see *fence-virt-hook*(8). Connect the hosts.
-|  *Hidden migration.* The status file, the log and the hook's markers all miss a migration: _/run_ and _/var_ are full,
+:  Check the other host before you go on; see *fence-virt-hook*(8), and "A guest runs twice" in _runbook.md_. Connect
+   the hosts.
+|  *Hidden migration.* Two or all of the status file, the log and the hook's markers miss a migration: _/run_ and _/var_ are full,
    the log was emptied or rotated twice, or the domain was renamed.
 :  It is reported as off while the destination runs it.
 :  Monitor the free space. Run *fence-virtctl doctor* after a change to libvirt's hooks.
@@ -144,17 +153,22 @@ come first. For attackers, see *fence-virt-security*(7).
    Without the hook, so may a helper that libvirt has given up on.
 :  Writes continue after the fence.
 :  Let libvirt start the daemon. Keep the hook active.
-|  *Wrong report.* A reply of protocol v1 is forged. Or a remote libvirt, an engine or a fence agent reports wrongly.
+|  *Wrong report.* A reply of protocol v1 is forged. Or a remote libvirt, an engine, a fence agent or a power device reports
+   wrongly.
 :  A running guest is reported as off.
 :  Use channels or FX2-only keys. Test each agent that you accept with _PowerAgents=_ or _TrustOff=_.
 |  *Lost restart.* The host is reset just after a fence. Or a _started_ hook of the site fails the restart while libvirt's
-   answer is lost. Or libvirt before 11.3 kills the new QEMU by mistake within moments of its start.
+   answer is lost. Or libvirt before 11.3 kills the new QEMU by mistake within moments of its start, while the hook is
+   inactive, or just before a reset of the host.
 :  The guest stays off.
 :  Enable autostart. Use libvirt 11.3.
 |  *Save during a fence.* After a fence has found the guest off, a person restores it and saves it again, and its QEMU is
    killed just before that save ends.
 :  It is reported as off, but can resume.
 :  Do not start a guest while it is being fenced.
+|  *Late power-off.* A power device executes a command late, or the host that has sent it crashes before it has stored that.
+:  Both hosts of a split lose power, or a host that has returned does. A host may stay off with its guests.
+:  Run the real test, and set _TurnSec=_ as RISKS in *fenced-power*(8) says.
 
 # WHAT FENCED MEANS
 
@@ -177,9 +191,10 @@ come first. For attackers, see *fence-virt-security*(7).
 :  the fence agent's status
 :  see *fenced-delegate*(8)
 
-A QEMU whose storage hangs can take long to exit, and a fence waits for it. An exiting QEMU that libvirt does not list may be any
-domain's. Until it has gone, its host cannot confirm that a domain does not run there, and fences that need this wait or fail. A
-_status_ request for a domain that is stopped there names the process in the journal.
+A QEMU whose storage hangs can take long to exit, and a fence waits for it. If libvirt no longer lists that process, the host
+cannot tell which domain it belongs to. Until the process has exited, the host therefore confirms no domain as absent, and fences
+that need its confirmation wait or fail. To find the process, request the _status_ of a domain that is stopped on that host, and
+read the journal there.
 
 A fence also sets aside the domain's managed save image, so that the guest cannot resume; see *fenced-gate*(8). With a
 remote libvirt or a driver other than QEMU, it deletes the image.
@@ -220,8 +235,7 @@ root file system. The boot disk is the first hard disk or passed-through device 
 kernel boot.
 
 A backing file counts if the stored definition names it in _<backingStore>_, as libvirt does after an external snapshot of a running
-guest. The template of a
-linked clone is usually not named there. If it is, remove that element with *virsh edit*.
+guest. The template of a linked clone is usually not named there. If it is, remove that element with *virsh edit*.
 
 A guest has local disks if it writes to a disk of its own, and all its own disks are local. While it runs, that must hold for
 both its live and its stored definition. These are local:
@@ -233,7 +247,8 @@ both its live and its stored definition. These are local:
 
 Everything else is shared, and a failed request names the disk and the cause:
 
-- network storage: NFS, iSCSI, Ceph, DRBD, a SAN, any FUSE file system, and a directory that autofs has not mounted
+- network storage: NFS, iSCSI, Ceph, DRBD, a SAN, and any FUSE file system
+- an image below an active autofs mount point, unless a local file system is mounted there
 - other disks behind a RAID controller, SAS or virtio, unless the host has mounted their file system
 - a boot disk with _<shareable/>_, a passed-through boot or SCSI device, and any other disk that does not exist
 - an image below the mount point of network storage that is not mounted, if _/etc/fstab_, a mount unit in _/etc/systemd/system_ or a
@@ -246,6 +261,9 @@ If no other host runs such a guest, set _OnlyHost=yes_. fence-virt does not dete
 Samba, NFS-Ganesha or an iSCSI target, nor an export that a cluster manager has withdrawn. List such a directory in _shared\_filesystems_, or
 mark the boot disk as _<shareable/>_. If a script or a cluster manager mounts shared storage over old images, list it in _/etc/fstab_ with
 _noauto,\_netdev_.
+
+The maps of autofs, such as _/etc/auto.master_, are not read. While the automounter is stopped, an old image in the local directory below
+its mount point therefore counts as local. Delete such images, or list the mount point in _/etc/fstab_ in the same way.
 
 Unconnected hosts that each have a copy of a guest's boot disk run different guests, even if these have one name and share a further disk.
 
@@ -267,9 +285,11 @@ its name.
 If a host is unresponsive, the domains that it was last seen running may still run there. _list_ shows them as on, and
 destroying an instance on another host does not fence them.
 
-_on_ starts a domain on the host where it last ran, once the other hosts have taken its _start lock_; see *fenced-gate*(8). It
-fails if a host is down and the domain has shared disks. Unless only one host has the domain and its disks, the restart of a
-_reboot_ needs that lock too, and is held while a host that may have the domain is unresponsive.
+_on_ starts a domain on the host where it last ran. The other hosts first take the domain's _start lock_, so that they refuse to
+start it themselves; see *fenced-gate*(8). For a domain with shared disks, _on_ fails while a host is down.
+
+The restart of a _reboot_ needs the start lock too. So if a host that may have the domain is unresponsive, the guest stays off until
+that host answers or is down. If only one host has the domain and its disks, that host restarts it without the lock.
 
 ## Images on a shared file system
 
@@ -278,15 +298,8 @@ fence can come before that; see QUIET DOMAINS in *fenced-change*(8). If the gues
 instance can no longer open the image, and NFS refuses its writes. Extended attributes do not help: libvirt disregards the
 reference count that another host has stored there.
 
-To prevent this, shut the guest down, give the image to QEMU's user for good, and label the disk on every host:
-
-```
-<source file='/mnt/filer/web1.img'>
-  <seclabel model='dac' relabel='no'/>
-</source>
-```
-
-libvirt then leaves the backing files alone too, so that user must be able to read them. *fence-virtctl doctor* warns of members
+With _<seclabel model='dac' relabel='no'/>_ in the _<source>_ of a disk, libvirt changes the owner of neither the image nor its backing
+files; see "Labelling images on NFS" in _shared-storage.md_. *fence-virtctl doctor* warns of members
 that lack the label, and prints the commands for those that are shut off. It covers disk images on NFS, SMB, CephFS, GFS2, OCFS2,
 GPFS, Lustre, BeeGFS, 9p and FUSE file systems. It does not warn with _OnlyHost=yes_, with _dynamic_ownership = 0_ in _qemu.conf_,
 or if the server squashes root.
