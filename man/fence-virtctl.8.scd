@@ -67,9 +67,9 @@ _$NO\_COLOR_ is set.
 
 	The first line begins with _Ready, but_ if a warning would make a failover fail. The exit status is still 0, and these
 	warnings come first. It says that _a stopped guest could not be fenced_, as with a shared boot disk on a single host; that
-	_a rebooted guest may not come back_, as with a masked unit, a full _/run_, an inactive libvirt network or storage pool, or
-	a start that is held or was dropped; or that a group does not allow _reboot_, or no other guest may fence a member. The
-	guests' disks and bridges are not examined for this, and networks and pools only by root.
+	_a rebooted guest may not come back_, as with a masked unit, a full _/run_, an inactive libvirt network or storage pool, a
+	missing file or bridge, or a start that is held or was dropped; or that a group does not allow _reboot_, or no other guest may fence a member.
+	Files on a file server are not examined for this, and networks and pools only by root.
 
 	STATE is _on_, _off_, _unknown_, or _not here_ if no host has such a domain. FENCEABLE is _elsewhere_ for a member that
 	_AllowAbsent=_ leaves to another host. Times are from this host's journal; LAST ASKED requires a transport that

@@ -133,7 +133,7 @@ _reboot_ restarts a domain from the definition that it was running with, so hot-
 come back. Edits to the stored definition take effect after _off_ and _on_. A _<transient/>_ disk gets a new overlay.
 
 _off_ keeps the definition of a transient domain too, so that _on_ can create it again within ten minutes, unless it has run since.
-For a guest with shared disks, a single host allows only five seconds; see *fenced-gate*(8). Only root can read a kept definition.
+For a guest with shared disks, a single host accepts the _on_ only within five seconds of the reply; see *fenced-gate*(8). Only root can read a kept definition.
 
 A persistent domain boots from its stored definition instead, and a transient one stays off, if:
 

@@ -104,7 +104,8 @@ A start that cannot be made at once is _held_. It waits:
 
 A job that a hook has put in the background holds nothing up.
 
-If libvirt fails to start the domain, the service tries again, with pauses that grow to about a minute. *fence-virtctl gate* and
+If libvirt fails to start the domain, the service tries again, with pauses that grow to about a minute. A single host gives up
+after a minute; see "Dropped starts". *fence-virtctl gate* and
 the status say what each start waits for. A held start stays pending when the host reboots. An _on_ is not held. It waits for
 libvirt, a clean-up or a hook until shortly before its deadline and for at most 25 seconds, and then fails with the cause.
 
