@@ -33,8 +33,12 @@ import_virtd() {
         host "$1" fence-virtctl import /etc/fence_virt.conf --apply "${@:2}" >"$scratch/import" 2>&1 || ! cat "$scratch/import" >&2
 }
 
+type_swap_commands() { # HOST
+        host "$1" sh -c "$(sed -n '/^Now type/,$s/^  //p' "$scratch/import")"
+}
+
 swap_daemons() {
-        host "$1" sh -c "$(sed -n '/^Now type/,$s/^  //p' "$scratch/import")" >&2
+        type_swap_commands "$1" >&2
         [ "$(host "$1" systemctl is-active fence_virtd)" = inactive ]
 }
 

@@ -173,6 +173,13 @@ static int read_host(Import *i) {
         return 0;
 }
 
+static bool was_imported(const Plan *plan) {
+        for (const PlanFile *file = plan->files; file < plan->files + plan->n_files; file++)
+                if (!file->current && !is_local_dropin(file))
+                        return false;
+        return true;
+}
+
 /* Logs every conflict that prevents writing. */
 static int check_host(Import *i) {
         _cleanup_free_ char *groups = below_root(i, GROUPS_DIR);
@@ -189,13 +196,16 @@ static int check_host(Import *i) {
                         i->root, file->path);
                 r = -EEXIST;
         }
-        if (i->plan.allows_all && conf_each_file(groups, ".conf", count_file, &n_groups) >= 0 &&
-                n_groups > 0) {
-                log_error(
+        if (!i->plan.allows_all || conf_each_file(groups, ".conf", count_file, &n_groups) < 0 ||
+                n_groups == 0)
+                return r;
+        if (!was_imported(&i->plan))
+                return log_error_errno(EEXIST,
                         "%s contains groups, so Default=allow has no effect. Define a group for the guests of %s instead.",
                         groups, i->file);
-                r = -EEXIST;
-        }
+        log_warning(
+                "The groups that were added to %s since the import stay in force, instead of Default=allow.",
+                groups);
         return r;
 }
 

@@ -49,5 +49,5 @@ void plan_sort_notes(Plan *p);
 /* Prints the new files as a diff, then the notes on the legacy file, whose name is `file`. */
 void report_plan(FILE *f, const char *file, const Plan *p);
 
-/* Prints the next commands. Starting the new socket stops fence_virtd; on failure they start it again. */
+/* Prints the next commands. Starting the new socket stops fence_virtd; only if that start fails do they start it again. */
 void report_next(FILE *f, const Plan *p, bool applied);
