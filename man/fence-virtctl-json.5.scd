@@ -337,7 +337,8 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	the same for _fence-virt-gate.path_, so a saved guest cannot be fenced
 
 *directory-unusable*
-	a directory in _/run_ that starts need is missing, read-only or full, or the workers cannot enter one of the hook
+	a directory in _/run_ that starts need is missing, read-only or full; the workers cannot enter one of the hook; or
+	_/run/fence-virt-key_ or _/var/lib/fence-virt-accepted_ is missing
 
 *resource-inactive*
 	a member needs a libvirt network or storage pool that is inactive or undefined

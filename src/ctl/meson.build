@@ -19,6 +19,7 @@ ctl_sources = files(
         'health/held.c',
         'health/host-loss.c',
         'health/host-views.c',
+        'health/imported.c',
         'health/libvirt-units.c',
         'health/lost-hosts.c',
         'health/missing-files.c',

@@ -4,6 +4,7 @@
 
 #include "health/findings.h"
 #include "health/bus.h"
+#include "health/imported.h"
 #include "health/site.h"
 #include "qemu/domain-lock.h"
 
@@ -46,9 +47,12 @@ void health_add_executor_problem(Health *h, int bus_error) {
 }
 
 void health_add_listener_problem(Health *h) {
-        if (h->bus && h->n_transports == 0 && !is_not_set_up(h))
-                problem_add(&h->problems, "no-listener", "");
-        else if (!h->bus && h->executor_answered)
+        if (h->bus && h->n_transports == 0 && !is_not_set_up(h)) {
+                const char *imported = health_stopped_imported_socket(h);
+
+                problem_add(&h->problems, imported ? "no-listener/imported" : "no-listener", "", "unit",
+                        imported);
+        } else if (!h->bus && h->executor_answered)
                 problem_add(&h->problems, "no-listener/unknown", "");
         if (health_has_transport(h, "multicast") &&
                 health_service_errno(h, MULTICAST_SERVICE_UNIT) == ENODEV) {

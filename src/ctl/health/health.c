@@ -9,6 +9,7 @@
 #include "health/findings.h"
 #include "health/held.h"
 #include "health/host-loss.h"
+#include "health/imported.h"
 #include "health/libvirt-units.h"
 #include "health/lost-hosts.h"
 #include "health/own-state.h"
@@ -287,6 +288,7 @@ static int load_model(uint64_t timeout_usec, HealthScope scope, Health *ret) {
                 health_add_own_state(&h);
                 health_add_listener_problem(&h);
                 health_add_unit_problems(&h);
+                health_check_legacy_key(&h);
                 health_check_starts(&h);
                 health_check_requesters(&h);
                 health_check_groups(&h);

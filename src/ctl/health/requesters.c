@@ -6,6 +6,7 @@
 #include "health/requesters.h"
 #include "channel/channels-conf.h"
 #include "health/bus.h"
+#include "health/imported.h"
 #include "qemu/domain-files.h"
 #include "util/domain-channel.h"
 
@@ -132,10 +133,14 @@ static const char *no_requester_key(const Health *h, const HealthGroup *group) {
         return health_has_transport(h, "vsock") ? "no-requester/vsock" : "no-requester/network";
 }
 
+static const char *socket_to_enable(const Health *h) {
+        return health_stopped_imported_socket(h) ?: "fence-virt-listen@tcp.socket";
+}
+
 static void add_no_requester(
         Health *h, const HealthGroup *group, const HealthMember *asker, const HealthMember *mute) {
         Problem *p = problem_add(&h->problems, no_requester_key(h, group), group->name, "target",
-                asker ? asker->name : "its members", "member", mute->name);
+                asker ? asker->name : "its members", "member", mute->name, "unit", socket_to_enable(h));
 
         if (group->has_network_sources)
                 return;
@@ -189,6 +194,16 @@ static const HealthGroup *find_group(const Health *h, const char *name) {
         return NULL;
 }
 
+/* Default=allow also covers domains that are in no cluster, so a single one that can ask suffices. */
+static void check_default_requesters(Health *h) {
+        const Requesters found = find_requesters(h->members, h->n_members);
+
+        if (!found.mute || found.asker || health_has_network(h) || h->n_hosts > 1)
+                return;
+        problem_add(&h->problems, "no-requester/default", "", "unit", socket_to_enable(h));
+        mark_group(h, h->members, h->n_members, NULL);
+}
+
 void health_check_requesters(Health *h) {
         _cleanup_(channels_conf_done) ChannelsConf conf = {};
 
@@ -198,6 +213,8 @@ void health_check_requesters(Health *h) {
                 return;
         for (size_t i = 0; i < h->n_members; i++)
                 inspect_member(h, &h->members[i], conf.bind_directories);
+        if (h->storage->n_groups == 0 && h->n_members > 0)
+                check_default_requesters(h);
         for (size_t first = 0, n; first < h->n_members; first += n) {
                 const HealthGroup *group = find_group(h, h->members[first].group);
 
@@ -242,7 +259,7 @@ void health_check_site_requesters(Health *h, bool a_peer_has_network) {
                 Problem *p = problem_add(&h->problems,
                         group->has_network_sources ? "no-requester/network" : "no-requester", group->name,
                         "target", found.asker ? found.asker->name : "its members", "member",
-                        found.mute->name);
+                        found.mute->name, "unit", socket_to_enable(h));
                 if (!group->has_network_sources)
                         suggest_add(h, p, found.mute);
                 if (!streq(found.mute->host, h->host))

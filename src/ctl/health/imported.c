@@ -1,0 +1,66 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "health/imported.h"
+#include "basic/file-io.h"
+#include "health/bus.h"
+#include "protocol/auth.h"
+#include "util/imported-files.h"
+
+#include <openssl/crypto.h>
+#include <sys/stat.h>
+
+/* systemd makes this copy at the executor's start, and not at a reload. */
+#define LOADED_KEY_PATH "/run/credentials/" EXECUTOR_UNIT "/fence_xvm.key"
+/* Its contents if there was no file; see SetCredential= in the unit. */
+#define NO_KEY "none"
+
+const char *health_stopped_imported_socket(const Health *h) {
+        for (const Transport *t = health_transports; t < health_transports + HEALTH_TRANSPORTS_MAX; t++) {
+                _cleanup_free_ char *dropin = text_format(UNIT_DROPIN, t->name, "socket");
+
+                if (!health_has_transport(h, t->name) && access(dropin, F_OK) == 0)
+                        return t->unit;
+        }
+        return NULL;
+}
+
+typedef struct KeyBytes {
+        uint8_t data[AUTH_KEY_MAX];
+        ssize_t size; /* negative if the file cannot be read */
+} KeyBytes;
+
+static void key_bytes_done(KeyBytes *key) {
+        OPENSSL_cleanse(key, sizeof(*key));
+}
+
+static void read_key_bytes(const char *path, KeyBytes *key) {
+        _cleanup_close_ int fd = open_readonly(AT_FDCWD, path, 0);
+
+        key->size = fd < 0 ? fd : pread(fd, key->data, sizeof(key->data), 0);
+}
+
+static bool key_bytes_equal(const KeyBytes *a, const KeyBytes *b) {
+        return a->size == b->size && CRYPTO_memcmp(a->data, b->data, (size_t) a->size) == 0;
+}
+
+/* An older file differs if a drop-in takes the credential from another place, which a restart would not change. */
+static bool is_newer_than_executor(const Health *h, const char *path) {
+        struct stat st;
+
+        return stat(path, &st) >= 0 &&
+               (uint64_t) st.st_ctim.tv_sec >=
+                       health_unit_state(h, EXECUTOR_UNIT).active_since_usec / USEC_PER_SEC;
+}
+
+void health_check_legacy_key(Health *h) {
+        static const KeyBytes no_key = { NO_KEY, sizeof(NO_KEY) - 1 };
+        _cleanup_(key_bytes_done) KeyBytes loaded = {}, current = {};
+
+        if (!h->executor_answered || !(health_has_ip_listener(h) || health_has_transport(h, "vsock")))
+                return;
+        read_key_bytes(LOADED_KEY_PATH, &loaded);
+        read_key_bytes(LEGACY_KEY_PATH, &current);
+        if (loaded.size > 0 && current.size > 0 && !key_bytes_equal(&loaded, &no_key) &&
+                !key_bytes_equal(&loaded, &current) && is_newer_than_executor(h, LEGACY_KEY_PATH))
+                problem_add(&h->problems, "configuration-outdated/legacy-key", LEGACY_KEY_PATH);
+}
