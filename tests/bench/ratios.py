@@ -1,29 +1,41 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """ratios.py TIMES [--json FILE]: prints the medians of a shell script's measurements, and their ratios. Each line of TIMES has a row's name,
-its goal, "debian" or "ours", and milliseconds, separated by tabs. Exits with 1 if a goal is missed."""
+its goal, "debian", "virsh" or "ours", and milliseconds or "inf" for a failure, separated by tabs. Exits with 1 if a goal is missed."""
 
 import argparse
 import collections
 import json
+import math
 import sys
 from statistics import median
+
+
+def describe(msec):
+    return f'{msec:.0f} ms' if math.isfinite(msec) else 'no success'
+
+
+def finite(number):
+    return number if math.isfinite(number) else None
+
 
 parser = argparse.ArgumentParser()
 parser.add_argument('times', type=argparse.FileType())
 parser.add_argument('--quick', action='store_true')
 parser.add_argument('--json', type=argparse.FileType('a'))
 arguments = parser.parse_args()
-times = collections.defaultdict(lambda: {'debian': [], 'ours': []})
+times = collections.defaultdict(lambda: collections.defaultdict(list))
 for line in arguments.times:
     name, goal, side, msec = line.split('\t')
     times[name, float(goal)][side].append(float(msec))
 missed = not times
 for (name, goal), sides in times.items():
-    debian, ours = median(sides['debian']), median(sides['ours'])
-    met = ours <= goal * debian
+    medians = {side: median(values) for side, values in sides.items()}
+    debian, ours = medians['debian'], medians['ours']
+    met = all(map(math.isfinite, sides['ours'])) and ours <= goal * debian
     missed |= not met
-    print(f'{name}: {ours:.0f} ms, with fence_virtd {debian:.0f} ms: {ours / debian:.2f} x (goal: <= {goal} x, {"met" if met else "MISSED"})')
+    print(f'{name}: {describe(ours)}, with fence_virtd {describe(debian)}: {ours / debian:.2f} x '
+          f'(goal: <= {goal} x, {"met" if met else "MISSED"})' + (f'; with fence_virsh {describe(medians["virsh"])}' if 'virsh' in medians else ''))
     if arguments.json:
-        print(json.dumps({'row': name, 'unit': 'ms', 'debian': debian, 'ours': ours, 'ratio': ours / debian, 'n': len(sides['ours']),
-                          'goal': f'<= {goal} x', 'met': met}), file=arguments.json)
+        print(json.dumps({'row': name, 'unit': 'ms', **{side: finite(msec) for side, msec in medians.items()}, 'ratio': finite(ours / debian),
+                          'n': len(sides['ours']), 'goal': f'<= {goal} x', 'met': met}), file=arguments.json)
 sys.exit(missed)
