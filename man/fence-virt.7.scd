@@ -20,7 +20,7 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 :< the terms, and what to decide first
 |  _setup.md_, _transports.md_
 :  installing, and fencing a first guest
-|  _several-hosts.md_, _amqp.md_, _sbd.md_
+|  _two-hosts.md_, _several-hosts.md_, _amqp.md_, _sbd.md_
 :  connecting hosts and power devices
 |  _shared-storage.md_
 :  labelling images, disk locking
