@@ -81,7 +81,7 @@ void differences_print(const Plan *plan, const Domains *domains, bool is_only_ho
                 domains, is_saved, "a fence sets the managed save image aside, and the guest then boots.");
         if (plan->interface && is_other_than_bridge(plan->interface))
                 print_difference(
-                        "The interface is not a Linux bridge, so two guests that fence each other at once can both die. Give their fence device pcmk_delay_max=, or the guests channels.");
+                        "The interface is not a Linux bridge, so two guests that fence each other at once can both die. Give their fence device pcmk_delay_max=10s, or the guests channels.");
         if (plan->new_key)
                 print_difference(
                         "The key is copied. If you replace the original, a restart of fence_virtd fails, and logs the command that copies it again.");

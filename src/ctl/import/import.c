@@ -175,9 +175,9 @@ static int read_host(Import *i) {
 
 static bool was_imported(const Plan *plan) {
         for (const PlanFile *file = plan->files; file < plan->files + plan->n_files; file++)
-                if (!file->current && !is_local_dropin(file))
-                        return false;
-        return true;
+                if (file->current && !is_local_dropin(file))
+                        return true;
+        return false;
 }
 
 /* Logs every conflict that prevents writing. */

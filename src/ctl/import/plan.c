@@ -140,7 +140,8 @@ void report_next(FILE *f, const Plan *p, bool applied) {
                 "Now type these commands. If a step fails, the present daemon stays in service:\n"
                 "  fence-virtctl check && systemctl daemon-reload && systemctl restart fence-virt-exec.service &&\n"
                 "  fence-virtctl import --verify &&\n"
-                "  if systemctl enable --now fence-virt-listen@%s.socket; then systemctl disable fence_virtd\n"
+                "  if systemctl try-restart fence-virt-listen@%s.socket &&\n"
+                "    systemctl enable --now fence-virt-listen@%s.socket; then systemctl disable fence_virtd\n"
                 "  else systemctl disable fence-virt-listen@%s.socket; systemctl start fence_virtd; false; fi\n",
-                p->transport, p->transport);
+                p->transport, p->transport, p->transport);
 }
