@@ -14,14 +14,18 @@
 /* Its contents if there was no file; see SetCredential= in the unit. */
 #define NO_KEY "none"
 
-const char *health_stopped_imported_socket(const Health *h) {
+static const char *find_imported_socket(const Health *h, bool is_active) {
         for (const Transport *t = health_transports; t < health_transports + HEALTH_TRANSPORTS_MAX; t++) {
                 _cleanup_free_ char *dropin = text_format(UNIT_DROPIN, t->name, "socket");
 
-                if (!health_has_transport(h, t->name) && access(dropin, F_OK) == 0)
+                if (health_has_transport(h, t->name) == is_active && access(dropin, F_OK) == 0)
                         return t->unit;
         }
         return NULL;
+}
+
+const char *health_stopped_imported_socket(const Health *h) {
+        return find_imported_socket(h, false);
 }
 
 typedef struct KeyBytes {
@@ -45,11 +49,11 @@ static bool key_bytes_equal(const KeyBytes *a, const KeyBytes *b) {
 
 /* An older file differs if a drop-in takes the credential from another place, which a restart would not change. */
 static bool is_newer_than_executor(const Health *h, const char *path) {
-        struct stat st;
+        time_t started = (time_t) (health_unit_state(h, EXECUTOR_UNIT).active_since_usec / USEC_PER_SEC);
+        struct stat file, entry;
 
-        return stat(path, &st) >= 0 &&
-               (uint64_t) st.st_ctim.tv_sec >=
-                       health_unit_state(h, EXECUTOR_UNIT).active_since_usec / USEC_PER_SEC;
+        return stat(path, &file) >= 0 && lstat(path, &entry) >= 0 &&
+               (file.st_ctime >= started || entry.st_ctime >= started);
 }
 
 void health_check_legacy_key(Health *h) {
@@ -60,7 +64,11 @@ void health_check_legacy_key(Health *h) {
                 return;
         read_key_bytes(LOADED_KEY_PATH, &loaded);
         read_key_bytes(LEGACY_KEY_PATH, &current);
-        if (loaded.size > 0 && current.size > 0 && !key_bytes_equal(&loaded, &no_key) &&
-                !key_bytes_equal(&loaded, &current) && is_newer_than_executor(h, LEGACY_KEY_PATH))
+        if (loaded.size < 0 || current.size <= 0 || key_bytes_equal(&loaded, &current))
+                return;
+        /* Before the swap, a first key is for fence_virtd alone. */
+        if (key_bytes_equal(&loaded, &no_key) && !find_imported_socket(h, true))
+                return;
+        if (is_newer_than_executor(h, LEGACY_KEY_PATH))
                 problem_add(&h->problems, "configuration-outdated/legacy-key", LEGACY_KEY_PATH);
 }

@@ -115,7 +115,7 @@ static const ProblemType types[] = {
                 "a file in " CONFDIR " was edited without a reload", "reload",
                 "systemctl reload " EXECUTOR_UNIT },
         { "configuration-outdated/legacy-key", FAIL, "{subject} has changed since it was loaded",
-                "the executor still expects the old key", "once the guests have the new key, restart the executor",
+                "the executor reads that key only when it starts", "if the guests have this key, restart the executor",
                 "systemctl restart " EXECUTOR_UNIT },
         { "no-groups", FAIL, "no group is configured",
                 GROUP_FILES_DIR " has no file NAME.conf, so every request is denied",
