@@ -103,7 +103,8 @@ come first. If a guest runs twice, follow "A guest runs twice" in _runbook.md_. 
 :  Its running guests are reported as off.
 :  Confirm only what you have seen. Disable hibernation.
 |  *Concurrent start.* A person or another host starts the guest while fence-virt restarts it. The start lock and the open
-   request do not cover a start that libvirt or a slow hook delays past our last check. Also unsafe are the 30 seconds
+   request do not cover a start that libvirt or a slow hook delays past our last check. A host without peers sees no start
+   elsewhere, also between an _off_ and the _on_ that it accepts for five seconds. Also unsafe are the 30 seconds
    after a single host's lost reply, and a fence that waits for a QEMU on dead storage.
 :  The guest runs twice.
 :  Leave the restart to one party. Follow "Enabling disk locking" in _shared-storage.md_.
