@@ -173,10 +173,10 @@ static int read_host(Import *i) {
         return 0;
 }
 
-static bool was_imported(const Plan *plan) {
+static bool has_imported_settings(const Plan *plan) {
         for (const PlanFile *file = plan->files; file < plan->files + plan->n_files; file++)
-                if (file->current && !is_local_dropin(file))
-                        return true;
+                if (streq(file->path, IMPORTED_CONF))
+                        return file->current && streq(file->current, file->text);
         return false;
 }
 
@@ -199,7 +199,7 @@ static int check_host(Import *i) {
         if (!i->plan.allows_all || conf_each_file(groups, ".conf", count_file, &n_groups) < 0 ||
                 n_groups == 0)
                 return r;
-        if (!was_imported(&i->plan))
+        if (!has_imported_settings(&i->plan))
                 return log_error_errno(EEXIST,
                         "%s contains groups, so Default=allow has no effect. Define a group for the guests of %s instead.",
                         groups, i->file);
