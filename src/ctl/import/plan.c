@@ -142,6 +142,6 @@ void report_next(FILE *f, const Plan *p, bool applied) {
                 "  fence-virtctl import --verify &&\n"
                 "  if systemctl try-restart fence-virt-listen@%s.socket &&\n"
                 "    systemctl enable --now fence-virt-listen@%s.socket; then systemctl disable fence_virtd\n"
-                "  else systemctl disable fence-virt-listen@%s.socket; systemctl start fence_virtd; false; fi\n",
+                "  else systemctl disable fence-virt-listen@%s.socket; systemctl enable --now fence_virtd; false; fi\n",
                 p->transport, p->transport, p->transport);
 }
