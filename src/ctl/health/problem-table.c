@@ -106,7 +106,7 @@ static const ProblemType types[] = {
         { "no-requester/peer", WARN(NONE), "this host accepts no requests for group {subject}",
                 "{member} has no connected channel, and cannot reach a network listener here",
                 "unless the guests ask another host, enable the socket of their transport: tcp, multicast or vsock",
-                "systemctl enable --now fence-virt-listen@tcp.socket" },
+                "systemctl enable --now {unit}" },
 
         /* The findings of GetHealth. org.fencevirt1(5) describes {detail} and {hint}. */
         { "configuration-rejected", FAIL, "the old configuration is in force", "{detail}",
@@ -435,7 +435,8 @@ static const ProblemType types[] = {
                 "wait for the migration to end. If it has failed, check the other host, and destroy the instance that you do not want. If the one here is left, run: virsh suspend {subject:q} && virsh resume {subject:q}" },
         { "member-runs-twice", FAIL, "{subject} runs on more than one host",
                 "it runs on {detail} and on {hint}, which damages disks that they share",
-                "if it was just migrating, check again. Otherwise see \"A guest runs twice\" in runbook.md, and end each instance on its host: virsh destroy {subject:q}" },
+                "if it was just migrating, check again. If a failed migration has left one instance paused, end only that one; otherwise both. "
+                "See \"A guest runs twice\" in runbook.md. On the host of an instance: virsh destroy {subject:q}" },
         { "member-ungated", FAIL_OR(STOPPED_GUEST), MEMBER_TEXTS,
                 "let {detail} rejoin. Or make sure that it is powered off, and run: fence-virtctl host {detail:q} confirm-off" },
         { "member-unreachable", FAIL_OR(STOPPED_GUEST),

@@ -223,8 +223,8 @@ void health_check_requesters(Health *h) {
                 if (!group || has_usable_source(h, group) || !found.mute)
                         continue;
                 if (may_ask_peer(h, group)) {
-                        problem_add(
-                                &h->problems, "no-requester/peer", group->name, "member", found.mute->name);
+                        problem_add(&h->problems, "no-requester/peer", group->name, "member",
+                                found.mute->name, "unit", socket_to_enable(h));
                         continue;
                 }
                 add_no_requester(h, group, found.asker, found.mute);
