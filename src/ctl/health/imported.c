@@ -11,8 +11,6 @@
 
 /* systemd makes this copy at the executor's start, and not at a reload. */
 #define LOADED_KEY_PATH "/run/credentials/" EXECUTOR_UNIT "/fence_xvm.key"
-/* Its contents if there was no file; see SetCredential= in the unit. */
-#define NO_KEY "none"
 
 static const char *find_imported_socket(const Health *h, bool is_active) {
         for (const Transport *t = health_transports; t < health_transports + HEALTH_TRANSPORTS_MAX; t++) {
@@ -57,7 +55,7 @@ static bool is_newer_than_executor(const Health *h, const char *path) {
 }
 
 void health_check_legacy_key(Health *h) {
-        static const KeyBytes no_key = { NO_KEY, sizeof(NO_KEY) - 1 };
+        static const KeyBytes no_key = { LEGACY_KEY_NONE, sizeof(LEGACY_KEY_NONE) - 1 };
         _cleanup_(key_bytes_done) KeyBytes loaded = {}, current = {};
 
         if (!h->executor_answered || !(health_has_ip_listener(h) || health_has_transport(h, "vsock")))

@@ -2,13 +2,11 @@
 
 #include "identity/keyring.h"
 #include "basic/log.h"
+#include "basic/names.h"
 
 #include <fcntl.h>
 #include <stdio.h>
 #include <sys/stat.h>
-
-/* fence-virt-exec.service sets this credential to "none" if the host has no key of fence_virtd. */
-#define LEGACY_KEY_NONE "none"
 
 /* A name whose key is known by another one. */
 typedef struct Duplicate {

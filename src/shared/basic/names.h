@@ -42,6 +42,7 @@
 #define MANAGER_CONF         CONFDIR "/manager.conf" /* contains a password */
 #define POWER_CONF           CONFDIR "/power.conf" /* contains passwords */
 #define LEGACY_KEY_PATH      "/etc/cluster/fence_xvm.key"
+#define LEGACY_KEY_NONE      "none" /* the executor's credential if that file is missing */
 
 /* The ID by which its peers know a host is derived from this and the machine ID. */
 #define HOST_ID_APPLICATION "5f2c810b7d6e4a319c551e40b392d768"
