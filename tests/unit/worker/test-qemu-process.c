@@ -13,13 +13,24 @@
 
 #include "scratch.h"
 
-/* The tests run side by side and see each other's processes, so each has its own UUIDs. */
-static char uuid[37], other[37];
+static const char uuid[] = "11111111-aaaa-4111-8111-111111111111",
+                  other[] = "11111111-aaaa-4111-8111-222222222222";
+
+/* A test sees only the processes that are linked here. Any QEMU of the machine would count while it exits. */
+static char proc[PATH_MAX];
+
+static void show_process(pid_t pid) {
+        char path[32];
+
+        (void) snprintf(path, sizeof(path), "/proc/%d", (int) pid);
+        cr_assert_eq(symlink(path, scratch_path(path + 1)), 0);
+}
 
 static void setup(void) {
-        (void) snprintf(uuid, sizeof(uuid), "%08x-aaaa-4111-8111-111111111111", (unsigned) getpid());
-        (void) snprintf(other, sizeof(other), "%08x-aaaa-4111-8111-222222222222", (unsigned) getpid());
         scratch_set_up();
+        (void) snprintf(proc, sizeof(proc), "%s", scratch_path("proc"));
+        cr_assert_eq(mkdir(proc, 0700), 0);
+        show_process(1);
         scratch_relocate(DIR_HELPERS, ".");
         cr_assert_eq(loop_init(), 0);
 }
@@ -28,7 +39,7 @@ TestSuite(qemu_process, .init = setup, .fini = scratch_tear_down, .timeout = 120
 
 static QemuDomain domain(void) {
         return (QemuDomain){
-                .proc = "/proc", .pids = scratch, .name = "vm", .uuid = uuid, .helpers = DIR_HELPERS
+                .proc = proc, .pids = scratch, .name = "vm", .uuid = uuid, .helpers = DIR_HELPERS
         };
 }
 
@@ -70,6 +81,7 @@ static pid_t start(const char *its_uuid, int *ret_end) {
                 _exit(127);
         }
         cr_assert_geq(pid, 0);
+        show_process(pid);
         (void) close(ready[1]);
         cr_assert_eq(read(ready[0], &c, 1), 1); /* during exec, its command line is still empty */
         (void) close(ready[0]);
@@ -125,6 +137,8 @@ Test(qemu_process, trusts_the_lock_on_the_pid_file) {
                 (void) pause();
                 _exit(0);
         }
+        show_process(pid);
+        show_process(getpid());
         cr_assert_eq(read(ready[0], &c, 1), 1);
         pidfd = qemu_pidfd_open(&d, &named);
         cr_expect_geq(pidfd, 0, "%s", strerror(-pidfd));
@@ -305,6 +319,7 @@ Test(qemu_process, finds_a_process_whose_main_thread_has_exited) {
                 (void) execl(HEADLESS_PROGRAM, "qemu-test", "-uuid", uuid, NULL);
                 _exit(127);
         }
+        show_process(pid);
         (void) close(out[1]);
         cr_assert_eq(read(out[0], &c, 1), 1);
         put_pid("vm.pid", pid);
