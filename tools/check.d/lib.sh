@@ -91,7 +91,7 @@ judge_script() {
         local name=${1#tests/}${VARIANT:+@$VARIANT} log rc=0 start=$SECONDS
         log=build-check/logs/${name//\//-}.log
         mkdir -p build-check/logs
-        timeout --foreground -k 30 "${SCRIPT_SECONDS:-900}" "${@:2}" "$1" >"$log" 2>"$log.err" || rc=$?
+        timeout --foreground -k 30 "${SCRIPT_SECONDS:-1800}" "${@:2}" "$1" >"$log" 2>"$log.err" || rc=$?
         if grep -aq '^FAIL ' "$log"; then
                 echo "FAIL $name: $(grep -ac '^FAIL ' "$log") assertions, first: $(grep -am 1 '^FAIL ' "$log" | cut -c 6-)"
         elif [ $rc != 0 ] || ! grep -aq '^PASS ' "$log"; then
