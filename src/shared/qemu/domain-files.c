@@ -13,11 +13,12 @@
 enum { LOG_TAIL_SIZE = 1024 * 1024 }; /* an unfinished migration is at the end of a log */
 
 int domain_file_read(int fd, char **ret, size_t *ret_size) {
-        _cleanup_free_ char *xml = malloc(DOMAIN_XML_MAX + 1);
+        _cleanup_free_ char *xml = malloc(DOMAIN_XML_MAX + 2);
         ssize_t n = xml ? read_all(fd, xml, DOMAIN_XML_MAX + 1) : -ENOMEM;
 
         if (n < 0)
                 return (int) n;
+        xml[n] = '\0';
         *ret = TAKE(xml, NULL);
         *ret_size = (size_t) n;
         return 0;

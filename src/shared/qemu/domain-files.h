@@ -10,7 +10,7 @@
 #define LIBVIRT_DEFINITION_DIR LIBVIRT_CONFDIR "/qemu" /* all domains except transient ones */
 #define LIBVIRT_LOG_DIR        "/var/log/libvirt/qemu"
 
-/* Reads until end of file, but at most DOMAIN_XML_MAX + 1 bytes, which parsers refuse. */
+/* Reads until end of file, but at most DOMAIN_XML_MAX + 1 bytes, which parsers refuse. Appends a NUL, which the size omits. */
 int domain_file_read(int fd, char **ret, size_t *ret_size);
 
 /* Opens DIRECTORY/NAME with this suffix for reading. Returns the descriptor or a negative errno. */

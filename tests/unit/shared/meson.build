@@ -47,6 +47,7 @@ if want_host
                 'change': [change_dep],
                 'channel': [channel_dep],
                 'channels-conf': [channel_dep],
+                'domain-files': [change_dep],
                 'helper-search': [change_dep],
                 'hung-qemu': [change_dep],
                 'labels': [shared_dep, xml_dep],
