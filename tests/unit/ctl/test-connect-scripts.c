@@ -286,6 +286,21 @@ Test(scripts, the_power_devices_follow_a_renamed_host) {
         cr_expect_not(exists(COROSYNC_CONF_REMOVED));
 }
 
+static void expect_calls_after_new_conf(const char *state, const char *calls) {
+        put("/calls", "");
+        put("/systemctl.output", state);
+        cr_assert_null(site_run_script(&host, SCRIPT_WRITE_CONF, NULL, bytes_of("new"), NULL));
+        expect_file("/calls", calls);
+}
+
+Test(scripts, the_executor_loads_a_new_corosync_conf_even_while_it_starts) {
+        expect_calls_after_new_conf("active\n",
+                "systemctl is-active " EXECUTOR_UNIT "\n"
+                "systemctl --no-block try-reload-or-restart " EXECUTOR_UNIT "\n");
+        expect_calls_after_new_conf("activating\n", "systemctl is-active " EXECUTOR_UNIT "\n"
+                                                    "systemctl --no-block try-restart " EXECUTOR_UNIT "\n");
+}
+
 Test(scripts, an_empty_input_replaces_no_file_of_corosync) {
         _cleanup_free_ char *conf = site_run_script(&host, SCRIPT_WRITE_CONF, NULL, (Bytes){}, NULL),
                             *key = site_run_script(&host, SCRIPT_STEP_COPY_KEY, NULL, (Bytes){}, NULL);

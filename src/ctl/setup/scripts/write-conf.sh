@@ -18,3 +18,8 @@ while [ $# -gt 0 ]; do
 done
 mv $conf.new $conf
 rm -f @COROSYNC_CONF_REMOVED@
+# fence-virt-nodes.path misses this change if its service is just ending, as it may be after the key was copied. And systemd reports success
+# for the reload of a service that is starting, but does not make it.
+verb=try-reload-or-restart
+[ "$(systemctl is-active @EXECUTOR_UNIT@)" != activating ] || verb=try-restart
+systemctl --no-block $verb @EXECUTOR_UNIT@ || :
