@@ -206,9 +206,13 @@ class Guest:
         self.virsh('start')
 
     def serve_disk(self):
-        self.server = self.spawn('qemu-nbd', '--persistent', '--shared=4', '--format=raw', f'--socket={self.path}.nbd', f'{self.path}.qcow2',
-                                 umask=0, stderr=subprocess.DEVNULL)
-        self.wait_for('the NBD server', lambda: os.path.exists(f'{self.path}.nbd'))
+        """qemu-nbd makes its socket before it locks the image, and writes its PID file afterwards."""
+        pid_file = f'{self.path}.nbd.pid'
+        with contextlib.suppress(FileNotFoundError):
+            os.unlink(pid_file)
+        self.server = self.spawn('qemu-nbd', '--persistent', '--shared=4', '--format=raw', f'--socket={self.path}.nbd', f'--pid-file={pid_file}',
+                                 f'{self.path}.qcow2', umask=0, stderr=subprocess.DEVNULL)
+        self.wait_for('the NBD server', lambda: os.path.exists(pid_file))
 
     def remove(self):
         """Removes the domain, its processes and its files, in whatever state they are."""
