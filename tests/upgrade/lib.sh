@@ -154,7 +154,8 @@ rolling_upgrade() {
                 check "kvm$n is upgraded" configure kvm$n "$2"
                 [ $n = 1 ] || release_restart
                 site_works "$n upgraded"
-                check_fails "$n upgraded: the status of kvm1 is ready, and covers kvm3" 0 ' web3 +on .* kvm3 .* yes$' host kvm1 fence-virtctl
+                check_fails "$n upgraded: the status of kvm1 is ready, and covers kvm3" 0 ' web3 +on .* kvm3 .* yes$' \
+                        host kvm1 fence-virtctl status --timeout=20
                 check_equal "$n upgraded: the peer protocol version of kvm1 and kvm3" $((n < 3 ? $3 : 5)) "$(peer_version kvm1 kvm3)"
         done
         for n in 1 2 3; do
