@@ -126,6 +126,7 @@ check_fails() {
         if [[ "|$2|" = *"|$rc|"* ]]; then
                 check_match "$name" "$3" "$output"
         else
+                printf '%s:\n%s\n' "$name" "$output" >&2
                 fail "$name" "${*:4} ended with $rc instead of $2: $(tail -n 1 <<<"$output")"
         fi
 }
