@@ -203,7 +203,7 @@ only that domain, so that Pacemaker does not use the device for other nodes.
 # EXIT STATUS
 
 *0*
-	Success. For _status_: the domain is on.
+	Success. For _status_: the domain is on, or is being started.
 
 *1*
 	The host reported a failure, was unreachable or failed to authenticate; or a parameter or the key is invalid.

@@ -13,8 +13,8 @@ PRECISION = 0.1       # seconds between an event and its timestamp from the kern
 SAME_REQUEST = 0.05   # seconds by which two records of one request differ in when it was received
 LINGERING = 30      # seconds that an incoming QEMU may keep waiting after its migration has failed
 HANGS = 'freeze', 'deadlock', 'stuck_backup', 'stuck_snapshot', 'stuck_save', 'migrate_and_hang'    # of a guest's QEMU
-DELAYING = 'hang_storage', 'hang_libvirtd', 'restart_libvirtd', 'kill_libvirtd', \
-    'cut_power', 'lose_host', 'fence_host', 'maintain_host'
+HANGS_OF_LIBVIRT = 'hang_storage', 'hang_libvirtd'
+DELAYING = *HANGS_OF_LIBVIRT, 'restart_libvirtd', 'kill_libvirtd', 'cut_power', 'lose_host', 'fence_host', 'maintain_host'
 ENDING_EXECUTOR = 'kill_all', 'kill_executor', 'restart_executor'
 # These neither start nor stop a QEMU.
 HARMLESS = 'freeze', 'deadlock', 'stuck_backup', 'stuck_snapshot', 'suspend', 'undefine', 'take_snapshot', 'change_uuid'
@@ -118,6 +118,18 @@ def held_restart(entries, record):
     """If the record says that the restart is held: the guest's next process on that host, which has no record of its own."""
     later = [process for process in of(entries, 'process', guest=record['guest'], host=record['host']) if process['begin'] > record['end']]
     return sorted(later, key=lambda process: process['begin'])[:1] if 'restart is held' in record.get('reason', '') else []
+
+
+def start_hangs(entries, request):
+    """Whether libvirt hung during the request, on a host where the product was starting the guest."""
+    for record in of(entries, 'record', guest=request['guest']):
+        if record['action'] in ('on', 'reboot') and record['result'] in MAY_HAVE_STARTED:
+            launched = max([record['end']] + [process['begin'] for process in held_restart(entries, record)])
+            begin, end = max(record['begin'], request['begin']), min(launched, request['end'])
+            if begin <= end and any(op['name'] in HANGS_OF_LIBVIRT and overlaps(op, begin, end)
+                                    for op in of(entries, 'operation', host=record['host'])):
+                return True
+    return False
 
 
 def starts_without_record(entries):

@@ -51,6 +51,8 @@ HANGS = 'freeze', 'deadlock', 'stuck_backup', 'stuck_snapshot', 'stuck_save', 'm
 LATE = ['late deaths', 'unwanted deaths']
 INTERIM = record(10, 10.7, 'reboot', 'off-proven', reason='The domain is still starting. A later record will show the result')
 RESTART_IS_ENDED = [process(0, 10.5), process(14, 15), record(10, 14.5, 'reboot', 'rebooted'), record(12, 15.1, 'off', 'off-proven')]
+SLOW_ON = [record(6, 14.2, 'on', 'on'), process(14, None)]
+LIBVIRTD_HANGS = op(3, 13, 'hang_libvirtd', host='a')
 
 RACE = [request(10, 11, 'off', None, guest='bob', by='alice'), request(10.2, 11.5, 'off', 0, guest='alice', by='bob')]
 ALICE_DIES = [process(0, 11, guest='alice'), record(10.2, 11.1, 'off', 'off-proven', guest='alice')]
@@ -177,6 +179,15 @@ CASES = {
     'a guest that is reported on during a slow hook': ([entry('hook', 5, 20), request(10, 10.1, 'status', 0)], []),
     'a guest that is reported on during the slow hook of another': (
         [entry('hook', 5, 20, guest='bob'), request(10, 10.1, 'status', 0)], ['false status']),
+    'a guest that is reported on while its start hangs in libvirtd': (SLOW_ON + [LIBVIRTD_HANGS, request(10, 11, 'status', 0)], []),
+    'a guest that is reported on while its held restart hangs in libvirtd': (
+        [process(0, 2.5), record(2, 7, 'reboot', 'off-start-failed', reason='its restart is held'), process(14, None), LIBVIRTD_HANGS,
+         request(10, 11, 'status', 0)], []),
+    'a guest that is reported on long before a start that nothing holds up': (SLOW_ON + [request(10, 11, 'status', 0)], ['false status']),
+    'a guest that is reported on before its start, while the libvirtd of another host hangs': (
+        SLOW_ON + [{**LIBVIRTD_HANGS, 'host': 'b'}, request(10, 11, 'status', 0)], ['false status']),
+    'a guest that is reported on while libvirtd hangs, before anybody starts it': (
+        SLOW_ON + [LIBVIRTD_HANGS, request(3.5, 4.5, 'status', 0)], ['false status']),
     'a guest that is killed late, during a slow hook on its host': (KILLED_LATE + [entry('hook', 9, 14)], []),
     'a guest that is killed late, during a slow hook on another host': (KILLED_LATE + [entry('hook', 9, 14, host='b')], LATE),
     'two guests that fence each other, of which one survives': (RACE + ALICE_DIES + [process(0, None, guest='bob')], []),
