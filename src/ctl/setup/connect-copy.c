@@ -364,6 +364,22 @@ static char *plan_groups(const SiteFiles *source, const SiteFiles *own, CopyPlan
         return NULL;
 }
 
+/* Such a group may be the host's own, or one that the cluster has deleted while the host was removed. */
+static void warn_of_other_groups(const SiteFiles *source, const SiteFiles *own, CopyPlan *p) {
+        FOR_EACH_FILE(file, own, FILE_GROUP) {
+                if (find_file(source, file->path))
+                        continue;
+                _cleanup_free_ char *path = shell_quote(file->path);
+                _cleanup_free_ char *text = text_format(
+                        "%s keeps %s, which %s does not have. If the cluster has deleted that group, run rm %s && systemctl "
+                        "try-reload-or-restart " EXECUTOR_UNIT
+                        " there. Otherwise copy it to the other hosts.",
+                        own->host, file->path, source->host, path);
+
+                text_append(&p->warning, " ", text);
+        }
+}
+
 /* NULL if the file is missing or invalid. */
 static PowerConf *parse_power(const SiteFile *file) {
         PowerConf *conf = NULL;
@@ -436,6 +452,7 @@ char *copy_plan_make(const SiteFiles *sources, size_t n, const SiteFiles *own, c
         if (error)
                 return error;
         plan_settings(sources, own, ret);
+        warn_of_other_groups(sources, own, ret);
         error = plan_groups(sources, own, ret);
         if (!error)
                 plan_power(sources, n, own, nodes, node, ret);

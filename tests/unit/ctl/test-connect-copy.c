@@ -133,6 +133,19 @@ Test(connect_copy, a_removed_key_does_not_join_with_its_host) {
         expect_all(cases, ELEMENTSOF(cases));
 }
 
+Test(connect_copy, a_group_that_only_the_new_host_has_is_named) {
+        static const Case cases[] = {
+                { { {}, {}, { WEB } },
+                        "nothing;kvm3 keeps " GROUP_FILES_DIR "/web.conf, which kvm1 does not have" },
+                { { { WEB }, { WEB }, { GROUP_FILES_DIR "/db.conf", "[Group]\nMembers=db1\n" } },
+                        "1 group and 1 key copied;kvm3 keeps " GROUP_FILES_DIR "/db.conf" },
+                { { { WEB }, { WEB }, { GROUP("Members=web1 web2\nSources=key:web\n") } },
+                        "1 key copied;|" },
+        };
+
+        expect_all(cases, ELEMENTSOF(cases));
+}
+
 Test(connect_copy, a_device_that_a_host_does_not_trust_is_not_copied) {
         const Case faulty = { { { BMC("kvm2") }, { BMC("kvm1") } },
                 "1 power device copied;A power device of kvm2 does not work on kvm1",
