@@ -364,22 +364,6 @@ static char *plan_groups(const SiteFiles *source, const SiteFiles *own, CopyPlan
         return NULL;
 }
 
-/* Such a group may be the host's own, or one that the cluster has deleted while the host was removed. */
-static void warn_of_other_groups(const SiteFiles *source, const SiteFiles *own, CopyPlan *p) {
-        FOR_EACH_FILE(file, own, FILE_GROUP) {
-                if (find_file(source, file->path))
-                        continue;
-                _cleanup_free_ char *path = shell_quote(file->path);
-                _cleanup_free_ char *text = text_format(
-                        "%s keeps %s, which %s does not have. If the cluster has deleted that group, run rm %s && systemctl "
-                        "try-reload-or-restart " EXECUTOR_UNIT
-                        " there. Otherwise copy it to the other hosts.",
-                        own->host, file->path, source->host, path);
-
-                text_append(&p->warning, " ", text);
-        }
-}
-
 /* NULL if the file is missing or invalid. */
 static PowerConf *parse_power(const SiteFile *file) {
         PowerConf *conf = NULL;
@@ -452,11 +436,21 @@ char *copy_plan_make(const SiteFiles *sources, size_t n, const SiteFiles *own, c
         if (error)
                 return error;
         plan_settings(sources, own, ret);
-        warn_of_other_groups(sources, own, ret);
         error = plan_groups(sources, own, ret);
         if (!error)
                 plan_power(sources, n, own, nodes, node, ret);
         return error;
+}
+
+char *copy_check_group(
+        const SiteFiles *own, const SiteFile *group, const SiteFiles *other, const CopyPlan *others_plan) {
+        if (find_file(other, group->path) || find_file(&others_plan->files, group->path))
+                return NULL;
+        _cleanup_free_ char *path = shell_quote(group->path);
+        return text_format(
+                "%s keeps %s, which %s does not have. If that group was deleted, run rm %s && systemctl try-reload-or-restart " EXECUTOR_UNIT
+                " there. Otherwise run fence-virtctl key new KEY --all-hosts there for each of its keys, copy the file to the other hosts, and reload them.",
+                own->host, group->path, other->host, path);
 }
 
 void copy_plan_done(CopyPlan *p) {

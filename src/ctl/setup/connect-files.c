@@ -94,6 +94,21 @@ static char *plan_copies(Connect *c, const AllFiles *all) {
         return why;
 }
 
+/* Such a group may be the host's own, or one that the cluster has deleted while the host was removed. */
+static void warn_of_unshared_groups(const Connect *c, const AllFiles *all, size_t joining) {
+        const SiteFiles *own = &all->of_host[joining];
+
+        for (const SiteFile *file = own->list; file && file < own->list + own->n; file++) {
+                _cleanup_free_ char *warning = NULL;
+
+                for (size_t i = 0; file->kind == FILE_GROUP && !warning && i < c->plan.n; i++)
+                        if (host_stays(&c->plan.hosts[i]) && c->plan.hosts[i].facts.data)
+                                warning = copy_check_group(own, file, &all->of_host[i], &c->copies[i]);
+                if (warning)
+                        site_warn(&c->site, &c->site.hosts[joining], warning);
+        }
+}
+
 static bool is_listed(const ConfList *paths, const char *path) {
         for (size_t i = 0; i < paths->n; i++)
                 if (streq(paths->words[i], path))
@@ -152,6 +167,9 @@ char *connect_plan_files(Connect *c) {
         if (why || !matters)
                 return why;
         why = plan_copies(c, &all);
+        for (size_t i = 0; !why && i < p->n; i++)
+                if (is_joining(&p->hosts[i]))
+                        warn_of_unshared_groups(c, &all, i);
         if (!why || has_established(p))
                 return why;
         /* Hosts that were set up on their own need not agree yet. */

@@ -133,17 +133,18 @@ Test(connect_copy, a_removed_key_does_not_join_with_its_host) {
         expect_all(cases, ELEMENTSOF(cases));
 }
 
-Test(connect_copy, a_group_that_only_the_new_host_has_is_named) {
-        static const Case cases[] = {
-                { { {}, {}, { WEB } },
-                        "nothing;kvm3 keeps " GROUP_FILES_DIR "/web.conf, which kvm1 does not have" },
-                { { { WEB }, { WEB }, { GROUP_FILES_DIR "/db.conf", "[Group]\nMembers=db1\n" } },
-                        "1 group and 1 key copied;kvm3 keeps " GROUP_FILES_DIR "/db.conf" },
-                { { { WEB }, { WEB }, { GROUP("Members=web1 web2\nSources=key:web\n") } },
-                        "1 key copied;|" },
-        };
+Test(connect_copy, a_group_that_another_host_will_lack_is_named) {
+        _cleanup_(site_files_done) SiteFiles own = files_of("kvm3", (const char *[]){ WEB, NULL });
+        const SiteFiles empty = { "kvm1" };
+        _cleanup_free_ char *lacks = copy_check_group(&own, &own.list[0], &empty, &(CopyPlan){});
+        _cleanup_free_ char *has = copy_check_group(&own, &own.list[0], &own, &(CopyPlan){});
+        _cleanup_free_ char *gets = copy_check_group(&own, &own.list[0], &empty, &(CopyPlan){ own });
 
-        expect_all(cases, ELEMENTSOF(cases));
+        cr_assert_not_null(lacks);
+        cr_expect_not_null(
+                strstr(lacks, "kvm3 keeps " GROUP_FILES_DIR "/web.conf, which kvm1 does not have"));
+        cr_expect_null(has);
+        cr_expect_null(gets);
 }
 
 Test(connect_copy, a_device_that_a_host_does_not_trust_is_not_copied) {
