@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # A test is a row: name of the file test-NAME.c -> what it links. Each Criterion case shows as a TAP subtest.
-vectors_dir = meson.current_source_dir() / 'vectors'
+vectors_dir = meson.current_source_dir() / 'data/vectors'
 unit_args = ['-DVECTORS_DIR="@0@"'.format(vectors_dir)]
 # The suite root runs only when it is named: sudo meson test --suite root
 add_test_setup('default', exclude_suites: 'root', timeout_multiplier: 4, is_default: true)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Checks fx2.py against the vectors in docs/fx2.md and tests/vectors/fx2.json, and its rules for files and packets."""
+"""Checks fx2.py against the vectors in docs/fx2.md and tests/data/vectors/fx2.json, and its rules for files and packets."""
 
 import json
 import pathlib
@@ -62,7 +62,7 @@ def vectors():
     listing = fx2.make_list([('vm1', '4dea22b3-1d52-d8f3-2516-782e98ab3fa0', 1)])
     check('list: T', key.prove('result', only['P'], cg, ch, listing), doc['list']['T'])
 
-    stored = json.loads((ROOT / 'tests/vectors/fx2.json').read_text(encoding='utf-8'))
+    stored = json.loads((ROOT / 'tests/data/vectors/fx2.json').read_text(encoding='utf-8'))
     names = {'P': 'packet', 'Rh': 'host_proof', 'Rg': 'guest_proof', 'T': 'result_tag', 'body': 'body'}
     for name, other in names.items():
         check(f'json {name}', stored[other], raw[name].hex())
@@ -74,7 +74,7 @@ def vectors():
 def extensions():
     text = (ROOT / 'docs/fx2.md').read_text(encoding='utf-8')
     rows = re.findall(r'^\| (\w+) \| (\d) \| `(.*)` \| `(\w+)` \| `(\w+)` \|$', text, re.M)
-    stored = json.loads((ROOT / 'tests/vectors/extensions.json').read_text(encoding='utf-8'))
+    stored = json.loads((ROOT / 'tests/data/vectors/extensions.json').read_text(encoding='utf-8'))
     frames = [(name, (b'abba' + bytes([int(action), 0]) + target.encode().ljust(64, b'\0')).hex() + seqno, reply)
               for name, action, target, seqno, reply in rows]
     check('json extensions', [(v['name'], v['frame'], v['reply']) for v in stored], frames)

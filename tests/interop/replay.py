@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Replays tests/contract, the recorded output, exit status and timing of Debian's 4.12.1, with one agent against one
+"""Replays tests/data/contract, the recorded output, exit status and timing of Debian's 4.12.1, with one agent against one
 host. Runs as root in a lab host. Prints PASS and FAIL lines, one per row.
 
     replay.py table             checks that every listed difference refers to a row of the contract
@@ -23,7 +23,7 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.dirname(HERE))
 from harness import hosts  # noqa: E402
 
-CONTRACT = os.path.join(os.path.dirname(HERE), 'contract')
+CONTRACT = os.path.join(os.path.dirname(HERE), 'data/contract')
 WAITS = 1.9        # the shortest time-out in the contract is two seconds
 WORKS = 10.0       # what a busy machine may need to start the processes that change a domain; tools/bench has the times
 NEVER = 12.0       # more than any row without its own time-out may take

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Checks every row of tests/policy/table.json against a running executor and real libvirt domains: through Explain on the system bus, and
+"""Checks every row of tests/data/policy/table.json against a running executor and real libvirt domains: through Explain on the system bus, and
 as a TCP request where the requester is a key. Runs as root in a lab host, with the product installed."""
 
 import json
@@ -10,7 +10,7 @@ import sys
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 from harness import hosts, wire  # noqa: E402
 from harness.explain import Explainer  # noqa: E402
-from policy import table as policy_table  # noqa: E402
+from data.policy import table as policy_table  # noqa: E402
 
 URIS = {'test': hosts.URI, 'other': hosts.QEMU_URI}
 METADATA = 'https://fence-virt.org/xmlns/libvirt/1'

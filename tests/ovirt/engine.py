@@ -45,7 +45,7 @@ Keys of a VM:
     pooled=yes|no (no)          a member of a pool, on which the user's role is inherited
 
 HOW: unauthorized, error (500), html (instead of XML), redirect, fault (in a reply that says 200), silent (no answer), or a
-file of replies/: a recorded real reply. After executing the request: large (10 MB), half, slow, lost (no answer)."""
+file of tests/data/ovirt: a recorded real reply. After executing the request: large (10 MB), half, slow, lost (no answer)."""
 
 import collections
 import http.server

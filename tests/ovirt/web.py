@@ -14,7 +14,7 @@ import documents
 import machines
 import search
 
-REPLIES = os.path.join(os.path.dirname(os.path.abspath(__file__)), 'replies')
+REPLIES = os.path.join(os.path.dirname(os.path.abspath(__file__)), '../data/ovirt')
 XML = 'application/xml;charset=UTF-8'
 HTML = 'text/html;charset=UTF-8'
 JSON = 'application/json'

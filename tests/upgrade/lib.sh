@@ -224,7 +224,7 @@ upgrade_with_a_power_device() { # COMMIT VERSION
         bmc_up kvm1 kvm3
         bmc_uuid kvm3 | put kvm3 /etc/fence-virt/system-uuid
         for n in 1 2 3; do
-                put kvm$n /var/lib/fence-virt-sockets <"$top/tests/vectors/$1/site/sockets"
+                put kvm$n /var/lib/fence-virt-sockets <"$top/tests/data/vectors/$1/site/sockets"
         done
         enable_old_site
         check "the old release trusts the BMC of kvm3" host kvm1 fence-virtctl host kvm3 power fence_ipmilan "ip=$(bmc_address kvm3)" \

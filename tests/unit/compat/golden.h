@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Access to the files in tests/vectors. Names are relative to GOLDEN_DIR, the directory of the oldest release that the test reads. */
+/* Access to the files in tests/data/vectors. Names are relative to GOLDEN_DIR, the directory of the oldest release that the test reads. */
 
 #include "basic/file-io.h"
 #include "samples.h"

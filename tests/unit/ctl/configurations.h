@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The files in tests/import. */
+/* The files in tests/data/import. */
 
 #include <criterion/criterion.h>
 #include <dirent.h>

@@ -22,7 +22,7 @@ ctl_tests = {
         'program': [shared_dep],
         'rights': [ctl_dep, exec_core_dep],
 }
-ctl_args = ['-DIMPORT_DIR="@0@"'.format(meson.project_source_root() / 'tests/import'),
+ctl_args = ['-DIMPORT_DIR="@0@"'.format(meson.project_source_root() / 'tests/data/import'),
             '-DFAKE_PROGRAM="@0@"'.format(meson.current_source_dir() / 'fake-program'),
             '-DFENCE_VIRTCTL="@0@"'.format(fence_virtctl.full_path())]
 foreach name, deps : ctl_tests

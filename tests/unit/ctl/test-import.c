@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Compares the import of each configuration in tests/import with its .expected file. After an intended change, run this
+/* Compares the import of each configuration in tests/data/import with its .expected file. After an intended change, run this
  * program with WRITE_EXPECTED=1 and review git diff. */
 
 #include "config.h"

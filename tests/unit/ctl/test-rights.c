@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The imported policy must allow exactly what fence_virtd allowed. For each configuration in tests/import, every source
+/* The imported policy must allow exactly what fence_virtd allowed. For each configuration in tests/data/import, every source
  * that it names, and some that it does not, is checked against every domain that it names. */
 
 #include <arpa/inet.h>

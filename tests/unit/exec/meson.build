@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 policy_table = custom_target('policy-table.h', output: 'policy-table.h',
-        input: [meson.project_source_root() / 'tests/policy/table.json'],
-        depend_files: meson.project_source_root() / 'tests/policy/table.py',
-        command: [find_program('python3'), meson.project_source_root() / 'tests/policy/table.py', '@INPUT@', '@OUTPUT@'])
+        input: [meson.project_source_root() / 'tests/data/policy/table.json'],
+        depend_files: meson.project_source_root() / 'tests/data/policy/table.py',
+        command: [find_program('python3'), meson.project_source_root() / 'tests/data/policy/table.py', '@INPUT@', '@OUTPUT@'])
 
 # Tests that need neither the event loop nor a bus.
 exec_tests = {

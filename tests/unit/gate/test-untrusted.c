@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Plants something under every name in tests/vectors/state-names, in each directory that a service can write, and runs the code that root
+/* Plants something under every name in tests/data/vectors/state-names, in each directory that a service can write, and runs the code that root
  * runs there. Nothing outside may be opened or changed, and nothing may hang. tests/lab/untrusted-state does the same with the installed
  * programs and real users. */
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Turns tests/vectors/*.json into a C header: vectors-to-header.py DIRECTORY HEADER DEPFILE"""
+"""Turns tests/data/vectors/*.json into a C header: vectors-to-header.py DIRECTORY HEADER DEPFILE"""
 
 import glob
 import hashlib
@@ -103,7 +103,7 @@ class Vectors:
             self.read_exchange(os.path.basename(path)[:-len(".json")])
 
     def header(self):
-        return """/* Made from tests/vectors by vectors-to-header.py. */
+        return """/* Made from tests/data/vectors by vectors-to-header.py. */
 #pragma once
 
 #include <stdbool.h>

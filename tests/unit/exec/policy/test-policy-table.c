@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Checks every row of tests/policy/table.json without I/O: parses the requester, resolves the target and checks the
+/* Checks every row of tests/data/policy/table.json without I/O: parses the requester, resolves the target and checks the
  * policy. tests/lab/explain checks the same rows against a running executor. */
 
 #include <criterion/criterion.h>

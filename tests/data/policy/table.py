@@ -63,7 +63,7 @@ def c_string(text):
 
 def header(table):
     uris = sorted({d['uri'] for d in table['domains']}, reverse=True)
-    yield '/* made by tests/policy/table.py */'
+    yield '/* made by tests/data/policy/table.py */'
     yield 'static const char *const table_never[] = {' + ', '.join(map(c_string, table['never'])) + '};'
     yield 'static const struct { const char *name, *text; } table_groups[] = {'
     for name, group in sorted(table['groups'].items()):
