@@ -54,6 +54,7 @@
 #   domain_disk=DIR                where images are, for those made from now on [/var/lib/libvirt/images]; $LAB_SHARE on hosts of
 #                                  libvirt_pair: shared storage; empty: domains have no disk
 #   domain_xml NAME [UUID [DEVICES]]   prints XML
+#   boot_sector SOURCE FILE        assembles one, for a guest that has to do something
 #   domain_put HOST NAME [UUID [DEVICES]]   makes its image, and writes the XML to /run/NAME.xml
 #   domain_define HOST NAME ...    does that and defines it; domain_start HOST NAME ... also starts it
 #   domain_state HOST NAME         as virsh says it: "running", "shut off", ...
@@ -353,6 +354,11 @@ image_xml() { # NAME
         [ -z "$domain_disk" ] || echo "<disk type='file' device='disk'><driver name='qemu' type='raw'/>" \
                 "<source file='$domain_disk/$1.img'><seclabel model='dac' relabel='no'/></source><target dev='vda' bus='virtio'/>" \
                 "$([ "$domain_disk" != "${LAB_SHARE:-}" ] || echo '<shareable/>')</disk>"
+}
+
+boot_sector() { # SOURCE FILE
+        as --32 -o "$2.o" "$1" || die "cannot assemble $1"
+        ld -m elf_i386 --oformat binary -e 0x7c00 -Ttext 0x7c00 -o "$2" "$2.o" || die "no boot sector"
 }
 
 domain_put() {

@@ -95,10 +95,7 @@ vm_define() {
         vm_host[$2]=$1
         domain_define "$1" "$2" "$(uuid "$2")"
         vm_image[$2]=$(image_of "$2")
-        if [ ! -e "$scratch/pulse" ]; then
-                as --32 -o "$scratch/pulse.o" "$top/tests/harness/pulse.S" || die "no boot sector"
-                ld -m elf_i386 --oformat binary -e 0x7c00 -Ttext 0x7c00 -o "$scratch/pulse" "$scratch/pulse.o" || die "no boot sector"
-        fi
+        [ -e "$scratch/pulse" ] || boot_sector "$top/tests/harness/pulse.S" "$scratch/pulse"
         dd if="$scratch/pulse" of="${vm_image[$2]}" conv=notrunc status=none
         # shellcheck disable=SC2059 # an octal escape is meant
         printf "\\$(printf %o "${3:-0}")" | dd of="${vm_image[$2]}" bs=1 seek=509 conv=notrunc status=none
