@@ -17,17 +17,8 @@
 [ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 
 release_build() {
-        local tree=$top/build-check/releases/$1 program
-        release=$tree/build
-        mkdir -p "$tree"
-        (
-                flock 9
-                [ ! -e "$tree/built" ] || exit 0
-                rm -rf "$release"
-                git --git-dir="$top/.git" archive "$1" | tar -x -C "$tree" &&
-                        meson setup "$release" "$tree" -Dtests=disabled -Dman=disabled -Dwerror=false -Doptimization=0 -Ddebug=false &&
-                        ninja -C "$release" && touch "$tree/built"
-        ) 9>"$tree.lock" >&2 || die "cannot build $1; this needs a clone with the whole history"
+        local program
+        release=$("$top/tools/build-release" "$1") || die "cannot build $1"
         # The tree can have the version of the release, and even its sources. Only the bytes tell an old process from a new one.
         for program in fenced-exec fenced-worker; do
                 not cmp -s {"$release","$BUILD"}/src/$program/$program || die "$program is missing from $BUILD, or identical to that of $1"

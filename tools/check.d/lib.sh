@@ -6,7 +6,6 @@ set -euo pipefail
 top=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 cd "$top"
 export LAB_TAG=${LAB_TAG:-chk}
-. tools/check.d/resume.sh
 
 build_targets() { # DIRECTORY
         ninja -C "$1" build.ninja && ninja -C "$1" -t targets all | cut -d : -f 1 | grep -xE "${targets:-all}" | xargs ninja -C "$1"
@@ -79,44 +78,4 @@ meson_test() {
 
 unit_tests() { # NAME; they mostly wait
         meson_test "$1" unit --suite root --suite corpus --num-processes 4
-}
-
-# run_script FILE [INTERPRETER]: a script is one test, whose assertions print PASS NAME or FAIL NAME: WHY. It passes if it exits with 0,
-# has passed an assertion and has failed none.
-run_script() {
-        resumable "$1${VARIANT:+@$VARIANT}" judge_script "$@"
-}
-
-judge_script() {
-        local name=${1#tests/}${VARIANT:+@$VARIANT} log rc=0 start=$SECONDS
-        log=build-check/logs/${name//\//-}.log
-        mkdir -p build-check/logs
-        timeout --foreground -k 30 "${SCRIPT_SECONDS:-1800}" "${@:2}" "$1" >"$log" 2>"$log.err" || rc=$?
-        if grep -aq '^FAIL ' "$log"; then
-                echo "FAIL $name: $(grep -ac '^FAIL ' "$log") assertions, first: $(grep -am 1 '^FAIL ' "$log" | cut -c 6-)"
-        elif [ $rc != 0 ] || ! grep -aq '^PASS ' "$log"; then
-                echo "FAIL $name: ended with $rc after $(grep -ac '^PASS ' "$log") assertions: $(tail -n 1 "$log.err")"
-        else
-                echo "PASS $name: $(grep -ac '^PASS ' "$log") assertions in $((SECONDS - start)) s"
-                return 0
-        fi
-        return 1
-}
-
-# run_scripts DIRECTORY: runs every executable file there. Parallel jobs share the work: see TAKEN in tools/check. To run the scripts a
-# second time, give that run a name in VARIANT.
-run_scripts() {
-        local script failed=0
-        for script in "$1"/*; do
-                [ -f "$script" ] || continue
-                [ -z "${TAKEN:-}" ] || mkdir "$TAKEN/${script//\//-}${VARIANT:-}" 2>/dev/null || continue
-                if [ -x "$script" ]; then
-                        tools/lab down-all --force # clean up after a script that was killed
-                        run_script "$script" || failed=1
-                elif [ "$(head -c 2 "$script")" = '#!' ]; then
-                        echo "FAIL $script: a script that is not executable"
-                        failed=1
-                fi
-        done
-        return $failed
 }

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # shellcheck shell=bash disable=SC2034
-# The linters that look at single files, for the stages lint and changed.
+# The linters that look at single files, for the stages lint and lint-changed.
 WERROR=true
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 shopt -s nullglob
@@ -110,6 +110,7 @@ lint_selected() {
         local file
         check "every file has an SPDX line" licensed
         check "no file has more than 1,000 lines" short_files
+        check "HACKING.md lists the test scripts" tools/check.d/runner/index.py --check
         check "nothing is marked as unfinished" no_marks
         check clang-format each clang-format --dry-run -Werror < <(lines "${c_files[@]}")
         check shellcheck lint_files shellcheck -f gcc < <(lines "${shell_files[@]}")

@@ -1,0 +1,117 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""What all checkouts of one user share: the passes, each under a hash of its inputs, and how long each job takes."""
+
+import hashlib
+import json
+import os
+import platform
+import re
+import subprocess
+import tempfile
+import time
+from dataclasses import dataclass
+from pathlib import Path
+
+from stages import Job, Reads
+from tree import Tree
+
+CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "fence-virt")
+SHIPPED_TIMES = "tools/check.d/times"
+
+DAY = 86400
+KEPT_SECONDS = 30 * DAY
+# With these, a test uses files outside the tree, which no key covers.
+OTHER_FILES = ("BUILD", "LAB_ROOT", "NODE_ROOT", "RELEASE_ROOTS")
+# Compilers and package builders read these.
+BUILD_SETTINGS = ("CC", "CFLAGS", "CPPFLAGS", "DEB_BUILD_OPTIONS", "LDFLAGS", "PATH")
+# Tests read these, but have the same result with any value.
+NO_SETTINGS = ("HOME", "LAB_DIR", "LAB_TAG", "LINT_BASE", "PROGRESS_SECONDS", "PWD", "RESUME", "TERM", "WERROR", "XDG_CACHE_HOME")
+
+
+def write(file: Path, text: str) -> None:
+    """Another run may be reading or writing it."""
+    file.parent.mkdir(parents=True, exist_ok=True)
+    with tempfile.NamedTemporaryFile("w", dir=file.parent, prefix=".", delete=False) as partial:
+        partial.write(text)
+    os.replace(partial.name, file)
+
+
+def settings(tree: Tree) -> dict[str, str]:
+    """The variables of our environment that a test or a tool reads, such as FUZZ_SECONDS or SEED."""
+    names = set(BUILD_SETTINGS)
+    for path in tree.below("tests", "tools"):
+        names.update(re.findall(r"""(?:\$\{|(?:environ\.get\(|environ\[|getenv\()["'])([A-Z][A-Z0-9_]+)""", tree.text(path)))
+    return {name: os.environ[name] for name in sorted(names - set(NO_SETTINGS)) if name in os.environ}
+
+
+class Passes:
+    """Make it once the packages are installed."""
+
+    def __init__(self, tree: Tree) -> None:
+        self.folder = CACHE / "passed"
+        self.settings = settings(tree)
+        self.machine = self._describe_machine()
+        self.doubt = next((name for name in OTHER_FILES if name in os.environ), None)
+        for record in self.folder.glob("*"):
+            if self._age(record) > KEPT_SECONDS:
+                record.unlink(missing_ok=True)
+
+    @staticmethod
+    def _describe_machine() -> list[str]:
+        packages = subprocess.check_output(["dpkg-query", "-W", "-f", "${binary:Package} ${Version} ${db:Status-Status}\n"], text=True)
+        return [platform.release(), platform.machine(), packages]
+
+    @staticmethod
+    def _age(record: Path) -> float:
+        try:
+            return time.time() - record.stat().st_mtime
+        except FileNotFoundError:
+            return float("inf")
+
+    def _record(self, job: Job, digest: str) -> Path:
+        return self.folder / hashlib.sha256(json.dumps([job.name, digest, self.settings, self.machine]).encode()).hexdigest()
+
+    def find(self, job: Job, digest: str) -> int:
+        """The number of its tests if it has passed with these inputs, and otherwise 0. Nothing tells when a mirror changes."""
+        record = self._record(job, digest)
+        uses_mirrors = any(Reads.MIRRORS in each.reads for each in (job, *job.needs))
+        if self.doubt or self._age(record) > (DAY if uses_mirrors else KEPT_SECONDS):
+            return 0
+        try:
+            return int(record.read_text())
+        except (OSError, ValueError):
+            return 0
+
+    def add(self, job: Job, digest: str, n_tests: int) -> None:
+        if not self.doubt and self._describe_machine() == self.machine:
+            write(self._record(job, digest), f"{n_tests}\n")
+
+    def remove(self, job: Job, digest: str) -> None:
+        self._record(job, digest).unlink(missing_ok=True)
+
+
+@dataclass(frozen=True)
+class Cost:
+    wall: float  # seconds
+    cpu: float  # of all its processes, also in lab hosts
+
+
+def parse_times(text: str) -> dict[str, Cost]:
+    rows = re.findall(r"^ *(\d+\.\d) +(\d+\.\d) +(\S+)$", text, re.M)
+    return {name: Cost(float(wall), float(cpu)) for wall, cpu, name in rows}
+
+
+def format_time(name: str, cost: Cost) -> str:
+    return f"{cost.wall:7.1f} {cost.cpu:7.1f}  {name}\n"
+
+
+def read_times(tree: Tree) -> dict[str, Cost]:
+    """Those of each job's last pass on this machine, or else those that the tree has."""
+    times = parse_times(tree.text(SHIPPED_TIMES))
+    for file in (CACHE / "times").glob("[!.]*"):
+        times.update(parse_times(file.read_text(errors="replace")))
+    return times
+
+
+def store_time(job: Job, cost: Cost) -> None:
+    write(CACHE / "times" / job.name.replace("/", ":"), format_time(job.name, cost))
