@@ -15,6 +15,12 @@ has_werror() { # DIRECTORY
         grep -qE '^ ARGS = .* -Werror ' "$1/build.ninja"
 }
 
+# What meson reads only when it sets a build up, and ninja does not watch.
+describe_toolchain() {
+        echo "${CFLAGS:-} | ${CPPFLAGS:-} | ${LDFLAGS:-}"
+        dpkg-query -W 'gcc*' 'clang*' binutils meson '*-dev' 2>/dev/null || :
+}
+
 # build NAME MESON-OPTION...: builds build-check/NAME, with the compiler of $CC. Two stages may ask for the same one.
 # $targets: a regular expression, to build only some targets. $WERROR: true if a warning is an error. Otherwise a build that the linters
 # have made is used as it is, unless that fails.
@@ -26,9 +32,10 @@ build() {
                 flock 9 || exit
                 # In a further subshell, since the first must keep the lock, and no child may inherit it.
                 (
-                        if [ ! -e "$dir/build.ninja" ]; then
-                                rm -rf "$dir" # a setup that was interrupted
+                        if [ ! -e "$dir/build.ninja" ] || ! describe_toolchain | cmp -s - "$dir/toolchain"; then
+                                rm -rf "$dir"
                                 meson setup "$dir" "-Dwerror=${WERROR:-false}" -D{corosync,amqp,ovirt,delegate}=enabled "$@" || exit
+                                describe_toolchain >"$dir/toolchain"
                         fi
                         [ -z "${WERROR:-}" ] || has_werror "$dir" || meson configure "$dir" -Dwerror=true
                         ! build_targets "$dir" || exit 0

@@ -59,8 +59,9 @@ def clean_up(top: Path, tag: str) -> None:
     cgroup = CGROUPS / tag
     with suppress(FileNotFoundError):
         (cgroup / "cgroup.kill").write_text("1")
-    subprocess.run([top / "tools/lab", "down-all", "--force"], env={**os.environ, "LAB_TAG": tag, "LAB_DIR": f"/run/lab-{tag}"},
-                   stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, check=False)
+    # In a session of its own, so that Ctrl-C does not reach it.
+    down = subprocess.run([top / "tools/lab", "down-all", "--force"], env={**os.environ, "LAB_TAG": tag, "LAB_DIR": f"/run/lab-{tag}"},
+                          stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, start_new_session=True, check=False)
     deadline = time.monotonic() + 5  # a process that waits for storage may never end
     while cgroup.exists() and time.monotonic() < deadline:
         try:
@@ -68,7 +69,7 @@ def clean_up(top: Path, tag: str) -> None:
                 os.rmdir(folder)
         except OSError:
             time.sleep(0.05)
-    if not cgroup.exists():
+    if down.returncode == 0 and not cgroup.exists():
         (started_labs(top) / tag).unlink(missing_ok=True)
 
 

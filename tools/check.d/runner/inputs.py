@@ -9,7 +9,7 @@ import os
 import re
 from collections.abc import Iterator
 
-from stages import BUILT_TESTS, DOCUMENTS, EVERY_JOB, HARNESS, OUTSIDE_THE_PRODUCT, Job, Reads
+from stages import BUILT_TESTS, DOCUMENTS, EVERY_JOB, HARNESS, LINT_RULES, OUTSIDE_THE_PRODUCT, Job, Reads
 from tree import Tree, is_below
 
 # The computed paths in these files are pages or sources that their callers name.
@@ -19,8 +19,8 @@ FOUND_BY_NAME = (".md", ".scd", ".py", ".S")
 # Test code names these folders as Python's search path. Its imports say what it uses of them.
 SEARCH_PATHS = ("tests", "tests/harness", "tests/interop")
 
-# The comments of shell, Python and C that begin a line, and the line with which a script finds the top of the tree.
-NO_CODE = re.compile(r'^ *#(?!\s*(include|define)\b).*|^"""(?s:.*?)"""|^ */\*(?s:.*?)\*/|^top=.*', re.M)
+# The comments of shell, Python and C that begin a line, and the lines with which a script finds the top of the tree.
+NO_CODE = re.compile(r'^ *#(?!\s*(include|define)\b).*|^"""(?s:.*?)"""|^ */\*(?s:.*?)\*/|^top=.*|^cd "\$top"$', re.M)
 OWN_FOLDER = re.compile(r"\$\(dirname \$(0|\{BASH_SOURCE\[0\]\})\)|\$\{0%/\*\}")
 WORD = re.compile(r"[\w$./*@+{},-]+")
 BRACES = re.compile(r"\{([^{}]*,[^{}]*)\}")
@@ -38,7 +38,7 @@ def expand_braces(word: str) -> list[str]:
 def is_test_code(path: str) -> bool:
     if is_below(path, ("tests/data", "tests/fuzz/corpus")):
         return path.endswith(".py")
-    return is_below(path, ("tests",))
+    return is_below(path, ("tests", "tools")) and not is_below(path, ("tools/check.d/runner",)) and not path.endswith("-exempt")
 
 
 class Inputs:
@@ -56,6 +56,8 @@ class Inputs:
         if Reads.EVERYTHING in reads:
             return self.tree.below("")
         found = self.tree.below(*EVERY_JOB, *(preparation.program for preparation in job.needs))
+        if Reads.LINT_RULES in reads:
+            found |= self.tree.below(*LINT_RULES)
         found |= self._closure(job.program, self._built_tests if Reads.BUILT_TESTS in reads else set())
         if Reads.PRODUCT in reads:
             found |= self._product | self.tree.below(*HARNESS)
@@ -68,7 +70,7 @@ class Inputs:
         pending = self.tree.below(program) | others
         while pending:
             found.add(path := pending.pop())
-            if path == program or is_test_code(path):
+            if is_test_code(path):
                 if path not in self._named:
                     self._named[path] = set().union(*self._references(path))
                 pending |= self._named[path] - found
@@ -79,14 +81,16 @@ class Inputs:
         if path.endswith(".sh") and re.search(r"dirname \$0|\$\{0%", text):  # the folder of whichever script sources it
             yield self.tree.below("tests")
         text = re.sub(r"\$\{(\w+)\}", r"$\1", OWN_FOLDER.sub("$OWN_FOLDER", text))
-        for command in WHOLE_TREE.findall(text):
+        # What the tools compute are places in the product, or paths that their callers name.
+        is_literal_only = path in NAMED_BY_CALLERS or is_below(path, ("tools",))
+        for command in [] if is_literal_only else WHOLE_TREE.findall(text):
             yield self._product | self._built_tests | self.tree.below("man") if "meson setup" in command else self.tree.below("")
         for package, modules in IMPORT.findall(text):
             for name in re.findall(r"\w+", f"{package} {modules}"):
                 yield set(filter(is_test_code, self._by_name.get(f"{name}.py", ())))
         words = [word for word in set(WORD.findall(text)) if "/" in word or "." in word or "$OWN_FOLDER" in word or word in DOCUMENTS]
         for word in {word for written in words for word in expand_braces(written)}:
-            if path not in NAMED_BY_CALLERS or not re.search(r"[$*]", word.removeprefix("$top")):
+            if not is_literal_only or not re.search(r"[$*]", word.removeprefix("$top").removeprefix("$OWN_FOLDER")):
                 yield self._meanings(word, os.path.dirname(path))
 
     def _meanings(self, word: str, folder: str) -> set[str]:

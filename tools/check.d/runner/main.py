@@ -81,12 +81,13 @@ def select(tree: Tree, names: list[str]) -> dict[str, Tally]:
 
 
 def keep_affected(inputs: Inputs, tallies: dict[str, Tally], base: str) -> dict[str, Tally]:
-    """Keeps the jobs whose inputs differ from those that they have in that commit."""
+    """Keeps the jobs whose files differ from those that they have in that commit, and those that have failed with them."""
     try:
         with tree_of_commit(TOP, base) as old_tree:
-            old = Inputs(old_tree)
+            old, passes = Inputs(old_tree), Passes(inputs.tree)
             for tally in tallies.values():
-                tally.jobs = [job for job in tally.jobs if inputs.tree.digest(inputs.of(job)) != old_tree.digest(old.of(job))]
+                digests = {job: inputs.tree.digest(inputs.of(job)) for job in tally.jobs}
+                tally.jobs = [job for job, digest in digests.items() if digest != old_tree.digest(old.of(job)) or passes.has_failed(job, digest)]
     except (subprocess.CalledProcessError, FileNotFoundError):
         refuse(f"cannot read the commit {base}. Name one of this clone with --since=COMMIT")
     return {stage: tally for stage, tally in tallies.items() if tally.jobs}
@@ -104,10 +105,12 @@ def skip_passed(inputs: Inputs, passes: Passes, tallies: dict[str, Tally]) -> No
 
 
 def lock_checkout() -> int:
-    (TOP / "build-check").mkdir(exist_ok=True)
-    fd = os.open(TOP / "build-check/check.lock", os.O_WRONLY | os.O_CREAT, 0o644)
     try:
+        (TOP / "build-check").mkdir(exist_ok=True)
+        fd = os.open(TOP / "build-check/check.lock", os.O_WRONLY | os.O_CREAT, 0o644)
         fcntl.flock(fd, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except PermissionError:
+        refuse(f"cannot write to {TOP}/build-check. Run it with sudo")
     except BlockingIOError:
         refuse(f"another run is using {TOP}/build-check. Wait for it to end, or use another clone")
     return fd
@@ -173,4 +176,8 @@ def main() -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    try:
+        sys.exit(main())
+    except BrokenPipeError:
+        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())  # or Python reports it at its exit
+        sys.exit(1)

@@ -12,9 +12,9 @@ from types import FrameType
 from execute import Execution, Result
 from inputs import Inputs
 from schedule import Schedule
-from stages import Job, Kind
+from stages import OUTSIDE_THE_PRODUCT, Job, Kind
 from store import Passes, store_time
-from tree import Tree
+from tree import Tree, is_below
 
 SHOWN_FAILURES = 20  # for each stage
 
@@ -48,6 +48,12 @@ class Run:
         """Returns early if it is interrupted, once the running jobs have cleaned up."""
         for number in (signal.SIGHUP, signal.SIGINT, signal.SIGTERM):
             signal.signal(number, self._on_signal)
+        try:
+            self._execute(schedule, lock_fd)
+        finally:  # after an error, such as a closed pipe
+            self._handle(None)
+
+    def _execute(self, schedule: Schedule, lock_fd: int) -> None:
         for stage, tally in self.tallies.items():
             if not tally.jobs:
                 self._report(stage)
@@ -84,9 +90,9 @@ class Run:
         if failure := next((self.failed_preparations[need] for need in job.needs if need in self.failed_preparations), None):
             self._count(job, Result(0, [f"{job.name}: not run, since {failure}"]))
             return
+        if job.kind is not Kind.PREPARATION:
+            self.passes.withdraw(job, self.digests[job])  # it may hang this time
         try:
-            if job.kind is not Kind.PREPARATION:
-                self.passes.remove(job, self.digests[job])  # it may fail or hang this time
             self.running[job] = Execution(job, self.top, lock_fd)
         except OSError as error:
             self._count(job, Result(0, [f"{job.name}: cannot be started: {error}"]))
@@ -104,24 +110,29 @@ class Run:
         if result.failures or job.kind is Kind.PREPARATION:
             return
         assert result.cost
-        try:
-            store_time(job, result.cost)
-            if self._is_untouched(job):
-                self.passes.add(job, self.digests[job], result.n_passed)
-        except OSError as error:
-            print(f"check: the pass of {job.name} is not kept: {error}")
+        store_time(job, result.cost)
+        if path := self._find_edited_input(job):
+            print(f"check: the pass of {job.name} is not kept, since {path} has changed during the run")
+        else:
+            self.passes.add(job, self.digests[job], result.n_passed)
 
-    def _is_untouched(self, job: Job) -> bool:
-        """A test or a build may have seen a file that was edited during the run, even if the edit was undone."""
+    def _find_edited_input(self, job: Job) -> str | None:
+        """A test or a build may have seen a file that was edited during the run, even if the edit was undone. Only its folder shows a
+        file that has come and gone. That says little of the tests' folders, of which a job reads only a part."""
         before, now = self.inputs.tree, Tree(self.top)
-        if now.stamps == before.stamps:
-            return True
         paths = self.inputs.of(job)
-        return paths == Inputs(now).of(job) and all(now.stamps[path] == before.stamps[path] for path in paths)
+        if now.stamps != before.stamps:
+            paths = paths | Inputs(now).of(job)
+        folders = {os.path.dirname(path) for path in paths if not is_below(path, OUTSIDE_THE_PRODUCT) and not is_below(path, ("tools",))}
+        edited = [path for path in sorted(paths) if now.stamps.get(path) != before.stamps.get(path)]
+        edited += [folder for folder in sorted(folders) if now.folder_stamps.get(folder) != before.folder_stamps.get(folder)]
+        return next(iter(edited), None)
 
     def _count(self, job: Job, result: Result) -> None:
         if job.kind is Kind.PREPARATION and result.failures:
             self.failed_preparations[job] = result.failures[0]
+        elif result.failures:
+            self.passes.withdraw(job, self.digests[job])  # also one that another clone has had meanwhile
         for stage, tally in self.tallies.items():
             if job in tally.jobs:
                 for failure in result.failures[:max(0, SHOWN_FAILURES - tally.n_failed)]:

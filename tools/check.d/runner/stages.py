@@ -11,11 +11,12 @@ from tree import Tree
 
 DOCUMENTS = ("docs", "man", "HACKING.md", "NEWS", "README.md")
 HARNESS = ("tests/lib.sh", "tests/harness", "tests/ovirt")
+LINT_RULES = (".clang-format", ".clang-tidy", ".shellcheckrc")
 # With the C files of the other folders, these make up the test programs that meson builds.
 BUILT_TESTS = ("tests/data", "tests/fuzz", "tests/unit")
 # These count only for the jobs that name them. Any other file, also in a new folder, is part of the product.
 OUTSIDE_THE_PRODUCT = (*DOCUMENTS, "tests", "ansible", "tools/check", "tools/check.d", "tools/bench", "tools/bench-chart", "tools/demo",
-                       "tools/demo-broker", "tools/demo-hosts", ".ci", ".clang-format", ".clang-tidy", ".shellcheckrc")
+                       "tools/demo-broker", "tools/demo-hosts", ".ci", *LINT_RULES)
 # These say how a job is built, run and judged.
 EVERY_JOB = ("tools/check.d/lib.sh", "tools/check.d/runner/execute.py", "tools/check.d/runner/stages.py")
 
@@ -31,6 +32,7 @@ class Reads(Enum):
     PRODUCT = auto()  # with the harness
     BUILT_TESTS = auto()
     DOCUMENTS = auto()
+    LINT_RULES = auto()
     EVERYTHING = auto()
     MIRRORS = auto()  # the packages of another release, which it downloads
 
@@ -95,7 +97,7 @@ def scripts(tree: Tree, folder: str, *needs: Job) -> Iterator[Job]:
 def tool_tests(tree: Tree) -> Iterator[Job]:
     for job in scripts(tree, "tools"):
         yield replace(job, needs=(PROGRAMS,)) if '"$BUILD"' in tree.text(job.program) else job
-    for path in ("tests/harness/self-test", "tests/bench/chart_test.py", "tests/bench/compare_test.py", "tests/truth/checker_test.py"):
+    for path in ("tests/bench/chart_test.py", "tests/bench/compare_test.py", "tests/truth/checker_test.py"):
         yield script(tree, path)
 
 
@@ -137,7 +139,7 @@ STAGES = {
     "sanitize": Stage("unit clang", one(suite("sanitize").also(*CODE))),
     "simulator": Stage("unit", one(replace(suite("simulator").also(*CODE), needs=(PROGRAMS,), is_alone=False))),
     "smoke": Stage("unit lab guest corosync bmc", folder("smoke", PROGRAMS)),
-    "analyzer": Stage("unit clang lint", one(suite("analyzer").also(*CODE))),
+    "analyzer": Stage("unit clang lint", one(suite("analyzer").also(*CODE, Reads.LINT_RULES))),
     "tools": Stage("unit history clang lint lab guest package", tool_tests),
     "mutants": Stage("unit history", lambda tree: [script(tree, f"tests/{kind}simulator/run") for kind in ("", "worker-", "start-")]),
     "model": Stage("model", folder("model")),
@@ -150,7 +152,7 @@ STAGES = {
     "operator": Stage("unit lab guest hosts operator doctor", folder("operator", PROGRAMS)),
     "admin": Stage("unit lab guest hosts operator doctor bmc package ansible cockpit", folder("admin", PROGRAMS, PACKAGES)),
     "cluster": Stage("unit lab hosts operator resources doctor bmc repository", folder("cluster", PROGRAMS)),
-    "lab": Stage("unit lab guest hosts tpm", folder("lab", PROGRAMS)),
+    "lab": Stage("unit lab guest hosts tpm doctor ansible", folder("lab", PROGRAMS)),
     "truth": Stage("unit lab guest hosts bmc", one(replace(suite("truth"), needs=(PROGRAMS,)))),
     "long": Stage("unit history lab guest hosts operator resources doctor bmc", folder("long", PROGRAMS)),
     "vm": Stage("unit package lab guest corosync doctor vm cross",

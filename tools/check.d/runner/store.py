@@ -7,8 +7,10 @@ import os
 import platform
 import re
 import subprocess
+import sys
 import tempfile
 import time
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -29,11 +31,31 @@ NO_SETTINGS = ("HOME", "LAB_DIR", "LAB_TAG", "LINT_BASE", "PROGRESS_SECONDS", "P
 
 
 def write(file: Path, text: str) -> None:
-    """Another run may be reading or writing it."""
-    file.parent.mkdir(parents=True, exist_ok=True)
-    with tempfile.NamedTemporaryFile("w", dir=file.parent, prefix=".", delete=False) as partial:
-        partial.write(text)
-    os.replace(partial.name, file)
+    """Another run may be reading or writing it. The tests go on without a cache."""
+    try:
+        file.parent.mkdir(parents=True, exist_ok=True)
+        with tempfile.NamedTemporaryFile("w", dir=file.parent, prefix=".", delete=False) as partial:
+            partial.write(text)
+        os.chmod(partial.name, 0o644)
+        os.replace(partial.name, file)
+    except OSError as error:
+        print(f"check: cannot write to {file.parent}: {error.strerror}", file=sys.stderr)
+        with suppress(OSError):
+            file.unlink()
+
+
+def read(file: Path) -> str:
+    try:
+        return file.read_text(errors="replace")
+    except OSError:
+        return ""
+
+
+def files_in(folder: Path) -> list[Path]:
+    try:
+        return list(folder.iterdir())
+    except OSError:
+        return []
 
 
 def settings(tree: Tree) -> dict[str, str]:
@@ -45,16 +67,17 @@ def settings(tree: Tree) -> dict[str, str]:
 
 
 class Passes:
-    """Make it once the packages are installed."""
+    """A record has the number of tests that have passed, or 0 if the job has failed or not ended. Make this once the packages are installed."""
 
     def __init__(self, tree: Tree) -> None:
         self.folder = CACHE / "passed"
         self.settings = settings(tree)
         self.machine = self._describe_machine()
         self.doubt = next((name for name in OTHER_FILES if name in os.environ), None)
-        for record in self.folder.glob("*"):
+        for record in files_in(self.folder):
             if self._age(record) > KEPT_SECONDS:
-                record.unlink(missing_ok=True)
+                with suppress(OSError):
+                    record.unlink()
 
     @staticmethod
     def _describe_machine() -> list[str]:
@@ -65,7 +88,7 @@ class Passes:
     def _age(record: Path) -> float:
         try:
             return time.time() - record.stat().st_mtime
-        except FileNotFoundError:
+        except OSError:
             return float("inf")
 
     def _record(self, job: Job, digest: str) -> Path:
@@ -77,17 +100,19 @@ class Passes:
         uses_mirrors = any(Reads.MIRRORS in each.reads for each in (job, *job.needs))
         if self.doubt or self._age(record) > (DAY if uses_mirrors else KEPT_SECONDS):
             return 0
-        try:
-            return int(record.read_text())
-        except (OSError, ValueError):
-            return 0
+        text = read(record).strip()
+        # A failure could not replace a pass in a folder that is read-only.
+        return int(text) if text.isdecimal() and os.access(self.folder, os.W_OK) else 0
+
+    def has_failed(self, job: Job, digest: str) -> bool:
+        return read(self._record(job, digest)) == "0\n"
 
     def add(self, job: Job, digest: str, n_tests: int) -> None:
         if not self.doubt and self._describe_machine() == self.machine:
             write(self._record(job, digest), f"{n_tests}\n")
 
-    def remove(self, job: Job, digest: str) -> None:
-        self._record(job, digest).unlink(missing_ok=True)
+    def withdraw(self, job: Job, digest: str) -> None:
+        write(self._record(job, digest), "0\n")
 
 
 @dataclass(frozen=True)
@@ -108,8 +133,8 @@ def format_time(name: str, cost: Cost) -> str:
 def read_times(tree: Tree) -> dict[str, Cost]:
     """Those of each job's last pass on this machine, or else those that the tree has."""
     times = parse_times(tree.text(SHIPPED_TIMES))
-    for file in (CACHE / "times").glob("[!.]*"):
-        times.update(parse_times(file.read_text(errors="replace")))
+    for file in files_in(CACHE / "times"):
+        times.update(parse_times(read(file)))
     return times
 
 

@@ -3,11 +3,15 @@
 
 import hashlib
 import os
+import re
 import subprocess
 import tempfile
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
+
+# The repository, builds, logs, and what editors and patch leave behind.
+NO_SOURCE = re.compile(r"\.git|build[^/]*|compile_commands\.json|[^/]*\.(log|out)|(.*/)?(__pycache__|[^/]*(~|\.orig|\.rej)|\.[^/]*\.sw.)")
 
 
 def is_below(path: str, places: Iterable[str]) -> bool:
@@ -16,10 +20,11 @@ def is_below(path: str, places: Iterable[str]) -> bool:
 
 
 class Tree:
-    """Paths are relative to the top. Builds are no part of a tree."""
+    """Paths are relative to the top."""
 
     def __init__(self, top: Path) -> None:
         self.top = top
+        self.folder_stamps: dict[str, int] = {}
         self.stamps = dict(self._scan(""))
         self.folders: dict[str, list[str]] = {}  # with all files below each
         for path in self.stamps:
@@ -31,9 +36,10 @@ class Tree:
 
     def _scan(self, folder: str) -> Iterator[tuple[str, tuple[int, int]]]:
         for entry in os.scandir(self.top / folder):
-            if entry.name == "__pycache__" or (not folder and (entry.name.startswith("build") or entry.name == ".git")):
+            if NO_SOURCE.fullmatch(folder + entry.name):
                 continue
             if entry.is_dir(follow_symlinks=False):
+                self.folder_stamps[folder + entry.name] = entry.stat().st_ctime_ns
                 yield from self._scan(f"{folder}{entry.name}/")
                 continue
             try:
@@ -65,7 +71,8 @@ class Tree:
         result = hashlib.sha256()
         for path in sorted(paths):
             if path not in self._digests:
-                self._digests[path] = f"{self.is_executable(path)} {hashlib.sha256(self.contents(path)).hexdigest()}"
+                link = os.readlink(self.top / path) if os.path.islink(self.top / path) else ""
+                self._digests[path] = f"{self.is_executable(path)} {link} {hashlib.sha256(self.contents(path)).hexdigest()}"
             result.update(os.fsencode(f"{path}\0{self._digests[path]}\0"))
         return result.hexdigest()
 
