@@ -11,6 +11,7 @@
 #define AF47F23F  "../af47f23f/"
 #define V844A3EC2 "../844a3ec2/"
 #define V231E84CD "../231e84cd/"
+#define BE641DD5  "../be641dd5/"
 
 /* Returns the size of the file, which must fit into the buffer. */
 static inline size_t golden_read(const char *name, void *buffer, size_t size) {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A worker must be able to resume what a worker of release 844a3ec2 or 231e84cd has left in the intent log, in any phase. */
+/* A worker must be able to resume what a worker of release 844a3ec2, 231e84cd or be641dd5 has left in the intent log, in any phase. */
 
 #include "golden-tree.h"
 
@@ -269,4 +269,25 @@ Test(intents, those_of_the_installed_worker_of_231e84cd_are_read) {
                 cr_expect(record.was_transient == (i == 1) && record.has_local_disks == PRESENCE_YES, "%zu",
                         i);
         }
+}
+
+Test(intents, a_reply_of_be641dd5_keeps_its_time) {
+        _cleanup_(intent_close) IntentFile f = INTENT_FILE_CLOSED;
+
+        golden_install(V844A3EC2 "intents/off-completed/" SAMPLE_UUID(1), SAMPLE_UUID(1));
+        cr_assert_eq(intent_open(SAMPLE_UUID(1), &f), 0);
+        cr_expect_eq(intent_reply_time(&f), DEAD_USEC, "earlier releases have not recorded it");
+        golden_install_tree(BE641DD5 "replied", ".");
+        cr_expect_eq(intent_reply_time(&f), DEAD_USEC + 2 * USEC_PER_SEC);
+}
+
+Test(intents, those_of_the_installed_programs_of_be641dd5_are_read) {
+        _cleanup_(intent_close) IntentFile f = INTENT_FILE_CLOSED;
+
+        golden_install_tree(BE641DD5 "site/intents", ".");
+        cr_assert_eq(intent_open(SAMPLE_UUID(4), &f), 0);
+        cr_expect(f.content.phase == INTENT_COMPLETED && f.content.result.result == WORKER_OFF_PROVEN);
+        cr_expect_str_eq(f.content.request.name, "web4");
+        cr_expect_not(f.content.undelivered);
+        cr_expect_gt(intent_reply_time(&f), f.content.dead_usec);
 }

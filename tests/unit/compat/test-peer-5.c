@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What version 5 adds to the peer protocol is encoded and decoded exactly as by releases 844a3ec2 and 231e84cd. */
+/* What version 5 adds to the peer protocol is encoded and decoded exactly as by releases 844a3ec2, 231e84cd and be641dd5. */
 
 #include "peer-messages.h"
 
@@ -174,4 +174,46 @@ Test(peer_5, a_lookup_of_231e84cd_says_when_the_domain_was_started_or_that_it_ex
                 cr_expect_eq(worker_event_is_executing(&decoded), want->power == POWER_ON);
                 cr_expect_eq(message_get_started(&m), want->started_msec);
         }
+}
+
+Test(peer_5, a_lookup_of_be641dd5_has_the_node_and_the_requester) {
+        const PeerQuery query = { .kind = WORKER_JOB_RESOLVE, .left_usec = 5000000, .target = "web1" };
+        const NodeClaim claim = { "node1", sample_request.requester };
+        const Requester *want = &claim.requester;
+        PeerQuery decoded_query = {};
+        NodeClaim decoded = {};
+        PeerMessage m;
+
+        begin(&m, MESSAGE_QUERY);
+        message_put(&m, &query_layout, &query);
+        message_put_claim(&m, &claim);
+        message_put_trace(&m, sample_trace);
+        expect_message(BE641DD5 "peer/query-node", &m);
+
+        open_vector(BE641DD5 "peer/query-node", MESSAGE_QUERY, &m);
+        cr_assert(message_get(&m, &query_layout, &decoded_query));
+        cr_expect(decoded_query.kind == WORKER_JOB_RESOLVE && streq(decoded_query.target, "web1"));
+        cr_assert_eq(message_get_claim(&m, &decoded), 1);
+        cr_expect_str_eq(decoded.node, "node1");
+        cr_expect(decoded.requester.family == want->family && decoded.requester.cid == want->cid);
+        cr_expect_arr_eq(decoded.requester.address, want->address, sizeof(want->address));
+        cr_expect_str_eq(decoded.requester.key, want->key);
+        cr_expect_str_eq(decoded.requester.uuid, want->uuid);
+        cr_expect_str_eq(decoded.requester.name, want->name);
+        cr_expect_str_eq(decoded.requester.labels, want->labels);
+        expect_trace(&m);
+}
+
+Test(peer_5, a_dispute_of_be641dd5_is_an_ambiguous_result_with_a_message) {
+        static const WorkerEvent result = { .result = WORKER_AMBIGUOUS,
+                .message = "the domain web1 is the node node2" };
+        WorkerEvent decoded = {};
+        PeerMessage m;
+
+        round_trip(
+                BE641DD5 "peer/result-disputed", MESSAGE_RESULT, &event_layout, &result, sizeof(result), 1);
+        open_vector(BE641DD5 "peer/result-disputed", MESSAGE_RESULT, &m);
+        cr_assert(message_get(&m, &event_layout, &decoded));
+        cr_expect_eq(decoded.result, WORKER_AMBIGUOUS);
+        cr_expect_str_eq(decoded.message, result.message);
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A key that was removed with release 844a3ec2 must not be accepted again. */
+/* A key that was removed with release 844a3ec2 or be641dd5 must not be accepted again. */
 
-#include "golden.h"
+#include "golden-tree.h"
 
 #include "util/removed-keys.h"
 
@@ -60,4 +60,22 @@ Test(removed_keys, they_are_recognized) {
         cr_expect(is_removed(key, golden_read(AF47F23F "site/keys/web.key", key, sizeof(key))));
         cr_expect(is_removed(GUESSABLE_KEY, strlen(GUESSABLE_KEY)));
         cr_expect_not(is_removed(key, golden_read(AF47F23F "site/keys/db.key", key, sizeof(key))));
+}
+
+Test(removed_keys, short_and_long_ones_are_recorded_and_recognized_as_by_be641dd5) {
+        static const char *const names[] = { "short", "long", "long-guessable" };
+        uint8_t key[8192];
+
+        for (size_t i = 0; i < ELEMENTSOF(names); i++) {
+                golden_install(golden_join(BE641DD5 "keys", names[i]).text, "key");
+                remove_key(names[i]);
+        }
+        golden_expect_file(BE641DD5 "state/removed-keys", STORED);
+
+        golden_install(BE641DD5 "state/removed-keys", STORED);
+        for (size_t i = 0; i < ELEMENTSOF(names); i++) {
+                size_t size = golden_read(golden_join(BE641DD5 "keys", names[i]).text, key, sizeof(key));
+
+                cr_expect(is_removed(key, size), "%s", names[i]);
+        }
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The records, reports and leases of the starts that release 231e84cd has left keep their meaning. */
+/* The records, reports and leases of the starts that releases 231e84cd and be641dd5 have left keep their meaning. */
 
 #include "gate-files.h"
 #include "golden-tree.h"
@@ -45,10 +45,12 @@ static const HeldStart dropped_samples[] = {
         }
 
 /* All are about requested[0]. */
-static const struct {
+typedef struct ReportSample {
         const char *file;
         StartProgress progress;
-} reports[] = {
+} ReportSample;
+
+static const ReportSample reports[] = {
         { "attempting", { SEC(998), START_STAGE_ATTEMPTING, START_CAUSE_IN_PROGRESS, 1, SEC(999), true } },
         { "retrying", { SEC(998), START_STAGE_WAITING, START_CAUSE_FAILED, 2, SEC(999), false, SEC(1002) } },
         { "done", { SEC(998), START_STAGE_DONE, START_CAUSE_NONE, 3, SEC(999), .pid = 4712 } },
@@ -75,6 +77,24 @@ static const struct {
         { ENDS(DISCONNECTED) },
         { ENDS(DEPARTED) },
         { ENDS(DEFINITION_LOST) },
+};
+
+static const ReportSample reports_of_be641dd5[] = {
+        { "retrying", { SEC(998), START_STAGE_WAITING, START_CAUSE_FAILED, 2, SEC(999), false, SEC(1002),
+                              .refused_usec = SEC(997) } },
+        { ENDS(REQUEST_ENDED) },
+        { ENDS(NOT_ONLY_HOST) },
+        { ENDS(REFUSED) },
+};
+
+/* What be641dd5 has made of the starts of the same domains in requested[], once they had succeeded. */
+#define STANDBY_TIMES SEC(SAMPLE_CLOCK_SEC), SEC(999)
+
+static const HeldStart standby_samples[] = {
+        { HELD_RESTART, SAMPLE_UUID(4), "web4", STANDBY_TIMES, PERMIT_LOCK, SEC(SAMPLE_CLOCK_SEC) },
+        { HELD_RESTART, SAMPLE_UUID(5), "web5", STANDBY_TIMES, PERMIT_KILL, SEC(SAMPLE_CLOCK_SEC) },
+        { HELD_RESTART, SAMPLE_UUID(7), "web7", STANDBY_TIMES, PERMIT_ONLY_HOST, UINT64_MAX },
+        { HELD_RESTART, SAMPLE_UUID(c), "web12", STANDBY_TIMES, PERMIT_DISKS, UINT64_MAX, 0, true },
 };
 
 TestSuite(starts, .init = set_up, .fini = scratch_tear_down);
@@ -164,23 +184,51 @@ Test(starts, every_record_can_be_cancelled) {
         }
 }
 
-Test(starts, a_report_keeps_its_stage_and_cause) {
+static void expect_reports(const char *directory, const ReportSample *samples, size_t n) {
         scratch_mkdir(HOOK_RUN_DIR "/waiting");
-        for (size_t i = 0; i < ELEMENTSOF(reports); i++) {
-                const char *file = reports[i].file;
+        for (size_t i = 0; i < n; i++) {
+                const char *file = samples[i].file;
 
-                golden_install(golden_join(V231E84CD "starts/reports", file).text,
-                        HOOK_RUN_DIR "/waiting/" SAMPLE_UUID(3));
+                golden_install(golden_join(directory, file).text, HOOK_RUN_DIR "/waiting/" SAMPLE_UUID(3));
                 const HeldReport report = held_report_read(&requested[0]);
-                const StartProgress *p = &report.progress, *want = &reports[i].progress;
+                const StartProgress *p = &report.progress, *want = &samples[i].progress;
                 cr_expect(p->stage == want->stage && p->cause == want->cause, "%s", file);
                 cr_expect(p->n_attempts == want->n_attempts && p->attempt_usec == want->attempt_usec &&
                                   p->is_unanswered == want->is_unanswered &&
                                   p->retry_usec == want->retry_usec && p->pid == want->pid,
                         "%s", file);
+                cr_expect_eq(p->refused_usec, want->refused_usec, "%s", file);
                 cr_expect_str_eq(report.reason, REASON, "%s", file);
                 cr_expect_eq(held_last_progress(SAMPLE_UUID(3)).id, want->id, "%s", file);
         }
+}
+
+Test(starts, a_report_keeps_its_stage_and_cause) {
+        expect_reports(V231E84CD "starts/reports", reports, ELEMENTSOF(reports));
+}
+
+Test(starts, a_report_of_be641dd5_keeps_its_cause_and_the_time_of_the_first_refusal) {
+        expect_reports(BE641DD5 "starts/reports", reports_of_be641dd5, ELEMENTSOF(reports_of_be641dd5));
+}
+
+Test(starts, a_standby_record_is_a_start_only_once_it_is_activated) {
+        golden_install_tree(BE641DD5 "starts/standby", GATE_HELD_DIR);
+        for (size_t i = 0; i < ELEMENTSOF(standby_samples); i++) {
+                const HeldStart *want = &standby_samples[i];
+
+                cr_expect_eq(count_records(), i, "%s", want->name);
+                cr_expect(standby_exists(want->uuid) && !held_exists(want->uuid), "%s", want->name);
+                cr_assert_eq(standby_activate(want->uuid), 0, "%s", want->name);
+                const HeldStart held = held_read(want->uuid);
+                expect_record(&held, want);
+        }
+}
+
+Test(starts, a_standby_record_can_be_cancelled) {
+        golden_install_tree(BE641DD5 "starts/standby", GATE_HELD_DIR);
+        for (size_t i = 0; i < ELEMENTSOF(standby_samples); i++)
+                cr_assert_eq(held_cancel(standby_samples[i].uuid), 0);
+        cr_expect_eq(rmdir(GATE_HELD_DIR), 0, "no file is left");
 }
 
 Test(starts, a_lease_has_an_expiry_or_none) {
@@ -253,4 +301,27 @@ Test(starts, those_of_the_installed_programs_are_read) {
         cr_assert_eq(all.n, 1);
         cr_expect_str_eq(all.list[0].held.name, "web3");
         cr_expect(all.list[0].held.permit == PERMIT_KILL && all.list[0].reason[0]);
+}
+
+Test(starts, those_of_the_installed_programs_of_be641dd5_are_read) {
+        golden_install_tree(BE641DD5 "site/starts", ".");
+        const DroppedList all = list_dropped();
+
+        cr_assert_eq(all.n, 2);
+        for (const DroppedStart *dropped = all.list; dropped < all.list + all.n; dropped++) {
+                const StartProgress progress = held_report_read(&dropped->held).progress;
+                bool is_shared = streq(dropped->held.name, "web2");
+
+                cr_expect_str_eq(dropped->held.uuid, is_shared ? SAMPLE_UUID(2) : SAMPLE_UUID(3));
+                cr_expect_eq(dropped->held.permit, is_shared ? PERMIT_KILL : PERMIT_DISKS);
+                cr_expect_eq(progress.cause, is_shared ? START_CAUSE_REQUEST_ENDED : START_CAUSE_REFUSED);
+                cr_expect(progress.stage == START_STAGE_DROPPED && progress.refused_usec > progress.id);
+        }
+
+        cr_expect_eq(count_records(), 0);
+        cr_assert_eq(standby_activate(SAMPLE_UUID(1)), 0);
+        const HeldStart held = held_read(SAMPLE_UUID(1));
+        cr_expect_str_eq(held.name, "web1");
+        cr_expect(held.kind == HELD_RESTART && held.permit == PERMIT_DISKS &&
+                  held.permit_end_usec == UINT64_MAX);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The host states, the inventory and the other text files that releases da320ab4, af47f23f and 844a3ec2 have left. */
+/* The host states, the inventory and the other text files that releases da320ab4, af47f23f, 844a3ec2 and be641dd5 have left. */
 
 #include "golden.h"
 
@@ -376,6 +376,26 @@ Test(configuration, what_af47f23f_has_imported_loads) {
         cr_expect(may_fence(&c, "key:fence_xvm 192.168.122.21", "", "a1b2c3d4-0000-4000-8000-000000000022"));
         cr_expect_not(
                 may_fence(&c, "key:fence_xvm 192.168.122.11", "", "a1b2c3d4-0000-4000-8000-000000000022"));
+}
+
+Test(configuration, what_be641dd5_has_imported_loads_with_short_and_long_keys) {
+        static const ConfigurationFile files[] = {
+                { BE641DD5 "import/settings", "fence-virt.conf.d/imported.conf" },
+                { BE641DD5 "import/only-host", "fence-virt.conf.d/only-host.conf" },
+                { BE641DD5 "import/key", "keys/copy.key" },
+                { BE641DD5 "keys/short", "keys/short.key" },
+        };
+        _cleanup_(configuration_done) Configuration c = {};
+        _cleanup_(auth_key_freep) AuthKey *original = NULL;
+
+        load_configuration(files, ELEMENTSOF(files), &c);
+        cr_expect(c.settings->only_host && !c.settings->multicast_local_only);
+        cr_expect(may_fence(&c, "key:short", "web1", SAMPLE_UUID(1)));
+        cr_assert_eq(keyring_size(c.keyring), 2);
+
+        _cleanup_close_ int fd = open_readonly(AT_FDCWD, GOLDEN_DIR "/" BE641DD5 "keys/long", 0);
+        cr_assert_eq(auth_key_load_fd(fd, 0, &original, NULL), 0);
+        cr_expect(auth_key_equal(original, keyring_at(c.keyring, 0)->auth), "the guests have the long file");
 }
 
 static PowerConf *load_power_conf(void) {

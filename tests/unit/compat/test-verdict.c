@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The JSON in a VERDICT of releases 844a3ec2 and 231e84cd. */
+/* The JSON in a VERDICT of releases 844a3ec2, 231e84cd and be641dd5. */
 
 #include "golden.h"
 
@@ -39,19 +39,45 @@ Test(verdict, the_common_settings_keep_their_digests) {
         json_object_put(digests);
 }
 
+static void add_problems(Health *h, const char *vector) {
+        char text[8192] = "";
+
+        (void) golden_read(vector, text, sizeof(text));
+        health_add_verdict(h, "h1", "received", text);
+        cr_assert(h->storage->verdicts[0].document);
+        json_object *problems = json_object_object_get(h->storage->verdicts[0].document, "problems");
+        for (size_t i = 0; i < json_object_array_length(problems); i++)
+                problem_add_remote(&h->problems, "h1", json_object_array_get_idx(problems, i));
+}
+
 Test(verdict, that_of_231e84cd_is_accepted_with_its_problems) {
         _cleanup_(health_done) Health h = { .storage = must(calloc(1, sizeof(*h.storage))) };
-        char text[8192] = "";
         bool has_dropped = false;
 
-        (void) golden_read(V231E84CD "site/verdict", text, sizeof(text));
-        health_add_verdict(&h, "h1", "received", text);
-        cr_assert(h.storage->verdicts[0].document);
-        json_object *problems = json_object_object_get(h.storage->verdicts[0].document, "problems");
-        for (size_t i = 0; i < json_object_array_length(problems); i++)
-                problem_add_remote(&h.problems, "h1", json_object_array_get_idx(problems, i));
+        add_problems(&h, V231E84CD "site/verdict");
         for (size_t i = 0; i < h.problems.n; i++)
                 has_dropped |= streq(h.problems.list[i]->id, "start-dropped") &&
                                streq(h.problems.list[i]->subject, "web3");
         cr_expect(has_dropped);
+}
+
+Test(verdict, that_of_be641dd5_is_ready_with_the_limits_of_its_warnings) {
+        static const struct {
+                const char *id;
+                Limit limit;
+        } rows[] = { { "gate-inactive", LIMIT_STOPPED_GUEST }, { "start-dropped", LIMIT_RESTART },
+                { "socket-not-enabled", LIMIT_NONE } };
+        _cleanup_(health_done) Health h = { .storage = must(calloc(1, sizeof(*h.storage))) };
+
+        add_problems(&h, BE641DD5 "site/verdict");
+        cr_expect(starts_with(get_string(h.storage->verdicts[0].document, "summary"), STATUS_LIMITED));
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                size_t k = 0;
+
+                while (k < h.problems.n && !streq(h.problems.list[k]->id, rows[i].id))
+                        k++;
+                cr_assert_lt(k, h.problems.n, "%s", rows[i].id);
+                cr_expect_eq(h.problems.list[k]->severity, SEVERITY_WARN, "%s", rows[i].id);
+                cr_expect_eq(problem_limit(h.problems.list[k]), rows[i].limit, "%s", rows[i].id);
+        }
 }
