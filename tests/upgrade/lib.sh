@@ -12,6 +12,7 @@
 #   upgrade_with_a_power_device COMMIT VERSION    both, at a site with saved guests and a BMC for kvm3; needs tests/harness/bmc.sh
 #   upgrade_with_pending_work COMMIT VERSION      upgrades a site in which that release has held starts and recorded a fence
 #   upgrade_with_unfinished_kills COMMIT VERSION  upgrades a host on which that release has begun an off and a reboot
+#   upgrade_with_held_restarts COMMIT VERSION     upgrades hosts without peers on which that release has held and dropped restarts
 #   corosync_site                  sets these hosts up as a corosync cluster; needs tests/harness/cluster.sh
 #   state_is HOST PEER REGEX       "fence-virtctl host" on HOST shows that state and detail
 [ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
@@ -329,4 +330,85 @@ upgrade_with_unfinished_kills() { # COMMIT VERSION
         check "the off is recorded" wait_until 60 was_recorded off off-proven
         check "the rebooted guest boots" wait_until 90 qemu_replaced h reboot "${pid_of[reboot]}"
         check "the other one stays off" not qemu_pid h off
+}
+
+is_held() { # HOST DOMAIN
+        host "$1" fence-virtctl gate | grep -E "^$2 +restart"
+}
+
+dropped() { # HOST
+        local status
+        status=$(host "$1" fence-virtctl status --json) || [ $? = 1 ] || return 2
+        jq -er '[.problems[] | select(.id == "start-dropped") | .subject] | join(" ")' <<<"$status"
+}
+
+has_dropped() { # HOST DOMAINS
+        local names
+        names=$(dropped "$1") && echo "dropped: $names" && [ "$names" = "$2" ]
+}
+
+starter_is_new() { # HOST
+        local pid
+        pid=$(host "$1" systemctl show -P MainPID fence-virt-start.service) && host "$1" cmp "/proc/$pid/exe" /usr/lib/fence-virt/fenced-gate
+}
+
+signal_libvirtd() { # SIGNAL
+        local h
+        for h in h1 h2; do
+                host $h systemctl kill --kill-who=main -s "$1" libvirtd.service || die "cannot signal libvirtd on $h"
+        done
+}
+
+# h1 has the default settings, and h2 has OnlyHost=yes. They are not connected.
+upgrade_with_held_restarts() { # COMMIT VERSION
+        local h guest held=(h1:local h1:transient h2:only)
+        release_build "$1"
+        BUILD=$release libvirt_pair h1 h2
+        domain_disk=/var/lib/libvirt/images
+        domain_start h1 local
+        domain_put h1 transient
+        host h1 virsh -q create /run/transient.xml >&2 || die "cannot create the transient guest"
+        domain_disk=$LAB_SHARE
+        domain_start h1 shared
+        domain_start h2 only
+        printf '[Libvirt]\nOnlyHost=yes\n' | put h2 /etc/fence-virt/fence-virt.conf
+        for h in h1 h2; do
+                printf '[Group]\nMembers=local transient shared only\nSources=key:default\n' | put $h /etc/fence-virt/groups.d/web.conf
+                host $h systemctl -q enable --now fence-virt-listen@tcp.socket
+                host $h systemctl reload-or-restart fence-virt-exec.service
+        done
+        for guest in "${held[@]}"; do
+                wait_until 60 agent "${guest%:*}" -o status -n "${guest#*:}" || die "the old release does not find $guest"
+        done
+
+        signal_libvirtd STOP
+        for guest in h1:shared "${held[@]}"; do
+                check "$guest: the old release fences it while libvirt hangs" ends_qemu "${guest%:*}" "${guest#*:}" agent "${guest%:*}" -o reboot -n "${guest#*:}"
+        done
+        check "it drops the restart of the guest with shared disks" wait_until 60 host h1 sh -c 'grep -x "restart shared" /var/lib/fence-virt-hook/dropped/*'
+        for guest in "${held[@]}"; do
+                check "$guest: it holds the restart" wait_until 30 is_held "${guest%:*}" "${guest#*:}"
+        done
+
+        for h in h1 h2; do
+                unpack $h
+                check "$h is upgraded" configure $h "$2"
+                check "$h: the new fenced-gate has taken over" wait_until 30 starter_is_new $h
+        done
+        for guest in "${held[@]}"; do
+                check "$guest: the restart is still held" is_held "${guest%:*}" "${guest#*:}"
+        done
+
+        signal_libvirtd CONT
+        for guest in "${held[@]}"; do
+                check "$guest: it is made" wait_until 90 started_as "${guest%:*}" "${guest#*:}" booted
+        done
+        for h in h1 h2; do
+                check "$h holds nothing then" wait_until 30 prints_nothing host $h find /run/fence-virt-hook/held /var/lib/fence-virt-hook/held -type f -name '[!.]*'
+        done
+        check "h1 still warns of the dropped restart, and of no other" wait_until 30 has_dropped h1 shared
+        check "that guest stays off" not qemu_pid h1 shared
+        check "h2 has dropped none" has_dropped h2 ''
+        check "the operator starts the guest" host h1 virsh start shared
+        check "which ends the warning" wait_until 30 has_dropped h1 ''
 }
