@@ -42,6 +42,10 @@ agent() { # HOST OPTION...
         host "$1" fence_virt -T 127.0.0.1 -k /etc/fence-virt/keys/default.key -t 60 "${@:2}"
 }
 
+by_node() { # HOST ACTION NODE
+        agent "$1" --node-names -o "$2" -n "$3"
+}
+
 fences() {
         ends_qemu "$2" "$3" agent "$1" -o off -n "$3" && agent "$1" -o on -n "$3" && qemu_pid "$2" "$3"
 }
