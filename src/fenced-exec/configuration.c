@@ -233,12 +233,33 @@ static void warn_of_duplicate_key(const char *group, const char *key, const char
                 group, key, first, first);
 }
 
+#define LEGACY_KEY_COPY_NAME KEYRING_LEGACY ".key"
+
 AuthKey *legacy_key_read(void) {
         _cleanup_close_ int fd =
                 getenv("CREDENTIALS_DIRECTORY") ? -1 : open_readonly(AT_FDCWD, LEGACY_KEY_PATH, 0);
         AuthKey *key = NULL;
 
         return fd >= 0 && auth_key_load_fd(fd, 0, &key, &(unsigned){ 0 }) >= 0 ? key : NULL;
+}
+
+int legacy_key_copy(void) {
+        uint8_t bytes[AUTH_KEY_MAX];
+        FileContents contents = { .bytes = LEGACY_KEY_NONE, .size = strlen(LEGACY_KEY_NONE) };
+        struct stat st;
+        ssize_t n = stat(LEGACY_KEY_PATH, &st) >= 0 && S_ISREG(st.st_mode)
+                            ? read_file(AT_FDCWD, LEGACY_KEY_PATH, 0, bytes, sizeof(bytes))
+                            : -ENOENT;
+
+        if (n >= 0)
+                contents = (FileContents){ .bytes = bytes, .size = (size_t) n };
+        else if (n != -ENOENT)
+                log_warning_errno((int) n, "Ignoring " LEGACY_KEY_PATH ": %m");
+        int r = state_write_bytes(DIR_PREPARED, LEGACY_KEY_COPY_NAME, &contents, 0);
+        explicit_bzero(bytes, sizeof(bytes));
+        return r < 0 ? log_error_errno(r, "Failed to write " PREPARED_DIR "/" LEGACY_KEY_COPY_NAME
+                                          ", so an earlier key may stay in force: %m")
+                     : 0;
 }
 
 void legacy_key_warn_of_duplicates(const AuthKey *legacy, const Configuration *c) {

@@ -67,3 +67,7 @@ void configuration_done(Configuration *c);
  * a credential. */
 AuthKey *legacy_key_read(void);
 void legacy_key_warn_of_duplicates(const AuthKey *legacy, const Configuration *c);
+
+/* For root, before a start: copies the part of that key that counts to the source of the executor's credential. systemd fails a service
+ * whose credentials exceed 1 MiB. */
+int legacy_key_copy(void);

@@ -324,8 +324,9 @@ static int show_settings(void) {
 /* The steps of a start or reload that need root. */
 static int prepare_as_root(bool starting) {
         int key = cluster_key_copy(), uuid = own_uuid_copy(), files = other_files_prepare(starting);
+        int legacy = starting ? legacy_key_copy() : 0;
 
-        return key < 0 ? key : uuid < 0 ? uuid : files;
+        return key < 0 || uuid < 0 || files < 0 || legacy < 0 ? -EIO : 0;
 }
 
 int main(int argc, char *argv[]) {
