@@ -17,7 +17,8 @@ authorizes them, executes one operation per domain at a time, writes the audit r
 fence-virt, without capabilities or network.
 
 *fenced-worker* makes the libvirt calls, which can block. The executor spawns workers on demand, and replaces one that misses
-its deadline. A worker runs one job at a time, and exits after an idle minute.
+its deadline. A worker runs one job at a time, and exits after an idle minute. One worker for _qemu:///system_ stays, so that a
+fence need not wait for its start.
 
 # CONFIRMING TERMINATION
 

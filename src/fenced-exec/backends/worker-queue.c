@@ -368,6 +368,11 @@ static void trace_waiting_jobs(WorkerQueue *q) {
         }
 }
 
+/* A fence usually comes after a quiet time, and a new worker would take ten times as long as a lookup. */
+static bool keeps_a_worker(const WorkerQueue *q) {
+        return q->is_direct && q->rechecks;
+}
+
 /* Reserves a quarter of the workers for read-only jobs. */
 static int on_dispatch(sd_event_source *source, void *userdata) {
         WorkerQueue *q = userdata;
@@ -383,18 +388,25 @@ static int on_dispatch(sd_event_source *source, void *userdata) {
                         busy = !dispatch_one(q, job, now);
         }
         trace_waiting_jobs(q);
-        if (q->n_slots > 0 && sd_event_source_get_enabled(q->idle, NULL) == 0)
+        if ((q->n_slots > 0 || keeps_a_worker(q)) && sd_event_source_get_enabled(q->idle, NULL) == 0)
                 event_arm(q->idle, now + WORKER_IDLE_USEC);
         backend_unref(&q->backend);
         return 0;
 }
+
+static void send_ping(WorkerQueue *q, uint64_t now);
 
 static int on_idle(sd_event_source *source, uint64_t usec, void *userdata) {
         WorkerQueue *q = userdata;
         uint64_t now = event_now(q->backend.event), next = 0;
         WorkerSlot *slot, *tmp;
 
-        for (slot = LIST_FIRST(&q->slots); slot; slot = tmp) {
+        slot = LIST_FIRST(&q->slots);
+        if (keeps_a_worker(q) && slot)
+                slot = LIST_NEXT(slot, entry);
+        else if (keeps_a_worker(q) && !q->ping)
+                send_ping(q, now);
+        for (; slot; slot = tmp) {
                 tmp = LIST_NEXT(slot, entry);
                 uint64_t end = (slot->job ? now : slot->idle_since_usec) + WORKER_IDLE_USEC;
                 if (end <= now)

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* A backend that queues jobs for a pool of workers. Workers are spawned on demand and stopped when idle.
+/* A backend that queues jobs for a pool of workers. Workers are spawned on demand and stopped when idle, except for the last one of
+ * qemu:///system.
  *
  * If a worker dies, its job is retried on another: once if it was not granted, several times if it was. The new worker
  * knows how far the job had progressed.
