@@ -57,6 +57,22 @@ v1 cannot be fixed: it neither authenticates the reply nor binds it to the reque
 guest that has the raw key to speak v1 with fence-virt. To prevent this, use FX2-only keys and delete the raw key on the
 hosts; or set _MinimumHash=fx2_ and keep the key off legacy hosts.
 
+# LATE CALLBACKS
+
+Over multicast, v1 has a weakness that needs no attacker. A host connects back for one request, the guest's next agent accepts that
+connection, and takes the old result for its own. So the success of a _list_ can count for a _reboot_.
+
+fence-virt calls back at once or not at all (*fenced-callback*(8)), and a newer request of the guest ends the older one. A wrong result
+remains possible:
+
+- if a host loses the next agent's datagram while its callback for the earlier request is under way. That time is usually 0.1 seconds. It is
+  1.8 seconds if no other host should have answered, up to 6.4 seconds on a host that was too slow three times, and up to 3 seconds more if
+  the network loses the callback's first packet.
+- within the same time, if the next agent sends to another multicast address.
+- if fence_virtd or a release up to 0.6.0 listens on the same address.
+
+FX2 is not affected, nor are TCP, vsock and channels.
+
 # GUEST WITH A KEY
 
 This attacker is root in a guest that has a key, or can read the key in the domain XML.
@@ -68,6 +84,8 @@ This attacker is root in a guest that has a key, or can read the key in the doma
 - fence at a low rate, since the limits stop only storms. Two misused keys can exhaust the host's limit, delaying a third.
 - consume a transport's CPU share by using many addresses, or over multicast exhaust another key holder's rate limit.
 - take over another guest's address, and with it the rights of a group that lists this address.
+- without a Linux bridge, pass _LocalGuestsOnly=yes_ from another machine on the link, by taking the MAC address of a local guest.
+- on a NAT network that masquerades multicast, have the host connect to port 1024 or above of a neighbour.
 - from a bridge port without the _clean-traffic_ filter, pose as a neighbour that is hung or drops packets, even a filtered
   one. The audit record then names the neighbour, with _FENCE_SOURCE_FILTER_.
 

@@ -66,9 +66,8 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 	agent, it may do so only at the next request, which must come within five minutes of the operation's deadline.
 
 *One survivor*
-	If two guests fence each other at once, one of them survives. For this, the host must know which domains are asking. A channel
-	tells it that, and so does a port of one of its Linux bridges; Open vSwitch, macvtap and a router do not.
-	If the guests run on different hosts, these must be connected.
+	If two guests fence each other at once, one of them survives. If they run on different hosts, these must be connected. Where the host
+	cannot tell which domain is asking, as behind a router, the second request waits up to 0.9 seconds for the first kill.
 
 *No access by default*
 	The host permits only what a group allows, and logs every decision. See *fence-virt-security*(7).

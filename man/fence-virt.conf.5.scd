@@ -105,16 +105,18 @@ continues the list. Ambiguous text loads with a warning:
 	Boolean. If _yes_, only requests from QEMU domains running on this host are answered. Default: _yes_ for multicast,
 	_no_ for TCP.
 
-	The executor follows the source address through the routing table, the neighbour table and the bridge's forwarding
-	database to a port, and asks libvirt which domain owns it. If a step fails, the audit record names it. This requires a
-	local Linux bridge and its default VLAN. Set _no_ and rely on the key for guests on macvtap, Open vSwitch or a VLAN
-	device on top of a bridge, in containers, on other hosts or behind routers. A guest on macvtap cannot reach its own
-	host at all, so only another host can serve it.
+	On a Linux bridge, the executor follows the source address through the routing table, the neighbour table and the bridge's
+	forwarding database to a port, and asks libvirt which domain owns it. This requires the bridge's default VLAN. On any other interface,
+	such as that of Open vSwitch, of a VLAN or of macvlan, the neighbour must have the MAC address of a running domain. If a step fails,
+	the audit record names it.
 
-	With _no_, a local guest that asks for _off_, _on_ or _reboot_ is identified all the same, so that one of two guests that fence
-	each other survives. It has only the rights of its key and address.
+	Set _no_ and rely on the key for guests in containers, on other hosts or behind routers. A guest on macvtap reaches its own host
+	only through a macvlan device of the host on the same interface.
 
-	With _yes_, an identified requester has the rights of its domain: a group member needs a key, but no _Sources=_ entry. Since guests
+	With _no_, several hosts may hear one multicast request; see SEVERAL HOSTS ON ONE ADDRESS in *fenced-callback*(8). A local guest
+	is identified where possible, but has only the rights of its key and address.
+
+	With _yes_, a requester on a Linux bridge has the rights of its domain: a group member needs a key, but no _Sources=_ entry. Since guests
 	can spoof addresses, this applies only while *every* bridge port that is up belongs to a running domain with this
 	filter:
 
@@ -129,7 +131,8 @@ continues the list. Ambiguous text loads with a warning:
 	guest that has a filter waits up to 3 seconds for that. Without an answer, no guest counts as filtered.
 
 	While a port is unfiltered, such as that of a container or the uplink, requesters have only the rights of their key
-	and address. Domains without the filter are logged after each start and reload.
+	and address. So has a guest that is known by its MAC address, and one whose v1 request the host has masqueraded (see
+	*fenced-listen*(8)). Domains without the filter are logged after each start and reload.
 
 # [Compatibility]
 

@@ -29,9 +29,12 @@ systemctl edit fence-virt-listen@tcp.socket
 	Port 1229 on all IPv4 and IPv6 addresses.
 
 *multicast*
-	Groups 225.0.0.12 and ff05::3:1, port 1229. *fenced-callback*(8) connects back to the datagram's source address. The
-	service keeps running in order to join the groups on new interfaces. An empty _ListenDatagram=_ also resets the unit's
-	two _ListenNetlink=_ lines, which must then be repeated.
+	Groups 225.0.0.12 and ff05::3:1, port 1229. The service keeps running in order to join the groups on new interfaces. An empty
+	_ListenDatagram=_ also resets the unit's two _ListenNetlink=_ lines, which must then be repeated.
+
+	*fenced-callback*(8) connects back to the address in the request, which must be the datagram's source. There is one exception:
+	with _br_netfilter_, libvirt's NAT network masquerades multicast. If the source is the host's own address on that link, any
+	address on the same link is accepted.
 
 *serial*
 	Channels, that is, virtio channels and serial ports; see *fence-virt-channels*(5).

@@ -10,10 +10,6 @@
 
 #include <linux/vm_sockets.h>
 
-static inline uint64_t min_usec(uint64_t a, uint64_t b) {
-        return a < b ? a : b;
-}
-
 /* The deadline of a step that may take `usec`, within the overall deadline. */
 static inline uint64_t deadline_within(uint64_t deadline, uint64_t usec) {
         return min_usec(deadline, now_monotonic() + usec);

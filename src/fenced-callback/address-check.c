@@ -27,7 +27,7 @@ static bool may_be_ipv6(const CallbackRequest *request, bool local) {
 }
 
 bool address_check_request(const CallbackRequest *request, bool local) {
-        if (request->port < FIRST_UNPRIVILEGED_PORT)
+        if (request->port < FIRST_UNPRIVILEGED_PORT && request->port != CALLBACK_PORT_NONE)
                 return false;
         if (request->family == AF_INET)
                 return may_be_ipv4(request, local);

@@ -12,7 +12,7 @@
 enum { CALL_BURST = 512, CALL_RATE = 1000 };
 #define CALL_LIMIT ((Rate){ .per_second = CALL_RATE, .burst = CALL_BURST })
 
-/* True for a canonical unicast address and an unprivileged port. Loopback only if `local`. */
+/* True for a canonical unicast address and an unprivileged port, or none. Loopback only if `local`. */
 bool address_check_request(const CallbackRequest *request, bool local);
 
 /* True when the route leads to another machine, or to ourselves if `local`. route_type: RTN_*. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* fenced-callback: connects to guests for the multicast listener (callback-protocol.h). It never reads from them. */
+/* fenced-callback: connects to guests for the multicast listener (callback-protocol.h). It never reads from them. It does not exit
+ * when it is idle, since a callback must not wait for its start. */
 
 #include "address-check.h"
 #include "basic/log.h"
@@ -16,8 +17,8 @@
 #include <systemd/sd-daemon.h>
 
 /* The executor sends its request right after connecting, so above the maximum the oldest connection is idle and is
- * closed. The process exits after IDLE_MS without requests; socket activation restarts it. */
-enum { CONNECTIONS_MAX = 64, IDLE_MS = 30000 };
+ * closed. */
+enum { CONNECTIONS_MAX = 64 };
 
 typedef union SocketAddress {
         struct sockaddr sa;
@@ -45,20 +46,21 @@ static int log_refusal(const CallbackRequest *request) {
 }
 
 /* Returns 0 and a connecting socket, or a positive errno. */
-static int connect_to_guest(Server *s, const CallbackRequest *request, int *ret_fd) {
+static int connect_to_guest(Server *s, const TimedCallback *callback, int *ret_fd) {
+        const CallbackRequest *request = &callback->request;
         SocketAddress sa = {};
         _cleanup_close_ int fd = -1;
-        unsigned type;
+        RouteReply route;
         int r;
 
         if (!bucket_take(&s->calls, CALL_LIMIT, now_monotonic()))
                 return EBUSY;
         if (!address_check_request(request, s->allow_local))
                 return log_refusal(request);
-        r = rtnetlink_route_type(s->netlink_fd, request->family, request->address, request->ifindex, &type);
+        r = rtnetlink_route(s->netlink_fd, request->family, request->address, request->ifindex, &route);
         if (r < 0)
                 return -r;
-        if (!address_check_route(type, s->allow_local))
+        if (!address_check_route(route.type, s->allow_local))
                 return log_refusal(request);
         if (request->family == AF_INET) {
                 sa.in = (struct sockaddr_in){ .sin_family = AF_INET, .sin_port = htons(request->port) };
@@ -70,23 +72,40 @@ static int connect_to_guest(Server *s, const CallbackRequest *request, int *ret_
                 memcpy(&sa.in6.sin6_addr, request->address, 16);
         }
         fd = socket(request->family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-        if (fd < 0 ||
-                (connect(fd, &sa.sa, request->family == AF_INET ? sizeof(sa.in) : sizeof(sa.in6)) < 0 &&
-                        errno != EINPROGRESS))
+        if (fd < 0)
+                return errno;
+        if (now_monotonic() > callback->deadline_usec)
+                return ETIME;
+        if (connect(fd, &sa.sa, request->family == AF_INET ? sizeof(sa.in) : sizeof(sa.in6)) < 0 &&
+                errno != EINPROGRESS)
                 return errno;
         *ret_fd = TAKE(fd, -1);
         return 0;
 }
 
+static int receive_request(int fd, TimedCallback *ret, IpcFraming *ret_framing) {
+        uint8_t packet[sizeof(IpcHeader) + sizeof(TimedCallback) + 1];
+        ssize_t n = recv(fd, packet, sizeof(packet), MSG_DONTWAIT);
+
+        if (n < 0)
+                return -errno;
+        if ((size_t) n == sizeof(IpcHeader) + sizeof(TimedCallback))
+                return ipc_unpack(
+                        packet, (size_t) n, IPC_CALLBACK_TIMED_REQUEST, ret, sizeof(*ret), ret_framing);
+        ret->deadline_usec = UINT64_MAX;
+        return ipc_unpack(
+                packet, (size_t) n, IPC_CALLBACK_REQUEST, &ret->request, sizeof(ret->request), ret_framing);
+}
+
 /* Answers one request. If sending would block, the client is not waiting for the reply. */
 static void serve_request(Server *s, int fd) {
         _cleanup_close_ int guest_fd = -1;
-        CallbackRequest request;
-        IpcFraming framing;
+        TimedCallback callback = {};
+        IpcFraming framing = IPC_FRAMED;
 
-        if (ipc_recv(fd, IPC_CALLBACK_REQUEST, &request, sizeof(request), MSG_DONTWAIT, &framing) < 0)
+        if (receive_request(fd, &callback, &framing) < 0)
                 return;
-        const CallbackReply reply = { .error = connect_to_guest(s, &request, &guest_fd) };
+        const CallbackReply reply = { .error = connect_to_guest(s, &callback, &guest_fd) };
         (void) ipc_send_full(fd, framing, IPC_CALLBACK_REPLY, &reply, sizeof(reply), MSG_DONTWAIT, guest_fd);
 }
 
@@ -115,10 +134,8 @@ static int accept_connection(Server *s) {
 
 static int run(Server *s) {
         for (;;) {
-                int r = poll(s->fds, s->n_fds, IDLE_MS);
+                int r = poll(s->fds, s->n_fds, -1);
 
-                if (r == 0)
-                        return 0;
                 if (r < 0 && errno != EINTR)
                         return log_error_errno(errno, "poll() failed: %m");
                 if (r < 0)

@@ -22,12 +22,7 @@ int executor_new(
         executor->view = (ExecutorView){ &executor->dispatcher, &executor->hosts, &executor->guests.keyring,
                 executor->status, executor->rejected };
         executor->load_check.dispatcher = &executor->dispatcher;
-        executor->guests.dispatcher = &executor->dispatcher;
-
-        executor->guests.identities.dispatcher = &executor->dispatcher;
-        executor->guests.identities.ports.dispatcher = &executor->dispatcher;
-        executor->guests.callback = paths->callback;
-        LIST_INIT(&executor->guests.sessions);
+        guests_init(&executor->guests, &executor->dispatcher, paths->callback);
         int r = audit_new(sink, sink_userdata, &audit);
         if (r < 0)
                 return r;
@@ -48,10 +43,7 @@ int executor_new(
 Executor *executor_free(Executor *executor) {
         if (!executor)
                 return NULL;
-        while (!LIST_EMPTY(&executor->guests.sessions))
-                session_free(LIST_FIRST(&executor->guests.sessions));
-        announcements_done(&executor->guests.announcements);
-        identities_done(&executor->guests.identities);
+        guests_done(&executor->guests);
         load_check_done(&executor->load_check);
         for (size_t i = 0; i < ELEMENTSOF(executor->watches); i++)
                 sd_event_source_disable_unref(executor->watches[i]);

@@ -4,7 +4,7 @@ exec_inc = include_directories('.')
 # The logic that needs neither the event loop nor a bus, shared by the program and its tests.
 libexec_core = static_library('exec-core',
         'peers/states/clocks.c', 'peers/states/fence-records.c', 'peers/link/message.c',
-        'guests/announcement.c', 'guests/reply.c',
+        'guests/announcement.c', 'guests/callback-rule.c', 'guests/reply.c',
         'identity/keyring.c', 'identity/replay.c', 'identity/handshake.c',
         include_directories: exec_inc, dependencies: [auth_dep, audit_dep, policy_dep])
 exec_core_dep = declare_dependency(link_with: libexec_core, include_directories: exec_inc, dependencies: [auth_dep, audit_dep, policy_dep])
@@ -25,7 +25,9 @@ libexec_shell = static_library('exec-shell',
         'guests/bus-header.c',
         'guests/bus-server.c',
         'guests/delivery.c',
+        'guests/multicast.c',
         'guests/session.c',
+        'identity/callback-client.c',
         'identity/identify.c',
         'identity/neighbour-message.c',
         'identity/neighbour.c',

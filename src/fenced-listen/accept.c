@@ -92,31 +92,38 @@ static int on_connection(sd_event_source *s, int listen_fd, uint32_t revents, vo
         return 0;
 }
 
-/* Returns 0, or the reason not to call back the source of this datagram. */
-static RefusalReason check_datagram(Listener *l, const Datagram *d, const Address *group) {
-        RefusalReason reason = datagram_check(d, group, multicast_groups_serves(l->multicast, d->ifindex));
-        unsigned type;
+static int find_route(const Listener *l, const Address *address, RouteReply *ret) {
+        return rtnetlink_route(
+                l->options.netlink.query, address->family, address->bytes, address->scope, ret);
+}
+
+/* Returns 0, or the reason not to call back the sender of this datagram. */
+static RefusalReason check_datagram(Listener *l, const Datagram *d, const Address *group, Sender *ret) {
+        RefusalReason reason =
+                datagram_check(d, group, multicast_groups_serves(l->multicast, d->ifindex), ret);
+        RouteReply to_source = {}, to_sender = {};
 
         if (reason != 0)
                 return reason;
-        if (rtnetlink_route_type(
-                    l->options.netlink.query, d->source.family, d->source.bytes, d->source.scope, &type) < 0)
+        if (find_route(l, &ret->address, &to_sender) < 0 ||
+                (ret->is_masqueraded && find_route(l, &d->source, &to_source) < 0))
                 return REFUSED_CALLBACK_ADDRESS;
-        return datagram_check_route(type, l->options.filter.local);
+        return datagram_check_routes(d, ret, &to_source, &to_sender, l->options.filter.local);
 }
 
 static void serve_datagram(Listener *l, int fd, const Datagram *d, const Address *group) {
         ExecOrigin origin = { l->options.transport->name, &d->source, d->ifindex };
-        RefusalReason reason;
+        Sender sender = {};
         ExecCall *call;
 
         if (callback_backoff_active(&l->backoff, &d->source, listener_now(l)))
                 return;
-        reason = check_datagram(l, d, group);
+        RefusalReason reason = check_datagram(l, d, group, &sender);
         if (reason != 0)
                 (void) exec_client_report(l->exec, reason, &origin, fd, NULL, NULL, &call);
-        else if (make_room(l, &d->source, false))
-                connection_call_back(l, fd, d);
+        else if (!callback_backoff_active(&l->backoff, &sender.address, listener_now(l)) &&
+                 make_room(l, &sender.address, false))
+                connection_call_back(l, fd, d, &sender);
 }
 
 static const Address *group_of(const Listener *l, int fd) {
@@ -142,6 +149,23 @@ static int on_datagram(sd_event_source *s, int fd, uint32_t revents, void *userd
                         return log_error_errno(r, "Cannot receive datagrams: %m");
                 serve_datagram(l, fd, &d, group_of(l, fd));
         }
+        return 0;
+}
+
+/* Ends also under a flood: the socket's buffer limits what has arrived before the call. */
+static int read_queued_datagrams(Listener *l) {
+        uint64_t begin = now_monotonic();
+
+        for (size_t i = 0; i < l->options.n_fds; i++)
+                for (Datagram d = {}; d.arrival_usec <= begin;) {
+                        int r = datagram_receive(l->options.fds[i], &d);
+
+                        if (r < 0)
+                                return r;
+                        if (r == 0)
+                                break;
+                        serve_datagram(l, l->options.fds[i], &d, l->groups + i);
+                }
         return 0;
 }
 
@@ -171,5 +195,6 @@ int accept_start(Listener *l) {
         }
         if (!o->transport->joins)
                 return 0;
+        l->read_queued_datagrams = read_queued_datagrams;
         return multicast_groups_new(l->event, &o->netlink, o->fds, o->n_fds, &o->filter, &l->multicast);
 }

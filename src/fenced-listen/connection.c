@@ -36,7 +36,9 @@ typedef struct Connection {
         bool awaiting_socket; /* fd is connected to fenced-callback, which will pass the guest's socket */
         bool input_ended; /* the guest has hung up or timed out */
         int udp_fd; /* borrowed from the listener. -1 for connections */
-        uint32_t ifindex;
+        uint32_t ifindex; /* this and the next two: of the datagram */
+        uint64_t arrival_usec;
+        bool is_masqueraded;
         sd_event_source *io, *deadline;
         ExecCall *call; /* pending */
         ExecSession exec_session; /* from Open to Commit's answer */
@@ -76,6 +78,8 @@ static ExecOrigin origin_of(const Connection *connection) {
                 .transport = connection->listener->options.transport->name,
                 .source = connection->udp_fd >= 0 ? &connection->slot.address : NULL,
                 .ifindex = connection->ifindex,
+                .arrival_usec = connection->arrival_usec,
+                .is_masqueraded = connection->is_masqueraded,
         };
 }
 
@@ -199,9 +203,9 @@ static int take_socket(Connection *connection) {
         return error != 0 ? error : set_fd(connection, fd);
 }
 
-/* No back-off after ECONNREFUSED: the guest is alive, and another host has answered first. */
+/* No back-off after ECONNREFUSED: the guest is alive, and another host has answered first. Nor after ETIME: this host was too slow. */
 static void connect_failed(Connection *connection, int error) {
-        if (error != ECONNREFUSED)
+        if (error != ECONNREFUSED && error != ETIME)
                 callback_backoff_add(&connection->listener->backoff, &connection->slot.address,
                         listener_now(connection->listener));
 }
@@ -229,10 +233,20 @@ static int step_connect(Connection *connection) {
 
 static void on_answer(const ExecAnswer *answer, void *userdata);
 
+/* Protocol v1 does not say which agent has accepted a callback. An agent sends its request before it accepts. So if this one is not the
+ * requester, its request is in the socket by now, and the executor ends this session when it gets that. */
+static int pass_on_newer_requests(Connection *connection) {
+        if (connection->udp_fd < 0)
+                return 0;
+        connection->slot.priority = PRIORITY_BUSY; /* or one of them might evict it */
+        return connection->listener->read_queued_datagrams(connection->listener);
+}
+
 static int step_call(Connection *connection) {
         ExecClient *exec = connection->listener->exec;
         const uint8_t *in = connection->session.in;
         ExecOrigin origin = origin_of(connection);
+        int r;
 
         if (connection->call)
                 return 0;
@@ -245,6 +259,9 @@ static int step_call(Connection *connection) {
                 return exec_client_prove(
                         exec, &connection->exec_session, in, on_answer, connection, &connection->call);
         case PHASE_COMMIT:
+                r = pass_on_newer_requests(connection);
+                if (r < 0)
+                        return r;
                 return exec_client_commit(exec, &connection->exec_session, connection->fd, on_answer,
                         connection, &connection->call);
         case PHASE_REPORT:
@@ -401,12 +418,14 @@ void connection_accept(Listener *l, int fd, const Address *address) {
                 connection_run(connection);
 }
 
-void connection_call_back(Listener *l, int udp_fd, const Datagram *d) {
-        Connection *connection = connection_new(l, &d->source, udp_fd);
+void connection_call_back(Listener *l, int udp_fd, const Datagram *d, const Sender *sender) {
+        Connection *connection = connection_new(l, &sender->address, udp_fd);
 
         if (!connection)
                 return;
         connection->ifindex = d->ifindex;
+        connection->arrival_usec = d->arrival_usec;
+        connection->is_masqueraded = sender->is_masqueraded;
         memcpy(connection->session.in, d->bytes, WIRE_PACKET_SIZE);
         connection_run(connection);
 }

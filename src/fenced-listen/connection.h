@@ -13,4 +13,4 @@
 void connection_accept(Listener *l, int fd, const Address *address);
 
 /* udp_fd: the socket that received the datagram. The listener keeps it. */
-void connection_call_back(Listener *l, int udp_fd, const Datagram *d);
+void connection_call_back(Listener *l, int udp_fd, const Datagram *d, const Sender *sender);

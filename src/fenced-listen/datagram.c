@@ -13,6 +13,8 @@ int datagram_prepare(int fd) {
 
         if (getsockopt(fd, SOL_SOCKET, SO_DOMAIN, &family, &length) < 0)
                 return -errno;
+        if (setsockopt(fd, SOL_SOCKET, SO_TIMESTAMP, &on, sizeof(on)) < 0)
+                return -errno;
         if (family == AF_INET) {
                 if (setsockopt(fd, IPPROTO_IP, IP_PKTINFO, &on, sizeof(on)) < 0 ||
                         setsockopt(fd, IPPROTO_IP, IP_MULTICAST_ALL, &off, sizeof(off)) < 0)
@@ -24,8 +26,22 @@ int datagram_prepare(int fd) {
         return shutdown(fd, SHUT_WR) < 0 && errno != ENOTCONN ? -errno : 0;
 }
 
-static void take_pktinfo(const struct cmsghdr *c, Datagram *d) {
-        if (c->cmsg_level == IPPROTO_IP && c->cmsg_type == IP_PKTINFO) {
+/* The kernel's stamp is of CLOCK_REALTIME. If that was set back since, the datagram counts as new. */
+static uint64_t arrival_of(const struct timeval *stamp) {
+        uint64_t stamp_usec = (uint64_t) stamp->tv_sec * USEC_PER_SEC + (uint64_t) stamp->tv_usec;
+        uint64_t now = now_monotonic(), real_usec = clock_usec(CLOCK_REALTIME);
+        uint64_t age_usec = real_usec > stamp_usec ? real_usec - stamp_usec : 0;
+
+        return now - min_usec(age_usec, now);
+}
+
+static void take_control_message(const struct cmsghdr *c, Datagram *d) {
+        if (c->cmsg_level == SOL_SOCKET && c->cmsg_type == SCM_TIMESTAMP) {
+                struct timeval stamp;
+
+                memcpy(&stamp, CMSG_DATA(c), sizeof(stamp));
+                d->arrival_usec = arrival_of(&stamp);
+        } else if (c->cmsg_level == IPPROTO_IP && c->cmsg_type == IP_PKTINFO) {
                 struct in_pktinfo info;
 
                 memcpy(&info, CMSG_DATA(c), sizeof(info));
@@ -46,7 +62,7 @@ int datagram_receive(int fd, Datagram *ret) {
         union {
                 struct cmsghdr align;
                 uint8_t space[CMSG_SPACE(sizeof(struct in6_pktinfo)) +
-                              CMSG_SPACE(sizeof(struct in_pktinfo))];
+                              CMSG_SPACE(sizeof(struct in_pktinfo)) + CMSG_SPACE(sizeof(struct timeval))];
         } control;
         SocketAddress sa = {};
         Datagram d = {};
@@ -65,14 +81,15 @@ int datagram_receive(int fd, Datagram *ret) {
         if (n < 0)
                 return errno == EAGAIN ? 0 : -errno;
         d.size = (size_t) n;
+        d.arrival_usec = now_monotonic();
         d.source = address_from_sockaddr(&sa);
         for (const struct cmsghdr *c = CMSG_FIRSTHDR(&m); c; c = CMSG_NXTHDR(&m, (struct cmsghdr *) c))
-                take_pktinfo(c, &d);
+                take_control_message(c, &d);
         *ret = d;
         return 1;
 }
 
-RefusalReason datagram_check(const Datagram *d, const Address *group, bool served) {
+RefusalReason datagram_check(const Datagram *d, const Address *group, bool served, Sender *ret) {
         Request request;
 
         if (!address_equal(&d->destination, group))
@@ -83,16 +100,29 @@ RefusalReason datagram_check(const Datagram *d, const Address *group, bool serve
                 return REFUSED_SIZE;
         if (wire_decode_packet(d->bytes, WIRE_MULTICAST, &request) < 0)
                 return REFUSED_SYNTAX;
-        if (request.family != d->source.family ||
-                memcmp(request.address, d->source.bytes, address_size(&d->source)) != 0)
+        if (request.family != d->source.family)
                 return REFUSED_CALLBACK_ADDRESS;
         if (request.port < FIRST_UNPRIVILEGED_PORT)
                 return REFUSED_CALLBACK_PORT;
+
+        Address named = { .family = request.family };
+        memcpy(named.bytes, request.address, address_size(&named));
+        named.scope = address_is_link_local(&named) ? d->ifindex : 0;
+        bool is_source = memcmp(named.bytes, d->source.bytes, address_size(&named)) == 0;
+        *ret = (Sender){ is_source ? d->source : named, .is_masqueraded = !is_source };
         return 0;
 }
 
-RefusalReason datagram_check_route(unsigned route_type, bool allow_local) {
-        bool allowed = route_type == RTN_UNICAST || (route_type == RTN_LOCAL && allow_local);
+static bool is_on_link(const RouteReply *route, unsigned type, uint32_t ifindex) {
+        return route->type == type && route->interface == ifindex && !route->indirect;
+}
 
+RefusalReason datagram_check_routes(const Datagram *d, const Sender *sender, const RouteReply *to_source,
+        const RouteReply *to_sender, bool allow_local) {
+        bool allowed = to_sender->type == RTN_UNICAST || (to_sender->type == RTN_LOCAL && allow_local);
+
+        if (sender->is_masqueraded)
+                allowed = is_on_link(to_source, RTN_LOCAL, d->ifindex) &&
+                          is_on_link(to_sender, RTN_UNICAST, d->ifindex);
         return allowed ? 0 : REFUSED_CALLBACK_ADDRESS;
 }

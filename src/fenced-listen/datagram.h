@@ -2,10 +2,14 @@
 #pragma once
 
 /* Receives and validates multicast requests. To prevent reflection, the callback address must be the datagram's source,
- * and the kernel must confirm that it arrived for our group on a served interface. */
+ * and the kernel must confirm that it arrived for our group on a served interface.
+ *
+ * There is one exception. If bridged packets pass netfilter, libvirt's NAT network masquerades a datagram on its way from one port of the bridge
+ * to the others. It then arrives from the host's own address on that bridge, and any callback address on the same link is accepted. */
 
 #include "address.h"
 #include "basic/names.h"
+#include "basic/rtnetlink.h"
 #include "protocol/wire.h"
 
 typedef struct Datagram {
@@ -13,16 +17,24 @@ typedef struct Datagram {
         size_t size; /* of the datagram, which may be larger than `bytes` */
         Address source, destination; /* as reported by the kernel */
         uint32_t ifindex; /* of the interface that received the datagram */
+        uint64_t arrival_usec; /* at the kernel (CLOCK_MONOTONIC) */
 } Datagram;
 
-/* Makes the socket report destination and interface, receive only groups that it joined, and never send. */
+/* Who is to be called back. */
+typedef struct Sender {
+        Address address;
+        bool is_masqueraded; /* so only the packet names that address */
+} Sender;
+
+/* Makes the socket report destination, interface and time of arrival, receive only groups that it joined, and never send. */
 int datagram_prepare(int fd);
 
 /* 1: a datagram. 0: nothing to read. Else a negative errno. */
 int datagram_receive(int fd, Datagram *ret);
 
 /* Returns 0, or the reason for refusal. group: the socket's address. served: whether d->ifindex is served. */
-RefusalReason datagram_check(const Datagram *d, const Address *group, bool served);
+RefusalReason datagram_check(const Datagram *d, const Address *group, bool served, Sender *ret);
 
-/* Returns 0, or the reason not to call back. route_type: RTN_* of the source (rtnetlink(7)). */
-RefusalReason datagram_check_route(unsigned route_type, bool allow_local);
+/* Returns 0, or the reason not to call back. The routes are those to the source and to the sender. */
+RefusalReason datagram_check_routes(const Datagram *d, const Sender *sender, const RouteReply *to_source,
+        const RouteReply *to_sender, bool allow_local);

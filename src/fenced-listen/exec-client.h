@@ -27,7 +27,9 @@ typedef struct ExecSession {
 typedef struct ExecOrigin {
         const char *transport;
         const Address *source; /* of a datagram, else NULL */
-        uint32_t ifindex; /* of a datagram */
+        uint32_t ifindex; /* this and the rest: of a datagram */
+        uint64_t arrival_usec;
+        bool is_masqueraded;
 } ExecOrigin;
 
 /* Each call sets its own fields. They are valid until the handler returns. */

@@ -38,6 +38,7 @@ typedef struct Listener {
         size_t reply_bytes; /* in memory, of all connections */
         CallbackBackoff backoff;
         bool callback_lost; /* the failure of fenced-callback was logged */
+        int (*read_queued_datagrams)(struct Listener *l); /* multicast only; may add and evict connections */
 } Listener;
 
 /* Accepts nothing before accept_start(). Exits the event loop when idle or on a fatal error. */

@@ -50,6 +50,7 @@ static const SyscallRule allowed[] = {
         { OPTION(SOL_SOCKET, SO_PASSCRED) }, /* sd-bus */
         { OPTION(SOL_SOCKET, SO_PEEK_OFF) },
         { OPTION(SOL_SOCKET, SO_RCVLOWAT) },
+        { OPTION(SOL_SOCKET, SO_TIMESTAMP) },
         { OPTION(SOL_NETLINK, NETLINK_NO_ENOBUFS) },
         { OPTION(IPPROTO_TCP, TCP_NODELAY) },
         { OPTION(IPPROTO_IP, IP_ADD_MEMBERSHIP) },

@@ -42,7 +42,7 @@ static void check_others(const Answer *a) {
         NeighbourReply neighbour = { .mac = { 1, 2, 3, 4, 5, 6 } };
         FdbReply fdb = { .port = 4711 };
 
-        int r = netlink_parse_route(a->bytes, a->size, &route);
+        int r = rtnetlink_parse_route(a->bytes, a->size, &route);
         check(r == 0 || (r < 0 && route.interface == 4711));
         r = netlink_parse_neighbour(a->bytes, a->size, &neighbour);
         check(r == 0 ? !neighbour.usable || memmem(a->bytes, a->size, neighbour.mac, MAC_SIZE)

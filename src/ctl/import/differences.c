@@ -8,7 +8,6 @@
 #include "storage/storage.h"
 #include "util/output.h"
 
-#include <net/if.h>
 
 enum { NAMED_MAX = 10 };
 
@@ -58,12 +57,6 @@ static void print_for_domains(
         print_difference(line);
 }
 
-static bool is_other_than_bridge(const char *interface) {
-        _cleanup_free_ char *path = text_format("/sys/class/net/%s/bridge", interface);
-
-        return if_nametoindex(interface) != 0 && !path_may_exist(path);
-}
-
 void differences_print(const Plan *plan, const Domains *domains, bool is_only_host) {
         output_line("Differences from fence_virtd on this host; the guide migration.md has the reasons:");
         print_difference(
@@ -79,9 +72,6 @@ void differences_print(const Plan *plan, const Domains *domains, bool is_only_ho
         print_for_domains(domains, is_transient, "a transient domain is unknown once it has crashed.");
         print_for_domains(
                 domains, is_saved, "a fence sets the managed save image aside, and the guest then boots.");
-        if (plan->interface && is_other_than_bridge(plan->interface))
-                print_difference(
-                        "The interface is not a Linux bridge, so two guests that fence each other at once can both die. Give their fence device pcmk_delay_max=10s, or the guests channels.");
         if (plan->new_key)
                 print_difference(
                         "The key is copied. If you replace the original, a restart of fence_virtd fails, and logs the command that copies it again.");

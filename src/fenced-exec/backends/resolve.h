@@ -30,6 +30,7 @@ typedef struct Lookup { /* NOLINT(clang-analyzer-optin.performance.Padding): ord
         uint32_t node; /* see Backend */
         Listed listed;
         bool saved; /* it has a managed save image there */
+        bool has_just_stopped; /* see WORKER_JUST_STOPPED */
         bool is_executing; /* see worker_event_is_executing() */
         bool unresponsive; /* pending, and its backend is unresponsive */
         bool other_host; /* the backend is a peer */

@@ -209,12 +209,12 @@ static Session *find_session(BusPeer *p, uint64_t id) {
 }
 
 /* Finds the session of a call. Drops the listener if the session expects a different call, which our listeners never
- * cause. An unknown session is tolerated: it may have timed out. */
+ * cause. An unknown session is tolerated: it may have timed out, or a newer request may have ended it. */
 static int find_session_in_phase(BusPeer *p, uint64_t id, SessionPhase phase, Session **ret) {
         Session *session = find_session(p, id);
 
         if (!session)
-                return -ENXIO;
+                return -EACCES;
         if (session->phase != phase) {
                 bus_peer_drop(p, "a call out of sequence");
                 return -EPROTO;
@@ -317,7 +317,7 @@ static int method_prove(sd_bus_message *m, void *userdata, sd_bus_error *error) 
                 return -EMSGSIZE;
         r = find_session_in_phase(userdata, id, PHASE_OPENED, &session);
         if (r < 0)
-                return r;
+                return error_reply(r, error);
         const char *reason = session_prove(session, guest_challenge, m);
         if (reason)
                 session_refuse(session, reason);
@@ -333,7 +333,7 @@ static int method_commit(sd_bus_message *m, void *userdata, sd_bus_error *error)
                 return r;
         r = find_session_in_phase(userdata, id, PHASE_PROVED, &session);
         if (r < 0)
-                return r;
+                return error_reply(r, error);
         fd = fcntl(fd, F_DUPFD_CLOEXEC, 3); /* the message owns the original */
         if (fd < 0)
                 return -errno;

@@ -3,14 +3,12 @@
 #include "guests/session.h"
 #include "basic/log.h"
 #include "basic/names.h"
-#include "basic/unix-connect.h"
 #include "guests/delivery.h"
 #include "guests/reply.h"
-#include "ipc/callback-protocol.h"
+#include "identity/callback-client.h"
 #include "policy/requester.h"
 #include "protocol/auth.h"
 #include "protocol/wire.h"
-#include "request/authorization.h"
 
 #include <stdio.h>
 #include <sys/epoll.h>
@@ -22,9 +20,8 @@
 /* An agent that exits cancels its request. This limit is for one that is frozen, and allows for a crowded channel. */
 #define POLL_USEC (15 * USEC_PER_SEC)
 
-/* See MulticastDelay. */
-#define KNOWN_USEC   USEC_PER_SEC
-#define UNKNOWN_USEC (2 * USEC_PER_SEC)
+/* How long a challenge waits for the fence of another guest, which may hang. */
+#define DUEL_USEC (900 * USEC_PER_MSEC)
 
 _Static_assert(
         (int) _FORMAT_MAX <= (int) LIMITS_CLASSES_MAX, "each request format needs its own limit class");
@@ -35,9 +32,49 @@ static uint64_t now_of(const Session *session) {
         return event_now(session->guests->dispatcher->event);
 }
 
-static void multicast_delay_done(MulticastDelay *delay) {
-        delay->query = query_free(delay->query);
-        delay->timer = sd_event_source_disable_unref(delay->timer);
+static MulticastCopy copy_of(const Session *session) {
+        return (MulticastCopy){ &session->request, session->handshake.request.port, session->arrival_usec,
+                session->handshake.fx2 };
+}
+
+static bool has_key(const Session *session, const uint8_t idempotency_key[static 16]) {
+        return memcmp(session->request.idempotency_key, idempotency_key,
+                       sizeof(session->request.idempotency_key)) == 0;
+}
+
+/* True if the requester of `session` may be the target of `other`, and the other way round, while the operation queue could not tell. */
+static bool may_duel(const Session *session, const Session *other) {
+        const FenceRequest *ours = &session->request, *theirs = &other->request;
+
+        if (!action_kills((Action) ours->action) || !action_kills((Action) theirs->action))
+                return false;
+        if (identify_has_domain(&session->identify) && identify_has_domain(&other->identify))
+                return false;
+        return !streq(ours->target, theirs->target) &&
+               !requester_same_address(&ours->requester, &theirs->requester);
+}
+
+static bool must_hold(const Session *session) {
+        const Session *other;
+
+        LIST_FOREACH(other, &session->guests->sessions, entry) {
+                bool is_earlier =
+                        other->phase > PHASE_HELD ||
+                        (other->phase == PHASE_HELD &&
+                                (session->phase != PHASE_HELD || other->held_usec < session->held_usec));
+
+                if (is_earlier && may_duel(session, other))
+                        return true;
+        }
+        return false;
+}
+
+static void release_held_sessions(Guests *guests) {
+        Session *session;
+
+        LIST_FOREACH(session, &guests->sessions, entry)
+                if (session->phase == PHASE_HELD && !must_hold(session))
+                        event_arm(session->hold_timer, 0);
 }
 
 /* A pending call is refused. */
@@ -65,8 +102,10 @@ Session *session_free(Session *session) {
         LIST_REMOVE(session, entry);
         session->guests->n--;
         request_free(session->context);
-        multicast_delay_done(&session->delay);
+        if (session->phase >= PHASE_HELD && action_kills((Action) session->request.action))
+                release_held_sessions(session->guests);
         identify_done(&session->identify);
+        sd_event_source_disable_unref(session->hold_timer);
         sd_event_source_disable_unref(session->expiry);
         sd_event_source_disable_unref(session->hangup);
         limits_release(&session->hold);
@@ -79,8 +118,7 @@ Session *session_free(Session *session) {
 
 /* A guest repeats its multicast request every two seconds, from each of its addresses. It completes one callback, and drops the others. */
 static bool is_copy_of(const Session *session, const Session *other) {
-        return other != session && memcmp(other->request.idempotency_key, session->request.idempotency_key,
-                                           sizeof(session->request.idempotency_key)) == 0;
+        return other != session && has_key(other, session->request.idempotency_key);
 }
 
 /* True if another copy has the audit record of this request: one that was answered, or else the last of those that have got furthest. */
@@ -233,23 +271,6 @@ static void answer_poll_or_cancel(Session *session) {
 
 /* --- Open and Prove --- */
 
-/* Asks fenced-callback to connect to the guest (callback-protocol.h). The executor does this rather than the listener, so
- * that only guests with a signed and admitted request are connected to. Does not block. Returns the descriptor over which
- * fenced-callback sends the guest's connection, or a negative errno if it does not listen. */
-static int request_callback(const Session *session) {
-        const Requester *guest = &session->request.requester;
-        CallbackRequest request = { .family = (uint16_t) guest->family,
-                .port = session->handshake.request.port,
-                .ifindex = requester_is_link_local(guest) ? guest->interface : 0 };
-
-        memcpy(request.address, guest->address, sizeof(request.address));
-        _cleanup_close_ int fd = unix_connect(session->guests->callback, SOCK_SEQPACKET | SOCK_NONBLOCK);
-        if (fd < 0)
-                return fd;
-        int r = ipc_send(fd, IPC_FRAMED, IPC_CALLBACK_REQUEST, &request, sizeof(request), 0);
-        return r < 0 ? r : TAKE(fd, -1);
-}
-
 /* Returns NULL, or the reason to refuse the session. */
 static const char *answer_open(Session *session) {
         bool calls_back = session->format == FORMAT_MULTICAST;
@@ -257,9 +278,13 @@ static const char *answer_open(Session *session) {
         /* Not at Commit: of several hosts, only one gets that far, and another may get the request. */
         if (is_announcement(session))
                 store_announcement(session);
-        _cleanup_close_ int call = calls_back ? request_callback(session) : -1;
+        _cleanup_close_ int call =
+                calls_back
+                        ? callback_request(session->guests->identities.callback, &session->request.requester,
+                                  session->handshake.request.port, session->callback.deadline_usec)
+                        : -1;
         if (calls_back && call < 0)
-                return "cannot connect back to the guest: restart fence-virt-callback.socket";
+                return NO_CALLBACK_REASON;
         trace_request(&session->request, "Waiting for %s.",
                 calls_back         ? "fenced-callback to connect to the guest, and for its challenge"
                 : session->keyless ? "the listener to commit the request"
@@ -271,60 +296,78 @@ static const char *answer_open(Session *session) {
         return NULL;
 }
 
-static int on_delay_elapsed(sd_event_source *s, uint64_t usec, void *userdata) {
-        Session *session = userdata;
+/* Answers Open unless the session is a copy of a multicast request that has to wait, or gets no callback. Frees it in the last case. */
+static const char *answer_open_if_due(Session *session) {
+        const MulticastCopy copy = copy_of(session);
 
-        multicast_delay_done(&session->delay);
-        const char *reason = answer_open(session);
-        if (reason)
-                session_refuse(session, reason);
-        return 0;
+        if (session->format != FORMAT_MULTICAST)
+                return answer_open(session);
+        session->phase = PHASE_CHOOSING;
+        session->callback =
+                multicast_decide(&session->guests->multicast, &copy, session->identify.local_only);
+        if (session->callback.step == CALLBACK_NOW)
+                return answer_open(session);
+        if (session->callback.step != CALLBACK_WAIT)
+                session_free(session);
+        return NULL;
 }
 
-static void on_target_resolved(const QueryResult *result, void *userdata) {
-        Session *session = userdata;
-        const FenceRequest *request = &session->request;
-        MulticastDelay *delay = &session->delay;
-        const LookupResult found = lookup_result_of(result, delay->target.text, &delay->where->locations);
-        Reason why;
+static void on_multicast_facts(const uint8_t idempotency_key[static 16], void *userdata) {
+        Guests *guests = userdata;
 
-        delay->query = NULL;
-        if (result->outcome != RESOLVE_FOUND ||
-                authorize_target(session->policy, &request->requester, (Action) request->action, &found,
-                        &why) != VERDICT_ALLOW)
-                return;
-        delay->yields = result->domain->power != POWER_ON;
-        (void) sd_event_source_set_time(
-                delay->timer, session->opened_usec + (delay->yields ? KNOWN_USEC : 0));
+        for (Session *session = LIST_FIRST(&guests->sessions), *next; session; session = next) {
+                next = LIST_NEXT(session, entry);
+                if (session->phase != PHASE_CHOOSING || !has_key(session, idempotency_key))
+                        continue;
+                const char *reason = answer_open_if_due(session);
+                if (reason)
+                        session_refuse(session, reason);
+        }
 }
 
-static int multicast_delay_start(Session *session) {
-        Dispatcher *dispatcher = session->guests->dispatcher;
-        const Settings *settings = dispatcher->rules.settings;
-        MulticastDelay *delay = &session->delay;
-        const TaskRequest lookup = { .kind = WORKER_JOB_RESOLVE,
-                .target = delay->target.text,
-                .labels = policy_uses_labels(session->policy),
-                .deadline_usec = session->opened_usec + UNKNOWN_USEC,
-                .trace = fence_request_trace(&session->request) };
-        bool has_peers = backends_have_peers(&dispatcher->backends);
-        /* only the guest's own host replies, and it can reach the domains of the other hosts */
-        bool is_alone =
-                (has_peers || backend_kind_is_remote(settings->backend)) && settings->multicast_local_only;
-        const NodeNames names = node_names_for(session->policy, &session->request.requester);
+/* The agent of an FX2 request may have taken the callback, and cannot have taken another's. */
+static bool is_uncommitted_copy(const Session *session, const uint8_t idempotency_key[static 16]) {
+        bool has_bound_callback = session->handshake.fx2 && session->phase >= PHASE_OPENED;
 
-        if (session->extension.kind != EXTENSION_NODE ||
-                !node_find_target(&names, session->extension.node, &delay->target, &(Reason){}))
-                COPY_STRING(delay->target.text, session->request.target);
-        delay->where = has_peers ? &dispatcher->local : &dispatcher->backends;
-        delay->yields = !is_alone;
-        int r = sd_event_add_time(dispatcher->event, &delay->timer, CLOCK_MONOTONIC,
-                is_alone ? session->opened_usec : lookup.deadline_usec, 1, on_delay_elapsed, session);
-        if (r < 0 || is_alone)
-                return r;
-        trace_log(
-                lookup.trace, "Delaying the callback, so that the host that runs the domain answers first.");
-        return query_new(delay->where, &lookup, false, on_target_resolved, session, &delay->query);
+        return session->format == FORMAT_MULTICAST && session->phase < PHASE_COMMITTED &&
+               !has_bound_callback && has_key(session, idempotency_key);
+}
+
+static void cancel_uncommitted(Session *session, const char *reason, const char *cause) {
+        if (!is_spare_copy(session) && !is_announcement(session) && !is_poll_or_cancel(session))
+                fence_request_audit_rejection(session->guests->dispatcher->audit, &session->request,
+                        AUDIT_CANCELLED, reason, cause);
+        session_free(session);
+}
+
+static void on_multicast_superseded(const uint8_t idempotency_key[static 16], void *userdata) {
+        Guests *guests = userdata;
+
+        for (Session *session = LIST_FIRST(&guests->sessions), *next; session; session = next) {
+                next = LIST_NEXT(session, entry);
+                if (is_uncommitted_copy(session, idempotency_key))
+                        cancel_uncommitted(session,
+                                "the guest has sent a newer request: another host has answered this one, or its agent is gone",
+                                NULL);
+        }
+}
+
+void guests_init(Guests *guests, Dispatcher *dispatcher, const char *callback) {
+        static const MulticastHandler handler = { on_multicast_facts, on_multicast_superseded };
+
+        guests->dispatcher = guests->identities.dispatcher = guests->identities.ports.dispatcher =
+                dispatcher;
+        guests->identities.callback = callback;
+        guests->multicast = (MulticastRequests){ &guests->identities, &handler, guests };
+        LIST_INIT(&guests->sessions);
+}
+
+void guests_done(Guests *guests) {
+        while (!LIST_EMPTY(&guests->sessions))
+                session_free(LIST_FIRST(&guests->sessions));
+        multicast_requests_done(&guests->multicast);
+        announcements_done(&guests->announcements);
+        identities_done(&guests->identities);
 }
 
 /* An agent that retries uses the same sequence number. Without a key, the requester's domain tells two agents apart. */
@@ -370,7 +413,8 @@ static void on_identified(const char *reason, void *userdata) {
         make_idempotency_key(session);
         session->is_not_local = reason && session->identify.local_only;
         if (!reason)
-                reason = session->phase == PHASE_COMMITTED ? submit_request(session) : answer_open(session);
+                reason = session->phase == PHASE_COMMITTED ? submit_request(session)
+                                                           : answer_open_if_due(session);
         if (reason)
                 session_refuse(session, reason);
 }
@@ -396,6 +440,7 @@ static int session_new(Guests *guests, Origin *origin, Session **ret) {
                 .done = on_identified,
                 .userdata = session };
         origin->process.pidfd = -1;
+        session->arrival_usec = origin->arrival_usec;
         session->opened_usec = now_of(session);
         LIST_INSERT_HEAD(&guests->sessions, session, entry);
         guests->n++;
@@ -462,6 +507,17 @@ static bool may_ask(const Session *session) {
                        session->handshake.request.action, NULL) == VERDICT_ALLOW;
 }
 
+/* The newer copy is more likely to be in time. */
+static void drop_waiting_copy(const Session *session) {
+        Session *other;
+
+        LIST_FOREACH(other, &session->guests->sessions, entry)
+                if (other->phase == PHASE_CHOOSING && is_copy_of(session, other) &&
+                        requester_same_address(&other->request.requester, &session->request.requester))
+                        break;
+        session_free(other);
+}
+
 /* Only one of the guest's addresses may be reachable, so each gets a callback, but only one at a time. An address that Sources= lacks must
  * not take the guest's connection from one that it has. */
 static bool is_duplicate(const Session *session) {
@@ -482,6 +538,16 @@ static bool is_duplicate(const Session *session) {
         return false;
 }
 
+static int admit_copy(Session *session) {
+        const MulticastCopy copy = copy_of(session);
+        int r = multicast_add_copy(&session->guests->multicast, &copy);
+
+        if (r < 0)
+                return r;
+        drop_waiting_copy(session);
+        return is_duplicate(session) ? -EALREADY : 0;
+}
+
 int session_open(Guests *guests, Origin *origin, const uint8_t *bytes, Session **ret) {
         const char *reason;
         Session *session;
@@ -494,16 +560,27 @@ int session_open(Guests *guests, Origin *origin, const uint8_t *bytes, Session *
         if (session->format == FORMAT_MULTICAST && calls_back_elsewhere(session))
                 return refuse_open(
                         session, "the callback address differs from the source address of the packet");
+        /* Before the packet counts as seen, since it may also arrive on the right interface. */
+        if (identify_is_on_wrong_interface(&session->identify))
+                return refuse_open(session, neighbour_outcome_reason(NEIGHBOUR_WRONG_INTERFACE));
         if (!session->keyless && !replay_is_fresh(guests->replay, bytes))
                 return refuse_open(session, "replayed packet");
+        /* Only FX2 shows that the guest at that address has sent the request. */
+        session->identify.is_address_unproven = origin->is_masqueraded && !session->handshake.fx2;
+        if (session->format == FORMAT_MULTICAST) { /* also if a limit refuses it */
+                const MulticastCopy copy = copy_of(session);
+
+                multicast_supersede(&guests->multicast, &copy);
+        }
         reason = limits_admit(guests->limits, &guests->dispatcher->rules.settings->limits,
                 &session->request.requester, session->format, session->handshake.request.action,
                 now_of(session), &session->hold);
         if (reason)
                 return refuse_open(session, reason);
-        if (session->format == FORMAT_MULTICAST && is_duplicate(session)) {
+        r = session->format == FORMAT_MULTICAST ? admit_copy(session) : 0;
+        if (r < 0) {
                 session_free(session);
-                return -EALREADY;
+                return r;
         }
         /* Not earlier, or any client could fill the journal. */
         trace_request(&session->request, "Received \"%s%s%s\" from %s over %s.",
@@ -518,10 +595,6 @@ int session_open(Guests *guests, Origin *origin, const uint8_t *bytes, Session *
 static bool may_reach_other_hosts(const Session *session) {
         return session->format == FORMAT_MULTICAST &&
                !identify_is_local_only(&session->guests->identities, session->format);
-}
-
-static bool needs_delay(const Session *session) {
-        return action_has_target(session->handshake.request.action) && may_reach_other_hosts(session);
 }
 
 /* Another host may have this guest's group, and the guest uses the first reply. */
@@ -540,13 +613,15 @@ const char *session_identify(Session *session, sd_bus_message *call) {
                 return answer_open(session);
         if (leaves_monitor_to_others(session))
                 return left_to_others;
-        if (needs_delay(session))
-                return multicast_delay_start(session) < 0
-                               ? "too many requests are waiting for the hypervisors"
-                               : NULL;
+        if (may_reach_other_hosts(session)) {
+                const MulticastCopy copy = copy_of(session);
+
+                multicast_look_up(&session->guests->multicast, &copy, session->policy, &session->extension);
+                return answer_open_if_due(session);
+        }
         switch (identify(&session->identify, policy_uses_labels(session->policy), deadline, &reason)) {
         case IDENTIFY_OK:
-                return answer_open(session);
+                return answer_open_if_due(session);
         case IDENTIFY_PENDING:
                 return NULL;
         default:
@@ -555,22 +630,17 @@ const char *session_identify(Session *session, sd_bus_message *call) {
         }
 }
 
-const char *session_prove(
-        Session *session, const uint8_t guest_challenge[static WIRE_CHALLENGE_SIZE], sd_bus_message *call) {
+static const char *answer_prove(Session *session) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
         uint8_t random[32], response[WIRE_MAC_SIZE], challenge[WIRE_CHALLENGE_SIZE];
         const char *reason = NULL;
 
-        session->call = sd_bus_message_ref(call);
         if (random_bytes(random, sizeof(random)) < 0)
                 return "cannot get random bytes for a challenge";
-        if (!handshake_prove(&session->handshake, session->keyring, guest_challenge, random, response,
-                    challenge, &reason))
+        if (!handshake_prove(&session->handshake, session->keyring, session->guest_challenge, random,
+                    response, challenge, &reason))
                 return reason;
-        if (action_changes_power(session->handshake.request.action) ||
-                session->extension.kind == EXTENSION_NODE)
-                identify_note_port(&session->identify);
-        if (sd_bus_message_new_method_return(call, &m) < 0 ||
+        if (sd_bus_message_new_method_return(session->call, &m) < 0 ||
                 sd_bus_message_append_array(m, 'y', response, sizeof(response)) < 0 ||
                 sd_bus_message_append_array(m, 'y', challenge, sizeof(challenge)) < 0 ||
                 sd_bus_send(NULL, m, NULL) < 0)
@@ -578,6 +648,33 @@ const char *session_prove(
         trace_request(&session->request, "Waiting for the guest to answer our challenge.");
         session->phase = PHASE_PROVED;
         session->call = sd_bus_message_unref(session->call);
+        return NULL;
+}
+
+static int on_hold_ended(sd_event_source *s, uint64_t usec, void *userdata) {
+        Session *session = userdata;
+        const char *reason = answer_prove(session);
+
+        if (reason)
+                session_refuse(session, reason);
+        return 0;
+}
+
+const char *session_prove(
+        Session *session, const uint8_t guest_challenge[static WIRE_CHALLENGE_SIZE], sd_bus_message *call) {
+        session->call = sd_bus_message_ref(call);
+        memcpy(session->guest_challenge, guest_challenge, sizeof(session->guest_challenge));
+        if (action_changes_power(session->handshake.request.action) ||
+                session->extension.kind == EXTENSION_NODE)
+                identify_note_port(&session->identify);
+        session->held_usec = now_monotonic();
+        if (!must_hold(session) ||
+                sd_event_add_time(session->guests->dispatcher->event, &session->hold_timer, CLOCK_MONOTONIC,
+                        session->held_usec + DUEL_USEC, USEC_PER_MSEC, on_hold_ended, session) < 0)
+                return answer_prove(session);
+        trace_request(
+                &session->request, "Waiting for another guest's fence, whose target may be this requester.");
+        session->phase = PHASE_HELD;
         return NULL;
 }
 
@@ -617,6 +714,12 @@ const char *session_commit(Session *session, int fd, sd_bus_message *call) {
         reason = verify_commit(session);
         if (reason)
                 return reason;
+        if (session->format == FORMAT_MULTICAST) {
+                const MulticastCopy copy = copy_of(session);
+
+                multicast_committed(&session->guests->multicast, &copy);
+                on_multicast_superseded(session->request.idempotency_key, session->guests);
+        }
         if (is_poll_or_cancel(session)) {
                 answer_poll_or_cancel(session);
                 return NULL;
@@ -707,14 +810,31 @@ static bool on_answer(const RequestResult *result, void *userdata) {
 
 /* --- abort --- */
 
-void session_abort(Session *session, const char *reason) {
-        static const char *const before[_HANDSHAKE_STATE_MAX] = {
-                [HANDSHAKE_OPENED] = "the guest sent no challenge (multicast: the callback failed or was "
-                                     "rate limited; is 1229/tcp open on the guest?)",
-                [HANDSHAKE_PROVED] = "the guest did not answer our challenge (different key or -C hash?)",
-        };
-        const char *cause = NULL;
+/* Replaces *reason if the state of the handshake says more. Returns the value for FENCE_CAUSE, or NULL. */
+static const char *explain_abort(const Session *session, const char **reason) {
+        HandshakeState state = session->handshake.state;
 
+        if (session->keyless || (state != HANDSHAKE_OPENED && state != HANDSHAKE_PROVED))
+                return NULL;
+        if (session->hold_timer) {
+                *reason =
+                        "the requester did not answer our challenge after another guest's fence, and may have been its target";
+                return NULL;
+        }
+        if (state == HANDSHAKE_PROVED) {
+                *reason = "the guest did not answer our challenge (different key or -C hash?)";
+                return "different-key";
+        }
+        if (session->format == FORMAT_MULTICAST && !session->callback.is_sole) {
+                *reason = "the guest did not take our callback: another host has answered it, or it is gone";
+                return NULL;
+        }
+        *reason =
+                "the guest sent no challenge (multicast: the callback failed or was rate limited; is 1229/tcp open on the guest?)";
+        return "no-challenge";
+}
+
+void session_abort(Session *session, const char *reason) {
         session->expiry = sd_event_source_disable_unref(session->expiry);
         session->hangup = sd_event_source_disable_unref(session->hangup);
         if (session->context && request_has_started(session->context)) {
@@ -724,18 +844,17 @@ void session_abort(Session *session, const char *reason) {
                 leave_listener(session);
                 return;
         }
-        if (session->delay.yields && session->handshake.state == HANDSHAKE_OPENED)
-                reason =
-                        "the domain is not running here, and the guest did not wait: another host has answered it, "
-                        "or it is gone";
-        else if (!session->keyless && before[session->handshake.state]) {
-                reason = before[session->handshake.state];
-                cause = session->handshake.state == HANDSHAKE_OPENED ? "no-challenge" : "different-key";
+        if (session->format == FORMAT_MULTICAST && session->phase == PHASE_OPENED) {
+                const MulticastCopy copy = copy_of(session);
+
+                multicast_callback_failed(
+                        &session->guests->multicast, &copy, session->callback.deadline_usec);
         }
-        if (session->context)
-                session->context = request_cancel(session->context, reason);
-        else if (!is_spare_copy(session) && !is_announcement(session) && !is_poll_or_cancel(session))
-                fence_request_audit_rejection(session->guests->dispatcher->audit, &session->request,
-                        AUDIT_CANCELLED, reason, cause);
+        const char *cause = explain_abort(session, &reason);
+        if (!session->context) {
+                cancel_uncommitted(session, reason, cause);
+                return;
+        }
+        session->context = request_cancel(session->context, reason);
         session_free(session);
 }

@@ -9,10 +9,14 @@
  * A guest that hangs up before the domain may have changed cancels its request. After that point the session continues,
  * so that the outcome is audited: a guest may well fence itself.
  *
+ * Of two guests that fence each other, one must survive. The operation queue sees to that if it knows their domains. Otherwise the second
+ * requester is challenged only after the first request has ended, so that a guest that was killed cannot answer.
+ *
  * A channel carries one request at a time. If the guest has announced that it polls, a request that takes long is answered with
  * "pending", and continues for as long as the polls do. */
 
 #include "guests/announcement.h"
+#include "guests/multicast.h"
 #include "identity/handshake.h"
 #include "identity/identify.h"
 #include "identity/replay.h"
@@ -36,26 +40,22 @@ typedef struct Guests {
         Limits *limits;
         Announcements announcements;
         ReplyCache multicast_replies; /* only to recognize the late copies of their requests */
-        const char *callback; /* the socket of fenced-callback */
+        MulticastRequests multicast;
         LIST_HEAD(, Session) sessions;
         size_t n;
 } Guests;
 
-/* Delays the reply to a multicast request. Every host receives the request, and the guest uses the first host that
- * connects back. So the host that runs the target answers Open at once, a host where it is only defined waits one
- * second, and all others wait two, including a host that would deny the request. */
-typedef struct MulticastDelay {
-        const Backends *where; /* to look up the target */
-        NodeTarget target;
-        sd_event_source *timer;
-        Query *query;
-        bool yields; /* to a host where the target runs */
-} MulticastDelay;
+/* callback: the socket of fenced-callback. *guests must be zeroed. The caller owns the keyring, the replay list and the limits. */
+void guests_init(Guests *guests, Dispatcher *dispatcher, const char *callback);
+/* Frees the sessions without audit records. */
+void guests_done(Guests *guests);
 
 /* The call expected next. A listener that makes any other call is dropped. */
 typedef enum SessionPhase {
         PHASE_IDENTIFYING, /* none: Open is pending */
+        PHASE_CHOOSING, /* none: Open is pending until it is known whether this host answers a multicast request */
         PHASE_OPENED, /* Prove */
+        PHASE_HELD, /* none: Prove is pending until another guest's fence has ended */
         PHASE_PROVED, /* Commit; follows Open directly if the request is unsigned */
         PHASE_COMMITTED, /* none: Commit is pending */
         PHASE_POLLED, /* none: Commit was answered with "pending" */
@@ -79,7 +79,11 @@ struct Session {
         Keyring *keyring; /* as of Open */
         Policy *policy; /* as of Open */
         Identify identify;
-        MulticastDelay delay;
+        uint64_t arrival_usec; /* multicast: of the datagram */
+        CallbackDecision callback; /* multicast */
+        uint8_t guest_challenge[WIRE_CHALLENGE_SIZE];
+        sd_event_source *hold_timer; /* set if it was ever in PHASE_HELD */
+        uint64_t held_usec; /* since when */
         LimitHold hold;
         sd_event_source *
                 expiry; /* until Commit, and with `announcement`: until "pending", then until the next poll */
@@ -102,10 +106,10 @@ int session_open(Guests *guests, Origin *origin, const uint8_t *bytes, Session *
 
 /* The steps of a session. Each returns NULL, or the reason to refuse the session. */
 
-/* Identifies the requester and applies the multicast delay. Answers `call` (Open) now or later. */
+/* Identifies the requester, and decides whether to answer a multicast request. Answers `call` (Open) now or later. May free the session. */
 const char *session_identify(Session *session, sd_bus_message *call);
 
-/* PHASE_OPENED. Answers `call` (Prove). */
+/* PHASE_OPENED. Answers `call` (Prove) now or later. */
 const char *session_prove(
         Session *session, const uint8_t guest_challenge[static WIRE_CHALLENGE_SIZE], sd_bus_message *call);
 

@@ -4,6 +4,8 @@
 #include "basic/ellipsize.h"
 #include "basic/log.h"
 #include "basic/names.h"
+#include "identity/callback-client.h"
+#include "ipc/callback-protocol.h"
 #include "request/listing.h"
 
 /* --- the port cache --- */
@@ -135,14 +137,39 @@ static void port_scan_done(PortScan *s) {
 /* How long a request waits for a domain that it can do without. It allows for a worker's fallback from a hung libvirt. */
 #define LIKELY_DOMAIN_USEC (3 * USEC_PER_SEC)
 
+/* A guest answers ARP or neighbor discovery within milliseconds. If it does not, its agent sends another copy. */
+#define NEIGHBOUR_WAIT_USEC USEC_PER_SEC
+
+/* The kernel's events would need another netlink socket, so this polls. */
+typedef struct NeighbourWait {
+        int callback_fd;
+        sd_event_source *timer;
+        uint64_t began_usec;
+} NeighbourWait;
+
 static const char busy[] = "too many requests are waiting for the hypervisors";
 
 void identities_done(Identities *all) {
         port_scan_done(&all->ports);
+        port_cache_done(&all->macs);
         port_cache_done(&all->cids);
 }
 
+static NeighbourWait *neighbour_wait_free(NeighbourWait *wait) {
+        if (!wait)
+                return NULL;
+        sd_event_source_disable_unref(wait->timer);
+        safe_close(wait->callback_fd);
+        free(wait);
+        return NULL;
+}
+
+static PortCache *port_cache_of(const Identify *i) {
+        return neighbour_has_port(&i->port) ? &i->all->ports.ports : &i->all->macs;
+}
+
 void identify_done(Identify *i) {
+        i->wait = neighbour_wait_free(i->wait);
         i->query = query_free(i->query);
         i->process.pidfd = safe_close(i->process.pidfd);
 }
@@ -167,7 +194,7 @@ static IdentifyStatus start_query(
  * keep waiting for that host, so it gets the failure only if a domain was seen at its port before. */
 static const char *handle_unidentified(Identify *i, const QueryResult *result, const char *reason) {
         if (result->outcome != RESOLVE_UNREACHABLE ||
-                (i->format == FORMAT_MULTICAST && !port_cache_find(&i->all->ports.ports, i->port.name)))
+                (i->format == FORMAT_MULTICAST && !port_cache_find(port_cache_of(i), i->port.name)))
                 return reason;
         ellipsize(i->requester->unknown, sizeof(i->requester->unknown), "%s", reason);
         return NULL;
@@ -214,7 +241,7 @@ static bool is_clean(const char *name, void *userdata) {
 /* Any domain on the bridge that can spoof addresses could have sent the request with this domain's address. Returns
  * NULL if none can, otherwise the value for FENCE_SOURCE_FILTER. */
 static const char *check_spoofing(const Identify *i, QueryResult *result) {
-        if (!is_clean(i->port.name, result))
+        if (i->is_address_unproven || !is_clean(i->port.name, result))
                 return "none";
         bool all_clean = neighbour_knows_all_ports(&i->all->kernel, i->port.bridge, is_clean, result);
         return all_clean ? NULL : "partial";
@@ -234,7 +261,10 @@ static void on_port(const QueryResult *result, void *userdata) {
                 return;
         }
         requester->unknown[0] = '\0';
-        port_scan_learn(&i->all->ports, i->port.name, domain->uuid);
+        if (neighbour_has_port(&i->port))
+                port_scan_learn(&i->all->ports, i->port.name, domain->uuid);
+        else
+                port_cache_learn(&i->all->macs, i->port.name, domain->uuid);
         const char *filter = check_spoofing(i, &copy);
         if (filter) {
                 COPY_STRING(requester->filter, filter);
@@ -264,34 +294,103 @@ static void on_likely_port(const QueryResult *result, void *userdata) {
         i->done(NULL, i->userdata);
 }
 
+static void on_hinted_mac(const QueryResult *result, void *userdata) {
+        Identify *i = userdata;
+        bool found = result->outcome == RESOLVE_FOUND && result->domain->power == POWER_ON;
+
+        i->query = NULL;
+        if (found)
+                port_cache_learn(&i->all->macs, i->port.name, result->domain->uuid);
+        i->done(found ? NULL : "no running domain has the MAC address", i->userdata);
+}
+
 static IdentifyStatus query_port(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {
         const TaskRequest request = { .kind = WORKER_JOB_IDENTIFY_PORT,
                 .trace = i->trace,
                 .target = i->port.name,
-                .domain = port_cache_find(&i->all->ports.ports, i->port.name),
+                .domain = port_cache_find(port_cache_of(i), i->port.name),
                 .labels = labels,
                 .deadline_usec = deadline_usec };
 
+        if (i->is_hint)
+                return start_query(i, &request, on_hinted_mac, ret_reason);
         return start_query(i, &request, i->local_only ? on_port : on_likely_port, ret_reason);
 }
 
-static void take_port(Identify *i, const Neighbour *port) {
+static IdentifyStatus take_neighbour(
+        Identify *i, NeighbourOutcome outcome, const Neighbour *port, const char **ret_reason) {
+        *ret_reason = neighbour_outcome_reason(outcome);
+        if (outcome != NEIGHBOUR_FOUND)
+                return IDENTIFY_REFUSED;
         i->port = *port;
-        memcpy(i->requester->port, port->name, sizeof(i->requester->port));
+        if (neighbour_has_port(port) && i->is_hint)
+                return port->is_tap ? IDENTIFY_OK : IDENTIFY_REFUSED;
+        if (neighbour_has_port(port))
+                memcpy(i->requester->port, port->name, sizeof(i->requester->port));
+        return query_port(i, i->labels, i->deadline_usec, ret_reason);
+}
+
+static int on_neighbour_timer(sd_event_source *s, uint64_t usec, void *userdata) {
+        Identify *i = userdata;
+        uint64_t now = event_now(i->all->dispatcher->event), waited_usec = now - i->wait->began_usec;
+        const char *reason = NULL;
+        Neighbour port = {};
+        NeighbourOutcome outcome = find_neighbour(i, i->requester, &port);
+
+        if (outcome == NEIGHBOUR_NO_ENTRY && waited_usec < NEIGHBOUR_WAIT_USEC) {
+                event_arm(s, now + USEC_PER_MSEC + waited_usec / 4);
+                return 0;
+        }
+        i->wait = neighbour_wait_free(i->wait);
+        IdentifyStatus status = take_neighbour(i, outcome, &port, &reason);
+        if (status != IDENTIFY_PENDING)
+                i->done(status == IDENTIFY_OK ? NULL : reason, i->userdata);
+        return 0;
+}
+
+static IdentifyStatus await_neighbour(Identify *i, const char **ret_reason) {
+        sd_event *event = i->all->dispatcher->event;
+        uint64_t now = event_now(event);
+
+        *ret_reason = "out of memory";
+        i->wait = calloc(1, sizeof(*i->wait));
+        if (!i->wait)
+                return IDENTIFY_REFUSED;
+        i->wait->began_usec = now;
+        i->wait->callback_fd = callback_request(
+                i->all->callback, i->requester, CALLBACK_PORT_NONE, now + NEIGHBOUR_WAIT_USEC);
+        if (i->wait->callback_fd < 0) {
+                *ret_reason = NO_CALLBACK_REASON;
+                return IDENTIFY_REFUSED;
+        }
+        trace_log(i->trace, "Waiting for the guest's MAC address.");
+        return sd_event_add_time(event, &i->wait->timer, CLOCK_MONOTONIC, now + USEC_PER_MSEC, 1,
+                       on_neighbour_timer, i) < 0
+                       ? IDENTIFY_REFUSED
+                       : IDENTIFY_PENDING;
 }
 
 static IdentifyStatus find_port(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {
         Neighbour port = {};
         NeighbourOutcome outcome = find_neighbour(i, i->requester, &port);
 
-        port_scan_in_use(&i->all->ports);
+        i->labels = labels;
+        i->deadline_usec = deadline_usec;
         if (outcome == NEIGHBOUR_NO_ENTRY && i->format == FORMAT_MULTICAST)
-                return IDENTIFY_OK;
-        *ret_reason = neighbour_outcome_reason(outcome);
-        if (outcome != NEIGHBOUR_FOUND)
-                return IDENTIFY_REFUSED;
-        take_port(i, &port);
-        return query_port(i, labels, deadline_usec, ret_reason);
+                return await_neighbour(i, ret_reason);
+        return take_neighbour(i, outcome, &port, ret_reason);
+}
+
+bool identify_is_on_wrong_interface(const Identify *i) {
+        return i->format == FORMAT_MULTICAST && identify_is_local_only(i->all, i->format) &&
+               find_neighbour(i, i->requester, &(Neighbour){}) == NEIGHBOUR_WRONG_INTERFACE;
+}
+
+IdentifyStatus identify_is_guest(Identify *i, uint64_t deadline_usec) {
+        const char *reason;
+
+        i->is_hint = true;
+        return find_port(i, false, deadline_usec, &reason);
 }
 
 /* --- all transports --- */
@@ -309,8 +408,10 @@ IdentifyStatus identify(Identify *i, bool labels, uint64_t deadline_usec, const 
         };
 
         i->local_only = identify_is_local_only(i->all, i->format);
-        if (i->local_only)
+        if (i->local_only) {
+                port_scan_in_use(&i->all->ports);
                 return find_port(i, labels, deadline_usec, ret_reason);
+        }
         return is_frame || i->format == FORMAT_VSOCK ? start_query(i, &request, on_domain, ret_reason)
                                                      : IDENTIFY_OK;
 }
@@ -320,6 +421,10 @@ void identify_note_port(Identify *i) {
 
         if (!i->local_only && find_neighbour(i, i->requester, &port) == NEIGHBOUR_FOUND && port.is_tap)
                 i->port = port;
+}
+
+bool identify_has_domain(const Identify *i) {
+        return requester_uuid(i->requester)[0] || i->port.port != 0;
 }
 
 static bool is_same_process(const Identify *i, int fd) {
@@ -351,12 +456,10 @@ const char *identify_check_port(Identify *i, int fd) {
         NeighbourOutcome outcome = find_neighbour(i, &now, &port);
         if (outcome != NEIGHBOUR_FOUND)
                 return neighbour_outcome_reason(outcome);
-        if (i->port.port == 0)
-                take_port(i, &port);
-        return port.port == i->port.port && port.bridge == i->port.bridge
+        return port.port == i->port.port && port.bridge == i->port.bridge && streq(port.name, i->port.name)
                        ? NULL
                        : "LocalGuestsOnly=yes, and the address of the guest has moved to another port of the "
-                         "bridge: another domain may be faking it";
+                         "bridge, or MAC address: another domain may be faking it";
 }
 
 IdentifyStatus identify_late(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {

@@ -5,13 +5,13 @@
  *
  *   channel          the QEMU process at the other end
  *   vsock            the CID
- *   tcp, multicast   the bridge port that leads to the guest's address
+ *   tcp, multicast   the bridge port that leads to the guest's address, or without a Linux bridge its MAC address
  *
  * A domain identified by its port gets its rights only with LocalGuestsOnly=yes, and if no domain on that bridge can spoof
  * addresses. Otherwise it is the likely requester: it appears in the audit record, and its requests end when it is fenced.
  *
- * With multicast, the kernel may not learn the guest's MAC address until the host connects back. The domain is then
- * identified at Commit. */
+ * A datagram does not teach the kernel its sender's MAC address. A callback would, but would also take the request from the guest's own host.
+ * So fenced-callback first connects to a port on which nothing listens. */
 
 #include "backends/query.h"
 #include "identity/neighbour.h"
@@ -66,6 +66,8 @@ typedef struct Identities {
         Dispatcher *dispatcher;
         NeighbourKernel kernel; /* if unset, LocalGuestsOnly= refuses every request */
         PortScan ports;
+        const char *callback; /* the socket of fenced-callback */
+        PortCache macs; /* by WORKER_MAC_PORT */
         PortCache cids; /* by "cid:N" */
 } Identities;
 
@@ -80,10 +82,15 @@ typedef struct Identify {
         RequestFormat format;
         PeerProcess process; /* FORMAT_FRAME only; owns the pidfd */
         bool domain_required; /* the request is unsigned: refuse if no domain is found */
+        bool is_address_unproven; /* another guest may have named it, so its domain gets no rights */
         Requester *requester; /* receives the result */
         Trace trace;
 
         bool local_only; /* LocalGuestsOnly= was on at Open */
+        bool is_hint; /* see identify_is_guest() */
+        bool labels;
+        uint64_t deadline_usec;
+        struct NeighbourWait *wait; /* for the guest's MAC address */
         Neighbour port; /* zero if not known yet */
         bool has_stopped; /* the guest at that port has, since it asked */
         Query *query;
@@ -102,6 +109,15 @@ bool identify_is_local_only(const Identities *all, RequestFormat format);
 
 /* At Open. labels: also fetch the domain's labels. */
 IdentifyStatus identify(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason);
+
+/* True if LocalGuestsOnly=yes refuses a datagram for the interface on which it has arrived. */
+bool identify_is_on_wrong_interface(const Identify *i);
+
+/* Whether the requester seems to be a guest of this host, whatever LocalGuestsOnly= says. It proves nothing, and identifies no domain. */
+IdentifyStatus identify_is_guest(Identify *i, uint64_t deadline_usec);
+
+/* True from Prove on if the requester's domain is known or will be, at least as the likely one. */
+bool identify_has_domain(const Identify *i);
 
 /* At Prove, for a request whose likely domain matters with LocalGuestsOnly=no: notes the guest's port, if it has one here. Commit would be too
  * late, since a guest can be killed right after it has answered the challenge. */

@@ -2,7 +2,9 @@
 
 #include "identity/neighbour.h"
 #include "basic/log.h"
+#include "ipc/worker-protocol.h"
 
+#include <stdio.h>
 #include <sys/socket.h>
 
 /* The current request and reply of one lookup. */
@@ -38,7 +40,7 @@ static NeighbourOutcome find_interface(
                 &query->request, family, address, is_link_local(family, address) ? interface : 0);
         int r = ask_kernel(query);
         if (r >= 0)
-                r = netlink_parse_route(query->answer, query->size, &route);
+                r = rtnetlink_parse_route(query->answer, query->size, &route);
         if (r == -ENETUNREACH || r == -EHOSTUNREACH || r == -EACCES || r == -EINVAL)
                 return NEIGHBOUR_NO_ROUTE; /* or an unreachable, prohibit or blackhole route */
         if (r < 0)
@@ -104,11 +106,18 @@ static NeighbourOutcome find_neighbour(
         int r = find_link(query, n.bridge, &bridge);
         if (r < 0)
                 return log_unknown(r, "an interface");
-        if (!bridge.bridge)
-                return NEIGHBOUR_NO_BRIDGE;
         outcome = find_mac(query, family, address, n.bridge, &neighbour);
-        if (outcome == NEIGHBOUR_FOUND)
-                outcome = find_port(query, n.bridge, &bridge, neighbour.mac, &n.port);
+        if (outcome != NEIGHBOUR_FOUND)
+                return outcome;
+        if (!bridge.bridge) {
+                const uint8_t *mac = neighbour.mac;
+
+                *ret = (Neighbour){ n.bridge, n.bridge };
+                (void) snprintf(ret->name, sizeof(ret->name), WORKER_MAC_PORT "%02x%02x%02x%02x%02x%02x",
+                        mac[0], mac[1], mac[2], mac[3], mac[4], mac[5]);
+                return NEIGHBOUR_FOUND;
+        }
+        outcome = find_port(query, n.bridge, &bridge, neighbour.mac, &n.port);
         if (outcome != NEIGHBOUR_FOUND)
                 return outcome;
         r = find_link(query, n.port, &port);
@@ -167,14 +176,11 @@ const char *neighbour_outcome_reason(NeighbourOutcome outcome) {
                 [NEIGHBOUR_THIS_HOST] =
                         "LocalGuestsOnly=yes, and the request came from an address of this host",
                 [NEIGHBOUR_NO_ROUTE] = "LocalGuestsOnly=yes, and there is no route to the guest",
-                [NEIGHBOUR_ROUTED] = "LocalGuestsOnly=yes, and the guest is behind a gateway",
+                [NEIGHBOUR_ROUTED] =
+                        "LocalGuestsOnly=yes, and the guest is behind a gateway; for that, set LocalGuestsOnly=no",
                 [NEIGHBOUR_WRONG_INTERFACE] =
                         "LocalGuestsOnly=yes, and the route to the guest uses a different "
                         "interface than the request arrived on",
-                [NEIGHBOUR_NO_BRIDGE] =
-                        "LocalGuestsOnly=yes, and the guest is not on a Linux bridge, so nothing "
-                        "tells guests apart; for macvtap, Open vSwitch, and guests of other "
-                        "hosts, set LocalGuestsOnly=no",
                 [NEIGHBOUR_NO_ENTRY] =
                         "LocalGuestsOnly=yes, and the guest is not in the kernel's neighbour table",
                 [NEIGHBOUR_NO_PORT] =

@@ -3,7 +3,9 @@
 
 /* Finds the Linux bridge and port behind an IP address with three kernel lookups: the route, the neighbour table (IP to
  * MAC address), and the bridge's forwarding database (MAC address to port). A guest can choose its addresses, but not
- * its port. */
+ * its port.
+ *
+ * On any other interface, such as that of Open vSwitch, of macvlan or of a VLAN, the MAC address stands in for the port. It proves less. */
 
 #include "basic/rtnetlink.h"
 
@@ -14,17 +16,21 @@ typedef enum NeighbourOutcome {
         NEIGHBOUR_NO_ROUTE,
         NEIGHBOUR_ROUTED, /* behind a gateway */
         NEIGHBOUR_WRONG_INTERFACE, /* the route does not use the ingress interface */
-        NEIGHBOUR_NO_BRIDGE, /* the interface is not a Linux bridge */
         NEIGHBOUR_NO_ENTRY, /* not in the neighbour table, perhaps not yet */
         NEIGHBOUR_NO_PORT, /* not in the forwarding database */
         _NEIGHBOUR_OUTCOME_MAX,
 } NeighbourOutcome;
 
 typedef struct Neighbour {
-        uint32_t bridge, port; /* interface indices, which the kernel does not reuse */
-        char name[IFNAMSIZ]; /* of the port */
+        uint32_t bridge,
+                port; /* interface indices, which the kernel does not reuse. Without a Linux bridge, both are the interface */
+        char name[IFNAMSIZ]; /* of the port. Without a Linux bridge, the MAC address as in WORKER_MAC_PORT */
         bool is_tap; /* as the port of a QEMU domain is, unlike an uplink */
 } Neighbour;
+
+static inline bool neighbour_has_port(const Neighbour *n) {
+        return n->port != n->bridge;
+}
 
 /* Lets tests replace the kernel. `ask` behaves like rtnetlink_call(). */
 typedef struct NeighbourKernel {
@@ -67,12 +73,6 @@ void netlink_request_fdb(
 /* Requests the ports of a bridge. The reply is a multipart dump. */
 void netlink_request_ports(RtnetlinkRequest *request, uint32_t bridge);
 
-typedef struct RouteReply {
-        unsigned type; /* RTN_UNICAST, RTN_LOCAL, ... */
-        uint32_t interface;
-        bool indirect; /* through a gateway or tunnel */
-} RouteReply;
-
 typedef struct NeighbourReply {
         bool usable; /* the entry is resolved or static */
         uint8_t mac[MAC_SIZE]; /* if usable */
@@ -92,7 +92,6 @@ typedef struct FdbReply {
 
 /* Each parses the reply to one request. Returns 0, the kernel's error, or -EBADMSG for an unexpected message. Sets *ret
  * only on success. The bytes must be aligned for struct nlmsghdr. */
-int netlink_parse_route(const void *bytes, size_t size, RouteReply *ret);
 int netlink_parse_neighbour(const void *bytes, size_t size, NeighbourReply *ret);
 int netlink_parse_link(const void *bytes, size_t size, LinkReply *ret);
 int netlink_parse_fdb(const void *bytes, size_t size, FdbReply *ret);

@@ -111,12 +111,14 @@ void origin_clear(Origin *o) {
         o->process.pidfd = safe_close(o->process.pidfd);
 }
 
-/* Unverified input from the listener. Source and interface are used only for multicast, where the socket lacks them. */
+/* Unverified input from the listener. All but the transport is used only for multicast, where the socket lacks it. */
 typedef struct ListenerInput {
         const char *transport;
         const void *source;
         size_t source_size;
         uint32_t interface;
+        uint64_t arrival_usec; /* 0 up to release 0.6.0 */
+        int is_masqueraded;
 } ListenerInput;
 
 static int read_source(sd_bus_message *m, ListenerInput *input) {
@@ -140,6 +142,10 @@ static int read_entry(sd_bus_message *m, ListenerInput *input) {
                 return sd_bus_message_read(m, "v", "s", &input->transport);
         if (streq(key, ORIGIN_IFINDEX))
                 return sd_bus_message_read(m, "v", "u", &input->interface);
+        if (streq(key, ORIGIN_ARRIVAL))
+                return sd_bus_message_read(m, "v", "t", &input->arrival_usec);
+        if (streq(key, ORIGIN_MASQUERADED))
+                return sd_bus_message_read(m, "v", "b", &input->is_masqueraded);
         if (streq(key, ORIGIN_SOURCE))
                 return read_source(m, input);
         return sd_bus_message_skip(m, "v");
@@ -165,6 +171,8 @@ static int ask_kernel(int fd, const ListenerInput *input, Origin *o) {
         Requester *who = &o->requester;
 
         if (o->format == FORMAT_MULTICAST) {
+                o->arrival_usec = min_usec(input->arrival_usec ?: UINT64_MAX, now_monotonic());
+                o->is_masqueraded = input->is_masqueraded;
                 who->interface = input->interface;
                 return requester_from_address(input->source, input->source_size, who);
         }

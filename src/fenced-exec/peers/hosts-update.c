@@ -241,6 +241,7 @@ void hosts_rebuild(Hosts *hosts) {
         }
         list[n++] = backend_ref(&hosts->unlisted->backend);
         backends_replace(&dispatcher->backends, list, n);
+        dispatcher->node = hosts->states.own.node;
         bool knows_all_hosts =
                 !hosts->overflow && hosts->n_unlisted == 0 && (hosts->n > 0 || hosts->cluster->nodes.n > 0);
         peer_backend_set_local(hosts->unlisted, knows_all_hosts);

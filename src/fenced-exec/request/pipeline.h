@@ -58,6 +58,7 @@ typedef struct Dispatcher {
         Audit *audit;
         Backends backends; /* all backends, for requests from guests */
         Backends local; /* the local backends only, for requests from peers */
+        uint32_t node; /* the ID of this host among its peers; 0 if it has none, or does not know it yet */
         Inventory inventory; /* empty without peers */
         Rules rules;
         OperationQueue *operations;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Identifies the requesting domain by its QEMU process, vsock CID or bridge port. */
+/* Identifies the requesting domain by its QEMU process, vsock CID, bridge port or MAC address. */
 
 #include "basic/file-io.h"
 #include "basic/names.h"
@@ -22,6 +22,8 @@
 
 #define NO_CID  "no domain has this CID"
 #define NO_PORT "LocalGuestsOnly=yes, and no running domain has its port on the bridge"
+#define NO_MAC \
+        "LocalGuestsOnly=yes, and no running domain has the guest's MAC address; for the guests of other hosts, set LocalGuestsOnly=no"
 
 /* Sets WORKER_NOT_FOUND. Returns 0. */
 static int refuse_requester(Job *job, const char *why) {
@@ -242,6 +244,10 @@ static bool has_port(const char *xml, const WorkerJob *input) {
         return domain_xml_any_port(xml, same_text, (void *) input->target);
 }
 
+static bool has_mac(const char *xml, const WorkerJob *input) {
+        return domain_xml_has_mac(xml, input->target + strlen(WORKER_MAC_PORT));
+}
+
 static void add_record(Job *job, const WorkerRecord *record) {
         size_t n = job->result.n_records;
 
@@ -287,8 +293,10 @@ int libvirt_identify_port(Libvirt *libvirt, Job *job) {
                 return refuse_requester(
                         job, "only a domain of qemu:///system can be identified by its port");
         _cleanup_(observer_done) Observer o = observer_new(libvirt, job, SUBJECT_NAME, "");
-        int r = identify_by_definition(&o, has_port, NO_PORT);
+        if (starts_with(job->input.target, WORKER_MAC_PORT))
+                return identify_by_definition(&o, has_mac, NO_MAC);
 
+        int r = identify_by_definition(&o, has_port, NO_PORT);
         /* Only libvirt knows its filters, so without it no port counts as protected against spoofing. */
         if (r <= 0 || !libvirt->connection)
                 return r;

@@ -6,6 +6,7 @@
 #include "rules/kill.h"
 #include "rules/trace.h"
 #include "sources/evaluate.h"
+#include "sources/records.h"
 
 typedef struct Resolution {
         bool predicts;
@@ -77,8 +78,13 @@ int libvirt_resolve(Libvirt *libvirt, Job *job) {
         if (result->power == POWER_OFF || result->power == POWER_NOT_HERE)
                 result->state = o.domain ? result->state : VIR_DOMAIN_SHUTOFF;
         result->migration = resolution.may_have_twin ? WORKER_MIGRATION_RECENT : WORKER_MIGRATION_NONE;
-        COPY_STRING(result->proof, resolution.obstacle   ? WORKER_MIGRATING
-                                   : resolution.is_saved ? WORKER_SAVED
-                                                         : "");
+        if (resolution.obstacle != CAUSE_NONE)
+                COPY_STRING(result->proof, WORKER_MIGRATING);
+        else if (resolution.is_saved)
+                COPY_STRING(result->proof, WORKER_SAVED);
+        else
+                COPY_STRING(result->proof, knowledge.standing == STANDING_OFF && markers_say_just_stopped(&o)
+                                                   ? WORKER_JUST_STOPPED
+                                                   : "");
         return 0;
 }

@@ -42,6 +42,20 @@ bool domain_xml_any_port(const char *xml, bool (*each)(const char *port, void *u
         return any_value(xml, "/domain/devices/interface[source/@bridge]/target/@dev", each, userdata);
 }
 
+/* libvirt writes MAC addresses in lower case. */
+static bool is_same_mac(const char *value, void *userdata) {
+        const char *digit = userdata;
+
+        for (const char *p = value; *p; p++)
+                if (*p != ':' && *p != *digit++)
+                        return false;
+        return *digit == '\0';
+}
+
+bool domain_xml_has_mac(const char *xml, const char *digits) {
+        return any_value(xml, "/domain/devices/interface/mac/@address", is_same_mac, (void *) digits);
+}
+
 static bool take_any(const char *value, void *userdata) {
         return true;
 }

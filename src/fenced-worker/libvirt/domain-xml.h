@@ -12,6 +12,9 @@ uint32_t domain_xml_cid(const char *xml);
 /* Calls `each` with the host-side name of each bridged interface until it returns true. Returns the last result. */
 bool domain_xml_any_port(const char *xml, bool (*each)(const char *port, void *userdata), void *userdata);
 
+/* True if an interface has this MAC address, which is given in lower case and without colons. */
+bool domain_xml_has_mac(const char *xml, const char *digits);
+
 /* True if an interface names an nwfilter, of any kind. */
 bool domain_xml_has_filter(const char *xml);
 

@@ -40,6 +40,13 @@ void observe_markers(Observer *o) {
                 .is_accounted = !migration_state_is_unaccounted(o->uuid) };
 }
 
+bool markers_say_just_stopped(const Observer *o) {
+        uint64_t stopped_usec = 0;
+
+        return libvirt_migration_state(o->libvirt, o->uuid, &stopped_usec) == MIGRATION_STOPPED_HERE &&
+               now_boottime() - stopped_usec < JUST_STOPPED_USEC;
+}
+
 /* The site's hooks may run before ours. */
 void observe_starts(Observer *o) {
         char file[sizeof(HOOK_JOB_PREFIX) + WORKER_UUID_SIZE];

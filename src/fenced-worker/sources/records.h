@@ -8,3 +8,6 @@
 void observe_markers(Observer *o);
 void observe_starts(Observer *o);
 void observe_intent(Observer *o);
+
+/* See WORKER_JUST_STOPPED. No proof depends on it. */
+bool markers_say_just_stopped(const Observer *o);

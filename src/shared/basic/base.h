@@ -34,6 +34,10 @@
 #define USEC_PER_SEC  ((uint64_t) 1000000)
 #define USEC_PER_MSEC ((uint64_t) 1000)
 
+static inline uint64_t min_usec(uint64_t a, uint64_t b) {
+        return a < b ? a : b;
+}
+
 static inline uint64_t timespec_usec(const struct timespec *t) {
         return (uint64_t) t->tv_sec * USEC_PER_SEC + (uint64_t) t->tv_nsec / 1000;
 }

@@ -69,12 +69,15 @@
  *          Unknown keys of origin are ignored, such as "prove", which the listeners of 0.2.0 send.
  *   OpenDatagram (ay packet, h socket, a{sv} origin) -> (t session, h call)
  *          The same for "multicast". packet: 176 bytes. socket: the UDP socket. origin: also "source" (ay: 4 or 16
- *          address bytes) and "ifindex" (u). call: delivers the connection to the guest (callback-protocol.h).
+ *          address bytes), "ifindex" (u), "arrival" (t: when the kernel received it, CLOCK_MONOTONIC) and "masqueraded"
+ *          (b: this host has replaced the source, so "source" is the packet's callback address). call: delivers the
+ *          connection to the guest (callback-protocol.h).
  *   Prove  (t session, ay guest_challenge) -> (ay response, ay challenge)
  *          64 bytes each.
  *   Commit (t session, h peer) -> (ay reply)
  *          peer: the accepted connection, or for multicast the one to the guest. reply: all bytes to send to the guest.
- *          Needs no Prove for serial, nor for a packet without a hash.
+ *          Needs no Prove for serial, nor for a packet without a hash. For multicast, the listener first passes on the
+ *          datagrams that have arrived, since one of them may be from the agent that has accepted this connection.
  *   Abort  (t session) -> ()
  *          The guest has disconnected. Ignored for an unknown session.
  *   Report (y reason, h evidence, a{sv} origin) -> ()
@@ -86,7 +89,8 @@
  * Each method may be called once per session, in this order. A session ends with the bus connection that opened it.
  * After Commit the executor watches the peer; if that disconnects, a request that has not started is cancelled.
  *
- * After any error the listener closes the guest's connection without a reply. BUS_ERROR_REFUSED: the guest is refused.
+ * After any error the listener closes the guest's connection without a reply. BUS_ERROR_REFUSED: the guest is refused,
+ * left to another host, or its session has ended.
  * BUS_ERROR_DUPLICATE: another session already has this request. Any other error is an internal failure. */
 #define BUS_PATH            "/org/fencevirt1"
 #define BUS_INTERFACE       "org.fencevirt1.Session"
@@ -103,9 +107,11 @@
 #define POLKIT_ACTION_EXPLAIN   "org.fencevirt1.explain"
 #define POLKIT_ACTION_LOG_LEVEL "org.fencevirt1.set-log-level"
 
-#define ORIGIN_TRANSPORT "transport"
-#define ORIGIN_SOURCE    "source"
-#define ORIGIN_IFINDEX   "ifindex"
+#define ORIGIN_TRANSPORT   "transport"
+#define ORIGIN_SOURCE      "source"
+#define ORIGIN_IFINDEX     "ifindex"
+#define ORIGIN_ARRIVAL     "arrival"
+#define ORIGIN_MASQUERADED "masqueraded"
 
 /* Why a listener rejected a request before authentication. The values are sent over the bus; bus-server.c in
  * fenced-exec has a message for each. */

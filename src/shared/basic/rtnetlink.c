@@ -130,6 +130,15 @@ RtnetlinkBytes rtnetlink_find(RtnetlinkBytes attributes, uint16_t type) {
         return (RtnetlinkBytes){};
 }
 
+bool rtnetlink_read(RtnetlinkBytes attributes, uint16_t type, void *ret, size_t size) {
+        const RtnetlinkBytes value = rtnetlink_find(attributes, type);
+
+        if (!value.first || value.size < size)
+                return false;
+        memcpy(ret, value.first, size);
+        return true;
+}
+
 bool rtnetlink_interface_name(RtnetlinkBytes attributes, char ret[static IFNAMSIZ]) {
         const RtnetlinkBytes name = rtnetlink_find(attributes, IFLA_IFNAME);
         size_t n = name.size > 0 ? strnlen((const char *) name.first, name.size) : 0;
@@ -141,11 +150,32 @@ bool rtnetlink_interface_name(RtnetlinkBytes attributes, char ret[static IFNAMSI
         return true;
 }
 
-int rtnetlink_route_type(int fd, int family, const uint8_t *address, uint32_t scope, unsigned *ret_type) {
+int rtnetlink_parse_route(const void *bytes, size_t size, RouteReply *ret) {
+        const struct rtmsg *m = NLMSG_DATA(bytes);
+        RtnetlinkBytes all;
+        int r = rtnetlink_reply(bytes, size, RTM_NEWROUTE, sizeof(*m), &all);
+
+        if (r < 0)
+                return r;
+        *ret = (RouteReply){
+                .type = m->rtm_type,
+                .indirect = rtnetlink_find(all, RTA_GATEWAY).first || rtnetlink_find(all, RTA_VIA).first ||
+                            rtnetlink_find(all, RTA_ENCAP).first || rtnetlink_find(all, RTA_MULTIPATH).first,
+        };
+        (void) rtnetlink_read(all, RTA_OIF, &ret->interface, sizeof(ret->interface));
+        return 0;
+}
+
+static int ask_route(int fd, const RtnetlinkRequest *request, void *reply, RouteReply *ret) {
+        size_t size = 0;
+        int r = rtnetlink_call(fd, &request->h, reply, &size);
+
+        return r < 0 ? r : rtnetlink_parse_route(reply, size, ret);
+}
+
+int rtnetlink_route(int fd, int family, const uint8_t *address, uint32_t scope, RouteReply *ret) {
         _cleanup_free_ void *reply = NULL;
         RtnetlinkRequest request;
-        RtnetlinkBytes attributes;
-        size_t size;
 
         if (family != AF_INET && family != AF_INET6)
                 return -EAFNOSUPPORT;
@@ -153,10 +183,10 @@ int rtnetlink_route_type(int fd, int family, const uint8_t *address, uint32_t sc
         if (!reply)
                 return -ENOMEM;
         rtnetlink_request_route(&request, family, address, scope);
-        int r = rtnetlink_call(fd, &request.h, reply, &size);
-        if (r >= 0)
-                r = rtnetlink_reply(reply, size, RTM_NEWROUTE, sizeof(struct rtmsg), &attributes);
-        if (r >= 0)
-                *ret_type = ((const struct rtmsg *) NLMSG_DATA(reply))->rtm_type;
-        return r;
+        int r = ask_route(fd, &request, reply, ret);
+        if (r < 0 || ret->type != RTN_LOCAL)
+                return r;
+        /* That route leads to the loopback device. Its entry in the table has the address's own. */
+        ((struct rtmsg *) NLMSG_DATA(&request.h))->rtm_flags |= RTM_F_FIB_MATCH;
+        return ask_route(fd, &request, reply, ret);
 }

@@ -57,9 +57,20 @@ int rtnetlink_reply(
 /* Returns the value of an attribute, which may be nested. `first` is NULL if it is missing. */
 RtnetlinkBytes rtnetlink_find(RtnetlinkBytes attributes, uint16_t type);
 
+/* Copies the first `size` bytes of an attribute. False if it is shorter or missing. */
+bool rtnetlink_read(RtnetlinkBytes attributes, uint16_t type, void *ret, size_t size);
+
 /* Copies the name from the attributes of an RTM_NEWLINK. False if it is not valid. */
 bool rtnetlink_interface_name(RtnetlinkBytes attributes, char ret[static IFNAMSIZ]);
 
-/* The type of the route to an address (see rtnetlink_request_route()): RTN_LOCAL for an address of
- * this host, RTN_UNICAST for another machine. -ENETUNREACH and the like when there is no route. */
-int rtnetlink_route_type(int fd, int family, const uint8_t *address, uint32_t scope, unsigned *ret_type);
+typedef struct RouteReply {
+        unsigned type; /* RTN_LOCAL for an address of this host, RTN_UNICAST for another machine, ... */
+        uint32_t interface; /* from rtnetlink_route(), for an address of this host: the one that has it */
+        bool indirect; /* through a gateway or tunnel */
+} RouteReply;
+
+/* Returns 0, the kernel's error, or -EBADMSG for an unexpected message. */
+int rtnetlink_parse_route(const void *bytes, size_t size, RouteReply *ret);
+
+/* The route to an address; see rtnetlink_request_route(). -ENETUNREACH and the like when there is none. */
+int rtnetlink_route(int fd, int family, const uint8_t *address, uint32_t scope, RouteReply *ret);

@@ -30,6 +30,7 @@ typedef enum IpcType {
         IPC_POWER_ON = 17, /* without a body */
         IPC_VERDICT_QUERY = 18,
         IPC_VERDICT = 19,
+        IPC_CALLBACK_TIMED_REQUEST = 20,
 } IpcType;
 
 typedef struct IpcHeader {

@@ -49,7 +49,7 @@ typedef enum WorkerJobKind {
         /* Finds the running domain with the vsock CID `subject` */
         WORKER_JOB_IDENTIFY_CID = 6,
         /* Finds the running domain attached to the host interface `target`. If libvirt protects that interface against
-         * spoofing, also returns a record for each protected interface */
+         * spoofing, also returns a record for each protected interface. See also WORKER_MAC_PORT */
         WORKER_JOB_IDENTIFY_PORT = 7,
         /* Lists the host interfaces that running domains are attached to */
         WORKER_JOB_LIST_PORTS = 8,
@@ -62,6 +62,9 @@ typedef enum WorkerJobKind {
         WORKER_JOB_ABSENCE = 11,
         _WORKER_JOB_MAX,
 } WorkerJobKind;
+
+/* In `target` of IDENTIFY_PORT, before the twelve digits of a MAC address: finds the domain that has it. No interface has this in its name. */
+#define WORKER_MAC_PORT ":"
 
 typedef enum WorkerJobFlags {
         WORKER_JOB_LABELS = 1 << 0, /* RESOLVE, LIST, IDENTIFY: labels, too; one call for each */
@@ -99,6 +102,10 @@ typedef enum Restart {
 
 /* In `proof` of RESOLVE and of a lifecycle event: the domain is not running, but has a managed save image. */
 #define WORKER_SAVED "managed-save"
+/* In `proof` of RESOLVE: the domain is off, and its last instance has ended here within JUST_STOPPED_USEC. That is long enough for a cluster to
+ * notice a crash, and too short to copy a guest to another host, boot it there, and have it fenced. */
+#define WORKER_JUST_STOPPED "just-stopped"
+#define JUST_STOPPED_USEC   (30 * USEC_PER_SEC)
 /* In `proof` of RESOLVE: the domain can be fenced only while it is running; `message` says why. */
 #define WORKER_OFF_UNTRUSTED "off-untrusted"
 /* In `proof` of RESOLVE: it cannot be fenced even while it is running; `message` says why. */

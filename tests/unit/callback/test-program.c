@@ -178,6 +178,24 @@ Test(program, answers_with_a_socket_that_connects) {
         teardown(&h);
 }
 
+Test(program, does_not_connect_after_the_deadline) {
+        TimedCallback callback = {
+                .request = { .family = AF_INET, .port = PORT, .address = { 127, 0, 0, 1 } },
+                .deadline_usec = now_monotonic()
+        };
+        Host h;
+
+        setup(&h, "--allow-local");
+        _cleanup_close_ int fd = ask_bytes(&h, NULL, 0);
+        CallbackReply reply;
+        cr_assert_eq(
+                ipc_send(fd, IPC_FRAMED, IPC_CALLBACK_TIMED_REQUEST, &callback, sizeof(callback), 0), 0);
+        cr_assert_eq(ipc_recv(fd, IPC_CALLBACK_REPLY, &reply, sizeof(reply), 0, NULL), 0);
+        cr_expect_eq(reply.error, ETIME);
+        cr_expect_eq(accept(h.tcp, NULL, NULL), -1);
+        teardown(&h);
+}
+
 Test(program, refuses_local_and_unroutable_addresses_and_privileged_ports) {
         Host h;
 

@@ -218,12 +218,16 @@ void make_packet(
         cr_assert_eq(auth_sign_packet(key, packet), 0);
 }
 
-void prove(Fixture *f, uint64_t id, const uint8_t challenge[static 64], Call *c) {
+void send_prove(Fixture *f, uint64_t id, const uint8_t challenge[static 64], Call *c) {
         sd_bus_message *m = new_call(f->bus, "Prove");
 
         cr_assert_geq(sd_bus_message_append(m, "t", id), 0);
         cr_assert_geq(sd_bus_message_append_array(m, 'y', challenge, 64), 0);
         send_call(f->bus, m, c);
+}
+
+void prove(Fixture *f, uint64_t id, const uint8_t challenge[static 64], Call *c) {
+        send_prove(f, id, challenge, c);
         loop_until(f->event, c->done);
 }
 
@@ -237,6 +241,14 @@ void commit(Fixture *f, uint64_t id, const uint8_t response[static 64], int fd, 
 
 const uint8_t guest_challenge[64] = { 0xff, 0xff, 1, 2, 3 };
 
+void answer_challenge(Fixture *f, uint64_t id, const Call *proved, Call *result) {
+        uint8_t response[64];
+
+        cr_assert_str_empty(proved->error);
+        cr_assert_eq(auth_respond(f->key, HASH_SHA256, proved->second, response), 0);
+        commit(f, id, response, f->host, result);
+}
+
 void ask(Fixture *f, Action action, const char *target, Call *result) {
         uint8_t packet[WIRE_PACKET_SIZE], response[64];
         Call c;
@@ -249,8 +261,7 @@ void ask(Fixture *f, Action action, const char *target, Call *result) {
         cr_assert_str_empty(c.error);
         cr_assert_eq(auth_respond(f->key, HASH_SHA256, guest_challenge, response), 0);
         cr_assert_arr_eq(c.first, response, 64, "the host proves that it has the key");
-        cr_assert_eq(auth_respond(f->key, HASH_SHA256, c.second, response), 0);
-        commit(f, id, response, f->host, result);
+        answer_challenge(f, id, &c, result);
 }
 
 uint8_t request(Fixture *f, Action action, const char *target) {
@@ -293,24 +304,35 @@ unsigned n_acts(const Fixture *f) {
         return n;
 }
 
-void open_multicast(Fixture *f, Action action, const char *target, uint32_t interface, Call *c) {
+void send_copy(Fixture *f, Copy copy, Call *c) {
         sd_bus_message *m = new_call(f->bus, "OpenDatagram");
         int udp = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-        Request r = { .action = action, .hash = HASH_SHA256, .family = AF_INET, .port = 1229 };
-        const uint8_t source[4] = { 127, 0, 0, 1 };
+        Request r = { .action = copy.action,
+                .hash = HASH_SHA256,
+                .family = AF_INET,
+                .port = copy.port ?: 1229,
+                .seqno = { copy.seqno } };
+        const uint8_t source[4] = { 127, 0, 0, 1 + copy.guest };
+        uint64_t arrival_usec = copy.age_usec > 0 ? now_monotonic() - copy.age_usec : UINT64_MAX;
         uint8_t packet[WIRE_PACKET_SIZE];
 
         memcpy(r.address, source, sizeof(source));
-        (void) snprintf(r.target, sizeof(r.target), "%s", target);
-        cr_assert_eq(random_bytes(r.random, sizeof(r.random)), 0);
-        cr_assert_eq(random_bytes(r.seqno, sizeof(r.seqno)), 0);
+        (void) snprintf(r.target, sizeof(r.target), "%s", copy.target ?: "");
+        r.random[0] = copy.nonce;
+        if (copy.nonce == 0)
+                cr_assert_eq(random_bytes(r.random, sizeof(r.random)), 0);
+        if (copy.seqno == 0)
+                cr_assert_eq(random_bytes(r.seqno, sizeof(r.seqno)), 0);
         cr_assert_eq(wire_encode_packet(&r, WIRE_MULTICAST, packet), 0);
         cr_assert_eq(auth_sign_packet(f->key, packet), 0);
         cr_assert_geq(sd_bus_message_append_array(m, 'y', packet, sizeof(packet)), 0);
         cr_assert_geq(sd_bus_message_append(m, "h", udp), 0);
         cr_assert_geq(sd_bus_message_open_container(m, 'a', "{sv}"), 0);
         cr_assert_geq(sd_bus_message_append(m, "{sv}", ORIGIN_TRANSPORT, "s", "multicast"), 0);
-        cr_assert_geq(sd_bus_message_append(m, "{sv}", ORIGIN_IFINDEX, "u", interface), 0);
+        cr_assert_geq(sd_bus_message_append(m, "{sv}", ORIGIN_IFINDEX, "u", copy.interface), 0);
+        cr_assert_geq(sd_bus_message_append(m, "{sv}{sv}", ORIGIN_ARRIVAL, "t", arrival_usec,
+                              ORIGIN_MASQUERADED, "b", copy.is_masqueraded),
+                0);
         cr_assert_geq(sd_bus_message_open_container(m, 'e', "sv"), 0);
         cr_assert_geq(sd_bus_message_append(m, "s", ORIGIN_SOURCE), 0);
         cr_assert_geq(sd_bus_message_open_container(m, 'v', "ay"), 0);
@@ -319,6 +341,14 @@ void open_multicast(Fixture *f, Action action, const char *target, uint32_t inte
         cr_assert_geq(sd_bus_message_close_container(m), 0);
         cr_assert_geq(sd_bus_message_close_container(m), 0);
         send_call(f->bus, m, c);
-        loop_until(f->event, c->done);
         close(udp);
+}
+
+void open_copy(Fixture *f, Copy copy, Call *c) {
+        send_copy(f, copy, c);
+        loop_until(f->event, c->done);
+}
+
+void open_multicast(Fixture *f, Action action, const char *target, uint32_t interface, Call *c) {
+        open_copy(f, (Copy){ action, target, .interface = interface }, c);
 }

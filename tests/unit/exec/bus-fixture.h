@@ -50,6 +50,19 @@ typedef struct Call {
         size_t size;
 } Call;
 
+/* One copy of a multicast request. A zero means the default. */
+typedef struct Copy {
+        Action action;
+        const char *target;
+        uint8_t seqno; /* the same for all copies of a request; default: random */
+        uint8_t guest; /* from 127.0.0.(1 + guest) */
+        uint16_t port; /* 1229 */
+        uint32_t interface;
+        uint64_t age_usec;
+        bool is_masqueraded;
+        uint8_t nonce; /* the same for the same packet; default: random */
+} Copy;
+
 /* True if the newest audit record contains this text, such as "FIELD=value\n". */
 bool audited(const Fixture *f, const char *field);
 
@@ -73,12 +86,20 @@ void send_open(sd_bus *bus, const char *transport, int fd, Call *c);
 
 /* These wait for the reply, except commit(). commit() and open_packet() first write the guest's bytes to f->guest. */
 void open_packet(Fixture *f, sd_bus *bus, const void *packet, size_t size, int fd, Call *c);
-/* By multicast, from 127.0.0.1 at this interface. */
+/* By multicast, from 127.0.0.1 at this interface. The agent's first copy. */
 void open_multicast(Fixture *f, Action action, const char *target, uint32_t interface, Call *c);
+void open_copy(Fixture *f, Copy copy, Call *c);
 void make_packet(
         const AuthKey *key, Action action, const char *target, uint8_t packet[static WIRE_PACKET_SIZE]);
 void prove(Fixture *f, uint64_t id, const uint8_t challenge[static 64], Call *c);
 void commit(Fixture *f, uint64_t id, const uint8_t response[static 64], int fd, Call *c);
+
+/* Calls OpenDatagram, or Prove, and does not wait. */
+void send_copy(Fixture *f, Copy copy, Call *c);
+void send_prove(Fixture *f, uint64_t id, const uint8_t challenge[static 64], Call *c);
+
+/* Sends Commit for a session whose Prove has this result. */
+void answer_challenge(Fixture *f, uint64_t id, const Call *proved, Call *result);
 
 /* Runs a session up to Commit, which is sent but not waited for. */
 void ask(Fixture *f, Action action, const char *target, Call *result);

@@ -11,7 +11,8 @@
  *   waiting  (UUID ends in 8) ACT waits for "go" before it requests the grant
  *   mortal   (UUID ends in 7) the first worker that acts on it dies after the grant
  *   (UUID ends in 6) the first worker that acts on it dies before it requests the grant
- *   vnetN is a port of vmN with a filter, tapN one without */
+ *   vnetN is a port of vmN with a filter, tapN one without; vm3 has the MAC address of fake-kernel.c
+ *   crashed  (UUID ends in c) has just stopped */
 
 #include <signal.h>
 #include <stdio.h>
@@ -126,6 +127,14 @@ static void resolve(const WorkerJob *j) {
                         (void) snprintf(e.uuid, sizeof(e.uuid), UUID_BASE "%c", domains[i].last);
                         set_labels(j, i, e.labels);
                 }
+        if (strcmp(j->target, "crashed") == 0)
+                e = (WorkerEvent){ .kind = WORKER_EVENT_RESULT,
+                        .result = WORKER_FOUND,
+                        .id = j->id,
+                        .power = POWER_OFF,
+                        .name = "crashed",
+                        .uuid = UUID_BASE "c",
+                        .proof = WORKER_JUST_STOPPED };
         if (other && strcmp(j->target, "elsewhere") == 0) {
                 e.result = WORKER_FOUND;
                 e.power = POWER_ON;
@@ -220,11 +229,11 @@ static bool is_down(void) {
 static void identify_port(const WorkerJob *j) {
         WorkerEvent e = event_for(j, WORKER_EVENT_RESULT, WORKER_NOT_FOUND);
         bool clean = strncmp(j->target, "vnet", 4) == 0;
-        unsigned i = 0;
+        unsigned i = strcmp(j->target, WORKER_MAC_PORT "525400010203") == 0 ? 3 : 0;
 
         (void) snprintf(e.message, sizeof(e.message), "it is no domain of ours");
-        if ((sscanf(j->target, "vnet%u", &i) == 1 || sscanf(j->target, "tap%u", &i) == 1) && i >= 1 &&
-                i <= 4) {
+        if ((i > 0 || sscanf(j->target, "vnet%u", &i) == 1 || sscanf(j->target, "tap%u", &i) == 1) &&
+                i >= 1 && i <= 4) {
                 e.result = WORKER_FOUND;
                 e.power = POWER_ON;
                 e.n_records = clean ? 4 : 0;

@@ -18,12 +18,12 @@ static int rtnetlink_socket(int protocol, uint32_t groups) {
 
 static unsigned route_type(int fd, const char *text) {
         int family = strchr(text, ':') ? AF_INET6 : AF_INET;
-        unsigned type = RTN_UNSPEC;
+        RouteReply route = {};
         uint8_t address[16];
 
         cr_assert_eq(inet_pton(family, text, address), 1);
-        cr_expect_eq(rtnetlink_route_type(fd, family, address, 0, &type), 0, "%s", text);
-        return type;
+        cr_expect_eq(rtnetlink_route(fd, family, address, 0, &route), 0, "%s", text);
+        return route.type;
 }
 
 Test(rtnetlink, knows_its_own_sockets) {
@@ -52,10 +52,10 @@ Test(rtnetlink, tells_own_addresses_from_others) {
 Test(rtnetlink, rejects_an_unsupported_address_family) {
         _cleanup_close_ int fd = rtnetlink_socket(NETLINK_ROUTE, 0);
         const uint8_t address[16] = {};
-        unsigned type = 77;
+        RouteReply route = { .type = 77 };
 
-        cr_expect_eq(rtnetlink_route_type(fd, AF_UNSPEC, address, 0, &type), -EAFNOSUPPORT);
-        cr_expect_eq(type, 77);
+        cr_expect_eq(rtnetlink_route(fd, AF_UNSPEC, address, 0, &route), -EAFNOSUPPORT);
+        cr_expect_eq(route.type, 77);
 }
 
 Test(rtnetlink, discards_a_stale_reply) {

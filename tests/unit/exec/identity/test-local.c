@@ -4,6 +4,9 @@
 
 #include "bus-fixture.h"
 #include "fake-kernel.h"
+#include "ipc/callback-protocol.h"
+
+#include <poll.h>
 
 TestSuite(local, .timeout = 60);
 
@@ -75,7 +78,6 @@ Test(local, a_non_local_requester_is_refused_at_open) {
         } table[] = {
                 { { .gateway = 1 }, "behind a gateway" },
                 { { .route_error = -ENETUNREACH }, "no route to the guest" },
-                { { .kind = "macvlan" }, "set LocalGuestsOnly=no" },
                 { { .neighbour_error = -ENOENT }, "not in the kernel's neighbour table" },
                 { { .fdb_error = -ENOENT }, "not seen at any port" },
                 { { .port_name = "eth0" }, "FENCE_REASON=it is no domain of ours\n" },
@@ -102,12 +104,8 @@ Test(local, a_non_local_requester_is_refused_at_open) {
 
 /* Runs a session up to the reply to Commit. */
 static void commit_with(Fixture *f, uint64_t id, Call *c) {
-        uint8_t response[64];
-
         prove(f, id, guest_challenge, c);
-        cr_assert_str_empty(c->error);
-        cr_assert_eq(auth_respond(f->key, HASH_SHA256, c->second, response), 0);
-        commit(f, id, response, f->host, c);
+        answer_challenge(f, id, c, c);
         loop_until(f->event, c->done);
 }
 
@@ -162,8 +160,63 @@ Test(local, over_multicast_it_holds_unless_it_is_switched_off) {
         fixture_end(f);
 }
 
-/* The kernel learns a MAC address when it sends to it, at the latest during the callback. */
-Test(local, an_unresolved_neighbour_is_looked_up_after_the_callback) {
+Test(local, a_datagram_that_arrives_on_two_interfaces_is_served_once) {
+        Fixture *f = local_fixture("");
+        Copy copy = { ACTION_STATUS, "vm2", .seqno = 1, .nonce = 1, .interface = FAKE_BRIDGE + 1 };
+        Call c;
+
+        open_copy(f, copy, &c);
+        cr_expect_str_eq(c.error, BUS_ERROR_REFUSED);
+        copy.interface = FAKE_BRIDGE;
+        open_copy(f, copy, &c);
+        cr_expect_str_empty(c.error);
+        open_copy(f, copy, &c);
+        cr_expect(audited(f, "replayed packet"));
+        fixture_end(f);
+}
+
+Test(local, a_mac_address_admits_a_guest_and_gives_it_no_rights) {
+        Fixture *f = local_fixture(LOCAL);
+
+        kernel.kind = "openvswitch";
+        cr_expect_eq(request(f, ACTION_STATUS, "vm2"), REPLY_SUCCESS, "by its key");
+        cr_expect(audited(f, "FENCE_SOURCE_UUID=00000000-0000-4000-8000-000000000003\n"));
+        cr_expect(!audited(f, "FENCE_SOURCE_PORT="));
+        cr_expect_eq(request(f, ACTION_STATUS, "vm4"), REPLY_DENIED);
+        fixture_end(f);
+}
+
+/* Any guest on the bridge could have named that address. */
+Test(local, a_masqueraded_request_gets_no_rights_of_a_domain) {
+        Fixture *f = local_fixture("");
+        Call c;
+
+        kernel.ports[0] = kernel.port_name;
+        for (int is_masqueraded = 0; is_masqueraded < 2; is_masqueraded++) {
+                open_copy(f,
+                        (Copy){ ACTION_STATUS, "vm4", .interface = FAKE_BRIDGE,
+                                .is_masqueraded = is_masqueraded },
+                        &c);
+                commit_with(f, c.id, &c);
+                cr_assert_geq(c.size, 1);
+                cr_expect_eq(c.bytes[0], is_masqueraded ? REPLY_DENIED : REPLY_SUCCESS);
+                free(c.bytes);
+        }
+        fixture_end(f);
+}
+
+static uint16_t next_callback_port(Fixture *f) {
+        struct pollfd waiting = { f->callbacks, POLLIN };
+        TimedCallback callback;
+
+        loop_until(f->event, poll(&waiting, 1, 0) == 1);
+        _cleanup_close_ int fd = accept(f->callbacks, NULL, NULL);
+        cr_assert_eq(ipc_recv(fd, IPC_CALLBACK_TIMED_REQUEST, &callback, sizeof(callback), 0, NULL), 0);
+        return callback.request.port;
+}
+
+/* The kernel learns a MAC address when it sends to it. A callback would take the request from the guest's own host. */
+Test(local, an_unresolved_neighbour_is_looked_up_before_the_callback) {
         static const struct {
                 const char *port, *target;
                 uint8_t reply; /* 0xff: refused */
@@ -180,13 +233,15 @@ Test(local, an_unresolved_neighbour_is_looked_up_after_the_callback) {
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 kernel = (FakeKernel){ .neighbour_error = -ENOENT };
-                open_multicast(f, ACTION_STATUS, table[i].target, FAKE_BRIDGE, &c);
-                cr_assert_str_empty(c.error);
+                send_copy(f, (Copy){ ACTION_STATUS, table[i].target, .interface = FAKE_BRIDGE }, &c);
+                cr_assert_eq(next_callback_port(f), CALLBACK_PORT_NONE);
                 kernel = (FakeKernel){ .port_name = table[i].port };
-                commit_with(f, c.id, &c);
+                loop_until(f->event, c.done);
                 if (table[i].reply == 0xff)
                         cr_expect_str_eq(c.error, BUS_ERROR_REFUSED);
                 else {
+                        cr_assert_eq(next_callback_port(f), 1229);
+                        commit_with(f, c.id, &c);
                         cr_assert_geq(c.size, 1, "%zu: %s", i, c.error);
                         cr_expect_eq(c.bytes[0], table[i].reply, "%zu: %u", i, c.bytes[0]);
                 }
@@ -195,8 +250,7 @@ Test(local, an_unresolved_neighbour_is_looked_up_after_the_callback) {
         }
         kernel = (FakeKernel){ .neighbour_error = -ENOENT };
         open_multicast(f, ACTION_STATUS, "vm2", FAKE_BRIDGE, &c);
-        commit_with(f, c.id, &c);
-        cr_expect_str_eq(c.error, BUS_ERROR_REFUSED, "nor then");
+        cr_expect_str_eq(c.error, BUS_ERROR_REFUSED, "it does not answer");
         cr_expect_eq(f->manager->guests.n, 0);
         fixture_end(f);
 }

@@ -42,10 +42,6 @@ Test(neighbour, each_failure_has_its_outcome) {
                 { "the kernel cannot", { .route_error = -ENOBUFS }, NEIGHBOUR_UNKNOWN },
                 { "a gateway", { .gateway = 0x0100000a }, NEIGHBOUR_ROUTED },
                 { "another bridge", { .route_interface = FAKE_BRIDGE + 1 }, NEIGHBOUR_WRONG_INTERFACE },
-                { "an interface that is nothing special", { .kind = "" }, NEIGHBOUR_NO_BRIDGE },
-                { "macvlan", { .kind = "macvlan" }, NEIGHBOUR_NO_BRIDGE },
-                { "openvswitch", { .kind = "openvswitch" }, NEIGHBOUR_NO_BRIDGE },
-                { "bridge_slave is none", { .kind = "bridge_" }, NEIGHBOUR_NO_BRIDGE },
                 { "an interface that vanished", { .link_error = -ENODEV }, NEIGHBOUR_UNKNOWN },
                 { "never spoken to", { .neighbour_error = -ENOENT }, NEIGHBOUR_NO_ENTRY },
                 { "being looked for", { .neighbour_state = NUD_INCOMPLETE }, NEIGHBOUR_NO_ENTRY },
@@ -78,6 +74,22 @@ Test(neighbour, each_failure_has_its_outcome) {
                 cr_expect_gt(strlen(neighbour_outcome_reason(o)), 0);
         }
 }
+
+Test(neighbour, without_a_linux_bridge_the_mac_address_stands_in_for_the_port) {
+        static const char *const kinds[] = { "", "macvlan", "openvswitch", "bridge_" };
+
+        for (size_t i = 0; i < ELEMENTSOF(kinds); i++) {
+                FakeKernel k = { .kind = kinds[i] };
+                Neighbour n = {};
+
+                cr_assert_eq(find(&k, FAKE_BRIDGE, &n), NEIGHBOUR_FOUND, "%s", kinds[i]);
+                cr_expect(!neighbour_has_port(&n) && !n.is_tap);
+                cr_expect_str_eq(n.name, ":525400010203");
+                k.neighbour_state = NUD_INCOMPLETE;
+                cr_expect_eq(find(&k, FAKE_BRIDGE, &n), NEIGHBOUR_NO_ENTRY);
+        }
+}
+
 Test(neighbour, a_bridge_that_tells_vlans_apart_is_asked_for_its_own) {
         FakeKernel k = {};
         Neighbour n;

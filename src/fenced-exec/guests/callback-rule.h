@@ -1,0 +1,66 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Decides whether this host calls a guest back for one copy of a multicast request. No I/O.
+ *
+ * Every host on the address receives the request, and the agent takes the first callback. In protocol v1, nothing binds a callback to its
+ * request. So a late one may reach the guest's next agent, which takes the old result for its own:
+ *
+ *   1. An agent asks for a list, and another host answers.
+ *   2. The next agent listens on the same port, and asks for a reboot.
+ *   3. Our callback for the list arrives. Its success counts for the reboot.
+ *
+ * A host therefore calls back at once or not at all. Silence is safe, because an agent sends another copy every two seconds until it is
+ * answered. A host that yields to others ignores the first copy, or the first two. */
+
+#include "basic/base.h"
+
+/* How old a copy may be at the connect(). */
+#define CALLBACK_AGE_USEC (100 * USEC_PER_MSEC)
+/* The same while no other host answers, so that the agent waits until it sends the next copy. */
+#define CALLBACK_SOLE_AGE_USEC (1800 * USEC_PER_MSEC)
+
+typedef enum TargetPlace {
+        TARGET_PENDING = 0,
+        TARGET_NONE, /* the action has no target */
+        TARGET_RUNS_HERE,
+        TARGET_ENDED_HERE, /* it is off, and no other host can have taken it over */
+        TARGET_RUNS_ON_PEER, /* by the inventory */
+        TARGET_STOPPED, /* a host that is not connected may run a copy */
+        TARGET_UNKNOWN, /* also one that the requester may not fence, so that the timing tells nothing about it */
+        _TARGET_PLACE_MAX,
+} TargetPlace;
+
+typedef enum RequesterPlace {
+        REQUESTER_PENDING = 0,
+        REQUESTER_HERE, /* a guest of this host */
+        REQUESTER_ELSEWHERE,
+} RequesterPlace;
+
+typedef struct CallbackFacts {
+        bool is_local_only; /* LocalGuestsOnly=yes has admitted the requester, so no other host does. The next four do not count then */
+        TargetPlace target;
+        RequesterPlace requester; /* only with peers */
+        bool has_peers;
+        bool is_first_host; /* no peer that answers has a lower node ID */
+        bool is_bound; /* FX2, whose agent rejects the reply to another request */
+        unsigned
+                n_misses; /* how often this host was too slow for the request, each time for a copy that arrived after the last miss */
+} CallbackFacts;
+
+typedef enum CallbackStep {
+        CALLBACK_WAIT = 0, /* for a pending fact */
+        CALLBACK_YIELD,
+        CALLBACK_TOO_LATE,
+        CALLBACK_NOW,
+} CallbackStep;
+
+typedef struct CallbackDecision {
+        CallbackStep step;
+        uint64_t deadline_usec; /* CALLBACK_NOW: for the connect() */
+        bool is_sole; /* CALLBACK_NOW: no other host is expected to answer this copy */
+} CallbackDecision;
+
+/* first_usec, arrival_usec: when the request's first copy arrived, and this one. */
+CallbackDecision callback_decide(
+        const CallbackFacts *facts, uint64_t first_usec, uint64_t arrival_usec, uint64_t now_usec);

@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* What the copies of one multicast request share: the facts for callback-rule.h, and the guest's addresses. Each copy has a session of its
+ * own. A request that this host leaves unanswered gets one audit record, once no further copy has come. */
+
+#include "guests/callback-rule.h"
+#include "identity/identify.h"
+#include "protocol/extension.h"
+
+typedef struct MulticastRequest MulticastRequest;
+
+typedef struct MulticastHandler {
+        /* A fact has come in, so the copies that wait are to be decided again. */
+        void (*has_facts)(const uint8_t idempotency_key[static 16], void *userdata);
+        /* The agent no longer listens, so no callback for this request may be used. */
+        void (*is_superseded)(const uint8_t idempotency_key[static 16], void *userdata);
+} MulticastHandler;
+
+/* Zero-initialize, and set the first three fields. */
+typedef struct MulticastRequests {
+        Identities *identities;
+        const MulticastHandler *handler;
+        void *userdata;
+        LIST_HEAD(, MulticastRequest) list; /* the newest first */
+        size_t n;
+} MulticastRequests;
+
+void multicast_requests_done(MulticastRequests *all);
+
+/* One authentic datagram. */
+typedef struct MulticastCopy {
+        const FenceRequest *request;
+        uint16_t port; /* for the callback */
+        uint64_t arrival_usec;
+        bool is_bound; /* see CallbackFacts */
+} MulticastCopy;
+
+/* Only one agent of a guest can listen on a port. So this ends the other requests with the same key and port that had a copy from the same
+ * address, and thereby their copies from any other address. */
+void multicast_supersede(MulticastRequests *all, const MulticastCopy *copy);
+
+/* Call this for a copy that the limits have admitted. -ENOMEM. */
+int multicast_add_copy(MulticastRequests *all, const MulticastCopy *copy);
+
+/* With LocalGuestsOnly=no: begins to gather the facts, unless an earlier copy has. Never calls the handler before it returns. */
+void multicast_look_up(
+        MulticastRequests *all, const MulticastCopy *copy, Policy *policy, const Extension *extension);
+
+/* Unless the step is CALLBACK_WAIT, call it only once for a copy. With a step other than CALLBACK_NOW, the copy needs no audit record.
+ * In the result, is_sole is also set if an earlier round's callback has failed, since no other host has answered that. */
+CallbackDecision multicast_decide(MulticastRequests *all, const MulticastCopy *copy, bool is_local_only);
+
+/* The guest has not taken the callback for this copy. deadline_usec: that of its decision. */
+void multicast_callback_failed(MulticastRequests *all, const MulticastCopy *copy, uint64_t deadline_usec);
+
+/* The guest has taken a callback. The copies that have arrived so far are obsolete, and a later one counts as the first. */
+void multicast_committed(MulticastRequests *all, const MulticastCopy *copy);

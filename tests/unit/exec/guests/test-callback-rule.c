@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include <criterion/criterion.h>
+
+#include "guests/callback-rule.h"
+
+#define FIRST_USEC    (100 * USEC_PER_SEC)
+#define INTERVAL_USEC (2 * USEC_PER_SEC)
+
+/* copy: counts from 1. */
+static CallbackStep step(CallbackFacts facts, unsigned copy, uint64_t age_usec) {
+        uint64_t arrival_usec = FIRST_USEC + (copy - 1) * INTERVAL_USEC;
+
+        return callback_decide(&facts, FIRST_USEC, arrival_usec, arrival_usec + age_usec).step;
+}
+
+static unsigned answered_copy(CallbackFacts facts) {
+        unsigned copy = 1;
+
+        while (step(facts, copy, 0) == CALLBACK_YIELD)
+                cr_assert_lt(copy++, 3, "every host answers in the end");
+        cr_assert_eq(step(facts, copy, 0), CALLBACK_NOW);
+        return copy;
+}
+
+static CallbackFacts connected(TargetPlace target, RequesterPlace requester, bool is_first_host) {
+        return (CallbackFacts){
+                .target = target, .requester = requester, .has_peers = true, .is_first_host = is_first_host
+        };
+}
+
+Test(callback_rule, connected_hosts_take_turns) {
+        static const TargetPlace targets[] = { TARGET_NONE, TARGET_RUNS_ON_PEER };
+
+        for (size_t i = 0; i < ELEMENTSOF(targets); i++) {
+                cr_expect_eq(answered_copy(connected(targets[i], REQUESTER_HERE, false)), 1);
+                cr_expect_eq(answered_copy(connected(targets[i], REQUESTER_ELSEWHERE, true)), 2);
+                cr_expect_eq(answered_copy(connected(targets[i], REQUESTER_ELSEWHERE, false)), 3);
+        }
+        cr_expect_eq(answered_copy(connected(TARGET_RUNS_HERE, REQUESTER_ELSEWHERE, false)), 1);
+        cr_expect_eq(answered_copy(connected(TARGET_STOPPED, REQUESTER_HERE, true)), 2,
+                "a host that is not connected may run it");
+}
+
+Test(callback_rule, waits_only_for_a_fact_that_matters) {
+        cr_expect_eq(step(connected(TARGET_PENDING, REQUESTER_HERE, true), 1, 0), CALLBACK_WAIT);
+        cr_expect_eq(step(connected(TARGET_NONE, REQUESTER_PENDING, true), 1, 0), CALLBACK_WAIT);
+        cr_expect_eq(step(connected(TARGET_RUNS_HERE, REQUESTER_PENDING, true), 1, 0), CALLBACK_NOW);
+        cr_expect_eq(step(connected(TARGET_UNKNOWN, REQUESTER_PENDING, true), 1, 0), CALLBACK_YIELD);
+        cr_expect_eq(step(connected(TARGET_PENDING, REQUESTER_PENDING, false), 3, 0), CALLBACK_NOW,
+                "a hung libvirt");
+}
+
+Test(callback_rule, no_host_calls_back_once_the_next_copy_is_due) {
+        for (TargetPlace target = 0; target < _TARGET_PLACE_MAX; target++)
+                for (unsigned flags = 0; flags < 8; flags++)
+                        for (unsigned copy = 1; copy <= 4; copy++) {
+                                const CallbackFacts facts = { flags & 1, target,
+                                        flags & 2 ? REQUESTER_HERE : REQUESTER_ELSEWHERE, flags & 4 };
+
+                                cr_expect_neq(step(facts, copy, INTERVAL_USEC), CALLBACK_NOW);
+                        }
+}
+
+Test(callback_rule, a_host_that_competes_calls_back_at_once_or_not_at_all) {
+        const CallbackFacts list = { .target = TARGET_NONE }, own = { .target = TARGET_RUNS_HERE };
+
+        cr_expect_eq(step(list, 1, CALLBACK_AGE_USEC), CALLBACK_NOW);
+        cr_expect_eq(step(list, 1, CALLBACK_AGE_USEC + 1), CALLBACK_TOO_LATE);
+        cr_expect_eq(step(own, 1, CALLBACK_SOLE_AGE_USEC), CALLBACK_NOW);
+        cr_expect_eq(step(own, 2, CALLBACK_AGE_USEC + 1), CALLBACK_TOO_LATE,
+                "other hosts answer the second copy");
+        cr_expect_eq(step(connected(TARGET_RUNS_HERE, REQUESTER_ELSEWHERE, true), 1, CALLBACK_AGE_USEC + 1),
+                CALLBACK_TOO_LATE);
+}
+
+Test(callback_rule, a_host_that_is_always_slow_serves_an_agent_that_keeps_asking) {
+        CallbackFacts facts = { .target = TARGET_NONE };
+
+        while (step(facts, facts.n_misses + 1, 5 * USEC_PER_SEC) == CALLBACK_TOO_LATE)
+                cr_assert_lt(facts.n_misses++, 3);
+}
+
+Test(callback_rule, a_reply_that_is_bound_to_its_request_may_be_late) {
+        cr_expect_eq(step((CallbackFacts){ .target = TARGET_NONE, .is_bound = true }, 1, 10 * USEC_PER_SEC),
+                CALLBACK_NOW);
+}

@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Which copies of a multicast request get a callback, and which callbacks may be used. */
+
+#include "bus-fixture.h"
+
+#define NOT_LOCAL "[Multicast]\nLocalGuestsOnly=no\n"
+
+static Fixture *multicast_fixture(const char *conf) {
+        Fixture *f = fixture();
+
+        write_file(f->groups, "crashed.conf", "[Group]\nMembers=crashed\nSources=key:web\n", 0600);
+        set_conf(f, conf);
+        return f;
+}
+
+static bool is_called_back(Fixture *f, Copy copy) {
+        Call c;
+
+        open_copy(f, copy, &c);
+        safe_close(c.call);
+        return c.error[0] == '\0';
+}
+
+/* The copy that gets the callback, if an agent sends one every two seconds. */
+static unsigned answered_copy(Fixture *f, Action action, const char *target) {
+        static uint8_t seqno;
+
+        if (is_called_back(f, (Copy){ action, target, ++seqno }))
+                return 1;
+        for (unsigned n = 2; n <= 3; n++) {
+                const Copy first = { action, target, ++seqno, .age_usec = (n - 1) * 2 * USEC_PER_SEC };
+
+                cr_assert(!is_called_back(f, first));
+                if (is_called_back(f, (Copy){ action, target, seqno }))
+                        return n;
+        }
+        return 0;
+}
+
+Test(multicast, a_host_yields_where_another_could_know_better) {
+        Fixture *f = multicast_fixture(NOT_LOCAL);
+
+        cr_expect_eq(answered_copy(f, ACTION_OFF, "vm1"), 1);
+        cr_expect_eq(answered_copy(f, ACTION_OFF, "crashed"), 1);
+        cr_expect_eq(answered_copy(f, ACTION_LIST, ""), 1);
+        cr_expect_eq(answered_copy(f, ACTION_OFF, "vm5"), 2, "it is off, and may have moved");
+        cr_expect_eq(answered_copy(f, ACTION_OFF, "nobody"), 3);
+        cr_expect_eq(answered_copy(f, ACTION_OFF, "vm3"), 3, "it runs, but not in the requester's group");
+        set_conf(f, NOT_LOCAL "[Libvirt]\nOnlyHost=yes\n");
+        cr_expect_eq(answered_copy(f, ACTION_OFF, "vm5"), 1);
+        cr_expect_eq(answered_copy(f, ACTION_OFF, "nobody"), 3, "another host may have other guests");
+        fixture_end(f);
+}
+
+Test(multicast, an_old_copy_gets_no_callback_and_the_next_one_does) {
+        Fixture *f = multicast_fixture(NOT_LOCAL);
+
+        cr_expect(!is_called_back(f, (Copy){ ACTION_LIST, .seqno = 1, .age_usec = 2 * CALLBACK_AGE_USEC }));
+        cr_expect(is_called_back(f, (Copy){ ACTION_LIST, .seqno = 1 }));
+        cr_expect(!is_called_back(f, (Copy){ ACTION_OFF, "vm1", 2, .age_usec = 2 * USEC_PER_SEC }));
+        cr_expect(is_called_back(f, (Copy){ ACTION_OFF, "vm1", 2 }));
+        fixture_end(f);
+}
+
+Test(multicast, a_request_that_is_left_to_others_has_one_record) {
+        Fixture *f = multicast_fixture(NOT_LOCAL);
+
+        for (uint8_t guest = 0; guest < 3; guest++)
+                cr_assert(!is_called_back(f, (Copy){ ACTION_OFF, "nobody", 1, guest }));
+        cr_expect_eq(f->n_audit, 0, "it may still be answered here");
+        cr_assert(is_called_back(f, (Copy){ ACTION_STATUS, "vm1", 2 }));
+        cr_expect_eq(f->n_audit, 1);
+        cr_expect(audited(f, "FENCE_RESULT=cancelled\n") && audited(f, "another host has answered it"));
+        fixture_end(f);
+}
+
+/* True if a reboot that has got as far as Prove is carried out after the guest has sent these datagrams. */
+static bool survives(const Copy *later, size_t n) {
+        Fixture *f = multicast_fixture(NOT_LOCAL);
+        Call opened, proved, result;
+
+        open_copy(f, (Copy){ ACTION_REBOOT, "vm1", 1 }, &opened);
+        cr_assert_str_empty(opened.error);
+        prove(f, opened.id, guest_challenge, &proved);
+        for (size_t i = 0; i < n; i++)
+                (void) is_called_back(f, later[i]);
+        answer_challenge(f, opened.id, &proved, &result);
+        loop_until(f->event, result.done);
+        cr_expect_eq(n_acts(f), result.size > 0);
+        cr_expect(result.size > 0 || streq(result.error, BUS_ERROR_REFUSED), "%s", result.error);
+        free(result.bytes);
+        safe_close(opened.call);
+        fixture_end(f);
+        return result.size > 0;
+}
+
+Test(multicast, a_newer_request_of_the_guest_ends_the_uncommitted_one) {
+        cr_expect(!survives((Copy[]){ { ACTION_STATUS, "vm2", 2 } }, 1));
+        cr_expect(!survives((Copy[]){ { ACTION_OFF, "nobody", 2 } }, 1),
+                "also one that is left to other hosts");
+        cr_expect(!survives((Copy[]){ { ACTION_REBOOT, "vm1", 1, .guest = 1 },
+                                    { ACTION_STATUS, "vm2", 2, .guest = 1 } },
+                          2),
+                "from another address of the guest");
+}
+
+Test(multicast, no_other_request_ends_it) {
+        cr_expect(survives((Copy[]){ { ACTION_REBOOT, "vm1", 1 } }, 1), "a copy");
+        cr_expect(survives((Copy[]){ { ACTION_STATUS, "vm2", 2, .guest = 1 } }, 1), "another guest");
+        cr_expect(survives((Copy[]){ { ACTION_STATUS, "vm2", 2, .port = 1230 } }, 1),
+                "an agent on another port");
+        cr_expect(survives((Copy[]){ { ACTION_STATUS, "vm2", 2, .age_usec = 60 * USEC_PER_SEC } }, 1),
+                "an older request");
+}
