@@ -7,10 +7,6 @@
 #   import_virtd HOST [OPTION...]  runs "import --apply". Its output is in $scratch/import
 #   swap_daemons HOST              types the commands that it has printed; fails if fence_virtd stays
 #   swap HOST [OPTION...]          both
-#
-# With tests/guest/lib.sh:
-#   bridged_guests_up HOST [FILE=PATH...]   guests_up, with the bridge virbr7 at 10.99.0.1, a key, and /opt/debian/fence_xvm in the guests
-#   guest_join NAME ADDRESS        gives a guest that has booted this address and the key
 [ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 
 xvm_key=/etc/cluster/fence_xvm.key
@@ -44,15 +40,4 @@ swap_daemons() {
 
 swap() {
         import_virtd "$@" && swap_daemons "$1"
-}
-
-bridged_guests_up() {
-        guests_up "$@" /usr/sbin/fence_virt=/opt/debian/fence_xvm /lib/*/lib{softokn3,freeblpriv3}.so
-        host "$1" sh -ec 'ip link add virbr7 address 52:54:00:00:00:07 type bridge; ip addr add 10.99.0.1/24 dev virbr7; ip link set virbr7 up'
-        share_key $xvm_key "$1" <<<"a key of sixty-four bytes for the guests on the bridge, as text"
-}
-
-guest_join() {
-        guest_network "$1" "$2/24"
-        guest_run "$1" "mkdir -p /etc/cluster; umask 077; echo '$(<"$scratch/key")' >$xvm_key" || die "$1 takes no key"
 }

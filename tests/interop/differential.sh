@@ -8,6 +8,8 @@ vm() { host h1 virsh -q "$@"; }
 ask() {
         if [ "$site" = serial ]; then
                 guest_run alice "timeout 20 /opt/debian/fence_virt -D /dev/ttyS1 $*"
+        elif [[ $site = on_* ]]; then
+                guest_run alice "/opt/debian/fence_xvm -t $patience $*"
         else
                 host "${asker:-g1}" timeout 40 "/opt/debian/${agent[0]}" "${agent[@]:1}" -t "$patience" "$@"
         fi
@@ -66,6 +68,25 @@ site_serial() {
         guest_boot alice
         new_key && virtd_up h1 serial 'uri = "qemu:///system"; path = "/run/guests"; mode = "serial";'
 }
+
+# A second guest on the network makes a bridge forward the datagram, and libvirt masquerade it.
+site_on() { # NETWORK
+        network_guests_image
+        guests_on h1
+        network_up h1 "$1"
+        guest_define h1 alice nic-lan
+        guest_boot alice
+        domain_start h1 bystander '' "$(guest_card bystander)"
+        guest_join alice 10.99.0.11
+        share_key "$key" h1 <<<"$guests_key" && listen multicast 'interface = "lan";'
+}
+
+site_on_nat() { site_on nat; }
+site_on_nat_filtered() { site_on nat_filtered; }
+site_on_routed() { site_on routed; }
+site_on_firewalld() { site_on firewalld; }
+site_on_ovs() { site_on ovs; }
+site_on_macvtap() { site_on macvtap; }
 
 # --- disks: each prints the devices of the domain $1 ---
 disk() { # PATH TARGET [ELEMENT [FORMAT]]
