@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Network clients. They run on a separate host, hold the key, and request fencing as Pacemaker does: through our agent, seeing only its
+"""Network clients. They run on a separate host, hold the key, and request fencing as Pacemaker does: through an agent, seeing only its
 exit status."""
 
 import contextlib
@@ -7,7 +7,7 @@ import random
 import threading
 import time
 
-from host_faults import kill_all, restart_executor
+from host_faults import hang_listeners, kill_all, restart_executor
 from timeline import now
 
 ACTIONS = {'off': 6, 'reboot': 6, 'status': 3, 'on': 2}
@@ -21,6 +21,8 @@ P_STALL = 0.15                         # probability that a request to kill a ru
 MIGRATING_WEIGHT = 5                          # how much more often a migrating guest is the target
 HUNG_WEIGHT = 5                               # the same for a guest whose QEMU hangs
 MEAN_INTERVAL = 2                           # seconds between two requests of a client
+DEBIAN_XVM = '/usr/sbin/fence_xvm'
+P_SLOW_HOST = 0.4                           # probability that the target's host does not read its requests when a pair begins
 INTENT_LOG = '/run/fence-virt-exec/orders'
 
 
@@ -35,20 +37,23 @@ def stall_worker(state, guest, seconds):
     time.sleep(0.1)
 
 
+def run_agent(state, agent, guest, action, timeout, **fields):
+    request = state.timeline.add('request', now(), None, guest=guest.name, action=action, timeout=timeout, **fields)
+    with state.pending(request):
+        request['status'], output = state.client_host.run(*agent, '-k', state.key, '-t', str(timeout), '-o', action,
+                                                          '-H', fields.get('uuid', guest.name), seconds=timeout + 20)
+        if request['status'] not in (0, 2):
+            request['output'] = output.partition('\n')[0]
+
+
 def send_request(state, guest, action, timeout, host, stalled=False, by_uuid=False):
-    """Sends a request to the host by TCP, or by multicast if host is None."""
+    """Sends a request with our agent: to the host by TCP, or by multicast if host is None."""
     agent = ['fence_virt', '-T', host.address] if host else ['fence_xvm']
     with contextlib.nullcontext() if host else state.callback_port:
         if stalled:
             stall_worker(state, guest, timeout + 1)
-        request = state.timeline.add('request', now(), None, guest=guest.name, action=action, timeout=timeout,
-                                     host=host.name if host else '*', **{'stalled': True} if stalled else {},
-                                     **{'uuid': guest.uuid} if by_uuid else {})
-        with state.pending(request):
-            request['status'], output = state.client_host.run(*agent, '-k', state.key, '-t', str(timeout), '-o', action,
-                                                              '-n', guest.uuid if by_uuid else guest.name, seconds=timeout + 20)
-            if request['status'] not in (0, 2):
-                request['output'] = output.partition('\n')[0]
+        run_agent(state, agent, guest, action, timeout, host=host.name if host else '*', **{'stalled': True} if stalled else {},
+                  **{'uuid': guest.uuid} if by_uuid else {})
 
 
 def fail_after_death(state, rng, guest, host, fault):
@@ -91,3 +96,29 @@ class Client(threading.Thread):
         """Picks the host to send the request to."""
         here = self.state.observer.where(guest)
         return self.rng.choices([host for host in self.state.hosts if (host.name in here) != elsewhere] or self.state.hosts)[0]
+
+
+class PairClient(threading.Thread):
+    """Debian's agent by multicast. It fences right after a list, as Pacemaker does with a device that has no map, or after a status."""
+
+    def __init__(self, state, seed):
+        super().__init__(name='pair client', daemon=True)
+        self.state, self.rng = state, random.Random(f'{seed} pairs')
+
+    def run(self):
+        state = self.state
+        while not state.done.wait(self.rng.expovariate(1 / MEAN_INTERVAL)):
+            guest, other = pick(state, self.rng, state.guests), self.rng.choice((None, self.rng.choice(state.guests)))
+            action, is_slow, seed = self.rng.choice(('off', 'reboot')), self.rng.random() < P_SLOW_HOST, self.rng.getrandbits(32)
+            with state.callback_port:
+                fault = threading.Thread(target=state.do, args=(hang_listeners, state.home(guest), seed), daemon=True)
+                if is_slow and not state.home(guest).busy.locked():
+                    fault.start()
+                    time.sleep(0.1)
+                if other:
+                    run_agent(state, [DEBIAN_XVM], other, 'status', 8, host='*', agent='debian')
+                else:
+                    state.client_host.run(DEBIAN_XVM, '-k', state.key, '-t', '8', '-o', 'list')
+                run_agent(state, [DEBIAN_XVM], guest, action, max(TIMEOUTS), host='*', agent='debian')
+            if fault.ident:
+                fault.join()

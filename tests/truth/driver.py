@@ -10,7 +10,7 @@ import calm
 from episodes import Episodes
 from injectors import all_injectors
 from topology import Guest, Host
-from clients import Client
+from clients import Client, PairClient
 from guest_clients import GuestClients
 from product import FOCUS, FOCUSED, HOSTS, NAME, OUTSIDER, PRODUCT
 from observer import Observer
@@ -27,7 +27,7 @@ POWER_FIELDS = {'action': 'ACTION', 'result': 'RESULT', 'guest': 'TARGET', 'sour
 def run_threads(state, seed, seconds):
     """Returns when all injectors and clients have finished."""
     threads = [Episodes(state)] if FOCUS == 'power' else [Rounds(state)] if FOCUS == 'starts' else \
-        all_injectors(state) + [Client(state, i, seed) for i in range(CLIENTS)] + [GuestClients(state, seed)]
+        all_injectors(state) + [Client(state, i, seed) for i in range(CLIENTS)] + [PairClient(state, seed), GuestClients(state, seed)]
     for thread in threads:
         thread.start()
     state.done.wait(seconds)
