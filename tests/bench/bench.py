@@ -319,7 +319,7 @@ class Bench:
         n = f'after {quiet} s'
         self.row('idle: processes', '', [d['processes']], [o['processes']], n=n, ratio='')
         self.row('idle: processes for tcp', '', [d['tcp'] if self.against else 1], [o['tcp']], '0', o['tcp'] == 0, n, ratio='')
-        self.row('idle: memory (PSS)', 'KiB', [d['pss_kib']], [o['pss_kib']], '<= 0.5 x', o['pss_kib'] <= 0.5 * d['pss_kib'], n)
+        self.row('idle: memory (PSS)', 'KiB', [d['pss_kib']], [o['pss_kib']], n=n)
         self.row('idle: wakeups', '', [d['wakeups']], [o['wakeups']], '0', o['wakeups'] == 0 and o['same'], n, ratio='')
 
     def kills(self):

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """ratios.py TIMES [--json FILE]: prints the medians of a shell script's measurements, and their ratios. Each line of TIMES has a row's name,
-its goal, "debian", "virsh" or "ours", and milliseconds or "inf" for a failure, separated by tabs. Exits with 1 if a goal is missed."""
+its goal or "inf" for none, "debian", "virsh" or "ours", and milliseconds or "inf" for a failure, separated by tabs. A row with the side
+"status" is compared with that instead of fence_virtd. Exits with 1 if a goal is missed."""
 
 import argparse
 import collections
@@ -30,12 +31,14 @@ for line in arguments.times:
 missed = not times
 for (name, goal), sides in times.items():
     medians = {side: median(values) for side, values in sides.items()}
-    debian, ours = medians['debian'], medians['ours']
-    met = all(map(math.isfinite, sides['ours'])) and ours <= goal * debian
+    reference, other = (medians['status'], 'our status') if 'status' in medians else (medians['debian'], 'with fence_virtd')
+    ours = medians['ours']
+    met = all(map(math.isfinite, sides['ours'])) and ours <= goal * reference
     missed |= not met
-    print(f'{name}: {describe(ours)}, with fence_virtd {describe(debian)}: {ours / debian:.2f} x '
-          f'(goal: <= {goal} x, {"met" if met else "MISSED"})' + (f'; with fence_virsh {describe(medians["virsh"])}' if 'virsh' in medians else ''))
+    verdict = f' (goal: <= {goal} x, {"met" if met else "MISSED"})' if math.isfinite(goal) else ''
+    print(f'{name}: {describe(ours)}, {other} {describe(reference)}: {ours / reference:.2f} x{verdict}' +
+          (f'; with fence_virsh {describe(medians["virsh"])}' if 'virsh' in medians else ''))
     if arguments.json:
-        print(json.dumps({'row': name, 'unit': 'ms', **{side: finite(msec) for side, msec in medians.items()}, 'ratio': finite(ours / debian),
+        print(json.dumps({'row': name, 'unit': 'ms', **{side: finite(msec) for side, msec in medians.items()}, 'ratio': finite(ours / reference),
                           'n': len(sides['ours']), 'goal': f'<= {goal} x', 'met': met}), file=arguments.json)
 sys.exit(missed)

@@ -324,7 +324,7 @@ class Side:
 
     def idle(self, seconds):
         """Sends no requests for a while, then reports what is still running and its activity."""
-        names = {'debian': {'fence_virtd'}, 'ours': {'fenced-listen', 'fenced-exec', 'fenced-worker'}}[self.kind]
+        names = {'debian': {'fence_virtd'}, 'ours': {'fenced-listen', 'fenced-callback', 'fenced-exec', 'fenced-worker'}}[self.kind]
         ours = pids(names)
         before = {pid: switches(pid) for pid in ours}
         time.sleep(seconds)
