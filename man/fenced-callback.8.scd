@@ -43,7 +43,8 @@ copy for a target that has stopped there within the last 30 seconds, or with _On
 
 A late callback could reach the guest's next agent; see LATE CALLBACKS in *fence-virt-security*(7). So a host ignores a copy that has
 waited for more than 0.1 seconds, or 1.8 seconds if no other host should answer it. Each time that it was too slow for a request, it allows four
-times as long for the next copy, up to 6.4 seconds. Requests in FX2 have no such limit.
+times as long for the next copy, up to 6.4 seconds. Requests in FX2 have no such limit: a host that would skip one or two copies
+waits one or two seconds instead.
 
 # OPTIONS
 

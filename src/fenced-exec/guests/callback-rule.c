@@ -4,7 +4,8 @@
 
 #include <assert.h>
 
-#define RETRANSMIT_USEC (2 * USEC_PER_SEC) /* the default of all agents */
+#define RETRANSMIT_USEC  (2 * USEC_PER_SEC) /* the default of all agents */
+#define BOUND_ROUND_USEC USEC_PER_SEC
 
 enum { ROUND_LAST = 2, MISSES_MAX = 3 };
 
@@ -39,11 +40,15 @@ static uint64_t age_limit(const CallbackFacts *f, bool is_sole) {
 
 CallbackDecision callback_decide(
         const CallbackFacts *f, uint64_t first_usec, uint64_t arrival_usec, uint64_t now_usec) {
-        unsigned round = round_of(arrival_usec > first_usec ? arrival_usec - first_usec : 0);
+        unsigned round =
+                f->is_bound ? (unsigned) min_usec((now_usec - first_usec) / BOUND_ROUND_USEC, ROUND_LAST)
+                            : round_of(arrival_usec > first_usec ? arrival_usec - first_usec : 0);
         unsigned earliest = own_round(f, f->target ?: TARGET_RUNS_HERE, f->requester ?: REQUESTER_HERE);
         unsigned latest = own_round(f, f->target ?: TARGET_UNKNOWN, f->requester ?: REQUESTER_ELSEWHERE);
 
         assert(earliest <= latest);
+        if (round < latest && f->is_bound)
+                return (CallbackDecision){ CALLBACK_WAIT, first_usec + (round + 1) * BOUND_ROUND_USEC };
         if (round < earliest)
                 return (CallbackDecision){ CALLBACK_YIELD };
         if (round < latest)

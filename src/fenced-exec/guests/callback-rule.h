@@ -11,7 +11,9 @@
  *   3. Our callback for the list arrives. Its success counts for the reboot.
  *
  * A host therefore calls back at once or not at all. Silence is safe, because an agent sends another copy every two seconds until it is
- * answered. A host that yields to others ignores the first copy, or the first two. */
+ * answered. A host that yields to others ignores the first copy, or the first two.
+ *
+ * An FX2 agent rejects the reply to another request. So there a host that yields just waits, for one or two seconds. */
 
 #include "basic/base.h"
 
@@ -43,13 +45,13 @@ typedef struct CallbackFacts {
         RequesterPlace requester; /* only with peers */
         bool has_peers;
         bool is_first_host; /* no peer that answers has a lower node ID */
-        bool is_bound; /* FX2, whose agent rejects the reply to another request */
+        bool is_bound; /* FX2 */
         unsigned
                 n_misses; /* how often this host was too slow for the request, each time for a copy that arrived after the last miss */
 } CallbackFacts;
 
 typedef enum CallbackStep {
-        CALLBACK_WAIT = 0, /* for a pending fact */
+        CALLBACK_WAIT = 0, /* for a pending fact, or with FX2 for its turn */
         CALLBACK_YIELD,
         CALLBACK_TOO_LATE,
         CALLBACK_NOW,
@@ -57,7 +59,8 @@ typedef enum CallbackStep {
 
 typedef struct CallbackDecision {
         CallbackStep step;
-        uint64_t deadline_usec; /* CALLBACK_NOW: for the connect() */
+        uint64_t
+                deadline_usec; /* CALLBACK_NOW: for the connect(). CALLBACK_WAIT: when to decide again, or 0 */
         bool is_sole; /* CALLBACK_NOW: no other host is expected to answer this copy */
 } CallbackDecision;
 

@@ -28,7 +28,7 @@ struct MulticastRequest {
         uint16_t port;
         GuestAddress *addresses;
         size_t n_addresses;
-        sd_event_source *timer;
+        sd_event_source *timer, *turn_timer;
 
         uint64_t first_usec, last_usec; /* the arrivals of its copies; the first is 0 after a commit */
         uint64_t committed_usec;
@@ -67,6 +67,7 @@ static void multicast_request_free(MulticastRequest *m) {
         m->all->n--;
         forget_facts(m);
         sd_event_source_disable_unref(m->timer);
+        sd_event_source_disable_unref(m->turn_timer);
         free(m->addresses);
         free(m);
 }
@@ -136,6 +137,15 @@ static int on_timer(sd_event_source *s, uint64_t usec, void *userdata) {
         return 0;
 }
 
+static void report_facts(const MulticastRequest *m) {
+        m->all->handler->has_facts(m->request.idempotency_key, m->all->userdata);
+}
+
+static int on_turn(sd_event_source *s, uint64_t usec, void *userdata) {
+        report_facts(userdata);
+        return 0;
+}
+
 static void await_next_copy(MulticastRequest *m) {
         event_arm(m->timer, event_now(dispatcher_of(m)->event) + SILENCE_USEC);
 }
@@ -156,7 +166,8 @@ static MulticastRequest *multicast_request_new(MulticastRequests *all, const Mul
         m->identify.process.pidfd = -1;
         LIST_INSERT_HEAD(&all->list, m, entry);
         all->n++;
-        if (event_add_timer(dispatcher_of(m)->event, &m->timer, 250 * USEC_PER_MSEC, on_timer, m) < 0) {
+        if (event_add_timer(dispatcher_of(m)->event, &m->timer, 250 * USEC_PER_MSEC, on_timer, m) < 0 ||
+                event_add_timer(dispatcher_of(m)->event, &m->turn_timer, USEC_PER_MSEC, on_turn, m) < 0) {
                 multicast_request_free(m);
                 return NULL;
         }
@@ -236,10 +247,6 @@ static TargetPlace place_of_target(const MulticastRequest *m, const QueryResult 
         if (listed == TARGET_RUNS_ON_PEER)
                 return listed;
         return has_ended_here(m, result->domain, reason.group) ? TARGET_ENDED_HERE : TARGET_STOPPED;
-}
-
-static void report_facts(const MulticastRequest *m) {
-        m->all->handler->has_facts(m->request.idempotency_key, m->all->userdata);
 }
 
 static void on_target_resolved(const QueryResult *result, void *userdata) {
@@ -343,6 +350,8 @@ CallbackDecision multicast_decide(MulticastRequests *all, const MulticastCopy *c
         switch (decision.step) {
         case CALLBACK_WAIT:
                 trace_request(copy->request, "Waiting to learn whether another host should answer.");
+                if (decision.deadline_usec != 0)
+                        event_arm(m->turn_timer, decision.deadline_usec);
                 break;
         case CALLBACK_YIELD:
                 trace_request(copy->request,

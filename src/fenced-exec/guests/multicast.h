@@ -11,7 +11,7 @@
 typedef struct MulticastRequest MulticastRequest;
 
 typedef struct MulticastHandler {
-        /* A fact has come in, so the copies that wait are to be decided again. */
+        /* A fact has come in, or a turn has begun, so the copies that wait are to be decided again. */
         void (*has_facts)(const uint8_t idempotency_key[static 16], void *userdata);
         /* The agent no longer listens, so no callback for this request may be used. */
         void (*is_superseded)(const uint8_t idempotency_key[static 16], void *userdata);

@@ -85,3 +85,14 @@ Test(callback_rule, a_reply_that_is_bound_to_its_request_may_be_late) {
         cr_expect_eq(step((CallbackFacts){ .target = TARGET_NONE, .is_bound = true }, 1, 10 * USEC_PER_SEC),
                 CALLBACK_NOW);
 }
+
+Test(callback_rule, a_host_that_yields_such_a_request_waits_instead) {
+        const CallbackFacts stopped = { .target = TARGET_STOPPED, .is_bound = true },
+                            unknown = { .target = TARGET_UNKNOWN, .is_bound = true };
+        const CallbackDecision first = callback_decide(&stopped, FIRST_USEC, FIRST_USEC, FIRST_USEC);
+
+        cr_expect(first.step == CALLBACK_WAIT && first.deadline_usec == FIRST_USEC + USEC_PER_SEC);
+        cr_expect_eq(step(stopped, 1, USEC_PER_SEC), CALLBACK_NOW);
+        cr_expect_eq(step(unknown, 1, USEC_PER_SEC), CALLBACK_WAIT);
+        cr_expect_eq(step(unknown, 1, 2 * USEC_PER_SEC), CALLBACK_NOW);
+}
