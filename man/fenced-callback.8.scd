@@ -38,7 +38,7 @@ answers. With _no_, each host decides from which copy on it answers:
 :  all
 :  all
 
-If the target is shut off, a host that is not connected may run it, so the requester's host waits for the second copy, too. A host answers the first
+So an agent needs a timeout of at least six seconds. If the target is shut off, a host that is not connected may run it, so the requester's host waits for the second copy, too. A host answers the first
 copy for a target that has stopped there within the last 30 seconds, or with _OnlyHost=yes_; but not for a member under _AllowAbsent=_.
 
 A late callback could reach the guest's next agent; see LATE CALLBACKS in *fence-virt-security*(7). So a host ignores a copy that has

@@ -5,6 +5,7 @@ and sends exactly one wrong value, so a peer that misses the violation completes
 import base64
 import hashlib
 import os
+import select
 import socket
 import time
 
@@ -227,10 +228,16 @@ class MalformedClient:
             sock = socket.create_connection((self.address, fx2.PORT), 5)
             sock.sendall(packet)
             return sock
-        with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as group:
-            group.sendto(packet, (fx2.GROUPS[socket.AF_INET], fx2.PORT))
-        self.listener.settimeout(4)     # a host waits two seconds if it lacks the domain
-        return self.listener.accept()[0]
+        # A host that lacks the domain waits two seconds in FX2, and answers the third copy in v1.
+        is_v1 = not packet[3] & fx2.F2 and packet[112:] == self.sign_v1(packet)
+        for _ in range(4 if is_v1 else 1):
+            with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as group:
+                group.sendto(packet, (fx2.GROUPS[socket.AF_INET], fx2.PORT))
+            if select.select([self.listener], [], [], 2 if is_v1 else 4)[0]:
+                return self.listener.accept()[0]
+            packet = packet[:98] + os.urandom(6) + packet[104:]
+            packet = packet[:112] + self.sign_v1(packet)
+        raise TimeoutError
 
     def bytes_of(self, packet, cg, proof=None):
         """Returns what the host sends from Cg on; proof(Rh || Ch) makes the guest's answer."""
