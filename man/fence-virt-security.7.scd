@@ -65,13 +65,12 @@ connection, and takes the old result for its own. So the success of a _list_ can
 fence-virt calls back at once or not at all (*fenced-callback*(8)), and a newer request of the guest ends the older one. A wrong result
 remains possible:
 
-- if a host loses the next agent's datagram while its callback for the earlier request is under way. That time is usually 0.1 seconds. It is
-  1.8 seconds if no other host should have answered, up to 6.4 seconds on a host that was too slow three times, and up to 3 seconds more if
-  the network loses the callback's first packet.
+- if a host loses the next agent's datagram while its own callback for the earlier request is under way. *fenced-callback*(8) says how late that
+  callback can begin, usually 0.1 seconds. The network can delay it by up to 3 seconds more.
 - within the same time, if the next agent sends to another multicast address.
 - if fence_virtd or a release up to 0.6.0 listens on the same address.
 
-FX2 is not affected, nor are TCP, vsock and channels.
+To rule that out, install our agent, which speaks FX2, or use TCP, vsock or a channel.
 
 # GUEST WITH A KEY
 

@@ -22,29 +22,36 @@ Before a callback to a guest whose MAC address is unknown, it may connect to por
 
 # SEVERAL HOSTS ON ONE ADDRESS
 
-An agent repeats its request every two seconds, and takes the first callback. With _LocalGuestsOnly=yes_, only the guest's own host
-answers. With _no_, each host decides from which copy on it answers:
+An agent sends its request every two seconds, and takes the first host that calls back. With _LocalGuestsOnly=yes_, only the guest's own host
+does that. With _no_, a host that could give a worse answer than another ignores the first datagram, or the first two:
 
-[[ *copy*
+[[ *answers the*
 :[ *independent hosts*
 :[ *connected hosts*
 |  first
 :  the host that runs the target; for _list_ and _monitor_, all
-:  the host that runs the target, and the one that runs the requester
+:  the host that runs the requester
 |  second
 :  a host where the target is shut off
-:  the host with the lowest node ID
+:  the host that runs the target; if none does, the one with the lowest node ID
 |  third
 :  all
 :  all
 
-So an agent needs a timeout of at least six seconds. If the target is shut off, a host that is not connected may run it, so the requester's host waits for the second copy, too. A host answers the first
-copy for a target that has stopped there within the last 30 seconds, or with _OnlyHost=yes_; but not for a member under _AllowAbsent=_.
+So the agent's timeout must allow for three datagrams: six seconds with the default interval. In FX2, a host waits one or two seconds instead.
 
-A late callback could reach the guest's next agent; see LATE CALLBACKS in *fence-virt-security*(7). So a host ignores a copy that has
-waited for more than 0.1 seconds, or 1.8 seconds if no other host should answer it. Each time that it was too slow for a request, it allows four
-times as long for the next copy, up to 6.4 seconds. Requests in FX2 have no such limit: a host that would skip one or two copies
-waits one or two seconds instead.
+A target that is shut off may run on a host that is not connected, so its request normally waits for the second datagram. There are two exceptions,
+unless the member is under _AllowAbsent=_:
+
+- the host has _OnlyHost=yes_;
+- the target has stopped there within the last ten seconds, and nothing suggests that an independent host shares the address.
+  If you start a copy of it on such a host within that time, a fence can succeed while the copy boots.
+
+A connected host that has had to answer a requester from outside the cluster answers its first datagram for the next ten minutes.
+
+A late callback could reach the guest's next agent; see LATE CALLBACKS in *fence-virt-security*(7). So a host ignores a v1 datagram that has
+waited for more than 0.1 seconds, or 1.8 seconds if no other host should answer it. Each time that the host was too slow for a request, it allows
+four times as long for the next datagram, up to 6.4 seconds.
 
 # OPTIONS
 

@@ -27,15 +27,15 @@ typedef enum TargetPlace {
         TARGET_NONE, /* the action has no target */
         TARGET_RUNS_HERE,
         TARGET_ENDED_HERE, /* it is off, and no other host can have taken it over */
-        TARGET_RUNS_ON_PEER, /* by the inventory */
-        TARGET_STOPPED, /* a host that is not connected may run a copy */
+        TARGET_RUNS_ON_PEER, /* by the inventory, and that peer answers */
+        TARGET_STOPPED, /* a host that is not connected, or does not answer, may run it */
         TARGET_UNKNOWN, /* also one that the requester may not fence, so that the timing tells nothing about it */
         _TARGET_PLACE_MAX,
 } TargetPlace;
 
 typedef enum RequesterPlace {
         REQUESTER_PENDING = 0,
-        REQUESTER_HERE, /* a guest of this host */
+        REQUESTER_HERE, /* a guest of this host, or a requester that no other host has answered in time */
         REQUESTER_ELSEWHERE,
 } RequesterPlace;
 
@@ -43,7 +43,7 @@ typedef struct CallbackFacts {
         bool is_local_only; /* LocalGuestsOnly=yes has admitted the requester, so no other host does. The next four do not count then */
         TargetPlace target;
         RequesterPlace requester; /* only with peers */
-        bool has_peers;
+        bool has_peers, has_silent_peer;
         bool is_first_host; /* no peer that answers has a lower node ID */
         bool is_bound; /* FX2 */
         unsigned
@@ -64,6 +64,20 @@ typedef struct CallbackDecision {
         bool is_sole; /* CALLBACK_NOW: no other host is expected to answer this copy */
 } CallbackDecision;
 
-/* first_usec, arrival_usec: when the request's first copy arrived, and this one. */
+/* The copies of a request are counted in rounds, from 0, so that all hosts agree whatever the agent's interval is. */
+typedef struct Round {
+        unsigned number;
+        uint64_t began_usec; /* 0 before the first copy */
+} Round;
+
+/* The round of a copy that has just arrived. */
+Round round_after(Round current, uint64_t arrival_usec);
+
+typedef struct CopyTime {
+        unsigned round;
+        uint64_t arrival_usec;
+} CopyTime;
+
+/* first_usec: when the request's first copy arrived. */
 CallbackDecision callback_decide(
-        const CallbackFacts *facts, uint64_t first_usec, uint64_t arrival_usec, uint64_t now_usec);
+        const CallbackFacts *facts, uint64_t first_usec, CopyTime copy, uint64_t now_usec);

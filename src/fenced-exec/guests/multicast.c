@@ -14,12 +14,8 @@ enum {
 #define KEEP_USEC (60 * USEC_PER_SEC)
 /* From then on, this host answers whatever the lookups find. */
 #define LOOKUP_USEC (3 * USEC_PER_SEC)
-
-typedef struct GuestAddress {
-        int32_t family;
-        uint8_t bytes[16];
-        uint32_t scope;
-} GuestAddress;
+/* It may also be a guest whose own host was slow once. */
+#define OUTSIDER_USEC (10 * 60 * USEC_PER_SEC)
 
 struct MulticastRequest {
         MulticastRequests *all;
@@ -31,11 +27,13 @@ struct MulticastRequest {
         sd_event_source *timer, *turn_timer;
 
         uint64_t first_usec, last_usec; /* the arrivals of its copies; the first is 0 after a commit */
+        Round round; /* of the last */
         uint64_t committed_usec;
         uint64_t missed_usec,
                 failed_usec; /* when a copy was last found too old, and when a callback has last failed */
         const char *unanswered; /* the reason for the audit record, or NULL */
         bool is_recorded;
+        bool is_denied; /* the target is here, but the policy protects it */
 
         CallbackFacts facts;
         Policy *policy; /* set once the lookups have begun */
@@ -57,6 +55,8 @@ static void forget_facts(MulticastRequest *m) {
 }
 
 static void record_if_unanswered(MulticastRequest *m) {
+        if (m->unanswered || m->failed_usec != 0)
+                m->all->may_share_address = true;
         if (m->unanswered && !TAKE(m->is_recorded, true))
                 fence_request_audit_rejection(
                         dispatcher_of(m)->audit, &m->request, AUDIT_CANCELLED, m->unanswered, NULL);
@@ -184,6 +184,8 @@ int multicast_add_copy(MulticastRequests *all, const MulticastCopy *copy) {
                 m->request = *copy->request;
                 m->first_usec = copy->arrival_usec;
         }
+        if (copy->arrival_usec > m->committed_usec)
+                m->round = round_after(m->round, copy->arrival_usec);
         if (copy->arrival_usec > m->last_usec)
                 m->last_usec = copy->arrival_usec;
         await_next_copy(m);
@@ -216,22 +218,23 @@ static TargetPlace place_in_inventory(const MulticastRequest *m) {
         if (!inventory_find(inventory, m->target.text, &known) || !may_fence(m, &known.domain, &(Reason){}))
                 return TARGET_UNKNOWN;
         for (size_t i = 0; i < inventory->backends->n; i++) {
-                uint32_t node = inventory->backends->list[i]->node;
+                const Backend *b = inventory->backends->list[i];
 
-                if (node != INVENTORY_LOCAL &&
-                        inventory_count(inventory, node, known.domain.uuid, DOMAIN_RUNNING) > 0)
+                if (b->node != INVENTORY_LOCAL && !b->unresponsive &&
+                        inventory_count(inventory, b->node, known.domain.uuid, DOMAIN_RUNNING) > 0)
                         return TARGET_RUNS_ON_PEER;
         }
         return TARGET_STOPPED;
 }
 
-/* AllowAbsent= says that there is another host for the member. */
+/* AllowAbsent= says that there is another host for the member. So may an earlier request, unless the hosts are connected. */
 static bool has_ended_here(const MulticastRequest *m, const Lookup *domain, const char *group) {
         if (domain->power != POWER_OFF || domain->migration ||
                 policy_allows_absent(m->policy, group, domain->name) ||
                 policy_allows_absent(m->policy, group, domain->uuid))
                 return false;
-        return domain->has_just_stopped || dispatcher_of(m)->rules.settings->only_host;
+        return dispatcher_of(m)->rules.settings->only_host ||
+               (domain->has_just_stopped && (m->facts.has_peers || !m->all->may_share_address));
 }
 
 static TargetPlace place_of_target(const MulticastRequest *m, const QueryResult *result) {
@@ -253,6 +256,7 @@ static void on_target_resolved(const QueryResult *result, void *userdata) {
         MulticastRequest *m = userdata;
 
         m->query = NULL;
+        m->is_denied = result->outcome == RESOLVE_FOUND && !may_fence(m, result->domain, &(Reason){});
         m->facts.target = place_of_target(m, result);
         report_facts(m);
 }
@@ -295,6 +299,25 @@ static void look_up_requester(MulticastRequest *m, const Requester *requester, u
                 m->facts.requester = status == IDENTIFY_OK ? REQUESTER_HERE : REQUESTER_ELSEWHERE;
 }
 
+static Outsider *find_outsider(MulticastRequests *all, const MulticastCopy *copy) {
+        const GuestAddress address = address_of(copy);
+
+        for (Outsider *o = all->outsiders; o < all->outsiders + OUTSIDERS_MAX; o++)
+                if (o->until_usec > copy->arrival_usec &&
+                        memcmp(&o->address, &address, sizeof(address)) == 0)
+                        return o;
+        return NULL;
+}
+
+static void remember_outsider(MulticastRequests *all, const GuestAddress *address, uint64_t now) {
+        Outsider *oldest = all->outsiders;
+
+        for (Outsider *o = all->outsiders; o < all->outsiders + OUTSIDERS_MAX; o++)
+                if (o->until_usec < oldest->until_usec)
+                        oldest = o;
+        *oldest = (Outsider){ *address, now + OUTSIDER_USEC };
+}
+
 void multicast_look_up(
         MulticastRequests *all, const MulticastCopy *copy, Policy *policy, const Extension *extension) {
         MulticastRequest *m = find_request(all, copy);
@@ -310,7 +333,9 @@ void multicast_look_up(
                 look_up_target(m, extension, deadline_usec);
         else
                 m->facts.target = TARGET_NONE;
-        if (m->facts.has_peers && !(m->facts.target == TARGET_NONE && copy->is_bound))
+        if (find_outsider(all, copy))
+                m->facts.requester = REQUESTER_HERE;
+        else if (m->facts.has_peers && !(m->facts.target == TARGET_NONE && copy->is_bound))
                 look_up_requester(m, &copy->request->requester, deadline_usec);
         else
                 m->facts.requester = REQUESTER_ELSEWHERE;
@@ -324,6 +349,13 @@ static bool is_first_host(const Dispatcher *dispatcher) {
                         return false;
         }
         return true;
+}
+
+static bool has_silent_peer(const Dispatcher *dispatcher) {
+        for (size_t i = 0; i < dispatcher->backends.n; i++)
+                if (dispatcher->backends.list[i]->node != 0 && dispatcher->backends.list[i]->unresponsive)
+                        return true;
+        return false;
 }
 
 /* --- the decision --- */
@@ -344,9 +376,12 @@ CallbackDecision multicast_decide(MulticastRequests *all, const MulticastCopy *c
                 return (CallbackDecision){ CALLBACK_TOO_LATE };
         m->facts.is_local_only = is_local_only;
         m->facts.is_first_host = is_first_host(dispatcher_of(m));
+        m->facts.has_silent_peer = has_silent_peer(dispatcher_of(m));
         m->facts.is_bound = copy->is_bound;
 
-        CallbackDecision decision = callback_decide(&m->facts, m->first_usec, copy->arrival_usec, now);
+        bool is_of_earlier_round = copy->arrival_usec < m->round.began_usec && m->round.number > 0;
+        const CopyTime time = { m->round.number - is_of_earlier_round, copy->arrival_usec };
+        CallbackDecision decision = callback_decide(&m->facts, m->first_usec, time, now);
         switch (decision.step) {
         case CALLBACK_WAIT:
                 trace_request(copy->request, "Waiting to learn whether another host should answer.");
@@ -358,7 +393,9 @@ CallbackDecision multicast_decide(MulticastRequests *all, const MulticastCopy *c
                         "Leaving this copy to other hosts. The agent sends another unless one answers.");
                 if (m->facts.target != TARGET_NONE && m->failed_usec == 0)
                         m->unanswered =
-                                "the domain is not running here, and the guest did not ask again: another host has answered it, or it is gone";
+                                m->is_denied
+                                        ? "the requester may not fence that domain here, and did not ask again: another host has answered it, or it is gone"
+                                        : "the domain is not running here, and the guest did not ask again: another host has answered it, or it is gone";
                 await_next_copy(m);
                 break;
         case CALLBACK_TOO_LATE:
@@ -383,6 +420,9 @@ void multicast_callback_failed(MulticastRequests *all, const MulticastCopy *copy
 
         if (!m)
                 return;
+        Outsider *outsider = find_outsider(all, copy);
+        if (outsider)
+                outsider->until_usec = 0;
         m->failed_usec = m->failed_usec ?: now;
         if (now > deadline_usec)
                 count_miss(m, copy, now);
@@ -393,8 +433,13 @@ void multicast_committed(MulticastRequests *all, const MulticastCopy *copy) {
 
         if (!m)
                 return;
-        forget_facts(m);
         m->committed_usec = now_monotonic();
+        if (m->facts.has_peers && m->facts.requester == REQUESTER_ELSEWHERE &&
+                m->committed_usec >= m->first_usec + USEC_PER_SEC)
+                for (size_t i = 0; i < m->n_addresses; i++)
+                        remember_outsider(all, m->addresses + i, m->committed_usec);
+        forget_facts(m);
+        m->round = (Round){};
         m->first_usec = m->missed_usec = m->failed_usec = 0;
         m->unanswered = NULL;
         m->is_recorded = false;

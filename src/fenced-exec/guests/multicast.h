@@ -10,12 +10,26 @@
 
 typedef struct MulticastRequest MulticastRequest;
 
+typedef struct GuestAddress {
+        int32_t family;
+        uint8_t bytes[16];
+        uint32_t scope;
+} GuestAddress;
+
 typedef struct MulticastHandler {
         /* A fact has come in, or a turn has begun, so the copies that wait are to be decided again. */
         void (*has_facts)(const uint8_t idempotency_key[static 16], void *userdata);
         /* The agent no longer listens, so no callback for this request may be used. */
         void (*is_superseded)(const uint8_t idempotency_key[static 16], void *userdata);
 } MulticastHandler;
+
+enum { OUTSIDERS_MAX = 64 };
+
+/* A requester that is no guest of a connected host, since this host has answered it only after their turn. */
+typedef struct Outsider {
+        GuestAddress address;
+        uint64_t until_usec;
+} Outsider;
 
 /* Zero-initialize, and set the first three fields. */
 typedef struct MulticastRequests {
@@ -24,6 +38,8 @@ typedef struct MulticastRequests {
         void *userdata;
         LIST_HEAD(, MulticastRequest) list; /* the newest first */
         size_t n;
+        Outsider outsiders[OUTSIDERS_MAX];
+        bool may_share_address; /* a request has ended without our answer */
 } MulticastRequests;
 
 void multicast_requests_done(MulticastRequests *all);

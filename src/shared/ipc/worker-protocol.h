@@ -102,10 +102,10 @@ typedef enum Restart {
 
 /* In `proof` of RESOLVE and of a lifecycle event: the domain is not running, but has a managed save image. */
 #define WORKER_SAVED "managed-save"
-/* In `proof` of RESOLVE: the domain is off, and its last instance has ended here within JUST_STOPPED_USEC. That is long enough for a cluster to
- * notice a crash, and too short to copy a guest to another host, boot it there, and have it fenced. */
+/* In `proof` of RESOLVE: the domain has stopped here within JUST_STOPPED_USEC. That is long enough for a cluster to notice,
+ * and too short for a copy on another host to boot, rejoin and fail. */
 #define WORKER_JUST_STOPPED "just-stopped"
-#define JUST_STOPPED_USEC   (30 * USEC_PER_SEC)
+#define JUST_STOPPED_USEC   (10 * USEC_PER_SEC)
 /* In `proof` of RESOLVE: the domain can be fenced only while it is running; `message` says why. */
 #define WORKER_OFF_UNTRUSTED "off-untrusted"
 /* In `proof` of RESOLVE: it cannot be fenced even while it is running; `message` says why. */

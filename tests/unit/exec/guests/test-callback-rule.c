@@ -11,7 +11,9 @@
 static CallbackStep step(CallbackFacts facts, unsigned copy, uint64_t age_usec) {
         uint64_t arrival_usec = FIRST_USEC + (copy - 1) * INTERVAL_USEC;
 
-        return callback_decide(&facts, FIRST_USEC, arrival_usec, arrival_usec + age_usec).step;
+        return callback_decide(&facts, FIRST_USEC, (CopyTime){ copy < 3 ? copy - 1 : 2, arrival_usec },
+                arrival_usec + age_usec)
+                .step;
 }
 
 static unsigned answered_copy(CallbackFacts facts) {
@@ -29,23 +31,46 @@ static CallbackFacts connected(TargetPlace target, RequesterPlace requester, boo
         };
 }
 
-Test(callback_rule, connected_hosts_take_turns) {
-        static const TargetPlace targets[] = { TARGET_NONE, TARGET_RUNS_ON_PEER };
+Test(callback_rule, rounds_count_copies_that_are_a_second_apart) {
+        static const struct {
+                unsigned interval_msec, rounds[4];
+        } table[] = { { 2000, { 0, 1, 2, 2 } }, { 5000, { 0, 1, 2, 2 } }, { 500, { 0, 0, 1, 1 } },
+                { 0, { 0, 0, 0, 0 } } };
 
-        for (size_t i = 0; i < ELEMENTSOF(targets); i++) {
-                cr_expect_eq(answered_copy(connected(targets[i], REQUESTER_HERE, false)), 1);
-                cr_expect_eq(answered_copy(connected(targets[i], REQUESTER_ELSEWHERE, true)), 2);
-                cr_expect_eq(answered_copy(connected(targets[i], REQUESTER_ELSEWHERE, false)), 3);
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                Round round = {};
+
+                for (unsigned n = 0; n < 4; n++) {
+                        round = round_after(round, FIRST_USEC + n * USEC_PER_MSEC * table[i].interval_msec);
+                        cr_expect_eq(round.number, table[i].rounds[n], "row %zu, copy %u", i, n);
+                }
         }
-        cr_expect_eq(answered_copy(connected(TARGET_RUNS_HERE, REQUESTER_ELSEWHERE, false)), 1);
+}
+
+Test(callback_rule, of_connected_hosts_only_that_of_the_requester_answers_at_once) {
+        for (TargetPlace target = TARGET_NONE; target <= TARGET_RUNS_ON_PEER; target++) {
+                cr_expect_eq(answered_copy(connected(target, REQUESTER_HERE, false)), 1);
+                cr_expect_gt(answered_copy(connected(target, REQUESTER_ELSEWHERE, true)), 1);
+        }
         cr_expect_eq(answered_copy(connected(TARGET_STOPPED, REQUESTER_HERE, true)), 2,
                 "a host that is not connected may run it");
+}
+
+Test(callback_rule, one_other_connected_host_answers_the_second_copy) {
+        CallbackFacts cut_off = connected(TARGET_RUNS_HERE, REQUESTER_ELSEWHERE, false);
+
+        cr_expect_eq(answered_copy(connected(TARGET_RUNS_HERE, REQUESTER_ELSEWHERE, false)), 2);
+        cr_expect_eq(answered_copy(connected(TARGET_RUNS_ON_PEER, REQUESTER_ELSEWHERE, true)), 3);
+        cr_expect_eq(answered_copy(connected(TARGET_NONE, REQUESTER_ELSEWHERE, true)), 2);
+        cr_expect_eq(answered_copy(connected(TARGET_NONE, REQUESTER_ELSEWHERE, false)), 3);
+        cut_off.has_silent_peer = true;
+        cr_expect_eq(answered_copy(cut_off), 1, "the requester's host may be unable to forward it");
 }
 
 Test(callback_rule, waits_only_for_a_fact_that_matters) {
         cr_expect_eq(step(connected(TARGET_PENDING, REQUESTER_HERE, true), 1, 0), CALLBACK_WAIT);
         cr_expect_eq(step(connected(TARGET_NONE, REQUESTER_PENDING, true), 1, 0), CALLBACK_WAIT);
-        cr_expect_eq(step(connected(TARGET_RUNS_HERE, REQUESTER_PENDING, true), 1, 0), CALLBACK_NOW);
+        cr_expect_eq(step(connected(TARGET_RUNS_HERE, REQUESTER_PENDING, true), 2, 0), CALLBACK_NOW);
         cr_expect_eq(step(connected(TARGET_UNKNOWN, REQUESTER_PENDING, true), 1, 0), CALLBACK_YIELD);
         cr_expect_eq(step(connected(TARGET_PENDING, REQUESTER_PENDING, false), 3, 0), CALLBACK_NOW,
                 "a hung libvirt");
@@ -70,7 +95,7 @@ Test(callback_rule, a_host_that_competes_calls_back_at_once_or_not_at_all) {
         cr_expect_eq(step(own, 1, CALLBACK_SOLE_AGE_USEC), CALLBACK_NOW);
         cr_expect_eq(step(own, 2, CALLBACK_AGE_USEC + 1), CALLBACK_TOO_LATE,
                 "other hosts answer the second copy");
-        cr_expect_eq(step(connected(TARGET_RUNS_HERE, REQUESTER_ELSEWHERE, true), 1, CALLBACK_AGE_USEC + 1),
+        cr_expect_eq(step(connected(TARGET_RUNS_HERE, REQUESTER_HERE, true), 1, CALLBACK_AGE_USEC + 1),
                 CALLBACK_TOO_LATE);
 }
 
@@ -89,7 +114,8 @@ Test(callback_rule, a_reply_that_is_bound_to_its_request_may_be_late) {
 Test(callback_rule, a_host_that_yields_such_a_request_waits_instead) {
         const CallbackFacts stopped = { .target = TARGET_STOPPED, .is_bound = true },
                             unknown = { .target = TARGET_UNKNOWN, .is_bound = true };
-        const CallbackDecision first = callback_decide(&stopped, FIRST_USEC, FIRST_USEC, FIRST_USEC);
+        const CallbackDecision first =
+                callback_decide(&stopped, FIRST_USEC, (CopyTime){ 0, FIRST_USEC }, FIRST_USEC);
 
         cr_expect(first.step == CALLBACK_WAIT && first.deadline_usec == FIRST_USEC + USEC_PER_SEC);
         cr_expect_eq(step(stopped, 1, USEC_PER_SEC), CALLBACK_NOW);

@@ -29,9 +29,10 @@ static unsigned answered_copy(Fixture *f, Action action, const char *target) {
         if (is_called_back(f, (Copy){ action, target, ++seqno }))
                 return 1;
         for (unsigned n = 2; n <= 3; n++) {
-                const Copy first = { action, target, ++seqno, .age_usec = (n - 1) * 2 * USEC_PER_SEC };
-
-                cr_assert(!is_called_back(f, first));
+                seqno++;
+                for (unsigned earlier = n - 1; earlier > 0; earlier--)
+                        cr_assert(!is_called_back(
+                                f, (Copy){ action, target, seqno, .age_usec = 2 * USEC_PER_SEC * earlier }));
                 if (is_called_back(f, (Copy){ action, target, seqno }))
                         return n;
         }
@@ -46,6 +47,8 @@ Test(multicast, a_host_yields_where_another_could_know_better) {
         cr_expect_eq(answered_copy(f, ACTION_LIST, ""), 1);
         cr_expect_eq(answered_copy(f, ACTION_OFF, "vm5"), 2, "it is off, and may have moved");
         cr_expect_eq(answered_copy(f, ACTION_OFF, "nobody"), 3);
+        cr_expect_eq(
+                answered_copy(f, ACTION_OFF, "crashed"), 2, "another host seems to have answered a request");
         cr_expect_eq(answered_copy(f, ACTION_OFF, "vm3"), 3, "it runs, but not in the requester's group");
         set_conf(f, NOT_LOCAL "[Libvirt]\nOnlyHost=yes\n");
         cr_expect_eq(answered_copy(f, ACTION_OFF, "vm5"), 1);
