@@ -4,6 +4,7 @@
 #
 #   network_up HOST KIND           after libvirt_up. From then on, the form nic-lan of guest_define and guest_card NAME give a card on it
 #                                    bridge        a Linux bridge
+#                                    uplinked      one that takes over eth0, so that all such hosts share it. hN has 10.99.0.N
 #                                    nat           libvirt's NAT network, whose bridged packets bypass netfilter
 #                                    nat_filtered  the same with br_netfilter, so that libvirt masquerades multicast
 #                                    routed        libvirt's routed network, with br_netfilter
@@ -43,6 +44,11 @@ network_routed() { libvirt_network_up "$1" route 1; }
 
 network_bridge() {
         host "$1" sh -ec 'ip link add lan address 52:54:00:00:00:07 type bridge; ip addr add 10.99.0.1/24 dev lan; ip link set lan up'
+}
+
+network_uplinked() {
+        host "$1" sh -ec "ip link add lan address 02:00:00:00:00:0${1#h} type bridge mcast_snooping 0; ip addr flush dev eth0
+                ip link set eth0 master lan; ip addr add $(address "$1")/24 dev lan; ip addr add 10.99.0.${1#h}/24 dev lan; ip link set lan up"
 }
 
 # The lab's kernel may lack the nftables module for reverse path filtering.
