@@ -68,6 +68,6 @@ void configuration_done(Configuration *c);
 AuthKey *legacy_key_read(void);
 void legacy_key_warn_of_duplicates(const AuthKey *legacy, const Configuration *c);
 
-/* For root, before a start: copies the part of that key that counts to the source of the executor's credential. systemd fails a service
+/* For root, before a start or reload: copies the part of that key that counts to the source of the executor's credential. systemd fails a service
  * whose credentials exceed 1 MiB. */
 int legacy_key_copy(void);

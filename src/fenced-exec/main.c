@@ -324,7 +324,7 @@ static int show_settings(void) {
 /* The steps of a start or reload that need root. */
 static int prepare_as_root(bool starting) {
         int key = cluster_key_copy(), uuid = own_uuid_copy(), files = other_files_prepare(starting);
-        int legacy = starting ? legacy_key_copy() : 0;
+        int legacy = legacy_key_copy();
 
         return key < 0 || uuid < 0 || files < 0 || legacy < 0 ? -EIO : 0;
 }
