@@ -229,7 +229,7 @@ class MalformedClient:
             sock.sendall(packet)
             return sock
         # A host that lacks the domain waits two seconds in FX2, and answers the third copy in v1.
-        is_v1 = not packet[3] & fx2.F2 and packet[112:] == self.sign_v1(packet)
+        is_v1 = not self.key.only and not packet[3] & fx2.F2 and packet[112:] == self.sign_v1(packet)
         for _ in range(4 if is_v1 else 1):
             with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as group:
                 group.sendto(packet, (fx2.GROUPS[socket.AF_INET], fx2.PORT))
