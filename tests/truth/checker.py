@@ -112,6 +112,13 @@ def false_status(entries):
             yield request, 'reported on, but had no process'
 
 
+def foreign_results(entries):
+    """Only a status ends with 2, so any other request that does has got the result of an earlier one."""
+    for request in of(entries, 'request', status=2):
+        if request['action'] != 'status':
+            yield request, 'got the result of a status request'
+
+
 def unwanted_deaths(entries):
     """No guest is killed after the last request for it has failed, unless a fault delayed or interrupted an operation already in progress."""
     for process in of(entries, 'process'):
@@ -123,7 +130,7 @@ def unwanted_deaths(entries):
             yield process, f'killed {process["end"] - last["end"]:.2f} s after the last request failed'
 
 
-EXTERNAL_RULES = false_fences, second_copies, false_status, unwanted_deaths, both_die
+EXTERNAL_RULES = false_fences, second_copies, false_status, foreign_results, unwanted_deaths, both_die
 RULES = *EXTERNAL_RULES, deaths_without_record, records_without_death, starts_without_record, records_without_start, late_deaths, \
     deaths_of_next_runs, lost_memory, runs_after_off
 PEER_RULES = *EXTERNAL_RULES, stale_memory, harm_to_unrelated, lost_memory, runs_after_off, reboots_left_off

@@ -85,6 +85,7 @@ CASES = {
     'a guest that runs, and is reported off': (
         [process(0, None), heartbeat(1, 30, 'old'), request(10, 10.1, 'status', 2)], ['false status']),
     'a guest that is off, and is reported on': ([request(10, 10.1, 'status', 0)], ['false status']),
+    'a reboot that gets the result of a status': ([request(10, 10.1, 'reboot', 2)], ['foreign results']),
     'a guest that is killed without a record': ([process(0, 10)], ['deaths without record']),
     'a guest that is killed on a host without power from then on': (
         [process(0, 10.5), request(10, 12, 'off', 255), op(11, 15, 'cut_power', host='a')], []),

@@ -7,7 +7,7 @@ import random
 import threading
 import time
 
-from host_faults import hang_listeners, kill_all, restart_executor
+from host_faults import delay_listeners, kill_all, restart_executor
 from timeline import now
 
 ACTIONS = {'off': 6, 'reboot': 6, 'status': 3, 'on': 2}
@@ -22,7 +22,8 @@ MIGRATING_WEIGHT = 5                          # how much more often a migrating 
 HUNG_WEIGHT = 5                               # the same for a guest whose QEMU hangs
 MEAN_INTERVAL = 2                           # seconds between two requests of a client
 DEBIAN_XVM = '/usr/sbin/fence_xvm'
-P_SLOW_HOST = 0.4                           # probability that the target's host does not read its requests when a pair begins
+P_LIST = 0.7                                # probability that a pair begins with a list rather than a status
+P_SLOW_HOST = 0.6                           # probability that the target's host does not read its requests when a pair begins
 INTENT_LOG = '/run/fence-virt-exec/orders'
 
 
@@ -108,17 +109,18 @@ class PairClient(threading.Thread):
     def run(self):
         state = self.state
         while not state.done.wait(self.rng.expovariate(1 / MEAN_INTERVAL)):
-            guest, other = pick(state, self.rng, state.guests), self.rng.choice((None, self.rng.choice(state.guests)))
+            guest = pick(state, self.rng, [guest for guest in state.guests if state.observer.alive(guest)] or state.guests)
+            other = None if self.rng.random() < P_LIST else self.rng.choice(state.guests)
             action, is_slow, seed = self.rng.choice(('off', 'reboot')), self.rng.random() < P_SLOW_HOST, self.rng.getrandbits(32)
             with state.callback_port:
-                fault = threading.Thread(target=state.do, args=(hang_listeners, state.home(guest), seed), daemon=True)
+                fault = threading.Thread(target=state.do, args=(delay_listeners, state.home(guest), seed), daemon=True)
                 if is_slow and not state.home(guest).busy.locked():
                     fault.start()
-                    time.sleep(0.1)
+                    time.sleep(0.2)
                 if other:
-                    run_agent(state, [DEBIAN_XVM], other, 'status', 8, host='*', agent='debian')
+                    run_agent(state, [DEBIAN_XVM], other, 'status', 8, host='*', protocol='v1')
                 else:
                     state.client_host.run(DEBIAN_XVM, '-k', state.key, '-t', '8', '-o', 'list')
-                run_agent(state, [DEBIAN_XVM], guest, action, max(TIMEOUTS), host='*', agent='debian')
+                run_agent(state, [DEBIAN_XVM], guest, action, max(TIMEOUTS), host='*', protocol='v1')
             if fault.ident:
                 fault.join()

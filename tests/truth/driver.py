@@ -24,17 +24,23 @@ OBSERVE_AFTER = 5      # seconds to keep observing, in case a fenced instance is
 POWER_FIELDS = {'action': 'ACTION', 'result': 'RESULT', 'guest': 'TARGET', 'source': 'SOURCE', 'request': 'REQUEST_ID'}
 
 
+def threads_of(state, seed):
+    if FOCUS in ('power', 'starts'):
+        return [Episodes(state) if FOCUS == 'power' else Rounds(state)]
+    threads = all_injectors(state) + [PairClient(state, seed)]
+    return threads if FOCUS == 'pairs' else threads + [Client(state, i, seed) for i in range(CLIENTS)] + [GuestClients(state, seed)]
+
+
 def run_threads(state, seed, seconds):
     """Returns when all injectors and clients have finished."""
-    threads = [Episodes(state)] if FOCUS == 'power' else [Rounds(state)] if FOCUS == 'starts' else \
-        all_injectors(state) + [Client(state, i, seed) for i in range(CLIENTS)] + [PairClient(state, seed), GuestClients(state, seed)]
+    threads = threads_of(state, seed)
     for thread in threads:
         thread.start()
     state.done.wait(seconds)
     state.done.set()
     for thread in threads:
         thread.join()
-    if PRODUCT.links and FOCUS in ('', 'outages'):
+    if PRODUCT.links and FOCUS in ('', 'outages', 'pairs'):
         calm.wait(state)
     state.observer.stopping.wait(OBSERVE_AFTER)
 

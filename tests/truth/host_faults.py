@@ -39,10 +39,10 @@ def kill_all(_state, _rng, host):
     return [host.signal(signal.SIGKILL, program) for program in (PRODUCT.executor, *PRODUCT.workers)][0]
 
 
-def hang(state, rng, host, program):
+def hang(state, rng, host, program, most=6):
     """Stops the program with SIGSTOP for a few seconds."""
     host.signal(signal.SIGSTOP, program)
-    state.wait(rng, 6)
+    state.wait(rng, most)
     return host.signal(signal.SIGCONT, program)
 
 
@@ -74,6 +74,11 @@ def hang_workers(state, rng, host):
 
 def hang_listeners(state, rng, host):
     return hang(state, rng, host, PRODUCT.listener)
+
+
+def delay_listeners(state, rng, host):
+    """Ends before an agent repeats its datagram."""
+    return hang(state, rng, host, PRODUCT.listener, most=2)
 
 
 def kill_link(_state, rng, host):
@@ -122,6 +127,7 @@ FAULTS = {   # weight
     hang_workers: 1,
     kill_all: 1,
     kill_listeners: 1,
+    delay_listeners: 1,
     hang_listeners: 1,
     cut_cable: 2,
     **({kill_link: 1, hang_link: 1} if PRODUCT.links else {}),

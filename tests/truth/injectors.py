@@ -10,7 +10,7 @@ import outages
 import sites
 from host_faults import FAULTS, hang_storage
 from clients import choose
-from product import FOCUSED
+from product import FOCUS, FOCUSED
 
 
 class Injector(threading.Thread):
@@ -66,5 +66,5 @@ class FaultInjector(Injector):
 
 def all_injectors(state):
     injectors = [Administrator(state, guest, pause=8 if FOCUSED else 4) for guest in state.guests] + \
-        [FaultInjector(state, host, pause=60 if FOCUSED else 25) for host in state.hosts] + [sites.Fencer(state)]
-    return injectors + ([Administrator(state, state.unrelated, pause=10), outages.Outages(state)] if state.unrelated else [])
+        [FaultInjector(state, host, pause=60 if FOCUS else 25) for host in state.hosts] + [sites.Fencer(state)]
+    return injectors + ([Administrator(state, state.unrelated, pause=10), outages.Outages(state)] if state.unrelated and FOCUS != 'pairs' else [])
