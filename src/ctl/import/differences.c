@@ -8,7 +8,6 @@
 #include "storage/storage.h"
 #include "util/output.h"
 
-
 enum { NAMED_MAX = 10 };
 
 static bool is_stopped(const Domain *domain) {
