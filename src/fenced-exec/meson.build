@@ -91,8 +91,8 @@ libexec_shell = static_library('exec-shell',
         'request/pipeline.c',
         'request/recovery.c',
         'request/reply.c',
-        include_directories: exec_inc, dependencies: [channel_dep, exec_core_dep, ipc_server_dep, libsystemd])
-exec_shell_dep = declare_dependency(link_with: libexec_shell, dependencies: [channel_dep, exec_core_dep, ipc_server_dep, libsystemd])
+        include_directories: exec_inc, dependencies: [channel_dep, domain_files_dep, exec_core_dep, ipc_server_dep, libsystemd])
+exec_shell_dep = declare_dependency(link_with: libexec_shell, dependencies: [channel_dep, domain_files_dep, exec_core_dep, ipc_server_dep, libsystemd])
 
 configure_file(input: 'accept-configuration.in', output: 'accept-configuration', install: true, install_dir: libexecdir,
         install_mode: 'rwxr-xr-x',

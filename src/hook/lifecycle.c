@@ -9,6 +9,7 @@
 #include "qemu/domain-lock.h"
 #include "qemu/hook-state.h"
 #include "qemu/migration-state.h"
+#include "qemu/stop-rule.h"
 #include "state/files.h"
 
 #include <stdio.h>
@@ -88,7 +89,7 @@ static LogInstance read_log(const char *name) {
 static bool has_open_migration(const char *name) {
         const LogInstance log = read_log(name);
 
-        return log.migration_usec > 0 && log_end(&log, log_mark_read(DIR_ABORTED, name)) != LOG_END_HERE;
+        return stop_leaves_migration_open(&log, log_mark_read(DIR_ABORTED, name));
 }
 
 /* Tells the workers that the markers cover the log's last instance, unless that began before since_usec (CLOCK_REALTIME). Without the

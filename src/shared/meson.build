@@ -75,7 +75,7 @@ endif
 
 domain_files_dep = declare_dependency(dependencies: [shared_dep, xml_dep], link_with: static_library('domain-files',
         'qemu/domain-files.c', 'qemu/domain-lock.c', 'qemu/domain-log.c', 'qemu/domain-status.c', 'qemu/helper-record.c', 'qemu/helper-search.c',
-        'qemu/pid-file.c', 'qemu/quiet.c', dependencies: [shared_dep, xml_dep]))
+        'qemu/pid-file.c', 'qemu/quiet.c', 'qemu/stop-rule.c', dependencies: [shared_dep, xml_dep]))
 
 disks_dep = declare_dependency(dependencies: [shared_dep, xml_dep], link_with: static_library('disks',
         'disks/exports.c', 'disks/fstab.c', 'disks/locations.c', 'disks/mounts.c', 'disks/path-walk.c', 'disks/pool.c',

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "management/assessment.h"
+#include "qemu/stop-rule.h"
 
 #include <stdio.h>
 
@@ -15,15 +16,25 @@ typedef struct TargetLookup {
 
 /* What a lookup would report once the domain has stopped. */
 static void set_stopped(TargetLookup *lookup, size_t i, bool just_now) {
-        const Settings *settings = lookup->survey->dispatcher->rules.settings;
-        const SurveyPart *part = &lookup->survey->parts[i];
-        bool ended_here = settings->ended_here_usec > 0 && !lookup->survey->has_peers,
-             is_off = survey_is_remote(part) || (settings->only_host && !part->backend->type->is_peer) ||
-                      (part->knows_shared && !lookup->domains[i]->is_shared) || (ended_here && just_now);
+        const Survey *survey = lookup->survey;
+        const Settings *settings = survey->dispatcher->rules.settings;
+        const SurveyPart *part = &survey->parts[i];
+        StopFacts facts = {
+                .is_only_host = settings->only_host && !part->backend->type->is_peer,
+                .has_local_disks = part->knows_shared && !lookup->domains[i]->is_shared,
+                .has_ended_here = settings->ended_here_usec > 0 && survey->hook_is_active,
+                .corosync = part->lacks_corosync ? PRESENCE_NO : PRESENCE_UNKNOWN,
+        };
+        bool is_off_at_first = stop_counts_as_off(&facts);
+
+        /* The time of an earlier stop is not known here. */
+        if (!just_now)
+                facts.has_ended_here = false;
+        bool is_off = survey_is_remote(part) || stop_counts_as_off(&facts);
 
         lookup->lookups[i].power = is_off ? POWER_OFF : POWER_NOT_HERE;
         lookup->lookups[i].migration = false;
-        lookup->is_guess[i] = !is_off && (!part->knows_shared || ended_here);
+        lookup->is_guess[i] = !is_off && (!part->knows_shared || is_off_at_first);
 }
 
 static void apply_probe(Lookup *found, const WorkerEvent *probe) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "management/survey.h"
+#include "qemu/hook-state.h"
 #include "request/listing.h"
 
 SurveyState survey_state(const SurveyPart *part) {
@@ -79,9 +80,10 @@ static void take_probe(SurveyPart *part, const WorkerEvent *result) {
                 *part->probed->probe = *result;
 }
 
-static void take_shared(SurveyPart *part, const WorkerRecord *records, size_t n) {
+static void take_shared(SurveyPart *part, const WorkerEvent *result, const WorkerRecord *records) {
         part->knows_shared = true;
-        for (size_t i = 0; i < n; i++) {
+        part->lacks_corosync = streq(result->proof, WORKER_NO_COROSYNC);
+        for (size_t i = 0; i < result->n_records; i++) {
                 SurveyDomain *d = find_uuid(part, records[i].uuid);
 
                 if (d)
@@ -97,7 +99,7 @@ static void take_result(SurveyPart *part, const WorkerEvent *result, const Worke
         else if (part->phase == PHASE_RECHECK)
                 part->probed->still_runs_twice = worker_event_is_executing(result);
         else if (part->phase == PHASE_SHARED && ok)
-                take_shared(part, records, result->n_records);
+                take_shared(part, result, records);
         else if (part->phase != PHASE_SHARED && !ok) {
                 set_error(part, result->message);
                 COPY_STRING(part->cause, result->proof);
@@ -329,6 +331,7 @@ int survey_new(
                 return -ENOMEM;
         s->dispatcher = dispatcher;
         s->policy = policy_ref(dispatcher->rules.policy);
+        s->hook_is_active = hook_report_read(DIR_HOOK_RUN).state == HOOK_ACTIVE;
         s->has_peers = backends_have_peers(all);
         s->timeout_usec = timeout_usec;
         s->done = done;

@@ -48,6 +48,7 @@ typedef struct SurveyPart {
         char cause[32]; /* the ID of that error, if the worker has one */
         char read_only[WORKER_MESSAGE_SIZE]; /* why it could not stop a domain, or "" */
         bool knows_shared;
+        bool lacks_corosync; /* valid with knows_shared and EndedHereSec= */
         SurveyDomain *domains; /* sorted by name */
         size_t n_domains;
 
@@ -66,6 +67,7 @@ typedef void (*SurveyDone)(void *userdata);
 struct Survey {
         Dispatcher *dispatcher;
         Policy *policy; /* of when the survey began */
+        bool hook_is_active; /* likewise */
         SurveyPart parts[BACKENDS_MAX];
         size_t n;
 

@@ -227,6 +227,20 @@ int libvirt_list(Libvirt *libvirt, Job *job) {
         return r;
 }
 
+static void judge_corosync(Evaluation *e, void *userdata) {
+        *(Presence *) userdata = fact_corosync(e);
+}
+
 int libvirt_list_shared(Libvirt *libvirt, Job *job) {
+        if (job->input.ended_here_usec > 0) {
+                _cleanup_(observer_done) Observer o = observer_new(libvirt, job, SUBJECT_NAME, "");
+                Presence corosync = PRESENCE_UNKNOWN;
+
+                int r = observer_evaluate(&o, judge_corosync, &corosync);
+                if (r < 0)
+                        return r;
+                if (corosync == PRESENCE_NO)
+                        COPY_STRING(job->result.proof, WORKER_NO_COROSYNC);
+        }
         return list_records(libvirt, job, libvirt_is_shared);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "rules/domain.h"
+#include "qemu/stop-rule.h"
 
 #include <assert.h>
 
@@ -113,17 +114,18 @@ static bool is_marked_as_away(Evaluation *e) {
 
 /* The hook may have been inactive when the last instance ended, even if it is active now. */
 static Cause departure_in_log(Evaluation *e, bool has_arrived) {
+        static const Cause causes[] = {
+                [DEPARTURE_LOG_UNKNOWN] = CAUSE_LOG_UNKNOWN,
+                [DEPARTURE_UNWATCHED] = CAUSE_UNWATCHED_MIGRATION,
+                [DEPARTURE_CERTAIN] = CAUSE_DEPARTED,
+                [DEPARTURE_NONE] = CAUSE_NONE,
+        };
         const LogFacts log = fact_log(e);
 
-        if (log.end == LOG_END_HERE || log.is_accounted || (log.end == LOG_END_ARRIVAL && has_arrived))
+        if (log.is_accounted || (log.end == LOG_END_ARRIVAL && has_arrived))
                 return CAUSE_NONE;
-        if (log.end == LOG_END_DEPARTED)
-                return CAUSE_DEPARTED;
-        if (e->site->is_only_host)
-                return CAUSE_NONE;
-        if (log.end != LOG_END_UNKNOWN)
-                return CAUSE_UNWATCHED_MIGRATION;
-        return fact_markers(e).hook_is_active ? CAUSE_NONE : CAUSE_LOG_UNKNOWN;
+        return causes[stop_find_departure(
+                (LogEnd) log.end, e->site->is_only_host, fact_markers(e).hook_is_active)];
 }
 
 Cause domain_departure(Evaluation *e, bool has_arrived) {
@@ -170,6 +172,19 @@ static bool was_killed_by_us(Evaluation *e) {
         return operation == LAST_OPERATION_KILL || operation == LAST_OPERATION_LOCAL_KILL;
 }
 
+/* A fact is observed only if the earlier ones leave the answer open. */
+static bool counts_as_off(Evaluation *e, Purpose purpose) {
+        StopFacts facts = { .is_only_host = e->site->is_only_host };
+
+        if (!stop_counts_as_off(&facts))
+                facts.has_local_disks = fact_has_local_storage(e);
+        if (!stop_counts_as_off(&facts) && purpose != PURPOSE_START)
+                facts.has_ended_here = has_stopped_here_recently(e);
+        if (facts.has_ended_here)
+                facts.corosync = fact_corosync(e);
+        return stop_counts_as_off(&facts);
+}
+
 static Knowledge assess_stopped(Evaluation *e, Purpose purpose) {
         if (purpose == PURPOSE_EXCLUSIVE)
                 return fact_condition(e) == CONDITION_SHUT_OFF_MIGRATED
@@ -178,10 +193,7 @@ static Knowledge assess_stopped(Evaluation *e, Purpose purpose) {
         Cause departure = domain_departure(e, false);
         if (departure != CAUSE_NONE)
                 return known(STANDING_ELSEWHERE, departure);
-        if (e->site->is_only_host || fact_has_local_storage(e))
-                return known(STANDING_OFF, CAUSE_NONE);
-        /* If corosync is running, a host cluster probably migrates and starts the guests. */
-        if (purpose != PURPOSE_START && has_stopped_here_recently(e) && fact_corosync(e) == PRESENCE_NO)
+        if (counts_as_off(e, purpose))
                 return known(STANDING_OFF, CAUSE_NONE);
         /* A host with peers asks them instead. */
         if (purpose == PURPOSE_FENCE && !e->site->has_peers && was_killed_by_us(e))

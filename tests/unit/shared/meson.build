@@ -23,6 +23,7 @@ shared_tests = {
         'hook-state': [shared_dep],
         'state-directories': [shared_dep],
         'state-files': [shared_dep],
+        'stop-rule': [domain_files_dep],
         'suggestion': [shared_dep],
         'system-uuid': [shared_dep],
         'ipc': [shared_dep],
