@@ -66,7 +66,7 @@ policy_dep = declare_dependency(dependencies: audit_dep, link_with: static_libra
         'policy/declaration.c', 'policy/limits.c', 'policy/nodes.c', 'policy/policy-file.c',
         'policy/policy.c', 'policy/requester.c', 'policy/settings.c', 'policy/slips.c', dependencies: audit_dep))
 
-xml_dep = declare_dependency(dependencies: libxml2, link_with: static_library('xml', 'basic/xml.c', 'qemu/labels-xml.c',
+xml_dep = declare_dependency(dependencies: libxml2, link_with: static_library('xml', 'basic/xml.c', 'qemu/filter-xml.c', 'qemu/labels-xml.c',
         dependencies: [shared_dep, libxml2]))
 
 if libcurl.found()

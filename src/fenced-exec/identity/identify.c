@@ -6,6 +6,7 @@
 #include "basic/names.h"
 #include "identity/callback-client.h"
 #include "ipc/callback-protocol.h"
+#include "policy/port-rule.h"
 #include "request/listing.h"
 
 /* --- the port cache --- */
@@ -238,13 +239,19 @@ static bool is_clean(const char *name, void *userdata) {
         return false;
 }
 
-/* Any domain on the bridge that can spoof addresses could have sent the request with this domain's address. Returns
- * NULL if none can, otherwise the value for FENCE_SOURCE_FILTER. */
+/* NULL if the port identifies the requester, otherwise the value for FENCE_SOURCE_FILTER. */
 static const char *check_spoofing(const Identify *i, QueryResult *result) {
-        if (i->is_address_unproven || !is_clean(i->port.name, result))
-                return "none";
-        bool all_clean = neighbour_knows_all_ports(&i->all->kernel, i->port.bridge, is_clean, result);
-        return all_clean ? NULL : "partial";
+        static const char *const filters[] = {
+                [PORT_PROVES_NOTHING] = "none", [PORT_PARTLY_FILTERED] = "partial", [PORT_IDENTIFIES] = NULL
+        };
+        PortFacts facts = { .is_local_only = i->local_only,
+                .is_address_unproven = i->is_address_unproven,
+                .is_clean = is_clean(i->port.name, result) };
+
+        if (port_proof(&facts) == PORT_PARTLY_FILTERED)
+                facts.are_all_clean =
+                        neighbour_knows_all_ports(&i->all->kernel, i->port.bridge, is_clean, result);
+        return filters[port_proof(&facts)];
 }
 
 static void on_port(const QueryResult *result, void *userdata) {

@@ -2,6 +2,7 @@
 
 #include "libvirt/domain-xml.h"
 #include "basic/xml.h"
+#include "qemu/filter-xml.h"
 
 /* Calls `each` with the value of every matching node, until it returns true. */
 static bool any_value(const char *xml, const char *xpath, bool (*each)(const char *value, void *userdata),
@@ -65,8 +66,7 @@ bool domain_xml_has_filter(const char *xml) {
 }
 
 bool filter_xml_is_clean(const char *xml) {
-        return any_value(xml,
-                "/filterbinding/filterref[@filter='clean-traffic' or @filter='clean-traffic-gateway']"
-                "/parameter[@name='IP']/@value",
-                take_any, NULL);
+        _cleanup_(xmlFreeDocp) xmlDocPtr document = xml_parse(xml, strlen(xml));
+
+        return filterref_is_clean(xml_first(xmlDocGetRootElement(document), "/filterbinding/filterref", ""));
 }

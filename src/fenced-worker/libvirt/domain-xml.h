@@ -18,6 +18,5 @@ bool domain_xml_has_mac(const char *xml, const char *digits);
 /* True if an interface names an nwfilter, of any kind. */
 bool domain_xml_has_filter(const char *xml);
 
-/* True if an nwfilter binding uses clean-traffic or clean-traffic-gateway with a fixed IP address, so that the guest
- * cannot spoof its address. No other filter is trusted. */
+/* filterref_is_clean() for an nwfilter binding. No other filter is trusted. */
 bool filter_xml_is_clean(const char *xml);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "channel/channel.h"
+#include "qemu/filter-xml.h"
 
 #include <ctype.h>
 #include <libxml/parser.h>
@@ -160,20 +161,6 @@ static bool keeps_owner(const xmlNode *source) {
         return false;
 }
 
-/* Predicts filter_xml_is_clean() of the worker, which reads the port's binding. */
-static bool has_clean_filter(const xmlNode *interface) {
-        const xmlNode *filter = find_element(interface->children, "filterref");
-
-        if (!has_attribute(filter, "filter", "clean-traffic") &&
-                !has_attribute(filter, "filter", "clean-traffic-gateway"))
-                return false;
-        for (const xmlNode *n = filter->children; n; n = n->next)
-                if (is_element(n, "parameter") && has_attribute(n, "name", "IP") &&
-                        get_attribute(n, "value"))
-                        return true;
-        return false;
-}
-
 static bool is_volatile_tpm(const xmlNode *tpm) {
         const xmlNode *backend = find_element(tpm->children, "backend");
 
@@ -193,7 +180,7 @@ static void read_device(const xmlNode *device, char *const *bind_directories, Ch
                 channels->has_volatile_tpm = true;
         if (is_element(device, "interface") &&
                 (get_attribute(source, "bridge") || get_attribute(source, "network")) &&
-                has_clean_filter(device))
+                filterref_is_clean(xml_child(device, "filterref")))
                 channels->has_filter = true;
         if (is_element(device, "interface")) {
                 bool is_direct = has_attribute(device, "type", "direct") ||
