@@ -33,6 +33,7 @@ shared_dep = declare_dependency(include_directories: shared_inc, link_with: stat
         'gate/saved-image.c',
         'gate/start-lock.c',
         'gate/start-rule.c',
+        'ipc/health-protocol.c',
         'ipc/host-command.c',
         'ipc/ipc.c',
         'protocol/action.c',

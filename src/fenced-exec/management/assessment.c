@@ -96,7 +96,7 @@ static bool fails_by_guess(const TargetLookup *lookup) {
 }
 
 static Answer because(
-        Assessment *a, Answer answer, const char *cause, const char *subject, const char *detail) {
+        Assessment *a, Answer answer, MemberCause cause, const char *subject, const char *detail) {
         a->cause = cause;
         (void) snprintf(
                 a->detail, sizeof(a->detail), "%.200s%s%.300s", subject, subject[0] ? ": " : "", detail);
@@ -114,12 +114,13 @@ static Answer judge_unreachable(const TargetLookup *lookup, size_t i, Assessment
         const char *address = part->backend->address;
 
         if (survey_state(part) == SURVEY_TIMED_OUT)
-                return because(a, ANSWER_UNKNOWN, "unreachable", address, "did not answer in time");
+                return because(
+                        a, ANSWER_UNKNOWN, MEMBER_CAUSE_UNREACHABLE, address, "did not answer in time");
         if (part->state == SURVEY_FAILED)
-                return because(a, ANSWER_NO, "unreachable", address, part->error);
+                return because(a, ANSWER_NO, MEMBER_CAUSE_UNREACHABLE, address, part->error);
         return because(a,
                 lookup->domains[i]->probe->result == WORKER_UNFINISHED ? ANSWER_UNKNOWN : ANSWER_NO,
-                "state-unknown", address, message_of(lookup, i));
+                MEMBER_CAUSE_STATE_UNKNOWN, address, message_of(lookup, i));
 }
 
 static Answer judge_failure(const TargetLookup *lookup, const DryRun *run, Assessment *a) {
@@ -130,18 +131,20 @@ static Answer judge_failure(const TargetLookup *lookup, const DryRun *run, Asses
                 for (size_t i = 0; i < lookup->survey->n; i++)
                         if (lookup->domains[i])
                                 message = message_of(lookup, i);
-                return because(a, ANSWER_NO, "absent", "", message);
+                return because(a, ANSWER_NO, MEMBER_CAUSE_ABSENT, "", message);
         case PREDICT_UNREACHABLE:
                 return judge_unreachable(lookup, run->index, a);
         case PREDICT_STATE_UNKNOWN:
                 return because(a, lookup->domains[run->index]->probe ? ANSWER_NO : ANSWER_UNKNOWN,
-                        "state-unknown", "", message_of(lookup, run->index));
+                        MEMBER_CAUSE_STATE_UNKNOWN, "", message_of(lookup, run->index));
         case PREDICT_UNCONFIRMED:
                 return because(a, ANSWER_NO,
-                        lookup->lookups[run->index].migration ? "may-have-migrated" : "shared-storage", "",
-                        message_of(lookup, run->index));
+                        lookup->lookups[run->index].migration ? MEMBER_CAUSE_MAY_HAVE_MIGRATED
+                                                              : MEMBER_CAUSE_SHARED_STORAGE,
+                        "", message_of(lookup, run->index));
         default:
-                return because(a, ANSWER_NO, "ambiguous", "", resolve_outcome_reason(RESOLVE_AMBIGUOUS));
+                return because(
+                        a, ANSWER_NO, MEMBER_CAUSE_AMBIGUOUS, "", resolve_outcome_reason(RESOLVE_AMBIGUOUS));
         }
 }
 
@@ -152,31 +155,33 @@ static Answer judge_execution(
         const SurveyDomain *d = lookup->domains[run->index];
 
         if (run->prediction != PREDICT_RUNS_NOWHERE && part->backend->type->is_peer && d->record->ungated)
-                return because(a, ANSWER_NO, "denied-by-peer", "", part->backend->address);
+                return because(a, ANSWER_NO, MEMBER_CAUSE_DENIED_BY_PEER, "", part->backend->address);
         if (run->prediction == PREDICT_STOPS && part->read_only[0])
-                return because(a, ANSWER_NO, "read-only", part->backend->address, part->read_only);
+                return because(
+                        a, ANSWER_NO, MEMBER_CAUSE_READ_ONLY, part->backend->address, part->read_only);
         if (d && d->probe && streq(d->probe->proof, WORKER_UNFENCEABLE))
-                return because(a, ANSWER_NO, "off-untrusted", "", d->probe->message);
+                return because(a, ANSWER_NO, MEMBER_CAUSE_OFF_UNTRUSTED, "", d->probe->message);
         if (d && d->probe && d->probe->state == WORKER_STATE_SHUTOFF && d->probe->power == POWER_ON &&
                 !survey_is_remote(part))
-                return because(a, ANSWER_NO, "stray-process", "", d->probe->message);
+                return because(a, ANSWER_NO, MEMBER_CAUSE_STRAY_PROCESS, "", d->probe->message);
         if (d && d->probe && streq(d->probe->proof, WORKER_MIGRATING))
-                return because(a, ANSWER_NO, "migrating", "", d->probe->message);
+                return because(a, ANSWER_NO, MEMBER_CAUSE_MIGRATING, "", d->probe->message);
         if (run->prediction == PREDICT_STOPS)
                 return ANSWER_YES;
         if (d && d->probe && streq(d->probe->proof, WORKER_OFF_UNTRUSTED))
-                return because(a, ANSWER_NO, "off-untrusted", "", d->probe->message);
+                return because(a, ANSWER_NO, MEMBER_CAUSE_OFF_UNTRUSTED, "", d->probe->message);
         for (part = lookup->survey->parts; hosts && part < lookup->survey->parts + lookup->survey->n; part++)
                 if (survey_state(part) == SURVEY_DOWN &&
                         !hosts_down_covers(hosts, part->backend->node, run->domain.uuid))
-                        return because(a, ANSWER_NO, "ungated", "", part->backend->address);
+                        return because(a, ANSWER_NO, MEMBER_CAUSE_UNGATED, "", part->backend->address);
         return ANSWER_YES;
 }
 
 static Answer judge(const TargetLookup *lookup, const Hosts *hosts, const DryRun *run, Assessment *a) {
         if (run->verdict != VERDICT_ALLOW)
-                return because(
-                        a, ANSWER_NO, run->why.by_labels_flaw ? "labels" : "denied", "", run->why.text);
+                return because(a, ANSWER_NO,
+                        run->why.by_labels_flaw ? MEMBER_CAUSE_LABELS : MEMBER_CAUSE_DENIED, "",
+                        run->why.text);
         if (prediction_is_success(run->prediction))
                 return judge_execution(lookup, hosts, run, a);
         Answer answer = judge_failure(lookup, run, a);
@@ -196,8 +201,8 @@ static Answer judge_crash(TargetLookup *lookup, const Hosts *hosts, size_t i, As
                 return judge(lookup, hosts, &run, a);
         set_stopped(lookup, i, true); /* as if it had been made persistent */
         bool is_shared = lookup->lookups[i].power == POWER_NOT_HERE && !lookup->is_guess[i];
-        return because(
-                a, ANSWER_NO, "transient", "", is_shared ? "another host may reach its disks as well" : "");
+        return because(a, ANSWER_NO, MEMBER_CAUSE_TRANSIENT, "",
+                is_shared ? "another host may reach its disks as well" : "");
 }
 
 /* The dead host answers for its domains once it is down. All other hosts must answer, too. */
@@ -210,7 +215,9 @@ static Answer judge_host_failure(const Survey *s, const Hosts *hosts, Assessment
                         answer = ANSWER_NO;
                         why = "another host does not answer";
                 }
-        return answer == ANSWER_YES || a->cause[0] ? answer : because(a, answer, "host-failure", "", why);
+        return answer == ANSWER_YES || a->cause != MEMBER_CAUSE_NONE
+                       ? answer
+                       : because(a, answer, MEMBER_CAUSE_HOST_FAILURE, "", why);
 }
 
 static const Backend *find_backend(const TargetLookup *lookup, const DryRun *run) {
@@ -233,21 +240,21 @@ static const Backend *find_backend(const TargetLookup *lookup, const DryRun *run
         return best;
 }
 
-static const char *state_of(const TargetLookup *lookup, const DryRun *run) {
+static MemberState state_of(const TargetLookup *lookup, const DryRun *run) {
         const SurveyDomain *d = lookup->domains[run->index];
 
         for (size_t i = 0; i < lookup->survey->n; i++)
                 if (lookup->lookups[i].power == POWER_ON)
-                        return "on";
+                        return MEMBER_ON;
         if (run->prediction == PREDICT_NOT_FOUND)
-                return "absent";
+                return MEMBER_ABSENT;
         if (d && d->probe && streq(d->probe->proof, WORKER_OFF_UNTRUSTED))
-                return "unknown";
-        return prediction_is_success(run->prediction) ? "off" : "unknown";
+                return MEMBER_UNKNOWN;
+        return prediction_is_success(run->prediction) ? MEMBER_OFF : MEMBER_UNKNOWN;
 }
 
 Assessment assess(const Survey *s, const Hosts *hosts, const char *target) {
-        Assessment a = { .cause = "" };
+        Assessment a = {};
         TargetLookup lookup; /* large, and only s->n entries are used */
 
         lookup.survey = s;
@@ -262,8 +269,8 @@ Assessment assess(const Survey *s, const Hosts *hosts, const char *target) {
         }
         a.state = state_of(&lookup, &run);
         a.now = a.if_crashed = judge(&lookup, hosts, &run, &a);
-        if (streq(a.cause, "ungated"))
-                a.state = "unknown";
+        if (a.cause == MEMBER_CAUSE_UNGATED)
+                a.state = MEMBER_UNKNOWN;
         if (a.now == ANSWER_YES && lookup.lookups[run.index].power == POWER_ON)
                 a.if_crashed = judge_crash(&lookup, hosts, run.index, &a);
         if (hosts)

@@ -3,6 +3,7 @@
 
 /* Judges one target from a finished survey: could it be fenced now, after a crash, and after a failure of its host? No I/O. */
 
+#include "ipc/health-protocol.h"
 #include "management/survey.h"
 #include "peers/hosts.h"
 #include "request/dry-run.h"
@@ -10,9 +11,9 @@
 typedef struct Assessment {
         char name[WORKER_NAME_SIZE], uuid[WORKER_UUID_SIZE]; /* "" if no such domain is known */
         const Backend *backend; /* that runs it or was last known to, or else defines it. May be NULL */
-        const char *state; /* this and `cause` are static, and listed in org.fencevirt1(5) */
+        MemberState state;
         Answer now, if_crashed, if_host_dies;
-        const char *cause; /* of the first answer that is not ANSWER_YES, or "" */
+        MemberCause cause; /* of the first answer that is not ANSWER_YES */
         char detail[2 * WORKER_MESSAGE_SIZE];
 } Assessment;
 

@@ -209,7 +209,7 @@ static bool group_differs_on(const HealthReply *h, const char *group, const Back
 
 static Assessment assess_target(const HealthReply *h, const MemberTarget *t) {
         Assessment a = assess(h->survey, *h->executor->hosts, t->text);
-        const char *name = streq(a.cause, "absent") && wire_is_uuid(t->text)
+        const char *name = a.cause == MEMBER_CAUSE_ABSENT && wire_is_uuid(t->text)
                                    ? policy_name_reading(h->survey->policy, t->group, t->text)
                                    : NULL;
 
@@ -221,7 +221,10 @@ static void put_member(HealthReply *h, const MemberTarget *t) {
                 [ANSWER_UNKNOWN] = "unknown", [ANSWER_NO] = "no", [ANSWER_YES] = "yes"
         };
         bool is_label = starts_with(t->text, LABEL_PREFIX);
-        Assessment a = { .state = "absent", .now = ANSWER_NO, .if_crashed = ANSWER_NO, .cause = "absent" };
+        Assessment a = { .state = MEMBER_ABSENT,
+                .now = ANSWER_NO,
+                .if_crashed = ANSWER_NO,
+                .cause = MEMBER_CAUSE_ABSENT };
 
         if (is_label && !label_is_unused(h, t->text))
                 return;
@@ -229,19 +232,22 @@ static void put_member(HealthReply *h, const MemberTarget *t) {
                 a = assess_target(h, t);
         if (a.now == ANSWER_YES && group_differs_on(h, t->group, a.backend)) {
                 a.now = a.if_crashed = a.if_host_dies = ANSWER_UNKNOWN;
-                a.cause = "group-differs";
+                a.cause = MEMBER_CAUSE_GROUP_DIFFERS;
                 a.detail[0] = '\0';
         }
-        Suggestion nearest = !is_label && streq(a.cause, "absent") ? suggest(h, t->text) : (Suggestion){};
-        if (streq(a.cause, "absent") && member_may_be_elsewhere(h->executor->dispatcher->rules.settings,
-                                                h->survey->policy, t->group, t->text)) {
+        Suggestion nearest =
+                !is_label && a.cause == MEMBER_CAUSE_ABSENT ? suggest(h, t->text) : (Suggestion){};
+        if (a.cause == MEMBER_CAUSE_ABSENT &&
+                member_may_be_elsewhere(
+                        h->executor->dispatcher->rules.settings, h->survey->policy, t->group, t->text)) {
                 a.now = a.if_crashed = ANSWER_UNKNOWN;
-                a.cause = "elsewhere";
+                a.cause = MEMBER_CAUSE_ELSEWHERE;
         }
         put_strings(h, 'r', "sssssssssss",
                 (const char *const[]){ t->group, a.name[0] ? a.name : t->text, a.uuid, host_of(h, a.backend),
-                        a.state, answers[a.now], answers[a.if_crashed], answers[a.if_host_dies], a.cause,
-                        a.detail, !streq(nearest.name, t->text) ? nearest.name : "" });
+                        member_state_to_string(a.state), answers[a.now], answers[a.if_crashed],
+                        answers[a.if_host_dies], member_cause_to_string(a.cause), a.detail,
+                        !streq(nearest.name, t->text) ? nearest.name : "" });
 }
 
 /* Findings */

@@ -70,6 +70,14 @@ static inline bool starts_with(const char *text, const char *prefix) {
         return strncmp(text, prefix, strlen(prefix)) == 0;
 }
 
+/* The index of the text among the words, which may have gaps; or the fallback. */
+static inline size_t find_word(const char *const words[], size_t n, const char *text, size_t fallback) {
+        for (size_t i = 0; i < n; i++)
+                if (words[i] && streq(words[i], text))
+                        return i;
+        return fallback;
+}
+
 /* Truncates what does not fit. */
 static inline void copy_string_sized(char *buffer, size_t size, const char *text) {
         size_t length = strlen(text), n = length < size ? length : size - 1;

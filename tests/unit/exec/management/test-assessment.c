@@ -126,11 +126,11 @@ static void expect_rows(const Row *rows, size_t n) {
                 row->prepare(&t);
                 Survey *s = survey(&t);
                 const Assessment a = assess(s, t.members[0].hosts, row->target);
-                cr_expect_str_eq(a.state, row->state, "row %ld: %s", i, a.state);
+                cr_expect_str_eq(member_state_to_string(a.state), row->state, "row %ld: %d", i, a.state);
                 cr_expect_str_eq(a.backend ? a.backend->address : "", row->host, "row %ld", i);
                 cr_expect_eq(a.now, row->now, "row %ld: %s", i, a.detail);
                 cr_expect_eq(a.if_crashed, row->if_crashed, "row %ld: %s", i, a.detail);
-                cr_expect_str_eq(a.cause, row->cause, "row %ld: %s", i, a.cause);
+                cr_expect_str_eq(member_cause_to_string(a.cause), row->cause, "row %ld: %d", i, a.cause);
                 cr_expect_eq(t.members[0].n_records, 0, "row %ld: a survey is not audited", i);
                 survey_free(s);
 
@@ -196,13 +196,13 @@ Test(assessment, the_guest_of_a_host_that_returns_during_the_survey_is_not_absen
         start(&t);
         fence_host(&t);
         Survey *s = survey(&t);
-        cr_expect_str_eq(assess(s, t.members[0].hosts, "web2").state, "off");
+        cr_expect_eq(assess(s, t.members[0].hosts, "web2").state, MEMBER_OFF);
         start_host(&t, 2, 9, secret, POLICY_DEFAULT_ALLOW);
         settle(&t);
         const Assessment a = assess(s, t.members[0].hosts, "web2");
         cr_expect_eq(a.now, ANSWER_UNKNOWN);
-        cr_expect_str_eq(a.cause, "unreachable");
-        cr_expect_str_eq(a.state, "unknown");
+        cr_expect_eq(a.cause, MEMBER_CAUSE_UNREACHABLE);
+        cr_expect_eq(a.state, MEMBER_UNKNOWN);
         survey_free(s);
         fixture_stop(&t);
 }
