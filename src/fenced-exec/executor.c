@@ -139,7 +139,9 @@ int executor_configure(Executor *executor, Configuration *c) {
         if (why && why != before)
                 log_info("Backend=auto means %s, because %s.", backend_kind_name(c->settings->backend), why);
         const Configuration old = { rules->settings, rules->policy, executor->guests.keyring, c->cluster };
-        *rules = (Rules){ .settings = c->settings, .policy = c->policy };
+        *rules = (Rules){
+                .settings = c->settings, .policy = c->policy, .loaded_usec = clock_usec(CLOCK_REALTIME)
+        };
 
         executor->guests.keyring = c->keyring;
         *c = old;

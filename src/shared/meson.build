@@ -67,7 +67,7 @@ policy_dep = declare_dependency(dependencies: audit_dep, link_with: static_libra
         'policy/declaration.c', 'policy/limits.c', 'policy/nodes.c', 'policy/policy-file.c',
         'policy/policy.c', 'policy/requester.c', 'policy/settings.c', 'policy/slips.c', dependencies: audit_dep))
 
-xml_dep = declare_dependency(dependencies: libxml2, link_with: static_library('xml', 'basic/xml.c', 'qemu/filter-xml.c', 'qemu/labels-xml.c',
+xml_dep = declare_dependency(dependencies: libxml2, link_with: static_library('xml', 'basic/xml.c', 'qemu/labels-xml.c',
         dependencies: [shared_dep, libxml2]))
 
 if libcurl.found()
@@ -90,7 +90,8 @@ storage_dep = declare_dependency(dependencies: disks_dep, link_with: static_libr
 foreach name, library : {
         'change': [['gate/start-domain.c', 'qemu/activity.c', 'qemu/change.c', 'qemu/destroy.c', 'qemu/hung-qemu.c', 'qemu/timed-call.c'],
                 [domain_files_dep, libvirt, dependency('threads')]],
-        'channel': [['channel/channel.c', 'channel/channels-conf.c', 'channel/socket-access.c', 'channel/unit-name.c'], xml_dep],
+        'channel': [['channel/channel.c', 'channel/channels-conf.c', 'channel/filter-xml.c', 'channel/socket-access.c',
+                'channel/unit-name.c'], xml_dep],
         'gate': [['gate/gate.c', 'gate/held-disks.c', 'ipc/systemd.c'], [libsystemd, domain_files_dep, policy_dep, storage_dep]],
         'ipc_server': ['ipc/ipc-server.c', libsystemd],
         'link': ['ipc/link-relay.c', libsystemd],

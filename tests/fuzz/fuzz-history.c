@@ -4,8 +4,8 @@
  * names the target and reports that it was powered off. */
 
 #include "fuzz.h"
+#include "health/rules/record-verdict.h"
 #include "journal/history.h"
-#include "verbs/record-verdict.h"
 
 #include <systemd/sd-journal.h>
 

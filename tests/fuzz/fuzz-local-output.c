@@ -4,8 +4,8 @@
 
 #include "basic/text-file.h"
 #include "conf/secret-file.h"
-#include "doctor/doctor.h"
 #include "fuzz.h"
+#include "health/sources/links.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         _cleanup_free_ char *text = fuzz_take_string(&data, &size);

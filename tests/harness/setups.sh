@@ -18,7 +18,7 @@
 #   degraded NAME ID CHANGE [REPAIR]   the same, but the victim is not affected: status says so, and off succeeds
 #   uncertain NAME ID CHANGE [REPAIR]  the same, but status cannot know that off succeeds
 #   latent NAME ID CHANGE [REPAIR] status succeeds, and so does off, but doctor reports ID
-#   unseen NAME ID CHANGE [REPAIR] the request does not reach the executor, which status cannot see. doctor reports ID
+#   unseen NAME ID CHANGE [REPAIR] the request comes by a way that is no member's, so status only warns. doctor reports ID
 #   stays_unfenced NAME ID CHANGE [REPAIR]   status succeeds, but its first line says that a stopped guest could not be fenced, which is so
 #   stays_off NAME ID CHANGE [REPAIR]  likewise, that a rebooted guest may not come back, and it does not
 #

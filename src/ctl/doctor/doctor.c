@@ -4,95 +4,110 @@
 
 #include "doctor/doctor.h"
 #include "basic/log.h"
-#include "health/causes.h"
-#include "health/libvirt-units.h"
+#include "health/sources/sources.h"
+#include "problems/causes.h"
 #include "verbs.h"
 
-#include <stdio.h>
+/* Longer than that of status: a fence agent may need several seconds. */
+#define MODEL_TIMEOUT_USEC (15 * USEC_PER_SEC)
+#define PROBE_TIMEOUT_USEC (10 * USEC_PER_SEC)
 
-static bool is_about_another_group(const Doctor *d, const Problem *p) {
-        if (!d->group)
-                return false;
-        if (streq(p->id, "no-requester") || streq(p->id, "group-without-reboot"))
-                return !streq(p->subject, d->group);
-        if (streq(p->id, "key-missing") || streq(p->id, "key-duplicate")) {
-                const GroupFile *g = group_files_find(&d->groups, d->group);
+static void release_probe(void *probe) {
+        domain_probe_free(probe);
+}
 
-                return g && !group_file_key_source(g, p->subject);
+static void gather_libvirt(Gathering *g, CostlyFacts *costly) {
+        bool is_down =
+                executor_find_finding(&g->facts.executor, PROBLEM_BACKEND_UNREACHABLE, "qemu:///system");
+
+        if (g->facts.n_members > 0 && !is_down)
+                costly->libvirt = gathering_keep_with(g, domain_probe(PROBE_TIMEOUT_USEC), release_probe);
+        costly->hook = hook_state(&hook_paths);
+}
+
+int doctor_load(Doctor *d, const char *group) {
+        static CostlySource *const sources[] = { gather_libvirt, gather_configuration_check, gather_images,
+                gather_link_names, gather_activity };
+        const HostFacts wanted = { .scope = SCOPE_SITE, .group = group, .costly = &d->costly };
+        Gathering *g = NULL;
+
+        if (geteuid() != 0)
+                return -EACCES;
+        int r = health_gather(MODEL_TIMEOUT_USEC, &wanted, &g);
+        if (r >= 0 && !group && power_checks_run(&g->facts.executor, &d->power_checks)) {
+                g = gathering_free(g);
+                r = health_gather(MODEL_TIMEOUT_USEC, &wanted, &g);
         }
-        return (starts_with(p->id, "member-") || streq(p->id, "channel-disconnected")) && *p->subject &&
-               !doctor_find_member(d, p->subject);
+        if (r < 0)
+                return r;
+        d->costly.failed_power_checks = d->power_checks.failed;
+        d->costly.n_failed_power_checks = d->power_checks.n_failed;
+        gather_fence_virtd(g);
+        for (size_t i = 0; i < ELEMENTSOF(sources); i++)
+                sources[i](g, &d->costly);
+        d->health = health_judge_gathering(g);
+        d->checks = doctor_select(&d->health);
+        return 0;
 }
 
-static bool is_superseded(const Doctor *d, const Problem *p) {
+void doctor_done(Doctor *d) {
+        problems_done(&d->checks);
+        health_done(&d->health);
+        power_checks_done(&d->power_checks);
+}
+
+static bool is_about_another_group(const HostFacts *f, const Problem *p) {
+        if (!f->group)
+                return false;
+        if (p->kind == PROBLEM_NO_REQUESTER || p->kind == PROBLEM_GROUP_WITHOUT_REBOOT)
+                return !streq(p->subject, f->group);
+        if (p->kind == PROBLEM_KEY_MISSING || p->kind == PROBLEM_KEY_DUPLICATE) {
+                const GroupFile *file = group_files_find(&f->configuration.groups, f->group);
+
+                return file && !group_file_key_source(file, p->subject);
+        }
+        /* By the ID, which may be one of a later release. */
+        bool is_about_member = starts_with(p->id, "member-") || starts_with(p->id, "channel-") ||
+                               p->kind == PROBLEM_REQUESTS_NOT_SERVED;
+        return is_about_member && *p->subject && !facts_find_member(f, p->subject);
+}
+
+/* A program may run the commands of all checks. */
+static bool is_superseded(const Health *h, const Problem *p) {
+        if (p->host)
+                return false;
+        switch (p->kind) {
         /* Their cure is a reload, which would fail. */
-        if (streq(p->id, "configuration-rejected") || streq(p->id, "configuration-outdated"))
-                return d->configuration_is_invalid;
+        case PROBLEM_CONFIGURATION_REJECTED:
+        case PROBLEM_CONFIGURATION_OUTDATED:
+                return h->facts->costly->configuration.rejection;
         /* Its cure would create a second file. */
-        if (streq(p->id, "no-groups"))
-                return problems_find(&d->checks, "group-file-ignored", NULL);
-        if (streq(p->id, "unit-failed"))
-                return problems_find(&d->checks, "socket-stopped", p->subject);
-        /* Its cure would enable a transport that this host was not set up for. */
-        return streq(p->id, "no-listener") && d->has_stopped_listener;
+        case PROBLEM_NO_GROUPS:
+                return problems_find(&h->problems, PROBLEM_GROUP_FILE_IGNORED, NULL);
+        /* Their cures would repeat that of the socket, or enable a transport that this host was not set up for. */
+        case PROBLEM_UNIT_FAILED:
+        case PROBLEM_NO_LISTENER:
+                return p->root;
+        default:
+                return false;
+        }
 }
 
-void doctor_add_health_problems(Doctor *d) {
-        for (size_t i = 0; i < d->health.problems.n; i++) {
-                const Problem *original = d->health.problems.list[i];
+Problems doctor_select(const Health *h) {
+        Problems checks = {};
 
-                if (is_about_another_group(d, original) || (!original->host && is_superseded(d, original)))
-                        continue;
+        for (size_t i = 0; i < h->problems.n; i++) {
+                const Problem *original = h->problems.list[i];
 
-                Problem *p = problem_add_copy(&d->checks, original);
-                if (p->host)
+                if (is_about_another_group(h->facts, original) || is_superseded(h, original))
                         continue;
-                if (streq(p->id, "member-absent"))
-                        doctor_amend_absent_member(d, p);
-                else if (streq(p->id, "key-missing"))
-                        doctor_amend_missing_key(d, p);
-                else if (streq(p->id, "backend-timeout"))
-                        health_name_libvirt_units(&d->health, p);
-                /* It does not keep the members of a group from fencing each other, so test goes on. */
-                else if (streq(p->id, "power-device-disabled") && !d->group)
+                Problem *p = problem_add_copy(&checks, original);
+                /* It does not keep the members of a group from fencing each other, so the status and test go on. */
+                if (p->kind == PROBLEM_POWER_DEVICE_DISABLED && !p->host && !h->facts->group)
                         p->severity = SEVERITY_FAIL;
         }
-}
-
-static void count_fenceable(Doctor *d) {
-        for (size_t i = 0, n; i < d->health.n_members; i += n) {
-                const HealthMember *members = &d->health.members[i];
-                size_t n_fenceable = 0, n_elsewhere = 0;
-
-                n = health_group_size(&d->health, i);
-                for (size_t k = 0; k < n; k++) {
-                        n_fenceable += members[k].fenceable == HEALTH_YES;
-                        n_elsewhere += health_member_is_elsewhere(&members[k]);
-                }
-                if (n_elsewhere > 0 && n_fenceable + n_elsewhere == n && !d->group)
-                        problem_add(
-                                &d->checks, "fenceable/here", members->group, "count", DECIMAL(n_fenceable));
-                else if (n_fenceable == n && !d->group)
-                        problem_add(&d->checks, *members->group ? "fenceable/group" : "fenceable/all",
-                                members->group, "count", DECIMAL(n));
-        }
-}
-
-void doctor_examine(Doctor *d) {
-        /* The causes on this host come first, since the problems of the model are often their effects. */
-        doctor_check_configuration(d);
-        doctor_check_backend(d);
-        doctor_check_images(d);
-        doctor_check_listeners(d);
-        doctor_check_peers(d);
-        doctor_check_power(d);
-        doctor_check_passwords(d);
-        doctor_check_channels(d);
-        doctor_add_health_problems(d);
-        count_fenceable(d);
-        doctor_check_network(d);
-        doctor_check_imported(d);
-        doctor_check_activity(d);
+        problems_relate(&checks, h->host);
+        return checks;
 }
 
 int doctor_load_error(bool json, int error) {
@@ -136,11 +151,6 @@ int verb_doctor(int argc, char *argv[]) {
         r = doctor_load(&d, NULL);
         if (r < 0)
                 return doctor_load_error(json, r);
-        r = doctor_refresh_power(&d);
-        if (r < 0)
-                return doctor_load_error(json, r);
-        doctor_examine(&d);
-        problems_relate(&d.checks, d.health.host);
 
         bool ok = problems_count(&d.checks, SEVERITY_FAIL) == 0;
         if (json) {

@@ -1,18 +1,14 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Finds the shared images that libvirt gives to root when a domain stops. A fence can succeed before that clean-up, which then hits the
- * instance that was started on another host meanwhile. Extended attributes do not prevent it: libvirt counts the users of an image there,
- * but discards a count that is not stamped with the boot time of its own host.
- *
- * The domains and pools are read from libvirt's files, and only child processes touch an image, since its server may hang. */
+/* Finds the members' images whose owner libvirt resets, and that are on a shared file system. The domains and pools are read from libvirt's files,
+ * and only child processes touch an image, since its server may hang. */
 
 #include "basic/child.h"
 #include "basic/file-io.h"
 #include "basic/xml.h"
 #include "disks/pool.h"
-#include "doctor/doctor.h"
+#include "doctor/sources.h"
 #include "qemu/domain-files.h"
-#include "util/host-settings.h"
 #include "util/libvirt-file.h"
 #include "util/waiting.h"
 
@@ -21,7 +17,7 @@
 #include <sys/stat.h>
 #include <sys/vfs.h>
 
-#define STORAGE_TIMEOUT_USEC (3 * USEC_PER_SEC)
+#define STORAGE_TIMEOUT_USEC (IMAGE_TIMEOUT_SEC * USEC_PER_SEC)
 #define LIBVIRT_TIMEOUT_USEC (10 * USEC_PER_SEC)
 
 #define QEMU_CONF LIBVIRT_CONFDIR "/qemu.conf"
@@ -105,7 +101,7 @@ char *source_sed_script(const xmlNode *source) {
 }
 
 typedef struct Image {
-        const ProbedDomain *domain;
+        const MemberFacts *member;
         char *path;
         bool is_defined; /* the persistent definition lacks the label, and not only the instance */
         char *script; /* that adds it there, or NULL */
@@ -124,26 +120,26 @@ static void images_done(Images *images) {
         free(images->list);
 }
 
-static bool has_image(const Images *images, const ProbedDomain *domain, const char *path) {
-        for (size_t i = images->n; i > 0 && images->list[i - 1].domain == domain; i--)
+static bool has_image(const Images *images, const MemberFacts *member, const char *path) {
+        for (size_t i = images->n; i > 0 && images->list[i - 1].member == member; i--)
                 if (streq(images->list[i - 1].path, path))
                         return true;
         return false;
 }
 
-static void add_images(Images *images, const ProbedDomain *domain, bool of_definition) {
+static void add_images(Images *images, const MemberFacts *member, bool of_definition) {
         _cleanup_(xmlFreeDocp) xmlDocPtr document = libvirt_file_parse(
-                of_definition ? LIBVIRT_DEFINITION_DIR : LIBVIRT_STATUS_DIR, domain->name);
+                of_definition ? LIBVIRT_DEFINITION_DIR : LIBVIRT_STATUS_DIR, member->name);
         _cleanup_nodes_ xmlXPathObjectPtr sources = domain_restored_sources(document);
         const xmlNode *source;
 
         for (int i = 0; (source = xml_item(sources, i)); i++) {
                 _cleanup_free_ char *path = find_file(source);
 
-                if (!path || has_image(images, domain, path))
+                if (!path || has_image(images, member, path))
                         continue;
                 images->list = must(array_grow(images->list, images->n, sizeof(*images->list)));
-                images->list[images->n++] = (Image){ domain, TAKE(path, NULL), of_definition,
+                images->list[images->n++] = (Image){ member, TAKE(path, NULL), of_definition,
                         of_definition ? source_sed_script(source) : NULL };
         }
 }
@@ -206,12 +202,10 @@ static Answer find_default_owner(void) {
         return answer;
 }
 
-/* The check */
-
 /* The user and group of the domain's QEMU, as chown(1) takes them. NULL if they are unknown. */
-static char *find_owner(const ProbedDomain *domain, const char *default_owner) {
+static char *find_owner(const MemberFacts *member, const char *default_owner) {
         _cleanup_(xmlFreeDocp) xmlDocPtr document = libvirt_file_parse(
-                domain->running ? LIBVIRT_STATUS_DIR : LIBVIRT_DEFINITION_DIR, domain->name);
+                member->domain.live.is_read ? LIBVIRT_STATUS_DIR : LIBVIRT_DEFINITION_DIR, member->name);
         xmlNodePtr label = xml_first(xmlDocGetRootElement(document),
                 "(/domain|/domstatus/domain)/seclabel[@model='dac']/label", "");
         _cleanup_(xmlFreep) xmlChar *own = label ? xmlNodeGetContent(label) : NULL;
@@ -220,32 +214,16 @@ static char *find_owner(const ProbedDomain *domain, const char *default_owner) {
         return *owner ? must(strdup(owner)) : NULL;
 }
 
-static void report_image(Doctor *d, const Image *image, const char *filesystem, const char *default_owner) {
-        const ProbedDomain *domain = image->domain;
-        _cleanup_free_ char *owner = find_owner(domain, default_owner);
-
-        if (owner && (starts_with(owner, "+0:") || starts_with(owner, "0:") || starts_with(owner, "root:")))
-                return;
-        /* An instance without the label would undo the chown when it stops, and the next start would fail. */
-        bool runs = domain->running || streq(doctor_find_member(d, domain->uuid)->state, "on");
-        const char *key = !image->is_defined && domain->persistent ? "image-ownership/instance"
-                          : !runs && owner && image->script        ? "image-ownership/stopped"
-                                                                   : "image-ownership";
-        problem_add(&d->checks, key, domain->name, "path", image->path, "filesystem", filesystem, "owner",
-                owner ?: "USER:GROUP", "uuid", domain->uuid, "script", image->script);
-}
-
-static bool may_start_elsewhere(const Doctor *d) {
-        _cleanup_(settings_freep) Settings *settings = NULL;
-        _cleanup_free_ char *error = NULL;
+static bool may_start_elsewhere(const HostFacts *f) {
+        const Settings *settings = f->configuration.settings;
 
         /* The other backends do not stop domains through this libvirt. */
-        if (streq(d->health.backend, "delegate") || health_backend_is_engine(&d->health))
+        if (backend_kind_is_remote(f->executor.backend))
                 return false;
-        return d->health.n_hosts > 1 || host_settings_load(&settings, &error) < 0 || !settings->only_host;
+        return f->executor.n_hosts > 1 || !settings || !settings->only_host;
 }
 
-static void check_images(Doctor *d, const Images *images) {
+static void keep_shared(Gathering *g, const Images *images, CostlyFacts *costly) {
         _cleanup_free_ Answer *answers = must(calloc(images->n, sizeof(*answers)));
         _cleanup_free_ bool *answered = must(calloc(images->n, sizeof(*answered)));
         bool has_asked_owner = false;
@@ -255,37 +233,49 @@ static void check_images(Doctor *d, const Images *images) {
         for (size_t i = 0; i < images->n; i++) {
                 const Image *image = &images->list[i];
 
-                if (!answered[i])
-                        problem_add(&d->checks, "image-unresponsive", image->domain->name, "path",
-                                image->path, "seconds", DECIMAL(STORAGE_TIMEOUT_USEC / USEC_PER_SEC));
-                else if (answers[i].text[0]) {
+                if (answered[i] && !answers[i].text[0])
+                        continue;
+                SharedImage shared = { .member = (size_t) (image->member - g->facts.members),
+                        .path = gathering_copy(g, image->path),
+                        .is_defined = image->is_defined };
+                if (answered[i]) {
                         if (!TAKE(has_asked_owner, true))
                                 owner = find_default_owner();
-                        report_image(d, image, answers[i].text, owner.text);
+                        shared.filesystem = gathering_copy(g, answers[i].text);
+                        shared.owner = gathering_keep(g, find_owner(image->member, owner.text));
+                        shared.script = image->script ? gathering_copy(g, image->script) : NULL;
                 }
+                APPEND(costly->images, costly->n_images, shared);
         }
 }
 
-void doctor_check_images(Doctor *d) {
+void gather_images(Gathering *g, CostlyFacts *costly) {
         _cleanup_(images_done) Images images = {};
         _cleanup_free_ char *conf = NULL;
+        const HostFacts *f = &g->facts;
 
-        if (!d->domains || !may_start_elsewhere(d) ||
-                (read_file_alloc(AT_FDCWD, QEMU_CONF, QEMU_CONF_MAX, &conf) >= 0 &&
-                        !qemu_conf_has_dynamic_ownership(conf)))
+        if (!costly->libvirt || !may_start_elsewhere(f))
                 return;
-        for (const ProbedDomain *domain = d->domains->list; domain < d->domains->list + d->domains->n;
-                domain++) {
-                if (domain->persistent)
-                        add_images(&images, domain, true);
-                if (domain->running)
-                        add_images(&images, domain, false);
+        if (read_file_alloc(AT_FDCWD, QEMU_CONF, QEMU_CONF_MAX, &conf) >= 0 &&
+                !qemu_conf_has_dynamic_ownership(conf))
+                return;
+        for (size_t i = 0; i < f->n_members; i++) {
+                const MemberFacts *member = &f->members[i];
+
+                if (facts_find_member(f, member->uuid) != member)
+                        continue;
+                if (member->domain.stored.is_read)
+                        add_images(&images, member, true);
+                if (member->domain.live.is_read)
+                        add_images(&images, member, false);
         }
         /* Each image takes a process. */
         for (size_t i = 0; i < images.n; i += IMAGES_AT_ONCE) {
                 size_t n_left = images.n - i;
 
-                check_images(
-                        d, &(Images){ images.list + i, n_left < IMAGES_AT_ONCE ? n_left : IMAGES_AT_ONCE });
+                keep_shared(g,
+                        &(Images){ images.list + i, n_left < IMAGES_AT_ONCE ? n_left : IMAGES_AT_ONCE },
+                        costly);
         }
+        gathering_keep(g, costly->images);
 }

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Builds the health model. The executor computes it by a dry run of an off request for every member (GetHealth in org.fencevirt1(5));
- * this adds the state of the units and channels, and the cause and cure of each problem. status, doctor, test and metrics are views
- * of it. */
+/* Gathers the facts about this host, and has the rules judge them. status, doctor, test and metrics are views of the result. */
 
-#include "health/bus.h"
-#include "journal/history.h"
+#include "health/endpoint.h"
+#include "health/rules/model.h"
+
+/* Leaves time to read the journal within three seconds. */
+#define HEALTH_TIMEOUT_USEC     (2300 * USEC_PER_MSEC)
+#define HEALTH_TIMEOUT_MAX_USEC (60 * USEC_PER_SEC)
 
 /* Returns within the timeout, whatever hangs. A dead executor, bus or backend is a problem in *ret, not an error. Logs
  * nothing. -EACCES: polkit denies the caller org.fencevirt1.explain. */
@@ -16,6 +18,14 @@ int health_load_host(uint64_t timeout_usec, Health *ret);
 /* Likewise, and assuming that requests reach the executor. */
 int health_load_executor(uint64_t timeout_usec, Health *ret);
 void health_done(Health *h);
+
+/* The two halves of health_load(), for a caller that adds facts in between. wanted: its scope, group and costly facts are taken over. */
+int health_gather(uint64_t timeout_usec, const HostFacts *wanted, struct Gathering **ret);
+/* The result owns the gathering. */
+Health health_judge_gathering(struct Gathering *g);
+
+/* True if corosync was stopped on this host, which has closed its gate for that. */
+bool health_has_left_cluster(void);
 
 /* One entry for each member, which the caller frees. Members that were not looked up by the deadline show no activity. */
 MemberHistory *health_load_history(const Health *h, uint64_t deadline_usec);

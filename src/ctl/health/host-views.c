@@ -2,24 +2,6 @@
 
 #include "health/host-views.h"
 
-char *health_host_outlook(const HealthHost *host) {
-        static const char *const texts[][2] = {
-                { "needs-person", "needs a person" },
-                { "read-power", "it counts as down once a power device reports off; a hang needs a person" },
-                { "power-off", "it is powered off automatically, if a power device answers" },
-                { "pacemaker", "Pacemaker fences it" },
-        };
-        const char *text = host->if_lost;
-
-        if (host->switching[0])
-                return text_format(
-                        "it is being switched %s", streq(host->switching, "on") ? "on again" : "off");
-        for (size_t i = 0; i < ELEMENTSOF(texts); i++)
-                if (streq(host->if_lost, texts[i][0]))
-                        text = texts[i][1];
-        return text_format("%s%s%s", text, host->why[0] ? ": " : "", host->why);
-}
-
 void health_put_answer(json_object *parent, const char *key, HealthAnswer answer) {
         if (answer == HEALTH_UNKNOWN)
                 put_null(parent, key);
@@ -34,9 +16,9 @@ json_object *health_hosts_to_json(const Health *h) {
                 json_object *object = put_object(array, NULL);
 
                 put_string(object, "name", host->name);
-                put_string(object, "state", host->state);
+                put_string(object, "state", host->state_text);
                 put_bool(object, "local", host->local);
-                put_string(object, "if_lost", or_null(host->if_lost));
+                put_string(object, "if_lost", or_null(host->if_lost_text));
                 put_string(object, "if_lost_reason", host->why);
                 put_string(object, "switching", or_null(host->switching));
                 json_object *devices = put_array(object, "power_devices");
@@ -45,7 +27,7 @@ json_object *health_hosts_to_json(const Health *h) {
                         json_object *entry = put_object(devices, NULL);
 
                         put_string(entry, "agent", device->agent);
-                        put_string(entry, "state", device->state);
+                        put_string(entry, "state", device->state_text);
                         put_bool(entry, "may_power_off", device->may_power_off);
                         put_bool(entry, "tested", device->tested == HEALTH_YES);
                         put_string(entry, "reason", device->problem);

@@ -3,10 +3,8 @@
 
 /* The hosts of the model, as several verbs show them. */
 
-#include "health/model.h"
-
-/* if_lost and its cause, in words. The caller frees it. */
-char *health_host_outlook(const HealthHost *host);
+#include "health/rules/host-loss.h"
+#include "health/rules/model.h"
 
 /* HEALTH_UNKNOWN is null. */
 void health_put_answer(json_object *parent, const char *key, HealthAnswer answer);

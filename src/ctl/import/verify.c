@@ -13,11 +13,11 @@
 
 bool import_is_prevented_by(const Problem *p) {
         /* fence_virtd can fence nothing more in these cases. With shared storage, running domains can be fenced. */
-        static const char *const tolerated[] = { "member-absent", "no-domains", "no-groups",
-                "shared-storage" };
+        static const ProblemKey tolerated[] = { PROBLEM_MEMBER_ABSENT, PROBLEM_NO_DOMAINS, PROBLEM_NO_GROUPS,
+                PROBLEM_SHARED_STORAGE };
 
         for (size_t i = 0; i < ELEMENTSOF(tolerated); i++)
-                if (streq(p->id, tolerated[i]))
+                if (p->kind == tolerated[i])
                         return false;
         return p->severity == SEVERITY_FAIL;
 }
@@ -33,7 +33,7 @@ static void check_interface(Problems *problems) {
         name += strlen(option);
         name[strcspn(name, " \n")] = '\0';
         if (!strpbrk(name, "*?[") && if_nametoindex(name) == 0)
-                problem_add(problems, "multicast-interface/imported", name, "path", path);
+                problem_add(problems, PROBLEM_MULTICAST_INTERFACE_IMPORTED, name, "path", path);
 }
 
 int import_verify(void) {

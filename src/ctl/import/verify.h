@@ -3,7 +3,7 @@
 
 /* fence-virtctl import --verify: decides whether the running executor can take over from fence_virtd. */
 
-#include "health/problem.h"
+#include "problems/problem.h"
 
 /* True if the problem is a reason to keep fence_virtd. */
 bool import_is_prevented_by(const Problem *p);

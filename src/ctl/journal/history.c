@@ -219,13 +219,12 @@ int history_add_proof(const char *uuid, const char *requester) {
         return write_all(fd, line, strlen(line));
 }
 
-void history_format_ago(uint64_t then_usec, char ret[static AGO_SIZE]) {
+void history_format_age(uint64_t then_usec, uint64_t now_usec, char ret[static AGO_SIZE]) {
         static const struct {
                 uint64_t sec;
                 const char *name;
         } units[] = { { 24 * 3600, "days" }, { 3600, "h" }, { 60, "min" }, { 1, "s" } };
-        uint64_t now = clock_usec(CLOCK_REALTIME),
-                 sec = now > then_usec ? (now - then_usec) / USEC_PER_SEC : 0;
+        uint64_t sec = now_usec > then_usec ? (now_usec - then_usec) / USEC_PER_SEC : 0;
         size_t i = 0;
 
         /* Use the smaller unit up to twice the larger one, for precision. */
@@ -233,6 +232,10 @@ void history_format_ago(uint64_t then_usec, char ret[static AGO_SIZE]) {
                 i++;
         (void) snprintf(
                 ret, AGO_SIZE, "%llu %s ago", (unsigned long long) (sec / units[i].sec), units[i].name);
+}
+
+void history_format_ago(uint64_t then_usec, char ret[static AGO_SIZE]) {
+        history_format_age(then_usec, clock_usec(CLOCK_REALTIME), ret);
 }
 
 /* Times as the operator writes them */

@@ -68,6 +68,7 @@ enum { AGO_SIZE = 32 };
 
 /* Formats how long ago a time was. */
 void history_format_ago(uint64_t then_usec, char ret[static AGO_SIZE]);
+void history_format_age(uint64_t then_usec, uint64_t now_usec, char ret[static AGO_SIZE]);
 
 /* Accepts "2026-03-01", the same with " 12:30" or " 12:30:15" (local time), "today", "yesterday", "@SECONDS" since the
  * epoch, and an age such as "90s", "-30min", "2h" or "3 days ago". Fails with -EINVAL. */

@@ -375,6 +375,8 @@ static void report_group(Add *a) {
                         "No transport accepts keys. Run: systemctl enable --now fence-virt-listen@tcp.socket");
         if (role_of_process() != ROLE_PEER)
                 fence_device_report(m, true);
+        else
+                fence_device_forget_map(m);
 }
 
 static void check_shared_guests(Add *a) {

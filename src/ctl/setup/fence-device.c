@@ -5,6 +5,7 @@
 #include "setup/membership.h"
 #include "util/host-map.h"
 #include "util/host-settings.h"
+#include "util/printed-map.h"
 
 #include <ifaddrs.h>
 #include <net/if.h>
@@ -530,6 +531,26 @@ static bool guests_use_key(const Membership *m, const NetworkEndpoint *endpoint,
                (m->settings->tcp_local_only && endpoint->transport != ENDPOINT_VSOCK);
 }
 
+/* So that the status can tell when the device's map is out of date. */
+static void remember_map(Membership *m, bool has_uuids) {
+        _cleanup_(host_map_done) HostMap map = host_map_of(m, &m->group);
+
+        if (m->t.dry_run)
+                return;
+        for (size_t i = 0; i < map.n; i++)
+                map.list[i].uuid = has_uuids ? find_uuid(m, &map.list[i]) : NULL;
+        int r = printed_map_store(m->group.name, map.list, map.n);
+        if (r < 0 && has_uuids)
+                report_warning(&m->t,
+                        "Cannot store the map in " CTL_STATE_DIR
+                        ", so the status will not notice a new UUID: %s",
+                        strerror(-r));
+}
+
+void fence_device_forget_map(Membership *m) {
+        remember_map(m, false);
+}
+
 static void report_device(Membership *m, bool creates) {
         const NetworkEndpoint listener = health_network_endpoint(),
                               *endpoint = guests_use_key(m, &listener, creates) ? &listener : NULL;
@@ -560,6 +581,8 @@ static void report_device(Membership *m, bool creates) {
         }
         if (has_uuids)
                 explain_uuids(m);
+        if (has_uuids || creates || !*map)
+                remember_map(m, has_uuids);
 }
 
 void fence_device_report(Membership *m, bool creates) {

@@ -6,7 +6,7 @@
 #include "basic/file-io.h"
 #include "basic/names.h"
 #include "basic/wait.h"
-#include "health/own-state.h"
+#include "health/health.h"
 #include "setup/power-client.h"
 #include "util/host-probe.h"
 #include "util/waiting.h"

@@ -244,7 +244,7 @@ static HealthAnswer has_channel(const Membership *m, const Health *h, const Heal
                 return c.defined || c.live ? HEALTH_YES : HEALTH_NO;
         for (const HealthHost *host = h->hosts + 1; host < h->hosts + h->n_hosts; host++)
                 if (host->ready != HEALTH_UNKNOWN && streq(host->name, member->host) &&
-                        streq(member->state, "on"))
+                        member->verdict.state == MEMBER_ON)
                         return member->is_mute ? HEALTH_NO : HEALTH_YES;
         return HEALTH_UNKNOWN;
 }
@@ -269,10 +269,11 @@ static void warn_of_mixed_transports(Membership *m, const Health *h) {
 }
 
 static bool is_known_to_agree(const Health *h, const HealthHost *host) {
-        static const char *const ids[] = { "groups-differ", "settings-differ", "host-not-checked" };
+        static const ProblemKey kinds[] = { PROBLEM_GROUPS_DIFFER, PROBLEM_SETTINGS_DIFFER,
+                PROBLEM_HOST_NOT_CHECKED };
 
-        for (size_t i = 0; i < ELEMENTSOF(ids); i++)
-                if (problems_find(&h->problems, ids[i], host->name))
+        for (size_t i = 0; i < ELEMENTSOF(kinds); i++)
+                if (problems_find(&h->problems, kinds[i], host->name))
                         return false;
         return health_host_is_up(host);
 }
@@ -289,6 +290,17 @@ static void warn_of_unchanged_hosts(Membership *m, const Health *h) {
                         names);
 }
 
+/* An obstacle between a member and the listeners, which probably leaves it no other way. */
+static bool stops_requests(const Problem *p) {
+        static const ProblemKey kinds[] = { PROBLEM_FIREWALL_BLOCKS, PROBLEM_MULTICAST_INTERFACE,
+                PROBLEM_MULTICAST_MACVTAP, PROBLEM_MULTICAST_NO_ADDRESS, PROBLEM_TCP_MACVTAP };
+
+        for (size_t i = 0; i < ELEMENTSOF(kinds); i++)
+                if (p->kind == kinds[i])
+                        return p->severity == SEVERITY_FAIL || problem_limit(p) != LIMIT_NONE;
+        return false;
+}
+
 /* Asks the executor whether the result works. What it finds is no reason to undo the change: the cause may be a host on
  * which the command has not been run yet. */
 static void report_health(Membership *m) {
@@ -299,18 +311,18 @@ static void report_health(Membership *m) {
                 return;
         }
         for (size_t i = 0; i < h.n_members; i++)
-                if (streq(h.members[i].group, m->group.name) && h.members[i].fenceable == HEALTH_NO)
+                if (streq(h.members[i].group, m->group.name) && h.members[i].verdict.fenceable == HEALTH_NO)
                         report_warning(&m->t, "%s cannot be fenced now: %s", h.members[i].name,
                                 h.members[i].reason);
         for (size_t i = 0; i < h.problems.n; i++) {
                 const Problem *p = h.problems.list[i];
-                bool differs = streq(p->id, "groups-differ") && !p->host;
+                bool differs = p->kind == PROBLEM_GROUPS_DIFFER && !p->host;
 
-                if (differs || (starts_with(p->id, "multicast-") && p->severity == SEVERITY_FAIL))
-                        report_warning(&m->t, "%s. %s", p->summary,
-                                differs && role_of_process() == ROLE_ALONE
-                                        ? "Run the same command with --all-hosts, or on each host."
-                                        : "For the cure, run: fence-virtctl status");
+                if (differs && role_of_process() == ROLE_ALONE)
+                        report_warning(&m->t, "%s. Run the same command with --all-hosts, or on each host.",
+                                p->summary);
+                else if (differs || stops_requests(p))
+                        report_warning(&m->t, "%s. For the cure, run: fence-virtctl status", p->summary);
         }
         if (role_of_process() == ROLE_ALONE)
                 warn_of_unchanged_hosts(m, &h);

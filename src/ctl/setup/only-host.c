@@ -104,7 +104,7 @@ bool only_host_is_undecided(void) {
 }
 
 static bool needs_setting(const HealthMember *member) {
-        return health_member_has_shared_storage(member) && member->fenceable_if_crashed == HEALTH_NO;
+        return health_member_has_shared_storage(member) && member->verdict.fenceable_if_crashed == HEALTH_NO;
 }
 
 char *only_host_find_guests(void) {

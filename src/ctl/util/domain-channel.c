@@ -5,7 +5,7 @@
 #include "basic/names.h"
 #include "qemu/domain-files.h"
 #include "qemu/procfs.h"
-#include "util/output.h"
+#include "util/libvirt-file.h"
 
 #include <dirent.h>
 #include <grp.h>
@@ -44,19 +44,11 @@ int domain_channel_inspect(virDomainPtr domain, char *const *bind_directories, D
         return 0;
 }
 
-bool domain_channel_read_file(
-        const char *directory, const char *name, char *const *bind_directories, Channels *ret) {
-        _cleanup_free_ char *path = text_format("%s/%s.xml", directory, name), *xml = NULL;
-        ssize_t size = read_file_alloc(AT_FDCWD, path, DOMAIN_XML_MAX, &xml);
-        const char *reason;
-
-        return size >= 0 && channels_parse(xml, (size_t) size, bind_directories, ret, &reason) >= 0;
-}
-
 bool domain_channel_read_live(const char *name, char *const *bind_directories, DomainChannel *ret) {
+        _cleanup_(xmlFreeDocp) xmlDocPtr status = libvirt_file_parse(LIBVIRT_STATUS_DIR, name);
         Channels instance;
 
-        if (!domain_channel_read_file(LIBVIRT_STATUS_DIR, name, bind_directories, &instance))
+        if (!status || channels_read(status, bind_directories, &instance))
                 return false;
         *ret = (DomainChannel){ .live = channels_any(&instance), .instance = instance };
         return true;

@@ -24,10 +24,7 @@ typedef struct DomainChannel {
 /* Blocks while libvirt does. bind_directories: of channels_conf_load(). -EIO: see virGetLastErrorMessage(). */
 int domain_channel_inspect(virDomainPtr domain, char *const *bind_directories, DomainChannel *ret);
 
-/* These read libvirt's files instead, which needs root and cannot hang. False if there is no readable XML of this domain. */
-bool domain_channel_read_file(
-        const char *directory, const char *name, char *const *bind_directories, Channels *ret);
-/* Sets only `live` and `instance`. */
+/* Reads libvirt's status file instead, which needs root and cannot hang. Sets only `live` and `instance`. False if there is no readable one. */
 bool domain_channel_read_live(const char *name, char *const *bind_directories, DomainChannel *ret);
 
 /* Asks the kernel whether the QEMU process of the domain with this name holds a connection on one of its channels.

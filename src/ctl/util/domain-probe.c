@@ -3,9 +3,9 @@
 #include "util/domain-probe.h"
 #include "basic/child.h"
 #include "basic/names.h"
-#include "channel/channels-conf.h"
 #include "util/waiting.h"
 
+#include <libvirt/libvirt.h>
 #include <libvirt/virterror.h>
 #include <stdio.h>
 #include <sys/mman.h>
@@ -17,29 +17,8 @@ enum { DOMAINS_MAX = 65536 };
 
 static void ignore_error(void *userdata, virErrorPtr error) {}
 
-static void inspect(virDomainPtr domain, char *const *bind_directories, ProbedDomain *d) {
-        DomainChannel c;
-
-        if (domain_channel_inspect(domain, bind_directories, &c) < 0)
-                return;
-        const Channels *details = c.running ? &c.instance : &c.definition;
-        d->inspected = true;
-        d->running = c.running;
-        d->persistent = c.persistent;
-        d->defined = c.defined;
-        d->live = c.live;
-        d->has_vsock = details->has_vsock;
-        d->has_filter = details->has_filter;
-        d->has_volatile_tpm = details->has_volatile_tpm;
-        d->link = domain_channel_link(d->name, &c);
-        d->unserved = details->unserved;
-        d->flaw = details->flaw;
-}
-
 typedef struct ProbeJob {
         DomainProbe *probe; /* in shared memory, since it exceeds CHILD_RESULT_MAX */
-        bool (*wanted)(const char *uuid, const void *userdata);
-        const void *userdata;
 } ProbeJob;
 
 /* The result says whether the list is complete. */
@@ -47,7 +26,6 @@ static void probe_in_child(const void *userdata, size_t index, void *result) {
         const ProbeJob *job = userdata;
         DomainProbe *p = job->probe;
         uint64_t start = now_monotonic();
-        ChannelsConf conf = {};
         virDomainPtr *domains = NULL;
 
         virSetErrorFunc(NULL, ignore_error);
@@ -56,7 +34,6 @@ static void probe_in_child(const void *userdata, size_t index, void *result) {
         if (n < 0 || n > DOMAINS_MAX)
                 return;
         p->latency_usec = now_monotonic() - start;
-        (void) channels_conf_load(CHANNELS_PATH, &conf, &(ConfError){});
         for (int i = 0; i < n; i++) {
                 ProbedDomain *d = &p->list[p->n++];
                 const char *name = virDomainGetName(domains[i]);
@@ -64,14 +41,11 @@ static void probe_in_child(const void *userdata, size_t index, void *result) {
                 if (!name || virDomainGetUUIDString(domains[i], d->uuid) < 0)
                         return;
                 COPY_STRING(d->name, name);
-                if (job->wanted && job->wanted(d->uuid, job->userdata))
-                        inspect(domains[i], conf.bind_directories, d);
         }
         *(bool *) result = true;
 }
 
-DomainProbe *domain_probe(uint64_t timeout_usec, bool (*wanted)(const char *uuid, const void *userdata),
-        const void *userdata) {
+DomainProbe *domain_probe(uint64_t timeout_usec) {
         void *memory = mmap(
                 NULL, PROBE_SIZE, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
         bool is_complete;
@@ -79,7 +53,7 @@ DomainProbe *domain_probe(uint64_t timeout_usec, bool (*wanted)(const char *uuid
         if (memory == MAP_FAILED)
                 return NULL;
         _cleanup_(domain_probe_freep) DomainProbe *p = memory;
-        const ProbeJob job = { p, wanted, userdata };
+        const ProbeJob job = { p };
         const ChildCall call = { probe_in_child, &job, sizeof(is_complete), now_monotonic() + timeout_usec };
         WAITING_FOR(timeout_usec, "libvirt");
         return child_call(&call, &is_complete) >= 0 && is_complete ? TAKE(p, NULL) : NULL;

@@ -1,19 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Lists the domains of qemu:///system, and how they can reach the host. A child process does it, because calls to libvirt
- * have no timeout. */
+/* Lists the domains of qemu:///system. A child process does it, because calls to libvirt have no timeout. */
 
-#include "util/domain-channel.h"
 #include "util/group-file.h"
 
 typedef struct ProbedDomain {
         char name[256], uuid[WIRE_UUID_SIZE + 1];
-        bool inspected; /* otherwise the rest is zero */
-        bool running, persistent, defined, live; /* see DomainChannel */
-        bool has_vsock, has_filter, has_volatile_tpm; /* see Channels */
-        ChannelLink link;
-        const char *unserved, *flaw; /* static; see Channels */
 } ProbedDomain;
 
 typedef struct DomainProbe {
@@ -22,9 +15,8 @@ typedef struct DomainProbe {
         ProbedDomain list[];
 } DomainProbe;
 
-/* Inspects the domains for which `wanted`, if not NULL, is true. NULL if libvirt fails or does not answer in time. */
-DomainProbe *domain_probe(
-        uint64_t timeout_usec, bool (*wanted)(const char *uuid, const void *userdata), const void *userdata);
+/* NULL if libvirt fails or does not answer in time. */
+DomainProbe *domain_probe(uint64_t timeout_usec);
 void domain_probe_free(DomainProbe *p);
 DEFINE_CLEANUP(DomainProbe *, domain_probe_free)
 

@@ -216,8 +216,8 @@ static void find_rules(Explanation *e) {
 }
 
 static bool files_are_in_force(const Health *h) {
-        return !problems_find(&h->problems, "configuration-rejected", NULL) &&
-               !problems_find(&h->problems, "configuration-outdated", NULL);
+        return !problems_find(&h->problems, PROBLEM_CONFIGURATION_REJECTED, NULL) &&
+               !problems_find(&h->problems, PROBLEM_CONFIGURATION_OUTDATED, NULL);
 }
 
 static bool would_be_executed(const Explanation *e) {
@@ -272,7 +272,7 @@ static int explain(const char *requester, const char *action, const char *target
         if (health_load_host(HEALTH_TIMEOUT_USEC, &e.health) == -EACCES)
                 return output_error(json, "permission-denied",
                         "polkit does not allow " POLKIT_ACTION_EXPLAIN ". Run this command as root.");
-        e.domains = domain_probe(HEALTH_TIMEOUT_USEC, NULL, NULL);
+        e.domains = domain_probe(HEALTH_TIMEOUT_USEC);
         e.has_groups = group_files_load(GROUP_FILES_DIR, &e.groups) >= 0;
         const char *unknown = parse_requester(&e, requester);
         if (!unknown && target)

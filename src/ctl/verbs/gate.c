@@ -4,7 +4,7 @@
 
 #include "gate/gate.h"
 #include "health/health.h"
-#include "health/held.h"
+#include "health/sources/held.h"
 #include "state/files.h"
 #include "util/command.h"
 #include "verbs.h"
@@ -22,7 +22,7 @@ typedef struct Listing {
 
 static void list_start(const HeldStart *held, void *userdata) {
         Listing *listing = userdata;
-        const char *kind = health_held_kind(held);
+        const char *kind = start_kind_name(held);
         _cleanup_free_ char *reason = health_held_reason(held, listing->is_closed);
 
         if (!health_start_is_held(held))

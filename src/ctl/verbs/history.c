@@ -88,7 +88,7 @@ static int resolve_node(const char *word, char **ret_domain, char **ret_error) {
         free(TAKE(*ret_domain, NULL));
         free(TAKE(*ret_error, NULL));
 
-        _cleanup_(domain_probe_freep) DomainProbe *domains = domain_probe(PROBE_TIMEOUT_USEC, NULL, NULL);
+        _cleanup_(domain_probe_freep) DomainProbe *domains = domain_probe(PROBE_TIMEOUT_USEC);
         scope.identify = domain_probe_identify;
         scope.userdata = domains;
         return host_map_resolve(&scope, word, ret_domain, ret_error);

@@ -42,11 +42,11 @@ static int list_as_json(void) {
                 return health_report_error(r, true);
         if (!h.executor_answered)
                 return output_error(true, "executor-unavailable", "%s", h.summary);
-        if (!streq(h.backend, "cluster") && !streq(h.backend, "amqp"))
+        if (!backend_kind_has_peers(h.facts->executor.backend))
                 return output_error(true, "failed", NO_PEERS);
         json_object *document = output_document();
         json_object_object_add(document, "hosts", health_hosts_to_json(&h));
-        put_string(document, "gate", h.gate[0] ? h.gate : NULL);
+        put_string(document, "gate", start_gate_names[h.facts->executor.gate]);
         output_print(document);
         return EXIT_SUCCESS;
 }

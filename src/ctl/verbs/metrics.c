@@ -87,13 +87,12 @@ static void put_problems(MetricSink *s, const Problems *all) {
 }
 
 static void put_hosts(MetricSink *s, const Health *h) {
-        static const char *const states[] = { "up", "unresponsive", "down", "maintenance" };
-
         begin_metric(s, "peer_state", "1 for the state that this host sees the peer in.");
         for (const HealthHost *host = h->hosts; host && host < h->hosts + h->n_hosts; host++)
-                for (size_t i = 0; !host->local && i < ELEMENTSOF(states); i++)
-                        put_sample(s, streq(host->state, states[i]),
-                                (const char *const[]){ "peer", host->name, "state", states[i], NULL });
+                for (PeerState i = PEER_UP; !host->local && i < _PEER_STATE_MAX; i++)
+                        put_sample(s, host->state == i,
+                                (const char *const[]){
+                                        "peer", host->name, "state", peer_state_names[i], NULL });
 }
 
 static void put_readiness(MetricSink *s, const Health *h) {
@@ -105,27 +104,26 @@ static void put_readiness(MetricSink *s, const Health *h) {
 }
 
 static void put_outlooks(MetricSink *s, const Health *h) {
-        static const char *const outcomes[] = { "needs-person", "read-power", "power-off", "pacemaker" };
-
         begin_metric(s, "host_if_lost", "1 for what happens if the host is lost.");
         for (const HealthHost *host = h->hosts; host && host < h->hosts + h->n_hosts; host++)
-                for (size_t i = 0;
-                        host->if_lost[0] && !health_host_is_down(host) && i < ELEMENTSOF(outcomes); i++)
-                        put_sample(s, streq(host->if_lost, outcomes[i]),
-                                (const char *const[]){ "host", host->name, "outcome", outcomes[i], NULL });
+                for (IfLost i = IF_LOST_NEEDS_PERSON;
+                        host->if_lost != IF_LOST_NOT_SAID && !health_host_is_down(host) && i < _IF_LOST_MAX;
+                        i++)
+                        put_sample(s, host->if_lost == i,
+                                (const char *const[]){
+                                        "host", host->name, "outcome", if_lost_names[i], NULL });
 }
 
 static void put_devices(MetricSink *s, const Health *h) {
-        static const char *const states[] = { "unchecked", "working", "failing", "disabled" };
-
         begin_metric(s, "power_device_state",
                 "1 for the state of a power device that this host has for the peer.");
         for (const HealthHost *host = h->hosts; host && host < h->hosts + h->n_hosts; host++)
                 for (size_t k = 0; k < host->n_devices; k++)
-                        for (size_t i = 0; i < ELEMENTSOF(states); i++)
-                                put_sample(s, streq(host->devices[k].state, states[i]),
+                        for (PowerDeviceState i = POWER_DEVICE_UNCHECKED; i < _POWER_DEVICE_STATE_MAX; i++)
+                                put_sample(s, host->devices[k].state == i,
                                         (const char *const[]){ "peer", host->name, "device", DECIMAL(k + 1),
-                                                "agent", host->devices[k].agent, "state", states[i], NULL });
+                                                "agent", host->devices[k].agent, "state",
+                                                power_device_state_names[i], NULL });
 }
 
 typedef enum MemberMetric {
@@ -147,13 +145,13 @@ static int64_t value_of_answer(HealthAnswer a) {
 static int64_t value_of(MemberMetric metric, const HealthMember *member, const MemberHistory *history) {
         switch (metric) {
         case FENCEABLE:
-                return health_member_is_elsewhere(member) ? -1 : member->fenceable == HEALTH_YES;
+                return health_member_is_elsewhere(member) ? -1 : member->verdict.fenceable == HEALTH_YES;
         case IF_CRASHED:
-                return value_of_answer(member->fenceable_if_crashed);
+                return value_of_answer(member->verdict.fenceable_if_crashed);
         case IF_HOST_DIES:
-                return value_of_answer(member->fenceable_if_host_dies);
+                return value_of_answer(member->verdict.fenceable_if_host_dies);
         case RUNNING:
-                return streq(member->state, "unknown") ? -1 : streq(member->state, "on");
+                return member->verdict.state == MEMBER_UNKNOWN ? -1 : member->verdict.state == MEMBER_ON;
         default:
                 return (int64_t) ((metric == ASKED           ? history->asked_usec
                                           : metric == FENCED ? history->fenced_usec

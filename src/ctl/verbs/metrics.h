@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-#include "health/model.h"
+#include "health/rules/model.h"
 #include "journal/history.h"
 
 #include <stdio.h>

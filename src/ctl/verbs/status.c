@@ -33,14 +33,15 @@ static void print_members(const Health *h, const MemberHistory *history) {
                 const HealthMember *member = &h->members[i];
                 char asked[AGO_SIZE], fenced[AGO_SIZE], proven[AGO_SIZE];
 
-                table_add_row(
-                        &table, (const char *const[]){ or_null(member->group), member->name,
-                                        streq(member->state, "absent") ? "not here" : member->state,
-                                        ago(history[i].asked_usec, asked),
-                                        ago(history[i].fenced_usec, fenced), or_null(member->node),
-                                        or_null(member->host), ago(history[i].proven_usec, proven),
-                                        health_member_is_elsewhere(member) ? "elsewhere"
-                                                                           : answers[member->fenceable] });
+                table_add_row(&table,
+                        (const char *const[]){ or_null(member->group), member->name,
+                                member->verdict.state == MEMBER_ABSENT ? "not here"
+                                                                       : health_member_state(member),
+                                ago(history[i].asked_usec, asked), ago(history[i].fenced_usec, fenced),
+                                or_null(member->node), or_null(member->host),
+                                ago(history[i].proven_usec, proven),
+                                health_member_is_elsewhere(member) ? "elsewhere"
+                                                                   : answers[member->verdict.fenceable] });
         }
         (void) puts("");
         table_print(&table);
@@ -57,11 +58,11 @@ static void print_hosts(const Health *h) {
                 for (size_t i = 0; i < host->n_devices; i++) {
                         _cleanup_free_ char *device = text_format("%s (%s)", host->devices[i].agent,
                                 health_device_is_untested(&host->devices[i]) ? "untested"
-                                                                             : host->devices[i].state);
+                                                                             : host->devices[i].state_text);
                         text_append(&devices, ", ", device);
                 }
                 table_add_row(
-                        &table, (const char *const[]){ host->name, host->state, devices,
+                        &table, (const char *const[]){ host->name, host->state_text, devices,
                                         health_host_is_down(host) && !host->switching[0] ? NULL : outlook });
         }
         (void) puts("");
@@ -69,16 +70,19 @@ static void print_hosts(const Health *h) {
 }
 
 static void print_text(const Health *h, const MemberHistory *history) {
+        _cleanup_free_ char *transports = NULL;
+
         output_prose("%s", h->summary);
-        for (size_t i = 0; i < h->n_transports; i++)
-                printf("%s%s", i == 0 ? "Accepting requests over " : ", ", h->transports[i]);
-        if (h->n_transports > 0)
-                (void) puts(".");
-        if (h->backend[0])
-                output_line("Backend: %s.", h->backend);
+        for (UnitId transport = 0; transport < _UNIT_TRANSPORT_MAX; transport++)
+                if (facts_have_transport(h->facts, transport))
+                        text_append(&transports, ", ", transport_names[transport]);
+        if (transports)
+                output_line("Accepting requests over %s.", transports);
+        if (*h->facts->executor.backend_text)
+                output_line("Backend: %s.", h->facts->executor.backend_text);
         if (h->n_members > 0)
                 print_members(h, history);
-        if (h->hosts[0].if_lost[0])
+        if (h->hosts[0].if_lost != IF_LOST_NOT_SAID)
                 print_hosts(h);
         if (h->problems.n > 0)
                 (void) puts("");
@@ -93,11 +97,11 @@ static void put_member(json_object *object, const HealthMember *member, const Me
         put_string(object, "uuid", or_null(member->uuid));
         put_string(object, "node", or_null(member->node));
         put_string(object, "host", or_null(member->host));
-        put_string(object, "state", member->state);
-        put_bool(object, "fenceable", member->fenceable == HEALTH_YES);
+        put_string(object, "state", health_member_state(member));
+        put_bool(object, "fenceable", member->verdict.fenceable == HEALTH_YES);
         put_bool(object, "elsewhere", health_member_is_elsewhere(member));
-        health_put_answer(object, "fenceable_if_crashed", member->fenceable_if_crashed);
-        health_put_answer(object, "fenceable_if_host_dies", member->fenceable_if_host_dies);
+        health_put_answer(object, "fenceable_if_crashed", member->verdict.fenceable_if_crashed);
+        health_put_answer(object, "fenceable_if_host_dies", member->verdict.fenceable_if_host_dies);
         put_string(object, "reason", member->reason);
         put_time(object, "last_asked", history->asked_usec);
         put_time(object, "last_fenced", history->fenced_usec);
@@ -111,10 +115,11 @@ static void print_json(const Health *h, const MemberHistory *history) {
         put_bool(document, "fully_ready", health_is_fully_ready(h));
         put_string(document, "summary", h->summary);
         put_string(document, "host", h->host);
-        put_string(document, "backend", or_null(h->backend));
+        put_string(document, "backend", or_null(h->facts->executor.backend_text));
         json_object *transports = put_array(document, "transports");
-        for (size_t i = 0; i < h->n_transports; i++)
-                put_string(transports, NULL, h->transports[i]);
+        for (UnitId transport = 0; transport < _UNIT_TRANSPORT_MAX; transport++)
+                if (facts_have_transport(h->facts, transport))
+                        put_string(transports, NULL, transport_names[transport]);
         problems_put(document, "problems", &h->problems);
         json_object_object_add(document, "hosts", health_hosts_to_json(h));
         json_object *groups = put_array(document, "groups");

@@ -4,7 +4,7 @@
 
 #include "basic/log.h"
 #include "health/health.h"
-#include "health/site.h"
+#include "health/rules/site.h"
 #include "ipc/verdict-protocol.h"
 #include "verbs.h"
 

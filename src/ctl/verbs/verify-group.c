@@ -5,11 +5,11 @@
 
 #include "basic/log.h"
 #include "doctor/doctor.h"
-#include "health/causes.h"
+#include "health/rules/group-test.h"
+#include "problems/causes.h"
 #include "util/host-map.h"
 #include "util/waiting.h"
 #include "verbs.h"
-#include "verbs/record-verdict.h"
 
 #define TIMEOUT_DEFAULT_USEC (120 * USEC_PER_SEC)
 #define TIMEOUT_MAX_USEC     (3600 * USEC_PER_SEC)
@@ -23,10 +23,10 @@ typedef struct TestOptions {
 } TestOptions;
 
 typedef struct Watch {
-        Doctor *doctor;
+        const HostFacts *facts;
+        History *history; /* NULL without a journal */
         const TestOptions *options;
-        const HealthMember *members, *target;
-        size_t n_members;
+        RealTest test;
         uint64_t started_usec; /* CLOCK_REALTIME, like the records */
 } Watch;
 
@@ -47,16 +47,8 @@ _printf_(3, 4) static void print_progress(const Watch *w, uint64_t usec, const c
                 output_labelled(COLOUR_NONE, when, "%s", text);
 }
 
-static const char *node_of(const HealthMember *member) {
-        return *member->node ? member->node : member->name;
-}
-
 static bool is_on(const HealthMember *member) {
-        return streq(member->state, "on");
-}
-
-static bool is_local(const Watch *w, const HealthMember *member) {
-        return w->doctor->health.n_hosts <= 1 || streq(member->host, w->doctor->health.host);
+        return member->verdict.state == MEMBER_ON;
 }
 
 /* Only the hosts of the requester and of the target record a request, and the cluster chooses the requester. */
@@ -65,11 +57,11 @@ static const HealthMember *choose_target(const Watch *w) {
         const HealthMember *best = NULL;
         uint64_t oldest = UINT64_MAX;
 
-        for (const HealthMember *member = w->members; member && member < w->members + w->n_members;
-                member++) {
+        for (const HealthMember *member = w->test.members;
+                member && member < w->test.members + w->test.n_members; member++) {
                 uint64_t proven = history_of_member(NULL, member->uuid).proven_usec;
 
-                if (is_on(member) && is_local(w, member) && proven <= oldest &&
+                if (is_on(member) && facts_member_is_here(w->facts, member->facts) && proven <= oldest &&
                         (!wanted || streq(wanted, member->name) || uuid_equal(wanted, member->uuid))) {
                         best = member;
                         oldest = proven;
@@ -80,7 +72,8 @@ static const HealthMember *choose_target(const Watch *w) {
 
 static bool confirm(const Watch *w) {
         _cleanup_free_ char *answer = NULL;
-        const char *name = wire_target_is_valid(w->target->name) ? w->target->name : w->target->uuid;
+        const char *name =
+                wire_target_is_valid(w->test.target->name) ? w->test.target->name : w->test.target->uuid;
 
         if (w->options->confirmed)
                 return true;
@@ -94,12 +87,12 @@ static bool confirm(const Watch *w) {
 }
 
 static void instruct(const Watch *w) {
-        _cleanup_free_ char *node = shell_quote(node_of(w->target));
+        _cleanup_free_ char *node = shell_quote(health_member_node(w->test.target));
         const char *where = "another node of the cluster";
 
-        for (size_t i = w->n_members; i-- > 0;)
-                if (&w->members[i] != w->target && is_on(&w->members[i]))
-                        where = node_of(&w->members[i]);
+        for (size_t i = w->test.n_members; i-- > 0;)
+                if (&w->test.members[i] != w->test.target && is_on(&w->test.members[i]))
+                        where = health_member_node(&w->test.members[i]);
         _cleanup_free_ char *commands = text_format(
                 "Now run on %s:  pcs stonith fence %s   (or: crm node fence %s)", where, node, node);
         if (w->options->json)
@@ -108,36 +101,11 @@ static void instruct(const Watch *w) {
                 output_line("%s", commands);
 }
 
-static const char *requester_of(const HistoryRecord *record) {
-        return *record->source ? record->source : "an unknown client";
-}
-
-/* For a request that shows, or suggests, that the cluster's host map is wrong. */
-static void report_host_map(const Watch *w, const char *key, const HistoryRecord *record) {
-        _cleanup_free_ HostMapEntry *entries = must(calloc(w->n_members, sizeof(*entries)));
-        bool has_nodes = false;
-        char device[DEVICE_ID_SIZE];
-
-        for (size_t i = 0; i < w->n_members; i++) {
-                const HealthMember *member = &w->members[i];
-
-                entries[i] = (HostMapEntry){ *member->node ? member->node : NULL, member->name,
-                        *member->uuid ? member->uuid : NULL };
-                has_nodes |= *member->node != '\0';
-        }
-        _cleanup_free_ char *map = must(host_map_format(entries, w->n_members));
-        host_map_device_id(w->target->group, device);
-        problem_add(&w->doctor->checks, key, w->target->name, "node", node_of(w->target), "requester",
-                requester_of(record), "target", *record->target ? record->target : "an unknown domain",
-                "reason", record->reason, "device", device, "map", map, "remark",
-                has_nodes ? "" : ", with the node's name before each colon");
-}
-
 static void report_request(const Watch *w, const HistoryRecord *record) {
         const char *target = *record->target ? record->target : "a domain";
 
-        print_progress(w, record->usec - record->duration_usec, "%s asks for %s of %s", requester_of(record),
-                streq(record->action, "off") ? "a power-off" : "a reboot", target);
+        print_progress(w, record->usec - record->duration_usec, "%s asks for %s of %s",
+                record_requester(record), streq(record->action, "off") ? "a power-off" : "a reboot", target);
         if (!history_record_is_fence(record)) {
                 print_progress(w, record->usec, "%s%s%s", *record->result ? record->result : "refused",
                         *record->reason ? ": " : "", record->reason);
@@ -149,111 +117,87 @@ static void report_request(const Watch *w, const HistoryRecord *record) {
                 print_progress(w, record->usec, "%s is started again", target);
 }
 
-/* True if the target was fenced; *r is then the record. */
-static bool await_fence(const Watch *w, HistoryRecord *record) {
+static void await_fence(Watch *w) {
         uint64_t deadline = now_monotonic() + w->options->timeout_usec;
-        Problems *checks = &w->doctor->checks;
-        const char *name = w->target->name;
-        HistoryRecord suspect = {};
-        WAITING_FOR(w->options->timeout_usec, "the cluster to fence %s", name);
+        RealTest *test = &w->test;
+        HistoryRecord record;
+        WAITING_FOR(w->options->timeout_usec, "the cluster to fence %s", test->target->name);
         int r;
 
-        while ((r = history_next(w->doctor->history, deadline, record)) > 0) {
-                TestVerdict verdict =
-                        record_verdict(record, w->target, w->members, w->n_members, w->started_usec);
+        while ((r = history_next(w->history, deadline, &record)) > 0) {
+                TestVerdict verdict = record_verdict(
+                        &record, test->target, test->members, test->n_members, w->started_usec);
 
-                if (verdict != TEST_UNRELATED)
-                        report_request(w, record);
-                switch (verdict) {
-                case TEST_UNRELATED:
-                        break;
-                case TEST_PENDING:
-                case TEST_SUSPECT:
-                        suspect = *record;
-                        break;
-                case TEST_WRONG_TARGET:
-                        report_host_map(w,
-                                history_record_is_fence(record) ? "wrong-target/fenced" : "wrong-target",
-                                record);
-                        return false;
-                case TEST_FAILED:
-                        problem_add(checks, "fence-failed", name, "reason", record->reason);
-                        return false;
-                case TEST_NO_PROOF:
-                        problem_add(checks, "fence-not-observed/no-proof", name, "event",
-                                history_record_is_fence(record) ? "fenced itself" : "was already off");
-                        return false;
-                case TEST_FENCED:
-                        return true;
+                if (verdict == TEST_UNRELATED)
+                        continue;
+                report_request(w, &record);
+                test->record = record;
+                if (verdict != TEST_PENDING && verdict != TEST_SUSPECT) {
+                        test->end = REAL_TEST_DECIDED;
+                        test->verdict = verdict;
+                        return;
                 }
         }
-        if (r < 0) {
-                problem_add(checks, "fence-not-observed", name, "error", strerror(-r));
-                return false;
-        }
-        print_progress(w, clock_usec(CLOCK_REALTIME), "no request for %s was completed", name);
-        report_host_map(w, suspect.usec > 0 ? "not-asked/suspect" : "not-asked", &suspect);
-        return false;
+        test->end = r < 0 ? REAL_TEST_NO_JOURNAL : REAL_TEST_TIMED_OUT;
+        test->error = -r;
+        if (r == 0)
+                print_progress(w, clock_usec(CLOCK_REALTIME), "no request for %s was completed",
+                        test->target->name);
 }
 
 /* A request of the old instance is recorded before its fence is, or is cancelled. */
-static void await_return(const Watch *w, uint64_t fenced_usec) {
+static bool await_return(const Watch *w) {
         uint64_t deadline = now_monotonic() + w->options->timeout_usec;
-        const char *name = w->target->name;
+        const HealthMember *target = w->test.target;
         HistoryRecord record;
 
-        print_progress(
-                w, 0, "Waiting for a request from %s. The proof is saved, so you may press Ctrl-C.", name);
-        while (history_next(w->doctor->history, deadline, &record) > 0)
-                if (streq(record.source_uuid, w->target->uuid) && streq(record.decision, "allow") &&
-                        record.usec - record.duration_usec > fenced_usec) {
-                        print_progress(w, record.usec, "%s asks again", name);
-                        return;
+        print_progress(w, 0, "Waiting for a request from %s. The proof is saved, so you may press Ctrl-C.",
+                target->name);
+        while (history_next(w->history, deadline, &record) > 0)
+                if (streq(record.source_uuid, target->uuid) && streq(record.decision, "allow") &&
+                        record.usec - record.duration_usec > w->test.record.usec) {
+                        print_progress(w, record.usec, "%s asks again", target->name);
+                        return true;
                 }
-        problem_add(&w->doctor->checks, "not-returned", name, "node", node_of(w->target));
+        return false;
 }
 
-static void conclude(const Watch *w, const HistoryRecord *record, bool is_identified) {
-        const char *name = w->target->name;
-        Problems *checks = &w->doctor->checks;
-        int r = history_add_proof(w->target->uuid, requester_of(record));
+/* Fills in w->test. Progress goes to stdout, or with --json to stderr. */
+static void watch_real_fence(Watch *w) {
+        RealTest *test = &w->test;
 
-        if (r < 0)
-                problem_add(checks, "proof-not-saved", name, "error", strerror(-r));
-        if (!streq(record->result, "rebooted"))
-                problem_add(checks, "not-returned/off", name, "reason",
-                        streq(record->action, "off") ? "the cluster asked for a power-off, not for a reboot"
-                                                     : record->reason);
-        else if (is_identified && r >= 0)
-                await_return(w, record->usec);
-        problem_add(checks, "fence-proven", name, "requester", requester_of(record));
-}
-
-/* members: those of the group. Adds the results to d->checks. Progress goes to stdout, or with --json to stderr. */
-static void watch_real_fence(Doctor *d, const HealthMember *members, size_t n, const TestOptions *options) {
-        Watch w = { .doctor = d, .options = options, .members = members, .n_members = n };
-        HistoryRecord record;
-
-        w.target = choose_target(&w);
-        if (!w.target) {
-                problem_add(&d->checks, options->target ? "no-target/named" : "no-target", members->group,
-                        "name", options->target);
+        test->target = choose_target(w);
+        if (!test->target || !confirm(w)) {
+                test->end = test->target ? REAL_TEST_NOT_CONFIRMED : REAL_TEST_NO_TARGET;
                 return;
         }
-        if (!confirm(&w)) {
-                problem_add(&d->checks, "not-confirmed", w.target->name);
-                return;
-        }
-        bool is_identified = history_of_member(d->history, w.target->uuid).asked_usec > 0;
-        int r = d->history ? history_follow(d->history) : -ENODATA;
+        bool is_identified = history_of_member(w->history, test->target->uuid).asked_usec > 0;
+        int r = w->history ? history_follow(w->history) : -ENODATA;
         if (r < 0) {
-                problem_add(&d->checks, "fence-not-observed", w.target->name, "error", strerror(-r));
+                test->end = REAL_TEST_NO_JOURNAL;
+                test->error = -r;
                 return;
         }
-        w.started_usec = clock_usec(CLOCK_REALTIME);
-        instruct(&w);
-        if (await_fence(&w, &record))
-                conclude(&w, &record, is_identified);
+        w->started_usec = clock_usec(CLOCK_REALTIME);
+        instruct(w);
+        await_fence(w);
+        if (test->verdict != TEST_FENCED)
+                return;
+        r = history_add_proof(test->target->uuid, record_requester(&test->record));
+        if (r < 0)
+                test->error = -r;
+        else if (is_identified && streq(test->record.result, "rebooted"))
+                test->has_not_returned = !await_return(w);
+}
+
+static void run_real_test(Doctor *d, const HealthMember *members, size_t n, const TestOptions *options) {
+        /* The journal of the checks has not been watched for new files since it was opened. */
+        _cleanup_(history_freep) History *history = NULL;
+
+        (void) history_open(&history);
+        Watch w = { d->health.facts, history, options, { members, n, options->target } };
+        watch_real_fence(&w);
+        judge_real_test(&w.test, &d->checks);
 }
 
 static int parse_timeout(const char *text, void *value) {
@@ -301,15 +245,6 @@ static int parse_arguments(int argc, char *argv[], TestOptions *ret) {
         ret->group = group_name_of_argument(operands[0]);
         ret->target = operands[1];
         return OPTIONS_PARSED;
-}
-
-static void check_member(Doctor *d, const HealthMember *member) {
-        if (health_member_is_elsewhere(member))
-                problem_add(&d->checks, "fenceable/elsewhere", member->name);
-        else if (member->fenceable == HEALTH_YES)
-                problem_add(&d->checks, "fenceable", member->name, "state", member->state);
-        else
-                problem_add(&d->checks, "not-fenceable", member->name, "reason", member->reason);
 }
 
 static void print_real(const Problems *checks, size_t first) {
@@ -364,14 +299,14 @@ int verb_test(int argc, char *argv[]) {
         r = doctor_load(&d, options.group);
         if (r < 0)
                 return doctor_load_error(options.json, r);
-        while (first < d.health.n_members && !doctor_wants_group(&d, d.health.members[first].group))
+        while (first < d.health.n_members && !streq(options.group, d.health.members[first].group))
                 first++;
-        size_t n = health_group_size(&d.health, first);
-        if (n == 0 && !group_files_find(&d.groups, options.group))
+        size_t n = facts_group_size(d.health.facts, first);
+        if (n == 0 && !group_files_find(&d.health.facts->configuration.groups, options.group))
                 return refuse_group(&d.health, &options);
         if (options.target && n > 0) {
-                const NodeScope scope = { &d.groups, options.group, identify_member,
-                        &(Members){ &d.health.members[first], n } };
+                const NodeScope scope = { &d.health.facts->configuration.groups, options.group,
+                        identify_member, &(Members){ &d.health.members[first], n } };
 
                 r = host_map_resolve(&scope, options.target, &target, &ambiguity);
                 if (r < 0)
@@ -380,17 +315,12 @@ int verb_test(int argc, char *argv[]) {
                 options.target = target;
         }
 
-        doctor_examine(&d);
-        for (size_t i = 0; i < n; i++)
-                check_member(&d, &d.health.members[first + i]);
-        if (n == 0)
-                problem_add(&d.checks, "not-fenceable/no-members", options.group);
-
+        judge_group_test(options.group, &d.health.members[first], n, &d.checks);
         problems_relate(&d.checks, d.health.host);
         size_t n_harmless = d.checks.n;
         bool watches = options.real && problems_count(&d.checks, SEVERITY_FAIL) == 0;
         if (watches)
-                watch_real_fence(&d, &d.health.members[first], n, &options);
+                run_real_test(&d, &d.health.members[first], n, &options);
 
         bool ok = problems_count(&d.checks, SEVERITY_FAIL) == 0;
         if (options.json) {

@@ -7,6 +7,7 @@
 #include "qemu/hook-state.h"
 #include "request/node-request.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 
 /* Each is compared with the names of all domains. */
@@ -528,12 +529,15 @@ static void put_outlooks(HealthReply *h) {
 
 static void put_head(HealthReply *h) {
         const Hosts *hosts = *h->executor->hosts;
+        char loaded[24];
         PeerHealth peer;
 
+        (void) snprintf(loaded, sizeof(loaded), "%" PRIu64, h->executor->dispatcher->rules.loaded_usec);
         open_array(h, "{ss}");
         put_property(h, "status", h->executor->status);
         put_property(h, "backend", backend_kind_name(h->executor->dispatcher->rules.settings->backend));
         put_property(h, "host", h->host);
+        put_property(h, "loaded", loaded);
         put_property(h, "starter", "fence-virt-start.path");
         put_property(h, "gate", hosts ? hosts_gate_state(hosts) : "");
         if (hosts)

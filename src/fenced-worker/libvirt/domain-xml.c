@@ -2,7 +2,7 @@
 
 #include "libvirt/domain-xml.h"
 #include "basic/xml.h"
-#include "qemu/filter-xml.h"
+#include "channel/filter-xml.h"
 
 /* Calls `each` with the value of every matching node, until it returns true. */
 static bool any_value(const char *xml, const char *xpath, bool (*each)(const char *value, void *userdata),

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "channel/channel.h"
-#include "qemu/filter-xml.h"
+#include "channel/filter-xml.h"
 
 #include <ctype.h>
 #include <libxml/parser.h>
@@ -182,12 +182,6 @@ static void read_device(const xmlNode *device, char *const *bind_directories, Ch
                 (get_attribute(source, "bridge") || get_attribute(source, "network")) &&
                 filterref_is_clean(xml_child(device, "filterref")))
                 channels->has_filter = true;
-        if (is_element(device, "interface")) {
-                bool is_direct = has_attribute(device, "type", "direct") ||
-                                 has_attribute(find_element(device->children, "actual"), "type", "direct");
-
-                *(is_direct ? &channels->has_macvtap : &channels->has_other_interface) = true;
-        }
         if (is_element(device, "channel"))
                 target = find_element(device->children, "target");
         else if (!is_element(device, "serial") && !is_element(device, "console"))
@@ -244,6 +238,15 @@ static const char *read_root(const xmlNode *root, char *const *bind_directories,
                 } else if (is_element(n, "seclabel") && has_attribute(n, "model", "dac"))
                         read_dac_label(n, ret);
         return ret->uuid[0] ? NULL : "there is no domain with a UUID";
+}
+
+const char *channels_read(xmlDocPtr document, char *const *bind_directories, Channels *ret) {
+        Channels channels = {};
+        const char *reason = read_root(xmlDocGetRootElement(document), bind_directories, &channels);
+
+        if (!reason)
+                *ret = channels;
+        return reason;
 }
 
 /* Stops the parser before it reads a DTD, which could define entities. */

@@ -4,6 +4,7 @@
 /* Finds the fence channels in a domain's XML. The hook starts units for them, and workers use them to identify the
  * requester. No I/O. */
 
+#include "basic/xml.h"
 #include "channel/unit-name.h"
 #include "protocol/wire.h"
 
@@ -37,8 +38,6 @@ typedef struct Channels {
         /* The other ways in which the host can tell that a request is this domain's: */
         bool has_vsock;
         bool has_filter; /* a bridge port with clean-traffic and a fixed address */
-        bool has_macvtap,
-                has_other_interface; /* what a guest sends through macvtap never reaches its own host */
         bool has_volatile_tpm; /* libvirt deletes its state when a transient domain stops */
 } Channels;
 
@@ -53,6 +52,9 @@ typedef struct Channels {
  * is a static sentence. -ENOMEM. */
 int channels_parse(
         const char *xml, size_t size, char *const *bind_directories, Channels *ret, const char **ret_reason);
+
+/* The same for a document that is parsed already, in which a tab of a path has become a space. Returns NULL, or that sentence. */
+const char *channels_read(xmlDocPtr document, char *const *bind_directories, Channels *ret);
 
 /* True if one of the channels uses this socket. path: as reported by the kernel. */
 bool channels_have(const Channels *channels, const char *path);

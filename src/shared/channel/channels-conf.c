@@ -52,7 +52,7 @@ int channels_conf_read(const char *path, ChannelsConf *ret, ConfError *ret_error
 }
 
 int channels_conf_load(const char *path, ChannelsConf *ret, ConfError *ret_error) {
-        static const char copy[] = ROOT_ACCEPTED_DIR "/channels.conf";
+        static const char copy[] = CHANNELS_LAST_GOOD_PATH;
         char why[CONF_ERROR_SIZE];
         int r = channels_conf_read(path, ret, ret_error);
 

@@ -4,6 +4,9 @@
 /* Loads /etc/fence-virt/channels.conf; see fence-virt-channels(5). */
 
 #include "conf/conf.h"
+#include "state/directories.h"
+
+#define CHANNELS_LAST_GOOD_PATH ROOT_ACCEPTED_DIR "/channels.conf"
 
 typedef struct ChannelsConf {
         char **bind_directories; /* [Channels] BindDirectory=, normalized; NULL: none */

@@ -95,6 +95,7 @@ typedef struct Rules {
         Settings *settings;
         Policy *policy;
         bool outdated; /* the files have changed since the last load */
+        uint64_t loaded_usec; /* CLOCK_REALTIME; only in the executor */
 } Rules;
 
 /* Reads conf_path, if it exists, then the drop-ins in order; later values win. If any is invalid, returns -EBADMSG and

@@ -91,7 +91,7 @@ typedef enum StateDir {
 
         DIR_PREPARED, /* the results of fenced-exec --prepare, such as the executor's copy of corosync's key */
         DIR_ROOT_ACCEPTED, /* the last valid copies of channels.conf and of the files with passwords */
-        DIR_CTL_STATE, /* the proofs of real tests, and the removed keys */
+        DIR_CTL_STATE, /* the proofs of real tests, the printed maps, and the removed keys */
 
         DIR_DELEGATE, /* worker/remote-operation.h */
         DIR_MANAGER, /* likewise */

@@ -4,21 +4,20 @@
 
 #include "golden.h"
 
-#include "health/health.h"
-#include "health/site.h"
-#include "health/storage.h"
+#include "health/rules/site.h"
 #include "util/common-settings.h"
 
 TestSuite(verdict, .init = scratch_set_up, .fini = scratch_tear_down);
 
 Test(verdict, that_of_844a3ec2_is_accepted) {
-        _cleanup_(health_done) Health h = { .storage = must(calloc(1, sizeof(*h.storage))) };
         char text[1024] = "";
 
         (void) golden_read(V844A3EC2 "site/verdict", text, sizeof(text));
-        health_add_verdict(&h, "kvm1", "received", text);
-        cr_expect(health_peer_has_removed_key(&h, "kvm1", "old"));
-        cr_expect_not(health_peer_has_removed_key(&h, "kvm1", "default"));
+        SiteVerdict verdict = { "kvm1", VERDICT_HAS_ARRIVED, verdict_parse(text) };
+        const HostFacts f = { .executor = { .verdicts = &verdict, .n_verdicts = 1 } };
+        cr_expect(site_peer_has_removed_key(&f, "kvm1", "old"));
+        cr_expect_not(site_peer_has_removed_key(&f, "kvm1", "default"));
+        json_object_put(verdict.document);
 }
 
 /* Otherwise hosts of different releases report that their identical settings differ. */
@@ -39,25 +38,28 @@ Test(verdict, the_common_settings_keep_their_digests) {
         json_object_put(digests);
 }
 
-static void add_problems(Health *h, const char *vector) {
+/* Returns whether its summary names a limit. */
+static bool add_problems(Problems *all, const char *vector) {
         char text[8192] = "";
 
         (void) golden_read(vector, text, sizeof(text));
-        health_add_verdict(h, "h1", "received", text);
-        cr_assert(h->storage->verdicts[0].document);
-        json_object *problems = json_object_object_get(h->storage->verdicts[0].document, "problems");
+        json_object *verdict = verdict_parse(text), *problems = json_object_object_get(verdict, "problems");
+        cr_assert_not_null(verdict);
         for (size_t i = 0; i < json_object_array_length(problems); i++)
-                problem_add_remote(&h->problems, "h1", json_object_array_get_idx(problems, i));
+                problem_add_remote(all, "h1", json_object_array_get_idx(problems, i));
+        bool is_limited = starts_with(get_string(verdict, "summary"), STATUS_LIMITED);
+        json_object_put(verdict);
+        return is_limited;
 }
 
 Test(verdict, that_of_231e84cd_is_accepted_with_its_problems) {
-        _cleanup_(health_done) Health h = { .storage = must(calloc(1, sizeof(*h.storage))) };
+        _cleanup_(problems_done) Problems all = {};
         bool has_dropped = false;
 
-        add_problems(&h, V231E84CD "site/verdict");
-        for (size_t i = 0; i < h.problems.n; i++)
-                has_dropped |= streq(h.problems.list[i]->id, "start-dropped") &&
-                               streq(h.problems.list[i]->subject, "web3");
+        (void) add_problems(&all, V231E84CD "site/verdict");
+        for (size_t i = 0; i < all.n; i++)
+                has_dropped |=
+                        streq(all.list[i]->id, "start-dropped") && streq(all.list[i]->subject, "web3");
         cr_expect(has_dropped);
 }
 
@@ -67,17 +69,16 @@ Test(verdict, that_of_be641dd5_is_ready_with_the_limits_of_its_warnings) {
                 Limit limit;
         } rows[] = { { "gate-inactive", LIMIT_STOPPED_GUEST }, { "start-dropped", LIMIT_RESTART },
                 { "socket-not-enabled", LIMIT_NONE } };
-        _cleanup_(health_done) Health h = { .storage = must(calloc(1, sizeof(*h.storage))) };
+        _cleanup_(problems_done) Problems all = {};
 
-        add_problems(&h, BE641DD5 "site/verdict");
-        cr_expect(starts_with(get_string(h.storage->verdicts[0].document, "summary"), STATUS_LIMITED));
+        cr_expect(add_problems(&all, BE641DD5 "site/verdict"));
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 size_t k = 0;
 
-                while (k < h.problems.n && !streq(h.problems.list[k]->id, rows[i].id))
+                while (k < all.n && !streq(all.list[k]->id, rows[i].id))
                         k++;
-                cr_assert_lt(k, h.problems.n, "%s", rows[i].id);
-                cr_expect_eq(h.problems.list[k]->severity, SEVERITY_WARN, "%s", rows[i].id);
-                cr_expect_eq(problem_limit(h.problems.list[k]), rows[i].limit, "%s", rows[i].id);
+                cr_assert_lt(k, all.n, "%s", rows[i].id);
+                cr_expect_eq(all.list[k]->severity, SEVERITY_WARN, "%s", rows[i].id);
+                cr_expect_eq(problem_limit(all.list[k]), rows[i].limit, "%s", rows[i].id);
         }
 }

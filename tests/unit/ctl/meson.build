@@ -9,6 +9,7 @@ ctl_tests = {
         'connect-sites': [ctl_dep],
         'doctor': [ctl_dep],
         'explain-rules': [ctl_dep],
+        'firewall': [ctl_dep],
         'group-file': [ctl_dep],
         'health': [ctl_dep],
         'health-hosts': [ctl_dep],
@@ -21,6 +22,8 @@ ctl_tests = {
         'power-words': [ctl_dep],
         'program': [shared_dep],
         'rights': [ctl_dep, exec_core_dep],
+        'rules': [ctl_dep],
+        'rules-network': [ctl_dep],
 }
 ctl_args = ['-DIMPORT_DIR="@0@"'.format(meson.project_source_root() / 'tests/data/import'),
             '-DFAKE_PROGRAM="@0@"'.format(meson.current_source_dir() / 'fake-program'),

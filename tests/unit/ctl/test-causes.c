@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "health/causes.h"
+#include "problems/causes.h"
 
 #include <criterion/criterion.h>
 
@@ -14,7 +14,7 @@ static char *roots_of(const Given *given) {
         char *text = NULL;
 
         for (; given->key; given++)
-                problem_add(&all, given->key, given->subject)->host =
+                problem_add(&all, problem_key_from_string(given->key), given->subject)->host =
                         given->host ? must(strdup(given->host)) : NULL;
         problems_relate(&all, "kvm1");
         for (size_t i = 0; i < all.n; i++) {
@@ -22,7 +22,7 @@ static char *roots_of(const Given *given) {
 
                 for (size_t k = 0; k < all.n; k++)
                         n += all.list[k]->root == all.list[i];
-                _cleanup_free_ char *word = text_format("%s+%zu", all.list[i]->key, n);
+                _cleanup_free_ char *word = text_format("%s+%zu", problem_type(all.list[i]->key)->name, n);
                 if (!all.list[i]->root)
                         text_append(&text, " ", word);
         }
@@ -58,6 +58,11 @@ Test(causes, one_cause_is_one_root_and_two_causes_are_two) {
                         "groups-differ/unused+0 groups-differ+0" },
                 { { { "loss-needs-person", "kvm1" }, { "power-device-failing", "kvm1", "kvm2" } },
                         "power-device-failing+1" },
+                { { { "socket-stopped/failed", "fence-virt-listen@tcp.socket" }, { "no-listener", "" },
+                          { "unit-failed", "fence-virt-listen@tcp.socket" } },
+                        "socket-stopped/failed+2" },
+                { { { "socket-stopped", "fence-virt-amqp.socket" }, { "no-listener", "" } },
+                        "socket-stopped+0 no-listener+0" },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
@@ -71,8 +76,8 @@ Test(causes, the_json_keeps_each_effect_with_the_index_of_its_root) {
         _cleanup_(problems_done) Problems all = {};
         json_object *document = output_document();
 
-        problem_add(&all, "member-unreachable", "");
-        problem_add(&all, "peer-unreachable", "kvm2");
+        problem_add(&all, PROBLEM_MEMBER_UNREACHABLE, "");
+        problem_add(&all, PROBLEM_PEER_UNREACHABLE, "kvm2");
         problems_relate(&all, "kvm1");
         problems_put(document, "problems", &all);
         const char *text = json_object_to_json_string_ext(document, JSON_C_TO_STRING_PLAIN);

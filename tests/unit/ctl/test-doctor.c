@@ -7,7 +7,7 @@
 Test(doctor, arguments_are_not_expanded_and_are_quoted_in_commands) {
         _cleanup_(problems_done) Problems all = {};
         const Problem *p = problem_add(
-                &all, "group-file-ignored", "{reload} $(x)", "new_path", "a\nb", "reload", "restart");
+                &all, PROBLEM_GROUP_FILE_IGNORED, "{reload} $(x)", "new_path", "a\nb", "reload", "restart");
 
         cr_expect_str_eq(p->summary, "{reload} $(x) is ignored");
         cr_assert_eq(p->n_commands, 2);
@@ -17,7 +17,7 @@ Test(doctor, arguments_are_not_expanded_and_are_quoted_in_commands) {
 
 Test(doctor, a_variant_has_the_id_and_the_other_texts_of_its_base) {
         _cleanup_(problems_done) Problems all = {};
-        const Problem *p = problem_add(&all, "socket-stopped/failed", "a.socket", "masked", NULL);
+        const Problem *p = problem_add(&all, PROBLEM_SOCKET_STOPPED_FAILED, "a.socket", "masked", NULL);
 
         cr_expect_str_eq(p->id, "socket-stopped");
         cr_expect_str_eq(p->summary, "a.socket is not listening");
@@ -28,32 +28,23 @@ Test(doctor, a_variant_has_the_id_and_the_other_texts_of_its_base) {
 
 Test(doctor, an_unknown_id_is_a_failure) {
         _cleanup_(problems_done) Problems all = {};
-        const Problem *p = problem_add(&all, "later/", "kvm2", "id", "later", "detail", "why");
+        const Problem *p = problem_add_unknown(&all, "later", "kvm2", "why");
 
         cr_expect_eq(p->severity, SEVERITY_FAIL);
         cr_expect_str_eq(p->id, "later");
         cr_expect_str_eq(p->summary, "later kvm2");
         cr_expect_str_eq(p->cause, "why");
-        cr_expect_eq(problem_add(&all, "hook-inactive/later", "")->severity, SEVERITY_WARN);
+        cr_expect_eq(problem_key_variant(PROBLEM_HOOK_INACTIVE, "later"), PROBLEM_HOOK_INACTIVE);
 }
 
-Test(doctor, rich_rules_open_the_port_or_reject_everything) {
-        static const struct {
-                const char *rule;
-                RichRule effect;
-        } rows[] = {
-                { "rule priority=\"32767\" reject", RICH_RULE_REJECTS_ALL },
-                { "rule family=\"ipv4\" source address=\"10.0.0.9\" drop", RICH_RULE_OTHER },
-                { "rule family=\"ipv4\" source address=\"10.0.0.0/8\" accept", RICH_RULE_OPENS },
-                { "rule service name=\"fence-virt\" accept", RICH_RULE_OPENS },
-                { "rule service name=\"ssh\" accept", RICH_RULE_OTHER },
-                { "rule port port=\"1000-2000\" protocol=\"tcp\" accept", RICH_RULE_OPENS },
-                { "rule port port=\"1229\" protocol=\"udp\" accept", RICH_RULE_OTHER },
-        };
+Test(doctor, each_key_has_its_row_and_each_variant_its_id) {
+        for (ProblemKey key = PROBLEM_UNKNOWN + 1; key < _PROBLEM_KEY_MAX; key++) {
+                const char *name = problem_type(key)->name;
 
-        for (size_t i = 0; i < ELEMENTSOF(rows); i++)
+                cr_expect_eq(problem_key_from_string(name), key, "%s", name);
                 cr_expect_eq(
-                        firewalld_rich_rule(rows[i].rule, "tcp", 1229), rows[i].effect, "%s", rows[i].rule);
+                        problem_key_kind(key) == PROBLEM_UNKNOWN, starts_with(name, "any/"), "%s", name);
+        }
 }
 
 Test(doctor, dynamic_ownership_is_on_unless_a_line_turns_it_off) {

@@ -3,9 +3,7 @@
 #include <criterion/criterion.h>
 
 #include "doctor/doctor.h"
-#include "health/findings.h"
-#include "health/host-loss.h"
-#include "health/host-views.h"
+#include "facts-fixture.h"
 #include "verbs/metrics.h"
 
 #define HOST(n, its_state, outcome, ...)                                                         \
@@ -13,9 +11,9 @@
                 .name = "kvm" #n, .state = (its_state), .local = (n) == 1, .if_lost = (outcome), \
                 .switching = "", .switch_error = "", __VA_ARGS__                                 \
         }
-#define SAFE(n, outcome) HOST(n, "up", outcome, .why = "")
-#define BARE(n, state)   HOST(n, state, "needs-person", .why = "no device", .needs_device = true)
-#define STUCK(n, cause)  HOST(n, "up", "needs-person", .why = (cause))
+#define SAFE(n, outcome) HOST(n, PEER_UP, outcome, .why = "")
+#define BARE(n, state)   HOST(n, state, IF_LOST_NEEDS_PERSON, .why = "no device", .needs_device = true)
+#define STUCK(n, cause)  HOST(n, PEER_UP, IF_LOST_NEEDS_PERSON, .why = (cause))
 #define WITH(n, state, outcome, device) \
         HOST(n, state, outcome, .why = "", .devices = { { "fence_x", (device), "broken" } }, .n_devices = 1)
 
@@ -36,148 +34,163 @@ static char *describe(const Problems *all) {
         return text;
 }
 
+static void use_hosts(const HealthHost *hosts, size_t n) {
+        fixture_set_up();
+        f->scope = SCOPE_HOST;
+        f->n_members = 0;
+        f->executor.n_hosts = n;
+        memcpy(fixture.hosts, hosts, n * sizeof(*hosts));
+}
+
+/* Ends the use of the fixture. */
+static void expect_problems(const char *expected) {
+        _cleanup_(health_clear) Health h = judge();
+        _cleanup_free_ char *found = describe(&h.problems);
+
+        cr_expect_str_eq(found, expected, "%s instead of %s", found, expected);
+        fixture_tear_down();
+}
+
 Test(health_hosts, each_cause_gives_one_warning_and_never_a_failure) {
         static const struct {
                 HealthHost hosts[3];
                 const char *expected;
         } rows[] = {
-                { { SAFE(1, "") }, "" },
-                { { SAFE(1, ""), SAFE(2, "") }, "" }, /* an older executor */
-                { { SAFE(1, "pacemaker"), SAFE(2, "power-off"), SAFE(3, "read-power") }, "" },
-                { { SAFE(1, "pacemaker"), SAFE(2, "of a later release") }, "" },
-                { { BARE(1, "up"), BARE(2, "up"), BARE(3, "up") }, "warn loss-needs-person ;" },
-                { { BARE(1, "up"), WITH(2, "up", "power-off", "working") }, "warn loss-needs-person kvm1;" },
-                { { STUCK(1, "a"), BARE(2, "up"), STUCK(3, "a") },
+                { { SAFE(1, IF_LOST_NOT_SAID) }, "" },
+                { { SAFE(1, IF_LOST_NOT_SAID), SAFE(2, IF_LOST_NOT_SAID) }, "" }, /* an older executor */
+                { { SAFE(1, IF_LOST_PACEMAKER), SAFE(2, IF_LOST_POWER_OFF), SAFE(3, IF_LOST_READ_POWER) },
+                        "" },
+                { { SAFE(1, IF_LOST_PACEMAKER), SAFE(2, IF_LOST_OTHER) }, "" },
+                { { BARE(1, PEER_UP), BARE(2, PEER_UP), BARE(3, PEER_UP) }, "warn loss-needs-person ;" },
+                { { BARE(1, PEER_UP), WITH(2, PEER_UP, IF_LOST_POWER_OFF, POWER_DEVICE_WORKING) },
+                        "warn loss-needs-person kvm1;" },
+                { { STUCK(1, "a"), BARE(2, PEER_UP), STUCK(3, "a") },
                         "warn loss-needs-person ;warn loss-needs-person kvm2;" },
                 { { STUCK(1, "a"), STUCK(2, "b") },
                         "warn loss-needs-person kvm1;warn loss-needs-person kvm2;" },
-                { { BARE(1, "up"), BARE(2, "down") }, "" },
-                { { BARE(1, "up"), BARE(2, "maintenance") }, "" },
-                { { BARE(1, "up"), BARE(2, "unresponsive") }, "" },
-                { { STUCK(1, "no majority"), STUCK(2, "no majority"), BARE(3, "down") }, "" },
-                { { SAFE(1, "power-off"), BARE(2, "up"), BARE(3, "down") }, "warn loss-needs-person kvm2;" },
-                { { SAFE(1, "power-off"), WITH(2, "up", "needs-person", "unchecked") },
+                { { BARE(1, PEER_UP), BARE(2, PEER_DOWN) }, "" },
+                { { BARE(1, PEER_UP), BARE(2, PEER_MAINTENANCE) }, "" },
+                { { BARE(1, PEER_UP), BARE(2, PEER_UNRESPONSIVE) }, "" },
+                { { STUCK(1, "no majority"), STUCK(2, "no majority"), BARE(3, PEER_DOWN) }, "" },
+                { { SAFE(1, IF_LOST_POWER_OFF), BARE(2, PEER_UP), BARE(3, PEER_DOWN) },
                         "warn loss-needs-person kvm2;" },
-                { { SAFE(1, "power-off"), WITH(2, "up", "needs-person", "failing") },
+                { { SAFE(1, IF_LOST_POWER_OFF),
+                          WITH(2, PEER_UP, IF_LOST_NEEDS_PERSON, POWER_DEVICE_UNCHECKED) },
+                        "warn loss-needs-person kvm2;" },
+                { { SAFE(1, IF_LOST_POWER_OFF),
+                          WITH(2, PEER_UP, IF_LOST_NEEDS_PERSON, POWER_DEVICE_FAILING) },
                         "warn power-device-failing kvm2;" },
-                { { SAFE(1, "power-off"), WITH(2, "up", "pacemaker", "failing") },
+                { { SAFE(1, IF_LOST_POWER_OFF), WITH(2, PEER_UP, IF_LOST_PACEMAKER, POWER_DEVICE_FAILING) },
                         "warn power-device-failing kvm2;" },
-                { { BARE(1, "up"), WITH(2, "unresponsive", "needs-person", "failing") },
+                { { BARE(1, PEER_UP),
+                          WITH(2, PEER_UNRESPONSIVE, IF_LOST_NEEDS_PERSON, POWER_DEVICE_FAILING) },
                         "warn power-device-failing kvm2;" },
-                { { BARE(1, "up"), WITH(2, "maintenance", "needs-person", "failing") }, "" },
-                { { SAFE(1, "power-off"), WITH(2, "up", "needs-person", "disabled") },
+                { { BARE(1, PEER_UP),
+                          WITH(2, PEER_MAINTENANCE, IF_LOST_NEEDS_PERSON, POWER_DEVICE_FAILING) },
+                        "" },
+                { { SAFE(1, IF_LOST_POWER_OFF),
+                          WITH(2, PEER_UP, IF_LOST_NEEDS_PERSON, POWER_DEVICE_DISABLED) },
                         "warn power-device-disabled kvm2;" },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
-                HealthHost hosts[ELEMENTSOF(rows->hosts)];
-                Health h = { .hosts = memcpy(hosts, rows[i].hosts, sizeof(hosts)) };
-
-                while (h.n_hosts < ELEMENTSOF(hosts) && hosts[h.n_hosts].name)
-                        h.n_hosts++;
-                health_add_host_problems(&h);
-                _cleanup_free_ char *found = describe(&h.problems);
-                cr_expect_str_eq(found, rows[i].expected, "row %zu: %s", i, found);
-                problems_done(&h.problems);
+                use_hosts(rows[i].hosts, rows[i].hosts[2].name ? 3 : rows[i].hosts[1].name ? 2 : 1);
+                expect_problems(rows[i].expected);
         }
 }
 
 Test(health_hosts, the_warning_names_its_hosts_and_quotes_the_one_in_its_remedy) {
-        HealthHost hosts[] = { BARE(1, "up"), BARE(2, "up") };
-        Health h = { .hosts = hosts, .n_hosts = ELEMENTSOF(hosts) };
+        const HealthHost hosts[] = { BARE(1, PEER_UP), BARE(2, PEER_UP) };
 
-        health_add_host_problems(&h);
-        hosts[0].if_lost = "read-power";
-        hosts[1].name = "a;b";
-        health_add_host_problems(&h);
-        cr_assert_eq(h.problems.n, 2);
-        cr_expect(starts_with(h.problems.list[0]->summary, "the loss of kvm1 or kvm2 needs a person"));
-        cr_expect(strstr(h.problems.list[1]->cure, "fence-virtctl host 'a;b' power "));
-        problems_done(&h.problems);
+        use_hosts(hosts, ELEMENTSOF(hosts));
+        expect_problem(
+                PROBLEM_LOSS_NEEDS_PERSON_NO_DEVICE, WARNS, "the loss of kvm1 or kvm2 needs a person");
+        fixture.hosts[0].if_lost = IF_LOST_READ_POWER;
+        fixture.hosts[1].name = "a;b";
+        expect_problem(PROBLEM_LOSS_NEEDS_PERSON_NO_DEVICE, WARNS, "fence-virtctl host 'a;b' power ");
+        fixture_tear_down();
 }
 
 Test(health_hosts, an_untested_device_and_a_failing_command_are_warnings) {
-        HealthHost hosts[] = { SAFE(1, "power-off"), WITH(2, "up", "power-off", "working"),
-                WITH(3, "down", "read-power", "working") };
-        Health h = { .hosts = hosts, .n_hosts = ELEMENTSOF(hosts) };
+        HealthHost hosts[] = { SAFE(1, IF_LOST_POWER_OFF),
+                WITH(2, PEER_UP, IF_LOST_POWER_OFF, POWER_DEVICE_WORKING),
+                WITH(3, PEER_DOWN, IF_LOST_READ_POWER, POWER_DEVICE_WORKING) };
 
         for (size_t i = 1; i < 3; i++)
-                hosts[i].devices[0] = (HealthDevice){ "fence_x", "working", "", true, HEALTH_NO };
+                hosts[i].devices[0] = (HealthDevice){ "fence_x", POWER_DEVICE_WORKING, "", true, HEALTH_NO };
         hosts[2].switching = "on";
         hosts[2].switch_error = "No BMC answers";
-        health_add_host_problems(&h);
-        _cleanup_free_ char *found = describe(&h.problems);
-        cr_expect_str_eq(found, "warn power-device-untested kvm2;warn power-switch-failing kvm3;");
-        problems_done(&h.problems);
+        use_hosts(hosts, ELEMENTSOF(hosts));
+        expect_problems("warn power-device-untested kvm2;warn power-switch-failing kvm3;");
 }
 
 Test(health_hosts, a_group_whose_requesters_would_all_be_lost_with_one_host_is_a_warning) {
-        HealthHost hosts[] = { SAFE(1, "read-power"), SAFE(2, "power-off") };
+        static const struct {
+                const char *group, *host;
+                MemberState state;
+        } members[] = { { "apart", "kvm1", MEMBER_ON }, { "apart", "kvm2", MEMBER_ON },
+                { "keyed", "kvm2", MEMBER_ON }, { "keyed", "kvm2", MEMBER_ON },
+                { "read", "kvm1", MEMBER_ON }, { "read", "kvm1", MEMBER_ON },
+                { "together", "kvm2", MEMBER_ON }, { "together", "kvm1", MEMBER_OFF },
+                { "together", "kvm2", MEMBER_ON } };
+        const HealthHost hosts[] = { SAFE(1, IF_LOST_READ_POWER), SAFE(2, IF_LOST_POWER_OFF) };
         HealthGroup groups[] = { { "apart" }, { "keyed", .has_network_sources = true }, { "read" },
                 { "together" } };
-        HealthMember members[] = { { "apart", .host = "kvm1", .state = "on" },
-                { "apart", .host = "kvm2", .state = "on" }, { "keyed", .host = "kvm2", .state = "on" },
-                { "keyed", .host = "kvm2", .state = "on" }, { "read", .host = "kvm1", .state = "on" },
-                { "read", .host = "kvm1", .state = "on" }, { "together", .host = "kvm2", .state = "on" },
-                { "together", .host = "kvm1", .state = "off" },
-                { "together", .host = "kvm2", .state = "on" } };
-        Health h = { .hosts = hosts,
-                .n_hosts = ELEMENTSOF(hosts),
-                .members = members,
-                .n_members = ELEMENTSOF(members),
-                .storage = &(HealthStorage){ .groups = groups, .n_groups = ELEMENTSOF(groups) } };
 
-        health_add_host_problems(&h);
-        _cleanup_free_ char *found = describe(&h.problems);
-        cr_expect_str_eq(found, "warn group-on-one-host together;");
-        problems_done(&h.problems);
+        use_hosts(hosts, ELEMENTSOF(hosts));
+        f->executor.groups = groups;
+        f->executor.n_groups = ELEMENTSOF(groups);
+        for (size_t i = 0; i < ELEMENTSOF(members); i++) {
+                MemberFacts *member = add_member("web1", WEB1);
+
+                member->group = members[i].group;
+                member->host = members[i].host;
+                member->answer.state = members[i].state;
+        }
+        expect_problems("warn group-on-one-host together;");
 }
 
 Test(health_hosts, a_host_with_a_warning_of_its_own_gets_no_second_one) {
-        HealthHost hosts[] = { SAFE(1, "pacemaker"), STUCK(2, "it has no start gate") };
-        Health h = { .hosts = hosts, .n_hosts = ELEMENTSOF(hosts) };
+        const HealthHost hosts[] = { SAFE(1, IF_LOST_PACEMAKER), STUCK(2, "it has no start gate") };
 
-        health_add_finding(&h, &(Finding){ "peer-warning", "kvm2", "kvm2 has no start gate", "" });
-        health_add_host_problems(&h);
-        _cleanup_free_ char *found = describe(&h.problems);
-        cr_expect_str_eq(found, "warn peer-warning kvm2;");
-        problems_done(&h.problems);
+        use_hosts(hosts, ELEMENTSOF(hosts));
+        (void) add_finding(PROBLEM_PEER_WARNING, "kvm2", "kvm2 has no start gate", "");
+        expect_problems("warn peer-warning kvm2;");
 }
 
 Test(health_hosts, a_disabled_device_fails_doctor_but_not_the_test_of_a_group) {
-        HealthHost hosts[] = { SAFE(1, "read-power"), WITH(2, "up", "needs-person", "disabled"),
-                WITH(3, "up", "power-off", "working") };
+        const HealthHost hosts[] = { SAFE(1, IF_LOST_READ_POWER),
+                WITH(2, PEER_UP, IF_LOST_NEEDS_PERSON, POWER_DEVICE_DISABLED),
+                WITH(3, PEER_UP, IF_LOST_POWER_OFF, POWER_DEVICE_WORKING) };
 
         for (size_t i = 0; i < 2; i++) {
-                Doctor d = { .group = i ? "web" : NULL,
-                        .health = { .hosts = hosts, .n_hosts = ELEMENTSOF(hosts) } };
+                use_hosts(hosts, ELEMENTSOF(hosts));
+                (void) ask_doctor();
+                f->group = i ? "web" : NULL;
+                _cleanup_(health_clear) Health h = health_judge(f);
+                _cleanup_(problems_done) Problems checks = doctor_select(&h);
+                _cleanup_free_ char *found = describe(&checks);
 
-                health_add_host_problems(&d.health);
-                doctor_add_health_problems(&d);
-                _cleanup_free_ char *problems = describe(&d.checks);
-                problems_done(&d.checks);
-                doctor_check_power(&d);
-                _cleanup_free_ char *checks = describe(&d.checks);
-                cr_expect_str_eq(problems,
-                        i ? "warn power-device-disabled kvm2;" : "fail power-device-disabled kvm2;");
-                cr_assert_str_eq(checks, "ok host-loss kvm1;ok power-device kvm3;ok host-loss kvm3;");
-                cr_expect(strstr(d.checks.list[0]->summary, "a hang needs a person"));
-                problems_done(&d.checks);
-                problems_done(&d.health.problems);
+                cr_expect(strstr(found, i ? "warn power-device-disabled kvm2;"
+                                          : "fail power-device-disabled kvm2;"),
+                        "%s", found);
+                cr_expect(strstr(found, "ok host-loss kvm1;ok power-device kvm3;ok host-loss kvm3;"), "%s",
+                        found);
         }
+        fixture_tear_down();
 }
 
 Test(health_hosts, metrics_have_a_series_for_each_device_and_each_host_that_can_be_lost) {
-        HealthHost hosts[] = { BARE(1, "up"), WITH(2, "up", "read-power", "working"), BARE(3, "down"),
-                SAFE(4, "") };
+        HealthHost hosts[] = { BARE(1, PEER_UP), WITH(2, PEER_UP, IF_LOST_READ_POWER, POWER_DEVICE_WORKING),
+                BARE(3, PEER_DOWN), SAFE(4, IF_LOST_NOT_SAID) };
         const Health h = { .hosts = hosts, .n_hosts = ELEMENTSOF(hosts) };
         _cleanup_free_ char *text = NULL;
         size_t size;
 
-        hosts[1].devices[hosts[1].n_devices++] = (HealthDevice){ "fence_x", "failing", "broken" };
-        FILE *f = open_memstream(&text, &size);
-        metrics_write(f, &h, NULL, 0);
-        cr_assert_eq(fclose(f), 0);
+        hosts[1].devices[hosts[1].n_devices++] = (HealthDevice){ "fence_x", POWER_DEVICE_FAILING, "broken" };
+        FILE *stream = open_memstream(&text, &size);
+        metrics_write(stream, &h, NULL, 0);
+        cr_assert_eq(fclose(stream), 0);
 
         static const char *const lines[] = {
                 "_host_if_lost{host=\"kvm1\",outcome=\"needs-person\"} 1\n",

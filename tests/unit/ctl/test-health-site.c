@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "health/findings.h"
-#include "health/health.h"
-#include "health/site.h"
+#include "facts-fixture.h"
+#include "health/rules/site.h"
 #include "ipc/verdict-protocol.h"
 
 #include <criterion/criterion.h>
@@ -18,48 +17,60 @@ typedef struct Case {
         const char *want;
 } Case;
 
-/* What a host finds by itself, before it has heard of the others. It lists itself first. */
-static Health examine(const Case *c, size_t own) {
-        Health h = { .executor_answered = true,
-                .host = names[own],
-                .backend = "amqp",
-                .gate = "open",
-                .n_hosts = N_HOSTS,
-                .n_members = N_HOSTS,
-                .hosts = must(calloc(N_HOSTS, sizeof(*h.hosts))),
-                .members = must(calloc(N_HOSTS, sizeof(*h.members))),
-                .storage = must(calloc(1, sizeof(*h.storage))) };
-
-        h.storage->groups = must(calloc(++h.storage->n_groups, sizeof(HealthGroup)));
-        h.storage->groups->name = "web";
+/* The facts of a host before it has heard of the others. It lists itself first. The group has a key, but no host a listener for that. */
+static void set_up_host(const Case *c, size_t own) {
+        fixture_set_up();
+        f->scope = SCOPE_HOST;
+        f->executor.host = names[own];
+        f->executor.n_hosts = f->n_members = 0;
+        fixture.groups[0].has_network_sources = true;
+        listen_on(UNIT_VERDICT_SOCKET);
         for (size_t i = 0; i < N_HOSTS; i++) {
-                h.hosts[i] = (HealthHost){ names[(own + i) % N_HOSTS], "up", i == 0 };
-                h.members[i] = (HealthMember){ "web", guests[i], guests[i], "", names[i], "on", HEALTH_YES,
-                        .is_mute = i == own && c->is_mute[i] };
+                MemberFacts *member = add_member(guests[i], guests[i]);
+
+                (void) add_host(names[(own + i) % N_HOSTS], PEER_UP);
+                member->host = names[i];
+                if (i != own)
+                        member->domain = (DomainFacts){};
+                else if (c->is_mute[i])
+                        lose_channel(member);
         }
-        const Problem *p = c->problems[own]
-                                   ? problem_add(&h.problems, c->problems[own], "x", "detail", "silent")
-                                   : NULL;
-        h.ready = !p || p->severity != SEVERITY_FAIL;
-        h.summary = h.ready ? text_format("Ready: as %s counts", h.host)
-                            : text_format(STATUS_NOT_READY "%s", p->summary);
-        return h;
+        if (c->problems[own])
+                (void) add_finding(problem_key_from_string(c->problems[own]), "x", "silent", "");
+}
+
+/* The caller frees it. */
+static char *verdict_of(const Case *c, size_t own) {
+        set_up_host(c, own);
+        _cleanup_(health_clear) Health h = judge();
+
+        if (starts_with(h.summary, "Ready:"))
+                free(TAKE(h.summary, text_format("Ready: as %s counts", h.host)));
+        json_object *verdict = health_own_verdict(&h);
+        char *text = must(strdup(health_verdict_text(verdict)));
+        json_object_put(verdict);
+        return text;
 }
 
 static Health combine(const Case *c, size_t own) {
-        Health h = examine(c, own);
+        char *verdicts[N_HOSTS];
 
+        for (size_t i = 0; i < N_HOSTS; i++)
+                verdicts[i] = verdict_of(c, i);
+        set_up_host(c, own);
         for (size_t i = 0; i < N_HOSTS; i++) {
-                _cleanup_(health_done) Health peer = examine(c, i);
-                json_object *verdict = health_own_verdict(&peer);
-
                 if (i != own)
-                        health_add_verdict(&h, names[i], "received", health_verdict_text(verdict));
-                json_object_put(verdict);
+                        add_verdict(names[i], verdicts[i]);
+                free(verdicts[i]);
         }
+        Health h = judge();
+        if (starts_with(h.summary, "Ready:"))
+                free(TAKE(h.summary, text_format("Ready: as %s counts", h.host)));
         health_combine_site(&h);
         return h;
 }
+
+TestSuite(health_site, .fini = fixture_tear_down);
 
 Test(health_site, every_host_prints_the_same_first_line) {
         static const Case cases[] = {
@@ -86,7 +97,7 @@ Test(health_site, every_host_prints_the_same_first_line) {
 
         for (size_t i = 0; i < ELEMENTSOF(cases); i++)
                 for (size_t own = 0; own < N_HOSTS; own++) {
-                        _cleanup_(health_done) Health h = combine(&cases[i], own);
+                        _cleanup_(health_clear) Health h = combine(&cases[i], own);
 
                         cr_expect_str_eq(
                                 h.summary, cases[i].want, "case %zu on %s: %s", i, h.host, h.summary);
@@ -120,7 +131,7 @@ Test(health_site, a_warning_of_an_older_host_has_the_limit_of_its_id) {
 }
 
 Test(health_site, a_cure_is_given_for_each_host_that_needs_it_and_never_as_a_local_command) {
-        _cleanup_(health_done) Health h = combine(&(Case){ { NULL, "no-listener", "no-listener" } }, 0);
+        _cleanup_(health_clear) Health h = combine(&(Case){ { NULL, "no-listener", "no-listener" } }, 0);
         json_object *document = output_document();
 
         problems_put(document, "problems", &h.problems);
@@ -138,39 +149,43 @@ Test(health_site, a_cure_is_given_for_each_host_that_needs_it_and_never_as_a_loc
 
 Test(health_site, a_host_without_a_readable_verdict_is_not_ready_unless_it_is_older) {
         static const struct {
-                const char *state, *text;
+                VerdictDelivery delivery;
+                const char *text;
                 bool is_ready;
         } rows[] = {
-                { "received",
+                { VERDICT_HAS_ARRIVED,
                         "{\"ready\":true,\"summary\":\"Ready\",\"common\":{},\"problems\":7,\"mute\":[1,null]}",
                         true },
-                { "unsupported", "", true },
-                { "timeout", "" },
-                { "unreachable", "" },
-                { "received", "" },
-                { "received", "[]" },
-                { "received", "{\"ready\":\"true\",\"summary\":\"Ready\",\"common\":{}}" },
-                { "received", "{\"ready\":true,\"summary\":\"Ready\",\"common\":[]}" },
-                { "received", "{\"ready\":false,\"summary\":\"Ready\",\"common\":{}}" },
-                { "received", "{\"ready\":false,\"summary\":\"Not ready: x\",\"common\":{}}" },
-                { "received", "{\"ready\":true,\"summary\":\"Ready\",\"common\":{},\"problems\":[null]}" },
+                { VERDICT_IS_UNSUPPORTED, "", true },
+                { VERDICT_IS_MISSING, "" },
+                { VERDICT_HAS_ARRIVED, "" },
+                { VERDICT_HAS_ARRIVED, "[]" },
+                { VERDICT_HAS_ARRIVED, "{\"ready\":\"true\",\"summary\":\"Ready\",\"common\":{}}" },
+                { VERDICT_HAS_ARRIVED, "{\"ready\":true,\"summary\":\"Ready\",\"common\":[]}" },
+                { VERDICT_HAS_ARRIVED, "{\"ready\":false,\"summary\":\"Ready\",\"common\":{}}" },
+                { VERDICT_HAS_ARRIVED, "{\"ready\":false,\"summary\":\"Not ready: x\",\"common\":{}}" },
+                { VERDICT_HAS_ARRIVED,
+                        "{\"ready\":true,\"summary\":\"Ready\",\"common\":{},\"problems\":[null]}" },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
-                _cleanup_(health_done) Health h = examine(&(Case){}, 0);
-
-                h.n_hosts = 2;
-                health_add_verdict(&h, "kvm2", rows[i].state, rows[i].text);
-                health_combine_site(&h);
+                set_up_host(&(Case){}, 0);
+                f->scope = SCOPE_SITE;
+                f->executor.n_hosts = 2;
+                fixture.documents[fixture.n_documents++] = verdict_parse(rows[i].text);
+                fixture.verdicts[f->executor.n_verdicts++] =
+                        (SiteVerdict){ "kvm2", rows[i].delivery, fixture.documents[0] };
+                _cleanup_(health_clear) Health h = judge();
                 cr_expect_eq(h.ready, rows[i].is_ready, "row %zu: %s", i, h.summary);
         }
 }
 
 Test(health_site, a_verdict_with_many_problems_fits_its_message_and_keeps_the_first) {
-        _cleanup_(health_done) Health h = examine(&(Case){ { "no-groups" } }, 0);
+        set_up_host(&(Case){ { "no-groups" } }, 0);
+        _cleanup_(health_clear) Health h = judge();
 
         for (unsigned i = 0; i < 2000; i++)
-                problem_add(&h.problems, "unit-failed", DECIMAL(i));
+                problem_add(&h.problems, PROBLEM_UNIT_FAILED, DECIMAL(i));
         json_object *verdict = health_own_verdict(&h);
         cr_expect_leq(strlen(health_verdict_text(verdict)), VERDICT_TEXT_MAX);
         cr_expect_str_eq(

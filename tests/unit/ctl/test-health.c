@@ -4,9 +4,7 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
-#include "health/findings.h"
 #include "health/health.h"
-#include "health/requesters.h"
 #include "verbs/metrics.h"
 
 Test(health, a_bus_that_never_answers_is_a_problem) {
@@ -33,68 +31,19 @@ Test(health, a_bus_that_never_answers_is_a_problem) {
         cr_expect_eq(rmdir(directory), 0);
 }
 
-Test(health, only_a_member_of_a_group_that_cannot_be_fenced_now_is_a_failure) {
-        static const struct {
-                const char *group, *cause;
-                HealthAnswer now, if_crashed;
-                const char *id; /* NULL: no problem */
-                Severity severity;
-        } rows[] = {
-                { "web", "", HEALTH_YES, HEALTH_YES },
-                { "web", "host-failure", HEALTH_YES, HEALTH_YES },
-                { "web", "shared-storage", HEALTH_YES, HEALTH_UNKNOWN },
-                { "web", "shared-storage", HEALTH_YES, HEALTH_NO, "shared-storage", SEVERITY_WARN },
-                { "web", "shared-storage", HEALTH_NO, HEALTH_NO, "shared-storage", SEVERITY_FAIL },
-                { "", "shared-storage", HEALTH_NO, HEALTH_NO, "shared-storage", SEVERITY_WARN },
-                { "web", "transient", HEALTH_YES, HEALTH_NO, "member-transient", SEVERITY_WARN },
-                { "web", "may-have-migrated", HEALTH_NO, HEALTH_NO, "shared-storage", SEVERITY_FAIL },
-                { "web", "absent", HEALTH_NO, HEALTH_NO, "member-absent", SEVERITY_FAIL },
-                { "web", "unreachable", HEALTH_UNKNOWN, HEALTH_UNKNOWN, "member-unreachable",
-                        SEVERITY_FAIL },
-                { "web", "read-only", HEALTH_NO, HEALTH_NO, "member-state-unknown", SEVERITY_FAIL },
-                { "web", "of a later release", HEALTH_NO, HEALTH_NO, "member-state-unknown", SEVERITY_FAIL },
-        };
-
-        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
-                HealthMember m = { .group = rows[i].group,
-                        .name = "web1",
-                        .state = rows[i].now == HEALTH_YES ? "on" : "unknown",
-                        .fenceable = rows[i].now,
-                        .fenceable_if_crashed = rows[i].if_crashed,
-                        .cause = rows[i].cause,
-                        .detail = "",
-                        .reason = (char[]){ "why" } };
-                Health h = { .members = &m, .n_members = 1 };
-
-                health_add_member_problems(&h);
-                cr_assert_eq(h.problems.n, rows[i].id ? 1 : 0, "row %zu", i);
-                if (rows[i].id) {
-                        const Problem *p = h.problems.list[0];
-
-                        cr_expect_str_eq(p->id, rows[i].id, "row %zu", i);
-                        cr_expect_eq(p->severity, rows[i].severity, "row %zu", i);
-                        cr_expect_eq(problem_limit(p),
-                                p->severity == SEVERITY_WARN ? LIMIT_STOPPED_GUEST : LIMIT_NONE, "row %zu",
-                                i);
-                        cr_expect(p->cause && p->cure && strstr(p->summary, "web1"), "row %zu", i);
-                }
-                problems_done(&h.problems);
-        }
-}
-
 Test(metrics, names_stay_text_and_no_series_is_repeated) {
         HealthMember members[] = {
-                { .group = "web", .name = "a\"} 1\n\\\033", .state = "unknown" },
-                { .group = "web", .name = "twin", .state = "on", .fenceable = HEALTH_NO },
-                { .group = "web", .name = "twin", .state = "on", .fenceable = HEALTH_YES },
+                { .group = "web", .name = "a\"} 1\n\\\033", .verdict.state = MEMBER_UNKNOWN },
+                { .group = "web", .name = "twin", .verdict = { MEMBER_ON, HEALTH_NO } },
+                { .group = "web", .name = "twin", .verdict = { MEMBER_ON, HEALTH_YES } },
         };
         const MemberHistory history[ELEMENTSOF(members)] = { [1].fenced_usec = 5 * USEC_PER_SEC };
         Health h = { .members = members, .n_members = ELEMENTSOF(members) };
         _cleanup_free_ char *text = NULL;
         size_t size;
 
-        (void) problem_add(&h.problems, "member-absent", "a");
-        (void) problem_add(&h.problems, "member-absent", "b");
+        (void) problem_add(&h.problems, PROBLEM_MEMBER_ABSENT, "a");
+        (void) problem_add(&h.problems, PROBLEM_MEMBER_ABSENT, "b");
         FILE *f = open_memstream(&text, &size);
         metrics_write(f, &h, history, 7 * USEC_PER_SEC);
         cr_assert_eq(fclose(f), 0);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "health/rules/record-verdict.h"
 #include "journal/history.h"
-#include "verbs/record-verdict.h"
 
 #include <criterion/criterion.h>
 

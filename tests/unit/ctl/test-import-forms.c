@@ -195,6 +195,7 @@ Test(import_forms, only_known_problems_allow_the_swap) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++)
-                cr_expect_eq(import_is_prevented_by(&(Problem){ table[i].severity, (char *) table[i].id }),
+                cr_expect_eq(import_is_prevented_by(
+                                     &(Problem){ table[i].severity, problem_key_from_string(table[i].id) }),
                         table[i].prevents, "%s", table[i].id);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "basic/utf8.h"
-#include "health/problem.h"
+#include "problems/problem.h"
 #include "util/command.h"
 #include "util/host-map.h"
 
@@ -58,7 +58,7 @@ Test(output, the_add_command_keeps_a_member_from_being_an_option_or_a_node) {
                 { "web", "a =b", "fence-virtctl add web 'a =b='" },
         };
         _cleanup_(problems_done) Problems all = {};
-        Problem *p = problem_add(&all, "channel-missing", "web1");
+        Problem *p = problem_add(&all, PROBLEM_CHANNEL_MISSING, "web1");
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 problem_command_add(p, table[i][0], table[i][1]);
@@ -220,10 +220,10 @@ Test(host_map, a_node_stands_for_its_domain_unless_that_is_ambiguous) {
 Test(output, a_problem_shows_its_cause_and_cure, .init = cr_redirect_stdout) {
         _cleanup_(problems_done) Problems all = {};
 
-        problem_print(
-                problem_add(&all, "corosync-stopped", "corosync", "host", "kvm1", "masked", "corosync"),
+        problem_print(problem_add(&all, PROBLEM_COROSYNC_STOPPED, "corosync", "host", "kvm1", "masked",
+                              "corosync"),
                 NULL);
-        problem_print(problem_add(&all, "fence-proven", "web\n2", "requester", "web1"), NULL);
+        problem_print(problem_add(&all, PROBLEM_FENCE_PROVEN, "web\n2", "requester", "web1"), NULL);
         cr_expect_str_eq(printed(),
                 "FAIL  corosync is not running on kvm1\n      cause  it carries the messages between the hosts\n"
                 "      cure   systemctl unmask corosync\n             systemctl start corosync\n"

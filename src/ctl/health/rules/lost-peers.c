@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "health/rules/lost-peers.h"
+
+/* fenced-amqp tells systemd why it has no connection. */
+static ProblemKey key_for_broker(const HostFacts *f) {
+        switch (facts_unit(f, UNIT_AMQP_SERVICE)->error) {
+        case EACCES:
+                return PROBLEM_PEER_UNREACHABLE_BROKER_LOGIN;
+        case EKEYREJECTED:
+                return PROBLEM_PEER_UNREACHABLE_BROKER_CERTIFICATE;
+        case EHOSTUNREACH:
+                return PROBLEM_PEER_UNREACHABLE_BROKER_CONNECTION;
+        case EPERM:
+                return PROBLEM_PEER_UNREACHABLE_BROKER_PERMISSION;
+        default:
+                return PROBLEM_PEER_UNREACHABLE;
+        }
+}
+
+ProblemKey lost_peer_key(const HostFacts *f, const char *name) {
+        for (size_t i = 1; i < f->executor.n_hosts; i++) {
+                const HealthHost *host = &f->executor.hosts[i];
+
+                if (!streq(host->name, name))
+                        continue;
+                if (health_host_is_up(host))
+                        return PROBLEM_PEER_UNREACHABLE_BACKEND;
+                if (host->silence == SILENCE_NO_EXECUTOR)
+                        return PROBLEM_PEER_UNREACHABLE_NO_EXECUTOR;
+        }
+        return f->executor.backend == BACKEND_AMQP ? key_for_broker(f) : PROBLEM_PEER_UNREACHABLE;
+}
+
+bool lost_peer_is_unexplained(const HostFacts *f, const HealthHost *host) {
+        if (!health_host_is_lost(host) || host->silence == SILENCE_WRONG_KEY ||
+                host->silence == SILENCE_OWN_TRANSPORT)
+                return false;
+        return executor_find_finding(&f->executor, PROBLEM_PEER_UNREACHABLE, host->name) &&
+               lost_peer_key(f, host->name) == PROBLEM_PEER_UNREACHABLE;
+}
+
+static ProblemKey key_for_probe(const LostPeer *peer) {
+        if (peer->arrival == ARRIVAL_DROPPED)
+                return PROBLEM_PEER_UNREACHABLE_BLOCKED;
+        if (peer->arrival == ARRIVAL_PASSED)
+                return PROBLEM_PEER_UNREACHABLE_ONE_WAY;
+        if (!peer->evidence)
+                return PROBLEM_UNKNOWN;
+        return peer->was_listened_to ? PROBLEM_PEER_UNREACHABLE_NO_COROSYNC
+                                     : PROBLEM_PEER_UNREACHABLE_RUNNING;
+}
+
+void lost_peer_explain(const HostFacts *f, Problem *p) {
+        for (size_t i = 0; i < f->cluster.n_lost; i++) {
+                const LostPeer *peer = &f->cluster.lost[i];
+                ProblemKey key = key_for_probe(peer);
+
+                if (streq(peer->name, p->subject) && key != PROBLEM_UNKNOWN)
+                        problem_amend(p, key, "port", DECIMAL(f->cluster.port), "host", f->executor.host,
+                                "evidence", peer->evidence);
+        }
+}

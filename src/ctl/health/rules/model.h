@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The health model: whether each group member could be fenced, and what prevents it. judge.h derives it from the facts. */
+
+#include "health/facts/facts.h"
+#include "problems/problem.h"
+
+/* Its strings are borrowed from the facts, and are never NULL. */
+typedef struct HealthMember { /* NOLINT(clang-analyzer-optin.performance.Padding): ordered by meaning */
+        const char *group, *name, *uuid, *host; /* as in the facts */
+        const char *node; /* from Nodes= */
+        MemberAnswer verdict; /* see members.h */
+        const char *nearest; /* for an absent member: the most similar name of a domain, or "" */
+        char *reason; /* the verdict's cause, as a sentence */
+        bool is_mute; /* it runs, but without a connected channel or another way for its host to identify it */
+        const MemberFacts *facts;
+} HealthMember;
+
+/* It is not on this host, as AllowAbsent= permits. */
+static inline bool health_member_is_elsewhere(const HealthMember *member) {
+        return member->verdict.cause == MEMBER_CAUSE_ELSEWHERE;
+}
+
+/* Only one cause is named, but a transient domain may have this one too. */
+static inline bool health_member_has_shared_storage(const HealthMember *member) {
+        const MemberAnswer *verdict = &member->verdict;
+
+        if (verdict->cause == MEMBER_CAUSE_TRANSIENT)
+                return verdict->detail[0];
+        return verdict->cause == MEMBER_CAUSE_SHARED_STORAGE;
+}
+
+/* For output, where the word of a later release stays. */
+static inline const char *health_member_state(const HealthMember *member) {
+        if (member->verdict.state == member->facts->answer.state)
+                return member->facts->state_text;
+        return member_state_to_string(member->verdict.state);
+}
+
+/* Peers and scripts take a first line that starts with "Ready" for the exit status 0. */
+#define STATUS_LIMITED "Ready, but "
+
+typedef struct Health {
+        const HostFacts *facts;
+        bool ready; /* every member can be fenced, and no host has a failure */
+        bool executor_answered; /* otherwise there are no members and no peers */
+        char *summary; /* one line, which starts with "Ready:", STATUS_LIMITED or STATUS_NOT_READY */
+        const char *host; /* the name of this host */
+        HealthHost *hosts; /* this host first */
+        size_t n_hosts;
+        HealthMember *members; /* one for each in the facts */
+        size_t n_members;
+        Problems problems;
+        struct Gathering *gathering; /* owns the facts, unless it is NULL */
+} Health;
+
+/* It is ready, and no warning has a Limit. */
+static inline bool health_is_fully_ready(const Health *h) {
+        return h->ready && !starts_with(h->summary, STATUS_LIMITED);
+}

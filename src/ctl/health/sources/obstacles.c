@@ -1,0 +1,189 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "health/sources/obstacles.h"
+#include "basic/file-io.h"
+#include "disks/path-walk.h"
+#include "qemu/domain-files.h"
+#include "util/libvirt-file.h"
+
+#include <sys/stat.h>
+
+/* The sandbox of a service that examines this host has its own /home, /tmp, /dev and network interfaces. */
+#define HOST_ROOT  "/proc/1/root"
+#define INTERFACES "/sys/class/net/"
+#define DOMAIN     "(/domain|/domstatus/domain)/"
+
+typedef struct Search {
+        Gathering *gathering;
+        const Mounts *mounts;
+        xmlDocPtr definition, live;
+        StartObstacles *found;
+} Search;
+
+static bool host_lacks(const char *directory, const char *name) {
+        _cleanup_free_ char *path = text_format(HOST_ROOT "%s%s", directory, name);
+        struct stat st;
+
+        return lstat(path, &st) < 0 && errno == ENOENT;
+}
+
+static bool is_missing(const Search *s, const char *path) {
+        ResolvedPath resolved;
+        int r = path_resolve(HOST_ROOT, s->mounts, path, WALK_UNTIL_REMOTE, &resolved);
+
+        if (r < 0)
+                return r == -ENOENT || r == -ENOTDIR;
+        /* Hooks commonly activate a logical volume only while its guest runs. */
+        const Mount *mount = mounts_find(s->mounts, resolved.path);
+        return s->live && mount && path_names_device(mount, resolved.path) && host_lacks("", resolved.path);
+}
+
+static void report(
+        const Search *s, MissingKind kind, const char *role, const char *path, const char *target) {
+        Gathering *g = s->gathering;
+        const MissingFile file = { kind, gathering_copy(g, role), gathering_copy(g, path),
+                gathering_copy(g, target) };
+
+        APPEND(s->found->missing, s->found->n_missing, file);
+}
+
+/* NULL if the disk has none, or if it is unknown. The caller frees it. */
+static char *find_source_path(const xmlNode *source) {
+        const char *path = xml_get(source, "file")[0] ? xml_get(source, "file") : xml_get(source, "dev");
+
+        if (!xml_get(source, "volume")[0])
+                return path[0] ? must(strdup(path)) : NULL;
+        _cleanup_(xmlFreeDocp) xmlDocPtr pool =
+                libvirt_file_parse("/run/libvirt/storage", xml_get(source, "pool"));
+        const xmlNode *node = xml_first(
+                xmlDocGetRootElement(pool), "/poolstate/pool[@type='dir' or @type='fs']/target/path", "");
+        _cleanup_(xmlFreep) xmlChar *directory = node ? xmlNodeGetContent(node) : NULL;
+        return directory ? text_format("%s/%s", (const char *) directory, xml_get(source, "volume")) : NULL;
+}
+
+/* Usually only the live definition lists them. */
+static void check_backing_files(const Search *s, const char *image) {
+        _cleanup_nodes_ xmlXPathObjectPtr sources =
+                xml_select(xmlDocGetRootElement(s->live ?: s->definition),
+                        DOMAIN "devices/disk[source/@file=$id]/backingStore/descendant::source", image);
+        const xmlNode *source;
+
+        for (int i = 0; (source = xml_item(sources, i)); i++)
+                if (is_missing(s, xml_get(source, "file")))
+                        report(s, MISSING_BACKING_FILE, "backing file", xml_get(source, "file"), "");
+}
+
+static void check_disk(const Search *s, const xmlNode *disk) {
+        _cleanup_free_ char *path = find_source_path(xml_child(disk, "source"));
+
+        if (!path)
+                return;
+        if (!is_missing(s, path))
+                check_backing_files(s, path);
+        else if (!xml_is(disk, "device", "cdrom") && !xml_is(disk, "device", "floppy"))
+                report(s, MISSING_FILE, "disk", path, "");
+        else
+                report(s, MISSING_MEDIUM, "medium", path, xml_get(xml_child(disk, "target"), "dev"));
+}
+
+static void check_file(const Search *s, const char *kind, const xmlNode *node) {
+        _cleanup_(xmlFreep) xmlChar *path = xmlNodeGetContent(node);
+
+        if (path && is_missing(s, (const char *) path))
+                report(s, MISSING_FILE, kind, (const char *) path, "");
+}
+
+static void check_boot_file(const Search *s, const xmlNode *node) {
+        check_file(s, (const char *) node->name, node);
+}
+
+static void check_folder(const Search *s, const xmlNode *node) {
+        check_file(s, "shared directory", node);
+}
+
+static void check_bridge(const Search *s, const xmlNode *source) {
+        const char *name = xml_get(source, "bridge");
+
+        /* Without the loopback device, the interfaces are hidden. */
+        if (!strchr(name, '/') && host_lacks(INTERFACES, name) && !host_lacks(INTERFACES, "lo"))
+                report(s, MISSING_BRIDGE, "bridge", name, "");
+}
+
+static void find_missing_files(const Search *s) {
+        static const struct {
+                const char *xpath;
+                void (*check)(const Search *s, const xmlNode *node);
+        } needs[] = {
+                /* The policy "requisite" helps only a migration or a restore. */
+                { DOMAIN "devices/disk[not(source/@startupPolicy='optional')]", check_disk },
+                { DOMAIN "os/*[self::kernel or self::initrd or self::dtb or self::loader]",
+                        check_boot_file },
+                { DOMAIN "devices/filesystem[@type='mount']/source/@dir", check_folder },
+                /* A bridge of Open vSwitch need not be an interface of the kernel. */
+                { DOMAIN "devices/interface[@type='bridge' and not(virtualport)]/source", check_bridge },
+        };
+
+        if (access(HOST_ROOT "/", F_OK) < 0)
+                return;
+        for (size_t i = 0; i < ELEMENTSOF(needs); i++) {
+                _cleanup_nodes_ xmlXPathObjectPtr nodes =
+                        xml_select(xmlDocGetRootElement(s->definition), needs[i].xpath, "");
+                const xmlNode *node;
+
+                for (int j = 0; (node = xml_item(nodes, j)); j++)
+                        needs[i].check(s, node);
+        }
+}
+
+/* libvirt has a status file for each active network and pool, and starts no domain that needs another. */
+static const struct {
+        const char *sources, *attribute;
+        const char *status_dir, *definition_dir;
+} resources[_RESOURCE_KIND_MAX] = {
+        [RESOURCE_NETWORK] = { DOMAIN "devices/interface[@type='network']/source", "network",
+                "/run/libvirt/network", LIBVIRT_DEFINITION_DIR "/networks" },
+        [RESOURCE_POOL] = { DOMAIN "devices/disk[@type='volume']/source[not(@startupPolicy='optional')]",
+                "pool", "/run/libvirt/storage", LIBVIRT_CONFDIR "/storage" },
+};
+
+static bool lacks_file(const char *directory, const char *prefix, const char *name) {
+        _cleanup_free_ char *path = text_format("%s/%s%s.xml", directory, prefix, name);
+
+        return !path_may_exist(path);
+}
+
+/* A modular daemon autostarts its objects only when it is first needed. */
+static bool is_inactive(ResourceKind kind, const char *name) {
+        _cleanup_free_ char *marker = text_format("%s/autostarted", resources[kind].status_dir);
+
+        if (!*name || !lacks_file(resources[kind].status_dir, "", name))
+                return false;
+        return path_may_exist(marker) || lacks_file(resources[kind].definition_dir, "autostart/", name);
+}
+
+static InactiveResource find_inactive(const Search *s) {
+        for (ResourceKind kind = RESOURCE_NONE + 1; kind < _RESOURCE_KIND_MAX; kind++) {
+                _cleanup_nodes_ xmlXPathObjectPtr sources =
+                        xml_select(xmlDocGetRootElement(s->definition), resources[kind].sources, "");
+                const xmlNode *source;
+
+                for (int i = 0; (source = xml_item(sources, i)); i++) {
+                        const char *name = xml_get(source, resources[kind].attribute);
+
+                        if (is_inactive(kind, name))
+                                return (InactiveResource){ kind, gathering_copy(s->gathering, name),
+                                        !lacks_file(resources[kind].definition_dir, "", name) };
+                }
+        }
+        return (InactiveResource){};
+}
+
+StartObstacles obstacles_find(Gathering *g, const Mounts *mounts, xmlDocPtr definition, xmlDocPtr live) {
+        StartObstacles found = {};
+        const Search s = { g, mounts, definition, live, &found };
+
+        find_missing_files(&s);
+        gathering_keep(g, found.missing);
+        found.resource = find_inactive(&s);
+        return found;
+}

@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "health/sources/unit-query.h"
+#include "conf/conf.h"
+#include "util/output.h"
+
+#include <stdio.h>
+
+#define UNIT_SIGNATURE "(ssssssouso)"
+
+sd_bus *unit_query_open_bus(void) {
+        sd_bus *bus = NULL;
+
+        if (sd_bus_open_system(&bus) >= 0)
+                (void) sd_bus_set_method_call_timeout(bus, UNIT_QUERY_TIMEOUT_USEC);
+        return bus;
+}
+
+/* NULL if systemd does not answer. type: its signature, at whose start the message stands. */
+static sd_bus_message *get_property(
+        sd_bus *bus, const char *unit, const char *interface, const char *name, const char *type) {
+        _cleanup_free_ char *path = NULL;
+        sd_bus_message *reply = NULL;
+
+        if (bus && sd_bus_path_encode(SYSTEMD_PATH "/unit", unit, &path) >= 0)
+                (void) sd_bus_get_property(bus, SYSTEMD_NAME, path, interface, name, NULL, &reply, type);
+        return reply;
+}
+
+/* "" if it is unknown. The caller frees it. */
+static char *get_word(sd_bus *bus, const char *unit, const char *name) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply =
+                get_property(bus, unit, SYSTEMD_NAME ".Unit", name, "s");
+        const char *word = "";
+
+        if (reply)
+                (void) sd_bus_message_read(reply, "s", &word);
+        return must(strdup(word));
+}
+
+static UnitState parse_state(const char *load, const char *activity) {
+        static const char *const loads[] = { [UNIT_LOAD_UNKNOWN] = "",
+                [UNIT_NOT_FOUND] = "not-found",
+                [UNIT_MASKED] = "masked",
+                [UNIT_LOADED] = "loaded" };
+
+        return (UnitState){
+                .load = (UnitLoad) find_word(loads, ELEMENTSOF(loads), load, UNIT_INVALID),
+                .activity = (UnitActivity) find_word(
+                        unit_activity_names, _UNIT_ACTIVITY_MAX, activity, UNIT_ACTIVITY_UNKNOWN),
+        };
+}
+
+UnitState unit_query_state(sd_bus *bus, const char *unit) {
+        _cleanup_free_ char *load = get_word(bus, unit, "LoadState"),
+                            *activity = get_word(bus, unit, "ActiveState");
+
+        return parse_state(load, activity);
+}
+
+bool unit_query_is_enabled(sd_bus *bus, const char *unit) {
+        _cleanup_free_ char *state = get_word(bus, unit, "UnitFileState");
+
+        return streq(state, "enabled");
+}
+
+uint64_t unit_query_active_since(sd_bus *bus, const char *unit) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply =
+                get_property(bus, unit, SYSTEMD_NAME ".Unit", "ActiveEnterTimestamp", "t");
+        uint64_t usec = 0;
+
+        if (reply)
+                (void) sd_bus_message_read(reply, "t", &usec);
+        return usec;
+}
+
+int unit_query_error(sd_bus *bus, const char *service) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply =
+                get_property(bus, service, SYSTEMD_NAME ".Service", "StatusErrno", "i");
+        int32_t error = 0;
+
+        if (reply)
+                (void) sd_bus_message_read(reply, "i", &error);
+        return error;
+}
+
+char *unit_query_program(sd_bus *bus, const char *service) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply =
+                get_property(bus, service, SYSTEMD_NAME ".Service", "ExecStart", "a(sasbttttuii)");
+        const char *program;
+
+        if (!reply || sd_bus_message_enter_container(reply, 'a', "(sasbttttuii)") < 0 ||
+                sd_bus_message_enter_container(reply, 'r', "sasbttttuii") <= 0 ||
+                sd_bus_message_read(reply, "s", &program) <= 0)
+                return NULL;
+        return must(strdup(program));
+}
+
+void unit_query_address(sd_bus *bus, const char *socket, ListenAddress *ret) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply =
+                get_property(bus, socket, SYSTEMD_NAME ".Socket", "Listen", "a(ss)");
+        const char *type, *address, *reason;
+
+        if (!reply || sd_bus_message_enter_container(reply, 'a', "(ss)") < 0)
+                return;
+        while (sd_bus_message_read(reply, "(ss)", &type, &address) > 0) {
+                const char *colon = strrchr(address, ':');
+                int bracket = *address == '[';
+
+                if (!colon || !strchr("[0123456789", *address) ||
+                        conf_parse_unsigned(colon + 1, &ret->port, &reason) < 0)
+                        continue;
+                (void) snprintf(ret->host, sizeof(ret->host), "%.*s", (int) (colon - address) - 2 * bracket,
+                        address + bracket);
+                return;
+        }
+}
+
+bool unit_list_next(sd_bus_message *list, ListedUnit *unit) {
+        const char *load, *activity;
+
+        if (!list)
+                return false;
+        if (!unit->name && (sd_bus_message_rewind(list, true) < 0 ||
+                                   sd_bus_message_enter_container(list, 'a', UNIT_SIGNATURE) < 0))
+                return false;
+        if (sd_bus_message_read(list, UNIT_SIGNATURE, &unit->name, NULL, &load, &activity, NULL, NULL, NULL,
+                    NULL, NULL, NULL) <= 0)
+                return false;
+        unit->state = parse_state(load, activity);
+        return true;
+}

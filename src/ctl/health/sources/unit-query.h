@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Asks systemd about one unit. Each function takes NULL for the bus, and then knows nothing. */
+
+#include "health/facts/units.h"
+
+#include <systemd/sd-bus.h>
+
+#define SYSTEMD_NAME "org.freedesktop.systemd1"
+#define SYSTEMD_PATH "/org/freedesktop/systemd1"
+
+#define UNIT_QUERY_TIMEOUT_USEC (3 * USEC_PER_SEC)
+
+/* NULL if there is no bus. */
+sd_bus *unit_query_open_bus(void);
+
+/* Only its load state and activity. */
+UnitState unit_query_state(sd_bus *bus, const char *unit);
+bool unit_query_is_enabled(sd_bus *bus, const char *unit);
+/* These are the fields of UnitState. */
+uint64_t unit_query_active_since(sd_bus *bus, const char *unit);
+int unit_query_error(sd_bus *bus, const char *service);
+/* Leaves *ret alone if there is none. */
+void unit_query_address(sd_bus *bus, const char *socket, ListenAddress *ret);
+/* The caller frees it. */
+char *unit_query_program(sd_bus *bus, const char *service);
+
+typedef struct ListedUnit {
+        const char *name;
+        UnitState state; /* as from unit_query_state() */
+} ListedUnit;
+
+/* Iterates over a reply to ListUnitsByPatterns, which may be NULL. Start with a zeroed *unit. False at the end. */
+bool unit_list_next(sd_bus_message *list, ListedUnit *unit);
