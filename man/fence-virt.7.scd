@@ -377,7 +377,7 @@ _/var/lib/fence-virt-accepted_
 	The last valid copies of _channels.conf_ and of the files with passwords. A copy is removed at the next reload after its original.
 
 _/var/lib/fence-virtctl_
-	The proofs of real tests, and the list of revoked keys.
+	The proofs of real tests, the printed maps of UUIDs, and the list of revoked keys.
 
 _/run/fence-virt_
 	The sockets of channels, and those between the services.

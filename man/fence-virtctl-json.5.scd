@@ -199,7 +199,7 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	the executor or the system bus is stopped or hangs
 
 *no-listener*
-	no socket for guests is active
+	no socket for guests is active; only a warning if that for peers is
 
 *configuration-rejected*, *configuration-outdated*
 	the last reload failed; files have changed since
@@ -225,8 +225,11 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 *member-alone*, *group-without-reboot*
 	no other guest may fence a member; a group allows off, but not reboot
 
-*multicast-interface*, *multicast-macvtap*
-	the listener serves no interface (doctor: not a guests' bridge); a member's requests cannot reach its host
+*multicast-interface*
+	the listener serves no interface, or not that of the guests
+
+*multicast-macvtap*, *tcp-macvtap*
+	a member uses macvtap, and its host has no macvlan device on that interface
 
 *backend-unreachable*, *backend-timeout*
 	libvirt, the engine or the agent fails, or is slow
@@ -353,20 +356,6 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 *needs-libvirt*
 	a member cannot be fenced while libvirt or its storage hangs; see *fenced-change*(8)
 
-## Reported by doctor and test
-
-*configuration-invalid*, *configuration-warning*
-	a reload would fail, or warn
-
-*file-unreadable*, *key-unreadable*
-	the executor may not read a file
-
-*key-exposed*, *password-exposed*
-	other users may read it
-
-*group-file-ignored*
-	its name does not end in .conf
-
 *unit-unavailable*
 	a unit is masked, failed or stopped
 
@@ -374,7 +363,7 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	an enabled transport is off
 
 *fence-virtd-running*
-	the old daemon still runs
+	the old daemon still runs. The status looks for it only if the socket of a listener has failed
 
 *import-outdated*
 	an earlier release has imported fence_virtd's configuration, and lacked a drop-in
@@ -385,12 +374,6 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 *tpm-not-persistent*
 	a fence would delete a transient member's TPM state
 
-*image-ownership*
-	a late clean-up by libvirt could take a shared image from the member's next instance; see *fence-virt*(7)
-
-*image-unresponsive*
-	the file system of a member's image does not answer
-
 *channel-missing*, *channel-invalid*
 	a member's channel is missing, or faulty
 
@@ -398,7 +381,7 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	only its definition, or its instance, has one
 
 *firewall-blocks*
-	firewalld, iptables or ip6tables seems to block a port. The status reports it as a failure if this host drops corosync's packets
+	firewalld, nftables, iptables or ip6tables blocks the port of a listener, or may; or this host drops corosync's packets
 
 *multicast-no-address*
 	a guests' bridge has no address
@@ -406,20 +389,57 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 *multicast-snooping*
 	it snoops IGMP without being a querier
 
-*corosync-address*
-	a name in corosync.conf does not resolve to an address of its node
-
 *peers-not-connected*
 	the peers' socket is not enabled
 
 *power-host-unknown*
 	a device in power.conf names no other host
 
-*power-not-checked*
-	the check of a host's devices did not end
-
 *restart-needed*
 	the broker's settings changed after being read
+
+*peers-ignored*
+	the socket for peers is enabled, but the executor has none, as with _OnlyHost=yes_
+
+*requests-not-served*
+	a member's requests arrive, and are refused or denied
+
+*device-map-outdated*
+	a member has another UUID than in the map that *add* has printed
+
+*password-exposed*
+	other users may read a file with passwords
+
+*configuration-invalid*
+	a reload would fail. The status reports that only for _channels.conf_, and otherwise _configuration-outdated_ or _configuration-rejected_
+
+## Reported by doctor and test
+
+These need more time to find. Each is a failure only if the status has one, too.
+
+*configuration-warning*
+	a reload would warn
+
+*file-unreadable*, *key-unreadable*
+	the executor may not read a file
+
+*key-exposed*
+	other users may read a key
+
+*group-file-ignored*
+	its name does not end in .conf
+
+*image-ownership*
+	a late clean-up by libvirt could take a shared image from the member's next instance; see *fence-virt*(7)
+
+*image-unresponsive*
+	the file system of a member's image does not answer
+
+*corosync-address*
+	a name in corosync.conf does not resolve to an address of its node
+
+*power-not-checked*
+	the check of a host's devices did not end
 
 *request-denied*, *request-refused*
 	one occurred within an hour, without success since

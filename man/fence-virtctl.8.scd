@@ -49,7 +49,18 @@ _$NO\_COLOR_ is set.
 	Each problem follows, with its cause, its cure, and the other problems that are its effects. The first line says _Ready: 4 of 4 guests can be fenced_ only if every
 	member can be fenced and no problem is a failure, such as an unresponsive peer, a failed unit, or files that were changed
 	but not reloaded. With _Default=allow_, all domains are listed, and one that cannot be fenced is only a warning. Only for
-	root does the verdict include the channels on this host.
+	root does the verdict include the channels and the network of this host.
+
+	A running member needs a channel unless its group has _Sources=_, or vsock or its bridge port identifies it. Without one, each
+	of its interfaces is followed to the TCP and multicast listeners: over a bridge, a VLAN on a bridge, Open vSwitch, or macvtap
+	and a macvlan device, and through the zones and policies of firewalld and the input chains of nftables and iptables. It is a failure
+	if every way is closed for certain. If that is a guess, as with a rule for some source addresses, the first line says _Ready, but_
+	until a request is served over that way, and again two hours after the last one. With _LocalGuestsOnly=no_, a connected host may
+	serve the member, so there is no failure. An obstacle beside an open way is a plain warning.
+
+	It is also a failure if the latest requests of a member on this host were refused by _LocalGuestsOnly=_, denied although the
+	target is in its group, or could not be called back. That ends with a request that is served, with a reload, or after ten
+	minutes. Only signed requests count, from the member's port or MAC address, and not with the key of another group.
 
 	The verdict covers the whole site, so all connected hosts print the same first line. For this, each of them examines itself
 	as root, in _fence-virt-verdict@.service_. A problem of another host is marked _reported by kvm2_, and its cure _on kvm2:_.
@@ -86,9 +97,10 @@ _$NO\_COLOR_ is set.
 	to at most 60. A connected host gets three seconds more to report its own result.
 
 *doctor*
-	Look for every known reason why fencing would fail, and print its cause and cure. Nothing is changed. Besides the
-	problems of *status*, it checks this host's files, units, shared images, domain logs, channels, firewall, bridges and power devices,
-	and the last hour's denied and refused requests. *fence-virtctl-json*(5) lists the checks. The last line repeats what
+	Look for every known reason why fencing would fail, and print its cause and cure. Nothing is changed. It has the
+	problems of *status*, and adds what takes longer: the executor's check of the configuration, shared images, the names in
+	corosync.conf, the power devices, and the last hour's denied and refused requests. Apart from a disabled power device, it fails
+	only if *status* does. *fence-virtctl-json*(5) lists the checks. The last line repeats what
 	follows _Ready, but_ in the status.
 
 	```
@@ -104,8 +116,7 @@ _$NO\_COLOR_ is set.
 	can hide another.
 
 	It waits 15 seconds for the backend, 10 for each of up to two queries of libvirt, 3 for the images, and 45 for the power
-	devices, which it checks anew. It cannot see into guests. It asks firewalld about its zones, or else reads the chain
-	INPUT of iptables and, if a guests' bridge has an IPv6 address, of ip6tables; but no other nftables rules.
+	devices, which it checks anew. It cannot see into guests. Unlike *status*, it reads the firewall even if all members have a channel.
 
 *test* _GROUP_
 	Run the checks of *doctor* for one group, without contacting power devices. No domain is touched.
@@ -173,7 +184,8 @@ Access: key:web may no longer fence web3.
 	Let these domains fence each other: add them to the group, enable _fence-virt-listen@serial.socket_, and give each a
 	channel. Prints the commands for the guests' cluster. For a group without channels, these name the active listener and
 	its address, so enable that first. Such a group gets a device with a map, which has UUIDs if multicast requests can reach
-	other hosts. On a connected host, *add* and *remove* name the hosts that they have not changed.
+	other hosts. If a member then gets a new UUID, the status warns until *add* has printed the new map. On a connected host,
+	*add* and *remove* name the hosts that they have not changed.
 
 	_DOMAIN_ is a name, a UUID or _metadata:LABEL_, see *fence-virt-groups*(5). _NODE_ is its name in the cluster, if that
 	differs. The argument is split at its last "=", so append "=" to a name that contains one.
@@ -436,6 +448,9 @@ and members may always fence each other over a channel or vsock, without a key.
 
 _/var/lib/fence-virtctl/UUID_
 	The proofs of *test --real* for this domain: the time and the requester, one per line.
+
+_/var/lib/fence-virtctl/map-GROUP_
+	The UUIDs and names in the last map of UUIDs that was printed for the group. The status warns if a member of that name has another UUID.
 
 _/var/lib/fence-virtctl/removed-keys_
 	The fingerprint and the name of each removed or revoked key. Delete a line to accept that key again.

@@ -47,7 +47,8 @@ domains and by their disks. That misses a stopped domain that has migrated to a 
 libvirt has lost, and a machine whose state the engine or fence agent cannot tell. What shows only during the operation is
 not predicted: a QEMU process that does not exit, a missing permission on the engine, or a rate limit.
 
-_executor_ has the keys _status_ (the unit's status line), _backend_, _host_ (its name), _starter_ (the unit that it needs for
+_executor_ has the keys _status_ (the unit's status line), _backend_, _host_ (its name), _loaded_ (when it last loaded its
+configuration, in microseconds since the epoch; absent up to release 0.6.0), _starter_ (the unit that it needs for
 starts; absent up to release 0.4.0) and _gate_ (_open_, _closed_, or
 empty). With peers, it also has _hosts.N.if_lost_, _.reason_, _.needs_device_ (the remedy is a power device),
 _.switching_ and _.switch_error_ (of its last attempt), and for each power device _hosts.N.devices.M.agent_, _.state_,
