@@ -148,7 +148,7 @@ Test(health_site, a_cure_is_given_for_each_host_that_needs_it_and_never_as_a_loc
 }
 
 Test(health_site, a_host_without_a_readable_verdict_is_not_ready_unless_it_is_older) {
-        static const struct {
+        static const struct { /* NOLINT(clang-analyzer-optin.performance.Padding): ordered by meaning */
                 VerdictDelivery delivery;
                 const char *text;
                 bool is_ready;

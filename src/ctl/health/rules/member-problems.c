@@ -12,7 +12,6 @@ enum { NAMED_MAX = 10 };
 static const struct {
         ProblemKey problem; /* PROBLEM_UNKNOWN if another problem covers it */
         const char *reason; /* precedes the detail */
-        bool is_common; /* one problem names all these members */
 } causes[_MEMBER_CAUSE_MAX] = {
         [MEMBER_CAUSE_NONE] = { .reason = "" },
         [MEMBER_CAUSE_ABSENT] = { PROBLEM_MEMBER_ABSENT, "no such domain" },
@@ -29,10 +28,9 @@ static const struct {
                 "it has migrated away from this host, and no connected host has reported its arrival" },
         [MEMBER_CAUSE_UNGATED] = { PROBLEM_MEMBER_UNGATED,
                 "a host that is down has not declared that its start gate holds it" },
-        [MEMBER_CAUSE_UNREACHABLE] = { PROBLEM_MEMBER_UNREACHABLE, "it may run where there is no answer",
-                true },
+        [MEMBER_CAUSE_UNREACHABLE] = { PROBLEM_MEMBER_UNREACHABLE, "it may run where there is no answer" },
         [MEMBER_CAUSE_SHARED_STORAGE] = { PROBLEM_SHARED_STORAGE,
-                "once stopped, it may run on a host that shares its disks", true },
+                "once stopped, it may run on a host that shares its disks" },
         [MEMBER_CAUSE_MAY_HAVE_MIGRATED] = { PROBLEM_SHARED_STORAGE_MIGRATED, "" },
         [MEMBER_CAUSE_OPEN_MIGRATION] = { PROBLEM_MEMBER_STATE_UNKNOWN_OPEN_MIGRATION,
                 "its log shows a migration that has not completed, so it would count as migrated" },
@@ -155,8 +153,9 @@ static void explain_absence(const HostFacts *f, const HealthMember *member, Prob
 static void add_problems_of_cause(const HostFacts *f, const HealthMember *members, MemberCause cause,
         Severity severity, Problems *out) {
         const Affected affected = find_affected(members, f->n_members, cause, severity);
+        bool is_common = cause == MEMBER_CAUSE_UNREACHABLE || cause == MEMBER_CAUSE_SHARED_STORAGE;
 
-        if (affected.n_named > 0 && causes[cause].is_common) {
+        if (affected.n_named > 0 && is_common) {
                 add_common_problem(cause, &affected, out);
                 return;
         }

@@ -51,6 +51,10 @@ static void note_multicast_link(Obstructions *s, const Link *link) {
         s->multicast_links[s->n_multicast_links++] = link;
 }
 
+static bool is_same_domain(const MemberFacts *a, const MemberFacts *b) {
+        return a && b && streq(a->uuid, b->uuid);
+}
+
 /* An obstacle is reported once for all members behind it. But macvtap is a property of the member. */
 static void note_path(Obstructions *s, const Path *path, const MemberFacts *member, Weight weight) {
         const Obstruction found = { *path, member, weight };
@@ -66,7 +70,7 @@ static void note_path(Obstructions *s, const Path *path, const MemberFacts *memb
                 if (known->path.obstacle != path->obstacle || known->path.link != path->link ||
                         known->path.listener != path->listener)
                         continue;
-                if (path->obstacle == OBSTACLE_MACVTAP && !streq(known->member->uuid, member->uuid))
+                if (path->obstacle == OBSTACLE_MACVTAP && !is_same_domain(known->member, member))
                         continue;
                 if (weight > known->weight)
                         *known = found;
