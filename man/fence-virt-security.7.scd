@@ -181,7 +181,7 @@ the devices' passwords and addresses.
 
 It can also start _fence-virt-verdict@.service_, which runs *fence-virtctl*(8) as root, and parses the executor's reply. That
 service, like _fence-virt-metrics.service_ and _fence-virt-reattach.service_, has _CAP_SYS_PTRACE_ to inspect the sockets of QEMU. It
-has no network and no writable files. A cure that the status shows for another host is that host's text.
+has no writable files. Like the service for the metrics, it has the host's network and _CAP_NET_ADMIN_, to read the firewall and send trial requests. A cure that the status shows for another host is that host's text.
 
 # POWER DEVICES
 

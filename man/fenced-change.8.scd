@@ -17,7 +17,7 @@ end a domain without libvirt, and read libvirt's files. It accepts definitions o
 The starts and the images of local QEMU domains are left to *fenced-gate*(8), which keeps the images.
 
 It has two capabilities: _CAP_KILL_, because QEMU runs as another user, and _CAP_DAC_READ_SEARCH_, to look for images and checkpoints
-in that user's directory. It sees the host's _/home_, _/root_, _/tmp_ and _/var/tmp_, read-only.
+in that user's directory.
 
 It also tells a worker where the disks of a domain are, and which directories the host exports; see *fence-virt*(7). It takes the
 paths from libvirt's files and the export tables, follows their symbolic links, and opens no image. No path is followed on a network file

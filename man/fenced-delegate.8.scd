@@ -39,8 +39,7 @@ Domain=web2=102
 
 *Option=*_NAME=VALUE_
 	One of the "STDIN PARAMETERS" in the agent's man page, except the action and the machine. The agent strips enclosing
-	quotes from the value. Files, such as an SSH key, must be readable by the user _fence-virt-delegate_, and outside
-	_/home_ and _/root_.
+	quotes from the value. Files, such as an SSH key, must be readable by the user _fence-virt-delegate_.
 
 *Domain=*_NAME=PLUG_
 	Maps a domain name to the agent's identifier for the machine. Unlisted domains do not exist. _PLUG_ must not contain a

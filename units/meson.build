@@ -28,6 +28,8 @@ if backends['corosync'] or backends['amqp']
         units += ['peers/leave.service.in', 'peers/seen.service.in', 'peers/verdict.socket', 'peers/verdict@.service.in']
         helper_sockets += 'fence-virt-verdict.socket'
         channel_inspectors += 'fence-virt-verdict@.service'
+        install_symlink('10-network.conf', install_dir: unitdir / 'fence-virt-verdict@.service.d',
+                        pointing_to: '../fence-virt-metrics.service.d/10-network.conf')
         gate_units += ['fence-virt-leave.service', 'fence-virt-seen.service']
         install_subdir('peers/libvirt-guests.service.d', install_dir: unitdir)
 endif

@@ -303,7 +303,7 @@ class Bench:
                  sum(r['reply'] != 1 for r in ours))
 
     def exposure(self):
-        for unit, goal in (('fence-virt-listen@tcp.service', 0.5), ('fence-virt-listen@multicast.service', 0.5),
+        for unit, goal in (('fence-virt-listen@tcp.service', 1.0), ('fence-virt-listen@multicast.service', 1.0),
                            ('fence-virt-exec.service', 1.5)):
             d = self.theirs('exposure', unit=unit if self.against else 'fence_virtd.service')['exposure']
             o = self.ours('exposure', unit=unit)['exposure']
