@@ -44,7 +44,8 @@ Sources=key:web
 *Actions=*
 	Any of _off on reboot status list_. Default: all. _monitor_ needs no entry: it succeeds if the requester may power
 	off or reboot at least one existing domain, so that the cluster notices a useless fence device. An unresponsive peer
-	is assumed to have one.
+	is assumed to have one. For a device with _node\_names=1_, it also fails if all hosts have answered and none has one of the members,
+	as after a domain was renamed, unless _AllowAbsent=_ covers that member.
 
 *Nodes=*
 	_DOMAIN=NODE_ pairs, such as _web1=node1 "my vm=node2"_: the members' node names in the guest cluster, where they

@@ -100,7 +100,6 @@ static void collect_nodes(RequestContext *request, const QueryResult *list) {
         }
         request->unchecked.list = nodes;
         request->unchecked.n = n;
-        request->unchecked.deadline_usec = step_deadline(request);
 }
 
 static void on_node_looked_up(const QueryResult *result, void *userdata);
@@ -142,6 +141,61 @@ static void on_node_looked_up(const QueryResult *result, void *userdata) {
         check_nodes_with_peers(request);
 }
 
+static bool is_listed(const QueryResult *list, const char *entry) {
+        for (ListCursor c = { list->records, list->n_records }; list_next(&c);)
+                if (policy_word_matches(entry, &c.domain))
+                        return true;
+        return false;
+}
+
+static void collect_unlisted_members(RequestContext *request, const QueryResult *list) {
+        const Policy *policy = request->dispatcher->rules.policy;
+        const FenceScope scope = fence_scope_of(request);
+        const char *entry, *group;
+
+        for (size_t i = 0; policy_next_entry(policy, &i, &entry, &group);) {
+                const PolicyDomain domain = { entry, wire_is_uuid(entry) ? entry : "", "" };
+
+                if (!policy_word_is_label(entry) && !policy_allows_absent(policy, group, entry) &&
+                        may_fence(&scope, &domain) && !is_listed(list, entry))
+                        (void) conf_list_add(&request->unlisted, entry);
+        }
+}
+
+static void on_member_looked_up(const QueryResult *result, void *userdata);
+
+/* A list lacks a transient domain that was fenced, and the guests of a host that is down. A lookup finds both. */
+static void check_unlisted_members(RequestContext *request) {
+        if (request->unlisted.n > 0 &&
+                event_now(request->dispatcher->event) < request->unchecked.deadline_usec) {
+                const TaskRequest lookup = { WORKER_JOB_RESOLVE, request->unchecked.deadline_usec,
+                        .target = request->unlisted.words[request->unlisted.n - 1],
+                        .trace = fence_request_trace(&request->fence) };
+
+                if (query_new(request->backends, &lookup, false, on_member_looked_up, request,
+                            &request->query) >= 0)
+                        return;
+        }
+        check_nodes_with_peers(request);
+}
+
+static void on_member_looked_up(const QueryResult *result, void *userdata) {
+        RequestContext *request = userdata;
+        _cleanup_free_ char *member = TAKE(request->unlisted.words[request->unlisted.n - 1], NULL);
+        char reason[WORKER_MESSAGE_SIZE];
+
+        request->query = NULL;
+        request->unlisted.n--;
+        if (result->outcome != RESOLVE_NOT_FOUND) {
+                check_unlisted_members(request);
+                return;
+        }
+        ellipsize(reason, sizeof(reason),
+                "the member %s cannot be fenced: no host has that domain. For the cure, run: fence-virtctl",
+                member);
+        request_fail(request, reason, "not-found");
+}
+
 static void on_monitor_listed(const QueryResult *result, void *userdata) {
         RequestContext *request = userdata;
         const FenceScope scope = fence_scope_of(request);
@@ -161,7 +215,11 @@ static void on_monitor_listed(const QueryResult *result, void *userdata) {
         if (found) {
                 if (request->node.is_target && request->decision.has_peers)
                         collect_nodes(request, result);
-                check_nodes_with_peers(request);
+                /* Other devices may be older than their groups, whose members fence_virtd did not need to exist. */
+                if (request->node.is_target && result->n_answered == result->n_asked)
+                        collect_unlisted_members(request, result);
+                request->unchecked.deadline_usec = step_deadline(request);
+                check_unlisted_members(request);
                 return;
         }
         (void) snprintf(reason, sizeof(reason),
@@ -170,7 +228,7 @@ static void on_monitor_listed(const QueryResult *result, void *userdata) {
         request_fail(request, reason, "not-found");
 }
 
-/* Pacemaker stops a device whose monitor fails, so it fails only if a local backend does not answer, if a node cannot be translated or is disputed,
+/* Pacemaker stops a device whose monitor fails, so it fails only if a local backend does not answer, if a node cannot be translated, is disputed or has no domain,
  * or if all backends have answered and none has a domain that the requester may fence. */
 void request_reply_monitor(const QueryResult *result, void *userdata) {
         RequestContext *request = userdata;

@@ -43,6 +43,7 @@ RequestContext *request_free(RequestContext *request) {
         sd_event_source_disable_unref(request->reply_timer);
         sd_event_source_disable_unref(request->retry_timer);
         free(request->unchecked.list);
+        conf_list_done(&request->unlisted);
         policy_unref(request->initial_policy);
         free(request);
         return NULL;

@@ -40,6 +40,7 @@ struct RequestContext {
                 size_t n;
                 uint64_t deadline_usec;
         } unchecked; /* the nodes about which a monitor has yet to ask the peers */
+        ConfList unlisted; /* the members that a monitor has yet to look up */
 
         Waiter *waiter;
         Absence *proof, *start_lock;
