@@ -41,6 +41,8 @@ static const struct {
                 SCRIPT_STEP_FORGET },
         [STEP_DROP_ONLY_HOST] = DROP_ONLY_HOST_STEP,
         [STEP_SOCKET] = { "start " CLUSTER_UNIT, CLUSTER_UNIT " enabled and started", SCRIPT_STEP_SOCKET },
+        [STEP_LOAD_EXECUTOR] = { "load " EXECUTOR_UNIT, EXECUTOR_UNIT " started or reloaded",
+                SCRIPT_STEP_LOAD_EXECUTOR },
         [STEP_REMOVE_DEVICES] = { "remove the power devices", "power devices of the removed hosts deleted",
                 SCRIPT_STEP_REMOVE_DEVICES },
         [STEP_DELETE_SECRETS] = { "delete the keys", "the cluster's keys and BMC passwords deleted",

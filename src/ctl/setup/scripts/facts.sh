@@ -86,6 +86,9 @@ done
 if succeeds systemctl is-active corosync; then
         @SBINDIR@/fence-virtctl verdict 2>/dev/null | grep -q '"may_need_reload":true' && echo has=unloaded-change
 fi
+if succeeds systemctl is-active @CLUSTER_UNIT@ && ! succeeds @SBINDIR@/fence-virtctl host; then
+        echo has=unconnected-executor
+fi
 if [ -e @RESTART_DROPIN@ ] || [ -h @RESTART_DROPIN@ ]; then
         echo has=restart-dropin
 fi

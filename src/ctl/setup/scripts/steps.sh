@@ -77,6 +77,10 @@ socket() { # LISTENER-UNIT...
         systemctl -q enable --now @CLUSTER_UNIT@ "$@"
 }
 
+load_executor() {
+        systemctl start @EXECUTOR_UNIT@ && systemctl reload @EXECUTOR_UNIT@
+}
+
 remove_devices() { # HOST...
         (for host in "$@"; do @SBINDIR@/fence-virtctl host "$host" power --remove || exit; done)
 }
