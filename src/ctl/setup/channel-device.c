@@ -2,6 +2,7 @@
 
 #include "setup/channel-device.h"
 #include "basic/names.h"
+#include "basic/unix-connect.h"
 #include "basic/wait.h"
 #include "basic/xml.h"
 #include "channel/socket-access.h"
@@ -10,6 +11,7 @@
 #include "util/waiting.h"
 
 #include <libvirt/virterror.h>
+#include <sys/socket.h>
 
 #define NAMED "/domain/devices/channel[target/@type='virtio' and target/@name='" CHANNEL_NAME "']"
 #define OURS  NAMED "[source/@mode='connect' and source/@path='" CHANNEL_SHARED "']"
@@ -251,9 +253,21 @@ static bool stays_disconnected(const Domain *d, const DomainChannel *c) {
         return false;
 }
 
-int channel_device_reattach(Transaction *t, const Domain *d) {
-        int r = detach(t, d, VIR_DOMAIN_AFFECT_LIVE, OURS);
+bool channel_socket_listens(void) {
+        _cleanup_close_ int fd = unix_connect(CHANNEL_SHARED, SOCK_STREAM | SOCK_NONBLOCK);
 
+        return fd != -ECONNREFUSED && fd != -ENOENT;
+}
+
+int channel_device_reattach(Transaction *t, const Domain *d) {
+        /* QEMU would refuse the new device, and the old one would be gone. */
+        if (!channel_socket_listens())
+                return transaction_fail(t,
+                        "Cannot attach the channel of %s again: nothing listens on " CHANNEL_SHARED
+                        ". Run: fence-virtctl",
+                        d->name);
+
+        int r = detach(t, d, VIR_DOMAIN_AFFECT_LIVE, OURS);
         if (r <= 0)
                 return r;
         r = attach_live(t, d);

@@ -23,3 +23,6 @@ int channel_device_reattach(Transaction *t, const Domain *d);
 
 /* Removes only a channel of the form that channel_device_add() makes. */
 int channel_device_remove(Transaction *t, const Domain *d, char *const *bind_directories);
+
+/* False if a connection to the shared socket is refused. */
+bool channel_socket_listens(void);

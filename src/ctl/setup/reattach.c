@@ -88,7 +88,8 @@ int verb_reattach(int argc, char *argv[]) {
                 _cleanup_(conf_list_done) ConfList cut = {};
 
                 (void) domain_files_each(LIBVIRT_STATUS_DIR, add_if_cut, &cut);
-                if (cut.n == 0)
+                /* The next start of the socket brings another run. */
+                if (cut.n == 0 || !channel_socket_listens())
                         return EXIT_SUCCESS;
                 await_reconnection(&cut);
                 if (cut.n > 0 && !repair_all(&cut))
