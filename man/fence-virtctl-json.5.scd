@@ -357,7 +357,7 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	a member cannot be fenced while libvirt or its storage hangs; see *fenced-change*(8)
 
 *unit-unavailable*
-	a unit is masked, failed or stopped
+	a unit is masked, failed or stopped, or has not passed its trial
 
 *socket-stopped*
 	an enabled transport is off

@@ -49,7 +49,12 @@ _$NO\_COLOR_ is set.
 	Each problem follows, with its cause, its cure, and the other problems that are its effects. The first line says _Ready: 4 of 4 guests can be fenced_ only if every
 	member can be fenced and no problem is a failure, such as an unresponsive peer, a failed unit, or files that were changed
 	but not reloaded. With _Default=allow_, all domains are listed, and one that cannot be fenced is only a warning. Only for
-	root does the verdict include the channels and the network of this host.
+	root does the verdict include the channels, the network and the trials of this host.
+
+	The _trials_ observe what a fence needs. Each time, the status starts the listeners and the services for callbacks, starts, saved images
+	and power devices, and sends a harmless request through the serial, TCP and multicast listeners to the executor. A service that is masked,
+	fails or does not start in time is a problem. A trial leaves no record, counts towards no limit, and reaches no guest or power device.
+	A listener that this host cannot reach is only started: that for vsock or IPv6 multicast, or one with _BindToDevice=_ or _IPAddressDeny=_.
 
 	A running member needs a channel unless its group has _Sources=_, or vsock or its bridge port identifies it. Without one, each
 	of its interfaces is followed to the TCP and multicast listeners: over a bridge, a VLAN on a bridge, Open vSwitch, or macvtap
@@ -402,13 +407,18 @@ in doubt.
 	  for fence_virt, TCP with _ipaddr_, vsock with _vsock_, and otherwise serial.
 	- a fence_xvmd command line, as from _ps -o args= -C fence_xvmd_. It is split as by a shell, without expansion.
 
-	*--apply* writes the files, unless one exists with different contents, and prints the commands that switch over from
-	fence_virtd. *--root* reads the old key and writes below _DIR_, which must be writable only by root, since links are
+	*--apply* writes the files, unless one exists with different contents, and prints the command with *--swap*.
+	*--root* reads the old key and writes below _DIR_, which must be writable only by root, since links are
 	followed.
 
 	Like *add*, *--apply* asks or warns about domains that boot from shared storage, except with *--root*. To find them, it starts
 	or reloads the executor, which does not disturb fence_virtd. If fence_virtd has another backend than libvirt, there is no
 	question, and *--only-host* is refused.
+
+*import* _FILE_ [--apply] --swap
+	Replace fence_virtd. Without *--apply*, _FILE_ must have been imported, as *--compare* checks. The command restarts the executor, runs
+	*--verify*, starts the new listener in place of fence_virtd, and sends a trial request through it, as *status* does. If the listener does not
+	start or the request does not come through, fence_virtd is started again, and the command fails. The imported files stay.
 
 *import* _FILE_ --compare
 	Succeed only if the key is imported, and either _FILE_ equals _/var/lib/fence-virt-accepted/fence\_virt.conf_, where *--apply*

@@ -61,7 +61,7 @@ ExecStart=/usr/lib/fence-virt/fenced-listen --transport=multicast --interface=vi
 *--interface*=_PATTERN_
 	multicast: join only on interfaces matching this shell pattern. May be repeated. Default: every multicast-capable
 	interface that is up, except loopback and the ports of bridges and bonds. _BindToDevice=_ in the socket unit also works,
-	and is enforced by the kernel.
+	and is enforced by the kernel. The listener also joins an IPv4 group on the loopback interface, for the trials of *fence-virtctl*(8).
 
 *--allow-local*
 	For tests, and for hosts that are also clients. multicast: accept this host's own addresses, and join on the loopback

@@ -53,6 +53,8 @@ static int connect_to_guest(Server *s, const TimedCallback *callback, int *ret_f
         RouteReply route;
         int r;
 
+        if (now_monotonic() > callback->deadline_usec) /* as that of a trial always is */
+                return ETIME;
         if (!bucket_take(&s->calls, CALL_LIMIT, now_monotonic()))
                 return EBUSY;
         if (!address_check_request(request, s->allow_local))

@@ -151,6 +151,39 @@ static int on_reload(sd_event_source *s, const struct signalfd_siginfo *si, void
         return 0;
 }
 
+static const char *detect_backend(void) {
+        const char *why = NULL;
+
+        (void) backend_kind_detect("", false, &why);
+        return why;
+}
+
+typedef struct Startup {
+        Executor *executor;
+        const char *backend_why; /* before the configuration was read */
+} Startup;
+
+/* systemd drops a reload while the service starts. So what has changed since the files were read is loaded without one. */
+static int on_started(sd_event_source *s, void *userdata) {
+        const Startup *startup = userdata;
+
+        if (startup->executor->dispatcher.rules.outdated || detect_backend() != startup->backend_why)
+                return on_reload(NULL, NULL, startup->executor);
+        return 0;
+}
+
+/* The check follows the events of inotify, and begins when systemd would pass a reload on. */
+static int announce_start(Startup *startup) {
+        _cleanup_(sd_event_source_unrefp) sd_event_source *source = NULL;
+
+        (void) sd_notify(false, "READY=1");
+        (void) sd_notify_barrier(false, USEC_PER_SEC);
+        int r = sd_event_add_defer(startup->executor->event, &source, on_started, startup);
+        if (r >= 0)
+                r = sd_event_source_set_priority(source, SD_EVENT_PRIORITY_IDLE);
+        return r < 0 ? r : sd_event_source_set_floating(source, true);
+}
+
 /* Updates STATUS= after each event. A timer would wake an idle executor. */
 static int on_post(sd_event_source *s, void *userdata) {
         notify_status(userdata);
@@ -224,6 +257,7 @@ static int run_executor(void) {
         if (netlink >= 0)
                 executor->guests.identities.kernel = (NeighbourKernel){ neighbour_call_socket, &netlink };
         node_users_load(&executor->dispatcher.node_users, DIR_EXEC_RUN);
+        Startup startup = { executor, detect_backend() };
         r = load_first(executor);
         if (r < 0) {
                 (void) sd_notifyf(false, "STATUS=" STATUS_NOT_READY "%s", executor->rejected);
@@ -231,7 +265,7 @@ static int run_executor(void) {
         }
         r = bus_server_new(&executor->guests, fd, listeners ? listeners->gr_gid : getegid(), &server);
         if (r >= 0)
-                r = bus_manager_new(&executor->view, &management);
+                r = bus_manager_new(&executor->view, &executor->guests.trials, &management);
         if (r >= 0)
                 r = recovery_new(&executor->dispatcher, &recovery);
         if (r >= 0)
@@ -245,8 +279,9 @@ static int run_executor(void) {
         (void) malloc_trim(0);
         lock_memory();
         notify_status(executor);
-        (void) sd_notify(false, "READY=1");
-        r = sd_event_loop(event);
+        r = announce_start(&startup);
+        if (r >= 0)
+                r = sd_event_loop(event);
         if (r < 0)
                 return log_error_errno(r, "Event loop failed: %m");
         (void) sd_notify(false, "STOPPING=1");

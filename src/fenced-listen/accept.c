@@ -118,6 +118,11 @@ static void serve_datagram(Listener *l, int fd, const Datagram *d, const Address
 
         if (callback_backoff_active(&l->backoff, &d->source, listener_now(l)))
                 return;
+        if (datagram_is_trial(d)) {
+                if (make_room(l, &d->source, false))
+                        connection_call_back(l, fd, d, &(Sender){ d->source });
+                return;
+        }
         RefusalReason reason = check_datagram(l, d, group, &sender);
         if (reason != 0)
                 (void) exec_client_report(l->exec, reason, &origin, fd, NULL, NULL, &call);

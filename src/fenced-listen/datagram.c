@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "datagram.h"
+#include "protocol/trial.h"
 
 #include <linux/rtnetlink.h>
 #include <netinet/in.h>
@@ -87,6 +88,14 @@ int datagram_receive(int fd, Datagram *ret) {
                 take_control_message(c, &d);
         *ret = d;
         return 1;
+}
+
+bool datagram_is_trial(const Datagram *d) {
+        Request request;
+
+        return d->ifindex == LOOPBACK_IFINDEX && d->size == WIRE_PACKET_SIZE &&
+               wire_decode_packet(d->bytes, WIRE_MULTICAST, &request) >= 0 &&
+               trial_read_token(&request, &(uint64_t){ 0 });
 }
 
 RefusalReason datagram_check(const Datagram *d, const Address *group, bool served, Sender *ret) {

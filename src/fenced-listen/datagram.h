@@ -12,6 +12,8 @@
 #include "basic/rtnetlink.h"
 #include "protocol/wire.h"
 
+enum { LOOPBACK_IFINDEX = 1 }; /* in every network namespace */
+
 typedef struct Datagram {
         uint8_t bytes[WIRE_PACKET_SIZE];
         size_t size; /* of the datagram, which may be larger than `bytes` */
@@ -31,6 +33,9 @@ int datagram_prepare(int fd);
 
 /* 1: a datagram. 0: nothing to read. Else a negative errno. */
 int datagram_receive(int fd, Datagram *ret);
+
+/* See protocol/trial.h. */
+bool datagram_is_trial(const Datagram *d);
 
 /* Returns 0, or the reason for refusal. group: the socket's address. served: whether d->ifindex is served. */
 RefusalReason datagram_check(const Datagram *d, const Address *group, bool served, Sender *ret);

@@ -2,6 +2,7 @@
 
 #include "multicast-groups.h"
 #include "basic/log.h"
+#include "datagram.h"
 #include "listener-limits.h"
 
 #include <fnmatch.h>
@@ -227,6 +228,13 @@ static bool still_there(const Interface *table, size_t n, int ifindex) {
         return false;
 }
 
+/* For the trials of fence-virtctl. It comes last, since the kernel limits the memberships of a socket. */
+static void join_on_loopback(const MulticastGroups *m) {
+        for (size_t i = 0; i < m->n_fds; i++)
+                if (m->groups[i].family == AF_INET)
+                        (void) set_membership(m->fds[i], m->groups + i, LOOPBACK_IFINDEX, true);
+}
+
 static int multicast_groups_update(MulticastGroups *m) {
         _cleanup_free_ Interface *table = NULL;
         _cleanup_free_ ServedInterface *members = NULL;
@@ -254,6 +262,7 @@ static int multicast_groups_update(MulticastGroups *m) {
         for (size_t i = 0; i < n; i++)
                 if (interface_is_wanted(table + i, &m->filter))
                         members[n_members++] = join_groups(m, table + i);
+        join_on_loopback(m);
         same = m->members && same_members(m->members, m->n_members, members, n_members);
         free(m->members);
         m->members = TAKE(members, NULL);

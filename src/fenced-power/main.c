@@ -104,6 +104,9 @@ static int serve(void) {
         r = receive_job(&call.job, &candidate);
         if (r < 0)
                 return r;
+        if (call.job.kind == POWER_JOB_TRIAL)
+                return ipc_send(
+                        call.fd, IPC_FRAMED, IPC_POWER_REPLY, &(PowerReply){}, sizeof(PowerReply), 0);
         call.has_candidate = candidate >= 0;
         r = call.has_candidate ? power_conf_read(candidate, POWER_CONF, &conf, &error)
                                : secret_file_load(&file, credentials ? credentials : "", &conf, &error);

@@ -38,6 +38,7 @@ shared_dep = declare_dependency(include_directories: shared_inc, link_with: stat
         'ipc/ipc.c',
         'protocol/action.c',
         'protocol/extension.c',
+        'protocol/trial.c',
         'protocol/wire.c',
         'qemu/daemon-uri.c',
         'qemu/hook-state.c',

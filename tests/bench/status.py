@@ -2,16 +2,19 @@
 """Runs in the host that tests/bench/status has set up.
 
     status.py fill MEMBERS RECORDS      writes audit records; every 100th is a fence
-    status.py measure MEMBERS RUNS"""
+    status.py measure MEMBERS RUNS
+    status.py once                      prints the seconds of one status
+    status.py compare OLD NEW           files with such times; runs outside the hosts"""
 
 import json
 import socket
 import subprocess
 import sys
 import time
+from pathlib import Path
 from statistics import median
 
-GOAL_SECONDS = 1
+GOAL_LARGE, GOAL_SMALL = 5, 2
 
 
 def uuid(number):
@@ -42,10 +45,23 @@ def measure(members, runs):
     assert len(complete) == members, f'{len(complete)} members are fenceable and have a history: {document["summary"]}'
     pairs = [(seconds('fence-virtctl', 'status', '--timeout=30'), seconds('virsh', 'list', '--all')) for _ in range(runs)]
     status, virsh = (median(times) for times in zip(*pairs))
-    met = status < GOAL_SECONDS
+    met = status / virsh <= GOAL_LARGE
     print(f'fence-virtctl status, {members} members: {status:.2f} s, {status / virsh:.1f} times virsh list --all '
-          f'(goal: under {GOAL_SECONDS} s, {"met" if met else "MISSED"})')
+          f'(goal: at most {GOAL_LARGE}, {"met" if met else "MISSED"})')
     return not met
 
 
-sys.exit({'fill': fill, 'measure': measure}[sys.argv[1]](*map(int, sys.argv[2:])))
+def once():
+    print(seconds('fence-virtctl', 'status'))
+
+
+def compare(*paths):
+    old, new = (median(map(float, Path(path).read_text().split())) for path in paths)
+    met = new / old <= GOAL_SMALL
+    print(f'fence-virtctl status, 3 members: {new * 1000:.0f} ms, {new / old:.1f} times that of be641dd5 '
+          f'(goal: at most {GOAL_SMALL}, {"met" if met else "MISSED"})')
+    return not met
+
+
+VERBS = {'fill': fill, 'measure': measure, 'once': once, 'compare': compare}
+sys.exit(VERBS[sys.argv[1]](*(int(word) if word.isdigit() else word for word in sys.argv[2:])))

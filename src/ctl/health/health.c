@@ -26,6 +26,7 @@ static const struct {
         { gather_firewall, SCOPE_HOST },
         { gather_requests, SCOPE_HOST },
         { gather_cluster, SCOPE_HOST },
+        { gather_trials, SCOPE_HOST },
         { gather_lost_peers, SCOPE_SITE },
 };
 

@@ -30,6 +30,7 @@
 #define RELOAD_LIBVIRT   "systemctl try-reload-or-restart 'libvirtd*.service' 'virtqemud*.service'"
 #define RESET_FAILED     "systemctl reset-failed {subject}"
 #define UNMASK_AND_START "systemctl unmask {masked}\nsystemctl start {subject}"
+#define RESTART_TRIED    "systemctl stop {running}\nsystemctl restart {socket}"
 #define RESTART_PATH \
         "systemctl reset-failed {failed_service}\nsystemctl reset-failed {failed_path}\nsystemctl restart {path}"
 #define CREATE_FILES \
@@ -86,7 +87,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 "unless all guests ask another host, run fence-virtctl add here, or enable the socket of their transport" },
         [PROBLEM_UNIT_FAILED] = { "unit-failed", FAIL, "{subject} has failed", "see journalctl -u {subject}",
                 "remove that cause, then start it", RESET_FAILED "\nsystemctl start {subject}" },
-        [PROBLEM_UNIT_FAILED_METRICS] = { "unit-failed/metrics", WARN(NONE), .commands = RESET_FAILED "\nsystemctl start {subject}" },
+        [PROBLEM_UNIT_FAILED_AUXILIARY] = { "unit-failed/auxiliary", WARN(NONE), .commands = RESET_FAILED "\nsystemctl start {subject}" },
         [PROBLEM_UNIT_FAILED_INSTANCE] = { "unit-failed/instance", WARN(NONE), .cure = "remove that cause, then clear its state",
                 .commands = RESET_FAILED },
         [PROBLEM_NO_REQUESTER] = { "no-requester", FAIL, "no requester of group {subject} can fence {target}",
@@ -274,7 +275,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 "{subject} is missing", .commands = CREATE_FILES },
         [PROBLEM_DIRECTORY_UNUSABLE_PREPARED] = { "directory-unusable/prepared", WARN(NONE), "an error in a file with passwords may go unnoticed, or lose its last valid settings",
                 "{subject} is missing", .commands = CREATE_FILES },
-        [PROBLEM_DIRECTORY_UNUSABLE_CLOSED] = { "directory-unusable/closed", FAIL, "the workers cannot enter {subject}, so a stopped guest may not be fenced",
+        [PROBLEM_DIRECTORY_UNUSABLE_CLOSED] = { "directory-unusable/closed", FAIL_OR(STOPPED_GUEST), "the workers cannot enter {subject}, so a stopped guest may not be fenced",
                 "its mode or group excludes the user " EXEC_USER, "restore the modes",
                 "chmod -R go+rX {subject}\nsystemd-tmpfiles --create fence-virt.conf" },
         [PROBLEM_DIRECTORY_UNUSABLE_READ_ONLY] = { "directory-unusable/read-only", WARN(RESTART), "guests do not come back from a reboot", "{subject} is read-only",
@@ -515,6 +516,18 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
         [PROBLEM_LIBVIRT] = { "libvirt", OK, "libvirt answers in {msec} ms, and has {count} {domains}" },
         [PROBLEM_UNIT_UNAVAILABLE] = { "unit-unavailable", FAIL, "{subject} is {state}", "the executor needs this unit to serve requests",
                 .commands = UNMASK_AND_START },
+        [PROBLEM_UNIT_UNAVAILABLE_TRIAL] = { "unit-unavailable/trial", FAIL, "requests do not get through {subject}" },
+        [PROBLEM_UNIT_UNAVAILABLE_POWER] = { "unit-unavailable/power", WARN(NONE), "no power device can be used, so the loss of a host needs a person" },
+        [PROBLEM_ANY_TRIAL_MASKED] = { "any/trial-masked", FAIL, .cause = "{error}", .cure = "unmask it",
+                .commands = "systemctl unmask {service} {socket}\nsystemctl unmask --runtime {service} {socket}" },
+        [PROBLEM_ANY_TRIAL_FAILS] = { "any/trial-fails", FAIL, .cause = "{service} fails to start: {error}",
+                .cure = "remove the cause that journalctl -u {pattern:q} shows, then clear its state", .commands = "systemctl reset-failed {running}" },
+        [PROBLEM_ANY_TRIAL_HANGS] = { "any/trial-hangs", FAIL, .cause = "{service} did not start in time",
+                .cure = "if the host is only busy, check again with a longer --timeout=. Otherwise see what it waits for: systemctl status {pattern:q}" },
+        [PROBLEM_ANY_TRIAL_NOT_CONNECTED] = { "any/trial-not-connected", FAIL, .cause = "{socket} takes no connection: {error}",
+                .cure = "restart it", .commands = RESTART_TRIED },
+        [PROBLEM_ANY_TRIAL_NO_ANSWER] = { "any/trial-no-answer", FAIL, .cause = "a trial request from this host did not come through",
+                .cure = "restart it. If that does not help, see journalctl -u {pattern:q}", .commands = RESTART_TRIED },
         [PROBLEM_ANY_LIBVIRT_HANGS] = { "any/libvirt-hangs", FAIL,
                 .cure = "restart {daemon}; its domains keep running. If it fails again, see journalctl -u {daemon}",
                 .commands = UNMASK_LIBVIRT "systemctl restart {daemon}.service" },

@@ -366,6 +366,7 @@ void guests_done(Guests *guests) {
         while (!LIST_EMPTY(&guests->sessions))
                 session_free(LIST_FIRST(&guests->sessions));
         multicast_requests_done(&guests->multicast);
+        trials_done(&guests->trials);
         announcements_done(&guests->announcements);
         identities_done(&guests->identities);
 }
@@ -552,6 +553,8 @@ int session_open(Guests *guests, Origin *origin, const uint8_t *bytes, Session *
         const char *reason;
         Session *session;
 
+        if (trials_take(&guests->trials, origin->format, bytes, guests->identities.callback))
+                return -EACCES;
         int r = session_new(guests, origin, &session);
         if (r < 0)
                 return r;

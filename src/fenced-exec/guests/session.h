@@ -17,6 +17,7 @@
 
 #include "guests/announcement.h"
 #include "guests/multicast.h"
+#include "guests/trials.h"
 #include "identity/handshake.h"
 #include "identity/identify.h"
 #include "identity/replay.h"
@@ -41,6 +42,7 @@ typedef struct Guests {
         Announcements announcements;
         ReplyCache multicast_replies; /* only to recognize the late copies of their requests */
         MulticastRequests multicast;
+        Trials trials;
         LIST_HEAD(, Session) sessions;
         size_t n;
 } Guests;

@@ -14,6 +14,7 @@ struct BusManager {
         Explains explains;
         HealthCalls health;
         LogControl log_control;
+        Trials *trials;
         sd_bus *bus; /* NULL between two attempts */
         sd_event_source *retry;
         uint64_t pause_usec;
@@ -53,6 +54,30 @@ static const sd_bus_vtable manager_vtable[] = {
                 on_get_health, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD_WITH_ARGS("GetVerdicts", SD_BUS_ARGS("t", timeout_usec),
                 SD_BUS_RESULT("a(sss)", peers), on_get_verdicts, SD_BUS_VTABLE_UNPRIVILEGED),
+        SD_BUS_VTABLE_END,
+};
+
+static int on_begin_trial(sd_bus_message *call, void *userdata, sd_bus_error *error) {
+        uint64_t token = 0;
+        int r = trials_begin(userdata, &token);
+
+        return r < 0 ? r : sd_bus_reply_method_return(call, "t", token);
+}
+
+static int on_get_trial(sd_bus_message *call, void *userdata, sd_bus_error *error) {
+        uint64_t token = 0;
+        int r = sd_bus_message_read(call, "t", &token);
+
+        if (r >= 0)
+                r = trials_get(userdata, token);
+        return r < 0 ? r : sd_bus_reply_method_return(call, "u", (uint32_t) r);
+}
+
+/* The policy of the bus admits only root. */
+static const sd_bus_vtable trial_vtable[] = {
+        SD_BUS_VTABLE_START(SD_BUS_VTABLE_HIDDEN),
+        SD_BUS_METHOD("Begin", "", "t", on_begin_trial, SD_BUS_VTABLE_UNPRIVILEGED),
+        SD_BUS_METHOD("Get", "t", "u", on_get_trial, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_VTABLE_END,
 };
 
@@ -112,6 +137,9 @@ static int connect_bus(BusManager *b) {
         r = sd_bus_add_object_vtable(b->bus, NULL, BUS_PATH, MANAGER_INTERFACE, manager_vtable, b);
         if (r < 0)
                 return r;
+        r = sd_bus_add_object_vtable(b->bus, NULL, BUS_PATH, TRIAL_INTERFACE, trial_vtable, b->trials);
+        if (r < 0)
+                return r;
         r = log_control_attach(&b->log_control, b->bus);
         if (r < 0)
                 return r;
@@ -136,7 +164,7 @@ static int on_retry(sd_event_source *s, uint64_t usec, void *userdata) {
         return 0;
 }
 
-int bus_manager_new(const ExecutorView *executor, BusManager **ret) {
+int bus_manager_new(const ExecutorView *executor, Trials *trials, BusManager **ret) {
         Dispatcher *dispatcher = executor->dispatcher;
         _cleanup_(bus_manager_freep) BusManager *b = calloc(1, sizeof(*b));
         if (!b)
@@ -144,6 +172,7 @@ int bus_manager_new(const ExecutorView *executor, BusManager **ret) {
         *b = (BusManager){ .dispatcher = dispatcher,
                 .explains.dispatcher = dispatcher,
                 .health.executor = executor,
+                .trials = trials,
                 .pause_usec = PAUSE_MIN_USEC };
         int r = sd_event_add_time(
                 dispatcher->event, &b->retry, CLOCK_MONOTONIC, 0, USEC_PER_SEC, on_retry, b);

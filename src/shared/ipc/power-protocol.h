@@ -54,6 +54,8 @@ typedef enum PowerJobKind {
         /* Verifies the identity, and sends "on" unless the device reports that already. The second kind records no failure. */
         POWER_JOB_ON = 7,
         POWER_JOB_ON_AGAIN = 8,
+        /* Only shows that the service starts: its reply is empty. */
+        POWER_JOB_TRIAL = 9,
         _POWER_JOB_MAX,
 } PowerJobKind;
 

@@ -134,13 +134,26 @@ FINDS(the_executor_hangs, PROBLEM_EXECUTOR_NOT_ANSWERING, FAILS, "in time", stop
 FINDS(the_executor_is_busy, PROBLEM_EXECUTOR_NOT_ANSWERING_BUSY, FAILS, "again", stop_executor(CALL_BUSY, UNIT_ACTIVE))
 FINDS(the_executor_has_no_name, PROBLEM_EXECUTOR_NOT_ANSWERING_NO_NAME, FAILS, "dbus", stop_executor(CALL_NO_NAME, UNIT_ACTIVE))
 FINDS(the_executor_is_old, PROBLEM_EXECUTOR_NOT_ANSWERING_OUTDATED, FAILS, "upgrade", stop_executor(CALL_UNKNOWN_METHOD, UNIT_ACTIVE))
-FINDS(a_unit_has_failed, PROBLEM_UNIT_FAILED, FAILS, "start fence-virt-arm.service",
+FINDS(a_unit_has_failed, PROBLEM_UNIT_FAILED, FAILS, "start fence-virt-change.socket",
+        ONE(f->systemd.failed, f->systemd.n_failed, (const char *){ "fence-virt-change.socket" }))
+FINDS(a_unit_that_no_fence_needs_has_failed, PROBLEM_UNIT_FAILED_AUXILIARY, WARNS, "start fence-virt-arm.service",
         ONE(f->systemd.failed, f->systemd.n_failed, (const char *){ "fence-virt-arm.service" }))
 FINDS(an_instance_has_failed, PROBLEM_UNIT_FAILED_INSTANCE, WARNS, "reset-failed",
         ONE(f->systemd.failed, f->systemd.n_failed, (const char *){ "fence-virt-change@1.service" }))
 FINDS(a_failed_starter_gets_the_cure_of_its_cause, PROBLEM_UNIT_FAILED, FAILS, "chmod 0755 /gate",
         ONE(f->systemd.failed, f->systemd.n_failed, (const char *){ "fence-virt-start.service" });
         *unit(UNIT_START_SERVICE) = (UnitState){ UNIT_LOADED, UNIT_FAILED, .program = "/gate", .program_state = PROGRAM_NOT_EXECUTABLE })
+#define TRIED(...) ONE(f->trials, f->n_trials, (TrialResult){ __VA_ARGS__ })
+#define SERIAL_LISTENER "fence-virt-listen@serial.service", SERIAL_SOCKET_UNIT
+FINDS_NOTHING(a_trial_has_passed, TRIED(ROLE_LISTENER, TRIAL_PASSED, SERIAL_LISTENER))
+FINDS_NOTHING(a_trial_has_started_a_failed_listener, TRIED(ROLE_LISTENER, TRIAL_PASSED, SERIAL_LISTENER); f->systemd.failed = &f->trials->service; f->systemd.n_failed = 1)
+FINDS(a_listener_is_masked, PROBLEM_UNIT_UNAVAILABLE_TRIAL, FAILS, "unmask", TRIED(ROLE_LISTENER, TRIAL_MASKED, SERIAL_LISTENER, "masked"))
+FINDS(a_listener_fails_to_start, PROBLEM_UNIT_UNAVAILABLE_TRIAL, FAILS, "start: no room", TRIED(ROLE_LISTENER, TRIAL_START_FAILED, SERIAL_LISTENER, "no room"))
+FINDS(a_listener_hangs_in_its_start, PROBLEM_UNIT_UNAVAILABLE_TRIAL, FAILS, "did not start in time", TRIED(ROLE_LISTENER, TRIAL_START_HANGS, SERIAL_LISTENER))
+FINDS(a_socket_was_removed, PROBLEM_UNIT_UNAVAILABLE_TRIAL, FAILS, "restart " SERIAL_SOCKET_UNIT, TRIED(ROLE_LISTENER, TRIAL_NOT_CONNECTED, SERIAL_LISTENER, "gone"))
+FINDS(a_trial_request_is_lost, PROBLEM_UNIT_UNAVAILABLE_TRIAL, FAILS, "did not come through", TRIED(ROLE_LISTENER, TRIAL_NO_ANSWER, SERIAL_LISTENER))
+FINDS(the_starter_hangs_in_its_start, PROBLEM_STARTER_INACTIVE, LIMITS, "did not start in time", TRIED(ROLE_STARTER, TRIAL_START_HANGS, "fence-virt-start.service"))
+FINDS(fenced_power_fails_to_start, PROBLEM_UNIT_UNAVAILABLE_POWER, WARNS, "fence-virt-power@*", TRIED(ROLE_POWER, TRIAL_START_FAILED, "fence-virt-power@.service"))
 FINDS(a_helper_is_masked, PROBLEM_UNIT_UNAVAILABLE, FAILS, "unmask fence-virt-change.socket", unit(UNIT_CHANGE_SOCKET)->load = UNIT_MASKED)
 FINDS(the_starter_is_masked, PROBLEM_STARTER_INACTIVE, LIMITS, "fence-virt-start.service is masked", unit(UNIT_START_SERVICE)->load = UNIT_MASKED)
 FINDS(the_gate_is_stopped, PROBLEM_GATE_INACTIVE, LIMITS, "restart fence-virt-gate.path", disable(UNIT_GATE_PATH))
@@ -255,7 +268,9 @@ FINDS(the_start_of_another_domain_sets_no_limit, PROBLEM_START_DROPPED, WARNS, "
 FINDS_NOTHING(a_dropped_guest_runs_again, hold_start(true); web2->answer.state = MEMBER_ON)
 FINDS(a_directory_is_full, PROBLEM_DIRECTORY_UNUSABLE_FULL, LIMITS, "/run is full",
         ONE(f->bad_directories, f->n_bad_directories, (BadDirectory){ DIRECTORY_FULL, "/run/a", "/run" }))
-FINDS(a_directory_is_closed, PROBLEM_DIRECTORY_UNUSABLE_CLOSED, FAILS, "go+rX /var/a",
+FINDS(a_closed_directory_hides_a_state, PROBLEM_DIRECTORY_UNUSABLE_CLOSED, FAILS, "go+rX /var/a", refuse(web1, MEMBER_CAUSE_STATE_UNKNOWN);
+        ONE(f->bad_directories, f->n_bad_directories, (BadDirectory){ DIRECTORY_CLOSED, "/var/a" }))
+FINDS(a_directory_is_closed, PROBLEM_DIRECTORY_UNUSABLE_CLOSED, LIMITS, "go+rX /var/a",
         ONE(f->bad_directories, f->n_bad_directories, (BadDirectory){ DIRECTORY_CLOSED, "/var/a" }))
 FINDS(a_network_is_inactive, PROBLEM_RESOURCE_INACTIVE, LIMITS, "start web1, web2",
         for (size_t i = 0; i < 2; i++)

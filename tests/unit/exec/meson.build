@@ -72,6 +72,7 @@ shell_tests = {
         'guests/callback': ['bus'],
         'guests/delivery-check': [],
         'guests/phases': ['bus'],
+        'guests/trials': ['bus'],
         'guests/trust': ['bus'],
         'guests/multicast': ['bus'],
         'guests/duel': ['bus'],

@@ -9,6 +9,13 @@ const char *facts_if_masked(const HostFacts *f, UnitId unit) {
         return facts_unit(f, unit)->load == UNIT_MASKED ? unit_names[unit] : NULL;
 }
 
+const TrialResult *facts_find_trial(const HostFacts *f, const char *service) {
+        for (size_t i = 0; i < f->n_trials; i++)
+                if (streq(f->trials[i].service, service))
+                        return &f->trials[i];
+        return NULL;
+}
+
 bool facts_have_transport(const HostFacts *f, UnitId transport) {
         assert(transport < _UNIT_TRANSPORT_MAX);
         if (transport == UNIT_SERIAL && f->systemd.has_own_channel)

@@ -10,6 +10,7 @@
 #include "health/facts/domain.h"
 #include "health/facts/executor.h"
 #include "health/facts/network.h"
+#include "health/facts/trials.h"
 #include "health/facts/units.h"
 #include "journal/corosync-log.h"
 #include "util/group-file.h"
@@ -140,6 +141,8 @@ typedef struct HostFacts { /* NOLINT(clang-analyzer-optin.performance.Padding): 
         MemberFacts *members; /* sorted by group and name */
         size_t n_members;
         SystemdFacts systemd;
+        TrialResult *trials; /* only for root. What cannot be tried has none */
+        size_t n_trials;
         ConfigurationFacts configuration;
         ImportFacts imported;
         ClusterFacts cluster;
@@ -164,6 +167,9 @@ static inline const UnitState *facts_unit(const HostFacts *f, UnitId unit) {
 
 /* The argument {masked} of a problem: the name of the unit, or NULL. */
 const char *facts_if_masked(const HostFacts *f, UnitId unit);
+
+/* NULL if that service was not tried. */
+const TrialResult *facts_find_trial(const HostFacts *f, const char *service);
 
 bool facts_have_transport(const HostFacts *f, UnitId transport);
 size_t facts_count_transports(const HostFacts *f);

@@ -27,6 +27,7 @@ static const RuleRow rules[] = {
         { judge_directories, SCOPE_HOST },
         { judge_listeners, SCOPE_HOST },
         { judge_helpers, SCOPE_HOST },
+        { judge_trials, SCOPE_HOST },
         { judge_failed_units, SCOPE_HOST },
         { judge_imported, SCOPE_HOST },
         { judge_path_units, SCOPE_HOST },

@@ -7,6 +7,13 @@
 
 enum { NAMED_MAX = 10 };
 
+static bool are_all_fenceable(const HostFacts *f) {
+        for (size_t i = 0; i < f->n_members; i++)
+                if (f->members[i].answer.fenceable == HEALTH_NO)
+                        return false;
+        return true;
+}
+
 void judge_directories(const HostFacts *f, const HealthMember *members, Problems *out) {
         static const ProblemKey keys[_DIRECTORY_FAULT_MAX] = {
                 [DIRECTORY_UNPREPARED] = PROBLEM_DIRECTORY_UNUSABLE_PREPARED,
@@ -19,8 +26,11 @@ void judge_directories(const HostFacts *f, const HealthMember *members, Problems
 
         for (size_t i = 0; i < f->n_bad_directories; i++) {
                 const BadDirectory *directory = &f->bad_directories[i];
+                Problem *p =
+                        problem_add(out, keys[directory->fault], directory->path, "mount", directory->mount);
 
-                problem_add(out, keys[directory->fault], directory->path, "mount", directory->mount);
+                if (directory->fault == DIRECTORY_CLOSED && are_all_fenceable(f))
+                        problem_set_warning(p, LIMIT_STOPPED_GUEST);
         }
 }
 

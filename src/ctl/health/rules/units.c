@@ -50,6 +50,35 @@ void judge_helpers(const HostFacts *f, const HealthMember *members, Problems *ou
                 check_mask(f, UNIT_CALLBACK_SOCKET, out);
 }
 
+static void explain_trial(const TrialResult *trial, Problem *p) {
+        static const ProblemKey keys[_TRIAL_OUTCOME_MAX] = {
+                [TRIAL_MASKED] = PROBLEM_ANY_TRIAL_MASKED,
+                [TRIAL_START_FAILED] = PROBLEM_ANY_TRIAL_FAILS,
+                [TRIAL_START_HANGS] = PROBLEM_ANY_TRIAL_HANGS,
+                [TRIAL_NOT_CONNECTED] = PROBLEM_ANY_TRIAL_NOT_CONNECTED,
+                [TRIAL_NO_ANSWER] = PROBLEM_ANY_TRIAL_NO_ANSWER,
+        };
+        bool is_template = trial->role == ROLE_POWER;
+
+        problem_amend(p, keys[trial->outcome], "service", trial->service, "socket", trial->socket, "error",
+                trial->detail, "running", is_template ? NULL : trial->service, "pattern",
+                is_template ? "fence-virt-power@*" : trial->service);
+}
+
+/* judge_path_units() has those of the starter and the gate. */
+void judge_trials(const HostFacts *f, const HealthMember *members, Problems *out) {
+        for (const TrialResult *trial = f->trials; trial < f->trials + f->n_trials; trial++) {
+                if (!trial_has_failed(trial) || trial->role == ROLE_STARTER || trial->role == ROLE_GATE)
+                        continue;
+                if (trial->role == ROLE_CALLBACK && facts_if_masked(f, UNIT_CALLBACK_SOCKET))
+                        continue;
+                explain_trial(trial, problem_add(out,
+                                             trial->role == ROLE_POWER ? PROBLEM_UNIT_UNAVAILABLE_POWER
+                                                                       : PROBLEM_UNIT_UNAVAILABLE_TRIAL,
+                                             trial->service));
+        }
+}
+
 typedef struct PathUnit {
         ProblemKey problem;
         UnitId path, service;
@@ -102,10 +131,24 @@ static void explain_path_fault(const HostFacts *f, const PathUnit *u, PathFault 
 void judge_path_units(const HostFacts *f, const HealthMember *members, Problems *out) {
         for (const PathUnit *u = path_units; u < path_units + ELEMENTSOF(path_units); u++) {
                 const PathFault fault = find_path_fault(f, u);
+                const TrialResult *trial = facts_find_trial(f, unit_names[u->service]);
 
                 if (fault.key != PROBLEM_UNKNOWN)
                         explain_path_fault(f, u, fault, problem_add(out, u->problem, unit_names[u->path]));
+                else if (trial_has_failed(trial))
+                        explain_trial(trial, problem_add(out, u->problem, unit_names[u->path]));
         }
+}
+
+/* No fence needs these. What they have left undone, such as a channel that is not connected, is a problem of its own. */
+static bool is_auxiliary(const char *unit) {
+        static const char *const prefixes[] = { "fence-virt-arm.", "fence-virt-hook-watch.",
+                "fence-virt-keygen.", "fence-virt-metrics.", "fence-virt-reattach." };
+
+        for (size_t i = 0; i < ELEMENTSOF(prefixes); i++)
+                if (starts_with(unit, prefixes[i]))
+                        return true;
+        return false;
 }
 
 /* A service with an instance for each connection or domain is started anew by the next one. */
@@ -114,7 +157,7 @@ static ProblemKey key_for_failed(const char *unit) {
 
         if (is_instance && !starts_with(unit, "fence-virt-listen@"))
                 return PROBLEM_UNIT_FAILED_INSTANCE;
-        return starts_with(unit, "fence-virt-metrics.") ? PROBLEM_UNIT_FAILED_METRICS : PROBLEM_UNIT_FAILED;
+        return is_auxiliary(unit) ? PROBLEM_UNIT_FAILED_AUXILIARY : PROBLEM_UNIT_FAILED;
 }
 
 /* It could not be started before this cure. */
@@ -132,7 +175,8 @@ void judge_failed_units(const HostFacts *f, const HealthMember *members, Problem
         for (size_t i = 0; i < f->systemd.n_failed; i++) {
                 const char *unit = f->systemd.failed[i];
 
-                if (!streq(unit, EXECUTOR_UNIT))
+                /* A trial is newer than the list, and says what the failure prevents. */
+                if (!streq(unit, EXECUTOR_UNIT) && !facts_find_trial(f, unit))
                         explain_failed_path_unit(f, problem_add(out, key_for_failed(unit), unit));
         }
 }

@@ -26,6 +26,8 @@ typedef struct Gathering {
         sd_bus *connection;
         sd_bus *bus; /* the same, but NULL unless systemd has answered: each further call would wait for its timeout */
         BusReply units, status_text, health, verdicts;
+        struct TrialRun *trials; /* see gathering_begin_trials() */
+        uint64_t trial_deadline_usec;
         History *history; /* see gathering_history() */
         Kept *kept;
         size_t n_kept;

@@ -26,6 +26,10 @@ static int on_reply(sd_bus_message *m, void *userdata, sd_bus_error *error) {
         return 0;
 }
 
+static bool has_units(const Gathering *g) {
+        return has_arrived(&g->units);
+}
+
 static bool has_own_replies(const Gathering *g) {
         return has_arrived(&g->units) && has_arrived(&g->status_text) && has_arrived(&g->health);
 }
@@ -76,7 +80,11 @@ static int query_once(Gathering *g, uint64_t left_usec) {
                         MANAGER_INTERFACE, "GetVerdicts", on_reply, &g->verdicts, "t",
                         left_usec - left_usec / 16);
         if (r >= 0)
-                r = wait_for(g, has_own_replies, deadline_usec);
+                r = wait_for(g, has_units, deadline_usec);
+        if (r < 0)
+                return r;
+        gathering_begin_trials(g);
+        r = wait_for(g, has_own_replies, deadline_usec);
         if (r < 0 || !wants_verdicts || !g->health.message)
                 return r;
         return wait_for(g, has_verdicts, deadline_usec + VERDICT_MARGIN_USEC);
@@ -114,6 +122,7 @@ int gathering_query(Gathering *g, uint64_t timeout_usec) {
         WAITING_FOR(timeout_usec + (g->facts.scope == SCOPE_SITE ? VERDICT_MARGIN_USEC : 0), "%s",
                 "the executor, its backend and any other hosts");
 
+        g->trial_deadline_usec = deadline_usec - timeout_usec / 8;
         int r = sd_bus_open_system(&g->connection);
         if (r < 0)
                 return r;

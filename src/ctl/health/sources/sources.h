@@ -19,10 +19,14 @@ Source gather_links; /* links.c */
 Source gather_lost_peers; /* lost-peers.c */
 Source gather_requests; /* requests.c */
 Source gather_starts; /* held.c */
+Source gather_trials; /* trials.c */
 Source gather_units; /* units.c */
 
 /* query.c: asks systemd and the executor in parallel, and fills in the replies. Fails only without a bus. */
 int gathering_query(Gathering *g, uint64_t timeout_usec);
+
+/* trials.c: starts services while the executor works on its reply. It needs only the list of units, and may be repeated with a newer one. */
+void gathering_begin_trials(Gathering *g);
 
 /* executor.c: reads those of the executor. bus_error: the result of gathering_query(). -EBADMSG. */
 int gather_executor(Gathering *g, int bus_error);

@@ -16,8 +16,7 @@ sd_bus *unit_query_open_bus(void) {
         return bus;
 }
 
-/* NULL if systemd does not answer. type: its signature, at whose start the message stands. */
-static sd_bus_message *get_property(
+sd_bus_message *unit_query_property(
         sd_bus *bus, const char *unit, const char *interface, const char *name, const char *type) {
         _cleanup_free_ char *path = NULL;
         sd_bus_message *reply = NULL;
@@ -27,10 +26,9 @@ static sd_bus_message *get_property(
         return reply;
 }
 
-/* "" if it is unknown. The caller frees it. */
-static char *get_word(sd_bus *bus, const char *unit, const char *name) {
+char *unit_query_word(sd_bus *bus, const char *unit, const char *interface, const char *name) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply =
-                get_property(bus, unit, SYSTEMD_NAME ".Unit", name, "s");
+                unit_query_property(bus, unit, interface, name, "s");
         const char *word = "";
 
         if (reply)
@@ -52,21 +50,29 @@ static UnitState parse_state(const char *load, const char *activity) {
 }
 
 UnitState unit_query_state(sd_bus *bus, const char *unit) {
-        _cleanup_free_ char *load = get_word(bus, unit, "LoadState"),
-                            *activity = get_word(bus, unit, "ActiveState");
+        _cleanup_free_ char *load = unit_query_word(bus, unit, SYSTEMD_NAME ".Unit", "LoadState"),
+                            *activity = unit_query_word(bus, unit, SYSTEMD_NAME ".Unit", "ActiveState");
 
         return parse_state(load, activity);
 }
 
 bool unit_query_is_enabled(sd_bus *bus, const char *unit) {
-        _cleanup_free_ char *state = get_word(bus, unit, "UnitFileState");
+        _cleanup_free_ char *state = unit_query_word(bus, unit, SYSTEMD_NAME ".Unit", "UnitFileState");
 
         return streq(state, "enabled");
 }
 
+bool unit_query_has_job(sd_bus *bus, const char *unit) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply =
+                unit_query_property(bus, unit, SYSTEMD_NAME ".Unit", "Job", "(uo)");
+        uint32_t id = 0;
+
+        return reply && sd_bus_message_read(reply, "(uo)", &id, NULL) > 0 && id != 0;
+}
+
 uint64_t unit_query_active_since(sd_bus *bus, const char *unit) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply =
-                get_property(bus, unit, SYSTEMD_NAME ".Unit", "ActiveEnterTimestamp", "t");
+                unit_query_property(bus, unit, SYSTEMD_NAME ".Unit", "ActiveEnterTimestamp", "t");
         uint64_t usec = 0;
 
         if (reply)
@@ -76,7 +82,7 @@ uint64_t unit_query_active_since(sd_bus *bus, const char *unit) {
 
 int unit_query_error(sd_bus *bus, const char *service) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply =
-                get_property(bus, service, SYSTEMD_NAME ".Service", "StatusErrno", "i");
+                unit_query_property(bus, service, SYSTEMD_NAME ".Service", "StatusErrno", "i");
         int32_t error = 0;
 
         if (reply)
@@ -86,7 +92,7 @@ int unit_query_error(sd_bus *bus, const char *service) {
 
 char *unit_query_program(sd_bus *bus, const char *service) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply =
-                get_property(bus, service, SYSTEMD_NAME ".Service", "ExecStart", "a(sasbttttuii)");
+                unit_query_property(bus, service, SYSTEMD_NAME ".Service", "ExecStart", "a(sasbttttuii)");
         const char *program;
 
         if (!reply || sd_bus_message_enter_container(reply, 'a', "(sasbttttuii)") < 0 ||
@@ -98,7 +104,7 @@ char *unit_query_program(sd_bus *bus, const char *service) {
 
 void unit_query_address(sd_bus *bus, const char *socket, ListenAddress *ret) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply =
-                get_property(bus, socket, SYSTEMD_NAME ".Socket", "Listen", "a(ss)");
+                unit_query_property(bus, socket, SYSTEMD_NAME ".Socket", "Listen", "a(ss)");
         const char *type, *address, *reason;
 
         if (!reply || sd_bus_message_enter_container(reply, 'a', "(ss)") < 0)

@@ -15,9 +15,16 @@
 /* NULL if there is no bus. */
 sd_bus *unit_query_open_bus(void);
 
+/* NULL if systemd does not answer. type: its signature, at whose start the message stands. */
+sd_bus_message *unit_query_property(
+        sd_bus *bus, const char *unit, const char *interface, const char *name, const char *type);
+/* A property that is a string, or "" if it is unknown. The caller frees it. */
+char *unit_query_word(sd_bus *bus, const char *unit, const char *interface, const char *name);
+
 /* Only its load state and activity. */
 UnitState unit_query_state(sd_bus *bus, const char *unit);
 bool unit_query_is_enabled(sd_bus *bus, const char *unit);
+bool unit_query_has_job(sd_bus *bus, const char *unit);
 /* These are the fields of UnitState. */
 uint64_t unit_query_active_since(sd_bus *bus, const char *unit);
 int unit_query_error(sd_bus *bus, const char *service);

@@ -37,7 +37,7 @@ static System set_up(void) {
         (void) snprintf(s.path, sizeof(s.path), "%s/system", s.f->directory);
         (void) snprintf(s.address, sizeof(s.address), "unix:path=%s", s.path);
         cr_assert_eq(setenv("DBUS_SYSTEM_BUS_ADDRESS", s.address, true), 0);
-        cr_assert_eq(bus_manager_new(&s.f->manager->view, &s.manager), 0);
+        cr_assert_eq(bus_manager_new(&s.f->manager->view, &s.f->manager->guests.trials, &s.manager), 0);
         return s;
 }
 

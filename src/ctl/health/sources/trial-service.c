@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "health/sources/trial-service.h"
+#include "health/sources/unit-query.h"
+
+#include <stdio.h>
+
+/* A listener that has just ended its idle time is started again for so long. */
+#define RESTART_USEC (300 * USEC_PER_MSEC)
+
+void service_trial_begin(sd_bus *bus, TrialResult *trial) {
+        _cleanup_(sd_bus_error_free) sd_bus_error error = SD_BUS_ERROR_NULL;
+
+        if (sd_bus_call_method(bus, SYSTEMD_NAME, SYSTEMD_PATH, SYSTEMD_NAME ".Manager", "StartUnit", &error,
+                    NULL, "ss", trial->service, "fail") >= 0)
+                return;
+        trial->outcome = sd_bus_error_has_name(&error, SYSTEMD_NAME ".UnitMasked") ? TRIAL_MASKED
+                                                                                   : TRIAL_START_FAILED;
+        (void) snprintf(trial->detail, sizeof(trial->detail), "%s", error.message ?: "");
+}
+
+/* The listener of a domain ends with that. */
+static bool may_exit(const TrialResult *trial) {
+        return trial->role == ROLE_STARTER || trial->role == ROLE_GATE ||
+               trial->role == ROLE_DOMAIN_LISTENER;
+}
+
+TrialOutcome service_trial_poll(sd_bus *bus, TrialResult *trial, uint64_t elapsed_usec) {
+        bool has_job = unit_query_has_job(bus, trial->service);
+        _cleanup_free_ char *state =
+                unit_query_word(bus, trial->service, SYSTEMD_NAME ".Unit", "ActiveState");
+
+        if (streq(state, unit_activity_names[UNIT_ACTIVE]))
+                return TRIAL_PASSED;
+
+        _cleanup_free_ char *result =
+                unit_query_word(bus, trial->service, SYSTEMD_NAME ".Service", "Result");
+        if (result[0] && !streq(result, "success")) {
+                (void) snprintf(
+                        trial->detail, sizeof(trial->detail), "systemd reports the result \"%s\"", result);
+                return has_job ? TRIAL_PENDING : TRIAL_START_FAILED;
+        }
+        if (has_job || streq(state, unit_activity_names[UNIT_ACTIVATING]))
+                return TRIAL_PENDING;
+        if (may_exit(trial))
+                return TRIAL_PASSED;
+        if (elapsed_usec < RESTART_USEC) {
+                service_trial_begin(bus, trial);
+                return trial->outcome;
+        }
+        (void) snprintf(trial->detail, sizeof(trial->detail),
+                "it has exited, or a unit that it requires has failed");
+        return TRIAL_START_FAILED;
+}

@@ -1,0 +1,170 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+# shellcheck shell=bash
+# The host, the faults and the comparison of tests/operator/verdicts. The host h1 has the members running and crashed. With a channel, the
+# Linux guest alice asks; otherwise the machine g1.
+#
+#   site_up TRANSPORT
+#   list_faults                    one on each line, as "KIND SUBJECT"; none that an earlier site has had
+#   break_KIND SUBJECT, repair
+#   compare NAME [WANTED]          checks that the verdict agrees with the two reboots. WANTED: such as "ready works works"
+. "$(dirname "${BASH_SOURCE[0]}")/../guest/lib.sh"
+
+touch "$scratch/seen"
+
+ask() { # ACTION DOMAIN
+        case $transport in
+        serial) guest_run alice "fence_virt -t 6 -o $1 -n $2" ;;
+        tcp) host g1 fence_virt -T "$(address h1)" -t 6 -o "$1" -n "$2" ;;
+        multicast) host g1 /usr/sbin/fence_xvm -t 6 -o "$1" -H "$2" ;;
+        esac
+}
+
+site_up() {
+        local name
+        transport=$1 socket=fence-virt-listen@$1.socket
+        guests_up h1
+        for name in running crashed; do
+                domain_start h1 $name '' "$([ "$1" != serial ] || guest_port $name shared-channel)"
+        done
+        printf '%s\n' '[Multicast]' LocalGuestsOnly=no '[Limits]' FencesPerMinute{Requester,Key,Host}=0 | put h1 /etc/fence-virt/fence-virt.conf
+        host h1 systemctl -q enable --now "$socket"
+        if [ "$1" = serial ]; then
+                guest_define h1 alice shared-channel
+                guest_boot alice
+                group h1 web alice running crashed
+        else
+                bare_up g1
+                wait_until 30 give_key h1 g1 || die "no key"
+                put h1 /etc/fence-virt/groups.d/web.conf <<<$'[Group]\nMembers=running crashed\nSources=key:default'
+        fi
+        repair
+}
+
+has_run() { # UNIT-FILE
+        grep -qE "^${1%@.*}(@.*\.${1##*.})?\$" "$scratch/units"
+}
+
+list_all_faults() {
+        local unit path
+        host h1 journalctl -q -o cat --output-fields=UNIT _PID=1 | sort -u >"$scratch/units"
+        for unit in $(host h1 systemctl list-unit-files --no-legend 'fence-virt*' | cut -d ' ' -f 1); do
+                has_run "$unit" || continue
+                [ "$unit" != fence-virt-listen@.service ] || unit=fence-virt-listen@$transport.service
+                echo "masked $unit"
+                [[ $unit != *.@(service|socket) ]] || printf '%s\n' {fails,hangs}" $unit"
+        done
+        for path in $(host h1 sh -c "find /etc/fence-virt* /run/fence-virt* /var/lib/fence-virt* -maxdepth 1 ! -name 'accepted.*' \( -type d -o -type s \)
+                        find /etc/fence-virt/keys -type f"); do
+                printf '%s\n' {removed,closed}" $path"
+        done
+}
+
+# The key matters only to the transports that use it.
+list_faults() {
+        list_all_faults | grep -vxFf <(grep -v /keys "$scratch/seen") | tee -a "$scratch/seen"
+}
+
+has_no_jobs() { prints_nothing host h1 systemctl list-jobs --no-legend; }
+
+# As at a boot, but the guests keep running.
+start_again() {
+        host h1 sh -c "systemctl daemon-reload; systemctl cancel; systemctl stop 'fence-virt*'; systemctl reset-failed
+                systemctl start --no-block $socket" 2>/dev/null
+        wait_until 4 has_no_jobs
+        [ "$transport" != serial ] || sleep 2 # QEMU connects again
+}
+
+break_masked() {
+        host h1 systemctl mask --runtime "$1"
+        start_again
+}
+
+start_with() { # UNIT COMMAND
+        local section=${1##*.}
+        printf '[%s]\nExecStartPre=%s\n' "${section^}" "$2" | put h1 "/run/systemd/system/$1.d/zz-fault.conf"
+        start_again
+}
+
+break_fails() { start_with "$1" /bin/false; }
+break_hangs() { start_with "$1" '/bin/sleep 600'; }
+
+break_removed() {
+        broken_path=$1
+        host h1 sh -c "[ -S $1 ] || cp -a $1 /root/saved; rm -r $1"
+}
+
+break_closed() {
+        broken_path=$1
+        host h1 sh -c "stat -c 'chown %U:%G %n; chmod %a %n' $1 >/root/reopen; chown root:root $1; chmod 0 $1"
+}
+
+is_ready() { host h1 fence-virtctl status --json --timeout=10 | jq -e .fully_ready; }
+
+repair() {
+        local name
+        host h1 sh -c "rm -f /run/systemd/system/fence-virt*.d/zz-fault.conf; find /run/systemd/system -name 'fence-virt*' -type l -delete
+                [ ! -e /root/saved ] || { rm -rf ${broken_path:-}; mv /root/saved ${broken_path:-}; }
+                [ ! -e /root/reopen ] || { sh /root/reopen; rm /root/reopen; }
+                systemd-tmpfiles --create fence-virt.conf"
+        start_again
+        for name in running crashed; do
+                wait_until 20 has_cleaned_up h1 $name
+                host h1 fence-virtctl gate cancel $name >/dev/null 2>&1
+                qemu_pid h1 $name >/dev/null || wait_until 20 host h1 virsh -q start $name
+        done
+        wait_until 40 is_ready || die "h1 does not recover: $(host h1 fence-virtctl)"
+}
+
+# Prints "ready", "not-ready", or the limits of its warnings.
+verdict() {
+        host h1 fence-virtctl status --json --timeout=4 >"$scratch/status"
+        jq -r 'if .ready != true then "not-ready" elif .fully_ready then "ready" else [.problems[].limit // empty] | unique | join("+") end' "$scratch/status"
+}
+
+reboot_running() {
+        if ! ends_qemu h1 running ask reboot running >&2; then
+                echo fails
+        elif wait_until 5 qemu_pid h1 running; then
+                echo works
+        else
+                echo stays-off
+        fi
+}
+
+reboot_crashed() {
+        host h1 kill -KILL "$(qemu_pid h1 crashed)"
+        wait_until 10 has_cleaned_up h1 crashed
+        ask reboot crashed >&2 && echo works || echo fails
+}
+
+# A limit may also concern a case that is not tried here, such as a saved guest.
+agrees() { # VERDICT RUNNING CRASHED
+        case $1 in
+        not-ready) [ "$2 $3" != "works works" ] ;;
+        *) [[ ($2 = works || $2/$1 = stays-off/*restart* || $1 = *request*) && ($3 = works || $1 = *@(request|stopped-guest)*) ]] ;;
+        esac
+}
+
+# A process that runs already, such as the executor with its loaded files or its spare worker, hides some faults until it exits.
+end_processes() {
+        host h1 systemctl kill -s KILL 'fence-virt*.service' 2>/dev/null
+        sleep 2
+        qemu_pid h1 crashed >/dev/null || host h1 virsh -q start crashed >&2
+}
+
+compare() {
+        local got
+        got="$(verdict) $(reboot_running) $(reboot_crashed)"
+        if [ "$got" = "not-ready works works" ] && [ -z "${2:-}" ]; then
+                end_processes
+                got="not-ready $(reboot_running) $(reboot_crashed)"
+                set -- "$1, once the services have exited"
+        fi
+        # shellcheck disable=SC2086
+        if [[ $got = "${2:-$got}" ]] && agrees $got; then
+                pass "$1: $got"
+        else
+                fail "$1" "$got: $(jq -r .summary "$scratch/status")"
+        fi
+        [ -z "${2:-}" ] || repair
+}
