@@ -7,6 +7,7 @@
 #include "basic/names.h"
 #include "import/differences.h"
 #include "import/plan.h"
+#include "import/swap.h"
 #include "import/translate.h"
 #include "import/verify.h"
 #include "protocol/auth.h"
@@ -32,7 +33,7 @@
 
 typedef struct Import {
         const char *file, *root;
-        bool apply, only_host, compare;
+        bool apply, only_host, compare, swap;
         char *text; /* of the file */
         Plan plan;
         uint8_t key[AUTH_KEY_MAX];
@@ -382,6 +383,13 @@ static int write_all_files(const Import *i) {
         return r < 0 || *i->root || i->plan.spans_hosts ? r : check_shared_guests();
 }
 
+/* Not standard input or a pipe. */
+static bool can_be_read_again(const char *path) {
+        struct stat st;
+
+        return path[0] != '-' && !starts_with(path, "/dev/") && stat(path, &st) >= 0 && S_ISREG(st.st_mode);
+}
+
 static int import(Import *i) {
         int r = read_plan(i);
 
@@ -396,7 +404,7 @@ static int import(Import *i) {
         r = read_host(i);
         if (r < 0)
                 return r;
-        if (i->compare)
+        if (i->compare || (i->swap && !i->apply))
                 return compare_with_host(i);
         report_plan(stdout, i->file, &i->plan);
         (void) fflush(stdout);
@@ -413,8 +421,12 @@ static int import(Import *i) {
         if (r >= 0 && i->apply && !*i->root) /* without it, --compare is only stricter */
                 (void) state_write(DIR_ROOT_ACCEPTED, IMPORTED_NAME, i->text, STATE_PRIVATE | STATE_NO_SYNC);
         /* With --root, the commands would act on the wrong system. */
-        if (r >= 0 && !(i->apply && *i->root))
-                report_next(stdout, &i->plan, i->apply);
+        if (r >= 0 && !(i->apply && *i->root) && !i->swap) {
+                _cleanup_free_ char *file =
+                        shell_quote(can_be_read_again(i->file) ? i->file : IMPORTED_COPY);
+
+                report_next(stdout, file, i->apply);
+        }
         return r;
 }
 
@@ -423,6 +435,8 @@ int verb_import(int argc, char *argv[]) {
         bool verify = false;
         const Option options[] = {
                 { "apply", NULL, "write the new files; existing files are never changed", .flag = &i.apply },
+                { "swap", NULL, "replace fence_virtd, and bring it back if a trial request fails",
+                        .flag = &i.swap },
                 OPTION_ONLY_HOST(&i.only_host),
                 { "compare", NULL, "only check that the file and its key are imported as they are now",
                         .flag = &i.compare },
@@ -430,10 +444,12 @@ int verb_import(int argc, char *argv[]) {
                 { "root", "DIR", "operate on DIR, which other users must not write to", .string = &i.root },
                 {},
         };
-        const Syntax syntax = { "import FILE [--apply] [--only-host]\n       fence-virtctl import --verify",
+        const Syntax syntax = {
+                "import FILE [--apply] [--only-host] [--swap]\n       fence-virtctl import --verify",
                 "Translates a legacy host configuration: fence_virt.conf, cluster.conf, or the command line\n"
                 "of fence_xvmd. FILE may be - for standard input. Without --apply, nothing is written.",
-                options };
+                options
+        };
         char **operands;
         size_t n;
 
@@ -442,8 +458,12 @@ int verb_import(int argc, char *argv[]) {
                 return r;
         if ((verify ? argc != 2 : n != 1) || (i.compare && (i.apply || i.only_host)))
                 return options_usage_error(&syntax);
+        if (i.swap && (i.compare || *i.root || (i.only_host && !i.apply)))
+                return options_usage_error(&syntax);
         if (verify)
                 return import_verify();
         i.file = operands[0];
-        return import(&i) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+        if (import(&i) < 0)
+                return EXIT_FAILURE;
+        return i.swap ? import_swap(i.plan.transport) : EXIT_SUCCESS;
 }

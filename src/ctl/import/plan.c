@@ -131,17 +131,13 @@ void report_plan(FILE *f, const char *file, const Plan *p) {
                 (void) fputc('\n', f);
 }
 
-void report_next(FILE *f, const Plan *p, bool applied) {
+void report_next(FILE *f, const char *quoted_file, bool applied) {
         if (!applied) {
                 (void) fprintf(f, "Nothing was written. To write these files, add --apply.\n");
                 return;
         }
         (void) fprintf(f,
-                "Now type these commands. If a step fails, the present daemon stays in service:\n"
-                "  fence-virtctl check && systemctl daemon-reload && systemctl restart fence-virt-exec.service &&\n"
-                "  fence-virtctl import --verify &&\n"
-                "  if systemctl try-restart fence-virt-listen@%s.socket &&\n"
-                "    systemctl enable --now fence-virt-listen@%s.socket; then systemctl disable fence_virtd\n"
-                "  else systemctl disable fence-virt-listen@%s.socket; systemctl enable --now fence_virtd; false; fi\n",
-                p->transport, p->transport, p->transport);
+                "Now type this command to swap the daemons. If it fails, fence_virtd stays in service:\n"
+                "  fence-virtctl import %s --swap\n",
+                quoted_file);
 }

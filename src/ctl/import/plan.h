@@ -50,4 +50,4 @@ void plan_sort_notes(Plan *p);
 void report_plan(FILE *f, const char *file, const Plan *p);
 
 /* Prints the next commands. Starting the new socket stops fence_virtd; only if that start fails do they start it again. */
-void report_next(FILE *f, const Plan *p, bool applied);
+void report_next(FILE *f, const char *quoted_file, bool applied);

@@ -60,7 +60,7 @@ int import_verify(void) {
         }
         output_line("%s",
                 prevented
-                        ? "fence-virt cannot fence yet, so keep fence_virtd. Correct the failures above, and repeat the commands."
+                        ? "fence-virt cannot fence yet, so keep fence_virtd. Correct the failures above, and repeat the command."
                         : "fence-virt can take over from fence_virtd.");
         return prevented ? EXIT_FAILURE : EXIT_SUCCESS;
 }

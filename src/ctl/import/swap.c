@@ -1,0 +1,102 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "import/swap.h"
+#include "basic/names.h"
+#include "health/health.h"
+#include "health/sources/unit-query.h"
+#include "import/verify.h"
+#include "setup/transaction.h"
+#include "util/command.h"
+
+#define OLD_UNIT   "fence_virtd.service"
+#define TRIAL_USEC (10 * USEC_PER_SEC)
+
+static bool has_old_daemon(void) {
+        _cleanup_(sd_bus_close_unrefp) sd_bus *bus = unit_query_open_bus();
+
+        return unit_query_state(bus, OLD_UNIT).load == UNIT_LOADED;
+}
+
+static int go_back(Transaction *t, const Undo *u) {
+        _cleanup_free_ char *output = NULL, *old_output = NULL;
+
+        if (!command_run(COMMAND("systemctl", "disable", "--now", u->name), &output))
+                return transaction_fail(t, "Failed to disable %s: %s", u->name, output);
+        if (has_old_daemon() && !command_run(COMMAND("systemctl", "enable", "--now", OLD_UNIT), &old_output))
+                return transaction_fail(t, "Failed to start fence_virtd again: %s", old_output);
+        return 0;
+}
+
+static int prepare_executor(Transaction *t) {
+        int r = transaction_check(t);
+
+        if (r >= 0)
+                r = transaction_run(t, COMMAND("systemctl", "daemon-reload"));
+        if (r >= 0)
+                r = transaction_run(t, COMMAND("systemctl", "restart", EXECUTOR_UNIT));
+        if (r >= 0 && import_verify() != EXIT_SUCCESS)
+                return transaction_fail(t, "The daemons were not swapped");
+        return r;
+}
+
+static int try_listener(Transaction *t, const char *socket) {
+        _cleanup_(health_done) Health h = {};
+        bool has_passed = false;
+
+        if (health_load_host(TRIAL_USEC, &h) < 0 || !h.executor_answered)
+                return transaction_fail(
+                        t, "The executor does not answer. See: journalctl -u " EXECUTOR_UNIT);
+        for (const TrialResult *trial = h.facts->trials; trial < h.facts->trials + h.facts->n_trials;
+                trial++) {
+                bool is_ours = streq(trial->socket ?: "", socket);
+                bool is_needed =
+                        is_ours || (trial->role == ROLE_CALLBACK && streq(socket, MULTICAST_SOCKET_UNIT));
+
+                if (is_needed && trial->outcome != TRIAL_PASSED)
+                        return transaction_fail(t,
+                                "A trial request has not come through %s%s%s. See: journalctl -u %s",
+                                trial->service, trial->detail[0] ? ": " : "", trial->detail, trial->service);
+                has_passed = has_passed || is_ours;
+        }
+        return has_passed
+                       ? 0
+                       : transaction_fail(t,
+                                 "The listener of %s does not run. See: journalctl -u 'fence-virt-listen@*'",
+                                 socket);
+}
+
+/* The start of the socket stops fence_virtd; see SWAP_LINES. */
+static int replace_listener(Transaction *t, const char *socket) {
+        int r = transaction_step(t);
+
+        if (r < 0)
+                return r;
+        transaction_on_undo(t, (Undo){ go_back, must(strdup(socket)) });
+        r = transaction_run(t, COMMAND("systemctl", "try-restart", socket));
+        if (r >= 0)
+                r = transaction_run(t, COMMAND("systemctl", "enable", "--now", socket));
+        if (r >= 0)
+                r = try_listener(t, socket);
+        if (r >= 0 && has_old_daemon())
+                r = transaction_run(t, COMMAND("systemctl", "disable", OLD_UNIT));
+        if (r < 0 && has_old_daemon())
+                report_cure(t,
+                        "fence_virtd serves the guests again. Remove that cause, and repeat the command.");
+        return r;
+}
+
+int import_swap(const char *transport) {
+        _cleanup_free_ char *socket = text_format("fence-virt-listen@%s.socket", transport);
+        Transaction t = { .is_quiet = true, .kept = "The imported files stay." };
+        int r = transaction_begin(&t);
+
+        if (r >= 0)
+                r = prepare_executor(&t);
+        if (r >= 0)
+                r = replace_listener(&t, socket);
+        r = transaction_end(&t, r);
+        if (r == EXIT_SUCCESS)
+                output_line("fence-virt has replaced fence_virtd. A trial request over %s has come through.",
+                        transport);
+        return r;
+}
