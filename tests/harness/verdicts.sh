@@ -137,10 +137,15 @@ reboot_crashed() {
         ask reboot crashed >&2 && echo works || echo fails
 }
 
+# The executor fences with its last valid configuration. The status fails all the same, since the files are not in force.
+only_files_differ() {
+        jq -e '[.problems[] | select(.severity == "fail") | .id] | length > 0 and all(startswith("configuration-"))' "$scratch/status" >/dev/null
+}
+
 # A limit may also concern a case that is not tried here, such as a saved guest.
 agrees() { # VERDICT RUNNING CRASHED
         case $1 in
-        not-ready) [ "$2 $3" != "works works" ] ;;
+        not-ready) [ "$2 $3" != "works works" ] || only_files_differ ;;
         *) [[ ($2 = works || $2/$1 = stays-off/*restart* || $1 = *request*) && ($3 = works || $1 = *@(request|stopped-guest)*) ]] ;;
         esac
 }
