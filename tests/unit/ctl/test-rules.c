@@ -138,6 +138,8 @@ FINDS(a_unit_has_failed, PROBLEM_UNIT_FAILED, FAILS, "start fence-virt-change.so
         ONE(f->systemd.failed, f->systemd.n_failed, (const char *){ "fence-virt-change.socket" }))
 FINDS(a_unit_that_no_fence_needs_has_failed, PROBLEM_UNIT_FAILED_AUXILIARY, WARNS, "start fence-virt-arm.service",
         ONE(f->systemd.failed, f->systemd.n_failed, (const char *){ "fence-virt-arm.service" }))
+FINDS(the_helper_of_another_backend_has_failed, PROBLEM_UNIT_FAILED_AUXILIARY, WARNS, "start fence-virt-manager.socket",
+        ONE(f->systemd.failed, f->systemd.n_failed, (const char *){ "fence-virt-manager.socket" }))
 FINDS(an_instance_has_failed, PROBLEM_UNIT_FAILED_INSTANCE, WARNS, "reset-failed",
         ONE(f->systemd.failed, f->systemd.n_failed, (const char *){ "fence-virt-change@1.service" }))
 FINDS(a_failed_starter_gets_the_cure_of_its_cause, PROBLEM_UNIT_FAILED, FAILS, "chmod 0755 /gate",

@@ -140,24 +140,29 @@ void judge_path_units(const HostFacts *f, const HealthMember *members, Problems 
         }
 }
 
-/* No fence needs these. What they have left undone, such as a channel that is not connected, is a problem of its own. */
-static bool is_auxiliary(const char *unit) {
+/* Another backend needs it, or what it has left undone is a problem of its own, such as a channel that is not connected. */
+static bool is_auxiliary(const HostFacts *f, const char *unit) {
         static const char *const prefixes[] = { "fence-virt-arm.", "fence-virt-hook-watch.",
-                "fence-virt-keygen.", "fence-virt-metrics.", "fence-virt-reattach." };
+                "fence-virt-keygen.", "fence-virt-metrics.", "fence-virt-power.", "fence-virt-reattach.",
+                "fence-virt-verdict." };
+        static const UnitId helpers[] = { UNIT_CHANGE_SOCKET, UNIT_DELEGATE_SOCKET, UNIT_MANAGER_SOCKET };
 
         for (size_t i = 0; i < ELEMENTSOF(prefixes); i++)
                 if (starts_with(unit, prefixes[i]))
                         return true;
-        return false;
+        for (size_t i = 0; i < ELEMENTSOF(helpers); i++)
+                if (streq(unit, unit_names[helpers[i]]))
+                        return facts_have_answer(f) && helpers[i] != facts_helper_socket(f);
+        return streq(unit, unit_names[UNIT_CALLBACK_SOCKET]) && !facts_have_transport(f, UNIT_MULTICAST);
 }
 
 /* A service with an instance for each connection or domain is started anew by the next one. */
-static ProblemKey key_for_failed(const char *unit) {
+static ProblemKey key_for_failed(const HostFacts *f, const char *unit) {
         bool is_instance = strchr(unit, '@') && streq(strrchr(unit, '.') ?: "", ".service");
 
         if (is_instance && !starts_with(unit, "fence-virt-listen@"))
                 return PROBLEM_UNIT_FAILED_INSTANCE;
-        return is_auxiliary(unit) ? PROBLEM_UNIT_FAILED_AUXILIARY : PROBLEM_UNIT_FAILED;
+        return is_auxiliary(f, unit) ? PROBLEM_UNIT_FAILED_AUXILIARY : PROBLEM_UNIT_FAILED;
 }
 
 /* It could not be started before this cure. */
@@ -177,6 +182,6 @@ void judge_failed_units(const HostFacts *f, const HealthMember *members, Problem
 
                 /* A trial is newer than the list, and says what the failure prevents. */
                 if (!streq(unit, EXECUTOR_UNIT) && !facts_find_trial(f, unit))
-                        explain_failed_path_unit(f, problem_add(out, key_for_failed(unit), unit));
+                        explain_failed_path_unit(f, problem_add(out, key_for_failed(f, unit), unit));
         }
 }

@@ -2,8 +2,10 @@
 
 #include "health/sources/trial-request.h"
 #include "basic/names.h"
+#include "basic/text-file.h"
 #include "basic/unix-connect.h"
 #include "channel/channel.h"
+#include "health/sources/links.h"
 #include "health/sources/unit-query.h"
 
 #include <assert.h>
@@ -134,6 +136,14 @@ static int send_packet(sd_bus *bus, const Request *request) {
         return r < 0 ? r : TAKE(fd, -1);
 }
 
+/* A listener of an earlier release, which runs until it is restarted, has not. */
+static bool has_joined(const struct addrinfo *group, unsigned ifindex) {
+        _cleanup_(fclosep) FILE *igmp = fopen(IGMP_PATH, "re");
+
+        return igmp && igmp_has_group(igmp, ifindex,
+                               ((const struct sockaddr_in *) (const void *) group->ai_addr)->sin_addr);
+}
+
 /* The loopback interface carries no IPv6 multicast. */
 static int send_datagram(sd_bus *bus, Request request) {
         _cleanup_(freeaddrinfop) struct addrinfo *group = find_address(bus, MULTICAST_SOCKET_UNIT, AF_INET);
@@ -142,7 +152,8 @@ static int send_datagram(sd_bus *bus, Request request) {
                 .imr_ifindex = (int) if_nametoindex("lo") };
         uint8_t packet[WIRE_PACKET_SIZE];
 
-        if (!group || fd < 0 || may_exclude_this_host(bus, MULTICAST_SOCKET_UNIT))
+        if (!group || fd < 0 || may_exclude_this_host(bus, MULTICAST_SOCKET_UNIT) ||
+                !has_joined(group, (unsigned) loopback.imr_ifindex))
                 return -EOPNOTSUPP;
         request.family = AF_INET;
         request.port = WIRE_PORT;

@@ -95,17 +95,19 @@ static bool is_active(const Gathering *g, const char *name) {
         return unit_is_active(&unit);
 }
 
+static bool is_down(const Gathering *g, const char *name) {
+        const UnitState unit = find_unit(g, name);
+
+        return unit_is_down(&unit);
+}
+
 static bool would_be_started(const Gathering *g, const Service *service) {
-        if (!is_active(g, unit_names[service->activator]))
+        if (is_down(g, unit_names[service->activator]))
                 return false;
         if (service->role == ROLE_CALLBACK)
-                return is_active(g, MULTICAST_SOCKET_UNIT);
-        if (service->activator != UNIT_MULTICAST)
-                return true;
-
+                return !is_down(g, MULTICAST_SOCKET_UNIT);
         /* No datagram arrives before the listener has joined the group. */
-        const UnitState listener = find_unit(g, service->name);
-        return !unit_is_down(&listener);
+        return service->activator != UNIT_MULTICAST || !is_down(g, service->name);
 }
 
 /* QEMU stays connected to the listener of its domain, so that runs unless it cannot. */
@@ -255,14 +257,6 @@ static bool is_needed(const HostFacts *f, TrialRole role) {
         return role != ROLE_POWER || has_power_devices(&f->executor);
 }
 
-/* A listener of an earlier release, which runs until it is restarted, does not join the group there. */
-static bool listens_on_loopback(const HostFacts *f) {
-        for (size_t i = 0; i < f->network.n_links; i++)
-                if (f->network.links[i].kind == LINK_LOOPBACK)
-                        return f->network.links[i].has_joined == PRESENCE_YES;
-        return false;
-}
-
 /* Adds the trials that need the executor's answer, and ends those that it shows to be needless. */
 static void complete_list(Gathering *g) {
         const HostFacts *f = &g->facts;
@@ -275,12 +269,9 @@ static void complete_list(Gathering *g) {
                 set_error(add_trial(run, ROLE_CALLBACK, CALLBACK_SERVICE_UNIT,
                                   unit_names[UNIT_CALLBACK_SOCKET]),
                         TRIAL_NOT_CONNECTED, -ECONNREFUSED);
-        for (Trial *trial = run->list; trial < run->list + run->n; trial++) {
+        for (Trial *trial = run->list; trial < run->list + run->n; trial++)
                 if (!is_needed(f, trial->result.role))
                         trial->result.outcome = TRIAL_PASSED;
-                if (trial->stage == TRIAL_STAGE_MULTICAST && !listens_on_loopback(f))
-                        trial->stage = 0;
-        }
 }
 
 void gather_trials(Gathering *g) {

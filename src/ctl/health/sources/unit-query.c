@@ -123,7 +123,7 @@ void unit_query_address(sd_bus *bus, const char *socket, ListenAddress *ret) {
 }
 
 bool unit_list_next(sd_bus_message *list, ListedUnit *unit) {
-        const char *load, *activity;
+        const char *load, *activity, *job;
 
         if (!list)
                 return false;
@@ -131,8 +131,10 @@ bool unit_list_next(sd_bus_message *list, ListedUnit *unit) {
                                    sd_bus_message_enter_container(list, 'a', UNIT_SIGNATURE) < 0))
                 return false;
         if (sd_bus_message_read(list, UNIT_SIGNATURE, &unit->name, NULL, &load, &activity, NULL, NULL, NULL,
-                    NULL, NULL, NULL) <= 0)
+                    NULL, &job, NULL) <= 0)
                 return false;
         unit->state = parse_state(load, activity);
+        if (unit_is_down(&unit->state) && streq(job, "start"))
+                unit->state.activity = UNIT_ACTIVATING;
         return true;
 }

@@ -35,7 +35,7 @@ char *unit_query_program(sd_bus *bus, const char *service);
 
 typedef struct ListedUnit {
         const char *name;
-        UnitState state; /* as from unit_query_state() */
+        UnitState state; /* as from unit_query_state(), but one whose start is queued is activating */
 } ListedUnit;
 
 /* Iterates over a reply to ListUnitsByPatterns, which may be NULL. Start with a zeroed *unit. False at the end. */
