@@ -54,12 +54,13 @@ _$NO\_COLOR_ is set.
 	The _trials_ observe what a fence needs. Each time, the status starts the listeners and the services for callbacks, starts, saved images
 	and power devices, and sends a harmless request through the serial, TCP and multicast listeners to the executor. A service that is masked,
 	fails or does not start in time is a problem. A trial leaves no record, counts towards no limit, and reaches no guest or power device.
-	A listener that this host cannot reach is only started: that for vsock or IPv6 multicast, or one with _BindToDevice=_ or _IPAddressDeny=_.
+	A listener that this host cannot reach is only started: that for vsock or IPv6 multicast, one with _BindToDevice=_ or _IPAddressDeny=_, or
+	one whose port the firewall closes on the loopback interface.
 
 	A running member needs a channel unless its group has _Sources=_, or vsock or its bridge port identifies it. Without one, each
 	of its interfaces is followed to the TCP and multicast listeners: over a bridge, a VLAN on a bridge, Open vSwitch, or macvtap
 	and a macvlan device, and through the zones and policies of firewalld and the input chains of nftables and iptables. It is a failure
-	if every way is closed for certain. If that is a guess, as with a rule for some source addresses, the first line says _Ready, but_
+	if every way of a member is closed for certain. If that is a guess, as with a rule for some source addresses, the first line says _Ready, but_
 	until a request is served over that way, and again two hours after the last one. With _LocalGuestsOnly=no_, a connected host may
 	serve the member, so there is no failure. An obstacle beside an open way is a plain warning.
 
@@ -418,7 +419,8 @@ in doubt.
 *import* _FILE_ [--apply] --swap
 	Replace fence_virtd. Without *--apply*, _FILE_ must have been imported, as *--compare* checks. The command restarts the executor, runs
 	*--verify*, starts the new listener in place of fence_virtd, and sends a trial request through it, as *status* does. If the listener does not
-	start or the request does not come through, fence_virtd is started again, and the command fails. The imported files stay.
+	start or the request does not come through, fence_virtd is started again, and the command fails. The imported files stay, and so does the new
+	socket if fence_virtd cannot be started. If this host cannot reach the listener, the command only starts it, and says so.
 
 *import* _FILE_ --compare
 	Succeed only if the key is imported, and either _FILE_ equals _/var/lib/fence-virt-accepted/fence\_virt.conf_, where *--apply*

@@ -17,14 +17,19 @@ static bool has_old_daemon(void) {
         return unit_query_state(bus, OLD_UNIT).load == UNIT_LOADED;
 }
 
+/* While the socket is enabled, a start of fence_virtd would restart fence-virt. A host that is left without fence_virtd keeps the socket. */
 static int go_back(Transaction *t, const Undo *u) {
-        _cleanup_free_ char *output = NULL, *old_output = NULL;
+        _cleanup_free_ char *output = NULL, *old_output = NULL, *new_output = NULL;
 
+        if (!has_old_daemon())
+                return 0;
         if (!command_run(COMMAND("systemctl", "disable", "--now", u->name), &output))
                 return transaction_fail(t, "Failed to disable %s: %s", u->name, output);
-        if (has_old_daemon() && !command_run(COMMAND("systemctl", "enable", "--now", OLD_UNIT), &old_output))
-                return transaction_fail(t, "Failed to start fence_virtd again: %s", old_output);
-        return 0;
+        if (command_run(COMMAND("systemctl", "enable", "--now", OLD_UNIT), &old_output))
+                return 0;
+        (void) command_run(COMMAND("systemctl", "enable", "--now", u->name), &new_output);
+        return transaction_fail(
+                t, "Failed to start fence_virtd again, so %s stays enabled: %s", u->name, old_output);
 }
 
 static int prepare_executor(Transaction *t) {
@@ -39,9 +44,9 @@ static int prepare_executor(Transaction *t) {
         return r;
 }
 
-static int try_listener(Transaction *t, const char *socket) {
+static int try_listener(Transaction *t, const char *socket, TrialOutcome *ret) {
         _cleanup_(health_done) Health h = {};
-        bool has_passed = false;
+        TrialOutcome outcome = TRIAL_PENDING;
 
         if (health_load_host(TRIAL_USEC, &h) < 0 || !h.executor_answered)
                 return transaction_fail(
@@ -52,21 +57,22 @@ static int try_listener(Transaction *t, const char *socket) {
                 bool is_needed =
                         is_ours || (trial->role == ROLE_CALLBACK && streq(socket, MULTICAST_SOCKET_UNIT));
 
-                if (is_needed && trial->outcome != TRIAL_PASSED)
+                if (is_needed && trial_has_failed(trial))
                         return transaction_fail(t,
                                 "A trial request has not come through %s%s%s. See: journalctl -u %s",
                                 trial->service, trial->detail[0] ? ": " : "", trial->detail, trial->service);
-                has_passed = has_passed || is_ours;
+                if (is_ours)
+                        outcome = trial->outcome;
         }
-        return has_passed
-                       ? 0
-                       : transaction_fail(t,
-                                 "The listener of %s does not run. See: journalctl -u 'fence-virt-listen@*'",
-                                 socket);
+        if (outcome == TRIAL_PENDING)
+                return transaction_fail(t,
+                        "The listener of %s does not run. See: journalctl -u 'fence-virt-listen@*'", socket);
+        *ret = outcome;
+        return 0;
 }
 
 /* The start of the socket stops fence_virtd; see SWAP_LINES. */
-static int replace_listener(Transaction *t, const char *socket) {
+static int replace_listener(Transaction *t, const char *socket, TrialOutcome *ret) {
         int r = transaction_step(t);
 
         if (r < 0)
@@ -76,26 +82,33 @@ static int replace_listener(Transaction *t, const char *socket) {
         if (r >= 0)
                 r = transaction_run(t, COMMAND("systemctl", "enable", "--now", socket));
         if (r >= 0)
-                r = try_listener(t, socket);
+                r = try_listener(t, socket, ret);
         if (r >= 0 && has_old_daemon())
                 r = transaction_run(t, COMMAND("systemctl", "disable", OLD_UNIT));
-        if (r < 0 && has_old_daemon())
-                report_cure(t,
-                        "fence_virtd serves the guests again. Remove that cause, and repeat the command.");
+        if (r < 0)
+                report_cure(t, "Remove that cause, and repeat the command. %s",
+                        has_old_daemon()
+                                ? "The host goes back to fence_virtd until then."
+                                : "The new socket stays enabled, since fence_virtd is masked or not installed.");
         return r;
 }
 
 int import_swap(const char *transport) {
         _cleanup_free_ char *socket = text_format("fence-virt-listen@%s.socket", transport);
         Transaction t = { .is_quiet = true, .kept = "The imported files stay." };
+        TrialOutcome outcome = TRIAL_PENDING;
         int r = transaction_begin(&t);
 
         if (r >= 0)
                 r = prepare_executor(&t);
         if (r >= 0)
-                r = replace_listener(&t, socket);
+                r = replace_listener(&t, socket, &outcome);
         r = transaction_end(&t, r);
-        if (r == EXIT_SUCCESS)
+        if (r == EXIT_SUCCESS && outcome == TRIAL_ONLY_STARTED)
+                output_line(
+                        "fence-virt has replaced fence_virtd. Its listener runs, but this host can send it no request over %s. Try one in a guest.",
+                        transport);
+        else if (r == EXIT_SUCCESS)
                 output_line("fence-virt has replaced fence_virtd. A trial request over %s has come through.",
                         transport);
         return r;

@@ -17,6 +17,7 @@ typedef enum TrialRole {
 typedef enum TrialOutcome {
         TRIAL_PENDING = 0,
         TRIAL_PASSED,
+        TRIAL_ONLY_STARTED, /* a listener to which this host can send no request */
         TRIAL_MASKED,
         TRIAL_START_FAILED,
         TRIAL_START_HANGS,
@@ -34,5 +35,5 @@ typedef struct TrialResult {
 } TrialResult;
 
 static inline bool trial_has_failed(const TrialResult *trial) {
-        return trial && trial->outcome > TRIAL_PASSED;
+        return trial && trial->outcome > TRIAL_ONLY_STARTED;
 }

@@ -84,10 +84,10 @@ bool igmp_has_group(FILE *f, unsigned ifindex, struct in_addr group) {
         return false;
 }
 
-/* A service that does not run has a problem of its own. */
+/* ProcSubset=pid hides /proc/net, but not this path. A service that does not run has a problem of its own. */
 static void read_memberships(HostFacts *f) {
         const UnitState *service = facts_unit(f, UNIT_MULTICAST_SERVICE);
-        _cleanup_(fclosep) FILE *igmp = fopen(IGMP_PATH, "re");
+        _cleanup_(fclosep) FILE *igmp = fopen("/proc/self/net/igmp", "re");
         struct in_addr group;
 
         if (!igmp || !unit_is_active(service) || service->error == ENODEV)

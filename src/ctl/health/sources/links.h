@@ -5,8 +5,5 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-/* ProcSubset=pid hides /proc/net, but not this path. */
-#define IGMP_PATH "/proc/self/net/igmp"
-
 /* True if the file, /proc/net/igmp, lists this group for the interface. */
 bool igmp_has_group(FILE *f, unsigned ifindex, struct in_addr group);

@@ -2,10 +2,9 @@
 
 #include "health/sources/trial-request.h"
 #include "basic/names.h"
-#include "basic/text-file.h"
 #include "basic/unix-connect.h"
+#include "basic/wait.h"
 #include "channel/channel.h"
-#include "health/sources/links.h"
 #include "health/sources/unit-query.h"
 
 #include <assert.h>
@@ -38,18 +37,32 @@ static struct addrinfo *parse_address(const char *text, int family) {
         return getaddrinfo(copy, colon + 1, &hints, &address) == 0 ? address : NULL;
 }
 
-/* The first address of that family on which the unit listens, or NULL. */
-static struct addrinfo *find_address(sd_bus *bus, const char *unit, int family) {
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply =
-                unit_query_property(bus, unit, SYSTEMD_NAME ".Socket", "Listen", "a(ss)");
+/* NULL if systemd does not answer. */
+static sd_bus_message *list_addresses(sd_bus *bus, const char *unit) {
+        sd_bus_message *list = unit_query_property(bus, unit, SYSTEMD_NAME ".Socket", "Listen", "a(ss)");
+
+        return list && sd_bus_message_enter_container(list, 'a', "(ss)") < 0 ? sd_bus_message_unref(list)
+                                                                             : list;
+}
+
+/* NULL after the last one of that family. */
+static struct addrinfo *next_address(sd_bus_message *list, int family) {
         struct addrinfo *address = NULL;
         const char *text;
 
-        if (!reply || sd_bus_message_enter_container(reply, 'a', "(ss)") < 0)
-                return NULL;
-        while (!address && sd_bus_message_read(reply, "(ss)", NULL, &text) > 0)
+        while (list && !address && sd_bus_message_read(list, "(ss)", NULL, &text) > 0)
                 address = parse_address(text, family);
         return address;
+}
+
+/* Returns a socket beside those of systemd, which has SO_REUSEADDR too; or a negative errno. */
+static int bind_beside(const struct addrinfo *address, int type) {
+        _cleanup_close_ int fd = socket(address->ai_family, type | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+
+        if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){ 1 }, sizeof(int)) < 0 ||
+                bind(fd, address->ai_addr, address->ai_addrlen) < 0)
+                return -errno;
+        return TAKE(fd, -1);
 }
 
 static bool may_exclude_this_host(sd_bus *bus, const char *unit) {
@@ -99,7 +112,10 @@ static int connect_to(const struct addrinfo *address) {
                 return r;
         if (connect(fd, address->ai_addr, address->ai_addrlen) < 0 && errno != EINPROGRESS)
                 return -errno;
-        return poll(&(struct pollfd){ fd, POLLOUT }, 1, CONNECT_MSEC) == 1 ? TAKE(fd, -1) : -ETIMEDOUT;
+        struct pollfd connection = { fd, POLLOUT };
+        if (poll(&connection, 1, CONNECT_MSEC) != 1)
+                return -ETIMEDOUT;
+        return connection.revents == POLLOUT ? TAKE(fd, -1) : -ECONNREFUSED;
 }
 
 static bool is_ipv6_wildcard(const struct addrinfo *address) {
@@ -121,13 +137,27 @@ static int connect_to_listener(const struct addrinfo *address) {
                 .ai_family = AF_INET, .ai_addr = &any.sa, .ai_addrlen = sizeof(any.in) });
 }
 
+/* The kernel accepts a connection whatever the state of the listener. So if the port is taken, only a firewall can refuse one. */
+static int connect_to_any(sd_bus *bus) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *list = list_addresses(bus, TCP_SOCKET_UNIT);
+        bool is_filtered = false;
+        int r = -EOPNOTSUPP;
+
+        for (struct addrinfo *next; r < 0 && (next = next_address(list, AF_UNSPEC));) {
+                _cleanup_(freeaddrinfop) struct addrinfo *address = next;
+
+                r = connect_to_listener(address);
+                _cleanup_close_ int probe = r < 0 ? bind_beside(address, SOCK_STREAM) : -1;
+                is_filtered = is_filtered || probe == -EADDRINUSE || probe == -EACCES;
+        }
+        return r < 0 && is_filtered ? -EOPNOTSUPP : r;
+}
+
 static int send_packet(sd_bus *bus, const Request *request) {
-        _cleanup_(freeaddrinfop) struct addrinfo *address = find_address(bus, TCP_SOCKET_UNIT, AF_UNSPEC);
+        _cleanup_close_ int fd =
+                may_exclude_this_host(bus, TCP_SOCKET_UNIT) ? -EOPNOTSUPP : connect_to_any(bus);
         uint8_t packet[WIRE_PACKET_SIZE];
 
-        if (!address || may_exclude_this_host(bus, TCP_SOCKET_UNIT))
-                return -EOPNOTSUPP;
-        _cleanup_close_ int fd = connect_to_listener(address);
         if (fd < 0)
                 return fd;
         int r = wire_encode_packet(request, WIRE_STREAM, packet);
@@ -136,24 +166,30 @@ static int send_packet(sd_bus *bus, const Request *request) {
         return r < 0 ? r : TAKE(fd, -1);
 }
 
-/* A listener of an earlier release, which runs until it is restarted, has not. */
-static bool has_joined(const struct addrinfo *group, unsigned ifindex) {
-        _cleanup_(fclosep) FILE *igmp = fopen(IGMP_PATH, "re");
+static bool receives(int fd, const uint8_t packet[static WIRE_PACKET_SIZE]) {
+        uint64_t deadline_usec = now_monotonic() + CONNECT_MSEC * USEC_PER_MSEC;
+        uint8_t copy[WIRE_PACKET_SIZE];
 
-        return igmp && igmp_has_group(igmp, ifindex,
-                               ((const struct sockaddr_in *) (const void *) group->ai_addr)->sin_addr);
+        while (now_monotonic() < deadline_usec &&
+                poll_until(&(struct pollfd){ fd, POLLIN }, 1, deadline_usec) > 0)
+                if (recv(fd, copy, sizeof(copy), 0) == sizeof(copy) &&
+                        memcmp(copy, packet, sizeof(copy)) == 0)
+                        return true;
+        return false;
 }
 
-/* The loopback interface carries no IPv6 multicast. */
+/* The loopback interface carries no IPv6 multicast. A second receiver shows whether the datagram has arrived there: a firewall may drop it, and
+ * a listener of an earlier release, which runs until it is restarted, has not joined the group on that interface. */
 static int send_datagram(sd_bus *bus, Request request) {
-        _cleanup_(freeaddrinfop) struct addrinfo *group = find_address(bus, MULTICAST_SOCKET_UNIT, AF_INET);
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *list = list_addresses(bus, MULTICAST_SOCKET_UNIT);
+        _cleanup_(freeaddrinfop) struct addrinfo *group = next_address(list, AF_INET);
+        _cleanup_close_ int receiver = group ? bind_beside(group, SOCK_DGRAM) : -1;
         _cleanup_close_ int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
         const struct ip_mreqn loopback = { .imr_address.s_addr = htonl(INADDR_LOOPBACK),
                 .imr_ifindex = (int) if_nametoindex("lo") };
         uint8_t packet[WIRE_PACKET_SIZE];
 
-        if (!group || fd < 0 || may_exclude_this_host(bus, MULTICAST_SOCKET_UNIT) ||
-                !has_joined(group, (unsigned) loopback.imr_ifindex))
+        if (receiver < 0 || fd < 0 || may_exclude_this_host(bus, MULTICAST_SOCKET_UNIT))
                 return -EOPNOTSUPP;
         request.family = AF_INET;
         request.port = WIRE_PORT;
@@ -162,7 +198,8 @@ static int send_datagram(sd_bus *bus, Request request) {
         if (r < 0)
                 return r;
         if (setsockopt(fd, IPPROTO_IP, IP_MULTICAST_IF, &loopback, sizeof(loopback)) < 0 ||
-                sendto(fd, packet, sizeof(packet), 0, group->ai_addr, group->ai_addrlen) < 0)
+                sendto(fd, packet, sizeof(packet), 0, group->ai_addr, group->ai_addrlen) < 0 ||
+                !receives(receiver, packet))
                 return -EOPNOTSUPP;
         return TAKE(fd, -1);
 }

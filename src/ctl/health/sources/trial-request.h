@@ -8,5 +8,5 @@
 #include <systemd/sd-bus.h>
 
 /* Sends one to the listener of that stage. Does not block for long. Returns the socket, which must stay open until the request has arrived;
- * -EOPNOTSUPP if the listener is set up so that this host cannot reach it; or another negative errno. */
+ * -EOPNOTSUPP if a firewall or the settings of the listener keep this host from reaching it; or another negative errno. */
 int trial_request_send(sd_bus *bus, TrialStage stage, uint64_t token);

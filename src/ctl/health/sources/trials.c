@@ -166,6 +166,8 @@ static void poll_start(const TrialRun *run, Trial *trial) {
 
         if (outcome == TRIAL_PASSED && trial->stage != 0)
                 trial->step = STEP_REQUEST;
+        else if (outcome == TRIAL_PASSED && trial->result.role == ROLE_LISTENER)
+                trial->result.outcome = TRIAL_ONLY_STARTED;
         else if (outcome != TRIAL_PENDING)
                 trial->result.outcome = outcome;
 }
@@ -175,7 +177,7 @@ static void send_request(const TrialRun *run, Trial *trial) {
         trial->fd = trial_request_send(run->bus, trial->stage, run->token);
         trial->sent_usec = now_monotonic();
         if (trial->fd == -EOPNOTSUPP)
-                trial->result.outcome = TRIAL_PASSED;
+                trial->result.outcome = TRIAL_ONLY_STARTED;
         else if (trial->fd < 0)
                 set_error(trial, TRIAL_NOT_CONNECTED, trial->fd);
 }
@@ -189,8 +191,10 @@ static bool awaits_datagram(const TrialRun *run) {
 
 /* Only a datagram makes the executor ask fenced-callback. Without one, the start of that service is all. */
 static void poll_request(const TrialRun *run, Trial *trial) {
-        if (run->stages & trial->stage || run->token == 0)
+        if (run->stages & trial->stage)
                 trial->result.outcome = TRIAL_PASSED;
+        else if (run->token == 0)
+                trial->result.outcome = TRIAL_ONLY_STARTED;
         else if (trial->stage != TRIAL_STAGE_CALLBACK) {
                 if (trial->sent_usec == 0 || (trial->stage == TRIAL_STAGE_MULTICAST &&
                                                      now_monotonic() > trial->sent_usec + RESEND_USEC))
