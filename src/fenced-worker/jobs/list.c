@@ -144,8 +144,9 @@ static int finish_list(Listing *listing) {
         return 0;
 }
 
-/* Without labels, a few round trips fetch everything: name, UUID and, for an active domain, its ID. */
-static int list_records(Libvirt *libvirt, Job *job, bool (*wanted)(Libvirt *libvirt, virDomainPtr domain)) {
+/* Without labels, a few round trips fetch everything: name, UUID and, for an active domain, its ID.
+ * only_shared: NULL for all domains, or the result of libvirt_locate_host(). */
+static int list_records(Libvirt *libvirt, Job *job, const Locations *only_shared) {
         /* one record for the domain, directly followed by one for its labels */
         size_t n_each = job->input.flags & WORKER_JOB_LABELS ? 2 : 1, n_used = 0;
         bool needs_transient = job->input.flags & (WORKER_JOB_HAS_PEERS | WORKER_JOB_CHECK_CHANGE);
@@ -164,7 +165,8 @@ static int list_records(Libvirt *libvirt, Job *job, bool (*wanted)(Libvirt *libv
         if (!records)
                 return job_fail(job, "Out of memory listing %d domains", n);
         for (int i = 0; i < n; i++)
-                if ((!wanted || wanted(libvirt, libvirt->listed.domains[i])) &&
+                if ((!only_shared ||
+                            libvirt_is_shared_among(libvirt, libvirt->listed.domains[i], only_shared)) &&
                         fill_record(libvirt->listed.domains[i], records + n_used)) {
                         if (n_each > 1) {
                                 libvirt_labels(job, libvirt->listed.domains[i], records[n_used + 1].name);
@@ -242,5 +244,6 @@ int libvirt_list_shared(Libvirt *libvirt, Job *job) {
                 if (corosync == PRESENCE_NO)
                         COPY_STRING(job->result.proof, WORKER_NO_COROSYNC);
         }
-        return list_records(libvirt, job, libvirt_is_shared);
+        _cleanup_(locations_done) Locations host = libvirt_locate_host(libvirt);
+        return list_records(libvirt, job, &host);
 }

@@ -154,6 +154,28 @@ bool libvirt_is_shared(Libvirt *libvirt, virDomainPtr domain) {
         return !is_domain_local(libvirt, domain, why);
 }
 
+Locations libvirt_locate_host(Libvirt *libvirt) {
+        Locations locations = {};
+
+        if (is_system_qemu(libvirt) && libvirt->helper != HELPER_DESTROYING)
+                (void) ask_for_locations(libvirt, "", 0, &locations);
+        return locations;
+}
+
+/* The worker resolves the paths itself. fenced-change is asked about a domain only if that does not show its disks to be local. */
+bool libvirt_is_shared_among(Libvirt *libvirt, virDomainPtr domain, const Locations *host) {
+        _cleanup_free_ char *stored = host->data ? stored_definition(libvirt, domain) : NULL, *live = NULL;
+        bool is_active = virDomainGetID(domain) != (unsigned) -1;
+        char why[STORAGE_WHY_SIZE];
+
+        if (stored && is_active)
+                live = libvirt_xml_unless_stuck(libvirt, domain, 0, NULL);
+        if (stored && has_local_storage(libvirt, libvirt, stored, true, host, why) &&
+                (!is_active || has_local_storage(libvirt, libvirt, live, false, host, why)))
+                return false;
+        return libvirt_is_shared(libvirt, domain);
+}
+
 void observe_storage(Observer *o) {
         const char *xml = o->reported ? o->reported->xml : NULL;
         bool is_stored = o->reported && !o->reported->report.has_status;
