@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "import/swap.h"
+#include "basic/log.h"
 #include "basic/names.h"
 #include "health/health.h"
 #include "health/sources/unit-query.h"
@@ -11,10 +12,18 @@
 #define OLD_UNIT   "fence_virtd.service"
 #define TRIAL_USEC (10 * USEC_PER_SEC)
 
-static bool has_old_daemon(void) {
+static UnitState query(const char *unit) {
         _cleanup_(sd_bus_close_unrefp) sd_bus *bus = unit_query_open_bus();
 
-        return unit_query_state(bus, OLD_UNIT).load == UNIT_LOADED;
+        return unit_query_state(bus, unit);
+}
+
+static bool has_old_daemon(void) {
+        return query(OLD_UNIT).load == UNIT_LOADED;
+}
+
+static bool old_daemon_runs(void) {
+        return query(OLD_UNIT).activity == UNIT_ACTIVE;
 }
 
 /* While the socket is enabled, a start of fence_virtd would restart fence-virt. A host that is left without fence_virtd keeps the socket. */
@@ -25,7 +34,7 @@ static int go_back(Transaction *t, const Undo *u) {
                 return 0;
         if (!command_run(COMMAND("systemctl", "disable", "--now", u->name), &output))
                 return transaction_fail(t, "Failed to disable %s: %s", u->name, output);
-        if (command_run(COMMAND("systemctl", "enable", "--now", OLD_UNIT), &old_output))
+        if (command_run(COMMAND("systemctl", "-q", "enable", "--now", OLD_UNIT), &old_output))
                 return 0;
         (void) command_run(COMMAND("systemctl", "enable", "--now", u->name), &new_output);
         return transaction_fail(
@@ -33,6 +42,10 @@ static int go_back(Transaction *t, const Undo *u) {
 }
 
 static int prepare_executor(Transaction *t) {
+        if (old_daemon_runs() && !has_old_daemon())
+                return transaction_fail(t,
+                        "fence_virtd runs, but could not be started again if the swap failed. Run: systemctl unmask fence_virtd");
+
         int r = transaction_check(t);
 
         if (r >= 0)
@@ -85,11 +98,6 @@ static int replace_listener(Transaction *t, const char *socket, TrialOutcome *re
                 r = try_listener(t, socket, ret);
         if (r >= 0 && has_old_daemon())
                 r = transaction_run(t, COMMAND("systemctl", "disable", OLD_UNIT));
-        if (r < 0)
-                report_cure(t, "Remove that cause, and repeat the command. %s",
-                        has_old_daemon()
-                                ? "The host goes back to fence_virtd until then."
-                                : "The new socket stays enabled, since fence_virtd is masked or not installed.");
         return r;
 }
 
@@ -101,15 +109,21 @@ int import_swap(const char *transport) {
 
         if (r >= 0)
                 r = prepare_executor(&t);
-        if (r >= 0)
+        bool has_begun = r >= 0;
+        if (has_begun)
                 r = replace_listener(&t, socket, &outcome);
         r = transaction_end(&t, r);
+        if (r != EXIT_SUCCESS && has_begun)
+                log_error("%s Remove the cause, and repeat the command.",
+                        old_daemon_runs()
+                                ? "fence_virtd serves the guests again."
+                                : "fence_virtd does not run, and the new socket stays enabled. The guests may be unable to fence.");
         if (r == EXIT_SUCCESS && outcome == TRIAL_ONLY_STARTED)
                 output_line(
                         "fence-virt has replaced fence_virtd. Its listener runs, but this host can send it no request over %s. Try one in a guest.",
                         transport);
         else if (r == EXIT_SUCCESS)
                 output_line("fence-virt has replaced fence_virtd. A trial request over %s has come through.",
-                        transport);
+                        streq(transport, "multicast") ? "IPv4 multicast" : transport);
         return r;
 }

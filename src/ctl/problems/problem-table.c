@@ -525,7 +525,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
         [PROBLEM_ANY_TRIAL_HANGS] = { "any/trial-hangs", FAIL, .cause = "{service} did not start in time",
                 .cure = "if the host is only busy, check again with a longer --timeout=. Otherwise see what it waits for: systemctl status {pattern:q}" },
         [PROBLEM_ANY_TRIAL_NOT_CONNECTED] = { "any/trial-not-connected", FAIL, .cause = "{socket} takes no connection: {error}",
-                .cure = "restart it", .commands = RESTART_TRIED },
+                .cure = "restart it. If this host lacks its address, first correct that with systemctl edit {socket}", .commands = RESTART_TRIED },
         [PROBLEM_ANY_TRIAL_NO_ANSWER] = { "any/trial-no-answer", FAIL, .cause = "a trial request from this host did not come through",
                 .cure = "restart it. If that does not help, see journalctl -u {pattern:q}", .commands = RESTART_TRIED },
         [PROBLEM_ANY_LIBVIRT_HANGS] = { "any/libvirt-hangs", FAIL,
