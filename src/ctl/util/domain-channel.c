@@ -5,6 +5,7 @@
 #include "basic/names.h"
 #include "qemu/domain-files.h"
 #include "qemu/procfs.h"
+#include "state/directories.h"
 #include "util/libvirt-file.h"
 
 #include <dirent.h>
@@ -114,10 +115,12 @@ ChannelLink domain_channel_link(const char *name, const DomainChannel *c) {
 }
 
 bool domain_channel_can_reattach(const DomainChannel *c) {
-        struct stat st;
+        struct stat st, directory;
 
         if (!c->instance.has_name || c->instance.flaw || !channels_have(&c->instance, CHANNEL_SHARED) ||
                 stat(CHANNEL_SHARED, &st) < 0)
+                return false;
+        if (stat(state_dir_path(DIR_SOCKETS), &directory) < 0 || !(directory.st_mode & S_IXOTH))
                 return false;
         const struct group *qemu = getgrnam(QEMU_GROUP);
         return S_ISSOCK(st.st_mode) && st.st_mode & S_IWGRP && qemu && qemu->gr_gid == st.st_gid;
