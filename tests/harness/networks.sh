@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2154 # tests/guest/lib.sh sets "guest_host"
 # The networks that real hosts give their guests, on top of tests/guest/lib.sh. Each is 10.99.0.0/24, and 10.99.0.1 is the guests' gateway.
 #
 #   network_up HOST KIND           after libvirt_up. From then on, the form nic-lan of guest_define and guest_card NAME give a card on it

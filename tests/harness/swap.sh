@@ -9,6 +9,7 @@
 #   swap HOST [OPTION...]          both
 [ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 
+# shellcheck disable=SC2034
 xvm_key=/etc/cluster/fence_xvm.key
 
 share_key() {

@@ -17,10 +17,10 @@
 
 #include "guests/announcement.h"
 #include "guests/multicast.h"
-#include "guests/trials.h"
 #include "identity/handshake.h"
 #include "identity/identify.h"
 #include "identity/replay.h"
+#include "identity/trials.h"
 #include "request/pipeline.h"
 
 #include <systemd/sd-bus.h>

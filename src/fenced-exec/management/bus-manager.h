@@ -4,7 +4,7 @@
 /* The management interface, org.fencevirt1.Manager on the system bus (names.h). Fencing neither needs the system bus
  * nor waits for it. The interface appears as soon as the bus does. */
 
-#include "guests/trials.h"
+#include "identity/trials.h"
 #include "management/health.h"
 
 typedef struct BusManager BusManager;

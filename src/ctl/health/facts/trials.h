@@ -17,7 +17,7 @@ typedef enum TrialRole {
 typedef enum TrialOutcome {
         TRIAL_PENDING = 0,
         TRIAL_PASSED,
-        TRIAL_ONLY_STARTED, /* a listener to which this host can send no request */
+        TRIAL_ONLY_STARTED, /* this host can send it no request */
         TRIAL_MASKED,
         TRIAL_START_FAILED,
         TRIAL_START_HANGS,

@@ -75,7 +75,7 @@ void judge_trials(const HostFacts *f, const HealthMember *members, Problems *out
                 explain_trial(trial, problem_add(out,
                                              trial->role == ROLE_POWER ? PROBLEM_UNIT_UNAVAILABLE_POWER
                                                                        : PROBLEM_UNIT_UNAVAILABLE_TRIAL,
-                                             trial->service));
+                                             trial->service, "masked", NULL));
         }
 }
 

@@ -191,16 +191,17 @@ static bool awaits_datagram(const TrialRun *run) {
 
 /* Only a datagram makes the executor ask fenced-callback. Without one, the start of that service is all. */
 static void poll_request(const TrialRun *run, Trial *trial) {
+        bool is_callback = trial->stage == TRIAL_STAGE_CALLBACK;
+        bool lacks_datagram = is_callback && !(run->stages & TRIAL_STAGE_MULTICAST) && !awaits_datagram(run);
+        bool is_due = trial->sent_usec == 0 || (trial->stage == TRIAL_STAGE_MULTICAST &&
+                                                       now_monotonic() > trial->sent_usec + RESEND_USEC);
+
         if (run->stages & trial->stage)
                 trial->result.outcome = TRIAL_PASSED;
-        else if (run->token == 0)
+        else if (run->token == 0 || lacks_datagram)
                 trial->result.outcome = TRIAL_ONLY_STARTED;
-        else if (trial->stage != TRIAL_STAGE_CALLBACK) {
-                if (trial->sent_usec == 0 || (trial->stage == TRIAL_STAGE_MULTICAST &&
-                                                     now_monotonic() > trial->sent_usec + RESEND_USEC))
-                        send_request(run, trial);
-        } else if (!(run->stages & TRIAL_STAGE_MULTICAST) && !awaits_datagram(run))
-                trial->result.outcome = TRIAL_PASSED;
+        else if (!is_callback && is_due)
+                send_request(run, trial);
 }
 
 static void poll_power(Trial *trial) {
@@ -244,7 +245,7 @@ static TrialOutcome outcome_at_deadline(const TrialRun *run, const Trial *trial)
         if (trial->step != STEP_REQUEST)
                 return trial->result.detail[0] ? TRIAL_START_FAILED : TRIAL_START_HANGS;
         if (trial->stage == TRIAL_STAGE_CALLBACK && !(run->stages & TRIAL_STAGE_MULTICAST))
-                return TRIAL_PASSED;
+                return TRIAL_ONLY_STARTED;
         return TRIAL_NO_ANSWER;
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "guests/trials.h"
+#include "identity/trials.h"
 #include "identity/callback-client.h"
 #include "ipc/callback-protocol.h"
 #include "protocol/auth.h"
