@@ -213,8 +213,8 @@ remote libvirt or a driver other than QEMU, it deletes the image.
 |  not running, with local disks
 :  Success, since it cannot run elsewhere.
 |  not running, with shared disks
-:  Failure, unless it was fenced in the last 30 seconds and that reply was lost, or _OnlyHost=_ or _EndedHereSec=_ of
-   *fence-virt.conf*(5) applies.
+:  Failure, unless it was fenced, every reply about that was lost, and the last was due within 30 seconds. Or _OnlyHost=_ or
+   _EndedHereSec=_ of *fence-virt.conf*(5) applies.
 |  migrated to another host
 :  Failure, until it is started here again.
 |  unknown

@@ -104,7 +104,7 @@ A start that cannot be made at once is _held_. It waits:
 
 A job that a hook has put in the background holds nothing up.
 
-If libvirt fails to start the domain, the service tries again, with pauses that grow to about a minute. A single host gives up
+If libvirt fails to start the domain, the service tries again, with pauses that grow to about a minute. It gives a restart up
 after a minute; see "Dropped starts". *fence-virtctl gate* and
 the status say what each start waits for. A held start stays pending when the host reboots. An _on_ is not held. It waits for
 libvirt, a clean-up or a hook until shortly before its deadline and for at most 25 seconds, and then fails with the cause.
@@ -137,8 +137,12 @@ _reboot_ waits at most five seconds for that.
 Any other guest could be started on another host by whoever learns of its fence, and a host without peers would not know; see
 *fence-virt*(7). So it starts such a guest only *while the request is open*:
 
-- The reply to _reboot_ waits for the launch, until shortly before the request's deadline and for at most 25 seconds. It is then a
-  success, and the restart is dropped. Other _reboot_ requests for the guest wait too. An _off_ ends the wait. After five seconds, so does
+- The reply to _reboot_ waits for the launch, for ten seconds after the kill. While libvirt is at work on starts or runs a hook for the guest,
+  and has not refused it, the reply waits longer: until shortly before the request's deadline, and for at most 25 seconds. The reply is then a
+  success, and the restart is dropped.
+- The restart is also dropped as soon as the agent gives up and closes its connection. The agent's next attempt succeeds. A guest that
+  reboots itself over a channel is still started.
+- Other _reboot_ requests for the guest wait too. An _off_ ends the wait. After five seconds, so does
   a QEMU that was launched two seconds ago and is still starting; if that start fails, it is not repeated.
 - An _on_ must arrive within five seconds of the reply to the _off_, as it does if a fencing level of Pacemaker has two devices. It then
   waits in the same way, and its start is dropped if the requester gives up.
@@ -150,7 +154,8 @@ the files, even before a reload.
 
 The service gives a start up, and the status warns of it with the command that starts the guest, if:
 
-- on a single host, libvirt has first refused the start a minute ago, since a person may be repairing the image by then;
+- libvirt has first refused the restart a minute ago, since a person may be repairing the image by then. A refusal for the gate or a start
+  lock does not count, and an autostart has no such limit;
 - on a single host, the request cannot wait any longer, or an _on_ has come too late or has failed;
 - a single host has relied on _OnlyHost=yes_, which is no longer set;
 - a single host has relied on local disks, and an edit of the domain, an export or a mount has made them shared;

@@ -99,7 +99,10 @@ static void observe(Starter *s) {
         f->was_seen_elsewhere = held_is_automatic(held) && was_seen_elsewhere(held);
         f->has_departed = migration_state_is_unaccounted(held->uuid);
         f->is_locked_by_peer = start_lock_is_held(held->uuid);
-        /* In the order of an instance's life, so that one cannot pass unseen. */
+        /* These are read in the order of an instance's life. Otherwise:
+         * 1. No start is recorded yet, and libvirt has nothing to clean up.
+         * 2. An instance that was just launched runs its "started" hook, and is stopped again.
+         * 3. No QEMU is found either, so the starter undoes that stop. */
         _cleanup_close_ int pidfd = open_qemu(held, &(pid_t){ 0 });
         f->has_qemu = pidfd >= 0;
         f->is_cleaning_up = is_cleaning_up(held);
@@ -310,7 +313,10 @@ static bool was_destroyed(const HeldStart *held) {
 static void leave_standby(const Starter *s) {
         const HeldStart standby = held_as_standby(s->held, now_boottime());
 
-        /* An off request removes the record first, and then the standby record. */
+        /* The record is checked after the standby record is written; an off request removes them in that order. Otherwise:
+         * 1. The starter finds its record.
+         * 2. An off request removes the record, finds no standby record, and kills the guest.
+         * 3. The starter writes the standby record, which a later mistake of libvirt turns into a start. */
         if (standby_add(&standby) >= 0 && !is_current(s))
                 (void) standby_remove(standby.uuid);
 }
@@ -337,13 +343,27 @@ static StartResult ask_libvirt_to_start(Starter *s, ChangeReply *ret_reply, pid_
         return START_RESULT_INTERRUPTED;
 }
 
-/* An off request and a peer's lock write first, and then look for the lease. */
+/* After a hook has refused an attempt: true if ours had a reason that ends by itself. */
+static bool is_held_back(const Starter *s) {
+        const StartLease lease = start_lease_read(DIR_LEASES, s->held.uuid);
+
+        return (gate_is_enforced() && !gate_is_open()) || start_lock_is_held(s->held.uuid) ||
+               (lease.expiry_usec != 0 && now_boottime() >= lease.expiry_usec) ||
+               judge_image(&s->held) < IMAGE_CURRENT;
+}
+
+/* The lease is written before the record and the start lock are read again. An off request and a peer's lock do the opposite. Otherwise:
+ * 1. The starter finds its record, and no start lock.
+ * 2. An off request removes the record, finds neither a lease nor a QEMU, and succeeds.
+ * 3. The starter takes its lease, and libvirt launches a guest that was just reported as off. */
 static void attempt(Starter *s, uint64_t expiry_usec) {
         const StartProgress before = s->report.progress;
         StartResult result = START_RESULT_REFUSED;
         ChangeReply reply = {};
         pid_t pid = 0;
 
+        assert(s->connection && before.id == s->held.id && before.stage < START_STAGE_DONE);
+        assert(!s->facts.has_qemu && s->facts.image >= IMAGE_CURRENT);
         int lease = start_lease_begin(DIR_LEASES, s->held.uuid, expiry_usec);
         if (lease < 0)
                 reply = change_refuse(
@@ -356,6 +376,8 @@ static void attempt(Starter *s, uint64_t expiry_usec) {
                 report(s, begun, NULL);
                 if (lease >= 0)
                         result = ask_libvirt_to_start(s, &reply, &pid);
+                if (reply.error == VIR_ERR_HOOK_SCRIPT_FAILED && is_held_back(s))
+                        result = START_RESULT_HELD_BACK;
                 StartProgress after =
                         start_attempt_end(&s->held, s->report.progress, result, now_boottime());
                 after.pid = pid;
@@ -396,6 +418,7 @@ static void close_record(Starter *s) {
                                 progress->cause == START_CAUSE_REQUEST_ENDED);
         int r;
 
+        assert(progress->stage == START_STAGE_DONE || progress->stage == START_STAGE_DROPPED);
         /* The status reads the record meanwhile. */
         for (bool has_failed = false;
                 is_shown && is_current(s) && (r = dropped_add(&s->held, s->report.reason)) < 0;

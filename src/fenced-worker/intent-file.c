@@ -12,6 +12,7 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <sys/file.h>
 #include <sys/stat.h>
@@ -180,6 +181,27 @@ void intent_record_termination(IntentFile *intent, const char *uri, const FenceR
         intent_save(intent);
 }
 
+/* The executor may remove the marker at any moment, so this must not create it. The time only grows, and so covers the old one. */
+void intent_renew_undelivered(const char *uuid) {
+        char name[MARKER_NAME_SIZE];
+
+        marker_name(uuid, UNDELIVERED_SUFFIX, name);
+        _cleanup_close_ int fd = state_open(DIR_INTENTS, name, O_WRONLY);
+        if (fd >= 0)
+                (void) dprintf(fd, "%" PRIu64, now_boottime());
+}
+
+static bool reply_is_lost(const IntentRecord *record) {
+        char name[MARKER_NAME_SIZE];
+
+        if (!record->undelivered || record->dead_usec == 0)
+                return false;
+        marker_name(record->request.uuid, UNDELIVERED_SUFFIX, name);
+        uint64_t sent_usec = state_read_number(DIR_INTENTS, name);
+        return (sent_usec > record->dead_usec ? sent_usec : record->dead_usec) + INTENT_UNDELIVERED_USEC >=
+               now_boottime();
+}
+
 uint64_t intent_reply_time(const IntentFile *intent) {
         char name[MARKER_NAME_SIZE];
 
@@ -200,9 +222,8 @@ bool intent_is_repeated(const IntentRecord *record, const char *uri, const Fence
 }
 
 bool intent_was_killed(const IntentRecord *record, const char *uri) {
-        return !record->started &&
-               ((record->only_here && terminated_within(record, uri, REPEAT_USEC)) ||
-                       (record->undelivered && terminated_within(record, uri, INTENT_UNDELIVERED_USEC)));
+        return !record->started && ((record->only_here && terminated_within(record, uri, REPEAT_USEC)) ||
+                                           (streq(record->uri, uri) && reply_is_lost(record)));
 }
 
 bool intent_may_be_last(const IntentRecord *record, const char *uri) {

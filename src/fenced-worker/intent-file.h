@@ -9,7 +9,7 @@
 #include "ipc/worker-protocol.h"
 #include "qemu-process.h"
 
-/* While the reply is undelivered, the domain should not be started on another host. Even if it is, the new guest has
+/* From the last attempt to send the reply. While that is undelivered, the domain should not be started on another host. Even if it is, the new guest has
  * not rejoined its cluster within this time, so a request still refers to the instance that was killed. */
 #define INTENT_UNDELIVERED_USEC (30 * USEC_PER_SEC)
 
@@ -40,6 +40,9 @@ void intent_remove_xml(IntentFile *intent);
 /* Records that this request terminated an instance of the domain. `next` is the phase that remains to be done. */
 void intent_record_termination(IntentFile *intent, const char *uri, const FenceRequest *request,
         const char *proof, IntentPhase next);
+
+/* The reply to the last kill is about to be sent. Unless it has been delivered before, INTENT_UNDELIVERED_USEC begins anew. */
+void intent_renew_undelivered(const char *uuid);
 
 /* When the last kill was first reported to a requester (CLOCK_BOOTTIME). The time of the kill if that is unknown. */
 uint64_t intent_reply_time(const IntentFile *intent);

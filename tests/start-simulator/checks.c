@@ -15,6 +15,8 @@
 /* After this time, a person may be repairing a guest that libvirt refuses. One that libvirt accepts again by the second comes back. */
 #define REPAIR_USEC   (60 * SEC)
 #define ACCEPTED_USEC (50 * SEC)
+/* As the manual promises for the reply to a reboot. */
+#define REPORT_USEC (10 * SEC)
 enum { ATTEMPTS_PER_MINUTE_MAX = 12 };
 
 typedef enum Truth {
@@ -51,7 +53,7 @@ const char *violation_name(Violation violation) {
         static const char *const names[_VIOLATION_MAX] = { "second instance",
                 "resume from an outdated image", "lost restart", "start after a later stop",
                 "start after off", "lookup of a locked domain", "false cause", "futile call",
-                "needless delay", "start during a repair" };
+                "needless delay", "start during a repair", "late reply" };
 
         return names[violation];
 }
@@ -111,7 +113,7 @@ static unsigned truths_of(const Host *h) {
                when(is_edited && w->site != SITE_ONLY_HOST, TRUTH_EDITED) |
                when(held->permit == PERMIT_ONLY_HOST && w->is_shared && w->site != SITE_ONLY_HOST,
                        TRUTH_NOT_ONLY_HOST) |
-               when(!is_connected && h->wish.first_failed_usec != 0 &&
+               when(!is_automatic && h->wish.first_failed_usec != 0 &&
                                !lasts(h, h->wish.first_failed_usec + REPAIR_USEC),
                        TRUTH_REFUSED_FOR_LONG) |
                when(is_alone && h->wish.had_peers && !is_automatic, TRUTH_DISCONNECTED) |
@@ -131,9 +133,10 @@ void note_answer(Host *h, StartResult result) {
         if (h->wish.id != h->starter.held.id)
                 return;
         h->wish.lacks_answer = result == START_RESULT_UNANSWERED;
-        if (result == START_RESULT_REFUSED)
+        if (result == START_RESULT_REFUSED || result == START_RESULT_HELD_BACK)
                 h->wish.refused_usec = world_now(h->world);
-        h->wish.first_refused_usec = h->wish.first_refused_usec ?: h->wish.refused_usec;
+        if (result == START_RESULT_REFUSED)
+                h->wish.first_refused_usec = h->wish.first_refused_usec ?: world_now(h->world);
         if (result == START_RESULT_REFUSED || result == START_RESULT_INTERRUPTED)
                 h->wish.first_failed_usec = h->wish.first_failed_usec ?: world_now(h->world);
 }
@@ -255,8 +258,8 @@ void check_step(Host *h, StartStep step) {
         if (step.cause == START_CAUSE_REFUSED && !(h->wish.truths & ~of_refusal) &&
                 h->wish.n_interruptions == 0 && h->failing_until < h->wish.first_failed_usec + ACCEPTED_USEC)
                 violate(h, VIOLATION_LOST_RESTART, "libvirt would have accepted it within the minute");
-        if (step.kind == START_STEP_ATTEMPT && !s->facts.has_peers && h->wish.first_refused_usec != 0 &&
-                !lasts(h, h->wish.first_refused_usec + REPAIR_USEC))
+        if (step.kind == START_STEP_ATTEMPT && !held_is_automatic(&s->held) &&
+                h->wish.first_refused_usec != 0 && !lasts(h, h->wish.first_refused_usec + REPAIR_USEC))
                 violate(h, VIOLATION_START_DURING_REPAIR, "libvirt has refused it more than a minute ago");
         if (step.kind == START_STEP_FINISH && !h->wish.has_run)
                 check_early_finish(h);
@@ -364,6 +367,35 @@ void check_launch(Host *h) {
         if (is_ours && h->image.saved_usec != 0 && h->image.saved_usec <= h->fenced_usec &&
                 !h->world->is_over)
                 violate_in(h, own, VIOLATION_OUTDATED_IMAGE, "the guest was fenced after it was saved");
+}
+
+static bool libvirt_is_at_work(const Host *h) {
+        return h->lease.is_held ||
+               (h->report.id == h->record.id && h->report.cause == START_CAUSE_HOOK_RUNS);
+}
+
+/* For a reboot that goes on waiting for its start. */
+void check_wait(Host *h) {
+        bool is_at_work = h->wish.first_refused_usec == 0 && libvirt_is_at_work(h);
+
+        if (h->lease.is_held && !h->world->has_hook)
+                return;
+        if (!lasts(h, h->world->requester_until))
+                violate(h, VIOLATION_SECOND_INSTANCE, "the permit has outlasted its requester");
+        if (!is_at_work && !lasts(h, h->killed_usec + REPORT_USEC))
+                violate(h, VIOLATION_LATE_REPLY,
+                        "libvirt is silent or has refused, but the kill is not reported");
+}
+
+void check_give_up(Host *h) {
+        bool is_at_work = h->wish.first_failed_usec == 0 && libvirt_is_at_work(h);
+
+        if (h->lease.is_held && !h->world->has_hook)
+                violate(h, VIOLATION_SECOND_INSTANCE, "nothing stops the attempt in progress");
+        if (lasts(h, h->world->requester_until) &&
+                (is_at_work || lasts(h, h->killed_usec + REPORT_USEC - 2 * SEC)))
+                violate(h, VIOLATION_LOST_RESTART,
+                        "the request is open, and libvirt may still start the guest");
 }
 
 void check_standby(Host *h) {

@@ -121,9 +121,10 @@ static void advance_start(Host *h) {
                 h->exit_race_until = 0;
                 h->wish.n_interruptions++;
                 fail_start(h, w->has_old_libvirt ? START_RESULT_INTERRUPTED : START_RESULT_REFUSED);
-        } else if (fails ||
-                   ((h->phase == PHASE_PREPARE_BEFORE || h->phase == PHASE_START_BEFORE) && !hook_admits(h)))
+        } else if (fails)
                 fail_start(h, START_RESULT_REFUSED);
+        else if ((h->phase == PHASE_PREPARE_BEFORE || h->phase == PHASE_START_BEFORE) && !hook_admits(h))
+                fail_start(h, START_RESULT_HELD_BACK);
         else if (h->phase == PHASE_STARTED_AFTER) {
                 reply(h, &h->call, START_RESULT_STARTED);
                 begin_running(h);

@@ -67,6 +67,7 @@ static void keep_open(Host *h, uint64_t left_usec) {
         World *w = h->world;
 
         w->open_host = h;
+        w->requester_until = world_now(w) + (chance(w, 50) ? between(w, 1, REQUEST_USEC) : 2 * REQUEST_USEC);
         w->secret_until = h->wish.reply_usec = latest_reply(w, left_usec);
 }
 
@@ -74,9 +75,35 @@ static bool needs_open_request(const World *w) {
         return w->site == SITE_UNCONNECTED && w->is_shared;
 }
 
+static void reconsider_permit(Host *h) {
+        World *w = h->world;
+        const StartProgress progress = h->report.id == h->record.id ? h->report : (StartProgress){};
+        const WaitFacts facts = { world_now(w) - h->killed_usec, lasts(h, w->requester_until),
+                h->lease.is_held, h->lease.is_held && !w->has_hook };
+
+        if (start_keeps_permit(&progress, &facts)) {
+                check_wait(h);
+                return;
+        }
+        check_give_up(h);
+        trace(h, "request: gives up the start");
+        h->record.permit_end_usec = host_clock(h);
+        h->wish.reply_usec = world_now(w);
+        if (h->lease.exists && !w->has_hook) /* of a starter that has died */
+                return;
+        if (h->phase == PHASE_START_AFTER && h->call.record_id != 0)
+                h->call.expiry_usec = h->lease.expiry_usec = host_clock(h) + 1;
+        if (world_now(w) + START_LAUNCH_USEC < w->secret_until)
+                w->secret_until = world_now(w) + START_LAUNCH_USEC;
+}
+
 void requests_reply(World *w) {
         Host *h = w->open_host;
 
+        if (h && h->is_up && h->record.kind == HELD_RESTART && h->record.permit == PERMIT_KILL &&
+                h->record.id == h->wish.id && h->record.id != h->standby_id && !has_qemu(h) &&
+                host_clock(h) < h->record.permit_end_usec)
+                reconsider_permit(h);
         if (h && h->record.kind == HELD_RESTART && h->record.permit == PERMIT_KILL && h->lease.is_held &&
                 has_qemu(h) && is_starting(h) && !lasts(h, h->launched_usec + SLOW_LAUNCH_USEC)) {
                 h->record.permit_end_usec = host_clock(h);

@@ -15,6 +15,7 @@
  * - The administrator sees every QEMU and his own starts, and then starts no other instance. He does not see a start of ours that has no QEMU
  *   yet. Between unconnected hosts, he has no start in progress at a fence. He starts a fenced guest elsewhere only after the reply to a
  *   reboot or an on request, and five seconds after that to an off request. Migrations take no time.
+ * - A requester gives up at any moment, and the administrator may then start the guest elsewhere after a second.
  * - So our hook's last check shows only that libvirt had begun the start in time, not that QEMU exists by then: GAP_LATE_LAUNCH.
  * - An old libvirt kills a running instance by mistake only if it is the first after a fence, a request has started it, and the hook is active.
  * - Local disks become shared only by an edit of the definition. Only the first host has autostart.
@@ -62,6 +63,7 @@ typedef enum Violation {
         VIOLATION_FUTILE_CALL,
         VIOLATION_DELAY,
         VIOLATION_START_DURING_REPAIR,
+        VIOLATION_LATE_REPLY,
         _VIOLATION_MAX,
 } Violation;
 
@@ -206,6 +208,7 @@ typedef struct World {
         uint64_t
                 secret_until; /* the administrator starts the guest on no other unconnected host before that */
         Host *open_host; /* where a request waits for a start under PERMIT_KILL */
+        uint64_t requester_until; /* when the requester there gives up */
         Host *off_host; /* where an off request is in progress */
         uint64_t off_deadline_usec;
 
@@ -309,6 +312,8 @@ void check_step(Host *h, StartStep step);
 void check_lookup(Host *h);
 void check_attempt(Host *h, Call *call);
 void check_launch(Host *h);
+void check_wait(Host *h);
+void check_give_up(Host *h);
 void check_standby(Host *h);
 void check_reset(Host *h);
 void check_end(World *w);

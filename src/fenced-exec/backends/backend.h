@@ -104,7 +104,7 @@ void task_restart(Task *t, Restart restart, uint32_t wait_msec);
 
 /* Nothing waits for the task any more. It continues without delaying others; a peer drops it unless it has started. */
 void task_let_wait(Task *t);
-/* The requester of a granted "on" has gone. The task continues, but drops a start that needs an open request. */
+/* The requester of a granted "on", or of a reboot that waits for its start, has gone. The task continues, but drops a start that needs an open request. */
 void task_hang_up(Task *t);
 
 /* The handler is no longer called. A task that was not granted has no effect. Accepts NULL, returns NULL. */

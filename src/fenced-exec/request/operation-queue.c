@@ -244,7 +244,21 @@ static bool is_wanted_off(const Operation *op) {
         return op->queue->wanted_off(&op->request, op->queue->userdata);
 }
 
-/* Returns WorkerGrant.wait_msec. A request whose kill has outlasted the deadline has failed, so its fence is still unknown. */
+static bool has_requester(const Operation *op) {
+        const Waiter *waiter;
+
+        LIST_FOREACH(waiter, &op->waiters, entry)
+                if (!waiter->has_left)
+                        return true;
+        return false;
+}
+
+/* A guest that reboots itself does not give up: the kill has ended its connection. */
+static bool restart_is_awaited(const Operation *op) {
+        return has_requester(op) || is_from(op, op->request.uuid);
+}
+
+/* Returns WorkerGrant.wait_msec. */
 static uint32_t keep_open(Operation *op) {
         uint64_t now = event_now(op->backend->event), deadline_usec = op->request.deadline_usec;
 
@@ -253,9 +267,11 @@ static uint32_t keep_open(Operation *op) {
                         event_arm(op->slow_start_timer, 0);
                 return 0;
         }
-        if (op->open_until_usec == 0)
-                op->open_until_usec = now + (now < deadline_usec ? start_request_wait(deadline_usec - now)
-                                                                 : START_REQUEST_USEC);
+        if (op->open_until_usec == 0 && !restart_is_awaited(op))
+                op->open_until_usec = now;
+        else if (op->open_until_usec == 0)
+                op->open_until_usec =
+                        now + start_request_wait(now < deadline_usec ? deadline_usec - now : 0);
         return (op->open_until_usec > now ? (uint32_t) ((op->open_until_usec - now) / USEC_PER_MSEC) : 0)
                        ?: 1;
 }
@@ -596,15 +612,6 @@ bool waiter_started(const Waiter *waiter) {
         return is_granted(waiter->operation);
 }
 
-static bool has_requester(const Operation *op) {
-        const Waiter *waiter;
-
-        LIST_FOREACH(waiter, &op->waiters, entry)
-                if (!waiter->has_left)
-                        return true;
-        return false;
-}
-
 void waiter_revoke(Waiter *waiter) {
         Operation *op = waiter->operation;
         bool is_only_waiter = LIST_FIRST(&op->waiters) == waiter && !LIST_NEXT(waiter, entry);
@@ -612,7 +619,8 @@ void waiter_revoke(Waiter *waiter) {
         waiter->has_left = true;
         if (is_only_waiter)
                 revoke_on_peer(op);
-        if (op->request.action == ACTION_ON && is_granted(op) && !has_requester(op))
+        if (is_granted(op) && (op->request.action == ACTION_ON ? !has_requester(op)
+                                                               : stays_open(op) && !restart_is_awaited(op)))
                 task_hang_up(op->task);
 }
 

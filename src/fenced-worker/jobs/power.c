@@ -137,6 +137,8 @@ static int after_termination(Libvirt *libvirt, Job *job, IntentFile *intent) {
                 return 0;
         }
         int r = start_again(libvirt, job, intent);
+        if (is_hidden)
+                intent_renew_undelivered(intent->uuid);
         if (job->result.result == WORKER_REBOOTED || is_hidden)
                 record_for_repetition(job, intent, true);
         intent_remove_xml(intent);
@@ -422,6 +424,10 @@ static int execute_request(Libvirt *libvirt, Job *job) {
         HeldStart cancelled = {};
         LockResult lock = libvirt_lock_domain(libvirt, job, &intent, &cancelled);
 
+        /* This attempt may miss its reply as well. */
+        if (job->input.request.action != ACTION_ON && intent_was_killed(&intent.content, libvirt->uri) &&
+                !held_has_instance_since(intent.uuid, job->input.request.name, intent.content.dead_usec))
+                intent_renew_undelivered(intent.uuid);
         if (lock == LOCK_NOT_NEEDED)
                 return reply_not_run_since(job, &intent.content);
         if (lock == LOCK_NEEDS_LIBVIRT)

@@ -96,16 +96,20 @@ static bool has_not_run_yet(Libvirt *libvirt, Job *job, pid_t pid) {
         return true;
 }
 
-/* True if the guest has executed nothing since that start began, and will boot. */
+/* Another host may run the guest once the lease has expired, or its permit has ended. */
+static bool lease_excludes_others(const char *uuid) {
+        uint64_t expiry_usec = start_lease_read(DIR_LEASES, uuid).expiry_usec, now_usec = now_boottime();
+        const HeldStart held = held_read(uuid);
+
+        return (expiry_usec == 0 || now_usec < expiry_usec) && !start_permit_was_ended(&held, now_usec);
+}
+
+/* True if the guest has executed nothing here since that start began, and will boot if at all. */
 static bool is_still_off(Libvirt *libvirt, Job *job, const IntentRecord *other) {
         const QemuDomain qemu = qemu_domain(other->request.name, other->request.uuid);
-        uint64_t expiry_usec = start_lease_read(DIR_LEASES, other->request.uuid).expiry_usec;
         pid_t pid = 0;
         _cleanup_close_ int pidfd = qemu_pidfd_open(&qemu, &pid);
 
-        /* Another host may run the guest once the lease has expired. */
-        if (expiry_usec != 0 && now_boottime() >= expiry_usec)
-                return false;
         if (held_last_progress(other->request.uuid).cause != START_CAUSE_IN_PROGRESS)
                 return false;
         if (pidfd == -ENOENT)
@@ -135,7 +139,8 @@ static LockResult meet_start(Libvirt *libvirt, Job *job, const IntentRecord *oth
                 return LOCK_TAKEN;
         if (!libvirt->connection)
                 return LOCK_NEEDS_LIBVIRT;
-        return is_still_off(libvirt, job, other) ? LOCK_NOT_NEEDED : LOCK_TAKEN;
+        return lease_excludes_others(request->uuid) && is_still_off(libvirt, job, other) ? LOCK_NOT_NEEDED
+                                                                                         : LOCK_TAKEN;
 }
 
 /* For a start that no worker waits for. Returns LOCK_TAKEN once a lookup cannot block on it. An off request cancels it instead. */
@@ -150,7 +155,10 @@ static LockResult await_held_start(Libvirt *libvirt, Job *job, const IntentRecor
                 bool is_our_restart =
                         request->action == ACTION_REBOOT && intent_may_be_last(last, libvirt->uri) &&
                         !held_has_instance_since(request->uuid, request->name, last->dead_usec);
-                if (is_our_restart && is_still_off(libvirt, job, last))
+                bool is_nowhere_else = lease_excludes_others(request->uuid) ||
+                                       (!(job->input.flags & WORKER_JOB_HAS_PEERS) &&
+                                               intent_was_killed(last, libvirt->uri));
+                if (is_our_restart && is_nowhere_else && is_still_off(libvirt, job, last))
                         return LOCK_NOT_NEEDED;
                 job_reset(job);
                 if (now_monotonic() + 2 * POLL_USEC >= job->input.deadline_usec)

@@ -2,10 +2,12 @@
 
 #include "jobs/start.h"
 
+#include "basic/file-io.h"
 #include "basic/log.h"
 #include "gate/start-domain.h"
 #include "gate/start-lock.h"
 #include "libvirt/event-loop.h"
+#include "qemu/hook-state.h"
 #include "state/files.h"
 
 /* Each round reads several files, and many workers may wait at once. The guest does not wait for this. */
@@ -13,6 +15,9 @@
 #define SLOW_POLL_USEC (100 * USEC_PER_MSEC)
 /* An ordinary start has ended, or has failed and can be repeated, within this time of the launch. */
 #define SLOW_LAUNCH_USEC (2 * USEC_PER_SEC)
+
+/* Between two starts of a burst, libvirt may only be cleaning up. */
+#define START_GAP_USEC (2 * USEC_PER_SEC)
 
 static bool has_starter(const Libvirt *libvirt) {
         return libvirt->proof_method == PROOF_BY_PIDFD;
@@ -109,6 +114,36 @@ static bool release_reply(const Libvirt *libvirt, Job *job, HeldStart held) {
         return true;
 }
 
+static bool libvirt_is_starting(const Libvirt *libvirt) {
+        _cleanup_listing_ StateListing leases = state_list(DIR_LEASES);
+
+        for (const char *uuid; (uuid = state_next(&leases));)
+                if (start_is_being_attempted(libvirt, uuid))
+                        return true;
+        _cleanup_close_ int dir = state_dir_open(DIR_LEASES);
+        return dir >= 0 && clock_usec(CLOCK_REALTIME) - file_time(dir, ".") < START_GAP_USEC;
+}
+
+static bool keeps_permit(
+        const Libvirt *libvirt, const Job *job, const HeldStart *held, const HeldReport *report) {
+        const WaitFacts facts = { now_boottime() - held->id, !job_has_lost_requester(job),
+                libvirt_is_starting(libvirt),
+                start_is_being_attempted(libvirt, held->uuid) &&
+                        hook_report_read(DIR_HOOK_RUN).state != HOOK_ACTIVE };
+
+        return start_keeps_permit(&report->progress, &facts);
+}
+
+/* The hook then refuses an attempt in progress, unless it has just admitted that. The service drops the start. */
+static bool end_permit(const Libvirt *libvirt, HeldStart held) {
+        held.permit_end_usec = now_boottime();
+        if (held_add(&held) < 0)
+                return false;
+        if (start_is_being_attempted(libvirt, held.uuid))
+                loop_sleep(START_LAUNCH_USEC);
+        return true;
+}
+
 static StartEnd await_starter(const Libvirt *libvirt, Job *job, const HeldStart *held, uint64_t until_usec) {
         uint64_t began_usec = now_boottime(), unlaunched_usec = began_usec;
         bool is_for_on = job->input.request.action == ACTION_ON;
@@ -138,7 +173,12 @@ static StartEnd await_starter(const Libvirt *libvirt, Job *job, const HeldStart 
                 else if (holds_reply && exists && now_boottime() >= began_usec + SLOW_START_USEC &&
                          now_boottime() >= unlaunched_usec + SLOW_LAUNCH_USEC)
                         holds_reply = !release_reply(libvirt, job, *held);
-                /* That requester knows of the fence. The one of a reboot learns nothing by giving up. */
+                if (holds_reply && exists && !keeps_permit(libvirt, job, held, &report) &&
+                        !has_qemu(&job->input.request) && end_permit(libvirt, *held))
+                        return end_because(job, START_END_HELD,
+                                job_has_lost_requester(job) ? "its requester has stopped waiting"
+                                : report.reason[0]          ? report.reason
+                                                            : start_cause_text(START_CAUSE_NONE));
                 if (is_for_on && held->permit == PERMIT_KILL && job_is_abandoned(job) &&
                         !has_qemu(&job->input.request))
                         return end_because(job, START_END_HELD, "its requester has stopped waiting");

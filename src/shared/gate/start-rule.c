@@ -100,6 +100,25 @@ bool start_follows_off(uint64_t received_usec, uint64_t replied_usec) {
         return received_usec <= replied_usec + START_AFTER_OFF_USEC;
 }
 
+/* The permit ends with the last requester. Otherwise:
+ * 1. The agent gives up, and the administrator finds the guest off.
+ * 2. He starts it on another host.
+ * 3. libvirt recovers, and starts a second instance here. */
+bool start_keeps_permit(const StartProgress *progress, const WaitFacts *f) {
+        if (f->is_unstoppable)
+                return true;
+        if (!f->has_requester)
+                return false;
+        if (f->waited_usec + START_LAUNCH_USEC < START_REPORT_USEC)
+                return true;
+        return progress->refused_usec == 0 &&
+               (f->libvirt_is_starting || progress->cause == START_CAUSE_HOOK_RUNS);
+}
+
+bool start_permit_was_ended(const HeldStart *held, uint64_t now_usec) {
+        return held->permit == PERMIT_KILL && now_usec >= held->permit_end_usec;
+}
+
 bool start_relies_on_only_host(const HeldStart *held, bool was_edited) {
         return held->permit == PERMIT_ONLY_HOST || (held->permit == PERMIT_DISKS && was_edited);
 }
@@ -156,9 +175,10 @@ static StartCause why_hopeless(const HeldStart *held, const StartFacts *f) {
 /* The time counts from the first refusal, even if the start waits for another reason by now. Otherwise:
  * 1. libvirt refuses the start because a disk image is damaged.
  * 2. The administrator begins to restore the image from a backup.
- * 3. A late attempt succeeds, and boots the half-restored image. */
-static bool was_refused_for_long(const StartProgress *progress, const StartFacts *f) {
-        return !f->has_peers && progress->refused_usec != 0 &&
+ * 3. A late attempt succeeds, and boots the half-restored image.
+ * An autostart has no such limit, since its storage may be mounted long after the boot. */
+static bool was_refused_for_long(const HeldStart *held, const StartProgress *progress, const StartFacts *f) {
+        return !held_is_automatic(held) && progress->refused_usec != 0 &&
                f->now_usec >= progress->refused_usec + START_REFUSED_USEC;
 }
 
@@ -235,7 +255,7 @@ StartStep start_decide(const HeldStart *held, const StartProgress *progress, con
         bool has_permit = permit_holds(held, progress, f);
         StartCause hopeless = has_permit ? START_CAUSE_NONE : why_hopeless(held, f),
                    early = why_not_yet(held, progress, f, has_permit);
-        if (hopeless == START_CAUSE_NONE && was_refused_for_long(progress, f))
+        if (hopeless == START_CAUSE_NONE && was_refused_for_long(held, progress, f))
                 hopeless = START_CAUSE_REFUSED;
         /* While the domain has a QEMU, libvirt is asked before the start is dropped or delayed. Otherwise:
          * 1. An attempt launches QEMU, but gets no reply.
@@ -293,11 +313,13 @@ StartProgress start_attempt_end(
                 return start_note_step(progress,
                         drop_because(
                                 held->is_transient ? START_CAUSE_DEFINITION_LOST : START_CAUSE_UNDEFINED));
-        bool is_soon = result != START_RESULT_REFUSED && progress.n_attempts <= RETRIES_SOON;
+        bool is_refusal = result == START_RESULT_REFUSED || result == START_RESULT_HELD_BACK;
+        bool is_soon = !is_refusal && progress.n_attempts <= RETRIES_SOON;
         unsigned n_doublings =
                 progress.n_attempts <= DOUBLINGS_MAX ? progress.n_attempts - 1 : DOUBLINGS_MAX;
         progress.retry_usec = now_usec + (is_soon ? RETRY_SOON_USEC : RETRY_USEC << n_doublings);
-        if (!is_soon && !progress.is_unanswered && progress.refused_usec == 0)
+        if (!is_soon && !progress.is_unanswered && result != START_RESULT_HELD_BACK &&
+                progress.refused_usec == 0)
                 progress.refused_usec = now_usec;
         uint64_t last_usec = progress.refused_usec + LAST_RETRY_USEC;
         if (progress.refused_usec != 0 && now_usec + RETRY_USEC <= last_usec &&
@@ -312,6 +334,8 @@ StartVeto start_recheck(const HeldStart *held, uint64_t expiry_usec, const Start
                 return START_VETO_EXPIRED;
         if (held->kind == HELD_NONE)
                 return START_VETO_CANCELLED;
+        if (start_permit_was_ended(held, f->now_usec))
+                return START_VETO_EXPIRED;
         /* A host that has been connected since makes the attempt with the consent of its peers. */
         bool has_consent = expiry_usec != 0 || f->has_gate;
         return !has_consent && !f->is_only_host && start_relies_on_only_host(held, f->was_edited)

@@ -10,11 +10,13 @@
 /* A single host cannot know who starts a shared domain elsewhere once its fence is known. So it starts one only for a request that is still
  * open, and keeps that open for at most this long. */
 #define START_REQUEST_USEC (25 * USEC_PER_SEC)
+/* After this time, only a libvirt that is at work on starts holds the reply to a reboot any longer. */
+#define START_REPORT_USEC (10 * USEC_PER_SEC)
 /* An on request counts as the second half of a reboot if it arrives within this time of the reply to the off request. */
 #define START_AFTER_OFF_USEC (5 * USEC_PER_SEC)
 /* From the hook's last check to the launch of QEMU, which must precede the reply. */
 #define START_LAUNCH_USEC (500 * USEC_PER_MSEC)
-/* A single host gives up after libvirt has refused for this long, since a person may be repairing the guest by then. */
+/* A restart is given up after libvirt has refused for this long, since a person may be repairing the guest by then. */
 #define START_REFUSED_USEC (60 * USEC_PER_SEC)
 /* An attempt needs this much of a permit to reach the hook. */
 #define START_LEAD_USEC (300 * USEC_PER_MSEC)
@@ -141,6 +143,17 @@ typedef struct StartProgress {
         uint64_t refused_usec; /* when libvirt first refused, or 0 */
 } StartProgress;
 
+/* What a reboot sees while it waits for a start under PERMIT_KILL. */
+typedef struct WaitFacts {
+        uint64_t waited_usec; /* since the kill */
+        bool has_requester;
+        bool libvirt_is_starting; /* any domain, for fence-virt */
+        bool is_unstoppable; /* an attempt is in progress, and no hook would refuse it */
+} WaitFacts;
+
+/* False if the permit is to end now, before its time. The reply may follow START_LAUNCH_USEC later. */
+bool start_keeps_permit(const StartProgress *progress, const WaitFacts *facts);
+
 typedef enum StartDaemon { START_DAEMON_UNASKED = 0, START_DAEMON_SILENT, START_DAEMON_ANSWERS } StartDaemon;
 
 typedef enum StartDomain {
@@ -213,6 +226,7 @@ StartProgress start_note_step(StartProgress progress, StartStep step);
 typedef enum StartResult {
         START_RESULT_UNANSWERED = 0,
         START_RESULT_REFUSED,
+        START_RESULT_HELD_BACK, /* our own hook has refused it, for the gate or a start lock */
         START_RESULT_INTERRUPTED, /* libvirt 9.0 may have killed the new QEMU in place of the old one */
         START_RESULT_NO_DEFINITION,
         START_RESULT_STARTED,
@@ -221,6 +235,9 @@ typedef enum StartResult {
 StartProgress start_attempt_begin(StartProgress progress, uint64_t now_usec);
 StartProgress start_attempt_end(
         const HeldStart *held, StartProgress progress, StartResult result, uint64_t now_usec);
+
+/* The lease of an attempt does not show that. */
+bool start_permit_was_ended(const HeldStart *held, uint64_t now_usec);
 
 /* True if the permit of the record holds only with OnlyHost=yes. */
 bool start_relies_on_only_host(const HeldStart *held, bool was_edited);

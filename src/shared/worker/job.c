@@ -231,6 +231,12 @@ bool job_is_abandoned(const Job *job) {
         return poll(&(struct pollfd){ job->fd, POLLRDHUP }, 1, 0) > 0;
 }
 
+bool job_has_lost_requester(const Job *job) {
+        struct pollfd executor = { job->fd, POLLRDHUP };
+
+        return poll(&executor, 1, 0) > 0 && executor.revents == POLLRDHUP;
+}
+
 bool job_wait_for_peers(Job *job) {
         if (ask_executor(job, WORKER_EVENT_READY, POWER_UNKNOWN, NULL) == 1)
                 return true;

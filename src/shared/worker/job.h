@@ -46,6 +46,8 @@ int job_begin(Job *job);
 
 /* For a granted "on": true if the requester has gone, or the executor. */
 bool job_is_abandoned(const Job *job);
+/* For a reboot that waits for its start. False if the executor has exited, since the agent then asks the next one. */
+bool job_has_lost_requester(const Job *job);
 
 /* Waits until the other hosts have reached the same point. On false the result is set. */
 bool job_wait_for_peers(Job *job);
