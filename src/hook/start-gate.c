@@ -30,7 +30,7 @@ typedef enum StartOrigin {
         ORIGIN_LIBVIRT_GUESTS,
 } StartOrigin;
 
-/* libvirt-guests.sh removes this file after it has tried to start every UUID in it. */
+/* libvirt-guests.sh removes this file after it has tried to start every UUID in it. Nothing else shows when its starts end. */
 #define LIBVIRT_GUESTS_LIST "/var/lib/libvirt/libvirt-guests"
 
 static bool has_autostart_link(const char *name, const char *suffix) {
