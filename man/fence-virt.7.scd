@@ -120,7 +120,8 @@ come first. If a guest runs twice, follow "A guest runs twice" in _runbook.md_. 
    gets the name or UUID of a guest with local disks.
 :  The guest runs twice, or is reported as off.
 :  Give no guest to a host that is not up, and rename none there. Follow "Enabling disk locking" in _shared-storage.md_.
-|  *Old memory.* After a fence, a person restores an image of *virsh save*, a snapshot with memory, or uses *gate resume*.
+|  *Old memory.* After a fence, a person restores a snapshot with memory, or uses *gate resume*. The same goes for an image of
+   *virsh save* if the guest has run since that save, or on another host.
    Or an image's time or the clock is wrong, or the host crashes before it has stored the fence.
 :  The guest resumes with memory from before its fence.
 :  Boot fenced guests. Copy images with their times, and keep the clock right.

@@ -220,12 +220,12 @@ static int domain_hook(const char *name, const HookPhase *phase) {
         return r;
 }
 
-static bool admits_launch(const char *name) {
+static int ask_gate(const char *name, bool (*admits)(const char *name, const char *xml, size_t size)) {
         _cleanup_free_ char *xml = NULL;
         size_t size = 0;
 
         (void) domain_file_read(STDIN_FILENO, &xml, &size);
-        return start_gate_admits_launch(name, xml, size);
+        return admits(name, xml, size) ? EXIT_SUCCESS : EXIT_GATE_CLOSED;
 }
 
 static int daemon_hook(void) {
@@ -264,7 +264,9 @@ int main(int argc, char *argv[]) {
         if (streq(argv[2], "start") && streq(argv[3], "-"))
                 return daemon_hook() < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
         if (streq(argv[2], "start") && streq(argv[3], "begin"))
-                return admits_launch(argv[1]) ? EXIT_SUCCESS : EXIT_GATE_CLOSED;
+                return ask_gate(argv[1], start_gate_admits_launch);
+        if (streq(argv[2], "restore") && streq(argv[3], "begin"))
+                return ask_gate(argv[1], start_gate_admits_restore);
         phase = find_phase(argv[2], argv[3]);
         int r = phase ? domain_hook(argv[1], phase) : 0;
         if (r == -ESHUTDOWN)

@@ -13,6 +13,7 @@
 #include "protocol/wire.h"
 #include "qemu/domain-files.h"
 #include "qemu/domain-lock.h"
+#include "qemu/domain-log.h"
 #include "qemu/procfs.h"
 #include "state/files.h"
 
@@ -245,6 +246,22 @@ bool start_gate_admits_launch(const char *name, const char *xml, size_t size) {
         const StartLease lease = start_lease_read(DIR_LEASES, domain.uuid);
 
         return !lease.exists || admits_attempt(name, domain.uuid, &lease);
+}
+
+/* libvirt does not tell its hooks which file it restores, but its log shows when the guest was last saved. "prepare" judges a managed image. */
+bool start_gate_admits_restore(const char *name, const char *xml, size_t size) {
+        const GateDomain domain = identify_domain(&(Gate){}, name, xml, size);
+        _cleanup_free_ char *tail = NULL;
+        ssize_t n = domain_log_read(name, &tail);
+        const LogInstance last = n < 0 ? (LogInstance){} : log_last_guest(tail, (size_t) n);
+
+        if (!uuid_equal(last.uuid, domain.uuid) || image_may_exist(name) ||
+                image_state_at(name, &domain, last.saved_usec) != IMAGE_OUTDATED)
+                return true;
+        (void) fprintf(stderr,
+                "fence-virt: the domain was fenced after it was saved, so its memory must not be restored. To boot it, run \"virsh start %s\".\n",
+                domain_in_command(name));
+        return false;
 }
 
 bool start_gate_admits(const char *name, const char *xml, size_t size, GateDomain *ret) {

@@ -251,8 +251,8 @@ bool doubt_covers(const char *uuid, uint64_t usec) {
         return times.doubt_usec != 0 && usec <= times.doubt_usec;
 }
 
-ImageState image_state(const char *name, const GateDomain *domain) {
-        ImageTimes times = { .saved_usec = saved_time(name) };
+ImageState image_state_at(const char *name, const GateDomain *domain, uint64_t saved_usec) {
+        ImageTimes times = { .saved_usec = saved_usec };
 
         if (times.saved_usec == 0)
                 return IMAGE_NONE;
@@ -268,6 +268,10 @@ ImageState image_state(const char *name, const GateDomain *domain) {
         if (!domain->fenceable || (domain->uuid[0] && start_lease_read(DIR_RESUMING, domain->uuid).is_held))
                 times.doubt_usec = 0;
         return image_judge(&times);
+}
+
+ImageState image_state(const char *name, const GateDomain *domain) {
+        return image_state_at(name, domain, saved_time(name));
 }
 
 int image_mark_outdated(const char *name) {

@@ -21,6 +21,8 @@
 #define FENCED_BEFORE "before "
 
 ImageState image_state(const char *name, const GateDomain *domain);
+/* The same for an image that was saved at that time (CLOCK_REALTIME). */
+ImageState image_state_at(const char *name, const GateDomain *domain, uint64_t saved_usec);
 /* False only if the directory shows that there is none. */
 bool image_may_exist(const char *name);
 /* For IMAGE_IN_DOUBT: the cause and the remedies, as a clause and further sentences. */

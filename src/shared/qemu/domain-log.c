@@ -74,6 +74,7 @@ static LogInstance read_instance(const char *log, const char *start, const char 
                 .is_incoming = memmem(begin, (size_t) (end - begin), INCOMING_LINE, strlen(INCOMING_LINE)),
                 .stop = find_stop(begin, end),
                 .start_usec = time_of_line(log, start),
+                .saved_usec = time_of_line(log, find_last(begin, end, STOP_LINE "saved\n")),
                 .migration_usec = time_of_line(log, find_last(begin, end, MIGRATION_LINE)) };
 
         find_uuid(begin, end, instance.uuid);

@@ -24,6 +24,7 @@ typedef struct LogInstance {
         bool follows_save; /* the instance before it had the same UUID, and was saved */
         LogStop stop;
         uint64_t start_usec; /* 0 also if that line has been rotated away */
+        uint64_t saved_usec;
         /* When its last outgoing migration began. The log does not show whether that was aborted. */
         uint64_t migration_usec;
         char uuid[WIRE_UUID_SIZE + 1]; /* or "". A log belongs to a name, and outlasts its domain */
