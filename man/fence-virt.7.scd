@@ -243,6 +243,8 @@ A guest has local disks if it writes to a disk of its own, and all its own disks
 both its live and its stored definition. These are local:
 
 - images on a local file system, such as ext4, xfs or btrfs, in any directory. Symbolic links and bind mounts are followed.
+- images and volumes on ZFS, if every device that udev knows as a member of any pool is local
+- the writable root folder of a container, on a local file system
 - SATA, NVMe and USB disks of the host, and their partitions and logical volumes
 - partitions and logical volumes on the disks of the host's root file system, also behind a RAID controller, SAS or virtio
 - a disk other than the boot disk that is absent, if its path is on a local file system, or is that of a USB disk in _/dev/disk/by-id_ or _by-path_
@@ -254,7 +256,7 @@ Everything else is shared, and a failed request names the disk and the cause:
 - other disks behind a RAID controller, SAS or virtio, unless the host has mounted their file system
 - a boot disk with _<shareable/>_, a passed-through boot or SCSI device, and any other disk that does not exist
 - an image below the mount point of network storage that is not mounted, if _/etc/fstab_, a mount unit in _/etc/systemd/system_ or a
-  _netfs_ pool of libvirt lists it. Mount it, or remove the entry if it is obsolete.
+  pool of libvirt with a network or cluster file system lists it. Mount it, or remove the entry if it is obsolete.
 - an image below a directory that this host exports for writing, in _/etc/exports_, _/etc/exports.d_ or _/var/lib/nfs/etab_. That holds while
   the NFS server is stopped, too. With _crossmnt_ or _fsid=0_, it includes the file systems that are mounted below the directory.
 - an image below a directory in _shared\_filesystems_ of _/etc/libvirt/qemu.conf_

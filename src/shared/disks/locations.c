@@ -176,7 +176,9 @@ static void take_mount_unit(Collector *c, char *text) {
 
 static void take_pool(Collector *c, char *text) {
         _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml_parse(text, strlen(text));
-        xmlNodePtr node = xml_first(xmlDocGetRootElement(doc), "/pool[@type='netfs']/target/path", "");
+        xmlNodePtr node = xml_first(xmlDocGetRootElement(doc),
+                "/pool[@type='netfs' or @type='fs' and source/format[@type='gfs' or @type='gfs2' or @type='ocfs2' or @type='vmfs']]/target/path",
+                "");
         _cleanup_(xmlFreep) xmlChar *path = node ? xmlNodeGetContent(node) : NULL;
 
         if (path && path[0] == '/')

@@ -3,6 +3,7 @@
 /* Determines from sysfs whether a block device is local. For a stacked device, every underlying device is checked. A
  * sysfs path looks like devices/pci0000:00/0000:00:17.0/ata1/host0/target0:0:0/0:0:0:0/block/sda/sda1. */
 
+#include "qemu/quiet.h"
 #include "storage/search.h"
 
 #include <stdio.h>
@@ -199,9 +200,17 @@ bool search_device_number(StorageSearch *s, const char *number) {
         return is_device_local(s, slash ? slash + 1 : link);
 }
 
+/* udev's record of the device. */
+static int read_record(const StorageSearch *s, const char *device, char **ret) {
+        _cleanup_free_ char *number = NULL;
+        int r = search_read(s, &number, "sys/class/block/%s/dev", device);
+
+        return r < 0 ? r : search_read(s, ret, "run/udev/data/b%s", number);
+}
+
 /* Returns 1 if udev or device mapper gives the device this name in /dev, 0 if not, or a negative errno. */
 static int has_name(const StorageSearch *s, const char *device, const char *name) {
-        _cleanup_free_ char *mapped = NULL, *number = NULL, *record = NULL;
+        _cleanup_free_ char *mapped = NULL, *record = NULL;
         char *rest, *line;
         int r;
 
@@ -211,9 +220,7 @@ static int has_name(const StorageSearch *s, const char *device, const char *name
                 search_read(s, &mapped, "sys/class/block/%s/dm/name", device) == 0 &&
                 streq(mapped, name + 7))
                 return 1;
-        r = search_read(s, &number, "sys/class/block/%s/dev", device);
-        if (r == 0)
-                r = search_read(s, &record, "run/udev/data/b%s", number);
+        r = read_record(s, device, &record);
         if (r < 0)
                 return r == -ENOENT ? 0 : r;
         rest = record;
@@ -272,20 +279,35 @@ bool search_btrfs(StorageSearch *s, const char *source) {
         return found || search_fail(s, "is on btrfs, whose devices cannot be found");
 }
 
-/* True if a ZFS pool could use the device. Partitions are covered by their disk; loop devices are ignored. */
+/* A volume or a loop device may lie on the pool itself, and hold the pool of a guest. */
+static bool is_zfs_client(const char *name) {
+        return starts_with(name, "loop") || starts_with(name, "zd");
+}
+
+/* True if a ZFS pool could use the device. Partitions are covered by their disk. */
 static bool can_hold_pool(const StorageSearch *s, const char *name) {
-        static const char *const others[] = { "fd", "loop", "sr", "zd" };
         _cleanup_free_ char *partition = NULL, *size = NULL;
 
-        for (size_t i = 0; i < ELEMENTSOF(others); i++)
-                if (starts_with(name, others[i]))
-                        return false;
+        if (is_zfs_client(name) || starts_with(name, "fd") || starts_with(name, "sr"))
+                return false;
         if (search_read(s, &partition, "sys/class/block/%s/partition", name) == 0)
                 return false;
         return search_read(s, &size, "sys/class/block/%s/size", name) < 0 || !streq(size, "0");
 }
 
-/* Only the privileged ZFS tools can list a pool's devices, so every disk must be local. */
+/* Unknown without a record, as before udev has examined the device. */
+static Presence is_zfs_member(const StorageSearch *s, const char *name) {
+        _cleanup_free_ char *record = NULL;
+
+        if (read_record(s, name, &record) < 0)
+                return PRESENCE_UNKNOWN;
+        for (char *rest = record, *line; (line = strsep(&rest, "\n"));)
+                if (streq(line, "E:ID_FS_TYPE=zfs_member"))
+                        return PRESENCE_YES;
+        return PRESENCE_NO;
+}
+
+/* Only the privileged ZFS tools can list a pool's devices. udev knows the members of all pools; if it shows none, any disk may be one. */
 bool search_zfs(StorageSearch *s) {
         _cleanup_names_ DirectoryEntries all = {};
         int r;
@@ -293,9 +315,20 @@ bool search_zfs(StorageSearch *s) {
         r = search_names(s, &all, "sys/class/block");
         if (r < 0)
                 return search_fail_errno(s, r);
+        bool knows_members = false;
         for (int i = 0; i < all.n; i++)
-                if (can_hold_pool(s, all.list[i]->d_name) && !is_device_local(s, all.list[i]->d_name))
-                        return search_fail(s, "is on zfs, which may use %.24s, which other hosts may reach",
-                                all.list[i]->d_name);
+                knows_members =
+                        knows_members || (!is_zfs_client(all.list[i]->d_name) &&
+                                                 is_zfs_member(s, all.list[i]->d_name) == PRESENCE_YES);
+        for (int i = 0; i < all.n; i++) {
+                const char *name = all.list[i]->d_name;
+                Presence member = knows_members ? is_zfs_member(s, name) : PRESENCE_UNKNOWN;
+                bool matters = member == PRESENCE_YES ? !is_zfs_client(name)
+                                                      : member == PRESENCE_UNKNOWN && can_hold_pool(s, name);
+
+                if (matters && !is_device_local(s, name))
+                        return search_fail(
+                                s, "is on zfs, which may use %.24s, which other hosts may reach", name);
+        }
         return true;
 }

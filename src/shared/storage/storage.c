@@ -168,7 +168,8 @@ static bool are_devices_local(
                 check->search.was_absent = check->search.is_undecided = false;
                 if (!is_device_local(check, n, n == boot, ret_why))
                         return false;
-                has_own = has_own ||
+                bool is_root_folder = xml_is_element(n, "filesystem") && folder_may_be_root(n);
+                has_own = has_own || (is_root_folder && is_written_exclusively(n)) ||
                           (device_is_hard_disk(n) && is_written_exclusively(n) && !check->search.was_absent);
                 has_shareable = has_shareable || (device_is_hard_disk(n) && xml_child(n, "shareable"));
         }

@@ -37,8 +37,10 @@ Test(storage, a_disk_is_local_only_if_all_its_layers_are) {
         check("disks");
 }
 
-Test(storage, a_zfs_pool_is_local_only_if_all_disks_are) {
+Test(storage, a_zfs_pool_is_local_only_if_all_its_possible_members_are) {
         check("zfs");
+        check("zfs-members");
+        check("zfs-shared-member");
 }
 
 Test(storage, a_volume_on_the_disks_of_the_root_file_system_is_local) {
@@ -250,6 +252,7 @@ Test(storage, the_boot_disk_counts_whatever_it_is) {
 Test(storage, a_folder_of_the_host_counts_only_as_the_root_file_system) {
         static const Row rows[] = {
                 { DOMAIN(HERE FOLDER("/srv/nfs", "share")), NULL },
+                { DOMAIN(FOLDER("/srv", "/")) },
                 { DOMAIN(HERE "<filesystem><source socket='/run/virtiofsd'/><target dir='a'/></filesystem>"),
                         NULL },
                 { DOMAIN(FOLDER("/srv/vm", "share")), "it has no writable disk" },
