@@ -3,7 +3,6 @@
 /* Determines from sysfs whether a block device is local. For a stacked device, every underlying device is checked. A
  * sysfs path looks like devices/pci0000:00/0000:00:17.0/ata1/host0/target0:0:0/0:0:0:0/block/sda/sda1. */
 
-#include "qemu/quiet.h"
 #include "storage/search.h"
 
 #include <stdio.h>
@@ -295,16 +294,17 @@ static bool can_hold_pool(const StorageSearch *s, const char *name) {
         return search_read(s, &size, "sys/class/block/%s/size", name) < 0 || !streq(size, "0");
 }
 
-/* Unknown without a record, as before udev has examined the device. */
-static Presence is_zfs_member(const StorageSearch *s, const char *name) {
+typedef enum ZfsRole { ZFS_UNEXAMINED = 0, ZFS_MEMBER, ZFS_NO_MEMBER } ZfsRole;
+
+static ZfsRole find_zfs_role(const StorageSearch *s, const char *name) {
         _cleanup_free_ char *record = NULL;
 
         if (read_record(s, name, &record) < 0)
-                return PRESENCE_UNKNOWN;
+                return ZFS_UNEXAMINED;
         for (char *rest = record, *line; (line = strsep(&rest, "\n"));)
                 if (streq(line, "E:ID_FS_TYPE=zfs_member"))
-                        return PRESENCE_YES;
-        return PRESENCE_NO;
+                        return ZFS_MEMBER;
+        return ZFS_NO_MEMBER;
 }
 
 /* Only the privileged ZFS tools can list a pool's devices. udev knows the members of all pools; if it shows none, any disk may be one. */
@@ -319,12 +319,12 @@ bool search_zfs(StorageSearch *s) {
         for (int i = 0; i < all.n; i++)
                 knows_members =
                         knows_members || (!is_zfs_client(all.list[i]->d_name) &&
-                                                 is_zfs_member(s, all.list[i]->d_name) == PRESENCE_YES);
+                                                 find_zfs_role(s, all.list[i]->d_name) == ZFS_MEMBER);
         for (int i = 0; i < all.n; i++) {
                 const char *name = all.list[i]->d_name;
-                Presence member = knows_members ? is_zfs_member(s, name) : PRESENCE_UNKNOWN;
-                bool matters = member == PRESENCE_YES ? !is_zfs_client(name)
-                                                      : member == PRESENCE_UNKNOWN && can_hold_pool(s, name);
+                ZfsRole role = knows_members ? find_zfs_role(s, name) : ZFS_UNEXAMINED;
+                bool matters = role == ZFS_MEMBER ? !is_zfs_client(name)
+                                                  : role == ZFS_UNEXAMINED && can_hold_pool(s, name);
 
                 if (matters && !is_device_local(s, name))
                         return search_fail(
