@@ -88,6 +88,8 @@ void starter_kill(Host *h) {
         h->wish.was_starter_killed = true;
         h->starter = (Starter){};
         go_after(h, STARTER_READ, POLL_USEC + fault_end(h->world) - world_now(h->world));
+        if (h->lease.exists)
+                moves_provoke(h->world);
 }
 
 void starter_reply(Host *h, StartResult result) {
