@@ -64,8 +64,8 @@ static int try_listener(Transaction *t, const char *socket, TrialOutcome *ret) {
         if (health_load_host(TRIAL_USEC, &h) < 0 || !h.executor_answered)
                 return transaction_fail(
                         t, "The executor does not answer. See: journalctl -u " EXECUTOR_UNIT);
-        for (const TrialResult *trial = h.facts->trials; trial < h.facts->trials + h.facts->n_trials;
-                trial++) {
+        for (size_t i = 0; i < h.facts->n_trials; i++) {
+                const TrialResult *trial = &h.facts->trials[i];
                 bool is_ours = streq(trial->socket ?: "", socket);
                 bool is_needed =
                         is_ours || (trial->role == ROLE_CALLBACK && streq(socket, MULTICAST_SOCKET_UNIT));

@@ -67,7 +67,9 @@ static void explain_trial(const TrialResult *trial, Problem *p) {
 
 /* judge_path_units() has those of the starter and the gate. */
 void judge_trials(const HostFacts *f, const HealthMember *members, Problems *out) {
-        for (const TrialResult *trial = f->trials; trial < f->trials + f->n_trials; trial++) {
+        for (size_t i = 0; i < f->n_trials; i++) {
+                const TrialResult *trial = &f->trials[i];
+
                 if (!trial_has_failed(trial) || trial->role == ROLE_STARTER || trial->role == ROLE_GATE)
                         continue;
                 if (trial->role == ROLE_CALLBACK && facts_if_masked(f, UNIT_CALLBACK_SOCKET))

@@ -183,7 +183,7 @@ static void send_request(const TrialRun *run, Trial *trial) {
 }
 
 static bool awaits_datagram(const TrialRun *run) {
-        for (const Trial *trial = run->list; trial < run->list + run->n; trial++)
+        for (const Trial *trial = run->list; trial && trial < run->list + run->n; trial++)
                 if (trial->stage == TRIAL_STAGE_MULTICAST)
                         return trial->result.outcome == TRIAL_PENDING;
         return false;
@@ -229,7 +229,7 @@ static bool poll_all(TrialRun *run) {
         bool is_pending = false;
 
         read_stages(run);
-        for (Trial *trial = run->list; trial < run->list + run->n; trial++) {
+        for (Trial *trial = run->list; trial && trial < run->list + run->n; trial++) {
                 if (trial->result.outcome == TRIAL_PENDING && trial->step == STEP_START)
                         poll_start(run, trial);
                 if (trial->result.outcome == TRIAL_PENDING && trial->step == STEP_REQUEST)
@@ -274,7 +274,7 @@ static void complete_list(Gathering *g) {
                 set_error(add_trial(run, ROLE_CALLBACK, CALLBACK_SERVICE_UNIT,
                                   unit_names[UNIT_CALLBACK_SOCKET]),
                         TRIAL_NOT_CONNECTED, -ECONNREFUSED);
-        for (Trial *trial = run->list; trial < run->list + run->n; trial++)
+        for (Trial *trial = run->list; trial && trial < run->list + run->n; trial++)
                 if (!is_needed(f, trial->result.role))
                         trial->result.outcome = TRIAL_PASSED;
 }
@@ -295,7 +295,7 @@ void gather_trials(Gathering *g) {
                 (void) sd_bus_message_read(reply, "t", &run->token);
         for (uint64_t began_usec = now_monotonic(); poll_all(run) && now_monotonic() < deadline_usec;)
                 sleep_usec(USEC_PER_MSEC + (now_monotonic() - began_usec) / 10);
-        for (Trial *trial = run->list; trial < run->list + run->n; trial++) {
+        for (Trial *trial = run->list; trial && trial < run->list + run->n; trial++) {
                 if (trial->result.outcome == TRIAL_PENDING)
                         trial->result.outcome = outcome_at_deadline(run, trial);
                 if (is_needed(f, trial->result.role))
