@@ -44,6 +44,7 @@ shared_dep = declare_dependency(include_directories: shared_inc, link_with: stat
         'qemu/hook-state.c',
         'qemu/migration-state.c',
         'qemu/procfs.c',
+        'qemu/qemu-conf.c',
         'state/directories.c',
         'state/files.c',
         'state/paths.c',
@@ -79,9 +80,12 @@ domain_files_dep = declare_dependency(dependencies: [shared_dep, xml_dep], link_
         'qemu/domain-files.c', 'qemu/domain-lock.c', 'qemu/domain-log.c', 'qemu/domain-status.c', 'qemu/helper-record.c', 'qemu/helper-search.c',
         'qemu/pid-file.c', 'qemu/quiet.c', 'qemu/stop-rule.c', dependencies: [shared_dep, xml_dep]))
 
-disks_dep = declare_dependency(dependencies: [shared_dep, xml_dep], link_with: static_library('disks',
-        'disks/exports.c', 'disks/fstab.c', 'disks/locations.c', 'disks/mounts.c', 'disks/path-walk.c', 'disks/pool.c',
-        dependencies: [shared_dep, xml_dep]))
+systemd_client_dep = declare_dependency(dependencies: [shared_dep, libsystemd], link_with: static_library('systemd-client', 'ipc/systemd.c',
+        dependencies: [shared_dep, libsystemd]))
+
+disks_dep = declare_dependency(dependencies: [systemd_client_dep, xml_dep], link_with: static_library('disks',
+        'disks/exports.c', 'disks/fstab.c', 'disks/locations.c', 'disks/mount-units.c', 'disks/mounts.c', 'disks/own-networks.c',
+        'disks/path-walk.c', 'disks/pool.c', dependencies: [systemd_client_dep, xml_dep]))
 
 storage_dep = declare_dependency(dependencies: disks_dep, link_with: static_library('storage',
         'storage/block-devices.c', 'storage/boot-device.c', 'storage/exported.c', 'storage/filesystems.c', 'storage/search.c',
@@ -93,7 +97,7 @@ foreach name, library : {
                 [domain_files_dep, libvirt, dependency('threads')]],
         'channel': [['channel/channel.c', 'channel/channels-conf.c', 'channel/filter-xml.c', 'channel/socket-access.c',
                 'channel/unit-name.c'], xml_dep],
-        'gate': [['gate/gate.c', 'gate/held-disks.c', 'ipc/systemd.c'], [libsystemd, domain_files_dep, policy_dep, storage_dep]],
+        'gate': [['gate/gate.c', 'gate/held-disks.c'], [systemd_client_dep, domain_files_dep, policy_dep, storage_dep]],
         'ipc_server': ['ipc/ipc-server.c', libsystemd],
         'link': ['ipc/link-relay.c', libsystemd],
 }

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Input: an export table, a qemu.conf, an fstab, a mount unit, and a reply of fenced-change. Every directory is an absolute path, and no record ends outside the reply. */
+/* Input: an export table, a qemu.conf, an fstab, the name of a mount unit, the status of a network, and a reply of fenced-change. Every directory is an absolute path, and no record ends outside the reply. */
 
 #include "disks/exports.h"
 #include "disks/fstab.h"
 #include "disks/locations.h"
+#include "disks/mount-units.h"
 
 #define check(x) ((x) ? (void) 0 : __builtin_trap())
 
@@ -19,16 +20,18 @@ static void on_mount_point(const char *point, MountOrigin origin, const char *so
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
-        _cleanup_free_ char *text = strndup((const char *) data, size),
-                            *unit = strndup((const char *) data, size);
+        _cleanup_free_ char *text = strndup((const char *) data, size);
+        char unit[NAME_MAX + 1], point[PATH_MAX];
+        OwnNetworks networks = {};
         const Locations locations = { (char *) data, size };
         size_t offset = 0;
 
-        check(text && unit);
-        exports_parse(text, on_export, NULL);
+        check(text);
+        check(!mount_unit_identify(text, unit, point) || point[0] == '/');
+        own_networks_add(&networks, text);
+        exports_parse(text, &networks, on_export, NULL);
         shared_filesystems_parse(text, on_export, NULL);
         fstab_parse(text, on_mount_point, NULL);
-        mount_unit_parse(unit, on_mount_point, NULL);
         for (Location location; locations_next(&locations, &offset, &location);)
                 check(offset <= size &&
                         location.path + strlen(location.path) + 1 == locations.data + offset);

@@ -9,6 +9,7 @@
 #include "disks/pool.h"
 #include "doctor/sources.h"
 #include "qemu/domain-files.h"
+#include "qemu/qemu-conf.h"
 #include "util/libvirt-file.h"
 #include "util/waiting.h"
 
@@ -20,9 +21,7 @@
 #define STORAGE_TIMEOUT_USEC (IMAGE_TIMEOUT_SEC * USEC_PER_SEC)
 #define LIBVIRT_TIMEOUT_USEC (10 * USEC_PER_SEC)
 
-#define QEMU_CONF LIBVIRT_CONFDIR "/qemu.conf"
-
-enum { IMAGES_AT_ONCE = 4096, QEMU_CONF_MAX = 1024 * 1024 };
+enum { IMAGES_AT_ONCE = 4096 };
 
 /* By the f_type of statfs(2). */
 static const struct {
@@ -43,14 +42,6 @@ static const struct {
 };
 
 /* libvirt's files */
-
-bool qemu_conf_has_dynamic_ownership(const char *text) {
-        char value = '1';
-
-        for (const char *line = text; line && *line; line = strchr(line + 1, '\n'))
-                (void) sscanf(line, " dynamic_ownership = %c", &value);
-        return value != '0';
-}
 
 static xmlDocPtr read_pool(const char *directory, const char *name, const void *userdata) {
         return libvirt_file_parse(directory, name);
@@ -256,8 +247,7 @@ void gather_images(Gathering *g, CostlyFacts *costly) {
 
         if (!costly->libvirt || !may_start_elsewhere(f))
                 return;
-        if (read_file_alloc(AT_FDCWD, QEMU_CONF, QEMU_CONF_MAX, &conf) >= 0 &&
-                !qemu_conf_has_dynamic_ownership(conf))
+        if (qemu_conf_read(&conf) >= 0 && qemu_conf_number(conf, "dynamic_ownership", 1) == 0)
                 return;
         for (size_t i = 0; i < f->n_members; i++) {
                 const MemberFacts *member = &f->members[i];

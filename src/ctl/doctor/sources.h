@@ -25,7 +25,6 @@ void power_checks_done(PowerChecks *checks);
 
 /* images.c, for tests */
 
-bool qemu_conf_has_dynamic_ownership(const char *text);
 /* The <source> of each image whose owner libvirt resets when the domain stops. domain: a definition or a status file, or NULL. */
 xmlXPathObjectPtr domain_restored_sources(xmlDocPtr domain);
 /* A script for sed(1) that adds the <seclabel> to this element in the output of virsh dumpxml. NULL if that is not safe. */

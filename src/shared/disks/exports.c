@@ -52,8 +52,8 @@ static ExportOptions apply_options(ExportOptions options, char *list) {
         return options;
 }
 
-/* Takes the rest of an entry, and returns what its writing clients get. Without a client, the entry is for all hosts. */
-static ExportOptions take_clients(const char **text) {
+/* Takes the rest of an entry, and returns what its writing clients on other hosts get. Without a client, the entry is for all hosts. */
+static ExportOptions take_clients(const char **text, const OwnNetworks *own) {
         ExportOptions defaults = {}, all = {};
         bool has_client = false;
         char word[PATH_MAX];
@@ -67,7 +67,8 @@ static ExportOptions take_clients(const char **text) {
                         continue;
                 }
                 const ExportOptions client = apply_options(defaults, list ? list + 1 : NULL);
-                if (client.is_writable)
+                word[strcspn(word, "(")] = '\0';
+                if (client.is_writable && !own_networks_contain(own, word))
                         all = (ExportOptions){ true, all.has_submounts || client.has_submounts };
         }
         return !has_client && defaults.is_writable
@@ -75,13 +76,13 @@ static ExportOptions take_clients(const char **text) {
                        : all;
 }
 
-void exports_parse(const char *text, ExportHandler *each, void *userdata) {
+void exports_parse(const char *text, const OwnNetworks *own, ExportHandler *each, void *userdata) {
         char directory[PATH_MAX];
 
         for (; *text; text += *text == '\n') {
                 if (!take_word(&text, directory))
                         continue;
-                const ExportOptions options = take_clients(&text);
+                const ExportOptions options = take_clients(&text, own);
                 if (options.is_writable && directory[0] == '/')
                         each(directory, options.has_submounts, userdata);
         }

@@ -43,9 +43,9 @@ static bool is_network_device(const char *path, const char *options) {
                starts_with(path, "/dev/rbd") || starts_with(path, "/dev/nbd");
 }
 
-static void take_entry(const char *const fields[static N_FIELDS], MountPointHandler *each, void *userdata) {
-        const char *source = fields[SOURCE], *point = fields[POINT], *type = fields[TYPE],
-                   *options = fields[OPTIONS];
+void fstab_take_entry(const FstabEntry *entry, MountPointHandler *each, void *userdata) {
+        const char *source = entry->source, *point = entry->point, *type = entry->type,
+                   *options = entry->options;
         char device[PATH_MAX];
 
         if (point[0] != '/' || streq(point, "/") || streq(type, "swap"))
@@ -71,28 +71,8 @@ void fstab_parse(char *text, MountPointHandler *each, void *userdata) {
                         if (*word)
                                 fields[n++] = unescape_octal(word);
                 if (fields[SOURCE][0] != '#')
-                        take_entry(fields, each, userdata);
+                        fstab_take_entry(&(FstabEntry){ fields[SOURCE], fields[POINT], fields[TYPE],
+                                                 fields[OPTIONS] },
+                                each, userdata);
         }
-}
-
-static char *trim(char *text) {
-        text += strspn(text, " \t");
-        for (size_t n = strlen(text); n > 0 && strchr(" \t\r", text[n - 1]); n--)
-                text[n - 1] = '\0';
-        return text;
-}
-
-/* Only [Mount] has keys of these names. */
-void mount_unit_parse(char *text, MountPointHandler *each, void *userdata) {
-        static const char *const keys[N_FIELDS] = { "What", "Where", "Type", "Options" };
-        const char *fields[N_FIELDS] = { "", "", "", "" };
-
-        for (char *line; (line = strsep(&text, "\n"));) {
-                const char *key = trim(strsep(&line, "="));
-
-                for (size_t i = 0; line && i < N_FIELDS; i++)
-                        if (streq(key, keys[i]))
-                                fields[i] = trim(line);
-        }
-        take_entry(fields, each, userdata);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Parses the files that say what should be mounted where. What is malformed is skipped. */
+/* Parses the entries that say what should be mounted where. What is malformed is skipped. */
 
 #include "basic/base.h"
 
@@ -15,6 +15,11 @@ typedef enum MountOrigin {
 /* Not called for what cannot be shared, such as swap or tmpfs, nor for the root file system, which is always mounted. */
 typedef void MountPointHandler(const char *point, MountOrigin origin, const char *source, void *userdata);
 
-/* Both modify the text. The first takes fstab(5), the second systemd.mount(5). */
+/* A line of fstab(5), or the same of a mount unit. A missing field is "". */
+typedef struct FstabEntry {
+        const char *source, *point, *type, *options;
+} FstabEntry;
+
+void fstab_take_entry(const FstabEntry *entry, MountPointHandler *each, void *userdata);
+/* Modifies the text. */
 void fstab_parse(char *text, MountPointHandler *each, void *userdata);
-void mount_unit_parse(char *text, MountPointHandler *each, void *userdata);

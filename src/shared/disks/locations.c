@@ -7,17 +7,20 @@
 #include "basic/xml.h"
 #include "disks/exports.h"
 #include "disks/fstab.h"
+#include "disks/mount-units.h"
 #include "disks/pool.h"
 #include "qemu/domain-files.h"
 
 #include <assert.h>
 #include <stddef.h>
 #include <sys/stat.h>
+#include <systemd/sd-path.h>
 
 #define HEADER_SIZE offsetof(Location, key)
 static_assert(HEADER_SIZE == 24, "see IPC_VERSION");
 
 enum { FILE_SIZE_MAX = 16 << 20 };
+#define SYSTEMD_USEC (2 * USEC_PER_SEC)
 
 typedef struct Collector {
         const char *root;
@@ -25,6 +28,11 @@ typedef struct Collector {
         FILE *stream;
         const char *file; /* that is being parsed */
         char nfs_root[PATH_MAX]; /* rootdir= of nfs.conf, to which the server's paths are relative */
+        OwnNetworks networks; /* read for the first table of exports */
+        bool has_networks;
+        bool has_absent_disk;
+        Systemd *systemd; /* NULL until it is needed, and if it cannot be asked */
+        bool has_tried_systemd;
 } Collector;
 
 static bool is_full(const Collector *c) {
@@ -43,6 +51,7 @@ static void add_resolved(Collector *c, LocationKind kind, const char *key, const
                 return;
         int r = path_resolve(c->root, &c->mounts, path,
                 kind == LOCATION_DISK ? WALK_ALL_LOCAL : WALK_UNTIL_REMOTE, &resolved);
+        c->has_absent_disk = c->has_absent_disk || (kind == LOCATION_DISK && r == -ENOENT);
         add(c, &(Location){ kind, r, resolved.type, resolved.device, key, resolved.path });
 }
 
@@ -52,6 +61,40 @@ static ssize_t read_host_file(const Collector *c, const char *file, char **ret) 
         if (snprintf(path, sizeof(path), "%s%s", c->root, file) >= (int) sizeof(path))
                 return -ENAMETOOLONG;
         return read_file_alloc(AT_FDCWD, path, FILE_SIZE_MAX, ret);
+}
+
+/* False also on a file server, which may not answer. */
+static bool find_local(const Collector *c, const char *path, mode_t type, ResolvedPath *ret) {
+        return path_resolve(c->root, &c->mounts, path, WALK_UNTIL_REMOTE, ret) >= 0 && ret->type == type;
+}
+
+static DIR *open_local_directory(const Collector *c, const char *directory) {
+        char path[2 * PATH_MAX];
+        ResolvedPath found;
+
+        if (!find_local(c, directory, S_IFDIR, &found))
+                return NULL;
+        (void) snprintf(path, sizeof(path), "%s%s", c->root, found.path);
+        return opendir(path);
+}
+
+/* Skips what it cannot read: only root may read libvirt's files. */
+static void take_xml_files(Collector *c, const char *directory, void (*take)(Collector *c, char *text)) {
+        _cleanup_(closedirp) DIR *dir = open_local_directory(c, directory);
+        char path[PATH_MAX];
+        ResolvedPath found;
+
+        for (const struct dirent *entry; dir && (entry = readdir(dir));) {
+                _cleanup_free_ char *text = NULL;
+
+                if (!streq(strrchr(entry->d_name, '.') ?: "", ".xml"))
+                        continue;
+                (void) snprintf(path, sizeof(path), "%s/%s", directory, entry->d_name);
+                c->file = path;
+                if (find_local(c, path, S_IFREG, &found) && read_host_file(c, found.path, &text) >= 0)
+                        take(c, text);
+                c->file = NULL;
+        }
 }
 
 /* Exports */
@@ -73,8 +116,18 @@ static void take_qemu_conf(Collector *c, char *text) {
         shared_filesystems_parse(text, add_export, c);
 }
 
+static void take_network(Collector *c, char *text) {
+        own_networks_add(&c->networks, text);
+}
+
 static void take_exports(Collector *c, char *text) {
-        exports_parse(text, add_export, c);
+        if (!TAKE(c->has_networks, true)) {
+                const char *file = c->file;
+
+                take_xml_files(c, NETWORK_STATUS_DIR, take_network);
+                c->file = file;
+        }
+        exports_parse(text, &c->networks, add_export, c);
 }
 
 /* Only [exports] has a key of this name. */
@@ -138,11 +191,6 @@ static void add_exports(Collector *c) {
 
 /* Mount points */
 
-/* False also on a file server, which may not answer. */
-static bool find_local(const Collector *c, const char *path, mode_t type, ResolvedPath *ret) {
-        return path_resolve(c->root, &c->mounts, path, WALK_UNTIL_REMOTE, ret) >= 0 && ret->type == type;
-}
-
 /* A remote file system may still be missing on top of a local one. */
 static bool is_mounted(const Collector *c, const char *point, MountOrigin origin) {
         const Mount *mount = point[0] == '/' ? mounts_find(&c->mounts, point) : NULL;
@@ -170,10 +218,6 @@ static void take_fstab(Collector *c, char *text) {
         fstab_parse(text, add_mount_point, c);
 }
 
-static void take_mount_unit(Collector *c, char *text) {
-        mount_unit_parse(text, add_mount_point, c);
-}
-
 static void take_pool(Collector *c, char *text) {
         _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml_parse(text, strlen(text));
         xmlNodePtr node = xml_first(xmlDocGetRootElement(doc),
@@ -185,33 +229,66 @@ static void take_pool(Collector *c, char *text) {
                 add_mount_point((const char *) path, ORIGIN_REMOTE, "", c);
 }
 
-/* Skips what it cannot read: only root may read a pool, and a masked unit is a link to /dev/null. */
-static void take_directory(
-        Collector *c, const char *directory, const char *suffix, void (*take)(Collector *c, char *text)) {
-        char path[2 * PATH_MAX];
-        ResolvedPath found;
+static bool may_hold_disk(const Collector *c, const char *point) {
+        _cleanup_(closedirp) DIR *dir = open_local_directory(c, point);
 
-        if (!find_local(c, directory, S_IFDIR, &found))
+        for (const struct dirent *entry; dir && (entry = readdir(dir));)
+                if (!streq(entry->d_name, ".") && !streq(entry->d_name, ".."))
+                        return true;
+        return c->has_absent_disk;
+}
+
+/* Only root can ask, and only about this host. */
+static Systemd *find_systemd(Collector *c) {
+        if (!TAKE(c->has_tried_systemd, true) && !c->root[0] && geteuid() == 0)
+                (void) systemd_connect(SYSTEMD_SOCKET, now_monotonic() + SYSTEMD_USEC, &c->systemd);
+        return c->systemd;
+}
+
+/* A unit that systemd is not asked about may mount anything. That spares most fences the question, since the mount points are empty. */
+static void add_mount_unit(Collector *c, const char *file) {
+        char unit[NAME_MAX + 1], point[PATH_MAX];
+
+        if (!mount_unit_identify(file, unit, point) || is_mounted(c, point, ORIGIN_UNKNOWN))
                 return;
-        (void) snprintf(path, sizeof(path), "%s%s", c->root, found.path);
-        _cleanup_(closedirp) DIR *dir = opendir(path);
-        for (const struct dirent *entry; dir && (entry = readdir(dir));) {
-                _cleanup_free_ char *text = NULL;
+        Systemd *systemd = may_hold_disk(c, point) ? find_systemd(c) : NULL;
+        c->file = unit;
+        if (!systemd || mount_unit_ask(systemd, unit, point, add_mount_point, c) < 0)
+                add_mount_point(point, ORIGIN_UNKNOWN, "", c);
+        c->file = NULL;
+}
 
-                if (!streq(strrchr(entry->d_name, '.') ?: "", suffix))
-                        continue;
-                (void) snprintf(path, sizeof(path), "%s/%s", directory, entry->d_name);
-                c->file = path;
-                if (find_local(c, path, S_IFREG, &found) && read_host_file(c, found.path, &text) >= 0)
-                        take(c, text);
-                c->file = NULL;
+/* systemd keeps the units that it has generated from fstab until its next reload, even if their lines are gone. Those are skipped. */
+static bool is_from_fstab(const Collector *c, const char *directory, const char *file) {
+        _cleanup_free_ char *text = NULL;
+        char path[PATH_MAX];
+
+        (void) snprintf(path, sizeof(path), "%s/%s", directory, file);
+        return streq(directory, "/run/systemd/generator") && read_host_file(c, path, &text) >= 0 &&
+               text_has_line(text, "SourcePath=", FSTAB_PATH);
+}
+
+static void add_mount_units(Collector *c) {
+        char **directories = NULL;
+        int r = sd_path_lookup_strv(SD_PATH_SYSTEMD_SEARCH_SYSTEM_UNIT, NULL, &directories);
+
+        if (r < 0)
+                add(c, &(Location){ LOCATION_UNREAD, r, .key = "systemd's unit directories", .path = "" });
+        for (size_t i = 0; directories && directories[i]; i++) {
+                _cleanup_free_ char *directory = directories[i];
+                _cleanup_(closedirp) DIR *dir = open_local_directory(c, directory);
+
+                for (const struct dirent *entry; dir && (entry = readdir(dir));)
+                        if (strstr(entry->d_name, ".mount") && !is_from_fstab(c, directory, entry->d_name))
+                                add_mount_unit(c, entry->d_name);
         }
+        free(directories);
 }
 
 static void add_mount_points(Collector *c) {
         take_file(c, FSTAB_PATH, take_fstab);
-        take_directory(c, "/etc/systemd/system", ".mount", take_mount_unit);
-        take_directory(c, POOL_DEFINITION_DIR, ".xml", take_pool);
+        add_mount_units(c);
+        take_xml_files(c, POOL_DEFINITION_DIR, take_pool);
 }
 
 /* Disks */
@@ -297,12 +374,13 @@ int locations_collect(const char *root, const char *name, Locations *ret) {
         c.stream = open_memstream(&locations.data, &locations.size);
         if (c.stream) {
                 add_exports(&c);
-                add_mount_points(&c);
                 add_disks(&c, LOCATION_LIVE, LIBVIRT_STATUS_DIR, name);
                 add_disks(&c, LOCATION_STORED, LIBVIRT_DEFINITION_DIR, name);
+                add_mount_points(&c); /* needs has_absent_disk */
         }
         r = c.stream ? text_stream_close(c.stream) : -ENOMEM;
         mounts_done(&c.mounts);
+        systemd_free(c.systemd);
         if (r < 0 || locations.size > LOCATIONS_SIZE_MAX)
                 return r < 0 ? r : -E2BIG;
         *ret = TAKE(locations, (Locations){});

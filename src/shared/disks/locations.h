@@ -4,11 +4,10 @@
 /* Where a domain's disks and this host's exported directories and mount points are, with all links resolved. fenced-change collects that for a worker, which
  * can neither read qemu.conf nor see every path. The paths come from files that only root can write, never from the worker. */
 
-#include "basic/names.h"
 #include "disks/path-walk.h"
+#include "qemu/qemu-conf.h"
 
-#define QEMU_CONF_PATH LIBVIRT_CONFDIR "/qemu.conf"
-#define FSTAB_PATH     "/etc/fstab"
+#define FSTAB_PATH "/etc/fstab"
 
 enum { LOCATIONS_SIZE_MAX = 4 << 20 };
 
@@ -22,7 +21,8 @@ typedef enum LocationKind {
         LOCATION_UNREAD = 5, /* key: such a file, which could not be read */
         LOCATION_LIVE = 6, /* key: the XML of the running instance, reduced to what concerns its disks */
         LOCATION_STORED = 7, /* key: the same of the stored definition */
-        LOCATION_MOUNT_POINT = 8, /* of a file system that may be remote. key: the file that lists it */
+        LOCATION_MOUNT_POINT =
+                8, /* of a file system that may be remote. key: the file or unit that lists it */
         /* Follows a LOCATION_MOUNT_POINT that matters only if this is shared: the path of a device, or of a directory to bind */
         LOCATION_MOUNT_SOURCE = 9,
 } LocationKind;

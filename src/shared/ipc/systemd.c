@@ -84,21 +84,30 @@ static int limit_call(Systemd *s) {
         return left > 0 ? sd_bus_set_method_call_timeout(s->bus, left) : -ETIMEDOUT;
 }
 
-/* 1 when the property of the unit has this value, else 0. */
-static int has_state(Systemd *s, const char *unit, const char *property, const char *value) {
+int systemd_get_string(
+        Systemd *s, const char *unit, const char *interface, const char *property, char **ret) {
         _cleanup_(sd_bus_error_free) sd_bus_error error = SD_BUS_ERROR_NULL;
-        _cleanup_free_ char *path = NULL, *state = NULL;
+        _cleanup_free_ char *path = NULL;
+        char name[64];
         int r = sd_bus_path_encode(MANAGER_PATH "/unit", unit, &path);
 
+        (void) snprintf(name, sizeof(name), "org.freedesktop.systemd1.%s", interface);
         if (r >= 0)
                 r = limit_call(s);
         if (r >= 0)
-                r = sd_bus_get_property_string(
-                        s->bus, NULL, path, "org.freedesktop.systemd1.Unit", property, &error, &state);
+                r = sd_bus_get_property_string(s->bus, NULL, path, name, property, &error, ret);
         if (r < 0)
                 return log_error_errno(
                         r, "Failed to query the state of %s: %s", unit, error.message ?: strerror(-r));
-        return streq(state, value);
+        return 0;
+}
+
+/* 1 when the property of the unit has this value, else 0. */
+static int has_state(Systemd *s, const char *unit, const char *property, const char *value) {
+        _cleanup_free_ char *state = NULL;
+        int r = systemd_get_string(s, unit, "Unit", property, &state);
+
+        return r < 0 ? r : streq(state, value);
 }
 
 int systemd_is_active(Systemd *s, const char *unit) {

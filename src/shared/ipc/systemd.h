@@ -28,5 +28,9 @@ int systemd_stop(Systemd *s, const char *unit);
 /* 1 when the unit has a queued or running job of this type ("start", "stop", "restart"), else 0. */
 int systemd_has_job(Systemd *s, const char *unit, const char *type);
 
+/* A string property of a unit, which is loaded if necessary. interface: "Unit", "Mount", ... The caller frees the value. */
+int systemd_get_string(
+        Systemd *s, const char *unit, const char *interface, const char *property, char **ret);
+
 void systemd_free(Systemd *s);
 DEFINE_CLEANUP(Systemd *, systemd_free)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "doctor/doctor.h"
+#include "qemu/qemu-conf.h"
 
 #include <criterion/criterion.h>
 
@@ -48,11 +49,16 @@ Test(doctor, each_key_has_its_row_and_each_variant_its_id) {
 }
 
 Test(doctor, dynamic_ownership_is_on_unless_a_line_turns_it_off) {
-        cr_expect(qemu_conf_has_dynamic_ownership(""));
-        cr_expect(qemu_conf_has_dynamic_ownership("#dynamic_ownership = 0\n# dynamic_ownership = 0"));
-        cr_expect(qemu_conf_has_dynamic_ownership("dynamic_ownership = 1\nremember_owner = 0\n"));
-        cr_expect_not(qemu_conf_has_dynamic_ownership("dynamic_ownership=0"));
-        cr_expect_not(qemu_conf_has_dynamic_ownership("user = \"a\"\n\n  dynamic_ownership = 0 # NFS\n"));
+        cr_expect(qemu_conf_number("", "dynamic_ownership", 1));
+        cr_expect(
+                qemu_conf_number("#dynamic_ownership = 0\n# dynamic_ownership = 0", "dynamic_ownership", 1));
+        cr_expect(qemu_conf_number("dynamic_ownership = 1\nremember_owner = 0\n", "dynamic_ownership", 1));
+        cr_expect_not(qemu_conf_number("dynamic_ownership=0", "dynamic_ownership", 1));
+        cr_expect_not(
+                qemu_conf_number("user = \"a\"\n\n  dynamic_ownership = 0 # NFS\n", "dynamic_ownership", 1));
+        cr_expect_eq(qemu_conf_number(
+                             "auto_start_delay_x = 1\r\nauto_start_delay = 8000\r\n", "auto_start_delay", 0),
+                8000);
 }
 
 static xmlDocPtr domain_with(const char *label, const char *type, const char *disk) {
