@@ -9,6 +9,7 @@
 #include "gate/held-start.h"
 #include "images.h"
 #include "protocol/wire.h"
+#include "qemu/qemu-conf.h"
 #include "start.h"
 #include "state/files.h"
 #include "verbs.h"
@@ -41,6 +42,8 @@ typedef struct Starters {
         size_t n;
         bool has_records; /* in this round */
         bool gate_is_closed;
+        uint64_t delay_usec; /* between automatic starts, or 0 */
+        uint64_t due_usec; /* when one of them was last seen under way */
         uint64_t marks_usec; /* the time of DIR_OUTDATED when its last child began */
 } Starters;
 
@@ -98,15 +101,41 @@ static bool has_room_for_automatic(const Starters *s) {
                 n += child->is_automatic;
                 n_recent += child->is_automatic && now_monotonic() < child->since_usec + BURST_USEC;
         }
+        if (s->due_usec != 0 && now_monotonic() < s->due_usec + s->delay_usec)
+                return false;
         return !s->gate_is_closed && n < AUTOMATIC_MAX && n_recent < BURST_MAX;
+}
+
+static bool is_due(const HeldStart *held) {
+        StartCause cause = held_report_read(held).progress.cause;
+
+        return held_is_automatic(held) &&
+               (start_cause_class(cause) == START_WAITS_BRIEFLY || cause == START_CAUSE_GATE_CLOSED);
+}
+
+/* The delay counts from the end of a start, since all of them may have to wait for libvirt first. */
+static void note_under_way(const HeldStart *held, void *userdata) {
+        Starters *s = userdata;
+
+        if (find_child(s, held->uuid) && is_due(held))
+                s->due_usec = now_monotonic();
 }
 
 static void serve(const HeldStart *held, void *userdata) {
         Starters *s = userdata;
 
         s->has_records = true;
-        if (!find_child(s, held->uuid) && (!held_is_automatic(held) || has_room_for_automatic(s)))
-                spawn(s, held->uuid, held_is_automatic(held));
+        if (find_child(s, held->uuid) || (held_is_automatic(held) && !has_room_for_automatic(s)))
+                return;
+        spawn(s, held->uuid, held_is_automatic(held));
+        if (held_is_automatic(held))
+                s->due_usec = now_monotonic();
+}
+
+static uint64_t read_delay(void) {
+        _cleanup_free_ char *text = NULL;
+
+        return qemu_conf_read(&text) < 0 ? 0 : qemu_conf_number(text, "auto_start_delay", 0) * USEC_PER_MSEC;
 }
 
 /* A standby record does not count. */
@@ -142,7 +171,7 @@ static void await_event(int records, int exits) {
 }
 
 void gate_start_held(void) {
-        Starters s = {};
+        Starters s = { .delay_usec = read_delay() };
         sigset_t signals;
 
         (void) sigemptyset(&signals);
@@ -157,6 +186,8 @@ void gate_start_held(void) {
                 reap(&s);
                 s.has_records = false;
                 s.gate_is_closed = !gate_is_open() && gate_is_enforced();
+                if (s.delay_usec > 0)
+                        held_each(note_under_way, &s);
                 held_each(serve, &s);
                 serve_images(&s);
                 if (!s.has_records && s.n == 0)
@@ -170,16 +201,13 @@ bool gate_has_unfinished_work(void) {
 }
 
 static void note_if_due(const HeldStart *held, void *userdata) {
-        StartCause cause = held_report_read(held).progress.cause;
-
-        if (held_is_automatic(held) &&
-                (start_cause_class(cause) == START_WAITS_BRIEFLY || cause == START_CAUSE_GATE_CLOSED))
+        if (is_due(held))
                 *(bool *) userdata = true;
 }
 
 void gate_await_automatic_starts(void) {
         uint64_t deadline_usec = now_monotonic() + SETTLE_USEC;
 
-        for (bool is_due = true; TAKE(is_due, false) && wait_interval(POLL_USEC, deadline_usec);)
-                held_each(note_if_due, &is_due);
+        for (bool has_due = true; TAKE(has_due, false) && wait_interval(POLL_USEC, deadline_usec);)
+                held_each(note_if_due, &has_due);
 }
