@@ -63,7 +63,8 @@ Sources=key:web
 
 *AllowAbsent=*
 	Members, written as in _Members=_, that may be on another host that is not connected to this one. It is then no problem
-	for the status that this host lacks them. A member that is defined here is judged as usual. Grants nothing, and applies only
+	for the status that this host lacks them. While such a member is defined here but stopped, it may be an old copy; see "Copies on
+	independent hosts" in *fence-virt*(7). Grants nothing, and applies only
 	to _Backend=libvirt_, since the other backends see every domain.
 
 # EVALUATION

@@ -45,8 +45,8 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 
 *A hung guest can be fenced*
 	A guest can be fenced even if its backup, snapshot or QEMU process hangs. After stopping a guest for a reboot, the host waits
-	up to three seconds for the start lock of its peers and five for the start, and then reports success. A single host waits up to
-	25 seconds for the start of a guest with shared disks.
+	up to three seconds for the start lock of its peers and five for the start, and then reports success. A single host waits longer
+	for the start of a guest with shared disks; see "On a single host" in *fenced-gate*(8).
 
 *A lost host needs evidence*
 	The guests of a lost host count as off once its power device says "off", Pacemaker has powered it off, or a person confirms
@@ -94,7 +94,7 @@ come first. If a guest runs twice, follow "A guest runs twice" in _runbook.md_. 
 :  Fence each node once with *fence-virtctl test --real*, and see that this very node reboots. See "Renaming a guest" and
    "Converting a device to node names" in _changes.md_.
 |  *Unknown host.* A host that is not connected runs the guest, and _OnlyHost=_, _EndedHereSec=_ or _UnknownIsOff=_ is
-   set, or local disks are shared undetected. The same goes for a guest that has migrated there from a host that is down,
+   set, or local disks are shared or copied undetected. The same goes for a guest that has migrated there from a host that is down,
    or within seconds of its previous migration.
 :  A running guest is reported as off.
 :  Connect all hosts that can run a guest.
@@ -212,7 +212,7 @@ remote libvirt or a driver other than QEMU, it deletes the image.
 |  migrating to another host
 :  The same, after aborting the migration. If it is too late to abort, failure.
 |  not running, with local disks
-:  Success, since it cannot run elsewhere.
+:  Success, since it cannot run elsewhere. But see "Copies on independent hosts".
 |  not running, with shared disks
 :  Failure, unless it was fenced, every reply about that was lost, and the last was due within 30 seconds. Or _OnlyHost=_ or
    _EndedHereSec=_ of *fence-virt.conf*(5) applies.
@@ -255,10 +255,11 @@ Everything else is shared, and a failed request names the disk and the cause:
 - an image below an active autofs mount point, unless a local file system is mounted there
 - other disks behind a RAID controller, SAS or virtio, unless the host has mounted their file system
 - a boot disk with _<shareable/>_, a passed-through boot or SCSI device, and any other disk that does not exist
-- an image below the mount point of network storage that is not mounted, if _/etc/fstab_, a mount unit in _/etc/systemd/system_ or a
+- an image below the mount point of network storage that is not mounted, if _/etc/fstab_, a mount unit of systemd or a
   pool of libvirt with a network or cluster file system lists it. Mount it, or remove the entry if it is obsolete.
 - an image below a directory that this host exports for writing, in _/etc/exports_, _/etc/exports.d_ or _/var/lib/nfs/etab_. That holds while
-  the NFS server is stopped, too. With _crossmnt_ or _fsid=0_, it includes the file systems that are mounted below the directory.
+  the NFS server is stopped, too. With _crossmnt_ or _fsid=0_, it includes the file systems that are mounted below the directory. An export does not
+  count if all its clients are loopback addresses, or IPv4 addresses in an active NAT or isolated network of this host's libvirt.
 - an image below a directory in _shared\_filesystems_ of _/etc/libvirt/qemu.conf_
 
 If no other host runs such a guest, set _OnlyHost=yes_. fence-virt does not detect that this host shares a disk in another way, as through
@@ -269,7 +270,17 @@ _noauto,\_netdev_.
 The maps of autofs, such as _/etc/auto.master_, are not read. While the automounter is stopped, an old image in the local directory below
 its mount point therefore counts as local. Delete such images, or list the mount point in _/etc/fstab_ in the same way.
 
-Unconnected hosts that each have a copy of a guest's boot disk run different guests, even if these have one name and share a further disk.
+## Copies on independent hosts
+
+A guest with local disks can still be copied to another host. For example, web2 was copied from kvm1 to kvm2, and kvm1 still has the old
+definition and image. kvm1 must not report web2 as off, nor start that copy, because both copies would write to the cluster's shareable disk.
+
+_AllowAbsent=_ in the group tells kvm1 that there is such a second host. For a stopped member that is listed there, a further shareable disk
+therefore counts as shared, unless it is local too. *fence-virtctl add* and the status warn of the stopped member; undefine the old copy.
+
+There is one exception: if libvirt's hook has seen the guest stop on this host within the last two minutes, the guest has run here last and
+counts as off. So its cluster can fence it after a crash. Without _AllowAbsent=_, or without a shareable disk, a host cannot tell an old copy from
+a stopped guest.
 
 ## On connected hosts
 

@@ -110,6 +110,9 @@ static int load_backends(Executor *executor, Configuration *c) {
         r = libvirt_load(&executor->dispatcher.local, executor->event, executor->paths.worker, c->settings);
         if (r < 0)
                 return r;
+        for (size_t i = 0; i < executor->dispatcher.local.n; i++)
+                queue_set_policy(executor->dispatcher.local.list[i],
+                        c->settings->backend == BACKEND_LIBVIRT ? c->policy : NULL);
         r = load_hosts(executor, c->settings->backend, &c->cluster);
         if (r < 0 || executor->hosts) /* hosts_configure() sets the backends */
                 return r;

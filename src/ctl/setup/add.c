@@ -163,6 +163,11 @@ static int add_member(Add *a, const char *word, const char *node) {
                         return r;
                 report_change(&m->t, subject, "may be on another host");
         }
+        const Domain *domain = a->allow_absent ? domains_find(&m->domains, word) : NULL;
+        if (domain && virDomainIsActive(domain->handle) == 0)
+                report_warning(&m->t,
+                        "%s is defined here, but does not run. If it is the old copy of a guest that another host has now, remove it: virsh undefine %s",
+                        subject, domain->uuid);
         const char *before = group_file_node(&m->group, identity_of_word(written));
         if (!node || (before && streq(before, node)))
                 return 0;

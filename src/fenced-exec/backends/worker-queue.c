@@ -53,6 +53,7 @@ struct WorkerQueue {
         unsigned workers_max;
         uint64_t connect_timeout_usec, ended_here_usec;
         bool only_host, has_peers;
+        Policy *policy; /* NULL unless AllowAbsent= applies */
         bool is_direct; /* its workers can do without the daemon */
         bool rechecks; /* it is pinged while it has an error */
 
@@ -245,6 +246,24 @@ void queue_on_activity(Backend *b) {
         b->unresponsive = false;
 }
 
+static uint32_t absence_flag(const WorkerQueue *q, const char *name, const char *uuid) {
+        return q->policy && policy_may_be_absent(q->policy, name, uuid) ? WORKER_JOB_MAY_BE_ABSENT : 0;
+}
+
+/* Only a lookup tells both the name and the UUID. If AllowAbsent= has either, its "off" needs more evidence, so it is repeated. */
+static bool job_repeats_lookup(QueuedJob *job, const WorkerEvent *event) {
+        WorkerQueue *q = queue_of(job);
+
+        if (job->message.kind != WORKER_JOB_RESOLVE || event->power != POWER_OFF || !job->task.handler ||
+                job->message.flags & WORKER_JOB_MAY_BE_ABSENT || !absence_flag(q, event->name, event->uuid))
+                return false;
+        job->message.flags |= WORKER_JOB_MAY_BE_ABSENT;
+        job->attempts = 0;
+        job->late = false;
+        TAILQ_INSERT_HEAD(&q->waiting, job, entry);
+        return true;
+}
+
 static void on_worker_event(const WorkerEvent *event, const WorkerRecord *records, void *userdata) {
         WorkerSlot *slot = userdata;
         WorkerQueue *q = slot->queue;
@@ -271,7 +290,8 @@ static void on_worker_event(const WorkerEvent *event, const WorkerRecord *record
         bool has_error = event->result == WORKER_UNREACHABLE ||
                          (job->message.kind == WORKER_JOB_PING && q->is_direct);
         COPY_STRING(q->backend.last_error, has_error ? event->message : "");
-        job_finish(job, event, records);
+        if (!job_repeats_lookup(job, event))
+                job_finish(job, event, records);
 }
 
 static void on_worker_lost(const char *why, void *userdata) {
@@ -457,6 +477,8 @@ static int queue_submit(Backend *b, const TaskRequest *request, Task **ret) {
         };
         if (request->request)
                 job->message.request = *request->request;
+        if (request->kind == WORKER_JOB_ACT)
+                job->message.flags |= absence_flag(q, job->message.request.name, job->message.request.uuid);
         COPY_STRING(job->message.target, target);
         if (request->domain)
                 COPY_STRING(job->message.domain, request->domain);
@@ -575,6 +597,7 @@ static void queue_free(Backend *b) {
         sd_event_source_disable_unref(q->recheck);
         sd_event_source_disable_unref(q->idle);
         sd_event_source_disable_unref(q->client_slot_request);
+        policy_unref(q->policy);
         free(q);
 }
 
@@ -628,4 +651,10 @@ void queue_configure(Backend *b, const Settings *settings) {
         q->ended_here_usec = settings->ended_here_usec;
         q->rechecks = q->kind->may_recheck && backend_kind_needs_libvirt(settings->backend);
         update_recheck(q);
+}
+
+void queue_set_policy(Backend *b, Policy *policy) {
+        WorkerQueue *q = (WorkerQueue *) b;
+
+        policy_unref(TAKE(q->policy, policy ? policy_ref(policy) : NULL));
 }

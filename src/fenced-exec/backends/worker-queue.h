@@ -11,6 +11,7 @@
  * on a separate connection. While it has an error, it is pinged until it has recovered; see QueueKind.may_recheck. */
 
 #include "backends/backend.h"
+#include "policy/policy.h"
 #include "policy/settings.h"
 
 enum { QUEUE_MAX = 4096 }; /* jobs, including active ones */
@@ -41,6 +42,9 @@ int queue_new(sd_event *event, const QueueKind *kind, const char *path, const ch
 
 /* Running workers are kept. */
 void queue_configure(Backend *b, const Settings *settings);
+
+/* For a host on its own, where AllowAbsent= shows that there is another one. NULL otherwise. */
+void queue_set_policy(Backend *b, Policy *policy);
 
 /* Records that the backend has responded. */
 void queue_on_activity(Backend *b);

@@ -238,9 +238,12 @@ static void put_member(HealthReply *h, const MemberTarget *t) {
         }
         Suggestion nearest =
                 !is_label && a.cause == MEMBER_CAUSE_ABSENT ? suggest(h, t->text) : (Suggestion){};
-        if (a.cause == MEMBER_CAUSE_ABSENT &&
-                member_may_be_elsewhere(
-                        h->executor->dispatcher->rules.settings, h->survey->policy, t->group, t->text)) {
+        bool may_be_elsewhere = member_may_be_elsewhere(
+                h->executor->dispatcher->rules.settings, h->survey->policy, t->group, t->text);
+        /* OnlyHost=yes is no cure where the group itself says that there is another host. */
+        if (may_be_elsewhere && a.cause == MEMBER_CAUSE_SHARED_STORAGE && a.now == ANSWER_NO)
+                a.cause = MEMBER_CAUSE_MAY_HAVE_MIGRATED;
+        if (may_be_elsewhere && a.cause == MEMBER_CAUSE_ABSENT) {
                 a.now = a.if_crashed = ANSWER_UNKNOWN;
                 a.cause = MEMBER_CAUSE_ELSEWHERE;
         }

@@ -165,8 +165,7 @@ static int list_records(Libvirt *libvirt, Job *job, const Locations *only_shared
         if (!records)
                 return job_fail(job, "Out of memory listing %d domains", n);
         for (int i = 0; i < n; i++)
-                if ((!only_shared ||
-                            libvirt_is_shared_among(libvirt, libvirt->listed.domains[i], only_shared)) &&
+                if ((!only_shared || libvirt_is_shared(libvirt, libvirt->listed.domains[i], only_shared)) &&
                         fill_record(libvirt->listed.domains[i], records + n_used)) {
                         if (n_each > 1) {
                                 libvirt_labels(job, libvirt->listed.domains[i], records[n_used + 1].name);

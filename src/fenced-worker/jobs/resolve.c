@@ -83,7 +83,8 @@ int libvirt_resolve(Libvirt *libvirt, Job *job) {
         else if (resolution.is_saved)
                 COPY_STRING(result->proof, WORKER_SAVED);
         else
-                COPY_STRING(result->proof, knowledge.standing == STANDING_OFF && markers_say_just_stopped(&o)
+                COPY_STRING(result->proof, knowledge.standing == STANDING_OFF &&
+                                                           markers_say_stopped_within(&o, JUST_STOPPED_USEC)
                                                    ? WORKER_JUST_STOPPED
                                                    : "");
         return 0;

@@ -40,11 +40,11 @@ void observe_markers(Observer *o) {
                 .is_accounted = !migration_state_is_unaccounted(o->uuid) };
 }
 
-bool markers_say_just_stopped(const Observer *o) {
+bool markers_say_stopped_within(const Observer *o, uint64_t usec) {
         uint64_t stopped_usec = 0;
 
         return libvirt_migration_state(o->libvirt, o->uuid, &stopped_usec) == MIGRATION_STOPPED_HERE &&
-               now_boottime() - stopped_usec < JUST_STOPPED_USEC;
+               now_boottime() - stopped_usec < usec;
 }
 
 /* The site's hooks may run before ours. */

@@ -9,5 +9,5 @@ void observe_markers(Observer *o);
 void observe_starts(Observer *o);
 void observe_intent(Observer *o);
 
-/* See WORKER_JUST_STOPPED. No proof depends on it. */
-bool markers_say_just_stopped(const Observer *o);
+/* True if the hook has seen the domain stop here within this time. */
+bool markers_say_stopped_within(const Observer *o, uint64_t usec);

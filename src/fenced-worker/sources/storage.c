@@ -7,11 +7,15 @@
 #include "basic/xml.h"
 #include "libvirt/lookup.h"
 #include "qemu/daemon-uri.h"
+#include "sources/records.h"
 
 #include <stdio.h>
 
 /* No earlier libvirt has shared_filesystems in its qemu.conf. */
 #define VERSION_SHARED_FILESYSTEMS 10000000UL
+/* Long enough for a cluster to notice the loss of a node and to ask. Too short for a person to copy the guest to another host, and for that
+ * copy to boot, rejoin and fail. */
+#define RAN_HERE_LAST_USEC (120 * USEC_PER_SEC)
 
 /* Paths only mean something if libvirt and we see the same files. */
 static bool is_this_host(const Libvirt *libvirt) {
@@ -79,12 +83,9 @@ static bool can_do_without_helper(const Libvirt *libvirt, const ChangeReply *fai
                libvirt->version < VERSION_SHARED_FILESYSTEMS;
 }
 
-/* known: may be NULL or empty. */
-static bool has_local_storage(const Libvirt *libvirt, Libvirt *helper, const char *xml, bool is_stored,
-        const Locations *known, char why[static STORAGE_WHY_SIZE]) {
-        StorageHost host = {
-                .root = "", .find_volume = find_volume, .userdata = (void *) libvirt, .is_stored = is_stored
-        };
+/* host: only is_stored, may_have_copy and the locations, which may be NULL or empty. */
+static bool has_local_storage(const Libvirt *libvirt, Libvirt *helper, const char *xml, StorageHost host,
+        char why[static STORAGE_WHY_SIZE]) {
         _cleanup_(locations_done) Locations asked = {};
         bool here = is_this_host(libvirt);
 
@@ -92,9 +93,12 @@ static bool has_local_storage(const Libvirt *libvirt, Libvirt *helper, const cha
                 here ? "libvirt did not report its disks" : "its disks are on another host");
         if (!here || !xml)
                 return false;
-        if (known && known->data)
-                host.locations = known;
-        else if (is_system_qemu(libvirt)) {
+        host.root = "";
+        host.find_volume = find_volume;
+        host.userdata = (void *) libvirt;
+        if (host.locations && !host.locations->data)
+                host.locations = NULL;
+        if (!host.locations && is_system_qemu(libvirt)) {
                 const ChangeReply reply = locate_disks(libvirt, helper, xml, &asked);
 
                 if (reply.error == 0)
@@ -121,7 +125,7 @@ Locations libvirt_locate_before_kill(Libvirt *libvirt, const char *name) {
 bool libvirt_located_is_shared(const Libvirt *libvirt, const char *xml, const Locations *locations) {
         char why[STORAGE_WHY_SIZE];
 
-        return !has_local_storage(libvirt, NULL, xml, false, locations, why);
+        return !has_local_storage(libvirt, NULL, xml, (StorageHost){ .locations = locations }, why);
 }
 
 bool libvirt_definition_is_shared(const Libvirt *libvirt, const char *xml) {
@@ -134,24 +138,22 @@ static char *stored_definition(Libvirt *libvirt, virDomainPtr domain) {
                        : NULL;
 }
 
-static bool is_domain_local(Libvirt *libvirt, virDomainPtr domain, char why[static STORAGE_WHY_SIZE]) {
+/* host: as above, without is_stored. */
+static bool is_domain_local(
+        Libvirt *libvirt, virDomainPtr domain, StorageHost host, char why[static STORAGE_WHY_SIZE]) {
         _cleanup_free_ char *stored = stored_definition(libvirt, domain), *live = NULL;
-        bool is_active = virDomainGetID(domain) != (unsigned) -1,
-             is_stored = !is_active || (stored && virDomainIsPersistent(domain) != 0);
+        bool is_active = virDomainGetID(domain) != (unsigned) -1;
 
-        if (!has_local_storage(libvirt, libvirt, stored, is_stored, NULL, why))
+        /* The question takes a call, and matters only to make more disks count. */
+        host.is_stored = !is_active || host.locations || (stored && virDomainIsPersistent(domain) != 0);
+        if (!has_local_storage(libvirt, libvirt, stored, host, why))
                 return false;
-        /* With qemu:///system, the live definition has come with the locations. */
-        if (is_system_qemu(libvirt) || !is_active)
+        /* The locations that fenced-change reports for a domain include its live definition. */
+        if (!is_active || (is_system_qemu(libvirt) && !host.locations))
                 return true;
         live = libvirt_xml_unless_stuck(libvirt, domain, 0, NULL);
-        return has_local_storage(libvirt, libvirt, live, false, NULL, why);
-}
-
-bool libvirt_is_shared(Libvirt *libvirt, virDomainPtr domain) {
-        char why[STORAGE_WHY_SIZE];
-
-        return !is_domain_local(libvirt, domain, why);
+        host.is_stored = false;
+        return has_local_storage(libvirt, libvirt, live, host, why);
 }
 
 Locations libvirt_locate_host(Libvirt *libvirt) {
@@ -163,24 +165,26 @@ Locations libvirt_locate_host(Libvirt *libvirt) {
 }
 
 /* The worker resolves the paths itself. fenced-change is asked about a domain only if that does not show its disks to be local. */
-bool libvirt_is_shared_among(Libvirt *libvirt, virDomainPtr domain, const Locations *host) {
-        _cleanup_free_ char *stored = host->data ? stored_definition(libvirt, domain) : NULL, *live = NULL;
-        bool is_active = virDomainGetID(domain) != (unsigned) -1;
+bool libvirt_is_shared(Libvirt *libvirt, virDomainPtr domain, const Locations *host) {
         char why[STORAGE_WHY_SIZE];
 
-        if (stored && is_active)
-                live = libvirt_xml_unless_stuck(libvirt, domain, 0, NULL);
-        if (stored && has_local_storage(libvirt, libvirt, stored, true, host, why) &&
-                (!is_active || has_local_storage(libvirt, libvirt, live, false, host, why)))
-                return false;
-        return libvirt_is_shared(libvirt, domain);
+        return !(host->data && is_domain_local(libvirt, domain, (StorageHost){ .locations = host }, why)) &&
+               !is_domain_local(libvirt, domain, (StorageHost){}, why);
+}
+
+static bool has_run_here_last(const Observer *o) {
+        bool is_active = o->domain ? virDomainGetID(o->domain) != (unsigned) -1
+                                   : o->reported && o->reported->report.has_status;
+
+        return is_active || markers_say_stopped_within(o, RAN_HERE_LAST_USEC);
 }
 
 void observe_storage(Observer *o) {
         const char *xml = o->reported ? o->reported->xml : NULL;
-        bool is_stored = o->reported && !o->reported->report.has_status;
+        const StorageHost host = { .is_stored = o->reported && !o->reported->report.has_status,
+                .may_have_copy = o->job->input.flags & WORKER_JOB_MAY_BE_ABSENT && !has_run_here_last(o) };
 
         o->facts.has_local_storage =
-                o->domain ? is_domain_local(o->libvirt, o->domain, o->storage)
-                          : has_local_storage(o->libvirt, o->libvirt, xml, is_stored, NULL, o->storage);
+                o->domain ? is_domain_local(o->libvirt, o->domain, host, o->storage)
+                          : has_local_storage(o->libvirt, o->libvirt, xml, host, o->storage);
 }

@@ -7,11 +7,10 @@
 
 void observe_storage(Observer *o);
 
-/* True if another host may have access to the domain's disks, or if libvirt does not tell them in time. */
-bool libvirt_is_shared(Libvirt *libvirt, virDomainPtr domain);
-/* The same in two steps, for many domains: the exports and mount points are read once. The first result is empty if that fails. */
+/* Reads the exports and mount points once, for many domains. The result is empty if that fails. */
 Locations libvirt_locate_host(Libvirt *libvirt);
-bool libvirt_is_shared_among(Libvirt *libvirt, virDomainPtr domain, const Locations *host);
+/* True if another host may have access to the domain's disks, or if libvirt does not tell them in time. */
+bool libvirt_is_shared(Libvirt *libvirt, virDomainPtr domain, const Locations *host);
 /* The same for a definition, which may be NULL. Starts a fenced-change of its own. */
 bool libvirt_definition_is_shared(const Libvirt *libvirt, const char *xml);
 

@@ -75,9 +75,10 @@ typedef enum WorkerJobFlags {
         WORKER_JOB_CHECK_CHANGE = 1 << 4,
         WORKER_JOB_FENCES = 1 << 5, /* ABSENCE: for an off or reboot, so no earlier image may be restored */
         WORKER_JOB_CANCELS_START = 1 << 6, /* ABSENCE: for an off, so a held start is dropped */
-        _WORKER_JOB_FLAGS_ALL = WORKER_JOB_FENCES | WORKER_JOB_CANCELS_START | WORKER_JOB_CHECK_CHANGE |
-                                WORKER_JOB_HAS_PEERS | WORKER_JOB_LABELS | WORKER_JOB_ONLY_HOST |
-                                WORKER_JOB_LOCK_START,
+        WORKER_JOB_MAY_BE_ABSENT = 1 << 7, /* RESOLVE, ACT: AllowAbsent= has the domain */
+        _WORKER_JOB_FLAGS_ALL = WORKER_JOB_MAY_BE_ABSENT | WORKER_JOB_FENCES | WORKER_JOB_CANCELS_START |
+                                WORKER_JOB_CHECK_CHANGE | WORKER_JOB_HAS_PEERS | WORKER_JOB_LABELS |
+                                WORKER_JOB_ONLY_HOST | WORKER_JOB_LOCK_START,
 } WorkerJobFlags;
 
 typedef struct WorkerJob {

@@ -497,6 +497,13 @@ bool policy_allows_absent(const Policy *p, const char *group, const char *entry)
         return false;
 }
 
+bool policy_may_be_absent(const Policy *p, const char *name, const char *uuid) {
+        for (size_t i = 0; i < p->absent.n; i++)
+                if (policy_word_is_label(p->absent.entries[i].text))
+                        return true;
+        return match_domain(&p->absent, &(PolicyDomain){ name, uuid, "" }, (Matches){});
+}
+
 const char *policy_name_reading(const Policy *p, const char *group, const char *uuid) {
         char dashed[WIRE_UUID_SIZE + 1];
 

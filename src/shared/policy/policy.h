@@ -177,6 +177,9 @@ bool policy_next_entry(const Policy *p, size_t *i, const char **ret_entry, const
 /* True if AllowAbsent= of the group has this entry: the member may be on a host that is not connected to this one. */
 bool policy_allows_absent(const Policy *p, const char *group, const char *entry);
 
+/* True if AllowAbsent= of any group has this domain. Its labels are not known, so any label there counts. */
+bool policy_may_be_absent(const Policy *p, const char *name, const char *uuid);
+
 /* 32 hex digits are listed as a UUID, but match a name too. Returns them as written in the group, or NULL. */
 const char *policy_name_reading(const Policy *p, const char *group, const char *uuid);
 

@@ -18,6 +18,7 @@ typedef struct DiskCheck {
         const StorageHost *host;
         StorageSearch search;
         bool is_stored; /* the definition that is being examined */
+        bool is_other; /* that is not the caller's, and so will not be started */
         char source[PATH_MAX]; /* the last source examined, for messages */
 } DiskCheck;
 
@@ -128,6 +129,13 @@ static void explain_device(const DiskCheck *check, const xmlNode *device, const 
                 dots, source, n > 0 ? ")" : "", check->search.why);
 }
 
+static bool is_shared_with_copy(DiskCheck *check, const xmlNode *device) {
+        if (!xml_child(device, "shareable") || xml_child(device, "readonly"))
+                return false;
+        return device_is_hard_disk(device) ? !is_chain_local(check, device)
+                                           : xml_is_element(device, "hostdev");
+}
+
 /* Only the domain's own disks count: the one that it boots from, and those that it alone writes to. libvirt knows nothing about disks
  * behind passed-through controllers, or about storage that the guest accesses over its network. */
 static bool is_device_local(
@@ -135,7 +143,11 @@ static bool is_device_local(
         const char *element = (const char *) device->name;
         bool is_own = is_boot || is_written_exclusively(device);
 
-        if (device_is_hard_disk(device) && is_own) {
+        if (!is_own && check->host->may_have_copy && is_shared_with_copy(check, device))
+                (void) snprintf(ret_why, STORAGE_WHY_SIZE,
+                        "another host may have a copy of it (AllowAbsent=) that uses its shareable disk %.16s. Undefine an old copy",
+                        xml_get(xml_child(device, "target"), "dev"));
+        else if (device_is_hard_disk(device) && is_own) {
                 if (is_disk_local(check, device))
                         return true;
                 explain_device(check, device, "dev", ret_why);
@@ -163,14 +175,17 @@ static bool are_devices_local(
         for (const xmlNode *n = devices ? devices->children : NULL; n; n = n->next) {
                 if (n->type != XML_ELEMENT_NODE)
                         continue;
-                /* A further disk that is absent is no sign of another host, unless it would be on shared storage. */
-                check->search.may_be_absent = boot && n != boot && device_is_hard_disk(n);
+                /* A further disk that is absent is no sign of another host, unless it would be on shared storage. Neither is any
+                 * disk of a definition that will not be started. */
+                check->search.may_be_absent =
+                        (check->is_other || (boot && n != boot)) && device_is_hard_disk(n);
                 check->search.was_absent = check->search.is_undecided = false;
                 if (!is_device_local(check, n, n == boot, ret_why))
                         return false;
                 bool is_root_folder = xml_is_element(n, "filesystem") && folder_may_be_root(n);
                 has_own = has_own || (is_root_folder && is_written_exclusively(n)) ||
-                          (device_is_hard_disk(n) && is_written_exclusively(n) && !check->search.was_absent);
+                          (device_is_hard_disk(n) && is_written_exclusively(n) &&
+                                  (check->is_other || !check->search.was_absent));
                 has_shareable = has_shareable || (device_is_hard_disk(n) && xml_child(n, "shareable"));
         }
         /* Another host can run it from a copy of what it only reads. */
@@ -197,6 +212,7 @@ static bool are_definitions_local(DiskCheck *check, const char *xml, char ret_wh
 
         if (!is_definition_local(check, xml, check->host->is_stored, ret_why))
                 return false;
+        check->is_other = true;
         for (Location entry; locations_next(check->search.locations, &offset, &entry);)
                 if ((entry.kind == LOCATION_LIVE || entry.kind == LOCATION_STORED) &&
                         !is_definition_local(check, entry.key, entry.kind == LOCATION_STORED, ret_why))

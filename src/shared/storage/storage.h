@@ -16,6 +16,8 @@ typedef struct StorageHost {
         const Locations *locations;
         /* The XML is the stored definition. Only matters if the locations lack that. */
         bool is_stored;
+        /* Another host may run a copy of the domain. A further shareable disk then counts too, since both would write to it. */
+        bool may_have_copy;
 } StorageHost;
 
 enum { STORAGE_WHY_SIZE = 160 };

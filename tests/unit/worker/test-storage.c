@@ -208,6 +208,18 @@ Test(storage, a_further_shareable_disk_does_not_count) {
         check_rows(rows, ELEMENTSOF(rows));
 }
 
+Test(storage, a_shareable_disk_counts_if_another_host_may_have_a_copy) {
+        char *root = tree_make("disks"), why[STORAGE_WHY_SIZE];
+        const StorageHost host = { .root = root, .may_have_copy = true };
+
+        cr_expect(storage_is_local(DOMAIN(HERE COMMON("vdb", "")), &host, why), "%s", why);
+        cr_expect(storage_is_local(DOMAIN(HERE WITH("<shareable/><readonly/>")), &host, why), "%s", why);
+        cr_expect_not(storage_is_local(DOMAIN(HERE SCSI("<shareable/>")), &host, why));
+        cr_expect_not(storage_is_local(DOMAIN(HERE WITH("<shareable/>")), &host, why));
+        cr_expect(strstr(why, "AllowAbsent=") && strstr(why, "vdb"), "%s", why);
+        tree_remove(root);
+}
+
 Test(storage, the_boot_disk_counts_whatever_it_is) {
         static const Row rows[] = {
                 /* without an order: the lowest target on the first bus */
@@ -385,6 +397,20 @@ Test(storage, a_running_domain_is_local_only_if_both_its_definitions_are) {
         };
 
         check_files("locations", rows, ELEMENTSOF(rows));
+}
+
+Test(storage, a_missing_disk_of_the_definition_that_is_not_started_decides_nothing) {
+        static const char live[] = DOMAIN(AT_HOME("")), stored[] = DOMAIN(ON("/home/ann/gone", "vda", ""));
+        _cleanup_(locations_done) Locations locations = {};
+        char *root = tree_make("locations"), why[STORAGE_WHY_SIZE];
+        const StorageHost host = { .root = root, .locations = &locations };
+
+        put_definition(root, "/etc/libvirt/qemu", stored, false);
+        put_definition(root, "/run/libvirt/qemu", live, true);
+        cr_assert_eq(locations_collect(root, "row", &locations), 0);
+        cr_expect(storage_is_local(live, &host, why), "%s", why);
+        cr_expect_eq(storage_judge(stored, &host, why), STORAGE_UNDECIDED);
+        tree_remove(root);
 }
 
 #define BASE(file, more) "<backingStore type='file'><source file='" file "'/>" more "</backingStore>"
