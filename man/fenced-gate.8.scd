@@ -126,7 +126,8 @@ These events make a held start obsolete:
 A fence from before the opening of the gate does not cancel an autostart, so the guest boots. If fence records arrive late, they
 apply only to what was saved or held before the boot or maintenance. A restart that was held at that time waits for them.
 
-libvirt-guests' settings _BYPASS_CACHE_, _START_DELAY_ and _SYNC_TIME_ do not apply to held starts. A drop-in keeps
+Automatic starts keep the distance that _auto\_start\_delay_ in _qemu.conf_ sets. libvirt-guests' settings
+_BYPASS_CACHE_, _START_DELAY_ and _SYNC_TIME_ do not apply to held starts. A drop-in keeps
 _libvirt-guests.service_ active although its starts were refused, so that it still saves the guests at shutdown.
 
 ## On a single host
@@ -156,6 +157,8 @@ The service gives a start up, and the status warns of it with the command that s
 
 - libvirt has first refused the restart a minute ago, since a person may be repairing the image by then. A refusal for the gate or a start
   lock does not count, and an autostart has no such limit;
+- the new QEMU has exited during its start without an error, as after *virsh destroy*. libvirt before 11.3 can cause the same by mistake. There,
+  the start is repeated if that QEMU was less than a second old, or if another domain has started or stopped since a minute before the fence;
 - on a single host, the request cannot wait any longer, or an _on_ has come too late or has failed;
 - a single host has relied on _OnlyHost=yes_, which is no longer set;
 - a single host has relied on local disks, and an edit of the domain, an export or a mount has made them shared;

@@ -29,6 +29,8 @@
 /* See VERSION_EXIT_RACE_FIXED. A QEMU that has ended later than YOUNG_USEC after its start is no victim of that. */
 #define SURVIVES_USEC (100 * USEC_PER_MSEC)
 #define YOUNG_USEC    USEC_PER_SEC
+/* How long before a record the start or stop of another domain may have begun to occupy libvirt's thread. */
+#define BUSY_USEC (60 * USEC_PER_SEC)
 enum { PERMISSION_SEC = 15 };
 
 typedef struct Starter {
@@ -321,6 +323,22 @@ static void leave_standby(const Starter *s) {
                 (void) standby_remove(standby.uuid);
 }
 
+/* libvirt's thread handles the old instance's exit as soon as the start lets go of the domain's lock, unless another domain holds it up. */
+static bool may_be_mistaken_kill(const HeldStart *held) {
+        _cleanup_(closedirp) DIR *logs = opendir(LIBVIRT_LOG_DIR);
+        _cleanup_free_ char *log = NULL;
+        char own[sizeof(held->name) + sizeof(".log")];
+
+        (void) snprintf(own, sizeof(own), "%s.log", held->name);
+        for (const struct dirent *entry; logs && (entry = readdir(logs));)
+                if (entry->d_name[0] != '.' && !streq(entry->d_name, own) &&
+                        file_time(dirfd(logs), entry->d_name) + BUSY_USEC >= held->accepted_usec)
+                        return true;
+        ssize_t n = logs ? domain_log_read(held->name, &log) : -errno;
+        uint64_t launched_usec = n > 0 ? log_last_instance(log, (size_t) n).start_usec : 0;
+        return launched_usec == 0 || clock_usec(CLOCK_REALTIME) - YOUNG_USEC <= launched_usec;
+}
+
 static StartResult ask_libvirt_to_start(Starter *s, ChangeReply *ret_reply, pid_t *ret_pid) {
         unsigned long version = 0;
 
@@ -329,6 +347,9 @@ static StartResult ask_libvirt_to_start(Starter *s, ChangeReply *ret_reply, pid_
                 &(ChangeContext){ .has_definitions = !held_is_automatic(&s->held) },
                 s->held.kind == HELD_RESTART ? CHANGE_RESTART : CHANGE_START, s->held.uuid);
         StartResult result = start_result_of(ret_reply, virConnectIsAlive(s->connection) == 1, version);
+        if (result == START_RESULT_INTERRUPTED && ret_reply->error == VIR_ERR_OPERATION_ABORTED &&
+                !may_be_mistaken_kill(&s->held))
+                return START_RESULT_KILLED;
         if (result != START_RESULT_STARTED)
                 return result;
         if (has_survived(&s->held, version, ret_pid)) {

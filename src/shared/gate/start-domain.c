@@ -41,6 +41,8 @@ StartResult start_result_of(const ChangeReply *reply, bool is_connected, unsigne
                 return START_RESULT_UNANSWERED;
         if (reply->error == VIR_ERR_NO_DOMAIN)
                 return START_RESULT_NO_DEFINITION;
+        if (reply->error == VIR_ERR_OPERATION_ABORTED && version >= VERSION_EXIT_RACE_FIXED)
+                return START_RESULT_KILLED;
         return reply->error == VIR_ERR_HOOK_SCRIPT_FAILED || version >= VERSION_EXIT_RACE_FIXED
                        ? START_RESULT_REFUSED
                        : START_RESULT_INTERRUPTED;

@@ -63,6 +63,8 @@ static const struct {
                 "OnlyHost=yes is no longer set, so another host may run it." },
         [START_CAUSE_REFUSED] = { START_IS_GIVEN_UP,
                 "libvirt has not started it within a minute of its first refusal." },
+        [START_CAUSE_KILLED] = { START_IS_GIVEN_UP,
+                "its new QEMU was ended during the start, as by virsh destroy." },
 };
 
 StartCauseClass start_cause_class(StartCause cause) {
@@ -317,6 +319,8 @@ StartProgress start_attempt_end(
         bool is_soon = !is_refusal && progress.n_attempts <= RETRIES_SOON;
         unsigned n_doublings =
                 progress.n_attempts <= DOUBLINGS_MAX ? progress.n_attempts - 1 : DOUBLINGS_MAX;
+        if (result == START_RESULT_KILLED)
+                return start_note_step(progress, drop_because(START_CAUSE_KILLED));
         progress.retry_usec = now_usec + (is_soon ? RETRY_SOON_USEC : RETRY_USEC << n_doublings);
         if (!is_soon && !progress.is_unanswered && result != START_RESULT_HELD_BACK &&
                 progress.refused_usec == 0)

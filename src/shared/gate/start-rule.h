@@ -117,6 +117,7 @@ typedef enum StartCause {
         START_CAUSE_REQUEST_ENDED,
         START_CAUSE_NOT_ONLY_HOST,
         START_CAUSE_REFUSED,
+        START_CAUSE_KILLED,
         _START_CAUSE_MAX,
 } StartCause;
 
@@ -228,6 +229,7 @@ typedef enum StartResult {
         START_RESULT_REFUSED,
         START_RESULT_HELD_BACK, /* our own hook has refused it, for the gate or a start lock */
         START_RESULT_INTERRUPTED, /* libvirt 9.0 may have killed the new QEMU in place of the old one */
+        START_RESULT_KILLED, /* by someone else, as with virsh destroy */
         START_RESULT_NO_DEFINITION,
         START_RESULT_STARTED,
 } StartResult;

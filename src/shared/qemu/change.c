@@ -220,9 +220,18 @@ static ChangeReply abort_migration(virDomainPtr domain, uint64_t budget_end_usec
                        : reply_of(answer);
 }
 
+static ChangeReply start_failed(void) {
+        bool was_killed = start_error_shows_kill(virGetLastErrorMessage());
+        ChangeReply reply = change_libvirt_failed();
+
+        if (was_killed)
+                reply.error = VIR_ERR_OPERATION_ABORTED;
+        return reply;
+}
+
 /* An image that is older than a fence has been removed, or the hook refuses it. */
 static ChangeReply start_domain(virDomainPtr domain) {
-        return make_reply(virDomainCreate(domain));
+        return virDomainCreate(domain) < 0 ? start_failed() : (ChangeReply){};
 }
 
 /* libvirt unlinks the file whether or not it knows of an image. A missing one is a success: the domain may just have been
@@ -257,10 +266,11 @@ ChangeReply change_restart(virConnectPtr connection, const char *uuid, const cha
         created = create_from(connection, xml);
         if (created)
                 return (ChangeReply){};
-        ChangeReply refused = change_libvirt_failed();
+        ChangeReply refused = start_failed();
         /* An off request has ended the start, and would have to wait for a second one. */
         bool is_cancelled = was_held && !state_exists(DIR_HELD, uuid);
-        if (!domain || is_cancelled || virDomainIsActive(domain) != 0)
+        if (!domain || is_cancelled || refused.error == VIR_ERR_OPERATION_ABORTED ||
+                virDomainIsActive(domain) != 0)
                 return refused;
         log_warning("Cannot restart domain %s from its live definition, trying the stored one: %s", uuid,
                 refused.message);

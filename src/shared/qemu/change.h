@@ -36,7 +36,8 @@ const char *change_describe(ChangeKind kind);
 /* The flags of timed_call_get_xml() for the definition that a domain runs with, including display passwords. */
 #define LIVE_DEFINITION_FLAGS (VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_MIGRATABLE)
 
-/* Boots a domain from its live definition. If libvirt refuses that, a persistent domain boots from its stored one. */
+/* Boots a domain from its live definition. If libvirt refuses that, a persistent domain boots from its stored one. The error of any start is
+ * VIR_ERR_OPERATION_ABORTED if a signal has ended the new QEMU. */
 ChangeReply change_restart(virConnectPtr connection, const char *uuid, const char *xml);
 
 /* Returns a copy of a live definition without what existed only for that instance, or NULL. The

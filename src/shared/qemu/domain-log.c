@@ -145,3 +145,20 @@ LogEnd log_end(const LogInstance *instance, uint64_t aborted_usec) {
 uint64_t log_mark(const LogInstance *instance) {
         return instance->migration_usec ?: instance->start_usec;
 }
+
+bool start_error_shows_kill(const char *error) {
+        static const char *const exits[] = { "exited while connecting to monitor",
+                "unexpectedly closed the monitor" };
+
+        for (size_t i = 0; i < ELEMENTSOF(exits); i++) {
+                const char *found = strstr(error, exits[i]), *output = found ? strstr(found, ": ") : NULL;
+
+                if (found && !output)
+                        return true;
+                if (!found)
+                        continue;
+                const char *line = (strrchr(output, '\n') ?: output + 1) + 1;
+                return !*line || strstr(line, ": terminating on signal ") || strstr(line, ": warning: ");
+        }
+        return false;
+}

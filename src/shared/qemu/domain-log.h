@@ -55,3 +55,7 @@ LogEnd log_end(const LogInstance *instance, uint64_t aborted_usec);
 
 /* Identifies the last start or outgoing migration. Whoever knows where the guest is after it can record that under this number. */
 uint64_t log_mark(const LogInstance *instance);
+
+/* For libvirt's error about a failed start, which ends with what QEMU has logged: true if QEMU has exited without an error of its own. That
+ * is all that libvirt shows of a "virsh destroy" during a start. */
+bool start_error_shows_kill(const char *error);

@@ -161,3 +161,24 @@ Test(domain_log, only_a_crash_after_the_signal_of_libvirt_is_a_mistaken_kill) {
                 cr_expect_eq(log_shows_mistaken_kill(table[i].log, strlen(table[i].log), 831), table[i].want,
                         "%s", table[i].log);
 }
+
+Test(domain_log, a_start_was_killed_only_if_qemu_has_exited_without_an_error) {
+        static const struct {
+                const char *error;
+                bool was_killed;
+        } rows[] = {
+                { "internal error: process exited while connecting to monitor", true },
+                { "internal error: QEMU unexpectedly closed the monitor (vm='web2')", true },
+                { "internal error: qemu unexpectedly closed the monitor: qemu: a\nqemu: terminating on signal 15 from pid 7",
+                        true },
+                { "internal error: qemu unexpectedly closed the monitor: qemu: warning: host doesn't support a feature",
+                        true },
+                { "internal error: process exited while connecting to monitor: qemu: warning: a\nqemu: Failed to get \"write\" lock",
+                        false },
+                { "Hook script execution failed: internal error", false },
+                { "", false },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++)
+                cr_expect_eq(start_error_shows_kill(rows[i].error), rows[i].was_killed, "%s", rows[i].error);
+}
