@@ -71,7 +71,9 @@ static Restart prepare_restart(Libvirt *libvirt, Job *job, const IntentRecord *r
         uint64_t reply_usec = wait_usec > 0 ? asked_usec + wait_usec : permit_reply_time(&record->request);
 
         permit_set(held, permit, job, asked_usec, reply_usec < latest_usec ? reply_usec : latest_usec);
-        held->not_before_usec = has_exit_race(libvirt, record) ? record->dead_usec + EXIT_HANDLER_USEC : 0;
+        /* A start whose permit never ends need not wait, since it can be repeated. */
+        bool must_wait = held->permit_end_usec != UINT64_MAX && has_exit_race(libvirt, record);
+        held->not_before_usec = must_wait ? record->dead_usec + EXIT_HANDLER_USEC : 0;
         return restart;
 }
 
