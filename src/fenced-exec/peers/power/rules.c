@@ -2,6 +2,8 @@
 
 #include "peers/power/rules.h"
 
+#include <assert.h>
+
 /* How many turns longer an isolated host waits than one that is better connected. That one then has two of its own. */
 enum { RANK_TURNS = 4 };
 /* How often a lack of quorum is noted, because each change is written to disk. */
@@ -38,7 +40,10 @@ static void expire_limits(HostState *h, uint64_t now_usec) {
         /* The peer has answered since. If its epoch is still the same, the power was not cut. */
         if (h->synced && p->view_asked_usec > p->off_usec)
                 p->off_epoch = 0;
-        /* Otherwise every later boot of this host would begin the interval again. */
+        /* An interval that has ended is forgotten. Otherwise:
+         * 1. This host powers the peer off, and stores the time. The interval passes.
+         * 2. This host boots. power_after_boot() cannot tell how old that time is, and begins the interval again.
+         * 3. The peer hangs, and this host refuses a power-off that it may make. */
         if (!is_within_interval(p->off_usec, now_usec) && p->wanted != WANT_ON)
                 p->off_usec = 0;
         if (!is_within_interval(p->struck_usec, now_usec) && !h->connected)
@@ -95,7 +100,11 @@ void power_receive_view(
         }
 }
 
-/* True if every witness has said since this time, and recently, that it has none of these signs of the peer. */
+/* True if every witness has said since this time, and recently, that it has none of these signs of the peer. A view counts from when it
+ * was asked for, not from when it arrived. Otherwise:
+ * 1. The peer reboots, and a witness answers that it does not hear the peer. That answer is delayed.
+ * 2. The peer returns to the witness, but not to this host, which claims the power-off.
+ * 3. The old answer arrives, and this host cuts the power of a peer that the witness can hear. */
 static bool witnesses_agree(
         const HostStates *s, const HostState *h, uint32_t signs, uint64_t since_usec, uint64_t now_usec) {
         for (const HostState *witness = s->peers; witness < s->peers + s->n; witness++) {
@@ -111,7 +120,10 @@ static bool witnesses_agree(
 }
 
 /* Of several hosts that claim the power-off, the one with the lowest node ID proceeds. Its PING carries the claim, so each of the others
- * has either begun before it answers, or defers from then on. */
+ * has either begun before it answers, or defers from then on. Otherwise:
+ * 1. Two hosts lose the same peer, and each hears from the other that the peer is silent.
+ * 2. The first powers the peer off, and on again.
+ * 3. The command of the second arrives late, and cuts the power of the peer that has just returned. */
 static bool witness_goes_first(const HostStates *s, const HostState *h) {
         for (const HostState *witness = s->peers; witness < s->peers + s->n; witness++) {
                 uint32_t flags =
@@ -145,7 +157,10 @@ static bool carrier_has_just_changed(const HostState *h, uint64_t now_usec) {
 }
 
 /* Quorum can return before the peer's switch port forwards, so its return counts as a change of the carrier. The time is noted while quorum
- * is still lacking, so that it survives a restart; but not once that would prolong the isolation delay. */
+ * is still lacking, so that it survives a restart; but not once that would prolong the isolation delay. Otherwise:
+ * 1. A switch reboots. This host loses its quorum and the peer.
+ * 2. This host's port forwards again, and the quorum device gives it a vote. The peer's port still blocks.
+ * 3. Nothing shows isolation any more, so this host powers off a peer that would have answered within seconds. */
 static void note_lack_of_quorum(HostState *h, const PowerConditions *conditions, uint64_t now_usec) {
         PeerPower *p = &h->power;
 
@@ -206,6 +221,10 @@ static bool track_silence(HostState *h, uint64_t now_usec) {
         return true;
 }
 
+/* The witnesses must have answered after the reading began. Otherwise:
+ * 1. The witnesses do not hear the peer, and the device reads "off".
+ * 2. In between, the peer has joined a witness: the device belongs to another machine.
+ * 3. The older answers confirm the reading, and the running guests of the peer count as off. */
 static void apply_evidence(HostStates *s, HostState *h, uint64_t now_usec) {
         const PowerDevice *d = power_find_off(h, now_usec);
 
@@ -272,7 +291,9 @@ PowerVerdict power_decide(
                 return POWER_LEFT_TO_WITNESS;
 
         const PowerDevice *d = power_find_switch(h, now_usec);
-        assert(d);
+        assert(d && d->reading.probe == PROBE_SILENT);
+        assert(!host_is_running(h) && !h->power.is_switching && !power_is_rate_limited(h, now_usec));
+        assert(h->power.claim_usec != 0 && h->power.lost_usec != 0 && s->gate_open);
         PowerOrder order = { .device = (size_t) (d - h->power.devices), .digest = d->reading.digest };
         if (!power_take_turn(s, h, conditions->own_turn_usec, now_usec, &order.send_by_usec))
                 return POWER_AWAITS_TURN;
