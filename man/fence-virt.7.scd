@@ -121,7 +121,7 @@ come first. If a guest runs twice, follow "A guest runs twice" in _runbook.md_. 
 :  The guest runs twice, or is reported as off.
 :  Give no guest to a host that is not up, and rename none there. Follow "Enabling disk locking" in _shared-storage.md_.
 |  *Old memory.* After a fence, a person restores a snapshot with memory, or uses *gate resume*. The same goes for an image of
-   *virsh save* if the guest has run since that save, or on another host.
+   *virsh save* if the guest has run since that save, or on another host, or if its log has lost that save.
    Or an image's time or the clock is wrong, or the host crashes before it has stored the fence.
 :  The guest resumes with memory from before its fence.
 :  Boot fenced guests. Copy images with their times, and keep the clock right.
@@ -256,7 +256,7 @@ Everything else is shared, and a failed request names the disk and the cause:
 - other disks behind a RAID controller, SAS or virtio, unless the host has mounted their file system
 - a boot disk with _<shareable/>_, a passed-through boot or SCSI device, and any other disk that does not exist
 - an image below the mount point of network storage that is not mounted, if _/etc/fstab_, a mount unit of systemd or a
-  pool of libvirt with a network or cluster file system lists it. Mount it, or remove the entry if it is obsolete.
+  pool of libvirt lists it. Mount it, or remove the entry if it is obsolete.
 - an image below a directory that this host exports for writing, in _/etc/exports_, _/etc/exports.d_ or _/var/lib/nfs/etab_. That holds while
   the NFS server is stopped, too. With _crossmnt_ or _fsid=0_, it includes the file systems that are mounted below the directory. An export does not
   count if all its clients are loopback addresses, or IPv4 addresses in an active NAT or isolated network of this host's libvirt.
@@ -279,7 +279,8 @@ _AllowAbsent=_ in the group tells kvm1 that there is such a second host. For a s
 therefore counts as shared, unless it is local too. *fence-virtctl add* and the status warn of the stopped member; undefine the old copy.
 
 There is one exception: if libvirt's hook has seen the guest stop on this host within the last two minutes, the guest has run here last and
-counts as off. So its cluster can fence it after a crash. Without _AllowAbsent=_, or without a shareable disk, a host cannot tell an old copy from
+counts as off. The same goes while libvirt has not cleaned up after it. So its cluster can fence it after a crash; undefine the old copy
+before you start the new one. A host restarts such a guest only while a request waits for that. Without _AllowAbsent=_, or without a shareable disk, a host cannot tell an old copy from
 a stopped guest.
 
 ## On connected hosts

@@ -44,6 +44,19 @@ static int write_file(Transaction *t) {
         return transaction_write(t, ONLY_HOST_PATH, before, ONLY_HOST_TEXT);
 }
 
+/* The executor would then confirm the old copy of a guest that runs on that other host. */
+static int refuse_beside_absent_members(Transaction *t) {
+        _cleanup_(group_files_done) GroupFiles all = {};
+
+        (void) group_files_load(GROUP_FILES_DIR, &all);
+        for (size_t i = 0; i < all.n; i++)
+                if (all.list[i].words[GROUP_ALLOW_ABSENT].n > 0)
+                        return transaction_fail(t,
+                                "AllowAbsent= in %s says that another host may run these guests. If there is no such host, remove that line first",
+                                all.list[i].path);
+        return 0;
+}
+
 int only_host_write(Transaction *t) {
         _cleanup_(settings_freep) Settings *before = NULL, *after = NULL;
 
@@ -57,7 +70,9 @@ int only_host_write(Transaction *t) {
                 report_state(t, "host", "OnlyHost=yes in %s", before->only_host_origin);
                 return 0;
         }
-        r = write_file(t);
+        r = refuse_beside_absent_members(t);
+        if (r >= 0)
+                r = write_file(t);
         if (r >= 0 && !t->dry_run)
                 r = load_settings(t, &after);
         if (r < 0)

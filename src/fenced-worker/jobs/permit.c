@@ -6,6 +6,10 @@
 #include "qemu/migration-state.h"
 #include "sources/storage.h"
 
+static bool may_be_absent(const Job *job) {
+        return job->input.flags & WORKER_JOB_MAY_BE_ABSENT;
+}
+
 static PermitFacts recorded_facts(const Job *job, const IntentRecord *record) {
         bool is_only_host = job->input.flags & WORKER_JOB_ONLY_HOST;
 
@@ -20,14 +24,15 @@ static PermitFacts recorded_facts(const Job *job, const IntentRecord *record) {
 }
 
 /* libvirt is not asked, since it may be cleaning up. */
-static bool files_show_local_disks(Libvirt *libvirt, const char *uuid) {
+static bool files_show_local_disks(Libvirt *libvirt, const char *uuid, bool may_have_copy) {
         _cleanup_(reports_done) Reports domains = {};
 
         if (libvirt->proof_method != PROOF_BY_PIDFD ||
                 reports_read(libvirt, uuid, READ_DEFINITIONS, &domains) < 0)
                 return false;
         const ReportedDomain *domain = reports_find(&domains, uuid);
-        return domain && !libvirt_definition_is_shared(&(Libvirt){ .uri = libvirt->uri }, domain->xml);
+        return domain &&
+               !libvirt_definition_is_shared(&(Libvirt){ .uri = libvirt->uri }, domain->xml, may_have_copy);
 }
 
 StartPermit permit_choose(Libvirt *libvirt, const Job *job, const IntentRecord *record) {
@@ -36,8 +41,12 @@ StartPermit permit_choose(Libvirt *libvirt, const Job *job, const IntentRecord *
 
         if (facts.has_peers && !facts.may_have_copy)
                 facts.may_have_copy = migration_state_has_migrated(uuid);
-        if (record->has_local_disks == PRESENCE_UNKNOWN && !facts.has_local_disks && !facts.may_have_copy)
-                facts.has_local_disks = files_show_local_disks(libvirt, uuid);
+        bool is_unknown = record->has_local_disks == PRESENCE_UNKNOWN && !facts.has_local_disks &&
+                          !facts.may_have_copy;
+        /* The kill has ignored a shareable disk, but a late start would share it with a copy that was started on another host meanwhile. */
+        if (is_unknown ||
+                (facts.has_local_disks && may_be_absent(job) && libvirt->proof_method == PROOF_BY_PIDFD))
+                facts.has_local_disks = files_show_local_disks(libvirt, uuid, may_be_absent(job));
         return start_choose_permit(&facts);
 }
 
@@ -56,7 +65,8 @@ uint64_t permit_reply_time(const FenceRequest *request) {
 }
 
 bool permit_may_be_kill(const Job *job, const IntentRecord *record) {
-        const PermitFacts facts = recorded_facts(job, record);
+        PermitFacts facts = recorded_facts(job, record);
 
+        facts.has_local_disks = facts.has_local_disks && !may_be_absent(job);
         return start_choose_permit(&facts) == PERMIT_KILL;
 }

@@ -128,8 +128,10 @@ bool libvirt_located_is_shared(const Libvirt *libvirt, const char *xml, const Lo
         return !has_local_storage(libvirt, NULL, xml, (StorageHost){ .locations = locations }, why);
 }
 
-bool libvirt_definition_is_shared(const Libvirt *libvirt, const char *xml) {
-        return libvirt_located_is_shared(libvirt, xml, NULL);
+bool libvirt_definition_is_shared(const Libvirt *libvirt, const char *xml, bool may_have_copy) {
+        char why[STORAGE_WHY_SIZE];
+
+        return !has_local_storage(libvirt, NULL, xml, (StorageHost){ .may_have_copy = may_have_copy }, why);
 }
 
 static char *stored_definition(Libvirt *libvirt, virDomainPtr domain) {
