@@ -39,8 +39,9 @@ static bool find_device(const char *source, char ret[static PATH_MAX]) {
 }
 
 static bool is_network_device(const char *path, const char *options) {
-        return is_in_list("_netdev", options) || starts_with(path, "/dev/drbd") ||
-               starts_with(path, "/dev/rbd") || starts_with(path, "/dev/nbd");
+        return is_in_list("_netdev", options) || strstr(options, "iscsi") ||
+               starts_with(path, "/dev/drbd") || starts_with(path, "/dev/rbd") ||
+               starts_with(path, "/dev/nbd");
 }
 
 void fstab_take_entry(const FstabEntry *entry, MountPointHandler *each, void *userdata) {
@@ -50,9 +51,11 @@ void fstab_take_entry(const FstabEntry *entry, MountPointHandler *each, void *us
 
         if (point[0] != '/' || streq(point, "/") || streq(type, "swap"))
                 return;
-        if (is_in_list("bind", options) || is_in_list("rbind", options))
+        /* The file of a loop device is judged like a directory to bind. */
+        if (is_in_list("bind", options) || is_in_list("rbind", options) ||
+                (is_in_list("loop", options) && source[0] == '/'))
                 each(point, ORIGIN_BIND, source, userdata);
-        else if (is_in_list(type, "gfs,gfs2,gpfs,lustre,ocfs2,vxfs"))
+        else if (is_in_list(type, "gfs,gfs2,gpfs,lustre,ocfs2,vmfs,vxfs"))
                 each(point, ORIGIN_REMOTE, source, userdata);
         else if (find_device(source, device))
                 each(point, is_network_device(device, options) ? ORIGIN_UNKNOWN : ORIGIN_DEVICE, device,

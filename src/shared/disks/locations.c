@@ -220,13 +220,20 @@ static void take_fstab(Collector *c, char *text) {
 
 static void take_pool(Collector *c, char *text) {
         _cleanup_(xmlFreeDocp) xmlDocPtr doc = xml_parse(text, strlen(text));
-        xmlNodePtr node = xml_first(xmlDocGetRootElement(doc),
-                "/pool[@type='netfs' or @type='fs' and source/format[@type='gfs' or @type='gfs2' or @type='ocfs2' or @type='vmfs']]/target/path",
-                "");
+        xmlNodePtr pool = xml_first(xmlDocGetRootElement(doc), "/pool[@type='netfs' or @type='fs']", "");
+        xmlNodePtr node = pool ? xml_first(pool, "target/path", "") : NULL;
         _cleanup_(xmlFreep) xmlChar *path = node ? xmlNodeGetContent(node) : NULL;
 
-        if (path && path[0] == '/')
+        if (!path || path[0] != '/')
+                return;
+        const xmlNode *source = xml_child(pool, "source");
+        if (xml_is(pool, "type", "netfs"))
                 add_mount_point((const char *) path, ORIGIN_REMOTE, "", c);
+        else
+                fstab_take_entry(
+                        &(FstabEntry){ xml_get(xml_child(source, "device"), "path"), (const char *) path,
+                                xml_get(xml_child(source, "format"), "type"), "" },
+                        add_mount_point, c);
 }
 
 static bool may_hold_disk(const Collector *c, const char *point) {
