@@ -253,10 +253,10 @@ bool start_gate_admits_restore(const char *name, const char *xml, size_t size) {
         const GateDomain domain = identify_domain(&(Gate){}, name, xml, size);
         _cleanup_free_ char *tail = NULL;
         ssize_t n = domain_log_read(name, &tail);
-        const LogInstance last = n < 0 ? (LogInstance){} : log_last_guest(tail, (size_t) n);
+        uint64_t saved_usec = n < 0 ? 0 : log_last_save(tail, (size_t) n, domain.uuid);
 
-        if (!uuid_equal(last.uuid, domain.uuid) || image_may_exist(name) ||
-                image_state_at(name, &domain, last.saved_usec) != IMAGE_OUTDATED)
+        if (saved_usec == 0 || image_may_exist(name) ||
+                image_state_at(name, &domain, saved_usec) != IMAGE_OUTDATED)
                 return true;
         (void) fprintf(stderr,
                 "fence-virt: the domain was fenced after it was saved, so its memory must not be restored. To boot it, run \"virsh start %s\".\n",

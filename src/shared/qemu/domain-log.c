@@ -94,13 +94,14 @@ LogInstance log_last_instance(const char *log, size_t size) {
         return instance;
 }
 
-LogInstance log_last_guest(const char *log, size_t size) {
+static LogInstance skip_failed_starts(const char *log, size_t size, bool also_incoming) {
         enum { FAILED_BOOTS_MAX = 64 }; /* each costs a pass over the log */
 
         for (unsigned n = 0;; n++) {
                 const LogInstance instance = log_last_instance(log, size);
                 bool has_failed_to_boot = instance.stop == LOG_STOP_FAILED && instance.start_usec > 0 &&
-                                          !instance.is_incoming && instance.migration_usec == 0;
+                                          (also_incoming || !instance.is_incoming) &&
+                                          instance.migration_usec == 0;
 
                 if (!has_failed_to_boot || n == FAILED_BOOTS_MAX)
                         return instance;
@@ -108,6 +109,17 @@ LogInstance log_last_guest(const char *log, size_t size) {
                 if (size <= strlen(TIME_EXAMPLE)) /* the log begins with that boot */
                         return instance;
         }
+}
+
+LogInstance log_last_guest(const char *log, size_t size) {
+        return skip_failed_starts(log, size, false);
+}
+
+uint64_t log_last_save(const char *log, size_t size, const char *uuid) {
+        const LogInstance instance = skip_failed_starts(log, size, true);
+
+        /* The UUID is logged at the start, which may have been rotated away. */
+        return !instance.uuid[0] || uuid_equal(instance.uuid, uuid) ? instance.saved_usec : 0;
 }
 
 bool log_shows_mistaken_kill(const char *log, size_t size, pid_t daemon) {

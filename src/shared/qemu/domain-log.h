@@ -34,6 +34,8 @@ typedef struct LogInstance {
 LogInstance log_last_instance(const char *log, size_t size);
 /* The same, but skips the boots that have failed, since the guest is still where it was before them. */
 LogInstance log_last_guest(const char *log, size_t size);
+/* When this domain was saved, if it has not run since; otherwise 0. A restore that has failed does not count. */
+uint64_t log_last_save(const char *log, size_t size, const char *uuid);
 
 /* True if this libvirt daemon has terminated the last QEMU, and then taken that for a crash. It does so when it attributes the exit of the
  * previous QEMU to this one. A destroy is logged with another reason, and after a guest's panic the signal follows the reason. */

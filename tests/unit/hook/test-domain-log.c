@@ -182,3 +182,21 @@ Test(domain_log, a_start_was_killed_only_if_qemu_has_exited_without_an_error) {
         for (size_t i = 0; i < ELEMENTSOF(rows); i++)
                 cr_expect_eq(start_error_shows_kill(rows[i].error), rows[i].was_killed, "%s", rows[i].error);
 }
+
+Test(domain_log, a_save_counts_until_the_guest_has_run_again) {
+        static const struct {
+                const char *log;
+                bool is_saved;
+        } table[] = {
+                { START UUID(1) END("saved"), true },
+                { START UUID(1) END("saved") START UUID(1) INCOMING END("failed"), true },
+                { END("saved"), true },
+                { START UUID(2) END("saved"), false },
+                { START UUID(1) END("saved") START UUID(1) INCOMING END("destroyed"), false },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++)
+                cr_expect_eq(log_last_save(table[i].log, strlen(table[i].log),
+                                     "00000000-0000-4000-8000-000000000001") != 0,
+                        table[i].is_saved, "row %zu", i);
+}
