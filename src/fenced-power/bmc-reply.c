@@ -8,6 +8,7 @@
 #include <stdio.h>
 
 #define PATH_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-:%~+"
+#define DEFAULT_PORT    ":443"
 
 DEFINE_CLEANUP(json_object *, json_object_put)
 DEFINE_CLEANUP(json_tokener *, json_tokener_free)
@@ -15,11 +16,25 @@ DEFINE_CLEANUP(json_tokener *, json_tokener_free)
 /* Redfish */
 
 static bool is_path_of(const char *text, const char *characters) {
-        return text && *text == '/' && !text[strspn(text, characters)] && strlen(text) < POWER_VALUE_SIZE;
+        return text && *text == '/' && text[1] != '/' && !text[strspn(text, characters)] &&
+               strlen(text) < POWER_VALUE_SIZE;
 }
 
 bool redfish_is_path(const char *text) {
         return is_path_of(text, PATH_CHARACTERS);
+}
+
+const char *redfish_strip_origin(const char *link, const char *origin) {
+        const char *own = starts_with(link, "//") ? strstr(origin, "//") : origin;
+        size_t n = strlen(own);
+
+        /* Either may spell out the default port. */
+        if (n > strlen(DEFAULT_PORT) && streq(own + n - strlen(DEFAULT_PORT), DEFAULT_PORT))
+                n -= strlen(DEFAULT_PORT);
+        if (strncasecmp(link, own, n) != 0)
+                return link;
+        const char *path = link + n + (starts_with(link + n, DEFAULT_PORT "/") ? strlen(DEFAULT_PORT) : 0);
+        return *path == '/' ? path : link;
 }
 
 static json_object *parse_object(const char *body, size_t size) {
@@ -49,8 +64,9 @@ static const char *string_member(json_object *o, const char *key) {
         return string_of(member(o, key, json_type_string));
 }
 
-static bool take_path(json_object *o, const char *key, char ret[static POWER_VALUE_SIZE]) {
-        const char *path = string_member(o, key);
+static bool take_path(
+        json_object *o, const char *key, const char *origin, char ret[static POWER_VALUE_SIZE]) {
+        const char *path = redfish_strip_origin(string_member(o, key), origin);
 
         if (!redfish_is_path(path))
                 return false;
@@ -58,17 +74,18 @@ static bool take_path(json_object *o, const char *key, char ret[static POWER_VAL
         return true;
 }
 
-bool redfish_parse_root(const char *body, size_t size, char ret[static POWER_VALUE_SIZE]) {
+bool redfish_parse_root(
+        const char *body, size_t size, const char *origin, char ret[static POWER_VALUE_SIZE]) {
         _cleanup_(json_object_putp) json_object *root = parse_object(body, size);
 
-        return take_path(member(root, "Systems", json_type_object), "@odata.id", ret);
+        return take_path(member(root, "Systems", json_type_object), "@odata.id", origin, ret);
 }
 
 /* False if the system is left out. A page may repeat one, if the collection has changed since the last page. */
-static bool add_system(RedfishSystems *systems, json_object *link) {
+static bool add_system(RedfishSystems *systems, json_object *link, const char *origin) {
         char path[POWER_VALUE_SIZE];
 
-        if (!take_path(link, "@odata.id", path))
+        if (!take_path(link, "@odata.id", origin, path))
                 return false;
         for (size_t i = 0; i < systems->n; i++)
                 if (streq(systems->paths[i], path))
@@ -92,15 +109,13 @@ static void take_count(RedfishSystems *systems, json_object *page) {
 static void take_next_link(RedfishSystems *systems, json_object *page, const char *origin, bool has_grown) {
         json_object *value = json_object_object_get(page, "Members@odata.nextLink")
                                      ?: json_object_object_get(page, "@odata.nextLink");
-        const char *link = string_of(value);
+        const char *link = redfish_strip_origin(string_of(value), origin);
 
         systems->next[0] = '\0';
         if (!value ||
                 (json_object_is_type(value, json_type_string) && json_object_get_string_len(value) == 0))
                 return;
-        if (starts_with(link, origin))
-                link += strlen(origin);
-        if (has_grown && is_path_of(link, PATH_CHARACTERS "?$&=,;") && !starts_with(link, "//"))
+        if (has_grown && is_path_of(link, PATH_CHARACTERS "?$&=,;"))
                 COPY_STRING(systems->next, link);
         else
                 systems->has_gap = true;
@@ -114,7 +129,7 @@ bool redfish_parse_systems(const char *body, size_t size, const char *origin, Re
         if (!members)
                 return false;
         for (size_t i = 0; i < json_object_array_length(members); i++)
-                if (!add_system(systems, json_object_array_get_idx(members, i)))
+                if (!add_system(systems, json_object_array_get_idx(members, i), origin))
                         systems->has_gap = true;
         take_count(systems, page);
         take_next_link(systems, page, origin, systems->n > n_before);
@@ -125,9 +140,10 @@ bool redfish_systems_are_complete(const RedfishSystems *systems) {
         return !systems->has_gap && !systems->next[0] && systems->n >= systems->n_announced;
 }
 
-/* A system that is on its way from one state to the other may be running. */
+/* A system that is on its way from one state to the other may be running, and one that has suspended itself can resume its guests. */
 static DevicePower parse_power_state(const char *state) {
-        static const char *const on[] = { "On", "PoweringOn", "PoweringOff", "Paused" };
+        static const char *const on[] = { "On", "PoweringOn", "PoweringOff", "Paused", "Sleeping",
+                "Hibernating" };
 
         for (size_t i = 0; i < ELEMENTSOF(on); i++)
                 if (strcasecmp(state, on[i]) == 0)
@@ -144,7 +160,7 @@ static bool allows(json_object *action, const char *type) {
         return false;
 }
 
-bool redfish_parse_system(const char *body, size_t size, RedfishSystem *ret) {
+bool redfish_parse_system(const char *body, size_t size, const char *origin, RedfishSystem *ret) {
         _cleanup_(json_object_putp) json_object *system = parse_object(body, size);
         json_object *action = member(
                 member(system, "Actions", json_type_object), "#ComputerSystem.Reset", json_type_object);
@@ -156,7 +172,7 @@ bool redfish_parse_system(const char *body, size_t size, RedfishSystem *ret) {
                 .on_type = allows(action, "ForceOn") && !allows(action, "On") ? "ForceOn" : "On" };
         if (wire_is_uuid(uuid))
                 COPY_STRING(ret->uuid, uuid);
-        (void) take_path(action, "target", ret->reset);
+        (void) take_path(action, "target", origin, ret->reset);
         return true;
 }
 

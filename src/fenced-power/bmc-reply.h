@@ -12,10 +12,14 @@ enum { REDFISH_BODY_MAX = 1024 * 1024, REDFISH_SYSTEMS_MAX = 1024 };
 /* A path on the same server, which can be put into a URL and a message as it is. */
 bool redfish_is_path(const char *text);
 
-/* The three parsers return false for anything but a complete JSON object that has what they look for. */
+/* The rest of a link that begins with this origin, "https://HOST[:PORT]", or with its "//HOST[:PORT]". Any other link is returned as it is. */
+const char *redfish_strip_origin(const char *link, const char *origin);
+
+/* The three parsers return false for anything but a complete JSON object that has what they look for. They take no link to another origin. */
 
 /* The service root. *ret: the path of its systems. */
-bool redfish_parse_root(const char *body, size_t size, char ret[static POWER_VALUE_SIZE]);
+bool redfish_parse_root(
+        const char *body, size_t size, const char *origin, char ret[static POWER_VALUE_SIZE]);
 
 /* The pages of the collection that have been read so far. Begins zeroed, and is too large for the stack. */
 typedef struct RedfishSystems {
@@ -26,7 +30,7 @@ typedef struct RedfishSystems {
         char paths[REDFISH_SYSTEMS_MAX][POWER_VALUE_SIZE]; /* all different */
 } RedfishSystems;
 
-/* Adds a page. origin: "https://HOST[:PORT]". There is a next page only on that server, and only if this one had a new member, so following
+/* Adds a page. There is a next page only on that server, and only if this one had a new member, so following
  * them ends. */
 bool redfish_parse_systems(const char *body, size_t size, const char *origin, RedfishSystems *systems);
 bool redfish_systems_are_complete(const RedfishSystems *systems);
@@ -38,7 +42,7 @@ typedef struct RedfishSystem {
         const char *on_type; /* the ResetType that switches it on */
 } RedfishSystem;
 
-bool redfish_parse_system(const char *body, size_t size, RedfishSystem *ret);
+bool redfish_parse_system(const char *body, size_t size, const char *origin, RedfishSystem *ret);
 
 /* The path of a new session, from the Location header or else the body. It may be on another server. */
 bool redfish_parse_session(

@@ -97,10 +97,8 @@ static int send_once(Connection *c, const char *method, const char *path, const 
 
 /* NULL unless the Location header names a path on the same server. */
 static const char *find_location(const Redfish *r) {
-        const char *location = r->response.location;
+        const char *location = redfish_strip_origin(r->response.location, r->origin);
 
-        if (starts_with(location, r->origin))
-                location += strlen(r->origin);
         return redfish_is_path(location) ? location : NULL;
 }
 
@@ -275,7 +273,7 @@ static bool get_system(Connection *c, const char *path) {
 
         if (!request(c, path, NULL))
                 return false;
-        return redfish_parse_system(r->response.body, r->response.size, &r->system) ||
+        return redfish_parse_system(r->response.body, r->response.size, r->origin, &r->system) ||
                refuse_reply(c, path, "a computer system");
 }
 
@@ -299,7 +297,7 @@ static bool list_first_page(Connection *c, RedfishSystems *systems) {
 
         if (!request(c, r->root, NULL))
                 return false;
-        if (!redfish_parse_root(r->response.body, r->response.size, path))
+        if (!redfish_parse_root(r->response.body, r->response.size, r->origin, path))
                 return refuse_reply(c, r->root, "a Redfish service with computer systems");
         return get_page(c, path, systems);
 }
@@ -349,7 +347,7 @@ static bool has_best_rank(const Search *s) {
 }
 
 /* Of the first n systems, reads those whose path has the host's UUID, or else the others, until the host is found. Skips those with a bad
- * reply. */
+ * reply, and those that answer 503: one blade of an enclosure may be busy alone. */
 static bool read_systems(Connection *c, Search *s, size_t n, bool has_uuid_in_path) {
         const Redfish *r = c->state;
 
@@ -361,7 +359,7 @@ static bool read_systems(Connection *c, Search *s, size_t n, bool has_uuid_in_pa
                         continue;
                 if (get_system(c, path))
                         consider_system(c, s, path, &r->system);
-                else if (c->failure != DEVICE_FAILURE_BAD_REPLY)
+                else if (c->failure != DEVICE_FAILURE_BAD_REPLY && r->response.status != 503)
                         return false;
         }
         return true;

@@ -26,8 +26,8 @@ static void check_redfish(const char *body, size_t size) {
         char path[POWER_VALUE_SIZE];
         RedfishSystem system;
 
-        check(!redfish_parse_root(body, size, path) || redfish_is_path(path));
-        if (!redfish_parse_system(body, size, &system))
+        check(!redfish_parse_root(body, size, "https://bmc", path) || redfish_is_path(path));
+        if (!redfish_parse_system(body, size, "https://bmc", &system))
                 return;
         check(!system.uuid[0] || wire_is_uuid(system.uuid));
         check(!system.reset[0] || redfish_is_path(system.reset));

@@ -12,7 +12,7 @@
 #define UUID "0a1b2c3d-4e5f-4061-8273-000000000002"
 
 static bool parse_system(const char *body, RedfishSystem *ret) {
-        return redfish_parse_system(body, strlen(body), ret);
+        return redfish_parse_system(body, strlen(body), "https://bmc", ret);
 }
 
 Test(bmc_reply, only_the_power_state_off_is_off) {
@@ -59,6 +59,36 @@ Test(bmc_reply, a_system_names_its_uuid_and_how_it_is_switched_on) {
 
 static bool add_page(RedfishSystems *systems, const char *body) {
         return redfish_parse_systems(body, strlen(body), "https://bmc", systems);
+}
+
+Test(bmc_reply, a_link_may_name_the_own_server) {
+        static const char *const cases[][3] = {
+                { "//bmc/s", "https://bmc", "/s" },
+                { "//BMC:443/s", "https://bmc", "/s" },
+                { "https://bmc/s", "https://bmc:443", "/s" },
+                { "//bmc:8443/s", "https://bmc:8443", "/s" },
+                { "//bmc:8443/s", "https://bmc", "//bmc:8443/s" },
+                { "//bmc/s", "https://bmc:8443", "//bmc/s" },
+                { "//bmc.other/s", "https://bmc", "//bmc.other/s" },
+                { "http://bmc/s", "https://bmc", "http://bmc/s" },
+        };
+        RedfishSystem system;
+
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++)
+                cr_expect_str_eq(redfish_strip_origin(cases[i][0], cases[i][1]), cases[i][2]);
+        cr_assert(parse_system(
+                "{\"Actions\":{\"#ComputerSystem.Reset\":{\"target\":\"//bmc/reset\"}}}", &system));
+        cr_expect_str_eq(system.reset, "/reset");
+        cr_assert(parse_system(
+                "{\"Actions\":{\"#ComputerSystem.Reset\":{\"target\":\"//other/reset\"}}}", &system));
+        cr_expect_str_empty(system.reset);
+}
+
+Test(bmc_reply, a_suspended_system_has_power) {
+        RedfishSystem system;
+
+        cr_expect(parse_system("{\"PowerState\":\"Sleeping\"}", &system) && system.power == DEVICE_ON);
+        cr_expect(parse_system("{\"PowerState\":\"Hibernating\"}", &system) && system.power == DEVICE_ON);
 }
 
 Test(bmc_reply, a_link_cannot_lead_to_another_server) {
