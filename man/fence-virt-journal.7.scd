@@ -28,7 +28,7 @@ journalctl -t fence-virt \\
 Empty fields are omitted.
 
 *MESSAGE_ID*
-	The kind of record: done, failed, denied, refused, cancelled, host power, wrong node, which is a warning in
+	The kind of record: done, failed, denied, refused, cancelled, host power, host event, wrong node, which is a warning in
 	addition to the request's own record, or storm, which is logged once a minute at
 	priority "critical" while a fence rate limit is exceeded. *journalctl --list-catalog* lists the IDs.
 
@@ -125,6 +125,22 @@ ID, source, key and target are those of the request that caused it, if any.
 The action _host-off_ has the result _begun_, then _off_, _already-off_ or _failed_ (the power may be off nevertheless).
 A repeated power-off has these for each attempt, and _off_ may follow _failed_. _host-on_ has _failed_ for its first attempt at
 most, and then _on_.
+
+# EVENTS OF HOSTS
+
+On connected hosts, the executor also records what happens to a host. *FENCE_HOST* names that host, and *FENCE_ACTION* is one of these:
+
+_host-state_
+	This host has seen a peer change. The result is _lost_ (it does not answer), _down_, _maintenance_, or _up_ (it has rejoined). A
+	host whose start gate is closed or whose transport is down records no loss, since it hears no peer anyway.
+
+_confirm-off_, _unknown_, _forget_
+	An operator has given that command of *fence-virtctl host*, with the result _done_.
+
+_pause_
+	The pause of the power-off on this host has _begun_, was _ended_, or has _expired_.
+
+*FENCE_USER* is the operator: the user who has called sudo or logged in, or else root. Root can forge it.
 
 # LOGGING
 

@@ -97,6 +97,7 @@ host has another supply, and the PDU is disabled.
   and the host is not powered off.
 - That host shows no sign of life. It is not connected, is no member of corosync, does not answer the probe, and is heard by no
   third host. It does not answer ARP or neighbor discovery from the MAC address that it had, or ICMP echo if it is behind a router.
+- The power-off is not paused on this host.
 - This host's gate is open, and its relay is connected. Among three or more hosts, it is connected to a majority.
 - Pacemaker does not fence that host: it was stopped there or on all other hosts, it manages no resource, fencing is disabled, or
   it has no enabled device or watchdog for that host. A device that is enabled counts even if it fails. Pacemaker is read once a
@@ -131,6 +132,19 @@ It then switches the other host on again, unless it has found it off without a c
 reports "on", even across its own restart or reboot. *fence-virtctl host* shows a command that is being repeated, and *fence-virtctl
 history* shows each step. *fence-virtctl host* _NAME_ *power --cancel* ends the attempts, and so does a manual confirmation that the
 host is off.
+
+## Pausing
+
+Work on the network can separate hosts that are healthy. *fence-virtctl pause* keeps a host from powering the others off meanwhile. For
+example, after _fence-virtctl pause 30min --all-hosts_ the switch between kvm1 and kvm2 is replaced. A fence of web2 on kvm2 then waits, and
+both hosts keep their power.
+
+Each host has its own pause, which survives its boots. The host still reads its devices, so a peer that is off still counts as down. It
+stops repeating a power-off that it has begun, and still switches on a peer that it has powered off. The real test is not paused.
+
+When the pause ends, the conditions above apply again without a command, and _IsolationDelaySec=_ begins only then. The turns rest on a
+comparison of the hosts' clocks, which lasts for about two hours with the default _TurnSec=_. If the hosts have been apart for longer,
+the status may say that the loss needs a person.
 
 # POWER.CONF
 

@@ -57,6 +57,10 @@ from 1; M counts from 0. The values are those of *fence-virtctl-json*(5), with _
 what is known about a peer if it does not answer: _wrong-key_, _own-transport_ (this host is not in the cluster), _connected_,
 _no-executor_ (corosync connects it), _answers_ (the probe), _has-power_, _unlisted_ or _silent_.
 
+During a pause of the power-off, _paused_until_ is its end, in microseconds since the epoch. The 16 oldest _off_ and _reboot_ requests that
+are open have _waiting.N.requester_, _.action_, _.target_, _.since_ (their arrival, in the same unit), _.for_ and _.backend_, with N from 0.
+The last two are _waits_for_ and _backend_ of *fence-virtctl-json*(5).
+
 _peers_ has the name and state of each. _groups_ has the name of each, whether _Sources=_ has a key or an address, and whether
 it has a UUID or CID.
 

@@ -29,6 +29,7 @@ typedef struct Scan {
         const Gate *gate;
         FILE *unrelated; /* collects the UUIDs of the active domains that cannot be fenced */
         bool any_qemu;
+        char member[DOMAIN_NAME_SIZE]; /* an active domain that can be fenced, or "" */
         char obstacle[300];
 } Scan;
 
@@ -48,7 +49,7 @@ static bool may_be_starting(void) {
 }
 
 static int collect_unrelated(const char *name, int fd, void *userdata) {
-        const Scan *s = userdata;
+        Scan *s = userdata;
         _cleanup_free_ char *xml = NULL;
         size_t size = 0;
         int r = domain_file_read(fd, &xml, &size);
@@ -56,7 +57,9 @@ static int collect_unrelated(const char *name, int fd, void *userdata) {
         if (r < 0)
                 return r;
         const GateDomain d = gate_match(s->gate, name, xml, size);
-        if (!d.fenceable && d.uuid[0])
+        if (d.fenceable)
+                COPY_STRING(s->member, name);
+        else if (d.uuid[0])
                 (void) fprintf(s->unrelated, "%s\n", d.uuid);
         return 0;
 }
@@ -90,6 +93,7 @@ static bool is_evacuated(Scan *s) {
                 return false;
         COPY_STRING(s->obstacle, "the processes cannot be listed");
         s->any_qemu = false;
+        s->member[0] = '\0';
         s->unrelated = open_memstream(&unrelated, &size);
         if (!s->unrelated)
                 return false;
@@ -99,8 +103,12 @@ static bool is_evacuated(Scan *s) {
         while ((e = readdir(proc)))
                 if (e->d_name[0] >= '1' && e->d_name[0] <= '9' &&
                         may_be_fenceable(s, dirfd(proc), (pid_t) strtol(e->d_name, NULL, 10), unrelated)) {
-                        (void) snprintf(s->obstacle, sizeof(s->obstacle), "process %s is a fenceable domain",
-                                e->d_name);
+                        if (s->member[0])
+                                (void) snprintf(s->obstacle, sizeof(s->obstacle),
+                                        "the fenceable domain %s is still running", s->member);
+                        else
+                                (void) snprintf(s->obstacle, sizeof(s->obstacle),
+                                        "process %s is a fenceable domain", e->d_name);
                         return false;
                 }
         return true;

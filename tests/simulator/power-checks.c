@@ -120,6 +120,8 @@ static const char *judge_order(Site *site, const Machine *m, const Machine *peer
                 return "a power-off without a request since the last sign of life";
         if (!r->may_power_off || site->has_pacemaker)
                 return "a power-off that the operator has not allowed";
+        if (site_now(site) < m->paused_until_usec)
+                return "a power-off during a pause";
         if (!access_is_proven(&r->access[device]))
                 return "a power-off by a device that has not passed its check";
         if (!m->states.gate_open)

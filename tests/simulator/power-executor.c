@@ -474,6 +474,7 @@ static PowerConditions conditions_of(const Site *site, const Machine *m, const M
                 .transport_is_up = !m->transport_is_stopped && m->knows_membership,
                 .lacks_quorum = site->has_corosync && !m->states.quorate && !m->is_old,
                 .pacemaker_fences = site->has_pacemaker,
+                .is_paused = site_now(site) < m->paused_until_usec,
                 .own_turn_usec = m->turn_usec,
                 .peer_turn_usec = peer->turn_usec,
                 .isolation_usec = ISOLATION_USEC,

@@ -194,8 +194,15 @@ static void change_device(Site *site, Machine *m) {
                                                     : (DeviceFault) random_below(site->events, _FAULT_MAX);
 }
 
+static void pause_power_off(Site *site, Machine *m, uint64_t usec) {
+        if (m->is_old)
+                return;
+        site_trace(site, m, "pauses the power-off", NULL);
+        m->paused_until_usec = site_now(site) + usec;
+}
+
 static void inject_fault(Site *site, Machine *m) {
-        uint64_t roll = random_below(site->events, 25);
+        uint64_t roll = random_below(site->events, 26);
 
         switch (roll) {
         case 0 ... 1:
@@ -240,6 +247,9 @@ static void inject_fault(Site *site, Machine *m) {
                 break;
         case 23:
                 reboot(site, m);
+                break;
+        case 24:
+                pause_power_off(site, m, random_below(site->events, 120 * SEC));
                 break;
         default:
                 choose_requests(site);
@@ -302,6 +312,7 @@ static void repair(Site *site, Incident *incident) {
                 FOR_EACH_MACHINE(peer, site)
                         relation(m, peer)->forecast_until_usec = 0;
                 m->cable_is_out = m->is_blocked = false;
+                m->paused_until_usec = 0;
                 set_transport_stopped(site, m, false);
                 set_filtered(site, m, false);
                 set_isolated(site, m, false);
@@ -635,6 +646,18 @@ static bool note_outlooks(Site *site, const Machine *victim) {
         return is_promised;
 }
 
+/* Returns for how long. */
+static uint64_t pause_all(Site *site) {
+        uint64_t usec = random_between(site->events, 30 * SEC, 600 * SEC);
+
+        FOR_EACH_MACHINE(m, site) {
+                pause_power_off(site, m, usec);
+                FOR_EACH_MACHINE(peer, site)
+                        relation(m, peer)->forecast_until_usec = 0;
+        }
+        return usec;
+}
+
 static void lose_victim(Site *site, Incident *incident) {
         Machine *victim = incident->victim;
         uint64_t usec = site->kdump_usec;
@@ -643,6 +666,12 @@ static void lose_victim(Site *site, Incident *incident) {
         bool is_promised = note_outlooks(site, victim);
         site->third_vote_is_down = random_percent(site->events, 30);
         break_victim(site, incident);
+        /* The pause delays only a power-off. */
+        if (random_percent(site->events, 15)) {
+                uint64_t pause_usec = pause_all(site);
+
+                usec += victim->state == MACHINE_OFF ? 0 : pause_usec;
+        }
         incident->must_be_resolved = is_promised && victim->state != MACHINE_OFF;
         FOR_EACH_MACHINE(m, site) {
                 if (m == victim)

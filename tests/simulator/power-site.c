@@ -12,8 +12,8 @@ enum { SITE_EVENTS = 50000, DRIFT_PPM = 100 };
 
 const char *const verdict_names[POWER_GO + 1] = { "not lost", "not requested", "in progress",
         "left to Pacemaker", "gate closed", "transport down", "no majority", "spent", "no device",
-        "probe not silent", "turns unknown", "no quorum", "no carrier", "carrier changed", "awaits a dump",
-        "too early", "awaits witnesses", "left to a witness", "awaits its turn", "go" };
+        "probe not silent", "turns unknown", "paused", "no quorum", "no carrier", "carrier changed",
+        "awaits a dump", "too early", "awaits witnesses", "left to a witness", "awaits its turn", "go" };
 
 typedef struct Boot {
         Machine *machine;

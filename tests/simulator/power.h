@@ -119,6 +119,7 @@ struct Machine {
         uint64_t boot, boot_usec, uptime_usec; /* uptime_usec: its clock at boot_usec */
         int64_t drift_ppm;
         uint64_t turn_usec;
+        uint64_t paused_until_usec; /* survives its boots */
         uint64_t frozen_until_usec, stalled_until_usec; /* the whole host, and its executor */
         uint64_t thrashes_until_usec; /* its messages take seconds */
         size_t n_devices;

@@ -6,6 +6,7 @@
 #include "management/load-check.h"
 #include "qemu/hook-state.h"
 #include "request/node-request.h"
+#include "request/waiting.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -477,9 +478,9 @@ static void put_findings(HealthReply *h) {
         close_array(h);
 }
 
-/* Host loss. It travels in the dictionary, because older clients take an unknown finding for a failure. */
+/* Host loss and waiting fences. They travel in the dictionary, because older clients take an unknown finding for a failure. */
 
-static void put_host_property(HealthReply *h, const char *prefix, const char *name, const char *value) {
+static void put_property_of(HealthReply *h, const char *prefix, const char *name, const char *value) {
         char key[96];
 
         (void) snprintf(key, sizeof(key), "%s.%s", prefix, name);
@@ -499,21 +500,20 @@ static void put_outlook(HealthReply *h, unsigned number, uint32_t node, const ch
         char prefix[64];
 
         (void) snprintf(prefix, sizeof(prefix), "hosts.%u", number);
-        put_host_property(h, prefix, "silence", silence);
-        put_host_property(h, prefix, "if_lost", outcomes[outlook.outcome]);
-        put_host_property(h, prefix, "reason", outlook.why);
-        put_host_property(h, prefix, "needs_device", outlook.needs_device ? "yes" : "no");
-        put_host_property(h, prefix, "switching", outlook.switching);
-        put_host_property(h, prefix, "switch_error", outlook.switch_error);
+        put_property_of(h, prefix, "silence", silence);
+        put_property_of(h, prefix, "if_lost", outcomes[outlook.outcome]);
+        put_property_of(h, prefix, "reason", outlook.why);
+        put_property_of(h, prefix, "needs_device", outlook.needs_device ? "yes" : "no");
+        put_property_of(h, prefix, "switching", outlook.switching);
+        put_property_of(h, prefix, "switch_error", outlook.switch_error);
         for (size_t i = 0; i < outlook.n_devices; i++) {
                 (void) snprintf(prefix, sizeof(prefix), "hosts.%u.devices.%zu", number, i);
-                put_host_property(h, prefix, "agent", outlook.devices[i].agent);
-                put_host_property(h, prefix, "state", states[outlook.devices[i].state]);
-                put_host_property(
-                        h, prefix, "may_power_off", outlook.devices[i].may_power_off ? "yes" : "no");
-                put_host_property(h, prefix, "tested", outlook.devices[i].is_tested ? "yes" : "no");
-                put_host_property(h, prefix, "needs_test", outlook.devices[i].needs_test ? "yes" : "no");
-                put_host_property(h, prefix, "reason", outlook.devices[i].problem);
+                put_property_of(h, prefix, "agent", outlook.devices[i].agent);
+                put_property_of(h, prefix, "state", states[outlook.devices[i].state]);
+                put_property_of(h, prefix, "may_power_off", outlook.devices[i].may_power_off ? "yes" : "no");
+                put_property_of(h, prefix, "tested", outlook.devices[i].is_tested ? "yes" : "no");
+                put_property_of(h, prefix, "needs_test", outlook.devices[i].needs_test ? "yes" : "no");
+                put_property_of(h, prefix, "reason", outlook.devices[i].problem);
         }
 }
 
@@ -528,23 +528,54 @@ static void put_outlooks(HealthReply *h) {
                 put_outlook(h, 0, INVENTORY_LOCAL, "");
 }
 
+static void put_number(HealthReply *h, const char *key, uint64_t number) {
+        char text[24];
+
+        (void) snprintf(text, sizeof(text), "%" PRIu64, number);
+        put_property(h, key, text);
+}
+
+static void put_waiting(HealthReply *h) {
+        static const char *const waits[] = { [FENCE_WAITS_FOR_ANSWER] = "answer",
+                [FENCE_WAITS_FOR_LOOKUP] = "lookup",
+                [FENCE_WAITS_FOR_OPERATION] = "operation",
+                [FENCE_WAITS_FOR_PROOF] = "proof" };
+        WaitingFence all[WAITING_FENCES_MAX];
+        size_t n = dispatcher_list_waiting(h->executor->dispatcher, all);
+
+        for (size_t i = 0; i < n; i++) {
+                const FenceRequest *request = all[i].request;
+                char prefix[32], key[64];
+
+                (void) snprintf(prefix, sizeof(prefix), "waiting.%zu", i);
+                put_property_of(h, prefix, "requester", request->requester.source);
+                put_property_of(h, prefix, "action", action_to_string(fence_request_wish(request)));
+                put_property_of(h, prefix, "target", request->name[0] ? request->name : request->target);
+                put_property_of(h, prefix, "for", waits[all[i].wait]);
+                put_property_of(h, prefix, "backend", all[i].backend);
+                (void) snprintf(key, sizeof(key), "%s.since", prefix);
+                put_number(h, key, clock_usec(CLOCK_REALTIME) - (now_boottime() - request->received_usec));
+        }
+}
+
 /* The reply */
 
 static void put_head(HealthReply *h) {
         const Hosts *hosts = *h->executor->hosts;
-        char loaded[24];
         PeerHealth peer;
 
-        (void) snprintf(loaded, sizeof(loaded), "%" PRIu64, h->executor->dispatcher->rules.loaded_usec);
         open_array(h, "{ss}");
         put_property(h, "status", h->executor->status);
         put_property(h, "backend", backend_kind_name(h->executor->dispatcher->rules.settings->backend));
         put_property(h, "host", h->host);
-        put_property(h, "loaded", loaded);
+        put_number(h, "loaded", h->executor->dispatcher->rules.loaded_usec);
         put_property(h, "starter", "fence-virt-start.path");
         put_property(h, "gate", hosts ? hosts_gate_state(hosts) : "");
         if (hosts)
                 put_outlooks(h);
+        if (hosts && hosts_pause_left(hosts) > 0)
+                put_number(h, "paused_until", clock_usec(CLOCK_REALTIME) + hosts_pause_left(hosts));
+        put_waiting(h);
         close_array(h);
 
         open_array(h, "(ss)");

@@ -13,9 +13,6 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
-/* Until then, a running peer may not have been noticed. */
-#define STARTUP_USEC (3 * USEC_PER_SEC)
-
 static _printf_(3, 4) int print_reply(FILE *f, int error, const char *format, ...) {
         va_list ap;
 
@@ -162,10 +159,23 @@ static Peer *find_by_name(const Hosts *hosts, const char *name) {
         return hosts_find(hosts, node);
 }
 
+static void record_command(const Peer *p, const HostCommand *command) {
+        static const struct {
+                const char *action, *reason;
+        } verbs[] = {
+                [HOST_OFF] = { "confirm-off", "The operator has confirmed that it has no power" },
+                [HOST_UNKNOWN] = { "unknown", "It does not count as down any more" },
+                [HOST_FORGET] = { "forget", "The operator has confirmed that it will run no guests again" },
+        };
+
+        hosts_record_event(p->hosts, peer_state(p)->name, verbs[command->verb].action, command->user, "done",
+                verbs[command->verb].reason);
+}
+
 static int execute_for_peer(Hosts *hosts, const HostCommand *command, FILE *f) {
         Peer *p = find_by_name(hosts, command->name);
 
-        if (hosts->ring == 0 && event_now(hosts->dispatcher->event) < hosts->started_usec + STARTUP_USEC)
+        if (hosts->ring == 0 && hosts_are_starting(hosts))
                 return print_reply(f, EAGAIN, "The executor is still starting. Try again.");
         if (!p && nodes_find(&hosts->cluster->nodes, command->name) != 0)
                 return print_reply(f, EINVAL, "Command refused: %s is this host, or a voting-only node.",
@@ -186,6 +196,8 @@ static int execute_for_peer(Hosts *hosts, const HostCommand *command, FILE *f) {
                     : command->verb == HOST_FORGET ? forget_peer(p, f)
                                                    : withdraw_evidence(p, f);
 
+        if (error == 0)
+                record_command(p, command);
         for (size_t i = 0; error == 0 && i < hosts->n; i++) {
                 const Peer *other = hosts->peers[i];
                 const Backend *b = peer_backend(other);
@@ -257,6 +269,9 @@ static int execute_command(Hosts *hosts, const HostCommand *command, FILE *f) {
         case HOST_CANCEL_POWER:
         case HOST_NOTE_DEVICE:
                 return execute_for_peer(hosts, command, f);
+        case HOST_PAUSE:
+                hosts_power_set_pause(hosts, strtoull(command->operand, NULL, 10), command->user);
+                return 0;
         case HOST_LEAVE:
                 return enter_maintenance(hosts, command, f);
         case HOST_START:

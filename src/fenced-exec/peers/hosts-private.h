@@ -32,6 +32,18 @@ typedef struct IncomingDeclaration {
 /* What has become of the HELLO that a peer owes once the transport has reported it. */
 typedef enum Greeting { GREETING_NONE_DUE = 0, GREETING_AWAITED, GREETING_WRONG_KEY } Greeting;
 
+/* The state of a peer as the history has it. */
+typedef enum RecordedState {
+        RECORDED_NOTHING = 0,
+        RECORDED_UP,
+        RECORDED_LOST,
+        RECORDED_DOWN,
+        RECORDED_MAINTENANCE,
+} RecordedState;
+
+/* Until then, a running peer may not have been noticed. */
+#define HOSTS_STARTUP_USEC (3 * USEC_PER_SEC)
+
 typedef struct HostsGate HostsGate;
 typedef struct HostsPower HostsPower;
 typedef struct HostsStore HostsStore;
@@ -58,6 +70,7 @@ struct Peer {
         const char *silence; /* static: the case that the remedy of its backend is for; see PeerHealth */
         char warning[400];
         Logged logged; /* so that forged or replayed messages cannot flood the log */
+        RecordedState recorded;
         PeerControl *control; /* of its power */
 };
 
@@ -141,6 +154,16 @@ static inline Peer *hosts_find(const Hosts *hosts, uint32_t node) {
 
 static inline bool peer_has_previous_key(const Peer *p) {
         return p->host->connected && peer_link_key(p->hosts->link, peer_node(p)) != p->hosts->cluster->key;
+}
+
+static inline bool hosts_transport_is_up(const Hosts *hosts) {
+        bool knows_membership = !hosts->paths->outage || hosts->ring != 0;
+
+        return hosts->link && peer_link_is_up(hosts->link) && knows_membership;
+}
+
+static inline bool hosts_are_starting(const Hosts *hosts) {
+        return event_now(hosts->dispatcher->event) < hosts->started_usec + HOSTS_STARTUP_USEC;
 }
 
 /* Schedules hosts_update(). */
@@ -237,8 +260,6 @@ bool hosts_is_voting_only(const Hosts *hosts, uint32_t node);
 /* Adds a node that is configured, or a member of corosync. NULL for this host and for voting-only nodes. */
 HostState *hosts_add(Hosts *hosts, uint32_t node);
 void hosts_send_report(Peer *p, bool wants_reply);
-const char *evidence_to_string(Evidence evidence);
-const char *peer_state_to_string(const Peer *p);
 /* An OperationKilling that records the domain for the peers. */
 void hosts_record_kill(const FenceRequest *request, void *userdata);
 /* Frees the peers that are no longer in the set of hosts. */
@@ -251,6 +272,16 @@ void hosts_update(Hosts *hosts);
 /* hosts-command.c */
 
 int hosts_listen(Hosts *hosts);
+
+/* hosts-history.c */
+
+const char *evidence_to_string(Evidence evidence);
+const char *peer_state_to_string(const Peer *p);
+/* Writes an AUDIT_HOST_EVENT. user: may be NULL. */
+void hosts_record_event(const Hosts *hosts, const char *host, const char *action, const char *user,
+        const char *result, const char *reason);
+/* Writes one if the peer was lost, counts as down or has returned since the last call. */
+void peer_record_state(Peer *p);
 
 /* hosts-input.c */
 

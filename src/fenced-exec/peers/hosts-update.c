@@ -353,39 +353,18 @@ static void set_warning(Peer *p, const HostState *h) {
         memcpy(p->warning, text, sizeof(text));
 }
 
-const char *evidence_to_string(Evidence evidence) {
-        return evidence == EVIDENCE_FENCED        ? "fenced by Pacemaker"
-               : evidence == EVIDENCE_POWERED_OFF ? "off according to its power device"
-               : evidence == EVIDENCE_MAINTENANCE ? "left with no fenceable domain running"
-                                                  : "confirmed by an operator";
-}
-
-const char *peer_state_to_string(const Peer *p) {
-        const Backend *b = peer_backend(p);
-
-        return !b->unresponsive                                         ? "up"
-               : !b->off                                                ? "unresponsive"
-               : peer_state(p)->record.evidence == EVIDENCE_MAINTENANCE ? "maintenance"
-                                                                        : "down";
-}
-
 static void update_peer(Peer *p) {
         Dispatcher *dispatcher = p->hosts->dispatcher;
         const HostState *h = peer_state(p);
-        const Backend *b = peer_backend(p);
         bool down = is_down(p);
 
         if (down)
                 peer_declaration_stop_covered(&p->declaration, h, dispatcher->rules.policy,
                         &dispatcher->inventory, now_boottime());
-        if (down && !b->off)
-                log_notice("Host %s is down (%s); treating its guests as off.", h->name,
-                        evidence_to_string((Evidence) h->record.evidence));
-        else if (!down && b->off)
-                log_notice("Host %s no longer counts as down.", h->name);
         set_warning(p, h);
         bool fence_will_count = p->fencing_pending && !p->rejection[0] && h->record.gate >= GATE_QUORUM;
         peer_backend_set_state(p->host, down, fence_will_count);
+        peer_record_state(p);
 }
 
 /* The entries of release 0.1.0 name no host, so they depend on all peers. */

@@ -112,6 +112,9 @@ typedef struct LossOutlook {
 /* node: INVENTORY_LOCAL for this host, which is judged by what its peers have said. */
 LossOutlook hosts_loss_outlook(const Hosts *hosts, uint32_t node);
 
+/* For how long the power-off stays paused on this host, or 0. */
+uint64_t hosts_pause_left(const Hosts *hosts);
+
 /* For a node that is down: true if that also proves that this domain is off there. */
 bool hosts_down_covers(const Hosts *hosts, uint32_t node, const char *uuid);
 

@@ -159,6 +159,19 @@ void request_fail(RequestContext *request, const char *reason, const char *resul
         request_reply_with(request, &(RequestResult){ .reply = REPLY_FAILURE, .reason = reason });
 }
 
+/* Otherwise the history would not say why a guest that has died with its host was "already" off. */
+static void record_absence(const RequestContext *request, WorkerEvent event) {
+        for (size_t i = 0; i < request->backends->n; i++) {
+                const Backend *b = request->backends->list[i];
+                size_t n = strlen(event.message);
+
+                if (b->off)
+                        (void) snprintf(event.message + n, sizeof(event.message) - n,
+                                "; the guests of %s count as off", b->address);
+        }
+        outcome_record(request->dispatcher->audit, &request->fence, &event);
+}
+
 /* No instance of the domain is left, or none was running. */
 void request_reply_off(RequestContext *request) {
         static const WorkerEvent off = { .result = WORKER_ALREADY_OFF,
@@ -174,7 +187,7 @@ void request_reply_off(RequestContext *request) {
                 return;
         }
         if (event == &off)
-                outcome_record(request->dispatcher->audit, &request->fence, event);
+                record_absence(request, off);
         request_reply_with(request, &(RequestResult){ .reply = REPLY_SUCCESS, .event = event });
 }
 

@@ -58,6 +58,7 @@ static const struct {
         [AUDIT_STORM] = { MESSAGE_ID_STORM, LOG_CRIT, LOG_CRIT, "throttled", NULL },
         [AUDIT_HOST_POWER] = { MESSAGE_ID_HOST_POWER, LOG_WARNING, LOG_WARNING },
         [AUDIT_WRONG_NODE] = { MESSAGE_ID_WRONG_NODE, LOG_WARNING, LOG_WARNING, "warning", NULL },
+        [AUDIT_HOST_EVENT] = { MESSAGE_ID_HOST_EVENT, LOG_NOTICE, LOG_NOTICE },
 };
 
 int audit_new(AuditSink sink, void *userdata, Audit **ret) {
@@ -193,6 +194,15 @@ static void compose_host_power(const AuditRecord *r, char ret[static MESSAGE_MAX
                 append(ret, MESSAGE_MAX, ", for a test by the operator");
 }
 
+/* "kvm2: confirm-off by alice: done: Its guests count as off" */
+static void compose_host_event(const AuditRecord *r, char ret[static MESSAGE_MAX]) {
+        const char *separator = " by ";
+
+        (void) snprintf(ret, MESSAGE_MAX, "%.*s: %s", AUDIT_VALUE_MAX, r->host, r->action);
+        append_part(ret, &separator, "", r->user);
+        append(ret, MESSAGE_MAX, ": %s: %.*s", r->result, AUDIT_REASON_MAX, r->reason);
+}
+
 static void fill_fields(const AuditRecord *r, uint64_t suppressed, uint64_t lost, JournalFields *f) {
         char message[MESSAGE_MAX], priority[2] = "";
         Action action;
@@ -201,6 +211,8 @@ static void fill_fields(const AuditRecord *r, uint64_t suppressed, uint64_t lost
 
         if (r->kind == AUDIT_HOST_POWER)
                 compose_host_power(r, message);
+        else if (r->kind == AUDIT_HOST_EVENT)
+                compose_host_event(r, message);
         else
                 compose_message(r, suppressed, lost, message);
         priority[0] =
@@ -232,6 +244,7 @@ static void fill_fields(const AuditRecord *r, uint64_t suppressed, uint64_t lost
         add_text(f, "FENCE_PROOF", r->proof);
         add_text(f, "FENCE_HOST", r->host);
         add_text(f, "FENCE_AGENT", r->agent);
+        add_text(f, "FENCE_USER", r->user);
         add_number(f, "FENCE_DURATION_USEC", r->duration_usec);
         add_number(f, "FENCE_SUPPRESSED", suppressed);
         add_number(f, "FENCE_LOST", lost);

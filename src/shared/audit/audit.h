@@ -17,6 +17,7 @@ typedef enum AuditKind {
         AUDIT_STORM, /* fence rate limit exceeded. Each throttled request is also denied */
         AUDIT_HOST_POWER, /* a step in powering another host off and on. The reason describes it */
         AUDIT_WRONG_NODE, /* the request contradicts Nodes=. It also has its usual record */
+        AUDIT_HOST_EVENT, /* a host has changed its state, or an operator has given a command about it */
         _AUDIT_KIND_MAX,
 } AuditKind;
 
@@ -49,6 +50,7 @@ typedef struct AuditRecord {
         const char *backend; /* FENCE_BACKEND: libvirt */
         const char *proof; /* FENCE_PROOF: pidfd, state */
         const char *host, *agent; /* FENCE_HOST, FENCE_AGENT: of AUDIT_HOST_POWER */
+        const char *user; /* FENCE_USER: of AUDIT_HOST_EVENT, which also has the host */
         bool unproven; /* the requester is not authenticated: rate-limited like AUDIT_REFUSED */
         uint64_t duration_usec; /* FENCE_DURATION_USEC: from Open to the decision */
 } AuditRecord;
@@ -81,6 +83,7 @@ void audit_write(Audit *a, const AuditRecord *r, uint64_t now_usec);
 #define MESSAGE_ID_STORM      "66d7d859dbe0d4bdf932c108238ad006"
 #define MESSAGE_ID_HOST_POWER "66d7d859dbe0d4bdf932c108238ad007"
 #define MESSAGE_ID_WRONG_NODE "66d7d859dbe0d4bdf932c108238ad008"
+#define MESSAGE_ID_HOST_EVENT "66d7d859dbe0d4bdf932c108238ad009"
 
 /* Sends records to journald (https://systemd.io/JOURNAL_NATIVE_PROTOCOL). sd_journal_sendv() would block while journald
  * hangs, and so delay fencing. */

@@ -23,6 +23,7 @@ typedef enum HostVerb {
         HOST_CHECK_POWER,
         HOST_CANCEL_POWER, /* stop switching the peer off or on. EALREADY: this host does neither */
         HOST_NOTE_DEVICE, /* see DeviceNote */
+        HOST_PAUSE, /* the pause of POWER_PAUSE_NAME has changed. operand: its end, in decimal */
 } HostVerb;
 
 typedef enum LeaveFlags {
@@ -58,8 +59,17 @@ typedef struct HostCommand {
                         char host[POWER_NAME_SIZE]; /* the name, which is short for this verb */
                         DeviceNote note;
                 };
+                /* HOST_OFF, HOST_UNKNOWN, HOST_FORGET and HOST_PAUSE */
+                struct {
+                        char operand[192];
+                        char user[64]; /* who has given the command; "" before release 0.7.0 */
+                };
         };
 } HostCommand;
+
+/* In ROOT_ACCEPTED_DIR: until when this host powers no other one off (CLOCK_REALTIME in microseconds, in decimal), or 0. */
+#define POWER_PAUSE_NAME     "power-pause"
+#define POWER_PAUSE_MAX_USEC (24 * 3600 * USEC_PER_SEC)
 
 typedef struct HostReply {
         uint32_t error; /* errno, or 0 */

@@ -90,7 +90,7 @@ typedef enum StateDir {
         DIR_HELPERS, /* qemu/helper-record.h */
 
         DIR_PREPARED, /* the results of fenced-exec --prepare, such as the executor's copy of corosync's key */
-        DIR_ROOT_ACCEPTED, /* the last valid copies of channels.conf and of the files with passwords */
+        DIR_ROOT_ACCEPTED, /* the last valid copies of channels.conf and of the files with passwords, and POWER_PAUSE_NAME */
         DIR_CTL_STATE, /* the proofs of real tests, the printed maps, and the removed keys */
 
         DIR_DELEGATE, /* worker/remote-operation.h */

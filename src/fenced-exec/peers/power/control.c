@@ -48,6 +48,7 @@ int hosts_power_new(Hosts *hosts, HostsPower **ret) {
 
         if (!power)
                 return -ENOMEM;
+        power->pause_end_usec = power_pause_load();
         int r = sd_event_add_time(hosts->dispatcher->event, &power->timer, CLOCK_BOOTTIME, UINT64_MAX,
                 10 * USEC_PER_MSEC, on_timer, hosts);
         if (r < 0)
@@ -117,11 +118,12 @@ static void update_peer(Peer *p, uint64_t now_usec) {
 void hosts_power_update(Hosts *hosts) {
         uint64_t now_usec = now_boottime();
 
-        if (!hosts->power->is_configured)
-                return;
         hosts->power->wake_usec = UINT64_MAX;
-        for (size_t i = 0; i < hosts->n; i++)
-                update_peer(hosts->peers[i], now_usec);
-        hosts_send_pings(hosts);
+        hosts_update_pause(hosts, now_usec);
+        if (hosts->power->is_configured) {
+                for (size_t i = 0; i < hosts->n; i++)
+                        update_peer(hosts->peers[i], now_usec);
+                hosts_send_pings(hosts);
+        }
         event_arm(hosts->power->timer, hosts->power->wake_usec);
 }

@@ -19,6 +19,11 @@ PeerControl *peer_control_free(PeerControl *c);
 void peer_power_connect(Peer *p);
 void peer_power_disconnect(Peer *p);
 
+/* pause.c */
+
+/* end_usec: as in POWER_PAUSE_NAME, which the caller has written. */
+void hosts_power_set_pause(Hosts *hosts, uint64_t end_usec, const char *user);
+
 /* views.c */
 
 void peer_receive_ping(Peer *p, const MessageHeader *head, PeerMessage *m);

@@ -36,6 +36,13 @@ const char *device_error(const PeerDevice *device) {
         return device->reply.message[0] ? device->reply.message : "the power has not changed";
 }
 
+/* The driver's advice is about the set-up. */
+const char *device_error_in_loss(const PeerDevice *device) {
+        if (!device->has_reply || device->reply.failure != DEVICE_FAILURE_SILENT)
+                return device_error(device);
+        return "its power device does not answer either, so both may have lost their power cords or their network. Look at the machine";
+}
+
 void device_cancel_job(PeerDevice *device) {
         device->io = sd_event_source_disable_unref(device->io);
         device->timer = sd_event_source_disable_unref(device->timer);

@@ -24,7 +24,7 @@ static const char *why_no_device(const Peer *p) {
         FOR_EACH_PEER_DEVICE(device, p)
                 if (device_is_usable(device) && device->reply.power == DEVICE_UNKNOWN &&
                         device->reply.message[0])
-                        return device->reply.message;
+                        return device_error_in_loss(device);
         return "no power device that may cut its power, and is fast enough for TurnSec=, has reported it on";
 }
 
@@ -57,6 +57,7 @@ const char *peer_verdict_reason(const Peer *p, PowerVerdict verdict) {
                 [POWER_PROBE_NOT_SILENT] = "its kernel answers, or this host cannot send the probe",
                 [POWER_TURNS_UNKNOWN] =
                         "the two hosts differ in TurnSec=, or have not compared their clocks lately",
+                [POWER_PAUSED] = "the power-off is paused on this host",
                 [POWER_NO_QUORUM] =
                         "this host has no quorum, so the fault may be its own, and it waits longer than IsolationDelaySec=",
                 [POWER_NO_CARRIER] =
@@ -265,10 +266,10 @@ static bool is_fenced_by_other_pacemaker(const Peer *p) {
 PowerConditions peer_power_conditions(const Peer *p) {
         const Hosts *hosts = p->hosts;
         const Settings *settings = hosts->dispatcher->rules.settings;
-        bool knows_membership = !hosts->paths->outage || hosts->ring != 0;
 
         return (PowerConditions){
-                .transport_is_up = hosts->link && peer_link_is_up(hosts->link) && knows_membership,
+                .transport_is_up = hosts_transport_is_up(hosts),
+                .is_paused = hosts->power->pause_end_usec != 0,
                 .lacks_quorum = hosts->paths->outage && !hosts->states.quorate,
                 .pacemaker_fences =
                         p->control->had_method || p->fencing_pending || is_fenced_by_other_pacemaker(p),

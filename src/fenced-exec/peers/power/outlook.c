@@ -115,7 +115,7 @@ static const char *find_failure_since_loss(const Peer *p) {
         FOR_EACH_PEER_DEVICE(device, p)
                 if (device_is_usable(device) &&
                         device_expected_reading(device).failure != DEVICE_FAILURE_NONE)
-                        return device_error(device);
+                        return device_error_in_loss(device);
         return NULL;
 }
 

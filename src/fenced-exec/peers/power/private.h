@@ -70,6 +70,7 @@ struct HostsPower {
         PowerView view; /* as last sent */
         sd_event_source *timer;
         uint64_t wake_usec;
+        uint64_t pause_end_usec; /* 0 unless the power-off is paused */
 };
 
 #define FOR_EACH_PEER_DEVICE(device, p)                     \
@@ -95,6 +96,8 @@ void device_cancel_job(PeerDevice *device);
 void device_withdraw_job(const PeerDevice *device);
 /* Why its last job has failed. */
 const char *device_error(const PeerDevice *device);
+/* The same for a device that has worked until its host was lost. */
+const char *device_error_in_loss(const PeerDevice *device);
 bool peer_turn_suffices(const Peer *p, const PowerReply *reply);
 
 /* checks.c */
@@ -121,6 +124,13 @@ void peer_update_loss(Peer *p, uint64_t now_usec);
 
 /* VIEW_READS and VIEW_SWITCHES, for this host's devices. */
 uint32_t peer_own_abilities(const Peer *p);
+
+/* pause.c */
+
+/* Blocks. Returns the stored end of the pause, or 0. */
+uint64_t power_pause_load(void);
+/* Ends a pause that has expired, and otherwise wakes up for that. */
+void hosts_update_pause(Hosts *hosts, uint64_t now_usec);
 
 /* views.c */
 

@@ -174,7 +174,8 @@ static void track_isolation(HostState *h, const PowerConditions *conditions, uin
         bool is_isolated =
                 conditions->lacks_quorum || lacks_carrier(h) || carrier_has_just_changed(h, now_usec);
 
-        if (!is_isolated || host_is_running(h))
+        /* The delay begins after a pause, or the better-connected side would have lost its lead by then. */
+        if (!is_isolated || host_is_running(h) || conditions->is_paused)
                 h->power.isolated_usec = 0;
         else if (h->power.isolated_usec == 0 || h->power.isolated_usec < h->power.lost_usec)
                 h->power.isolated_usec = now_usec;
@@ -263,6 +264,8 @@ static PowerVerdict check_claim(
         if (conditions->own_turn_usec != conditions->peer_turn_usec ||
                 !power_knows_turns(s, h, conditions->own_turn_usec, now_usec))
                 return POWER_TURNS_UNKNOWN;
+        if (conditions->is_paused)
+                return POWER_PAUSED;
         if (now_usec < h->power.lost_usec + conditions->kdump_usec)
                 return POWER_AWAITS_DUMP;
         return check_isolation(h, conditions, now_usec);
@@ -275,6 +278,8 @@ PowerVerdict power_decide(
         track_isolation(h, conditions, now_usec);
         apply_evidence(s, h, now_usec);
         power_reconcile(s, h, is_alive, now_usec);
+        if (conditions->is_paused)
+                power_withdraw_off(h);
 
         PowerVerdict verdict = check_claim(s, h, conditions, now_usec);
         if (verdict != POWER_TOO_EARLY) {

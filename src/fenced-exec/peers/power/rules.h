@@ -41,6 +41,7 @@ typedef struct PowerConditions {
         bool transport_is_up;
         bool lacks_quorum; /* corosync's; false with a broker */
         bool pacemaker_fences;
+        bool is_paused; /* by the operator, for work on the network. Devices are still read, and a host is still switched on */
         uint64_t own_turn_usec, peer_turn_usec; /* as each host has declared it */
         uint64_t isolation_usec, kdump_usec; /* [Power] IsolationDelaySec= and KdumpSec= */
 } PowerConditions;
@@ -58,6 +59,7 @@ typedef enum PowerVerdict {
         POWER_NO_DEVICE, /* none that is trusted and allowed to has just said "on" */
         POWER_PROBE_NOT_SILENT,
         POWER_TURNS_UNKNOWN,
+        POWER_PAUSED,
         /* From here on, waiting is enough. */
         POWER_NO_QUORUM,
         POWER_NO_CARRIER,
