@@ -39,6 +39,14 @@ Printed by a command that fails before it has a result. *error* has a *message*,
 *host*, *backend*, *transports*
 	This host's name, backend (null if unknown) and active transports.
 
+*paused_until*
+	The end of this host's pause of the power-off, or null.
+
+*waiting*
+	The fences that this host has been asked for, and that have waited for five seconds or more. Each has *requester*, *action*, *target*, and
+	*since*: the arrival of the first attempt, if earlier ones have failed. *waits_for* is _answer_ (of a silent host or backend), _lookup_,
+	_operation_ or _proof_ (that no other host runs the domain). *backend* names that host or backend, or is null.
+
 *hosts*
 	Each has *name*, *state* (_up_, _unresponsive_, _down_ or _maintenance_), *local* (true for this one), and *ready*:
 	whether it finds no failure when it examines itself, or null if it was not checked.
@@ -80,6 +88,10 @@ A member has:
 The list has *hosts* as in status, and *gate*: _open_, _closed_, or null without a start gate. A change of state prints
 *message*.
 
+## maintenance, pause
+
+*changed*, *changes* and *warnings* as for add. pause also has *paused_until*, and *hosts* with _--all-hosts_.
+
 ## host-power
 
 Setting up or removing a device prints *changed*, *changes* and *warnings*, like add, and with _--all-hosts_ also *hosts*.
@@ -120,6 +132,12 @@ and these fields of *fence-virt-journal*(7):
 
 *host_power* has the hosts' power steps, each with *time*, *host*, *agent*, *action*, *result* and *reason*. Its
 *id*, *requester* and *target* are those of the causing request, or null for an operator's test.
+
+*host_events* has the other records about hosts, each with *time*, *host*, *action*, *result*, *reason* and *user*, which is null unless an
+operator has caused it.
+
+The entries of all three also have *time_usec*, by which they can be merged, and *recorded_on*: the host whose journal has the record, or
+null without _--all-hosts_. *unanswered* has the *host* and the *reason* for each host whose records are missing.
 
 ## check
 
@@ -265,7 +283,10 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	once stopped, a member cannot be confirmed off, because it has shared disks or may have migrated
 
 *peer-unreachable*, *peer-down*
-	a host is silent, or counts as down
+	a host is silent, or counts as down or in maintenance
+
+*fence-waiting*
+	a guest has been waiting for a fence
 
 *peer-warning*
 	its failure may need a manual confirmation
@@ -284,6 +305,9 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 
 *power-switch-failing*
 	a power-off or power-on has failed, and is being repeated
+
+*power-off-paused*
+	a host powers no other off, until its pause ends
 
 *group-on-one-host*
 	if that host hangs, no member is left to ask for its power-off

@@ -158,9 +158,14 @@ _$NO\_COLOR_ is set.
 	         db1   /etc/fence-virt/groups.d/db.conf:2   Members=db1
 	```
 
-*history* [--since=_TIME_] [--limit=_N_] [_DOMAIN_]
-	List the _off_, _on_ and _reboot_ requests and the power-offs of hosts in this host's journal, the newest first.
-	_DOMAIN_ selects the requests from or for it. For the results, see *fence-virt-journal*(7).
+*history* [--all-hosts] [--since=_TIME_] [--limit=_N_] [_DOMAIN_]
+	List the _off_, _on_ and _reboot_ requests in this host's journal, the newest first. The list also has the losses, returns,
+	power-offs and maintenance of other hosts, and confirmations and pauses with their user. _DOMAIN_ selects the requests from or for
+	that domain, or the records about a host of that name. For the results, see *fence-virt-journal*(7).
+
+	*--all-hosts* merges the records of all connected hosts by time, so their clocks should agree; see OTHER HOSTS. A forwarded
+	request has one row, and so has a loss that several hosts have noticed. A host that does not answer is named below the list,
+	and the exit status is still 0.
 
 	Identical refusals within 30 seconds, and over multicast also denials and unknown targets, are retransmissions. They
 	share one row, except with *--json*.
@@ -356,6 +361,19 @@ Access: key:web may no longer fence web3.
 
 *host* _NAME_ power [--remove [--dry-run] [_AGENT_]]
 	Check and list the power devices of that host, and fail if one does not work. Or remove one of them, or all.
+
+*maintenance* [--end] [--dry-run]
+	Take this host out of service by stopping corosync. The other hosts then count its guests as off, and keep fencing. The host starts
+	no member until it boots, or until *--end* starts corosync again; that waits up to a minute for the start gate to open.
+
+	The command first checks that the others will accept the maintenance, and changes nothing otherwise. It refuses while a member runs
+	here, and prints the commands that move it or shut it down. It also refuses if no other host is up, if a minority of the hosts
+	would be left, or if this host's start gate is not open. With Pacemaker on the hosts, use *pcs cluster stop* instead. With a broker,
+	shut the host down.
+
+*pause* _DURATION_|--end [--all-hosts] [--dry-run]
+	Keep this host from powering others off, for a time such as _30min_ or _2h_, and at most 24 hours. A new pause replaces the present
+	one. See "Pausing" in *fenced-power*(8).
 
 # OTHER HOSTS
 

@@ -18,6 +18,7 @@ static const struct {
         { gather_libvirt_daemons, SCOPE_EXECUTOR },
         { gather_starts, SCOPE_EXECUTOR },
         { gather_departures, SCOPE_EXECUTOR },
+        { gather_waiting, SCOPE_EXECUTOR },
         { gather_host_files, SCOPE_HOST },
         { gather_imported, SCOPE_HOST },
         { gather_directories, SCOPE_HOST },

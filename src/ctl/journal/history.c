@@ -2,6 +2,7 @@
 
 #include "journal/history.h"
 
+#include "audit/audit.h"
 #include "basic/file-io.h"
 #include "basic/names.h"
 #include "state/files.h"
@@ -100,6 +101,7 @@ static int read_record(sd_journal *j, HistoryRecord *ret) {
         read_field(j, "FENCE_HOST", ret->host);
         read_field(j, "FENCE_AGENT", ret->agent);
         read_field(j, "FENCE_CAUSE", ret->cause);
+        read_field(j, "FENCE_USER", ret->user);
         read_field(j, "FENCE_DURATION_USEC", duration);
         ret->duration_usec = strtoull(duration, NULL, 10);
         return 1;
@@ -144,6 +146,11 @@ bool history_record_is_fence(const HistoryRecord *r) {
                streq(r->result, "off-start-failed");
 }
 
+bool history_record_confirms_off(const HistoryRecord *r) {
+        return !r->host[0] && (history_record_is_fence(r) || streq(r->result, "already-off") ||
+                                      streq(r->result, "already-fenced"));
+}
+
 bool history_record_may_repeat(const HistoryRecord *r) {
         return streq(r->decision, "refuse") ||
                (streq(r->transport, "multicast") &&
@@ -173,7 +180,7 @@ bool history_is_readable(History *h) {
                        sd_journal_seek_tail(h->journal) >= 0 && sd_journal_previous(h->journal) > 0);
 }
 
-static uint64_t time_of_last(History *h, const char *const matches[]) {
+uint64_t history_time_of_last(History *h, const char *const matches[]) {
         uint64_t usec;
 
         if (history_select(h, matches) < 0 || sd_journal_previous(h->journal) <= 0 ||
@@ -199,10 +206,11 @@ MemberHistory history_of_member(History *h, const char *uuid) {
                 return m;
         (void) snprintf(source, sizeof(source), "FENCE_SOURCE_UUID=%s", uuid);
         (void) snprintf(target, sizeof(target), "FENCE_TARGET_UUID=%s", uuid);
-        m.asked_usec = time_of_last(h, (const char *const[]){ source, NULL });
-        m.fenced_usec =
-                time_of_last(h, (const char *const[]){ target, "FENCE_RESULT=off-proven",
-                                        "FENCE_RESULT=rebooted", "FENCE_RESULT=off-start-failed", NULL });
+        m.asked_usec = history_time_of_last(h, (const char *const[]){ source, NULL });
+        m.fenced_usec = history_time_of_last(
+                h, (const char *const[]){ target, "MESSAGE_ID=" MESSAGE_ID_DONE, "FENCE_RESULT=off-proven",
+                           "FENCE_RESULT=already-off", "FENCE_RESULT=rebooted",
+                           "FENCE_RESULT=off-start-failed", NULL });
         return m;
 }
 
@@ -238,6 +246,14 @@ void history_format_ago(uint64_t then_usec, char ret[static AGO_SIZE]) {
         history_format_age(then_usec, clock_usec(CLOCK_REALTIME), ret);
 }
 
+void history_format_time(uint64_t usec, char ret[static HISTORY_TIME_SIZE]) {
+        struct tm tm;
+
+        if (!localtime_r(&(time_t){ (time_t) (usec / USEC_PER_SEC) }, &tm) ||
+                strftime(ret, HISTORY_TIME_SIZE, "%F %T", &tm) == 0)
+                copy_string_sized(ret, HISTORY_TIME_SIZE, "-");
+}
+
 /* Times as the operator writes them */
 
 enum { DIGITS_MAX = 11 };
@@ -252,7 +268,7 @@ static const char *take_number(const char *text, long long *ret) {
         return text + n;
 }
 
-static int parse_age(const char *text, time_t now, time_t *ret) {
+const char *history_take_duration(const char *text, long long *ret_sec) {
         static const struct {
                 const char *name;
                 long long sec;
@@ -260,20 +276,28 @@ static int parse_age(const char *text, time_t now, time_t *ret) {
                 { "hours", 3600 }, { "d", 86400 }, { "day", 86400 }, { "days", 86400 }, { "w", 604800 },
                 { "week", 604800 }, { "weeks", 604800 } };
         long long n = 0;
-        const char *unit = take_number(text + (*text == '-'), &n);
+        const char *unit = take_number(text, &n);
 
         if (!unit)
-                return -EINVAL;
+                return NULL;
         unit += *unit == ' ';
         size_t length = strcspn(unit, " ");
-        if (unit[length] && !streq(unit + length, " ago"))
-                return -EINVAL;
         for (size_t i = 0; i < ELEMENTSOF(units); i++)
                 if (strlen(units[i].name) == length && strncmp(unit, units[i].name, length) == 0) {
-                        *ret = n * units[i].sec < now ? (time_t) (now - n * units[i].sec) : 0;
-                        return 0;
+                        *ret_sec = n * units[i].sec;
+                        return unit + length;
                 }
-        return -EINVAL;
+        return NULL;
+}
+
+static int parse_age(const char *text, time_t now, time_t *ret) {
+        long long sec = 0;
+        const char *rest = history_take_duration(text + (*text == '-'), &sec);
+
+        if (!rest || (*rest && !streq(rest, " ago")))
+                return -EINVAL;
+        *ret = sec < now ? (time_t) (now - sec) : 0;
+        return 0;
 }
 
 static int parse_date(const char *text, time_t *ret) {

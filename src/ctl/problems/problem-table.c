@@ -38,6 +38,8 @@
 #define FORGET_NODE_USERS "rm " EXEC_RUN_DIR "/" NODE_USERS_NAME " && systemctl restart fence-virt-exec"
 #define UNMASK_LIBVIRT    "systemctl unmask {masked_service} {socket} {read_only_socket}\n"
 
+#define CONFIRMATION_RISK "a wrong confirmation lets its guests run twice, which destroys their data"
+
 /* The summary and the cause of a problem of one member. */
 #define MEMBER_TEXTS "{member} cannot be {outcome}: {reason}", "{reason}"
 #define FILE_MODE_CAUSE                                                                                  \
@@ -217,6 +219,13 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 "{ufw} allow {port}/udp\n{iptables} -I INPUT -p udp --dport {port} -j ACCEPT" },
         [PROBLEM_PEER_DOWN] = { "peer-down", WARN(NONE), "{subject} is down, and its guests count as off", "{detail}",
                 "start the host again, unless it is booting; it rejoins by itself. If it has kept running, look for the cause there: fence-virtctl" },
+        [PROBLEM_PEER_DOWN_MAINTENANCE] = { "peer-down/maintenance", WARN(NONE), "{subject} is in maintenance, and its guests count as off",
+                .cure = "when the work is done, boot that host. If it has kept running, on {subject}, run: fence-virtctl maintenance --end" },
+        [PROBLEM_ANY_CONFIRMATION] = { "any/confirmation", FAIL, .cure = "find out whether {subject} has power: " CONFIRMATION_RISK ". {hint}" },
+        [PROBLEM_FENCE_WAITING] = { "fence-waiting", WARN(NONE), "{requester} has been waiting since {since} to fence {subject}, which needs {wait}",
+                "its cluster moves no resources of that node until then",
+                "if this lasts, see why the earlier attempts have failed: fence-virtctl history {subject:q}" },
+        [PROBLEM_FENCE_WAITING_ANSWER] = { "fence-waiting/answer", WARN(NONE) },
         [PROBLEM_PEER_WARNING] = { "peer-warning", WARN(NONE), "a failure of {subject} may need a manual confirmation", "{detail}",
                 "remove that cause. Until then, if {subject} has lost its power, run: fence-virtctl host {subject:q} confirm-off" },
         [PROBLEM_GROUPS_DIFFER] = { "groups-differ", FAIL, "group {detail} is missing on {subject}",
@@ -363,7 +372,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 .commands = UNMASK_AND_START },
         [PROBLEM_COROSYNC_STOPPED_MAINTENANCE] = { "corosync-stopped/maintenance", FAIL, "{host} is in maintenance",
                 "corosync was stopped, so this host cannot reach the others, and holds back its guests",
-                .commands = UNMASK_AND_START },
+                .commands = "systemctl unmask {masked}\nfence-virtctl maintenance --end" },
         [PROBLEM_COROSYNC_STOPPED_HUNG] = { "corosync-stopped/hung", FAIL, "corosync does not answer on {host}", "it carries the messages between the hosts",
                 "end it, and start it again", "systemctl kill -s KILL {subject}\nsystemctl restart {subject}" },
         [PROBLEM_OWN_ADDRESS_MISSING] = { "own-address-missing", FAIL, "{subject} does not have its address {address}", "corosync uses that address",
@@ -385,7 +394,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
         [PROBLEM_HOST_ISOLATED_CARRIER] = { "host-isolated/carrier", FAIL, .cause = "{interface} has no carrier",
                 .cure = "check its cable, and the switch or host at the other end" },
         [PROBLEM_HOST_ISOLATED_CARRIER_OF_PAIR] = { "host-isolated/carrier-of-pair", FAIL, .cause = "{interface} has no carrier",
-                .cure = "check its cable, and the switch or host at the other end. Only if that is {peer}, and it has lost its power, run: fence-virtctl host {peer:q} confirm-off" },
+                .cure = "check its cable, and the switch or host at the other end. That may be {peer}, but " CONFIRMATION_RISK ". Only if it has lost its power, run: fence-virtctl host {peer:q} confirm-off" },
         [PROBLEM_HOST_REMOVED] = { "host-removed", FAIL, "{subject} was removed from its cluster",
                 "its start gate stays closed, because the guests that it defines may run on the other hosts",
                 "to add it again, run fence-virtctl connect with all hosts. To use it on its own, undefine the cluster's guests here, then run: systemctl disable --now fence-virt-cluster.socket" },
@@ -448,10 +457,12 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 "if it was just migrating, check again. If a failed migration has left one instance paused, end only that one; otherwise both. "
                 "See \"A guest runs twice\" in runbook.md. On the host of an instance: virsh destroy {subject:q}" },
         [PROBLEM_MEMBER_UNGATED] = { "member-ungated", FAIL_OR(STOPPED_GUEST), MEMBER_TEXTS,
-                "let {detail} rejoin. Or make sure that it is powered off, and run: fence-virtctl host {detail:q} confirm-off" },
+                "let {detail} rejoin. Or make sure that it is powered off, since " CONFIRMATION_RISK ". Then run: fence-virtctl host {detail:q} confirm-off" },
         [PROBLEM_MEMBER_UNREACHABLE] = { "member-unreachable", FAIL_OR(STOPPED_GUEST),
                 "these members depend on a backend or host that does not answer: {members}",
                 "{member}: {reason}", "see the problem of that backend or host" },
+        [PROBLEM_MEMBER_UNREACHABLE_IF_CRASHED] = { "member-unreachable/if-crashed", WARN(STOPPED_GUEST),
+                "these running members could not be confirmed off after a crash: {members}" },
         [PROBLEM_SHARED_STORAGE] = { "shared-storage", FAIL_OR(STOPPED_GUEST),
                 "off cannot be confirmed without OnlyHost= when these guests have stopped: {members}",
                 "{member}: {reason}",
@@ -479,6 +490,9 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 "when {subject} runs no guests: fence-virtctl host {subject:q} power --test-by-power-off {agent}" },
         [PROBLEM_POWER_SWITCH_FAILING] = { "power-switch-failing", WARN(NONE), "this host has failed to switch {subject} {wanted}, and keeps trying", "{error}",
                 "remove that cause, or switch it yourself. To stop the attempts: fence-virtctl host {subject:q} power --cancel" },
+        [PROBLEM_POWER_OFF_PAUSED] = { "power-off-paused", WARN(NONE), "{subject} powers no host off until {end}",
+                "the power-off was paused. A host whose power device says \"off\" still counts as down, but one that hangs or is cut off needs a person",
+                "when the work on the network is done, run: fence-virtctl pause --end --all-hosts" },
         [PROBLEM_GROUP_ON_ONE_HOST] = { "group-on-one-host", WARN(NONE), "all running members of group {subject} are on {host}",
                 "if that host hangs, no member is left to ask for a fence, so it is not powered off",
                 "move a member to another host" },

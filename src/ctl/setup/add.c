@@ -105,12 +105,27 @@ static int resolve_argument(Add *a, size_t i) {
                 word, node, word);
 }
 
+/* For NODE:DOMAIN, as pcmk_host_map has it, and for DOMAIN:NODE. */
+static int check_colon(Membership *m, const char *word) {
+        const char *colon = strchr(word, ':');
+        _cleanup_free_ char *first = colon ? must(strndup(word, (size_t) (colon - word))) : NULL;
+
+        if (!colon || (!is_domain_or_member(m, colon + 1) && !is_domain_or_member(m, first)))
+                return 0;
+        bool is_map = is_domain_or_member(m, colon + 1);
+        return transaction_fail(&m->t,
+                "This host has no domain \"%s\". To give a domain its node, write DOMAIN=NODE, as in %s=%s",
+                word, is_map ? colon + 1 : first, is_map ? first : colon + 1);
+}
+
 static int check_presence(Add *a, const char *word) {
         Membership *m = &a->m;
         Suggestion closest = {};
 
         if (policy_word_is_label(word) || domains_find(&m->domains, word))
                 return 0;
+        if (!a->exact && !is_domain_or_member(m, word) && check_colon(m, word) < 0)
+                return -ECANCELED;
         if (!m->domains.complete || a->allow_absent ||
                 group_file_member(&m->group, identity_of_word(word))) {
                 if (m->domains.has_qemu)

@@ -6,6 +6,7 @@
 #include "setup/site.h"
 #include "util/host-settings.h"
 #include "util/waiting.h"
+#include "verbs.h"
 
 typedef struct AllHosts {
         Site site;
@@ -82,7 +83,8 @@ static char *order_hosts(AllHosts *a) {
 }
 
 static char *run_on(const AllHosts *a, SiteHost *h, bool dry_run, Bytes *ret_output, bool *ret_refused) {
-        _cleanup_free_ const char **argv = must(calloc((size_t) a->command->argc + 6, sizeof(*argv)));
+        _cleanup_free_ const char **argv = must(calloc((size_t) a->command->argc + 7, sizeof(*argv)));
+        _cleanup_free_ char *user = text_format(OPERATOR_VARIABLE "=%s", operator_name());
         _cleanup_(bytes_done) Bytes key = {};
         size_t n = 0;
 
@@ -92,6 +94,7 @@ static char *run_on(const AllHosts *a, SiteHost *h, bool dry_run, Bytes *ret_out
         argv[n++] = "env";
         argv[n++] = h->local ? ROLE_VARIABLE "=origin" : ROLE_VARIABLE "=peer";
         argv[n++] = LOG_LEVEL_VARIABLE "=warning"; /* this process says what it waits for */
+        argv[n++] = user;
         argv[n++] = SBINDIR "/fence-virtctl";
         argv[n++] = a->command->argv[0];
         if (dry_run)
@@ -206,4 +209,35 @@ int all_hosts_run(const Transaction *options, const RepeatedCommand *command) {
         if (s->json)
                 site_print(s, TAKE(a.document, NULL) ?: output_document());
         return EXIT_SUCCESS;
+}
+
+/* Returns like site_run(). */
+static char *ask_host(SiteHost *h, const char *const arguments[], json_object **ret) {
+        _cleanup_(bytes_done) Bytes output = {};
+
+        char *error = site_log_in(h);
+        if (error)
+                return error;
+        WAITING_FOR(0, "fence-virtctl %s on %s", arguments[0], h->name);
+        error = site_run_script(h, "exec " SBINDIR "/fence-virtctl \"$@\"", arguments, (Bytes){}, &output);
+        if (error)
+                return error;
+        *ret = site_parse_json(output);
+        return *ret ? NULL : text_format("It printed no result.");
+}
+
+char *all_hosts_ask(const char *const arguments[], void (*each)(const HostAnswer *answer, void *userdata),
+        void *userdata) {
+        _cleanup_(all_hosts_done) AllHosts a = { .command = &(RepeatedCommand){} };
+        char *why = list_hosts(&a) ?: order_hosts(&a);
+
+        for (SiteHost *h = a.site.hosts; !why && h < a.site.hosts + a.site.n; h++) {
+                HostAnswer answer = { h->name, h->local };
+                _cleanup_free_ char *error = h->local ? NULL : ask_host(h, arguments, &answer.document);
+
+                answer.error = error;
+                each(&answer, userdata);
+                json_object_put(answer.document);
+        }
+        return why;
 }

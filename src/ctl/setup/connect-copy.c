@@ -449,7 +449,7 @@ char *copy_check_group(
         _cleanup_free_ char *path = shell_quote(group->path);
         return text_format(
                 "%s keeps %s, which %s does not have. If that group was deleted, run rm %s && systemctl try-reload-or-restart " EXECUTOR_UNIT
-                " there. Otherwise run fence-virtctl key new KEY --all-hosts there for each of its keys, copy the file to the other hosts, and reload them.",
+                " there. Otherwise copy the file and its keys to the other hosts, and reload them.",
                 own->host, group->path, other->host, path);
 }
 

@@ -14,7 +14,7 @@
  *   resolves:NAME       an address that such a name has there
  *   has                 "fence-virt", "port-test", "corosync"; else "apt-get" or "dnf" if that can install corosync;
  *                       "conf" for a corosync.conf, and "stock-conf" if that is the distribution's;
- *                       "unloaded-change" if corosync may not have loaded its files; "restart-dropin";
+ *                       "unloaded-change" if corosync may not have loaded its files; "restart-dropin"; "been-removed" by connect;
  *                       "unconnected-executor" if the socket is active, but no executor uses it;
  *                       "fixed-backend" for Backend=cluster;
  *                       "only-host-file" for the file of "add --only-host", or if its removal was interrupted

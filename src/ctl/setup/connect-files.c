@@ -52,8 +52,21 @@ static char *check_unnamed_hosts(Connect *c, size_t source) {
         return why;
 }
 
+static bool was_removed(const ConnectHost *h) {
+        return !h->is_established && host_has(h, "been-removed");
+}
+
+static bool has_other_source(const ConnectPlan *p) {
+        for (size_t i = 0; i < p->n; i++)
+                if (host_stays(&p->hosts[i]) && p->hosts[i].facts.data && !was_removed(&p->hosts[i]))
+                        return true;
+        return false;
+}
+
 /* A host that was removed has kept its groups, but not their keys. */
 static bool has_whole_groups(const ConnectPlan *p, const AllFiles *all, size_t host) {
+        if (was_removed(&p->hosts[host]) && has_other_source(p))
+                return false;
         for (size_t i = 0; i < p->n; i++)
                 if (host_stays(&p->hosts[i]) &&
                         site_files_lack_key_of(&all->of_host[host], &all->of_host[i]))
@@ -94,8 +107,9 @@ static char *plan_copies(Connect *c, const AllFiles *all) {
         return why;
 }
 
-/* Such a group may be the host's own, or one that the cluster has deleted while the host was removed. */
-static void warn_of_unshared_groups(const Connect *c, const AllFiles *all, size_t joining) {
+/* Such a group may be the host's own. But on a host that was removed, it may be one that the site has deleted since, and whose members could
+ * fence each other again. Returns NULL or an error message. */
+static char *check_unshared_groups(const Connect *c, const AllFiles *all, size_t joining) {
         const SiteFiles *own = &all->of_host[joining];
 
         for (const SiteFile *file = own->list; file && file < own->list + own->n; file++) {
@@ -104,9 +118,12 @@ static void warn_of_unshared_groups(const Connect *c, const AllFiles *all, size_
                 for (size_t i = 0; file->kind == FILE_GROUP && !warning && i < c->plan.n; i++)
                         if (host_stays(&c->plan.hosts[i]) && c->plan.hosts[i].facts.data)
                                 warning = copy_check_group(own, file, &all->of_host[i], &c->copies[i]);
+                if (warning && was_removed(&c->plan.hosts[joining]))
+                        return TAKE(warning, NULL);
                 if (warning)
                         site_warn(&c->site, &c->site.hosts[joining], warning);
         }
+        return NULL;
 }
 
 static bool is_listed(const ConfList *paths, const char *path) {
@@ -167,9 +184,12 @@ char *connect_plan_files(Connect *c) {
         if (why || !matters)
                 return why;
         why = plan_copies(c, &all);
-        for (size_t i = 0; !why && i < p->n; i++)
-                if (is_joining(&p->hosts[i]))
-                        warn_of_unshared_groups(c, &all, i);
+        for (size_t i = 0; !why && i < p->n; i++) {
+                char *refusal = is_joining(&p->hosts[i]) ? check_unshared_groups(c, &all, i) : NULL;
+
+                if (refusal)
+                        return refusal;
+        }
         if (!why || has_established(p))
                 return why;
         /* Hosts that were set up on their own need not agree yet. */

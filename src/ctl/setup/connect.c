@@ -327,7 +327,14 @@ int verb_connect(int argc, char *argv[]) {
         int r = options_parse(&syntax, argc, argv, &operands, &n);
         if (r != OPTIONS_PARSED)
                 return r;
-        if (n < 2 && !removes)
+        if (n == 1 && !removes) {
+                _cleanup_free_ char *named = shell_quote(operands[0]), *own = shell_quote(own_hostname());
+
+                return options_error(&syntax,
+                        "Name every host that is to be connected, also this one, as in: fence-virtctl connect %s %s.",
+                        own, streq(named, own) ? "OTHER-HOST" : named);
+        }
+        if (n == 0 && !removes)
                 return options_usage_error(&syntax);
         for (size_t i = 0; i < n; i++) {
                 _cleanup_free_ char *why = connect_plan_add_host(&c.plan, operands[i],

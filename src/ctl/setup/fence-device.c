@@ -2,6 +2,7 @@
 
 #include "basic/xml.h"
 #include "health/health.h"
+#include "journal/fences.h"
 #include "setup/membership.h"
 #include "util/host-map.h"
 #include "util/host-settings.h"
@@ -16,6 +17,9 @@
 
 #define META_NAME  "failure-timeout"
 #define META_VALUE "30s"
+
+/* A monitor within this time shows that the group's cluster has its fence device. */
+#define MONITORED_USEC (24 * 3600 * USEC_PER_SEC)
 
 /* The agent's default. */
 #define DEFAULT_GROUP "225.0.0.12"
@@ -429,25 +433,25 @@ static void put_transports(json_object *parent, const Membership *m, Naming on_c
         }
 }
 
-static bool may_have_three_nodes(const Membership *m) {
-        _cleanup_(host_map_done) HostMap map = host_map_of(m, &m->group);
+static bool may_have_three_nodes(const Membership *m, const GroupFile *g) {
+        _cleanup_(host_map_done) HostMap map = host_map_of(m, g);
 
         add_labelled_domains(m, &map);
         return map.n >= 3;
 }
 
 /* All of Pacemaker 2.1 and 3.0 take these names. */
-static void report_properties(Membership *m, json_object *next) {
+static void report_properties(Membership *m, json_object *next, bool has_device) {
         const struct {
-                bool is_needed;
+                bool is_needed, was_advised;
                 const char *setting, *purpose, *remark;
         } properties[] = {
                 /* It gives up after ten attempts, long before a person has confirmed the loss of a host. */
-                { backend_kind_has_peers(m->settings->backend), "stonith-max-attempts=INFINITY",
+                { backend_kind_has_peers(m->settings->backend), has_device, "stonith-max-attempts=INFINITY",
                         "So that Pacemaker keeps trying after the loss of a host",
                         "Pacemaker 3.0.2 and later prefer the name fencing-max-attempts." },
-                { may_have_three_nodes(m), "concurrent-fencing=true",
-                        "So that Pacemaker fences several nodes at once",
+                { may_have_three_nodes(m, &m->group), has_device && may_have_three_nodes(m, m->old),
+                        "concurrent-fencing=true", "So that Pacemaker fences several nodes at once",
                         "That is the default since Pacemaker 3.0." },
         };
         _cleanup_free_ char *all = NULL;
@@ -456,11 +460,13 @@ static void report_properties(Membership *m, json_object *next) {
                 if (!properties[i].is_needed)
                         continue;
                 const char *word = properties[i].setting;
+                text_append(&all, " ", word);
+                if (properties[i].was_advised)
+                        continue;
                 _cleanup_free_ char *pcs = text_format(PCS_PROPERTY "%s", word),
                                     *crm = text_format(CRM_PROPERTY "%s", word);
                 advise(m, properties[i].purpose, pcs, crm);
                 report_advice(&m->t, "%s", properties[i].remark);
-                text_append(&all, " ", word);
         }
         if (!all)
                 return;
@@ -480,6 +486,26 @@ static void advise_on_key(Membership *m, const NetworkEndpoint *endpoint) {
                         "If only this host has that address, create one more device with the address of each other host.");
 }
 
+/* A first key may need another device. */
+static bool has_monitored_device(const Membership *m) {
+        static const char monitor[] = "FENCE_ACTION=monitor";
+        _cleanup_(history_freep) History *h = NULL;
+
+        if (!m->old || m->old->words[GROUP_SOURCES].n != m->group.words[GROUP_SOURCES].n ||
+                history_open(&h) < 0)
+                return false;
+        uint64_t since_usec = clock_usec(CLOCK_REALTIME) - MONITORED_USEC;
+        for (size_t i = 0; i < m->old->words[GROUP_MEMBERS].n; i++) {
+                const char *uuid = membership_identify(m, m->old->words[GROUP_MEMBERS].list[i].text).uuid;
+                _cleanup_free_ char *source = text_format("FENCE_SOURCE_UUID=%s", uuid ?: "");
+
+                if (uuid &&
+                        history_time_of_last(h, (const char *const[]){ source, monitor, NULL }) > since_usec)
+                        return true;
+        }
+        return history_sources_last_asked(h, m->old, monitor) > since_usec;
+}
+
 /* Guests with a key may have their distribution's agent, and may share the key with another cluster, so they get a map. */
 static void report_creation(Membership *m, const NetworkEndpoint *endpoint, const char *map) {
         Naming on_channel = warn_of_other_groups(m) ? NAMING_MAP : NAMING_NODES,
@@ -493,14 +519,19 @@ static void report_creation(Membership *m, const NetworkEndpoint *endpoint, cons
                 put_new_device(put_object(next, "without_map"), m, endpoint, NAMING_NODES);
         put_transports(put_object(next, "transports"), m, on_channel);
         warn_of_gaps(m);
-        advise(m, "Next", pcs, crm);
-        if (naming == NAMING_NODES)
+        bool has_device = has_monitored_device(m);
+        if (has_device)
+                report_advice(
+                        &m->t, "The cluster has a fence device already, since it monitors this group.");
+        else
+                advise(m, "Next", pcs, crm);
+        if (!has_device && naming == NAMING_NODES)
                 report_advice(&m->t,
                         "With an agent or a host older than 0.5.0, replace node_names and pcmk_host_* with pcmk_host_map=\"%s\".",
                         map);
-        if (endpoint)
+        if (endpoint && (!has_device || m->group.words[GROUP_MEMBERS].n > m->old->words[GROUP_MEMBERS].n))
                 advise_on_key(m, endpoint);
-        report_properties(m, next);
+        report_properties(m, next, has_device);
 }
 
 /* Since 0.11.10 and 0.12.1, pcs deletes the last fence device only with --force. Earlier versions accept the option. */

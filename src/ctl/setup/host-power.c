@@ -7,6 +7,7 @@
 #include "basic/log.h"
 #include "basic/names.h"
 #include "basic/text-file.h"
+#include "health/health.h"
 #include "policy/settings.h"
 #include "setup/power-test.h"
 #include "setup/power-words.h"
@@ -518,6 +519,22 @@ static int list_or_cancel(const Arguments *a) {
         return check.error == EIO ? EXIT_FAILURE : EXIT_SUCCESS;
 }
 
+/* Before the password is asked for. */
+static int refuse_own_host(const Arguments *a) {
+        _cleanup_free_ char *host = shell_quote(a->host);
+
+        return output_error(a->flags.json, "failed",
+                "%s is this host, and only the others can use its power device. Give the command on another host, or add --all-hosts, as in: fence-virtctl host %s power --all-hosts ...",
+                a->host, host);
+}
+
+static bool is_own_host(const char *name) {
+        _cleanup_(health_done) Health h = {};
+
+        return health_load_executor(HEALTH_TIMEOUT_USEC, &h) >= 0 && h.executor_answered &&
+               streq(h.host, name);
+}
+
 int host_power(const PowerOptions *flags, const char *host, char **words) {
         Arguments a = { .flags = *flags, .host = host, .options = *words ? words + 1 : words };
 
@@ -538,6 +555,9 @@ int host_power(const PowerOptions *flags, const char *host, char **words) {
         /* A refusal needs no other host, and its words may include a password. */
         if (a.flags.all_hosts && role_of_process() == ROLE_ALONE && !sorted.refusal)
                 return change_on_all_hosts(&a);
+        if (a.agent[0] && !a.flags.remove && !sorted.refusal && role_of_process() == ROLE_ALONE &&
+                is_own_host(host))
+                return refuse_own_host(&a);
         return a.agent[0] || a.flags.remove || uses_saved_device(&a) ? change_devices(&a, &sorted)
                                                                      : list_or_cancel(&a);
 }

@@ -27,3 +27,7 @@ const char *own_hostname(void) {
                 (void) gethostname(name, sizeof(name) - 1);
         return name;
 }
+
+const char *operator_name(void) {
+        return getenv(OPERATOR_VARIABLE) ?: getenv("SUDO_USER") ?: getlogin() ?: "root";
+}

@@ -10,3 +10,8 @@ int host_settings_load(Settings **ret, char **ret_error);
 
 /* The hostname when it was first asked for, or "". Name= in amqp.conf and the name in corosync.conf may differ. */
 const char *own_hostname(void);
+
+/* --all-hosts passes the name to the other hosts in this variable. */
+#define OPERATOR_VARIABLE "FENCE_VIRTCTL_USER"
+/* Who runs this command, for the history: the user behind sudo or su, or else root. Root can forge it. */
+const char *operator_name(void);

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* fence-virtctl history: lists the requests that changed, or tried to change, the power state of a domain. */
+/* fence-virtctl history: lists the requests that changed, or tried to change, the power state of a domain, and what happened to the hosts. */
 
-#include "journal/history.h"
+#include "audit/audit.h"
 #include "basic/log.h"
 #include "conf/conf.h"
+#include "journal/history-merge.h"
 #include "protocol/wire.h"
 #include "util/domain-probe.h"
 #include "util/host-map.h"
@@ -17,7 +18,7 @@
 
 #define PROBE_TIMEOUT_USEC (2 * USEC_PER_SEC)
 
-enum { LIMIT_DEFAULT = 50, FOLDS_MAX = 64 };
+enum { LIMIT_DEFAULT = 50, FOLDS_MAX = 64, N_COLUMNS = 7 };
 
 /* A row that also stands for the retransmissions of its request. */
 typedef struct Fold {
@@ -28,12 +29,16 @@ typedef struct Fold {
 
 typedef struct Listing {
         Table table;
+        json_object *document;
+        History *journal;
+        HistoryMerge *merge;
+        bool is_truncated;
         Fold folds[FOLDS_MAX]; /* a ring, because the retransmissions of several guests alternate */
         size_t n_folds; /* ever added */
 } Listing;
 
 typedef struct Arguments {
-        bool json;
+        bool json, all_hosts;
         time_t since;
         unsigned limit; /* 0: none */
         const char *domain;
@@ -60,12 +65,14 @@ static int parse_arguments(int argc, char *argv[], Arguments *a) {
                         .parse = parse_since, .value = &a->since },
                 { "limit", "N", "at most N requests; 0 for all. Default: 50", .parse = parse_limit,
                         .value = &a->limit },
+                { "all-hosts", NULL, "merge the records of all connected hosts, over ssh",
+                        .flag = &a->all_hosts },
                 OPTION_JSON(&a->json),
                 {},
         };
         const Syntax syntax = { "history [DOMAIN] [OPTION...]",
-                "Lists the off, on and reboot requests in this host's journal, the newest first, and the hosts that it\n"
-                "powered off. With a name, node or UUID, only the requests from or for that domain.",
+                "Lists the off, on and reboot requests in this host's journal, the newest first, and the losses, returns\n"
+                "and power-offs of hosts. With a name, node or UUID, only the records about that domain or host.",
                 options, "Example: fence-virtctl history --since yesterday web2", .operands = "[DOMAIN]" };
         char **operands;
         size_t n;
@@ -109,51 +116,18 @@ static int select_records(History *h, const char *domain, const char *word) {
 #define ACTIONS                                                                                \
         "FENCE_ACTION=off", "FENCE_ACTION=on", "FENCE_ACTION=reboot", "FENCE_ACTION=host-off", \
                 "FENCE_ACTION=host-on"
+#define HOST_EVENTS "MESSAGE_ID=" MESSAGE_ID_HOST_EVENT
         if (!domain)
-                return history_select(h, (const char *const[]){ ACTIONS, NULL });
+                return history_select(h, (const char *const[]){ ACTIONS, "+", HOST_EVENTS, NULL });
 
         _cleanup_free_ char *source = match_domain("FENCE_SOURCE", domain),
                             *target = match_domain("FENCE_TARGET", domain),
-                            *node = match_domain("FENCE_TARGET", word);
-        return history_select(
-                h, (const char *const[]){ ACTIONS, source, "+", ACTIONS, target, "+", ACTIONS, node, NULL });
+                            *node = match_domain("FENCE_TARGET", word),
+                            *host = text_format("FENCE_HOST=%s", word);
+        return history_select(h, (const char *const[]){ ACTIONS, source, "+", ACTIONS, target, "+", ACTIONS,
+                                         node, "+", host, NULL });
+#undef HOST_EVENTS
 #undef ACTIONS
-}
-
-static void put_record(json_object *records, const HistoryRecord *r) {
-        json_object *o = put_object(records, NULL);
-
-        put_time(o, "time", r->usec);
-        put_string(o, "id", r->id);
-        put_string(o, "requester", *r->source ? r->source : r->source_uuid);
-        put_string(o, "requester_uuid", or_null(r->source_uuid));
-        put_string(o, "key", or_null(r->key));
-        put_string(o, "action", r->action);
-        put_string(o, "target", *r->target ? r->target : r->target_uuid);
-        put_string(o, "target_uuid", or_null(r->target_uuid));
-        put_string(o, "decision", r->decision);
-        put_string(o, "result", r->result);
-        put_string(o, "reason", r->reason);
-        put_string(o, "proof", or_null(r->proof));
-        put_string(o, "transport", r->transport);
-        if (r->duration_usec > 0)
-                put_number(o, "duration_usec", (int64_t) r->duration_usec);
-        else
-                put_null(o, "duration_usec");
-}
-
-static void put_host_record(json_object *records, const HistoryRecord *r) {
-        json_object *o = put_object(records, NULL);
-
-        put_time(o, "time", r->usec);
-        put_string(o, "host", r->host);
-        put_string(o, "agent", r->agent);
-        put_string(o, "action", r->action);
-        put_string(o, "result", r->result);
-        put_string(o, "reason", r->reason);
-        put_string(o, "id", or_null(r->id));
-        put_string(o, "requester", or_null(r->source));
-        put_string(o, "target", or_null(r->target));
 }
 
 static char *format_result(const HistoryRecord *r, unsigned count) {
@@ -175,87 +149,157 @@ static bool fold_record(Listing *l, const HistoryRecord *r) {
         return false;
 }
 
-static void add_row(Listing *l, const HistoryRecord *r) {
-        time_t sec = (time_t) (r->usec / USEC_PER_SEC);
-        char when[32] = "-", took[32] = "-";
-        struct tm tm;
+/* The column of the host is left out without --all-hosts. */
+static void add_cells(Listing *l, bool has_host, const char *cells[static N_COLUMNS]) {
+        if (!has_host)
+                cells[1] = cells[0];
+        table_add_row(&l->table, cells + !has_host);
+}
 
-        if (localtime_r(&sec, &tm))
-                (void) strftime(when, sizeof(when), "%F %T", &tm);
+static void add_row(Listing *l, const HistoryRecord *r, const char *recorder) {
+        const char *source = *r->user ? r->user : r->source,
+                   *target = *r->target ? r->target : r->target_uuid;
+        char when[HISTORY_TIME_SIZE], took[32] = "-";
+
+        history_format_time(r->usec, when);
         if (r->duration_usec > 0)
                 (void) snprintf(took, sizeof(took), "%.2f s", (double) r->duration_usec / USEC_PER_SEC);
-        _cleanup_free_ char *requester = text_format(
-                                    "%s%s%s", *r->source ? r->source : "-", *r->key ? " key:" : "", r->key),
+        bool has_key = *r->key && !*r->host;
+        _cleanup_free_ char *requester = text_format("%s%s%s", *source ? source : "-",
+                                    has_key ? " key:" : "", has_key ? r->key : ""),
                             *result = format_result(r, 1);
-        table_add_row(&l->table, (const char *const[]){ when, requester, r->action,
-                                         or_null(*r->target ? r->target : r->target_uuid), took, result });
+        add_cells(l, recorder,
+                (const char *[]){ when, recorder, requester, r->action, or_null(*r->host ? r->host : target),
+                        took, result });
         if (history_record_may_repeat(r))
                 l->folds[l->n_folds++ % FOLDS_MAX] = (Fold){ *r, l->table.n_cells - 1, 1 };
 }
 
 static void listing_done(Listing *l) {
         table_done(&l->table);
+        json_object_put(l->document);
+        history_merge_free(l->merge);
+        history_free(l->journal);
+}
+
+static void take_answer(const HostAnswer *answer, void *userdata) {
+        Listing *l = userdata;
+
+        if (answer->is_local)
+                history_merge_add_journal(l->merge, answer->host, l->journal);
+        else if (answer->document) {
+                history_merge_add_document(l->merge, answer->host, answer->document);
+                l->is_truncated = l->is_truncated || json_object_get_boolean(json_object_object_get(
+                                                             answer->document, "truncated"));
+        } else {
+                json_object *entry = put_object(json_object_object_get(l->document, "unanswered"), NULL);
+
+                put_string(entry, "host", answer->host);
+                put_string(entry, "reason", answer->error);
+        }
+}
+
+/* Returns NULL or an error message. */
+static char *ask_all_hosts(Listing *l, const Arguments *a) {
+        _cleanup_free_ char *since = text_format("--since=@%lld", (long long) a->since),
+                            *limit = text_format("--limit=%u", a->limit);
+
+        return all_hosts_ask(
+                (const char *const[]){ "history", "--json", since, limit, "--", a->domain, NULL },
+                take_answer, l);
+}
+
+static int list_records(Listing *l, const Arguments *a) {
+        WAITING_FOR(0, "the journal");
+        const char *recorder = NULL;
+        HistoryRecord record;
+        size_t n = 0;
+        int r;
+
+        add_cells(l, a->all_hosts,
+                (const char *[]){ "TIME", "SEEN BY", "REQUESTER", "ACTION", "TARGET", "TOOK", "RESULT" });
+        while ((r = history_merge_previous(l->merge, &record, &recorder)) > 0 &&
+                record.usec >= (uint64_t) a->since * USEC_PER_SEC) {
+                if (fold_record(l, &record))
+                        continue;
+                if (a->limit > 0 && n++ == a->limit) {
+                        l->is_truncated = true;
+                        break;
+                }
+                if (a->json)
+                        history_record_put(l->document, &record, recorder);
+                else
+                        add_row(l, &record, recorder);
+        }
+        return r;
+}
+
+static void print_text(const Listing *l, const Arguments *a) {
+        json_object *unanswered = json_object_object_get(l->document, "unanswered");
+        bool is_empty = l->table.n_cells == l->table.n_columns;
+
+        if (is_empty)
+                output_prose("No such off, on or reboot request is in %s.",
+                        a->all_hosts ? "the journals of the hosts" : "this host's journal");
+        else
+                table_print(&l->table);
+        if (is_empty && a->domain && access(GROUP_FILES_DIR, R_OK) < 0 && errno == EACCES)
+                output_prose("If %s is a node, give its domain, or run this command as root.", a->domain);
+        if (l->is_truncated)
+                output_prose("Older requests are not shown; use --limit 0 for all.");
+        for (size_t i = 0; i < array_length(unanswered); i++) {
+                json_object *entry = json_object_array_get_idx(unanswered, i);
+
+                output_labelled(COLOUR_YELLOW,
+                        "Warning:", " %s did not answer, so its records are missing: %s",
+                        get_string(entry, "host"), get_string(entry, "reason"));
+        }
+}
+
+static int report_journal_error(const Arguments *a, int error) {
+        return output_error(a->json, "failed", "Failed to read the audit records from the journal: %s",
+                error == -ESRCH ? "the user fence-virt does not exist" : strerror(-error));
 }
 
 int verb_history(int argc, char *argv[]) {
-        _cleanup_(listing_done) Listing listing = { .table = { .n_columns = 6, .ends_with_prose = true } };
-        _cleanup_free_ char *domain = NULL, *ambiguity = NULL;
-        _cleanup_(history_freep) History *h = NULL;
+        _cleanup_(listing_done) Listing l = {
+                .table.ends_with_prose = true, .document = output_document(), .merge = history_merge_new()
+        };
+        _cleanup_free_ char *domain = NULL, *error = NULL;
         Arguments a = { .limit = LIMIT_DEFAULT };
-        bool more = false;
-        HistoryRecord record;
-        size_t n = 0;
 
         int r = parse_arguments(argc, argv, &a);
         if (r != OPTIONS_PARSED)
                 return r;
-        r = history_open(&h);
-        if (r == -EACCES || (r >= 0 && !history_is_readable(h)))
+        if (a.all_hosts && geteuid() != 0)
+                return output_error(
+                        a.json, "permission-denied", "Permission denied. Run this command as root.");
+        r = history_open(&l.journal);
+        if (r == -EACCES || (r >= 0 && !history_is_readable(l.journal)))
                 return output_error(a.json, "permission-denied",
                         "Cannot read the system journal. Run this command as root, or as a member of the group systemd-journal.");
-        if (a.domain && resolve_node(a.domain, &domain, &ambiguity) < 0)
-                return output_error(a.json, "failed", "%s", ambiguity);
+        if (a.domain && resolve_node(a.domain, &domain, &error) < 0)
+                return output_error(a.json, "failed", "%s", error);
         if (r >= 0)
-                r = select_records(h, domain, a.domain);
-
-        json_object *document = output_document(), *records = put_array(document, "records"),
-                    *host_records = put_array(document, "host_power");
-        table_add_row(&listing.table,
-                (const char *const[]){ "TIME", "REQUESTER", "ACTION", "DOMAIN", "TOOK", "RESULT" });
-        Waiting waiting = waiting_begin(0, "the journal");
-        while (r >= 0 && (r = history_previous(h, &record)) > 0 &&
-                record.usec >= (uint64_t) a.since * USEC_PER_SEC) {
-                if (streq(record.result, "repeated") || fold_record(&listing, &record))
-                        continue;
-                more = a.limit > 0 && n++ == a.limit;
-                if (more)
-                        break;
-                if (a.json && record.host[0])
-                        put_host_record(host_records, &record);
-                else if (a.json)
-                        put_record(records, &record);
-                else
-                        add_row(&listing, &record);
-        }
-        waiting_done(&waiting);
-        if (r >= 0 && a.json) {
-                put_bool(document, "truncated", more);
-                output_print(document);
-                return EXIT_SUCCESS;
-        }
-        json_object_put(document);
+                r = select_records(l.journal, domain, a.domain);
         if (r < 0)
-                return output_error(a.json, "failed",
-                        "Failed to read the audit records from the journal: %s",
-                        r == -ESRCH ? "the user fence-virt does not exist" : strerror(-r));
-        if (listing.table.n_cells > listing.table.n_columns)
-                table_print(&listing.table);
+                return report_journal_error(&a, r);
+
+        for (RecordKind kind = 0; kind < _RECORD_KIND_MAX; kind++)
+                (void) put_array(l.document, record_array_names[kind]);
+        (void) put_array(l.document, "unanswered");
+        l.table.n_columns = N_COLUMNS - !a.all_hosts;
+        if (!a.all_hosts)
+                history_merge_add_journal(l.merge, NULL, l.journal);
+        else if ((error = ask_all_hosts(&l, &a)))
+                return output_error(a.json, "failed", "%s", error);
+        r = list_records(&l, &a);
+        if (r < 0)
+                return report_journal_error(&a, r);
+        put_bool(l.document, "truncated", l.is_truncated);
+        if (a.json)
+                output_print(TAKE(l.document, NULL));
         else
-                output_prose("No such off, on or reboot request is in this host's journal.");
-        if (a.domain && access(GROUP_FILES_DIR, R_OK) < 0 && errno == EACCES &&
-                listing.table.n_cells == listing.table.n_columns)
-                output_prose("If %s is a node, give its domain, or run this command as root.", a.domain);
-        if (more)
-                output_prose("Older requests are not shown; use --limit 0 for all.");
+                print_text(&l, &a);
         return EXIT_SUCCESS;
 }

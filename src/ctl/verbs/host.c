@@ -8,6 +8,7 @@
 #include "health/host-views.h"
 #include "ipc/host-command.h"
 #include "protocol/wire.h"
+#include "util/host-settings.h"
 #include "util/waiting.h"
 #include "verbs.h"
 
@@ -28,7 +29,8 @@ static bool parse_command(char **operands, size_t n, HostCommand *ret) {
         for (uint32_t verb = HOST_OFF; n == 2 && verb <= HOST_FORGET; verb++)
                 if (streq(operands[1], verbs[verb]) || (verb == HOST_OFF && streq(operands[1], "off"))) {
                         ret->verb = verb;
-                        COPY_STRING(ret->name, operands[0]);
+                        COPY_STRING(ret->operand, operands[0]);
+                        COPY_STRING(ret->user, operator_name());
                         return true;
                 }
         return n == 0;
@@ -112,6 +114,10 @@ static int send_command(const HostCommand *command, bool force, bool json) {
                 return EXIT_FAILURE;
         if (evidence)
                 record_override(command->name, evidence);
+        if (command->verb == HOST_OFF && !json)
+                log_warning(
+                        "Warning: if %s still runs, its guests can now run twice, which destroys their data. To withdraw the confirmation, run: fence-virtctl host %s unknown",
+                        command->name, command->name);
         /* So that the operator's next command finds the gate open. */
         if (command->verb != HOST_LIST)
                 (void) host_command(&(HostCommand){ .verb = HOST_SETTLED }, TIMEOUT_SEC, &reply);

@@ -8,6 +8,7 @@
 #include "basic/text-file.h"
 #include "basic/utf8.h"
 #include "health/health.h"
+#include "health/sources/gathering.h"
 #include "verbs.h"
 
 #include <inttypes.h>
@@ -15,6 +16,8 @@
 
 /* Nobody waits for the result, so slow engines and fence agents get more time than in status. */
 #define TIMEOUT_USEC (20 * USEC_PER_SEC)
+
+enum { TARGETS_MAX = 64 };
 
 /* Receives the samples as text or as JSON. */
 typedef struct MetricSink {
@@ -193,7 +196,56 @@ static void put_members(MetricSink *s, const Health *h, const MemberHistory *his
         }
 }
 
-static void put_all(MetricSink *s, const Health *h, const MemberHistory *history, uint64_t now_usec) {
+static void put_groups(MetricSink *s, const Health *h, const MetricHistory *history) {
+        begin_metric(s, "group_last_asked_timestamp_seconds",
+                "When a member or source of the group last sent a request to this host, or 0.");
+        for (size_t first = 0, n; first < h->n_members; first += n) {
+                uint64_t usec = history->sources_asked_usec ? history->sources_asked_usec[first] : 0;
+
+                n = facts_group_size(h->facts, first);
+                for (size_t i = first; i < first + n; i++)
+                        usec = history->members[i].asked_usec > usec ? history->members[i].asked_usec : usec;
+                put_sample(s, usec / USEC_PER_SEC,
+                        (const char *const[]){ "group", h->members[first].group, NULL });
+        }
+}
+
+/* A guest chooses the targets of its requests, so their number is limited. */
+static void put_attempts(MetricSink *s, const Health *h, const MetricHistory *history, bool has_failed) {
+        const char *targets[TARGETS_MAX];
+        size_t n = 0;
+
+        for (size_t i = 0; i < history->n_attempts && n < TARGETS_MAX; i++) {
+                const FenceAttempt *attempt = &history->attempts[i];
+                const char *target = facts_attempt_target(h->facts, attempt);
+
+                if (attempt->has_failed != has_failed ||
+                        find_word(targets, n, target, TARGETS_MAX) != TARGETS_MAX)
+                        continue;
+                targets[n++] = target;
+                put_sample(s, attempt->usec / USEC_PER_SEC,
+                        (const char *const[]){ "domain", target, "requester", attempt->requester, NULL });
+        }
+}
+
+static void put_fences(MetricSink *s, const Health *h, const MetricHistory *history, uint64_t now_usec) {
+        const ExecutorFacts *e = &h->facts->executor;
+
+        begin_metric(s, "fence_succeeded_timestamp_seconds",
+                "When the domain was last fenced, if that was in the last hour.");
+        put_attempts(s, h, history, false);
+        begin_metric(s, "fence_failed_timestamp_seconds",
+                "When a fence of the domain last failed, if that was in the last hour.");
+        put_attempts(s, h, history, true);
+        begin_metric(s, "fence_waiting_seconds",
+                "For how long the requester has been waiting for a fence of the domain.");
+        for (size_t i = 0; i < e->n_waiting; i++)
+                put_sample(s, (now_usec - min_usec(now_usec, e->waiting[i].since_usec)) / USEC_PER_SEC,
+                        (const char *const[]){ "domain", e->waiting[i].target, "requester",
+                                e->waiting[i].requester, NULL });
+}
+
+static void put_all(MetricSink *s, const Health *h, const MetricHistory *history, uint64_t now_usec) {
         put_single(s, "ready", "1 if fence-virtctl status would exit with 0.", h->ready);
         put_single(s, "fully_ready",
                 "1 if stopped members could also be fenced, and rebooted ones would come back.",
@@ -201,21 +253,28 @@ static void put_all(MetricSink *s, const Health *h, const MemberHistory *history
         put_single(s, "executor_up", "1 if the executor answers.", h->executor_answered);
         put_single(
                 s, "check_timestamp_seconds", "When these metrics were collected.", now_usec / USEC_PER_SEC);
+        put_single(
+                s, "maintenance", "1 if this host is in maintenance.", facts_are_in_maintenance(h->facts));
+        put_single(s, "paused_until_timestamp_seconds",
+                "When the pause of the power-off ends on this host, or 0.",
+                h->facts->executor.paused_until_usec / USEC_PER_SEC);
         put_problems(s, &h->problems);
         put_hosts(s, h);
         put_readiness(s, h);
         put_outlooks(s, h);
         put_devices(s, h);
-        put_members(s, h, history);
+        put_members(s, h, history->members);
+        put_groups(s, h, history);
+        put_fences(s, h, history, now_usec);
 }
 
-void metrics_write(FILE *f, const Health *h, const MemberHistory *history, uint64_t now_usec) {
+void metrics_write(FILE *f, const Health *h, const MetricHistory *history, uint64_t now_usec) {
         put_all(&(MetricSink){ .file = f }, h, history, now_usec);
         (void) fputs("# EOF\n", f);
 }
 
 /* node_exporter must never read a partial file, and ignores the temporary one, whose name does not end in .prom. */
-static int write_file(const char *path, const Health *h, const MemberHistory *history) {
+static int write_file(const char *path, const Health *h, const MetricHistory *history) {
         _cleanup_free_ char *text = NULL;
         size_t size = 0;
         struct stat st;
@@ -229,20 +288,41 @@ static int write_file(const char *path, const Health *h, const MemberHistory *hi
         return write_file_atomic(path, &(FileContents){ .bytes = text, .size = size, .mode = 0644 });
 }
 
+static MetricHistory read_history(const Health *h) {
+        MetricHistory history = { health_load_history(h, UINT64_MAX),
+                must(calloc(h->n_members + 1, sizeof(uint64_t))) };
+        History *journal = gathering_history(h->gathering);
+
+        for (size_t i = 0; i < h->n_members; i += facts_group_size(h->facts, i)) {
+                const GroupFile *group =
+                        group_files_find(&h->facts->configuration.groups, h->members[i].group);
+
+                history.sources_asked_usec[i] = group ? history_sources_last_asked(journal, group, NULL) : 0;
+        }
+        history.attempts = history_read_attempts(journal, h->facts->now_usec, &history.n_attempts);
+        return history;
+}
+
+static void metric_history_done(MetricHistory *history) {
+        free(history->members);
+        free(history->sources_asked_usec);
+        free(history->attempts);
+}
+
 static int output_metrics(const Health *h, const char *path, bool json) {
-        _cleanup_free_ MemberHistory *all = health_load_history(h, UINT64_MAX);
+        _cleanup_(metric_history_done) MetricHistory history = read_history(h);
 
         if (json) {
                 json_object *document = output_document();
 
-                put_all(&(MetricSink){ .samples = put_array(document, "metrics") }, h, all,
+                put_all(&(MetricSink){ .samples = put_array(document, "metrics") }, h, &history,
                         clock_usec(CLOCK_REALTIME));
                 output_print(document);
                 return EXIT_SUCCESS;
         }
         if (!path)
-                metrics_write(stdout, h, all, clock_usec(CLOCK_REALTIME));
-        int r = path ? write_file(path, h, all) : fflush(stdout) != 0 ? -errno : 0;
+                metrics_write(stdout, h, &history, clock_usec(CLOCK_REALTIME));
+        int r = path ? write_file(path, h, &history) : fflush(stdout) != 0 ? -errno : 0;
         if (r < 0)
                 return output_error(false, "failed",
                         "Failed to write the metrics to %s: %s. See fence-virt-metrics(8).",

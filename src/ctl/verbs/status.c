@@ -108,6 +108,20 @@ static void put_member(json_object *object, const HealthMember *member, const Me
         put_time(object, "last_proven", history->proven_usec);
 }
 
+static void put_waiting(json_object *array, const ExecutorFacts *e) {
+        for (size_t i = 0; i < e->n_waiting; i++) {
+                const WaitingFence *fence = &e->waiting[i];
+                json_object *object = put_object(array, NULL);
+
+                put_string(object, "requester", fence->requester);
+                put_string(object, "action", fence->action);
+                put_string(object, "target", fence->target);
+                put_time(object, "since", fence->since_usec);
+                put_string(object, "waits_for", fence->wait_text);
+                put_string(object, "backend", or_null(fence->backend));
+        }
+}
+
 static void print_json(const Health *h, const MemberHistory *history) {
         json_object *document = output_document(), *members = NULL;
 
@@ -122,6 +136,8 @@ static void print_json(const Health *h, const MemberHistory *history) {
                         put_string(transports, NULL, transport_names[transport]);
         problems_put(document, "problems", &h->problems);
         json_object_object_add(document, "hosts", health_hosts_to_json(h));
+        put_time(document, "paused_until", h->facts->executor.paused_until_usec);
+        put_waiting(put_array(document, "waiting"), &h->facts->executor);
         json_object *groups = put_array(document, "groups");
         for (size_t i = 0; i < h->n_members; i++) {
                 if (i == 0 || !streq(h->members[i - 1].group, h->members[i].group)) {

@@ -7,6 +7,9 @@
 #include <libxml/parser.h>
 #include <stdio.h>
 
+/* What libvirt and QEMU give a virtio-serial controller. */
+enum { VIRTIO_PORTS_DEFAULT = 31 };
+
 /* A serial, console or channel device. */
 typedef struct ChannelPort {
         bool is_unix, connects, binds;
@@ -168,11 +171,28 @@ static bool is_volatile_tpm(const xmlNode *tpm) {
                !has_attribute(backend, "persistent_state", "yes");
 }
 
+/* Port 0 is reserved for a console. */
+static bool has_free_port(const xmlNode *controller) {
+        const char *ports = get_attribute(controller, "ports"),
+                   *index = get_attribute(controller, "index") ?: "0";
+        long n_free = (ports ? strtol(ports, NULL, 10) : VIRTIO_PORTS_DEFAULT) - 1;
+
+        for (const xmlNode *device = controller->parent->children; device; device = device->next) {
+                const xmlNode *address = find_element(device->children, "address");
+
+                n_free -= has_attribute(address, "type", "virtio-serial") &&
+                          has_attribute(address, "controller", index) &&
+                          !has_attribute(address, "port", "0");
+        }
+        return n_free > 0;
+}
+
 static void read_device(const xmlNode *device, char *const *bind_directories, Channels *channels) {
         const xmlNode *source = find_element(device->children, "source"), *target = NULL;
         ChannelPort port = { .is_unix = has_attribute(device, "type", "unix"), .path_error = -ENOENT };
 
-        if (is_element(device, "controller") && has_attribute(device, "type", "virtio-serial"))
+        if (is_element(device, "controller") && has_attribute(device, "type", "virtio-serial") &&
+                has_free_port(device))
                 channels->has_controller = true;
         if (is_element(device, "vsock"))
                 channels->has_vsock = true;

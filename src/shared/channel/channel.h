@@ -34,7 +34,7 @@ typedef struct Channels {
         const char *flaw; /* why a served channel will stop working; NULL: none is known. Static */
         bool unassigned; /* QEMU will listen on a socket whose path libvirt chooses at the start */
         bool has_name; /* a virtio channel of any type is named CHANNEL_NAME */
-        bool has_controller; /* for virtio channels */
+        bool has_controller; /* for virtio channels, with a free port */
         /* The other ways in which the host can tell that a request is this domain's: */
         bool has_vsock;
         bool has_filter; /* a bridge port with clean-traffic and a fixed address */

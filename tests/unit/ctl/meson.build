@@ -15,6 +15,7 @@ ctl_tests = {
         'health-hosts': [ctl_dep],
         'health-site': [ctl_dep],
         'history': [ctl_dep],
+        'history-merge': [ctl_dep],
         'import': [ctl_dep],
         'import-forms': [ctl_dep, exec_core_dep],
         'legacy-tree': [ctl_dep],

@@ -183,13 +183,13 @@ Test(health_hosts, a_disabled_device_fails_doctor_but_not_the_test_of_a_group) {
 Test(health_hosts, metrics_have_a_series_for_each_device_and_each_host_that_can_be_lost) {
         HealthHost hosts[] = { BARE(1, PEER_UP), WITH(2, PEER_UP, IF_LOST_READ_POWER, POWER_DEVICE_WORKING),
                 BARE(3, PEER_DOWN), SAFE(4, IF_LOST_NOT_SAID) };
-        const Health h = { .hosts = hosts, .n_hosts = ELEMENTSOF(hosts) };
+        const Health h = { .facts = &(HostFacts){}, .hosts = hosts, .n_hosts = ELEMENTSOF(hosts) };
         _cleanup_free_ char *text = NULL;
         size_t size;
 
         hosts[1].devices[hosts[1].n_devices++] = (HealthDevice){ "fence_x", POWER_DEVICE_FAILING, "broken" };
         FILE *stream = open_memstream(&text, &size);
-        metrics_write(stream, &h, NULL, 0);
+        metrics_write(stream, &h, &(MetricHistory){}, 0);
         cr_assert_eq(fclose(stream), 0);
 
         static const char *const lines[] = {

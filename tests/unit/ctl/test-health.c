@@ -37,21 +37,31 @@ Test(metrics, names_stay_text_and_no_series_is_repeated) {
                 { .group = "web", .name = "twin", .verdict = { MEMBER_ON, HEALTH_NO } },
                 { .group = "web", .name = "twin", .verdict = { MEMBER_ON, HEALTH_YES } },
         };
-        const MemberHistory history[ELEMENTSOF(members)] = { [1].fenced_usec = 5 * USEC_PER_SEC };
-        Health h = { .members = members, .n_members = ELEMENTSOF(members) };
+        MemberHistory history[ELEMENTSOF(members)] = { [1].fenced_usec = 5 * USEC_PER_SEC };
+        MemberFacts facts[] = { { "web", "a", "" }, { "web", "twin", "1" }, { "web", "twin", "2" } };
+        FenceAttempt attempts[] = { { 6 * USEC_PER_SEC, .has_failed = true, .requester = "a",
+                                            .target = "1" },
+                { 5 * USEC_PER_SEC, .requester = "b", .target = "twin" },
+                { 4 * USEC_PER_SEC, .has_failed = true, .requester = "c", .target = "twin" } };
+        Health h = { .facts = &(HostFacts){ .members = facts, .n_members = ELEMENTSOF(facts) },
+                .members = members,
+                .n_members = ELEMENTSOF(members) };
         _cleanup_free_ char *text = NULL;
         size_t size;
 
         (void) problem_add(&h.problems, PROBLEM_MEMBER_ABSENT, "a");
         (void) problem_add(&h.problems, PROBLEM_MEMBER_ABSENT, "b");
         FILE *f = open_memstream(&text, &size);
-        metrics_write(f, &h, history, 7 * USEC_PER_SEC);
+        metrics_write(
+                f, &h, &(MetricHistory){ history, NULL, attempts, ELEMENTSOF(attempts) }, 7 * USEC_PER_SEC);
         cr_assert_eq(fclose(f), 0);
         problems_done(&h.problems);
 
         static const char *const lines[] = {
                 "\nfence_virt_ready 0\n",
                 "\nfence_virt_fully_ready 0\n",
+                "gauge\nfence_virt_fence_failed_timestamp_seconds{domain=\"twin\",requester=\"a\"} 6\n# HELP",
+                "gauge\nfence_virt_fence_succeeded_timestamp_seconds{domain=\"twin\",requester=\"b\"} 5\n# HELP",
                 "\nfence_virt_check_timestamp_seconds 7\n",
                 "gauge\nfence_virt_problems{id=\"member-absent\",severity=\"fail\"} 2\n# HELP",
                 "\nfence_virt_member_fenceable{group=\"web\",domain=\"a\\\"} 1?\\\\?\"} 0\n",

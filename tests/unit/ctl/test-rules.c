@@ -203,6 +203,12 @@ FINDS(a_node_is_ambiguous, PROBLEM_NODE_AMBIGUOUS, FAILS, "on web1", add_finding
 FINDS(nodes_come_by_multicast, PROBLEM_NODE_NAMES_MULTICAST, WARNS, "10.0.0.1 sends", add_finding(PROBLEM_NODE_NAMES_MULTICAST, "10.0.0.1", "", ""))
 FINDS(a_guest_runs_twice, PROBLEM_MEMBER_RUNS_TWICE, FAILS, "on kvm1 and on kvm2", add_finding(PROBLEM_MEMBER_RUNS_TWICE, "web2", "kvm1", "kvm2"))
 FINDS(a_peer_is_down, PROBLEM_PEER_DOWN, WARNS, "kvm2 is down", add_finding(PROBLEM_PEER_DOWN, "kvm2", "fenced", ""))
+FINDS(a_peer_is_in_maintenance, PROBLEM_PEER_DOWN_MAINTENANCE, WARNS, "kvm2 is in maintenance",
+        connect_peer(BACKEND_CLUSTER, PEER_MAINTENANCE); add_finding(PROBLEM_PEER_DOWN, "kvm2", "left", ""))
+FINDS(a_fence_waits, PROBLEM_FENCE_WAITING_ANSWER, WARNS, "web1 has been waiting since noon to fence web2, which needs an answer from kvm2",
+        static WaitingFence fence = { "web1", "reboot", "web2", WAIT_ANSWER, "answer", "kvm2", 1, "noon" }; f->executor.waiting = &fence; f->executor.n_waiting = 1)
+FINDS(the_power_off_is_paused, PROBLEM_POWER_OFF_PAUSED, WARNS, "kvm1 powers no host off until noon",
+        f->executor.paused_until_usec = NOW; f->executor.paused_until_text = "noon")
 FINDS(a_peer_has_no_gate, PROBLEM_PEER_WARNING, WARNS, "no gate", add_finding(PROBLEM_PEER_WARNING, "kvm2", "no gate", ""))
 FINDS(a_group_differs, PROBLEM_GROUPS_DIFFER_DIFFERENT, FAILS, "web differs", add_finding(PROBLEM_GROUPS_DIFFER, "kvm2", "web", "different"))
 FINDS(a_later_variant_has_the_texts_of_its_id, PROBLEM_GROUPS_DIFFER, FAILS, "web is missing", add_finding(PROBLEM_GROUPS_DIFFER, "kvm2", "web", "later"))

@@ -90,3 +90,10 @@ json_object *verdict_parse(const char *text) {
         json_object_put(document);
         return NULL;
 }
+
+const HealthHost *executor_find_peer(const ExecutorFacts *e, const char *name) {
+        for (size_t i = 1; i < e->n_hosts; i++)
+                if (streq(e->hosts[i].name, name))
+                        return &e->hosts[i];
+        return NULL;
+}

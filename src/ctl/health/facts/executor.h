@@ -129,6 +129,26 @@ typedef enum StartGate {
         _START_GATE_MAX
 } StartGate;
 
+typedef enum FenceWait {
+        WAIT_OTHER = 0,
+        WAIT_ANSWER,
+        WAIT_LOOKUP,
+        WAIT_OPERATION,
+        WAIT_PROOF,
+        _FENCE_WAIT_MAX,
+} FenceWait;
+
+/* An off or reboot request that this host has received, and not answered yet. */
+typedef struct WaitingFence {
+        const char *requester, *action, *target;
+        FenceWait wait;
+        const char *wait_text;
+        const char *backend; /* for which it waits, or "" */
+        uint64_t
+                since_usec; /* CLOCK_REALTIME. gather_waiting() goes back to the first of the attempts that have failed */
+        const char *since_text;
+} WaitingFence;
+
 /* Without an answer, there are no groups, findings and peers. */
 typedef struct ExecutorFacts { /* NOLINT(clang-analyzer-optin.performance.Padding): ordered by meaning */
         CallResult call;
@@ -140,6 +160,10 @@ typedef struct ExecutorFacts { /* NOLINT(clang-analyzer-optin.performance.Paddin
         StartGate gate;
         bool needs_starter; /* up to release 0.4.0, it did not */
         uint64_t loaded_usec; /* when it last loaded its configuration (CLOCK_REALTIME), or 0 */
+        uint64_t paused_until_usec; /* the end of the pause of the power-off (CLOCK_REALTIME), or 0 */
+        const char *paused_until_text;
+        WaitingFence *waiting;
+        size_t n_waiting;
         HealthHost *hosts; /* this host first, also without an answer */
         size_t n_hosts;
         HealthGroup *groups;
@@ -175,6 +199,7 @@ static inline bool health_host_is_down(const HealthHost *host) {
 
 /* NULL if there is none. A subject that is NULL matches any. */
 const Finding *executor_find_finding(const ExecutorFacts *e, ProblemKey kind, const char *subject);
+const HealthHost *executor_find_peer(const ExecutorFacts *e, const char *name);
 const HealthGroup *executor_find_group(const ExecutorFacts *e, const char *name);
 const SiteVerdict *executor_find_verdict(const ExecutorFacts *e, const char *host);
 size_t executor_count_hosts_up(const ExecutorFacts *e);

@@ -148,3 +148,16 @@ bool request_is_from(const SeenRequest *request, const MemberFacts *member) {
                         return true;
         return false;
 }
+
+const char *facts_attempt_target(const HostFacts *f, const FenceAttempt *attempt) {
+        const MemberFacts *member =
+                facts_find_member(f, *attempt->target_uuid ? attempt->target_uuid : attempt->target);
+
+        return member ? member->name : attempt->target;
+}
+
+bool facts_are_in_maintenance(const HostFacts *f) {
+        return f->executor.backend == BACKEND_CLUSTER && !f->cluster.was_removed &&
+               corosync_is_in_maintenance(
+                       facts_unit(f, UNIT_COROSYNC), f->executor.gate == START_GATE_CLOSED);
+}

@@ -13,6 +13,7 @@
 #include "health/facts/trials.h"
 #include "health/facts/units.h"
 #include "journal/corosync-log.h"
+#include "journal/fences.h"
 #include "util/group-file.h"
 #include "util/port-test.h"
 
@@ -177,6 +178,8 @@ bool facts_have_ip_listener(const HostFacts *f);
 /* A socket that needs a port has failed. */
 bool facts_have_failed_port(const HostFacts *f);
 bool facts_have_stopped_corosync(const HostFacts *f);
+/* This host has left its cluster in an orderly way. */
+bool facts_are_in_maintenance(const HostFacts *f);
 /* There is no group, no listener and no executor. */
 bool facts_are_not_set_up(const HostFacts *f);
 bool facts_have_keys(const HostFacts *f);
@@ -196,6 +199,8 @@ bool facts_want_group(const HostFacts *f, const char *group);
 size_t facts_group_size(const HostFacts *f, size_t first);
 /* The entry of the group of interest, or of any group, for a name or UUID. NULL if there is none. */
 const MemberFacts *facts_find_member(const HostFacts *f, const char *word);
+/* The member's name, whether the request had that or its UUID. */
+const char *facts_attempt_target(const HostFacts *f, const FenceAttempt *attempt);
 /* How the file of its group names it. NULL if that is unknown, as for a label. */
 const char *facts_member_word(const HostFacts *f, const MemberFacts *member);
 /* It runs on this host, or is stopped and belongs to it. */

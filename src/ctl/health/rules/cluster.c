@@ -17,10 +17,10 @@ static void check_changed_file(const ChangedFile *file, bool is_conf, Problems *
 
 static void add_stopped_corosync(const HostFacts *f, Problems *out) {
         bool gate_is_closed = f->executor.gate == START_GATE_CLOSED;
-        bool is_maintenance = corosync_is_in_maintenance(facts_unit(f, UNIT_COROSYNC), gate_is_closed);
 
         Problem *p = problem_add(out,
-                is_maintenance ? PROBLEM_COROSYNC_STOPPED_MAINTENANCE : PROBLEM_COROSYNC_STOPPED,
+                facts_are_in_maintenance(f) ? PROBLEM_COROSYNC_STOPPED_MAINTENANCE
+                                            : PROBLEM_COROSYNC_STOPPED,
                 COROSYNC_UNIT, "host", f->executor.host, "masked", facts_if_masked(f, UNIT_COROSYNC));
         if (executor_count_hosts_lost(&f->executor) == 0 && !gate_is_closed)
                 problem_set_warning(p, LIMIT_NONE);

@@ -32,6 +32,12 @@ static ProblemKey key_for_keys(const HostFacts *f, const Finding *finding) {
         return key;
 }
 
+static ProblemKey key_for_down(const HostFacts *f, const Finding *finding) {
+        const HealthHost *host = executor_find_peer(&f->executor, finding->subject);
+
+        return host && host->state == PEER_MAINTENANCE ? PROBLEM_PEER_DOWN_MAINTENANCE : PROBLEM_PEER_DOWN;
+}
+
 static ProblemKey key_for(const HostFacts *f, const Finding *finding) {
         switch (finding->kind) {
         case PROBLEM_BACKEND_UNREACHABLE:
@@ -50,6 +56,8 @@ static ProblemKey key_for(const HostFacts *f, const Finding *finding) {
                 return key_for_keys(f, finding);
         case PROBLEM_NEVER_UNMATCHED:
                 return *finding->hint ? PROBLEM_NEVER_UNMATCHED_MISSPELLED : finding->kind;
+        case PROBLEM_PEER_DOWN:
+                return key_for_down(f, finding);
         case PROBLEM_PEER_UNREACHABLE:
                 return lost_peer_key(f, finding->subject);
         default:

@@ -122,21 +122,16 @@ void judge_host_loss(const HostFacts *f, const HealthMember *members, Problems *
                 if (*host->switch_error)
                         problem_add(out, PROBLEM_POWER_SWITCH_FAILING, host->name, "wanted", host->switching,
                                 "error", host->switch_error);
+        if (e->paused_until_usec != 0)
+                problem_add(out, PROBLEM_POWER_OFF_PAUSED, e->host, "end", e->paused_until_text);
         check_placement(f, members, out);
-}
-
-static bool is_peer(const ExecutorFacts *e, const char *name) {
-        for (size_t i = 1; i < e->n_hosts; i++)
-                if (streq(e->hosts[i].name, name))
-                        return true;
-        return false;
 }
 
 void judge_power_hosts(const HostFacts *f, const HealthMember *members, Problems *out) {
         for (size_t i = 0; facts_have_answer(f) && i < f->configuration.n_power_hosts; i++) {
                 const PowerHost *host = &f->configuration.power_hosts[i];
 
-                if (!is_peer(&f->executor, host->name))
+                if (!executor_find_peer(&f->executor, host->name))
                         problem_add(
                                 out, PROBLEM_POWER_HOST_UNKNOWN, host->name, "line", DECIMAL(host->line));
         }

@@ -39,6 +39,7 @@ static const RuleRow rules[] = {
         { judge_groups, SCOPE_HOST },
         { judge_hook, SCOPE_HOST },
         { judge_logs, SCOPE_HOST },
+        { judge_waiting, SCOPE_EXECUTOR },
         { judge_members, SCOPE_EXECUTOR },
         { judge_tpms, SCOPE_HOST },
         { judge_images, SCOPE_HOST, .is_costly = true },
@@ -143,6 +144,10 @@ Health health_judge(const HostFacts *f) {
         assert(e->n_hosts > 0 && e->hosts[0].local);
         h.hosts = must(calloc(e->n_hosts, sizeof(*h.hosts)));
         memcpy(h.hosts, e->hosts, e->n_hosts * sizeof(*h.hosts));
+        if (facts_are_in_maintenance(f)) {
+                h.hosts[0].state = PEER_MAINTENANCE;
+                h.hosts[0].state_text = peer_state_names[PEER_MAINTENANCE];
+        }
         h.members = members_judge(f, false);
         h.problems = run_rules(f, h.members);
         members_explain_rest(h.members, h.n_members, &h.problems);

@@ -19,16 +19,12 @@ static ProblemKey key_for_broker(const HostFacts *f) {
 }
 
 ProblemKey lost_peer_key(const HostFacts *f, const char *name) {
-        for (size_t i = 1; i < f->executor.n_hosts; i++) {
-                const HealthHost *host = &f->executor.hosts[i];
+        const HealthHost *host = executor_find_peer(&f->executor, name);
 
-                if (!streq(host->name, name))
-                        continue;
-                if (health_host_is_up(host))
-                        return PROBLEM_PEER_UNREACHABLE_BACKEND;
-                if (host->silence == SILENCE_NO_EXECUTOR)
-                        return PROBLEM_PEER_UNREACHABLE_NO_EXECUTOR;
-        }
+        if (host && health_host_is_up(host))
+                return PROBLEM_PEER_UNREACHABLE_BACKEND;
+        if (host && host->silence == SILENCE_NO_EXECUTOR)
+                return PROBLEM_PEER_UNREACHABLE_NO_EXECUTOR;
         return f->executor.backend == BACKEND_AMQP ? key_for_broker(f) : PROBLEM_PEER_UNREACHABLE;
 }
 
@@ -52,6 +48,12 @@ static ProblemKey key_for_probe(const LostPeer *peer) {
 }
 
 void lost_peer_explain(const HostFacts *f, Problem *p) {
+        const HealthHost *host = executor_find_peer(&f->executor, p->subject);
+
+        /* For these, the executor's remedy is a confirmation. */
+        if (p->key == PROBLEM_PEER_UNREACHABLE && host &&
+                (host->silence == SILENCE_SILENT || host->silence == SILENCE_CONNECTED))
+                problem_amend(p, PROBLEM_ANY_CONFIRMATION, "hint", p->cure);
         for (size_t i = 0; i < f->cluster.n_lost; i++) {
                 const LostPeer *peer = &f->cluster.lost[i];
                 ProblemKey key = key_for_probe(peer);

@@ -113,8 +113,11 @@ static void add_common_problem(MemberCause cause, const Affected *affected, Prob
         if (affected->n_more > 0)
                 free(TAKE(names, text_format("%s and %zu more", names, affected->n_more)));
 
-        Problem *p = problem_add(out, causes[cause].problem, "", "members", names, "member", first->name,
-                "reason", first->verdict.cause == cause ? first->reason : causes[cause].reason);
+        bool only_if_crashed = cause == MEMBER_CAUSE_UNREACHABLE && first->verdict.fenceable == HEALTH_YES;
+        Problem *p = problem_add(out,
+                only_if_crashed ? PROBLEM_MEMBER_UNREACHABLE_IF_CRASHED : causes[cause].problem, "",
+                "members", names, "member", first->name, "reason",
+                first->verdict.cause == cause ? first->reason : causes[cause].reason);
         set_severity(p, first);
         if (p->kind == PROBLEM_SHARED_STORAGE && *first->group && *first->group != '-')
                 problem_amend(p, PROBLEM_SHARED_STORAGE_GROUP, "group", first->group);

@@ -27,3 +27,4 @@ Rule judge_network; /* network.c */
 Rule judge_passed_checks; /* passed.c */
 Rule judge_requesters; /* requesters.c */
 Rule judge_requests; /* requests.c */
+Rule judge_waiting; /* waiting.c */

@@ -172,6 +172,29 @@ static int read_arrays(ReplyReader *reader, sd_bus_message *m) {
         return 0;
 }
 
+static void read_waiting(const ReplyReader *r, ExecutorFacts *e) {
+        static const char *const waits[_FENCE_WAIT_MAX] = { [WAIT_ANSWER] = "answer",
+                [WAIT_LOOKUP] = "lookup",
+                [WAIT_OPERATION] = "operation",
+                [WAIT_PROOF] = "proof" };
+
+        for (;;) {
+                _cleanup_free_ char *prefix = text_format("waiting.%zu.", e->n_waiting);
+                const char *wait = find_property(r, prefix, "for");
+
+                if (!*wait)
+                        return;
+                const WaitingFence fence = { .requester = find_property(r, prefix, "requester"),
+                        .action = find_property(r, prefix, "action"),
+                        .target = find_property(r, prefix, "target"),
+                        .wait = (FenceWait) find_word(waits, _FENCE_WAIT_MAX, wait, WAIT_OTHER),
+                        .wait_text = wait,
+                        .backend = find_property(r, prefix, "backend"),
+                        .since_usec = strtoull(find_property(r, prefix, "since"), NULL, 10) };
+                APPEND(e->waiting, e->n_waiting, fence);
+        }
+}
+
 static void read_own_properties(const ReplyReader *reader, ExecutorFacts *e) {
         bool has_answered = e->call == CALL_ANSWERED;
 
@@ -182,6 +205,7 @@ static void read_own_properties(const ReplyReader *reader, ExecutorFacts *e) {
                 start_gate_names, _START_GATE_MAX, find_property(reader, "", "gate"), START_GATE_NONE);
         e->needs_starter = *find_property(reader, "", "starter");
         e->loaded_usec = strtoull(find_property(reader, "", "loaded"), NULL, 10);
+        e->paused_until_usec = strtoull(find_property(reader, "", "paused_until"), NULL, 10);
         e->hosts[0] =
                 read_host(reader, 0, e->host, peer_state_names[has_answered ? PEER_UP : PEER_UNRESPONSIVE]);
 }
@@ -266,6 +290,10 @@ int gather_executor(Gathering *g, int bus_error) {
         if (r < 0)
                 return r;
         read_own_properties(&reader, e);
+        e->paused_until_text =
+                e->paused_until_usec != 0 ? gathering_format_time(g, e->paused_until_usec) : "";
+        read_waiting(&reader, e);
+        gathering_keep(g, e->waiting);
         sort_members(&g->facts);
         if (e->call == CALL_ANSWERED)
                 read_verdicts(g);

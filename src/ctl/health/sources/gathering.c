@@ -51,3 +51,10 @@ History *gathering_history(Gathering *g) {
                 (void) history_open(&g->history);
         return g->history;
 }
+
+const char *gathering_format_time(Gathering *g, uint64_t usec) {
+        char text[HISTORY_TIME_SIZE];
+
+        history_format_time(usec, text);
+        return gathering_copy(g, text);
+}

@@ -42,6 +42,8 @@ void *gathering_keep_with(Gathering *g, void *pointer, void (*release)(void *poi
 json_object *gathering_keep_json(Gathering *g, json_object *document);
 /* A copy that lasts as long as the facts. */
 const char *gathering_copy(Gathering *g, const char *text);
+/* The same for the text of history_format_time(). */
+const char *gathering_format_time(Gathering *g, uint64_t usec);
 
 /* Appends to an array of facts, which needs gathering_keep() afterwards. */
 #define APPEND(array, n, ...)                                               \

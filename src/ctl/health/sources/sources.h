@@ -21,6 +21,7 @@ Source gather_requests; /* requests.c */
 Source gather_starts; /* held.c */
 Source gather_trials; /* trials.c */
 Source gather_units; /* units.c */
+Source gather_waiting; /* waiting.c */
 
 /* query.c: asks systemd and the executor in parallel, and fills in the replies. Fails only without a bus. */
 int gathering_query(Gathering *g, uint64_t timeout_usec);

@@ -70,6 +70,7 @@ if [ -e $conf ] || [ -h $conf ]; then
         echo
         sum=$(md5sum <$conf) && dpkg-query -W -f '${Conffiles}\n' corosync 2>/dev/null | grep -qxF " $conf ${sum%% *}" && echo has=stock-conf
 fi
+[ ! -e @COROSYNC_CONF_REMOVED@ ] || echo has=been-removed
 if [ -e $key ]; then
         printf key=
         base64 -w 0 $key || exit

@@ -1,0 +1,214 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* fence-virtctl maintenance: stops and starts corosync, once it is known that the peers will count this host as down. fenced-gate makes the
+ * announcement, as for any other stop of corosync. */
+
+#include "basic/wait.h"
+#include "gate/gate.h"
+#include "health/health.h"
+#include "ipc/host-command.h"
+#include "setup/transaction.h"
+#include "util/command.h"
+#include "util/waiting.h"
+#include "verbs.h"
+
+#define LEAVE_UNIT "fence-virt-leave.service"
+
+#define CHECK_USEC  (20 * USEC_PER_SEC)
+#define RETURN_USEC (60 * USEC_PER_SEC)
+#define POLL_USEC   (250 * USEC_PER_MSEC)
+enum { SETTLE_SEC = 10 };
+
+static bool systemctl_says(const char *query, const char *unit) {
+        _cleanup_free_ char *output = NULL;
+
+        return command_run(COMMAND("systemctl", "--quiet", query, unit), &output);
+}
+
+/* NULL if there is none. */
+static const char *find_peer_that_is_up(const Health *h) {
+        for (size_t i = 1; i < h->n_hosts; i++)
+                if (health_host_is_up(&h->hosts[i]))
+                        return h->hosts[i].name;
+        return NULL;
+}
+
+static int check_peers(Transaction *t, const Health *h) {
+        size_t n_left = executor_count_hosts_up(&h->facts->executor) - 1;
+
+        if (n_left == 0)
+                return transaction_fail(t,
+                        "No other host is up, so none could fence the guests. Let one rejoin first; see fence-virtctl host");
+        if (h->n_hosts > 2 && 2 * n_left <= h->n_hosts)
+                return transaction_fail(t,
+                        "Only %zu of %zu hosts would be left, so stopped guests could not be fenced. Let another host rejoin first; see fence-virtctl host",
+                        n_left, h->n_hosts);
+        return 0;
+}
+
+static int check_gate(Transaction *t, const Health *h) {
+        const ExecutorFacts *e = &h->facts->executor;
+
+        if (e->gate == START_GATE_OPEN && !executor_find_finding(e, PROBLEM_HOOK_INACTIVE, NULL))
+                return 0;
+        return transaction_fail(t,
+                "The start gate of this host is %s, so the other hosts could not rely on it. For the cure, run fence-virtctl",
+                e->gate == START_GATE_CLOSED ? "closed" : "not in force");
+}
+
+static bool may_run_here(const Health *h, const HealthMember *member) {
+        return !member->facts->is_repeated && streq(member->host, h->host) &&
+               member->verdict.state != MEMBER_OFF && member->verdict.state != MEMBER_ABSENT;
+}
+
+/* verb: what precedes each domain. destination: what follows it, or "". */
+static void offer_commands(Transaction *t, const Health *h, const char *verb, const char *destination) {
+        for (const HealthMember *member = h->members; member < h->members + h->n_members; member++) {
+                _cleanup_free_ char *word = shell_quote(*member->name == '-' ? member->uuid : member->name);
+
+                if (may_run_here(h, member))
+                        report_cure(
+                                t, "  virsh %s %s%s%s", verb, word, *destination ? " " : "", destination);
+        }
+}
+
+static int check_guests(Transaction *t, const Health *h) {
+        const char *peer = find_peer_that_is_up(h);
+        _cleanup_free_ char *names = NULL, *uri = text_format("qemu+ssh://%s/system", peer),
+                            *destination = shell_quote(uri);
+
+        for (const HealthMember *member = h->members; member < h->members + h->n_members; member++)
+                if (may_run_here(h, member))
+                        text_append(&names, ", ", member->name);
+        if (!names)
+                return 0;
+        report_cure(t, "If %s can reach their disks, move them there:", peer);
+        offer_commands(t, h, "migrate --live --persistent --undefinesource", destination);
+        report_cure(t, "Otherwise run \"pcs cluster stop\" in each, and shut it down:");
+        offer_commands(t, h, "shutdown", "");
+        return transaction_fail(
+                t, "These members still run on %s, and could not be fenced: %s", h->host, names);
+}
+
+static int check_leaving(Transaction *t, const Health *h) {
+        const Problem *silence = problems_find(&h->problems, PROBLEM_BACKEND_UNREACHABLE, NULL)
+                                         ?: problems_find(&h->problems, PROBLEM_BACKEND_TIMEOUT, NULL);
+
+        if (check_peers(t, h) < 0 || check_gate(t, h) < 0)
+                return -ECANCELED;
+        if (systemctl_says("is-active", "pacemaker.service"))
+                return transaction_fail(t,
+                        "Pacemaker runs on this host. It must move its guests before corosync stops, so use pcs cluster stop instead");
+        if (silence)
+                return transaction_fail(t,
+                        "Cannot tell which guests run here: %s. For the cure, run fence-virtctl",
+                        silence->summary);
+        if (check_guests(t, h) < 0)
+                return -ECANCELED;
+        if (h->facts->executor.backend == BACKEND_AMQP)
+                return transaction_fail(t,
+                        "No guest is in the way. But with a broker, a host enters maintenance only when it shuts down, so use systemctl poweroff or systemctl reboot instead");
+        if (!systemctl_says("is-active", LEAVE_UNIT))
+                return transaction_fail(t, LEAVE_UNIT
+                        " is not active, so the other hosts would not be told. Start it with systemctl start " LEAVE_UNIT);
+        return 0;
+}
+
+static int undo_stop(Transaction *t, const Undo *u) {
+        _cleanup_free_ char *output = NULL;
+
+        return command_run(COMMAND("systemctl", "start", COROSYNC_UNIT), &output)
+                       ? 0
+                       : transaction_fail(t, "Cannot start corosync again: %s", output);
+}
+
+static int begin_maintenance(Transaction *t, const Health *h) {
+        if (health_has_left_cluster()) {
+                report_state(t, h->host, "is in maintenance");
+                return 0;
+        }
+        int r = check_leaving(t, h);
+        if (r >= 0)
+                r = transaction_run(t, COMMAND("systemctl", "stop", COROSYNC_UNIT));
+        if (r < 0)
+                return r;
+        /* A guest may have started since the check. */
+        if (!t->dry_run && !health_has_left_cluster()) {
+                transaction_on_undo(t, (Undo){ .run = undo_stop });
+                t->kept = "corosync was started again, and the host stays in service.";
+                return transaction_fail(t,
+                        "The other hosts were not told of the maintenance; journalctl -u " LEAVE_UNIT
+                        " says why");
+        }
+        report_change(t, h->host, "is in maintenance, and starts no member");
+        report_advice(t,
+                "It returns to service at its next boot, or when you run: fence-virtctl maintenance --end");
+        return 0;
+}
+
+static bool await_gate(void) {
+        uint64_t deadline_usec = now_monotonic() + RETURN_USEC;
+        WAITING_FOR(RETURN_USEC, "the other hosts to admit this one");
+
+        while (!gate_is_open() && gate_is_enforced())
+                if (!wait_interval(POLL_USEC, deadline_usec))
+                        return false;
+        (void) host_command(&(HostCommand){ .verb = HOST_SETTLED }, SETTLE_SEC, &(HostReply){});
+        return true;
+}
+
+static int end_maintenance(Transaction *t, const Health *h) {
+        bool has_left =
+                h->facts->executor.backend == BACKEND_CLUSTER && !systemctl_says("is-active", COROSYNC_UNIT);
+        int r = has_left ? transaction_run(t, COMMAND("systemctl", "start", COROSYNC_UNIT)) : 0;
+
+        if (r < 0)
+                return r;
+        if (!t->dry_run && !await_gate()) {
+                t->kept = "It opens by itself once they answer.";
+                return transaction_fail(t,
+                        "The start gate is still closed, because the other hosts have not admitted this one. For the cure, run fence-virtctl");
+        }
+        (has_left ? report_change : report_state)(t, h->host, "is in service");
+        if (has_left && systemctl_says("is-enabled", "pacemaker.service") &&
+                !systemctl_says("is-active", "pacemaker.service"))
+                report_advice(t, "If Pacemaker should run on this host, run: pcs cluster start");
+        return 0;
+}
+
+static int change_service(Transaction *t, bool ends) {
+        _cleanup_(health_done) Health h = {};
+        Waiting waiting = waiting_begin(CHECK_USEC, "the states of the hosts and guests");
+        int r = health_load_executor(ends ? HEALTH_TIMEOUT_USEC : CHECK_USEC, &h);
+
+        waiting_done(&waiting);
+        if (r < 0 || !h.executor_answered)
+                return transaction_fail(t, EXECUTOR_UNIT " does not answer; see fence-virtctl");
+        if (!backend_kind_has_peers(h.facts->executor.backend))
+                return transaction_fail(t,
+                        "This host is not connected to other hosts, so it has none to tell. Shut its guests down as usual");
+        return ends ? end_maintenance(t, &h) : begin_maintenance(t, &h);
+}
+
+int verb_maintenance(int argc, char *argv[]) {
+        Transaction t = {};
+        bool ends = false;
+        const Option options[] = {
+                { "end", NULL, "return this host to service", .flag = &ends },
+                OPTION_DRY_RUN(&t.dry_run),
+                OPTION_JSON(&t.json),
+                {},
+        };
+        const Syntax syntax = { "maintenance [--end] [OPTION...]",
+                "Takes this host out of service, so that the other hosts count its guests as off and keep fencing. It refuses while\n"
+                "a member runs here, and prints the commands that move it. The host keeps running.",
+                options, .operands = "" };
+        char **operands;
+        size_t n;
+
+        int r = options_parse(&syntax, argc, argv, &operands, &n);
+        if (r != OPTIONS_PARSED)
+                return r;
+        r = transaction_begin(&t);
+        return transaction_end(&t, r < 0 ? r : change_service(&t, ends));
+}
