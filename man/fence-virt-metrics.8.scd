@@ -45,6 +45,12 @@ for the others; *fence-virtctl-json*(5) lists the values.
 *check_timestamp_seconds*
 	When the metrics were collected.
 
+*maintenance*
+	1 if this host is in maintenance. It is then not ready, and sees its peers as unresponsive.
+
+*paused_until_timestamp_seconds*
+	The end of this host's pause of the power-off, or 0.
+
 *problems*{id, severity}
 	The number of problems of this kind, including those that other hosts report; absent if there is none.
 
@@ -65,12 +71,28 @@ for the others; *fence-virtctl-json*(5) lists the values.
 	As in the status, with the same labels. Absent if unknown.
 
 *member_last_asked_timestamp_seconds*, *member_last_fenced_timestamp_seconds*, *member_last_proven_timestamp_seconds*
-	The times in this host's status; 0 if there is no record.
+	The times in this host's status; 0 if there is no record. A guest that was found off for a request counts as fenced.
+
+*group_last_asked_timestamp_seconds*{group}
+	When a member, or a holder of one of the group's keys, last sent a request to this host; or 0.
+
+*fence_succeeded_timestamp_seconds*, *fence_failed_timestamp_seconds*{domain, requester}
+	The domain's last successful and last failed _off_ or _reboot_ in the last hour, for at most 64 domains. A denied request counts as
+	failed. One that could not be authenticated does not, nor a multicast request that was denied or is for another host's guest.
+
+*fence_waiting_seconds*{domain, requester}
+	For how long a fence that is open has waited, counted from its first attempt.
 
 # ALERTS
 
-Add _/usr/share/fence-virt/prometheus/fence-virt.rules.yml_ to Prometheus' _rule_files_. No rule notices a host that cannot
-be scraped; alert on _up_ for that.
+Add _/usr/share/fence-virt/prometheus/fence-virt.rules.yml_ to Prometheus' _rule_files_. The annotation _runbook_ of each alert names its
+section in _/usr/share/doc/fence-virt-host/docs_. No rule notices a host that cannot be scraped; alert on _up_ for that.
+
+Several rules combine all hosts that differ only in the label _instance_. If one Prometheus watches several sites, give each site a
+label or job of its own.
+
+*FenceVirtFenceFailed* (critical)
+	For two minutes, a fence has been waiting, or has failed without a later success on any host.
 
 *FenceVirtMemberNotFenceable*, *FenceVirtNotReady* (critical)
 	For three minutes, a member could not be fenced, or the host was not ready for another reason.
@@ -78,12 +100,21 @@ be scraped; alert on _up_ for that.
 *FenceVirtPeerUnresponsive* (warning)
 	For three minutes, a peer has neither answered nor been down.
 
+*FenceVirtHostDown*, *FenceVirtMaintenanceTooLong* (warning)
+	A peer counts as down, or has been in maintenance for twelve hours.
+
+*FenceVirtGroupSilent* (warning)
+	A member of the group runs, but no host has had a request of that group for 15 minutes.
+
 *FenceVirtCrashNotConfirmable*, *FenceVirtHostLossNeedsPerson*, *FenceVirtPowerDeviceBroken* (warning)
 	For 15 minutes, a running member could not have been confirmed off after a crash; the loss of a host would have needed
 	a manual confirmation, with all peers up; or a power device of a peer that is up has not worked.
 
 *FenceVirtMetricsStale* (warning)
 	The file is older than ten minutes.
+
+*FenceVirtGuestFenced* (notice)
+	A guest was fenced in the last 15 minutes.
 
 # SEE ALSO
 

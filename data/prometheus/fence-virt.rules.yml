@@ -1,44 +1,104 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-# Alert rules for the metrics of fence-virt-metrics(8). The delays cover a reboot of a guest and a restart of a service.
+# Alert rules for the metrics of fence-virt-metrics(8). The delays cover a reboot of a guest and a restart of a service. A host in
+# maintenance cannot reach the others, so nothing that it reports about readiness counts.
 groups:
   - name: fence-virt
     rules:
+      # Both hosts record a forwarded request, and a later success on any host resolves a failure.
+      - alert: FenceVirtFenceFailed
+        expr: >-
+          max without (instance) (fence_virt_fence_waiting_seconds) > 30
+          or (
+            time() - max without (instance) (fence_virt_fence_failed_timestamp_seconds) < 900
+            unless ignoring (requester) (
+              max without (instance, requester) (fence_virt_fence_succeeded_timestamp_seconds)
+              >= max without (instance, requester) (fence_virt_fence_failed_timestamp_seconds)
+            )
+          )
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.requester }} cannot fence {{ $labels.domain }}"
+          description: "The fence has failed or is waiting, so the cluster moves no resources of that node. Run fence-virtctl on a host."
+          runbook: "runbook.md#a-fence-fails-or-waits"
+
       # The empty group is that of Default=allow, which also covers domains that no cluster fences.
       - alert: FenceVirtMemberNotFenceable
-        expr: fence_virt_member_fenceable{group!=""} == 0
+        expr: fence_virt_member_fenceable{group!=""} == 0 unless on (instance) fence_virt_maintenance == 1
         for: 3m
         labels:
           severity: critical
         annotations:
           summary: "{{ $labels.domain }} of group {{ $labels.group }} cannot be fenced"
           description: "Its cluster cannot recover from its failure. Run fence-virtctl on {{ $labels.instance }}."
+          runbook: "runbook.md#fencing-is-not-ready"
 
       - alert: FenceVirtNotReady
-        expr: fence_virt_ready == 0 unless on (instance) fence_virt_member_fenceable{group!=""} == 0
+        expr: >-
+          fence_virt_ready == 0
+          unless on (instance) fence_virt_member_fenceable{group!=""} == 0
+          unless on (instance) fence_virt_maintenance == 1
         for: 3m
         labels:
           severity: critical
         annotations:
           summary: "fence-virt is not ready on {{ $labels.instance }}"
           description: "Run fence-virtctl doctor there."
+          runbook: "runbook.md#fencing-is-not-ready"
 
       - alert: FenceVirtPeerUnresponsive
-        expr: fence_virt_peer_state{state="unresponsive"} == 1
+        expr: fence_virt_peer_state{state="unresponsive"} == 1 unless on (instance) fence_virt_maintenance == 1
         for: 3m
         labels:
           severity: warning
         annotations:
           summary: "{{ $labels.peer }} neither answers nor is known to be down"
           description: "Its guests cannot be fenced. Run fence-virtctl host on {{ $labels.instance }}."
+          runbook: "runbook.md#host-loss"
+
+      - alert: FenceVirtHostDown
+        expr: max without (instance, state) (fence_virt_peer_state{state="down"}) == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.peer }} is down"
+          description: "Its guests count as off. Run fence-virtctl history --all-hosts on another host."
+          runbook: "runbook.md#after-the-loss"
+
+      - alert: FenceVirtMaintenanceTooLong
+        expr: max without (instance, state) (fence_virt_peer_state{state="maintenance"}) == 1
+        for: 12h
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.peer }} has been in maintenance for 12 hours"
+          description: "Boot it, or run fence-virtctl maintenance --end there."
+          runbook: "runbook.md#a-host-stays-in-maintenance"
+
+      - alert: FenceVirtGroupSilent
+        expr: >-
+          time() - max without (instance) (fence_virt_group_last_asked_timestamp_seconds{group!=""}) > 600
+          and max without (instance, domain) (fence_virt_member_running) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The cluster of group {{ $labels.group }} no longer monitors its fence device"
+          description: "Its members run, but no host gets a request from them. Run pcs status on one of its nodes."
+          runbook: "runbook.md#a-cluster-has-stopped-asking"
 
       - alert: FenceVirtCrashNotConfirmable
-        expr: fence_virt_member_fenceable_if_crashed{group!=""} == 0 and fence_virt_member_fenceable == 1
+        expr: >-
+          fence_virt_member_fenceable_if_crashed{group!=""} == 0 and fence_virt_member_fenceable == 1
+          unless on (instance) fence_virt_maintenance == 1
         for: 15m
         labels:
           severity: warning
         annotations:
           summary: "{{ $labels.domain }} could not be confirmed off after a crash"
           description: "Run fence-virtctl status --json on {{ $labels.instance }} for the reason."
+          runbook: "runbook.md#fencing-is-not-ready"
 
       # Only while all peers are up: a host that is not has an alert of its own, or is in maintenance.
       - alert: FenceVirtHostLossNeedsPerson
@@ -49,6 +109,7 @@ groups:
         annotations:
           summary: "The loss of {{ $labels.host }} would need a person"
           description: "Its guests could not be fenced until then. Run fence-virtctl on {{ $labels.instance }}."
+          runbook: "runbook.md#fencing-is-not-ready"
 
       - alert: FenceVirtPowerDeviceBroken
         expr: fence_virt_power_device_state{state=~"failing|disabled"} == 1 and on (instance, peer) fence_virt_peer_state{state="up"} == 1
@@ -58,6 +119,7 @@ groups:
         annotations:
           summary: "The power device {{ $labels.agent }} of {{ $labels.peer }} is {{ $labels.state }}"
           description: "Run fence-virtctl doctor on {{ $labels.instance }}."
+          runbook: "runbook.md#fencing-is-not-ready"
 
       - alert: FenceVirtMetricsStale
         expr: time() - fence_virt_check_timestamp_seconds > 600
@@ -66,3 +128,13 @@ groups:
         annotations:
           summary: "The metrics of fence-virt on {{ $labels.instance }} are outdated"
           description: "Run systemctl status fence-virt-metrics.timer fence-virt-metrics.service there."
+          runbook: "runbook.md#fencing-is-not-ready"
+
+      - alert: FenceVirtGuestFenced
+        expr: time() - max without (instance) (fence_virt_fence_succeeded_timestamp_seconds) < 900
+        labels:
+          severity: notice
+        annotations:
+          summary: "{{ $labels.requester }} has fenced {{ $labels.domain }}"
+          description: "Its cluster has recovered. Find out why the node was fenced."
+          runbook: "runbook.md#why-a-node-was-fenced"

@@ -20,6 +20,7 @@ tests:
             exp_annotations:
               summary: web2 of group web cannot be fenced
               description: Its cluster cannot recover from its failure. Run fence-virtctl on kvm1.
+              runbook: runbook.md#fencing-is-not-ready
       - {eval_time: 20m, alertname: FenceVirtNotReady}
       - {eval_time: 20m, alertname: FenceVirtCrashNotConfirmable}
 
@@ -38,6 +39,7 @@ tests:
             exp_annotations:
               summary: fence-virt is not ready on kvm1
               description: Run fence-virtctl doctor there.
+              runbook: runbook.md#fencing-is-not-ready
 
   - name: a peer alerts until it is confirmed down
     interval: 1m
@@ -52,6 +54,7 @@ tests:
             exp_annotations:
               summary: kvm2 neither answers nor is known to be down
               description: Its guests cannot be fenced. Run fence-virtctl host on kvm1.
+              runbook: runbook.md#host-loss
       - {eval_time: 12m, alertname: FenceVirtPeerUnresponsive}
 
   - name: a loss that needs a person and a broken device warn, but not during maintenance
@@ -71,6 +74,7 @@ tests:
             exp_annotations:
               summary: The loss of kvm2 would need a person
               description: Its guests could not be fenced until then. Run fence-virtctl on kvm1.
+              runbook: runbook.md#fencing-is-not-ready
       - eval_time: 15m
         alertname: FenceVirtPowerDeviceBroken
         exp_alerts:
@@ -78,6 +82,7 @@ tests:
             exp_annotations:
               summary: The power device fence_redfish of kvm2 is failing
               description: Run fence-virtctl doctor on kvm1.
+              runbook: runbook.md#fencing-is-not-ready
       - {eval_time: 35m, alertname: FenceVirtHostLossNeedsPerson}
       - {eval_time: 35m, alertname: FenceVirtPowerDeviceBroken}
 
@@ -94,6 +99,7 @@ tests:
             exp_annotations:
               summary: db1 could not be confirmed off after a crash
               description: Run fence-virtctl status --json on kvm1 for the reason.
+              runbook: runbook.md#fencing-is-not-ready
 
   - name: a file that is no longer updated warns
     interval: 1m
@@ -109,3 +115,59 @@ tests:
             exp_annotations:
               summary: The metrics of fence-virt on kvm1 are outdated
               description: Run systemctl status fence-virt-metrics.timer fence-virt-metrics.service there.
+              runbook: runbook.md#fencing-is-not-ready
+
+  - name: maintenance is quiet for twelve hours
+    interval: 1m
+    input_series:
+      - {series: 'fence_virt_maintenance{instance="kvm2"}', values: 1+0x730}
+      - {series: 'fence_virt_ready{instance="kvm2"}', values: 0+0x730}
+      - {series: 'fence_virt_member_fenceable{instance="kvm2",group="web",domain="web1"}', values: 0+0x730}
+      - {series: 'fence_virt_peer_state{instance="kvm2",peer="kvm1",state="unresponsive"}', values: 1+0x730}
+      - {series: 'fence_virt_peer_state{instance="kvm1",peer="kvm2",state="maintenance"}', values: 1+0x730}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 719m, exp_samples: []}
+      - expr: ALERTS
+        eval_time: 721m
+        exp_samples: [{labels: 'ALERTS{alertname="FenceVirtMaintenanceTooLong",alertstate="firing",peer="kvm2",severity="warning"}', value: 1}]
+
+  - name: a failed fence alerts until any host has fenced that domain, which is a notice for a quarter of an hour
+    interval: 1m
+    input_series:
+      - {series: 'fence_virt_fence_failed_timestamp_seconds{instance="kvm1",domain="web2",requester="web1"}', values: 0+0x30}
+      - {series: 'fence_virt_fence_succeeded_timestamp_seconds{instance="kvm2",domain="web2",requester="web3"}', values: _x5 300+0x25}
+      - {series: 'fence_virt_fence_succeeded_timestamp_seconds{instance="kvm3",domain="web2",requester="web3"}', values: _x5 300+0x25}
+    promql_expr_test:
+      - expr: ALERTS
+        eval_time: 3m
+        exp_samples: [{labels: 'ALERTS{alertname="FenceVirtFenceFailed",alertstate="firing",domain="web2",requester="web1",severity="critical"}', value: 1}]
+      - expr: ALERTS
+        eval_time: 6m
+        exp_samples: [{labels: 'ALERTS{alertname="FenceVirtGuestFenced",alertstate="firing",domain="web2",requester="web3",severity="notice"}', value: 1}]
+      - {expr: ALERTS, eval_time: 21m, exp_samples: []}
+
+  - name: a fence that waits alerts without having failed
+    interval: 1m
+    input_series:
+      - {series: 'fence_virt_fence_waiting_seconds{instance="kvm1",domain="web2",requester="web1"}', values: 10+60x5}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 2m, exp_samples: []}
+      - expr: ALERTS
+        eval_time: 3m
+        exp_samples: [{labels: 'ALERTS{alertname="FenceVirtFenceFailed",alertstate="firing",domain="web2",requester="web1",severity="critical"}', value: 1}]
+
+  - name: a group is silent only if no host is asked, and a member runs
+    interval: 1m
+    input_series:
+      - {series: 'fence_virt_group_last_asked_timestamp_seconds{instance="kvm1",group="web"}', values: 0+0x20}
+      - {series: 'fence_virt_group_last_asked_timestamp_seconds{instance="kvm2",group="web"}', values: 0+60x20}
+      - {series: 'fence_virt_member_running{instance="kvm1",group="web",domain="web1"}', values: 1+0x20}
+      - {series: 'fence_virt_group_last_asked_timestamp_seconds{instance="kvm1",group="db"}', values: 0+0x20}
+      - {series: 'fence_virt_member_running{instance="kvm1",group="db",domain="db1"}', values: 1+0x20}
+      - {series: 'fence_virt_group_last_asked_timestamp_seconds{instance="kvm1",group="test"}', values: 0+0x20}
+      - {series: 'fence_virt_member_running{instance="kvm1",group="test",domain="test1"}', values: 0+0x20}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 15m, exp_samples: []}
+      - expr: ALERTS
+        eval_time: 16m
+        exp_samples: [{labels: 'ALERTS{alertname="FenceVirtGroupSilent",alertstate="firing",group="db",severity="warning"}', value: 1}]
