@@ -23,7 +23,6 @@
 - name: Configure the broker, the engine or the platforms
   vars:
     __fence_virt_file: "{{ 'manager' if __fence_virt_backend == 'ovirt' else __fence_virt_backend }}"
-    __fence_virt_server: "{{ {'amqp': fence_virt_amqp | default({}), 'ovirt': fence_virt_ovirt | default({})}.get(__fence_virt_backend, {}) }}"
   when: __fence_virt_backend in ['amqp', 'ovirt', 'delegate']
   block:
     - name: Install the CA certificate
@@ -78,6 +77,17 @@
     enabled: true
     state: started
   when: __fence_virt_has_peers and not fence_virt_connect
+
+# No other host can rely on the start gate of one that has never met a peer. Any other is disconnected by a person; see status.yml.
+- name: Make a single host of one that has never had a peer
+  ansible.builtin.shell: >- # noqa: command-instead-of-module
+    systemctl --quiet is-enabled fence-virt-cluster.socket && ! ls /var/lib/fence-virt/declaration.[0-9]* >/dev/null 2>&1 &&
+    [ "$(grep -cs ring0_addr /etc/corosync/corosync.conf)" -lt 2 ] && [ ! -e /etc/corosync/corosync.conf.removed ] || exit 0;
+    systemctl --quiet disable --now fence-virt-cluster.socket && echo disabled
+  register: __fence_virt_separated
+  changed_when: __fence_virt_separated.stdout == 'disabled'
+  notify: Reload the executor
+  when: __fence_virt_backend == 'libvirt' and fence_virt_hosts | length == 1
 
 - name: Load the keys and the backend before the groups refer to them
   ansible.builtin.meta: flush_handlers

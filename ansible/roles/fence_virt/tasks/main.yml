@@ -87,6 +87,10 @@
   ansible.builtin.import_tasks: only-host.yml
   when: __fence_virt_independent or __fence_virt_has_peers
 
+- name: Check what the backend needs
+  ansible.builtin.import_tasks: backend-needs.yml
+  when: __fence_virt_is_host
+
 - name: Install the packages
   ansible.builtin.import_tasks: packages.yml
 
@@ -112,7 +116,7 @@
   when: __fence_virt_is_host and __fence_virt_installed
   block:
     - name: Set up the backend
-      ansible.builtin.import_tasks: backend.yml
+      ansible.builtin.import_tasks: backend-change.yml
 
     - name: Set up the groups
       ansible.builtin.import_tasks: groups.yml

@@ -7,6 +7,11 @@ __fence_virt_outside: "{{ fence_virt_hosts | difference(ansible_play_batch) | di
 __fence_virt_backend: "{{ 'cluster' if fence_virt_backend == 'corosync' else fence_virt_backend }}"
 __fence_virt_has_peers: "{{ __fence_virt_backend in ['cluster', 'amqp'] }}"
 __fence_virt_independent: "{{ __fence_virt_backend == 'libvirt' and fence_virt_hosts | length > 1 }}"
+__fence_virt_server: "{{ {'amqp': fence_virt_amqp | default({}), 'ovirt': fence_virt_ovirt | default({})}.get(__fence_virt_backend, {}) }}"
+# The beginning of a command; the script's verb follows.
+__fence_virt_backend_state: [sh, -c, "{{ lookup('ansible.builtin.file', 'backend-state.sh') }}", backend-state.sh]
+# The IDs of the status that show a backend which does not work.
+__fence_virt_backend_problems: [backend-timeout, backend-unreachable, configuration-rejected, corosync-unsupported, gate-closed, peer-unreachable]
 __fence_virt_backend_removal:
   cluster: systemctl disable --now fence-virt-cluster.socket
   amqp: systemctl disable --now fence-virt-amqp.socket && rm /etc/fence-virt/amqp.conf /etc/fence-virt/fence-virt.conf.d/hosts.conf
