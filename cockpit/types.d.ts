@@ -18,6 +18,7 @@ declare const cockpit: {
 };
 
 interface Problem {
+    host_id?: string | null;
     id: string;
     severity: "fail" | "warn" | "ok";
     summary: string;
@@ -71,6 +72,7 @@ interface Status {
 }
 
 interface FenceRecord {
+    time_usec?: number;
     time: number;
     requester: string | null;
     action: string;
@@ -79,9 +81,15 @@ interface FenceRecord {
     reason: string | null;
 }
 
+interface HostRecord extends FenceRecord {
+    host: string;
+    user?: string | null;
+}
+
 interface FenceHistory {
     records: FenceRecord[];
-    host_power?: (FenceRecord & { host: string })[];
+    host_power?: HostRecord[];
+    host_events?: HostRecord[];
     truncated: boolean;
 }
 

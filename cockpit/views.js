@@ -17,7 +17,8 @@ const COLOURS = {
 /** @type {Record<string, string | undefined>} */
 const RESULT_COLOURS = {
     "off-proven": "ok", rebooted: "ok", on: "ok", off: "ok", "already-off": "ok", "already-on": "ok", "already-fenced": "ok",
-    begun: "plain", "off-start-failed": "warn", cancelled: "warn",
+    up: "ok", begun: "plain", done: "plain", ended: "plain", expired: "plain", maintenance: "plain",
+    "off-start-failed": "warn", cancelled: "warn", down: "warn",
 };
 
 /** @type {Record<string, string | undefined>} */
@@ -79,7 +80,8 @@ export function verdictView({ value, error }) {
     if (error)
         return empty(error.id === "permission-denied" ? "Administrative access is required" : "The fencing status is unknown", error.message);
     const isLimited = value.fully_ready === false || value.problems.some(problem => problem.id === "host-not-checked");
-    const [severity, title] = !value.ready ? ["fail", "Fencing would fail"] : isLimited ? ["warn", "Fencing or a restart may fail"] : ["ok", "Every member can be fenced"];
+    const isBlocked = value.problems.some(problem => (problem.host_id || problem.id) === "fence-waiting");
+    const [severity, title] = isBlocked ? ["fail", "A cluster is waiting for a fence"] : !value.ready ? ["fail", "Fencing would fail"] : isLimited ? ["warn", "Fencing or a restart may fail"] : ["ok", "Every member can be fenced"];
 
     return notice(severity, title, element("p", {}, value.summary), ...problemViews(value.problems));
 }
@@ -169,13 +171,14 @@ export function historyViews({ value, error }, filter) {
     if (error)
         return [empty("The history cannot be read", error.message)];
 
-    const records = [...value.records, ...(value.host_power || []).map(record => ({ ...record, target: record.host }))];
+    const aboutHosts = [...value.host_power || [], ...value.host_events || []];
+    const records = [...value.records, ...aboutHosts.map(record => ({ ...record, requester: record.user || record.requester, target: record.host }))];
     if (records.length === 0)
         return [empty("No fencing yet", "Requests to power off, reboot or start a guest appear here.")];
 
     const words = filter.toLowerCase().split(/\s+/);
     const rows = records
-        .sort((a, b) => b.time - a.time)
+        .sort((a, b) => b.time - a.time || (b.time_usec || 0) - (a.time_usec || 0))
         .map(r => [time(r.time), r.requester || NONE, r.action, r.target || NONE, r.result || "refused", r.reason || ""])
         .filter(cells => words.every(word => cells.some(cell => cell.toLowerCase().includes(word))));
     const colours = rows.map(cells => RESULT_COLOURS[cells[4]] || "fail");
