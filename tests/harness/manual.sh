@@ -18,7 +18,7 @@
 [ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 
 exec {transcript}>&2 # check() keeps only the last line of a command's output
-reading_commands='^(fence-virtctl( host| gate| history)?|pcs [a-z]+ status|journalctl .*|grep .*)$'
+reading_commands='^(fence-virtctl( host| gate| history( --all-hosts)?)?|pcs [a-z]+ (status|history)|journalctl .*|grep .*)$'
 shown_failure=$'(^|\n)(Not ready|FAIL |DENIED |error: )'
 
 type_command() {
