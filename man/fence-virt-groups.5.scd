@@ -48,18 +48,23 @@ Sources=key:web
 	as after a domain was renamed, unless _AllowAbsent=_ covers that member.
 
 *Nodes=*
-	_DOMAIN=NODE_ pairs, such as _web1=node1 "my vm=node2"_: the members' node names in the guest cluster, where they
-	differ. Grants nothing. A member without a pair has the name of its domain. The case of node names is ignored, except for a
-	member without a pair that is listed by UUID or label.
+	The names that the members have as nodes of their cluster, as _DOMAIN=NODE_ pairs, such as _web1=node1 "my vm=node2"_. A member
+	without a pair has the name of its domain. The pairs grant nothing.
 
-	For a fence device with _node\_names=1_, the host that is asked translates the name with all groups of the requester. It
-	denies the request if two of their members have that name, or the domain has two. The _monitor_ of such a device then
-	fails, and so does the status, from that device's first request until a _monitor_ without node names from the same guest. A domain that is another node is never
-	fenced under its own name. Every connected host checks the translation, also for a _monitor_, and the request fails if one of them
-	disagrees; releases up to 0.5.0 take no part in that. If that host then stops answering, its objection stands until the pair
-	is changed here, or _/run/fence-virt-exec/disputes_ is deleted, as by a boot. Only a host that is asked and itself runs
-	both domains in question goes by its own pairs. The status fails while the pairs differ between hosts.
-	For a device with a map, the host only warns if the request contradicts these pairs.
+	Pacemaker asks for a node, but libvirt knows only domains. For a fence device with _node\_names=1_, the host therefore translates
+	the name: with _web2=node2_, a request for node2 fences web2, and a request for web2 is denied. For a device with _pcmk\_host\_map_,
+	Pacemaker translates, and the host only warns if a request contradicts the pairs.
+
+	The host uses the pairs of all groups that the requester may fence. The host denies the request if two members of those groups have the
+	requested node name, or if the domain has two node names. The device's _monitor_ then fails too, and so does *fence-virtctl status*. That failure of the
+	status ends when the pairs are corrected, or when the same guest sends a _monitor_ without node names.
+
+	All connected hosts must have the same pairs, and the status fails while they differ. For example, if kvm1 maps node2 to web2, and kvm2 maps
+	node2 to web3, a request for node2 fails, and so does the _monitor_. There is one exception: if kvm1 receives the request and runs both web2 and web3,
+	kvm1 uses its own pairs. kvm1 remembers the conflict while kvm2 is unreachable. To clear it, change the pair on kvm1, or delete
+	_/run/fence-virt-exec/disputes_ there; a boot does that too. Hosts with release 0.5.0 or earlier do not check the pairs of others.
+
+	The case of node names is ignored, except for a member that has no pair and is listed by UUID or label.
 
 *AllowAbsent=*
 	Members, written as in _Members=_, that may be on another host that is not connected to this one. It is then no problem

@@ -27,19 +27,25 @@ domains afterwards, and whenever the socket unit starts. It also admits a QEMU w
 
 # MIGRATION STATE
 
-A domain that is not running here may have migrated. libvirtd forgets that when it restarts, so the hook records it. Domains
-that stop while libvirtd is not running are not recorded.
+A domain that is not running here may have migrated, and so may run on another host. libvirtd forgets a migration when it restarts, so the hook
+records it in a _migration marker_. For example, after web2 has migrated from kvm1 to kvm2, kvm1 does not report web2 as off. The marker lasts,
+also across reboots, until web2 is started on kvm1 again.
 
-If the hook has not seen the last instance of a stopped domain, the domain's log counts instead. A domain that the log shows to have
-migrated, to have been killed after a migration began, or to have been migrating in or restored without a later shutdown, is then not
-off until it is started here again. _OnlyHost=yes_ overrides all but the first, and so does a new UUID. A restore right after a
-save of the same domain counts like a boot. A log that was rotated twice since
-shows nothing, and the domain then counts as off if the hook is active now.
+A domain also gets a marker if its incoming migration fails. And it gets one if it is destroyed, crashes or is saved after an outgoing migration has
+begun, because libvirt reports "destroyed" even if the guest continues on the destination. A guest that shuts down by itself gets no marker, and
+neither does a guest that is fenced after its migration was aborted.
 
-A domain gets a _migration marker_ if it migrates away, if its incoming migration fails, or if it is destroyed or crashes
-after a migration has started, since libvirt also reports "destroyed" if it continues elsewhere. So does a domain that is saved
-after that. A guest that shuts down by itself gets none, nor does one that is fenced after its migration was aborted. The marker lasts, also across reboots, until the domain is started here. If you know that the domain is not
-running anywhere, you can remove it:
+If the hook did not see a domain stop, as while libvirtd was not running, fence-virt reads the domain's log instead. The domain does not count as
+off if the log shows that:
+
+. the domain migrated to another host;
+. the domain was killed after a migration had begun; or
+. the domain was migrating in or was restored, and no shutdown followed. A restore right after a save of the same domain does not count.
+
+Starting the domain on this host clears all three cases. With _OnlyHost=yes_, or after the domain has got a new UUID, only case 1 applies.
+A log that has been rotated twice shows nothing; the domain then counts as off, provided that the hook is active now.
+
+If you know that a domain with a marker is not running anywhere, you can remove the marker:
 
 ```
 rm /var/lib/fence-virt-hook/$(virsh domuuid web1)

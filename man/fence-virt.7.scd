@@ -79,98 +79,169 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 
 *No head-of-line blocking*
 	A hung guest, worker, libvirtd or host does not delay requests that do not depend on it. On a channel, that needs an agent of
-	release 0.5.0.
+	release 0.5.0 or later.
 
 # REMAINING RISKS
 
-The table has the known cases in which a running guest is reported as off, a guest is started twice, or a restart is lost. The likeliest
-come first. If a guest runs twice, follow "A guest runs twice" in _runbook.md_. For attackers, see *fence-virt-security*(7).
+Normally, a host reports a guest as off only after it has seen the guest's QEMU exit, or has evidence that the guest's host has no power.
+A _reboot_ request kills the guest and then starts it again; that start is the _restart_. This section lists the known exceptions, the
+likeliest first. Most of them end in one of two ways. A guest that still runs is reported as off, so its cluster starts the same work
+on another node. Or a guest runs twice. Either can destroy data on shared disks.
 
-[< *Situation*
-:< *Consequence*
-:< *Prevention*
-|  *Wrong guest.* _Nodes=_ or _pcmk\_host\_map_ names another guest for a node.
-:  That guest is killed, and the node runs on.
-:  Fence each node once with *fence-virtctl test --real*, and see that this very node reboots. See "Renaming a guest" and
-   "Converting a device to node names" in _changes.md_.
-|  *Unknown host.* A host that is not connected runs the guest, and _OnlyHost=_, _EndedHereSec=_ or _UnknownIsOff=_ is
-   set, or local disks are shared or copied undetected. The same goes for a guest that has migrated there from a host that is down,
-   or within seconds of its previous migration.
-:  A running guest is reported as off.
-:  Connect all hosts that can run a guest.
-|  *Early confirmation.* A person confirms a host as off while it runs or hibernates, or stops its cluster while a fence
-   by sbd is pending.
-:  Its running guests are reported as off.
-:  Confirm only what you have seen. Disable hibernation.
-|  *Concurrent start.* A person or another host starts the guest while fence-virt restarts it. The start lock and the open
-   request do not cover a start that libvirt or a slow hook delays past our last check. A host without peers sees no start
-   elsewhere, also between an _off_ and the _on_ that it accepts for five seconds. Also unsafe are the 30 seconds
-   after a single host's lost reply, and a fence that waits for a QEMU on dead storage.
-:  The guest runs twice.
-:  Leave the restart to one party. Follow "Enabling disk locking" in _shared-storage.md_.
-|  *Held start.* While a start is held, a person edits the guest's disks, or starts and stops the guest unnoticed: without
-   the hook, during our attempt, or on a peer that then fails. Or the starter dies while its call waits behind another start.
-:  The held start makes a second instance or undoes the stop. If the starter has died, it can even follow an _off_.
-:  Run *fence-virtctl gate cancel* first. Keep the hook active. Follow "Enabling disk locking" in _shared-storage.md_.
-|  *Returning host.* A host boots with its gate overridden or disabled, without its hook, or without
-   _/var/lib/fence-virt_. Or it was removed, forgotten or listed in _VotingOnly=_.
-:  It starts or resumes guests that count as off, or that run elsewhere.
-:  Follow "Overriding the gate" in _runbook.md_. Restore a host before its guests.
-|  *Unreachable host.* A host gets a copy or an instance of the guest while its peers cannot reach it. Or a domain there
-   gets the name or UUID of a guest with local disks.
-:  The guest runs twice, or is reported as off.
-:  Give no guest to a host that is not up, and rename none there. Follow "Enabling disk locking" in _shared-storage.md_.
-|  *Old memory.* After a fence, a person restores a snapshot with memory, or uses *gate resume*. The same goes for an image of
-   *virsh save* if the guest has run since that save, or on another host, or if its log has lost that save.
-   Or an image's time or the clock is wrong, or the host crashes before it has stored the fence.
-:  The guest resumes with memory from before its fence.
-:  Boot fenced guests. Copy images with their times, and keep the clock right.
-|  *Unknown image.* A guest is started and fenced on one host while another has a managed save image of it. That host is
-   not connected, or has not reported the image.
-:  The guest can resume there with memory from before its fence.
-:  Run *virsh managedsave-remove* before you start a saved guest elsewhere.
-|  *Wrong power device.* A PDU was recabled, or misses a second power supply while no BMC answers. Or _system-uuid_ names
-   another machine, or two systems of a Redfish service have one UUID.
-:  The wrong machine loses power, and running guests are reported as off.
-:  Repeat the real test after each such change. See RISKS in *fenced-power*(8).
-|  *Other disks.* A stopped guest's last instance had shared disks that its stored definition lacks, from *virsh create*
-   or a hot plug.
-:  It is reported as off, although another host may run it.
-:  Store each change of the disks with *--config*.
-|  *Local overlay.* No stored definition names the shared backing file of an overlay: the guest is transient, or the
-   overlay is from *qemu-img* or a snapshot of the stopped guest.
-:  It is reported as off, although another host may run it.
-:  Keep the overlay on the storage of its backing file.
-|  *Interrupted migration.* Near the end of a migration, libvirtd restarts, the source loses power, the client dies, or
-   the destination's reply is lost. Or a person resumes, saves or stops a guest that such a failure has left on both
-   hosts.
-:  It is reported as off while the destination runs it.
-:  Check the other host before you go on; see *fence-virt-hook*(8), and "A guest runs twice" in _runbook.md_. Connect
-   the hosts.
-|  *Hidden migration.* Two or all of the status file, the log and the hook's markers miss a migration: _/run_ and _/var_ are full,
-   the log was emptied or rotated twice, or the domain was renamed.
-:  It is reported as off while the destination runs it.
-:  Monitor the free space. Run *fence-virtctl doctor* after a change to libvirt's hooks.
-|  *Other process.* A daemon that libvirt has not started writes for the guest, such as the server of a vhost-user disk.
-   Without the hook, so may a helper that libvirt has given up on.
-:  Writes continue after the fence.
-:  Let libvirt start the daemon. Keep the hook active.
-|  *Wrong report.* A reply of protocol v1 is forged. Or a remote libvirt, an engine, a fence agent or a power device reports
-   wrongly.
-:  A running guest is reported as off.
-:  Use channels or FX2-only keys. Test each agent that you accept with _PowerAgents=_ or _TrustOff=_.
-|  *Lost restart.* The host is reset just after a fence. Or a _started_ hook of the site fails the restart while libvirt's
-   answer is lost. Or libvirt before 11.3 kills the new QEMU by mistake within moments of its start, while the hook is
-   inactive, or just before a reset of the host.
-:  The guest stays off.
-:  Enable autostart. Use libvirt 11.3.
-|  *Save during a fence.* After a fence has found the guest off, a person restores it and saves it again, and its QEMU is
-   killed just before that save ends.
-:  It is reported as off, but can resume.
-:  Do not start a guest while it is being fenced.
-|  *Late power-off.* A power device executes a command late, or the host that has sent it crashes before it has stored that.
-:  Both hosts of a split lose power, or a host that has returned does. A host may stay off with its guests.
-:  Run the real test, and set _TurnSec=_ as RISKS in *fenced-power*(8) says.
+In the examples, the guest web2 is the cluster node node2, and kvm1 and kvm2 are hosts. Hosts are _connected_ if fence-virt on each
+talks to the others, as after *fence-virtctl connect*. A guest's disks are _local_ if no other host can reach them, and otherwise _shared_.
+The _hook_ is fence-virt's libvirt hook; *fence-virtctl doctor* says if it is not active. The files ending in _.md_ are guides in
+_/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest runs twice" in _runbook.md_. For attackers, see
+*fence-virt-security*(7).
+
+*Wrong guest*
+	fence-virt fences the domain that your configuration names for a node, and cannot check that the node really runs in that domain.
+	For example, if _Nodes=_ or _pcmk\_host\_map_ maps node2 to web3, a fence of node2 kills web3 and succeeds, while node2 runs on.
+
+	Fence each node once with *fence-virtctl test --real*, and watch that this very node reboots. Repeat that after each change of a name.
+
+*Unknown host*
+	A host knows only its own guests and those of the connected hosts. Suppose that web2 is stopped on kvm1, and runs on kvm2, which is
+	not connected. kvm1 normally refuses to report web2 as off, because the guest's disks are shared. But kvm1 does report web2 as off:
+
+	- if you have set _OnlyHost=_, _EndedHereSec=_ or _UnknownIsOff=_ on kvm1, which tell kvm1 to trust its own view;
+	- if the disks look local to kvm1, although they were copied to kvm2, or are shared in a way that kvm1 does not detect, such as Samba.
+
+	Connected hosts can make the same mistake after web2 has migrated to a host that is not connected. That happens if the host that
+	web2 has left is down, or if web2 has migrated twice within seconds.
+
+	Connect all hosts that can run a guest, and undefine the old copy of a guest that you have moved.
+
+*Early confirmation*
+	*fence-virtctl host kvm2 confirm-off* tells the other hosts that kvm2 has no power, and they believe you. If kvm2 still runs, or wakes
+	from hibernation, its guests have been reported as off wrongly. The same happens if the hosts use sbd, and you stop the cluster on
+	kvm2 while the fence of kvm2 by sbd is pending, because the watchdog then does not reset kvm2.
+
+	Confirm only a host that you have seen without power. Disable hibernation, and let a pending fence by sbd finish.
+
+*Concurrent start*
+	After a reboot request, kvm1 restarts web2. If you start web2 on kvm2 at that moment, the guest runs twice. Connected hosts normally
+	refuse the second start. They can miss it if libvirt or a slow hook script delays the first start after fence-virt's last check.
+
+	A host that is not connected cannot see a start elsewhere at all. Besides the restart, three more moments are unsafe on such a host:
+	the five seconds after an _off_, in which the host accepts an _on_; the 30 seconds after a reply has not reached the agent, in which the
+	host reports the guest as off again; and the time in which a fence waits for a QEMU that hangs on its storage.
+
+	Do not start a guest by hand while its cluster is fencing it. With "Enabling disk locking" in _shared-storage.md_, libvirt
+	refuses the second start.
+
+*Held start*
+	If a restart or an autostart cannot be made at once, the host keeps it and makes it later. *fence-virtctl gate* lists these _held
+	starts_. Normally, a held start is dropped when somebody else starts the guest. The host can miss such a start if the hook is not active,
+	if the start coincides with the host's own attempt, or if the start was on another host that has failed since. The host can also miss
+	that you have moved the guest's disks to shared storage. The held start then makes a second instance, or starts a guest that you have stopped.
+
+	If _fence-virt-start.service_ is killed while libvirt has queued its call, libvirt can even start the guest after an _off_ has succeeded.
+
+	Run *fence-virtctl gate cancel web2* before you start, move or edit a guest whose start is held. Keep the hook active, and enable disk locking.
+
+*Returning host*
+	While kvm2 is down, the other hosts report its guests as off. After a boot, the _start gate_ of kvm2 therefore refuses to start
+	those guests until the other hosts know that kvm2 is back. There is no such protection if you have overridden or disabled the gate, if
+	the hook is missing, or if kvm2 has lost _/var/lib/fence-virt_. Nor is there any for a host that you have removed, forgotten, or listed in
+	_VotingOnly=_. Such a host can start guests that count as off, or that run elsewhere.
+
+	Override the gate only as "Overriding the gate" in _runbook.md_ says. On a reinstalled host, restore fence-virt before the guests.
+
+*Unreachable host*
+	While kvm1 cannot reach kvm2, kvm1 relies on the last list of the domains on kvm2. If you define or start web2 on kvm2 in that time,
+	kvm1 does not know of it. kvm1 can then start web2 too, or report web2 as off. The same happens if you give a domain on kvm2 the name or UUID
+	of a guest that has local disks on kvm1.
+
+	Add or rename guests only on a host that *fence-virtctl host* lists as _up_. Enable disk locking.
+
+*Old memory*
+	A fenced guest must boot. With memory from before the fence, the guest would still hold locks that its cluster has given to another
+	node. fence-virt therefore refuses to resume a managed save image from before the fence, and the image of the guest's last *virsh save*.
+	It does not refuse:
+
+	- a snapshot with memory, or the command *fence-virtctl gate resume*;
+	- an image of *virsh save* if the guest has run since that save, was saved on another host, or if the guest's log no longer shows the save;
+	- an image that seems newer than the fence, because the time of the file or the clock is wrong;
+	- any image, if the host has crashed before it could store the time of the fence.
+
+	Always boot a guest after its fence. Copy images with their times, and keep the clock right.
+
+*Unknown image*
+	Suppose that kvm2 has a managed save image of web2, and web2 is started and then fenced on kvm1. Connected hosts set the image aside.
+	If kvm2 is not connected, or has not reported the image yet, web2 can later resume there with memory from before the fence.
+
+	Run *virsh managedsave-remove* on the old host before you start a saved guest on another.
+
+*Wrong power device*
+	fence-virt takes a host for off when the host's BMC or PDU says so. The answer is about the wrong machine if the PDU was recabled, if
+	_/etc/fence-virt/system-uuid_ has the UUID of another machine, or if two systems of one Redfish service have the same UUID. A PDU also
+	misleads if the host has a second power supply that the PDU does not switch, and no BMC answers. The wrong machine can then lose
+	power, and running guests are reported as off.
+
+	After each such change, run *fence-virtctl host kvm2 power --test-by-power-off*. See RISKS in *fenced-power*(8).
+
+*Other disks*
+	For a stopped guest, only its stored definition shows which disks it has. If web2 last ran with a further shared disk, from
+	*virsh create* or a hot plug, web2 may seem to have only local disks. The host then reports web2 as off without asking whether another host runs it.
+
+	Store each change of the disks with *--config*.
+
+*Local overlay*
+	A local qcow2 overlay can have a backing file on shared storage, from which another host could run the guest. fence-virt sees that
+	backing file only if the guest's stored definition names it. That is not so for a transient guest, or for an overlay from *qemu-img* or from
+	a snapshot of the stopped guest. The stopped guest is then reported as off, although another host may run it.
+
+	Keep the overlay on the same storage as its backing file.
+
+*Interrupted migration*
+	The source host of a migration records that the guest has left, and does not report that guest as off. The record can be missing if,
+	near the end of the migration, libvirtd restarts, the source loses power, *virsh migrate* dies, or the destination's reply is lost.
+	It is also lost if such a failure has left the guest on both hosts, and you resume, save or stop the instance on the source. The source
+	can then report the guest as off while the destination runs it.
+
+	After a failed migration, look at *virsh list* on both hosts before you do anything else. Connect the hosts, so that they ask each other.
+
+*Hidden migration*
+	A host learns that a guest has migrated away from three places: libvirt's status file in _/run_, the guest's log in _/var/log/libvirt/qemu_,
+	and the hook's files in _/var/lib_. Losing one of them is harmless. If two are lost, the host can report the guest as off while the
+	destination runs it. That takes full file systems, a log that was emptied or rotated twice, or a renamed domain.
+
+	Monitor the free space in _/run_ and _/var_. Run *fence-virtctl doctor* after each change to libvirt's hooks.
+
+*Other process*
+	A fence ends QEMU, and the helpers that libvirt has started for the guest, such as virtiofsd. A daemon that you have started yourself, such as the
+	server of a vhost-user disk, can still finish the guest's writes after the fence. If the hook is not active, so can a helper that libvirt has
+	failed to end earlier.
+
+	Let libvirt start such daemons, and keep the hook active.
+
+*Wrong report*
+	A host that does not run QEMU itself must believe what it is told. If a remote libvirt, an oVirt engine, a fence agent or a power
+	device wrongly says "off", a running guest is reported as off. The guest's agent must likewise believe the host, and on a network an attacker can
+	forge a reply in the old protocol of *fence_xvm*.
+
+	Test each fence agent that you accept with _PowerAgents=_ or _TrustOff=_. Give the guests channels, or a key from *fence-virtctl key new --fx2*.
+
+*Lost restart*
+	This risk destroys no data, but leaves a fenced guest off. The restart is lost if the host is reset just after the fence, or if a _started_
+	hook script of yours fails while libvirt's answer is lost. libvirt before 11.3 can also kill the new QEMU by mistake, within moments of its
+	start. fence-virt then starts the guest again, but only if the hook is active and the host is not reset just then.
+
+	Give the guests autostart, and use libvirt 11.3 or later.
+
+*Save during a fence*
+	This needs a rare order of events. A fence finds web2 off. Before the fence has ended, somebody restores web2 and saves it again, and QEMU is
+	killed just before that save is complete. The fence then succeeds, although web2 can resume from the new image.
+
+	Do not start or restore a guest while it is being fenced.
+
+*Late power-off*
+	If the network between two hosts fails, they take turns at powering each other off, so that only one acts. If a power device executes its command
+	after the end of that turn, both hosts can lose power, or a host that has just returned can. And if a host crashes just after it has sent the
+	command, it may not switch the other host on again. No data is lost, but a host may stay off with its guests.
+
+	Run *fence-virtctl host kvm2 power --test-by-power-off*, which measures the device, and set _TurnSec=_ if the test says so. See RISKS in *fenced-power*(8).
 
 # WHAT FENCED MEANS
 

@@ -213,6 +213,8 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 
 ## Reported by status, doctor and test
 
+Where an entry has several IDs, semicolons separate their meanings, in the same order.
+
 *executor-not-running*, *executor-not-answering*
 	the executor or the system bus is stopped or hangs
 
@@ -220,16 +222,16 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	no socket for guests is active; only a warning if that for peers is
 
 *configuration-rejected*, *configuration-outdated*
-	the last reload failed; files have changed since
+	the last reload has failed; the files have changed since the last reload
 
 *no-groups*, *no-domains*, *no-keys*
-	there is none
+	no group is configured; the policy covers no domain; this host has no key
 
 *key-missing*, *key-duplicate*, *never-unmatched*
 	a Sources= or Never= entry matches nothing
 
 *channel-disconnected*
-	QEMU reaches no listener
+	the channel of a member is not connected to a listener
 
 *no-requester*
 	a group's requesters reach no listener
@@ -253,31 +255,31 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	libvirt, the engine or the agent fails, or is slow
 
 *backend-read-only*
-	it cannot stop domains
+	the backend can list domains, but cannot stop them
 
 *member-absent*, *member-ambiguous*
-	no domain has this name, or several do
+	no domain has the member's name; several domains have it
 
 *member-denied*, *member-denied-by-peer*
-	this host, or the member's, denies off
+	the policy of this host, or that of the member's host, denies _off_ for a member
 
 *member-labels*, *labels-invalid*
 	a member's or another domain's labels are invalid or unknown
 
 *member-state-unknown*, *member-unreachable*
-	its backend or host cannot tell its state, it has migrated to an unknown host, or a failed migration is in its log
+	the state of a member is unknown, as after a migration that has failed or has gone to an unknown host; the backend or host of a member does not answer
 
 *member-migrating*
-	it may run on a migration's other host
+	a member is migrating, and may run on the other host of that migration
 
 *member-runs-twice*
-	two hosts run it, and neither has paused it
+	two hosts run a member, and neither instance is paused
 
 *member-ungated*
-	a down host has not declared it
+	a host that is down has not declared that its start gate holds a member
 
 *member-transient*
-	it is transient, so a host without peers cannot confirm it off after a crash
+	a member is transient, so a host without peers cannot confirm the member as off after a crash
 
 *shared-storage*
 	once stopped, a member cannot be confirmed off, because it has shared disks or may have migrated
@@ -289,16 +291,16 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	a guest has been waiting for a fence
 
 *peer-warning*
-	its failure may need a manual confirmation
+	the other hosts cannot rely on the start gate or the fencing of a host, so its failure may need a manual confirmation
 
 *loss-needs-person*
-	losing these hosts would need one
+	the loss of a host would need a manual confirmation
 
 *power-device-failing*
-	a device fails its check
+	a power device fails its check
 
 *power-device-disabled*
-	it reported "off" for a running host, or has not passed its last real test; a failure in doctor
+	a power device has reported "off" for a running host, or has not passed its last real test; a failure in doctor
 
 *power-device-untested*
 	a device that may cut the power has passed no real test, or has refused a power-off since
@@ -310,10 +312,10 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	a host powers no other off, until its pause ends
 
 *group-on-one-host*
-	if that host hangs, no member is left to ask for its power-off
+	all running members of a group are on one host, so none is left to ask for a fence if that host hangs
 
 *groups-differ*
-	a host has other groups
+	the groups of another host differ from those of this host
 
 *keys-differ*
 	a host's key differs or is missing
@@ -322,7 +324,7 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	a host has another value of a common setting, other _Nodes=_, or another corosync.conf or authkey
 
 *on-other-host*
-	another host has the problem; see _host_id_
+	another host has a problem; see _host_id_
 
 *host-not-checked*
 	a host has not reported on itself; only a warning if it runs an older release
@@ -331,16 +333,16 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	this host is cut off from all others; _connect --remove_ has removed it
 
 *corosync-stopped*, *corosync-not-enabled*, *socket-not-enabled*
-	corosync is off now, as in maintenance, or hangs; it or a transport will be off after a reboot
+	corosync is stopped, as in maintenance, or hangs; corosync will not start at boot; the socket of a transport will not start at boot
 
 *own-address-missing*
 	this host lacks its address in corosync.conf
 
 *corosync-not-loaded*
-	its configuration or key has changed since it read them
+	_corosync.conf_ or _authkey_ has changed since corosync read it
 
 *corosync-unsupported*
-	no quorum provider, or duplicate node names
+	corosync has no quorum provider, or two of its nodes have the same name
 
 *unit-failed*
 	a unit of fence-virt has failed
@@ -355,13 +357,13 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	an autostart, or the restart of a reboot, is waiting on this host
 
 *start-dropped*
-	this host has given up such a start, and the guest stays off; see *fenced-gate*(8)
+	this host has given up an autostart or a restart, and the guest stays off; see *fenced-gate*(8)
 
 *starter-inactive*
 	_fence-virt-start.path_ is not active or its service cannot run, so fence-virt starts no guest
 
 *gate-inactive*
-	the same for _fence-virt-gate.path_, so a saved guest cannot be fenced
+	_fence-virt-gate.path_ is not active or its service cannot run, so a saved guest cannot be fenced
 
 *directory-unusable*
 	a directory in _/run_ that starts need is missing, read-only or full; the workers cannot enter one of the hook; or
@@ -375,7 +377,7 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	Files on a file server or a cluster file system are not checked, since that could hang
 
 *bridge-missing*
-	the same for the host bridge of an interface
+	the bridge that an interface of a member needs does not exist
 
 *needs-libvirt*
 	a member cannot be fenced while libvirt or its storage hangs; see *fenced-change*(8)
@@ -402,7 +404,7 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	a member's channel is missing, or faulty
 
 *channel-not-live*, *channel-not-persistent*
-	only its definition, or its instance, has one
+	only the stored definition of a member has a channel; only the running instance has one
 
 *firewall-blocks*
 	firewalld, nftables, iptables or ip6tables blocks the port of a listener, or may; or this host drops corosync's packets
@@ -411,10 +413,10 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 	a guests' bridge has no address
 
 *multicast-snooping*
-	it snoops IGMP without being a querier
+	the guests' bridge snoops IGMP without being a querier
 
 *peers-not-connected*
-	the peers' socket is not enabled
+	the socket for the other hosts is not enabled, or is stopped
 
 *power-host-unknown*
 	a device in power.conf names no other host
@@ -442,7 +444,7 @@ Each of *keys* has *name*, *type* (_fx2_, _raw_, _credential_ or _invalid_), *pa
 These need more time to find. Each is a failure only if the status has one, too.
 
 *configuration-warning*
-	a reload would warn
+	a reload of the configuration would log a warning
 
 *file-unreadable*, *key-unreadable*
 	the executor may not read a file
@@ -451,7 +453,7 @@ These need more time to find. Each is a failure only if the status has one, too.
 	other users may read a key
 
 *group-file-ignored*
-	its name does not end in .conf
+	the name of a file in _groups.d_ does not end in _.conf_
 
 *image-ownership*
 	a late clean-up by libvirt could take a shared image from the member's next instance; see *fence-virt*(7)
@@ -466,10 +468,10 @@ These need more time to find. Each is a failure only if the status has one, too.
 	the check of a host's devices did not end
 
 *request-denied*, *request-refused*
-	one occurred within an hour, without success since
+	a request was denied, or refused, within the last hour, and its requester has had no success since
 
 *never-heard*, *never-proven*
-	a member never asked; a group never fenced
+	a member has never sent a request; no member of a group has ever been fenced
 
 Passed checks have the IDs *configuration*, *libvirt*, *socket*, *peers*, *power-device*, *host-loss*, *channels*,
 *fenceable* and *proven*.
@@ -486,13 +488,13 @@ Passed checks have the IDs *configuration*, *libvirt*, *socket*, *peers*, *power
 	the cluster asked too late, never, or for another domain
 
 *fence-failed*, *fence-not-observed*
-	the request failed, or proves nothing
+	the fence has failed; the fence has succeeded, but the test has not seen the guest stop
 
 *fence-proven*
 	the cluster has fenced the member
 
 *not-returned*, *proof-not-saved*
-	warnings that may accompany it
+	the fenced member has not come back; the result of the test could not be stored
 
 # EXAMPLE
 

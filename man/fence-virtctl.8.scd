@@ -77,10 +77,14 @@ _$NO\_COLOR_ is set.
 	The hosts compare their groups and keys, corosync's configuration and key, _Nodes=_, and the settings _Default=_, _Never=_,
 	_MinimumHash=_, _UnknownIsOff=_, _PowerAgents=_, _VotingOnly=_ and those of _[Power]_.
 
-	What corosync has loaded is read from its notices in the journal. There is no warning if the journal does not reach back to
-	the change; *connect* then reloads corosync, except for a _keyfile:_. Nor is there one for a change that corosync accepts but
-	applies only at its next start, such as that of a port. A warning can outlast its cure if a reload has turned the logging
-	down, or has dropped a line that only a start reads. It ends when corosync restarts on that host.
+	The status warns if _corosync.conf_ or _authkey_ has changed, but corosync has not loaded the new file. The first host that restarts corosync
+	would then use that file, and could lose the others. For example, the warning appears after you have edited _corosync.conf_ on kvm1, and ends
+	with *corosync-cfgtool -R*.
+
+	The status learns of a reload from corosync's messages in the journal, which has three consequences. There is no warning if the journal does not
+	reach back to the change; *connect* reloads corosync in that case, unless only a _keyfile:_ has changed. There is no warning for a setting that
+	corosync accepts but applies only at its next start, such as a port. And the warning can stay after the reload, if the new file makes corosync log
+	less, or lacks a line that corosync reads only at its start. Restarting corosync on that host ends the warning.
 
 	The first line begins with _Ready, but_ if a warning would make a failover fail. The exit status is still 0, and these
 	warnings come first. It says that _a stopped guest could not be fenced_, as with a shared boot disk on a single host; that
@@ -281,10 +285,13 @@ Access: key:web may no longer fence web3.
 	_fence-virt-cluster.socket_, and waits until all hosts are up, by default for 60 seconds at each stage. A drop-in restarts that
 	corosync after a crash. Without _ADDRESS_, one of the hosts must resolve the name to an address other than 127.0.1.1.
 
-	The same command adds, replaces, restores, renames and removes hosts, and changes their addresses, also several at once. It
-	never removes a host that you omit. A node gets a new name if that is the hostname of its machine, and the old one no longer
-	is. It gets a new address if you give one, or if the machine has lost the old one; corosync is then restarted on all hosts.
-	Another machine can take the place of a host only while that host counts as down.
+	To change the cluster later, run the same command with the hosts that you want to have. For example, _connect kvm1 kvm2 kvm3_ adds kvm3. A host that
+	you omit is never removed. One command can make several of these changes:
+
+	- If a machine has got a new hostname, name it by that hostname, and its node is renamed.
+	- If you give a host another _ADDRESS_, or the machine no longer has the address of its node, the node gets the new address. corosync is then
+	  restarted on all hosts.
+	- A reinstalled or new machine can take the place of a host, but only while that host counts as down.
 
 	*connect* gives a joining host the others' groups, keys, settings files, _channels.conf_, working power devices and enabled
 	listeners. It does not copy _system-uuid_, credentials or drop-ins of units. It refuses if the others disagree, or if the joining

@@ -230,8 +230,10 @@ _/usr/lib/udev/rules.d/60-fence-virt.rules_
 fence_virt -o list
 fence_virt -T 192.168.122.1 -o status -n web2
 pcs stonith create fence-web fence_virt node_names=1 \\
-        pcmk_host_check=none pcmk_host_argument=none pcmk_action_limit=-1
-pcs stonith create fence-node2 fence_virt plug=web2 pcmk_host_list=node2
+        pcmk_host_check=none pcmk_host_argument=none pcmk_action_limit=-1 \\
+        meta failure-timeout=30s
+pcs stonith create fence-node2 fence_virt plug=web2 pcmk_host_list=node2 \\
+        meta failure-timeout=30s
 ```
 
 # SEE ALSO

@@ -57,7 +57,7 @@ finished. Meanwhile fence-virt counts the domain as shut off, and _on_ waits.
 |  any other _off_
 :  after the clean-up, or five seconds after the exit, so that *virsh start* can follow
 |  _reboot_
-:  after the restart, or five seconds into it. On a single host, up to 25 seconds for a guest with shared disks; see *fenced-gate*(8)
+:  after the restart, or five seconds into it. On a single host, later for a guest with shared disks; see *fenced-gate*(8)
 
 A guest is known by its channel, CID or bridge port, also through a peer. No _off_ waits for a libvirt that did not answer before the
 kill. Requests that arrive during the same kill get their replies together.
@@ -92,15 +92,18 @@ fence relies on the hook to refuse any image. The fence then fails if libvirt do
 
 # STUCK JOBS
 
-Most libvirt queries about a domain block during a stuck backup, snapshot or save. Before a destroy, all of them together
-get half a second.
+A backup, snapshot or save that is stuck does not keep a guest from being fenced. Most libvirt queries about such a domain would block, so all the
+queries before a destroy together get half a second. For example, if the backup of web2 hangs, kvm1 still kills web2 within a second.
 
-A paused domain can complete a migration without an event. If its migration cannot be aborted because QEMU hangs, or a remote
-libvirt does not tell its job, it is destroyed after six seconds, but not reported as off unless the other hosts confirm that.
+A domain that is not quiet is different, because only libvirt can tell whether the guest has left this host. The fence of such a domain waits
+wherever *virsh destroy* waits: for a hung libvirtd, for dead storage, and for a hook script that libvirt runs for the domain.
 
-The fence of a domain that is not quiet does wait wherever *virsh destroy* waits: for a hung libvirtd, for dead storage, and for
-a hook script that libvirt runs for this domain. A lookup that waits for such a hook also keeps libvirt from creating other
-domains; requests avoid it during a start by fence-virt itself, and otherwise once a call has gone unanswered.
+A paused domain can complete its migration without an event from libvirt. The fence therefore aborts that migration first. If QEMU hangs so that the
+migration cannot be aborted, or if a remote libvirt does not report its job, the domain is destroyed after six seconds. It is then reported as off
+only if the other hosts confirm that they do not run it.
+
+While a query waits for a hook script of one domain, libvirt cannot create any other domain. So fence-virt does not ask libvirt about a domain that
+fence-virt itself is starting, nor about a domain for which a query has just gone unanswered.
 
 # HUNG QEMU
 
@@ -133,7 +136,7 @@ _reboot_ restarts a domain from the definition that it was running with, so hot-
 come back. Edits to the stored definition take effect after _off_ and _on_. A _<transient/>_ disk gets a new overlay.
 
 _off_ keeps the definition of a transient domain too, so that _on_ can create it again within ten minutes, unless it has run since.
-For a guest with shared disks, a single host accepts the _on_ only within five seconds of the reply; see *fenced-gate*(8). Only root can read a kept definition.
+For a guest with shared disks, a single host accepts the _on_ only right after the _off_; see *fenced-gate*(8). Only root can read a kept definition.
 
 A persistent domain boots from its stored definition instead, and a transient one stays off, if:
 

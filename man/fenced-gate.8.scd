@@ -32,7 +32,7 @@ hosts rely on it if:
 - they have the same node list and _VotingOnly=_.
 
 If they cannot rely on it, their status shows a warning. A fence of this host by Pacemaker then does not count, and a manual
-confirmation lasts only ten minutes.
+confirmation expires; see *host confirm-off* in *fence-virtctl*(8).
 
 # DECLARATION
 
@@ -40,7 +40,7 @@ Each host tells the others which domains its gate holds, and keeps that list in 
 is down, the others count only these domains as off.
 
 The host might start any other member when it boots, such as one that was added while it was down. For such a member, the others
-treat the host as unresponsive until it answers, or until you confirm again that it is off. That confirmation lasts ten minutes,
+treat the host as unresponsive until it answers, or until you confirm again that it is off. That confirmation expires,
 and does not cover a member that is saved on the host.
 
 The gate holds the declared domains, and whatever the current groups make fenceable. If a declared domain is renamed, loses its
@@ -93,38 +93,39 @@ rules, and gives it up where the service would hold it.
 
 ## Held starts
 
-A start that cannot be made at once is _held_. It waits:
+Normally, a start is made at once. If that is impossible or unsafe, the start is _held_: the host stores it, and makes it as soon as it can.
+For example, if web2 is fenced while libvirtd on kvm1 hangs, the request succeeds because web2 is off, and web2 starts when libvirtd answers
+again. *fence-virtctl gate* and the status say what each held start waits for. A held start survives a reboot of the host.
 
-- while libvirt does not answer, has yet to clean up after the last instance, or runs a hook for the domain;
-- while a _stopped_ or _release_ hook for the domain still runs after a restart of libvirt;
-- while the gate is closed, the image is in doubt, or the domain is saved on another host;
-- while another host holds its start lock, or an outdated image cannot be set aside;
-- for an unresponsive host that is known to have the domain, or that has not listed its domains since this host's boot or
-  maintenance. *virsh start* does not wait for such a host.
+A start waits:
 
-A job that a hook has put in the background holds nothing up.
+- while libvirt does not answer, has yet to clean up after the last instance, or runs a hook script for the domain. That includes a _stopped_ or
+  _release_ script that has outlived a restart of libvirt, but not a job that a script has put in the background;
+- while the start gate is closed, the domain's image is in doubt, or the domain is saved on another host;
+- while another host holds the domain's start lock, or an outdated image cannot be set aside;
+- for an unresponsive host that may run the domain. That is a host that is known to have the domain, or that has not listed its domains since
+  this host's boot or maintenance. *virsh start* does not wait for such a host.
 
-If libvirt fails to start the domain, the service tries again, with pauses that grow to about a minute. It gives a restart up
-after a minute; see "Dropped starts". *fence-virtctl gate* and
-the status say what each start waits for. A held start stays pending when the host reboots. An _on_ is not held. It waits for
-libvirt, a clean-up or a hook until shortly before its deadline and for at most 25 seconds, and then fails with the cause.
+If libvirt fails to start the domain, the service tries again, with pauses that grow to about a minute; see "Dropped starts" for the limit.
+Before version 11.3, libvirt can handle the exit of the fenced QEMU so late that it kills the new QEMU instead. The hook recognizes that in
+the domain's log, and the start is then held again.
 
-Before version 11.3, libvirt can handle the exit of a fenced QEMU so late that it kills the new one instead, as behind a slow hook
-of another domain. The hook recognizes that in the domain's log, and the start is then held again, as after the reply to its request.
+The start of an _on_ request is never held, because the requester expects a running guest. The request waits for libvirt as long as "On a
+single host" says for a _reboot_ at most, and then fails with the cause.
 
-These events make a held start obsolete:
+A held start must not undo what has happened since. The host therefore forgets the start, without a warning, in these cases:
 
 - An _off_ for the domain has succeeded on any host.
-- A domain with its UUID or name runs on a connected host, or has been started since, there or here. That counts even if it has
-  stopped again, or a _started_ hook of the site has failed it. A host of release 0.4.0 or earlier tells that only while
-  it is connected.
+- A domain with the same UUID or name has been started since, here or on a connected host, even if it has stopped again or a _started_ hook
+  script has failed it. A host with release 0.4.0 or earlier reports such a start only while that host is connected.
 - The domain was undefined, or another domain has taken its name.
 - The start is an autostart, and the domain no longer has autostart.
-- The start is a restart, and the others have reported the guest as off while this host was down, even in reply to a _status_
-  request. Such a request fails for a guest that is known to be saved here and has not been fenced.
+- The start is a restart, this host went down before it could make it, and another host has told a requester meanwhile that the guest is off. The
+  requester relies on that answer, whether it came from an _off_ or from a _status_ request.
 
-A fence from before the opening of the gate does not cancel an autostart, so the guest boots. If fence records arrive late, they
-apply only to what was saved or held before the boot or maintenance. A restart that was held at that time waits for them.
+An autostart is still made if the guest was fenced while the host was down; the guest then boots instead of resuming. A restart that was held before
+the host's boot or maintenance waits until the other hosts have said which guests they have reported as off. What they say applies only to
+the images and starts from before that time.
 
 Automatic starts keep the distance that _auto\_start\_delay_ in _qemu.conf_ sets. libvirt-guests' settings
 _BYPASS_CACHE_, _START_DELAY_ and _SYNC_TIME_ do not apply to held starts. A drop-in keeps
@@ -132,43 +133,55 @@ _libvirt-guests.service_ active although its starts were refused, so that it sti
 
 ## On a single host
 
-A guest with local disks comes back whenever libvirt can be asked again, and so does any guest with _OnlyHost=yes_. The reply to
-_reboot_ waits at most five seconds for that.
+A guest with local disks can run nowhere else, so its restart is held for as long as necessary. The same goes for every guest if _OnlyHost=yes_ is
+set. The reply to _reboot_ waits at most five seconds for such a restart.
 
-Any other guest could be started on another host by whoever learns of its fence, and a host without peers would not know; see
-*fence-virt*(7). So it starts such a guest only *while the request is open*:
+A guest with shared disks is restarted only *before* the reply. After the reply, somebody might start the guest on another host, and a host
+without peers would not know. For example, if web2 boots from NFS, kvm1 kills web2, waits until libvirt has launched the new QEMU, and then replies.
+The same rule covers a guest that may have a copy on another host; see "Copies on independent hosts" in *fence-virt*(7).
 
-- The reply to _reboot_ waits for the launch, for ten seconds after the kill. While libvirt is at work on starts or runs a hook for the guest,
-  and has not refused it, the reply waits longer: until shortly before the request's deadline, and for at most 25 seconds. The reply is then a
-  success, and the restart is dropped.
-- The restart is also dropped as soon as the agent gives up and closes its connection. The agent's next attempt succeeds. A guest that
-  reboots itself over a channel is still started.
-- Other _reboot_ requests for the guest wait too. An _off_ ends the wait. After five seconds, so does
-  a QEMU that was launched two seconds ago and is still starting; if that start fails, it is not repeated.
-- An _on_ must arrive within five seconds of the reply to the _off_, as it does if a fencing level of Pacemaker has two devices. It then
-  waits in the same way, and its start is dropped if the requester gives up.
+The reply waits for the launch for ten seconds after the kill. While libvirt is busy starting guests or runs a hook script for this guest,
+the reply waits longer: until shortly before the request's deadline, and for at most 25 seconds. If the time runs out, the host still reports success,
+because the guest is off. The host then does not restart the guest. *fence-virtctl* shows a warning, with the command that starts the guest.
 
-The hook checks the time, or _OnlyHost=_, again just before libvirt launches QEMU. The setting counts as withdrawn once it is gone from
-the files, even before a reload.
+These events change the wait:
+
+- If the agent gives up and closes its connection, the restart is dropped, and the agent's next attempt succeeds. A guest that has asked for its
+  own reboot over a channel is still restarted.
+- An _off_ request for the guest ends the wait, and the guest stays off. A second _reboot_ request waits together with the first.
+- If the new QEMU hangs during its start, as on dead storage, the host replies once that QEMU is two seconds old and the wait has lasted five
+  seconds. If that start then fails, it is not repeated.
+
+Pacemaker sends _off_ and then _on_ instead of _reboot_ if a fencing level has two devices. For a guest with shared disks, the host accepts the _on_
+only within five seconds of its reply to the _off_. The _on_ then waits for the launch in the same way.
+
+Just before libvirt launches QEMU, the hook checks once more that the request is still open, or that _OnlyHost=yes_ is still set. That setting counts as
+withdrawn as soon as it is gone from the files, even before a reload.
 
 ## Dropped starts
 
-The service gives a start up, and the status warns of it with the command that starts the guest, if:
+The host gives a start up if making it later could do harm. The guest then stays off, and the status warns of that with the command that starts the
+guest. For example, if libvirt refuses to restart web2 because its image is damaged, the host stops trying after a minute, since you may be restoring
+that image by then. The warning lasts until the guest is started on this host, until an _off_ succeeds, or until *fence-virtctl gate cancel*.
 
-- libvirt has first refused the restart a minute ago, since a person may be repairing the image by then. A refusal for the gate or a start
-  lock does not count, and an autostart has no such limit;
-- the new QEMU has exited during its start without an error, as after *virsh destroy*. libvirt before 11.3 can cause the same by mistake. There,
-  the start is repeated if that QEMU was less than a second old, or if another domain has started or stopped since a minute before the fence;
-- on a single host, the request cannot wait any longer, or an _on_ has come too late or has failed;
-- a single host has relied on _OnlyHost=yes_, which is no longer set;
-- a single host has relied on local disks, and an edit of the domain, an export or a mount has made them shared;
-- the start needs the other hosts, and this host has since been made a single host;
-- the domain has migrated to an unknown host;
-- the domain is transient, and its definition was lost with a boot.
+A start is dropped in these cases:
 
-The warning lasts until the guest is started here or switched off, or until *fence-virtctl gate cancel*. A request that fails leaves the
-warning as it is. On a single host, an _off_ that fails also leaves a held restart, unless it has only missed its deadline: such an
-operation is still finished.
+- libvirt has refused a restart for a minute. A refusal by the start gate or a start lock does not count, and an autostart has no such limit.
+- The new QEMU has exited during its start without an error, as after *virsh destroy*. libvirt before 11.3 can cause such an exit by mistake, so
+  there the start is repeated if the QEMU was less than a second old, or if another domain has started or stopped since a minute before the fence. With
+  such a libvirt, check that a guest which you have destroyed during its restart stays off.
+- The domain has migrated to a host that is not connected.
+- The domain is transient, and its definition was lost when the host rebooted.
+- The start needs the other hosts, but this host has since been made a single host.
+
+A single host also drops a start in these cases:
+
+- The guest has shared disks, and the request cannot wait any longer; or an _on_ has come too late or has failed.
+- The start relied on _OnlyHost=yes_, which is no longer set.
+- The start relied on local disks, and an edit of the domain, an export or a mount has made them shared.
+
+An _off_ request that succeeds cancels a held restart. If the _off_ fails on a single host, the restart stays held and is made later. But if
+the _off_ has failed only because its time ran out, the host still completes it, and the restart is cancelled.
 
 # START LOCK
 

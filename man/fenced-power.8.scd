@@ -66,10 +66,15 @@ minute, and at first after ten seconds if the host has answered the probe.
 While a host is lost, change nothing but the passwords of its devices. If you change another option or the probe, the device is not
 used until you undo that. If you remove the device, it is not used again until the host has returned.
 
-If a device refuses the login, this host leaves it alone for ten minutes times the number of other hosts, so that the account is not
-locked. A reload or *fence-virtctl host* _NAME_ *power* ends that pause. A BMC that is busy or falls silent causes no pause. Without _lanplus=1_,
-a BMC refuses a password by ignoring the login, so that counts as a refusal if it happens twice while the BMC answers otherwise. Most agents report a refused login like a device that does not
-answer. Their devices are therefore asked once a minute while the host is lost, and every ten minutes otherwise.
+Many BMCs lock an account after a few failed logins. So if a device refuses the login, this host does not ask that device again for ten minutes
+for each other host: with three hosts, for twenty minutes. After you have corrected the password, a reload or *fence-virtctl host* _NAME_ *power* ends
+that wait. A BMC that is only busy or silent is asked again without such a wait.
+
+Two kinds of device do not say clearly that they have refused the login:
+
+- An IPMI device without _lanplus=1_ ignores a wrong password. If such a BMC ignores the login twice, but answers otherwise, that counts as a refusal.
+- Most other fence agents report a refused login like a silent device. After such a failure, this host asks the device once a minute while the device's host
+  is lost, and every ten minutes otherwise.
 
 # THE REAL TEST
 
@@ -105,20 +110,30 @@ host has another supply, and the PDU is disabled.
   can know all that only with corosync. Over AMQP, do not give *--may-power-off* to a host that Pacemaker fences.
 - Neither host has powered the other off in the last ten minutes, and that host has connected since its last power-off.
 - That host has been silent for _KdumpSec=_ (*fence-virt.conf*(5)), and for at least five seconds.
-- This host has no reason to think that the fault is its own, or has waited as in the table below.
+- This host has no reason to think that the fault is its own, or has waited as described below.
 - It is this host's turn. When two hosts lose contact, they take turns of _TurnSec=_ at being allowed to power each other off, so
   that only one acts in a split. By default, the power goes 13 to 43 seconds after a hang.
 
-[[ *This host*
-:< *Waits*
-|  has had a change of its carrier, or has regained quorum
-:  a minute, until the switch forwards again
-|  has no carrier
-:  _IsolationDelaySec=_, five minutes by default
-|  has no corosync quorum
-:  that and four turns; eight without a carrier
+A host that has lost its own network may itself be the faulty one, so it waits longer before it powers another host off. The host with the better
+connection therefore acts first. For example, if the cable of kvm2 is pulled, kvm1 powers kvm2 off while kvm2 is still waiting. And if the switch
+between both hosts reboots, both wait, and neither loses its power.
 
-These waits let a switch reboot without a power-off. If one cable is dead, the host on that cable is the one that loses its power.
+[[ *This host*
+:< *Waits for*
+:< *By default*
+|  has just had a change of its carrier, or has regained quorum
+:  the switch to forward again
+:  one minute
+|  has no carrier
+:  _IsolationDelaySec=_
+:  five minutes
+|  has no corosync quorum
+:  _IsolationDelaySec=_ plus four times _TurnSec=_
+:  six minutes
+|  has neither
+:  _IsolationDelaySec=_ plus eight times _TurnSec=_
+:  seven minutes
+
 A host looks at the carrier of the physical ports below a bridge, bond or VLAN. Any change of the carrier since the last check of
 the device counts, however long ago it was.
 
