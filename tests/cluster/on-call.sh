@@ -14,6 +14,7 @@ on_call_site_up() {
         bmc_up kvm1 kvm2
         ssh_up kvm1 kvm2
         for n in 1 2; do
+                migrations_up kvm$n
                 bmc_uuid kvm$n | put kvm$n /etc/fence-virt/system-uuid
                 host kvm$n systemctl -q enable --now fence-virt-listen@tcp.socket
         done
