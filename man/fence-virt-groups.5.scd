@@ -60,9 +60,11 @@ Sources=key:web
 	status ends when the pairs are corrected, or when the same guest sends a _monitor_ without node names.
 
 	All connected hosts must have the same pairs, and the status fails while they differ. For example, if kvm1 maps node2 to web2, and kvm2 maps
-	node2 to web3, a request for node2 fails, and so does the _monitor_. There is one exception: if kvm1 receives the request and runs both web2 and web3,
-	kvm1 uses its own pairs. kvm1 remembers the conflict while kvm2 is unreachable. To clear it, change the pair on kvm1, or delete
-	_/run/fence-virt-exec/disputes_ there; a boot does that too. Hosts with release 0.5.0 or earlier do not check the pairs of others.
+	node2 to web3, a request for node2 fails, and so does the _monitor_. There is one exception: if kvm1 receives the request and both web2 and web3 are running
+	on kvm1, then kvm1 uses its own pairs.
+
+	kvm1 remembers a conflict while kvm2 is unreachable. To clear the conflict, correct the pair on kvm1. If you have checked that the pair on kvm1 is the
+	right one, delete _/run/fence-virt-exec/disputes_ there instead; a boot does that too. Hosts with release 0.5.0 or earlier do not check the pairs of others.
 
 	The case of node names is ignored, except for a member that has no pair and is listed by UUID or label.
 

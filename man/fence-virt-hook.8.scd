@@ -45,21 +45,21 @@ off if the log shows that:
 Starting the domain on this host clears all three cases. With _OnlyHost=yes_, or after the domain has got a new UUID, only case 1 applies.
 A log that has been rotated twice shows nothing; the domain then counts as off, provided that the hook is active now.
 
-If you know that a domain with a marker is not running anywhere, you can remove the marker:
+If *virsh list* on every host shows that web2 runs nowhere, you can remove its marker on kvm1:
 
 ```
-rm /var/lib/fence-virt-hook/$(virsh domuuid web1)
+rm /var/lib/fence-virt-hook/$(virsh domuuid web2)
 ```
 
-With connected hosts, a domain that has migrated away is not off until a peer has reported it running, since it may have gone
-to a host outside the cluster. Until then, requests for it fail, and so does the status on the source host. Only the source
+With connected hosts, the source host expects a peer to report that the domain has arrived, since the domain may have gone
+to a host outside the cluster. Until that report, requests for the domain fail, and so does the status on the source host. Only the source
 host knows of that migration: while it is down, the others report the domain as off.
 
 Snapshots are not migrations. With newer libvirt, such as 11.3, a revert that starts QEMU paused keeps an existing marker
 until the guest stops here.
 
 Do not restart libvirtd during an outgoing migration: the guest may end up running on both hosts. *If the journal warns of
-that, destroy one instance immediately*, or they will corrupt their shared disks. A single host that is asked to fence such
+that, follow "A guest runs twice" in runbook.md immediately*, or the instances will corrupt their shared disks. A single host that is asked to fence such
 a domain destroys its own instance, and reports failure.
 
 The hook misses two cases, in which you must check the other host:

@@ -132,7 +132,7 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 
 *Held start*
 	If a restart or an autostart cannot be made at once, the host keeps it and makes it later. *fence-virtctl gate* lists these _held
-	starts_. Normally, a held start is dropped when somebody else starts the guest. The host can miss such a start if the hook is not active,
+	starts_. Normally, the host forgets a held start when somebody else starts the guest. The host can miss such a start if the hook is not active,
 	if the start coincides with the host's own attempt, or if the start was on another host that has failed since. The host can also miss
 	that you have moved the guest's disks to shared storage. The held start then makes a second instance, or starts a guest that you have stopped.
 
@@ -143,7 +143,7 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 *Returning host*
 	While kvm2 is down, the other hosts report its guests as off. After a boot, the _start gate_ of kvm2 therefore refuses to start
 	those guests until the other hosts know that kvm2 is back. There is no such protection if you have overridden or disabled the gate, if
-	the hook is missing, or if kvm2 has lost _/var/lib/fence-virt_. Nor is there any for a host that you have removed, forgotten, or listed in
+	the hook is missing, or if kvm2 has lost _/var/lib/fence-virt_. Nor is there any for a host that you have removed from the cluster, or listed in
 	_VotingOnly=_. Such a host can start guests that count as off, or that run elsewhere.
 
 	Override the gate only as "Overriding the gate" in _runbook.md_ says. On a reinstalled host, restore fence-virt before the guests.
@@ -153,7 +153,7 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	kvm1 does not know of it. kvm1 can then start web2 too, or report web2 as off. The same happens if you give a domain on kvm2 the name or UUID
 	of a guest that has local disks on kvm1.
 
-	Add or rename guests only on a host that *fence-virtctl host* lists as _up_. Enable disk locking.
+	Define, rename or start guests on kvm2 only while *fence-virtctl host* on kvm1 lists kvm2 as _up_. Enable disk locking.
 
 *Old memory*
 	A fenced guest must boot. With memory from before the fence, the guest would still hold locks that its cluster has given to another
@@ -165,7 +165,7 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	- an image that seems newer than the fence, because the time of the file or the clock is wrong;
 	- any image, if the host has crashed before it could store the time of the fence.
 
-	Always boot a guest after its fence. Copy images with their times, and keep the clock right.
+	After a fence, never resume the guest from saved memory. Copy images with their times, and keep the clock right.
 
 *Unknown image*
 	Suppose that kvm2 has a managed save image of web2, and web2 is started and then fenced on kvm1. Connected hosts set the image aside.
@@ -179,7 +179,8 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	misleads if the host has a second power supply that the PDU does not switch, and no BMC answers. The wrong machine can then lose
 	power, and running guests are reported as off.
 
-	After each such change, run *fence-virtctl host kvm2 power --test-by-power-off*. See RISKS in *fenced-power*(8).
+	After each such change to kvm2, move its guests away, and run *fence-virtctl host kvm2 power --test-by-power-off* on kvm1. That cuts the
+	power of kvm2. See RISKS in *fenced-power*(8).
 
 *Other disks*
 	For a stopped guest, only its stored definition shows which disks it has. If web2 last ran with a further shared disk, from
@@ -221,7 +222,7 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	device wrongly says "off", a running guest is reported as off. The guest's agent must likewise believe the host, and on a network an attacker can
 	forge a reply in the old protocol of *fence_xvm*.
 
-	Test each fence agent that you accept with _PowerAgents=_ or _TrustOff=_. Give the guests channels, or a key from *fence-virtctl key new --fx2*.
+	Test each fence agent that you accept with _PowerAgents=_ or _TrustOff=_. Give the guests virtio channels to their host, or a key from *fence-virtctl key new --fx2*.
 
 *Lost restart*
 	This risk destroys no data, but leaves a fenced guest off. The restart is lost if the host is reset just after the fence, or if a _started_
@@ -241,7 +242,7 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	after the end of that turn, both hosts can lose power, or a host that has just returned can. And if a host crashes just after it has sent the
 	command, it may not switch the other host on again. No data is lost, but a host may stay off with its guests.
 
-	Run *fence-virtctl host kvm2 power --test-by-power-off*, which measures the device, and set _TurnSec=_ if the test says so. See RISKS in *fenced-power*(8).
+	Test the device as for "Wrong power device". The test measures it, and says if you must raise _TurnSec=_. See RISKS in *fenced-power*(8).
 
 # WHAT FENCED MEANS
 

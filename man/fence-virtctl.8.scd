@@ -83,8 +83,8 @@ _$NO\_COLOR_ is set.
 
 	The status learns of a reload from corosync's messages in the journal, which has three consequences. There is no warning if the journal does not
 	reach back to the change; *connect* reloads corosync in that case, unless only a _keyfile:_ has changed. There is no warning for a setting that
-	corosync accepts but applies only at its next start, such as a port. And the warning can stay after the reload, if the new file makes corosync log
-	less, or lacks a line that corosync reads only at its start. Restarting corosync on that host ends the warning.
+	corosync accepts but applies only at its next start, such as a port. And a false warning remains after the reload if you have turned corosync's
+	logging down, or have removed a setting that corosync reads only at its start. Restarting corosync on that host ends that warning.
 
 	The first line begins with _Ready, but_ if a warning would make a failover fail. The exit status is still 0, and these
 	warnings come first. It says that _a stopped guest could not be fenced_, as with a shared boot disk on a single host; that
@@ -175,7 +175,7 @@ _$NO\_COLOR_ is set.
 	share one row, except with *--json*.
 
 	_TIME_ is _2026-03-01_, _"2026-03-01 12:30"_, _today_, _yesterday_, _@SECONDS_ since the epoch, or an age such as _90s_,
-	_30min_, _2h_, _3d_ or _1w_. The default limit is 50 rows; 0 means none.
+	_30min_, _2h_, _3d_ or _1w_. The default limit is 50 rows; *--limit=0* shows all.
 
 *check*
 	Validate all files in _/etc/fence-virt_, as a reload would.
@@ -285,8 +285,8 @@ Access: key:web may no longer fence web3.
 	_fence-virt-cluster.socket_, and waits until all hosts are up, by default for 60 seconds at each stage. A drop-in restarts that
 	corosync after a crash. Without _ADDRESS_, one of the hosts must resolve the name to an address other than 127.0.1.1.
 
-	To change the cluster later, run the same command with the hosts that you want to have. For example, _connect kvm1 kvm2 kvm3_ adds kvm3. A host that
-	you omit is never removed. One command can make several of these changes:
+	To change the cluster later, repeat the command. For example, _connect kvm1 kvm2 kvm3_ adds kvm3. Only *--remove* removes a
+	host. One command can make several of these changes:
 
 	- If a machine has got a new hostname, name it by that hostname, and its node is renamed.
 	- If you give a host another _ADDRESS_, or the machine no longer has the address of its node, the node gets the new address. corosync is then

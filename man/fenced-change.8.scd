@@ -95,7 +95,7 @@ fence relies on the hook to refuse any image. The fence then fails if libvirt do
 A backup, snapshot or save that is stuck does not keep a guest from being fenced. Most libvirt queries about such a domain would block, so all the
 queries before a destroy together get half a second. For example, if the backup of web2 hangs, kvm1 still kills web2 within a second.
 
-A domain that is not quiet is different, because only libvirt can tell whether the guest has left this host. The fence of such a domain waits
+A domain that may be migrating is different (see QUIET DOMAINS), because only libvirt can tell whether the guest has left this host. The fence of such a domain waits
 wherever *virsh destroy* waits: for a hung libvirtd, for dead storage, and for a hook script that libvirt runs for the domain.
 
 A paused domain can complete its migration without an event from libvirt. The fence therefore aborts that migration first. If QEMU hangs so that the

@@ -101,8 +101,8 @@ A start waits:
 
 - while libvirt does not answer, has yet to clean up after the last instance, or runs a hook script for the domain. That includes a _stopped_ or
   _release_ script that has outlived a restart of libvirt, but not a job that a script has put in the background;
-- while the start gate is closed, the domain's image is in doubt, or the domain is saved on another host;
-- while another host holds the domain's start lock, or an outdated image cannot be set aside;
+- while the start gate is closed, the domain's managed save image may be older than a fence, or the domain is saved on another host;
+- while another host is starting the domain, or an outdated image cannot be set aside;
 - for an unresponsive host that may run the domain. That is a host that is known to have the domain, or that has not listed its domains since
   this host's boot or maintenance. *virsh start* does not wait for such a host.
 
@@ -110,8 +110,8 @@ If libvirt fails to start the domain, the service tries again, with pauses that 
 Before version 11.3, libvirt can handle the exit of the fenced QEMU so late that it kills the new QEMU instead. The hook recognizes that in
 the domain's log, and the start is then held again.
 
-The start of an _on_ request is never held, because the requester expects a running guest. The request waits for libvirt as long as "On a
-single host" says for a _reboot_ at most, and then fails with the cause.
+The start of an _on_ request is never held, because the requester expects a running guest. The request waits for libvirt until shortly
+before its deadline, and for at most 25 seconds. It then fails with the cause.
 
 A held start must not undo what has happened since. The host therefore forgets the start, without a warning, in these cases:
 
@@ -124,8 +124,8 @@ A held start must not undo what has happened since. The host therefore forgets t
   requester relies on that answer, whether it came from an _off_ or from a _status_ request.
 
 An autostart is still made if the guest was fenced while the host was down; the guest then boots instead of resuming. A restart that was held before
-the host's boot or maintenance waits until the other hosts have said which guests they have reported as off. What they say applies only to
-the images and starts from before that time.
+the host's boot or maintenance waits until the other hosts have said which guests they have reported as off. Their reports cannot cancel a start or
+an image that is from after this host's return.
 
 Automatic starts keep the distance that _auto\_start\_delay_ in _qemu.conf_ sets. libvirt-guests' settings
 _BYPASS_CACHE_, _START_DELAY_ and _SYNC_TIME_ do not apply to held starts. A drop-in keeps
@@ -167,9 +167,9 @@ that image by then. The warning lasts until the guest is started on this host, u
 A start is dropped in these cases:
 
 - libvirt has refused a restart for a minute. A refusal by the start gate or a start lock does not count, and an autostart has no such limit.
-- The new QEMU has exited during its start without an error, as after *virsh destroy*. libvirt before 11.3 can cause such an exit by mistake, so
-  there the start is repeated if the QEMU was less than a second old, or if another domain has started or stopped since a minute before the fence. With
-  such a libvirt, check that a guest which you have destroyed during its restart stays off.
+- The new QEMU has exited during its start without an error, as after *virsh destroy*. With libvirt before 11.3, the host may nevertheless restart a
+  guest that you have destroyed, so check that the guest stays off. That libvirt can cause the same exit by mistake, and the host assumes so if the QEMU
+  was less than a second old, or if other domains were starting or stopping around the time of the fence.
 - The domain has migrated to a host that is not connected.
 - The domain is transient, and its definition was lost when the host rebooted.
 - The start needs the other hosts, but this host has since been made a single host.

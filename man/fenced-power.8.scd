@@ -67,7 +67,7 @@ While a host is lost, change nothing but the passwords of its devices. If you ch
 used until you undo that. If you remove the device, it is not used again until the host has returned.
 
 Many BMCs lock an account after a few failed logins. So if a device refuses the login, this host does not ask that device again for ten minutes
-for each other host: with three hosts, for twenty minutes. After you have corrected the password, a reload or *fence-virtctl host* _NAME_ *power* ends
+times the number of other hosts: with three hosts, for twenty minutes. After you have corrected the password, a reload or *fence-virtctl host* _NAME_ *power* ends
 that wait. A BMC that is only busy or silent is asked again without such a wait.
 
 Two kinds of device do not say clearly that they have refused the login:
@@ -97,16 +97,16 @@ host has another supply, and the PDU is disabled.
 
 *A power-off stops all guests of that host.* This host powers another off only if all of these hold:
 
-- An authorized _off_ or _reboot_ waits for that host, because the domain last ran there, or because no other host keeps the
-  request waiting. That host's start gate must hold the domain. If every possible requester runs on that host, no request arrives,
+- An authorized _off_ or _reboot_ waits for that host: the domain last ran there, or that host is the only one whose answer is
+  missing. The domain must be one that the host's start gate would keep off after a boot. If every possible requester runs on that host, no request arrives,
   and the host is not powered off.
 - That host shows no sign of life. It is not connected, is no member of corosync, does not answer the probe, and is heard by no
   third host. It does not answer ARP or neighbor discovery from the MAC address that it had, or ICMP echo if it is behind a router.
 - The power-off is not paused on this host.
-- This host's gate is open, and its relay is connected. Among three or more hosts, it is connected to a majority.
-- Pacemaker does not fence that host: it was stopped there or on all other hosts, it manages no resource, fencing is disabled, or
-  it has no enabled device or watchdog for that host. A device that is enabled counts even if it fails. Pacemaker is read once a
-  minute; if it is stopped here less than that before the loss, or during it, it still counts, since it may yet act. This host
+- This host's gate is open, and it is connected to corosync or the broker. Among three or more hosts, it is connected to a majority.
+- Pacemaker on the hosts would not fence that host. That is so if Pacemaker is stopped there or on all other hosts, manages no resource, has
+  fencing disabled, or has no enabled device or watchdog for that host. A device that is enabled counts even if it fails. This host checks Pacemaker
+  once a minute, and assumes that Pacemaker may still act if it ran at the last check before the loss. This host
   can know all that only with corosync. Over AMQP, do not give *--may-power-off* to a host that Pacemaker fences.
 - Neither host has powered the other off in the last ten minutes, and that host has connected since its last power-off.
 - That host has been silent for _KdumpSec=_ (*fence-virt.conf*(5)), and for at least five seconds.
@@ -116,7 +116,7 @@ host has another supply, and the PDU is disabled.
 
 A host that has lost its own network may itself be the faulty one, so it waits longer before it powers another host off. The host with the better
 connection therefore acts first. For example, if the cable of kvm2 is pulled, kvm1 powers kvm2 off while kvm2 is still waiting. And if the switch
-between both hosts reboots, both wait, and neither loses its power.
+between both hosts reboots, both wait, and neither loses its power if the switch is back within that time.
 
 [[ *This host*
 :< *Waits for*
@@ -159,7 +159,7 @@ stops repeating a power-off that it has begun, and still switches on a peer that
 
 When the pause ends, the conditions above apply again without a command, and _IsolationDelaySec=_ begins only then. The turns rest on a
 comparison of the hosts' clocks, which lasts for about two hours with the default _TurnSec=_. If the hosts have been apart for longer,
-the status may say that the loss needs a person.
+a host may no longer power the other off; then follow "Host loss" in _runbook.md_.
 
 # POWER.CONF
 
