@@ -124,6 +124,7 @@ static void expect_rows(const Row *rows, size_t n) {
 
                 start(&t);
                 row->prepare(&t);
+                t.members[0].n_records = 0; /* the loss of a host is recorded */
                 Survey *s = survey(&t);
                 const Assessment a = assess(s, t.members[0].hosts, row->target);
                 cr_expect_str_eq(member_state_to_string(a.state), row->state, "row %ld: %d", i, a.state);
