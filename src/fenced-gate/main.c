@@ -4,6 +4,7 @@
 
 #include "basic/file-io.h"
 #include "basic/log.h"
+#include "basic/names.h"
 #include "basic/wait.h"
 #include "verbs.h"
 
@@ -19,7 +20,7 @@ static bool hand_over(void) {
 
         return gate_has_unfinished_work() &&
                systemd_connect(SYSTEMD_SOCKET, now_monotonic() + USEC_PER_SEC, &systemd) >= 0 &&
-               systemd_start(systemd, "fence-virt-start.service", false) >= 0;
+               systemd_start(systemd, START_SERVICE_UNIT, false) >= 0;
 }
 
 static int open_by_override(const Gate *gate) {

@@ -102,13 +102,17 @@ static unsigned launched_attempt(const Libvirt *libvirt, const Job *job, const H
         return start_is_being_attempted(libvirt, held->uuid) && has_qemu(&job->input.request) ? number : 0;
 }
 
+static bool end_permit(HeldStart held) {
+        held.permit_end_usec = now_boottime();
+        return held_add(&held) >= 0;
+}
+
 /* A QEMU that hangs before its guest runs, as on dead storage, must not hold up the reply. No further attempt may follow then, so the
  * permit ends first. */
-static bool release_reply(const Libvirt *libvirt, Job *job, HeldStart held) {
-        unsigned number = launched_attempt(libvirt, job, &held);
+static bool release_reply(const Libvirt *libvirt, Job *job, const HeldStart *held) {
+        unsigned number = launched_attempt(libvirt, job, held);
 
-        held.permit_end_usec = now_boottime();
-        if (number == 0 || held_add(&held) < 0 || launched_attempt(libvirt, job, &held) != number)
+        if (number == 0 || !end_permit(*held) || launched_attempt(libvirt, job, held) != number)
                 return false;
         (void) job_may_start_again(job);
         return true;
@@ -135,11 +139,10 @@ static bool keeps_permit(
 }
 
 /* The hook then refuses an attempt in progress, unless it has just admitted that. The service drops the start. */
-static bool end_permit(const Libvirt *libvirt, HeldStart held) {
-        held.permit_end_usec = now_boottime();
-        if (held_add(&held) < 0)
+static bool give_up_start(const Libvirt *libvirt, const HeldStart *held) {
+        if (!end_permit(*held))
                 return false;
-        if (start_is_being_attempted(libvirt, held.uuid))
+        if (start_is_being_attempted(libvirt, held->uuid))
                 loop_sleep(START_LAUNCH_USEC);
         return true;
 }
@@ -172,9 +175,9 @@ static StartEnd await_starter(const Libvirt *libvirt, Job *job, const HeldStart 
                         unlaunched_usec = now_boottime();
                 else if (holds_reply && exists && now_boottime() >= began_usec + SLOW_START_USEC &&
                          now_boottime() >= unlaunched_usec + SLOW_LAUNCH_USEC)
-                        holds_reply = !release_reply(libvirt, job, *held);
+                        holds_reply = !release_reply(libvirt, job, held);
                 if (holds_reply && exists && !keeps_permit(libvirt, job, held, &report) &&
-                        !has_qemu(&job->input.request) && end_permit(libvirt, *held))
+                        !has_qemu(&job->input.request) && give_up_start(libvirt, held))
                         return end_because(job, START_END_HELD,
                                 job_has_lost_requester(job) ? "its requester has stopped waiting"
                                 : report.reason[0]          ? report.reason

@@ -18,6 +18,8 @@
 #define EXEC_SOCKET_NAME       "exec.sock"
 #define EXEC_SOCKET_PATH       EXEC_SOCKET_DIR "/" EXEC_SOCKET_NAME
 #define EXECUTOR_UNIT          "fence-virt-exec.service"
+#define START_SERVICE_UNIT     "fence-virt-start.service"
+#define GATE_SERVICE_UNIT      "fence-virt-gate.service"
 #define SERIAL_SOCKET_UNIT     "fence-virt-listen@serial.socket"
 #define VSOCK_SOCKET_UNIT      "fence-virt-listen@vsock.socket"
 #define TCP_SOCKET_UNIT        "fence-virt-listen@tcp.socket"

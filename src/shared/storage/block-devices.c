@@ -3,6 +3,7 @@
 /* Determines from sysfs whether a block device is local. For a stacked device, every underlying device is checked. A
  * sysfs path looks like devices/pci0000:00/0000:00:17.0/ata1/host0/target0:0:0/0:0:0:0/block/sda/sda1. */
 
+#include "basic/text-file.h"
 #include "storage/search.h"
 
 #include <stdio.h>
@@ -301,10 +302,7 @@ static ZfsRole find_zfs_role(const StorageSearch *s, const char *name) {
 
         if (read_record(s, name, &record) < 0)
                 return ZFS_UNEXAMINED;
-        for (char *rest = record, *line; (line = strsep(&rest, "\n"));)
-                if (streq(line, "E:ID_FS_TYPE=zfs_member"))
-                        return ZFS_MEMBER;
-        return ZFS_NO_MEMBER;
+        return text_has_line(record, "E:ID_FS_TYPE=", "zfs_member") ? ZFS_MEMBER : ZFS_NO_MEMBER;
 }
 
 /* Only the privileged ZFS tools can list a pool's devices. udev knows the members of all pools; if it shows none, any disk may be one. */

@@ -20,9 +20,9 @@ const char *const unit_names[_UNIT_MAX] = {
         [UNIT_MANAGER_SOCKET] = "fence-virt-manager.socket",
         [UNIT_DELEGATE_SOCKET] = "fence-virt-delegate.socket",
         [UNIT_START_PATH] = "fence-virt-start.path",
-        [UNIT_START_SERVICE] = "fence-virt-start.service",
+        [UNIT_START_SERVICE] = START_SERVICE_UNIT,
         [UNIT_GATE_PATH] = "fence-virt-gate.path",
-        [UNIT_GATE_SERVICE] = "fence-virt-gate.service",
+        [UNIT_GATE_SERVICE] = GATE_SERVICE_UNIT,
         [UNIT_COROSYNC] = COROSYNC_UNIT,
         [UNIT_FIREWALLD] = "firewalld.service",
 };

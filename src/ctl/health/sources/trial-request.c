@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "health/sources/trial-request.h"
+#include "basic/ip-address.h"
 #include "basic/names.h"
 #include "basic/unix-connect.h"
 #include "basic/wait.h"
@@ -15,44 +16,21 @@
 
 enum { CONNECT_MSEC = 200 };
 
-typedef union IpAddress {
-        struct sockaddr sa;
-        struct sockaddr_in in;
-        struct sockaddr_in6 in6;
-} IpAddress;
-
 DEFINE_CLEANUP(struct addrinfo *, freeaddrinfo)
-
-/* text: as in ListenStream=, such as "[::]:1229". NULL for another kind of address. */
-static struct addrinfo *parse_address(const char *text, int family) {
-        const struct addrinfo hints = { .ai_flags = AI_NUMERICHOST | AI_NUMERICSERV, .ai_family = family };
-        _cleanup_free_ char *copy = strdup(text + (*text == '['));
-        char *colon = copy ? strrchr(copy, ':') : NULL;
-        struct addrinfo *address = NULL;
-
-        if (!colon)
-                return NULL;
-        *colon = '\0';
-        copy[strcspn(copy, "]")] = '\0';
-        return getaddrinfo(copy, colon + 1, &hints, &address) == 0 ? address : NULL;
-}
-
-/* NULL if systemd does not answer. */
-static sd_bus_message *list_addresses(sd_bus *bus, const char *unit) {
-        sd_bus_message *list = unit_query_property(bus, unit, SYSTEMD_NAME ".Socket", "Listen", "a(ss)");
-
-        return list && sd_bus_message_enter_container(list, 'a', "(ss)") < 0 ? sd_bus_message_unref(list)
-                                                                             : list;
-}
 
 /* NULL after the last one of that family. */
 static struct addrinfo *next_address(sd_bus_message *list, int family) {
-        struct addrinfo *address = NULL;
-        const char *text;
+        const struct addrinfo hints = { .ai_flags = AI_NUMERICHOST | AI_NUMERICSERV, .ai_family = family };
 
-        while (list && !address && sd_bus_message_read(list, "(ss)", NULL, &text) > 0)
-                address = parse_address(text, family);
-        return address;
+        for (ListenAddress listen; unit_next_address(list, &listen);) {
+                struct addrinfo *address;
+                char port[sizeof("4294967295")];
+
+                (void) snprintf(port, sizeof(port), "%u", listen.port);
+                if (getaddrinfo(listen.host, port, &hints, &address) == 0)
+                        return address;
+        }
+        return NULL;
 }
 
 /* Returns a socket beside those of systemd, which has SO_REUSEADDR too; or a negative errno. */
@@ -92,14 +70,14 @@ static int send_frame(const Request *request) {
 
 /* With FreeBind=, a unit may listen on an address that another machine has. */
 static int bind_to_same_address(int fd, const struct addrinfo *address) {
-        IpAddress own = {};
+        Address own = {};
 
         memcpy(&own, address->ai_addr, address->ai_addrlen);
         if (address->ai_family == AF_INET)
-                own.in.sin_port = 0;
+                own.ipv4.sin_port = 0;
         else
-                own.in6.sin6_port = 0;
-        return bind(fd, &own.sa, address->ai_addrlen) < 0 ? -errno : 0;
+                own.ipv6.sin6_port = 0;
+        return bind(fd, &own.any, address->ai_addrlen) < 0 ? -errno : 0;
 }
 
 static int connect_to(const struct addrinfo *address) {
@@ -130,16 +108,17 @@ static int connect_to_listener(const struct addrinfo *address) {
 
         if (fd >= 0 || !is_ipv6_wildcard(address))
                 return fd;
-        IpAddress any = {
-                .in = { AF_INET, ((const struct sockaddr_in6 *) (const void *) address->ai_addr)->sin6_port }
+        Address wildcard = {
+                .ipv4 = { AF_INET,
+                        ((const struct sockaddr_in6 *) (const void *) address->ai_addr)->sin6_port }
         };
         return connect_to(&(struct addrinfo){
-                .ai_family = AF_INET, .ai_addr = &any.sa, .ai_addrlen = sizeof(any.in) });
+                .ai_family = AF_INET, .ai_addr = &wildcard.any, .ai_addrlen = sizeof(wildcard.ipv4) });
 }
 
 /* The kernel accepts a connection whatever the state of the listener. So if the port is taken, only a firewall can refuse one. */
 static int connect_to_any(sd_bus *bus) {
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *list = list_addresses(bus, TCP_SOCKET_UNIT);
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *list = unit_query_addresses(bus, TCP_SOCKET_UNIT);
         bool is_filtered = false;
         int r = -EOPNOTSUPP;
 
@@ -181,7 +160,8 @@ static bool receives(int fd, const uint8_t packet[static WIRE_PACKET_SIZE]) {
 /* The loopback interface carries no IPv6 multicast. A second receiver shows whether the datagram has arrived there: a firewall may drop it, and
  * a listener of an earlier release, which runs until it is restarted, has not joined the group on that interface. */
 static int send_datagram(sd_bus *bus, Request request) {
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *list = list_addresses(bus, MULTICAST_SOCKET_UNIT);
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *list =
+                unit_query_addresses(bus, MULTICAST_SOCKET_UNIT);
         _cleanup_(freeaddrinfop) struct addrinfo *group = next_address(list, AF_INET);
         _cleanup_close_ int receiver = group ? bind_beside(group, SOCK_DGRAM) : -1;
         _cleanup_close_ int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);

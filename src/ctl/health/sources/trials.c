@@ -57,8 +57,8 @@ static const Service services[] = {
         { "fence-virt-listen@tcp.service", UNIT_TCP, ROLE_LISTENER, TRIAL_STAGE_TCP },
         { MULTICAST_SERVICE_UNIT, UNIT_MULTICAST, ROLE_LISTENER, TRIAL_STAGE_MULTICAST },
         { CALLBACK_SERVICE_UNIT, UNIT_CALLBACK_SOCKET, ROLE_CALLBACK, TRIAL_STAGE_CALLBACK },
-        { "fence-virt-start.service", UNIT_START_PATH, ROLE_STARTER },
-        { "fence-virt-gate.service", UNIT_GATE_PATH, ROLE_GATE },
+        { START_SERVICE_UNIT, UNIT_START_PATH, ROLE_STARTER },
+        { GATE_SERVICE_UNIT, UNIT_GATE_PATH, ROLE_GATE },
 };
 
 static void free_run(void *pointer) {

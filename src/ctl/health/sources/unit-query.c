@@ -102,14 +102,17 @@ char *unit_query_program(sd_bus *bus, const char *service) {
         return must(strdup(program));
 }
 
-void unit_query_address(sd_bus *bus, const char *socket, ListenAddress *ret) {
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply =
-                unit_query_property(bus, socket, SYSTEMD_NAME ".Socket", "Listen", "a(ss)");
-        const char *type, *address, *reason;
+sd_bus_message *unit_query_addresses(sd_bus *bus, const char *socket) {
+        sd_bus_message *list = unit_query_property(bus, socket, SYSTEMD_NAME ".Socket", "Listen", "a(ss)");
 
-        if (!reply || sd_bus_message_enter_container(reply, 'a', "(ss)") < 0)
-                return;
-        while (sd_bus_message_read(reply, "(ss)", &type, &address) > 0) {
+        return list && sd_bus_message_enter_container(list, 'a', "(ss)") < 0 ? sd_bus_message_unref(list)
+                                                                             : list;
+}
+
+bool unit_next_address(sd_bus_message *list, ListenAddress *ret) {
+        const char *address, *reason;
+
+        while (list && sd_bus_message_read(list, "(ss)", NULL, &address) > 0) {
                 const char *colon = strrchr(address, ':');
                 int bracket = *address == '[';
 
@@ -118,8 +121,15 @@ void unit_query_address(sd_bus *bus, const char *socket, ListenAddress *ret) {
                         continue;
                 (void) snprintf(ret->host, sizeof(ret->host), "%.*s", (int) (colon - address) - 2 * bracket,
                         address + bracket);
-                return;
+                return true;
         }
+        return false;
+}
+
+void unit_query_address(sd_bus *bus, const char *socket, ListenAddress *ret) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *list = unit_query_addresses(bus, socket);
+
+        (void) unit_next_address(list, ret);
 }
 
 bool unit_list_next(sd_bus_message *list, ListedUnit *unit) {

@@ -28,7 +28,11 @@ bool unit_query_has_job(sd_bus *bus, const char *unit);
 /* These are the fields of UnitState. */
 uint64_t unit_query_active_since(sd_bus *bus, const char *unit);
 int unit_query_error(sd_bus *bus, const char *service);
-/* Leaves *ret alone if there is none. */
+/* What the socket listens on, for unit_next_address(). NULL if systemd does not answer. */
+sd_bus_message *unit_query_addresses(sd_bus *bus, const char *socket);
+/* Skips what is not an IP address. False at the end, or if the list is NULL. */
+bool unit_next_address(sd_bus_message *list, ListenAddress *ret);
+/* The first of them. Leaves *ret alone if there is none. */
 void unit_query_address(sd_bus *bus, const char *socket, ListenAddress *ret);
 /* The caller frees it. */
 char *unit_query_program(sd_bus *bus, const char *service);
