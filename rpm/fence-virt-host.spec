@@ -4,7 +4,7 @@
 %global programs %{_libexecdir}/fence-virt
 
 Name:           fence-virt-host
-Version:        0.6.0
+Version:        0.7.0
 Release:        1%{?dist}
 Summary:        Fencing for virtual machines: host services
 Group:          System Environment/Daemons
@@ -193,6 +193,9 @@ fi
 %files -n fence-virt-cockpit -f cockpit.files
 
 %changelog
+* Sat Jan 02 2027 fence-virt maintainers <maintainers@fence-virt.org> - 0.7.0-1
+- See NEWS.
+
 * Fri Jan 01 2027 fence-virt maintainers <maintainers@fence-virt.org> - 0.6.0-1
 - See NEWS.
 
