@@ -68,6 +68,7 @@ def crowded_rows():
     yield "slow pages behind the host's", CrowdedBmc(machines(250, 1), page=2, step="systems", fault="slow"), WORKS
     yield "the host's system fails", CrowdedBmc(machines(3, 2), broken=systems + "/2"), ("bad-reply", "the 2 systems.*status 500")
     yield "another system fails", CrowdedBmc(machines(3, 3), broken=systems + "/2"), WORKS
+    yield "another system is unavailable", CrowdedBmc(machines(3, 3), broken=systems + "/2", error=503), WORKS
     yield "several systems without a UUID", CrowdedBmc([None] * 3), ("bad-reply", "lists 3 systems.*systems_uri=")
     yield "boards and one system without a UUID", CrowdedBmc([None] * 3, n_boards=2), ("identity", "only after a real test")
     slow = {"step": "system", "fault": "slow"}

@@ -187,14 +187,15 @@ class RedfishBmc(Bmc):
 
 class CrowdedBmc(RedfishBmc):
     """A Redfish service for many machines, which share one power state. uuids: one for each, or None. The first n_boards have no reset action.
-    link: the next link of a page, or None for none. count: whether the pages have the total. broken: the path that gets 500."""
+    link: the next link of a page, or None for none. count: whether the pages have the total. broken: the path that gets the status `error`."""
     OTHER = "7e57ab1e-0000-4000-8000-"  # begins the UUIDs of the other machines
     protocol_version = "HTTP/1.1"
     gone = None  # the path that gets 404
 
-    def __init__(self, uuids, page=10000, link="{path}?$skip={skip}", count=True, named_by_uuid=False, n_boards=0, broken=None, **fault):
+    def __init__(self, uuids, page=10000, link="{path}?$skip={skip}", count=True, named_by_uuid=False, n_boards=0, broken=None,
+                 error=500, **fault):
         super().__init__(**fault)
-        self.page, self.link, self.count, self.broken, self.switched = page, link, count, broken, []
+        self.page, self.link, self.count, self.broken, self.error, self.switched = page, link, count, broken, error, []
         paths = [f"{self.SYSTEMS}/{uuid if named_by_uuid else i}" for i, uuid in enumerate(uuids, 1)]
         self.uuids, self.boards = dict(zip(paths, uuids)), paths[:n_boards]
 
@@ -219,7 +220,7 @@ class CrowdedBmc(RedfishBmc):
             return 404, {}, {}
         status, document, headers = super().execute(step, path, token, body)
         if status != 200 or path == self.broken:
-            return 500 if status == 200 else status, document, headers
+            return self.error if status == 200 else status, document, headers
         if step == "command":
             self.switched.append(path)
         elif step == "systems":
