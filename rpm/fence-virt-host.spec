@@ -158,7 +158,7 @@ fi
 
 %postun
 [ "$1" != 0 ] || [ ! -d /run/systemd/system ] || systemctl daemon-reload || :
-if [ "$1" = 0 ] && ls /etc/systemd/system/fence-virt-listen@*.d/imported.conf >/dev/null 2>&1 && ! systemctl --quiet is-active fence_virtd 2>/dev/null; then
+if [ "$1" = 0 ] && grep -qs . /etc/fence-virt/*.d/imported.conf /etc/systemd/system/fence-virt-listen@*.d/imported.conf && ! systemctl --quiet is-active fence_virtd 2>/dev/null; then
         echo "Warning: fence-virt had replaced fence_virtd, so nothing serves the guests' fence requests now." >&2
         echo "To bring fence_virtd back, run: systemctl enable --now fence_virtd" >&2
 fi
