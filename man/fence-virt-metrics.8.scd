@@ -97,6 +97,9 @@ label or job of its own.
 *FenceVirtMemberNotFenceable*, *FenceVirtNotReady* (critical)
 	For three minutes, a member could not be fenced, or the host was not ready for another reason.
 
+*FenceVirtNoHostInService* (critical)
+	For three minutes, every host that Prometheus reaches has been in maintenance.
+
 *FenceVirtPeerUnresponsive* (warning)
 	For three minutes, a peer has neither answered nor been down.
 

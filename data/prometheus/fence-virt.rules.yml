@@ -47,6 +47,16 @@ groups:
           description: "Run fence-virtctl doctor there."
           runbook: "runbook.md#fencing-is-not-ready"
 
+      - alert: FenceVirtNoHostInService
+        expr: min without (instance) (fence_virt_maintenance) == 1
+        for: 3m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Every host that still reports is in maintenance"
+          description: "No guest can be fenced or started. Run fence-virtctl maintenance --end on a host."
+          runbook: "runbook.md#a-host-stays-in-maintenance"
+
       - alert: FenceVirtPeerUnresponsive
         expr: fence_virt_peer_state{state="unresponsive"} == 1 unless on (instance) fence_virt_maintenance == 1
         for: 3m

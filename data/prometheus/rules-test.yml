@@ -120,6 +120,7 @@ tests:
   - name: maintenance is quiet for twelve hours
     interval: 1m
     input_series:
+      - {series: 'fence_virt_maintenance{instance="kvm1"}', values: 0+0x730}
       - {series: 'fence_virt_maintenance{instance="kvm2"}', values: 1+0x730}
       - {series: 'fence_virt_ready{instance="kvm2"}', values: 0+0x730}
       - {series: 'fence_virt_member_fenceable{instance="kvm2",group="web",domain="web1"}', values: 0+0x730}
@@ -130,6 +131,17 @@ tests:
       - expr: ALERTS
         eval_time: 721m
         exp_samples: [{labels: 'ALERTS{alertname="FenceVirtMaintenanceTooLong",alertstate="firing",peer="kvm2",severity="warning"}', value: 1}]
+
+  - name: the loss of the last host in service is critical
+    interval: 1m
+    input_series:
+      - {series: 'fence_virt_maintenance{instance="kvm1"}', values: 0+0x9 stale}
+      - {series: 'fence_virt_maintenance{instance="kvm2"}', values: 1+0x20}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 12m, exp_samples: []}
+      - expr: ALERTS
+        eval_time: 14m
+        exp_samples: [{labels: 'ALERTS{alertname="FenceVirtNoHostInService",alertstate="firing",severity="critical"}', value: 1}]
 
   - name: a failed fence alerts until any host has fenced that domain, which is a notice for a quarter of an hour
     interval: 1m
