@@ -4,6 +4,8 @@
 
 #include "peers/hosts-private.h"
 
+#define JOIN_USEC (10 * USEC_PER_SEC)
+
 const char *evidence_to_string(Evidence evidence) {
         return evidence == EVIDENCE_FENCED        ? "fenced by Pacemaker"
                : evidence == EVIDENCE_POWERED_OFF ? "off according to its power device"
@@ -32,9 +34,11 @@ void hosts_record_event(const Hosts *hosts, const char *host, const char *action
                 now_monotonic());
 }
 
-/* A host that has booted, is in maintenance or lacks its transport hears no peer, whatever that peer does. */
+/* A host that has booted, is in maintenance or lacks its transport hears no peer, whatever that peer does. corosync begins
+ * with a membership of this host alone. */
 static bool can_notice_loss(const Hosts *hosts) {
-        return hosts_transport_is_up(hosts) && !hosts_are_starting(hosts) &&
+        return hosts->transport_up_usec != 0 &&
+               event_now(hosts->dispatcher->event) >= hosts->transport_up_usec + JOIN_USEC &&
                (hosts->states.gate_open || hosts->states.own.gate != GATE_HOOK);
 }
 
@@ -62,9 +66,11 @@ void peer_record_state(Peer *p) {
         if (state == before ||
                 (before == RECORDED_NOTHING && (state == RECORDED_UP || hosts_are_starting(p->hosts))))
                 return;
-        if (state == RECORDED_UP || state == RECORDED_LOST)
-                COPY_STRING(reason, state == RECORDED_UP
-                                            ? "It has rejoined"
+        if (state == RECORDED_UP)
+                COPY_STRING(reason, "It has rejoined");
+        else if (state == RECORDED_LOST)
+                COPY_STRING(reason, before == RECORDED_NOTHING
+                                            ? "It has not answered since this host's executor started"
                                             : "It does not answer, and may still run its guests");
         else
                 (void) snprintf(reason, sizeof(reason), "Its guests count as off (%s)",

@@ -97,6 +97,7 @@ struct Hosts {
         InventorySync inventory;
         uint64_t generation; /* of our domain list */
         uint64_t started_usec; /* CLOCK_MONOTONIC, like the times below */
+        uint64_t transport_up_usec; /* 0 while the transport is down */
         uint64_t ring; /* corosync's; 0: unknown */
         bool lacks_quorum_provider; /* the running corosync does, whatever its file says by now */
         char own_rejection[REJECTION_SIZE]; /* as in Peer, for this host */

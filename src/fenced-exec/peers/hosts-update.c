@@ -389,6 +389,7 @@ void hosts_update(Hosts *hosts) {
         for (size_t i = 0; i < hosts->n; i++)
                 set_remedy(hosts->peers[i], peer_state(hosts->peers[i]));
         hosts_power_update(hosts);
+        hosts->transport_up_usec = hosts_transport_is_up(hosts) ? hosts->transport_up_usec ?: now : 0;
         for (size_t i = 0; i < hosts->n; i++)
                 update_peer(hosts->peers[i]);
         retire_old_inventory(hosts);
