@@ -492,7 +492,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 "remove that cause, or switch it yourself. To stop the attempts: fence-virtctl host {subject:q} power --cancel" },
         [PROBLEM_POWER_OFF_PAUSED] = { "power-off-paused", WARN(NONE), "{subject} powers no host off until {end}",
                 "the power-off was paused. A host whose power device says \"off\" still counts as down, but one that hangs or is cut off needs a person",
-                "when the work on the network is done, run: fence-virtctl pause --end --all-hosts" },
+                "when the work on the network is done, run this, without --all-hosts while a host is lost: fence-virtctl pause --end --all-hosts" },
         [PROBLEM_GROUP_ON_ONE_HOST] = { "group-on-one-host", WARN(NONE), "all running members of group {subject} are on {host}",
                 "if that host hangs, no member is left to ask for a fence, so it is not powered off",
                 "move a member to another host" },

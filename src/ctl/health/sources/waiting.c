@@ -19,7 +19,8 @@ static uint64_t find_first_attempt(
                         continue;
                 if (!attempts[i].has_failed)
                         break;
-                since_usec = min_usec(since_usec, attempts[i].began_usec);
+                if (streq(attempts[i].requester, fence->requester))
+                        since_usec = min_usec(since_usec, attempts[i].began_usec);
         }
         return since_usec;
 }

@@ -57,7 +57,7 @@ const char *peer_verdict_reason(const Peer *p, PowerVerdict verdict) {
                 [POWER_PROBE_NOT_SILENT] = "its kernel answers, or this host cannot send the probe",
                 [POWER_TURNS_UNKNOWN] =
                         "the two hosts differ in TurnSec=, or have not compared their clocks lately",
-                [POWER_PAUSED] = "the power-off is paused on this host",
+                [POWER_PAUSED] = "the power-off is paused on this host, until fence-virtctl pause --end",
                 [POWER_NO_QUORUM] =
                         "this host has no quorum, so the fault may be its own, and it waits longer than IsolationDelaySec=",
                 [POWER_NO_CARRIER] =

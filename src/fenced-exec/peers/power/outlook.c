@@ -90,7 +90,8 @@ static bool is_rate_limited_with_any_peer(const Hosts *hosts) {
 }
 
 static const char *why_only_read(const Hosts *hosts, const Peer *p, PowerForecast forecast) {
-        static const char others[] = "not every other host may power it off";
+        static const char others[] =
+                "not every other host may power it off, so that depends on which host is asked";
 
         if (pacemaker_may_fence(hosts, p))
                 return "only Pacemaker may power it off";
