@@ -375,8 +375,8 @@ Access: key:web may no longer fence web3.
 
 	The command first checks that the others will accept the maintenance, and changes nothing otherwise. It refuses while a member runs
 	here, and prints the commands that move it or shut it down. It also refuses if no other host is up, if a minority of the hosts
-	would be left, or if this host's start gate is not open. With Pacemaker on the hosts, use *pcs cluster stop* instead. With a broker,
-	shut the host down.
+	would be left, if the hosts' groups differ, or if this host's start gate is not open. With Pacemaker on the hosts, use
+	*pcs cluster stop* instead. With a broker, shut the host down.
 
 *pause* _DURATION_|--end [--all-hosts] [--dry-run]
 	Keep this host from powering others off, for a time such as _30min_ or _2h_, and at most 24 hours. A new pause replaces the present

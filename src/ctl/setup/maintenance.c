@@ -33,9 +33,7 @@ static const char *find_peer_that_is_up(const Health *h) {
         return NULL;
 }
 
-static int check_peers(Transaction *t, const Health *h) {
-        size_t n_left = executor_count_hosts_up(&h->facts->executor) - 1;
-
+static int check_peers(Transaction *t, const Health *h, size_t n_left) {
         if (n_left == 0)
                 return transaction_fail(t,
                         "No other host is up, so none could fence the guests. Let one rejoin first; see fence-virtctl host");
@@ -93,9 +91,17 @@ static int check_guests(Transaction *t, const Health *h) {
 static int check_leaving(Transaction *t, const Health *h) {
         const Problem *silence = problems_find(&h->problems, PROBLEM_BACKEND_UNREACHABLE, NULL)
                                          ?: problems_find(&h->problems, PROBLEM_BACKEND_TIMEOUT, NULL);
+        const Problem *difference = problems_find(&h->problems, PROBLEM_GROUPS_DIFFER, NULL);
 
-        if (check_peers(t, h) < 0 || check_gate(t, h) < 0)
+        if (facts_have_stopped_corosync(h->facts))
+                return transaction_fail(t,
+                        "corosync is not running, so the other hosts cannot be told. First run fence-virtctl maintenance --end");
+        if (check_peers(t, h, executor_count_hosts_up(&h->facts->executor) - 1) < 0 || check_gate(t, h) < 0)
                 return -ECANCELED;
+        if (difference)
+                return transaction_fail(t,
+                        "Cannot tell which guests are members: %s. For the cure, run fence-virtctl",
+                        difference->summary);
         if (systemctl_says("is-active", "pacemaker.service"))
                 return transaction_fail(t,
                         "Pacemaker runs on this host. It must move its guests before corosync stops, so use pcs cluster stop instead");
@@ -122,6 +128,22 @@ static int undo_stop(Transaction *t, const Undo *u) {
                        : transaction_fail(t, "Cannot start corosync again: %s", output);
 }
 
+/* A guest may have started since the check, or another host may have entered maintenance. That host has told this one before it has
+ * acknowledged this one's announcement, or has learned of it first. So at least one of the two sees the other here. */
+static int check_stop(Transaction *t, const Health *h) {
+        HostReply reply = {};
+
+        if (!health_has_left_cluster())
+                return transaction_fail(t,
+                        "The other hosts were not told of the maintenance; journalctl -u " LEAVE_UNIT
+                        " says why");
+        /* An executor of release 0.6.0 cannot count. */
+        if (host_command(&(HostCommand){ .verb = HOST_COUNT_SERVING }, SETTLE_SEC, &reply) < 0 ||
+                reply.error != 0)
+                return 0;
+        return check_peers(t, h, strtoul(reply.text, NULL, 10));
+}
+
 static int begin_maintenance(Transaction *t, const Health *h) {
         if (health_has_left_cluster()) {
                 report_state(t, h->host, "is in maintenance");
@@ -132,13 +154,11 @@ static int begin_maintenance(Transaction *t, const Health *h) {
                 r = transaction_run(t, COMMAND("systemctl", "stop", COROSYNC_UNIT));
         if (r < 0)
                 return r;
-        /* A guest may have started since the check. */
-        if (!t->dry_run && !health_has_left_cluster()) {
+        r = t->dry_run ? 0 : check_stop(t, h);
+        if (r < 0) {
                 transaction_on_undo(t, (Undo){ .run = undo_stop });
                 t->kept = "corosync was started again, and the host stays in service.";
-                return transaction_fail(t,
-                        "The other hosts were not told of the maintenance; journalctl -u " LEAVE_UNIT
-                        " says why");
+                return r;
         }
         report_change(t, h->host, "is in maintenance, and starts no member");
         report_advice(t,
