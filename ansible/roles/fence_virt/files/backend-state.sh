@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # shellcheck shell=sh
 # backend-state.sh save|compare|restore|drop: the files and sockets with which the role sets up the backend, as they were before this run.
-# compare prints "changed" if they differ now.
+# compare prints those that differ now.
 set -e
 saved=/run/fence-virt-ansible
 files='fence-virt.conf.d/ansible.conf fence-virt.conf.d/hosts.conf fence-virt.conf.d/only-host.conf amqp.conf amqp-ca.pem delegate.conf
@@ -29,10 +29,10 @@ save)
         ;;
 compare)
         for file in $files; do
-                ! differs "$file" || echo changed
+                ! differs "$file" || echo "$file"
         done
         for socket in $sockets; do
-                ! is_new "$socket" || echo changed
+                ! is_new "$socket" || echo "$socket"
         done
         ;;
 restore)

@@ -7,12 +7,6 @@
   changed_when: false
   listen: Reload the executor
 
-- name: Restart the AMQP relay
-  ansible.builtin.command:
-    argv: [systemctl, try-restart, fence-virt-amqp.service] # noqa: command-instead-of-module
-  changed_when: true
-  when: __fence_virt_backend == 'amqp'
-
 - name: Reload fence-virt-exec.service
   ansible.builtin.systemd:
     name: fence-virt-exec.service

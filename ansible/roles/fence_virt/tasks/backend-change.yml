@@ -23,12 +23,6 @@
     - name: Set up the backend
       ansible.builtin.import_tasks: backend.yml
 
-    - name: Compare the backend with its saved state
-      ansible.builtin.command:
-        argv: "{{ __fence_virt_backend_state + ['compare'] }}"
-      register: __fence_virt_compared
-      changed_when: false
-
     - name: Wait until the changed backend works
       ansible.builtin.command:
         argv: [fence-virtctl, status, --json, --timeout=20]
@@ -64,3 +58,6 @@
       ansible.builtin.command:
         argv: "{{ __fence_virt_backend_state + ['drop'] }}"
       changed_when: false
+
+- name: Load the keys before the groups refer to them
+  ansible.builtin.meta: flush_handlers

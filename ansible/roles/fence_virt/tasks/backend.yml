@@ -5,14 +5,12 @@
     src: settings.conf.j2
     dest: /etc/fence-virt/fence-virt.conf.d/ansible.conf
     mode: "0644"
-  notify: Reload the executor
   when: fence_virt_settings is defined
 
 - name: Withdraw the declaration as the only host
   ansible.builtin.file:
     path: /etc/fence-virt/fence-virt.conf.d/only-host.conf
     state: absent
-  notify: Reload the executor
   when: not fence_virt_only_host | default(true) | bool
 
 - name: Install the agents of the platforms
@@ -30,7 +28,6 @@
         src: "{{ __fence_virt_server.ca_file }}"
         dest: /etc/fence-virt/{{ __fence_virt_file }}-ca.pem
         mode: "0644"
-      notify: [Restart the AMQP relay, Reload the executor]
       when: __fence_virt_server.ca_file is defined
 
     - name: Write the file of the backend
@@ -42,14 +39,12 @@
         mode: "0600"
       diff: false
       no_log: true
-      notify: [Restart the AMQP relay, Reload the executor]
 
     - name: List the hosts
       ansible.builtin.template:
         src: hosts.conf.j2
         dest: /etc/fence-virt/fence-virt.conf.d/hosts.conf
         mode: "0644"
-      notify: [Restart the AMQP relay, Reload the executor]
       when: __fence_virt_backend == 'amqp'
 
 - name: Create or change the corosync cluster
@@ -86,11 +81,33 @@
     systemctl --quiet disable --now fence-virt-cluster.socket && echo disabled
   register: __fence_virt_separated
   changed_when: __fence_virt_separated.stdout == 'disabled'
-  notify: Reload the executor
   when: __fence_virt_backend == 'libvirt' and fence_virt_hosts | length == 1
 
-- name: Load the keys and the backend before the groups refer to them
-  ansible.builtin.meta: flush_handlers
+- name: Compare the backend with its saved state
+  ansible.builtin.command:
+    argv: "{{ __fence_virt_backend_state + ['compare'] }}"
+  register: __fence_virt_compared
+  changed_when: false
+
+# These are no handlers, because the failure of a handler cannot be rescued.
+- name: Load the changed backend
+  when: __fence_virt_compared.stdout | default('') | length > 0 or (__fence_virt_separated is changed and not ansible_check_mode)
+  block:
+    - name: Check the changed configuration
+      ansible.builtin.command:
+        argv: [fence-virtctl, check]
+      changed_when: false
+
+    - name: Restart the AMQP relay
+      ansible.builtin.command:
+        argv: [systemctl, try-restart, fence-virt-amqp.service] # noqa: command-instead-of-module
+      changed_when: true
+      when: __fence_virt_backend == 'amqp' and __fence_virt_compared.stdout is search('amqp|hosts')
+
+    - name: Reload the executor for the changed backend
+      ansible.builtin.systemd:
+        name: fence-virt-exec.service
+        state: reloaded
 
 - name: Declare the only host
   ansible.builtin.command:
