@@ -63,8 +63,9 @@ Sources=key:web
 	node2 to web3, a request for node2 fails, and so does the _monitor_. There is one exception: if kvm1 receives the request and both web2 and web3 are running
 	on kvm1, then kvm1 uses its own pairs.
 
-	kvm1 remembers a conflict while kvm2 is unreachable. To clear the conflict, correct the pair on kvm1. If you have checked that the pair on kvm1 is the
-	right one, delete _/run/fence-virt-exec/disputes_ there instead; a boot does that too. Hosts with release 0.5.0 or earlier do not check the pairs of others.
+	kvm1 remembers a conflict while kvm2 is unreachable. If the pair on kvm1 is wrong, correct it. If the pair on kvm2 is wrong, delete
+	_/run/fence-virt-exec/disputes_ on kvm1, as a boot does, and correct kvm2 when it returns.
+	Hosts with release 0.5.0 or earlier do not check the pairs of others.
 
 	The case of node names is ignored, except for a member that has no pair and is listed by UUID or label.
 

@@ -42,7 +42,8 @@ off if the log shows that:
 . the domain was killed after a migration had begun; or
 . the domain was migrating in or was restored, and no shutdown followed. A restore right after a save of the same domain does not count.
 
-Starting the domain on this host clears all three cases. With _OnlyHost=yes_, or after the domain has got a new UUID, only case 1 applies.
+These entries count until the domain next starts on this host. Start it only if no other host runs it.
+With _OnlyHost=yes_, or after the domain has got a new UUID, only case 1 applies.
 A log that has been rotated twice shows nothing; the domain then counts as off, provided that the hook is active now.
 
 If *virsh list* on every host shows that web2 runs nowhere, you can remove its marker on kvm1:

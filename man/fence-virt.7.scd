@@ -98,7 +98,8 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	fence-virt fences the domain that your configuration names for a node, and cannot check that the node really runs in that domain.
 	For example, if _Nodes=_ or _pcmk\_host\_map_ maps node2 to web3, a fence of node2 kills web3 and succeeds, while node2 runs on.
 
-	Fence each node once with *fence-virtctl test --real*, and watch that this very node reboots. Repeat that after each change of a name.
+	For each guest, run *fence-virtctl test web --real web2* on its host, and then the fence command that it prints. Watch that this very
+	node reboots. Repeat that after each change of a name.
 
 *Unknown host*
 	A host knows only its own guests and those of the connected hosts. Suppose that web2 is stopped on kvm1, and runs on kvm2, which is
@@ -123,9 +124,11 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	After a reboot request, kvm1 restarts web2. If you start web2 on kvm2 at that moment, the guest runs twice. Connected hosts normally
 	refuse the second start. They can miss it if libvirt or a slow hook script delays the first start after fence-virt's last check.
 
-	A host that is not connected cannot see a start elsewhere at all. Besides the restart, three more moments are unsafe on such a host:
-	the five seconds after an _off_, in which the host accepts an _on_; the 30 seconds after a reply has not reached the agent, in which the
-	host reports the guest as off again; and the time in which a fence waits for a QEMU that hangs on its storage.
+	A host that is not connected cannot see a start elsewhere at all. If kvm1 is such a host, a start of web2 elsewhere is also unsafe:
+
+	- for five seconds after an _off_, because kvm1 then accepts an _on_;
+	- for 30 seconds after a reply has not reached the agent, because kvm1 then reports web2 as off again;
+	- while a fence waits for a QEMU that hangs on its storage.
 
 	Do not start a guest by hand while its cluster is fencing it. With "Enabling disk locking" in _shared-storage.md_, libvirt
 	refuses the second start.
@@ -146,7 +149,8 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	the hook is missing, or if kvm2 has lost _/var/lib/fence-virt_. Nor is there any for a host that you have removed from the cluster, or listed in
 	_VotingOnly=_. Such a host can start guests that count as off, or that run elsewhere.
 
-	Override the gate only as "Overriding the gate" in _runbook.md_ says. On a reinstalled host, restore fence-virt before the guests.
+	Override the gate only as "Overriding the gate" in _runbook.md_ says. Connect a reinstalled host to the others before you define
+	or start a guest on it.
 
 *Unreachable host*
 	While kvm1 cannot reach kvm2, kvm1 relies on the last list of the domains on kvm2. If you define or start web2 on kvm2 in that time,
@@ -201,7 +205,8 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	It is also lost if such a failure has left the guest on both hosts, and you resume, save or stop the instance on the source. The source
 	can then report the guest as off while the destination runs it.
 
-	After a failed migration, look at *virsh list* on both hosts before you do anything else. Connect the hosts, so that they ask each other.
+	After a failed migration, look at *virsh list* on both hosts. If both have the guest, even paused, do not resume, save or stop it,
+	but follow "A guest runs twice" in _runbook.md_. Connect the hosts, so that they ask each other.
 
 *Hidden migration*
 	A host learns that a guest has migrated away from three places: libvirt's status file in _/run_, the guest's log in _/var/log/libvirt/qemu_,

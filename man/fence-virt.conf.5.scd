@@ -64,7 +64,7 @@ continues the list. Ambiguous text loads with a warning:
 	reported as fenced, and its data is corrupted.* Rejected with the backends _cluster_ and _amqp_. Default: _no_.
 
 	A single host needs it for guests that boot from shared storage. Without it, such a guest cannot be fenced once it has
-	stopped by itself. The reply to its _reboot_ waits for the start, and _on_ is accepted only right after
+	stopped by itself. Also without the setting, the reply to its _reboot_ waits for the start, and _on_ is accepted only right after
 	_off_; see "On a single host" in *fenced-gate*(8).
 
 	Hosts with other guests may share a multicast address with this one. *fence-virtctl add --only-host* writes the setting to

@@ -228,7 +228,7 @@ Where an entry has several IDs, semicolons separate their meanings, in the same 
 	no group is configured; the policy covers no domain; this host has no key
 
 *key-missing*, *key-duplicate*, *never-unmatched*
-	a Sources= or Never= entry matches nothing
+	a key in Sources= does not exist, or is identical to another key; a Never= entry matches nothing
 
 *channel-disconnected*
 	the channel of a member is not connected to a listener

@@ -336,6 +336,7 @@ Access: key:web may no longer fence web3.
 	shows. A host that is connected is refused in any case.
 
 	In three cases the confirmation lasts only ten minutes, and the output says so. Keep the host powered off for that time.
+	Afterwards, the fences of its guests fail again, until the host returns or you repeat the confirmation.
 
 	- This host cannot rely on the start gate of that host; see *fenced-gate*(8).
 	- That host has not declared some members. The confirmation then expires for those members only.

@@ -167,9 +167,9 @@ that image by then. The warning lasts until the guest is started on this host, u
 A start is dropped in these cases:
 
 - libvirt has refused a restart for a minute. A refusal by the start gate or a start lock does not count, and an autostart has no such limit.
-- The new QEMU has exited during its start without an error, as after *virsh destroy*. With libvirt before 11.3, the host may nevertheless restart a
-  guest that you have destroyed, so check that the guest stays off. That libvirt can cause the same exit by mistake, and the host assumes so if the QEMU
-  was less than a second old, or if other domains were starting or stopping around the time of the fence.
+- The new QEMU has exited during its start without an error, as after *virsh destroy*. libvirt before 11.3 can also kill a new QEMU by mistake.
+  With such a version, the host therefore starts the guest again if the QEMU was less than a second old, or if other domains were starting or stopping
+  around the time of the fence. After a *virsh destroy*, check that the guest stays off.
 - The domain has migrated to a host that is not connected.
 - The domain is transient, and its definition was lost when the host rebooted.
 - The start needs the other hosts, but this host has since been made a single host.

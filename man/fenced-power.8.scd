@@ -106,8 +106,8 @@ host has another supply, and the PDU is disabled.
 - This host's gate is open, and it is connected to corosync or the broker. Among three or more hosts, it is connected to a majority.
 - Pacemaker on the hosts would not fence that host. That is so if Pacemaker is stopped there or on all other hosts, manages no resource, has
   fencing disabled, or has no enabled device or watchdog for that host. A device that is enabled counts even if it fails. This host checks Pacemaker
-  once a minute, and assumes that Pacemaker may still act if it ran at the last check before the loss. This host
-  can know all that only with corosync. Over AMQP, do not give *--may-power-off* to a host that Pacemaker fences.
+  once a minute, and leaves the fence to Pacemaker if Pacemaker could fence that host at the last check before the loss. This
+  host can know all that only with corosync. Over AMQP, do not give *--may-power-off* to a host that Pacemaker fences.
 - Neither host has powered the other off in the last ten minutes, and that host has connected since its last power-off.
 - That host has been silent for _KdumpSec=_ (*fence-virt.conf*(5)), and for at least five seconds.
 - This host has no reason to think that the fault is its own, or has waited as described below.
@@ -135,7 +135,7 @@ between both hosts reboots, both wait, and neither loses its power if the switch
 :  seven minutes
 
 A host looks at the carrier of the physical ports below a bridge, bond or VLAN. Any change of the carrier since the last check of
-the device counts, however long ago it was.
+the device counts, however long ago it was, and the minute begins when this host notices the change.
 
 Two hosts on a direct cable lose their carrier together. If that cable fails, or the lost host's port goes down, fencing waits
 for _IsolationDelaySec=_. Two hosts without _two_node_ or a quorum device always lack quorum when one is lost.
