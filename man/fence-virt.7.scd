@@ -355,10 +355,10 @@ definition and image. kvm1 must not report web2 as off, nor start that copy, bec
 _AllowAbsent=_ in the group tells kvm1 that there is such a second host. For a stopped member that is listed there, a further shareable disk
 therefore counts as shared, unless it is local too. *fence-virtctl add* and the status warn of the stopped member; undefine the old copy.
 
-There is one exception: if libvirt's hook has seen the guest stop on this host within the last two minutes, the guest has run here last and
-counts as off. The same goes while libvirt has not cleaned up after it. So its cluster can fence it after a crash; undefine the old copy
-before you start the new one. A host restarts such a guest only while a request waits for that. Without _AllowAbsent=_, or without a shareable disk, a host cannot tell an old copy from
-a stopped guest.
+There is one exception: if libvirt's hook has seen the guest stop on this host within the last two minutes, and not by a save, the guest has
+run here last and counts as off. The same goes while libvirt has not cleaned up after it. So its cluster can fence it after a crash;
+undefine the old copy before you start the new one. A host restarts such a guest only while a request waits for that.
+Without _AllowAbsent=_, or without a shareable disk, a host cannot tell an old copy from a stopped guest.
 
 ## On connected hosts
 

@@ -56,7 +56,7 @@ static const struct {
                 "It has migrated away, and no connected host has reported its arrival. If it runs nowhere, run on its last host: rm " HOOK_STATE_DIR
                 "/$u" },
         [CAUSE_SHARED] = { "shared",
-                "Shut off here, but may run on another host: $s. If no other host runs it, set OnlyHost=yes (fence-virt.conf(5))" },
+                "Shut off here, but may run on another host: $s. If no other host runs guests of this one, set OnlyHost=yes (fence-virt.conf(5))" },
         [CAUSE_KILLED_SHARED] = { "killed-shared",
                 "The domain was destroyed here, but may have been started on another host" },
 

@@ -174,11 +174,13 @@ bool libvirt_is_shared(Libvirt *libvirt, virDomainPtr domain, const Locations *h
                !is_domain_local(libvirt, domain, (StorageHost){}, why);
 }
 
+/* A guest that was saved may have been restored anywhere. */
 static bool has_run_here_last(const Observer *o) {
         bool is_active = o->domain ? virDomainGetID(o->domain) != (unsigned) -1
                                    : o->reported && o->reported->report.has_status;
 
-        return is_active || markers_say_stopped_within(o, RAN_HERE_LAST_USEC);
+        return is_active || (o->facts.libvirt.condition != CONDITION_SHUT_OFF_SAVED &&
+                                    markers_say_stopped_within(o, RAN_HERE_LAST_USEC));
 }
 
 void observe_storage(Observer *o) {
