@@ -256,14 +256,6 @@ static int check_settled(const Hosts *hosts) {
         return hosts_gate_is_opening(hosts) || !hosts_own_epoch_is_stored(hosts) ? EAGAIN : 0;
 }
 
-static int count_serving(const Hosts *hosts, FILE *f) {
-        size_t n = 0;
-
-        for (size_t i = 0; i < hosts->states.n; i++)
-                n += hosts->states.peers[i].record.evidence == EVIDENCE_NONE;
-        return print_reply(f, 0, "%zu", n);
-}
-
 /* Returns the errno for the reply. */
 static int execute_command(Hosts *hosts, const HostCommand *command, FILE *f) {
         switch (command->verb) {
@@ -285,7 +277,7 @@ static int execute_command(Hosts *hosts, const HostCommand *command, FILE *f) {
         case HOST_START:
                 return start_permission_poll(hosts, command, f);
         case HOST_COUNT_SERVING:
-                return count_serving(hosts, f);
+                return print_reply(f, 0, "%zu", hosts_gate_count_serving(hosts));
         case HOST_SETTLED:
                 return check_settled(hosts);
         default:

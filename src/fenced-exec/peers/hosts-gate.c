@@ -33,6 +33,7 @@ struct HostsGate {
         bool is_possible; /* with this configuration */
         bool was_enabled; /* the socket, at the last update */
         bool has_left; /* the cluster, during this maintenance */
+        size_t n_absent; /* the most peers that counted as down during the last maintenance, at whose end that evidence is dropped */
         char reason[500];
 };
 
@@ -257,6 +258,19 @@ static void update_reason(Hosts *hosts) {
         (void) write_gate_file(hosts->paths, GATE_REASON, reason);
 }
 
+static void note_absent_peers(const Hosts *hosts) {
+        size_t n = 0;
+
+        for (size_t i = 0; i < hosts->states.n; i++)
+                n += hosts->states.peers[i].record.evidence != EVIDENCE_NONE;
+        if (n > hosts->gate->n_absent)
+                hosts->gate->n_absent = n;
+}
+
+size_t hosts_gate_count_serving(const Hosts *hosts) {
+        return hosts->states.n > hosts->gate->n_absent ? hosts->states.n - hosts->gate->n_absent : 0;
+}
+
 void hosts_gate_update(Hosts *hosts) {
         const GateFiles files = hosts_gate_files(hosts);
         HostsGate *gate = hosts->gate;
@@ -266,6 +280,8 @@ void hosts_gate_update(Hosts *hosts) {
         bool is_open = state_exists(hosts->paths->gate_dir, GATE_OPEN);
 
         host_states_declare(s, has_gate ? GATE_HOOK : GATE_NONE);
+        if (s->own.evidence == EVIDENCE_MAINTENANCE)
+                note_absent_peers(hosts);
         if (s->own.evidence == EVIDENCE_MAINTENANCE &&
                 (is_open || gate->has_left || stage_has_lasted(hosts, MAINTENANCE_USEC)))
                 host_states_begin_epoch(s, s->own.boot);
@@ -327,6 +343,7 @@ const char *hosts_gate_close(Hosts *hosts) {
         (void) state_remove(hosts->paths->gate_dir, GATE_DOUBT);
         (void) doubt_write(hosts->paths->gate_dir, NULL);
         host_states_enter_maintenance(&hosts->states);
+        hosts->gate->n_absent = 0;
         set_stage(hosts, STAGE_MAINTENANCE);
         return NULL;
 }

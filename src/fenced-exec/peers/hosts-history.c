@@ -50,7 +50,8 @@ static RecordedState find_state(const Peer *p) {
                 return h->record.evidence == EVIDENCE_MAINTENANCE ? RECORDED_MAINTENANCE : RECORDED_DOWN;
         if (h->connected)
                 return RECORDED_UP;
-        return !host_is_running(h) && can_notice_loss(p->hosts) ? RECORDED_LOST : p->recorded;
+        return host_has_reported(h) && !host_is_running(h) && can_notice_loss(p->hosts) ? RECORDED_LOST
+                                                                                        : p->recorded;
 }
 
 void peer_record_state(Peer *p) {

@@ -252,6 +252,8 @@ void hosts_gate_update(Hosts *hosts);
 const char *hosts_gate_close(Hosts *hosts);
 /* The transport has stopped, so the peers have seen this host leave. */
 void hosts_gate_end_maintenance(Hosts *hosts);
+/* The peers that were neither down nor in maintenance while this host last announced its own. */
+size_t hosts_gate_count_serving(const Hosts *hosts);
 /* True if the peers have admitted this host, and the gate will open shortly. */
 bool hosts_gate_is_opening(const Hosts *hosts);
 

@@ -24,7 +24,7 @@ typedef enum HostVerb {
         HOST_CANCEL_POWER, /* stop switching the peer off or on. EALREADY: this host does neither */
         HOST_NOTE_DEVICE, /* see DeviceNote */
         HOST_PAUSE, /* the pause of POWER_PAUSE_NAME has changed. operand: its end, in decimal */
-        HOST_COUNT_SERVING, /* the text is the number of peers that are not known to be down or in maintenance, in decimal */
+        HOST_COUNT_SERVING, /* the text is the number of peers that this host has left in service by its last maintenance, in decimal */
 } HostVerb;
 
 typedef enum LeaveFlags {
