@@ -208,7 +208,7 @@ MemberHistory history_of_member(History *h, const char *uuid) {
         (void) snprintf(target, sizeof(target), "FENCE_TARGET_UUID=%s", uuid);
         m.asked_usec = history_time_of_last(h, (const char *const[]){ source, NULL });
         m.fenced_usec = history_time_of_last(
-                h, (const char *const[]){ target, "MESSAGE_ID=" MESSAGE_ID_DONE, "FENCE_RESULT=off-proven",
+                h, (const char *const[]){ target, ("MESSAGE_ID=" MESSAGE_ID_DONE), "FENCE_RESULT=off-proven",
                            "FENCE_RESULT=already-off", "FENCE_RESULT=rebooted",
                            "FENCE_RESULT=off-start-failed", NULL });
         return m;

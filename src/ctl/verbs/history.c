@@ -116,7 +116,7 @@ static int select_records(History *h, const char *domain, const char *word) {
 #define ACTIONS                                                                                \
         "FENCE_ACTION=off", "FENCE_ACTION=on", "FENCE_ACTION=reboot", "FENCE_ACTION=host-off", \
                 "FENCE_ACTION=host-on"
-#define HOST_EVENTS "MESSAGE_ID=" MESSAGE_ID_HOST_EVENT
+#define HOST_EVENTS ("MESSAGE_ID=" MESSAGE_ID_HOST_EVENT)
         if (!domain)
                 return history_select(h, (const char *const[]){ ACTIONS, "+", HOST_EVENTS, NULL });
 

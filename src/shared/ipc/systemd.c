@@ -97,9 +97,9 @@ int systemd_get_string(
         if (r >= 0)
                 r = sd_bus_get_property_string(s->bus, NULL, path, name, property, &error, ret);
         if (r < 0)
-                return log_error_errno(
+                (void) log_error_errno(
                         r, "Failed to query the state of %s: %s", unit, error.message ?: strerror(-r));
-        return 0;
+        return r < 0 ? r : 0;
 }
 
 /* 1 when the property of the unit has this value, else 0. */

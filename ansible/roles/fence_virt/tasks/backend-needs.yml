@@ -1,8 +1,8 @@
 ---
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # What the backend needs, and the role does not provide. A host that is given peers which it cannot reach starts no member.
-- name: Ask corosync for its nodes
-  ansible.builtin.shell: >- # noqa: command-instead-of-module risky-shell-pipe
+- name: Ask corosync for its nodes # noqa: command-instead-of-module risky-shell-pipe
+  ansible.builtin.shell: >-
     if systemctl --quiet is-enabled fence-virt-cluster.socket 2>/dev/null; then echo connected;
     else corosync-cmapctl nodelist.node 2>/dev/null | grep -c ring0_addr; fi
   register: __fence_virt_corosync

@@ -74,8 +74,8 @@
   when: __fence_virt_has_peers and not fence_virt_connect
 
 # No other host can rely on the start gate of one that has never met a peer. Any other is disconnected by a person; see status.yml.
-- name: Make a single host of one that has never had a peer
-  ansible.builtin.shell: >- # noqa: command-instead-of-module
+- name: Make a single host of one that has never had a peer # noqa: command-instead-of-module
+  ansible.builtin.shell: >-
     systemctl --quiet is-enabled fence-virt-cluster.socket && ! ls /var/lib/fence-virt/declaration.[0-9]* >/dev/null 2>&1 &&
     [ "$(grep -cs ring0_addr /etc/corosync/corosync.conf)" -lt 2 ] && [ ! -e /etc/corosync/corosync.conf.removed ] || exit 0;
     systemctl --quiet disable --now fence-virt-cluster.socket && echo disabled

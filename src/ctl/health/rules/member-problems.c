@@ -114,9 +114,8 @@ static void add_common_problem(MemberCause cause, const Affected *affected, Prob
                 free(TAKE(names, text_format("%s and %zu more", names, affected->n_more)));
 
         bool only_if_crashed = cause == MEMBER_CAUSE_UNREACHABLE && first->verdict.fenceable == HEALTH_YES;
-        Problem *p = problem_add(out,
-                only_if_crashed ? PROBLEM_MEMBER_UNREACHABLE_IF_CRASHED : causes[cause].problem, "",
-                "members", names, "member", first->name, "reason",
+        ProblemKey key = only_if_crashed ? PROBLEM_MEMBER_UNREACHABLE_IF_CRASHED : causes[cause].problem;
+        Problem *p = problem_add(out, key, "", "members", names, "member", first->name, "reason",
                 first->verdict.cause == cause ? first->reason : causes[cause].reason);
         set_severity(p, first);
         if (p->kind == PROBLEM_SHARED_STORAGE && *first->group && *first->group != '-')

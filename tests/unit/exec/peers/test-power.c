@@ -444,7 +444,8 @@ Test(power, a_lost_host_whose_device_falls_silent_needs_a_person_before_any_requ
         s.device.failure = DEVICE_FAILURE_SILENT;
         COPY_STRING(s.device.message, "No BMC answers");
         lose_kvm2(&s, DEVICE_UNKNOWN, PROBE_SILENT);
-        loop_until(s.t.event, strstr(hosts_loss_outlook(kvm1(&s), 2).why, "its power device does not answer either"));
+        loop_until(s.t.event,
+                strstr(hosts_loss_outlook(kvm1(&s), 2).why, "its power device does not answer either"));
         cr_expect_eq(hosts_loss_outlook(kvm1(&s), 2).outcome, LOSS_NEEDS_PERSON);
         fixture_stop(&s.t);
 }
