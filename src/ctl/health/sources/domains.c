@@ -2,6 +2,7 @@
 
 /* Reads libvirt's files of the members, each once. Unlike a call to libvirt, that cannot hang. */
 
+#include "basic/utf8.h"
 #include "health/sources/obstacles.h"
 #include "health/sources/sources.h"
 #include "qemu/activity.h"
@@ -65,7 +66,7 @@ static void read_interfaces(Gathering *g, xmlDocPtr live, DomainFacts *domain) {
         gathering_keep(g, domain->interfaces);
 }
 
-static void read_instance(Gathering *g, MemberFacts *member, xmlDocPtr live) {
+static void read_instance(Gathering *g, MemberFacts *member, const char *name, xmlDocPtr live) {
         DomainFacts *domain = &member->domain;
         DomainChannel channel = {};
 
@@ -73,13 +74,13 @@ static void read_instance(Gathering *g, MemberFacts *member, xmlDocPtr live) {
         if (!domain->live.is_read)
                 return;
         channel.live = domain->live.has_channel;
-        domain->link = domain_channel_link(member->name, &channel);
+        domain->link = domain_channel_link(name, &channel);
         domain->can_reattach = domain->link == LINK_DISCONNECTED && domain_channel_can_reattach(&channel);
         read_interfaces(g, live, domain);
         if (member->answer.state != MEMBER_ON || !facts_member_is_here(&g->facts, member))
                 return;
-        domain->files = domain_files_read(member->name, member->uuid);
-        domain->aborted_usec = log_mark_read(DIR_ABORTED, member->name);
+        domain->files = domain_files_read(name, member->uuid);
+        domain->aborted_usec = log_mark_read(DIR_ABORTED, name);
 }
 
 static bool lacks_definition(const char *name) {
@@ -95,15 +96,37 @@ static bool may_be_started_here(const HostFacts *f, const MemberFacts *member) {
         return facts_need_starter(f) && facts_member_is_here(f, member);
 }
 
+/* userdata: the name as the executor shows it, which is replaced by a file's name that would be shown alike. */
+static int restore_name(const char *name, int fd, void *userdata) {
+        _cleanup_free_ char *shown = must(strdup(name));
+
+        utf8_make_printable(shown, strlen(shown));
+        if (streq(shown, userdata))
+                memcpy(userdata, name, strlen(name) + 1);
+        return 0;
+}
+
+/* The executor replaces control characters, which libvirt keeps in the names of its files. The caller frees the result. */
+static char *find_real_name(const char *shown) {
+        char *name = must(strdup(shown));
+
+        if (strchr(name, '?'))
+                (void) domain_files_each(LIBVIRT_STATUS_DIR, restore_name, name);
+        if (strchr(name, '?'))
+                (void) domain_files_each(LIBVIRT_DEFINITION_DIR, restore_name, name);
+        return name;
+}
+
 static void read_domain(Gathering *g, const Mounts *mounts, MemberFacts *member) {
-        _cleanup_(xmlFreeDocp) xmlDocPtr live = libvirt_file_parse(LIBVIRT_STATUS_DIR, member->name);
-        _cleanup_(xmlFreeDocp) xmlDocPtr stored = libvirt_file_parse(LIBVIRT_DEFINITION_DIR, member->name);
+        _cleanup_free_ char *name = find_real_name(member->name);
+        _cleanup_(xmlFreeDocp) xmlDocPtr live = libvirt_file_parse(LIBVIRT_STATUS_DIR, name);
+        _cleanup_(xmlFreeDocp) xmlDocPtr stored = libvirt_file_parse(LIBVIRT_DEFINITION_DIR, name);
         DomainFacts *domain = &member->domain;
         Channels channels;
 
-        read_instance(g, member, live);
+        read_instance(g, member, name, live);
         read_definition(&g->facts, member, stored, &channels, &domain->stored);
-        domain->is_transient = domain->live.is_read && !stored && lacks_definition(member->name);
+        domain->is_transient = domain->live.is_read && !stored && lacks_definition(name);
         if (!may_be_started_here(&g->facts, member))
                 return;
         if (domain->live.is_read)
