@@ -284,6 +284,9 @@ Where an entry has several IDs, semicolons separate their meanings, in the same 
 *shared-storage*
 	once stopped, a member cannot be confirmed off, because it has shared disks or may have migrated
 
+*only-host-contradicted*
+	_OnlyHost=yes_ is set, although _AllowAbsent=_ says that another host may have a guest of this one
+
 *peer-unreachable*, *peer-down*
 	a host is silent, or counts as down or in maintenance
 

@@ -121,12 +121,7 @@ int membership_forget_node(Membership *m, const char *member) {
 }
 
 const ConfWord *membership_find_word(const Membership *m, GroupKey key, const char *member) {
-        const ConfWords *words = &m->group.words[key];
-
-        for (size_t i = 0; i < words->n; i++)
-                if (group_word_is_domain(words->list[i].text, identity_of_word(member)))
-                        return &words->list[i];
-        return NULL;
+        return group_file_word(&m->group, key, identity_of_word(member));
 }
 
 int membership_drop(Membership *m, const ConfWord *member) {

@@ -100,13 +100,17 @@ bool group_word_is_domain(const char *word, Identity id) {
                policy_word_matches(word, &(PolicyDomain){ id.name ?: "", id.uuid ?: "", "" });
 }
 
-const ConfWord *group_file_member(const GroupFile *g, Identity id) {
-        const ConfWords *members = &g->words[GROUP_MEMBERS];
+const ConfWord *group_file_word(const GroupFile *g, GroupKey key, Identity id) {
+        const ConfWords *words = &g->words[key];
 
-        for (size_t i = 0; i < members->n; i++)
-                if (group_word_is_domain(members->list[i].text, id))
-                        return &members->list[i];
+        for (size_t i = 0; i < words->n; i++)
+                if (group_word_is_domain(words->list[i].text, id))
+                        return &words->list[i];
         return NULL;
+}
+
+const ConfWord *group_file_member(const GroupFile *g, Identity id) {
+        return group_file_word(g, GROUP_MEMBERS, id);
 }
 
 const char *group_word_node(const char *word, Identity id) {

@@ -46,7 +46,9 @@ Identity identity_of_word(const char *word);
 
 /* True if a word of a group file denotes this domain by its name or UUID. */
 bool group_word_is_domain(const char *word, Identity id);
-/* The first such word of Members=, or NULL. */
+/* The first such word of this key, or NULL. */
+const ConfWord *group_file_word(const GroupFile *g, GroupKey key, Identity id);
+/* The same for Members=. */
 const ConfWord *group_file_member(const GroupFile *g, Identity id);
 /* For a word of Nodes=: its node if it is about this domain, else NULL. */
 const char *group_word_node(const char *word, Identity id);

@@ -255,6 +255,10 @@ FINDS(a_stopped_member_has_shared_disks, PROBLEM_SHARED_STORAGE_GROUP, FAILS, "w
 FINDS(a_domain_in_no_group_has_shared_disks, PROBLEM_SHARED_STORAGE, LIMITS, "web2",
         f->executor.n_groups = 0; web1->group = web2->group = ""; refuse(web2, MEMBER_CAUSE_SHARED_STORAGE))
 FINDS(a_member_may_have_migrated, PROBLEM_SHARED_STORAGE_MIGRATED, FAILS, "virsh start " WEB2, refuse(web2, MEMBER_CAUSE_MAY_HAVE_MIGRATED))
+FINDS(the_only_host_shares_a_guest, PROBLEM_ONLY_HOST_CONTRADICTED, WARNS, "another host may have web2",
+        fixture.settings.only_host = true; fixture.settings.only_host_origin = (char[]){ "only.conf" }; write_group("web", "Members=web1 web2\nAllowAbsent=web2"))
+FINDS_NOTHING(the_only_host_lacks_a_guest_of_another, fixture.settings.only_host = true; write_group("web", "Members=web1 web2\nAllowAbsent=web2");
+        refuse(web2, MEMBER_CAUSE_ELSEWHERE); web2->answer.fenceable = web2->answer.fenceable_if_crashed = HEALTH_UNKNOWN)
 FINDS_NOTHING(the_disks_of_a_member_are_unknown, web2->answer.cause = MEMBER_CAUSE_SHARED_STORAGE; web2->answer.fenceable_if_crashed = HEALTH_UNKNOWN)
 FINDS_NOTHING(a_host_failure_is_no_problem_of_a_member, web2->answer.cause = MEMBER_CAUSE_HOST_FAILURE)
 

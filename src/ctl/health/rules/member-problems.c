@@ -175,7 +175,30 @@ static void add_problems_of_cause(const HostFacts *f, const HealthMember *member
         }
 }
 
+/* AllowAbsent= for the guests of other hosts is consistent with OnlyHost=yes. For a guest of this host, it is not. */
+static void check_only_host(const HostFacts *f, const HealthMember *members, Problems *out) {
+        const Settings *settings = f->configuration.settings;
+
+        if (!settings || !settings->only_host || f->executor.backend != BACKEND_LIBVIRT)
+                return;
+        for (size_t first = 0, n; first < f->n_members; first += n) {
+                const GroupFile *file = group_files_find(&f->configuration.groups, members[first].group);
+
+                n = facts_group_size(f, first);
+                for (const HealthMember *member = members + first; file && member < members + first + n;
+                        member++)
+                        if (*member->uuid && !health_member_is_elsewhere(member) &&
+                                group_file_word(file, GROUP_ALLOW_ABSENT,
+                                        (Identity){ .name = member->name, .uuid = member->uuid })) {
+                                problem_add(out, PROBLEM_ONLY_HOST_CONTRADICTED, file->path, "member",
+                                        member->name, "origin", settings->only_host_origin);
+                                break;
+                        }
+        }
+}
+
 void judge_members(const HostFacts *f, const HealthMember *members, Problems *out) {
+        check_only_host(f, members, out);
         for (const HealthMember *member = members; member < members + f->n_members; member++)
                 if (health_member_is_elsewhere(member) && *member->nearest)
                         problem_add(out, PROBLEM_MEMBER_ABSENT_ELSEWHERE, member->name, "meant",
