@@ -536,11 +536,11 @@ static void put_number(HealthReply *h, const char *key, uint64_t number) {
 }
 
 static void put_waiting(HealthReply *h) {
-        static const char *const waits[] = { [FENCE_WAITS_FOR_ANSWER] = "answer",
-                [FENCE_WAITS_FOR_LOOKUP] = "lookup",
-                [FENCE_WAITS_FOR_OPERATION] = "operation",
-                [FENCE_WAITS_FOR_PROOF] = "proof" };
-        WaitingFence all[WAITING_FENCES_MAX];
+        static const char *const waits[] = { [REQUEST_WAITS_FOR_ANSWER] = "answer",
+                [REQUEST_WAITS_FOR_LOOKUP] = "lookup",
+                [REQUEST_WAITS_FOR_OPERATION] = "operation",
+                [REQUEST_WAITS_FOR_PROOF] = "proof" };
+        WaitingRequest all[WAITING_REQUESTS_MAX];
         size_t n = dispatcher_list_waiting(h->executor->dispatcher, all);
 
         for (size_t i = 0; i < n; i++) {

@@ -17,28 +17,30 @@ static const Backend *find_silent_backend(const RequestContext *request) {
         return silent;
 }
 
-static WaitingFence describe(const RequestContext *request) {
+static WaitingRequest describe(const RequestContext *request) {
         if (request->state == REQUEST_OPERATING || request->state == REQUEST_LOCKING) {
                 const Backend *b = waiter_backend(request->waiter);
 
-                return (WaitingFence){ &request->fence,
-                        b->unresponsive ? FENCE_WAITS_FOR_ANSWER : FENCE_WAITS_FOR_OPERATION, b->address };
+                return (WaitingRequest){ &request->fence,
+                        b->unresponsive ? REQUEST_WAITS_FOR_ANSWER : REQUEST_WAITS_FOR_OPERATION,
+                        b->address };
         }
         const Backend *silent = find_silent_backend(request);
         if (silent)
-                return (WaitingFence){ &request->fence, FENCE_WAITS_FOR_ANSWER, silent->address };
-        return (WaitingFence){ &request->fence,
-                request->state == REQUEST_PROVING ? FENCE_WAITS_FOR_PROOF : FENCE_WAITS_FOR_LOOKUP, "" };
+                return (WaitingRequest){ &request->fence, REQUEST_WAITS_FOR_ANSWER, silent->address };
+        return (WaitingRequest){ &request->fence,
+                request->state == REQUEST_PROVING ? REQUEST_WAITS_FOR_PROOF : REQUEST_WAITS_FOR_LOOKUP, "" };
 }
 
 /* The list begins with the newest request, so the last ones that are stored are the oldest. */
-size_t dispatcher_list_waiting(const Dispatcher *dispatcher, WaitingFence ret[static WAITING_FENCES_MAX]) {
+size_t dispatcher_list_waiting(
+        const Dispatcher *dispatcher, WaitingRequest ret[static WAITING_REQUESTS_MAX]) {
         const RequestContext *request;
         size_t n = 0;
 
         LIST_FOREACH(request, &dispatcher->requests, entry)
                 if (action_kills((Action) request->fence.action) && !request->is_forwarded &&
                         request->state > REQUEST_NEW && request->state < REQUEST_PROVEN)
-                        ret[n++ % WAITING_FENCES_MAX] = describe(request);
-        return n < WAITING_FENCES_MAX ? n : WAITING_FENCES_MAX;
+                        ret[n++ % WAITING_REQUESTS_MAX] = describe(request);
+        return n < WAITING_REQUESTS_MAX ? n : WAITING_REQUESTS_MAX;
 }

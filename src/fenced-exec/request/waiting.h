@@ -5,20 +5,21 @@
 
 #include "request/pipeline.h"
 
-typedef enum FenceWait {
-        FENCE_WAITS_FOR_ANSWER, /* of a host or backend that is silent */
-        FENCE_WAITS_FOR_LOOKUP,
-        FENCE_WAITS_FOR_OPERATION,
-        FENCE_WAITS_FOR_PROOF, /* that no other host runs the domain */
-} FenceWait;
+typedef enum RequestWait {
+        REQUEST_WAITS_FOR_ANSWER, /* of a host or backend that is silent */
+        REQUEST_WAITS_FOR_LOOKUP,
+        REQUEST_WAITS_FOR_OPERATION,
+        REQUEST_WAITS_FOR_PROOF, /* that no other host runs the domain */
+} RequestWait;
 
-typedef struct WaitingFence {
+typedef struct WaitingRequest {
         const FenceRequest *request;
-        FenceWait wait;
+        RequestWait wait;
         const char *backend; /* for which it waits, or "" */
-} WaitingFence;
+} WaitingRequest;
 
-enum { WAITING_FENCES_MAX = 16 };
+enum { WAITING_REQUESTS_MAX = 16 };
 
 /* The oldest off and reboot requests that this host has received itself. They are valid until the event loop continues. */
-size_t dispatcher_list_waiting(const Dispatcher *dispatcher, WaitingFence ret[static WAITING_FENCES_MAX]);
+size_t dispatcher_list_waiting(
+        const Dispatcher *dispatcher, WaitingRequest ret[static WAITING_REQUESTS_MAX]);
