@@ -61,12 +61,6 @@ void history_record_put(json_object *document, const HistoryRecord *r, const cha
         put_string(o, "recorded_on", recorder);
 }
 
-static uint64_t get_number(json_object *entry, const char *key) {
-        int64_t number = json_object_get_int64(json_object_object_get(entry, key));
-
-        return number > 0 ? (uint64_t) number : 0;
-}
-
 void history_record_parse(json_object *entry, HistoryRecord *ret) {
         /* Before release 0.7.0, there were only seconds. */
         *ret = (HistoryRecord){ .usec = get_number(entry, "time_usec")

@@ -341,6 +341,12 @@ const char *get_string(json_object *parent, const char *key) {
         return json_object_is_type(value, json_type_string) ? json_object_get_string(value) : "";
 }
 
+uint64_t get_number(json_object *parent, const char *key) {
+        int64_t number = json_object_get_int64(json_object_object_get(parent, key));
+
+        return number > 0 ? (uint64_t) number : 0;
+}
+
 size_t array_length(json_object *array) {
         return json_object_is_type(array, json_type_array) ? json_object_array_length(array) : 0;
 }

@@ -68,6 +68,8 @@ int output_error(bool json, const char *id, const char *format, ...) _printf_(3,
 
 /* These read a document of another host, and give "" and 0 for what is missing or has another type. Without a key, the parent is the string. */
 const char *get_string(json_object *parent, const char *key);
+/* 0 if it is missing or negative. */
+uint64_t get_number(json_object *parent, const char *key);
 size_t array_length(json_object *array);
 
 /* These set object[key], or append to an array if key is NULL. */
