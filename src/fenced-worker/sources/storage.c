@@ -140,10 +140,10 @@ static char *stored_definition(Libvirt *libvirt, virDomainPtr domain) {
                        : NULL;
 }
 
-/* host: as above, without is_stored. */
-static bool is_domain_local(
-        Libvirt *libvirt, virDomainPtr domain, StorageHost host, char why[static STORAGE_WHY_SIZE]) {
-        _cleanup_free_ char *stored = stored_definition(libvirt, domain), *live = NULL;
+/* stored: from stored_definition(). host: as above, without is_stored. */
+static bool is_domain_local(Libvirt *libvirt, virDomainPtr domain, const char *stored, StorageHost host,
+        char why[static STORAGE_WHY_SIZE]) {
+        _cleanup_free_ char *live = NULL;
         bool is_active = virDomainGetID(domain) != (unsigned) -1;
 
         /* The question takes a call, and matters only to make more disks count. */
@@ -168,10 +168,12 @@ Locations libvirt_locate_host(Libvirt *libvirt) {
 
 /* The worker resolves the paths itself. fenced-change is asked about a domain only if that does not show its disks to be local. */
 bool libvirt_is_shared(Libvirt *libvirt, virDomainPtr domain, const Locations *host) {
+        _cleanup_free_ char *stored = stored_definition(libvirt, domain);
         char why[STORAGE_WHY_SIZE];
 
-        return !(host->data && is_domain_local(libvirt, domain, (StorageHost){ .locations = host }, why)) &&
-               !is_domain_local(libvirt, domain, (StorageHost){}, why);
+        return !(host->data &&
+                       is_domain_local(libvirt, domain, stored, (StorageHost){ .locations = host }, why)) &&
+               !is_domain_local(libvirt, domain, stored, (StorageHost){}, why);
 }
 
 /* A guest that was saved may have been restored anywhere. */
@@ -184,11 +186,12 @@ static bool has_run_here_last(const Observer *o) {
 }
 
 void observe_storage(Observer *o) {
+        _cleanup_free_ char *stored = o->domain ? stored_definition(o->libvirt, o->domain) : NULL;
         const char *xml = o->reported ? o->reported->xml : NULL;
         const StorageHost host = { .is_stored = o->reported && !o->reported->report.has_status,
                 .may_have_copy = o->job->input.flags & WORKER_JOB_MAY_BE_ABSENT && !has_run_here_last(o) };
 
         o->facts.has_local_storage =
-                o->domain ? is_domain_local(o->libvirt, o->domain, host, o->storage)
+                o->domain ? is_domain_local(o->libvirt, o->domain, stored, host, o->storage)
                           : has_local_storage(o->libvirt, o->libvirt, xml, host, o->storage);
 }
