@@ -84,11 +84,11 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 # REMAINING RISKS
 
 Normally, a host reports a guest as off only after it has seen the guest's QEMU exit, or has evidence that the guest's host has no power.
-A _reboot_ request kills the guest and then starts it again; that start is the _restart_. This section lists the known exceptions, the
-likeliest first. Most of them end in one of two ways. A guest that still runs is reported as off, so its cluster starts the same work
+This section lists the known exceptions to that rule, the likeliest first. Most of them end in one of two ways. A guest that still runs is reported as off, so its cluster starts the same work
 on another node. Or a guest runs twice. Either can destroy data on shared disks.
 
-In the examples, the guest web2 is the cluster node node2, and kvm1 and kvm2 are hosts. Hosts are _connected_ if fence-virt on each
+In the examples, the guest web2 is the cluster node node2, web is the group of that cluster's guests, and kvm1 and kvm2 are hosts.
+The _agent_ is the fence agent in the guest that asks. A _reboot_ request kills the guest and then starts it again; that start is the _restart_. Hosts are _connected_ if fence-virt on each
 talks to the others, as after *fence-virtctl connect*. A guest's disks are _local_ if no other host can reach them, and otherwise _shared_.
 The _hook_ is fence-virt's libvirt hook; *fence-virtctl doctor* says if it is not active. The files ending in _.md_ are guides in
 _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest runs twice" in _runbook.md_. For attackers, see
@@ -109,13 +109,13 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	- if the disks look local to kvm1, although they were copied to kvm2, or are shared in a way that kvm1 does not detect, such as Samba.
 
 	Connected hosts can make the same mistake after web2 has migrated to a host that is not connected. That happens if the host that
-	web2 has left is down, or if web2 has migrated twice within seconds.
+	web2 has left is down and another one answers, or if web2 has migrated twice within seconds.
 
 	Connect all hosts that can run a guest, and undefine the old copy of a guest that you have moved.
 
 *Early confirmation*
 	*fence-virtctl host kvm2 confirm-off* tells the other hosts that kvm2 has no power, and they believe you. If kvm2 still runs, or wakes
-	from hibernation, its guests have been reported as off wrongly. The same happens if the hosts use sbd, and you stop the cluster on
+	from hibernation, its guests have been reported as off wrongly. The same happens if the hosts use sbd, and you stop the hosts' Pacemaker on
 	kvm2 while the fence of kvm2 by sbd is pending, because the watchdog then does not reset kvm2.
 
 	Confirm only a host that you have seen without power. Disable hibernation, and let a pending fence by sbd finish.
@@ -126,8 +126,8 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 
 	A host that is not connected cannot see a start elsewhere at all. If kvm1 is such a host, a start of web2 elsewhere is also unsafe:
 
-	- for five seconds after an _off_, because kvm1 then accepts an _on_;
-	- for 30 seconds after a reply has not reached the agent, because kvm1 then reports web2 as off again;
+	- for five seconds after an _off_, because kvm1 accepts an _on_ during that time;
+	- for 30 seconds after the agent has timed out on a fence that worked, because kvm1 reports web2 as off when the agent asks again;
 	- while a fence waits for a QEMU that hangs on its storage.
 
 	Do not start a guest by hand while its cluster is fencing it. With "Enabling disk locking" in _shared-storage.md_, libvirt
@@ -135,26 +135,26 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 
 *Held start*
 	If a restart or an autostart cannot be made at once, the host keeps it and makes it later. *fence-virtctl gate* lists these _held
-	starts_. Normally, the host forgets a held start when somebody else starts the guest. The host can miss such a start if the hook is not active,
-	if the start coincides with the host's own attempt, or if the start was on another host that has failed since. The host can also miss
+	starts_. Normally, the host forgets a held start when somebody else starts the guest. The host can miss that other start if the hook is not active,
+	if it coincides with the host's own attempt, or if it was on another host that has failed since. The host can also miss
 	that you have moved the guest's disks to shared storage. The held start then makes a second instance, or starts a guest that you have stopped.
 
-	If _fence-virt-start.service_ is killed while libvirt has queued its call, libvirt can even start the guest after an _off_ has succeeded.
+	_fence-virt-start.service_ makes the held starts. If that service is killed while its call waits in libvirt, libvirt can even start the guest after an _off_ has succeeded.
 
 	Run *fence-virtctl gate cancel web2* before you start, move or edit a guest whose start is held. Keep the hook active, and enable disk locking.
 
 *Returning host*
-	While kvm2 is down, the other hosts report its guests as off. After a boot, the _start gate_ of kvm2 therefore refuses to start
+	While kvm2 is known to be down, the other hosts report its guests as off. After a boot, the _start gate_ of kvm2 therefore refuses to start
 	those guests until the other hosts know that kvm2 is back. There is no such protection if you have overridden or disabled the gate, if
-	the hook is missing, or if kvm2 has lost _/var/lib/fence-virt_. Nor is there any for a host that you have removed from the cluster, or listed in
-	_VotingOnly=_. Such a host can start guests that count as off, or that run elsewhere.
+	the hook is missing, or if kvm2 has lost _/var/lib/fence-virt_. Nor is there any for a host that you have removed from the connected hosts, or listed in
+	_VotingOnly=_ as running no guests. Such a host can start guests that count as off, or that run elsewhere.
 
 	Override the gate only as "Overriding the gate" in _runbook.md_ says. Connect a reinstalled host to the others before you define
 	or start a guest on it.
 
 *Unreachable host*
 	While kvm1 cannot reach kvm2, kvm1 relies on the last list of the domains on kvm2. If you define or start web2 on kvm2 in that time,
-	kvm1 does not know of it. kvm1 can then start web2 too, or report web2 as off. The same happens if you give a domain on kvm2 the name or UUID
+	kvm1 does not know of it. kvm1 can then start web2 too, or report web2 as off. The same happens if, in that time, you give a domain on kvm2 the name or UUID
 	of a guest that has local disks on kvm1.
 
 	Define, rename or start guests on kvm2 only while *fence-virtctl host* on kvm1 lists kvm2 as _up_. Enable disk locking.
@@ -164,7 +164,7 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	node. fence-virt therefore refuses to resume a managed save image from before the fence, and the image of the guest's last *virsh save*.
 	It does not refuse:
 
-	- a snapshot with memory, or the command *fence-virtctl gate resume*;
+	- a snapshot with memory, or an image that you resume on purpose with *fence-virtctl gate resume*;
 	- an image of *virsh save* if the guest has run since that save, was saved on another host, or if the guest's log no longer shows the save;
 	- an image that seems newer than the fence, because the time of the file or the clock is wrong;
 	- any image, if the host has crashed before it could store the time of the fence.
@@ -172,14 +172,14 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	After a fence, never resume the guest from saved memory. Copy images with their times, and keep the clock right.
 
 *Unknown image*
-	Suppose that kvm2 has a managed save image of web2, and web2 is started and then fenced on kvm1. Connected hosts set the image aside.
+	Suppose that kvm2 has a managed save image of web2, and web2 is started and then fenced on kvm1. A connected kvm2 moves the image away, so web2 boots.
 	If kvm2 is not connected, or has not reported the image yet, web2 can later resume there with memory from before the fence.
 
 	Run *virsh managedsave-remove* on the old host before you start a saved guest on another.
 
 *Wrong power device*
 	fence-virt takes a host for off when the host's BMC or PDU says so. The answer is about the wrong machine if the PDU was recabled, if
-	_/etc/fence-virt/system-uuid_ has the UUID of another machine, or if two systems of one Redfish service have the same UUID. A PDU also
+	the host's _/etc/fence-virt/system-uuid_, by which its BMC is identified, has the UUID of another machine, or if two systems of one Redfish service have the same UUID. A PDU also
 	misleads if the host has a second power supply that the PDU does not switch, and no BMC answers. The wrong machine can then lose
 	power, and running guests are reported as off.
 
@@ -194,7 +194,7 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 
 *Local overlay*
 	A local qcow2 overlay can have a backing file on shared storage, from which another host could run the guest. fence-virt sees that
-	backing file only if the guest's stored definition names it. That is not so for a transient guest, or for an overlay from *qemu-img* or from
+	backing file only if the guest's stored definition names it. The definition does not name it for a transient guest, or for an overlay from *qemu-img* or from
 	a snapshot of the stopped guest. The stopped guest is then reported as off, although another host may run it.
 
 	Keep the overlay on the same storage as its backing file.
@@ -202,14 +202,14 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 *Interrupted migration*
 	The source host of a migration records that the guest has left, and does not report that guest as off. The record can be missing if,
 	near the end of the migration, libvirtd restarts, the source loses power, *virsh migrate* dies, or the destination's reply is lost.
-	It is also lost if such a failure has left the guest on both hosts, and you resume, save or stop the instance on the source. The source
+	The record is also lost if such a failure has left the guest on both hosts, and you resume, save or stop the instance on the source. The source
 	can then report the guest as off while the destination runs it.
 
 	After a failed migration, look at *virsh list* on both hosts. If both have the guest, even paused, do not resume, save or stop it,
 	but follow "A guest runs twice" in _runbook.md_. Connect the hosts, so that they ask each other.
 
 *Hidden migration*
-	A host learns that a guest has migrated away from three places: libvirt's status file in _/run_, the guest's log in _/var/log/libvirt/qemu_,
+	A host has three records that a guest has migrated away: libvirt's status file in _/run_, the guest's log in _/var/log/libvirt/qemu_,
 	and the hook's files in _/var/lib_. Losing one of them is harmless. If two are lost, the host can report the guest as off while the
 	destination runs it. That takes full file systems, a log that was emptied or rotated twice, or a renamed domain.
 
@@ -223,29 +223,31 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	Let libvirt start such daemons, and keep the hook active.
 
 *Wrong report*
-	A host that does not run QEMU itself must believe what it is told. If a remote libvirt, an oVirt engine, a fence agent or a power
-	device wrongly says "off", a running guest is reported as off. The guest's agent must likewise believe the host, and on a network an attacker can
+	If a host passes the fence on to another system, it must believe the answer. If a remote libvirt, an oVirt engine, a fence agent or a power
+	device wrongly says "off", a running guest is reported as off. The agent must likewise believe the host, and on a network an attacker can
 	forge a reply in the old protocol of *fence_xvm*.
 
-	Test each fence agent that you accept with _PowerAgents=_ or _TrustOff=_. Give the guests virtio channels to their host, or a key from *fence-virtctl key new --fx2*.
+	_PowerAgents=_ and _TrustOff=_ make a host believe further fence agents; test each of those first. Against forged replies, use
+	fence-virt's own agent in the guests, with virtio channels to their host or with a key from *fence-virtctl key new --fx2*.
 
 *Lost restart*
 	This risk destroys no data, but leaves a fenced guest off. The restart is lost if the host is reset just after the fence, or if a _started_
-	hook script of yours fails while libvirt's answer is lost. libvirt before 11.3 can also kill the new QEMU by mistake, within moments of its
+	hook script of yours fails the start and libvirt's error does not reach fence-virt. libvirt before 11.3 can also kill the new QEMU by mistake, within moments of its
 	start. fence-virt then starts the guest again, but only if the hook is active and the host is not reset just then.
 
-	Give the guests autostart, and use libvirt 11.3 or later.
+	Give each guest autostart on one host, unless something else starts it after a boot. Use libvirt 11.3 or later.
 
 *Save during a fence*
 	This needs a rare order of events. A fence finds web2 off. Before the fence has ended, somebody restores web2 and saves it again, and QEMU is
-	killed just before that save is complete. The fence then succeeds, although web2 can resume from the new image.
+	killed after it has written the image, but before libvirt has finished the save. The fence then succeeds, although web2 can resume from the new image.
 
 	Do not start or restore a guest while it is being fenced.
 
 *Late power-off*
-	If the network between two hosts fails, they take turns at powering each other off, so that only one acts. If a power device executes its command
-	after the end of that turn, both hosts can lose power, or a host that has just returned can. And if a host crashes just after it has sent the
-	command, it may not switch the other host on again. No data is lost, but a host may stay off with its guests.
+	This applies only if you have given the hosts power devices. If the network between two hosts fails, each may power the other off,
+	but only during its own turn, so that one survives. If a power device executes the command after the end of that turn, both hosts can lose
+	power. The late command can also hit a host that has just returned. And if a host crashes just after it has sent the
+	command, it may fail to switch the other host on again. No data is lost, but a host may stay off with its guests.
 
 	Test the device as for "Wrong power device". The test measures it, and says if you must raise _TurnSec=_. See RISKS in *fenced-power*(8).
 
