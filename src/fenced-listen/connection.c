@@ -203,9 +203,10 @@ static int take_socket(Connection *connection) {
         return error != 0 ? error : set_fd(connection, fd);
 }
 
-/* No back-off after ECONNREFUSED: the guest is alive, and another host has answered first. Nor after ETIME: this host was too slow. */
+/* No back-off after ECONNREFUSED or ECONNRESET: the guest is alive, and has closed its socket because another host has answered first.
+ * Nor after ETIME: this host was too slow. */
 static void connect_failed(Connection *connection, int error) {
-        if (error != ECONNREFUSED && error != ETIME)
+        if (error != ECONNREFUSED && error != ECONNRESET && error != ETIME)
                 callback_backoff_add(&connection->listener->backoff, &connection->slot.address,
                         listener_now(connection->listener));
 }

@@ -309,6 +309,39 @@ Test(program, calls_a_guest_again_that_has_refused) {
         teardown(&h);
 }
 
+static void stop_process(pid_t pid) {
+        cr_assert_eq(kill(pid, SIGSTOP), 0);
+        cr_assert_eq(waitpid(pid, NULL, WUNTRACED), pid);
+}
+
+/* The agent has accepted another host's callback, and closes its socket with ours in the queue. */
+Test(program, calls_a_guest_again_that_has_reset_the_callback) {
+        uint8_t packet[WIRE_PACKET_SIZE];
+        struct pollfd agent = { .events = POLLIN };
+        int fd;
+        Host h;
+
+        setup(&h);
+        connect_guest(&h);
+        start_multicast(&h, NULL);
+        enter(h.guest_ns);
+        fd = guest_datagram_socket(GUEST4, if_nametoindex("veth1"));
+        agent.fd = bound_socket(SOCK_STREAM, GUEST4, PORT);
+        make_packet(GUEST4, PORT, packet);
+        stop_process(h.callback);
+        send_to_group(fd, false, packet, sizeof(packet));
+        expect_events(&h, "cO");
+        stop_process(h.program);
+        cr_assert_eq(kill(h.callback, SIGCONT), 0);
+        cr_assert_eq(poll(&agent, 1, TIMEOUT_MS), 1, "no callback");
+        close(agent.fd);
+        cr_assert_eq(kill(h.program, SIGCONT), 0);
+        expect_events(&h, "A");
+        fence_by_multicast(fd, bound_socket(SOCK_STREAM, GUEST4, PORT), GUEST4);
+        expect_events(&h, "OPC");
+        teardown(&h);
+}
+
 Test(program, backs_off_from_an_unresponsive_guest) {
         uint8_t packet[WIRE_PACKET_SIZE];
         int fd;
