@@ -51,6 +51,7 @@
 #
 # Domains (TCG, 32 MiB, an empty disk: QEMU sits in its firmware, and that is enough to be fenced)
 #   libvirt_up HOST                starts libvirtd.socket and waits until libvirtd answers
+#   firewalld_start HOST           and waits until it answers
 #   domain_disk=DIR                where images are, for those made from now on [/var/lib/libvirt/images]; $LAB_SHARE on hosts of
 #                                  libvirt_pair: shared storage; empty: domains have no disk
 #   domain_xml NAME [UUID [DEVICES]]   prints XML
@@ -326,6 +327,10 @@ domain_disk=/var/lib/libvirt/images
 libvirt_up() {
         host "$1" systemctl start libvirtd.socket || die "libvirtd.socket does not start on $1"
         host "$1" timeout 60 virsh -q list >/dev/null || die "libvirtd does not answer on $1"
+}
+
+firewalld_start() {
+        host "$1" sh -ec 'sed -i "s/^IPv6_rpfilter=.*/IPv6_rpfilter=no/" /etc/firewalld/firewalld.conf; systemctl start firewalld; firewall-cmd --state' >&2
 }
 
 # Without this capability, libvirt does not ask QEMU for 360 properties of its CPU, which takes most of a start.

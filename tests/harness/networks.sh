@@ -53,8 +53,7 @@ network_uplinked() {
 
 # The lab's kernel may lack the nftables module for reverse path filtering.
 network_firewalld() {
-        host "$1" sh -ec 'sed -i "s/^IPv6_rpfilter=.*/IPv6_rpfilter=no/" /etc/firewalld/firewalld.conf
-                systemctl start firewalld; firewall-cmd --state; systemctl restart libvirtd' &&
+        firewalld_start "$1" && host "$1" systemctl restart libvirtd &&
                 libvirt_network_up "$1" nat 0 &&
                 host "$1" sh -ec 'firewall-cmd -q --zone=libvirt --add-port=1229/udp --add-port=1229/tcp
                         firewall-cmd --get-zone-of-interface=lan | grep -x libvirt'
