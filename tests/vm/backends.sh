@@ -16,15 +16,15 @@ multicast() { # OPTION...; from a network namespace at a bridge
                 systemctl start fence-virt-listen@multicast.socket && ip netns exec guest fence_xvm -t 60 -k "${key:?}" "$@"
 }
 
-# Like an agent that logs in with ssh, this one needs a pseudo-terminal. Its machine is on until /tmp/off exists in the service's sandbox.
+# Like an agent that logs in with ssh, this one needs a pseudo-terminal. Its machine is on until $TMPDIR/off exists in the service's sandbox.
 delegate() { # OPTION...
         install /dev/stdin /usr/sbin/fence_file <<'END'
 #!/bin/sh
 options=$(cat)
 echo "$options" | grep -qx 'p[a-z]*=1' && script -qec true /dev/null </dev/null || exit 1
 if echo "$options" | grep -qx action=off; then
-        touch /tmp/off && echo "Success: Powered OFF"
-elif [ -e /tmp/off ]; then
+        touch "$TMPDIR/off" && echo "Success: Powered OFF"
+elif [ -e "$TMPDIR/off" ]; then
         echo "Status: OFF"
         exit 2
 else
