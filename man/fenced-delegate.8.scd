@@ -102,6 +102,9 @@ fence_raritan_px3  does not read the state again after switching
 fence_wti          a plug group with no plug that is on
 ```
 
+An agent can keep temporary files in _$TMPDIR_. _/tmp_ is read-only, so that a fence works while the storage of that directory hangs. For
+an agent that needs _/tmp_, set _PrivateTmp=yes_ in a drop-in of _fence-virt-delegate@.service_, or of _fence-virt-power@.service_ for a power device.
+
 # CONFIRMING POWER-OFF
 
 The agent's success is not taken as proof: afterwards, its _status_ must say "off". If the machine was already off, the
