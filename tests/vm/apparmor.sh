@@ -23,7 +23,8 @@ unharmed upgraded
 
 check "a channel on which QEMU listens is served" vm 'retry 20 is_connected web2'
 check "a per-domain socket is served" vm 'start web3 "$(channel own web3)" && retry 20 is_connected web3'
-check "TCP is stopped, and a domain starts without channel and vsock" vm 'systemctl stop fence-virt-listen@tcp.{socket,service} && start web5 &&
+check "TCP is disabled, and a domain starts without channel and vsock" vm 'systemctl -q disable --now fence-virt-listen@tcp.socket &&
+        systemctl stop fence-virt-listen@tcp.service && start web5 &&
         printf "[Group]\nMembers=web1 web5\nSources=key:default\n" >/etc/fence-virt/groups.d/mute.conf && systemctl reload fence-virt-exec'
 check_match "the status says that this domain cannot ask" 'web5 .* without a <vsock> device' "$(vm 'fence-virtctl status --timeout=60')"
 check "the guest fences a peer through its channel" vm 'retry 20 is_connected web1 && ends web3 guest "fence_virt -t 300 -o off -n web3"'
