@@ -48,10 +48,10 @@
 #   libvirt_pair A B               two hosts as of host_up, with libvirtd, between which domains migrate live, and with storage that
 #                                  both see. pair_up=boot: without the product
 #   migrate FROM TO NAME [OPTION...]   as `virsh migrate --live` does
+#   firewalld_start HOST           starts firewalld, and waits until it answers
 #
 # Domains (TCG, 32 MiB, an empty disk: QEMU sits in its firmware, and that is enough to be fenced)
 #   libvirt_up HOST                starts libvirtd.socket and waits until libvirtd answers
-#   firewalld_start HOST           and waits until it answers
 #   domain_disk=DIR                where images are, for those made from now on [/var/lib/libvirt/images]; $LAB_SHARE on hosts of
 #                                  libvirt_pair: shared storage; empty: domains have no disk
 #   domain_xml NAME [UUID [DEVICES]]   prints XML
@@ -329,6 +329,7 @@ libvirt_up() {
         host "$1" timeout 60 virsh -q list >/dev/null || die "libvirtd does not answer on $1"
 }
 
+# The lab's kernel may lack the nftables module for reverse path filtering.
 firewalld_start() {
         host "$1" sh -ec 'sed -i "s/^IPv6_rpfilter=.*/IPv6_rpfilter=no/" /etc/firewalld/firewalld.conf; systemctl start firewalld; firewall-cmd --state' >&2
 }

@@ -51,7 +51,6 @@ network_uplinked() {
                 ip link set eth0 master lan; ip addr add $(address "$1")/24 dev lan; ip addr add 10.99.0.${1#h}/24 dev lan; ip link set lan up"
 }
 
-# The lab's kernel may lack the nftables module for reverse path filtering.
 network_firewalld() {
         firewalld_start "$1" && host "$1" systemctl restart libvirtd &&
                 libvirt_network_up "$1" nat 0 &&
