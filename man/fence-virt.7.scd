@@ -98,8 +98,8 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	fence-virt fences the domain that your configuration names for a node, and cannot check that the node really runs in that domain.
 	For example, if _Nodes=_ or _pcmk\_host\_map_ maps node2 to web3, a fence of node2 kills web3 and succeeds, while node2 runs on.
 
-	For each guest, run *fence-virtctl test web --real web2* on its host, and then the fence command that it prints. Watch that this very
-	node reboots. Repeat that after each change of a name.
+	For each guest, run *fence-virtctl test web --real web2* on its host. It prints a fence command; run that on another cluster node, and
+	watch that this very node reboots. Move the resources off the guests first. Repeat that after each change of a name.
 
 *Unknown host*
 	A host knows only its own guests and those of the connected hosts. Suppose that web2 is stopped on kvm1, and runs on kvm2, which is
@@ -111,7 +111,7 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	Connected hosts can make the same mistake after web2 has migrated to a host that is not connected. That happens if the host that
 	web2 has left is down and another one answers, or if web2 has migrated twice within seconds.
 
-	Connect all hosts that can run a guest, and undefine the old copy of a guest that you have moved.
+	Connect all hosts that can run a guest, instead of using those settings. If you have copied a guest's disks to another host, undefine the old copy.
 
 *Early confirmation*
 	*fence-virtctl host kvm2 confirm-off* tells the other hosts that kvm2 has no power, and they believe you. If kvm2 still runs, or wakes
@@ -130,7 +130,7 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	- for 30 seconds after the agent has timed out on a fence that worked, because kvm1 reports web2 as off when the agent asks again;
 	- while a fence waits for a QEMU that hangs on its storage.
 
-	Do not start a guest by hand while its cluster is fencing it. With "Enabling disk locking" in _shared-storage.md_, libvirt
+	Do not start a guest while its cluster is fencing it, nor on a host that is not connected for 30 seconds afterwards. With "Enabling disk locking" in _shared-storage.md_, libvirt
 	refuses the second start.
 
 *Held start*
@@ -141,7 +141,7 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 
 	_fence-virt-start.service_ makes the held starts. If that service is killed while its call waits in libvirt, libvirt can even start the guest after an _off_ has succeeded.
 
-	Run *fence-virtctl gate cancel web2* before you start, move or edit a guest whose start is held. Keep the hook active, and enable disk locking.
+	Before you start, move or edit a guest whose start is held, run *fence-virtctl gate cancel web2* on the host that holds it. Keep the hook active, and enable disk locking.
 
 *Returning host*
 	While kvm2 is known to be down, the other hosts report its guests as off. After a boot, the _start gate_ of kvm2 therefore refuses to start
@@ -175,7 +175,7 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	Suppose that kvm2 has a managed save image of web2, and web2 is started and then fenced on kvm1. A connected kvm2 moves the image away, so web2 boots.
 	If kvm2 is not connected, or has not reported the image yet, web2 can later resume there with memory from before the fence.
 
-	Run *virsh managedsave-remove* on the old host before you start a saved guest on another.
+	Run *virsh managedsave-remove* on the old host before you boot a saved guest on another. That discards its memory, like a power cut.
 
 *Wrong power device*
 	fence-virt takes a host for off when the host's BMC or PDU says so. The answer is about the wrong machine if the PDU was recabled, if
@@ -183,21 +183,21 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	misleads if the host has a second power supply that the PDU does not switch, and no BMC answers. The wrong machine can then lose
 	power, and running guests are reported as off.
 
-	After each such change to kvm2, move its guests away, and run *fence-virtctl host kvm2 power --test-by-power-off* on kvm1. That cuts the
+	At the set-up and after each such change to kvm2, move its guests away, and run *fence-virtctl host kvm2 power --test-by-power-off* on kvm1. That cuts the
 	power of kvm2. See RISKS in *fenced-power*(8).
 
 *Other disks*
 	For a stopped guest, only its stored definition shows which disks it has. If web2 last ran with a further shared disk, from
 	*virsh create* or a hot plug, web2 may seem to have only local disks. The host then reports web2 as off without asking whether another host runs it.
 
-	Store each change of the disks with *--config*.
+	Store each change of the disks in the definition. For a hot plug, use *--live --config*.
 
 *Local overlay*
 	A local qcow2 overlay can have a backing file on shared storage, from which another host could run the guest. fence-virt sees that
 	backing file only if the guest's stored definition names it. The definition does not name it for a transient guest, or for an overlay from *qemu-img* or from
 	a snapshot of the stopped guest. The stopped guest is then reported as off, although another host may run it.
 
-	Keep the overlay on the same storage as its backing file.
+	Put the overlay on the shared storage too.
 
 *Interrupted migration*
 	The source host of a migration records that the guest has left, and does not report that guest as off. The record can be missing if,
@@ -206,7 +206,8 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	can then report the guest as off while the destination runs it.
 
 	After a failed migration, look at *virsh list* on both hosts. If both have the guest, even paused, do not resume, save or stop it,
-	but follow "A guest runs twice" in _runbook.md_. Connect the hosts, so that they ask each other.
+	but follow "A guest runs twice" in _runbook.md_. If only the destination runs the guest, and the hosts are not connected, undefine the guest on the
+	source. Connected hosts ask each other instead.
 
 *Hidden migration*
 	A host has three records that a guest has migrated away: libvirt's status file in _/run_, the guest's log in _/var/log/libvirt/qemu_,
@@ -228,14 +229,15 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	forge a reply in the old protocol of *fence_xvm*.
 
 	_PowerAgents=_ and _TrustOff=_ make a host believe further fence agents; test each of those first. Against forged replies, use
-	fence-virt's own agent in the guests, with virtio channels to their host or with a key from *fence-virtctl key new --fx2*.
+	this project's agent in the guests instead of the distribution's, with virtio channels to their host or with a key from *fence-virtctl key new --fx2*.
 
 *Lost restart*
 	This risk destroys no data, but leaves a fenced guest off. The restart is lost if the host is reset just after the fence, or if a _started_
 	hook script of yours fails the start and libvirt's error does not reach fence-virt. libvirt before 11.3 can also kill the new QEMU by mistake, within moments of its
 	start. fence-virt then starts the guest again, but only if the hook is active and the host is not reset just then.
 
-	Give each guest autostart on one host, unless something else starts it after a boot. Use libvirt 11.3 or later.
+	Give each guest autostart on one host, unless something else starts it after a boot. If several hosts can run the guest, connect them first,
+	so that autostart does not make a second instance. Use libvirt 11.3 or later.
 
 *Save during a fence*
 	This needs a rare order of events. A fence finds web2 off. Before the fence has ended, somebody restores web2 and saves it again, and QEMU is
@@ -249,7 +251,7 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	power. The late command can also hit a host that has just returned. And if a host crashes just after it has sent the
 	command, it may fail to switch the other host on again. No data is lost, but a host may stay off with its guests.
 
-	Test the device as for "Wrong power device". The test measures it, and says if you must raise _TurnSec=_. See RISKS in *fenced-power*(8).
+	Test the device as for "Wrong power device", which cuts the power of a host. The test measures the device, and says if you must raise _TurnSec=_. See RISKS in *fenced-power*(8).
 
 # WHAT FENCED MEANS
 
