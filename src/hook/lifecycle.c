@@ -96,8 +96,10 @@ static bool has_open_migration(const char *name) {
  * record, they believe a log that may end with a migration. */
 static void record_watched(const char *name, const char *uuid, uint64_t since_usec) {
         const LogInstance log = read_log(name);
+        /* If a restore fails, its log looks like that of a failed arrival. */
+        bool is_restoring = log.follows_save && log.stop == LOG_STOP_NONE;
 
-        if (log_end(&log, 0) <= LOG_END_HERE || log.start_usec < since_usec)
+        if ((log_end(&log, 0) <= LOG_END_HERE && !is_restoring) || log.start_usec < since_usec)
                 return;
         int r = log_mark_record(DIR_WATCHED, uuid, log_mark(&log));
         if (r < 0)
