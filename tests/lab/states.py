@@ -93,8 +93,11 @@ TABLE = [
     Row('failed resume', Guest.failed_resume, 'PAUSED_API_ERROR|PAUSED_DUMP'),
 
     Row('start', Guest.start, 'PAUSED_STARTING_UP', 'START', STARTING),
-    Row('start from a managed save image', Guest.start_saved, 'PAUSED_STARTING_UP', 'RESTORE', STARTING),
-    Row('restore', Guest.restore, 'PAUSED_STARTING_UP', 'RESTORE', STARTING),
+    Row('start from a managed save image', Guest.start_saved, 'PAUSED_STARTING_UP', 'RESTORE', (STUCK, STOPPED)),
+    Row('restore', Guest.restore, 'PAUSED_STARTING_UP', 'RESTORE', (STUCK, STOPPED)),
+    # libvirt 9.0 dereferences NULL if the destroy meets the very end of a restore.
+    Row('start from a managed save image', Guest.start_saved, 'PAUSED_STARTING_UP', 'RESTORE', [HEALTHY], may_crash=True),
+    Row('restore', Guest.restore, 'PAUSED_STARTING_UP', 'RESTORE', [HEALTHY], may_crash=True),
     Row('save', Guest.save, 'PAUSED_SAVE', 'SAVE', JOB),
     Row('managed save', Guest.managed_save, 'PAUSED_SAVE', 'SAVE', JOB),
     Row('dump', Guest.dump, 'PAUSED_DUMP', 'DUMP', JOB),
