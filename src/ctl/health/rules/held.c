@@ -6,10 +6,10 @@
 #include "health/rules/rules.h"
 
 /* The hook knows only the UUID. NULL if no member has it. */
-static const char *find_member_name(const HostFacts *f, const char *uuid) {
+static const MemberFacts *find_member_by_uuid(const HostFacts *f, const char *uuid) {
         for (size_t i = 0; i < f->n_members; i++)
                 if (uuid_equal(f->members[i].uuid, uuid))
-                        return f->members[i].name;
+                        return &f->members[i];
         return NULL;
 }
 
@@ -68,8 +68,8 @@ static ProblemKey key_for_dropped(const StartRecord *start) {
 /* The domain may have been renamed or undefined since. */
 static void check_dropped(const HostFacts *f, const StartRecord *start, Problems *out) {
         const HeldStart *held = &start->held;
-        const char *current = held->is_transient ? NULL : find_member_name(f, held->uuid),
-                   *name = current ?: held->name;
+        const MemberFacts *current = held->is_transient ? NULL : find_member_by_uuid(f, held->uuid);
+        const char *name = current ? current->name : held->name;
         bool is_gone = !held->is_transient && !current && start->is_undefined;
 
         if (!is_gone && !runs(f, held))
@@ -80,11 +80,12 @@ void judge_held_starts(const HostFacts *f, const HealthMember *members, Problems
         for (size_t i = 0; i < f->n_starts; i++) {
                 const StartRecord *start = &f->starts[i];
                 const HeldStart *held = &start->held;
-                const char *name = *held->name ? held->name : find_member_name(f, held->uuid);
+                const MemberFacts *member = find_member_by_uuid(f, held->uuid);
+                const char *name = *held->name ? held->name : member ? member->name : held->uuid;
 
                 if (start->is_dropped)
                         check_dropped(f, start, out);
                 else
-                        add_start_problem(f, PROBLEM_START_HELD, start, name ?: held->uuid, held->name, out);
+                        add_start_problem(f, PROBLEM_START_HELD, start, name, held->name, out);
         }
 }

@@ -209,6 +209,7 @@ static Problem *add_firewall_problem(const HostFacts *f, const Path *path, Probl
 }
 
 static Problem *add_macvtap_problem(const HostFacts *f, const Obstruction *o, Problems *out) {
+        assert(o->member); /* without members, only tap devices and firewalls are surveyed */
         const char *word = facts_member_word(f, o->member);
         Problem *p = problem_add(out,
                 o->path.listener == UNIT_TCP ? PROBLEM_TCP_MACVTAP : PROBLEM_MULTICAST_MACVTAP,
