@@ -842,7 +842,9 @@ void session_abort(Session *session, const char *reason) {
         session->hangup = sd_event_source_disable_unref(session->hangup);
         if (session->context && request_has_started(session->context)) {
                 trace_request(&session->request, "Finishing the operation, although %s.", reason);
-                request_revoke(session->context);
+                /* If the executor is exiting, the requester has not given up. Its agent repeats the request, and expects the restart. */
+                if (sd_event_get_state(session->guests->dispatcher->event) != SD_EVENT_FINISHED)
+                        request_revoke(session->context);
                 session->phase = PHASE_DETACHED;
                 leave_listener(session);
                 return;
