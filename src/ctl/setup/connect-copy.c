@@ -442,15 +442,16 @@ char *copy_plan_make(const SiteFiles *sources, size_t n, const SiteFiles *own, c
         return error;
 }
 
-char *copy_check_group(
-        const SiteFiles *own, const SiteFile *group, const SiteFiles *other, const CopyPlan *others_plan) {
+char *copy_check_group(const SiteFiles *own, bool was_removed, const SiteFile *group, const SiteFiles *other,
+        const CopyPlan *others_plan) {
         if (find_file(other, group->path) || find_file(&others_plan->files, group->path))
                 return NULL;
         _cleanup_free_ char *path = shell_quote(group->path);
         return text_format(
-                "%s keeps %s, which %s does not have. If that group was deleted, run rm %s && systemctl try-reload-or-restart " EXECUTOR_UNIT
-                " there. Otherwise copy the file and its keys to the other hosts, and reload them.",
-                own->host, group->path, other->host, path);
+                "%s keeps %s, which %s does not have. If that group was deleted, run rm %s%s there. "
+                "Otherwise copy the file and its keys to the other hosts, and reload them.",
+                own->host, group->path, other->host, path,
+                was_removed ? "" : " && systemctl try-reload-or-restart " EXECUTOR_UNIT);
 }
 
 void copy_plan_done(CopyPlan *p) {

@@ -56,9 +56,10 @@ char *copy_plan_make(const SiteFiles *sources, size_t n, const SiteFiles *own, c
         const Node *node, CopyPlan *ret);
 void copy_plan_done(CopyPlan *p);
 
-/* Returns a warning if `other` lacks this group of `own`, and is not going to get it; or NULL. The caller frees it. */
-char *copy_check_group(
-        const SiteFiles *own, const SiteFile *group, const SiteFiles *other, const CopyPlan *others_plan);
+/* Returns a warning if `other` lacks this group of `own`, and is not going to get it; or NULL. The caller frees it.
+ * was_removed: the host of `own` cannot reload, since it has been removed from its site. */
+char *copy_check_group(const SiteFiles *own, bool was_removed, const SiteFile *group, const SiteFiles *other,
+        const CopyPlan *others_plan);
 
 /* Such as "1 group and 2 power devices copied". The caller frees it. */
 char *copy_plan_describe(const CopyPlan *p);

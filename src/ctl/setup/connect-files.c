@@ -111,14 +111,16 @@ static char *plan_copies(Connect *c, const AllFiles *all) {
  * fence each other again. Returns NULL or an error message. */
 static char *check_unshared_groups(const Connect *c, const AllFiles *all, size_t joining) {
         const SiteFiles *own = &all->of_host[joining];
+        bool is_back = was_removed(&c->plan.hosts[joining]);
 
         for (const SiteFile *file = own->list; file && file < own->list + own->n; file++) {
                 _cleanup_free_ char *warning = NULL;
 
                 for (size_t i = 0; file->kind == FILE_GROUP && !warning && i < c->plan.n; i++)
                         if (host_stays(&c->plan.hosts[i]) && c->plan.hosts[i].facts.data)
-                                warning = copy_check_group(own, file, &all->of_host[i], &c->copies[i]);
-                if (warning && was_removed(&c->plan.hosts[joining]))
+                                warning = copy_check_group(
+                                        own, is_back, file, &all->of_host[i], &c->copies[i]);
+                if (warning && is_back)
                         return TAKE(warning, NULL);
                 if (warning)
                         site_warn(&c->site, &c->site.hosts[joining], warning);

@@ -136,9 +136,9 @@ Test(connect_copy, a_removed_key_does_not_join_with_its_host) {
 Test(connect_copy, a_group_that_another_host_will_lack_is_named) {
         _cleanup_(site_files_done) SiteFiles own = files_of("kvm3", (const char *[]){ WEB, NULL });
         const SiteFiles empty = { "kvm1" };
-        _cleanup_free_ char *lacks = copy_check_group(&own, &own.list[0], &empty, &(CopyPlan){});
-        _cleanup_free_ char *has = copy_check_group(&own, &own.list[0], &own, &(CopyPlan){});
-        _cleanup_free_ char *gets = copy_check_group(&own, &own.list[0], &empty, &(CopyPlan){ own });
+        _cleanup_free_ char *lacks = copy_check_group(&own, false, &own.list[0], &empty, &(CopyPlan){});
+        _cleanup_free_ char *has = copy_check_group(&own, false, &own.list[0], &own, &(CopyPlan){});
+        _cleanup_free_ char *gets = copy_check_group(&own, false, &own.list[0], &empty, &(CopyPlan){ own });
 
         cr_assert_not_null(lacks);
         cr_expect_not_null(
