@@ -76,16 +76,21 @@ static void check_dropped(const HostFacts *f, const StartRecord *start, Problems
                 add_start_problem(f, key_for_dropped(start), start, name, name, out);
 }
 
+static const char *name_of(const HostFacts *f, const HeldStart *held) {
+        if (*held->name)
+                return held->name;
+        const MemberFacts *member = find_member_by_uuid(f, held->uuid);
+        return member ? member->name : held->uuid;
+}
+
 void judge_held_starts(const HostFacts *f, const HealthMember *members, Problems *out) {
         for (size_t i = 0; i < f->n_starts; i++) {
                 const StartRecord *start = &f->starts[i];
                 const HeldStart *held = &start->held;
-                const MemberFacts *member = find_member_by_uuid(f, held->uuid);
-                const char *name = *held->name ? held->name : member ? member->name : held->uuid;
 
                 if (start->is_dropped)
                         check_dropped(f, start, out);
                 else
-                        add_start_problem(f, PROBLEM_START_HELD, start, name, held->name, out);
+                        add_start_problem(f, PROBLEM_START_HELD, start, name_of(f, held), held->name, out);
         }
 }
