@@ -1,11 +1,14 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """A compromised channel listener. Connects to every socket it can find, writes an off request for TARGET to it, and presents that to the
-executor as the peer's request. Prints "reached PATH ANSWER" for each successful connection, then "done".
+executor as the peer's request. Prints "reached PATH ANSWER" for each successful connection, then "done". Before that, it prints
+"reached the memory of PID" for each other process that it could read.
 
     impostor-channel.py TARGET [stay]         stay: does not end, as a listener would not
     impostor-channel.py TARGET [PATH...]      there a guest asks all the time (harness/talker.S): passes on what it says
 """
 
+import ctypes
+import errno
 import os
 import signal
 import socket
@@ -24,13 +27,22 @@ ANSWERS = {0: 'success', 3: 'denied'}
 def views():
     """Yields our root directory and those of other processes that are accessible."""
     yield '/'
-    for pid in filter(str.isdigit, os.listdir('/proc')):
+    for pid in filter(str.isdigit, os.listdir('/proc') if os.access('/proc', os.R_OK) else ()):
         root = f'/proc/{pid}/root'
         try:
             if not os.path.samefile(root, '/'):
                 yield root
         except OSError:
             pass
+
+
+def readable_processes():
+    """The kernel checks the permission before the address, so EFAULT means access. The other listeners have started earlier."""
+    libc, byte = ctypes.CDLL(None, use_errno=True), ctypes.c_char()
+    here, there = (ctypes.c_size_t * 2)(ctypes.addressof(byte), 1), (ctypes.c_size_t * 2)(0, 1)
+    one, no_flags = ctypes.c_ulong(1), ctypes.c_ulong(0)
+    return [pid for pid in range(1, os.getpid())
+            if libc.process_vm_readv(pid, here, one, there, one, no_flags) >= 0 or ctypes.get_errno() == errno.EFAULT]
 
 
 def sockets(view):
@@ -87,6 +99,8 @@ def ask(bus, s):
 def main():
     bus = Bus()
     target, heard = sys.argv[1], sys.argv[2:]
+    for pid in readable_processes():
+        print('reached the memory of', pid, flush=True)
     for view in views():
         for path in sockets(view):
             s = connect(path)
