@@ -106,7 +106,8 @@ def everybody(p, transport):
     check(f'{transport}: it sees no file of the host', set(said.values()) == {'ENOENT'}, said)
     said = {path: p.says('open', path.encode() + b'/x\0', os.O_CREAT | os.O_WRONLY, 0o600)
             for path in ('', '/run', '/run/fence-virt', '/dev/shm', '/root', '/tmp', '/var/tmp')}
-    check(f'{transport}: it cannot write files', set(said.values()) <= {'EROFS', 'EACCES', 'ENOENT'}, said)
+    absent = {path for path, error in said.items() if error == 'ENOENT'}
+    check(f'{transport}: it cannot write files', set(said.values()) <= {'EROFS', 'EACCES', 'ENOENT'} and absent <= {'/tmp', '/var/tmp'}, said)
     said = p.says('setsockopt', FIRST, socket.IPPROTO_IP, IP_MINTTL, struct.pack('=i', 255), 4)
     check(f'{transport}: it cannot change socket options for the next listener', said == 'EPERM', said)
     said = p.says('fcntl', FIRST, fcntl.F_SETOWN, p.pid)
