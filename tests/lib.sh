@@ -210,7 +210,7 @@ wait_until() {
         shift
         until "$@" >/dev/null 2>&1; do
                 ((${EPOCHREALTIME/./} < end)) || return 1
-                read -rt 0.05 <> <(:) || :
+                (read -rt 0.05 <> <(:)) || : # in a subshell, since <(:) would replace the caller's $!
         done
 }
 
