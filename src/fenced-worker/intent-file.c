@@ -280,6 +280,11 @@ bool instance_is_ours_since(const char *uuid, uint64_t usec) {
                (progress.stage == START_STAGE_DONE || progress.is_unanswered);
 }
 
+bool instance_is_restart(const DomainInstance *instance, const IntentRecord *last) {
+        return last->request.action == ACTION_REBOOT && last->started && last->run.pid == instance->pid &&
+               instance->started_usec < last->dead_usec + START_REQUEST_USEC;
+}
+
 bool instance_is_later(
         const DomainInstance *instance, const FenceRequest *request, const IntentRecord *last) {
         bool is_of_last = last->phase == INTENT_START || (last->started && last->run.pid == instance->pid);

@@ -70,6 +70,9 @@ bool intent_find_killed(const char *uri, const char *target, IntentRecord *ret);
 /* True if fence-virt-start.service has asked libvirt for an instance since that time (CLOCK_BOOTTIME), and may have got one. */
 bool instance_is_ours_since(const char *uuid, uint64_t usec);
 
+/* True if the domain's last operation was a reboot that has started this instance before its reply. */
+bool instance_is_restart(const DomainInstance *instance, const IntentRecord *last);
+
 /* True if the instance began after the request was received. For an off request, one that fence-virt has started begins when that
  * start was accepted. last: the domain's last operation. */
 bool instance_is_later(

@@ -164,6 +164,7 @@ static inline bool emulator_exists(Emulator emulator) {
 typedef struct PidFileFacts {
         uint8_t emulator; /* Emulator */
         bool is_later; /* than the request; see instance_is_later() */
+        bool is_restart; /* see instance_is_restart() */
         bool has_old_status; /* libvirt has not written the status for longer than it takes to launch QEMU */
         int32_t pid;
 } PidFileFacts;

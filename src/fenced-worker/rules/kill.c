@@ -22,9 +22,10 @@ static bool has_later_instance(Evaluation *e) {
         return emulator(e) == EMULATOR_BOOTED && fact_pid_file(e).is_later;
 }
 
-/* The requested instance has terminated. That proves that the guest was off only if no other host can run the domain. */
+/* The requested instance has terminated. That proves that the guest was off only if no other host can run the domain, or if the later
+ * instance is the restart of a reboot, which is made only while the guest runs nowhere else. */
 static KillStep leave_later_instance(Deciding *d) {
-        if (!d->e->site->is_only_host && !fact_has_local_storage(d->e))
+        if (!d->e->site->is_only_host && !fact_pid_file(d->e).is_restart && !fact_has_local_storage(d->e))
                 return fail(d, CAUSE_LATER_INSTANCE);
         return image_clear_found_off(d, FINDING_SUPERSEDED);
 }

@@ -206,6 +206,7 @@ static const RulesField fields[] = {
         { "log-mark", PLACE(facts.log.mark) },
         { "emulator", PLACE(facts.pid_file.emulator), NAMES(emulators) },
         { "later", PLACE(facts.pid_file.is_later), NAMES(booleans) },
+        { "restart", PLACE(facts.pid_file.is_restart), NAMES(booleans) },
         { "old-status", PLACE(facts.pid_file.has_old_status), NAMES(booleans) },
         { "pid", PLACE(facts.pid_file.pid) },
         { "processes", PLACE(facts.processes), NAMES(processes) },

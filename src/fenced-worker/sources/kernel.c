@@ -47,6 +47,7 @@ void observe_pid_file(Observer *o) {
                 { instance, o->intent && process_has_vcpu(qemu.proc, pid) } };
         o->facts.pid_file = (PidFileFacts){ .emulator = classify_emulator(o, &qemu, pid),
                 .is_later = o->intent && instance_is_later(&instance, &o->job->input.request, o->intent),
+                .is_restart = o->intent && instance_is_restart(&instance, o->intent),
                 .pid = pid };
 }
 
