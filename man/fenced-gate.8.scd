@@ -148,6 +148,8 @@ These events change the wait:
 
 - If the agent gives up and closes its connection, the restart is dropped, and the agent's next attempt succeeds. A guest that has asked for its
   own reboot over a channel is still restarted.
+- A restart of the executor or a listener does not end the wait. An upgrade or a restart of _fence-virt.target_ can, if libvirt is starting the
+  guest at that moment: the host then misses libvirt's answer, and cannot rely on the hook to tell what became of the start.
 - An _off_ request for the guest ends the wait, and the guest stays off. A second _reboot_ request waits together with the first.
 - If the new QEMU hangs during its start, as on dead storage, the host replies once that QEMU is two seconds old and the wait has lasted five
   seconds. If that start then fails, it is not repeated.

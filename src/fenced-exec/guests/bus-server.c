@@ -110,7 +110,7 @@ typedef struct BusPeer {
         BusUnread unread;
 } BusPeer;
 
-/* Also aborts the sessions. The peer must be in a list. */
+/* Also leaves the sessions. The peer must be in a list. */
 static BusPeer *bus_peer_free(BusPeer *p) {
         if (!p)
                 return NULL;
@@ -120,7 +120,7 @@ static BusPeer *bus_peer_free(BusPeer *p) {
                 Session *session = p->sessions[--p->n];
 
                 session->gone = NULL; /* a session that changes a domain outlives the peer */
-                session_abort(session, "the listener is gone");
+                session_lose_listener(session);
         }
         bus_process_leave(p->process);
         bus_filter_free(p->filter);

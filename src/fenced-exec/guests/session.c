@@ -253,7 +253,7 @@ static void answer_poll_or_cancel(Session *session) {
         uint8_t reply[EXTENSION_POLL_REPLY_SIZE];
 
         if (session->extension.kind == EXTENSION_CANCEL) {
-                if (is_running && a->session->phase != PHASE_DETACHED)
+                if (is_running)
                         session_abort(a->session, "the guest hung up");
                 wire_encode_serial_reply(REPLY_FAILURE, reply);
                 (void) deliver_reply(session, reply, WIRE_SERIAL_REPLY_SIZE);
@@ -837,18 +837,34 @@ static const char *explain_abort(const Session *session, const char **reason) {
         return "no-challenge";
 }
 
-void session_abort(Session *session, const char *reason) {
+static bool has_started_operation(const Session *session) {
+        return session->context && request_has_started(session->context);
+}
+
+static void detach(Session *session, const char *reason) {
+        trace_request(&session->request, "Finishing the operation, although %s.", reason);
         session->expiry = sd_event_source_disable_unref(session->expiry);
+        session->phase = PHASE_DETACHED;
+        leave_listener(session);
+}
+
+void session_lose_listener(Session *session) {
+        const char *reason = "the listener is gone";
+
+        if (has_started_operation(session))
+                detach(session, reason);
+        else
+                session_abort(session, reason);
+}
+
+void session_abort(Session *session, const char *reason) {
         session->hangup = sd_event_source_disable_unref(session->hangup);
-        if (session->context && request_has_started(session->context)) {
-                trace_request(&session->request, "Finishing the operation, although %s.", reason);
-                /* If the executor is exiting, the requester has not given up. Its agent repeats the request, and expects the restart. */
-                if (sd_event_get_state(session->guests->dispatcher->event) != SD_EVENT_FINISHED)
-                        request_revoke(session->context);
-                session->phase = PHASE_DETACHED;
-                leave_listener(session);
+        if (has_started_operation(session)) {
+                request_revoke(session->context);
+                detach(session, reason);
                 return;
         }
+        session->expiry = sd_event_source_disable_unref(session->expiry);
         if (session->format == FORMAT_MULTICAST && session->phase == PHASE_OPENED) {
                 const MulticastCopy copy = copy_of(session);
 

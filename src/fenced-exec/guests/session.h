@@ -122,8 +122,12 @@ const char *session_commit(Session *session, int fd, sd_bus_message *call);
 /* Audits the refusal and frees the session. A pending call gets BUS_ERROR_REFUSED. */
 void session_refuse(Session *session, const char *reason);
 
-/* The guest or the listener is gone. If the operation has not started, the request is audited as cancelled. */
+/* The guest has given up or is gone. If the operation has not started, the request is audited as cancelled. */
 void session_abort(Session *session, const char *reason);
+
+/* The same for an operation that has not started. For one that has, the guest's agent still waits: it will repeat the request, and expects
+ * the restart. So the request stays open until the guest hangs up or cancels it. */
+void session_lose_listener(Session *session);
 
 /* Writes no audit record. */
 Session *session_free(Session *session);
