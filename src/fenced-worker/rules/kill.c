@@ -23,7 +23,8 @@ static bool has_later_instance(Evaluation *e) {
 }
 
 /* The requested instance has terminated. That proves that the guest was off only if no other host can run the domain, or if the later
- * instance is the restart of a reboot, which is made only while the guest runs nowhere else. */
+ * instance is the restart of a reboot, which rests on the same evidence as a repeated reply: the start lock, or a kill that
+ * nobody had been told of. */
 static KillStep leave_later_instance(Deciding *d) {
         if (!d->e->site->is_only_host && !fact_pid_file(d->e).is_restart && !fact_has_local_storage(d->e))
                 return fail(d, CAUSE_LATER_INSTANCE);
