@@ -246,6 +246,16 @@ static void allow_polls(Session *session, Announcement *a) {
         session->announcement = a;
 }
 
+/* An earlier attempt that has lost its listener may be the one that operates. */
+static void cancel_all_attempts(Session *session) {
+        Session *other;
+
+        LIST_FOREACH(other, &session->guests->sessions, entry)
+                if (other->phase == PHASE_DETACHED && is_copy_of(other, session))
+                        request_revoke(other->context);
+        session_abort(session, "the guest hung up");
+}
+
 /* Frees the session. A cancellation gets the usual reply to null. */
 static void answer_poll_or_cancel(Session *session) {
         Announcement *a = find_announcement(session, session->extension.seqno);
@@ -254,7 +264,7 @@ static void answer_poll_or_cancel(Session *session) {
 
         if (session->extension.kind == EXTENSION_CANCEL) {
                 if (is_running)
-                        session_abort(a->session, "the guest hung up");
+                        cancel_all_attempts(a->session);
                 wire_encode_serial_reply(REPLY_FAILURE, reply);
                 (void) deliver_reply(session, reply, WIRE_SERIAL_REPLY_SIZE);
         } else {
@@ -844,6 +854,11 @@ static bool has_started_operation(const Session *session) {
 static void detach(Session *session, const char *reason) {
         trace_request(&session->request, "Finishing the operation, although %s.", reason);
         session->expiry = sd_event_source_disable_unref(session->expiry);
+        /* Our copy would keep QEMU from connecting to the next listener, through which the agent can poll or cancel. */
+        if (session->format == FORMAT_FRAME) {
+                session->hangup = sd_event_source_disable_unref(session->hangup);
+                session->fd = safe_close(session->fd);
+        }
         session->phase = PHASE_DETACHED;
         leave_listener(session);
 }
