@@ -146,12 +146,14 @@ because the guest is off. The host then does not restart the guest. *fence-virtc
 
 These events change the wait:
 
-- If the agent gives up and closes its connection, the restart is dropped, and the agent's next attempt succeeds. A guest that has asked for its
-  own reboot over a channel is still restarted.
-- A restart of the executor or a listener does not end the wait. An upgrade or a restart of _fence-virt.target_ can, if libvirt is starting the
-  guest at that moment: the host then misses libvirt's answer, and cannot rely on the hook to tell what became of the start.
-- An _off_ request for the guest ends the wait, and the guest stays off. A second _reboot_ request waits together with the first.
-- If the new QEMU hangs during its start, as on dead storage, the host replies once that QEMU is two seconds old and the wait has lasted five
+- If the agent gives up and closes its connection, the guest stays off, and *fence-virtctl* shows the same warning. The agent's next attempt
+  succeeds, but does not start the guest. A guest that has asked for its own reboot over a serial port or virtio channel is still restarted.
+- If you restart _fence-virt-exec.service_ or a listener, the wait continues.
+- If you upgrade fence-virt or restart _fence-virt.target_ just while libvirt is starting the guest, the host misses libvirt's answer, and does not
+  try again. The fence still succeeds. If that one start has failed, the guest stays off, and *fence-virtctl* shows the same warning.
+- An _off_ request for the guest ends the wait, and the guest stays off. A second _reboot_ request waits together with the first, and the guest
+  is restarted once.
+- If the new QEMU has not finished its start after two seconds, as on dead storage, the host reports success as soon as the wait has lasted five
   seconds. If that start then fails, it is not repeated.
 
 Pacemaker sends _off_ and then _on_ instead of _reboot_ if a fencing level has two devices. For a guest with shared disks, the host accepts the _on_
