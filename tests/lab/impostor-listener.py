@@ -27,7 +27,7 @@ guests = {}
 
 def packet(multicast=False):
     """Returns an unused packet. In multicast packets the third byte is the address length."""
-    at = max(i for i, p in enumerate(packets) if (p[4:6] != '00') == multicast)
+    at = next(i for i in reversed(range(len(packets))) if (packets[i][4:6] != '00') == multicast)
     return bytes.fromhex(packets.pop(at))
 
 
