@@ -154,7 +154,7 @@ These events change the wait:
 - An _off_ request for the guest ends the wait, and the guest stays off. A second _reboot_ request waits together with the first, and the guest
   is restarted once.
 - If the new QEMU has not finished its start after two seconds, as on dead storage, the host reports success as soon as the wait has lasted five
-  seconds. If that start then fails, it is not repeated.
+  seconds. If that start then fails, the guest stays off.
 
 Pacemaker sends _off_ and then _on_ instead of _reboot_ if a fencing level has two devices. For a guest with shared disks, the host accepts the _on_
 only within five seconds of its reply to the _off_. The _on_ then waits for the launch in the same way.
