@@ -5,6 +5,7 @@ be false, and each domain must be killed once, run again, and get one audit reco
 import contextlib
 import json
 import os
+import re
 import select
 import signal
 import subprocess
@@ -89,6 +90,14 @@ class Machine:
         with open(f'/var/log/libvirt/qemu/{self.name}.log', encoding='utf-8', errors='replace') as file:
             return sum(': starting up' in line for line in file)
 
+    def n_starts_lost(self, since):
+        """Counts the new QEMUs that libvirt before 11.3 has mistaken for the old one and killed; see "Dropped starts" in fenced-gate(8).
+        A second kill of ours would look the same to fenced-gate, so none counts unless we have asked for exactly one."""
+        journal = hosts.run('journalctl', '--since', f'@{since:.6f}', '-o', 'cat', '-t', 'fenced-change', '-t', 'fenced-gate').stdout
+        kills = re.findall(f'Asked to (?:kill|signal) domain {hosts.uuid(self.number)}', journal)
+        lost = re.findall(f'Not starting the domain {self.name} yet: .*terminating on signal 15 from pid .*libvirtd', journal)
+        return len(lost) if len(kills) == 1 else 0
+
     def hangs(self):
         """Whether libvirtd died just before spawning QEMU, which leaves the domain starting forever."""
         try:
@@ -121,6 +130,7 @@ class Machine:
     def reboot(self, is_stuck, starts=1):
         """Requests a reboot and waits for all its effects. Returns the time of the reply."""
         before, reboots, n_starts = self.pid(), self.records.reboots(self.name), self.n_starts()
+        since = time.time()
         if is_stuck:
             os.kill(before, signal.SIGSTOP)
         self.n_asked += 1
@@ -140,7 +150,7 @@ class Machine:
         if self.pid() in (before, None) and not (self.hangs() and self.records.reboots(self.name)[-1:] == ['off-start-failed']):
             self.lies.append(f'does not run again (last message: {self.records.last_message.get(self.name)})')
             hosts.run('virsh', '-q', 'start', self.name, check=False)
-        elif self.n_starts() > n_starts + starts:
+        elif (n_extra := self.n_starts() - n_starts - starts) > 0 and n_extra > self.n_starts_lost(since):
             self.lies.append('died twice')
         return answered
 
