@@ -15,6 +15,7 @@ from pathlib import Path
 from statistics import median
 
 GOAL_LARGE, GOAL_SMALL = 5, 2
+MESSAGE_ID_DONE = '66d7d859dbe0d4bdf932c108238ad001'
 
 
 def uuid(number):
@@ -27,7 +28,7 @@ def fill(members, records):
         for i in range(records):
             fence = i % 100 == 0
             target = (i // 100 if fence else i) % members + 1
-            fields = {'MESSAGE': f'request {i}', 'SYSLOG_IDENTIFIER': 'fence-virt', 'FENCE_REQUEST_ID': f'{i:032x}',
+            fields = {'MESSAGE': f'request {i}', 'MESSAGE_ID': MESSAGE_ID_DONE, 'SYSLOG_IDENTIFIER': 'fence-virt', 'FENCE_REQUEST_ID': f'{i:032x}',
                       'FENCE_SOURCE_UUID': uuid((i + 1) % members + 1), 'FENCE_TARGET': f'vm{target}', 'FENCE_TARGET_UUID': uuid(target),
                       'FENCE_ACTION': 'off' if fence else 'status', 'FENCE_DECISION': 'allow', 'FENCE_RESULT': 'off-proven' if fence else 'status-on'}
             journal.send(''.join(f'{name}={value}\n' for name, value in fields.items()).encode())
