@@ -137,10 +137,13 @@ A guest with local disks can run nowhere else, so its restart is held for as lon
 set. The reply to _reboot_ waits at most five seconds for such a restart.
 
 A guest with shared disks is restarted only *before* the reply. After the reply, somebody might start the guest on another host, and a host
-without peers would not know. For example, if web2 boots from NFS, kvm1 kills web2, waits until libvirt has launched the new QEMU, and then replies.
+without peers would not know. For example, if web2 boots from NFS, kvm1 kills web2, waits until libvirt has started web2 again, and then replies.
 The same rule covers a guest that may have a copy on another host; see "Copies on independent hosts" in *fence-virt*(7).
 
-The reply waits for the launch for ten seconds after the kill. While libvirt is busy starting guests or runs a hook script for this guest,
+A start has three steps: libvirt prepares the domain and runs the hook scripts, launches the QEMU process, and waits until QEMU has set up its devices.
+The reply normally follows the last step, but only the launch must come before it. The reply does not wait for the guest to boot.
+
+The reply waits for the launch for up to ten seconds after the kill. While libvirt is busy starting guests or runs a hook script for this guest,
 the reply waits longer: until shortly before the request's deadline, and for at most 25 seconds. If the time runs out, the host still reports success,
 because the guest is off. The host then does not restart the guest. *fence-virtctl* shows a warning, with the command that starts the guest.
 
@@ -153,11 +156,12 @@ These events change the wait:
   try again. The fence still succeeds. If that one start has failed, the guest stays off, and *fence-virtctl* shows the same warning.
 - An _off_ request for the guest ends the wait, and the guest stays off. A second _reboot_ request waits together with the first, and the guest
   is restarted once.
-- If the new QEMU has not finished its start after two seconds, as on dead storage, the host reports success as soon as the wait has lasted five
+- If QEMU has not set up its devices two seconds after its launch, as on dead storage, the host reports success as soon as the wait has lasted five
   seconds. If that start then fails, the guest stays off.
 
 Pacemaker sends _off_ and then _on_ instead of _reboot_ if a fencing level has two devices. For a guest with shared disks, the host accepts the _on_
-only within five seconds of its reply to the _off_. The _on_ then waits for the launch in the same way.
+only within five seconds of its reply to the _off_. The _on_ then waits for the launch in the same way. A later _on_ fails: the guest stays off,
+and *fence-virtctl* shows the same warning. Pacemaker logs that failure, but counts the node as fenced, since the _off_ has succeeded.
 
 Just before libvirt launches QEMU, the hook checks once more that the request is still open, or that _OnlyHost=yes_ is still set. That setting counts as
 withdrawn as soon as it is gone from the files, even before a reload.
