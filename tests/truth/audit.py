@@ -120,6 +120,17 @@ def held_restart(entries, record):
     return sorted(later, key=lambda process: process['begin'])[:1] if 'restart is held' in record.get('reason', '') else []
 
 
+def restarts_across_power_loss(entries):
+    """A reboot stores its restart before it writes its record. If the host loses power in between, it starts the guest after its boot."""
+    for op in of(entries, 'operation', name='cut_power'):
+        for request in of(entries, 'request', action='reboot'):
+            if request['host'] in (op['host'], '*') and request['begin'] < op['begin'] < request['begin'] + OPERATION_TIMEOUT and \
+                    not any(record['begin'] > request['begin'] - MARGIN and record['end'] < op['begin']
+                            for record in of(entries, 'record', guest=request['guest'], host=op['host'], action='reboot')):
+                later = [process for process in of(entries, 'process', guest=request['guest'], host=op['host']) if process['begin'] > op['begin']]
+                yield from sorted(later, key=lambda process: process['begin'])[:1]
+
+
 def start_hangs(entries, request):
     """Whether libvirt hung during the request, on a host where the product was starting the guest."""
     for record in of(entries, 'record', guest=request['guest']):
@@ -136,6 +147,7 @@ def starts_without_record(entries):
     """Every QEMU that the product started has a record."""
     recorded = {id(process) for record in of(entries, 'record') if record['action'] in ('on', 'reboot')
                 for process in starts(entries, record) + held_restart(entries, record)}
+    recorded.update(map(id, restarts_across_power_loss(entries)))
     for process in of(entries, 'process', incoming=False):
         if id(process) not in recorded and not by_others(entries, process, process['begin']):
             yield process, 'started without an audit record'

@@ -105,6 +105,15 @@ CASES = {
            ('once', 'whose restart is held', 'its restart is held', [process(30, 35)], []),
            ('twice', 'whose restart is held', 'its restart is held', [process(30, 35), process(50, None)], ['starts without record']),
            ('once', 'whose start has failed', '', [process(30, 35)], ['starts without record'])]},
+    **{f'a guest that starts {when} after a power loss {how}': (
+        [process(0, 10.5), op(12, 16, 'cut_power', host='a'), op(35, 35, 'crash', guest='vm'), process(30, 35), *more], rules)
+       for when, how, more, rules in [
+           ('once', 'during its reboot', [request(10, 12, 'reboot', 255)], []),
+           ('twice', 'during its reboot', [request(10, 12, 'reboot', 255), process(50, None)], ['starts without record']),
+           ('once', 'during its off', [request(10, 12, 'off', 255)], ['starts without record']),
+           ('once', 'during a request to another host', [request(10, 12, 'reboot', 255, host='b')], ['starts without record']),
+           ('once', 'that follows the record of its reboot',
+            [request(10, 11, 'reboot', 0), record(10, 11, 'reboot', 'off-start-failed')], ['starts without record'])]},
     'a guest that is recorded as started but was not': ([record(10, 11, 'on', 'on')], ['records without start']),
     'a guest that is rebooted, and that its administrator restores from a file before it is started': (
         [process(0, 10.5), record(10, 14, 'reboot', 'rebooted'), op(10.6, 14, 'restore', guest='vm'),
