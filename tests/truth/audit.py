@@ -114,21 +114,29 @@ def starts(entries, record):
             if record['begin'] - MARGIN < process['begin'] < record['end'] + MARGIN]
 
 
+def next_process(entries, guest, host, after):
+    """A list of one, or an empty one."""
+    later = [process for process in of(entries, 'process', guest=guest, host=host) if process['begin'] > after]
+    return sorted(later, key=lambda process: process['begin'])[:1]
+
+
 def held_restart(entries, record):
     """If the record says that the restart is held: the guest's next process on that host, which has no record of its own."""
-    later = [process for process in of(entries, 'process', guest=record['guest'], host=record['host']) if process['begin'] > record['end']]
-    return sorted(later, key=lambda process: process['begin'])[:1] if 'restart is held' in record.get('reason', '') else []
+    return next_process(entries, record['guest'], record['host'], record['end']) if 'restart is held' in record.get('reason', '') else []
+
+
+def is_cut_before_its_record(entries, request, cut):
+    may_be_running = request['host'] in (cut['host'], '*') and request['begin'] < cut['begin'] < request['begin'] + OPERATION_TIMEOUT
+    return may_be_running and not any(record['begin'] > request['begin'] - MARGIN and record['end'] < cut['begin']
+                                      for record in of(entries, 'record', guest=request['guest'], host=cut['host'], action='reboot'))
 
 
 def restarts_across_power_loss(entries):
     """A reboot stores its restart before it writes its record. If the host loses power in between, it starts the guest after its boot."""
     for op in of(entries, 'operation', name='cut_power'):
         for request in of(entries, 'request', action='reboot'):
-            if request['host'] in (op['host'], '*') and request['begin'] < op['begin'] < request['begin'] + OPERATION_TIMEOUT and \
-                    not any(record['begin'] > request['begin'] - MARGIN and record['end'] < op['begin']
-                            for record in of(entries, 'record', guest=request['guest'], host=op['host'], action='reboot')):
-                later = [process for process in of(entries, 'process', guest=request['guest'], host=op['host']) if process['begin'] > op['begin']]
-                yield from sorted(later, key=lambda process: process['begin'])[:1]
+            if is_cut_before_its_record(entries, request, op):
+                yield from next_process(entries, request['guest'], op['host'], op['begin'])
 
 
 def start_hangs(entries, request):
