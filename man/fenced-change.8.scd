@@ -98,9 +98,9 @@ queries before a destroy together get half a second. For example, if the backup 
 A domain that may be migrating is different (see QUIET DOMAINS), because only libvirt can tell whether the guest has left this host. The fence of such a domain waits
 wherever *virsh destroy* waits: for a hung libvirtd, for dead storage, and for a hook script that libvirt runs for the domain.
 
-A paused domain can complete its migration without an event from libvirt. The fence therefore aborts that migration first. If QEMU hangs so that the
-migration cannot be aborted, or if a remote libvirt does not report its job, the domain is destroyed after six seconds. It is then reported as off
-only if the other hosts confirm that they do not run it.
+A paused domain can complete its migration without an event from libvirt. The fence therefore aborts that migration first, and waits for
+libvirt to confirm the abort. If QEMU hangs so that the migration cannot be aborted, or if a remote libvirt does not report its job, the domain
+is destroyed after six seconds. It is then reported as off only if the other hosts confirm that they do not run it.
 
 While a query waits for a hook script of one domain, libvirt cannot create any other domain. So fence-virt does not ask libvirt about a domain that
 fence-virt itself is starting, nor about a domain for which a query has just gone unanswered.

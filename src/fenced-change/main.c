@@ -54,7 +54,7 @@ static void report_exit(void) {
 }
 
 static uint64_t budget_end(const ChangeRequest *request, uint64_t default_usec) {
-        return now_monotonic() +
+        return now_monotonic() + request->budget_sec * USEC_PER_SEC +
                (request->budget > 0 ? (request->budget - 1U) * CHANGE_BUDGET_UNIT_USEC : default_usec);
 }
 

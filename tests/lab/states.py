@@ -32,6 +32,7 @@ SLACK = {'off': 4, 'reboot': 9}     # seconds more than the control, on a busy m
 KILL_DELAY = 10                     # seconds between libvirt's SIGTERM and its SIGKILL, for which a fence must not wait
 REFUSAL_TIMEOUT = 8                 # OperationTimeoutSec= for refusals, which may wait that long for a migration to end
 HEALTHY_DELAY = 0.3                 # seconds
+SLOW_DELAY = 3                      # seconds; longer than the queries before a destroy may take together
 NUMBERS = itertools.count(1)        # of domains
 
 WITHOUT_LIBVIRT = 'alone'           # the fourth action
@@ -45,6 +46,7 @@ NEEDS_LIBVIRT = {'START': 'being started', 'RESTORE': 'being started|managed sav
 HEALTHY = 'healthy'                     # what holds up the job ends just after the request
 STUCK = 'stuck'                         # it ends after the reply
 STOPPED = 'QEMU stopped'                # the same, and QEMU gets SIGSTOP in that state
+SLOW = 'QEMU slow'                      # QEMU stands still from the request on, for SLOW_DELAY
 STOPPED_FIRST = 'QEMU stopped first'    # QEMU gets SIGSTOP before the job, whose first monitor command hangs
 DEADLOCKED = 'QEMU deadlocks'           # like STUCK, and QEMU takes SIGTERM without exiting
 IDLE = HEALTHY, STOPPED
@@ -121,7 +123,11 @@ TABLE = [
     Row('outgoing migration of a suspended guest', call('migrate', paused=True), 'PAUSED_USER', 'MIGRATION_OUT', [HEALTHY], migrates=True),
     Row('outgoing migration of a suspended guest', call('migrate', paused=True), 'PAUSED_USER', 'MIGRATION_OUT', [STOPPED],
         refusal='(?i)migrat', migrates=True, may_crash=True),
+    Row('outgoing migration of a suspended guest', call('migrate', paused=True), 'PAUSED_USER', 'MIGRATION_OUT', [SLOW], migrates=True,
+        may_crash=True),
     Row('guest suspended during its migration', Guest.suspend_while_migrating, 'PAUSED_MIGRATION', 'MIGRATION_OUT', [HEALTHY], migrates=True),
+    Row('guest suspended during its migration', Guest.suspend_while_migrating, 'PAUSED_MIGRATION', 'MIGRATION_OUT', [SLOW], migrates=True,
+        may_crash=True),
     *(Row(*row, refusal='(?i)migrat', migrates=True) for row in (
         ('migration that has sent all memory', Guest.migrate_until_sent, 'PAUSED_MIGRATION', 'MIGRATION_OUT', (STUCK, STOPPED)),
         ('migration of a suspended guest that has sent all memory', call('migrate_until_sent', paused=True), 'PAUSED_USER', 'MIGRATION_OUT',
@@ -188,7 +194,10 @@ class Trial:
     def timed(self, *argv):
         may_crash = self.row.may_crash and self.action != WITHOUT_LIBVIRT
         before = may_crash and libvirtd()
-        timer = threading.Timer(HEALTHY_DELAY, self.guest.release if self.row.variant == HEALTHY else int)
+        if self.row.variant == SLOW:
+            self.guest.stop_qemu()
+        delay = SLOW_DELAY if self.row.variant == SLOW else HEALTHY_DELAY
+        timer = threading.Timer(delay, self.guest.release if self.row.variant in (HEALTHY, SLOW) else int)
         begin = time.monotonic()
         timer.start()
         done = hosts.run(*argv, check=False, timeout=90)

@@ -111,7 +111,9 @@ static void reach_libvirt(Run *run) {
         Worker *worker = &run->world.worker;
 
         if (run->world.daemon != DAEMON_SERVING) {
-                const KillStep failure = { STEP_FAIL, CAUSE_NO_LIBVIRT, worker->progress };
+                const KillStep failure = {
+                        .kind = STEP_FAIL, .cause = CAUSE_NO_LIBVIRT, .progress = worker->progress
+                };
 
                 check_step(run, &failure);
                 finish(run);

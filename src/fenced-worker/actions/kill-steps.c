@@ -90,11 +90,24 @@ static ActionOutcome begin_kill(KillActions *actions, const KillProgress *progre
         return OUTCOME_DONE;
 }
 
-static ActionOutcome abort_migration(Observer *o, const KillProgress *progress) {
+/* Like wait_briefly(), a wait with a deadline of its own is not charged to the budget. */
+static ChangeReply ask_to_abort(Observer *o, uint64_t answer_deadline_usec) {
+        Libvirt *libvirt = o->libvirt;
+
+        if (answer_deadline_usec <= libvirt->budget_end_usec)
+                return libvirt_change(libvirt, o->uuid, CHANGE_ABORT_MIGRATION);
+        call_limit_end(); /* the domain may have been quiet when the kill began */
+        libvirt->budget_end_usec = min_usec(answer_deadline_usec, o->job->input.deadline_usec);
+        const ChangeReply reply = libvirt_change(libvirt, o->uuid, CHANGE_ABORT_MIGRATION);
+        libvirt->budget_end_usec = now_monotonic() + KILL_BUDGET_USEC;
+        return reply;
+}
+
+static ActionOutcome abort_migration(Observer *o, const KillStep *step) {
         /* An abort that hangs keeps the domain's job, and with it the definition. */
-        if (progress->abort == ABORT_NONE && o->job->input.request.action == ACTION_REBOOT)
+        if (step->progress.abort == ABORT_NONE && o->job->input.request.action == ACTION_REBOOT)
                 (void) libvirt_change(o->libvirt, o->uuid, CHANGE_KEEP_DEFINITION);
-        const ChangeReply reply = libvirt_change(o->libvirt, o->uuid, CHANGE_ABORT_MIGRATION);
+        const ChangeReply reply = ask_to_abort(o, step->answer_deadline_usec);
 
         switch (reply.error) {
         case 0:
@@ -225,7 +238,7 @@ ActionOutcome kill_step_execute(KillActions *actions, const KillStep *step) {
         case STEP_BEGIN:
                 return begin_kill(actions, &step->progress);
         case STEP_ABORT:
-                return abort_migration(o, &step->progress);
+                return abort_migration(o, step);
         case STEP_DESTROY:
         case STEP_DESTROY_QUIET:
                 return destroy_domain(o, step->kind == STEP_DESTROY_QUIET);

@@ -158,7 +158,8 @@ static ChangeReply change_until(
                 return reply;
         uint64_t now = now_monotonic(),
                  left = now < libvirt->budget_end_usec ? libvirt->budget_end_usec - now : 0;
-        request.budget = (uint8_t) (1 + left / CHANGE_BUDGET_UNIT_USEC);
+        request.budget = (uint8_t) (1 + left % USEC_PER_SEC / CHANGE_BUDGET_UNIT_USEC);
+        request.budget_sec = (uint8_t) (min_usec(left, UINT8_MAX * USEC_PER_SEC) / USEC_PER_SEC);
         trace_log(libvirt->trace, "Waiting for fenced-change to %s the domain.", change_describe(kind));
         return change_call(libvirt, &request, deadline_usec, NULL);
 }

@@ -19,7 +19,7 @@ typedef struct Deciding {
 } Deciding;
 
 static inline KillStep step_because(const Deciding *d, StepKind kind, Cause cause) {
-        return (KillStep){ kind, cause, d->progress };
+        return (KillStep){ .kind = kind, .cause = cause, .progress = d->progress };
 }
 
 static inline KillStep step_into(Deciding *d, StepKind kind, KillStage next) {

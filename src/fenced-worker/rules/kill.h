@@ -131,6 +131,7 @@ typedef struct KillStep {
         StepKind kind;
         Cause cause; /* of a failure or a wait */
         KillProgress progress; /* for the next decision */
+        uint64_t answer_deadline_usec; /* STEP_ABORT: until when to wait for libvirt; 0: within the budget */
 } KillStep;
 
 static inline bool step_needs_grant(StepKind kind) {

@@ -75,6 +75,14 @@ static Settlement settle_undecided(const Deciding *d) {
         return has_patience(d) || is_switchover(condition) ? SETTLEMENT_WAIT : SETTLEMENT_IN_DOUBT;
 }
 
+uint64_t migration_abort_deadline(const Deciding *d) {
+        if (settle_undecided(d) != SETTLEMENT_WAIT)
+                return 0;
+        uint64_t last_usec = wait_deadline(d) - KILL_REPLY_MARGIN_USEC;
+        return is_switchover(fact_condition(d->e)) ? last_usec
+                                                   : min_usec(last_usec, settling_since(d) + PATIENCE_USEC);
+}
+
 bool migration_was_aborted_early(const Deciding *d) {
         if (d->progress.abort != ABORT_EARLY || !is_local_qemu(d->e))
                 return false;

@@ -27,6 +27,10 @@ typedef enum Settlement {
         SETTLEMENT_SETTLED,
 } Settlement;
 
+/* How long the kill would wait anyway if its abort got no answer; 0: not at all. Only the answer can show that the abort was early. Without
+ * it, the resume that a slow abort causes looks like a split brain. */
+uint64_t migration_abort_deadline(const Deciding *d);
+
 /* The log tells the aborted migration from a later one. */
 bool migration_was_aborted_early(const Deciding *d);
 

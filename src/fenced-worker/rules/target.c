@@ -133,7 +133,9 @@ static KillStep abort_migration(Deciding *d) {
         if (is_local_qemu(d->e))
                 d->progress.log_mark = fact_log(d->e).mark;
         d->progress.settling_usec = settling_since(d);
-        return step_into(d, STEP_ABORT, KILL_AFTER_ABORT);
+        KillStep step = step_into(d, STEP_ABORT, KILL_AFTER_ABORT);
+        step.answer_deadline_usec = migration_abort_deadline(d);
+        return step;
 }
 
 static bool has_ended_quietly(Evaluation *e) {

@@ -83,12 +83,15 @@ typedef struct ChangeRequest {
                         Trace trace; /* with `uuid`. Zero before release 0.4.0 */
                 };
         };
-        /* KILL_FOR_REBOOT, KEEP_DEFINITION, ABORT_MIGRATION: what is left of KILL_BUDGET_USEC, in 10 ms plus one; 0: all of it.
+        /* KILL_FOR_REBOOT, KEEP_DEFINITION, ABORT_MIGRATION: how long to wait for libvirt, in 10 ms plus one; 0: KILL_BUDGET_USEC.
          * LOCATE_DISKS: the same; 0: LOCATE_USEC */
         uint8_t budget;
         /* KILL, KILL_FOR_REBOOT: if the domain is quiet until its QEMU exits, send an extra reply then, with CHANGE_EXITED */
         uint8_t reports_exit;
-        uint8_t depth; /* READ_FILES: a ReadDepth */
+        union {
+                uint8_t depth; /* READ_FILES: a ReadDepth */
+                uint8_t budget_sec; /* is added to `budget`. Zero before release 0.7.0 */
+        };
 } ChangeRequest;
 
 typedef struct ChangeReply {

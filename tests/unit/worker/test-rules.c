@@ -139,6 +139,32 @@ Test(rules, a_snapshot_does_not_delay_the_kill) {
                 "method=pidfd observed=libvirt,job,status,log,target,markers lookup=found condition=paused-save status=yes activity=save status-job=other log=here target=alive granted=yes stage=quiet -> destroy");
 }
 
+/* For a request that has just arrived, and waits for `timeout_usec`. */
+static uint64_t abort_wait_usec(const char *condition, uint64_t timeout_usec) {
+        const uint64_t now_usec = USEC_PER_SEC;
+        const KillRequest request = { .deadline_usec = now_usec + timeout_usec,
+                .requester_deadline_usec = now_usec + timeout_usec };
+        char text[RULES_LINE_SIZE];
+        RulesLine line;
+
+        (void) snprintf(text, sizeof(text),
+                "method=pidfd observed=libvirt,job,status,log,target lookup=found condition=%s job=out status=yes activity=migration status-job=out log=migration log-mark=1 target=alive granted=yes stage=ordered origin=boot -> abort",
+                condition);
+        cr_assert_eq(rules_line_parse(text, &line), 0, "%s", text);
+        Evaluation e = { &line.input.site, &line.input.facts };
+        const KillStep step = kill_decide(&e, &request, line.input.progress, now_usec);
+        cr_assert(e.missing == SOURCE_NONE && step.kind == STEP_ABORT, "%s", text);
+        return step.answer_deadline_usec > 0 ? step.answer_deadline_usec - now_usec : 0;
+}
+
+Test(rules, an_abort_is_awaited_as_long_as_the_kill_would_wait_without_it) {
+        cr_expect_eq(abort_wait_usec("running", 20 * USEC_PER_SEC), 0);
+        cr_expect_eq(abort_wait_usec("paused", 20 * USEC_PER_SEC), 6 * USEC_PER_SEC);
+        cr_expect_eq(abort_wait_usec("paused", 3 * USEC_PER_SEC), 3 * USEC_PER_SEC - KILL_REPLY_MARGIN_USEC);
+        cr_expect_eq(abort_wait_usec("paused-migration", 20 * USEC_PER_SEC),
+                20 * USEC_PER_SEC - KILL_REPLY_MARGIN_USEC);
+}
+
 Test(rules, only_an_early_abort_explains_a_resumed_migration) {
         expect(RULE_KILL,
                 "method=pidfd observed=libvirt,log lookup=found condition=running-cancelled log=migration log-mark=5 stopped=yes resumed=yes granted=yes stage=after-await-stop abort=early was=running-cancelled mark=5 -> record-end");
