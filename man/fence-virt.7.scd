@@ -308,7 +308,8 @@ remote libvirt or a driver other than QEMU, it deletes the image.
 
 Once a migration has sent all memory, it is too late to abort it. If libvirt then resumes the guest here, the destination may be running
 it too. A request destroys the local instance, but fails. Check that the destination does not run the guest, and then start it here with
-_virsh start_.
+_virsh start_. A guest that was suspended during its migration looks the same after libvirt has resumed it. Its fence therefore fails in the same
+way, unless the fence itself has aborted the migration and libvirt has confirmed that.
 
 ## Local and shared disks
 

@@ -99,7 +99,7 @@ A domain that may be migrating is different (see QUIET DOMAINS), because only li
 wherever *virsh destroy* waits: for a hung libvirtd, for dead storage, and for a hook script that libvirt runs for the domain.
 
 A paused domain can complete its migration without an event from libvirt. The fence therefore aborts that migration first, and waits for
-libvirt to confirm the abort. If QEMU hangs so that the migration cannot be aborted, or if a remote libvirt does not report its job, the domain
+libvirt to confirm the abort. If QEMU or libvirt is too slow for that, or if a remote libvirt does not report its job, the domain
 is destroyed after six seconds. It is then reported as off only if the other hosts confirm that they do not run it.
 
 While a query waits for a hook script of one domain, libvirt cannot create any other domain. So fence-virt does not ask libvirt about a domain that
