@@ -222,7 +222,12 @@ static StartDaemon connect_to_libvirt(Libvirt *libvirt, Job *job) {
         return libvirt_connect(libvirt, job) < 0 ? START_DAEMON_SILENT : START_DAEMON_ANSWERS;
 }
 
-/* Nothing but libvirt is known here, and no other host can be asked after the request has taken its lock. */
+/* A kill ends when a local QEMU has exited, and libvirt may report that instance as running for a while. Elsewhere only libvirt can tell. */
+static bool finds_qemu(const Libvirt *libvirt, const FenceRequest *request, StartDomain domain) {
+        return libvirt->proof_method == PROOF_BY_PIDFD ? has_qemu(request) : domain >= START_DOMAIN_STARTING;
+}
+
+/* No other host can be asked after the request has taken its lock. */
 static StartEnd start_directly(Libvirt *libvirt, Job *job, const IntentFile *intent, HeldStart held,
         StartProgress progress, uint64_t until_usec) {
         for (StartFacts facts = {};;) {
@@ -235,7 +240,7 @@ static StartEnd start_directly(Libvirt *libvirt, Job *job, const IntentFile *int
                         facts.daemon = connect_to_libvirt(libvirt, job);
                 else if (step.kind == START_STEP_LOOK_UP) {
                         start_look_up(libvirt->connection, &held, &facts);
-                        facts.has_qemu = facts.domain >= START_DOMAIN_STARTING;
+                        facts.has_qemu = finds_qemu(libvirt, &job->input.request, facts.domain);
                         facts.image = IMAGE_NONE; /* the kill has deleted it */
                 } else if (step.kind == START_STEP_ATTEMPT) {
                         progress = attempt(libvirt, job, intent, &held, &facts, progress);
