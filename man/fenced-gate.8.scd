@@ -158,6 +158,8 @@ These events change the wait:
   is restarted once.
 - If QEMU has not set up its devices two seconds after its launch, as on dead storage, the host reports success as soon as the wait has lasted five
   seconds. If that start then fails, the guest stays off.
+- If the executor cannot write to _/run/fence-virt-hook/held_, the host replies at once, and the guest stays off. *fence-virtctl* warns of
+  that directory. The same happens while an upgrade from release 0.3.0 or earlier is being installed. Start the guest with *virsh start*.
 
 Pacemaker sends _off_ and then _on_ instead of _reboot_ if a fencing level has two devices. For a guest with shared disks, the host accepts the _on_
 only within five seconds of its reply to the _off_. The _on_ then waits for the launch in the same way. A later _on_ fails: the guest stays off,

@@ -278,7 +278,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 .cure = "reinstall the package, then run: systemctl restart {path}" },
         [PROBLEM_ANY_PATH_NOT_EXECUTABLE] = { "any/path-not-executable", FAIL, .cause = "{program}, the program of {service}, is not executable",
                 .cure = "correct its mode", .commands = "chmod 0755 {program}\n" RESTART_PATH },
-        [PROBLEM_DIRECTORY_UNUSABLE] = { "directory-unusable", WARN(NONE), "a restart that has to wait would be lost",
+        [PROBLEM_DIRECTORY_UNUSABLE] = { "directory-unusable", WARN(RESTART), "guests may not come back from a reboot",
                 "{subject} is missing, or the executor may not write to it", "create it again", CREATE_FILES },
         [PROBLEM_DIRECTORY_UNUSABLE_IMAGES] = { "directory-unusable/images", WARN(STOPPED_GUEST), "a guest with a managed save image cannot be fenced",
                 "{subject} is missing", .commands = CREATE_FILES },

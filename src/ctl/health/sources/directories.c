@@ -91,7 +91,7 @@ static void find_faults_of_starts(Gathering *g) {
         find_closed(g);
         if (!find_unwritable(g, GATE_LEASE_DIR))
                 (void) find_unwritable(g, LIBVIRT_STATUS_DIR);
-        /* A worker creates a missing IMAGE_QUEUE_DIR. Without GATE_HELD_DIR, it makes the start itself. */
+        /* A worker creates a missing IMAGE_QUEUE_DIR. Without GATE_HELD_DIR, it makes only some starts itself. */
         if (!path_may_exist(GATE_DIR))
                 add_fault(g, DIRECTORY_LACKS_IMAGES, GATE_DIR, NULL);
         else if (takes_no_records())
