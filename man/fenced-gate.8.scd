@@ -158,8 +158,6 @@ These events change the wait:
   is restarted once.
 - If QEMU has not set up its devices two seconds after its launch, as on dead storage, the host reports success as soon as the wait has lasted five
   seconds. If that start then fails, the guest stays off.
-- If the executor cannot write to _/run/fence-virt-hook/held_, the host replies at once, and the guest stays off. *fence-virtctl* warns of
-  that directory. The same happens while an upgrade from release 0.3.0 or earlier is being installed. Start the guest with *virsh start*.
 
 Pacemaker sends _off_ and then _on_ instead of _reboot_ if a fencing level has two devices. For a guest with shared disks, the host accepts the _on_
 only within five seconds of its reply to the _off_. The _on_ then waits for the launch in the same way. A later _on_ fails: the guest stays off,
@@ -167,6 +165,12 @@ and *fence-virtctl* shows the same warning. Pacemaker logs that failure, but cou
 
 Just before libvirt launches QEMU, the hook checks once more that the request is still open, or that _OnlyHost=yes_ is still set. That setting counts as
 withdrawn as soon as it is gone from the files, even before a reload.
+
+That check needs a record in _/run/fence-virt-hook/held_. The executor cannot write the record if that directory is missing or has the wrong mode, or while an
+upgrade from release 0.3.0 or earlier is being installed. A guest with local disks, or with _OnlyHost=yes_, is then restarted without the check. A guest
+with shared disks stays off after a _reboot_, and an _on_ fails. With the wrong mode, an _off_ can fail too. *fence-virtctl* warns of the directory,
+but does not name the guest. Type the commands of that warning, and check that the guest runs on no other host. Then start the guest with *virsh start*, or
+a transient one with *virsh create*.
 
 ## Dropped starts
 
