@@ -148,6 +148,13 @@ static bool give_up_start(const Libvirt *libvirt, const HeldStart *held) {
         return true;
 }
 
+/* Other requests can report the guest as off once this one has ended, so no launch under PERMIT_KILL may follow. If the record cannot be
+ * removed, the request therefore lasts as long as the permit. */
+static bool leave_start(const HeldStart *held) {
+        return held->permit != PERMIT_KILL || start_permit_was_ended(held, now_boottime()) ||
+               held_remove_exactly(held) >= 0;
+}
+
 static StartEnd await_starter(const Libvirt *libvirt, Job *job, const HeldStart *held, uint64_t until_usec) {
         uint64_t began_usec = now_boottime(), unlaunched_usec = began_usec;
         bool is_for_on = job->input.request.action == ACTION_ON;
@@ -184,14 +191,14 @@ static StartEnd await_starter(const Libvirt *libvirt, Job *job, const HeldStart 
                                 : report.reason[0]          ? report.reason
                                                             : start_cause_text(START_CAUSE_NONE));
                 if (is_for_on && held->permit == PERMIT_KILL && job_is_abandoned(job) &&
-                        !has_qemu(&job->input.request))
+                        !has_qemu(&job->input.request) && leave_start(held))
                         return end_because(job, START_END_HELD, "its requester has stopped waiting");
+                bool waits_long =
+                        start_cause_class(report.progress.cause) != START_WAITS_BRIEFLY && !waits_out_permit;
                 if (start_is_being_attempted(libvirt, held->uuid) &&
                         now_monotonic() < job->input.deadline_usec)
                         until_usec = after_attempt(until_usec);
-                else if ((start_cause_class(report.progress.cause) != START_WAITS_BRIEFLY &&
-                                 !waits_out_permit) ||
-                         now_boottime() >= until_usec)
+                else if ((waits_long || now_boottime() >= until_usec) && leave_start(held))
                         return end_because(job, START_END_HELD,
                                 report.reason[0] ? report.reason : start_cause_text(START_CAUSE_NONE));
         }
