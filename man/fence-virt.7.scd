@@ -128,9 +128,11 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 
 	- for five seconds after an _off_, because kvm1 accepts an _on_ during that time;
 	- for 30 seconds after the agent has timed out on a fence that worked, because kvm1 reports web2 as off when the agent asks again;
-	- while a fence waits for a QEMU that hangs on its storage.
+	- while a fence waits for a QEMU that hangs on its storage;
+	- while a hook script of yours that runs after _50-fence-virt_ delays the restart of web2, even if kvm1 has replied.
 
-	Do not start a guest while its cluster is fencing it, nor on a host that is not connected for 30 seconds afterwards. With "Enabling disk locking" in _shared-storage.md_, libvirt
+	Do not start a guest while its cluster is fencing it, nor on a host that is not connected for 30 seconds afterwards. Give slow scripts in
+	_/etc/libvirt/hooks/qemu.d_ names that sort before _50-fence-virt_. With "Enabling disk locking" in _shared-storage.md_, libvirt
 	refuses the second start.
 
 *Held start*

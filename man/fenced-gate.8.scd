@@ -136,7 +136,7 @@ _libvirt-guests.service_ active although its starts were refused, so that it sti
 A guest with local disks can run nowhere else, so its restart is held for as long as necessary. The same goes for every guest if _OnlyHost=yes_ is
 set. The reply to _reboot_ waits at most five seconds for such a restart.
 
-A guest with shared disks is restarted only *before* the reply. After the reply, somebody might start the guest on another host, and a host
+Without that setting, a guest with shared disks is restarted only *before* the reply. After the reply, somebody might start the guest on another host, and a host
 without peers would not know. For example, if web2 boots from NFS, kvm1 kills web2, waits until libvirt has started web2 again, and then replies.
 The same rule covers a guest that may have a copy on another host; see "Copies on independent hosts" in *fence-virt*(7).
 
@@ -144,7 +144,7 @@ A start has three steps: libvirt prepares the domain and runs the hook scripts, 
 The reply normally follows the last step, but only the launch must come before it. The reply does not wait for the guest to boot.
 
 The reply waits for the launch for up to ten seconds after the kill. While libvirt is busy starting guests or runs a hook script for this guest,
-the reply waits longer: until shortly before the request's deadline, and for at most 25 seconds. If the time runs out, the host still reports success,
+the reply waits longer: until shortly before the request's deadline, and for at most 25 seconds in all. If the time runs out, the host still reports success,
 because the guest is off. The host then does not restart the guest. *fence-virtctl* shows a warning, with the command that starts the guest.
 
 These events change the wait:
@@ -163,14 +163,24 @@ Pacemaker sends _off_ and then _on_ instead of _reboot_ if a fencing level has t
 only within five seconds of its reply to the _off_. The _on_ then waits for the launch in the same way. A later _on_ fails: the guest stays off,
 and *fence-virtctl* shows the same warning. Pacemaker logs that failure, but counts the node as fenced, since the _off_ has succeeded.
 
-Just before libvirt launches QEMU, the hook checks once more that the request is still open, or that _OnlyHost=yes_ is still set. That setting counts as
-withdrawn as soon as it is gone from the files, even before a reload.
+When libvirt is about to launch QEMU, it calls its hook scripts with the operation _start_. fence-virt's hook then checks once more that the start
+is still allowed, and refuses the launch if it is not. For a guest with shared disks, the request must still be open. If the start has relied on
+_OnlyHost=yes_ instead, that setting must still be in the configuration; removing it counts even before a reload.
 
-That check needs a record in _/run/fence-virt-hook/held_. The executor cannot write the record if that directory is missing or has the wrong mode, or while an
-upgrade from release 0.3.0 or earlier is being installed. A guest with local disks, or with _OnlyHost=yes_, is then restarted without the check. A guest
-with shared disks stays off after a _reboot_, and an _on_ fails. With the wrong mode, an _off_ can fail too. *fence-virtctl* warns of the directory,
-but does not name the guest. Type the commands of that warning, and check that the guest runs on no other host. Then start the guest with *virsh start*, or
-a transient one with *virsh create*.
+libvirt runs the scripts in _/etc/libvirt/hooks/qemu.d_ in the order of their names. A script that runs after _50-fence-virt_ delays the launch
+after this last check, possibly until after the reply. If a script of yours can be slow in the operation _start_, give it an earlier name, such as
+_40-storage_.
+
+The last check needs a record in _/run/fence-virt-hook/held_. The executor cannot write the record if that directory is missing or has the wrong mode, or
+while an upgrade from release 0.3.0 or earlier is being installed. Requests then end as follows:
+
+- For a guest with local disks, and for every guest if _OnlyHost=yes_ is set, _reboot_ and _on_ start the guest without the check.
+- For any other guest, _reboot_ succeeds but leaves the guest off, and _on_ fails.
+- With the wrong mode, an _off_ for any guest can fail without killing the guest.
+
+*fence-virtctl* warns of a missing directory or a wrong mode. Type the commands of that warning, or let the upgrade finish. Then look for the reason
+"was not restarted" in *fence-virtctl history* to find the guests that have stayed off. Check that such a guest runs on no other host, and
+start it with *virsh start*, or with *virsh create* if it is transient.
 
 ## Dropped starts
 
