@@ -131,9 +131,9 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	- while a fence waits for a QEMU that hangs on its storage;
 	- while a hook script of yours that runs after _50-fence-virt_ delays the restart of web2, even if kvm1 has replied.
 
-	Do not start a guest while its cluster is fencing it, nor on a host that is not connected for 30 seconds afterwards. Give slow scripts in
-	_/etc/libvirt/hooks/qemu.d_ names that sort before _50-fence-virt_. With "Enabling disk locking" in _shared-storage.md_, libvirt
-	refuses the second start.
+	Do not start a guest while its cluster is fencing it. Unless its old host and its new host are connected to each other, wait another
+	30 seconds. Give slow scripts in _/etc/libvirt/hooks/qemu.d_ names that sort before _50-fence-virt_.
+	With "Enabling disk locking" in _shared-storage.md_, libvirt refuses the second start.
 
 *Held start*
 	If a restart or an autostart cannot be made at once, the host keeps it and makes it later. *fence-virtctl gate* lists these _held

@@ -174,7 +174,8 @@ _40-storage_.
 The last check needs a record in _/run/fence-virt-hook/held_. The executor cannot write the record if that directory is missing or has the wrong mode, or
 while an upgrade from release 0.3.0 or earlier is being installed. Requests then end as follows:
 
-- For a guest with local disks, and for every guest if _OnlyHost=yes_ is set, _reboot_ and _on_ start the guest without the check.
+- For a guest with local disks and no copy on another host, and for every guest if _OnlyHost=yes_ is set, _reboot_ and _on_ start the guest
+  without the check.
 - For any other guest, _reboot_ succeeds but leaves the guest off, and _on_ fails.
 - With the wrong mode, an _off_ for any guest can fail without killing the guest.
 
