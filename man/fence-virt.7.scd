@@ -124,15 +124,18 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	After a reboot request, kvm1 restarts web2. If you start web2 on kvm2 at that moment, the guest runs twice. Connected hosts normally
 	refuse the second start. They can miss it if libvirt or a slow hook script delays the first start after fence-virt's last check.
 
-	A host that is not connected cannot see a start elsewhere at all. If kvm1 is such a host, a start of web2 elsewhere is also unsafe:
+	If kvm1 is not connected to kvm2, it cannot see a start there at all. Starting web2 on kvm2 is then also unsafe:
 
-	- for five seconds after an _off_, because kvm1 accepts an _on_ during that time;
-	- for 30 seconds after the agent has timed out on a fence that worked, because kvm1 reports web2 as off when the agent asks again;
+	- for five seconds after an _off_ request, because an _on_ request can still start web2 on kvm1;
+	- for 30 seconds after a fence that killed web2 but timed out in the agent, because kvm1 answers the agent's next attempt with "off",
+	  even if web2 runs on kvm2 by then;
 	- while a fence waits for a QEMU that hangs on its storage;
 	- while a hook script of yours that runs after _50-fence-virt_ delays the restart of web2, even if kvm1 has replied.
 
-	Do not start a guest while its cluster is fencing it. Unless its old host and its new host are connected to each other, wait another
-	30 seconds. Give slow scripts in _/etc/libvirt/hooks/qemu.d_ names that sort before _50-fence-virt_.
+	Give slow scripts in _/etc/libvirt/hooks/qemu.d_ names that sort before _50-fence-virt_; the following rules are safe only then.
+	Do not start a guest while its cluster is fencing it. Afterwards, you can start it on its old host, or on a host that is connected to
+	the old host. Before you start it on any other host, wait 30 seconds. Then check on the old host that *fence-virtctl gate* lists no held
+	start for the guest, and after that, that *virsh list* does not show it.
 	With "Enabling disk locking" in _shared-storage.md_, libvirt refuses the second start.
 
 *Held start*

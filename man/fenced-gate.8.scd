@@ -133,12 +133,14 @@ _libvirt-guests.service_ active although its starts were refused, so that it sti
 
 ## On a single host
 
-A guest with local disks can run nowhere else, so its restart is held for as long as necessary. The same goes for every guest if _OnlyHost=yes_ is
-set. The reply to _reboot_ waits at most five seconds for such a restart.
+A guest with local disks normally cannot run on another host, so its restart is held for as long as necessary. The same goes for every guest if
+_OnlyHost=yes_ is set. The reply to _reboot_ waits at most five seconds for such a restart.
 
 Without that setting, a guest with shared disks is restarted only *before* the reply. After the reply, somebody might start the guest on another host, and a host
 without peers would not know. For example, if web2 boots from NFS, kvm1 kills web2, waits until libvirt has started web2 again, and then replies.
-The same rule covers a guest that may have a copy on another host; see "Copies on independent hosts" in *fence-virt*(7).
+
+A guest whose own disks are local counts as having local disks, even if it also has a shareable disk on a SAN. But if _AllowAbsent=_ lists a guest
+with such a shareable disk, it counts as having shared disks, because it may have a copy on another host; see "Copies on independent hosts" in *fence-virt*(7).
 
 A start has three steps: libvirt prepares the domain and runs the hook scripts, launches the QEMU process, and waits until QEMU has set up its devices.
 The reply normally follows the last step, but only the launch must come before it. The reply does not wait for the guest to boot.
@@ -146,6 +148,7 @@ The reply normally follows the last step, but only the launch must come before i
 The reply waits for the launch for up to ten seconds after the kill. While libvirt is busy starting guests or runs a hook script for this guest,
 the reply waits longer: until shortly before the request's deadline, and for at most 25 seconds in all. If the time runs out, the host still reports success,
 because the guest is off. The host then does not restart the guest. *fence-virtctl* shows a warning, with the command that starts the guest.
+Only a start that has already passed the hook's last check, which is described below, can still launch the guest.
 
 These events change the wait:
 
@@ -156,8 +159,8 @@ These events change the wait:
   try again. The fence still succeeds. If that one start has failed, the guest stays off, and *fence-virtctl* shows the same warning.
 - An _off_ request for the guest ends the wait, and the guest stays off. A second _reboot_ request waits together with the first, and the guest
   is restarted once.
-- If QEMU has not set up its devices two seconds after its launch, as on dead storage, the host reports success as soon as the wait has lasted five
-  seconds. If that start then fails, the guest stays off.
+- If QEMU has not set up its devices two seconds after its launch, as on dead storage, the host reports success, but no earlier than
+  five seconds after the kill. If that start then fails, the guest stays off.
 
 Pacemaker sends _off_ and then _on_ instead of _reboot_ if a fencing level has two devices. For a guest with shared disks, the host accepts the _on_
 only within five seconds of its reply to the _off_. The _on_ then waits for the launch in the same way. A later _on_ fails: the guest stays off,
@@ -171,17 +174,16 @@ libvirt runs the scripts in _/etc/libvirt/hooks/qemu.d_ in the order of their na
 after this last check, possibly until after the reply. If a script of yours can be slow in the operation _start_, give it an earlier name, such as
 _40-storage_.
 
-The last check needs a record in _/run/fence-virt-hook/held_. The executor cannot write the record if that directory is missing or has the wrong mode, or
-while an upgrade from release 0.3.0 or earlier is being installed. Requests then end as follows:
+The last check needs a record in _/run/fence-virt-hook/held_. _fence-virt-exec.service_ cannot write the record if that directory is missing or has
+the wrong mode, or while an upgrade from release 0.3.0 or earlier is being installed. Requests then end as follows:
 
-- For a guest with local disks and no copy on another host, and for every guest if _OnlyHost=yes_ is set, _reboot_ and _on_ start the guest
-  without the check.
+- If _OnlyHost=yes_ is set, or the guest counts as having local disks, _reboot_ and _on_ start the guest without the check.
 - For any other guest, _reboot_ succeeds but leaves the guest off, and _on_ fails.
-- With the wrong mode, an _off_ for any guest can fail without killing the guest.
+- An _off_ first removes the guest's records from that directory. If the wrong mode prevents that, the _off_ fails and the guest keeps running.
 
-*fence-virtctl* warns of a missing directory or a wrong mode. Type the commands of that warning, or let the upgrade finish. Then look for the reason
-"was not restarted" in *fence-virtctl history* to find the guests that have stayed off. Check that such a guest runs on no other host, and
-start it with *virsh start*, or with *virsh create* if it is transient.
+The status, which *fence-virtctl* prints without arguments, warns of a missing directory or a wrong mode. Type the commands of that warning,
+or let the upgrade finish. Then look for the reason "was not restarted" in *fence-virtctl history* to find the guests that have stayed off.
+Check that such a guest runs on no other host, and start it with *virsh start*, or with *virsh create* if it is transient.
 
 ## Dropped starts
 
