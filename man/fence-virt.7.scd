@@ -132,11 +132,15 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	- while a fence waits for a QEMU that hangs on its storage;
 	- while a hook script of yours that runs after _50-fence-virt_ delays the restart of web2, even if kvm1 has replied.
 
-	Give slow scripts in _/etc/libvirt/hooks/qemu.d_ names that sort before _50-fence-virt_; the following rules are safe only then.
-	Do not start a guest while its cluster is fencing it. Afterwards, you can start it on its old host, or on a host that is connected to
-	the old host. Before you start it on any other host, wait 30 seconds. Then check on the old host that *fence-virtctl gate* lists no held
-	start for the guest, and after that, that *virsh list* does not show it.
-	With "Enabling disk locking" in _shared-storage.md_, libvirt refuses the second start.
+	On every host, give your scripts in _/etc/libvirt/hooks/qemu.d_ names that sort before _50-fence-virt_ if they wait for anything, such as storage.
+	Do not start web2 until Pacemaker has reported the fence as successful. You can then start web2 on kvm1. Before you start it on kvm2 instead:
+
+	. If the two hosts are not connected, wait 30 seconds after that report, for _off_ as for _reboot_.
+	. As root on kvm1, check that *fence-virtctl gate* lists no held start for web2. *fence-virtctl gate cancel web2* cancels one.
+	. Then check that *virsh list* on kvm1 does not show web2. If it does, web2 has been restarted, so migrate it instead. If the command hangs,
+	  libvirt may be starting web2, so wait for the output. If the cause is a hook script, repair what it waits for, and repeat both checks.
+
+	As a further protection, follow "Enabling disk locking" in _shared-storage.md_. libvirt then refuses the second start.
 
 *Held start*
 	If a restart or an autostart cannot be made at once, the host keeps it and makes it later. *fence-virtctl gate* lists these _held
