@@ -299,6 +299,11 @@ def predict(trials):
         report('the verdict of status is that of the members', f'{status["summary"]}: {status["problems"]}')
 
 
+def remove(trials):
+    with ThreadPoolExecutor(CONTROL_BATCH) as pool:
+        list(pool.map(lambda trial: trial.guest.remove(), trials))
+
+
 def run_batch(trials):
     def each(method, threads=len(trials)):
         with ThreadPoolExecutor(threads) as pool:
@@ -317,10 +322,13 @@ def run_batch(trials):
     elif produced := [trial for trial in trials if not trial.problems]:
         predict(produced)
         each(Trial.fence)
-    with ThreadPoolExecutor(len(trials)) as pool:
-        list(pool.map(lambda trial: trial.guest.remove(), trials))
+    # Our own kill of a guest that still migrates, as after a refusal, can crash libvirt 9.0 too. That says nothing about the action.
+    migrating = [trial for trial in trials if trial.row.migrates and trial.old and not trial.old.has_exited()]
+    remove([trial for trial in trials if trial not in migrating])
     if libvirtd() != before and not trials[0].row.may_crash:
         report(f'libvirtd survives {trials[0].action}', f'it crashed in one of: {"; ".join(str(trial.row) for trial in trials)}')
+    remove(migrating)
+    libvirtd()
 
 
 def run(rows, action, peer, size):
