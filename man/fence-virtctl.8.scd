@@ -416,6 +416,7 @@ in doubt.
 
 *gate* cancel _DOMAIN_
 	Drop the held start that *gate* lists under this name or UUID, or the warning about a dropped one. The domain's autostart setting stays.
+	If libvirt is already about to launch QEMU, the guest still starts, so check *virsh list* afterwards.
 
 *gate* open [--force]
 	Open the gate without the other hosts. *A host that treats this one as down then reports its running guests as off*, so
