@@ -4,7 +4,7 @@
 /* The executor's top-level state. Only main.c and executor.c see all of it; each subfolder gets its own part. */
 
 #include "configuration.h"
-#include "guests/session.h"
+#include "guests/steps.h"
 #include "management/health.h"
 #include "management/load-check.h"
 #include "peers/hosts.h"

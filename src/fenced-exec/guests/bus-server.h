@@ -4,7 +4,7 @@
 /* The server of the private bus, over which listeners relay their guests' requests; names.h lists the calls. A listener
  * that sends anything else, or does not read, is disconnected. bus-filter.h has further limits. */
 
-#include "guests/session.h"
+#include "guests/steps.h"
 
 #include <sys/queue.h>
 #include <sys/types.h>

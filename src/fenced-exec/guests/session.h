@@ -1,19 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Handles one guest request, from the packet to the reply.
- *
- * The session first identifies the requester: by key over TCP and multicast, through the kernel and the backends on
- * serial channels, and by either or both over vsock. A RequestContext then executes the request.
+/* One guest request, from the packet to the reply: its state, its answers to the listener, and the ways in which it ends. steps.h drives it.
  *
  * A guest that hangs up before the domain may have changed cancels its request. After that point the session continues,
- * so that the outcome is audited: a guest may well fence itself.
- *
- * Of two guests that fence each other, one must survive. The operation queue sees to that if it knows their domains. Otherwise the second
- * requester is challenged only after the first request has ended, so that a guest that was killed cannot answer.
- *
- * A channel carries one request at a time. If the guest has announced that it polls, a request that takes long is answered with
- * "pending", and continues for as long as the polls do. */
+ * so that the outcome is audited: a guest may well fence itself. */
 
 #include "guests/announcement.h"
 #include "guests/multicast.h"
@@ -46,11 +37,6 @@ typedef struct Guests {
         LIST_HEAD(, Session) sessions;
         size_t n;
 } Guests;
-
-/* callback: the socket of fenced-callback. *guests must be zeroed. The caller owns the keyring, the replay list and the limits. */
-void guests_init(Guests *guests, Dispatcher *dispatcher, const char *callback);
-/* Frees the sessions without audit records. */
-void guests_done(Guests *guests);
 
 /* The call expected next. A listener that makes any other call is dropped. */
 typedef enum SessionPhase {
@@ -102,22 +88,34 @@ struct Session {
         void *gone_userdata;
 };
 
-/* Runs the synchronous checks of Open. Takes the pidfd out of *origin. -EACCES: refused and audited. -EALREADY: another
- * session has this request. -EBUSY, -ENOMEM. */
-int session_open(Guests *guests, Origin *origin, const uint8_t *bytes, Session **ret);
+extern const char left_to_others[];
 
-/* The steps of a session. Each returns NULL, or the reason to refuse the session. */
+/* Takes the pidfd out of *origin. identified: gets the session as its userdata. -EBUSY, -ENOMEM. */
+int session_new(Guests *guests, Origin *origin, IdentifyDone identified, Session **ret);
 
-/* Identifies the requester, and decides whether to answer a multicast request. Answers `call` (Open) now or later. May free the session. */
-const char *session_identify(Session *session, sd_bus_message *call);
+/* CLOCK_MONOTONIC, as of this iteration of the event loop. */
+uint64_t session_now(const Session *session);
+/* For a multicast session. Borrows from it. */
+MulticastCopy session_copy(const Session *session);
+bool session_has_key(const Session *session, const uint8_t idempotency_key[static 16]);
+/* True for two sessions of the same request. */
+bool session_is_copy_of(const Session *session, const Session *other);
+bool session_is_announcement(const Session *session);
+/* These concern only the requests of the same process, so the requester's domain is not needed. */
+bool session_is_poll_or_cancel(const Session *session);
+/* True if the policy allows the requester this action on any domain. */
+bool session_may_ask(const Session *session);
 
-/* PHASE_OPENED. Answers `call` (Prove) now or later. */
-const char *session_prove(
-        Session *session, const uint8_t guest_challenge[static WIRE_CHALLENGE_SIZE], sd_bus_message *call);
+/* Answers Open, and has a multicast requester called back. Returns NULL, or the reason to refuse the session. */
+const char *session_answer_open(Session *session);
+/* Answers Commit. FX2 adds a tag. False if the listener does not get it. */
+bool session_deliver_reply(Session *session, const uint8_t *bytes, size_t size);
 
-/* PHASE_PROVED. Takes the guest's connection, on which its response to our challenge is queued. Answers `call` (Commit)
- * later. */
-const char *session_commit(Session *session, int fd, sd_bus_message *call);
+/* The guest can no longer poll for this session's result. */
+void session_leave_announcement(Session *session);
+
+/* Audits a session without a request as cancelled, and frees it. cause: for FENCE_CAUSE, or NULL. */
+void session_cancel_uncommitted(Session *session, const char *reason, const char *cause);
 
 /* Audits the refusal and frees the session. A pending call gets BUS_ERROR_REFUSED. */
 void session_refuse(Session *session, const char *reason);
@@ -132,6 +130,3 @@ void session_lose_listener(Session *session);
 /* Writes no audit record. */
 Session *session_free(Session *session);
 DEFINE_CLEANUP(Session *, session_free)
-
-/* Audits a request that a listener refused as invalid. */
-void session_report(Guests *guests, const Origin *origin, const char *reason);
