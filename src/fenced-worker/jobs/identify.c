@@ -143,7 +143,16 @@ int libvirt_identify_process(Libvirt *libvirt, Job *job) {
         return 0;
 }
 
-typedef bool (*DefinitionMatch)(const char *xml, const WorkerJob *input);
+typedef struct DefinitionMatch {
+        bool (*accepts)(const char *xml, const WorkerJob *input);
+        bool is_ambiguous; /* several active domains can match, so one that is paused must not hide another */
+} DefinitionMatch;
+
+static bool is_running(virDomainPtr domain) {
+        int state = VIR_DOMAIN_NOSTATE;
+
+        return virDomainGetState(domain, &state, NULL, 0) == 0 && state == VIR_DOMAIN_RUNNING;
+}
 
 /* Without ret_stuck, waits as long as libvirt does. */
 static bool domain_matches(
@@ -152,7 +161,7 @@ static bool domain_matches(
                                              : virDomainGetXMLDesc(domain, 0);
 
         call_limit_renew();
-        return xml && match(xml, &job->input);
+        return xml && match.accepts(xml, &job->input) && (!match.is_ambiguous || is_running(domain));
 }
 
 static virDomainPtr take_match(Libvirt *libvirt, const Job *job, DefinitionMatch match, bool *ret_stuck) {
@@ -166,7 +175,7 @@ static virDomainPtr take_match(Libvirt *libvirt, const Job *job, DefinitionMatch
         return NULL;
 }
 
-/* Finds the active domain whose live definition match() accepts. While libvirt is killing an unresponsive QEMU, queries
+/* Finds the active domain whose live definition matches. While libvirt is killing an unresponsive QEMU, queries
  * for that domain and for the domain list block, so the domain named in the job is tried first. Those with a stuck job
  * come last. Returns 1 and sets *ret, which the caller frees, 0 if there is no match, or fails like libvirt_fail(). */
 static int find_domain(Libvirt *libvirt, Job *job, DefinitionMatch match, virDomainPtr *ret) {
@@ -205,7 +214,8 @@ static int find_report(Observer *o, DefinitionMatch match) {
         for (size_t i = 0; i < o->reports.n; i++) {
                 const ReportedDomain *domain = &o->reports.list[i];
 
-                if (domain->report.has_status && match(domain->xml, &o->job->input) &&
+                if (domain->report.has_status && match.accepts(domain->xml, &o->job->input) &&
+                        (!match.is_ambiguous || domain->report.state == VIR_DOMAIN_RUNNING) &&
                         !qemu_has_left_files(domain->report.name)) {
                         observer_take_report(o, domain);
                         return 1;
@@ -231,7 +241,7 @@ int libvirt_identify_cid(Libvirt *libvirt, Job *job) {
         if (libvirt->proof_method != PROOF_BY_PIDFD)
                 return refuse_requester(job, "only a domain of qemu:///system can be identified by its CID");
         _cleanup_(observer_done) Observer o = observer_new(libvirt, job, SUBJECT_NAME, "");
-        return identify_by_definition(&o, has_cid, NO_CID);
+        return identify_by_definition(&o, (DefinitionMatch){ has_cid }, NO_CID);
 }
 
 /* Maps bridge ports to domains. */
@@ -294,9 +304,10 @@ int libvirt_identify_port(Libvirt *libvirt, Job *job) {
                         job, "only a domain of qemu:///system can be identified by its port");
         _cleanup_(observer_done) Observer o = observer_new(libvirt, job, SUBJECT_NAME, "");
         if (starts_with(job->input.target, WORKER_MAC_PORT))
-                return identify_by_definition(&o, has_mac, NO_MAC);
+                return identify_by_definition(
+                        &o, (DefinitionMatch){ has_mac, .is_ambiguous = true }, NO_MAC);
 
-        int r = identify_by_definition(&o, has_port, NO_PORT);
+        int r = identify_by_definition(&o, (DefinitionMatch){ has_port }, NO_PORT);
         /* Only libvirt knows its filters, so without it no port counts as protected against spoofing. */
         if (r <= 0 || !libvirt->connection)
                 return r;
