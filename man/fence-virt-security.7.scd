@@ -62,12 +62,12 @@ hosts; or set _MinimumHash=fx2_ and keep the key off legacy hosts.
 Over multicast, v1 has a weakness that needs no attacker. A host connects back for one request, the guest's next agent accepts that
 connection, and takes the old result for its own. So the success of a _list_ can count for a _reboot_.
 
-fence-virt calls back at once or not at all (*fenced-callback*(8)), and a newer request of the guest ends the older one. A wrong result
-remains possible:
+fence-virt calls back at once or not at all, keeps an agent until the time for other hosts' callbacks is over (*fenced-callback*(8)), and
+ends a guest's request when a newer one arrives. A wrong result remains possible:
 
-- if a host loses the next agent's datagram while its own callback for the earlier request is under way. *fenced-callback*(8) says how late that
-  callback can begin, usually 0.1 seconds. The network can delay it by up to 3 seconds more.
-- within the same time, if the next agent sends to another multicast address.
+- if a host misses the next agent's datagram, and its own callback for the earlier request comes late. The network can delay a callback by up to
+  3 seconds, and a host that was too slow before allows itself more time. A host also misses the datagram if the next agent sends to
+  another multicast address.
 - if fence_virtd or a release up to 0.6.0 listens on the same address.
 
 To rule that out, install our agent, which speaks FX2, or use TCP, vsock or a channel.

@@ -23,35 +23,33 @@ Before a callback to a guest whose MAC address is unknown, it may connect to por
 # SEVERAL HOSTS ON ONE ADDRESS
 
 An agent sends its request every two seconds, and takes the first host that calls back. With _LocalGuestsOnly=yes_, only the guest's own host
-does that. With _no_, a host that could give a worse answer than another ignores the first datagram, or the first two:
+does that. With _no_, a host answers early only if it could say yes:
 
-[[ *answers the*
-:[ *independent hosts*
-:[ *connected hosts*
-|  first
-:  the host that runs the target; for _list_ and _monitor_, all
-:  the host that runs the requester
-|  second
-:  a host where the target is shut off
-:  the host that runs the target; if none does, the one with the lowest node ID
-|  third
-:  all
-:  all
+. The first datagram is answered by the host that can serve the request best. Of independent hosts, that is the one that runs the target, and for
+  _list_ and _monitor_ each one that has a domain of the requester. Of connected hosts, it is the one that runs the requester.
+. The second is answered by every other host that could say yes.
+. The third is also answered by a host that would have to wait, for example for a peer that is lost.
+. The fourth is also answered by a host that would refuse, or that is in maintenance. A host that has seen no sign of another on the address
+  refuses at the third.
 
-So the agent's timeout must allow for three datagrams: six seconds with the default interval. In FX2, a host waits one or two seconds instead.
+So a success can take three datagrams and a refusal four; allow the agent a timeout of eight seconds. In FX2, a host waits one second in place of
+each datagram. Each address of a guest is judged by its own rights. A host that has answered late says why in the journal of
+_fence-virt-exec.service_.
 
 A target that is shut off may run on a host that is not connected, so its request normally waits for the second datagram. There are two exceptions,
 unless the member is under _AllowAbsent=_:
 
 - the host has _OnlyHost=yes_;
-- the target has stopped there within the last ten seconds, and nothing suggests that an independent host shares the address.
+- the target has stopped there within the last ten seconds, and the host has seen no sign of an independent host on the address. Such a sign is a
+  request that it left to others and that was not repeated, or two requests that ended after it had called back in vain.
   If you start a copy of it on such a host within that time, a fence can succeed while the copy boots.
 
 A connected host that has had to answer a requester from outside the cluster answers its first datagram for the next ten minutes.
 
 A late callback could reach the guest's next agent; see LATE CALLBACKS in *fence-virt-security*(7). So a host ignores a v1 datagram that has
 waited for more than 0.1 seconds, or 1.8 seconds if no other host should answer it. Each time that the host was too slow for a request, it allows
-four times as long for the next datagram, up to 6.4 seconds.
+four times as long for the next datagram, up to 6.4 seconds. Where several hosts may answer the same v1 datagram, the one that the agent
+has taken waits until 0.12 seconds after it, so that the callbacks of the others cannot reach the next agent.
 
 # OPTIONS
 

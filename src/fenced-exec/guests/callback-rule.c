@@ -6,37 +6,59 @@
 
 /* The agents' default interval is two seconds. The copies from a guest's addresses arrive together. */
 #define ROUND_USEC USEC_PER_SEC
+/* For the ways of the datagram to another host, and of its callback to the guest. */
+#define NETWORK_USEC (20 * USEC_PER_MSEC)
 
-enum { ROUND_LAST = 2, MISSES_MAX = 3 };
+/* Who answers in which round. */
+enum { ROUND_BEST = 0, ROUND_YES, ROUND_WAITS, ROUND_REFUSES };
+
+enum { MISSES_MAX = 3 };
 
 Round round_after(Round current, uint64_t arrival_usec) {
         if (current.began_usec == 0)
                 return (Round){ 0, arrival_usec };
-        if (current.number == ROUND_LAST || arrival_usec < current.began_usec + ROUND_USEC)
+        if (current.number == ROUND_REFUSES || arrival_usec < current.began_usec + ROUND_USEC)
                 return current;
         return (Round){ current.number + 1, arrival_usec };
 }
 
-/* Any connected host can answer for all, so they take turns: of two that answer together, the slower one might reach the next agent, and fail
- * it. The requester's host comes first, since only that one can keep two guests from killing each other. */
-static unsigned round_among_peers(const CallbackFacts *f, TargetPlace target, RequesterPlace requester) {
-        if (requester == REQUESTER_HERE)
-                return target == TARGET_STOPPED ? 1 : 0;
-        if (target == TARGET_RUNS_HERE || target == TARGET_ENDED_HERE)
-                return f->has_silent_peer ? 0 : 1;
-        return f->is_first_host && target != TARGET_RUNS_ON_PEER ? 1 : ROUND_LAST;
+static bool is_about_own_domain(Prospect prospect) {
+        return prospect == PROSPECT_RUNS_HERE || prospect == PROSPECT_ENDED_HERE;
+}
+
+/* Any connected host can answer for all. The requester's host comes first, since only that one can keep two guests from killing each other. */
+static bool is_best_among_peers(const CallbackFacts *f, Prospect prospect, RequesterPlace requester) {
+        if (requester == REQUESTER_HERE || (!f->has_target && f->is_bound))
+                return true;
+        /* The requester's host may be unable to forward the request. */
+        return f->has_silent_peer && is_about_own_domain(prospect);
 }
 
 /* The first round in which this host answers. */
-static unsigned own_round(const CallbackFacts *f, TargetPlace target, RequesterPlace requester) {
-        assert(target != TARGET_PENDING && requester != REQUESTER_PENDING);
-        if (f->is_local_only || (target == TARGET_NONE && f->is_bound))
-                return 0;
-        if (target == TARGET_UNKNOWN)
-                return ROUND_LAST;
-        if (f->has_peers)
-                return round_among_peers(f, target, requester);
-        return target == TARGET_STOPPED ? 1 : 0;
+static unsigned own_round(const CallbackFacts *f, Prospect prospect, RequesterPlace requester) {
+        assert(prospect != PROSPECT_PENDING && requester != REQUESTER_PENDING);
+        if (f->is_local_only)
+                return prospect == PROSPECT_REFUSES ? ROUND_YES : ROUND_BEST;
+        switch (prospect) {
+        case PROSPECT_REFUSES:
+                /* A host that seems to be alone has nobody to leave a round to. */
+                return f->has_peers || f->may_share_address ? ROUND_REFUSES : ROUND_WAITS;
+        case PROSPECT_WAITS:
+                return ROUND_WAITS;
+        case PROSPECT_STOPPED:
+                return ROUND_YES;
+        default:
+                return !f->has_peers || is_best_among_peers(f, prospect, requester) ? ROUND_BEST : ROUND_YES;
+        }
+}
+
+/* True if other hosts may answer the same copy. */
+static bool is_contested(const CallbackFacts *f, unsigned round) {
+        if (f->is_local_only)
+                return false;
+        if (round != ROUND_BEST)
+                return true;
+        return f->has_peers ? f->has_silent_peer : !is_about_own_domain(f->prospect);
 }
 
 /* A host that is always slow must still serve an agent that keeps asking, so each miss allows four times the age. */
@@ -48,10 +70,11 @@ static uint64_t age_limit(const CallbackFacts *f, bool is_sole) {
 
 CallbackDecision callback_decide(
         const CallbackFacts *f, uint64_t first_usec, CopyTime copy, uint64_t now_usec) {
-        unsigned round = f->is_bound ? (unsigned) min_usec((now_usec - first_usec) / ROUND_USEC, ROUND_LAST)
-                                     : copy.round;
-        unsigned earliest = own_round(f, f->target ?: TARGET_RUNS_HERE, f->requester ?: REQUESTER_HERE);
-        unsigned latest = own_round(f, f->target ?: TARGET_UNKNOWN, f->requester ?: REQUESTER_ELSEWHERE);
+        unsigned round = f->is_bound
+                                 ? (unsigned) min_usec((now_usec - first_usec) / ROUND_USEC, ROUND_REFUSES)
+                                 : copy.round;
+        unsigned earliest = own_round(f, f->prospect ?: PROSPECT_RUNS_HERE, f->requester ?: REQUESTER_HERE);
+        unsigned latest = own_round(f, f->prospect ?: PROSPECT_REFUSES, f->requester ?: REQUESTER_ELSEWHERE);
 
         assert(earliest <= latest);
         if (round < latest && f->is_bound)
@@ -61,8 +84,13 @@ CallbackDecision callback_decide(
         if (round < latest)
                 return (CallbackDecision){ CALLBACK_WAIT };
 
-        bool is_sole = f->is_local_only || (round == 0 && !f->has_peers && f->target == TARGET_RUNS_HERE);
-        uint64_t deadline_usec = f->is_bound ? UINT64_MAX : copy.arrival_usec + age_limit(f, is_sole);
+        /* A connected host cannot be sure that its peers see the requester's place as it does. */
+        bool is_sole = !is_contested(f, round) && (f->is_local_only || !f->has_peers);
+        if (f->is_bound)
+                return (CallbackDecision){ CALLBACK_NOW, UINT64_MAX, is_sole };
+
+        uint64_t deadline_usec = copy.arrival_usec + age_limit(f, is_sole);
         return (CallbackDecision){ now_usec > deadline_usec ? CALLBACK_TOO_LATE : CALLBACK_NOW,
-                deadline_usec, is_sole };
+                deadline_usec, is_sole,
+                is_contested(f, round) ? copy.arrival_usec + CALLBACK_AGE_USEC + NETWORK_USEC : 0 };
 }

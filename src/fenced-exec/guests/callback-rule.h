@@ -3,17 +3,19 @@
 
 /* Decides whether this host calls a guest back for one copy of a multicast request. No I/O.
  *
- * Every host on the address receives the request, and the agent takes the first callback. In protocol v1, nothing binds a callback to its
- * request. So a late one may reach the guest's next agent, which takes the old result for its own:
+ * Every host on the address receives the request, and the agent takes the first callback. So a host answers early only if it could say yes.
+ * One that would have to wait comes after all of those, and one that would refuse comes last.
+ *
+ * In protocol v1, nothing binds a callback to its request. So a late one may reach the guest's next agent, which takes the old result for its own:
  *
  *   1. An agent asks for a list, and another host answers.
  *   2. The next agent listens on the same port, and asks for a reboot.
  *   3. Our callback for the list arrives. Its success counts for the reboot.
  *
- * A host therefore calls back at once or not at all. Silence is safe, because an agent sends another copy every two seconds until it is
- * answered. A host that yields to others ignores the first copy, or the first two.
+ * A host therefore calls back at once or not at all, and one that has competed with others keeps the agent until their time is over. Silence is
+ * safe, because an agent sends another copy every two seconds until it is answered. A host that yields to others ignores up to three copies.
  *
- * An FX2 agent rejects the reply to another request. So there a host that yields just waits, for one or two seconds. */
+ * An FX2 agent rejects the reply to another request. So there a host that yields just waits, for one second in place of each copy. */
 
 #include "basic/base.h"
 
@@ -22,16 +24,17 @@
 /* The same while no other host answers, so that the agent waits until it sends the next copy. */
 #define CALLBACK_SOLE_AGE_USEC (1800 * USEC_PER_MSEC)
 
-typedef enum TargetPlace {
-        TARGET_PENDING = 0,
-        TARGET_NONE, /* the action has no target */
-        TARGET_RUNS_HERE,
-        TARGET_ENDED_HERE, /* it is off, and no other host can have taken it over */
-        TARGET_RUNS_ON_PEER, /* by the inventory, and that peer answers */
-        TARGET_STOPPED, /* a host that is not connected, or does not answer, may run it */
-        TARGET_UNKNOWN, /* also one that the requester may not fence, so that the timing tells nothing about it */
-        _TARGET_PLACE_MAX,
-} TargetPlace;
+/* What this host would do with the request. */
+typedef enum Prospect {
+        PROSPECT_PENDING = 0,
+        PROSPECT_RUNS_HERE, /* yes: the target runs here */
+        PROSPECT_ENDED_HERE, /* yes: it is off, and no other host can have taken it over */
+        PROSPECT_SERVES, /* yes: the action has no target, or it runs on a peer that answers */
+        PROSPECT_STOPPED, /* yes, but a host that is not connected may run it, and so know better */
+        PROSPECT_WAITS, /* for libvirt, or for a peer that does not answer */
+        PROSPECT_REFUSES, /* the same for an unknown target and a denied one, so that the timing tells nothing about it */
+        _PROSPECT_MAX,
+} Prospect;
 
 typedef enum RequesterPlace {
         REQUESTER_PENDING = 0,
@@ -40,14 +43,15 @@ typedef enum RequesterPlace {
 } RequesterPlace;
 
 typedef struct CallbackFacts {
-        bool is_local_only; /* LocalGuestsOnly=yes has admitted the requester, so no other host does. The next four do not count then */
-        TargetPlace target;
+        bool is_local_only; /* LocalGuestsOnly=yes has admitted the requester, so no other host does. Only its other addresses compete */
+        Prospect prospect;
         RequesterPlace requester; /* only with peers */
-        bool has_peers, has_silent_peer;
-        bool is_first_host; /* no peer that answers has a lower node ID */
+        bool has_peers, has_silent_peer; /* silent: it neither answers nor is down */
+        bool has_target;
+        bool may_share_address; /* a host that is not connected seems to answer too */
         bool is_bound; /* FX2 */
-        unsigned
-                n_misses; /* how often this host was too slow for the request, each time for a copy that arrived after the last miss */
+        /* How often this host was too slow for the request, each time for a copy that arrived after the last miss */
+        unsigned n_misses;
 } CallbackFacts;
 
 typedef enum CallbackStep {
@@ -59,9 +63,11 @@ typedef enum CallbackStep {
 
 typedef struct CallbackDecision {
         CallbackStep step;
-        uint64_t
-                deadline_usec; /* CALLBACK_NOW: for the connect(). CALLBACK_WAIT: when to decide again, or 0 */
+        /* CALLBACK_NOW: for the connect(). CALLBACK_WAIT: when to decide again, or 0 */
+        uint64_t deadline_usec;
         bool is_sole; /* CALLBACK_NOW: no other host is expected to answer this copy */
+        /* CALLBACK_NOW: until then, the callback of another host may arrive, so the agent must not get its reply. 0: none is expected */
+        uint64_t contested_usec;
 } CallbackDecision;
 
 /* The copies of a request are counted in rounds, from 0, so that all hosts agree whatever the agent's interval is. */

@@ -13,6 +13,11 @@ static void drop_waiting_copy(const Session *session) {
         session_free(other);
 }
 
+static bool may_ask(const Session *session) {
+        return policy_check_requester(session->policy, &session->request.requester,
+                       session->handshake.request.action, NULL) == VERDICT_ALLOW;
+}
+
 /* Only one of the guest's addresses may be reachable, so each gets a callback, but only one at a time. An address that Sources= lacks must
  * not take the guest's connection from one that it has. */
 static bool is_duplicate(const Session *session) {
@@ -27,7 +32,7 @@ static bool is_duplicate(const Session *session) {
                 if (other->phase == PHASE_COMMITTED ||
                         requester_same_address(&other->request.requester, &request->requester))
                         return true;
-                if (!session_may_ask(session) && session_may_ask(other))
+                if (!may_ask(session) && may_ask(other))
                         return true;
         }
         return false;

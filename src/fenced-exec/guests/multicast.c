@@ -1,11 +1,15 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "guests/multicast.h"
-#include "request/authorization.h"
+#include "basic/log.h"
+#include "guests/inquiry.h"
+
+#include <stdio.h>
 
 enum {
         REQUESTS_MAX = 1024, /* a guest has one at a time. A further one replaces the oldest */
         ADDRESSES_MAX = 256, /* of one guest */
+        LOST_CALLBACKS_SHARED = 2, /* one proves little: the agent may have been killed */
 };
 
 /* After this time without a copy, an agent with the default interval has been answered, or has ended. */
@@ -17,6 +21,29 @@ enum {
 /* It may also be a guest whose own host was slow once. */
 #define OUTSIDER_USEC (10 * 60 * USEC_PER_SEC)
 
+/* The facts for those copies of a request whose addresses are sources of the same groups. */
+typedef struct CopyFacts {
+        MulticastRequest *request;
+        LIST_ENTRY(CopyFacts) entry;
+        NodeNames groups;
+        Inquiry *inquiry;
+        RequesterPlace place;
+        Requester requester; /* for `identify` */
+        Identify identify;
+} CopyFacts;
+
+/* What this host has done about a request since its first copy, or since the guest last took a callback for it. */
+typedef struct Attempt {
+        uint64_t first_usec; /* the arrival of the first copy, or 0 */
+        Round round; /* of the last copy */
+        uint64_t called_usec, missed_usec; /* when a callback was last made, and a copy last found too old */
+        uint64_t failed_usec; /* when the first callback has failed */
+        unsigned n_misses;
+        CallbackStep last_step; /* of a copy; CALLBACK_NOW stays for its round */
+        const char *first_why, *last_why; /* why a copy was not answered at once, or NULL */
+        bool is_concluded;
+} Attempt;
+
 struct MulticastRequest {
         MulticastRequests *all;
         LIST_ENTRY(MulticastRequest) entry;
@@ -25,22 +52,12 @@ struct MulticastRequest {
         GuestAddress *addresses;
         size_t n_addresses;
         sd_event_source *timer, *turn_timer;
-
-        uint64_t first_usec, last_usec; /* the arrivals of its copies; the first is 0 after a commit */
-        Round round; /* of the last */
+        uint64_t last_usec; /* the arrival of the last copy */
         uint64_t committed_usec;
-        uint64_t missed_usec,
-                failed_usec; /* when a copy was last found too old, and when a callback has last failed */
-        const char *unanswered; /* the reason for the audit record, or NULL */
-        bool is_recorded;
-        bool is_denied; /* the target is here, but the policy protects it */
+        Attempt attempt;
 
-        CallbackFacts facts;
         Policy *policy; /* set once the lookups have begun */
-        NodeTarget target;
-        Query *query;
-        Requester requester; /* for `identify` */
-        Identify identify;
+        LIST_HEAD(, CopyFacts) facts;
 };
 
 static Dispatcher *dispatcher_of(const MulticastRequest *m) {
@@ -48,18 +65,38 @@ static Dispatcher *dispatcher_of(const MulticastRequest *m) {
 }
 
 static void forget_facts(MulticastRequest *m) {
-        m->query = query_free(m->query);
-        identify_done(&m->identify);
+        for (CopyFacts *f = LIST_FIRST(&m->facts), *next; f; f = next) {
+                next = LIST_NEXT(f, entry);
+                inquiry_free(f->inquiry);
+                identify_done(&f->identify);
+                free(f);
+        }
+        LIST_INIT(&m->facts);
         m->policy = policy_unref(m->policy);
-        m->facts = (CallbackFacts){};
 }
 
-static void record_if_unanswered(MulticastRequest *m) {
-        if (m->unanswered || m->failed_usec != 0)
-                m->all->may_share_address = true;
-        if (m->unanswered && !TAKE(m->is_recorded, true))
-                fence_request_audit_rejection(
-                        dispatcher_of(m)->audit, &m->request, AUDIT_CANCELLED, m->unanswered, NULL);
+static void record_unanswered(const MulticastRequest *m) {
+        char reason[256];
+
+        (void) snprintf(reason, sizeof(reason),
+                "%s, and the guest did not ask again: another host has answered it, or it is gone",
+                m->attempt.last_why);
+        fence_request_audit_rejection(dispatcher_of(m)->audit, &m->request, AUDIT_CANCELLED, reason, NULL);
+}
+
+/* The guest has stopped asking. If it had asked again after a failed callback, no other host had answered that copy either. */
+static void conclude(MulticastRequest *m) {
+        Attempt *a = &m->attempt;
+        MulticastRequests *all = m->all;
+        bool has_yielded = a->last_step == CALLBACK_YIELD && a->failed_usec == 0;
+        bool was_late = a->last_step == CALLBACK_TOO_LATE;
+
+        if ((!has_yielded && !was_late && a->failed_usec < m->last_usec) || TAKE(a->is_concluded, true))
+                return;
+        if (has_yielded || ++all->n_lost_callbacks >= LOST_CALLBACKS_SHARED)
+                all->may_share_address = true;
+        if (was_late || (has_yielded && action_has_target((Action) m->request.action)))
+                record_unanswered(m);
 }
 
 static void multicast_request_free(MulticastRequest *m) {
@@ -75,7 +112,7 @@ static void multicast_request_free(MulticastRequest *m) {
 /* Without the request, its sessions could not be superseded. */
 static void multicast_request_end(MulticastRequest *m) {
         m->all->handler->is_superseded(m->request.idempotency_key, m->all->userdata);
-        record_if_unanswered(m);
+        conclude(m);
         multicast_request_free(m);
 }
 
@@ -129,7 +166,7 @@ void multicast_supersede(MulticastRequests *all, const MulticastCopy *copy) {
 static int on_timer(sd_event_source *s, uint64_t usec, void *userdata) {
         MulticastRequest *m = userdata;
 
-        record_if_unanswered(m);
+        conclude(m);
         if (usec >= m->last_usec + KEEP_USEC)
                 multicast_request_end(m);
         else
@@ -163,7 +200,6 @@ static MulticastRequest *multicast_request_new(MulticastRequests *all, const Mul
                 return NULL;
         m->all = all;
         m->port = copy->port;
-        m->identify.process.pidfd = -1;
         LIST_INSERT_HEAD(&all->list, m, entry);
         all->n++;
         if (event_add_timer(dispatcher_of(m)->event, &m->timer, 250 * USEC_PER_MSEC, on_timer, m) < 0 ||
@@ -180,12 +216,12 @@ int multicast_add_copy(MulticastRequests *all, const MulticastCopy *copy) {
 
         if (!m)
                 return -ENOMEM;
-        if (m->first_usec == 0 && copy->arrival_usec > m->committed_usec) {
+        if (m->attempt.first_usec == 0 && copy->arrival_usec > m->committed_usec) {
                 m->request = *copy->request;
-                m->first_usec = copy->arrival_usec;
+                m->attempt.first_usec = copy->arrival_usec;
         }
         if (copy->arrival_usec > m->committed_usec)
-                m->round = round_after(m->round, copy->arrival_usec);
+                m->attempt.round = round_after(m->attempt.round, copy->arrival_usec);
         if (copy->arrival_usec > m->last_usec)
                 m->last_usec = copy->arrival_usec;
         await_next_copy(m);
@@ -204,99 +240,29 @@ int multicast_add_copy(MulticastRequests *all, const MulticastCopy *copy) {
 
 /* --- the facts --- */
 
-static bool may_fence(const MulticastRequest *m, const Lookup *domain, Reason *ret_reason) {
-        const LookupResult found = { m->target.text, RESOLVE_FOUND, domain };
-
-        return authorize_target(m->policy, &m->request.requester, (Action) m->request.action, &found,
-                       ret_reason) == VERDICT_ALLOW;
-}
-
-static TargetPlace place_in_inventory(const MulticastRequest *m) {
-        const Inventory *inventory = &dispatcher_of(m)->inventory;
-        CachedLocation known;
-
-        if (!inventory_find(inventory, m->target.text, &known) || !may_fence(m, &known.domain, &(Reason){}))
-                return TARGET_UNKNOWN;
-        for (size_t i = 0; i < inventory->backends->n; i++) {
-                const Backend *b = inventory->backends->list[i];
-
-                if (b->node != INVENTORY_LOCAL && !b->unresponsive &&
-                        inventory_count(inventory, b->node, known.domain.uuid, DOMAIN_RUNNING) > 0)
-                        return TARGET_RUNS_ON_PEER;
-        }
-        return TARGET_STOPPED;
-}
-
-/* AllowAbsent= says that there is another host for the member. So may an earlier request, unless the hosts are connected. */
-static bool has_ended_here(const MulticastRequest *m, const Lookup *domain, const char *group) {
-        if (domain->power != POWER_OFF || domain->migration ||
-                policy_allows_absent(m->policy, group, domain->name) ||
-                policy_allows_absent(m->policy, group, domain->uuid))
-                return false;
-        return dispatcher_of(m)->rules.settings->only_host ||
-               (domain->has_just_stopped && (m->facts.has_peers || !m->all->may_share_address));
-}
-
-static TargetPlace place_of_target(const MulticastRequest *m, const QueryResult *result) {
-        TargetPlace listed = m->facts.has_peers && dispatcher_of(m)->inventory.backends
-                                     ? place_in_inventory(m)
-                                     : TARGET_UNKNOWN;
-        Reason reason = {};
-
-        if (result->outcome != RESOLVE_FOUND || !may_fence(m, result->domain, &reason))
-                return listed;
-        if (result->domain->power == POWER_ON)
-                return TARGET_RUNS_HERE;
-        if (listed == TARGET_RUNS_ON_PEER)
-                return listed;
-        return has_ended_here(m, result->domain, reason.group) ? TARGET_ENDED_HERE : TARGET_STOPPED;
-}
-
-static void on_target_resolved(const QueryResult *result, void *userdata) {
-        MulticastRequest *m = userdata;
-
-        m->query = NULL;
-        m->is_denied = result->outcome == RESOLVE_FOUND && !may_fence(m, result->domain, &(Reason){});
-        m->facts.target = place_of_target(m, result);
-        report_facts(m);
-}
-
-static void look_up_target(MulticastRequest *m, const Extension *extension, uint64_t deadline_usec) {
-        const Dispatcher *dispatcher = dispatcher_of(m);
-        const NodeNames names = node_names_for(m->policy, &m->request.requester);
-        const TaskRequest lookup = { .kind = WORKER_JOB_RESOLVE,
-                .target = m->target.text,
-                .labels = policy_uses_labels(m->policy),
-                .deadline_usec = deadline_usec,
-                .trace = fence_request_trace(&m->request) };
-
-        if (extension->kind != EXTENSION_NODE ||
-                !node_find_target(&names, extension->node, &m->target, &(Reason){}))
-                COPY_STRING(m->target.text, m->request.target);
-        if (query_new(m->facts.has_peers ? &dispatcher->local : &dispatcher->backends, &lookup, false,
-                    on_target_resolved, m, &m->query) < 0)
-                m->facts.target = TARGET_UNKNOWN;
+static void on_inquired(void *userdata) {
+        report_facts(userdata);
 }
 
 static void on_requester_found(const char *reason, void *userdata) {
-        MulticastRequest *m = userdata;
+        CopyFacts *f = userdata;
 
-        m->facts.requester = reason ? REQUESTER_ELSEWHERE : REQUESTER_HERE;
-        report_facts(m);
+        f->place = reason ? REQUESTER_ELSEWHERE : REQUESTER_HERE;
+        report_facts(f->request);
 }
 
-static void look_up_requester(MulticastRequest *m, const Requester *requester, uint64_t deadline_usec) {
-        m->requester = *requester;
-        m->identify = (Identify){ .all = m->all->identities,
+static void look_up_requester(CopyFacts *f, const FenceRequest *request, uint64_t deadline_usec) {
+        f->requester = request->requester;
+        f->identify = (Identify){ .all = f->request->all->identities,
                 .format = FORMAT_MULTICAST,
                 .process.pidfd = -1,
-                .requester = &m->requester,
-                .trace = fence_request_trace(&m->request),
+                .requester = &f->requester,
+                .trace = fence_request_trace(request),
                 .done = on_requester_found,
-                .userdata = m };
-        IdentifyStatus status = identify_is_guest(&m->identify, deadline_usec);
+                .userdata = f };
+        IdentifyStatus status = identify_is_guest(&f->identify, deadline_usec);
         if (status != IDENTIFY_PENDING)
-                m->facts.requester = status == IDENTIFY_OK ? REQUESTER_HERE : REQUESTER_ELSEWHERE;
+                f->place = status == IDENTIFY_OK ? REQUESTER_HERE : REQUESTER_ELSEWHERE;
 }
 
 static Outsider *find_outsider(MulticastRequests *all, const MulticastCopy *copy) {
@@ -318,97 +284,152 @@ static void remember_outsider(MulticastRequests *all, const GuestAddress *addres
         *oldest = (Outsider){ *address, now + OUTSIDER_USEC };
 }
 
+static CopyFacts *find_facts(const MulticastRequest *m, const MulticastCopy *copy) {
+        CopyFacts *f;
+
+        if (!m->policy)
+                return NULL;
+        const NodeNames groups = node_names_for(m->policy, &copy->request->requester);
+        LIST_FOREACH(f, &m->facts, entry)
+                if (node_names_equal(&f->groups, &groups))
+                        break;
+        return f;
+}
+
 void multicast_look_up(
         MulticastRequests *all, const MulticastCopy *copy, Policy *policy, const Extension *extension) {
         MulticastRequest *m = find_request(all, copy);
 
-        if (!m || m->policy || copy->arrival_usec <= m->committed_usec)
+        if (!m || copy->arrival_usec <= m->committed_usec || find_facts(m, copy))
                 return;
-        const Dispatcher *dispatcher = dispatcher_of(m);
+        Dispatcher *dispatcher = dispatcher_of(m);
         uint64_t deadline_usec = event_now(dispatcher->event) + LOOKUP_USEC;
+        _cleanup_free_ CopyFacts *f = malloc(sizeof(*f));
 
-        m->policy = policy_ref(policy);
-        m->facts.has_peers = backends_have_peers(&dispatcher->backends);
-        if (action_has_target((Action) copy->request->action))
-                look_up_target(m, extension, deadline_usec);
-        else
-                m->facts.target = TARGET_NONE;
+        if (!f)
+                return;
+        m->policy = m->policy ?: policy_ref(policy);
+        *f = (CopyFacts){ .request = m,
+                .groups = node_names_for(m->policy, &copy->request->requester),
+                .inquiry = inquiry_new(
+                        dispatcher, m->policy, copy->request, extension, deadline_usec, on_inquired, m),
+                .identify.process.pidfd = -1 };
+        if (!f->inquiry)
+                return;
         if (find_outsider(all, copy))
-                m->facts.requester = REQUESTER_HERE;
-        else if (m->facts.has_peers && !(m->facts.target == TARGET_NONE && copy->is_bound))
-                look_up_requester(m, &copy->request->requester, deadline_usec);
+                f->place = REQUESTER_HERE;
+        else if (backends_have_peers(&dispatcher->backends) &&
+                 (action_has_target((Action) copy->request->action) || !copy->is_bound))
+                look_up_requester(f, copy->request, deadline_usec);
         else
-                m->facts.requester = REQUESTER_ELSEWHERE;
-}
+                f->place = REQUESTER_ELSEWHERE;
 
-static bool is_first_host(const Dispatcher *dispatcher) {
-        for (size_t i = 0; i < dispatcher->backends.n; i++) {
-                const Backend *b = dispatcher->backends.list[i];
-
-                if (b->node != 0 && b->node < dispatcher->node && !b->unresponsive)
-                        return false;
-        }
-        return true;
+        CopyFacts *added = TAKE(f, NULL);
+        LIST_INSERT_HEAD(&m->facts, added, entry);
 }
 
 static bool has_silent_peer(const Dispatcher *dispatcher) {
-        for (size_t i = 0; i < dispatcher->backends.n; i++)
-                if (dispatcher->backends.list[i]->node != 0 && dispatcher->backends.list[i]->unresponsive)
+        for (size_t i = 0; i < dispatcher->backends.n; i++) {
+                const Backend *b = dispatcher->backends.list[i];
+
+                if (b->node != 0 && b->unresponsive && !b->off)
                         return true;
+        }
         return false;
+}
+
+/* With LocalGuestsOnly=yes. Sources= may have another address of the guest. */
+static Finding judge_local_copy(const MulticastRequest *m, const MulticastCopy *copy) {
+        const Policy *policy = dispatcher_of(m)->rules.policy;
+        const FenceRequest *request = copy->request;
+
+        if (policy_uses_addresses(policy) && policy_check_requester(policy, &request->requester,
+                                                     (Action) request->action, NULL) != VERDICT_ALLOW)
+                return (Finding){ PROSPECT_REFUSES,
+                        "this address of the guest is not a source of any group" };
+        return (Finding){ PROSPECT_SERVES };
+}
+
+/* *ret_why: what may keep this host from answering the copy. */
+static CallbackFacts gather_facts(
+        const MulticastRequest *m, const MulticastCopy *copy, bool is_local_only, const char **ret_why) {
+        const CopyFacts *f = is_local_only ? NULL : find_facts(m, copy);
+        Finding finding = { PROSPECT_REFUSES, "this host is out of memory" };
+
+        if (is_local_only)
+                finding = judge_local_copy(m, copy);
+        else if (f)
+                finding = inquiry_finding(f->inquiry, m->all->may_share_address);
+        if (finding.prospect == PROSPECT_PENDING)
+                *ret_why = "libvirt had not answered yet";
+        else
+                *ret_why = finding.why ?: "the requester is not known as a guest of this host";
+        return (CallbackFacts){ .is_local_only = is_local_only,
+                .prospect = finding.prospect,
+                .requester = f ? f->place : REQUESTER_ELSEWHERE,
+                .has_peers = backends_have_peers(&dispatcher_of(m)->backends),
+                .has_silent_peer = has_silent_peer(dispatcher_of(m)),
+                .has_target = action_has_target((Action) copy->request->action),
+                .may_share_address = m->all->may_share_address,
+                .is_bound = copy->is_bound,
+                .n_misses = m->attempt.n_misses };
 }
 
 /* --- the decision --- */
 
 /* The copies that have piled up during one stall are one miss. */
-static void count_miss(MulticastRequest *m, const MulticastCopy *copy, uint64_t now) {
-        if (copy->arrival_usec <= m->missed_usec)
+static void count_miss(Attempt *a, const MulticastCopy *copy, uint64_t now) {
+        if (copy->arrival_usec <= a->missed_usec)
                 return;
-        m->missed_usec = now;
-        m->facts.n_misses++;
+        a->missed_usec = now;
+        a->n_misses++;
+}
+
+static void leave_unanswered(
+        MulticastRequest *m, const MulticastCopy *copy, CallbackStep step, const char *why) {
+        Attempt *a = &m->attempt;
+
+        trace_request(copy->request, "Leaving this copy unanswered, since %s.", why);
+        await_next_copy(m);
+        if (a->called_usec >= a->round.began_usec) /* for another address of the guest */
+                return;
+        a->last_step = step;
+        a->last_why = why;
+        a->first_why = a->first_why ?: why;
 }
 
 CallbackDecision multicast_decide(MulticastRequests *all, const MulticastCopy *copy, bool is_local_only) {
         MulticastRequest *m = find_request(all, copy);
         uint64_t now = now_monotonic();
+        const char *why;
 
         if (!m || copy->arrival_usec <= m->committed_usec)
                 return (CallbackDecision){ CALLBACK_TOO_LATE };
-        m->facts.is_local_only = is_local_only;
-        m->facts.is_first_host = is_first_host(dispatcher_of(m));
-        m->facts.has_silent_peer = has_silent_peer(dispatcher_of(m));
-        m->facts.is_bound = copy->is_bound;
 
-        bool is_of_earlier_round = copy->arrival_usec < m->round.began_usec && m->round.number > 0;
-        const CopyTime time = { m->round.number - is_of_earlier_round, copy->arrival_usec };
-        CallbackDecision decision = callback_decide(&m->facts, m->first_usec, time, now);
+        Attempt *a = &m->attempt;
+        const CallbackFacts facts = gather_facts(m, copy, is_local_only, &why);
+        bool is_of_earlier_round = copy->arrival_usec < a->round.began_usec && a->round.number > 0;
+        const CopyTime time = { a->round.number - is_of_earlier_round, copy->arrival_usec };
+        CallbackDecision decision = callback_decide(&facts, a->first_usec, time, now);
         switch (decision.step) {
         case CALLBACK_WAIT:
                 trace_request(copy->request, "Waiting to learn whether another host should answer.");
+                a->last_why = why;
                 if (decision.deadline_usec != 0)
                         event_arm(m->turn_timer, decision.deadline_usec);
                 break;
         case CALLBACK_YIELD:
-                trace_request(copy->request,
-                        "Leaving this copy to other hosts. The agent sends another unless one answers.");
-                if (m->facts.target != TARGET_NONE && m->failed_usec == 0)
-                        m->unanswered =
-                                m->is_denied
-                                        ? "the requester may not fence that domain here, and did not ask again: another host has answered it, or it is gone"
-                                        : "the domain is not running here, and the guest did not ask again: another host has answered it, or it is gone";
-                await_next_copy(m);
+                leave_unanswered(m, copy, decision.step, why);
                 break;
         case CALLBACK_TOO_LATE:
-                trace_request(copy->request, "This copy is too old for a callback. Waiting for the next.");
-                count_miss(m, copy, now);
-                m->unanswered =
-                        "this host was too slow to call back, and the guest did not ask again: another host has answered it, or it is gone";
-                await_next_copy(m);
+                count_miss(a, copy, now);
+                leave_unanswered(m, copy, decision.step, "this host was too slow to call back");
                 break;
         case CALLBACK_NOW:
-                m->unanswered = NULL;
+                a->last_step = decision.step;
+                a->called_usec = now;
                 decision.is_sole =
-                        decision.is_sole || (m->failed_usec != 0 && copy->arrival_usec > m->failed_usec);
+                        decision.is_sole || (a->failed_usec != 0 && copy->arrival_usec > a->failed_usec);
                 break;
         }
         return decision;
@@ -418,14 +439,30 @@ void multicast_callback_failed(MulticastRequests *all, const MulticastCopy *copy
         MulticastRequest *m = find_request(all, copy);
         uint64_t now = now_monotonic();
 
-        if (!m)
+        /* After a commit, the guest has taken our callback to another of its addresses. */
+        if (!m || copy->arrival_usec <= m->committed_usec)
                 return;
+        Attempt *a = &m->attempt;
         Outsider *outsider = find_outsider(all, copy);
         if (outsider)
                 outsider->until_usec = 0;
-        m->failed_usec = m->failed_usec ?: now;
+        a->failed_usec = a->failed_usec ?: now;
+        a->first_why = a->first_why ?: "its callback failed";
         if (now > deadline_usec)
-                count_miss(m, copy, now);
+                count_miss(a, copy, now);
+}
+
+/* For a request that this host has answered, but not in the first round. */
+static void explain_delay(const MulticastRequest *m, const MulticastCopy *copy) {
+        const FenceRequest *r = copy->request;
+        const char *why = m->attempt.first_why ?: m->attempt.last_why;
+
+        if (why)
+                log_info(
+                        "Answering \"%s%s%s\" from %s after %.1f s. This host did not answer the first datagram, since %s.",
+                        action_to_string((Action) r->action), r->target[0] ? " " : "", r->target,
+                        r->requester.source,
+                        (double) (m->committed_usec - m->attempt.first_usec) / USEC_PER_SEC, why);
 }
 
 void multicast_committed(MulticastRequests *all, const MulticastCopy *copy) {
@@ -433,14 +470,16 @@ void multicast_committed(MulticastRequests *all, const MulticastCopy *copy) {
 
         if (!m)
                 return;
+        const CopyFacts *f = find_facts(m, copy);
         m->committed_usec = now_monotonic();
-        if (m->facts.has_peers && m->facts.requester == REQUESTER_ELSEWHERE &&
-                m->committed_usec >= m->first_usec + USEC_PER_SEC)
-                for (size_t i = 0; i < m->n_addresses; i++)
+        if (m->attempt.first_usec != 0 && m->committed_usec >= m->attempt.first_usec + USEC_PER_SEC) {
+                bool is_outsider = f && f->place == REQUESTER_ELSEWHERE &&
+                                   backends_have_peers(&dispatcher_of(m)->backends);
+
+                explain_delay(m, copy);
+                for (size_t i = 0; is_outsider && i < m->n_addresses; i++)
                         remember_outsider(all, m->addresses + i, m->committed_usec);
+        }
         forget_facts(m);
-        m->round = (Round){};
-        m->first_usec = m->missed_usec = m->failed_usec = 0;
-        m->unanswered = NULL;
-        m->is_recorded = false;
+        m->attempt = (Attempt){};
 }

@@ -39,7 +39,9 @@ typedef struct MulticastRequests {
         LIST_HEAD(, MulticastRequest) list; /* the newest first */
         size_t n;
         Outsider outsiders[OUTSIDERS_MAX];
-        bool may_share_address; /* a request has ended without our answer */
+        unsigned
+                n_lost_callbacks; /* requests that have ended after a callback of ours had failed, or was too late */
+        bool may_share_address; /* several have, or one has ended while this host left it to others */
 } MulticastRequests;
 
 void multicast_requests_done(MulticastRequests *all);
@@ -59,7 +61,7 @@ void multicast_supersede(MulticastRequests *all, const MulticastCopy *copy);
 /* Call this for a copy that the limits have admitted. -ENOMEM. */
 int multicast_add_copy(MulticastRequests *all, const MulticastCopy *copy);
 
-/* With LocalGuestsOnly=no: begins to gather the facts, unless an earlier copy has. Never calls the handler before it returns. */
+/* With LocalGuestsOnly=no: begins to gather the facts, unless an earlier copy with the same rights has. Never calls the handler before it returns. */
 void multicast_look_up(
         MulticastRequests *all, const MulticastCopy *copy, Policy *policy, const Extension *extension);
 

@@ -6,8 +6,6 @@
 #include "guests/duels.h"
 #include "identity/callback-client.h"
 
-const char left_to_others[] = "the requester may fence no domain here; another host may answer";
-
 uint64_t session_now(const Session *session) {
         return event_now(session->guests->dispatcher->event);
 }
@@ -34,11 +32,6 @@ bool session_is_announcement(const Session *session) {
 bool session_is_poll_or_cancel(const Session *session) {
         return session->format == FORMAT_FRAME &&
                (session->extension.kind == EXTENSION_POLL || session->extension.kind == EXTENSION_CANCEL);
-}
-
-bool session_may_ask(const Session *session) {
-        return policy_check_requester(session->policy, &session->request.requester,
-                       session->handshake.request.action, NULL) == VERDICT_ALLOW;
 }
 
 static int on_expired(sd_event_source *s, uint64_t usec, void *userdata) {
@@ -183,13 +176,9 @@ static bool is_spare_copy(const Session *session) {
         return reply && reply->delivered;
 }
 
-/* For a refusal that depends on the source address. */
-static bool is_refused_for_address(const Session *session, const char *reason) {
-        return session->is_not_local || reason == left_to_others;
-}
-
 void session_refuse(Session *session, const char *reason) {
-        if (!is_refused_for_address(session, reason) || !is_spare_copy(session))
+        /* LocalGuestsOnly= may admit another address of the guest. */
+        if (!session->is_not_local || !is_spare_copy(session))
                 fence_request_audit_rejection(session->guests->dispatcher->audit, &session->request,
                         AUDIT_REFUSED, reason,
                         session->is_not_local ? "not-local" : session->handshake.cause);

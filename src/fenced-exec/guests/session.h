@@ -73,8 +73,8 @@ struct Session {
         sd_event_source *hold_timer; /* set if it was ever in PHASE_HELD */
         uint64_t held_usec; /* since when */
         LimitHold hold;
-        sd_event_source *
-                expiry; /* until Commit, and with `announcement`: until "pending", then until the next poll */
+        /* Until Commit; then until CallbackDecision.contested_usec; or with `announcement`: until "pending", then until the next poll */
+        sd_event_source *expiry;
 
         RequestContext *context; /* from Commit on */
         Announcement *announcement; /* if the guest polls */
@@ -87,8 +87,6 @@ struct Session {
         void (*gone)(Session *session, void *userdata); /* notifies the BusPeer */
         void *gone_userdata;
 };
-
-extern const char left_to_others[];
 
 /* Takes the pidfd out of *origin. identified: gets the session as its userdata. -EBUSY, -ENOMEM. */
 int session_new(Guests *guests, Origin *origin, IdentifyDone identified, Session **ret);
@@ -103,8 +101,6 @@ bool session_is_copy_of(const Session *session, const Session *other);
 bool session_is_announcement(const Session *session);
 /* These concern only the requests of the same process, so the requester's domain is not needed. */
 bool session_is_poll_or_cancel(const Session *session);
-/* True if the policy allows the requester this action on any domain. */
-bool session_may_ask(const Session *session);
 
 /* Answers Open, and has a multicast requester called back. Returns NULL, or the reason to refuse the session. */
 const char *session_answer_open(Session *session);

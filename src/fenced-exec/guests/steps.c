@@ -241,12 +241,6 @@ static bool may_reach_other_hosts(const Session *session) {
                !identify_is_local_only(&session->guests->identities, session->format);
 }
 
-/* Another host may have this guest's group, and the guest uses the first reply. */
-static bool leaves_monitor_to_others(const Session *session) {
-        return session->handshake.request.action == ACTION_MONITOR && may_reach_other_hosts(session) &&
-               !session_may_ask(session);
-}
-
 const char *session_identify(Session *session, sd_bus_message *call) {
         uint64_t deadline =
                 session_now(session) + session->guests->dispatcher->rules.settings->operation_timeout_usec;
@@ -255,8 +249,6 @@ const char *session_identify(Session *session, sd_bus_message *call) {
         session->call = sd_bus_message_ref(call);
         if (session_is_poll_or_cancel(session))
                 return session_answer_open(session);
-        if (leaves_monitor_to_others(session))
-                return left_to_others;
         if (may_reach_other_hosts(session)) {
                 const MulticastCopy copy = session_copy(session);
 
@@ -343,6 +335,33 @@ static const char *verify_commit(Session *session) {
         return identify_check_port(&session->identify, session->fd);
 }
 
+static const char *identify_and_submit(Session *session) {
+        const Dispatcher *dispatcher = session->guests->dispatcher;
+        const char *reason = NULL;
+
+        switch (identify_late(&session->identify,
+                policy_uses_labels(session->policy) || policy_uses_labels(dispatcher->rules.policy),
+                session->request.deadline_usec, &reason)) {
+        case IDENTIFY_OK:
+                return submit_request(session);
+        case IDENTIFY_PENDING:
+                return NULL;
+        default:
+                session->is_not_local = session->identify.local_only;
+                return reason;
+        }
+}
+
+static int on_contest_ended(sd_event_source *s, uint64_t usec, void *userdata) {
+        Session *session = userdata;
+
+        session->expiry = sd_event_source_disable_unref(session->expiry);
+        const char *reason = identify_and_submit(session);
+        if (reason)
+                session_refuse(session, reason);
+        return 0;
+}
+
 const char *session_commit(Session *session, int fd, sd_bus_message *call) {
         const Dispatcher *dispatcher = session->guests->dispatcher;
         const char *reason;
@@ -364,15 +383,10 @@ const char *session_commit(Session *session, int fd, sd_bus_message *call) {
         }
         if (sd_event_add_io(dispatcher->event, &session->hangup, fd, EPOLLRDHUP, on_hangup, session) < 0)
                 return "cannot watch the guest's connection";
-        switch (identify_late(&session->identify,
-                policy_uses_labels(session->policy) || policy_uses_labels(dispatcher->rules.policy),
-                session->request.deadline_usec, &reason)) {
-        case IDENTIFY_OK:
-                return submit_request(session);
-        case IDENTIFY_PENDING:
-                return NULL;
-        default:
-                session->is_not_local = session->identify.local_only;
-                return reason;
-        }
+        if (session_now(session) >= session->callback.contested_usec ||
+                sd_event_add_time(dispatcher->event, &session->expiry, CLOCK_MONOTONIC,
+                        session->callback.contested_usec, USEC_PER_MSEC, on_contest_ended, session) < 0)
+                return identify_and_submit(session);
+        trace_request(&session->request, "Waiting until no other host can call back for this request.");
+        return NULL;
 }

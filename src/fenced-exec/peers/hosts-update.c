@@ -241,7 +241,6 @@ void hosts_rebuild(Hosts *hosts) {
         }
         list[n++] = backend_ref(&hosts->unlisted->backend);
         backends_replace(&dispatcher->backends, list, n);
-        dispatcher->node = hosts->states.own.node;
         bool knows_all_hosts =
                 !hosts->overflow && hosts->n_unlisted == 0 && (hosts->n > 0 || hosts->cluster->nodes.n > 0);
         peer_backend_set_local(hosts->unlisted, knows_all_hosts);
@@ -390,6 +389,7 @@ void hosts_update(Hosts *hosts) {
                 set_remedy(hosts->peers[i], peer_state(hosts->peers[i]));
         hosts_power_update(hosts);
         hosts->transport_up_usec = hosts_transport_is_up(hosts) ? hosts->transport_up_usec ?: now : 0;
+        hosts->dispatcher->is_detached = hosts->transport_up_usec == 0;
         for (size_t i = 0; i < hosts->n; i++)
                 update_peer(hosts->peers[i]);
         retire_old_inventory(hosts);

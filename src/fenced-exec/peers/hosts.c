@@ -167,6 +167,7 @@ Hosts *hosts_free(Hosts *hosts) {
                 backend_unref(&hosts->unlisted->backend);
         inventory_sync_done(&hosts->inventory);
         inventory_done(&hosts->dispatcher->inventory);
+        hosts->dispatcher->is_detached = false;
         peer_link_free(hosts->link);
         outage_client_done(&hosts->outage);
         ipc_server_done(&hosts->commands);

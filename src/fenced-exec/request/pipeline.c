@@ -662,6 +662,8 @@ static int request_start(RequestContext *request) {
          * that it does not bury the audit records of real decisions. */
         if (action == ACTION_NULL)
                 return request_reply_at(request, REPLY_FAILURE, request->start_usec);
+        if (request->origin == REQUEST_UNRECORDED)
+                return request_proceed(request);
         if (request->node.is_target)
                 node_users_add(&request->dispatcher->node_users, current_policy, requester);
         else if (action == ACTION_MONITOR)
@@ -672,16 +674,17 @@ static int request_start(RequestContext *request) {
                                                 : translate_and_proceed(request, NULL);
 }
 
-static int request_create(Dispatcher *dispatcher, Backends *backends, const FenceRequest *fence,
+static int request_create(Dispatcher *dispatcher, RequestOrigin origin, const FenceRequest *fence,
         const RequestedNode *node, Policy *initial_policy, RequestDone done, OperationReady ready,
         void *userdata, RequestContext **ret) {
+        Backends *backends = origin == REQUEST_FORWARDED ? &dispatcher->local : &dispatcher->backends;
         _cleanup_(request_freep) RequestContext *request = malloc(sizeof(*request));
 
         if (!request)
                 return -ENOMEM;
         *request = (RequestContext){ .dispatcher = dispatcher,
                 .backends = backends,
-                .is_forwarded = backends != &dispatcher->backends,
+                .origin = origin,
                 .fence = *fence,
                 .node = *node,
                 .initial_policy = policy_ref(initial_policy),
@@ -713,12 +716,19 @@ int request_new(Dispatcher *dispatcher, const FenceRequest *fence, Policy *initi
 int request_new_for_node(Dispatcher *dispatcher, const FenceRequest *fence, const RequestedNode *node,
         Policy *initial_policy, RequestDone done, void *userdata, RequestContext **ret) {
         return request_create(
-                dispatcher, &dispatcher->backends, fence, node, initial_policy, done, NULL, userdata, ret);
+                dispatcher, REQUEST_DIRECT, fence, node, initial_policy, done, NULL, userdata, ret);
+}
+
+int request_new_unrecorded(Dispatcher *dispatcher, const FenceRequest *fence, const RequestedNode *node,
+        Policy *initial_policy, RequestDone done, void *userdata, RequestContext **ret) {
+        assert(fence->action == ACTION_LIST || fence->action == ACTION_MONITOR);
+        return request_create(
+                dispatcher, REQUEST_UNRECORDED, fence, node, initial_policy, done, NULL, userdata, ret);
 }
 
 int request_new_forwarded(Dispatcher *dispatcher, const FenceRequest *fence, RequestDone done,
         OperationReady ready, void *userdata, RequestContext **ret) {
-        return request_create(dispatcher, &dispatcher->local, fence, &(RequestedNode){},
+        return request_create(dispatcher, REQUEST_FORWARDED, fence, &(RequestedNode){},
                 dispatcher->rules.policy, done, ready, userdata, ret);
 }
 
@@ -735,8 +745,8 @@ void request_grant(RequestContext *request, uint64_t expiry_usec) {
 static bool is_waiting_fence(const RequestContext *request) {
         bool is_locating = request->state == REQUEST_LOCATING || request->state == REQUEST_PAUSED;
 
-        return action_kills((Action) request->fence.action) && !request->is_forwarded && is_locating &&
-               now_usec(request) < request->fence.deadline_usec;
+        return action_kills((Action) request->fence.action) && request->origin == REQUEST_DIRECT &&
+               is_locating && now_usec(request) < request->fence.deadline_usec;
 }
 
 static bool may_fence(const RequestContext *request, const KnownDomain *known, Reason *ret_reason) {

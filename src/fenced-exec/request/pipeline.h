@@ -58,7 +58,7 @@ typedef struct Dispatcher {
         Audit *audit;
         Backends backends; /* all backends, for requests from guests */
         Backends local; /* the local backends only, for requests from peers */
-        uint32_t node; /* the ID of this host among its peers; 0 if it has none, or does not know it yet */
+        bool is_detached; /* it has peers, but its corosync or broker is gone, as during maintenance */
         Inventory inventory; /* empty without peers */
         Rules rules;
         OperationQueue *operations;
@@ -101,7 +101,11 @@ typedef struct RequestedNode {
 int request_new_for_node(Dispatcher *dispatcher, const FenceRequest *fence, const RequestedNode *node,
         Policy *initial_policy, RequestDone done, void *userdata, RequestContext **ret);
 
-/* The same for a request forwarded by a peer, which applies to local domains only. `ready` is called when it waits for
+/* For a list or monitor request: finds the reply that it would get, and writes no audit record. */
+int request_new_unrecorded(Dispatcher *dispatcher, const FenceRequest *fence, const RequestedNode *node,
+        Policy *initial_policy, RequestDone done, void *userdata, RequestContext **ret);
+
+/* Like request_new(), for a request forwarded by a peer, which applies to local domains only. `ready` is called when it waits for
  * request_grant(), and nothing changes before that. If `ready` is NULL, it needs no grant. */
 int request_new_forwarded(Dispatcher *dispatcher, const FenceRequest *fence, RequestDone done,
         OperationReady ready, void *userdata, RequestContext **ret);

@@ -71,8 +71,9 @@ void request_set_state(RequestContext *request, RequestState state) {
 
 void request_record(const RequestContext *request, AuditKind kind, const char *decision, const char *reason,
         const char *result, const char *proof) {
-        fence_request_audit(
-                request->dispatcher->audit, &request->fence, kind, decision, reason, result, proof);
+        if (request->origin != REQUEST_UNRECORDED)
+                fence_request_audit(
+                        request->dispatcher->audit, &request->fence, kind, decision, reason, result, proof);
 }
 
 void request_record_denial(const RequestContext *request, const Reason *reason) {
@@ -80,6 +81,8 @@ void request_record_denial(const RequestContext *request, const Reason *reason) 
                 ". But the files have changed since they were loaded; run systemctl reload fence-virt-exec";
         char text[sizeof((Reason){}.text) + 128];
 
+        if (request->origin == REQUEST_UNRECORDED)
+                return;
         (void) snprintf(text, sizeof(text), "%s%s", reason->text,
                 request->dispatcher->rules.outdated ? outdated : "");
         fence_request_audit_rejection(request->dispatcher->audit, &request->fence, AUDIT_DENIED, text,
@@ -95,7 +98,7 @@ RequestContext *request_cancel(RequestContext *request, const char *reason) {
 /* For a forwarded request, the host that was asked has the last word. */
 static bool has_fenced(const RequestContext *request, const RequestResult *result) {
         if (result->reply != REPLY_SUCCESS || !result->event || request->is_repeated ||
-                request->is_forwarded)
+                request->origin == REQUEST_FORWARDED)
                 return false;
         return outcome_is_termination((WorkerResult) result->event->result) ||
                (request->fence.action == ACTION_REBOOT && result->event->result == WORKER_ALREADY_FENCED);

@@ -19,6 +19,12 @@ typedef enum RequestState {
         REQUEST_ANSWERED,
 } RequestState;
 
+typedef enum RequestOrigin {
+        REQUEST_DIRECT = 0, /* from a guest or an operator */
+        REQUEST_FORWARDED, /* by a peer */
+        REQUEST_UNRECORDED, /* see request_new_unrecorded() */
+} RequestOrigin;
+
 struct RequestContext {
         RequestState state;
         Dispatcher *dispatcher;
@@ -50,7 +56,7 @@ struct RequestContext {
 
         WorkerEvent termination; /* result of terminating one instance */
         bool has_compared_node; /* request_compare_node() */
-        bool is_forwarded; /* by a peer */
+        RequestOrigin origin;
         bool is_repeated; /* `termination` is from an earlier attempt of this request */
         bool allowed; /* authorized, so the reply may be cached */
         LIST_ENTRY(RequestContext) entry;

@@ -39,7 +39,7 @@ size_t dispatcher_list_waiting(
         size_t n = 0;
 
         LIST_FOREACH(request, &dispatcher->requests, entry)
-                if (action_kills((Action) request->fence.action) && !request->is_forwarded &&
+                if (action_kills((Action) request->fence.action) && request->origin == REQUEST_DIRECT &&
                         request->state > REQUEST_NEW && request->state < REQUEST_PROVEN)
                         ret[n++ % WAITING_REQUESTS_MAX] = describe(request);
         return n < WAITING_REQUESTS_MAX ? n : WAITING_REQUESTS_MAX;

@@ -482,6 +482,11 @@ Verdict policy_scope_check(const PolicyScope *s, const PolicyDomain *domain) {
         return check_domain(s, domain, NULL);
 }
 
+bool policy_uses_addresses(const Policy *p) {
+        return memchr(p->prefix_used, true, sizeof(p->prefix_used)) ||
+               memchr(p->prefix6_used, true, sizeof(p->prefix6_used));
+}
+
 bool policy_next_entry(const Policy *p, size_t *i, const char **ret_entry, const char **ret_group) {
         return table_next(p, &p->members, i, ret_entry, ret_group);
 }

@@ -116,6 +116,9 @@ bool policy_next_never(const Policy *p, const bool *matched, size_t *i, const ch
 /* If the policy uses no labels, they need not be fetched from the hypervisors. */
 bool policy_uses_labels(const Policy *p);
 
+/* True if Sources= of any group has an address or a network. */
+bool policy_uses_addresses(const Policy *p);
+
 /* Decides whether the requester may perform this action on this domain.
  *
  * Resolve the target first. If no such domain exists, pass the guest's text as name or UUID. A member matches by UUID

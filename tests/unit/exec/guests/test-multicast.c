@@ -9,8 +9,8 @@
 #define NOT_LOCAL "[Multicast]\nLocalGuestsOnly=no\n"
 
 static Fixture *multicast_fixture(const char *conf) {
-        /* The copies are up to four seconds old, and none can have arrived before the boot. */
-        sleep_usec(usec_until(5 * USEC_PER_SEC));
+        /* The copies are up to six seconds old, and none can have arrived before the boot. */
+        sleep_usec(usec_until(7 * USEC_PER_SEC));
 
         Fixture *f = fixture();
 
@@ -33,7 +33,7 @@ static unsigned answered_copy(Fixture *f, Action action, const char *target) {
 
         if (is_called_back(f, (Copy){ action, target, ++seqno }))
                 return 1;
-        for (unsigned n = 2; n <= 3; n++) {
+        for (unsigned n = 2; n <= 4; n++) {
                 seqno++;
                 for (unsigned earlier = n - 1; earlier > 0; earlier--)
                         cr_assert(!is_called_back(
@@ -51,13 +51,63 @@ Test(multicast, a_host_yields_where_another_could_know_better) {
         cr_expect_eq(answered_copy(f, ACTION_OFF, "crashed"), 1);
         cr_expect_eq(answered_copy(f, ACTION_LIST, ""), 1);
         cr_expect_eq(answered_copy(f, ACTION_OFF, "vm5"), 2, "it is off, and may have moved");
-        cr_expect_eq(answered_copy(f, ACTION_OFF, "nobody"), 3);
+        cr_expect_eq(answered_copy(f, ACTION_OFF, "nobody"), 4, "the earlier requests were left unanswered");
         cr_expect_eq(
                 answered_copy(f, ACTION_OFF, "crashed"), 2, "another host seems to have answered a request");
-        cr_expect_eq(answered_copy(f, ACTION_OFF, "vm3"), 3, "it runs, but not in the requester's group");
+        cr_expect_eq(answered_copy(f, ACTION_OFF, "vm3"), 4, "it runs, but not in the requester's group");
         set_conf(f, NOT_LOCAL "[Libvirt]\nOnlyHost=yes\n");
         cr_expect_eq(answered_copy(f, ACTION_OFF, "vm5"), 1);
-        cr_expect_eq(answered_copy(f, ACTION_OFF, "nobody"), 3, "another host may have other guests");
+        cr_expect_eq(answered_copy(f, ACTION_OFF, "nobody"), 4, "another host may have other guests");
+        fixture_end(f);
+}
+
+Test(multicast, a_host_without_the_requesters_domains_leaves_list_and_monitor_to_others) {
+        Fixture *f = multicast_fixture(NOT_LOCAL);
+
+        cr_expect_eq(answered_copy(f, ACTION_MONITOR, ""), 1);
+        write_file(f->groups, "crashed.conf", "[Group]\nMembers=moved\nSources=key:web\n", 0600);
+        write_file(f->groups, "web.conf", "[Group]\nMembers=vm1\n", 0600);
+        set_conf(f, NOT_LOCAL);
+        cr_expect_eq(answered_copy(f, ACTION_LIST, ""), 3);
+        cr_expect_eq(answered_copy(f, ACTION_MONITOR, ""), 4);
+        cr_expect(!audited(f, "FENCE_RESULT=not-found\n"), "the attempt has no record");
+        fixture_end(f);
+}
+
+Test(multicast, each_address_of_a_guest_is_judged_by_its_own_rights) {
+        Fixture *f = multicast_fixture(NOT_LOCAL);
+
+        write_file(f->groups, "second.conf", "[Group]\nMembers=vm3\nSources=127.0.0.2\n", 0600);
+        set_conf(f, NOT_LOCAL);
+        cr_expect(!is_called_back(f, (Copy){ ACTION_OFF, "vm3", 1, .guest = 0 }));
+        cr_expect(is_called_back(f, (Copy){ ACTION_OFF, "vm3", 1, .guest = 1 }));
+        cr_expect(is_called_back(f, (Copy){ ACTION_OFF, "vm3", 2, .guest = 1 }));
+        cr_expect(!is_called_back(f, (Copy){ ACTION_OFF, "vm3", 2, .guest = 0 }));
+        fixture_end(f);
+}
+
+static void fail_callback(Fixture *f, Copy copy) {
+        Call c;
+
+        open_copy(f, copy, &c);
+        cr_assert_str_empty(c.error);
+        safe_close(c.call);
+        session_abort(newest(f), "the guest hung up");
+}
+
+Test(multicast, a_guest_that_has_just_crashed_is_confirmed_at_once_until_two_callbacks_are_lost) {
+        Fixture *f = multicast_fixture(NOT_LOCAL);
+
+        cr_expect(is_called_back(f, (Copy){ ACTION_OFF, "crashed", 1, .age_usec = 5 * CALLBACK_AGE_USEC }),
+                "after a slow lookup");
+        fail_callback(f, (Copy){ ACTION_STATUS, "vm1", 2 });
+        cr_expect(is_called_back(f, (Copy){ ACTION_OFF, "crashed", 3 }));
+        fail_callback(f, (Copy){ ACTION_STATUS, "vm1", 4 });
+        fail_callback(f, (Copy){ ACTION_STATUS, "vm1", 4 });
+        cr_expect(is_called_back(f, (Copy){ ACTION_OFF, "crashed", 5 }),
+                "the agent has asked again, so no other host had answered");
+        fail_callback(f, (Copy){ ACTION_STATUS, "vm1", 6 });
+        cr_expect(!is_called_back(f, (Copy){ ACTION_OFF, "crashed", 7 }));
         fixture_end(f);
 }
 

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Finds out what this host would do with a multicast request, before it calls back. A list or monitor is run without a record. For a target,
+ * the local backends are asked, and the inventory stands in for the peers, since they all hear the request and would ask each other. */
+
+#include "guests/callback-rule.h"
+#include "protocol/extension.h"
+#include "request/pipeline.h"
+
+typedef struct Inquiry Inquiry;
+
+typedef struct Finding {
+        Prospect prospect;
+        const char *why; /* a static clause for the journal, if the prospect is worse than PROSPECT_SERVES */
+} Finding;
+
+/* done: inquiry_finding() is no longer pending. It is not called if that is so at once, nor before this returns. NULL if out of memory. */
+Inquiry *inquiry_new(Dispatcher *dispatcher, Policy *policy, const FenceRequest *request,
+        const Extension *extension, uint64_t deadline_usec, void (*done)(void *userdata), void *userdata);
+/* Accepts NULL, returns NULL. */
+Inquiry *inquiry_free(Inquiry *inquiry);
+
+/* With the peers as they are now. may_share_address: see CallbackFacts. */
+Finding inquiry_finding(const Inquiry *inquiry, bool may_share_address);
