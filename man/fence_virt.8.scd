@@ -129,7 +129,8 @@ When a cluster of two nodes splits, each node asks to fence the other. A channel
 network, and if that node wins, no client reaches the service. So before an _off_ or _reboot_ with *-D*, *-S*, *-A* or one of these
 transports by default, the agent looks at its own network. If corosync runs, with however many nodes, it waits for _isolation\_delay_ in each of these cases:
 
-- Every address that corosync uses is gone, or is on an interface without a carrier.
+- Every address that corosync uses is gone, or is on an interface without a carrier. The transport _udp_ then moves to the
+  loopback address, which counts too.
 - The node has default gateways, and none answers ARP or neighbor discovery within two seconds. An answer from the guest's own tap
   device counts only if the gateway also answers a ping, since a host answers ARP on a tap that has left its bridge.
 - The node's firewall refuses to send to UDP port 9 of every default gateway, and to corosync on every other node. This needs numeric addresses in

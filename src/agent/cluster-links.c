@@ -148,6 +148,15 @@ static void find_interface(ClusterLink *link, const struct ifaddrs *all) {
         }
 }
 
+/* A cluster of one node may be meant to run there, as in Debian's default configuration. */
+static bool has_fallen_back(const Address *a) {
+        Nodes nodes = {};
+
+        return (a->any.sa_family == AF_INET ? a->ipv4.sin_addr.s_addr == htonl(INADDR_LOOPBACK)
+                                            : IN6_IS_ADDR_LOOPBACK(&a->ipv6.sin6_addr)) &&
+               nodes_read(COROSYNC_CONF, &nodes, NULL, &(ConfError){}) >= 0 && nodes.n > 1;
+}
+
 void cluster_links_read(NetworkFacts *f) {
         _cleanup_(freeifaddrsp) struct ifaddrs *interfaces = NULL;
         Inodes sockets = {};
@@ -155,8 +164,11 @@ void cluster_links_read(NetworkFacts *f) {
         if (!read_corosync_sockets(&sockets) || !add_links(f, "/proc/self/net/udp", &sockets) ||
                 !add_links(f, "/proc/self/net/udp6", &sockets) || getifaddrs(&interfaces) < 0)
                 f->n_links = 0;
-        for (size_t i = 0; i < f->n_links; i++)
-                find_interface(&f->links[i], interfaces);
+        for (ClusterLink *link = f->links; link < f->links + f->n_links; link++) {
+                find_interface(link, interfaces);
+                if (has_fallen_back(&link->address))
+                        link->fault = LINK_ON_LOCALHOST;
+        }
 }
 
 /* --- the other nodes --- */

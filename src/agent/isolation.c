@@ -27,7 +27,7 @@ Isolation isolation_judge(const NetworkFacts *f) {
         /* Without corosync this is no node of a cluster, and there is no race to lose. */
         if (f->n_links == 0)
                 return ISOLATION_NONE;
-        if (count_links(f, LINK_ADDRESS_GONE) + count_links(f, LINK_NO_CARRIER) == f->n_links)
+        if (count_links(f, LINK_NO_FAULT) + count_links(f, LINK_PEERS_BLOCKED) == 0)
                 return ISOLATION_LINKS_DOWN;
         if (f->n_gateways == 0 || count_gateways(f, GATEWAY_NO_FAULT) > 0)
                 return ISOLATION_NONE;
@@ -49,6 +49,9 @@ void isolation_describe(const NetworkFacts *f, Isolation isolation, char ret[sta
         else if (isolation == ISOLATION_GATEWAY_SILENT)
                 (void) snprintf(ret, ISOLATION_TEXT_SIZE, "the default gateway %s does not answer",
                         address_format(&f->gateways[0].address).text);
+        else if (link->fault == LINK_ON_LOCALHOST)
+                (void) snprintf(ret, ISOLATION_TEXT_SIZE, "corosync has fallen back to %s%s",
+                        address_format(&link->address).text, others);
         else if (link->fault == LINK_ADDRESS_GONE)
                 (void) snprintf(ret, ISOLATION_TEXT_SIZE, "no interface has corosync's address %s%s",
                         address_format(&link->address).text, others);

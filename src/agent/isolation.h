@@ -20,6 +20,7 @@ typedef enum LinkFault {
         LINK_NO_FAULT = 0,
         LINK_ADDRESS_GONE,
         LINK_NO_CARRIER, /* also if the interface is down */
+        LINK_ON_LOCALHOST, /* where the transport udp moves when its interface is down or its address is gone */
         LINK_PEERS_BLOCKED, /* this node's firewall refuses corosync's datagrams to every other node */
 } LinkFault;
 

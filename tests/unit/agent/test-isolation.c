@@ -7,9 +7,9 @@
 #include <criterion/criterion.h>
 #include <stdio.h>
 
-/* A letter for each. Links: works, address gone, no carrier, peers blocked. Gateways: answers or unknown, silent, blocked. */
+/* A letter for each. Links: works, address gone, no carrier, on localhost, peers blocked. Gateways: answers or unknown, silent, blocked. */
 static NetworkFacts facts_of(const char *links, const char *gateways) {
-        static const char link_letters[] = ".gcb", gateway_letters[] = ".sb";
+        static const char link_letters[] = ".gclb", gateway_letters[] = ".sb";
         NetworkFacts f = { .n_links = strlen(links), .n_gateways = strlen(gateways) };
 
         for (size_t i = 0; i < f.n_links; i++) {
