@@ -133,8 +133,8 @@ transports by default, the agent looks at its own network. If corosync runs, wit
   loopback address, which counts too.
 - The node has default gateways, and none answers ARP or neighbor discovery within two seconds. An answer from the guest's own tap
   device counts only if the gateway also answers a ping, since a host answers ARP on a tap that has left its bridge.
-- The node's firewall refuses to send to UDP port 9 of every default gateway, and to corosync on every other node. This needs numeric addresses in
-  _corosync.conf_, or names from _/etc/hosts_.
+- The node's firewall refuses to send to corosync on every other node, and to UDP port 9 of every default gateway of the same address
+  family. This needs such a gateway, and numeric addresses in _corosync.conf_ or names from _/etc/hosts_.
 
 It logs the reason to standard error and to syslog. It then asks in any case, so one node survives even if both have waited. A gateway
 that has failed, or that runs on a lost host, delays each fence in this way. What the agent cannot read, as without root, is no reason to wait.

@@ -21,6 +21,20 @@ static size_t count_gateways(const NetworkFacts *f, GatewayFault fault) {
         return n;
 }
 
+/* The other family does not count, since iptables and ip6tables have separate rules. */
+static bool blocks_gateways(const NetworkFacts *f, int family) {
+        size_t n = 0;
+
+        for (const Gateway *gateway = f->gateways; gateway < f->gateways + f->n_gateways; gateway++) {
+                if (gateway->address.any.sa_family != family)
+                        continue;
+                if (gateway->fault != GATEWAY_BLOCKED)
+                        return false;
+                n++;
+        }
+        return n > 0;
+}
+
 Isolation isolation_judge(const NetworkFacts *f) {
         assert(f->n_links <= CLUSTER_LINKS_MAX && f->n_gateways <= GATEWAYS_MAX);
 
@@ -29,13 +43,16 @@ Isolation isolation_judge(const NetworkFacts *f) {
                 return ISOLATION_NONE;
         if (count_links(f, LINK_NO_FAULT) + count_links(f, LINK_PEERS_BLOCKED) == 0)
                 return ISOLATION_LINKS_DOWN;
-        if (f->n_gateways == 0 || count_gateways(f, GATEWAY_NO_FAULT) > 0)
-                return ISOLATION_NONE;
-        if (count_gateways(f, GATEWAY_SILENT) == f->n_gateways)
+        if (f->n_gateways > 0 && count_gateways(f, GATEWAY_SILENT) == f->n_gateways)
                 return ISOLATION_GATEWAY_SILENT;
         /* Neither refusal is enough by itself. A hardened firewall refuses the gateway, and one that blocks only the other nodes leaves
          * this one its clients. */
-        return count_links(f, LINK_NO_FAULT) == 0 ? ISOLATION_FIREWALL : ISOLATION_NONE;
+        for (const ClusterLink *link = f->links; link < f->links + f->n_links; link++)
+                if (link->fault == LINK_NO_FAULT ||
+                        (link->fault == LINK_PEERS_BLOCKED &&
+                                !blocks_gateways(f, link->address.any.sa_family)))
+                        return ISOLATION_NONE;
+        return ISOLATION_FIREWALL;
 }
 
 void isolation_describe(const NetworkFacts *f, Isolation isolation, char ret[static ISOLATION_TEXT_SIZE]) {

@@ -9,6 +9,7 @@
 #include "cluster-links.h"
 
 #include <assert.h>
+#include <netinet/udp.h>
 #include <poll.h>
 
 /* A gateway counts as silent after ten requests, so that neither a lost packet nor a busy router costs the whole delay. */
@@ -149,11 +150,20 @@ static bool are_gateways_silent(const NetworkFacts *f) {
 
 /* --- this node's firewall --- */
 
-/* netfilter fails the call for a packet that it drops. The datagram is empty, and corosync ignores it. */
-static bool firewall_refuses(const Address *to) {
-        _cleanup_close_ int fd = socket(to->any.sa_family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+/* netfilter fails the call for a packet that it drops. The datagram is empty, and corosync ignores it. Like corosync's, it has the same
+ * port at both ends, since a rule may name either. That port is taken, so the socket is raw. */
+static bool firewall_refuses(Address to) {
+        _cleanup_close_ int fd =
+                socket(to.any.sa_family, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, IPPROTO_UDP);
+        const uint16_t port = htons(address_port(&to));
+        const struct udphdr header = { .source = port, .dest = port, .len = htons(sizeof(header)) };
+        const int checksum_at = offsetof(struct udphdr, check);
 
-        return fd >= 0 && sendto(fd, "", 0, 0, &to->any, sizeof(*to)) < 0 && errno == EPERM;
+        if (fd < 0 || (to.any.sa_family == AF_INET6 && setsockopt(fd, SOL_IPV6, IPV6_CHECKSUM, &checksum_at,
+                                                               sizeof(checksum_at)) < 0))
+                return false;
+        address_set_port(&to, 0);
+        return sendto(fd, &header, sizeof(header), 0, &to.any, sizeof(to)) < 0 && errno == EPERM;
 }
 
 static bool are_peers_blocked(const ClusterLink *link) {
@@ -161,21 +171,24 @@ static bool are_peers_blocked(const ClusterLink *link) {
         size_t n = cluster_link_peers(link, peers);
 
         for (size_t i = 0; i < n; i++)
-                if (!firewall_refuses(&peers[i]))
+                if (!firewall_refuses(peers[i]))
                         return false;
         return n > 0;
 }
 
 static void try_firewall(NetworkFacts *f) {
+        bool blocks_any = false;
+
         for (Gateway *gateway = f->gateways; gateway < f->gateways + f->n_gateways; gateway++) {
                 Address discard = gateway->address;
 
                 address_set_port(&discard, DISCARD_PORT);
-                if (discard.any.sa_family == AF_UNSPEC || !firewall_refuses(&discard))
-                        return;
+                if (discard.any.sa_family == AF_UNSPEC || !firewall_refuses(discard))
+                        continue;
                 gateway->fault = GATEWAY_BLOCKED;
+                blocks_any = true;
         }
-        for (ClusterLink *link = f->links; link < f->links + f->n_links; link++)
+        for (ClusterLink *link = f->links; blocks_any && link < f->links + f->n_links; link++)
                 if (link->fault == LINK_NO_FAULT && are_peers_blocked(link))
                         link->fault = LINK_PEERS_BLOCKED;
 }

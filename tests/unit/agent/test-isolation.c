@@ -7,9 +7,10 @@
 #include <criterion/criterion.h>
 #include <stdio.h>
 
-/* A letter for each. Links: works, address gone, no carrier, on localhost, peers blocked. Gateways: answers or unknown, silent, blocked. */
+/* A letter for each. Links: works, address gone, no carrier, on localhost, peers blocked. Gateways: answers or unknown, silent, blocked.
+ * Gateways with a capital letter, or "6" for one that answers, have IPv6. */
 static NetworkFacts facts_of(const char *links, const char *gateways) {
-        static const char link_letters[] = ".gclb", gateway_letters[] = ".sb";
+        static const char link_letters[] = ".gclb", gateway_letters[] = ".sb6SB";
         NetworkFacts f = { .n_links = strlen(links), .n_gateways = strlen(gateways) };
 
         for (size_t i = 0; i < f.n_links; i++) {
@@ -18,9 +19,10 @@ static NetworkFacts facts_of(const char *links, const char *gateways) {
                 cr_assert(address_parse("192.0.2.11", &f.links[i].address));
         }
         for (size_t i = 0; i < f.n_gateways; i++) {
-                f.gateways[i].fault =
-                        (GatewayFault) (strchr(gateway_letters, gateways[i]) - gateway_letters);
-                cr_assert(address_parse("192.0.2.1", &f.gateways[i].address));
+                ptrdiff_t n = strchr(gateway_letters, gateways[i]) - gateway_letters;
+
+                f.gateways[i].fault = (GatewayFault) (n % 3);
+                cr_assert(address_parse(n < 3 ? "192.0.2.1" : "2001:db8::1", &f.gateways[i].address));
         }
         return f;
 }
@@ -39,6 +41,8 @@ Test(isolation, a_healthy_node_does_not_wait) {
                 { "b", ".", "only corosync is blocked" },
                 { "b", "", "the same, without a gateway to compare" },
                 { "b", "b.", "the firewall lets one gateway through" },
+                { "b", ".B", "only corosync is blocked, and IPv6 is unwanted" },
+                { "b", "B", "the same, without a gateway for IPv4" },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
@@ -57,6 +61,7 @@ Test(isolation, an_isolated_node_waits_and_says_why) {
                 { ".", "s", "the default gateway 192.0.2.1 does not answer" },
                 { "c.", "ss", "the default gateway 192.0.2.1 does not answer" },
                 { "b", "b", "its firewall refuses to send to the other nodes and to the default gateway" },
+                { "b", "b6", "its firewall refuses to send to the other nodes and to the default gateway" },
                 { "cb", "b", "its firewall refuses to send to the other nodes and to the default gateway" },
         };
 
