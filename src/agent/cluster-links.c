@@ -6,7 +6,6 @@
 #include "conf/corosync-conf.h"
 
 #include <assert.h>
-#include <ifaddrs.h>
 #include <stdio.h>
 
 #include <linux/if.h>
@@ -17,8 +16,6 @@
 enum { SOCKETS_MAX = 1024, HOSTS_SIZE_MAX = 1 << 20, HEX_WORD_LENGTH = 8 };
 
 static_assert((int) PEERS_MAX >= (int) NODES_MAX, "every node may be a peer");
-
-DEFINE_CLEANUP(struct ifaddrs *, freeifaddrs)
 
 typedef struct Inodes {
         unsigned long list[SOCKETS_MAX];
@@ -157,12 +154,11 @@ static bool has_fallen_back(const Address *a) {
                nodes_read(COROSYNC_CONF, &nodes, NULL, &(ConfError){}) >= 0 && nodes.n > 1;
 }
 
-void cluster_links_read(NetworkFacts *f) {
-        _cleanup_(freeifaddrsp) struct ifaddrs *interfaces = NULL;
+void cluster_links_read(NetworkFacts *f, const struct ifaddrs *interfaces) {
         Inodes sockets = {};
 
         if (!read_corosync_sockets(&sockets) || !add_links(f, "/proc/self/net/udp", &sockets) ||
-                !add_links(f, "/proc/self/net/udp6", &sockets) || getifaddrs(&interfaces) < 0)
+                !add_links(f, "/proc/self/net/udp6", &sockets))
                 f->n_links = 0;
         for (ClusterLink *link = f->links; link < f->links + f->n_links; link++) {
                 find_interface(link, interfaces);

@@ -5,9 +5,11 @@
 
 #include "isolation.h"
 
+#include <ifaddrs.h>
+
 /* Fills in the links, with their faults except LINK_PEERS_BLOCKED. Their addresses are those of corosync's sockets, because
  * corosync.conf may have names. There are none if corosync does not run, or anything cannot be read. */
-void cluster_links_read(NetworkFacts *facts);
+void cluster_links_read(NetworkFacts *facts, const struct ifaddrs *interfaces);
 
 /* The addresses of the other nodes on that link, with its port. Returns their number, or 0 unless all are known: corosync.conf must
  * have numbers, or names from /etc/hosts. */

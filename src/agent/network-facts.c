@@ -9,7 +9,9 @@
 #include "cluster-links.h"
 
 #include <assert.h>
+#include <net/if_arp.h>
 #include <netinet/udp.h>
+#include <netpacket/packet.h>
 #include <poll.h>
 
 /* A gateway counts as silent after ten requests, so that neither a lost packet nor a busy router costs the whole delay. */
@@ -18,6 +20,8 @@
 #define GATHER_USEC  (2 * SILENCE_USEC)
 
 enum { DISCARD_PORT = 9, PACKETS_MAX = 64 /* read at a time, so that a flood cannot hold the agent */ };
+
+DEFINE_CLEANUP(struct ifaddrs *, freeifaddrs)
 
 static_assert(sizeof(NetworkFacts) <= CHILD_RESULT_MAX, "the facts come from a child");
 
@@ -73,11 +77,42 @@ static void visit_route(const void *fixed, RtnetlinkBytes attributes, void *user
 
 /* --- the gateways' answers --- */
 
-/* Only ARP and neighbor discovery count, since a healthy gateway may ignore a ping. */
-static bool find_route_to_neighbor(const Gateway *gateway, Route *ret) {
-        return gateway->address.any.sa_family != AF_UNSPEC &&
-               address_find_route(&gateway->address, ret) >= 0 && ret->is_neighbor &&
-               ret->index == gateway->interface;
+static in_addr_t ipv4_of(const struct sockaddr *a) {
+        return ((const struct sockaddr_in *) (const void *) a)->sin_addr.s_addr;
+}
+
+/* For ARP. Prefers an address in the gateway's subnet. */
+static bool find_source(const Gateway *gateway, const struct ifaddrs *all, Route *route) {
+        for (const struct ifaddrs *i = all; i; i = i->ifa_next) {
+                if (!i->ifa_addr || i->ifa_addr->sa_family != AF_INET ||
+                        !streq(i->ifa_name, route->interface))
+                        continue;
+                route->source.ipv4 =
+                        (struct sockaddr_in){ AF_INET, .sin_addr.s_addr = ipv4_of(i->ifa_addr) };
+                if (((ipv4_of(i->ifa_addr) ^ ipv4_of(&gateway->address.any)) & ipv4_of(i->ifa_netmask)) == 0)
+                        break;
+        }
+        return route->source.any.sa_family == AF_INET;
+}
+
+/* Only ARP and neighbor discovery count, since a healthy gateway may ignore a ping. A gateway is a neighbor on the interface of its
+ * default route. The kernel's route to it may be another, as with "onlink", policy routing, or two cards in one subnet. */
+static bool find_route_to_neighbor(const Gateway *gateway, const struct ifaddrs *all, Route *ret) {
+        if (gateway->address.any.sa_family == AF_UNSPEC ||
+                address_find_route(&gateway->address, ret) == -ELOOP)
+                return false;
+        *ret = (Route){ .index = gateway->interface, .is_neighbor = true };
+        for (const struct ifaddrs *i = all; i; i = i->ifa_next) {
+                const struct sockaddr_ll *card = (const void *) i->ifa_addr;
+
+                if (!card || card->sll_family != AF_PACKET || (unsigned) card->sll_ifindex != ret->index)
+                        continue;
+                COPY_STRING(ret->interface, i->ifa_name);
+                memcpy(&ret->own_mac, card->sll_addr, sizeof(ret->own_mac));
+                return card->sll_hatype == ARPHRD_ETHER && !(i->ifa_flags & IFF_NOARP) &&
+                       (gateway->address.any.sa_family == AF_INET6 || find_source(gateway, all, ret));
+        }
+        return false;
 }
 
 /* libvirt gives a tap its guest's MAC address, with 0xfe as the first byte. */
@@ -128,13 +163,13 @@ static bool awaits_answer(
 
 /* The kernel's neighbor table would not do: it keeps an answer for longer than a cluster needs to notice a split. Drops the
  * capabilities of the process, and leaves sockets open. */
-static bool are_gateways_silent(const NetworkFacts *f) {
+static bool are_gateways_silent(const NetworkFacts *f, const struct ifaddrs *interfaces) {
         uint64_t end_usec = now_monotonic() + SILENCE_USEC;
         Route routes[GATEWAYS_MAX];
         EchoSockets sockets;
 
         for (size_t i = 0; i < f->n_gateways; i++)
-                if (!find_route_to_neighbor(&f->gateways[i], &routes[i]))
+                if (!find_route_to_neighbor(&f->gateways[i], interfaces, &routes[i]))
                         return false;
         if (echo_open(&sockets) < 0)
                 return false;
@@ -194,15 +229,18 @@ static void try_firewall(NetworkFacts *f) {
 }
 
 static void gather(const void *userdata, size_t index, void *result) {
+        _cleanup_(freeifaddrsp) struct ifaddrs *interfaces = NULL;
         NetworkFacts f = {};
 
-        cluster_links_read(&f);
+        if (getifaddrs(&interfaces) < 0)
+                return;
+        cluster_links_read(&f, interfaces);
         if (f.n_links > 0 && isolation_judge(&f) == ISOLATION_NONE &&
                 netlink_dump(NETLINK_ROUTE, RTM_GETROUTE, sizeof(struct rtmsg), visit_route, &f) < 0)
                 f.n_gateways = 0;
         if (f.n_gateways > 0)
                 try_firewall(&f);
-        if (f.n_gateways > 0 && isolation_judge(&f) == ISOLATION_NONE && are_gateways_silent(&f))
+        if (f.n_gateways > 0 && isolation_judge(&f) == ISOLATION_NONE && are_gateways_silent(&f, interfaces))
                 for (size_t i = 0; i < f.n_gateways; i++)
                         f.gateways[i].fault = GATEWAY_SILENT;
         memcpy(result, &f, sizeof(f));
