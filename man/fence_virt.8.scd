@@ -53,8 +53,13 @@ Parameter names for standard input are shown in brackets. Long options also take
 
 *-O*, *--start-if-off* [_start\_if\_off_]
 	A _reboot_ leaves a domain off that was off. With this option, the agent asks for the status after a successful _reboot_, and for
-	_on_ if the domain is then off, for whatever reason. The host refuses that _on_ as it would any other, for instance if the guest may run on another host.
-	Both requests together take four seconds at most, and their failure is only logged.
+	_on_ if the domain is then off. Both requests together take four seconds at most, and their failure is only logged.
+
+	The host refuses that _on_ as it would any other. So a guest with shared disks stays off while a connected host is down, and on a
+	single host without _OnlyHost=yes_; see *fence-virt*(7).
+
+	A guest that you have shut down is started too, if Pacemaker fences it, as it does with a node that is missing when the cluster starts.
+	*Undefine the old copy of a guest that has moved to a host that is not connected*, or it may be started as a second instance.
 
 *-k*, *--key-file*=_FILE_ [_key_file_]
 	The key shared with the host, see KEY.
@@ -126,8 +131,8 @@ only if the address accepts a connection within a second.
 # A NODE WITHOUT A NETWORK
 
 When a cluster of two nodes splits, each node asks to fence the other. A channel and vsock still work for a node that has lost its
-network, and if that node wins, no client reaches the service. So before an _off_ or _reboot_ with *-D*, *-S*, *-A* or one of these
-transports by default, the agent looks at its own network. If corosync runs, with however many nodes, it waits for _isolation\_delay_ in each of these cases:
+network, and if that node wins, no client reaches the service. So before an _off_ or _reboot_ over a channel or vsock, whether
+selected or detected, the agent looks at its own network. If corosync runs, with however many nodes, it waits for _isolation\_delay_ in each of these cases:
 
 - Every address that corosync uses is gone, or is on an interface without a carrier. The transport _udp_ then moves to the
   loopback address, which counts too.
@@ -143,8 +148,12 @@ The delay must be some ten seconds longer than the sum of those that hold back t
 _pcmk\_delay\_max_ and *-w*. It is added to *-w*. Pacemaker's timeout for the action should exceed the sum of *-w*, *-W* and *-t*, and four
 seconds more with *-O*. If it is shorter than the delay, a node that waits never fences. The defaults suit _priority-fencing-delay=15s_ and Pacemaker's timeout of 60 seconds.
 
-The agent does not notice a fault beyond the gateway, a firewall that drops only incoming packets, or, without a gateway in its subnet,
-any fault that leaves it its carrier and address.
+The agent does not notice:
+
+- A fault beyond the gateway, or a firewall that drops only incoming packets.
+- A fault outside the guest that leaves corosync its carrier, if the node has no default gateway, or has one that still answers, as on a
+  second card for management. A default route without a gateway, such as that of a VPN, counts as one that answers.
+- Any fault if corosync uses SCTP.
 
 # KEY
 
