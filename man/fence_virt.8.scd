@@ -59,7 +59,7 @@ Parameter names for standard input are shown in brackets. Long options also take
 	single host without _OnlyHost=yes_; see *fence-virt*(7).
 
 	A guest that you have shut down is started too, if Pacemaker fences it, as it does with a node that is missing when the cluster starts.
-	*Undefine the old copy of a guest that has moved to a host that is not connected*, or it may be started as a second instance.
+	If you have copied a guest to an independent host, *undefine the old copy*, or it may be started as a second instance.
 
 *-k*, *--key-file*=_FILE_ [_key_file_]
 	The key shared with the host, see KEY.
@@ -152,7 +152,8 @@ The agent does not notice:
 
 - A fault beyond the gateway, or a firewall that drops only incoming packets.
 - A fault outside the guest that leaves corosync its carrier, if the node has no default gateway, or has one that still answers, as on a
-  second card for management. A default route without a gateway, such as that of a VPN, counts as one that answers.
+  second card for management. A gateway with a static neighbor entry counts as one that answers, and so does a default route
+  without a gateway, such as that of a VPN.
 - Any fault if corosync uses SCTP.
 
 # KEY

@@ -25,6 +25,17 @@ DEFINE_CLEANUP(struct ifaddrs *, freeifaddrs)
 
 static_assert(sizeof(NetworkFacts) <= CHILD_RESULT_MAX, "the facts come from a child");
 
+static bool read_address(RtnetlinkBytes attributes, uint16_t type, int family, Address *ret) {
+        Address a = { .any.sa_family = (sa_family_t) family };
+
+        if (family == AF_INET
+                        ? !rtnetlink_read(attributes, type, &a.ipv4.sin_addr, sizeof(struct in_addr))
+                        : !rtnetlink_read(attributes, type, &a.ipv6.sin6_addr, sizeof(struct in6_addr)))
+                return false;
+        *ret = a;
+        return true;
+}
+
 /* --- the default routes --- */
 
 /* One that has no room might answer, so the last becomes unknown. */
@@ -36,12 +47,8 @@ static void add_gateway(NetworkFacts *f, int family, unsigned interface, Rtnetli
                 f->gateways[GATEWAYS_MAX - 1] = (Gateway){};
                 return;
         }
-        if (family == AF_INET
-                        ? rtnetlink_read(attributes, RTA_GATEWAY, &a->ipv4.sin_addr, sizeof(struct in_addr))
-                        : rtnetlink_read(
-                                  attributes, RTA_GATEWAY, &a->ipv6.sin6_addr, sizeof(struct in6_addr)))
-                a->any.sa_family = (sa_family_t) family;
-        if (a->any.sa_family == AF_INET6 && IN6_IS_ADDR_LINKLOCAL(&a->ipv6.sin6_addr))
+        if (read_address(attributes, RTA_GATEWAY, family, a) && family == AF_INET6 &&
+                IN6_IS_ADDR_LINKLOCAL(&a->ipv6.sin6_addr))
                 a->ipv6.sin6_scope_id = interface;
         f->gateways[f->n_gateways++] = gateway;
 }
@@ -115,6 +122,34 @@ static bool find_route_to_neighbor(const Gateway *gateway, const struct ifaddrs 
         return false;
 }
 
+typedef struct StaticSearch {
+        const NetworkFacts *facts;
+        bool found;
+} StaticSearch;
+
+static void visit_neighbor(const void *fixed, RtnetlinkBytes attributes, void *userdata) {
+        const struct ndmsg *neighbor = fixed;
+        StaticSearch *search = userdata;
+        const NetworkFacts *f = search->facts;
+        Address a;
+
+        if (!(neighbor->ndm_state & NUD_PERMANENT) ||
+                !read_address(attributes, NDA_DST, neighbor->ndm_family, &a))
+                return;
+        for (const Gateway *gateway = f->gateways; gateway < f->gateways + f->n_gateways; gateway++)
+                if (gateway->interface == (unsigned) neighbor->ndm_ifindex &&
+                        address_equal(&gateway->address, &a))
+                        search->found = true;
+}
+
+/* One with a static entry in the neighbor table works without answering. Its address may even be made up, as with unnumbered BGP. */
+static bool must_gateways_answer(const NetworkFacts *f) {
+        StaticSearch search = { f };
+        int r = netlink_dump(NETLINK_ROUTE, RTM_GETNEIGH, sizeof(struct ndmsg), visit_neighbor, &search);
+
+        return r >= 0 && !search.found;
+}
+
 /* libvirt gives a tap its guest's MAC address, with 0xfe as the first byte. */
 static bool is_from_own_tap(const Echo *echo, const Route *route) {
         struct ether_addr tap = route->own_mac;
@@ -171,7 +206,7 @@ static bool are_gateways_silent(const NetworkFacts *f, const struct ifaddrs *int
         for (size_t i = 0; i < f->n_gateways; i++)
                 if (!find_route_to_neighbor(&f->gateways[i], interfaces, &routes[i]))
                         return false;
-        if (echo_open(&sockets) < 0)
+        if (!must_gateways_answer(f) || echo_open(&sockets) < 0)
                 return false;
         do {
                 for (size_t i = 0; i < f->n_gateways; i++)
