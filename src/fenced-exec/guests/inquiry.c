@@ -19,7 +19,8 @@ struct Inquiry {
         Lookup here; /* of all local backends */
 };
 
-static const Finding serves = { PROSPECT_SERVES };
+static const Finding serves = { PROSPECT_SERVES },
+                     waits_for_libvirt = { PROSPECT_WAITS, "libvirt does not answer here" };
 
 /* --- list and monitor --- */
 
@@ -127,7 +128,7 @@ static bool may_fence(const Inquiry *i, const Lookup *domain, Reason *ret_reason
 /* For a target that is unknown or denied. The two get the same prospect. */
 static Finding judge_unavailable(const Inquiry *i, bool is_known) {
         if (i->here.kind == LOOKUP_UNREACHABLE)
-                return (Finding){ PROSPECT_WAITS, "libvirt does not answer here" };
+                return waits_for_libvirt;
         /* Only the list of the domains can show which one such a node is. */
         return (Finding){ i->target.needs_domains ? PROSPECT_WAITS : PROSPECT_REFUSES,
                 is_known ? "the requester may not fence that domain here" : "the domain is not known here" };
@@ -175,6 +176,8 @@ static Finding judge_target(const Inquiry *i, bool may_share_address) {
         case PREDICT_STATE_UNKNOWN:
                 return judge_stopped(i, reason.group, may_share_address);
         case PREDICT_UNREACHABLE:
+                if (i->here.kind == LOOKUP_UNREACHABLE)
+                        return waits_for_libvirt;
                 return (Finding){ PROSPECT_WAITS, "a host that may run the domain does not answer" };
         case PREDICT_UNCONFIRMED: /* A start may be allowed where a stop cannot be confirmed. */
                 return (Finding){ i->request.action == ACTION_ON ? PROSPECT_STOPPED : PROSPECT_REFUSES,
