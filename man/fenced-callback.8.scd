@@ -29,22 +29,24 @@ does that. With _no_, a host answers early only if it could say yes:
   _list_ and _monitor_ each one that has a domain of the requester. Of connected hosts, it is the one that runs the requester.
 . The second is answered by every other host that could say yes.
 . The third is also answered by a host that would have to wait, for example for a peer that is lost.
-. The fourth is also answered by a host that would refuse, or that is in maintenance. A host that has seen no sign of another on the address
-  refuses at the third.
+. The fourth is also answered by a host that would refuse, or that is in maintenance. A host that seems to be alone refuses at the third.
 
-So a success can take three datagrams and a refusal four; allow the agent a timeout of eight seconds. In FX2, a host waits one second in place of
-each datagram. Each address of a guest is judged by its own rights. A host that has answered late says why in the journal of
-_fence-virt-exec.service_.
+So a success can take three datagrams and a refusal four; allow the agent a timeout of eight seconds. With FX2, these steps are one second apart
+and need no further datagram. Each address of a guest is judged by its own rights. A host that has answered late says why in the journal of
+_fence-virt-exec.service_. An independent host lists only its own domains.
 
-A target that is shut off may run on a host that is not connected, so its request normally waits for the second datagram. There are two exceptions,
-unless the member is under _AllowAbsent=_:
+A host seems to be alone until a request that it has left to others is not repeated, or two requests end after it has called back in vain. It
+remembers that until its executor restarts.
+
+A target that is shut off may run on a host that is not connected, so its request normally waits for the second datagram. That is only a head
+start: *a shut-off copy of a guest can be confirmed off while the guest runs on an independent host* that is slow or misses a datagram.
+Undefine such copies, or connect the hosts. There are two exceptions to the wait, unless the member is under _AllowAbsent=_:
 
 - the host has _OnlyHost=yes_;
-- the target has stopped there within the last ten seconds, and the host has seen no sign of an independent host on the address. Such a sign is a
-  request that it left to others and that was not repeated, or two requests that ended after it had called back in vain.
-  If you start a copy of it on such a host within that time, a fence can succeed while the copy boots.
+- the target has stopped there within the last ten seconds, and the host is connected or seems to be alone, or the request is _on_.
+  If you start a copy of it on an independent host within that time, a fence can succeed while the copy boots.
 
-A connected host that has had to answer a requester from outside the cluster answers its first datagram for the next ten minutes.
+If no connected host runs a requester, the one that has answered it takes its first datagram for the next ten minutes.
 
 A late callback could reach the guest's next agent; see LATE CALLBACKS in *fence-virt-security*(7). So a host ignores a v1 datagram that has
 waited for more than 0.1 seconds, or 1.8 seconds if no other host should answer it. Each time that the host was too slow for a request, it allows

@@ -28,7 +28,7 @@ static bool is_about_own_domain(Prospect prospect) {
 
 /* Any connected host can answer for all. The requester's host comes first, since only that one can keep two guests from killing each other. */
 static bool is_best_among_peers(const CallbackFacts *f, Prospect prospect, RequesterPlace requester) {
-        if (requester == REQUESTER_HERE || (!f->has_target && f->is_bound))
+        if (requester != REQUESTER_ELSEWHERE || (!f->has_target && f->is_bound))
                 return true;
         /* The requester's host may be unable to forward the request. */
         return f->has_silent_peer && is_about_own_domain(prospect);
@@ -58,7 +58,9 @@ static bool is_contested(const CallbackFacts *f, unsigned round) {
                 return false;
         if (round != ROUND_BEST)
                 return true;
-        return f->has_peers ? f->has_silent_peer : !is_about_own_domain(f->prospect);
+        if (f->has_peers)
+                return f->has_silent_peer || f->requester != REQUESTER_HERE;
+        return !is_about_own_domain(f->prospect);
 }
 
 /* A host that is always slow must still serve an agent that keeps asking, so each miss allows four times the age. */

@@ -38,7 +38,8 @@ typedef enum Prospect {
 
 typedef enum RequesterPlace {
         REQUESTER_PENDING = 0,
-        REQUESTER_HERE, /* a guest of this host, or a requester that no other host has answered in time */
+        REQUESTER_HERE, /* a guest of this host */
+        REQUESTER_OUTSIDE, /* of no connected host, it seems: none has answered it in time lately */
         REQUESTER_ELSEWHERE,
 } RequesterPlace;
 

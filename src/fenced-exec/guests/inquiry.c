@@ -11,12 +11,15 @@ struct Inquiry {
         void (*done)(void *userdata);
         void *userdata;
 
-        Finding settled; /* pending if it depends on `here` */
+        Finding settled; /* pending if it depends on the lookups */
         RequestContext *unrecorded;
 
+        RequestedNode node;
         NodeTarget target;
-        Query *query;
+        Query *query, *peers_query;
         Lookup here; /* of all local backends */
+        Lookup *there; /* of the peers that were asked */
+        size_t n_there;
 };
 
 static const Finding serves = { PROSPECT_SERVES },
@@ -38,12 +41,8 @@ static bool on_unrecorded_reply(const RequestResult *result, void *userdata) {
         return false;
 }
 
-static void try_request(Inquiry *i, const Extension *extension) {
-        RequestedNode node = { .is_target = extension->kind == EXTENSION_NODE };
-
-        if (node.is_target)
-                COPY_STRING(node.name, extension->node);
-        if (request_new_unrecorded(i->dispatcher, &i->request, &node, i->policy, on_unrecorded_reply, i,
+static void try_request(Inquiry *i) {
+        if (request_new_unrecorded(i->dispatcher, &i->request, &i->node, i->policy, on_unrecorded_reply, i,
                     &i->unrecorded) < 0)
                 i->settled = (Finding){ PROSPECT_REFUSES, "this host is out of memory" };
 }
@@ -63,7 +62,44 @@ static void on_resolved(const QueryResult *result, void *userdata) {
         i->done(i->userdata);
 }
 
-static void look_up_target(Inquiry *i, const Extension *extension) {
+static void on_peers_resolved(const QueryResult *result, void *userdata) {
+        Inquiry *i = userdata;
+
+        i->peers_query = NULL;
+        memcpy(i->there, result->lookups, i->n_there * sizeof(*i->there));
+        i->done(i->userdata);
+}
+
+static void add_peers_with(const Inquiry *i, const char *uuid, DomainFlags flags, Backends *peers) {
+        const Dispatcher *d = i->dispatcher;
+
+        for (size_t k = 0; k < d->backends.n; k++) {
+                Backend *b = d->backends.list[k];
+
+                if (b->type->is_peer && backend_supports(b, WORKER_JOB_RESOLVE) && !b->unresponsive &&
+                        inventory_count(&d->inventory, b->node, uuid, flags) > 0)
+                        peers->list[peers->n++] = b;
+        }
+}
+
+/* A peer may have been lost without this host's notice. */
+static void ask_peers(Inquiry *i, const TaskRequest *lookup) {
+        Backends peers = {};
+        CachedLocation known;
+
+        if (!inventory_find(&i->dispatcher->inventory, i->target.text, &known) ||
+                inventory_count(
+                        &i->dispatcher->inventory, INVENTORY_LOCAL, known.domain.uuid, DOMAIN_RUNNING) > 0)
+                return;
+        add_peers_with(i, known.domain.uuid, DOMAIN_RUNNING, &peers);
+        if (peers.n == 0)
+                add_peers_with(i, known.domain.uuid, DOMAIN_PRESENT, &peers);
+        i->there = peers.n > 0 ? calloc(peers.n, sizeof(*i->there)) : NULL;
+        if (i->there && query_new(&peers, lookup, false, on_peers_resolved, i, &i->peers_query) >= 0)
+                i->n_there = peers.n;
+}
+
+static void look_up_target(Inquiry *i) {
         const Dispatcher *d = i->dispatcher;
         const NodeNames names = node_names_for(i->policy, &i->request.requester);
         const TaskRequest lookup = { .kind = WORKER_JOB_RESOLVE,
@@ -71,41 +107,35 @@ static void look_up_target(Inquiry *i, const Extension *extension) {
                 .labels = policy_uses_labels(i->policy),
                 .deadline_usec = i->request.deadline_usec,
                 .trace = fence_request_trace(&i->request) };
+        bool has_peers = backends_have_peers(&d->backends);
 
-        if (extension->kind != EXTENSION_NODE)
+        if (!i->node.is_target)
                 COPY_STRING(i->target.text, i->request.target);
-        else if (!node_find_target(&names, extension->node, &i->target, &(Reason){})) {
+        else if (!node_find_target(&names, i->node.name, &i->target, &(Reason){})) {
                 i->settled = (Finding){ PROSPECT_REFUSES, "the node's name is ambiguous here" };
                 return;
         }
-        if (query_new(backends_have_peers(&d->backends) ? &d->local : &d->backends, &lookup, false,
-                    on_resolved, i, &i->query) < 0)
+        if (query_new(has_peers ? &d->local : &d->backends, &lookup, false, on_resolved, i, &i->query) < 0)
                 i->here.kind = LOOKUP_UNREACHABLE;
+        if (has_peers)
+                ask_peers(i, &lookup);
 }
 
-/* known: the domain that the inventory has for the target, or NULL. */
-static Lookup expected_from_peer(const Inventory *inventory, const Backend *peer, const Lookup *known) {
-        Lookup lookup = { .kind = LOOKUP_NOT_FOUND };
+static Lookup lookup_of_peer(const Inquiry *i, const Backend *peer) {
+        bool is_silent = peer->unresponsive && !peer->off;
+        Lookup lookup = { .kind = is_silent ? LOOKUP_UNREACHABLE : LOOKUP_NOT_FOUND,
+                .node = peer->node,
+                .other_host = true };
 
-        if (peer->unresponsive && !peer->off)
-                lookup = (Lookup){ .kind = LOOKUP_PENDING, .unresponsive = true };
-        else if (known && !peer->off &&
-                 inventory_count(inventory, peer->node, known->uuid, DOMAIN_PRESENT) > 0) {
-                lookup = lookup_of_domain(known->name, known->uuid, known->labels);
-                lookup.power = inventory_count(inventory, peer->node, known->uuid, DOMAIN_RUNNING) > 0
-                                       ? POWER_ON
-                                       : POWER_NOT_HERE;
-        }
-        lookup.node = peer->node;
-        lookup.other_host = true;
+        for (size_t k = 0; k < i->n_there && !peer->unresponsive; k++)
+                if (i->there[k].node == peer->node)
+                        lookup = i->there[k];
         return lookup;
 }
 
 /* The first lookup is the local one. */
 static DryRun predict(const Inquiry *i, Lookup lookups[static BACKENDS_MAX]) {
         const Dispatcher *d = i->dispatcher;
-        CachedLocation known;
-        bool is_known = inventory_find(&d->inventory, i->target.text, &known);
         size_t n = 0;
 
         lookups[n++] = i->here;
@@ -113,16 +143,19 @@ static DryRun predict(const Inquiry *i, Lookup lookups[static BACKENDS_MAX]) {
                 const Backend *b = d->backends.list[k];
 
                 if (b->type->is_peer && backend_supports(b, WORKER_JOB_RESOLVE))
-                        lookups[n++] = expected_from_peer(&d->inventory, b, is_known ? &known.domain : NULL);
+                        lookups[n++] = lookup_of_peer(i, b);
         }
         return dry_run(&d->inventory, i->policy, i->target.text, lookups, n);
 }
 
 static bool may_fence(const Inquiry *i, const Lookup *domain, Reason *ret_reason) {
         const LookupResult found = { i->target.text, RESOLVE_FOUND, domain };
+        const NodeNames names = node_names_for(i->policy, &i->request.requester);
+        const PolicyDomain candidate = policy_domain_of(domain);
 
         return authorize_target(i->policy, &i->request.requester, (Action) i->request.action, &found,
-                       ret_reason) == VERDICT_ALLOW;
+                       ret_reason) == VERDICT_ALLOW &&
+               (!i->node.is_target || node_is_domain(&names, i->node.name, &candidate, &(Reason){}));
 }
 
 /* For a target that is unknown or denied. The two get the same prospect. */
@@ -147,7 +180,9 @@ static Finding judge_stopped(const Inquiry *i, const char *group, bool may_share
                 return (Finding){ PROSPECT_ENDED_HERE };
         if (!here->has_just_stopped)
                 return stopped;
-        if (may_share_address && !backends_have_peers(&i->dispatcher->backends))
+        /* No other host is a better place for a start. */
+        if (may_share_address && i->request.action != ACTION_ON &&
+                !backends_have_peers(&i->dispatcher->backends))
                 return (Finding){
                         PROSPECT_STOPPED,
                         "the domain is not running here, and earlier requests suggest that another host shares the address"
@@ -164,6 +199,8 @@ static Finding judge_target(const Inquiry *i, bool may_share_address) {
 
         if (domain->kind != LOOKUP_FOUND || !may_fence(i, domain, &reason))
                 return judge_unavailable(i, domain->kind == LOOKUP_FOUND);
+        if (runs_here && i->here.migration && !backends_have_peers(&i->dispatcher->backends))
+                return (Finding){ PROSPECT_WAITS, "the domain is migrating to this host" };
         if (runs_here)
                 return (Finding){ PROSPECT_RUNS_HERE };
         switch (run.prediction) {
@@ -179,8 +216,8 @@ static Finding judge_target(const Inquiry *i, bool may_share_address) {
                 if (i->here.kind == LOOKUP_UNREACHABLE)
                         return waits_for_libvirt;
                 return (Finding){ PROSPECT_WAITS, "a host that may run the domain does not answer" };
-        case PREDICT_UNCONFIRMED: /* A start may be allowed where a stop cannot be confirmed. */
-                return (Finding){ i->request.action == ACTION_ON ? PROSPECT_STOPPED : PROSPECT_REFUSES,
+        case PREDICT_UNCONFIRMED:
+                return (Finding){ PROSPECT_REFUSES,
                         "the domain is not running here, and may run on another host" };
         case PREDICT_NOT_FOUND:
         case PREDICT_AMBIGUOUS:
@@ -200,14 +237,16 @@ Inquiry *inquiry_new(Dispatcher *dispatcher, Policy *policy, const FenceRequest 
                 return NULL;
         *i = (Inquiry){ dispatcher, policy_ref(policy), *request, done, userdata };
         i->request.deadline_usec = deadline_usec;
+        i->node.is_target = extension->kind == EXTENSION_NODE;
+        COPY_STRING(i->node.name, i->node.is_target ? extension->node : "");
         if (policy_check_requester(policy, &request->requester, action, NULL) != VERDICT_ALLOW)
                 i->settled = (Finding){ PROSPECT_REFUSES, "the requester may not fence that domain here" };
         else if (action_has_target(action))
-                look_up_target(i, extension);
+                look_up_target(i);
         /* Connected hosts all have the same list. */
         else if (action == ACTION_MONITOR ||
                  (action == ACTION_LIST && !backends_have_peers(&dispatcher->backends)))
-                try_request(i, extension);
+                try_request(i);
         else
                 i->settled = serves;
         return i;
@@ -218,6 +257,8 @@ Inquiry *inquiry_free(Inquiry *i) {
                 return NULL;
         request_free(i->unrecorded);
         query_free(i->query);
+        query_free(i->peers_query);
+        free(i->there);
         policy_unref(i->policy);
         free(i);
         return NULL;
@@ -225,8 +266,8 @@ Inquiry *inquiry_free(Inquiry *i) {
 
 Finding inquiry_finding(const Inquiry *i, bool may_share_address) {
         static const char detached[] = "this host is not connected to its cluster";
-        const Finding finding =
-                i->here.kind == LOOKUP_PENDING ? i->settled : judge_target(i, may_share_address);
+        bool has_lookups = i->here.kind != LOOKUP_PENDING && !i->peers_query;
+        const Finding finding = has_lookups ? judge_target(i, may_share_address) : i->settled;
 
         /* Its wait would not end, and its list may be old. */
         if (i->dispatcher->is_detached && finding.prospect == PROSPECT_WAITS)

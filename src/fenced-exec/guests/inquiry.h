@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Finds out what this host would do with a multicast request, before it calls back. A list or monitor is run without a record. For a target,
- * the local backends are asked, and the inventory stands in for the peers, since they all hear the request and would ask each other. */
+/* Finds out what this host would do with a multicast request, before it calls back. A list or monitor is run without a record. A target
+ * is looked up here, and on the peers that have it according to the inventory. The other peers are not asked: they all hear the request,
+ * and one that is slow would delay the answer of each. */
 
 #include "guests/callback-rule.h"
 #include "protocol/extension.h"

@@ -9,8 +9,10 @@
 enum {
         REQUESTS_MAX = 1024, /* a guest has one at a time. A further one replaces the oldest */
         ADDRESSES_MAX = 256, /* of one guest */
-        LOST_CALLBACKS_SHARED = 2, /* one proves little: the agent may have been killed */
 };
+
+/* The weights of the signs of another host. A single lost callback proves little: the agent may have been killed. */
+enum { SIGN_LOST_CALLBACK = 1, SIGN_YIELDED = 2, SIGNS_ENOUGH = 2 };
 
 /* After this time without a copy, an agent with the default interval has been answered, or has ended. */
 #define SILENCE_USEC (3 * USEC_PER_SEC)
@@ -41,7 +43,9 @@ typedef struct Attempt {
         unsigned n_misses;
         CallbackStep last_step; /* of a copy; CALLBACK_NOW stays for its round */
         const char *first_why, *last_why; /* why a copy was not answered at once, or NULL */
-        bool is_concluded;
+        Prospect prospect; /* at the last callback */
+        unsigned sign; /* what its end has added to n_signs */
+        bool is_recorded;
 } Attempt;
 
 struct MulticastRequest {
@@ -87,15 +91,15 @@ static void record_unanswered(const MulticastRequest *m) {
 /* The guest has stopped asking. If it had asked again after a failed callback, no other host had answered that copy either. */
 static void conclude(MulticastRequest *m) {
         Attempt *a = &m->attempt;
-        MulticastRequests *all = m->all;
         bool has_yielded = a->last_step == CALLBACK_YIELD && a->failed_usec == 0;
         bool was_late = a->last_step == CALLBACK_TOO_LATE;
 
-        if ((!has_yielded && !was_late && a->failed_usec < m->last_usec) || TAKE(a->is_concluded, true))
+        if ((!has_yielded && !was_late && a->failed_usec < m->last_usec) || a->sign != 0)
                 return;
-        if (has_yielded || ++all->n_lost_callbacks >= LOST_CALLBACKS_SHARED)
-                all->may_share_address = true;
-        if (was_late || (has_yielded && action_has_target((Action) m->request.action)))
+        a->sign = has_yielded ? SIGN_YIELDED : SIGN_LOST_CALLBACK;
+        m->all->n_signs += a->sign;
+        if ((was_late || (has_yielded && action_has_target((Action) m->request.action))) &&
+                !TAKE(a->is_recorded, true))
                 record_unanswered(m);
 }
 
@@ -224,6 +228,7 @@ int multicast_add_copy(MulticastRequests *all, const MulticastCopy *copy) {
                 m->attempt.round = round_after(m->attempt.round, copy->arrival_usec);
         if (copy->arrival_usec > m->last_usec)
                 m->last_usec = copy->arrival_usec;
+        all->n_signs -= TAKE(m->attempt.sign, 0); /* the agent only has a long interval */
         await_next_copy(m);
         if (has_address(m, &address))
                 return 0;
@@ -317,7 +322,7 @@ void multicast_look_up(
         if (!f->inquiry)
                 return;
         if (find_outsider(all, copy))
-                f->place = REQUESTER_HERE;
+                f->place = REQUESTER_OUTSIDE;
         else if (backends_have_peers(&dispatcher->backends) &&
                  (action_has_target((Action) copy->request->action) || !copy->is_bound))
                 look_up_requester(f, copy->request, deadline_usec);
@@ -354,23 +359,26 @@ static Finding judge_local_copy(const MulticastRequest *m, const MulticastCopy *
 static CallbackFacts gather_facts(
         const MulticastRequest *m, const MulticastCopy *copy, bool is_local_only, const char **ret_why) {
         const CopyFacts *f = is_local_only ? NULL : find_facts(m, copy);
+        bool has_peers = backends_have_peers(&dispatcher_of(m)->backends);
+        bool may_share_address = m->all->n_signs >= SIGNS_ENOUGH;
+        RequesterPlace place = f ? f->place : REQUESTER_ELSEWHERE;
         Finding finding = { PROSPECT_REFUSES, "this host is out of memory" };
 
         if (is_local_only)
                 finding = judge_local_copy(m, copy);
         else if (f)
-                finding = inquiry_finding(f->inquiry, m->all->may_share_address);
-        if (finding.prospect == PROSPECT_PENDING)
-                *ret_why = "libvirt had not answered yet";
+                finding = inquiry_finding(f->inquiry, may_share_address);
+        if (finding.prospect == PROSPECT_PENDING && !(has_peers && place == REQUESTER_ELSEWHERE))
+                *ret_why = "its lookup had not ended";
         else
                 *ret_why = finding.why ?: "the requester is not known as a guest of this host";
         return (CallbackFacts){ .is_local_only = is_local_only,
                 .prospect = finding.prospect,
-                .requester = f ? f->place : REQUESTER_ELSEWHERE,
-                .has_peers = backends_have_peers(&dispatcher_of(m)->backends),
+                .requester = place,
+                .has_peers = has_peers,
                 .has_silent_peer = has_silent_peer(dispatcher_of(m)),
                 .has_target = action_has_target((Action) copy->request->action),
-                .may_share_address = m->all->may_share_address,
+                .may_share_address = may_share_address,
                 .is_bound = copy->is_bound,
                 .n_misses = m->attempt.n_misses };
 }
@@ -428,6 +436,7 @@ CallbackDecision multicast_decide(MulticastRequests *all, const MulticastCopy *c
         case CALLBACK_NOW:
                 a->last_step = decision.step;
                 a->called_usec = now;
+                a->prospect = facts.prospect;
                 decision.is_sole =
                         decision.is_sole || (a->failed_usec != 0 && copy->arrival_usec > a->failed_usec);
                 break;
@@ -473,7 +482,9 @@ void multicast_committed(MulticastRequests *all, const MulticastCopy *copy) {
         const CopyFacts *f = find_facts(m, copy);
         m->committed_usec = now_monotonic();
         if (m->attempt.first_usec != 0 && m->committed_usec >= m->attempt.first_usec + USEC_PER_SEC) {
+                /* With a worse prospect, the requester's own host would not have answered earlier either. */
                 bool is_outsider = f && f->place == REQUESTER_ELSEWHERE &&
+                                   m->attempt.prospect <= PROSPECT_SERVES &&
                                    backends_have_peers(&dispatcher_of(m)->backends);
 
                 explain_delay(m, copy);

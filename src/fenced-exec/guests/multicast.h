@@ -39,9 +39,7 @@ typedef struct MulticastRequests {
         LIST_HEAD(, MulticastRequest) list; /* the newest first */
         size_t n;
         Outsider outsiders[OUTSIDERS_MAX];
-        unsigned
-                n_lost_callbacks; /* requests that have ended after a callback of ours had failed, or was too late */
-        bool may_share_address; /* several have, or one has ended while this host left it to others */
+        uint64_t n_signs; /* of an independent host on the address, weighted */
 } MulticastRequests;
 
 void multicast_requests_done(MulticastRequests *all);

@@ -204,13 +204,16 @@ static const char *explain_abort(const Session *session, const char **reason) {
                         "the requester did not answer our challenge after another guest's fence, and may have been its target";
                 return NULL;
         }
+        /* Our agent may take several callbacks as far as our challenge. */
+        bool may_have_lost = session->format == FORMAT_MULTICAST && !session->callback.is_sole &&
+                             (state == HANDSHAKE_OPENED || session->handshake.fx2);
+        if (may_have_lost) {
+                *reason = "the guest did not take our callback: another host has answered it, or it is gone";
+                return NULL;
+        }
         if (state == HANDSHAKE_PROVED) {
                 *reason = "the guest did not answer our challenge (different key or -C hash?)";
                 return "different-key";
-        }
-        if (session->format == FORMAT_MULTICAST && !session->callback.is_sole) {
-                *reason = "the guest did not take our callback: another host has answered it, or it is gone";
-                return NULL;
         }
         *reason =
                 "the guest sent no challenge (multicast: the callback failed or was rate limited; is 1229/tcp open on the guest?)";

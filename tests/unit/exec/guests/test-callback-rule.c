@@ -141,6 +141,8 @@ Test(callback_rule, the_winner_keeps_the_agent_until_no_other_callback_can_come)
 
         cr_expect_gt(decide(list, 1, 0).contested_usec, decide(list, 1, 0).deadline_usec);
         cr_expect_gt(decide(own, 2, 0).contested_usec, decide(own, 2, 0).deadline_usec);
+        cr_expect_neq(decide(connected(PROSPECT_SERVES, REQUESTER_OUTSIDE), 1, 0).contested_usec, 0,
+                "it may have a host after all");
         cr_expect_eq(decide(own, 1, 0).contested_usec, 0);
         cr_expect_eq(decide(connected(PROSPECT_SERVES, REQUESTER_HERE), 1, 0).contested_usec, 0);
         cr_expect_eq(decide((CallbackFacts){ .prospect = PROSPECT_SERVES, .is_bound = true }, 1, 0)

@@ -108,6 +108,7 @@ Test(multicast, a_guest_that_has_just_crashed_is_confirmed_at_once_until_two_cal
                 "the agent has asked again, so no other host had answered");
         fail_callback(f, (Copy){ ACTION_STATUS, "vm1", 6 });
         cr_expect(!is_called_back(f, (Copy){ ACTION_OFF, "crashed", 7 }));
+        cr_expect(is_called_back(f, (Copy){ ACTION_ON, "crashed", 8 }), "a start belongs where it has run");
         fixture_end(f);
 }
 
