@@ -24,8 +24,8 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 :  connecting hosts and power devices
 |  _shared-storage.md_
 :  labelling images, disk locking
-|  _rehearsal.md_
-:  rehearsing the loss of a host
+|  _before-production.md_
+:  drills: a node fails, a host is lost
 |  _changes.md_
 :  changing guests, keys and hosts
 |  _monitoring.md_

@@ -19,6 +19,7 @@
 #   guest_victim HOST NAME            defines and starts a domain that exists only to be fenced
 #   guest_boot NAME...                starts them and waits until they accept commands
 #   guest_ready NAME...               only waits
+#   guest_image_name=NAME             for a script that makes several images [the name of the script]
 #   guest_memory=MIB                  for those defined from now on [144]
 #   guest_run NAME CMD                runs the shell command CMD there: output, errors and exit status are its own; 124: no
 #                                     answer within $GUEST_SECONDS [60]; 125: the guest is gone. One at a time for each guest
@@ -41,7 +42,7 @@ declare -A guest_host=()
 guest_memory=144
 
 guests_image() {
-        guest_image=$top/build-check/guest/$(basename "$0")
+        guest_image=$top/build-check/guest/${guest_image_name:-$(basename "$0")}
         "$top/tools/guest-image" "$guest_image" "$BUILD/src/agent/fence_virt=/usr/sbin/fence_virt" \
                 "$BUILD/src/agent/fence_virt=/usr/sbin/fence_xvm" /usr/sbin/fence_virt=/opt/debian/fence_virt "$@" \
                 >"$scratch/image" 2>&1 || die "no image of a guest: $(tail -n 1 "$scratch/image")"

@@ -7,7 +7,7 @@
 #   node_start N                   starts the cluster in a guest that has its address
 #   await NAME GUEST CONDITION     a check that waits for the shell command CONDITION there, and ends the script if it fails
 #   printed_device HOST            makes the group, and prints the parameters of the fence device that "add" prints
-#   device_xml PARAMETERS          prints that device for the CIB
+#   device_xml PARAMETERS [AGENT]  prints that device for the CIB [fence_virt]
 declare -F guest_run >/dev/null || . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 guest_memory=640
 export GUEST_SECONDS=400
@@ -55,7 +55,7 @@ printed_device() {
 }
 
 device_xml() {
-        echo "<primitive id='fence-web' class='stonith' type='fence_virt'><instance_attributes id='fence-web-a'>"
+        echo "<primitive id='fence-web' class='stonith' type='${2:-fence_virt}'><instance_attributes id='fence-web-a'>"
         sed -E "s|([a-z_]+)=([^ ]+)|<nvpair id='\1' name='\1' value='\2'/>|g" <<<"$1"
         echo "</instance_attributes></primitive>"
 }
