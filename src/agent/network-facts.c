@@ -88,15 +88,26 @@ static in_addr_t ipv4_of(const struct sockaddr *a) {
         return ((const struct sockaddr_in *) (const void *) a)->sin_addr.s_addr;
 }
 
-/* For ARP. Prefers an address in the gateway's subnet. */
+/* getifaddrs() names an IPv4 address by its label, which begins with the name of the interface, as in eth0:0. */
+static bool is_on_interface(const struct ifaddrs *i, const char *interface) {
+        size_t n = strcspn(i->ifa_name, ":");
+
+        return strlen(interface) == n && strncmp(i->ifa_name, interface, n) == 0;
+}
+
+/* For ARP. An address in the gateway's subnet, or else the first, since a later one may be that of a service. */
 static bool find_source(const Gateway *gateway, const struct ifaddrs *all, Route *route) {
         for (const struct ifaddrs *i = all; i; i = i->ifa_next) {
                 if (!i->ifa_addr || i->ifa_addr->sa_family != AF_INET ||
-                        !streq(i->ifa_name, route->interface))
+                        !is_on_interface(i, route->interface))
                         continue;
-                route->source.ipv4 =
-                        (struct sockaddr_in){ AF_INET, .sin_addr.s_addr = ipv4_of(i->ifa_addr) };
-                if (((ipv4_of(i->ifa_addr) ^ ipv4_of(&gateway->address.any)) & ipv4_of(i->ifa_netmask)) == 0)
+                bool is_in_subnet = ((ipv4_of(i->ifa_addr) ^ ipv4_of(&gateway->address.any)) &
+                                            ipv4_of(i->ifa_netmask)) == 0;
+
+                if (is_in_subnet || route->source.any.sa_family != AF_INET)
+                        route->source.ipv4 =
+                                (struct sockaddr_in){ AF_INET, .sin_addr.s_addr = ipv4_of(i->ifa_addr) };
+                if (is_in_subnet)
                         break;
         }
         return route->source.any.sa_family == AF_INET;
@@ -133,7 +144,7 @@ static void visit_neighbor(const void *fixed, RtnetlinkBytes attributes, void *u
         const NetworkFacts *f = search->facts;
         Address a;
 
-        if (!(neighbor->ndm_state & NUD_PERMANENT) ||
+        if (!(neighbor->ndm_state & (NUD_PERMANENT | NUD_NOARP)) ||
                 !read_address(attributes, NDA_DST, neighbor->ndm_family, &a))
                 return;
         for (const Gateway *gateway = f->gateways; gateway < f->gateways + f->n_gateways; gateway++)
@@ -221,8 +232,8 @@ static bool are_gateways_silent(const NetworkFacts *f, const struct ifaddrs *int
 /* --- this node's firewall --- */
 
 /* netfilter fails the call for a packet that it drops. The datagram is empty, and corosync ignores it. Like corosync's, it has the same
- * port at both ends, since a rule may name either. That port is taken, so the socket is raw. */
-static bool firewall_refuses(Address to) {
+ * port at both ends, since a rule may name either. That port is taken, so the socket is raw. from: AF_UNSPEC lets the kernel choose. */
+static bool firewall_refuses(Address from, Address to) {
         _cleanup_close_ int fd =
                 socket(to.any.sa_family, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, IPPROTO_UDP);
         const uint16_t port = htons(address_port(&to));
@@ -231,6 +242,8 @@ static bool firewall_refuses(Address to) {
 
         if (fd < 0 || (to.any.sa_family == AF_INET6 && setsockopt(fd, SOL_IPV6, IPV6_CHECKSUM, &checksum_at,
                                                                sizeof(checksum_at)) < 0))
+                return false;
+        if (from.any.sa_family != AF_UNSPEC && bind(fd, &from.any, sizeof(from)) < 0)
                 return false;
         address_set_port(&to, 0);
         return sendto(fd, &header, sizeof(header), 0, &to.any, sizeof(to)) < 0 && errno == EPERM;
@@ -241,7 +254,7 @@ static bool are_peers_blocked(const ClusterLink *link) {
         size_t n = cluster_link_peers(link, peers);
 
         for (size_t i = 0; i < n; i++)
-                if (!firewall_refuses(peers[i]))
+                if (!firewall_refuses(link->address, peers[i]))
                         return false;
         return n > 0;
 }
@@ -253,7 +266,7 @@ static void try_firewall(NetworkFacts *f) {
                 Address discard = gateway->address;
 
                 address_set_port(&discard, DISCARD_PORT);
-                if (discard.any.sa_family == AF_UNSPEC || !firewall_refuses(discard))
+                if (discard.any.sa_family == AF_UNSPEC || !firewall_refuses((Address){}, discard))
                         continue;
                 gateway->fault = GATEWAY_BLOCKED;
                 blocks_any = true;
