@@ -46,6 +46,9 @@ Undefine such copies, or connect the hosts. There are two exceptions to the wait
 - the target has stopped there within the last ten seconds, and the host is connected or seems to be alone, or the request is _on_.
   If you start a copy of it on an independent host within that time, a fence can succeed while the copy boots.
 
+During a migration between independent hosts, the source answers first. If the migration ends before the kill, that request fails, and the
+next one goes to the destination.
+
 If no connected host runs a requester, the one that has answered it takes its first datagram for the next ten minutes.
 
 A late callback could reach the guest's next agent; see LATE CALLBACKS in *fence-virt-security*(7). So a host ignores a v1 datagram that has

@@ -239,6 +239,7 @@ static void on_task_done(Task *t, const WorkerEvent *event, const WorkerRecord *
                 lookup->migration = event->migration;
                 lookup->saved = streq(event->proof, WORKER_SAVED);
                 lookup->has_just_stopped = streq(event->proof, WORKER_JUST_STOPPED);
+                lookup->is_arriving = streq(event->proof, WORKER_ARRIVING);
                 lookup->is_executing = worker_event_is_executing(event);
                 memcpy(lookup->name, event->name, sizeof(lookup->name));
                 memcpy(lookup->uuid, event->uuid, sizeof(lookup->uuid));

@@ -31,6 +31,7 @@ typedef struct Lookup { /* NOLINT(clang-analyzer-optin.performance.Padding): ord
         Listed listed;
         bool saved; /* it has a managed save image there */
         bool has_just_stopped; /* see WORKER_JUST_STOPPED */
+        bool is_arriving; /* see WORKER_ARRIVING */
         bool is_executing; /* see worker_event_is_executing() */
         bool unresponsive; /* pending, and its backend is unresponsive */
         bool other_host; /* the backend is a peer */

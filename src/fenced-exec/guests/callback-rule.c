@@ -26,12 +26,10 @@ static bool is_about_own_domain(Prospect prospect) {
         return prospect == PROSPECT_RUNS_HERE || prospect == PROSPECT_ENDED_HERE;
 }
 
-/* Any connected host can answer for all. The requester's host comes first, since only that one can keep two guests from killing each other. */
-static bool is_best_among_peers(const CallbackFacts *f, Prospect prospect, RequesterPlace requester) {
-        if (requester != REQUESTER_ELSEWHERE || (!f->has_target && f->is_bound))
-                return true;
-        /* The requester's host may be unable to forward the request. */
-        return f->has_silent_peer && is_about_own_domain(prospect);
+/* Any connected host can answer for all. The requester's host comes first, since only that one can keep two guests from killing each other.
+ * If it cannot forward the request, it would have to wait, and so comes after the target's host. */
+static bool is_best_among_peers(const CallbackFacts *f, RequesterPlace requester) {
+        return requester != REQUESTER_ELSEWHERE || (!f->has_target && f->is_bound);
 }
 
 /* The first round in which this host answers. */
@@ -48,7 +46,7 @@ static unsigned own_round(const CallbackFacts *f, Prospect prospect, RequesterPl
         case PROSPECT_STOPPED:
                 return ROUND_YES;
         default:
-                return !f->has_peers || is_best_among_peers(f, prospect, requester) ? ROUND_BEST : ROUND_YES;
+                return !f->has_peers || is_best_among_peers(f, requester) ? ROUND_BEST : ROUND_YES;
         }
 }
 

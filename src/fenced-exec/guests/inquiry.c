@@ -199,8 +199,9 @@ static Finding judge_target(const Inquiry *i, bool may_share_address) {
 
         if (domain->kind != LOOKUP_FOUND || !may_fence(i, domain, &reason))
                 return judge_unavailable(i, domain->kind == LOOKUP_FOUND);
-        if (runs_here && i->here.migration && !backends_have_peers(&i->dispatcher->backends))
-                return (Finding){ PROSPECT_WAITS, "the domain is migrating to this host" };
+        /* After the source, but never after a host that has only a shut-off copy. */
+        if (runs_here && i->here.is_arriving && !backends_have_peers(&i->dispatcher->backends))
+                return (Finding){ PROSPECT_STOPPED, "the domain is migrating to this host" };
         if (runs_here)
                 return (Finding){ PROSPECT_RUNS_HERE };
         switch (run.prediction) {

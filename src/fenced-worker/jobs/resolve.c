@@ -11,7 +11,7 @@
 typedef struct Resolution {
         bool predicts;
         Knowledge knowledge;
-        bool may_have_twin, is_saved;
+        bool may_have_twin, is_arriving, is_saved;
         Cause obstacle;
 } Resolution;
 
@@ -20,6 +20,9 @@ static void resolve(Evaluation *e, void *userdata) {
 
         resolution->knowledge = domain_assess(e, PURPOSE_STATUS);
         resolution->may_have_twin = domain_may_have_twin(e, resolution->knowledge);
+        resolution->is_arriving = resolution->may_have_twin && is_local_qemu(e) &&
+                                  resolution->knowledge.standing == STANDING_RUNNING &&
+                                  fact_status(e).is_incoming;
         resolution->is_saved = e->site->has_peers && domain_is_saved(e, resolution->knowledge);
         resolution->obstacle = resolution->predicts && resolution->knowledge.standing == STANDING_RUNNING
                                        ? kill_predict(e)
@@ -80,6 +83,8 @@ int libvirt_resolve(Libvirt *libvirt, Job *job) {
         result->migration = resolution.may_have_twin ? WORKER_MIGRATION_RECENT : WORKER_MIGRATION_NONE;
         if (resolution.obstacle != CAUSE_NONE)
                 COPY_STRING(result->proof, WORKER_MIGRATING);
+        else if (resolution.is_arriving)
+                COPY_STRING(result->proof, WORKER_ARRIVING);
         else if (resolution.is_saved)
                 COPY_STRING(result->proof, WORKER_SAVED);
         else

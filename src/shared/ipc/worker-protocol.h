@@ -113,6 +113,8 @@ typedef enum Restart {
 #define WORKER_UNFENCEABLE "unfenceable"
 /* In `proof` of RESOLVE with CHECK_CHANGE: a migration prevents the proof; `message` says why. */
 #define WORKER_MIGRATING "migrating"
+/* In `proof` of RESOLVE: its QEMU is the destination of a migration. `migration` is also set for one that is only being started. */
+#define WORKER_ARRIVING "arriving"
 /* In `proof` of LIST_SHARED, with EndedHereSec=: corosync is not running on this host. */
 #define WORKER_NO_COROSYNC "no-corosync"
 /* In `proof` of a peer's RESOLVE, which has no `state`: see worker_event_is_executing(). */

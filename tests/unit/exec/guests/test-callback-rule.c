@@ -94,7 +94,9 @@ Test(callback_rule, of_connected_hosts_only_that_of_the_requester_answers_at_onc
         cr_expect_eq(answered_copy(connected(PROSPECT_STOPPED, REQUESTER_HERE)), 2,
                 "a host that is not connected may run it");
         cut_off.has_silent_peer = true;
-        cr_expect_eq(answered_copy(cut_off), 1, "the requester's host may be unable to forward it");
+        cr_expect_eq(answered_copy(cut_off), 2, "the silent peer may be a third host");
+        cr_expect_gt(answered_copy(connected(PROSPECT_WAITS, REQUESTER_HERE)), answered_copy(cut_off),
+                "a host that cannot forward the request comes later");
 }
 
 Test(callback_rule, the_own_host_of_a_guest_prefers_its_address_that_is_a_source) {
