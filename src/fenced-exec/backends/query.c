@@ -66,9 +66,13 @@ static void query_finish(Query *q, QueryResult *result) {
 
 void query_describe(const QueryResult *result, char ret[static QUERY_SENTENCE_SIZE]) {
         bool has_error = result->outcome == RESOLVE_UNREACHABLE && result->last_error[0];
+        const char *error = has_error ? result->last_error : "",
+                   *meaning = resolve_outcome_reason(result->outcome);
 
-        (void) snprintf(ret, QUERY_SENTENCE_SIZE, "%s%s%s", has_error ? result->last_error : "",
-                has_error ? "; " : "", resolve_outcome_reason(result->outcome));
+        /* A peer of release 0.7.0 or older sends both. */
+        if (strstr(error, meaning))
+                meaning = "";
+        (void) snprintf(ret, QUERY_SENTENCE_SIZE, "%s%s%s", error, *error && *meaning ? "; " : "", meaning);
 }
 
 static void query_evaluate(Query *q);

@@ -105,7 +105,6 @@ static void on_resolved(const QueryResult *result, void *userdata) {
                 [RESOLVE_FOUND] = WORKER_FOUND,
                 [RESOLVE_UNREACHABLE] = WORKER_UNREACHABLE };
         WorkerEvent event = { .result = results[result->outcome] };
-        char why[QUERY_SENTENCE_SIZE];
         InboundRequest *inbound = userdata;
 
         inbound->query = NULL;
@@ -127,11 +126,10 @@ static void on_resolved(const QueryResult *result, void *userdata) {
                 memcpy(event.name, result->domain->name, sizeof(event.name));
                 memcpy(event.uuid, result->domain->uuid, sizeof(event.uuid));
                 memcpy(event.labels, result->domain->labels, sizeof(event.labels));
-                ellipsize(event.message, sizeof(event.message), "%s", result->last_error);
-        } else if (result->outcome == RESOLVE_UNREACHABLE) {
-                query_describe(result, why);
-                ellipsize(event.message, sizeof(event.message), "%s", why);
         }
+        /* Only the error: the asking host says what follows from it. */
+        if (result->domain || result->outcome == RESOLVE_UNREACHABLE)
+                ellipsize(event.message, sizeof(event.message), "%s", result->last_error);
         peer_write_result(inbound->peer, &inbound->call, &event, NULL);
         inbound_free(inbound);
 }
@@ -153,7 +151,7 @@ static void send_list(InboundRequest *inbound, const WorkerRecord *listed, size_
                 records[c.record - listed].ungated =
                         !policy_is_fenceable(inbound->owner->dispatcher->rules.policy, &c.domain);
         peer_write_list(inbound->peer, &inbound->call, records, n);
-        COPY_STRING(event.message, message);
+        ellipsize(event.message, sizeof(event.message), "%s", message);
         peer_write_result(inbound->peer, &inbound->call, &event,
                 inbound->survey ? inbound->owner->dispatcher->rules.policy : NULL);
 }
@@ -255,10 +253,10 @@ static WorkerEvent event_of(const RequestResult *result) {
         if (result->reply == REPLY_SUCCESS)
                 event.result =
                         result->request->action == ACTION_ON ? WORKER_ALREADY_ON : WORKER_ALREADY_FENCED;
-        COPY_STRING(event.message, result->reason ? result->reason
-                                   : result->reply == REPLY_DENIED
-                                           ? "the groups of this host do not allow it"
-                                           : "request refused; see the journal there");
+        ellipsize(event.message, sizeof(event.message), "%s",
+                result->reason                  ? result->reason
+                : result->reply == REPLY_DENIED ? "the groups of this host do not allow it"
+                                                : "request refused; see the journal there");
         return event;
 }
 

@@ -217,9 +217,9 @@ void request_reply_not_found(RequestContext *request, const CachedLocation *know
                 return;
         }
         /* A remote backend may only be hiding it, and says how to correct that. */
-        char hinted[2 * WORKER_MESSAGE_SIZE];
+        char hinted[QUERY_SENTENCE_SIZE];
         if (hint[0] && backend_kind_is_remote(request->dispatcher->rules.settings->backend)) {
-                (void) snprintf(hinted, sizeof(hinted), "%s. %.255s", reason, hint);
+                (void) snprintf(hinted, sizeof(hinted), "%s. %s", reason, hint);
                 reason = hinted;
         }
         request_record(request, AUDIT_FAILED, "allow", reason, "not-found", NULL);
