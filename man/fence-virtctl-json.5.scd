@@ -124,14 +124,16 @@ test adds *group*.
 
 ## history
 
-*records* has the requests, newest first. *truncated*: the limit cut off older ones. A record has its end *time*
+*records* has the records of requests, newest first; unlike the text, it folds none. *truncated*: the limit cut off older ones. A record has its end *time*
 and these fields of *fence-virt-journal*(7):
 
 - *id*, *transport*, *action*, *decision*, *result*, *reason*, *requester*, *target*: empty if missing
 - *requester_uuid*, *key*, *target_uuid*, *proof*, *duration_usec*: null if missing
+- *key_file*, *cause*, *backend*: left out if missing
 
 *host_power* has the hosts' power steps, each with *time*, *host*, *agent*, *action*, *result* and *reason*. Its
-*id*, *requester* and *target* are those of the causing request, or null for an operator's test.
+*id*, *requester* and *target* are those of the causing request, or null for an operator's test. The *requester_uuid*, *key* and
+*target_uuid* of that request are left out if missing.
 
 *host_events* has the other records about hosts, each with *time*, *host*, *action*, *result*, *reason* and *user*, which is null unless an
 operator has caused it.

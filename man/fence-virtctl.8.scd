@@ -171,11 +171,17 @@ _$NO\_COLOR_ is set.
 	request has one row, and so has a loss that several hosts have noticed. A host that does not answer is named below the list,
 	and the exit status is still 0.
 
-	Identical refusals within 30 seconds, and over multicast also denials and unknown targets, are retransmissions. They
-	share one row, except with *--json*.
+	A request has one row, with its final result. If another of its records has a failure, the row adds that, as in
+	_rebooted (also unfinished)_. Equal attempts of one requester share the row of the newest, as in _unreachable (60 times since
+	03:12:19)_. A new row begins when a domain or host has changed its state, or after 20 minutes without an attempt.
+
+	A row says what has happened, and leaves out the advice in a reason; *status* has the cure that applies now. Lines are
+	wrapped at the width of the terminal, or else at 120 columns. *--json* and *journalctl -t fence-virt* have each record with its
+	whole reason.
 
 	_TIME_ is _2026-03-01_, _"2026-03-01 12:30"_, _today_, _yesterday_, _@SECONDS_ since the epoch, or an age such as _90s_,
-	_30min_, _2h_, _3d_ or _1w_. The default limit is 50 rows; *--limit=0* shows all.
+	_30min_, _2h_, _3d_ or _1w_. The default limit is 50 rows, or 50 records with *--json*; *--limit=0* shows all. With a limit,
+	the rows are made from the newest 10000 records of each other host.
 
 *check*
 	Validate all files in _/etc/fence-virt_, as a reload would.

@@ -59,9 +59,14 @@ def normalized(line):
     return VARYING.sub("\1", " ".join(line.split()))
 
 
+def rows(text):
+    """Joins the wrapped lines of a table's last column, since the widths of the other columns decide where they break."""
+    return re.sub(r"\n {40,}", " ", text).splitlines()
+
+
 def compare(shown):
-    printed = map(normalized, sys.stdin.read().splitlines())
-    for line in shown.splitlines():
+    printed = map(normalized, rows(sys.stdin.read()))
+    for line in rows(shown):
         pattern = ".*".join(re.escape(part.strip()) for part in normalized(line).split("..."))
         if line != "..." and not any(re.fullmatch(pattern, candidate) for candidate in printed):
             return f"no later line of the output is: {line}"

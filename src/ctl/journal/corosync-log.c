@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "journal/corosync-log.h"
-#include "journal/history.h"
+#include "basic/base.h"
 
 #include <systemd/sd-journal.h>
 

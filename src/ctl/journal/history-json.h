@@ -6,17 +6,8 @@
 #include "journal/history.h"
 #include "util/output.h"
 
-typedef enum RecordKind {
-        RECORD_REQUEST,
-        RECORD_HOST_POWER,
-        RECORD_HOST_EVENT,
-        _RECORD_KIND_MAX
-} RecordKind;
-
 /* The document has an array for each kind. */
 extern const char *const record_array_names[_RECORD_KIND_MAX];
-
-RecordKind history_record_kind(const HistoryRecord *r);
 
 /* Appends to the array of its kind, which must exist. recorder: the host whose journal has it, or NULL. */
 void history_record_put(json_object *document, const HistoryRecord *r, const char *recorder);

@@ -3,18 +3,14 @@
 #include "journal/history.h"
 
 #include "audit/audit.h"
-#include "basic/file-io.h"
 #include "basic/names.h"
-#include "state/files.h"
+#include "protocol/wire.h"
 
 #include <pwd.h>
 #include <stdio.h>
-#include <sys/stat.h>
 #include <systemd/sd-journal.h>
 
-#define RETRANSMISSION_USEC (30 * USEC_PER_SEC)
-
-enum { MATCH_SIZE = 96, UUID_LENGTH = 36 };
+enum { MATCH_SIZE = 96 };
 
 static const char *const authors[] = { EXEC_USER, DELEGATE_USER, MANAGER_USER, POWER_USER };
 
@@ -68,14 +64,13 @@ int history_select(History *h, const char *const matches[]) {
         return r < 0 ? r : sd_journal_seek_tail(h->journal);
 }
 
-static void read_field(sd_journal *j, const char *name, char ret[static HISTORY_FIELD_SIZE]) {
+static void read_field(sd_journal *j, const char *name, char *ret, size_t ret_size) {
         size_t size, skip = strlen(name) + 1;
         const void *data;
 
         *ret = '\0';
         if (sd_journal_get_data(j, name, &data, &size) >= 0 && size >= skip)
-                (void) snprintf(
-                        ret, HISTORY_FIELD_SIZE, "%.*s", (int) (size - skip), (const char *) data + skip);
+                (void) snprintf(ret, ret_size, "%.*s", (int) (size - skip), (const char *) data + skip);
 }
 
 static int read_record(sd_journal *j, HistoryRecord *ret) {
@@ -84,25 +79,9 @@ static int read_record(sd_journal *j, HistoryRecord *ret) {
 
         if (r < 0)
                 return r;
-        read_field(j, "FENCE_REQUEST_ID", ret->id);
-        read_field(j, "FENCE_LISTENER", ret->transport);
-        read_field(j, "FENCE_SOURCE", ret->source);
-        read_field(j, "FENCE_SOURCE_UUID", ret->source_uuid);
-        read_field(j, "FENCE_KEY", ret->key);
-        read_field(j, "FENCE_KEY_FILE", ret->key_file);
-        read_field(j, "FENCE_ACTION", ret->action);
-        read_field(j, "FENCE_TARGET", ret->target);
-        read_field(j, "FENCE_TARGET_UUID", ret->target_uuid);
-        read_field(j, "FENCE_DECISION", ret->decision);
-        read_field(j, "FENCE_RESULT", ret->result);
-        read_field(j, "FENCE_REASON", ret->reason);
-        read_field(j, "FENCE_BACKEND", ret->backend);
-        read_field(j, "FENCE_PROOF", ret->proof);
-        read_field(j, "FENCE_HOST", ret->host);
-        read_field(j, "FENCE_AGENT", ret->agent);
-        read_field(j, "FENCE_CAUSE", ret->cause);
-        read_field(j, "FENCE_USER", ret->user);
-        read_field(j, "FENCE_DURATION_USEC", duration);
+        for (const HistoryField *f = history_fields; f->size > 0; f++)
+                read_field(j, f->journal_name, (char *) ret + f->offset, f->size);
+        read_field(j, "FENCE_DURATION_USEC", duration, sizeof(duration));
         ret->duration_usec = strtoull(duration, NULL, 10);
         return 1;
 }
@@ -141,37 +120,6 @@ int history_next(History *h, uint64_t deadline_usec, HistoryRecord *ret) {
         return r < 0 ? r : 0;
 }
 
-bool history_record_is_fence(const HistoryRecord *r) {
-        return streq(r->result, "off-proven") || streq(r->result, "rebooted") ||
-               streq(r->result, "off-start-failed");
-}
-
-bool history_record_confirms_off(const HistoryRecord *r) {
-        return !r->host[0] && (history_record_is_fence(r) || streq(r->result, "already-off") ||
-                                      streq(r->result, "already-fenced"));
-}
-
-bool history_record_may_repeat(const HistoryRecord *r) {
-        return streq(r->decision, "refuse") ||
-               (streq(r->transport, "multicast") &&
-                       (streq(r->decision, "deny") || streq(r->result, "not-found")));
-}
-
-bool history_record_repeats(const HistoryRecord *newer, const HistoryRecord *older) {
-        const char *const pairs[][2] = { { newer->transport, older->transport },
-                { newer->source, older->source }, { newer->source_uuid, older->source_uuid },
-                { newer->key, older->key }, { newer->action, older->action },
-                { newer->target, older->target }, { newer->target_uuid, older->target_uuid },
-                { newer->decision, older->decision }, { newer->result, older->result },
-                { newer->reason, older->reason } };
-
-        for (size_t i = 0; i < ELEMENTSOF(pairs); i++)
-                if (!streq(pairs[i][0], pairs[i][1]))
-                        return false;
-        return history_record_may_repeat(newer) && newer->usec >= older->usec &&
-               newer->usec - older->usec <= RETRANSMISSION_USEC;
-}
-
 /* The audit records are in the system journal, like those of root. */
 bool history_is_readable(History *h) {
         sd_journal_flush_matches(h->journal);
@@ -189,19 +137,13 @@ uint64_t history_time_of_last(History *h, const char *const matches[]) {
         return usec;
 }
 
-static bool is_canonical_uuid(const char *uuid) {
-        return strlen(uuid) == UUID_LENGTH && strspn(uuid, "0123456789abcdef-") == UUID_LENGTH;
-}
-
 MemberHistory history_of_member(History *h, const char *uuid) {
         char source[MATCH_SIZE], target[MATCH_SIZE];
         MemberHistory m = {};
-        struct stat st;
 
-        if (!uuid || !is_canonical_uuid(uuid))
+        if (!uuid || !wire_is_uuid(uuid))
                 return m;
-        if (state_stat(DIR_CTL_STATE, uuid, &st) >= 0 && st.st_size > 0)
-                m.proven_usec = (uint64_t) st.st_mtime * USEC_PER_SEC;
+        m.proven_usec = history_time_of_proof(uuid);
         if (!h)
                 return m;
         (void) snprintf(source, sizeof(source), "FENCE_SOURCE_UUID=%s", uuid);
@@ -212,138 +154,4 @@ MemberHistory history_of_member(History *h, const char *uuid) {
                            "FENCE_RESULT=already-off", "FENCE_RESULT=rebooted",
                            "FENCE_RESULT=off-start-failed", NULL });
         return m;
-}
-
-int history_add_proof(const char *uuid, const char *requester) {
-        char line[32 + HISTORY_FIELD_SIZE];
-
-        if (!is_canonical_uuid(uuid))
-                return -EINVAL;
-        _cleanup_close_ int fd = state_open(DIR_CTL_STATE, uuid, O_WRONLY | O_CREAT | O_APPEND);
-        if (fd < 0)
-                return fd;
-        (void) snprintf(
-                line, sizeof(line), "%lld %.*s\n", (long long) time(NULL), HISTORY_FIELD_SIZE, requester);
-        return write_all(fd, line, strlen(line));
-}
-
-void history_format_age(uint64_t then_usec, uint64_t now_usec, char ret[static AGO_SIZE]) {
-        static const struct {
-                uint64_t sec;
-                const char *name;
-        } units[] = { { 24 * 3600, "days" }, { 3600, "h" }, { 60, "min" }, { 1, "s" } };
-        uint64_t sec = now_usec > then_usec ? (now_usec - then_usec) / USEC_PER_SEC : 0;
-        size_t i = 0;
-
-        /* Use the smaller unit up to twice the larger one, for precision. */
-        while (i < ELEMENTSOF(units) - 1 && sec < 2 * units[i].sec)
-                i++;
-        (void) snprintf(
-                ret, AGO_SIZE, "%llu %s ago", (unsigned long long) (sec / units[i].sec), units[i].name);
-}
-
-void history_format_ago(uint64_t then_usec, char ret[static AGO_SIZE]) {
-        history_format_age(then_usec, clock_usec(CLOCK_REALTIME), ret);
-}
-
-void history_format_time(uint64_t usec, char ret[static HISTORY_TIME_SIZE]) {
-        struct tm tm;
-
-        if (!localtime_r(&(time_t){ (time_t) (usec / USEC_PER_SEC) }, &tm) ||
-                strftime(ret, HISTORY_TIME_SIZE, "%F %T", &tm) == 0)
-                copy_string_sized(ret, HISTORY_TIME_SIZE, "-");
-}
-
-/* Times as the operator writes them */
-
-enum { DIGITS_MAX = 11 };
-
-/* Returns the rest of the text, or NULL. */
-static const char *take_number(const char *text, long long *ret) {
-        size_t n = strspn(text, "0123456789");
-
-        if (n == 0 || n > DIGITS_MAX)
-                return NULL;
-        *ret = strtoll(text, NULL, 10);
-        return text + n;
-}
-
-const char *history_take_duration(const char *text, long long *ret_sec) {
-        static const struct {
-                const char *name;
-                long long sec;
-        } units[] = { { "s", 1 }, { "m", 60 }, { "min", 60 }, { "h", 3600 }, { "hour", 3600 },
-                { "hours", 3600 }, { "d", 86400 }, { "day", 86400 }, { "days", 86400 }, { "w", 604800 },
-                { "week", 604800 }, { "weeks", 604800 } };
-        long long n = 0;
-        const char *unit = take_number(text, &n);
-
-        if (!unit)
-                return NULL;
-        unit += *unit == ' ';
-        size_t length = strcspn(unit, " ");
-        for (size_t i = 0; i < ELEMENTSOF(units); i++)
-                if (strlen(units[i].name) == length && strncmp(unit, units[i].name, length) == 0) {
-                        *ret_sec = n * units[i].sec;
-                        return unit + length;
-                }
-        return NULL;
-}
-
-static int parse_age(const char *text, time_t now, time_t *ret) {
-        long long sec = 0;
-        const char *rest = history_take_duration(text + (*text == '-'), &sec);
-
-        if (!rest || (*rest && !streq(rest, " ago")))
-                return -EINVAL;
-        *ret = sec < now ? (time_t) (now - sec) : 0;
-        return 0;
-}
-
-static int parse_date(const char *text, time_t *ret) {
-        static const char *const formats[] = { "%Y-%m-%d %H:%M:%S", "%Y-%m-%dT%H:%M:%S", "%Y-%m-%d %H:%M",
-                "%Y-%m-%d" };
-
-        for (size_t i = 0; i < ELEMENTSOF(formats); i++) {
-                struct tm tm = { .tm_isdst = -1 };
-                const char *rest = strptime(text, formats[i], &tm);
-
-                if (!rest || *rest)
-                        continue;
-                int day = tm.tm_mday;
-                time_t t = mktime(&tm);
-                if (t < 0 || tm.tm_mday != day) /* mktime() turns February 30 into a day of March */
-                        return -EINVAL;
-                *ret = t;
-                return 0;
-        }
-        return -EINVAL;
-}
-
-static int find_midnight(time_t now, int days_ago, time_t *ret) {
-        struct tm today;
-
-        if (!localtime_r(&now, &today))
-                return -EINVAL;
-        *ret = mktime(&(struct tm){ .tm_year = today.tm_year,
-                .tm_mon = today.tm_mon,
-                .tm_mday = today.tm_mday - days_ago,
-                .tm_isdst = -1 });
-        return 0;
-}
-
-int history_parse_time(const char *text, time_t now, time_t *ret) {
-        if (streq(text, "today"))
-                return find_midnight(now, 0, ret);
-        if (streq(text, "yesterday"))
-                return find_midnight(now, 1, ret);
-        if (*text != '@')
-                return parse_date(text, ret) >= 0 ? 0 : parse_age(text, now, ret);
-
-        long long sec = 0;
-        const char *rest = take_number(text + 1, &sec);
-        if (!rest || *rest)
-                return -EINVAL;
-        *ret = (time_t) sec;
-        return 0;
 }

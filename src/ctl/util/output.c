@@ -11,6 +11,8 @@
 
 /* With less room, the terminal's own wrapping is easier to read. */
 enum { WRAP_COLUMNS_MIN = 20 };
+/* With less room, the prose of a table with pipe_width is indented below its row. */
+enum { PROSE_COLUMNS_MIN = 32, PROSE_INDENT = 4 };
 
 void *must(void *p) {
         if (!p) {
@@ -217,7 +219,7 @@ void table_add_row(Table *t, const char *const cells[]) {
 
 void table_print(const Table *t) {
         _cleanup_free_ size_t *widths = must(calloc(t->n_columns, sizeof(*widths)));
-        size_t line_width = t->ends_with_prose ? terminal_width() : 0, indent = 0;
+        size_t line_width = t->ends_with_prose ? (terminal_width() ?: t->pipe_width) : 0, indent = 0;
 
         for (size_t i = 0; i < t->n_cells; i++) {
                 size_t n = text_width(t->cells[i]) + 2, *width = &widths[i % t->n_columns];
@@ -226,12 +228,17 @@ void table_print(const Table *t) {
         }
         for (size_t i = 0; i + 1 < t->n_columns; i++)
                 indent += widths[i];
-        for (size_t i = 0; i < t->n_cells; i++)
-                if ((i + 1) % t->n_columns == 0)
-                        print_wrapped(t->cells[i], indent, line_width);
+        bool is_below = t->pipe_width > 0 && indent + PROSE_COLUMNS_MIN > line_width;
+        for (size_t i = 0; i < t->n_cells; i++) {
+                size_t column = i % t->n_columns;
+
+                if (column + 1 == t->n_columns)
+                        print_wrapped(t->cells[i], is_below ? PROSE_INDENT : indent, line_width);
+                else if (is_below && column + 2 == t->n_columns)
+                        printf("%s\n%*s", t->cells[i], PROSE_INDENT, "");
                 else
-                        printf("%s%*s", t->cells[i],
-                                (int) (widths[i % t->n_columns] - text_width(t->cells[i])), "");
+                        printf("%s%*s", t->cells[i], (int) (widths[column] - text_width(t->cells[i])), "");
+        }
         (void) fflush(stdout);
 }
 

@@ -5,7 +5,7 @@
 #include "audit/audit.h"
 #include "basic/log.h"
 #include "conf/conf.h"
-#include "journal/history-merge.h"
+#include "journal/history-rows.h"
 #include "protocol/wire.h"
 #include "util/domain-probe.h"
 #include "util/host-map.h"
@@ -14,27 +14,19 @@
 #include "verbs.h"
 
 #include <ctype.h>
-#include <stdio.h>
 
 #define PROBE_TIMEOUT_USEC (2 * USEC_PER_SEC)
 
-enum { LIMIT_DEFAULT = 50, FOLDS_MAX = 64, N_COLUMNS = 7 };
-
-/* A row that also stands for the retransmissions of its request. */
-typedef struct Fold {
-        HistoryRecord newest;
-        size_t cell; /* its result */
-        unsigned count;
-} Fold;
+/* A row can stand for many records, so the text asks the other hosts for this many: half an hour of five attempts a second.
+ * Many more could exceed the 16 MiB that are read from a command. */
+enum { LIMIT_DEFAULT = 50, RECORDS_FOR_ROWS = 10000 };
 
 typedef struct Listing {
-        Table table;
+        HistoryRows rows;
         json_object *document;
         History *journal;
         HistoryMerge *merge;
         bool is_truncated;
-        Fold folds[FOLDS_MAX]; /* a ring, because the retransmissions of several guests alternate */
-        size_t n_folds; /* ever added */
 } Listing;
 
 typedef struct Arguments {
@@ -63,8 +55,8 @@ static int parse_arguments(int argc, char *argv[], Arguments *a) {
         const Option options[] = {
                 { "since", "TIME", "such as \"2026-03-01 12:30\", today, yesterday, 2h, 3d or @SECONDS",
                         .parse = parse_since, .value = &a->since },
-                { "limit", "N", "at most N requests; 0 for all. Default: 50", .parse = parse_limit,
-                        .value = &a->limit },
+                { "limit", "N", "at most N rows, or records with --json; 0 for all. Default: 50",
+                        .parse = parse_limit, .value = &a->limit },
                 { "all-hosts", NULL, "merge the records of all connected hosts, over ssh",
                         .flag = &a->all_hosts },
                 OPTION_JSON(&a->json),
@@ -130,53 +122,8 @@ static int select_records(History *h, const char *domain, const char *word) {
 #undef ACTIONS
 }
 
-static char *format_result(const HistoryRecord *r, unsigned count) {
-        _cleanup_free_ char *times = count > 1 ? text_format(" (%u times)", count) : NULL;
-
-        return text_format("%s%s%s%s", *r->result ? r->result : "refused", times ?: "",
-                *r->reason ? ": " : "", r->reason);
-}
-
-/* True if the record has been counted in an existing row. */
-static bool fold_record(Listing *l, const HistoryRecord *r) {
-        for (Fold *fold = l->folds; fold < l->folds + FOLDS_MAX; fold++)
-                if (fold->count > 0 && history_record_repeats(&fold->newest, r)) {
-                        _cleanup_free_ char *result = format_result(r, ++fold->count);
-
-                        table_set_cell(&l->table, fold->cell, result);
-                        return true;
-                }
-        return false;
-}
-
-/* The column of the host is left out without --all-hosts. */
-static void add_cells(Listing *l, bool has_host, const char *cells[static N_COLUMNS]) {
-        if (!has_host)
-                cells[1] = cells[0];
-        table_add_row(&l->table, cells + !has_host);
-}
-
-static void add_row(Listing *l, const HistoryRecord *r, const char *recorder) {
-        const char *source = *r->user ? r->user : r->source,
-                   *target = *r->target ? r->target : r->target_uuid;
-        char when[HISTORY_TIME_SIZE], took[32] = "-";
-
-        history_format_time(r->usec, when);
-        if (r->duration_usec > 0)
-                (void) snprintf(took, sizeof(took), "%.2f s", (double) r->duration_usec / USEC_PER_SEC);
-        bool has_key = *r->key && !*r->host;
-        _cleanup_free_ char *requester = text_format("%s%s%s", *source ? source : "-",
-                                    has_key ? " key:" : "", has_key ? r->key : ""),
-                            *result = format_result(r, 1);
-        add_cells(l, recorder,
-                (const char *[]){ when, recorder, requester, r->action, or_null(*r->host ? r->host : target),
-                        took, result });
-        if (history_record_may_repeat(r))
-                l->folds[l->n_folds++ % FOLDS_MAX] = (Fold){ *r, l->table.n_cells - 1, 1 };
-}
-
 static void listing_done(Listing *l) {
-        table_done(&l->table);
+        table_done(&l->rows.table);
         json_object_put(l->document);
         history_merge_free(l->merge);
         history_free(l->journal);
@@ -201,8 +148,9 @@ static void take_answer(const HostAnswer *answer, void *userdata) {
 
 /* Returns NULL or an error message. */
 static char *ask_all_hosts(Listing *l, const Arguments *a) {
+        unsigned n = a->json || a->limit == 0 || a->limit > RECORDS_FOR_ROWS ? a->limit : RECORDS_FOR_ROWS;
         _cleanup_free_ char *since = text_format("--since=@%lld", (long long) a->since),
-                            *limit = text_format("--limit=%u", a->limit);
+                            *limit = text_format("--limit=%u", n);
 
         return all_hosts_ask(
                 (const char *const[]){ "history", "--json", since, limit, "--", a->domain, NULL },
@@ -211,41 +159,38 @@ static char *ask_all_hosts(Listing *l, const Arguments *a) {
 
 static int list_records(Listing *l, const Arguments *a) {
         WAITING_FOR(0, "the journal");
+        uint64_t since_usec = (uint64_t) a->since * USEC_PER_SEC;
         const char *recorder = NULL;
         HistoryRecord record;
         size_t n = 0;
         int r;
 
-        add_cells(l, a->all_hosts,
-                (const char *[]){ "TIME", "SEEN BY", "REQUESTER", "ACTION", "TARGET", "TOOK", "RESULT" });
-        while ((r = history_merge_previous(l->merge, &record, &recorder)) > 0 &&
-                record.usec >= (uint64_t) a->since * USEC_PER_SEC) {
-                if (fold_record(l, &record))
-                        continue;
+        if (!a->json)
+                return history_make_rows(l->merge, since_usec, a->limit, a->all_hosts, &l->rows);
+        while ((r = history_merge_previous(l->merge, &record, &recorder)) > 0 && record.usec >= since_usec) {
                 if (a->limit > 0 && n++ == a->limit) {
                         l->is_truncated = true;
                         break;
                 }
-                if (a->json)
-                        history_record_put(l->document, &record, recorder);
-                else
-                        add_row(l, &record, recorder);
+                history_record_put(l->document, &record, recorder);
         }
         return r;
 }
 
 static void print_text(const Listing *l, const Arguments *a) {
         json_object *unanswered = json_object_object_get(l->document, "unanswered");
-        bool is_empty = l->table.n_cells == l->table.n_columns;
+        bool is_empty = l->rows.table.n_cells == l->rows.table.n_columns;
 
         if (is_empty)
                 output_prose("No such off, on or reboot request is in %s.",
                         a->all_hosts ? "the journals of the hosts" : "this host's journal");
         else
-                table_print(&l->table);
+                table_print(&l->rows.table);
         if (is_empty && a->domain && access(GROUP_FILES_DIR, R_OK) < 0 && errno == EACCES)
                 output_prose("If %s is a node, give its domain, or run this command as root.", a->domain);
-        if (l->is_truncated)
+        if (l->rows.omits_advice)
+                output_prose("The advice in the reasons is not shown; use --json for the whole records.");
+        if (l->is_truncated || l->rows.is_truncated)
                 output_prose("Older requests are not shown; use --limit 0 for all.");
         for (size_t i = 0; i < array_length(unanswered); i++) {
                 json_object *entry = json_object_array_get_idx(unanswered, i);
@@ -262,9 +207,7 @@ static int report_journal_error(const Arguments *a, int error) {
 }
 
 int verb_history(int argc, char *argv[]) {
-        _cleanup_(listing_done) Listing l = {
-                .table.ends_with_prose = true, .document = output_document(), .merge = history_merge_new()
-        };
+        _cleanup_(listing_done) Listing l = { .document = output_document(), .merge = history_merge_new() };
         _cleanup_free_ char *domain = NULL, *error = NULL;
         Arguments a = { .limit = LIMIT_DEFAULT };
 
@@ -288,7 +231,6 @@ int verb_history(int argc, char *argv[]) {
         for (RecordKind kind = 0; kind < _RECORD_KIND_MAX; kind++)
                 (void) put_array(l.document, record_array_names[kind]);
         (void) put_array(l.document, "unanswered");
-        l.table.n_columns = N_COLUMNS - !a.all_hosts;
         if (!a.all_hosts)
                 history_merge_add_journal(l.merge, NULL, l.journal);
         else if ((error = ask_all_hosts(&l, &a)))

@@ -14,7 +14,7 @@
 
 /* With a fixed time. */
 #define time(ret) SAMPLE_CLOCK_SEC
-#include "journal/history.c" /* NOLINT(bugprone-suspicious-include) */
+#include "journal/history-proofs.c" /* NOLINT(bugprone-suspicious-include) */
 
 #define PROOF "proofs/" SAMPLE_UUID(1)
 

@@ -16,6 +16,7 @@ ctl_tests = {
         'health-site': [ctl_dep],
         'history': [ctl_dep],
         'history-merge': [ctl_dep],
+        'history-rows': [ctl_dep],
         'import': [ctl_dep],
         'import-forms': [ctl_dep, exec_core_dep],
         'legacy-tree': [ctl_dep],
