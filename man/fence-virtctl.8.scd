@@ -299,8 +299,8 @@ Access: key:web may no longer fence web3.
 	  restarted on all hosts.
 	- A reinstalled or new machine can take the place of a host, but only while that host counts as down.
 
-	*connect* gives a joining host the others' groups, keys, settings files, _channels.conf_, working power devices and enabled
-	listeners. It does not copy _system-uuid_, credentials or drop-ins of units. It refuses if the others disagree, or if the joining
+	*connect* gives a joining host the others' groups, keys, settings files, _channels.conf_, working power devices, enabled
+	listeners and timer for the metrics. It does not copy _system-uuid_, credentials or drop-ins of units. It refuses if the others disagree, or if the joining
 	host has a different group or key of the same name. If no host is connected yet, it copies from the hosts that have groups to
 	those that have none, provided that the former agree.
 

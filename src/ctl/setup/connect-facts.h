@@ -48,6 +48,7 @@
 #include "setup/site.h"
 
 #define CLUSTER_UNIT       "fence-virt-cluster.socket"
+#define METRICS_TIMER_UNIT "fence-virt-metrics.timer"
 #define LISTENER_UNITS     SERIAL_SOCKET_UNIT " " VSOCK_SOCKET_UNIT " " TCP_SOCKET_UNIT " " MULTICAST_SOCKET_UNIT
 #define RESTART_DROPIN_DIR "/etc/systemd/system/corosync.service.d"
 #define RESTART_DROPIN     RESTART_DROPIN_DIR "/fence-virt.conf"

@@ -58,21 +58,25 @@ static void add_argument(ConfList *arguments, const char *word) {
         (void) must(conf_list_add(arguments, word) < 0 ? NULL : arguments);
 }
 
-/* A host that joins listens as the others do, since their guests may migrate to it. */
-static void add_listeners(ConfList *arguments, const Connect *c, size_t joining) {
-        static const char *const units[] = { SERIAL_SOCKET_UNIT, VSOCK_SOCKET_UNIT, TCP_SOCKET_UNIT,
+static bool is_enabled_on_others(const Connect *c, const char *unit) {
+        for (size_t i = 0; i < c->plan.n; i++)
+                if (c->gives_files[i] && facts_have(c->plan.hosts[i].facts, "enabled", unit))
+                        return true;
+        return false;
+}
+
+/* A host that joins listens as the others do, since their guests may migrate to it. It also writes the metrics, unless their timer is masked. */
+static void add_common_units(ConfList *arguments, const Connect *c, const ConnectHost *joining) {
+        static const char *const listeners[] = { SERIAL_SOCKET_UNIT, VSOCK_SOCKET_UNIT, TCP_SOCKET_UNIT,
                 MULTICAST_SOCKET_UNIT };
-        const ConnectPlan *p = &c->plan;
 
-        for (size_t k = 0; k < ELEMENTSOF(units) && !p->hosts[joining].is_established; k++) {
-                size_t i = 0;
-
-                while (i < p->n &&
-                        !(c->gives_files[i] && facts_have(p->hosts[i].facts, "enabled", units[k])))
-                        i++;
-                if (i < p->n)
-                        add_argument(arguments, units[k]);
-        }
+        if (joining->is_established)
+                return;
+        for (size_t i = 0; i < ELEMENTSOF(listeners); i++)
+                if (is_enabled_on_others(c, listeners[i]))
+                        add_argument(arguments, listeners[i]);
+        if (host_has(joining, "disabled-metrics") && is_enabled_on_others(c, METRICS_TIMER_UNIT))
+                add_argument(arguments, METRICS_TIMER_UNIT);
 }
 
 /* The power devices follow their host's name. */
@@ -105,7 +109,7 @@ static ConfList arguments_of(const Connect *c, size_t i, ConnectStep step) {
                                 add_argument(&arguments, other->name);
                 break;
         case STEP_SOCKET:
-                add_listeners(&arguments, c, i);
+                add_common_units(&arguments, c, h);
                 break;
         case STEP_DELETE_SECRETS:
                 for (size_t k = 0; k < c->delete_keys[i].n; k++)

@@ -77,13 +77,14 @@ if [ -e $key ]; then
         echo
 fi
 
-for unit in corosync pacemaker @CLUSTER_UNIT@ @LISTENER_UNITS@; do
+for unit in corosync pacemaker @CLUSTER_UNIT@ @LISTENER_UNITS@ @METRICS_TIMER_UNIT@; do
         succeeds systemctl is-active $unit && echo active=$unit
         [ "$(systemctl is-enabled $unit 2>/dev/null)" = enabled ] && echo enabled=$unit
 done
 for unit in corosync @CLUSTER_UNIT@ fence-virt-cluster.service fence-virt-outage.service @EXECUTOR_UNIT@; do
         case $(systemctl is-enabled $unit 2>/dev/null) in masked*) echo masked=$unit ;; esac
 done
+case $(systemctl is-enabled @METRICS_TIMER_UNIT@ 2>/dev/null) in disabled) echo has=disabled-metrics ;; esac
 if succeeds systemctl is-active corosync; then
         @SBINDIR@/fence-virtctl verdict 2>/dev/null | grep -q '"may_need_reload":true' && echo has=unloaded-change
 fi

@@ -73,7 +73,7 @@ separate() {
                 rm -f @STATE_DIR@/hosts @EXEC_RUN_DIR@/hosts @STATE_DIR@/@GATE_DECLARATION@.[0-9]*
 }
 
-socket() { # LISTENER-UNIT...
+socket() { # FURTHER-UNIT...
         systemctl -q enable --now @CLUSTER_UNIT@ "$@"
 }
 
