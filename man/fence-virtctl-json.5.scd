@@ -364,6 +364,10 @@ Where an entry has several IDs, semicolons separate their meanings, in the same 
 *start-dropped*
 	this host has given up an autostart or a restart, and the guest stays off; see *fenced-gate*(8)
 
+*stayed-off*
+	a member has not run since it was fenced, and no host has a start for it. The cure is for the host that defines it and started it
+	last; there is no warning while that is the only one, and is down or has release 0.7.0
+
 *starter-inactive*
 	_fence-virt-start.path_ is not active or its service cannot run, so fence-virt starts no guest
 

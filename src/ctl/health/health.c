@@ -23,6 +23,7 @@ static const struct {
         { gather_imported, SCOPE_HOST },
         { gather_directories, SCOPE_HOST },
         { gather_domains, SCOPE_HOST },
+        { gather_stayed_off, SCOPE_HOST },
         { gather_links, SCOPE_HOST },
         { gather_firewall, SCOPE_HOST },
         { gather_requests, SCOPE_HOST },

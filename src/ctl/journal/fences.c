@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "journal/fences.h"
+#include "audit/audit.h"
 #include "util/output.h"
 
 #define RECENT_USEC (3600 * USEC_PER_SEC)
@@ -16,6 +17,7 @@ bool fence_attempt_of(const HistoryRecord *record, FenceAttempt *ret) {
                 .began_usec = record->usec - min_usec(record->duration_usec, record->usec),
                 .has_failed = !history_record_confirms_off(record) };
         COPY_STRING(ret->requester, record->source);
+        COPY_STRING(ret->requester_uuid, record->source_uuid);
         COPY_STRING(ret->target, record->target);
         COPY_STRING(ret->target_uuid, record->target_uuid);
         return true;
@@ -40,6 +42,18 @@ FenceAttempt *history_read_attempts(History *h, uint64_t now_usec, size_t *ret_n
                 }
         *ret_n = n;
         return list;
+}
+
+/* A slow restart begins before its request is recorded as off-proven, so the time of the record would not do. */
+uint64_t history_last_left_off(History *h, const char *uuid) {
+        _cleanup_free_ char *target = text_format("FENCE_TARGET_UUID=%s", uuid);
+        const char *const matches[] = { target, ("MESSAGE_ID=" MESSAGE_ID_DONE), "FENCE_RESULT=off-proven",
+                "FENCE_RESULT=already-off", "FENCE_RESULT=off-start-failed", NULL };
+        HistoryRecord record;
+
+        if (!h || history_select(h, matches) < 0 || history_previous(h, &record) <= 0)
+                return 0;
+        return record.usec - min_usec(record.duration_usec, record.usec);
 }
 
 /* An address or a subnet may use any key, so every request over the network counts for it. */

@@ -11,6 +11,7 @@ typedef struct FenceAttempt {
         uint64_t usec, began_usec;
         bool has_failed;
         char requester[HISTORY_FIELD_SIZE], target[HISTORY_FIELD_SIZE], target_uuid[HISTORY_FIELD_SIZE];
+        char requester_uuid[HISTORY_FIELD_SIZE]; /* "" unless it was identified as a domain */
 } FenceAttempt;
 
 /* False for a record that says nothing about the outcome of a fence. No I/O. */
@@ -19,6 +20,9 @@ bool fence_attempt_of(const HistoryRecord *record, FenceAttempt *ret);
 /* Of the last hour, the newest first, and at most FENCE_ATTEMPTS_MAX. h may be NULL. The caller frees the result. */
 enum { FENCE_ATTEMPTS_MAX = 1024 };
 FenceAttempt *history_read_attempts(History *h, uint64_t now_usec, size_t *ret_n);
+
+/* When the last request began that has left the domain off, or found it so. 0 if there is none. h may be NULL. */
+uint64_t history_last_left_off(History *h, const char *uuid);
 
 /* When a requester that is not known as a domain last used one of the group's Sources=. action: "FENCE_ACTION=...", or NULL for any. */
 uint64_t history_sources_last_asked(History *h, const GroupFile *group, const char *action);

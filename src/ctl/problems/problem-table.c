@@ -314,6 +314,8 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 .cure = "if it runs on no other host, run: fence-virtctl gate boot {domain:q}. To leave it off here, run: fence-virtctl gate cancel {domain:q}" },
         [PROBLEM_START_DROPPED_LOST] = { "start-dropped/lost", WARN(RESTART),
                 .cure = "if it runs on no other host, create it again with virsh create. To leave it off here, run: fence-virtctl gate cancel {domain:q}" },
+        [PROBLEM_STAYED_OFF] = { "stayed-off", WARN(NONE), "{subject} has stayed off since its fence",
+                "it was fenced {ago}, and nothing is going to start it, so its cluster lacks a node", "start it", "virsh start {domain}" },
         [PROBLEM_NEEDS_LIBVIRT] = { "needs-libvirt", WARN(NONE), "{subject} cannot be fenced while libvirt or its storage hangs",
                 "its log in /var/log/libvirt/qemu is missing or unreadable, so only libvirt can rule out a migration",
                 "shut {subject} down and start it. If virtlogd has removed the log, set max_age_days = 0 in virtlogd.conf" },

@@ -80,6 +80,26 @@ static StartRecord *hold_start(bool is_dropped) {
         return &record;
 }
 
+static MemberStop *fence_off(void) {
+        stop(web2);
+        f->are_stops_read = true;
+        web2->stop = (MemberStop){ NOW - 600 * USEC_PER_SEC, .started_usec = 5, .is_defined = true,
+                .was_killed = true };
+        return &web2->stop;
+}
+
+/* kvm2 is up. fields: the end of its verdict. */
+static void hear_peer(const char *fields) {
+        _cleanup_free_ char *text =
+                text_format("{'ready':true,'summary':'Ready: all','common':{}%s}", fields);
+
+        (void) connect_peer(BACKEND_CLUSTER, PEER_UP);
+        fixture.verdicts[0].document = json(text);
+}
+
+#define STOPPED_THERE(fields) ",'stopped':{'" WEB2 "':{" fields "}}"
+#define WARNS_THERE           ",'problems':[{'id':'stayed-off','severity':'warn','subject':'web2'}]"
+
 static void lack(MissingKind kind) {
         static MissingFile file;
 
@@ -278,6 +298,18 @@ FINDS(a_start_is_held, PROBLEM_START_HELD, LIMITS, "gate cancel web2", hold_star
 FINDS(a_start_was_dropped, PROBLEM_START_DROPPED, LIMITS, "virsh start web2", hold_start(true))
 FINDS(the_start_of_another_domain_sets_no_limit, PROBLEM_START_DROPPED, WARNS, "db1", hold_start(true)->held = (HeldStart){ .uuid = WEB3, .name = "db1" })
 FINDS_NOTHING(a_dropped_guest_runs_again, hold_start(true); web2->answer.state = MEMBER_ON)
+FINDS(a_member_has_stayed_off, PROBLEM_STAYED_OFF, WARNS, "$ virsh start web2", fence_off())
+FINDS_NOTHING(a_member_was_never_fenced, fence_off()->fenced_usec = 0)
+FINDS_NOTHING(a_member_has_run_since_its_fence, fence_off()->started_usec = NOW - 1)
+FINDS_NOTHING(a_fenced_member_has_a_start, fence_off()->has_start = true)
+FINDS_NOTHING(a_fenced_member_runs, fence_off(); web2->answer.state = MEMBER_ON)
+FINDS_NOTHING(the_starts_of_a_fenced_member_are_unknown, fence_off(); f->are_stops_read = false)
+FINDS_NOTHING(a_fenced_member_has_run_on_a_peer, fence_off(); hear_peer(STOPPED_THERE("'started':999999000000")))
+FINDS_NOTHING(a_peer_is_starting_a_fenced_member, fence_off(); hear_peer(STOPPED_THERE("'has_start':true")))
+FINDS_NOTHING(a_peer_does_not_know_of_the_start_here, fence_off()->started_usec = NOW - 1; hear_peer(STOPPED_THERE("'fenced':9,'defined':true") WARNS_THERE))
+FINDS(a_peer_has_recorded_the_fence, PROBLEM_STAYED_OFF, WARNS, "web2", fence_off()->fenced_usec = 0; hear_peer(STOPPED_THERE("'fenced':9")))
+FINDS(a_member_has_stayed_off_beside_an_older_host, PROBLEM_STAYED_OFF, WARNS, "web2", fence_off(); hear_peer(""))
+FINDS_NOTHING(a_fenced_member_may_have_moved_to_an_older_host, fence_off()->was_killed = false; hear_peer(""))
 FINDS(a_directory_is_full, PROBLEM_DIRECTORY_UNUSABLE_FULL, LIMITS, "/run is full",
         ONE(f->bad_directories, f->n_bad_directories, (BadDirectory){ DIRECTORY_FULL, "/run/a", "/run" }))
 FINDS(a_closed_directory_hides_a_state, PROBLEM_DIRECTORY_UNUSABLE_CLOSED, FAILS, "go+rX /var/a", refuse(web1, MEMBER_CAUSE_STATE_UNKNOWN);
@@ -451,5 +483,17 @@ Test(rules, a_verdict_leaves_the_executors_answer_and_a_later_state_alone) {
         cr_expect_eq(web1->answer.fenceable, HEALTH_YES);
         cr_expect_eq(h.members[1].verdict.fenceable, HEALTH_YES);
         cr_expect_str_eq(health_member_state(&h.members[1]), "later");
+        fixture_tear_down();
+}
+
+Test(rules, a_member_that_has_stayed_off_is_to_be_started_where_it_last_ran) {
+        fixture_set_up();
+        (void) fence_off();
+        hear_peer(STOPPED_THERE("'started':6,'defined':true") WARNS_THERE);
+        _cleanup_(health_clear) Health h = judge();
+
+        cr_assert_eq(h.problems.n, 1);
+        cr_expect_str_eq(h.problems.list[0]->host, "kvm2");
+        cr_expect(starts_with(h.summary, "Ready: "), "%s", h.summary);
         fixture_tear_down();
 }

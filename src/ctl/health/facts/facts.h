@@ -23,6 +23,15 @@ typedef enum FactScope {
         SCOPE_SITE, /* with what the peers find on themselves */
 } FactScope;
 
+/* What one host knows about a member that is off. Times are CLOCK_REALTIME, or 0. */
+typedef struct MemberStop {
+        uint64_t fenced_usec; /* see history_last_left_off() */
+        uint64_t started_usec;
+        bool is_defined;
+        bool was_killed; /* its last instance on that host was destroyed, has crashed, or has lost power */
+        bool has_start; /* one that is under way, held or dropped */
+} MemberStop;
+
 /* A domain is a member once for each of its groups. */
 typedef struct MemberFacts {
         const char *group; /* "" with Default=allow, which covers all domains */
@@ -34,6 +43,7 @@ typedef struct MemberFacts {
         const char *nearest; /* for an absent member: the most similar name of a domain */
         bool is_repeated; /* an earlier member has its UUID */
         DomainFacts domain;
+        MemberStop stop; /* not for a repeated one */
 } MemberFacts;
 
 /* An entry of the last map of UUIDs that "add" has printed for a group. */
@@ -141,6 +151,7 @@ typedef struct HostFacts { /* NOLINT(clang-analyzer-optin.performance.Padding): 
         ExecutorFacts executor;
         MemberFacts *members; /* sorted by group and name */
         size_t n_members;
+        bool are_stops_read; /* MemberFacts.stop, of all that are off */
         SystemdFacts systemd;
         TrialResult *trials; /* only for root. What cannot be tried has none */
         size_t n_trials;

@@ -13,6 +13,7 @@ Rule judge_channels, judge_tpms; /* devices.c */
 Rule judge_cluster, judge_peer_sockets, judge_link_names; /* cluster.c */
 Rule judge_configuration, judge_configuration_check; /* configuration.c */
 Rule judge_directories, judge_start_obstacles; /* starts.c */
+Rule judge_stayed_off; /* stayed-off.c */
 Rule judge_executor, judge_helpers, judge_trials, judge_failed_units, judge_path_units; /* units.c */
 Rule judge_findings; /* findings.c */
 Rule judge_groups; /* groups.c */

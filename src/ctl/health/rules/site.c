@@ -6,6 +6,7 @@
 #include "health/rules/site.h"
 #include "health/rules/members.h"
 #include "health/rules/requesters.h"
+#include "health/rules/stayed-off.h"
 #include "ipc/verdict-protocol.h"
 #include "problems/causes.h"
 #include "util/common-settings.h"
@@ -25,7 +26,7 @@ static bool is_own_warning(const Problem *p) {
                 PROBLEM_MULTICAST_MACVTAP, PROBLEM_MULTICAST_NO_ADDRESS, PROBLEM_NEEDS_LIBVIRT,
                 PROBLEM_POWER_DEVICE_DISABLED, PROBLEM_POWER_DEVICE_FAILING, PROBLEM_POWER_OFF_PAUSED,
                 PROBLEM_POWER_SWITCH_FAILING, PROBLEM_SOCKET_NOT_ENABLED, PROBLEM_STATES_NOT_SAVED,
-                PROBLEM_TCP_MACVTAP, PROBLEM_UNIT_FAILED };
+                PROBLEM_STAYED_OFF, PROBLEM_TCP_MACVTAP, PROBLEM_UNIT_FAILED };
 
         for (size_t i = 0; i < ELEMENTSOF(kinds); i++)
                 if (p->kind == kinds[i])
@@ -89,6 +90,9 @@ json_object *health_own_verdict(const Health *h) {
                                         is_own_warning(h->problems.list[i])))
                                 put_bool(problem_put(problems, h->problems.list[i]), "is_effect",
                                         h->problems.list[i]->root);
+        stayed_off_put_facts(verdict, f);
+        if (strlen(health_verdict_text(verdict)) > VERDICT_TEXT_MAX)
+                json_object_object_del(verdict, STOPPED_FIELD);
         while (array_length(problems) > 1 && strlen(health_verdict_text(verdict)) > VERDICT_TEXT_MAX)
                 (void) json_object_array_del_idx(
                         problems, array_length(problems) / 2, (array_length(problems) + 1) / 2);
@@ -122,6 +126,9 @@ static bool is_listed(const Health *h, json_object *entry) {
         bool is_common = kind == PROBLEM_GROUPS_DIFFER || kind == PROBLEM_NO_DOMAINS ||
                          kind == PROBLEM_SHARED_STORAGE;
 
+        /* That entry is for older releases. judge_stayed_off() has used the facts of all hosts. */
+        if (kind == PROBLEM_STAYED_OFF)
+                return true;
         for (size_t i = 0; i < h->problems.n; i++) {
                 const Problem *p = h->problems.list[i];
 
