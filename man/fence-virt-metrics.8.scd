@@ -22,6 +22,8 @@ ReadWritePaths=/var/lib/node_exporter/textfile_collector
 
 If root does not own it, also add _CapabilityBoundingSet=CAP_DAC_OVERRIDE_.
 
+*fence-virtctl connect* enables the timer on a host that joins, if the others have it. It does not copy such a drop-in.
+
 With an engine or fence agents, each run queries them for up to 64 members. To do that less often, raise the timer's
 _OnUnitActiveSec=_, to at most five minutes.
 
@@ -70,6 +72,9 @@ for the others; *fence-virtctl-json*(5) lists the values.
 *member_fenceable_if_crashed*, *member_fenceable_if_host_dies*, *member_running*
 	As in the status, with the same labels. Absent if unknown.
 
+*member_stayed_off*{group, domain}
+	1 if the status has the warning _stayed-off_ for the member.
+
 *member_last_asked_timestamp_seconds*, *member_last_fenced_timestamp_seconds*, *member_last_proven_timestamp_seconds*
 	The times in this host's status; 0 if there is no record. A guest that was found off for a request counts as fenced.
 
@@ -80,6 +85,13 @@ for the others; *fence-virtctl-json*(5) lists the values.
 	The domain's last successful and last failed _off_ or _reboot_ in the last hour, for at most 64 domains. A denied request counts as
 	failed. One that could not be authenticated does not, nor a multicast request that was denied or is for another host's guest.
 
+*fence_failed_request_timestamp_seconds*{domain, requester, requester_domain}
+	When the request of that failure arrived. _requester_domain_ is the member that has asked, or the same as _requester_ if the
+	host could not identify one.
+
+*fence_failures*{domain, requester}
+	How many fences of the domain have failed in the last hour, since its last success on this host. _requester_ is the last one.
+
 *fence_waiting_seconds*{domain, requester}
 	For how long a fence that is open has waited, counted from its first attempt.
 
@@ -88,11 +100,14 @@ for the others; *fence-virtctl-json*(5) lists the values.
 Add _/usr/share/fence-virt/prometheus/fence-virt.rules.yml_ to Prometheus' _rule_files_. The annotation _runbook_ of each alert names its
 section in _/usr/share/doc/fence-virt-host/docs_. No rule notices a host that cannot be scraped; alert on _up_ for that.
 
-Several rules combine all hosts that differ only in the label _instance_. If one Prometheus watches several sites, give each site a
-label or job of its own.
+Several rules combine all hosts that have the same labels _job_ and _site_. If one Prometheus watches several sites, give each a job of
+its own, or its targets a label _site_. The targets may have further labels, such as _hostname_, but none that the metrics use, such as
+_group_ or _host_. An alert that combines hosts does not have these further labels.
 
 *FenceVirtFenceFailed* (critical)
-	For two minutes, a fence has been waiting, or has failed without a later success on any host.
+	For two minutes, a fence has been waiting, or has failed. A failure is resolved once any host has fenced its target or its
+	requester. Otherwise it counts for 20 minutes, since even a Pacemaker that has given up tries again at its _cluster-recheck-interval_,
+	by default after 15. In case that is longer, ten failures count until the first of them is an hour old.
 
 *FenceVirtMemberNotFenceable*, *FenceVirtNotReady* (critical)
 	For three minutes, a member could not be fenced, or the host was not ready for another reason.
@@ -105,6 +120,9 @@ label or job of its own.
 
 *FenceVirtHostDown*, *FenceVirtMaintenanceTooLong* (warning)
 	A peer counts as down, or has been in maintenance for twelve hours.
+
+*FenceVirtMemberStaysOff* (warning)
+	For ten minutes, a member has stayed off since its fence.
 
 *FenceVirtGroupSilent* (warning)
 	A member of the group runs, but no host has had a request of that group for 15 minutes.

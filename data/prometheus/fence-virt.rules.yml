@@ -1,18 +1,38 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # Alert rules for the metrics of fence-virt-metrics(8). The delays cover a reboot of a guest and a restart of a service. A host in
 # maintenance cannot reach the others, so nothing that it reports about readiness counts.
+#
+# The hosts of one site must have the same labels job and site, of which site is optional. Their other labels may differ.
 groups:
   - name: fence-virt
     rules:
-      # Both hosts record a forwarded request, and a later success on any host resolves a failure.
+      # A failure is resolved once any host has fenced the target, or the requester, as after a split. The requester's last attempt may
+      # end after its own fence, so the arrival counts; hosts of release 0.7.0 do not report that. A success outlasts the loss of its host.
+      #
+      # Pacemaker repeats a failed fence at once. After stonith-max-attempts failures, by default ten, it tries again only at the next
+      # cluster-recheck-interval, by default 15 minutes. That may be longer, so ten failures count for as long as a host reports them.
       - alert: FenceVirtFenceFailed
         expr: >-
-          max without (instance) (fence_virt_fence_waiting_seconds) > 30
+          max by (job, site, domain, requester) (fence_virt_fence_waiting_seconds) > 30
           or (
-            time() - max without (instance) (fence_virt_fence_failed_timestamp_seconds) < 900
-            unless ignoring (requester) (
-              max without (instance, requester) (fence_virt_fence_succeeded_timestamp_seconds)
-              >= max without (instance, requester) (fence_virt_fence_failed_timestamp_seconds)
+            (
+              time() - max by (job, site, domain, requester) (fence_virt_fence_failed_timestamp_seconds) < 1200
+              or max by (job, site, domain, requester) (fence_virt_fence_failures) >= 10
+            )
+            unless on (job, site, domain) (
+              max by (job, site, domain) (max_over_time(fence_virt_fence_succeeded_timestamp_seconds[1h]))
+              >= max by (job, site, domain) (fence_virt_fence_failed_timestamp_seconds)
+            )
+            unless on (job, site, domain, requester) (
+              max by (job, site, domain, requester, requester_domain) (
+                fence_virt_fence_failed_request_timestamp_seconds
+                or on (job, site, instance, domain, requester)
+                label_replace(fence_virt_fence_failed_timestamp_seconds, "requester_domain", "$1", "requester", "(.*)")
+              )
+              <= on (job, site, requester_domain) group_left ()
+              max by (job, site, requester_domain) (
+                label_replace(max_over_time(fence_virt_fence_succeeded_timestamp_seconds[1h]), "requester_domain", "$1", "domain", "(.*)")
+              )
             )
           )
         for: 2m
@@ -25,7 +45,7 @@ groups:
 
       # The empty group is that of Default=allow, which also covers domains that no cluster fences.
       - alert: FenceVirtMemberNotFenceable
-        expr: fence_virt_member_fenceable{group!=""} == 0 unless on (instance) fence_virt_maintenance == 1
+        expr: fence_virt_member_fenceable{group!=""} == 0 unless on (job, site, instance) fence_virt_maintenance == 1
         for: 3m
         labels:
           severity: critical
@@ -37,8 +57,8 @@ groups:
       - alert: FenceVirtNotReady
         expr: >-
           fence_virt_ready == 0
-          unless on (instance) fence_virt_member_fenceable{group!=""} == 0
-          unless on (instance) fence_virt_maintenance == 1
+          unless on (job, site, instance) fence_virt_member_fenceable{group!=""} == 0
+          unless on (job, site, instance) fence_virt_maintenance == 1
         for: 3m
         labels:
           severity: critical
@@ -48,7 +68,7 @@ groups:
           runbook: "runbook.md#fencing-is-not-ready"
 
       - alert: FenceVirtNoHostInService
-        expr: min without (instance) (fence_virt_maintenance) == 1
+        expr: min by (job, site) (fence_virt_maintenance) == 1
         for: 3m
         labels:
           severity: critical
@@ -58,7 +78,7 @@ groups:
           runbook: "runbook.md#a-host-stays-in-maintenance"
 
       - alert: FenceVirtPeerUnresponsive
-        expr: fence_virt_peer_state{state="unresponsive"} == 1 unless on (instance) fence_virt_maintenance == 1
+        expr: fence_virt_peer_state{state="unresponsive"} == 1 unless on (job, site, instance) fence_virt_maintenance == 1
         for: 3m
         labels:
           severity: warning
@@ -68,7 +88,7 @@ groups:
           runbook: "runbook.md#host-loss"
 
       - alert: FenceVirtHostDown
-        expr: max without (instance, state) (fence_virt_peer_state{state="down"}) == 1
+        expr: max by (job, site, peer) (fence_virt_peer_state{state="down"}) == 1
         labels:
           severity: warning
         annotations:
@@ -77,7 +97,7 @@ groups:
           runbook: "runbook.md#after-the-loss"
 
       - alert: FenceVirtMaintenanceTooLong
-        expr: max without (instance, state) (fence_virt_peer_state{state="maintenance"}) == 1
+        expr: max by (job, site, peer) (fence_virt_peer_state{state="maintenance"}) == 1
         for: 12h
         labels:
           severity: warning
@@ -86,10 +106,20 @@ groups:
           description: "Boot it, or run fence-virtctl maintenance --end there."
           runbook: "runbook.md#a-host-stays-in-maintenance"
 
+      - alert: FenceVirtMemberStaysOff
+        expr: max by (job, site, group, domain) (fence_virt_member_stayed_off) == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.domain }} has stayed off since its fence"
+          description: "Its cluster lacks a node. Run fence-virtctl on a host, which says where to start it."
+          runbook: "runbook.md#a-member-stays-off"
+
       - alert: FenceVirtGroupSilent
         expr: >-
-          time() - max without (instance) (fence_virt_group_last_asked_timestamp_seconds{group!=""}) > 600
-          and max without (instance, domain) (fence_virt_member_running) == 1
+          time() - max by (job, site, group) (fence_virt_group_last_asked_timestamp_seconds{group!=""}) > 600
+          and max by (job, site, group) (fence_virt_member_running) == 1
         for: 5m
         labels:
           severity: warning
@@ -101,7 +131,7 @@ groups:
       - alert: FenceVirtCrashNotConfirmable
         expr: >-
           fence_virt_member_fenceable_if_crashed{group!=""} == 0 and fence_virt_member_fenceable == 1
-          unless on (instance) fence_virt_maintenance == 1
+          unless on (job, site, instance) fence_virt_maintenance == 1
         for: 15m
         labels:
           severity: warning
@@ -112,7 +142,7 @@ groups:
 
       # Only while all peers are up: a host that is not has an alert of its own, or is in maintenance.
       - alert: FenceVirtHostLossNeedsPerson
-        expr: fence_virt_host_if_lost{outcome="needs-person"} == 1 unless on (instance) fence_virt_peer_state{state="up"} == 0
+        expr: fence_virt_host_if_lost{outcome="needs-person"} == 1 unless on (job, site, instance) fence_virt_peer_state{state="up"} == 0
         for: 15m
         labels:
           severity: warning
@@ -122,7 +152,9 @@ groups:
           runbook: "runbook.md#fencing-is-not-ready"
 
       - alert: FenceVirtPowerDeviceBroken
-        expr: fence_virt_power_device_state{state=~"failing|disabled"} == 1 and on (instance, peer) fence_virt_peer_state{state="up"} == 1
+        expr: >-
+          fence_virt_power_device_state{state=~"failing|disabled"} == 1
+          and on (job, site, instance, peer) fence_virt_peer_state{state="up"} == 1
         for: 15m
         labels:
           severity: warning
@@ -141,10 +173,10 @@ groups:
           runbook: "runbook.md#fencing-is-not-ready"
 
       - alert: FenceVirtGuestFenced
-        expr: time() - max without (instance) (fence_virt_fence_succeeded_timestamp_seconds) < 900
+        expr: time() - max by (job, site, domain, requester) (fence_virt_fence_succeeded_timestamp_seconds) < 900
         labels:
           severity: notice
         annotations:
           summary: "{{ $labels.requester }} has fenced {{ $labels.domain }}"
-          description: "Its cluster has recovered. Find out why the node was fenced."
+          description: "Find out why, and check with pcs status that the node has returned."
           runbook: "runbook.md#why-a-node-was-fenced"

@@ -183,3 +183,104 @@ tests:
       - expr: ALERTS
         eval_time: 16m
         exp_samples: [{labels: 'ALERTS{alertname="FenceVirtGroupSilent",alertstate="firing",group="db",severity="warning"}', value: 1}]
+
+  - name: a split has healed once the requester is fenced, also if the host that says so is lost
+    interval: 1m
+    input_series:
+      - {series: 'fence_virt_fence_failed_timestamp_seconds{domain="web2",requester="web1",instance="kvm1",hostname="kvm1",job="node",site="a"}', values: 10+0x20}
+      - {series: 'fence_virt_fence_failed_timestamp_seconds{domain="web1",requester="web2",instance="kvm2",hostname="kvm2",job="node",site="a"}', values: 10+0x7 stale}
+      - {series: 'fence_virt_fence_succeeded_timestamp_seconds{domain="web1",requester="web2",instance="kvm2",hostname="kvm2",job="node",site="a"}', values: _x4 240+0x3 stale}
+    promql_expr_test:
+      - {expr: 'count by (alertname, site) (ALERTS{alertstate="firing",severity="critical"})', eval_time: 5m, exp_samples: []}
+      - {expr: 'count by (alertname, site) (ALERTS{alertstate="firing",severity="critical"})', eval_time: 15m, exp_samples: []}
+
+  - name: that holds for a requester with an address, whose last attempt ends after its own fence
+    interval: 1m
+    input_series:
+      - {series: 'fence_virt_fence_failed_timestamp_seconds{domain="web2",requester="192.0.2.1",instance="kvm1",hostname="kvm1",job="node",site="a"}', values: 50+0x10}
+      - {series: 'fence_virt_fence_failed_request_timestamp_seconds{domain="web2",requester="192.0.2.1",requester_domain="web1",instance="kvm1",hostname="kvm1",job="node",site="a"}', values: 20+0x10}
+      - {series: 'fence_virt_fence_succeeded_timestamp_seconds{domain="web1",requester="192.0.2.2",instance="kvm2",hostname="kvm2",job="node",site="a"}', values: 30+0x10}
+    promql_expr_test:
+      - {expr: 'count by (alertname, site) (ALERTS{alertstate="firing",severity="critical"})', eval_time: 5m, exp_samples: []}
+
+  - name: a requester that fails after its own fence alerts
+    interval: 1m
+    input_series:
+      - {series: 'fence_virt_fence_failed_timestamp_seconds{domain="web2",requester="web1",instance="kvm1",hostname="kvm1",job="node",site="a"}', values: 50+0x10}
+      - {series: 'fence_virt_fence_failed_request_timestamp_seconds{domain="web2",requester="web1",requester_domain="web1",instance="kvm1",hostname="kvm1",job="node",site="a"}', values: 40+0x10}
+      - {series: 'fence_virt_fence_succeeded_timestamp_seconds{domain="web1",requester="web2",instance="kvm2",hostname="kvm2",job="node",site="a"}', values: 30+0x10}
+    promql_expr_test:
+      - expr: 'count by (alertname, site) (ALERTS{alertstate="firing",severity="critical"})'
+        eval_time: 5m
+        exp_samples: [{labels: '{alertname="FenceVirtFenceFailed",site="a"}', value: 1}]
+
+  - name: a fence that is repeated alerts once for both hosts, also between the rechecks of Pacemaker
+    interval: 1m
+    input_series:
+      - {series: 'fence_virt_fence_failed_timestamp_seconds{domain="web2",requester="web1",instance="kvm1",hostname="kvm1",job="node",site="a"}', values: 0+60x3 180+0x15 1200+0x30}
+      - {series: 'fence_virt_fence_failed_timestamp_seconds{domain="web2",requester="web1",instance="kvm2",hostname="kvm2",job="node",site="a"}', values: 0+60x3 180+0x15 1200+0x30}
+    promql_expr_test:
+      - expr: 'count by (alertname, site) (ALERTS{alertstate="firing",severity="critical"})'
+        eval_time: 3m
+        exp_samples: [{labels: '{alertname="FenceVirtFenceFailed",site="a"}', value: 1}]
+      - expr: 'count by (alertname, site) (ALERTS{alertstate="firing",severity="critical"})'
+        eval_time: 19m
+        exp_samples: [{labels: '{alertname="FenceVirtFenceFailed",site="a"}', value: 1}]
+      - expr: 'count by (alertname, site) (ALERTS{alertstate="firing",severity="critical"})'
+        eval_time: 21m
+        exp_samples: [{labels: '{alertname="FenceVirtFenceFailed",site="a"}', value: 1}]
+      - {expr: 'count by (alertname, site) (ALERTS{alertstate="firing",severity="critical"})', eval_time: 41m, exp_samples: []}
+
+  - name: a fence that Pacemaker has given up on alerts until it succeeds
+    interval: 1m
+    input_series:
+      - {series: 'fence_virt_fence_failed_timestamp_seconds{domain="web2",requester="web1",instance="kvm1",hostname="kvm1",job="node",site="a"}', values: 0+0x55}
+      - {series: 'fence_virt_fence_failures{domain="web2",requester="web1",instance="kvm1",hostname="kvm1",job="node",site="a"}', values: 10+0x55}
+      - {series: 'fence_virt_fence_succeeded_timestamp_seconds{domain="web2",requester="web1",instance="kvm2",hostname="kvm2",job="node",site="a"}', values: _x50 3000+0x5}
+    promql_expr_test:
+      - expr: 'count by (alertname, site) (ALERTS{alertstate="firing",severity="critical"})'
+        eval_time: 49m
+        exp_samples: [{labels: '{alertname="FenceVirtFenceFailed",site="a"}', value: 1}]
+      - {expr: 'count by (alertname, site) (ALERTS{alertstate="firing",severity="critical"})', eval_time: 51m, exp_samples: []}
+
+  - name: a fence at another site resolves nothing
+    interval: 1m
+    input_series:
+      - {series: 'fence_virt_fence_failed_timestamp_seconds{domain="web2",requester="web1",instance="kvm1",hostname="kvm1",job="node",site="a"}', values: 10+0x10}
+      - {series: 'fence_virt_fence_succeeded_timestamp_seconds{domain="web2",requester="web1",instance="kvm1",hostname="kvm1",job="node",site="b"}', values: 20+0x10}
+      - {series: 'fence_virt_fence_succeeded_timestamp_seconds{domain="web1",requester="web2",instance="kvm1",hostname="kvm1",job="node",site="b"}', values: 20+0x10}
+    promql_expr_test:
+      - expr: 'count by (alertname, site) (ALERTS{alertstate="firing",severity="critical"})'
+        eval_time: 5m
+        exp_samples: [{labels: '{alertname="FenceVirtFenceFailed",site="a"}', value: 1}]
+
+  - name: a rolling maintenance is quiet, and does not hide another site that has no host in service
+    interval: 1m
+    input_series:
+      - {series: 'fence_virt_maintenance{instance="kvm1",hostname="kvm1",job="node",site="a"}', values: 1+0x9 0+0x10}
+      - {series: 'fence_virt_ready{instance="kvm1",hostname="kvm1",job="node",site="a"}', values: 0+0x10 1+0x9}
+      - {series: 'fence_virt_maintenance{instance="kvm2",hostname="kvm2",job="node",site="a"}', values: 0+0x8 1+0x11}
+      - {series: 'fence_virt_ready{instance="kvm2",hostname="kvm2",job="node",site="a"}', values: 1+0x8 0+0x11}
+      - {series: 'fence_virt_maintenance{instance="kvm1",hostname="kvm1",job="node",site="b"}', values: 1+0x20}
+    promql_expr_test:
+      - expr: 'count by (alertname, site) (ALERTS{alertstate="firing"})'
+        eval_time: 8m
+        exp_samples: [{labels: '{alertname="FenceVirtNoHostInService",site="b"}', value: 1}]
+      - expr: 'count by (alertname, site) (ALERTS{alertstate="firing"})'
+        eval_time: 11m
+        exp_samples: [{labels: '{alertname="FenceVirtNoHostInService",site="b"}', value: 1}]
+      - expr: 'count by (alertname, site) (ALERTS{alertstate="firing"})'
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="FenceVirtNoHostInService",site="b"}', value: 1}]
+
+  - name: a member that stays off warns once, after ten minutes
+    interval: 1m
+    input_series:
+      - {series: 'fence_virt_member_stayed_off{group="web",domain="web2",instance="kvm1",hostname="kvm1",job="node",site="a"}', values: 1+0x14 0+0x5}
+      - {series: 'fence_virt_member_stayed_off{group="web",domain="web2",instance="kvm2",hostname="kvm2",job="node",site="a"}', values: 1+0x14 0+0x5}
+    promql_expr_test:
+      - {expr: 'count by (alertname, site) (ALERTS{alertstate="firing"})', eval_time: 9m, exp_samples: []}
+      - expr: 'count by (alertname, site) (ALERTS{alertstate="firing",severity="warning"})'
+        eval_time: 10m
+        exp_samples: [{labels: '{alertname="FenceVirtMemberStaysOff",site="a"}', value: 1}]
+      - {expr: 'count by (alertname, site) (ALERTS{alertstate="firing"})', eval_time: 15m, exp_samples: []}

@@ -8,6 +8,7 @@
 #include "basic/text-file.h"
 #include "basic/utf8.h"
 #include "health/health.h"
+#include "health/rules/stayed-off.h"
 #include "health/sources/gathering.h"
 #include "verbs.h"
 
@@ -134,6 +135,7 @@ typedef enum MemberMetric {
         IF_CRASHED,
         IF_HOST_DIES,
         RUNNING,
+        STAYED_OFF,
         ASKED,
         FENCED,
         PROVEN,
@@ -145,7 +147,8 @@ static int64_t value_of_answer(HealthAnswer a) {
 }
 
 /* Negative: unknown, so there is no sample. */
-static int64_t value_of(MemberMetric metric, const HealthMember *member, const MemberHistory *history) {
+static int64_t value_of(
+        MemberMetric metric, const Health *h, const HealthMember *member, const MemberHistory *history) {
         switch (metric) {
         case FENCEABLE:
                 return health_member_is_elsewhere(member) ? -1 : member->verdict.fenceable == HEALTH_YES;
@@ -155,6 +158,8 @@ static int64_t value_of(MemberMetric metric, const HealthMember *member, const M
                 return value_of_answer(member->verdict.fenceable_if_host_dies);
         case RUNNING:
                 return member->verdict.state == MEMBER_UNKNOWN ? -1 : member->verdict.state == MEMBER_ON;
+        case STAYED_OFF:
+                return health_member_has_stayed_off(h, member);
         default:
                 return (int64_t) ((metric == ASKED           ? history->asked_usec
                                           : metric == FENCED ? history->fenced_usec
@@ -171,6 +176,8 @@ static void put_members(MetricSink *s, const Health *h, const MemberHistory *his
                 [IF_HOST_DIES] = { "member_fenceable_if_host_dies",
                         "1 if it would also succeed, without an operator, after a failure of the domain's host." },
                 [RUNNING] = { "member_running", "1 if the domain is running." },
+                [STAYED_OFF] = { "member_stayed_off",
+                        "1 if the domain has stayed off since its fence, and nothing is going to start it." },
                 [ASKED] = { "member_last_asked_timestamp_seconds",
                         "When the domain last sent a request to this host, or 0." },
                 [FENCED] = { "member_last_fenced_timestamp_seconds",
@@ -183,7 +190,7 @@ static void put_members(MetricSink *s, const Health *h, const MemberHistory *his
                 begin_metric(s, metrics[metric][0], metrics[metric][1]);
                 for (size_t i = 0; i < h->n_members; i++) {
                         const HealthMember *member = &h->members[i];
-                        int64_t value = value_of(metric, member, &history[i]);
+                        int64_t value = value_of(metric, h, member, &history[i]);
                         /* Two domains can have one name, and node_exporter refuses repeated labels. */
                         bool repeated = i > 0 && streq(member[-1].group, member->group) &&
                                         streq(member[-1].name, member->name);
@@ -210,8 +217,43 @@ static void put_groups(MetricSink *s, const Health *h, const MetricHistory *hist
         }
 }
 
+typedef enum AttemptMetric { SUCCEEDED, FAILED, FAILED_REQUEST, FAILURES } AttemptMetric;
+
+/* Since the last success. */
+static uint64_t count_failures(const Health *h, const MetricHistory *history, const char *target) {
+        uint64_t n = 0;
+
+        for (size_t i = 0; i < history->n_attempts; i++) {
+                if (!streq(facts_attempt_target(h->facts, &history->attempts[i]), target))
+                        continue;
+                if (!history->attempts[i].has_failed)
+                        break;
+                n++;
+        }
+        return n;
+}
+
+static void put_attempt(MetricSink *s, const Health *h, const MetricHistory *history, AttemptMetric metric,
+        const FenceAttempt *attempt) {
+        const char *target = facts_attempt_target(h->facts, attempt);
+        const char *const labels[] = { "domain", target, "requester", attempt->requester, NULL };
+
+        if (metric == FAILED_REQUEST) {
+                const MemberFacts *requester = facts_find_member(h->facts, attempt->requester_uuid);
+
+                put_sample(s, attempt->began_usec / USEC_PER_SEC,
+                        (const char *const[]){ "domain", target, "requester", attempt->requester,
+                                "requester_domain", requester ? requester->name : attempt->requester,
+                                NULL });
+        } else if (metric == FAILURES)
+                put_sample(s, count_failures(h, history, target), labels);
+        else
+                put_sample(s, attempt->usec / USEC_PER_SEC, labels);
+}
+
 /* A guest chooses the targets of its requests, so their number is limited. */
-static void put_attempts(MetricSink *s, const Health *h, const MetricHistory *history, bool has_failed) {
+static void put_attempts(
+        MetricSink *s, const Health *h, const MetricHistory *history, AttemptMetric metric) {
         const char *targets[TARGETS_MAX];
         size_t n = 0;
 
@@ -219,12 +261,11 @@ static void put_attempts(MetricSink *s, const Health *h, const MetricHistory *hi
                 const FenceAttempt *attempt = &history->attempts[i];
                 const char *target = facts_attempt_target(h->facts, attempt);
 
-                if (attempt->has_failed != has_failed ||
+                if (attempt->has_failed != (metric != SUCCEEDED) ||
                         find_word(targets, n, target, TARGETS_MAX) != TARGETS_MAX)
                         continue;
                 targets[n++] = target;
-                put_sample(s, attempt->usec / USEC_PER_SEC,
-                        (const char *const[]){ "domain", target, "requester", attempt->requester, NULL });
+                put_attempt(s, h, history, metric, attempt);
         }
 }
 
@@ -233,10 +274,16 @@ static void put_fences(MetricSink *s, const Health *h, const MetricHistory *hist
 
         begin_metric(s, "fence_succeeded_timestamp_seconds",
                 "When the domain was last fenced, if that was in the last hour.");
-        put_attempts(s, h, history, false);
+        put_attempts(s, h, history, SUCCEEDED);
         begin_metric(s, "fence_failed_timestamp_seconds",
                 "When a fence of the domain last failed, if that was in the last hour.");
-        put_attempts(s, h, history, true);
+        put_attempts(s, h, history, FAILED);
+        begin_metric(s, "fence_failed_request_timestamp_seconds",
+                "When the request of that failed fence arrived.");
+        put_attempts(s, h, history, FAILED_REQUEST);
+        begin_metric(s, "fence_failures",
+                "How many fences of the domain have failed in the last hour, since the last success.");
+        put_attempts(s, h, history, FAILURES);
         begin_metric(s, "fence_waiting_seconds",
                 "For how long the requester has been waiting for a fence of the domain.");
         for (size_t i = 0; i < e->n_waiting; i++)

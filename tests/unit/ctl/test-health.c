@@ -39,8 +39,8 @@ Test(metrics, names_stay_text_and_no_series_is_repeated) {
         };
         MemberHistory history[ELEMENTSOF(members)] = { [1].fenced_usec = 5 * USEC_PER_SEC };
         MemberFacts facts[] = { { "web", "a", "" }, { "web", "twin", "1" }, { "web", "twin", "2" } };
-        FenceAttempt attempts[] = { { 6 * USEC_PER_SEC, .has_failed = true, .requester = "a",
-                                            .target = "1" },
+        FenceAttempt attempts[] = { { 6 * USEC_PER_SEC, 3 * USEC_PER_SEC, .has_failed = true,
+                                            .requester = "a", .requester_uuid = "2", .target = "1" },
                 { 5 * USEC_PER_SEC, .requester = "b", .target = "twin" },
                 { 4 * USEC_PER_SEC, .has_failed = true, .requester = "c", .target = "twin" } };
         Health h = { .facts = &(HostFacts){ .members = facts, .n_members = ELEMENTSOF(facts) },
@@ -62,6 +62,9 @@ Test(metrics, names_stay_text_and_no_series_is_repeated) {
                 "\nfence_virt_fully_ready 0\n",
                 "gauge\nfence_virt_fence_failed_timestamp_seconds{domain=\"twin\",requester=\"a\"} 6\n# HELP",
                 "gauge\nfence_virt_fence_succeeded_timestamp_seconds{domain=\"twin\",requester=\"b\"} 5\n# HELP",
+                "gauge\nfence_virt_fence_failed_request_timestamp_seconds{domain=\"twin\",requester=\"a\",requester_domain=\"twin\"} 3\n# HELP",
+                "gauge\nfence_virt_fence_failures{domain=\"twin\",requester=\"a\"} 1\n# HELP",
+                "\nfence_virt_member_stayed_off{group=\"web\",domain=\"twin\"} 0\n",
                 "\nfence_virt_check_timestamp_seconds 7\n",
                 "gauge\nfence_virt_problems{id=\"member-absent\",severity=\"fail\"} 2\n# HELP",
                 "\nfence_virt_member_fenceable{group=\"web\",domain=\"a\\\"} 1?\\\\?\"} 0\n",
