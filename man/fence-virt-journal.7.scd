@@ -132,7 +132,14 @@ On connected hosts, the executor also records what happens to a host. *FENCE_HOS
 
 _host-state_
 	This host has seen a peer change. The result is _lost_ (it does not answer), _down_, _maintenance_, or _up_ (it has rejoined). A
-	host whose start gate is closed or whose transport is down records no loss, since it hears no peer anyway.
+	host whose start gate is closed or whose transport is down records no loss, since it hears no peer anyway. A peer that has left in order,
+	as for a restart of its corosync, is _lost_ only if it stays away for a minute, or is to be powered off.
+
+_maintenance_
+	The maintenance of this host has _begun_ or _ended_. A boot ends it without a record.
+
+_power-off_
+	The power-off of a lost peer is _delayed_, for the reason given. Or a peer has _reported_ that it has powered this host off, or tried to.
 
 _confirm-off_, _unknown_, _forget_
 	An operator has given that command of *fence-virtctl host*, with the result _done_.

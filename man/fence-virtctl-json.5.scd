@@ -42,6 +42,10 @@ Printed by a command that fails before it has a result. *error* has a *message*,
 *paused_until*
 	The end of this host's pause of the power-off, or null.
 
+*maintenance*
+	Null unless this host is in maintenance. It has *since* and *user*, each null if unknown, and *acknowledged*: whether another host has
+	confirmed that it was told.
+
 *waiting*
 	The fences that this host has been asked for, and that have waited for five seconds or more. Each has *requester*, *action*, *target*, and
 	*since*: the arrival of the first attempt, if earlier ones have failed. *waits_for* is _answer_ (of a silent host or backend), _lookup_,
@@ -49,7 +53,8 @@ Printed by a command that fails before it has a result. *error* has a *message*,
 
 *hosts*
 	Each has *name*, *state* (_up_, _unresponsive_, _down_ or _maintenance_), *local* (true for this one), and *ready*:
-	whether it finds no failure when it examines itself, or null if it was not checked.
+	whether it finds no failure when it examines itself, or null if it was not checked. *counts_as_down* is true for a peer whose
+	guests count as off; for one in maintenance, that needs a majority of the hosts.
 	*if_lost* is _needs-person_, _read-power_, _power-off_ or _pacemaker_, as under *status* in *fence-virtctl*(8); null
 	without peers, or if unknown. *if_lost_reason* is the cause of the first two, or what a power-off waits for. *switching* is
 	_off_ or _on_ while this host repeats that command, else null. *power_devices* are this host's devices for it, each with

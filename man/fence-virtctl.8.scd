@@ -70,7 +70,7 @@ _$NO\_COLOR_ is set.
 
 	The verdict covers the whole site, so all connected hosts print the same first line. For this, each of them examines itself
 	as root, in _fence-virt-verdict@.service_. A problem of another host is marked _reported by kvm2_, and its cure _on kvm2:_.
-	A host that is in maintenance or cut off speaks only for itself, and says so. A host with an older release cannot be checked,
+	A host that is cut off speaks only for itself, and says so. One in maintenance prints two lines: since when and by whom, and which host to ask. A host with an older release cannot be checked,
 	which causes a warning. Each host asks all others during its examination, so the cost of a call grows with the square of their
 	number.
 
@@ -378,16 +378,17 @@ Access: key:web may no longer fence web3.
 
 *maintenance* [--end] [--dry-run]
 	Take this host out of service by stopping corosync. The other hosts then count its guests as off, and keep fencing. The host starts
-	no member until it boots, or until *--end* starts corosync again; that waits up to a minute for the start gate to open.
+	no member until corosync starts again: at a boot, in an upgrade of its package, or by *--end*. That option waits up to a minute for the start
+	gate to open, or 15 seconds if no other host answers. The status and the history show the user and the time.
 
 	The command first checks that the others will accept the maintenance, and changes nothing otherwise. It refuses while a member runs
-	here, and prints the commands that move it or shut it down. It also refuses if no other host is up, if a minority of the hosts
+	here, and prints the commands that move it with its autostart, or shut it down. It also refuses if no other host is up, if a minority of the hosts
 	would be left, if the hosts' groups differ, or if this host's start gate is not open. With Pacemaker on the hosts, use
 	*pcs cluster stop* instead. With a broker, shut the host down.
 
 *pause* _DURATION_|--end [--all-hosts] [--dry-run]
 	Keep this host from powering others off, for a time such as _30min_ or _2h_, and at most 24 hours. A new pause replaces the present
-	one. See "Pausing" in *fenced-power*(8).
+	one. *--all-hosts* pauses the hosts that answer, and then fails if another does not. See "Pausing" in *fenced-power*(8).
 
 # OTHER HOSTS
 

@@ -223,7 +223,8 @@ admitted it.
 
 When corosync is stopped or the host shuts down, _fence-virt-leave.service_ waits for Pacemaker and libvirt-guests to stop. If
 the hook is active and no fenceable domain is then running, the service closes the gate and notifies the connected hosts. These treat
-the host as down once it has left. Otherwise the service only logs the cause.
+the host as down once it has left. Otherwise the service only logs the cause. The maintenance ends when corosync starts again, or the gate is
+opened by force.
 
 The service warns if no majority of three or more hosts will be left, because the absent hosts then do not count as down. The
 program _/usr/lib/fence-virt/goodbye_ does the same as the service.

@@ -108,7 +108,8 @@ host has another supply, and the PDU is disabled.
   fencing disabled, or has no enabled device or watchdog for that host. A device that is enabled counts even if it fails. This host checks Pacemaker
   once a minute, and leaves the fence to Pacemaker if Pacemaker could fence that host at the last check before the loss. This
   host can know all that only with corosync. Over AMQP, do not give *--may-power-off* to a host that Pacemaker fences.
-- Neither host has powered the other off in the last ten minutes, and that host has connected since its last power-off.
+- Neither host has powered the other off in the last ten minutes, and that host has connected since its last power-off. If this host
+  boots within those minutes, they begin again, because its clock does not show how long it was off.
 - That host has been silent for _KdumpSec=_ (*fence-virt.conf*(5)), and for at least five seconds.
 - This host has no reason to think that the fault is its own, or has waited as described below.
 - It is this host's turn. When two hosts lose contact, they take turns of _TurnSec=_ at being allowed to power each other off, so

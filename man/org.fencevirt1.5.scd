@@ -55,9 +55,10 @@ _.switching_ and _.switch_error_ (of its last attempt), and for each power devic
 _.may_power_off_, _.tested_, _.needs_test_ and _.reason_. N is 0 for this host, and counts _peers_
 from 1; M counts from 0. The values are those of *fence-virtctl-json*(5), with _yes_ and _no_ for booleans. _hosts.N.silence_ says
 what is known about a peer if it does not answer: _wrong-key_, _own-transport_ (this host is not in the cluster), _connected_,
-_no-executor_ (corosync connects it), _answers_ (the probe), _has-power_, _unlisted_ or _silent_.
+_no-executor_ (corosync connects it), _maintenance_ (but it does not count as down), _answers_ (the probe), _has-power_, _unlisted_ or _silent_.
 
-During a pause of the power-off, _paused_until_ is its end, in microseconds since the epoch. The 16 oldest _off_ and _reboot_ requests that
+During a pause of the power-off, _paused_until_ is its end, in microseconds since the epoch. While this host is in maintenance, there are
+_maintenance.since_ (in that unit, or 0), _maintenance.user_ and _maintenance.acknowledged_. The 16 oldest _off_ and _reboot_ requests that
 are open have _waiting.N.requester_, _.action_, _.target_, _.since_ (their arrival, in the same unit), _.for_ and _.backend_, with N from 0.
 The last two are _waits_for_ and _backend_ of *fence-virtctl-json*(5).
 

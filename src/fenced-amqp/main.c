@@ -91,9 +91,10 @@ static int process_frame(Relay *relay, const uint8_t *bytes, size_t size) {
         case FRAME_HELLO_REPLY:
                 return add_peer(relay, &header);
         case FRAME_LEAVE:
-                return peers_contains(&relay->peers, header.node, header.incarnation)
-                               ? remove_peer(relay, header.node)
-                               : 0;
+                if (!peers_contains(&relay->peers, header.node, header.incarnation))
+                        return 0;
+                r = notify_executor(relay, LINK_LEAVING, header.node, NULL, 0);
+                return r < 0 ? r : remove_peer(relay, header.node);
         case FRAME_MESSAGE:
                 if (!peers_contains(
                             &relay->peers, header.node, header.incarnation)) /* we had considered it lost */

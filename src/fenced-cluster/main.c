@@ -61,9 +61,14 @@ static void on_change(cpg_handle_t corosync, const struct cpg_name *group, const
         Relay *c = relay_of(corosync);
         bool is_first = has_node(joined, n_joined, c->self);
 
-        for (size_t i = 0; i < n_left; i++)
-                if (!has_node(members, n_members, left[i].nodeid))
-                        notify_executor(c, LINK_LEFT, left[i].nodeid, NULL, 0);
+        for (size_t i = 0; i < n_left; i++) {
+                if (has_node(members, n_members, left[i].nodeid))
+                        continue;
+                /* Its corosync has sent these, also when it was stopped itself. */
+                if (left[i].reason == CPG_REASON_LEAVE || left[i].reason == CPG_REASON_PROCDOWN)
+                        notify_executor(c, LINK_LEAVING, left[i].nodeid, NULL, 0);
+                notify_executor(c, LINK_LEFT, left[i].nodeid, NULL, 0);
+        }
         if (is_first) {
                 joined = members;
                 n_joined = n_members;

@@ -37,7 +37,7 @@ typedef enum StartOrigin {
 static bool has_autostart_link(const char *name, const char *suffix) {
         char path[PATH_MAX];
 
-        (void) snprintf(path, sizeof(path), LIBVIRT_DEFINITION_DIR "/autostart/%s%s", name, suffix);
+        (void) snprintf(path, sizeof(path), LIBVIRT_AUTOSTART_DIR "/%s%s", name, suffix);
         return access(path, F_OK) == 0;
 }
 

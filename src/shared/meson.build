@@ -30,6 +30,7 @@ shared_dep = declare_dependency(include_directories: shared_inc, link_with: stat
         'conf/suggestion.c',
         'conf/system-uuid.c',
         'gate/held-start.c',
+        'gate/maintenance.c',
         'gate/image-rule.c',
         'gate/inventory-text.c',
         'gate/saved-image.c',

@@ -3,10 +3,8 @@
 #include "health/health.h"
 #include "basic/log.h"
 #include "conf/conf.h"
-#include "gate/gate.h"
 #include "health/rules/judge.h"
 #include "health/sources/sources.h"
-#include "health/sources/unit-query.h"
 
 /* In the order in which they depend on each other. */
 static const struct {
@@ -83,15 +81,6 @@ int health_load_executor(uint64_t timeout_usec, Health *ret) {
 void health_done(Health *h) {
         health_clear(h);
         h->gathering = gathering_free(h->gathering);
-}
-
-bool health_has_left_cluster(void) {
-        _cleanup_(sd_bus_close_unrefp) sd_bus *bus = unit_query_open_bus();
-        UnitState corosync = unit_query_state(bus, COROSYNC_UNIT);
-
-        corosync.active_since_usec = unit_query_active_since(bus, COROSYNC_UNIT);
-        return access(CLUSTER_ENABLED_PATH, F_OK) == 0 &&
-               corosync_is_in_maintenance(&corosync, !gate_is_open());
 }
 
 MemberHistory *health_load_history(const Health *h, uint64_t deadline_usec) {

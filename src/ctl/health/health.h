@@ -24,9 +24,6 @@ int health_gather(uint64_t timeout_usec, const HostFacts *wanted, struct Gatheri
 /* The result owns the gathering. */
 Health health_judge_gathering(struct Gathering *g);
 
-/* True if corosync was stopped on this host, which has closed its gate for that. */
-bool health_has_left_cluster(void);
-
 /* One entry for each member, which the caller frees. Members that were not looked up by the deadline show no activity. */
 MemberHistory *health_load_history(const Health *h, uint64_t deadline_usec);
 

@@ -18,6 +18,7 @@ json_object *health_hosts_to_json(const Health *h) {
                 put_string(object, "name", host->name);
                 put_string(object, "state", host->state_text);
                 put_bool(object, "local", host->local);
+                put_bool(object, "counts_as_down", !host->local && health_host_is_down(host));
                 put_string(object, "if_lost", or_null(host->if_lost_text));
                 put_string(object, "if_lost_reason", host->why);
                 put_string(object, "switching", or_null(host->switching));

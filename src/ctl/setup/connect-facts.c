@@ -34,6 +34,15 @@ static void add_fact(Bytes *facts, const char *key, const char *subkey, const ch
         facts->size = strlen(facts->data);
 }
 
+/* Release 0.7.0 called a host in maintenance "unresponsive" unless it counted as down, and lacks that field. */
+static const char *state_of_peer(json_object *host) {
+        json_object *is_down = json_object_object_get(host, "counts_as_down");
+        const char *state = get_string(host, "state");
+
+        return streq(state, "maintenance") && is_down && !json_object_get_boolean(is_down) ? "unresponsive"
+                                                                                           : state;
+}
+
 char *facts_gather_state(SiteHost *h, Bytes *ret) {
         bytes_done(ret);
         char *why = site_run_script(h, SCRIPT_STATE, NULL, (Bytes){}, ret);
@@ -47,7 +56,7 @@ char *facts_gather_state(SiteHost *h, Bytes *ret) {
                 json_object *host = json_object_array_get_idx(hosts, i);
 
                 if (!json_object_get_boolean(json_object_object_get(host, "local")))
-                        add_fact(ret, "peer", get_string(host, "name"), get_string(host, "state"));
+                        add_fact(ret, "peer", get_string(host, "name"), state_of_peer(host));
                 json_object *devices = json_object_object_get(host, "power_devices");
                 for (size_t k = 0; k < array_length(devices); k++) {
                         const char *state = get_string(json_object_array_get_idx(devices, k), "state");

@@ -6,7 +6,6 @@
 #include "basic/file-io.h"
 #include "basic/names.h"
 #include "basic/wait.h"
-#include "health/health.h"
 #include "setup/power-client.h"
 #include "util/host-probe.h"
 #include "util/waiting.h"
@@ -79,12 +78,8 @@ char *host_find_evidence(const char *name) {
         char *evidence = NULL;
 
         /* The executor refuses the command for an unknown or a connected host. */
-        if (power_peer_describe(&t, name, &peer) >= 0 && peer.boot == 0) {
+        if (power_peer_describe(&t, name, &peer) >= 0 && peer.boot == 0)
                 ask_host(&t, peer.job, &evidence);
-                if (health_has_left_cluster())
-                        add_sentence(&evidence,
-                                "This host is in maintenance, so it cannot hear the others. To end that, run: systemctl start corosync");
-        }
         free(t.error);
         return evidence;
 }

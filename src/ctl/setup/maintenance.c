@@ -7,8 +7,10 @@
 #include "gate/gate.h"
 #include "health/health.h"
 #include "ipc/host-command.h"
+#include "qemu/domain-files.h"
 #include "setup/transaction.h"
 #include "util/command.h"
+#include "util/host-settings.h"
 #include "util/waiting.h"
 #include "verbs.h"
 
@@ -16,7 +18,9 @@
 
 #define CHECK_USEC  (20 * USEC_PER_SEC)
 #define RETURN_USEC (60 * USEC_PER_SEC)
-#define POLL_USEC   (250 * USEC_PER_MSEC)
+/* By then, a host that runs has joined, and a power device has answered. */
+#define JOIN_USEC (15 * USEC_PER_SEC)
+#define POLL_USEC (250 * USEC_PER_MSEC)
 enum { SETTLE_SEC = 10 };
 
 static bool systemctl_says(const char *query, const char *unit) {
@@ -59,31 +63,54 @@ static bool may_run_here(const Health *h, const HealthMember *member) {
                member->verdict.state != MEMBER_OFF && member->verdict.state != MEMBER_ABSENT;
 }
 
-/* verb: what precedes each domain. destination: what follows it, or "". */
-static void offer_commands(Transaction *t, const Health *h, const char *verb, const char *destination) {
+static char *member_word(const HealthMember *member) {
+        return shell_quote(*member->name == '-' ? member->uuid : member->name);
+}
+
+static bool has_autostart(const HealthMember *member) {
+        _cleanup_free_ char *path = text_format(LIBVIRT_AUTOSTART_DIR "/%s.xml", member->name);
+
+        return access(path, F_OK) == 0;
+}
+
+/* libvirt drops a domain's autostart with its definition, and a migration does not carry it. */
+static void offer_migrations(Transaction *t, const Health *h, const char *peer) {
+        _cleanup_free_ char *uri = text_format("qemu+ssh://%s/system", peer),
+                            *destination = shell_quote(uri);
+
+        report_cure(t, "If %s can reach their disks, move them there:", peer);
         for (const HealthMember *member = h->members; member < h->members + h->n_members; member++) {
-                _cleanup_free_ char *word = shell_quote(*member->name == '-' ? member->uuid : member->name);
+                _cleanup_free_ char *word = member_word(member);
+
+                if (!may_run_here(h, member))
+                        continue;
+                report_cure(
+                        t, "  virsh migrate --live --persistent --undefinesource %s %s", word, destination);
+                if (has_autostart(member))
+                        report_cure(t, "  virsh -c %s autostart %s", destination, word);
+        }
+}
+
+static void offer_shutdowns(Transaction *t, const Health *h) {
+        report_cure(t, "Otherwise run \"pcs cluster stop\" in each, and shut it down:");
+        for (const HealthMember *member = h->members; member < h->members + h->n_members; member++) {
+                _cleanup_free_ char *word = member_word(member);
 
                 if (may_run_here(h, member))
-                        report_cure(
-                                t, "  virsh %s %s%s%s", verb, word, *destination ? " " : "", destination);
+                        report_cure(t, "  virsh shutdown %s", word);
         }
 }
 
 static int check_guests(Transaction *t, const Health *h) {
-        const char *peer = find_peer_that_is_up(h);
-        _cleanup_free_ char *names = NULL, *uri = text_format("qemu+ssh://%s/system", peer),
-                            *destination = shell_quote(uri);
+        _cleanup_free_ char *names = NULL;
 
         for (const HealthMember *member = h->members; member < h->members + h->n_members; member++)
                 if (may_run_here(h, member))
                         text_append(&names, ", ", member->name);
         if (!names)
                 return 0;
-        report_cure(t, "If %s can reach their disks, move them there:", peer);
-        offer_commands(t, h, "migrate --live --persistent --undefinesource", destination);
-        report_cure(t, "Otherwise run \"pcs cluster stop\" in each, and shut it down:");
-        offer_commands(t, h, "shutdown", "");
+        offer_migrations(t, h, find_peer_that_is_up(h));
+        offer_shutdowns(t, h);
         return transaction_fail(
                 t, "These members still run on %s, and could not be fenced: %s", h->host, names);
 }
@@ -93,7 +120,7 @@ static int check_leaving(Transaction *t, const Health *h) {
                                          ?: problems_find(&h->problems, PROBLEM_BACKEND_TIMEOUT, NULL);
         const Problem *difference = problems_find(&h->problems, PROBLEM_GROUPS_DIFFER, NULL);
 
-        if (facts_have_stopped_corosync(h->facts))
+        if (h->facts->executor.backend == BACKEND_CLUSTER && facts_have_stopped_corosync(h->facts))
                 return transaction_fail(t,
                         "corosync is not running, so the other hosts cannot be told. First run fence-virtctl maintenance --end");
         if (check_peers(t, h, executor_count_hosts_up(&h->facts->executor) - 1) < 0 || check_gate(t, h) < 0)
@@ -133,25 +160,61 @@ static int undo_stop(Transaction *t, const Undo *u) {
 static int check_stop(Transaction *t, const Health *h) {
         HostReply reply = {};
 
-        if (!health_has_left_cluster())
+        if (maintenance_load(DIR_GATE).stage != MAINTENANCE_ACKNOWLEDGED)
                 return transaction_fail(t,
                         "The other hosts were not told of the maintenance; journalctl -u " LEAVE_UNIT
                         " says why");
-        /* An executor of release 0.6.0 cannot count. */
         if (host_command(&(HostCommand){ .verb = HOST_COUNT_SERVING }, SETTLE_SEC, &reply) < 0 ||
                 reply.error != 0)
                 return 0;
         return check_peers(t, h, strtoul(reply.text, NULL, 10));
 }
 
+/* user: for the record that the executor writes when fenced-gate announces the maintenance. */
+static int expect_leave(Transaction *t, const char *user) {
+        HostCommand command = { .verb = HOST_EXPECT_LEAVE };
+        HostReply reply;
+
+        COPY_STRING(command.user, user);
+        if (host_command(&command, SETTLE_SEC, &reply) < 0)
+                return transaction_fail(t, EXECUTOR_UNIT " does not answer; see fence-virtctl");
+        return reply.error != 0 ? transaction_fail(t, "%s", reply.text) : 0;
+}
+
+static int stop_corosync(Transaction *t) {
+        int r = transaction_step(t);
+
+        if (r > 0)
+                r = expect_leave(t, operator_name());
+        if (r < 0)
+                return r;
+        r = transaction_run(t, COMMAND("systemctl", "stop", COROSYNC_UNIT));
+        if (!t->dry_run)
+                (void) host_command(&(HostCommand){ .verb = HOST_EXPECT_LEAVE }, SETTLE_SEC, &(HostReply){});
+        return r;
+}
+
+static void warn_of_loss(Transaction *t, const Health *h) {
+        size_t n_left = executor_count_hosts_up(&h->facts->executor) - 1;
+
+        if (n_left == 1)
+                report_warning(t,
+                        "If %s fails meanwhile, no host is in service until a person ends this maintenance.",
+                        find_peer_that_is_up(h));
+        else if (2 * (n_left - 1) <= h->n_hosts)
+                report_warning(t,
+                        "If another host fails meanwhile, the rest are no majority. Its guests then cannot be fenced until a person ends this maintenance.");
+}
+
 static int begin_maintenance(Transaction *t, const Health *h) {
-        if (health_has_left_cluster()) {
+        if (facts_are_in_maintenance(h->facts) &&
+                h->facts->executor.maintenance.stage == MAINTENANCE_ACKNOWLEDGED) {
                 report_state(t, h->host, "is in maintenance");
                 return 0;
         }
         int r = check_leaving(t, h);
         if (r >= 0)
-                r = transaction_run(t, COMMAND("systemctl", "stop", COROSYNC_UNIT));
+                r = stop_corosync(t);
         if (r < 0)
                 return r;
         r = t->dry_run ? 0 : check_stop(t, h);
@@ -161,14 +224,15 @@ static int begin_maintenance(Transaction *t, const Health *h) {
                 return r;
         }
         report_change(t, h->host, "is in maintenance, and starts no member");
+        warn_of_loss(t, h);
         report_advice(t,
-                "It returns to service at its next boot, or when you run: fence-virtctl maintenance --end");
+                "Any start of corosync ends that, as at a boot or in an upgrade of its package. Otherwise run: fence-virtctl maintenance --end");
         return 0;
 }
 
-static bool await_gate(void) {
-        uint64_t deadline_usec = now_monotonic() + RETURN_USEC;
-        WAITING_FOR(RETURN_USEC, "the other hosts to admit this one");
+static bool await_gate(uint64_t usec) {
+        uint64_t deadline_usec = now_monotonic() + usec;
+        WAITING_FOR(usec, "the other hosts to admit this one");
 
         while (!gate_is_open() && gate_is_enforced())
                 if (!wait_interval(POLL_USEC, deadline_usec))
@@ -177,19 +241,48 @@ static bool await_gate(void) {
         return true;
 }
 
+/* The hosts that do not answer, if no other does either; or NULL. The caller frees it. */
+static char *find_lost_peers(void) {
+        _cleanup_(health_done) Health h = {};
+        char *names = NULL;
+
+        if (health_load_executor(HEALTH_TIMEOUT_USEC, &h) < 0 || find_peer_that_is_up(&h))
+                return NULL;
+        for (size_t i = 1; i < h.n_hosts; i++)
+                if (health_host_is_lost(&h.hosts[i]))
+                        text_append(&names, " or ", h.hosts[i].name);
+        return names;
+}
+
+static int await_return(Transaction *t) {
+        if (await_gate(JOIN_USEC))
+                return 0;
+        _cleanup_free_ char *lost = find_lost_peers();
+        if (!lost && await_gate(RETURN_USEC - JOIN_USEC))
+                return 0;
+        t->kept =
+                "The maintenance has ended, and the gate opens by itself once the other hosts answer or are down.";
+        if (lost)
+                return transaction_fail(t,
+                        "The start gate is still closed, because there is no answer from %s. For the cure, run fence-virtctl",
+                        lost);
+        return transaction_fail(t,
+                "The start gate is still closed, because the other hosts have not admitted this one. For the cure, run fence-virtctl");
+}
+
 static int end_maintenance(Transaction *t, const Health *h) {
         bool has_left =
                 h->facts->executor.backend == BACKEND_CLUSTER && !systemctl_says("is-active", COROSYNC_UNIT);
         int r = has_left ? transaction_run(t, COMMAND("systemctl", "start", COROSYNC_UNIT)) : 0;
 
+        if (r >= 0 && !t->dry_run)
+                r = await_return(t);
         if (r < 0)
                 return r;
-        if (!t->dry_run && !await_gate()) {
-                t->kept = "It opens by itself once they answer.";
-                return transaction_fail(t,
-                        "The start gate is still closed, because the other hosts have not admitted this one. For the cure, run fence-virtctl");
-        }
         (has_left ? report_change : report_state)(t, h->host, "is in service");
+        if (has_left)
+                report_advice(t,
+                        "Start its guests, or move them back. A migration drops a guest's autostart, so then run virsh autostart here.");
         if (has_left && systemctl_says("is-enabled", "pacemaker.service") &&
                 !systemctl_says("is-active", "pacemaker.service"))
                 report_advice(t, "If Pacemaker should run on this host, run: pcs cluster start");
@@ -222,13 +315,16 @@ int verb_maintenance(int argc, char *argv[]) {
         const Syntax syntax = { "maintenance [--end] [OPTION...]",
                 "Takes this host out of service, so that the other hosts count its guests as off and keep fencing. It refuses while\n"
                 "a member runs here, and prints the commands that move it. The host keeps running.",
-                options, .operands = "" };
+                options };
         char **operands;
         size_t n;
 
         int r = options_parse(&syntax, argc, argv, &operands, &n);
         if (r != OPTIONS_PARSED)
                 return r;
+        if (n > 0)
+                return options_error(
+                        &syntax, "maintenance takes no host. Type it on the host that it is for.");
         r = transaction_begin(&t);
         return transaction_end(&t, r < 0 ? r : change_service(&t, ends));
 }

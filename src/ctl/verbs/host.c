@@ -89,6 +89,16 @@ static int refuse_confirmation(const char *name, const char *evidence, bool json
         return EXIT_FAILURE;
 }
 
+static int refuse_in_maintenance(const char *name, bool json) {
+        HostReply reply = { .error = EBUSY };
+
+        (void) snprintf(reply.text, sizeof(reply.text),
+                "Refused: this host is in maintenance, so it cannot tell whether %s runs. First run: fence-virtctl maintenance --end",
+                name);
+        print_reply(&reply, json);
+        return EXIT_FAILURE;
+}
+
 static void record_override(const char *name, char *evidence) {
         for (char *c = evidence; (c = strstr(c, "\n  "));)
                 memmove(c, c + 2, strlen(c + 2) + 1);
@@ -103,6 +113,8 @@ static int send_command(const HostCommand *command, bool force, bool json) {
 
         if (evidence && !force)
                 return refuse_confirmation(command->name, evidence, json);
+        if (command->verb == HOST_OFF && !force && maintenance_load(DIR_GATE).stage != MAINTENANCE_NONE)
+                return refuse_in_maintenance(command->name, json);
         if (json && command->verb == HOST_LIST)
                 return list_as_json();
         WAITING_FOR(TIMEOUT_SEC * USEC_PER_SEC, EXECUTOR_UNIT);

@@ -300,8 +300,8 @@ static void put_all(MetricSink *s, const Health *h, const MetricHistory *history
         put_single(s, "executor_up", "1 if the executor answers.", h->executor_answered);
         put_single(
                 s, "check_timestamp_seconds", "When these metrics were collected.", now_usec / USEC_PER_SEC);
-        put_single(s, "maintenance", "1 if this host is in maintenance.",
-                h->executor_answered ? facts_are_in_maintenance(h->facts) : health_has_left_cluster());
+        put_single(
+                s, "maintenance", "1 if this host is in maintenance.", facts_are_in_maintenance(h->facts));
         put_single(s, "paused_until_timestamp_seconds",
                 "When the pause of the power-off ends on this host, or 0.",
                 h->facts->executor.paused_until_usec / USEC_PER_SEC);

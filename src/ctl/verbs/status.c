@@ -7,6 +7,8 @@
 #include "health/host-views.h"
 #include "verbs.h"
 
+#include <assert.h>
+#include <ctype.h>
 #include <stdio.h>
 
 /* After the timeout of the health model, which a slow peer may exceed. */
@@ -61,17 +63,33 @@ static void print_hosts(const Health *h) {
                                                                              : host->devices[i].state_text);
                         text_append(&devices, ", ", device);
                 }
-                table_add_row(
-                        &table, (const char *const[]){ host->name, host->state_text, devices,
-                                        health_host_is_down(host) && !host->switching[0] ? NULL : outlook });
+                bool is_away = host->state == PEER_DOWN || host->state == PEER_MAINTENANCE;
+                table_add_row(&table, (const char *const[]){ host->name, host->state_text, devices,
+                                              is_away && !host->switching[0] ? NULL : outlook });
         }
         (void) puts("");
         table_print(&table);
 }
 
+/* This host hears no other, so its tables would be wrong. doctor and the JSON have the rest. */
+static void print_maintenance(const Health *h) {
+        const Problem *p = problems_find(&h->problems, PROBLEM_COROSYNC_STOPPED, NULL);
+        _cleanup_free_ char *commands = NULL;
+
+        assert(p && p->key == PROBLEM_COROSYNC_STOPPED_MAINTENANCE);
+        for (size_t i = 0; i < p->n_commands; i++)
+                text_append(&commands, " && ", p->commands[i]);
+        output_line("%s", h->summary);
+        output_line("%c%s: %s", toupper((unsigned char) p->cure[0]), p->cure + 1, commands);
+}
+
 static void print_text(const Health *h, const MemberHistory *history) {
         _cleanup_free_ char *transports = NULL;
 
+        if (facts_are_in_maintenance(h->facts)) {
+                print_maintenance(h);
+                return;
+        }
         output_prose("%s", h->summary);
         for (UnitId transport = 0; transport < _UNIT_TRANSPORT_MAX; transport++)
                 if (facts_have_transport(h->facts, transport))
@@ -122,6 +140,19 @@ static void put_waiting(json_object *array, const ExecutorFacts *e) {
         }
 }
 
+static void put_maintenance(json_object *document, const HostFacts *f) {
+        const Maintenance *m = &f->executor.maintenance;
+
+        if (!facts_are_in_maintenance(f)) {
+                put_null(document, "maintenance");
+                return;
+        }
+        json_object *object = put_object(document, "maintenance");
+        put_time(object, "since", m->since_usec);
+        put_string(object, "user", or_null(m->user));
+        put_bool(object, "acknowledged", m->stage == MAINTENANCE_ACKNOWLEDGED);
+}
+
 static void print_json(const Health *h, const MemberHistory *history) {
         json_object *document = output_document(), *members = NULL;
 
@@ -137,6 +168,7 @@ static void print_json(const Health *h, const MemberHistory *history) {
         problems_put(document, "problems", &h->problems);
         json_object_object_add(document, "hosts", health_hosts_to_json(h));
         put_time(document, "paused_until", h->facts->executor.paused_until_usec);
+        put_maintenance(document, h->facts);
         put_waiting(put_array(document, "waiting"), &h->facts->executor);
         json_object *groups = put_array(document, "groups");
         for (size_t i = 0; i < h->n_members; i++) {

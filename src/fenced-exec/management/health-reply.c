@@ -535,6 +535,14 @@ static void put_number(HealthReply *h, const char *key, uint64_t number) {
         put_property(h, key, text);
 }
 
+static void put_maintenance(HealthReply *h, const Maintenance *m) {
+        if (m->stage == MAINTENANCE_NONE)
+                return;
+        put_number(h, "maintenance.since", m->since_usec);
+        put_property(h, "maintenance.user", m->user);
+        put_property(h, "maintenance.acknowledged", m->stage == MAINTENANCE_ACKNOWLEDGED ? "yes" : "no");
+}
+
 static void put_waiting(HealthReply *h) {
         static const char *const waits[] = { [REQUEST_WAITS_FOR_ANSWER] = "answer",
                 [REQUEST_WAITS_FOR_LOOKUP] = "lookup",
@@ -571,8 +579,10 @@ static void put_head(HealthReply *h) {
         put_number(h, "loaded", h->executor->dispatcher->rules.loaded_usec);
         put_property(h, "starter", "fence-virt-start.path");
         put_property(h, "gate", hosts ? hosts_gate_state(hosts) : "");
-        if (hosts)
+        if (hosts) {
                 put_outlooks(h);
+                put_maintenance(h, hosts_maintenance(hosts));
+        }
         if (hosts && hosts_pause_left(hosts) > 0)
                 put_number(h, "paused_until", clock_usec(CLOCK_REALTIME) + hosts_pause_left(hosts));
         put_waiting(h);

@@ -272,6 +272,10 @@ static int execute_command(Hosts *hosts, const HostCommand *command, FILE *f) {
         case HOST_PAUSE:
                 hosts_power_set_pause(hosts, strtoull(command->operand, NULL, 10), command->user);
                 return 0;
+        case HOST_EXPECT_LEAVE:
+                COPY_STRING(hosts->leaving_user, command->user);
+                utf8_make_printable(hosts->leaving_user, strlen(hosts->leaving_user));
+                return 0;
         case HOST_LEAVE:
                 return enter_maintenance(hosts, command, f);
         case HOST_START:

@@ -89,6 +89,8 @@ void hosts_load_peer_declarations(Hosts *hosts) {
                         (void) peer_declaration_load(&p->declaration, peer_state(p), text);
                 if (!peer_has_borrowed_uuid(p))
                         peer_accept_uuid(p);
+                p->tested_digest =
+                        state_read_number(hosts->paths->state_dir, tested_device_name(peer_node(p)).text);
         }
 }
 

@@ -89,6 +89,7 @@ static void note_lifting(const HostsPaths *paths) {
 void hosts_gate_remove(const HostsPaths *paths, const char *enabled_socket) {
         char reason[200];
 
+        (void) state_remove(paths->gate_dir, GATE_MAINTENANCE);
         if (!enabled_socket) {
                 note_lifting(paths);
                 /* No peer will send its records any more. If fenced-gate is still busy with a list, the doubt lasts for this boot. */
@@ -229,7 +230,7 @@ static void update_reason(Hosts *hosts) {
                         missing = peer_state(hosts->peers[i]);
         if (hosts->gate->stage == STAGE_FINAL)
                 COPY_STRING(reason, "this host has announced its shutdown; reboot it");
-        else if (hosts->gate->stage == STAGE_MAINTENANCE)
+        else if (hosts->maintenance.stage != MAINTENANCE_NONE)
                 COPY_STRING(reason, "this host is in maintenance until it rejoins the cluster");
         else if (!hosts_own_epoch_is_stored(hosts))
                 (void) snprintf(reason, sizeof(reason),
@@ -290,6 +291,7 @@ void hosts_gate_update(Hosts *hosts) {
         if (!is_open)
                 distrust_absent_lists(s, &hosts->dispatcher->inventory);
         host_states_set_gate_open(s, is_open);
+        hosts_update_maintenance(hosts);
         if (TAKE(gate->was_enabled, files.enabled) && !files.enabled) {
                 note_lifting(hosts->paths);
                 /* The next boot would forget the doubt. */
@@ -319,7 +321,7 @@ bool hosts_gate_is_opening(const Hosts *hosts) {
         return hosts->gate->stage == STAGE_SETTLING || hosts->gate->stage == STAGE_PERMITTED;
 }
 
-void hosts_gate_end_maintenance(Hosts *hosts) {
+void hosts_gate_note_departure(Hosts *hosts) {
         hosts->gate->has_left = true;
 }
 
@@ -345,5 +347,6 @@ const char *hosts_gate_close(Hosts *hosts) {
         host_states_enter_maintenance(&hosts->states);
         hosts->gate->n_absent = 0;
         set_stage(hosts, STAGE_MAINTENANCE);
+        hosts_begin_maintenance(hosts);
         return NULL;
 }

@@ -3,8 +3,15 @@
 /* Names the states of the peers, and records their changes for "fence-virtctl history". */
 
 #include "peers/hosts-private.h"
+#include "state/files.h"
 
 #define JOIN_USEC (10 * USEC_PER_SEC)
+/* For a peer that has said that it leaves, as when its corosync or its executor restarts. */
+#define RETURN_USEC (60 * USEC_PER_SEC)
+
+typedef struct RecordName {
+        char text[32];
+} RecordName;
 
 const char *evidence_to_string(Evidence evidence) {
         return evidence == EVIDENCE_FENCED        ? "fenced by Pacemaker"
@@ -16,10 +23,10 @@ const char *evidence_to_string(Evidence evidence) {
 const char *peer_state_to_string(const Peer *p) {
         const Backend *b = peer_backend(p);
 
-        return !b->unresponsive                                         ? "up"
-               : !b->off                                                ? "unresponsive"
-               : peer_state(p)->record.evidence == EVIDENCE_MAINTENANCE ? "maintenance"
-                                                                        : "down";
+        return !b->unresponsive                        ? "up"
+               : host_is_in_maintenance(peer_state(p)) ? "maintenance"
+               : b->off                                ? "down"
+                                                       : "unresponsive";
 }
 
 void hosts_record_event(const Hosts *hosts, const char *host, const char *action, const char *user,
@@ -34,6 +41,24 @@ void hosts_record_event(const Hosts *hosts, const char *host, const char *action
                 now_monotonic());
 }
 
+void hosts_record_own_event(
+        const Hosts *hosts, const char *action, const char *user, const char *result, const char *reason) {
+        hosts_record_event(hosts, hosts_own_name(hosts) ?: "this host", action, user, result, reason);
+}
+
+static RecordName record_name(const Peer *p) {
+        RecordName name;
+
+        (void) snprintf(name.text, sizeof(name.text), "recorded.%u", peer_node(p));
+        return name;
+}
+
+RecordedState peer_load_recorded_state(const Peer *p) {
+        uint64_t state = state_read_number(p->hosts->paths->run_dir, record_name(p).text);
+
+        return state <= RECORDED_MAINTENANCE ? (RecordedState) state : RECORDED_NOTHING;
+}
+
 /* A host that has booted, is in maintenance or lacks its transport hears no peer, whatever that peer does. corosync begins
  * with a membership of this host alone. */
 static bool can_notice_loss(const Hosts *hosts) {
@@ -42,16 +67,35 @@ static bool can_notice_loss(const Hosts *hosts) {
                (hosts->states.gate_open || hosts->states.own.gate != GATE_HOOK);
 }
 
-/* A member of corosync whose executor restarts keeps its state. */
+/* A power-off must not precede its loss in the history. */
+static bool is_expected_back(const Peer *p) {
+        const PeerPower *power = &peer_state(p)->power;
+
+        return p->left_usec != 0 && event_now(p->hosts->dispatcher->event) < p->left_usec + RETURN_USEC &&
+               power->claim_usec == 0 && power->wanted == WANT_NOTHING;
+}
+
+/* A member of corosync whose executor restarts keeps its state. So does a host whose evidence only lacks a majority. */
 static RecordedState find_state(const Peer *p) {
         const HostState *h = peer_state(p);
 
+        if (host_is_in_maintenance(h))
+                return RECORDED_MAINTENANCE;
         if (peer_backend(p)->off)
-                return h->record.evidence == EVIDENCE_MAINTENANCE ? RECORDED_MAINTENANCE : RECORDED_DOWN;
+                return RECORDED_DOWN;
         if (h->connected)
                 return RECORDED_UP;
-        return host_has_reported(h) && !host_is_running(h) && can_notice_loss(p->hosts) ? RECORDED_LOST
-                                                                                        : p->recorded;
+        if (!host_has_reported(h) || host_is_running(h) || !can_notice_loss(p->hosts) ||
+                is_expected_back(p) || h->record.lasting)
+                return p->recorded;
+        return RECORDED_LOST;
+}
+
+static const char *describe_loss(const Peer *p, RecordedState before) {
+        if (before == RECORDED_NOTHING)
+                return "It has not answered since this host's executor started";
+        return p->left_usec != 0 ? "It has left without maintenance, and may still run its guests"
+                                 : "It does not answer, and may still run its guests";
 }
 
 void peer_record_state(Peer *p) {
@@ -63,16 +107,16 @@ void peer_record_state(Peer *p) {
         RecordedState state = find_state(p), before = TAKE(p->recorded, state);
         char reason[128];
 
-        /* An executor that has just started finds what an earlier one has recorded. */
-        if (state == before ||
-                (before == RECORDED_NOTHING && (state == RECORDED_UP || hosts_are_starting(p->hosts))))
+        if (state == before)
+                return;
+        (void) state_write_number(p->hosts->paths->run_dir, record_name(p).text, state);
+        /* After a boot or an upgrade, an executor that has just started finds what an earlier one has recorded. */
+        if (before == RECORDED_NOTHING && (state == RECORDED_UP || hosts_are_starting(p->hosts)))
                 return;
         if (state == RECORDED_UP)
                 COPY_STRING(reason, "It has rejoined");
         else if (state == RECORDED_LOST)
-                COPY_STRING(reason, before == RECORDED_NOTHING
-                                            ? "It has not answered since this host's executor started"
-                                            : "It does not answer, and may still run its guests");
+                COPY_STRING(reason, describe_loss(p, before));
         else
                 (void) snprintf(reason, sizeof(reason), "Its guests count as off (%s)",
                         evidence_to_string((Evidence) h->record.evidence));

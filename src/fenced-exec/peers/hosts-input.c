@@ -139,7 +139,7 @@ static void lose_peer(Peer *p) {
 
 static void lose_all_peers(Hosts *hosts) {
         hosts->n_unlisted = 0;
-        hosts_gate_end_maintenance(hosts);
+        hosts_gate_note_departure(hosts);
         for (size_t i = 0; i < hosts->n; i++) {
                 hosts->peers[i]->greeting = GREETING_NONE_DUE;
                 if (hosts->peers[i]->host->connected)
@@ -190,6 +190,10 @@ static void on_membership(LinkKind what, uint32_t node, void *userdata) {
         if (what == LINK_JOINED && hosts->paths->outage)
                 add_member(hosts, node);
         Peer *p = hosts_find(hosts, node);
+        if (p && what != LINK_LEFT)
+                p->left_usec = what == LINK_LEAVING ? event_now(hosts->dispatcher->event) : 0;
+        if (what == LINK_LEAVING)
+                return;
         if (p)
                 p->greeting = what == LINK_JOINED ? GREETING_AWAITED : GREETING_NONE_DUE;
         if (what == LINK_LEFT && node == 0)

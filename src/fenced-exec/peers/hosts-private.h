@@ -32,7 +32,7 @@ typedef struct IncomingDeclaration {
 /* What has become of the HELLO that a peer owes once the transport has reported it. */
 typedef enum Greeting { GREETING_NONE_DUE = 0, GREETING_AWAITED, GREETING_WRONG_KEY } Greeting;
 
-/* The state of a peer as the history has it. */
+/* The state of a peer as the history has it. These values are stored until the next boot. */
 typedef enum RecordedState {
         RECORDED_NOTHING = 0,
         RECORDED_UP,
@@ -71,6 +71,8 @@ struct Peer {
         char warning[400];
         Logged logged; /* so that forged or replayed messages cannot flood the log */
         RecordedState recorded;
+        uint64_t left_usec; /* when it said that it leaves, unless it has joined since (CLOCK_MONOTONIC) */
+        uint64_t tested_digest; /* of the device that has last powered it off for this host, or 0 */
         PeerControl *control; /* of its power */
 };
 
@@ -102,6 +104,9 @@ struct Hosts {
         bool lacks_quorum_provider; /* the running corosync does, whatever its file says by now */
         char own_rejection[REJECTION_SIZE]; /* as in Peer, for this host */
         OutageMethod own_pacemaker_method;
+
+        Maintenance maintenance;
+        char leaving_user[sizeof((Maintenance){}.user)]; /* see HOST_EXPECT_LEAVE */
 
         HostStates states;
         OwnDeclaration declaration;
@@ -153,6 +158,11 @@ static inline Peer *hosts_find(const Hosts *hosts, uint32_t node) {
         return NULL;
 }
 
+/* Also while it does not count as down, for want of a majority. */
+static inline bool host_is_in_maintenance(const HostState *h) {
+        return h->record.evidence == EVIDENCE_MAINTENANCE && !host_is_running(h);
+}
+
 static inline bool peer_has_previous_key(const Peer *p) {
         return p->host->connected && peer_link_key(p->hosts->link, peer_node(p)) != p->hosts->cluster->key;
 }
@@ -185,6 +195,8 @@ static inline void hosts_report_soon(Hosts *hosts) {
 
 /* Of the copy of a peer's declaration. */
 DeclarationName declaration_name(uint32_t node);
+/* Of the file with a peer's tested_digest. */
+DeclarationName tested_device_name(uint32_t node);
 
 /* Loads states and inventory, and saves the inventory whenever it changes. */
 int hosts_restore(Hosts *hosts);
@@ -193,8 +205,10 @@ void hosts_save(Hosts *hosts);
 /* Notes that the states reflect the members of the current ring. That survives a restart of the executor. */
 void hosts_save_ring(Hosts *hosts);
 bool hosts_ring_is_saved(const Hosts *hosts);
+/* Whether an executor has seen corosync since the boot. */
+bool hosts_had_ring(const Hosts *hosts);
 void hosts_save_inventory(Hosts *hosts);
-/* Schedules the write of the peers' declarations, and of the owners of their UUIDs. */
+/* Schedules the write of the peers' declarations and tested devices, and of the owners of their UUIDs. */
 void hosts_save_copies(Hosts *hosts);
 /* Schedules a check of the GateFiles, and the write of this host's declaration if it differs. */
 void hosts_check_files(Hosts *hosts);
@@ -251,11 +265,19 @@ void hosts_gate_update(Hosts *hosts);
 /* Closes the gate and enters maintenance. Returns NULL, or why that is not possible. */
 const char *hosts_gate_close(Hosts *hosts);
 /* The transport has stopped, so the peers have seen this host leave. */
-void hosts_gate_end_maintenance(Hosts *hosts);
+void hosts_gate_note_departure(Hosts *hosts);
 /* The peers that were neither down nor in maintenance while this host last announced its own. */
 size_t hosts_gate_count_serving(const Hosts *hosts);
 /* True if the peers have admitted this host, and the gate will open shortly. */
 bool hosts_gate_is_opening(const Hosts *hosts);
+
+/* hosts-maintenance.c */
+
+/* After hosts_restore(). */
+void hosts_load_maintenance(Hosts *hosts);
+void hosts_begin_maintenance(Hosts *hosts);
+/* Notes the acknowledgement. Ends the maintenance once the transport is back, or the stop was cancelled. */
+void hosts_update_maintenance(Hosts *hosts);
 
 /* hosts-update.c */
 
@@ -283,6 +305,11 @@ const char *peer_state_to_string(const Peer *p);
 /* Writes an AUDIT_HOST_EVENT. user: may be NULL. */
 void hosts_record_event(const Hosts *hosts, const char *host, const char *action, const char *user,
         const char *result, const char *reason);
+/* The same about this host. */
+void hosts_record_own_event(
+        const Hosts *hosts, const char *action, const char *user, const char *result, const char *reason);
+/* What an earlier executor has last recorded about the peer in this boot. */
+RecordedState peer_load_recorded_state(const Peer *p);
 /* Writes one if the peer was lost, counts as down or has returned since the last call. */
 void peer_record_state(Peer *p);
 

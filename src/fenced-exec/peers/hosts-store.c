@@ -31,6 +31,7 @@
 typedef struct DeclarationCopy {
         uint32_t node;
         const char *text; /* NULL: there is none */
+        uint64_t tested_digest;
 } DeclarationCopy;
 
 /* The declarations are borrowed until the job is run or forked. */
@@ -73,6 +74,13 @@ DeclarationName declaration_name(uint32_t node) {
         DeclarationName name;
 
         (void) snprintf(name.text, sizeof(name.text), GATE_DECLARATION ".%u", node);
+        return name;
+}
+
+DeclarationName tested_device_name(uint32_t node) {
+        DeclarationName name;
+
+        (void) snprintf(name.text, sizeof(name.text), "tested-device.%u", node);
         return name;
 }
 
@@ -125,6 +133,10 @@ static int write_copies(const HostsPaths *paths, const DiskJob *job) {
                                    : 0;
 
                 r = r < 0 ? r : k;
+                const DeclarationName tested = tested_device_name(copy->node);
+                if (copy->tested_digest != 0 &&
+                        copy->tested_digest != state_read_number(paths->state_dir, tested.text))
+                        (void) state_write_number(paths->state_dir, tested.text, copy->tested_digest);
         }
         return r;
 }
@@ -218,6 +230,10 @@ void hosts_save(Hosts *hosts) {
 
 bool hosts_ring_is_saved(const Hosts *hosts) {
         return hosts->ring != 0 && hosts->ring == hosts->store->saved_ring;
+}
+
+bool hosts_had_ring(const Hosts *hosts) {
+        return hosts->store->saved_ring != 0;
 }
 
 void hosts_save_ring(Hosts *hosts) {
@@ -327,8 +343,8 @@ static int prepare_job(Hosts *hosts) {
                 own->stored_digest = 0;
         store->job.has_copies = store->copies_due;
         for (size_t i = 0; i < hosts->n; i++)
-                store->job.copies[i] =
-                        (DeclarationCopy){ peer_node(hosts->peers[i]), hosts->peers[i]->declaration.text };
+                store->job.copies[i] = (DeclarationCopy){ peer_node(hosts->peers[i]),
+                        hosts->peers[i]->declaration.text, hosts->peers[i]->tested_digest };
         store->job.n_copies = hosts->n;
         store->job.uuid_owners = &hosts->uuid_owners;
         store->job.inventory = store->inventory_due;

@@ -182,6 +182,7 @@ static int add_peer(Hosts *hosts, HostState *h) {
                 hosts->dispatcher->event, hosts->link, &owner, p, h->record.node, h->name, &p->host);
         if (r < 0)
                 return r;
+        p->recorded = peer_load_recorded_state(p);
         p->inventory = (InventorySync){ hosts->dispatcher, peer_backend(p), hosts->update };
         r = inventory_sync_init(&p->inventory);
         if (r < 0)
@@ -299,6 +300,10 @@ static void set_remedy(Peer *p, const HostState *h) {
         else if (hosts->paths->outage && hosts->link && !peer_link_is_up(hosts->link))
                 set_silence(p, "own-transport",
                         "This host is not in the cluster itself; run here: fence-virtctl doctor");
+        else if (host_is_in_maintenance(h) && !is_down(p))
+                set_silence(p, "maintenance",
+                        "It is in maintenance, but counts as down only for a majority. Boot it, or on %s, run: fence-virtctl maintenance --end",
+                        word);
         else if (h->connected)
                 set_silence(p, "connected",
                         "If it is up, fence-virtctl there shows the cause. If it is powered off, run: fence-virtctl host %s confirm-off",

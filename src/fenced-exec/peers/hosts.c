@@ -113,6 +113,7 @@ int hosts_new(Dispatcher *dispatcher, const HostsPaths *paths, Cluster *cluster,
         r = hosts_restore(hosts);
         if (r < 0)
                 return r;
+        hosts_load_maintenance(hosts);
         r = hosts_gate_new(hosts);
         if (r < 0)
                 return r;

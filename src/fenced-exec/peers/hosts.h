@@ -3,6 +3,7 @@
 
 /* The peers of this host: their states, their inventory, and a backend for each. */
 
+#include "gate/maintenance.h"
 #include "identity/keyring.h"
 #include "peers/link/cluster-config.h"
 #include "peers/link/message.h"
@@ -65,6 +66,7 @@ bool hosts_peer_health(const Hosts *hosts, uint32_t node, PeerHealth *ret);
 const char *hosts_own_name(const Hosts *hosts);
 /* "open", "closed", or "" without a start gate. */
 const char *hosts_gate_state(const Hosts *hosts);
+const Maintenance *hosts_maintenance(const Hosts *hosts);
 bool hosts_save_failed(const Hosts *hosts);
 /* What is wrong with corosync's configuration although the hosts are connected, with the remedy; or NULL. */
 const char *hosts_objection(const Hosts *hosts);

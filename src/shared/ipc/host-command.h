@@ -25,6 +25,7 @@ typedef enum HostVerb {
         HOST_NOTE_DEVICE, /* see DeviceNote */
         HOST_PAUSE, /* the pause of POWER_PAUSE_NAME has changed. operand: its end, in decimal */
         HOST_COUNT_SERVING, /* the text is the number of peers that this host has left in service by its last maintenance, in decimal */
+        HOST_EXPECT_LEAVE, /* `user` is about to stop corosync, or with "", has done so */
 } HostVerb;
 
 typedef enum LeaveFlags {
@@ -60,7 +61,7 @@ typedef struct HostCommand {
                         char host[POWER_NAME_SIZE]; /* the name, which is short for this verb */
                         DeviceNote note;
                 };
-                /* HOST_OFF, HOST_UNKNOWN, HOST_FORGET and HOST_PAUSE */
+                /* HOST_OFF, HOST_UNKNOWN, HOST_FORGET, HOST_PAUSE and HOST_EXPECT_LEAVE */
                 struct {
                         char operand[192];
                         char user[64]; /* who has given the command; "" before release 0.7.0 */

@@ -18,6 +18,7 @@ typedef enum LinkKind {
         LINK_LEFT, /* `node` 0: no peer is reachable; a reason string may follow */
         LINK_MESSAGE, /* to or from this node */
         LINK_BROKER_IS_LOCAL, /* after the connection to a broker that runs on this host. Older executors ignore it */
+        LINK_LEAVING, /* precedes LINK_LEFT if the node has said that it leaves. Older executors ignore it */
         _LINK_MAX,
 } LinkKind;
 

@@ -8,6 +8,7 @@
 #include "qemu/domain-status.h"
 
 #define LIBVIRT_DEFINITION_DIR LIBVIRT_CONFDIR "/qemu" /* all domains except transient ones */
+#define LIBVIRT_AUTOSTART_DIR  LIBVIRT_DEFINITION_DIR "/autostart"
 #define LIBVIRT_LOG_DIR        "/var/log/libvirt/qemu"
 
 /* Reads until end of file, but at most DOMAIN_XML_MAX + 1 bytes, which parsers refuse. Appends a NUL, which the size omits. */

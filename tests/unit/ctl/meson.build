@@ -24,6 +24,7 @@ ctl_tests = {
         'power-words': [ctl_dep],
         'program': [shared_dep],
         'rights': [ctl_dep, exec_core_dep],
+        'loss-cures': [ctl_dep],
         'rules': [ctl_dep],
         'rules-network': [ctl_dep],
 }

@@ -360,8 +360,24 @@ FINDS(a_peer_does_not_join, PROBLEM_PEER_UNREACHABLE_ONE_WAY, FAILS, "UDP port 5
 FINDS(a_peer_has_no_corosync, PROBLEM_PEER_UNREACHABLE_NO_COROSYNC, FAILS, "since it answers", probe_peer(ARRIVAL_NONE)->evidence = "it answers")
 FINDS(corosync_is_blocked, PROBLEM_FIREWALL_BLOCKS_COROSYNC, FAILS, "--zone=public --add-port=5405/udp", probe_peer(ARRIVAL_DROPPED)->zone = "public")
 FINDS(corosync_is_stopped, PROBLEM_COROSYNC_STOPPED, FAILS, "start corosync", connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); disable(UNIT_COROSYNC))
-FINDS(the_host_is_in_maintenance, PROBLEM_COROSYNC_STOPPED_MAINTENANCE, FAILS, "maintenance",
+FINDS(the_host_is_in_maintenance, PROBLEM_COROSYNC_STOPPED_MAINTENANCE, FAILS, "kvm1 is in maintenance since noon, by alice |",
+        connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); disable(UNIT_COROSYNC);
+        f->executor.maintenance = (Maintenance){ MAINTENANCE_ACKNOWLEDGED, NOW, "alice" }; f->executor.maintenance_since_text = "noon")
+FINDS(no_peer_knows_of_the_maintenance, PROBLEM_COROSYNC_STOPPED_MAINTENANCE, FAILS, "no other host has acknowledged",
+        connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); disable(UNIT_COROSYNC); f->executor.maintenance.stage = MAINTENANCE_ANNOUNCED)
+FINDS(a_closed_gate_and_a_stopped_corosync_are_no_maintenance, PROBLEM_COROSYNC_STOPPED, FAILS, "start corosync",
         connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); disable(UNIT_COROSYNC); unit(UNIT_COROSYNC)->active_since_usec = 1; f->executor.gate = START_GATE_CLOSED)
+FINDS(pacemaker_fences_a_lost_peer, PROBLEM_PEER_UNREACHABLE_PACEMAKER, FAILS, "wait for the Pacemaker",
+        HealthHost *kvm2 = connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); kvm2->silence = SILENCE_SILENT; kvm2->if_lost = IF_LOST_PACEMAKER)
+FINDS(a_lost_peer_is_being_powered_off, PROBLEM_PEER_UNREACHABLE_SWITCHING, FAILS, "wait: kvm1 is powering kvm2 off",
+        HealthHost *kvm2 = connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); kvm2->silence = SILENCE_HAS_POWER; kvm2->switching = "off")
+FINDS(a_power_off_that_fails_needs_a_person, PROBLEM_PEER_UNREACHABLE_HAS_POWER, FAILS, "reset it",
+        HealthHost *kvm2 = connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); kvm2->silence = SILENCE_HAS_POWER; kvm2->if_lost = IF_LOST_POWER_OFF;
+        kvm2->switching = "off"; kvm2->switch_error = "refused")
+FINDS(a_connected_peer_is_not_to_be_confirmed, PROBLEM_PEER_UNREACHABLE_CONNECTED, FAILS, "wait half a minute",
+        connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE)->silence = SILENCE_CONNECTED)
+FINDS(a_peer_is_being_switched_on, PROBLEM_PEER_DOWN_SWITCHING, WARNS, "wait: it is being switched on",
+        connect_peer(BACKEND_CLUSTER, PEER_DOWN)->switching = "on"; add_finding(PROBLEM_PEER_DOWN, "kvm2", "off", ""))
 FINDS(corosync_hangs, PROBLEM_COROSYNC_STOPPED_HUNG, FAILS, "KILL", connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); f->cluster.corosync_hangs = true)
 FINDS(corosync_is_not_enabled, PROBLEM_COROSYNC_NOT_ENABLED, WARNS, "enable", connect_peer(BACKEND_CLUSTER, PEER_UP); unit(UNIT_COROSYNC)->is_enabled = false)
 FINDS(corosync_was_not_reloaded, PROBLEM_COROSYNC_NOT_LOADED, WARNS, "authkey",

@@ -69,7 +69,10 @@ size_t executor_count_hosts_lost(const ExecutorFacts *e) {
 }
 
 bool executor_has_lost_all_peers(const ExecutorFacts *e) {
-        return e->n_hosts > 1 && executor_count_hosts_lost(e) == e->n_hosts - 1;
+        for (size_t i = 1; i < e->n_hosts; i++)
+                if (!health_host_is_lost(&e->hosts[i]) && e->hosts[i].silence != SILENCE_MAINTENANCE)
+                        return false;
+        return executor_count_hosts_lost(e) > 0;
 }
 
 static bool is_valid_verdict(json_object *verdict) {

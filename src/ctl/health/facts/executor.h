@@ -3,6 +3,7 @@
 
 /* The executor's replies to GetHealth and GetVerdicts; see org.fencevirt1(5). A word of a later release is OTHER, and is kept as text. */
 
+#include "gate/maintenance.h"
 #include "ipc/health-protocol.h"
 #include "ipc/power-protocol.h"
 #include "policy/settings.h"
@@ -80,7 +81,9 @@ typedef enum Silence {
         SILENCE_OWN_TRANSPORT,
         SILENCE_CONNECTED,
         SILENCE_NO_EXECUTOR,
+        SILENCE_MAINTENANCE, /* it is in maintenance, but does not count as down */
         SILENCE_ANSWERS,
+        SILENCE_HAS_POWER,
         SILENCE_UNLISTED,
         SILENCE_SILENT,
         _SILENCE_MAX,
@@ -162,6 +165,8 @@ typedef struct ExecutorFacts { /* NOLINT(clang-analyzer-optin.performance.Paddin
         uint64_t loaded_usec; /* when it last loaded its configuration (CLOCK_REALTIME), or 0 */
         uint64_t paused_until_usec; /* the end of the pause of the power-off (CLOCK_REALTIME), or 0 */
         const char *paused_until_text;
+        Maintenance maintenance; /* without an answer, from its record */
+        const char *maintenance_since_text; /* NULL if that is unknown */
         WaitingFence *waiting;
         size_t n_waiting;
         HealthHost *hosts; /* this host first, also without an answer */
@@ -194,7 +199,8 @@ static inline bool health_host_is_lost(const HealthHost *host) {
 }
 
 static inline bool health_host_is_down(const HealthHost *host) {
-        return host->state == PEER_DOWN || host->state == PEER_MAINTENANCE;
+        return host->state == PEER_DOWN ||
+               (host->state == PEER_MAINTENANCE && host->silence != SILENCE_MAINTENANCE);
 }
 
 /* NULL if there is none. A subject that is NULL matches any. */
@@ -204,7 +210,7 @@ const HealthGroup *executor_find_group(const ExecutorFacts *e, const char *name)
 const SiteVerdict *executor_find_verdict(const ExecutorFacts *e, const char *host);
 size_t executor_count_hosts_up(const ExecutorFacts *e);
 size_t executor_count_hosts_lost(const ExecutorFacts *e);
-/* It has peers, and none of them answers. */
+/* It has lost a peer, and no other is up or counts as down. */
 bool executor_has_lost_all_peers(const ExecutorFacts *e);
 
 /* The document in a peer's text, or NULL if that is not valid. The caller releases it. */

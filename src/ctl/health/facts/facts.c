@@ -157,7 +157,9 @@ const char *facts_attempt_target(const HostFacts *f, const FenceAttempt *attempt
 }
 
 bool facts_are_in_maintenance(const HostFacts *f) {
-        return f->executor.backend == BACKEND_CLUSTER && !f->cluster.was_removed &&
-               corosync_is_in_maintenance(
-                       facts_unit(f, UNIT_COROSYNC), f->executor.gate == START_GATE_CLOSED);
+        /* Only the executor ends the record, and with a broker it is that of a shutdown. */
+        bool is_current = facts_have_answer(f) ? f->executor.backend == BACKEND_CLUSTER
+                                               : facts_have_stopped_corosync(f);
+
+        return f->executor.maintenance.stage != MAINTENANCE_NONE && is_current && !f->cluster.was_removed;
 }

@@ -100,11 +100,6 @@ static inline bool unit_is_down(const UnitState *u) {
         return u->activity == UNIT_INACTIVE || u->activity == UNIT_FAILED;
 }
 
-/* Stopping corosync closes the gate if no fenceable domain runs. */
-static inline bool corosync_is_in_maintenance(const UnitState *corosync, bool gate_is_closed) {
-        return gate_is_closed && corosync->activity == UNIT_INACTIVE && corosync->active_since_usec > 0;
-}
-
 typedef struct SystemdFacts {
         bool has_answered;
         UnitState units[_UNIT_MAX];

@@ -16,14 +16,27 @@ static void check_changed_file(const ChangedFile *file, bool is_conf, Problems *
 }
 
 static void add_stopped_corosync(const HostFacts *f, Problems *out) {
-        bool gate_is_closed = f->executor.gate == START_GATE_CLOSED;
+        Problem *p = problem_add(out, PROBLEM_COROSYNC_STOPPED, COROSYNC_UNIT, "host", f->executor.host,
+                "masked", facts_if_masked(f, UNIT_COROSYNC));
 
-        Problem *p = problem_add(out,
-                facts_are_in_maintenance(f) ? PROBLEM_COROSYNC_STOPPED_MAINTENANCE
-                                            : PROBLEM_COROSYNC_STOPPED,
-                COROSYNC_UNIT, "host", f->executor.host, "masked", facts_if_masked(f, UNIT_COROSYNC));
-        if (executor_count_hosts_lost(&f->executor) == 0 && !gate_is_closed)
+        if (executor_count_hosts_lost(&f->executor) == 0 && f->executor.gate != START_GATE_CLOSED)
                 problem_set_warning(p, LIMIT_NONE);
+}
+
+void judge_maintenance(const HostFacts *f, const HealthMember *members, Problems *out) {
+        const ExecutorFacts *e = &f->executor;
+        const Maintenance *m = &e->maintenance;
+        _cleanup_free_ char *details = NULL, *peers = NULL;
+
+        if (!facts_are_in_maintenance(f))
+                return;
+        details = text_format("%s%s%s%s%s", e->maintenance_since_text ? " since " : "",
+                e->maintenance_since_text ?: "", *m->user ? ", by " : "", m->user,
+                m->stage == MAINTENANCE_ANNOUNCED ? ", but no other host has acknowledged that" : "");
+        for (size_t i = 1; i < e->n_hosts; i++)
+                text_append(&peers, " or ", e->hosts[i].name);
+        problem_add(out, PROBLEM_COROSYNC_STOPPED_MAINTENANCE, COROSYNC_UNIT, "host", e->host, "details",
+                details, "peers", peers ?: "another host", "masked", facts_if_masked(f, UNIT_COROSYNC));
 }
 
 /* The last one that has given a sign of life, or NULL. */
@@ -47,10 +60,16 @@ static void check_isolation(const HostFacts *f, Problems *out) {
                 problem_add(out,
                         may_be_peer ? PROBLEM_HOST_ISOLATED_CARRIER_OF_PAIR : PROBLEM_HOST_ISOLATED_CARRIER,
                         e->host, "interface", f->cluster.dead_interface, "peer", peer->name);
-        } else if (e->n_hosts > 2 && heard)
+                return;
+        }
+        /* The silence of a single host says nothing about this one. */
+        if (executor_count_hosts_lost(e) < 2)
+                return;
+        if (heard)
                 problem_add(out, PROBLEM_HOST_ISOLATED_COROSYNC, e->host, "peer", heard->name);
-        else if (e->n_hosts > 2)
-                problem_add(out, PROBLEM_HOST_ISOLATED, e->host, "count", DECIMAL(e->n_hosts - 1));
+        else
+                problem_add(
+                        out, PROBLEM_HOST_ISOLATED, e->host, "count", DECIMAL(executor_count_hosts_lost(e)));
 }
 
 /* If no other host answers, the cause may be here. */
@@ -86,6 +105,8 @@ static void check_firewall(const HostFacts *f, Problems *out) {
 static void check_corosync(const HostFacts *f, Problems *out) {
         const UnitState *corosync = facts_unit(f, UNIT_COROSYNC);
 
+        if (facts_are_in_maintenance(f))
+                return;
         if (facts_have_stopped_corosync(f)) {
                 add_stopped_corosync(f, out);
                 return;

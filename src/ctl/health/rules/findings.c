@@ -35,6 +35,8 @@ static ProblemKey key_for_keys(const HostFacts *f, const Finding *finding) {
 static ProblemKey key_for_down(const HostFacts *f, const Finding *finding) {
         const HealthHost *host = executor_find_peer(&f->executor, finding->subject);
 
+        if (host && streq(host->switching, "on") && !*host->switch_error)
+                return PROBLEM_PEER_DOWN_SWITCHING;
         return host && host->state == PEER_MAINTENANCE ? PROBLEM_PEER_DOWN_MAINTENANCE : PROBLEM_PEER_DOWN;
 }
 
@@ -136,16 +138,24 @@ static void explain(const HostFacts *f, const Finding *finding, Problem *p) {
         }
 }
 
-void judge_findings(const HostFacts *f, const HealthMember *members, Problems *out) {
-        for (size_t i = 0; i < f->executor.n_findings; i++) {
-                const Finding *finding = &f->executor.findings[i];
-
-                if (finding->kind == PROBLEM_UNKNOWN) {
-                        (void) problem_add_unknown(out, finding->id, finding->subject, finding->detail);
-                        continue;
-                }
-                Problem *p = problem_add(out, key_for(f, finding), finding->subject, "detail",
-                        finding->detail, "hint", finding->hint, "backend", f->executor.backend_text);
-                explain(f, finding, p);
+static void add_finding(const HostFacts *f, const Finding *finding, Problems *out) {
+        if (finding->kind == PROBLEM_UNKNOWN) {
+                (void) problem_add_unknown(out, finding->id, finding->subject, finding->detail);
+                return;
         }
+        Problem *p = problem_add(out, key_for(f, finding), finding->subject, "detail", finding->detail,
+                "hint", finding->hint, "backend", f->executor.backend_text);
+        explain(f, finding, p);
+}
+
+/* No loss is resolved until a host in maintenance has restored the majority, so that one comes first. */
+void judge_findings(const HostFacts *f, const HealthMember *members, Problems *out) {
+        const ExecutorFacts *e = &f->executor;
+
+        for (size_t i = 0; i < e->n_findings; i++)
+                if (key_for(f, &e->findings[i]) == PROBLEM_PEER_UNREACHABLE_MAINTENANCE)
+                        add_finding(f, &e->findings[i], out);
+        for (size_t i = 0; i < e->n_findings; i++)
+                if (key_for(f, &e->findings[i]) != PROBLEM_PEER_UNREACHABLE_MAINTENANCE)
+                        add_finding(f, &e->findings[i], out);
 }

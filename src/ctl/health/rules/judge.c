@@ -17,6 +17,7 @@ typedef struct RuleRow {
 
 /* In the order in which the problems should be cured. The first failure that follows from no other makes the first line. */
 static const RuleRow rules[] = {
+        { judge_maintenance, SCOPE_EXECUTOR },
         { judge_configuration_check, SCOPE_HOST, .is_costly = true },
         { judge_executor, SCOPE_EXECUTOR },
         { judge_findings, SCOPE_EXECUTOR },

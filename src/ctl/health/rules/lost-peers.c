@@ -25,6 +25,8 @@ ProblemKey lost_peer_key(const HostFacts *f, const char *name) {
                 return PROBLEM_PEER_UNREACHABLE_BACKEND;
         if (host && host->silence == SILENCE_NO_EXECUTOR)
                 return PROBLEM_PEER_UNREACHABLE_NO_EXECUTOR;
+        if (host && host->silence == SILENCE_MAINTENANCE)
+                return PROBLEM_PEER_UNREACHABLE_MAINTENANCE;
         return f->executor.backend == BACKEND_AMQP ? key_for_broker(f) : PROBLEM_PEER_UNREACHABLE;
 }
 
@@ -47,13 +49,27 @@ static ProblemKey key_for_probe(const LostPeer *peer) {
                                      : PROBLEM_PEER_UNREACHABLE_RUNNING;
 }
 
+/* By the outlook that the table of the hosts prints. A person acts only if nothing else will. */
+static ProblemKey key_for_outlook(const HealthHost *host) {
+        if (host->silence == SILENCE_CONNECTED)
+                return PROBLEM_PEER_UNREACHABLE_CONNECTED;
+        if (host->silence != SILENCE_SILENT && host->silence != SILENCE_HAS_POWER)
+                return PROBLEM_UNKNOWN;
+        if (host->if_lost == IF_LOST_PACEMAKER)
+                return PROBLEM_PEER_UNREACHABLE_PACEMAKER;
+        if (*host->switching && !*host->switch_error)
+                return PROBLEM_PEER_UNREACHABLE_SWITCHING;
+        if (host->if_lost == IF_LOST_POWER_OFF && !*host->switch_error)
+                return PROBLEM_PEER_UNREACHABLE_POWER_OFF;
+        return host->silence == SILENCE_HAS_POWER ? PROBLEM_PEER_UNREACHABLE_HAS_POWER
+                                                  : PROBLEM_PEER_UNREACHABLE_SILENT;
+}
+
 void lost_peer_explain(const HostFacts *f, Problem *p) {
         const HealthHost *host = executor_find_peer(&f->executor, p->subject);
 
-        /* For these, the executor's remedy is a confirmation. */
-        if (p->key == PROBLEM_PEER_UNREACHABLE && host &&
-                (host->silence == SILENCE_SILENT || host->silence == SILENCE_CONNECTED))
-                problem_amend(p, PROBLEM_ANY_CONFIRMATION, "hint", p->cure);
+        if (p->key == PROBLEM_PEER_UNREACHABLE && host && key_for_outlook(host) != PROBLEM_UNKNOWN)
+                problem_amend(p, key_for_outlook(host), "host", f->executor.host);
         for (size_t i = 0; i < f->cluster.n_lost; i++) {
                 const LostPeer *peer = &f->cluster.lost[i];
                 ProblemKey key = key_for_probe(peer);

@@ -10,7 +10,7 @@ typedef void Rule(const HostFacts *f, const HealthMember *members, Problems *out
 
 Rule judge_activity; /* activity.c */
 Rule judge_channels, judge_tpms; /* devices.c */
-Rule judge_cluster, judge_peer_sockets, judge_link_names; /* cluster.c */
+Rule judge_maintenance, judge_cluster, judge_peer_sockets, judge_link_names; /* cluster.c */
 Rule judge_configuration, judge_configuration_check; /* configuration.c */
 Rule judge_directories, judge_start_obstacles; /* starts.c */
 Rule judge_stayed_off; /* stayed-off.c */

@@ -64,7 +64,9 @@ static HealthHost read_host(const ReplyReader *r, size_t number, const char *nam
                 [SILENCE_OWN_TRANSPORT] = "own-transport",
                 [SILENCE_CONNECTED] = "connected",
                 [SILENCE_NO_EXECUTOR] = "no-executor",
+                [SILENCE_MAINTENANCE] = "maintenance",
                 [SILENCE_ANSWERS] = "answers",
+                [SILENCE_HAS_POWER] = "has-power",
                 [SILENCE_UNLISTED] = "unlisted",
                 [SILENCE_SILENT] = "silent",
         };
@@ -195,6 +197,15 @@ static void read_waiting(const ReplyReader *r, ExecutorFacts *e) {
         }
 }
 
+static Maintenance read_maintenance(const ReplyReader *r) {
+        HealthAnswer acknowledged = answer_of(find_property(r, "maintenance.", "acknowledged"));
+        Maintenance m = { acknowledged == HEALTH_YES ? MAINTENANCE_ACKNOWLEDGED : MAINTENANCE_ANNOUNCED,
+                strtoull(find_property(r, "maintenance.", "since"), NULL, 10) };
+
+        COPY_STRING(m.user, find_property(r, "maintenance.", "user"));
+        return acknowledged == HEALTH_UNKNOWN ? (Maintenance){} : m;
+}
+
 static void read_own_properties(const ReplyReader *reader, ExecutorFacts *e) {
         bool has_answered = e->call == CALL_ANSWERED;
 
@@ -206,6 +217,7 @@ static void read_own_properties(const ReplyReader *reader, ExecutorFacts *e) {
         e->needs_starter = *find_property(reader, "", "starter");
         e->loaded_usec = strtoull(find_property(reader, "", "loaded"), NULL, 10);
         e->paused_until_usec = strtoull(find_property(reader, "", "paused_until"), NULL, 10);
+        e->maintenance = has_answered ? read_maintenance(reader) : maintenance_load(DIR_GATE);
         e->hosts[0] =
                 read_host(reader, 0, e->host, peer_state_names[has_answered ? PEER_UP : PEER_UNRESPONSIVE]);
 }
@@ -292,6 +304,8 @@ int gather_executor(Gathering *g, int bus_error) {
         read_own_properties(&reader, e);
         e->paused_until_text =
                 e->paused_until_usec != 0 ? gathering_format_time(g, e->paused_until_usec) : "";
+        if (e->maintenance.since_usec != 0)
+                e->maintenance_since_text = gathering_format_time(g, e->maintenance.since_usec);
         read_waiting(&reader, e);
         gathering_keep(g, e->waiting);
         sort_members(&g->facts);

@@ -13,7 +13,7 @@
 
 /* libvirt creates it before the first autostart of a boot. */
 #define AUTOSTART_MARKER LIBVIRT_STATUS_DIR "/autostarted"
-#define AUTOSTART_DIR    LIBVIRT_DEFINITION_DIR "/autostart/"
+#define AUTOSTART_DIR    LIBVIRT_AUTOSTART_DIR "/"
 
 /* A guest with much locked memory needs about that long. */
 #define AUTOSTART_USEC (120 * USEC_PER_SEC)

@@ -215,6 +215,8 @@ static int receive_packet(PeerLink *link) {
                 read_message(link, packet.header.node, &packet.message);
         else if (packet.header.kind == LINK_BROKER_IS_LOCAL)
                 link->has_broker = true;
+        else if (packet.header.kind == LINK_LEAVING)
+                link->handler->changed(LINK_LEAVING, packet.header.node, link->userdata);
         else
                 on_membership(link, &packet.header, &packet.message);
         return 1;

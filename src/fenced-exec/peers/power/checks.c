@@ -259,11 +259,14 @@ size_t peer_device_health(const Peer *p, DeviceHealth ret[static POWER_DEVICES_M
 
                 if (!reply->agent[0] || (!is_checked && !was_edited && !device_is_usable(device)))
                         continue;
+                bool has_powered_off =
+                        p->tested_digest != 0 && p->tested_digest == device_state(device)->verified;
                 DeviceHealth *health = &ret[n++];
                 *health = (DeviceHealth){ .agent = reply->agent,
                         .state = is_checked ? device->check.state : DEVICE_STATE_UNCHECKED,
                         .may_power_off = reply->may_power_off,
-                        .is_tested = reply->is_tested && !device_state(device)->has_refused,
+                        .is_tested =
+                                (reply->is_tested || has_powered_off) && !device_state(device)->has_refused,
                         .needs_test = power_device_is_doubted(peer_state(p), device_state(device)->key),
                         .problem = is_checked ? device->check.problem : "",
                         .obstacle = device_obstacle(device) };

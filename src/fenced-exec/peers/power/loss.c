@@ -42,9 +42,9 @@ static const char *verdict_to_wait(PowerVerdict verdict) {
 
 static const char *why_spent(const PeerPower *power) {
         if (power->off_usec != 0)
-                return "it was powered off in the last ten minutes";
+                return "it was powered off in the last ten minutes, which a boot of this host begins again";
         if (power->struck_usec != 0)
-                return "it has powered this host off in the last ten minutes";
+                return "it has powered this host off in the last ten minutes, which a boot of this host begins again";
         return "it has not connected since it was last powered off";
 }
 
@@ -65,7 +65,8 @@ const char *peer_verdict_reason(const Peer *p, PowerVerdict verdict) {
                 [POWER_CARRIER_CHANGED] =
                         "the carrier or quorum of this host has changed, and it waits a minute for the switch to forward again",
                 [POWER_AWAITS_DUMP] = "it may be writing a crash dump, and this host waits for KdumpSec=",
-                [POWER_LEFT_TO_WITNESS] = "another host does that, or has done it",
+                [POWER_LEFT_TO_WITNESS] =
+                        "another host is powering it off, or has done so in the last ten minutes",
         };
         const PeerDevice *first = &p->control->devices[0];
         bool has_read = first->reading.ticket.began_usec > p->control->up_usec && first->step == DEVICE_IDLE;
@@ -80,6 +81,11 @@ static bool has_usable_device(const Peer *p) {
                 if (device_is_usable(device))
                         return true;
         return false;
+}
+
+/* The verdicts that hold a waiting fence up for minutes, and then end by themselves. */
+static bool is_delay(PowerVerdict verdict) {
+        return verdict == POWER_SPENT || (verdict >= POWER_PAUSED && verdict <= POWER_AWAITS_DUMP);
 }
 
 /* Keeps the reason for the health model, and logs each once during a loss. */
@@ -99,6 +105,13 @@ static void record_verdict(Peer *p, PowerVerdict verdict) {
                 return;
         c->logged_verdicts |= 1U << verdict;
         log_notice("Not powering %s off: %s. %s", peer_state(p)->name, reason, peer_backend(p)->remedy);
+        if (is_delay(verdict)) {
+                char sentence[POWER_MESSAGE_SIZE];
+
+                (void) snprintf(sentence, sizeof(sentence), "Not yet, since %s", reason);
+                peer_record_state(p); /* the loss comes first */
+                hosts_record_event(p->hosts, peer_state(p)->name, "power-off", NULL, "delayed", sentence);
+        }
 }
 
 static void trace_verdict(const Peer *p, PowerVerdict verdict, Trace trace) {
@@ -168,6 +181,10 @@ static void finish_off(PeerDevice *device) {
         power_finish_off(peer_state(device->peer), device->index, result, now_boottime());
         if (result != POWER_OFF_DONE && result != POWER_OFF_FOUND_OFF)
                 record_switch_error(device, "off");
+        if (result == POWER_OFF_DONE) {
+                device->peer->tested_digest = device_state(device)->verified;
+                hosts_save_copies(device->peer->hosts);
+        }
         record_reading(device);
 }
 

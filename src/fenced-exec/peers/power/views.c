@@ -63,6 +63,19 @@ void hosts_send_pings(Hosts *hosts) {
         }
 }
 
+/* The journal of a host that was powered off would not say why it has booted. */
+static void receive_view(Peer *p, const PowerView *view, uint64_t asked_usec, uint64_t now_usec) {
+        HostState *h = peer_state(p);
+        bool was_known = h->power.struck_usec != 0;
+        char reason[NODE_NAME_SIZE + 64];
+
+        power_receive_view(&p->hosts->states, h, view, asked_usec, now_usec);
+        if (was_known || h->power.struck_usec == 0)
+                return;
+        (void) snprintf(reason, sizeof(reason), "%s has powered it off, or has tried to", h->name);
+        hosts_record_own_event(p->hosts, "power-off", NULL, "reported", reason);
+}
+
 void peer_receive_ping(Peer *p, const MessageHeader *head, PeerMessage *m) {
         uint64_t now_usec = now_boottime();
         PowerView view = {};
@@ -71,7 +84,7 @@ void peer_receive_ping(Peer *p, const MessageHeader *head, PeerMessage *m) {
                 peer_write(p->host, MESSAGE_PONG, &(PeerCall){}, NULL, NULL);
                 return;
         }
-        power_receive_view(&p->hosts->states, peer_state(p), &view, 0, now_usec);
+        receive_view(p, &view, 0, now_usec);
         hosts_changed(p->hosts);
         view = make_view(p->hosts, now_usec);
         peer_write_view(p->host, MESSAGE_PONG, &(PeerCall){ head->number, now_usec }, &view);
@@ -83,7 +96,7 @@ void peer_receive_pong(Peer *p, const MessageHeader *head, PeerMessage *m) {
 
         if (!message_get_view(m, &view) || sent_usec < p->control->connected_usec || sent_usec > now_usec)
                 return;
-        power_receive_view(&p->hosts->states, peer_state(p), &view, sent_usec, now_usec);
+        receive_view(p, &view, sent_usec, now_usec);
         power_compare_clocks(
                 peer_state(p), head->boot, sent_usec, head->arrived_usec, head->clock_usec, now_usec);
         hosts_changed(p->hosts);

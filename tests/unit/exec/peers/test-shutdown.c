@@ -50,6 +50,28 @@ Test(shutdown, all_hosts_learn_of_maintenance_and_keep_it_across_a_restart) {
         fixture_stop(&t);
 }
 
+Test(shutdown, the_record_of_maintenance_has_its_user_and_lasts_until_the_transport_returns) {
+        ClusterFixture t;
+
+        fixture_start(&t);
+        Member *m = &t.members[1];
+        _cleanup_close_ int lock = open(m->directory, O_RDONLY | O_CLOEXEC);
+        cr_assert_eq(flock(lock, LOCK_EX), 0);
+        COPY_STRING(m->hosts->leaving_user, "alice");
+        cr_assert_null(hosts_gate_close(m->hosts));
+        cr_expect_eq(maintenance_load(m->paths.gate_dir).stage, MAINTENANCE_ANNOUNCED);
+        hosts_update(m->hosts);
+        loop_until(t.event, maintenance_load(m->paths.gate_dir).stage == MAINTENANCE_ACKNOWLEDGED);
+
+        stop_host(m);
+        const Maintenance stored = maintenance_load(m->paths.gate_dir);
+        cr_expect_str_eq(stored.user, "alice");
+        cr_expect(stored.stage == MAINTENANCE_ACKNOWLEDGED && stored.since_usec > 0);
+        start_host(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
+        loop_until(t.event, maintenance_load(m->paths.gate_dir).stage == MAINTENANCE_NONE);
+        fixture_stop(&t);
+}
+
 Test(shutdown, maintenance_is_refused_once_domains_can_start_again) {
         ClusterFixture t;
 
