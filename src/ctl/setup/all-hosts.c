@@ -14,12 +14,15 @@ typedef struct AllHosts {
         Nodes nodes;
         const RepeatedCommand *command;
         json_object *document; /* that of this host */
+        bool is_missed[NODES_MAX]; /* with is_urgent: the host does not answer */
+        char *missed; /* each of them, and why */
 } AllHosts;
 
 static void all_hosts_done(AllHosts *a) {
         site_done(&a->site);
         settings_free(a->settings);
         json_object_put(a->document);
+        free(a->missed);
 }
 
 static bool only_votes(const AllHosts *a, const Node *node) {
@@ -128,15 +131,24 @@ static void record(AllHosts *a, const SiteHost *h, Bytes output) {
                 output_line("%s", strsep(&rest, "\n"));
 }
 
-static int fail_halfway(Site *s, size_t failed, const char *why) {
+static int fail_halfway(AllHosts *a, size_t failed, const char *why) {
         _cleanup_free_ char *done = NULL, *left = NULL;
+        Site *s = &a->site;
 
         for (size_t i = 0; i < s->n; i++)
                 if (i != failed)
-                        text_append(i < failed ? &done : &left, " ", s->hosts[i].name);
+                        text_append(i < failed && !a->is_missed[i] ? &done : &left, " ", s->hosts[i].name);
         return site_fail(s, &s->hosts[failed],
                 "Done on: %s. Not begun on: %s. Run the command again once this is corrected. Failed on %s: %s",
                 done ? done : "no host", left ? left : "no host", s->hosts[failed].name, why);
+}
+
+static void note_missed(AllHosts *a, const SiteHost *h, const char *why) {
+        _cleanup_free_ char *line = text_format("%s: %s", h->name, why);
+
+        a->is_missed[h - a->site.hosts] = true;
+        put_string(h->report, "result", "failed");
+        text_append(&a->missed, "\n", line);
 }
 
 static int check_hosts(AllHosts *a) {
@@ -149,7 +161,9 @@ static int check_hosts(AllHosts *a) {
                         _cleanup_free_ char *why =
                                 h->local == local ? run_on(a, h, true, NULL, &refused) : NULL;
 
-                        if (why)
+                        if (why && a->command->is_urgent && !local && !refused)
+                                note_missed(a, h, why);
+                        else if (why)
                                 return site_fail(s, h,
                                         "No host was changed, because the check of %s failed: %s%s", h->name,
                                         why,
@@ -201,11 +215,17 @@ int all_hosts_run(const Transaction *options, const RepeatedCommand *command) {
         for (size_t i = 0; i < s->n; i++) {
                 _cleanup_(bytes_done) Bytes output = {};
 
+                if (a.is_missed[i])
+                        continue;
                 why = run_on(&a, &s->hosts[i], s->dry_run, &output, &(bool){ false });
                 if (why)
-                        return fail_halfway(s, i, why);
+                        return fail_halfway(&a, i, why);
                 record(&a, &s->hosts[i], output);
         }
+        if (a.missed)
+                return site_fail(s, NULL,
+                        "Only the hosts that answer have taken the command. If one of these runs, type it there without --all-hosts:\n%s",
+                        a.missed);
         if (s->json)
                 site_print(s, TAKE(a.document, NULL) ?: output_document());
         return EXIT_SUCCESS;

@@ -116,7 +116,7 @@ int verb_pause(int argc, char *argv[]) {
         if (!ends && parse_duration(operands[0], &usec) < 0)
                 return EXIT_USAGE;
         if (all_hosts && role_of_process() == ROLE_ALONE)
-                return all_hosts_run(&t, &(RepeatedCommand){ argc, argv });
+                return all_hosts_run(&t, &(RepeatedCommand){ argc, argv, .is_urgent = true });
         r = transaction_begin(&t);
         return transaction_end(&t, r < 0 ? r : set_pause(&t, usec));
 }
