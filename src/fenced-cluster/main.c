@@ -64,7 +64,7 @@ static void on_change(cpg_handle_t corosync, const struct cpg_name *group, const
         for (size_t i = 0; i < n_left; i++) {
                 if (has_node(members, n_members, left[i].nodeid))
                         continue;
-                /* Its corosync has sent these, also when it was stopped itself. */
+                /* Its own corosync has sent these, so that host was running. */
                 if (left[i].reason == CPG_REASON_LEAVE || left[i].reason == CPG_REASON_PROCDOWN)
                         notify_executor(c, LINK_LEAVING, left[i].nodeid, NULL, 0);
                 notify_executor(c, LINK_LEFT, left[i].nodeid, NULL, 0);
