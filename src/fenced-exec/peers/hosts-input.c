@@ -190,8 +190,8 @@ static void on_membership(LinkKind what, uint32_t node, void *userdata) {
         if (what == LINK_JOINED && hosts->paths->outage)
                 add_member(hosts, node);
         Peer *p = hosts_find(hosts, node);
-        if (p && what != LINK_LEFT)
-                p->left_usec = what == LINK_LEAVING ? event_now(hosts->dispatcher->event) : 0;
+        if (p && what == LINK_LEAVING)
+                p->left_usec = event_now(hosts->dispatcher->event);
         if (what == LINK_LEAVING)
                 return;
         if (p)
@@ -285,6 +285,7 @@ static void on_hello(Peer *p, const MessageHeader *head, PeerMessage *m) {
                 p->logged.version = version;
         }
         p->greeting = GREETING_NONE_DUE;
+        p->left_usec = 0;
         host_states_connect(h);
         peer_power_connect(p);
         p->has_replied = false;
