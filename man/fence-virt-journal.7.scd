@@ -136,7 +136,7 @@ _host-state_
 	as for a restart of its corosync, is _lost_ only if it stays away for a minute, or is to be powered off.
 
 _maintenance_
-	The maintenance of this host has _begun_ or _ended_. A boot ends it without a record.
+	The maintenance of this host has _begun_ or _ended_. With a broker, the boot ends it without a record.
 
 _power-off_
 	The power-off of a lost peer is _delayed_, for the reason given. Or a peer has _reported_ that it has powered this host off, or tried to.

@@ -73,22 +73,34 @@ static bool has_autostart(const HealthMember *member) {
         return access(path, F_OK) == 0;
 }
 
+static size_t count_fellow_members(const Health *h, const HealthMember *member, const char *host) {
+        size_t n = 0;
+
+        for (const HealthMember *other = h->members; other < h->members + h->n_members; other++)
+                n += streq(other->group, member->group) && streq(other->host, host) &&
+                     other->verdict.state == MEMBER_ON;
+        return n;
+}
+
+/* A cluster whose nodes are all on one host does not survive its loss. */
+static const char *choose_destination(const Health *h, const HealthMember *member) {
+        const char *best = find_peer_that_is_up(h);
+
+        for (const HealthHost *peer = h->hosts + 1; peer < h->hosts + h->n_hosts; peer++)
+                if (health_host_is_up(peer) &&
+                        count_fellow_members(h, member, peer->name) < count_fellow_members(h, member, best))
+                        best = peer->name;
+        return best;
+}
+
 /* libvirt drops a domain's autostart with its definition, and a migration does not carry it. */
-static void offer_migrations(Transaction *t, const Health *h, const char *peer) {
+static void offer_migration(Transaction *t, const HealthMember *member, const char *peer) {
         _cleanup_free_ char *uri = text_format("qemu+ssh://%s/system", peer),
-                            *destination = shell_quote(uri);
+                            *destination = shell_quote(uri), *word = member_word(member);
 
-        report_cure(t, "If %s can reach their disks, move them there:", peer);
-        for (const HealthMember *member = h->members; member < h->members + h->n_members; member++) {
-                _cleanup_free_ char *word = member_word(member);
-
-                if (!may_run_here(h, member))
-                        continue;
-                report_cure(
-                        t, "  virsh migrate --live --persistent --undefinesource %s %s", word, destination);
-                if (has_autostart(member))
-                        report_cure(t, "  virsh -c %s autostart %s", destination, word);
-        }
+        report_cure(t, "  virsh migrate --live --persistent --undefinesource %s %s", word, destination);
+        if (has_autostart(member))
+                report_cure(t, "  virsh -c %s autostart %s", destination, word);
 }
 
 static void offer_shutdowns(Transaction *t, const Health *h) {
@@ -109,7 +121,10 @@ static int check_guests(Transaction *t, const Health *h) {
                         text_append(&names, ", ", member->name);
         if (!names)
                 return 0;
-        offer_migrations(t, h, find_peer_that_is_up(h));
+        report_cure(t, "If the other host can reach their disks, move them there:");
+        for (const HealthMember *member = h->members; member < h->members + h->n_members; member++)
+                if (may_run_here(h, member))
+                        offer_migration(t, member, choose_destination(h, member));
         offer_shutdowns(t, h);
         return transaction_fail(
                 t, "These members still run on %s, and could not be fenced: %s", h->host, names);

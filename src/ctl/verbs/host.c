@@ -93,7 +93,7 @@ static int refuse_in_maintenance(const char *name, bool json) {
         HostReply reply = { .error = EBUSY };
 
         (void) snprintf(reply.text, sizeof(reply.text),
-                "Refused: this host is in maintenance, so it cannot tell whether %s runs. First run: fence-virtctl maintenance --end",
+                "This host is in maintenance, so it cannot tell whether %s runs. First run: fence-virtctl maintenance --end",
                 name);
         print_reply(&reply, json);
         return EXIT_FAILURE;
@@ -113,8 +113,11 @@ static int send_command(const HostCommand *command, bool force, bool json) {
 
         if (evidence && !force)
                 return refuse_confirmation(command->name, evidence, json);
-        if (command->verb == HOST_OFF && !force && maintenance_load(DIR_GATE).stage != MAINTENANCE_NONE)
-                return refuse_in_maintenance(command->name, json);
+        if (command->verb == HOST_OFF && maintenance_load(DIR_GATE).stage != MAINTENANCE_NONE) {
+                if (!force)
+                        return refuse_in_maintenance(command->name, json);
+                text_append(&evidence, "\n", "  This host is in maintenance.");
+        }
         if (json && command->verb == HOST_LIST)
                 return list_as_json();
         WAITING_FOR(TIMEOUT_SEC * USEC_PER_SEC, EXECUTOR_UNIT);

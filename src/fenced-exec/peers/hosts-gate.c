@@ -90,6 +90,7 @@ void hosts_gate_remove(const HostsPaths *paths, const char *enabled_socket) {
         char reason[200];
 
         (void) state_remove(paths->gate_dir, GATE_MAINTENANCE);
+        (void) state_remove(paths->state_dir, GATE_MAINTENANCE);
         if (!enabled_socket) {
                 note_lifting(paths);
                 /* No peer will send its records any more. If fenced-gate is still busy with a list, the doubt lasts for this boot. */

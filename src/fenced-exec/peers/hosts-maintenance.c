@@ -7,11 +7,12 @@
 #include "peers/hosts-private.h"
 #include "state/files.h"
 
-static void store(const Hosts *hosts) {
+static void store(Hosts *hosts) {
         int r = maintenance_store(hosts->paths->gate_dir, &hosts->maintenance);
 
         if (r < 0)
                 log_warning_errno(r, "Failed to write " GATE_DIR "/" GATE_MAINTENANCE ", ignoring: %m");
+        hosts_save_copies(hosts);
 }
 
 void hosts_load_maintenance(Hosts *hosts) {
@@ -21,6 +22,9 @@ void hosts_load_maintenance(Hosts *hosts) {
                 hosts->maintenance = maintenance_load(dir);
                 return;
         }
+        /* After a boot. The peers count this host as in maintenance until its corosync starts. */
+        if (hosts->paths->outage)
+                hosts->maintenance = maintenance_load(hosts->paths->state_dir);
         /* Release 0.7.0 kept no record, and a host is often upgraded during its maintenance. If corosync runs, this ends at once. */
         if (hosts_had_ring(hosts) && hosts->states.own.gate == GATE_HOOK && !state_exists(dir, GATE_OPEN))
                 hosts->maintenance.stage = MAINTENANCE_ACKNOWLEDGED;

@@ -71,7 +71,8 @@ struct Peer {
         char warning[400];
         Logged logged; /* so that forged or replayed messages cannot flood the log */
         RecordedState recorded;
-        uint64_t left_usec; /* when it said that it leaves, unless it has connected since (CLOCK_MONOTONIC) */
+        uint64_t
+                left_usec; /* when it said that it leaves, unless it has connected since (CLOCK_MONOTONIC) */
         uint64_t tested_digest; /* of the device that has last powered it off for this host, or 0 */
         PeerControl *control; /* of its power */
 };
@@ -208,7 +209,7 @@ bool hosts_ring_is_saved(const Hosts *hosts);
 /* Whether an executor has seen corosync since the boot. */
 bool hosts_had_ring(const Hosts *hosts);
 void hosts_save_inventory(Hosts *hosts);
-/* Schedules the write of the peers' declarations and tested devices, and of the owners of their UUIDs. */
+/* Schedules the write of the peers' declarations and tested devices, of the owners of their UUIDs, and of this host's maintenance. */
 void hosts_save_copies(Hosts *hosts);
 /* Schedules a check of the GateFiles, and the write of this host's declaration if it differs. */
 void hosts_check_files(Hosts *hosts);

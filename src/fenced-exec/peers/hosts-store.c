@@ -42,6 +42,7 @@ typedef struct DiskJob {
         DeclarationCopy copies[NODES_MAX];
         size_t n_copies;
         const UuidOwners *uuid_owners; /* written with the copies */
+        Maintenance maintenance; /* likewise */
         bool inventory; /* copy the pending inventory. If that fails, the old one is removed */
         const Inventory *arrivals; /* confirms the departures of this host's domains */
 } DiskJob;
@@ -125,6 +126,10 @@ static int write_copies(const HostsPaths *paths, const DiskJob *job) {
         int r = write_uuid_owners(paths, job->uuid_owners);
         _cleanup_listing_ StateListing listing = state_list(paths->state_dir);
 
+        if (job->maintenance.stage == MAINTENANCE_NONE)
+                (void) state_remove(paths->state_dir, GATE_MAINTENANCE);
+        else
+                (void) maintenance_store(paths->state_dir, &job->maintenance);
         for (const char *name; (name = state_next(&listing));)
                 if (is_obsolete_copy(job, name))
                         (void) state_remove(paths->state_dir, name);
@@ -347,6 +352,7 @@ static int prepare_job(Hosts *hosts) {
                         hosts->peers[i]->declaration.text, hosts->peers[i]->tested_digest };
         store->job.n_copies = hosts->n;
         store->job.uuid_owners = &hosts->uuid_owners;
+        store->job.maintenance = hosts->maintenance;
         store->job.inventory = store->inventory_due;
         store->job.arrivals = &hosts->dispatcher->inventory;
         store->states_due = store->copies_due = store->inventory_due = store->check_due = false;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The record of this host's maintenance, which the executor keeps in GATE_DIR until the next boot. It is for the status and the history;
+/* The record of this host's maintenance, which the executor keeps in GATE_DIR, with a copy in STATE_DIR. It is for the status and the history;
  * whether the peers count the host as down depends on their evidence alone. */
 
 #include "basic/base.h"

@@ -148,3 +148,13 @@ Test(loss_cures, a_loss_during_maintenance_is_one_problem) {
         cr_expect_eq(problems_count_roots(&h.problems, SEVERITY_FAIL), 1);
         fixture_tear_down();
 }
+
+Test(loss_cures, no_host_is_blamed_before_corosync_has_noticed_the_loss) {
+        describe(&(World){ { { "kvm2", HANGS }, { "kvm3", HANGS } }, 2 });
+        fixture.hosts[1].silence = fixture.hosts[2].silence = SILENCE_CONNECTED;
+        _cleanup_(health_clear) Health h = judge();
+
+        cr_expect(starts_with(first_on_screen(&h)->cure, "wait"));
+        cr_expect_null(problems_find(&h.problems, PROBLEM_HOST_ISOLATED, NULL));
+        fixture_tear_down();
+}

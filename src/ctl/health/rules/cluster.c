@@ -47,6 +47,14 @@ static const LostPeer *find_heard_peer(const ClusterFacts *cluster) {
         return NULL;
 }
 
+/* After the loss of any host, corosync delivers no message until it has noticed that. */
+static bool is_forming_membership(const ExecutorFacts *e) {
+        for (size_t i = 1; i < e->n_hosts; i++)
+                if (e->hosts[i].silence == SILENCE_CONNECTED)
+                        return true;
+        return false;
+}
+
 static void check_isolation(const HostFacts *f, Problems *out) {
         const ExecutorFacts *e = &f->executor;
         const HealthHost *peer = &e->hosts[1];
@@ -63,7 +71,7 @@ static void check_isolation(const HostFacts *f, Problems *out) {
                 return;
         }
         /* The silence of a single host says nothing about this one. */
-        if (executor_count_hosts_lost(e) < 2)
+        if (executor_count_hosts_lost(e) < 2 || is_forming_membership(e))
                 return;
         if (heard)
                 problem_add(out, PROBLEM_HOST_ISOLATED_COROSYNC, e->host, "peer", heard->name);
