@@ -14,15 +14,12 @@ typedef struct AllHosts {
         Nodes nodes;
         const RepeatedCommand *command;
         json_object *document; /* that of this host */
-        bool is_missed[NODES_MAX]; /* with is_urgent: the host does not answer */
-        char *missed; /* each of them, and why */
 } AllHosts;
 
 static void all_hosts_done(AllHosts *a) {
         site_done(&a->site);
         settings_free(a->settings);
         json_object_put(a->document);
-        free(a->missed);
 }
 
 static bool only_votes(const AllHosts *a, const Node *node) {
@@ -63,7 +60,7 @@ static size_t count_local(const Site *s) {
         return n;
 }
 
-/* This host comes first if it makes a key. Otherwise it comes last, so that its warnings are about the final state. */
+/* This host comes first if it makes a key, or must not wait for ssh. Otherwise it comes last, so that its warnings are about the final state. */
 static char *order_hosts(AllHosts *a) {
         _cleanup_(health_done) Health h = {};
         Site *s = &a->site;
@@ -75,12 +72,13 @@ static char *order_hosts(AllHosts *a) {
         if (count_local(s) != 1)
                 return text_format(
                         "Cannot tell which of the hosts is this one. Run fence-virtctl doctor, or omit --all-hosts.");
+        bool is_first = a->command->key || a->command->is_urgent;
         size_t at = 0;
         while (!s->hosts[at].local)
                 at++;
-        for (; a->command->key && at > 0; at--)
+        for (; is_first && at > 0; at--)
                 s->hosts[at] = TAKE(s->hosts[at - 1], s->hosts[at]);
-        for (; !a->command->key && at + 1 < s->n; at++)
+        for (; !is_first && at + 1 < s->n; at++)
                 s->hosts[at] = TAKE(s->hosts[at + 1], s->hosts[at]);
         return NULL;
 }
@@ -131,24 +129,24 @@ static void record(AllHosts *a, const SiteHost *h, Bytes output) {
                 output_line("%s", strsep(&rest, "\n"));
 }
 
-static int fail_halfway(AllHosts *a, size_t failed, const char *why) {
+static int fail_halfway(Site *s, size_t failed, const char *why) {
         _cleanup_free_ char *done = NULL, *left = NULL;
-        Site *s = &a->site;
 
         for (size_t i = 0; i < s->n; i++)
                 if (i != failed)
-                        text_append(i < failed && !a->is_missed[i] ? &done : &left, " ", s->hosts[i].name);
+                        text_append(i < failed ? &done : &left, " ", s->hosts[i].name);
         return site_fail(s, &s->hosts[failed],
                 "Done on: %s. Not begun on: %s. Run the command again once this is corrected. Failed on %s: %s",
                 done ? done : "no host", left ? left : "no host", s->hosts[failed].name, why);
 }
 
-static void note_missed(AllHosts *a, const SiteHost *h, const char *why) {
+/* Frees `why`. */
+static void note_missed(const SiteHost *h, char *why, char **missed) {
         _cleanup_free_ char *line = text_format("%s: %s", h->name, why);
 
-        a->is_missed[h - a->site.hosts] = true;
         put_string(h->report, "result", "failed");
-        text_append(&a->missed, "\n", line);
+        text_append(missed, "\n", line);
+        free(why);
 }
 
 static int check_hosts(AllHosts *a) {
@@ -161,9 +159,7 @@ static int check_hosts(AllHosts *a) {
                         _cleanup_free_ char *why =
                                 h->local == local ? run_on(a, h, true, NULL, &refused) : NULL;
 
-                        if (why && a->command->is_urgent && !local && !refused)
-                                note_missed(a, h, why);
-                        else if (why)
+                        if (why)
                                 return site_fail(s, h,
                                         "No host was changed, because the check of %s failed: %s%s", h->name,
                                         why,
@@ -203,29 +199,30 @@ int all_hosts_run(const Transaction *options, const RepeatedCommand *command) {
         if (geteuid() != 0)
                 return output_error(
                         s->json, "permission-denied", "Permission denied. Run this command as root.");
-        _cleanup_free_ char *why = list_hosts(&a);
+        _cleanup_free_ char *why = list_hosts(&a), *missed = NULL;
         if (!why)
                 why = order_hosts(&a);
         if (!why && command->except)
                 why = leave_out(&a, command->except);
         if (why)
                 return site_fail(s, NULL, "%s Nothing was changed.", why);
-        if (check_hosts(&a) != EXIT_SUCCESS)
+        if (!command->is_urgent && check_hosts(&a) != EXIT_SUCCESS)
                 return EXIT_FAILURE;
         for (size_t i = 0; i < s->n; i++) {
                 _cleanup_(bytes_done) Bytes output = {};
 
-                if (a.is_missed[i])
-                        continue;
                 why = run_on(&a, &s->hosts[i], s->dry_run, &output, &(bool){ false });
+                if (why && (!command->is_urgent || s->hosts[i].local))
+                        return fail_halfway(s, i, why);
                 if (why)
-                        return fail_halfway(&a, i, why);
-                record(&a, &s->hosts[i], output);
+                        note_missed(&s->hosts[i], TAKE(why, NULL), &missed);
+                else
+                        record(&a, &s->hosts[i], output);
         }
-        if (a.missed)
+        if (missed)
                 return site_fail(s, NULL,
-                        "Only the hosts that answer have taken the command. If one of these runs, type it there without --all-hosts:\n%s",
-                        a.missed);
+                        "These hosts have not taken the command. If one runs, type it there without --all-hosts:\n%s",
+                        missed);
         if (s->json)
                 site_print(s, TAKE(a.document, NULL) ?: output_document());
         return EXIT_SUCCESS;

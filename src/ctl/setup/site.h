@@ -81,7 +81,7 @@ typedef struct RepeatedCommand {
                 key; /* NULL, or the file that the command creates on this host, and that the peers then get on stdin */
         Bytes input; /* otherwise for every host */
         const char *except; /* NULL, or a host on which the command is not run */
-        bool is_urgent; /* run it on the hosts that answer, and only then fail for the others */
+        bool is_urgent; /* run it here first, without the dry runs, and go on after a host that fails */
 } RepeatedCommand;
 
 /* options: only json and dry_run are read. Returns the exit status. */
