@@ -310,6 +310,7 @@ FINDS_NOTHING(a_peer_does_not_know_of_the_start_here, fence_off()->started_usec 
 FINDS(a_peer_has_recorded_the_fence, PROBLEM_STAYED_OFF, WARNS, "web2", fence_off()->fenced_usec = 0; hear_peer(STOPPED_THERE("'fenced':9")))
 FINDS(a_member_has_stayed_off_beside_an_older_host, PROBLEM_STAYED_OFF, WARNS, "web2", fence_off(); hear_peer(""))
 FINDS_NOTHING(a_fenced_member_may_have_moved_to_an_older_host, fence_off()->was_killed = false; hear_peer(""))
+FINDS_NOTHING(a_fenced_member_may_return_with_a_host_that_is_down, fence_off(); connect_peer(BACKEND_CLUSTER, PEER_DOWN))
 FINDS(a_directory_is_full, PROBLEM_DIRECTORY_UNUSABLE_FULL, LIMITS, "/run is full",
         ONE(f->bad_directories, f->n_bad_directories, (BadDirectory){ DIRECTORY_FULL, "/run/a", "/run" }))
 FINDS(a_closed_directory_hides_a_state, PROBLEM_DIRECTORY_UNUSABLE_CLOSED, FAILS, "go+rX /var/a", refuse(web1, MEMBER_CAUSE_STATE_UNKNOWN);

@@ -12,6 +12,7 @@ typedef struct SiteStop {
         const char *host; /* of those that define it, the one that started it last; or NULL */
         MemberStop there;
         bool is_incomplete; /* some host has said nothing */
+        bool has_failed_host; /* the guest may have died with it, and return with it */
 } SiteStop;
 
 void stayed_off_put_facts(json_object *verdict, const HostFacts *f) {
@@ -71,6 +72,8 @@ static SiteStop combine_hosts(const HostFacts *f, const MemberFacts *member) {
                 const SiteVerdict *v = health_host_is_up(peer) ? executor_find_verdict(e, peer->name) : NULL;
                 json_object *all = v ? json_object_object_get(v->document, STOPPED_FIELD) : NULL;
 
+                if (peer->state == PEER_DOWN || health_host_is_lost(peer))
+                        site.has_failed_host = true;
                 if (all)
                         add_host(&site, peer->name, read_entry(json_object_object_get(all, member->uuid)));
                 else
@@ -80,7 +83,8 @@ static SiteStop combine_hosts(const HostFacts *f, const MemberFacts *member) {
 }
 
 static bool has_stayed_off(const SiteStop *site) {
-        if (!site->host || site->all.has_start || site->all.fenced_usec <= site->all.started_usec)
+        if (!site->host || site->has_failed_host || site->all.has_start ||
+                site->all.fenced_usec <= site->all.started_usec)
                 return false;
         /* After a shutdown or a migration, the definition may be an old copy of a guest of the silent host. */
         return !site->is_incomplete || site->there.was_killed;
