@@ -315,6 +315,8 @@ void peer_update_loss(Peer *p, uint64_t now_usec) {
                         p->control->cause = request;
                 start_off(p, &order, now_usec);
         }
+        p->control->was_requested =
+                verdict != POWER_NOT_LOST && (p->control->was_requested || conditions.is_requested);
         record_verdict(p, verdict);
         trace_verdict(p, verdict, trace);
         log_wanted(p);

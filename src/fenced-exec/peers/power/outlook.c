@@ -162,6 +162,9 @@ static LossOutlook find_outcome(const Hosts *hosts, const Peer *p) {
                 return (LossOutlook){ p->control->verdict >= POWER_NO_QUORUM ? LOSS_POWER_OFF
                                                                              : LOSS_NEEDS_PERSON,
                         p->control->reason };
+        /* This is the host that is asked, so what the others could do does not matter. */
+        if (p && p->control->was_requested && forecast.powers_off)
+                return (LossOutlook){ LOSS_POWER_OFF, "" };
         if (p && !peer_backend(p)->off && seems_to_run(p) && !forecast.powers_off)
                 return (LossOutlook){ LOSS_NEEDS_PERSON, why_only_read(hosts, p, forecast) };
         return abilities & VIEW_SWITCHES ? (LossOutlook){ LOSS_POWER_OFF, "" }

@@ -58,6 +58,7 @@ struct PeerControl {
         /* loss.c */
         PowerVerdict verdict; /* the latest that has a reason, in this loss */
         char reason[POWER_MESSAGE_SIZE];
+        bool was_requested; /* a fence has waited here for this loss */
         uint32_t logged_verdicts; /* 1 << PowerVerdict */
         WantedPower logged_wanted;
         FenceRequest cause; /* of the wanted power; empty after a restart */
