@@ -94,8 +94,9 @@ static RecordedState find_state(const Peer *p) {
 static const char *describe_loss(const Peer *p, RecordedState before) {
         if (before == RECORDED_NOTHING)
                 return "It has not answered since this host's executor started";
-        return p->left_usec != 0 ? "It has left without maintenance, and may still run its guests"
-                                 : "It does not answer, and may still run its guests";
+        return p->left_usec != 0 && before == RECORDED_UP
+                       ? "It has left without maintenance, and may still run its guests"
+                       : "It does not answer, and may still run its guests";
 }
 
 void peer_record_state(Peer *p) {
@@ -107,6 +108,9 @@ void peer_record_state(Peer *p) {
         RecordedState state = find_state(p), before = TAKE(p->recorded, state);
         char reason[128];
 
+        /* Its evidence can end a moment before this host sees it join. */
+        if (host_is_in_maintenance(h))
+                p->left_usec = event_now(p->hosts->dispatcher->event);
         if (state == before)
                 return;
         (void) state_write_number(p->hosts->paths->run_dir, record_name(p).text, state);

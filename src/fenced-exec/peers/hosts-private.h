@@ -72,7 +72,7 @@ struct Peer {
         Logged logged; /* so that forged or replayed messages cannot flood the log */
         RecordedState recorded;
         uint64_t
-                left_usec; /* when it said that it leaves, unless it has connected since (CLOCK_MONOTONIC) */
+                left_usec; /* when it said that it leaves, or was last in maintenance, unless it has connected since (CLOCK_MONOTONIC) */
         uint64_t tested_digest; /* of the device that has last powered it off for this host, or 0 */
         PeerControl *control; /* of its power */
 };

@@ -140,12 +140,12 @@ Test(loss_cures, the_first_cure_always_helps_on_three_hosts) {
                                 resolve((World){ { { "kvm2", kvm2 }, { "kvm3", kvm3 } }, 2, has_devices });
 }
 
-Test(loss_cures, a_loss_during_maintenance_is_one_problem) {
+Test(loss_cures, a_lost_host_keeps_its_own_cure_beside_maintenance) {
         describe(&(World){ { { "kvm2", HAS_NO_POWER }, { "kvm3", IN_MAINTENANCE } }, 2, true });
         _cleanup_(health_clear) Health h = judge();
 
         cr_expect_eq(first_on_screen(&h)->key, PROBLEM_PEER_UNREACHABLE_MAINTENANCE);
-        cr_expect_eq(problems_count_roots(&h.problems, SEVERITY_FAIL), 1);
+        cr_expect_eq(problems_count_roots(&h.problems, SEVERITY_FAIL), 2);
         fixture_tear_down();
 }
 
@@ -156,5 +156,15 @@ Test(loss_cures, no_host_is_blamed_before_corosync_has_noticed_the_loss) {
 
         cr_expect(starts_with(first_on_screen(&h)->cure, "wait"));
         cr_expect_null(problems_find(&h.problems, PROBLEM_HOST_ISOLATED, NULL));
+        fixture_tear_down();
+}
+
+Test(loss_cures, a_lost_host_that_runs_comes_before_one_in_maintenance) {
+        describe(&(World){ { { "kvm2", IN_MAINTENANCE }, { "kvm3", HANGS } }, 2 });
+        f->cluster.lost = &(LostPeer){ "kvm3", .evidence = "it answers" };
+        f->cluster.n_lost = 1;
+        _cleanup_(health_clear) Health h = judge();
+
+        cr_expect_eq(first_on_screen(&h)->key, PROBLEM_PEER_UNREACHABLE_RUNNING);
         fixture_tear_down();
 }

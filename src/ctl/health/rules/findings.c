@@ -148,14 +148,20 @@ static void add_finding(const HostFacts *f, const Finding *finding, Problems *ou
         explain(f, finding, p);
 }
 
-/* No loss is resolved until a host in maintenance has restored the majority, so that one comes first. */
-void judge_findings(const HostFacts *f, const HealthMember *members, Problems *out) {
-        const ExecutorFacts *e = &f->executor;
+static void add_findings(const HostFacts *f, bool of_maintenance, Problems *out) {
+        for (size_t i = 0; i < f->executor.n_findings; i++) {
+                const Finding *finding = &f->executor.findings[i];
 
-        for (size_t i = 0; i < e->n_findings; i++)
-                if (key_for(f, &e->findings[i]) == PROBLEM_PEER_UNREACHABLE_MAINTENANCE)
-                        add_finding(f, &e->findings[i], out);
-        for (size_t i = 0; i < e->n_findings; i++)
-                if (key_for(f, &e->findings[i]) != PROBLEM_PEER_UNREACHABLE_MAINTENANCE)
-                        add_finding(f, &e->findings[i], out);
+                if ((key_for(f, finding) == PROBLEM_PEER_UNREACHABLE_MAINTENANCE) == of_maintenance)
+                        add_finding(f, finding, out);
+        }
+}
+
+/* No loss is resolved without a majority, so a host in maintenance comes first. But a lost host that runs must return in any case, and
+ * that restores the majority too. */
+void judge_findings(const HostFacts *f, const HealthMember *members, Problems *out) {
+        bool maintenance_is_first = !lost_peers_include_running_one(f);
+
+        add_findings(f, maintenance_is_first, out);
+        add_findings(f, !maintenance_is_first, out);
 }

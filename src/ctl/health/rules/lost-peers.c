@@ -49,6 +49,13 @@ static ProblemKey key_for_probe(const LostPeer *peer) {
                                      : PROBLEM_PEER_UNREACHABLE_RUNNING;
 }
 
+bool lost_peers_include_running_one(const HostFacts *f) {
+        for (size_t i = 0; i < f->cluster.n_lost; i++)
+                if (key_for_probe(&f->cluster.lost[i]) != PROBLEM_UNKNOWN)
+                        return true;
+        return false;
+}
+
 /* By the outlook that the table of the hosts prints. A person acts only if nothing else will. */
 static ProblemKey key_for_outlook(const HealthHost *host) {
         if (host->silence == SILENCE_CONNECTED)

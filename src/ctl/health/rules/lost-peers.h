@@ -14,3 +14,5 @@ bool lost_peer_is_unexplained(const HostFacts *f, const HealthHost *host);
 
 /* Gives the problem of such a host the cure that fits what the host sends and answers. */
 void lost_peer_explain(const HostFacts *f, Problem *p);
+
+bool lost_peers_include_running_one(const HostFacts *f);
