@@ -4,7 +4,7 @@
  * names the target and reports that it was powered off. */
 
 #include "fuzz.h"
-#include "health/rules/record-verdict.h"
+#include "health/rules/group-test.h"
 #include "journal/history.h"
 
 #include <systemd/sd-journal.h>

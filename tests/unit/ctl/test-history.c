@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "health/rules/record-verdict.h"
+#include "health/rules/group-test.h"
 #include "journal/history.h"
 
 #include <criterion/criterion.h>

@@ -12,13 +12,13 @@ Rule judge_activity; /* activity.c */
 Rule judge_channels, judge_tpms; /* devices.c */
 Rule judge_maintenance, judge_cluster, judge_peer_sockets, judge_link_names; /* cluster.c */
 Rule judge_configuration, judge_configuration_check; /* configuration.c */
-Rule judge_directories, judge_start_obstacles; /* starts.c */
+Rule judge_directories, judge_start_obstacles; /* start-obstacles.c */
 Rule judge_stayed_off; /* stayed-off.c */
 Rule judge_executor, judge_helpers, judge_trials, judge_failed_units, judge_path_units; /* units.c */
 Rule judge_findings; /* findings.c */
 Rule judge_groups; /* groups.c */
-Rule judge_held_starts; /* held.c */
-Rule judge_hook, judge_logs; /* stops.c */
+Rule judge_held_starts; /* held-starts.c */
+Rule judge_hook, judge_logs; /* hook.c */
 Rule judge_host_loss, judge_power_hosts, judge_power_checks; /* host-loss.c */
 Rule judge_images; /* images.c */
 Rule judge_imported; /* imported.c */

@@ -18,7 +18,7 @@ Source gather_libvirt_daemons; /* libvirt-daemon.c */
 Source gather_links; /* links.c */
 Source gather_lost_peers; /* lost-peers.c */
 Source gather_requests; /* requests.c */
-Source gather_starts; /* held.c */
+Source gather_starts; /* held-starts.c */
 Source gather_stayed_off; /* stayed-off.c */
 Source gather_trials; /* trials.c */
 Source gather_units; /* units.c */
