@@ -97,13 +97,13 @@ static void log_visible_domains(const Transport *t, const RequestSpec *spec) {
                         n < sizeof(names) ? "" : "...");
 }
 
-/* The reply is only "failed" or "denied"; the reason is in the host's journal. */
+/* The reply is only "failed" or "denied"; the reason is in the host's journal. The history leaves out the queries. */
 static void log_hint(const Transport *t, const RequestSpec *spec) {
         bool has_target = action_has_target(spec->action);
 
-        log_error("%s%s%s: for the reason, run on the host: journalctl -t fence-virt",
-                action_to_string(spec->action), has_target ? " " : "",
-                has_target ? spec->options->target : "");
+        log_error("%s%s%s: for the reason, run on the host: %s", action_to_string(spec->action),
+                has_target ? " " : "", has_target ? spec->options->target : "",
+                action_changes_power(spec->action) ? "fence-virtctl history" : "journalctl -t fence-virt");
         if (has_target)
                 log_visible_domains(t, spec);
 }

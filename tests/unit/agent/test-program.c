@@ -14,7 +14,8 @@
 
 enum { ARGUMENTS_MAX = 16, OUTPUT_MAX = 32768 };
 
-#define SEE_WHY ": for the reason, run on the host: journalctl -t fence-virt\n"
+#define SEE_HISTORY ": for the reason, run on the host: fence-virtctl history\n"
+#define SEE_JOURNAL ": for the reason, run on the host: journalctl -t fence-virt\n"
 
 typedef struct Run {
         int status;
@@ -333,14 +334,17 @@ Test(program, exit_status_follows_the_reply) {
         } table[] = {
                 { "fence_virt -n vm1 -o status", { 0 }, 1, 0, "Status: ON\n", "" },
                 { "fence_virt -n vm1 -o status", { 2 }, 1, 2, "Status: OFF\n", "" },
-                { "fence_virt -n vm1 -o status", { 1 }, 1, 1, "", "Operation failed\nstatus vm1" SEE_WHY },
-                { "fence_virt -n vm1 -o status", { 3 }, 1, 3, "", "Permission denied\nstatus vm1" SEE_WHY },
-                { "fence_virt -n vm1 -o monitor", { 3 }, 1, 3, "", "Permission denied\nmonitor" SEE_WHY },
+                { "fence_virt -n vm1 -o status", { 1 }, 1, 1, "",
+                        "Operation failed\nstatus vm1" SEE_JOURNAL },
+                { "fence_virt -n vm1 -o status", { 3 }, 1, 3, "",
+                        "Permission denied\nstatus vm1" SEE_JOURNAL },
+                { "fence_virt -n vm1 -o monitor", { 3 }, 1, 3, "",
+                        "Permission denied\nmonitor" SEE_JOURNAL },
                 { "fence_virt -n vm1 -o off", { 0, 2 }, 2, 0, "", "" },
                 { "fence_virt -n vm1 -o off", { 0, 3 }, 2, 0, "", "" },
                 { "fence_virt -n vm1 -o off", { 0, 0 }, 2, 1, "",
                         "The host reported success, but the domain's status is still on\nOperation failed\n" },
-                { "fence_virt -n vm1 -o off", { 1 }, 1, 1, "", "Operation failed\noff vm1" SEE_WHY },
+                { "fence_virt -n vm1 -o off", { 1 }, 1, 1, "", "Operation failed\noff vm1" SEE_HISTORY },
                 { "fence_virt -n vm1 -o off", { 2 }, 1, 1, "",
                         "The host's reply (2) is not valid for the action (off)\nOperation failed\n" },
                 { "fence_virt -n vm1 -o off", { 253 }, 1, 1, "",
@@ -377,9 +381,10 @@ Test(program, lists_domains_after_a_wrong_name) {
         cr_assert_eq(wire_encode_record(&web1, list + 1), 0);
         cr_assert_eq(wire_encode_record(&web2, list + 1 + WIRE_RECORD_SIZE), 0);
         expect_answer(hosts, 2, "fence_virt -n wbe2 -o off", 3, "",
-                "Permission denied\noff wbe2" SEE_WHY
+                "Permission denied\noff wbe2" SEE_HISTORY
                 "This guest has access to these domains only: web1 web2\n");
-        expect_answer(hosts, 2, "fence_virt -n web2 -o off", 3, "", "Permission denied\noff web2" SEE_WHY);
+        expect_answer(
+                hosts, 2, "fence_virt -n web2 -o off", 3, "", "Permission denied\noff web2" SEE_HISTORY);
 }
 
 /* FX2 ignores the options for hashes. */
@@ -393,9 +398,9 @@ Test(program, exit_status_follows_the_fx2_reply) {
                 { "fence_virt -n vm1 -o status", 0, 0, "Status: ON\n", "" },
                 { "fence_virt -n vm1 -o status", 2, 2, "Status: OFF\n", "" },
                 { "fence_virt -n vm1 -o status -c sha1 -C sha512", 1, 1, "",
-                        "Operation failed\nstatus vm1" SEE_WHY },
+                        "Operation failed\nstatus vm1" SEE_JOURNAL },
                 { "fence_xvm -n vm1 -o off -C sha1", 0, 0, "", "" },
-                { "fence_virt -n vm1 -o off", 3, 3, "", "Permission denied\noff vm1" SEE_WHY },
+                { "fence_virt -n vm1 -o off", 3, 3, "", "Permission denied\noff vm1" SEE_HISTORY },
                 { "fence_virt -n vm1 -o off", 2, 1, "",
                         "The host's reply (2) is not valid for the action (off)\nOperation failed\n" },
         };
