@@ -131,7 +131,7 @@ most, and then _on_.
 On connected hosts, the executor also records what happens to a host. *FENCE_HOST* names that host, and *FENCE_ACTION* is one of these:
 
 _host-state_
-	This host has seen a peer change. The result is _lost_ (it does not answer), _down_, _maintenance_, or _up_ (it has rejoined). A
+	This host has seen a peer change. The result is _lost_ (it does not answer; the status and the history say _unresponsive_), _down_, _maintenance_, or _up_ (it has rejoined). A
 	host whose start gate is closed or whose transport is down records no loss, since it hears no peer anyway. A peer that has left in order,
 	as for a restart of its corosync, is _lost_ only if it stays away for a minute, or is to be powered off.
 

@@ -95,6 +95,13 @@ static bool repeats(const Fold *fold, const Entry *e) {
                reasons_are_alike(newest->reason, r->reason);
 }
 
+/* The journal's "lost" is the state that the status calls unresponsive. */
+static const char *result_word(const HistoryRecord *r) {
+        if (streq(r->action, "host-state") && streq(r->result, "lost"))
+                return "unresponsive";
+        return *r->result ? r->result : "refused";
+}
+
 static char *format_result(const Fold *fold) {
         const HistoryRecord *r = &fold->newest.record;
         _cleanup_free_ char *notes = NULL;
@@ -113,8 +120,8 @@ static char *format_result(const Fold *fold) {
 
                 text_append(&notes, ", ", also);
         }
-        return text_format("%s%s%s%s%s%s", *r->result ? r->result : "refused", notes ? " (" : "",
-                notes ?: "", notes ? ")" : "", *r->reason ? ": " : "", r->reason);
+        return text_format("%s%s%s%s%s%s", result_word(r), notes ? " (" : "", notes ?: "", notes ? ")" : "",
+                *r->reason ? ": " : "", r->reason);
 }
 
 static void add_cells(Builder *b, const char *cells[static N_COLUMNS]) {

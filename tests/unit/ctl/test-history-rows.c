@@ -70,7 +70,7 @@ Test(history_rows, half_an_hour_of_alternating_attempts_leaves_the_loss_in_view)
         }
         add(100, HOST("host-state", "lost"));
         expect_results(50, "unreachable (900 times since 00:01:42): " SILENT
-                           "|unreachable (900 times since 00:01:41): " SILENT "|lost");
+                           "|unreachable (900 times since 00:01:41): " SILENT "|unresponsive");
         cr_expect(rows.omits_advice && !rows.is_truncated);
         make_rows(2);
         cr_expect(rows.is_truncated && rows.table.n_cells == 3 * rows.table.n_columns);
