@@ -25,7 +25,8 @@ system journal. The other commands need root.
 
 A _GROUP_ may be given as the name or path of its file, such as _web.conf_.
 
-A command that waits for more than two seconds says on standard error what it waits for.
+A command that waits for more than two seconds says on standard error what it waits for. On a terminal, that is one line, which is
+erased afterwards.
 
 Control characters in names are printed as "?". On a terminal, text other than commands is wrapped, and coloured unless
 _$NO\_COLOR_ is set.
@@ -41,9 +42,9 @@ _$NO\_COLOR_ is set.
 	Accepting requests over serial, corosync.
 	Backend: cluster.
 
-	GROUP  DOMAIN  STATE     LAST ASKED  LAST FENCED  NODE   HOST  PROVEN      FENCEABLE
-	web    wbe3    not here  -           -            node3  -     -           no
-	web    web2    on        12 s ago    3 days ago   node2  kvm2  3 days ago  yes
+	GROUP  GUEST  STATE     LAST ASKED  LAST FENCED  NODE   HOST  PROVEN      FENCEABLE
+	web    wbe3   not here  -           -            node3  -     -           no
+	web    web2   on        12 s ago    3 days ago   node2  kvm2  3 days ago  yes
 	```
 
 	Each problem follows, with its cause, its cure, and the other problems that are its effects. The first line says _Ready: 4 of 4 guests can be fenced_ only if every
@@ -92,13 +93,16 @@ _$NO\_COLOR_ is set.
 	missing file or bridge, or a start that is held or was dropped; or that a group does not allow _reboot_, or no other guest may fence a member.
 	Files on a file server are not examined for this, and networks and pools only by root.
 
+	A fence that waits follows the first line, after _Blocked:_. A column that is empty in every row is left out.
+
 	STATE is _on_, _off_, _unknown_, or _not here_ if no host has such a domain. FENCEABLE is _elsewhere_ for a member that
 	_AllowAbsent=_ leaves to another host. Times are from this host's journal; LAST ASKED requires a transport that
 	identifies the requesting domain.
 
 	With several hosts, a second table says what happens if each is lost: Pacemaker fences it (_pacemaker_ in JSON);
 	another host powers it off (_power-off_); its power device confirms a power loss, but a hang needs a person
-	(_read-power_); or any loss needs a person (_needs-person_), which is a warning.
+	(_read-power_); or any loss needs a person (_needs-person_), which is a warning. For a host that is
+	_unresponsive_ already, the table says only what will happen without a person.
 
 	If a host of a corosync cluster does not answer, root's status listens to its corosync for about a second, to tell a closed port
 	from a stopped corosync. That needs a single link over UDP, with numeric addresses.
@@ -207,6 +211,16 @@ Access: key:web may no longer fence web3.
 	its address, so enable that first. Such a group gets a device with a map, which has UUIDs if multicast requests can reach
 	other hosts. If a member then gets a new UUID, the status warns until *add* has printed the new map. On a connected host,
 	*add* and *remove* name the hosts that they have not changed.
+
+	The commands are those of pcs. For the others, repeat *add* with *--dry-run --json*, and see *next* in *fence-virtctl-json*(5):
+
+	- For crmsh, take *next.crm*, or *next.without_map.crm* for a device with _node\_names=1_, and *next.crm_property*.
+	  *next.crm_update* updates a device that has a map.
+	- An agent or a host older than 0.5.0 does not know _node\_names_. Take *next.pcs* or *next.crm*, which have a map.
+
+	On connected hosts, _stonith-max-attempts=INFINITY_ keeps Pacemaker trying after the loss of a host; Pacemaker 3.0.2 and later
+	prefer the name _fencing-max-attempts_. With more than two members, _concurrent-fencing=true_ lets it fence several nodes at
+	once, which is the default since Pacemaker 3.0.
 
 	_DOMAIN_ is a name, a UUID or _metadata:LABEL_, see *fence-virt-groups*(5). _NODE_ is its name in the cluster, if that
 	differs. The argument is split at its last "=", so append "=" to a name that contains one.

@@ -216,11 +216,9 @@ static void warn_of_gaps(Membership *m) {
                                 name_of(&map.list[i]));
 }
 
-static void advise(Membership *m, const char *introduction, const char *pcs, const char *crm) {
+static void advise(Membership *m, const char *introduction, const char *command) {
         report_advice(&m->t, "%s, on one cluster node:", introduction);
-        report_advice(&m->t, "  %s", pcs);
-        report_advice(&m->t, "or");
-        report_advice(&m->t, "  %s", crm);
+        report_advice(&m->t, "  %s", command);
 }
 
 static void device_done(Device *d) {
@@ -440,40 +438,35 @@ static bool may_have_three_nodes(const Membership *m, const GroupFile *g) {
         return map.n >= 3;
 }
 
-/* All of Pacemaker 2.1 and 3.0 take these names. */
-static void report_properties(Membership *m, json_object *next, bool has_device) {
+/* Puts all properties that the cluster needs. Returns the command for those that are new, or NULL. All of Pacemaker 2.1 and 3.0 take these names. */
+static char *put_properties(Membership *m, json_object *next, bool has_device) {
         const struct {
                 bool is_needed, was_advised;
-                const char *setting, *purpose, *remark;
+                const char *setting;
         } properties[] = {
                 /* It gives up after ten attempts, long before a person has confirmed the loss of a host. */
-                { backend_kind_has_peers(m->settings->backend), has_device, "stonith-max-attempts=INFINITY",
-                        "So that Pacemaker keeps trying after the loss of a host",
-                        "Pacemaker 3.0.2 and later prefer the name fencing-max-attempts." },
+                { backend_kind_has_peers(m->settings->backend), has_device,
+                        "stonith-max-attempts=INFINITY" },
+                /* Pacemaker 2 would fence one node at a time. */
                 { may_have_three_nodes(m, &m->group), has_device && may_have_three_nodes(m, m->old),
-                        "concurrent-fencing=true", "So that Pacemaker fences several nodes at once",
-                        "That is the default since Pacemaker 3.0." },
+                        "concurrent-fencing=true" },
         };
-        _cleanup_free_ char *all = NULL;
+        _cleanup_free_ char *all = NULL, *added = NULL;
 
         for (size_t i = 0; i < ELEMENTSOF(properties); i++) {
                 if (!properties[i].is_needed)
                         continue;
-                const char *word = properties[i].setting;
-                text_append(&all, " ", word);
-                if (properties[i].was_advised)
-                        continue;
-                _cleanup_free_ char *pcs = text_format(PCS_PROPERTY "%s", word),
-                                    *crm = text_format(CRM_PROPERTY "%s", word);
-                advise(m, properties[i].purpose, pcs, crm);
-                report_advice(&m->t, "%s", properties[i].remark);
+                text_append(&all, " ", properties[i].setting);
+                if (!properties[i].was_advised)
+                        text_append(&added, " ", properties[i].setting);
         }
         if (!all)
-                return;
+                return NULL;
         _cleanup_free_ char *pcs = text_format(PCS_PROPERTY "%s", all),
                             *crm = text_format(CRM_PROPERTY "%s", all);
         put_string(next, "pcs_property", pcs);
         put_string(next, "crm_property", crm);
+        return added ? text_format(PCS_PROPERTY "%s", added) : NULL;
 }
 
 static void advise_on_key(Membership *m, const NetworkEndpoint *endpoint) {
@@ -506,12 +499,13 @@ static bool has_monitored_device(const Membership *m) {
         return history_sources_last_asked(h, m->old, monitor) > since_usec;
 }
 
-/* Guests with a key may have their distribution's agent, and may share the key with another cluster, so they get a map. */
-static void report_creation(Membership *m, const NetworkEndpoint *endpoint, const char *map) {
+/* Guests with a key may have their distribution's agent, and may share the key with another cluster, so they get a map.
+ * Returns true if it has printed a command. */
+static bool report_creation(Membership *m, const NetworkEndpoint *endpoint) {
         Naming on_channel = warn_of_other_groups(m) ? NAMING_MAP : NAMING_NODES,
                naming = endpoint ? NAMING_MAP : on_channel;
         _cleanup_(device_done) Device d = make_device(m, endpoint, naming);
-        _cleanup_free_ char *pcs = format_pcs_create(&d), *crm = format_crm_create(&d);
+        _cleanup_free_ char *pcs = format_pcs_create(&d);
         json_object *next = put_object(m->t.document, "next");
 
         put_new_device(next, m, endpoint, NAMING_MAP);
@@ -520,22 +514,21 @@ static void report_creation(Membership *m, const NetworkEndpoint *endpoint, cons
         put_transports(put_object(next, "transports"), m, on_channel);
         warn_of_gaps(m);
         bool has_device = has_monitored_device(m);
+        _cleanup_free_ char *properties = put_properties(m, next, has_device);
         if (has_device)
                 report_advice(
                         &m->t, "The cluster has a fence device already, since it monitors this group.");
-        else
-                advise(m, "Next", pcs, crm);
-        if (!has_device && naming == NAMING_NODES)
-                report_advice(&m->t,
-                        "With an agent or a host older than 0.5.0, replace node_names and pcmk_host_* with pcmk_host_map=\"%s\".",
-                        map);
+        if (!has_device || properties)
+                advise(m, "Next", has_device ? properties : pcs);
+        if (!has_device && properties)
+                report_advice(&m->t, "  %s", properties);
         if (endpoint && (!has_device || m->group.words[GROUP_MEMBERS].n > m->old->words[GROUP_MEMBERS].n))
                 advise_on_key(m, endpoint);
-        report_properties(m, next, has_device);
+        return !has_device || properties;
 }
 
 /* Since 0.11.10 and 0.12.1, pcs deletes the last fence device only with --force. Earlier versions accept the option. */
-static void report_update(Membership *m, const Device *d, const char *state) {
+static void report_update(Membership *m, const Device *d, const char *state, bool creates) {
         bool remains = m->group.words[GROUP_MEMBERS].n > 0;
         _cleanup_free_ char
                 *pcs = remains ? format_pcs_update(d) : text_format("pcs stonith delete %s --force", d->id),
@@ -548,7 +541,12 @@ static void report_update(Membership *m, const Device *d, const char *state) {
         _cleanup_free_ char *condition = text_format("If the fence device %s", state);
 
         /* This host cannot know who else uses the device: it may have left its site, or be one of several independent hosts. */
-        advise(m, m->dropped && role_of_process() == ROLE_ALONE ? only_alone : condition, pcs, crm);
+        advise(m, m->dropped && role_of_process() == ROLE_ALONE ? only_alone : condition, pcs);
+        /* Only the JSON of "add" has the commands for crmsh. */
+        if (!creates) {
+                report_advice(&m->t, "or");
+                report_advice(&m->t, "  %s", crm);
+        }
         if (!remains)
                 report_advice(&m->t,
                         "Without another fence device, the cluster cannot recover from the loss of a node.");
@@ -596,22 +594,23 @@ static void report_device(Membership *m, bool creates) {
                 m->old && m->old->words[GROUP_SOURCES].n == 0 && m->group.words[GROUP_SOURCES].n > 0;
         _cleanup_(device_done) Device update = {};
 
-        if (creates)
-                report_creation(m, endpoint, map);
+        bool has_command = creates && report_creation(m, endpoint);
         /* A device that already uses the network keeps its address, which the administrator may have corrected. */
         if (gets_first_key && endpoint && endpoint->transport == ENDPOINT_TCP) {
                 update = make_device(m, endpoint, NAMING_MAP);
-                report_update(m, &update, "exists");
+                report_update(m, &update, "exists", creates);
         } else if (before && (may_have_old_uuids || !streq(before, map))) {
                 host_map_device_id(m->group.name, update.id);
                 device_set(&update, "pcmk_host_map", map);
-                report_update(
-                        m, &update, m->group.words[GROUP_MEMBERS].n > 0 ? "has pcmk_host_map" : "exists");
+                report_update(m, &update,
+                        m->group.words[GROUP_MEMBERS].n > 0 ? "has pcmk_host_map" : "exists", creates);
                 advise_on_unpaired(m);
                 has_uuids = has_uuids || (map[0] && map_needs_uuids(m, of_existing));
         }
         if (has_uuids)
                 explain_uuids(m);
+        if (has_command || (creates && update.n > 0))
+                report_advice(&m->t, "For crmsh or an older agent, see \"add\" in fence-virtctl(8).");
         if (has_uuids || creates || !*map)
                 remember_map(m, has_uuids);
 }

@@ -60,7 +60,7 @@ int membership_end(Membership *m, int result);
 /* Fails if two members would have the same node name, since the cluster would then fence the wrong one. */
 int fence_device_check(Membership *m);
 
-/* Adds the commands for pcs and crm to the report. creates: else only a change of the device is mentioned. */
+/* Adds the commands for the cluster to the report. creates: else only a change of the device is mentioned. */
 void fence_device_report(Membership *m, bool creates);
 /* For a host that only repeats the command, while another prints the map. */
 void fence_device_forget_map(Membership *m);

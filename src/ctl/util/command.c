@@ -20,7 +20,7 @@ int command_capture(const char *const argv[], char **ret_output) {
         int r = subprocess_spawn(
                 argv, environ, (const int[]){ -1, fds[1], fds[1], -1 }, SPAWN_INHERIT, &pid);
         (void) close(fds[1]);
-        WAITING_FOR(0, "%s%s%s", argv[0], argv[1] ? " " : "", argv[1] ?: "");
+        WAITING_FOR(0, "%s", streq(argv[0], "systemctl") ? "systemd" : argv[0]);
         ssize_t n = r < 0 ? r : read_all_alloc(fds[0], OUTPUT_MAX, ret_output);
         (void) close(fds[0]);
         if (r >= 0 && waitpid(pid, &status, 0) < 0)

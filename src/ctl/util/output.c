@@ -149,6 +149,39 @@ static size_t terminal_width(void) {
         return ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) < 0 ? 0 : size.ws_col;
 }
 
+static bool is_capable_terminal(int fd) {
+        const char *terminal = getenv("TERM");
+
+        return terminal && !streq(terminal, "dumb") && isatty(fd);
+}
+
+static uint64_t progress_usec;
+
+bool output_has_progress_line(void) {
+        return is_capable_terminal(STDERR_FILENO);
+}
+
+void output_progress(const char *text) {
+        _cleanup_free_ char *printable = must(strdup(text));
+
+        utf8_make_printable(printable, strlen(printable));
+        /* Wrapping is off meanwhile, since a second line could not be erased. */
+        (void) dprintf(STDERR_FILENO, "\033[K\033[?7l%s\033[?7h\r", printable);
+}
+
+static void erase_progress(void) {
+        int error = errno;
+
+        if (progress_usec > 0 && now_monotonic() >= progress_usec)
+                (void) dprintf(STDERR_FILENO, "\033[K");
+        errno = error;
+}
+
+void output_expect_progress(uint64_t usec) {
+        erase_progress();
+        progress_usec = usec;
+}
+
 static void print_wrapped(const char *text, size_t indent, size_t width) {
         _cleanup_free_ char *wrapped = text_wrap(text, indent, width);
 
@@ -159,6 +192,7 @@ _printf_(3, 0) static void print_line(size_t indent, bool is_prose, const char *
         _cleanup_free_ char *text = text_vformat(format, arguments);
 
         utf8_make_printable(text, strlen(text));
+        erase_progress();
         print_wrapped(text, indent, is_prose ? terminal_width() : 0);
         (void) fflush(stdout);
 }
@@ -180,9 +214,9 @@ void output_prose(const char *format, ...) {
 }
 
 static bool has_colour(void) {
-        const char *off = getenv("NO_COLOR"), *terminal = getenv("TERM");
+        const char *off = getenv("NO_COLOR");
 
-        return !(off && *off) && terminal && !streq(terminal, "dumb") && isatty(STDOUT_FILENO);
+        return !(off && *off) && is_capable_terminal(STDOUT_FILENO);
 }
 
 void output_labelled(Colour colour, const char *label, const char *format, ...) {
@@ -214,6 +248,29 @@ void table_add_row(Table *t, const char *const cells[]) {
         for (size_t i = 0; i < t->n_columns; i++) {
                 t->cells[t->n_cells] = NULL;
                 table_set_cell(t, t->n_cells++, cells[i]);
+        }
+}
+
+static bool is_empty_column(const Table *t, size_t column) {
+        for (size_t i = t->n_columns + column; i < t->n_cells; i += t->n_columns)
+                if (!streq(t->cells[i], "-"))
+                        return false;
+        return t->n_cells > t->n_columns;
+}
+
+void table_drop_empty_columns(Table *t) {
+        for (size_t column = t->n_columns; column-- > 0 && t->n_columns > 1;) {
+                size_t n = 0;
+
+                if (!is_empty_column(t, column))
+                        continue;
+                for (size_t i = 0; i < t->n_cells; i++)
+                        if (i % t->n_columns == column)
+                                free(t->cells[i]);
+                        else
+                                t->cells[n++] = t->cells[i];
+                t->n_cells = n;
+                t->n_columns--;
         }
 }
 

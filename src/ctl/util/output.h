@@ -45,6 +45,13 @@ typedef enum Colour { COLOUR_NONE = 0, COLOUR_GREEN, COLOUR_YELLOW, COLOUR_RED }
 /* Prose after a label, which is coloured on a terminal unless NO_COLOR is set. Further lines are indented beyond the label. */
 void output_labelled(Colour colour, const char *label, const char *format, ...) _printf_(3, 4);
 
+/* True if standard error is a terminal that can rewrite a line. */
+bool output_has_progress_line(void);
+/* Replaces that line, and leaves the cursor at its start. */
+void output_progress(const char *text);
+/* From this time of CLOCK_MONOTONIC on, a child process may have written the line, so other output erases it first. 0 erases it for good. */
+void output_expect_progress(uint64_t usec);
+
 /* Cells, row by row; the first row is the heading. Start with { .n_columns = N }. */
 typedef struct Table {
         size_t n_columns, n_cells;
@@ -57,6 +64,8 @@ typedef struct Table {
 void table_add_row(Table *t, const char *const cells[]);
 /* Replaces the cell with this index in `cells`. */
 void table_set_cell(Table *t, size_t index, const char *text);
+/* Removes the columns that have "-" in every row below the heading. */
+void table_drop_empty_columns(Table *t);
 void table_print(const Table *t);
 void table_done(Table *t);
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Says on standard error what a verb waits for, once that has taken two seconds, and again from time to time. */
+/* Says on standard error what a verb waits for, once that has taken two seconds, and again from time to time. On a terminal, that
+ * is one line, which is erased afterwards. */
 
 #include "basic/base.h"
 

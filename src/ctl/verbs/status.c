@@ -23,7 +23,7 @@ static const char *ago(uint64_t usec, char buffer[static AGO_SIZE]) {
 
 static void print_members(const Health *h, const MemberHistory *history) {
         static const char
-                *const heading[] = { "GROUP", "DOMAIN", "STATE", "LAST ASKED", "LAST FENCED", "NODE", "HOST",
+                *const heading[] = { "GROUP", "GUEST", "STATE", "LAST ASKED", "LAST FENCED", "NODE", "HOST",
                         "PROVEN", "FENCEABLE" },
                        *const answers[] = {
                                [HEALTH_UNKNOWN] = "unknown", [HEALTH_NO] = "no", [HEALTH_YES] = "yes"
@@ -46,7 +46,31 @@ static void print_members(const Health *h, const MemberHistory *history) {
                                                                    : answers[member->verdict.fenceable] });
         }
         (void) puts("");
+        table_drop_empty_columns(&table);
         table_print(&table);
+}
+
+static bool is_in_a_problem(const Problems *all, const char *text) {
+        for (size_t i = 0; i < all->n; i++) {
+                const Problem *p = all->list[i];
+
+                if (!p->root && (strstr(p->summary, text) || strstr(p->cause ?: "", text)))
+                        return true;
+        }
+        return false;
+}
+
+/* For a host that is lost already, only what will happen by itself; its problem says what a person must do. NULL if there is nothing to say. */
+static char *format_outlook(const Health *h, const HealthHost *host) {
+        bool is_away = host->state == PEER_DOWN || host->state == PEER_MAINTENANCE;
+        bool is_left_to_person = host->state == PEER_UNRESPONSIVE && host->if_lost == IF_LOST_NEEDS_PERSON;
+        HealthHost shown = *host;
+
+        if (!*host->switching && (is_away || is_left_to_person))
+                return NULL;
+        if (host->if_lost == IF_LOST_NEEDS_PERSON && is_in_a_problem(&h->problems, host->why))
+                shown.why = "";
+        return health_host_outlook(&shown);
 }
 
 static void print_hosts(const Health *h) {
@@ -55,7 +79,7 @@ static void print_hosts(const Health *h) {
 
         table_add_row(&table, heading);
         for (const HealthHost *host = h->hosts; host < h->hosts + h->n_hosts; host++) {
-                _cleanup_free_ char *devices = NULL, *outlook = health_host_outlook(host);
+                _cleanup_free_ char *devices = NULL, *outlook = format_outlook(h, host);
 
                 for (size_t i = 0; i < host->n_devices; i++) {
                         _cleanup_free_ char *device = text_format("%s (%s)", host->devices[i].agent,
@@ -63,11 +87,11 @@ static void print_hosts(const Health *h) {
                                                                              : host->devices[i].state_text);
                         text_append(&devices, ", ", device);
                 }
-                bool is_away = host->state == PEER_DOWN || host->state == PEER_MAINTENANCE;
-                table_add_row(&table, (const char *const[]){ host->name, host->state_text, devices,
-                                              is_away && !host->switching[0] ? NULL : outlook });
+                table_add_row(
+                        &table, (const char *const[]){ host->name, host->state_text, devices, outlook });
         }
         (void) puts("");
+        table_drop_empty_columns(&table);
         table_print(&table);
 }
 
@@ -83,6 +107,34 @@ static void print_maintenance(const Health *h) {
         output_line("%c%s: %s", toupper((unsigned char) p->cure[0]), p->cure + 1, commands);
 }
 
+/* Without a cure, since that of its cause must be the first one. */
+static void print_waiting(const Problems *all) {
+        for (size_t i = 0; i < all->n; i++) {
+                const Problem *p = all->list[i];
+
+                if (p->kind != PROBLEM_FENCE_WAITING)
+                        continue;
+                _cleanup_free_ char *title = problem_title(p->summary, p->host);
+                output_labelled(COLOUR_RED, "Blocked:", " %s", title);
+        }
+}
+
+static void print_problems(const Problems *all) {
+        _cleanup_free_ Problem **list = must(calloc(all->n + 1, sizeof(*list)));
+        Problems shown = { .list = list };
+
+        /* As an effect, a fence that waits would only repeat its line at the top. */
+        for (size_t i = 0; i < all->n; i++)
+                if (all->list[i]->kind != PROBLEM_FENCE_WAITING || !all->list[i]->root)
+                        list[shown.n++] = all->list[i];
+        if (shown.n > 0)
+                (void) puts("");
+        for (unsigned rank = 0; rank < RANK_MAX; rank++)
+                for (size_t i = 0; i < shown.n; i++)
+                        if (problem_rank(list[i]) == rank)
+                                problem_print(list[i], &shown);
+}
+
 static void print_text(const Health *h, const MemberHistory *history) {
         _cleanup_free_ char *transports = NULL;
 
@@ -91,6 +143,7 @@ static void print_text(const Health *h, const MemberHistory *history) {
                 return;
         }
         output_prose("%s", h->summary);
+        print_waiting(&h->problems);
         for (UnitId transport = 0; transport < _UNIT_TRANSPORT_MAX; transport++)
                 if (facts_have_transport(h->facts, transport))
                         text_append(&transports, ", ", transport_names[transport]);
@@ -102,12 +155,7 @@ static void print_text(const Health *h, const MemberHistory *history) {
                 print_members(h, history);
         if (h->hosts[0].if_lost != IF_LOST_NOT_SAID)
                 print_hosts(h);
-        if (h->problems.n > 0)
-                (void) puts("");
-        for (unsigned rank = 0; rank < RANK_MAX; rank++)
-                for (size_t i = 0; i < h->problems.n; i++)
-                        if (problem_rank(h->problems.list[i]) == rank)
-                                problem_print(h->problems.list[i], &h->problems);
+        print_problems(&h->problems);
 }
 
 static void put_member(json_object *object, const HealthMember *member, const MemberHistory *history) {

@@ -4,6 +4,7 @@
 #include "problems/problem.h"
 #include "util/command.h"
 #include "util/host-map.h"
+#include "util/waiting.h"
 
 #include <criterion/criterion.h>
 #include <criterion/redirect.h>
@@ -38,6 +39,17 @@ Test(output, a_shell_reads_a_quoted_name_back) {
                 cr_expect_eq(pclose(f), 0);
                 cr_expect_str_eq(got, want);
         }
+}
+
+Test(output, a_column_that_is_empty_in_every_row_is_dropped, .init = cr_redirect_stdout) {
+        _cleanup_(table_done) Table t = { .n_columns = 5 };
+
+        table_add_row(&t, (const char *const[]){ "A", "B", "C", "D", "E" });
+        table_add_row(&t, (const char *const[]){ NULL, "1", NULL, NULL, NULL });
+        table_add_row(&t, (const char *const[]){ NULL, "2", NULL, "3", NULL });
+        table_drop_empty_columns(&t);
+        table_print(&t);
+        cr_expect_str_eq(printed(), "B  D\n1  -\n2  3\n");
 }
 
 Test(output, a_posix_shell_reads_a_command_back) {
@@ -164,6 +176,25 @@ Test(output, a_terminal_gets_prose_in_its_width) {
         cr_expect_str_eq(text,
                 SENTENCE "\nthis host has no such\ndomain\nok  this host has no such\n    domain\n"
                          "a  this host has no such\n   domain\n");
+}
+
+Test(output, a_terminal_has_one_line_for_nested_waits_and_loses_it_afterwards, .timeout = 60) {
+        char text[256] = "";
+        int master, slave;
+
+        cr_assert_eq(openpty(&master, &slave, NULL, &(struct termios){}, NULL), 0);
+        cr_assert_eq(dup2(slave, STDERR_FILENO), STDERR_FILENO);
+        cr_assert_eq(setenv("TERM", "xterm", 1), 0);
+        Waiting outer = waiting_begin(0, "kvm2"), inner = waiting_begin(0, "ssh");
+        cr_expect_eq(inner.pid, 0);
+        for (size_t n = 0; !strchr(text, '\r'); n = strlen(text))
+                cr_assert_gt(read(master, text + n, sizeof(text) - 1 - n), 0);
+        waiting_done(&inner);
+        waiting_done(&outer);
+        cr_assert_eq(write(slave, "$", 1), 1);
+        for (size_t n = strlen(text); !strchr(text, '$'); n = strlen(text))
+                cr_assert_gt(read(master, text + n, sizeof(text) - 1 - n), 0);
+        cr_expect_str_eq(text, "\033[K\033[?7lWaiting for kvm2.\033[?7h\r\033[K$");
 }
 
 #define WEB1_UUID "6ee9d9e2-43a5-4e8c-a0f6-f4f9bd2e3a11"
