@@ -13,6 +13,10 @@ const COLOURS = {
     unresponsive: "fail", absent: "fail", failed: "fail", ambiguous: "fail", disabled: "fail",
 };
 
+// The journal's "lost" is the state that the table of hosts calls unresponsive.
+/** @type {Record<string, string | undefined>} */
+const RESULT_WORDS = { lost: "unresponsive" };
+
 // Every other result is a failure, also one that this page does not know.
 /** @type {Record<string, string | undefined>} */
 const RESULT_COLOURS = {
@@ -179,7 +183,7 @@ export function historyViews({ value, error }, filter) {
     const words = filter.toLowerCase().split(/\s+/);
     const rows = records
         .sort((a, b) => b.time - a.time || (b.time_usec || 0) - (a.time_usec || 0))
-        .map(r => [time(r.time), r.requester || NONE, r.action, r.target || NONE, r.result || "refused", r.reason || ""])
+        .map(r => [time(r.time), r.requester || NONE, r.action, r.target || NONE, RESULT_WORDS[r.result || ""] || r.result || "refused", r.reason || ""])
         .filter(cells => words.every(word => cells.some(cell => cell.toLowerCase().includes(word))));
     const colours = rows.map(cells => RESULT_COLOURS[cells[4]] || "fail");
     const views = [rows.length > 0

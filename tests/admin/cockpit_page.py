@@ -198,7 +198,7 @@ def outage(page):
     page.shows("the verdict names the fence that waits", "#verdict .alert.fail", "A cluster is waiting", "has been waiting since",
                "to fence web2", "an answer from kvm2")
     page.shows("and the risk of a confirmation", "#verdict", "destroys their data")
-    page.shows("the history has the loss", "#records", "host-state", "kvm2", "lost")
+    page.shows("the history has the loss", "#records", "host-state", "kvm2", "unresponsive")
     page.screenshot("outage")
 
 
