@@ -67,9 +67,17 @@ Empty fields are omitted.
 	middle if it exceeds 255 bytes; the log of its source has the full text.
 
 *FENCE_CAUSE*
-	On some denied, refused and cancelled records: _no-group_ (requester and target share none), _unknown-key_ (no key
-	verifies the packet), _different-key_ (wrong or no response to the challenge), _weak-hash_ (_MinimumHash=_), _not-local_
-	(_LocalGuestsOnly=_) or _no-challenge_ (the guest sent none, or the callback failed). Later releases may add values.
+	Why the request has not succeeded. Later releases may add values. A malformed request has none, and a forwarded one has it on the
+	host that was asked.
+
+	In the handshake: _unknown-key_ (no key verifies the packet), _different-key_ (wrong or no response to the challenge), _weak-hash_
+	(_MinimumHash=_), _not-local_ (_LocalGuestsOnly=_) or _no-challenge_ (the guest sent none, or the callback failed).
+
+	Denied: _no-group_ (requester and target share none), _no-action_ (_Actions=_), _protected_ (_Never=_), _unknown-node_, _unknown-domain_,
+	_node-conflict_ (several members have that node) or _rate-limit_.
+
+	Failed: _unidentified_ (the requester's domain), _not-found_, _ambiguous_, _disputed_ (the hosts or members differ about a node),
+	_unreachable_, _unproven_ (the domain may run elsewhere), _operation_ (the backend has failed), _busy_, _timeout_ or _requester-fenced_.
 
 *FENCE_PROOF*
 	How the domain was confirmed off. _pidfd_: the kernel reported the exit of QEMU. _signal_: the same, and QEMU was ended

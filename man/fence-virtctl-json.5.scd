@@ -444,6 +444,9 @@ Where an entry has several IDs, semicolons separate their meanings, in the same 
 *requests-not-served*
 	a member's requests arrive, and are refused or denied
 
+*last-fence-failed*
+	the last fence that the subject has asked for has failed: a failure for a wrong name, else a warning
+
 *device-map-outdated*
 	a member has another UUID than in the map that *add* has printed
 

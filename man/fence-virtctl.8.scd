@@ -65,8 +65,13 @@ _$NO\_COLOR_ is set.
 	until a request is served over that way, and again two hours after the last one. With _LocalGuestsOnly=no_, a connected host may
 	serve the member, so there is no failure. An obstacle beside an open way is a plain warning.
 
+	The status also shows the last failed fence of each authentic requester, over any transport. A node or domain that this host does
+	not know is a failure, until that requester fences a guest, or the file of a group changes. With any other cause, the first line says
+	_Ready, but_, until the target or the requester is fenced, or the executor is reloaded or restarted. A denial that the groups intend,
+	a failed query and a packet without a valid signature appear only in *doctor*.
+
 	It is also a failure if the latest requests of a member on this host were refused by _LocalGuestsOnly=_, denied although the
-	target is in its group, or could not be called back. That ends with a request that is served, with a reload, or after ten
+	target is in its group, or could not be called back. That ends with a request that is served, with a reload, or for a query after ten
 	minutes. Only signed requests count, from the member's port or MAC address, and not with the key of another group.
 
 	The verdict covers the whole site, so all connected hosts print the same first line. For this, each of them examines itself

@@ -2,7 +2,6 @@
 ctl_inc = include_directories('.')
 
 ctl_sources = files(
-        'doctor/activity.c',
         'doctor/configuration.c',
         'doctor/doctor.c',
         'doctor/hosts.c',

@@ -7,6 +7,7 @@ shared_dep = declare_dependency(include_directories: shared_inc, link_with: stat
         'agents/agent-run.c',
         'agents/fence-agents.c',
         'agents/power-conf.c',
+        'audit/cause.c',
         'basic/child.c',
         'basic/echo.c',
         'basic/ellipsize.c',

@@ -25,9 +25,22 @@ static void gather_libvirt(Gathering *g, CostlyFacts *costly) {
         costly->hook = hook_state(&hook_paths);
 }
 
+static void gather_histories(Gathering *g, CostlyFacts *costly) {
+        History *history = gathering_history(g);
+        const HostFacts *f = &g->facts;
+
+        if (!history)
+                return;
+        MemberHistory *all = gathering_keep(g, must(calloc(f->n_members + 1, sizeof(*all))));
+        for (size_t i = 0; i < f->n_members; i++)
+                if (facts_want_group(f, f->members[i].group))
+                        all[i] = history_of_member(history, f->members[i].uuid);
+        costly->history = all;
+}
+
 int doctor_load(Doctor *d, const char *group) {
         static CostlySource *const sources[] = { gather_libvirt, gather_configuration_check, gather_images,
-                gather_link_names, gather_activity };
+                gather_link_names, gather_histories };
         const HostFacts wanted = { .scope = SCOPE_SITE, .group = group, .costly = &d->costly };
         Gathering *g = NULL;
 

@@ -8,7 +8,6 @@
 
 typedef void CostlySource(Gathering *g, CostlyFacts *costly);
 
-CostlySource gather_activity; /* activity.c */
 CostlySource gather_configuration_check; /* configuration.c */
 CostlySource gather_images; /* images.c */
 CostlySource gather_link_names; /* hosts.c */

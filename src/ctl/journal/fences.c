@@ -5,13 +5,11 @@
 #include "util/output.h"
 
 #define RECENT_USEC (3600 * USEC_PER_SEC)
-/* No agent gives up sooner. A request that is cancelled earlier was answered by another host. */
-#define TIMEOUT_MIN_USEC (4 * USEC_PER_SEC)
 
 /* A refused request may come from anybody, and a multicast request also reaches the hosts that do not have its target. */
 bool fence_attempt_of(const HistoryRecord *record, FenceAttempt *ret) {
         if (history_record_may_repeat(record) || !record->result[0] || streq(record->result, "repeated") ||
-                (streq(record->result, "cancelled") && record->duration_usec < TIMEOUT_MIN_USEC))
+                (streq(record->result, "cancelled") && record->duration_usec < FENCE_TIMEOUT_MIN_USEC))
                 return false;
         *ret = (FenceAttempt){ .usec = record->usec,
                 .began_usec = record->usec - min_usec(record->duration_usec, record->usec),

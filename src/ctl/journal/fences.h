@@ -6,6 +6,9 @@
 #include "journal/history.h"
 #include "util/group-file.h"
 
+/* No agent gives up sooner. A request that is cancelled earlier was answered by another host. */
+#define FENCE_TIMEOUT_MIN_USEC (4 * USEC_PER_SEC)
+
 /* The end of one attempt of a guest to fence another. */
 typedef struct FenceAttempt {
         uint64_t usec, began_usec;

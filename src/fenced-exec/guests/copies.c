@@ -90,7 +90,7 @@ static void on_multicast_superseded(const uint8_t idempotency_key[static 16], vo
                 if (is_uncommitted_copy(session, idempotency_key))
                         session_cancel_uncommitted(session,
                                 "the guest has sent a newer request: another host has answered this one, or its agent is gone",
-                                NULL);
+                                FENCE_CAUSE_NONE);
         }
 }
 

@@ -85,7 +85,8 @@ static void record_unanswered(const MulticastRequest *m) {
         (void) snprintf(reason, sizeof(reason),
                 "%s, and the guest did not ask again: another host has answered it, or it is gone",
                 m->attempt.last_why);
-        fence_request_audit_rejection(dispatcher_of(m)->audit, &m->request, AUDIT_CANCELLED, reason, NULL);
+        fence_request_audit_rejection(
+                dispatcher_of(m)->audit, &m->request, AUDIT_CANCELLED, reason, FENCE_CAUSE_NONE);
 }
 
 /* The guest has stopped asking. If it had asked again after a failed callback, no other host had answered that copy either. */

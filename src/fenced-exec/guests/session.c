@@ -181,11 +181,11 @@ void session_refuse(Session *session, const char *reason) {
         if (!session->is_not_local || !is_spare_copy(session))
                 fence_request_audit_rejection(session->guests->dispatcher->audit, &session->request,
                         AUDIT_REFUSED, reason,
-                        session->is_not_local ? "not-local" : session->handshake.cause);
+                        session->is_not_local ? FENCE_CAUSE_NOT_LOCAL : session->handshake.cause);
         session_free(session);
 }
 
-void session_cancel_uncommitted(Session *session, const char *reason, const char *cause) {
+void session_cancel_uncommitted(Session *session, const char *reason, FenceCause cause) {
         if (!is_spare_copy(session) && !session_is_announcement(session) &&
                 !session_is_poll_or_cancel(session))
                 fence_request_audit_rejection(session->guests->dispatcher->audit, &session->request,
@@ -193,31 +193,31 @@ void session_cancel_uncommitted(Session *session, const char *reason, const char
         session_free(session);
 }
 
-/* Replaces *reason if the state of the handshake says more. Returns the value for FENCE_CAUSE, or NULL. */
-static const char *explain_abort(const Session *session, const char **reason) {
+/* Replaces *reason if the state of the handshake says more. */
+static FenceCause explain_abort(const Session *session, const char **reason) {
         HandshakeState state = session->handshake.state;
 
         if (session->keyless || (state != HANDSHAKE_OPENED && state != HANDSHAKE_PROVED))
-                return NULL;
+                return FENCE_CAUSE_NONE;
         if (session->hold_timer) {
                 *reason =
                         "the requester did not answer our challenge after another guest's fence, and may have been its target";
-                return NULL;
+                return FENCE_CAUSE_NONE;
         }
         /* Our agent may take several callbacks as far as our challenge. */
         bool may_have_lost = session->format == FORMAT_MULTICAST && !session->callback.is_sole &&
                              (state == HANDSHAKE_OPENED || session->handshake.fx2);
         if (may_have_lost) {
                 *reason = "the guest did not take our callback: another host has answered it, or it is gone";
-                return NULL;
+                return FENCE_CAUSE_NONE;
         }
         if (state == HANDSHAKE_PROVED) {
                 *reason = "the guest did not answer our challenge (different key or -C hash?)";
-                return "different-key";
+                return FENCE_CAUSE_DIFFERENT_KEY;
         }
         *reason =
                 "the guest sent no challenge (multicast: the callback failed or was rate limited; is 1229/tcp open on the guest?)";
-        return "no-challenge";
+        return FENCE_CAUSE_NO_CHALLENGE;
 }
 
 static bool has_started_operation(const Session *session) {
@@ -259,7 +259,7 @@ void session_abort(Session *session, const char *reason) {
                 multicast_callback_failed(
                         &session->guests->multicast, &copy, session->callback.deadline_usec);
         }
-        const char *cause = explain_abort(session, &reason);
+        FenceCause cause = explain_abort(session, &reason);
         if (!session->context) {
                 session_cancel_uncommitted(session, reason, cause);
                 return;

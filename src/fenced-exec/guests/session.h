@@ -110,8 +110,8 @@ bool session_deliver_reply(Session *session, const uint8_t *bytes, size_t size);
 /* The guest can no longer poll for this session's result. */
 void session_leave_announcement(Session *session);
 
-/* Audits a session without a request as cancelled, and frees it. cause: for FENCE_CAUSE, or NULL. */
-void session_cancel_uncommitted(Session *session, const char *reason, const char *cause);
+/* Audits a session without a request as cancelled, and frees it. */
+void session_cancel_uncommitted(Session *session, const char *reason, FenceCause cause);
 
 /* Audits the refusal and frees the session. A pending call gets BUS_ERROR_REFUSED. */
 void session_refuse(Session *session, const char *reason);

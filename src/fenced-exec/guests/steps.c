@@ -39,7 +39,7 @@ void session_report(Guests *guests, const Origin *origin, const char *reason) {
 
         if (random_bytes(request.id, sizeof(request.id)) >= 0)
                 fence_request_audit_rejection(
-                        guests->dispatcher->audit, &request, AUDIT_REFUSED, reason, NULL);
+                        guests->dispatcher->audit, &request, AUDIT_REFUSED, reason, FENCE_CAUSE_NONE);
 }
 
 /* A channel stays open after the reply, so delivery cannot be inferred from a hang-up. */

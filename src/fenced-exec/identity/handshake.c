@@ -5,7 +5,7 @@
 
 /* Keeps the other fields for the audit record. */
 static bool close_with_reason(
-        Handshake *handshake, const char **ret_reason, const char *cause, const char *reason) {
+        Handshake *handshake, const char **ret_reason, FenceCause cause, const char *reason) {
         handshake->state = HANDSHAKE_CLOSED;
         handshake->cause = cause;
         *ret_reason = reason;
@@ -24,14 +24,15 @@ bool handshake_open(Handshake *handshake, WireKind kind, const uint8_t packet[st
         const Keyring *keys, HashType minimum, HashType challenge_hash, const char **ret_reason) {
         *handshake = (Handshake){ .challenge_hash = challenge_hash };
         if (wire_decode_packet(packet, kind, &handshake->request) < 0)
-                return close_with_reason(handshake, ret_reason, NULL, "malformed packet");
+                return close_with_reason(handshake, ret_reason, FENCE_CAUSE_NONE, "malformed packet");
         handshake->fx2 = handshake->request.flags & WIRE_FLAG_FX2;
         const char *reason = too_weak(&handshake->request, handshake->fx2, minimum);
         if (reason)
-                return close_with_reason(handshake, ret_reason, "weak-hash", reason);
+                return close_with_reason(handshake, ret_reason, FENCE_CAUSE_WEAK_HASH, reason);
         handshake->key = keyring_find(keys, packet);
         if (!handshake->key)
-                return close_with_reason(handshake, ret_reason, "unknown-key", "no key verifies the packet");
+                return close_with_reason(
+                        handshake, ret_reason, FENCE_CAUSE_UNKNOWN_KEY, "no key verifies the packet");
         memcpy(handshake->packet, packet, sizeof(handshake->packet));
         handshake->state = HANDSHAKE_OPENED;
         return true;
@@ -61,10 +62,11 @@ bool handshake_prove(Handshake *handshake, const Keyring *keys,
         Fx2Transcript t;
 
         if (handshake->state != HANDSHAKE_OPENED)
-                return close_with_reason(handshake, ret_reason, NULL, "the challenge is out of sequence");
+                return close_with_reason(
+                        handshake, ret_reason, FENCE_CAUSE_NONE, "the challenge is out of sequence");
         const char *reason = bad_challenge(handshake, keys, guest_challenge);
         if (reason)
-                return close_with_reason(handshake, ret_reason, NULL, reason);
+                return close_with_reason(handshake, ret_reason, FENCE_CAUSE_NONE, reason);
         memcpy(handshake->guest_challenge, guest_challenge, sizeof(handshake->guest_challenge));
         auth_host_challenge(handshake->key->auth, random, handshake->challenge);
         if (handshake->fx2) {
@@ -72,8 +74,8 @@ bool handshake_prove(Handshake *handshake, const Keyring *keys,
                 fx2_host_proof(handshake->key->auth, &t, response);
         } else if (auth_respond(handshake->key->auth, handshake->challenge_hash, guest_challenge, response) <
                    0)
-                return close_with_reason(
-                        handshake, ret_reason, NULL, "the challenge cannot be answered without a hash");
+                return close_with_reason(handshake, ret_reason, FENCE_CAUSE_NONE,
+                        "the challenge cannot be answered without a hash");
         memcpy(ret_response, response, sizeof(response));
         memcpy(ret_challenge, handshake->challenge, sizeof(handshake->challenge));
         handshake->state = HANDSHAKE_PROVED;
@@ -95,9 +97,10 @@ static bool answers_challenge(
 bool handshake_commit(
         Handshake *handshake, const uint8_t guest_response[static WIRE_MAC_SIZE], const char **ret_reason) {
         if (handshake->state != HANDSHAKE_PROVED)
-                return close_with_reason(handshake, ret_reason, NULL, "the response is out of sequence");
+                return close_with_reason(
+                        handshake, ret_reason, FENCE_CAUSE_NONE, "the response is out of sequence");
         if (!answers_challenge(handshake, guest_response))
-                return close_with_reason(handshake, ret_reason, "different-key",
+                return close_with_reason(handshake, ret_reason, FENCE_CAUSE_DIFFERENT_KEY,
                         "wrong response to the challenge: the guest uses a different key or hash");
         handshake->state = HANDSHAKE_COMMITTED;
         return true;

@@ -12,6 +12,7 @@
  * challenges, non-canonical packets and challenges that would get a packet signed; the caller checks replays and
  * policy. */
 
+#include "audit/cause.h"
 #include "identity/keyring.h"
 #include "protocol/auth.h"
 #include "protocol/wire.h"
@@ -26,7 +27,7 @@ typedef enum HandshakeState {
 
 typedef struct Handshake {
         HandshakeState state;
-        const char *cause; /* FENCE_CAUSE of a refusal, or NULL */
+        FenceCause cause; /* of a refusal */
         Request request; /* valid from OPENED on */
         bool fx2; /* from OPENED on */
         uint8_t packet[WIRE_PACKET_SIZE];

@@ -128,7 +128,7 @@ static void check_nodes_with_peers(RequestContext *request) {
         if (look_up_next_node(request))
                 return;
         if (request->dispute[0])
-                request_fail(request, request->dispute, "ambiguous");
+                request_fail(request, request->dispute, FENCE_CAUSE_DISPUTED);
         else
                 monitor_succeed(request);
 }
@@ -193,7 +193,7 @@ static void on_member_looked_up(const QueryResult *result, void *userdata) {
         ellipsize(reason, sizeof(reason),
                 "the member %s cannot be fenced: no host has that domain. For the cure, run: fence-virtctl",
                 member);
-        request_fail(request, reason, "not-found");
+        request_fail(request, reason, FENCE_CAUSE_NOT_FOUND);
 }
 
 static void on_monitor_listed(const QueryResult *result, void *userdata) {
@@ -207,7 +207,7 @@ static void on_monitor_listed(const QueryResult *result, void *userdata) {
 
         request->query = NULL;
         if (request->node.is_target && finds_node_fault(request, *result, reason)) {
-                request_fail(request, reason, "ambiguous");
+                request_fail(request, reason, FENCE_CAUSE_DISPUTED);
                 return;
         }
         for (ListCursor c = { result->records, result->n_records }; !found && list_next(&c);)
@@ -225,7 +225,7 @@ static void on_monitor_listed(const QueryResult *result, void *userdata) {
         (void) snprintf(reason, sizeof(reason),
                 "none of the domains that the requester may fence exists. %s",
                 result->last_error[0] ? result->last_error : "For the cause, run: fence-virtctl");
-        request_fail(request, reason, "not-found");
+        request_fail(request, reason, FENCE_CAUSE_NOT_FOUND);
 }
 
 /* Pacemaker stops a device whose monitor fails, so it fails only if a local backend does not answer, if a node cannot be translated, is disputed or has no domain,
@@ -239,7 +239,7 @@ void request_reply_monitor(const QueryResult *result, void *userdata) {
 
         request->query = NULL;
         if (result->n_answered < result->n_asked)
-                request_fail(request, result->last_error, "unreachable");
+                request_fail(request, result->last_error, FENCE_CAUSE_UNREACHABLE);
         else if ((!request->node.is_target && monitor_knows_target(request)) ||
                  query_new(request->backends, &list, false, on_monitor_listed, request, &request->query) < 0)
                 monitor_succeed(request);

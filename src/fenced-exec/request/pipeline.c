@@ -193,9 +193,10 @@ static void execute_step(RequestContext *request, Step step, const char *why) {
         else if (step == STEP_REPLY_OFF)
                 request_reply_off(request);
         else
-                request_fail(request, why ? why : "cannot prove that the domain runs on no host", "failed");
+                request_fail(request, why ? why : "cannot prove that the domain runs on no host",
+                        FENCE_CAUSE_UNPROVEN);
         if (r < 0)
-                request_fail(request, too_many_requests, "failed");
+                request_fail(request, too_many_requests, FENCE_CAUSE_BUSY);
 }
 
 /* The absence proof or the start lock has failed. */
@@ -328,7 +329,7 @@ static void reply_rate_limited(RequestContext *request, FenceLimitVerdict verdic
 
         if (fence_limit_should_report(request->dispatcher->fence_limit, verdict, now_usec(request)))
                 request_record(request, AUDIT_STORM, NULL, reason, NULL, NULL);
-        request_record(request, AUDIT_DENIED, "deny", reason, "denied", NULL);
+        request_record_failure(request, FENCE_CAUSE_RATE_LIMIT, reason);
         request->allowed = false;
         request_reply(request, REPLY_FAILURE);
 }
@@ -356,7 +357,7 @@ static void submit_operation(RequestContext *request, Backend *backend) {
         OperationReady ready = request->ready ? on_forwarded_ready : needs_lock ? on_ready_to_start : NULL;
         if (operation_join(dispatcher->operations, fence, backend, wants_labels(request), ready,
                     on_operation_done, request, &request->waiter) < 0)
-                request_fail(request, "too many operations are in progress", "failed");
+                request_fail(request, "too many operations are in progress", FENCE_CAUSE_BUSY);
         else
                 waiter_settle(request->waiter);
 }
@@ -405,7 +406,8 @@ static void on_domain_terminated(const char *uuid, void *userdata) {
         RequestContext *request;
 
         while ((request = find_unsubmitted_request_from(userdata, uuid)))
-                request_fail(request, "the requester was fenced before the operation started", "cancelled");
+                request_fail(request, "the requester was fenced before the operation started",
+                        FENCE_CAUSE_REQUESTER_FENCED);
 }
 
 static void record_lookup(RequestContext *request, const QueryResult *result) {
@@ -484,7 +486,7 @@ static void on_resolved(const QueryResult *result, void *userdata) {
         if (must_wait_for_earlier_attempt(request, result)) {
                 if (retry_at(request, now_usec(request) + INTENT_LOG_POLL_USEC,
                             "an earlier attempt has yet to record its kill") < 0)
-                        request_fail(request, too_many_requests, "failed");
+                        request_fail(request, too_many_requests, FENCE_CAUSE_BUSY);
                 return;
         }
         if (resume_earlier_attempt(request))
@@ -495,11 +497,14 @@ static void on_resolved(const QueryResult *result, void *userdata) {
                 inventory_find(&request->dispatcher->inventory, request->fence.target, &known))
                 found.cached = &known;
         if (!authorized && !is_allowed(request, &found, &reason)) {
-                request_deny_delayed(request, &reason);
+                bool is_known = found.domain || found.cached || result->outcome == RESOLVE_AMBIGUOUS ||
+                                result->outcome == RESOLVE_TWICE;
+
+                request_deny_delayed(request, &reason, is_known);
                 return;
         }
         if (request_node_is_disputed(request, result)) {
-                request_fail(request, request->dispute, "ambiguous");
+                request_fail(request, request->dispute, FENCE_CAUSE_DISPUTED);
                 return;
         }
         request_compare_node(request, result->domain ?: found.cached ? &found.cached->domain : NULL);
@@ -531,7 +536,7 @@ static void on_resolved(const QueryResult *result, void *userdata) {
                 request_fail_unreachable(request, result);
                 break;
         case STEP_FAIL_AMBIGUOUS:
-                request_fail(request, resolve_outcome_reason(result->outcome), "ambiguous");
+                request_fail(request, resolve_outcome_reason(result->outcome), FENCE_CAUSE_AMBIGUOUS);
                 break;
         default:
                 execute_step(request, step, NULL);
@@ -550,7 +555,7 @@ static void on_cached_status(const QueryResult *result, void *userdata) {
         if (runs && find_namesakes(request) == NAMESAKES_NONE)
                 on_resolved(result, request);
         else if (start_query(request) < 0)
-                request_fail(request, too_many_requests, "failed");
+                request_fail(request, too_many_requests, FENCE_CAUSE_BUSY);
 }
 
 static TaskRequest task_request_of(const RequestContext *request) {
@@ -600,7 +605,7 @@ static int start_query(RequestContext *request) {
 }
 
 static int fail_as_busy(RequestContext *request) {
-        request_record(request, AUDIT_FAILED, "allow", too_many_requests, "failed", NULL);
+        request_record_failure(request, FENCE_CAUSE_BUSY, too_many_requests);
         return request_reply_at(request, REPLY_FAILURE, request->start_usec);
 }
 
@@ -616,7 +621,7 @@ static int translate_and_proceed(RequestContext *request, const QueryResult *lis
 
         if (request_translate_node(request, list, &reason))
                 return request_proceed(request);
-        request_record(request, AUDIT_DENIED, "deny", reason.text, "denied", NULL);
+        request_record_failure(request, FENCE_CAUSE_NODE_CONFLICT, reason.text);
         return request_reply_at(request, REPLY_DENIED, request->start_usec);
 }
 
@@ -627,7 +632,7 @@ static void on_members_listed(const QueryResult *result, void *userdata) {
         if (result->n_answered == 0)
                 request_fail(request,
                         "cannot list the members to find the node. With a pair in Nodes= for each member, no list is needed",
-                        "unreachable");
+                        FENCE_CAUSE_UNREACHABLE);
         else if (translate_and_proceed(request, result) < 0)
                 request_reply(request, REPLY_FAILURE);
 }
@@ -650,12 +655,12 @@ static int request_start(RequestContext *request) {
 
         if (requester->unknown[0]) {
                 if (action != ACTION_NULL)
-                        request_record(request, AUDIT_FAILED, NULL, requester->unknown, "failed", NULL);
+                        request_record_failure(request, FENCE_CAUSE_UNIDENTIFIED, requester->unknown);
                 return request_reply_at(request, REPLY_FAILURE, request->start_usec);
         }
         if (policy_check_requester(request->initial_policy, requester, action, &reason) != VERDICT_ALLOW ||
                 policy_check_requester(current_policy, requester, action, &reason) != VERDICT_ALLOW) {
-                request_record_denial(request, &reason);
+                request_record_denial(request, &reason, true);
                 return request_reply_at(request, REPLY_DENIED, request->start_usec);
         }
         /* fence_virtd replies with failure. Agents send this first to synchronize a serial line. It is not recorded, so

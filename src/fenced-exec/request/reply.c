@@ -71,27 +71,80 @@ void request_set_state(RequestContext *request, RequestState state) {
 
 void request_record(const RequestContext *request, AuditKind kind, const char *decision, const char *reason,
         const char *result, const char *proof) {
+        assert(kind != AUDIT_DENIED && kind != AUDIT_FAILED && kind != AUDIT_CANCELLED);
         if (request->origin != REQUEST_UNRECORDED)
-                fence_request_audit(
-                        request->dispatcher->audit, &request->fence, kind, decision, reason, result, proof);
+                fence_request_audit(request->dispatcher->audit, &request->fence, kind, decision, reason,
+                        result, proof, FENCE_CAUSE_NONE);
 }
 
-void request_record_denial(const RequestContext *request, const Reason *reason) {
+typedef struct Failure {
+        AuditKind kind;
+        const char *decision, *result;
+} Failure;
+
+static Failure failure_of(FenceCause cause) {
+        switch (cause) {
+        case FENCE_CAUSE_NO_GROUP:
+        case FENCE_CAUSE_NO_ACTION:
+        case FENCE_CAUSE_PROTECTED:
+        case FENCE_CAUSE_UNKNOWN_NODE:
+        case FENCE_CAUSE_UNKNOWN_DOMAIN:
+        case FENCE_CAUSE_NODE_CONFLICT:
+        case FENCE_CAUSE_RATE_LIMIT:
+                return (Failure){ AUDIT_DENIED, "deny", "denied" };
+        case FENCE_CAUSE_UNIDENTIFIED:
+                return (Failure){ AUDIT_FAILED, NULL, "failed" };
+        case FENCE_CAUSE_NOT_FOUND:
+                return (Failure){ AUDIT_FAILED, "allow", "not-found" };
+        case FENCE_CAUSE_AMBIGUOUS:
+        case FENCE_CAUSE_DISPUTED:
+                return (Failure){ AUDIT_FAILED, "allow", "ambiguous" };
+        case FENCE_CAUSE_UNREACHABLE:
+                return (Failure){ AUDIT_FAILED, "allow", "unreachable" };
+        case FENCE_CAUSE_TIMEOUT:
+                return (Failure){ AUDIT_CANCELLED, NULL, "cancelled" };
+        case FENCE_CAUSE_REQUESTER_FENCED:
+                return (Failure){ AUDIT_FAILED, "allow", "cancelled" };
+        default:
+                return (Failure){ AUDIT_FAILED, "allow", "failed" };
+        }
+}
+
+/* Only the host that was asked learns whether a later attempt succeeds, so the status of this one must not show the failure. */
+void request_record_failure(const RequestContext *request, FenceCause cause, const char *reason) {
+        const Failure failure = failure_of(cause);
+        bool is_forwarded = request->origin == REQUEST_FORWARDED && cause != FENCE_CAUSE_NO_GROUP;
+
+        assert(cause != FENCE_CAUSE_NONE);
+        if (request->origin != REQUEST_UNRECORDED)
+                fence_request_audit(request->dispatcher->audit, &request->fence, failure.kind,
+                        failure.decision, reason, failure.result, NULL,
+                        is_forwarded ? FENCE_CAUSE_NONE : cause);
+}
+
+static FenceCause cause_of_denial(const RequestContext *request, const Reason *reason, bool is_known) {
+        if (reason->by_never)
+                return FENCE_CAUSE_PROTECTED;
+        if (reason->group[0])
+                return FENCE_CAUSE_NO_ACTION;
+        if (reason->by_nodes || (!is_known && request->node.is_target))
+                return FENCE_CAUSE_UNKNOWN_NODE;
+        return is_known ? FENCE_CAUSE_NO_GROUP : FENCE_CAUSE_UNKNOWN_DOMAIN;
+}
+
+void request_record_denial(const RequestContext *request, const Reason *reason, bool is_known) {
         static const char outdated[] =
                 ". But the files have changed since they were loaded; run systemctl reload fence-virt-exec";
         char text[sizeof((Reason){}.text) + 128];
 
-        if (request->origin == REQUEST_UNRECORDED)
-                return;
         (void) snprintf(text, sizeof(text), "%s%s", reason->text,
                 request->dispatcher->rules.outdated ? outdated : "");
-        fence_request_audit_rejection(request->dispatcher->audit, &request->fence, AUDIT_DENIED, text,
-                reason->by_never || reason->group[0] ? NULL : "no-group");
+        request_record_failure(request, cause_of_denial(request, reason, is_known), text);
 }
 
 RequestContext *request_cancel(RequestContext *request, const char *reason) {
         if (request->state != REQUEST_DELAYED)
-                request_record(request, AUDIT_CANCELLED, NULL, reason, "cancelled", NULL);
+                request_record_failure(request, FENCE_CAUSE_TIMEOUT, reason);
         return request_free(request);
 }
 
@@ -157,8 +210,8 @@ int request_reply_at(RequestContext *request, Reply reply, uint64_t usec) {
                 on_reply_timer, request);
 }
 
-void request_fail(RequestContext *request, const char *reason, const char *result) {
-        request_record(request, AUDIT_FAILED, "allow", reason, result, NULL);
+void request_fail(RequestContext *request, const char *reason, FenceCause cause) {
+        request_record_failure(request, cause, reason);
         request_reply_with(request, &(RequestResult){ .reply = REPLY_FAILURE, .reason = reason });
 }
 
@@ -197,8 +250,11 @@ void request_reply_off(RequestContext *request) {
 void request_reply_status(RequestContext *request, const QueryResult *result, const char *allowed_by) {
         Outcome outcome = outcome_of_status(result->lookups[request->decision.index].power);
 
-        request_record(request, outcome.kind, "allow",
-                outcome.kind == AUDIT_FAILED ? result->last_error : allowed_by, outcome.result, NULL);
+        if (outcome.kind == AUDIT_FAILED)
+                fence_request_audit(request->dispatcher->audit, &request->fence, outcome.kind, "allow",
+                        result->last_error, outcome.result, NULL, FENCE_CAUSE_UNPROVEN);
+        else
+                request_record(request, outcome.kind, "allow", allowed_by, outcome.result, NULL);
         request_reply(request, outcome.reply);
 }
 
@@ -222,7 +278,7 @@ void request_reply_not_found(RequestContext *request, const CachedLocation *know
                 (void) snprintf(hinted, sizeof(hinted), "%s. %s", reason, hint);
                 reason = hinted;
         }
-        request_record(request, AUDIT_FAILED, "allow", reason, "not-found", NULL);
+        request_record_failure(request, FENCE_CAUSE_NOT_FOUND, reason);
         request_reply_with(
                 request, &(RequestResult){ .reply = REPLY_FAILURE, .reason = reason, .event = &event });
 }
@@ -242,14 +298,15 @@ void request_fail_unreachable(RequestContext *request, const QueryResult *result
         (void) snprintf(reason, sizeof(reason), "%s%s%s%s",
                 request->decision.killed ? "Killed, but a duplicate may be running: " : "", sentence,
                 backend->remedy[0] ? ". " : "", backend->remedy);
-        request_fail(request, reason, request->decision.killed ? "failed" : "unreachable");
+        request_fail(
+                request, reason, request->decision.killed ? FENCE_CAUSE_UNPROVEN : FENCE_CAUSE_UNREACHABLE);
 }
 
-void request_deny_delayed(RequestContext *request, const Reason *reason) {
+void request_deny_delayed(RequestContext *request, const Reason *reason, bool is_known) {
         uint64_t passed = event_now(request->dispatcher->event) - request->start_usec;
         uint64_t delay = (passed / REQUEST_GRID_USEC + 1) * REQUEST_GRID_USEC;
 
-        request_record_denial(request, reason);
+        request_record_denial(request, reason, is_known);
         if (request_reply_at(request, REPLY_DENIED, request->start_usec + delay) < 0)
                 request_reply(request, REPLY_DENIED);
 }
@@ -264,7 +321,7 @@ void request_reply_list(const QueryResult *result, void *userdata) {
 
         request->query = NULL;
         if (result->n_answered == 0) {
-                request_fail(request, result->last_error, "unreachable");
+                request_fail(request, result->last_error, FENCE_CAUSE_UNREACHABLE);
                 return;
         }
 
@@ -272,7 +329,7 @@ void request_reply_list(const QueryResult *result, void *userdata) {
                 list_build(list.records, list.n_records, request->initial_policy,
                         request->dispatcher->rules.policy, &request->fence.requester,
                         request->node.is_target ? LIST_NODES : LIST_DOMAINS, &records, &n) < 0) {
-                request_fail(request, "failed to build the domain list", "failed");
+                request_fail(request, "failed to build the domain list", FENCE_CAUSE_BUSY);
                 return;
         }
         (void) snprintf(reason, sizeof(reason), "%zu of %zu domains are shown%s%s%s", n,

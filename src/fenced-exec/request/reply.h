@@ -66,15 +66,19 @@ DEFINE_CLEANUP(RequestContext *, request_free)
 
 void request_set_state(RequestContext *request, RequestState state);
 
+/* Any other record. */
 void request_record(const RequestContext *request, AuditKind kind, const char *decision, const char *reason,
         const char *result, const char *proof);
-void request_record_denial(const RequestContext *request, const Reason *reason);
+/* The record of a request that is denied, fails or is cancelled. The cause decides which. */
+void request_record_failure(const RequestContext *request, FenceCause cause, const char *reason);
+/* For a denial by the policy. is_known: a domain was found, or none was looked for. */
+void request_record_denial(const RequestContext *request, const Reason *reason, bool is_known);
 
 /* Each of these finishes and frees the request. */
 void request_reply(RequestContext *request, Reply reply);
 void request_reply_with(RequestContext *request, RequestResult *result);
 /* These also write the audit record. */
-void request_fail(RequestContext *request, const char *reason, const char *result);
+void request_fail(RequestContext *request, const char *reason, FenceCause cause);
 
 void request_reply_off(RequestContext *request);
 void request_reply_status(RequestContext *request, const QueryResult *result, const char *allowed_by);
@@ -84,7 +88,7 @@ void request_fail_unreachable(RequestContext *request, const QueryResult *result
 /* Replies at usec (CLOCK_MONOTONIC). Returns a negative errno if that cannot be scheduled. */
 int request_reply_at(RequestContext *request, Reply reply, uint64_t usec);
 /* Writes the audit record, and replies at the next multiple of REQUEST_GRID_USEC. */
-void request_deny_delayed(RequestContext *request, const Reason *reason);
+void request_deny_delayed(RequestContext *request, const Reason *reason, bool is_known);
 
 /* The QueryDone callback of the LIST of a list request. userdata: the RequestContext. */
 void request_reply_list(const QueryResult *result, void *userdata);

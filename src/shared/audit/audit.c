@@ -238,7 +238,7 @@ static void fill_fields(const AuditRecord *r, uint64_t suppressed, uint64_t lost
         add_text(f, "FENCE_DECISION", r->decision);
         if (is_given(r->reason))
                 add_field(f, "FENCE_REASON", r->reason, AUDIT_REASON_MAX);
-        add_text(f, "FENCE_CAUSE", r->cause);
+        add_text(f, "FENCE_CAUSE", fence_cause_names[r->cause]);
         add_text(f, "FENCE_RESULT", r->result);
         add_text(f, "FENCE_BACKEND", r->backend);
         add_text(f, "FENCE_PROOF", r->proof);

@@ -4,6 +4,7 @@
 /* Writes one structured journal record for each decision (journalctl -t fence-virt). Each kind has
  * a MESSAGE_ID, whose text in the catalog tells the operator what to do. */
 
+#include "audit/cause.h"
 #include "protocol/action.h"
 
 #include <sys/uio.h>
@@ -45,7 +46,7 @@ typedef struct AuditRecord {
         const char *target_uuid;
         const char *decision; /* FENCE_DECISION: allow, deny, refuse */
         const char *reason; /* FENCE_REASON: one sentence */
-        const char *cause; /* FENCE_CAUSE: the ID of a reason that has a known cure */
+        FenceCause cause; /* FENCE_CAUSE */
         const char *result; /* FENCE_RESULT: off-proven, already-off, on, status-on, failed, ... */
         const char *backend; /* FENCE_BACKEND: libvirt */
         const char *proof; /* FENCE_PROOF: pidfd, state */

@@ -44,17 +44,18 @@ static AuditRecord record_of(const FenceRequest *request, AuditKind kind, const 
 }
 
 void fence_request_audit(Audit *audit, const FenceRequest *request, AuditKind kind, const char *decision,
-        const char *reason, const char *result, const char *proof) {
+        const char *reason, const char *result, const char *proof, FenceCause cause) {
         AuditRecord record = record_of(request, kind, reason);
 
         record.decision = decision;
         record.result = result;
         record.proof = proof;
+        record.cause = cause;
         audit_write(audit, &record, now_boottime());
 }
 
 void fence_request_audit_rejection(
-        Audit *audit, const FenceRequest *request, AuditKind kind, const char *reason, const char *cause) {
+        Audit *audit, const FenceRequest *request, AuditKind kind, const char *reason, FenceCause cause) {
         AuditRecord record = record_of(request, kind, reason);
 
         record.decision = kind == AUDIT_DENIED ? "deny" : kind == AUDIT_REFUSED ? "refuse" : NULL;

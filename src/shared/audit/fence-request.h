@@ -92,10 +92,10 @@ const char *requester_uuid(const Requester *r);
 
 /* Writes one audit record for a request. Strings may be NULL. */
 void fence_request_audit(Audit *a, const FenceRequest *f, AuditKind kind, const char *decision,
-        const char *reason, const char *result, const char *proof);
-/* The same for AUDIT_DENIED, AUDIT_REFUSED and AUDIT_CANCELLED. cause: see FENCE_CAUSE in fence-virt-journal(7). */
+        const char *reason, const char *result, const char *proof, FenceCause cause);
+/* The same for AUDIT_DENIED, AUDIT_REFUSED and AUDIT_CANCELLED. */
 void fence_request_audit_rejection(
-        Audit *a, const FenceRequest *f, AuditKind kind, const char *reason, const char *cause);
+        Audit *a, const FenceRequest *f, AuditKind kind, const char *reason, FenceCause cause);
 
 /* True if the request repeats the one with this idempotency key, whose target died at dead_usec, within REPEAT_USEC. */
 #define REPEAT_USEC (120 * USEC_PER_SEC)

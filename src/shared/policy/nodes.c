@@ -10,7 +10,7 @@ enum { SHOWN = 40 }; /* bytes of a name in a reason, which has a fixed size */
 static _printf_(2, 3) void set_reason(Reason *ret, const char *format, ...) {
         va_list ap;
 
-        *ret = (Reason){};
+        *ret = (Reason){ .by_nodes = true };
         va_start(ap, format);
         (void) vsnprintf(ret->text, sizeof(ret->text), format, ap);
         va_end(ap);

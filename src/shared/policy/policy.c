@@ -336,7 +336,7 @@ static _printf_(4, 5) Verdict
 
         if (!ret)
                 return v;
-        ret->by_labels_flaw = ret->by_never = false;
+        ret->by_labels_flaw = ret->by_never = ret->by_nodes = false;
         ret->domain = (PolicyDomain){};
         COPY_STRING(ret->group, group);
         va_start(ap, format);

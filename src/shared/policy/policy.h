@@ -39,6 +39,7 @@ typedef struct Reason {
         char text[192];
         bool by_labels_flaw; /* denied only because the labels may be incomplete */
         bool by_never; /* denied by Never=, also in that case */
+        bool by_nodes; /* the node's name does not lead to that domain alone; see nodes.h */
         PolicyDomain domain; /* the argument of policy_check(), borrowed; otherwise all NULL */
 } Reason;
 

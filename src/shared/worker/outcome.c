@@ -49,8 +49,25 @@ Outcome outcome_of_status(PowerState power) {
         }
 }
 
+static FenceCause cause_of_failure(WorkerResult result) {
+        switch (result) {
+        case WORKER_UNREACHABLE:
+                return FENCE_CAUSE_UNREACHABLE;
+        case WORKER_NOT_FOUND:
+                return FENCE_CAUSE_NOT_FOUND;
+        case WORKER_AMBIGUOUS:
+                return FENCE_CAUSE_AMBIGUOUS;
+        case WORKER_CANCELLED:
+        case WORKER_UNFINISHED:
+                return FENCE_CAUSE_TIMEOUT;
+        default:
+                return FENCE_CAUSE_OPERATION;
+        }
+}
+
 void outcome_record(Audit *a, const FenceRequest *request, const WorkerEvent *result) {
         Outcome o = outcome_of_operation((Action) request->action, (WorkerResult) result->result);
 
-        fence_request_audit(a, request, o.kind, "allow", result->message, o.result, result->proof);
+        fence_request_audit(a, request, o.kind, "allow", result->message, o.result, result->proof,
+                o.kind == AUDIT_DONE ? FENCE_CAUSE_NONE : cause_of_failure((WorkerResult) result->result));
 }

@@ -131,7 +131,8 @@ static inline void fixture_set_up(void) {
                 .members = fixture.members,
                 .systemd.has_answered = true,
                 .configuration = { &fixture.settings, true, { fixture.files, 1 } },
-                .network = { fixture.links, .requests = fixture.requests },
+                .network = { fixture.links },
+                .requests = fixture.requests,
                 .hook = HOOK_ACTIVE,
         };
         for (UnitId id = 0; id < _UNIT_MAX; id++)

@@ -27,6 +27,7 @@ ctl_tests = {
         'loss-cures': [ctl_dep],
         'rules': [ctl_dep],
         'rules-network': [ctl_dep],
+        'rules-requests': [ctl_dep],
 }
 ctl_args = ['-DIMPORT_DIR="@0@"'.format(meson.project_source_root() / 'tests/data/import'),
             '-DFAKE_PROGRAM="@0@"'.format(meson.current_source_dir() / 'fake-program'),

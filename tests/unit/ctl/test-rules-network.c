@@ -103,18 +103,23 @@ static void firewalld(const char *zone, const char *zone_ports, const char *poli
 
 #define OPEN "['1229','tcp']"
 
+/* Keeps the newest first. */
 static SeenRequest *see(
-        RequestOutcome outcome, UnitId listener, const char *link, const char *mac, unsigned seconds_ago) {
-        SeenRequest *request = &fixture.requests[f->network.n_requests++];
+        FenceCause cause, UnitId listener, const char *link, const char *mac, unsigned seconds_ago) {
+        uint64_t usec = NOW - seconds_ago * USEC_PER_SEC;
+        SeenRequest *request = &fixture.requests[f->n_requests++];
 
-        *request = (SeenRequest){ outcome, listener, NOW - seconds_ago * USEC_PER_SEC, link_of(link)->index,
-                mac, "", "default", "web2", "why" };
+        for (; request > fixture.requests && request[-1].end_usec < usec; request--)
+                *request = request[-1];
+        *request = (SeenRequest){ cause == FENCE_CAUSE_NONE ? REQUEST_SERVED : REQUEST_REFUSED, listener,
+                usec, link_of(link)->index, mac, "", "default", "web2", "why", cause, "10.0.0.1", "status",
+                "", usec };
         return request;
 }
 
 static SeenRequest *refuse_web1(void) {
         (void) use_bridge(UNIT_MULTICAST);
-        return see(REQUEST_NOT_LOCAL, UNIT_MULTICAST, "br0", MAC1, 60);
+        return see(FENCE_CAUSE_NOT_LOCAL, UNIT_MULTICAST, "br0", MAC1, 60);
 }
 
 /* The group has no Sources=, and each guest has the filter. */
@@ -176,29 +181,30 @@ FINDS(default_allow_needs_only_one_requester, PROBLEM_FIREWALL_BLOCKS_IPTABLES, 
         add_link("br1", LINK_BRIDGE, NULL, NULL)->has_ipv4 = true; link_of("vnet2")->master = link_of("br1")->index; iptables("-A INPUT -i br1 -j DROP"))
 
 /* A request that was served ends a guess */
-FINDS_NOTHING(a_doubtful_firewall_has_let_one_pass, use_bridge(UNIT_TCP); iptables(MAY_DROP); see(REQUEST_SERVED, UNIT_TCP, "br0", "", 60))
-FINDS(one_over_another_link_proves_nothing, PROBLEM_FIREWALL_BLOCKS_IPTABLES, LIMITS, "br0", use_bridge(UNIT_TCP); iptables(MAY_DROP); see(REQUEST_SERVED, UNIT_TCP, "eth0", "", 60))
+FINDS_NOTHING(a_doubtful_firewall_has_let_one_pass, use_bridge(UNIT_TCP); iptables(MAY_DROP); see(FENCE_CAUSE_NONE, UNIT_TCP, "br0", "", 60))
+FINDS(one_over_another_link_proves_nothing, PROBLEM_FIREWALL_BLOCKS_IPTABLES, LIMITS, "br0", use_bridge(UNIT_TCP); iptables(MAY_DROP); see(FENCE_CAUSE_NONE, UNIT_TCP, "eth0", "", 60))
 FINDS(one_over_another_transport_proves_nothing, PROBLEM_FIREWALL_BLOCKS_IPTABLES, LIMITS, "br0",
-        use_bridge(UNIT_TCP); iptables(MAY_DROP); see(REQUEST_SERVED, UNIT_MULTICAST, "br0", MAC1, 60))
-FINDS(a_firewall_was_closed_since, PROBLEM_FIREWALL_BLOCKS_IPTABLES, FAILS, "br0", use_bridge(UNIT_TCP); iptables(DROPS); see(REQUEST_SERVED, UNIT_TCP, "br0", MAC1, 60))
-FINDS_NOTHING(a_second_card_of_the_host_is_on_the_network, use_bridge(UNIT_MULTICAST)->has_ipv4 = false; add_uplink(); see(REQUEST_SERVED, UNIT_MULTICAST, "eth0", MAC1, 60))
-FINDS_NOTHING(a_switch_reflects_macvtap, use_macvtap(UNIT_MULTICAST); see(REQUEST_SERVED, UNIT_MULTICAST, "eth0", MAC2, 60))
-FINDS_NOTHING(a_router_reflects_macvtap, use_macvtap(UNIT_TCP); see(REQUEST_SERVED, UNIT_TCP, "eth0", "", 60))
+        use_bridge(UNIT_TCP); iptables(MAY_DROP); see(FENCE_CAUSE_NONE, UNIT_MULTICAST, "br0", MAC1, 60))
+FINDS(a_firewall_was_closed_since, PROBLEM_FIREWALL_BLOCKS_IPTABLES, FAILS, "br0", use_bridge(UNIT_TCP); iptables(DROPS); see(FENCE_CAUSE_NONE, UNIT_TCP, "br0", MAC1, 60))
+FINDS_NOTHING(a_second_card_of_the_host_is_on_the_network, use_bridge(UNIT_MULTICAST)->has_ipv4 = false; add_uplink(); see(FENCE_CAUSE_NONE, UNIT_MULTICAST, "eth0", MAC1, 60))
+FINDS_NOTHING(a_switch_reflects_macvtap, use_macvtap(UNIT_MULTICAST); see(FENCE_CAUSE_NONE, UNIT_MULTICAST, "eth0", MAC2, 60))
+FINDS_NOTHING(a_router_reflects_macvtap, use_macvtap(UNIT_TCP); see(FENCE_CAUSE_NONE, UNIT_TCP, "eth0", "", 60))
 FINDS(the_listener_was_changed_since, PROBLEM_MULTICAST_INTERFACE, FAILS, "br0", use_bridge(UNIT_MULTICAST)->has_joined = PRESENCE_NO;
-        see(REQUEST_SERVED, UNIT_MULTICAST, "br0", MAC1, 60); unit(UNIT_MULTICAST_SERVICE)->active_since_usec = NOW)
-FINDS_NOTHING(multicast_has_just_arrived, use_bridge(UNIT_MULTICAST)->snoops_without_querier = true; see(REQUEST_SERVED, UNIT_MULTICAST, "br0", MAC1, 60))
+        see(FENCE_CAUSE_NONE, UNIT_MULTICAST, "br0", MAC1, 60); unit(UNIT_MULTICAST_SERVICE)->active_since_usec = NOW)
+FINDS_NOTHING(multicast_has_just_arrived, use_bridge(UNIT_MULTICAST)->snoops_without_querier = true; see(FENCE_CAUSE_NONE, UNIT_MULTICAST, "br0", MAC1, 60))
 
 /* Requests that are not served */
-FINDS(a_member_is_refused, PROBLEM_REQUESTS_NOT_SERVED_NOT_LOCAL, FAILS, "of web1 arrive over multicast", refuse_web1())
-FINDS(a_member_is_denied, PROBLEM_REQUESTS_NOT_SERVED, FAILS, "Sources= of group web", use_bridge(UNIT_TCP); see(REQUEST_NO_GROUP, UNIT_TCP, "br0", "", 60)->uuid = WEB1)
-FINDS(callbacks_fail, PROBLEM_REQUESTS_NOT_SERVED_NO_CHALLENGE, FAILS, "firewall of the guest",
-        refuse_web1()->outcome = REQUEST_NO_CHALLENGE; see(REQUEST_NO_CHALLENGE, UNIT_MULTICAST, "br0", MAC1, 58))
-FINDS_NOTHING(one_callback_fails, refuse_web1()->outcome = REQUEST_NO_CHALLENGE)
-FINDS(another_member_is_served, PROBLEM_REQUESTS_NOT_SERVED_NOT_LOCAL, FAILS, "web1", refuse_web1(); see(REQUEST_SERVED, UNIT_MULTICAST, "br0", MAC2, 5))
-FINDS(it_was_served_before, PROBLEM_REQUESTS_NOT_SERVED_NOT_LOCAL, FAILS, "web1", refuse_web1(); see(REQUEST_SERVED, UNIT_MULTICAST, "br0", MAC1, 120))
-FINDS_NOTHING(it_was_served_since, refuse_web1(); see(REQUEST_SERVED, UNIT_MULTICAST, "br0", MAC1, 5))
-FINDS_NOTHING(another_copy_was_served, refuse_web1(); see(REQUEST_SERVED, UNIT_MULTICAST, "br0", MAC1, 61))
+FINDS(a_member_is_refused, PROBLEM_REQUESTS_NOT_SERVED, FAILS, "of web1 arrive over multicast", refuse_web1())
+FINDS(a_member_is_denied, PROBLEM_REQUESTS_NOT_SERVED, FAILS, "Sources= of group web", use_bridge(UNIT_TCP); see(FENCE_CAUSE_NO_GROUP, UNIT_TCP, "br0", "", 60)->uuid = WEB1)
+FINDS(callbacks_fail, PROBLEM_REQUESTS_NOT_SERVED, FAILS, "firewall of the guest",
+        refuse_web1()->cause = FENCE_CAUSE_NO_CHALLENGE; see(FENCE_CAUSE_NO_CHALLENGE, UNIT_MULTICAST, "br0", MAC1, 58))
+FINDS_NOTHING(one_callback_fails, refuse_web1()->cause = FENCE_CAUSE_NO_CHALLENGE)
+FINDS(another_member_is_served, PROBLEM_REQUESTS_NOT_SERVED, FAILS, "web1", refuse_web1(); see(FENCE_CAUSE_NONE, UNIT_MULTICAST, "br0", MAC2, 5))
+FINDS(it_was_served_before, PROBLEM_REQUESTS_NOT_SERVED, FAILS, "web1", refuse_web1(); see(FENCE_CAUSE_NONE, UNIT_MULTICAST, "br0", MAC1, 120))
+FINDS_NOTHING(it_was_served_since, refuse_web1(); see(FENCE_CAUSE_NONE, UNIT_MULTICAST, "br0", MAC1, 5))
+FINDS_NOTHING(another_copy_was_served, refuse_web1(); see(FENCE_CAUSE_NONE, UNIT_MULTICAST, "br0", MAC1, 61))
 FINDS_NOTHING(the_refusal_is_old, refuse_web1()->arrival_usec = NOW - 3600 * USEC_PER_SEC)
+FINDS(an_old_fence_was_refused, PROBLEM_REQUESTS_NOT_SERVED, FAILS, "use a channel", refuse_web1()->arrival_usec = NOW - 3600 * USEC_PER_SEC; fixture.requests[0].is_fence = true)
 FINDS_NOTHING(the_configuration_was_loaded_since, refuse_web1(); f->executor.loaded_usec = NOW)
 FINDS_NOTHING(the_member_has_arrived_since, refuse_web1(); web1->domain.files.status_usec = NOW)
 FINDS_NOTHING(a_stranger_is_refused, refuse_web1()->mac = "52:54:00:00:00:66")

@@ -121,16 +121,6 @@ static MemberHistory *read_journal(void) {
         return fixture.history;
 }
 
-static void record_rejection(RejectionKind kind, const char *cause) {
-        static HistoryRecord record = {
-                .usec = NOW - 5 * USEC_PER_SEC, .source = "web1", .action = "off", .target = "db1"
-        };
-
-        (void) read_journal();
-        COPY_STRING(record.cause, cause);
-        fixture.costly.rejections[kind] = &record;
-}
-
 static RealTest *test_really(RealTestEnd end, TestVerdict verdict, const char *result) {
         f->group = "web";
         fixture.has_real_test = true;
@@ -439,8 +429,6 @@ FINDS(an_image_is_shared, PROBLEM_IMAGE_OWNERSHIP, WARNS, "chown +107:+107 /nfs/
 FINDS(a_stopped_image_has_commands, PROBLEM_IMAGE_OWNERSHIP_STOPPED, WARNS, "sed s/a/b/",
         stop(web2); ONE(ask_doctor()->images, fixture.costly.n_images, (SharedImage){ 1, "/nfs/a", "NFS", "+107:+107", true, "s/a/b/" }))
 FINDS(an_image_does_not_answer, PROBLEM_IMAGE_UNRESPONSIVE, WARNS, "/nfs/a of web2", ONE(ask_doctor()->images, fixture.costly.n_images, (SharedImage){ 1, "/nfs/a" }))
-FINDS(a_request_was_denied, PROBLEM_REQUEST_DENIED, WARNS, "from web1 for off db1 was denied 5 s ago", record_rejection(REJECTION_DENIED, "no-group"))
-FINDS(a_request_was_refused, PROBLEM_REQUEST_REFUSED, WARNS, "copy the key", record_rejection(REJECTION_REFUSED, "unknown-key"))
 FINDS(a_member_never_asked, PROBLEM_NEVER_HEARD, WARNS, "in web2", read_journal()[0].asked_usec = 1)
 FINDS(a_group_never_fenced, PROBLEM_NEVER_PROVEN, WARNS, "test web --real", read_journal())
 

@@ -70,13 +70,6 @@ typedef struct FailedPowerCheck {
         char *host, *error;
 } FailedPowerCheck;
 
-typedef enum RejectionKind {
-        REJECTION_DENIED,
-        REJECTION_REFUSED,
-        REJECTION_CANCELLED,
-        _REJECTION_KIND_MAX
-} RejectionKind;
-
 typedef struct CostlyFacts { /* NOLINT(clang-analyzer-optin.performance.Padding): ordered by meaning */
         ConfigurationCheck configuration;
         const DomainProbe *libvirt; /* NULL if it was not asked, or has not answered */
@@ -88,6 +81,4 @@ typedef struct CostlyFacts { /* NOLINT(clang-analyzer-optin.performance.Padding)
         FailedPowerCheck *failed_power_checks;
         size_t n_failed_power_checks;
         const MemberHistory *history; /* one for each member. NULL without a journal */
-        /* The last of each kind, unless the same requester has been allowed the same since; or NULL. */
-        const HistoryRecord *rejections[_REJECTION_KIND_MAX];
 } CostlyFacts;

@@ -10,6 +10,7 @@
 #include "health/facts/domain.h"
 #include "health/facts/executor.h"
 #include "health/facts/network.h"
+#include "health/facts/requests.h"
 #include "health/facts/trials.h"
 #include "health/facts/units.h"
 #include "journal/corosync-log.h"
@@ -71,6 +72,7 @@ typedef struct
         MappedDomain *mapped;
         size_t n_mapped;
         json_object *removed_keys; /* as from removed_keys_put(), or NULL */
+        uint64_t changed_usec; /* the last change of a group's file (CLOCK_REALTIME) */
 } ConfigurationFacts;
 
 /* What this host has taken over from fence_virtd. */
@@ -159,6 +161,8 @@ typedef struct HostFacts { /* NOLINT(clang-analyzer-optin.performance.Padding): 
         ImportFacts imported;
         ClusterFacts cluster;
         NetworkFacts network;
+        SeenRequest *requests; /* the newest first */
+        size_t n_requests;
         HookState hook; /* by its report */
         StartRecord *starts; /* those that are held or were dropped */
         size_t n_starts;

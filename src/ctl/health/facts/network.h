@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* This host's interfaces and packet filters, and the latest requests that have come over them. */
+/* This host's interfaces and packet filters. */
 
 #include "health/facts/units.h"
 #include "qemu/quiet.h"
@@ -40,29 +40,10 @@ typedef struct FirewallFacts {
         const char *iptables, *ip6tables; /* the output of -S */
 } FirewallFacts;
 
-typedef enum RequestOutcome {
-        REQUEST_NOT_LOCAL,
-        REQUEST_NO_CHALLENGE,
-        REQUEST_NO_GROUP,
-        REQUEST_SERVED
-} RequestOutcome;
-
-/* The audit record of a request whose signature and freshness the executor has verified. */
-typedef struct SeenRequest {
-        RequestOutcome outcome;
-        UnitId listener; /* UNIT_TCP or UNIT_MULTICAST */
-        uint64_t arrival_usec; /* CLOCK_REALTIME */
-        unsigned link; /* the index of the one that leads to its address, or 0 */
-        const char *mac; /* of that address, or "" */
-        const char *uuid, *key, *target, *reason; /* "" if the record has none */
-} SeenRequest;
-
 typedef struct NetworkFacts {
         Link *links; /* none unless a network listener is active, and the caller is root */
         size_t n_links;
         FirewallFacts firewall;
-        SeenRequest *requests; /* no failed one is older than a served one that is missing here */
-        size_t n_requests;
 } NetworkFacts;
 
 /* NULL if there is none. */

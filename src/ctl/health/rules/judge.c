@@ -50,6 +50,7 @@ static const RuleRow rules[] = {
         { judge_held_starts, SCOPE_EXECUTOR },
         { judge_stayed_off, SCOPE_HOST },
         { judge_passed_checks, SCOPE_HOST, .is_costly = true },
+        { judge_rejections, SCOPE_HOST, .is_costly = true },
         { judge_activity, SCOPE_HOST, .is_costly = true },
 };
 

@@ -235,8 +235,8 @@ static Problem *add_problem(const HostFacts *f, const Obstruction *o, Problems *
 }
 
 static bool has_heard_multicast(const HostFacts *f) {
-        for (size_t i = 0; i < f->network.n_requests; i++) {
-                const SeenRequest *request = &f->network.requests[i];
+        for (size_t i = 0; i < f->n_requests; i++) {
+                const SeenRequest *request = &f->requests[i];
 
                 if (request->listener == UNIT_MULTICAST &&
                         request->arrival_usec + MEMBERSHIP_USEC > f->now_usec)

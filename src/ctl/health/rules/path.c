@@ -98,8 +98,8 @@ static bool is_from_member_here(const HostFacts *f, const SeenRequest *request) 
 
 /* A host also records the requests that its peers forward. */
 static bool has_served_over(const HostFacts *f, const Link *link, UnitId listener) {
-        for (size_t i = 0; i < f->network.n_requests; i++) {
-                const SeenRequest *request = &f->network.requests[i];
+        for (size_t i = 0; i < f->n_requests; i++) {
+                const SeenRequest *request = &f->requests[i];
 
                 if (is_served(f, request, listener) && request->link == link->index &&
                         (f->executor.n_hosts <= 1 || is_from_member_here(f, request)))
@@ -227,8 +227,8 @@ static bool is_from_segment(const HostFacts *f, const SeenRequest *request, cons
 
 /* A request that was served shows a way that the links do not: that of a member on the same segment, or one through a router. */
 static Path follow_evidence(const HostFacts *f, const Link *segment, Path guess) {
-        for (size_t i = 0; guess.obstacle != OBSTACLE_NONE && i < f->network.n_requests; i++) {
-                const SeenRequest *request = &f->network.requests[i];
+        for (size_t i = 0; guess.obstacle != OBSTACLE_NONE && i < f->n_requests; i++) {
+                const SeenRequest *request = &f->requests[i];
                 const Link *link = network_find_link(&f->network, request->link);
 
                 if (!link || !is_served(f, request, guess.listener))

@@ -1,103 +1,339 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The members whose requests arrive, but are not served. No other sender may turn the status red, so a request counts only if it is authentic and
- * fresh, has come from the member while that ran here, and should have been served. */
+/* The requests that have not succeeded. The status shows those that will keep a cluster from fencing, until something has settled them. No
+ * other sender may turn it red, so doctor alone shows the rest. */
 
+#include "conf/suggestion.h"
 #include "health/rules/rules.h"
+#include "util/host-map.h"
 
-/* Pacemaker repeats a failed monitor or fence much sooner. */
-#define RECENT_USEC (10 * 60 * USEC_PER_SEC)
+#include <assert.h>
+
+/* Pacemaker repeats a failed monitor much sooner. */
+#define MONITOR_USEC (10 * 60 * USEC_PER_SEC)
+#define DOCTOR_USEC  (3600 * USEC_PER_SEC)
 /* An agent sends a copy from each of its addresses, and only one is served. */
 #define COPIES_USEC (3 * USEC_PER_SEC)
 
-/* The guests of another cluster could send with the member's address. */
-static bool is_key_of_others(const HostFacts *f, const MemberFacts *member, const char *key) {
+typedef enum Bearing {
+        BEARS_ON_NOBODY = 0, /* anybody can cause it, or the denial is intended */
+        BEARS_ON_PATH, /* on every request of the sender, if that is a member */
+        BEARS_ON_NAMES, /* on every fence of that target, until somebody corrects a name */
+        BEARS_ON_ATTEMPT, /* on that fence. The next may succeed */
+} Bearing;
+
+static const struct {
+        Bearing bearing;
+        ProblemKey cure;
+} causes[_FENCE_CAUSE_MAX] = {
+        [FENCE_CAUSE_UNKNOWN_KEY] = { BEARS_ON_NOBODY, PROBLEM_ANY_UNKNOWN_KEY },
+        [FENCE_CAUSE_DIFFERENT_KEY] = { BEARS_ON_NOBODY, PROBLEM_ANY_DIFFERENT_KEY },
+        [FENCE_CAUSE_WEAK_HASH] = { BEARS_ON_NOBODY, PROBLEM_ANY_WEAK_HASH },
+        [FENCE_CAUSE_NOT_LOCAL] = { BEARS_ON_PATH, PROBLEM_ANY_NOT_LOCAL },
+        [FENCE_CAUSE_NO_CHALLENGE] = { BEARS_ON_PATH, PROBLEM_ANY_NO_CHALLENGE },
+        [FENCE_CAUSE_NO_GROUP] = { BEARS_ON_PATH, PROBLEM_ANY_NO_GROUP },
+        [FENCE_CAUSE_NO_ACTION] = { BEARS_ON_NOBODY, PROBLEM_ANY_NO_ACTION },
+        [FENCE_CAUSE_PROTECTED] = { BEARS_ON_NOBODY, PROBLEM_ANY_PROTECTED },
+        [FENCE_CAUSE_UNKNOWN_NODE] = { BEARS_ON_NAMES, PROBLEM_ANY_UNKNOWN_NODE },
+        [FENCE_CAUSE_UNKNOWN_DOMAIN] = { BEARS_ON_NAMES, PROBLEM_ANY_UNKNOWN_DOMAIN },
+        [FENCE_CAUSE_NODE_CONFLICT] = { BEARS_ON_NAMES, PROBLEM_ANY_NODE_CONFLICT },
+        [FENCE_CAUSE_RATE_LIMIT] = { BEARS_ON_ATTEMPT, PROBLEM_ANY_RATE_LIMIT },
+        [FENCE_CAUSE_UNIDENTIFIED] = { BEARS_ON_NOBODY, PROBLEM_ANY_UNIDENTIFIED },
+        [FENCE_CAUSE_NOT_FOUND] = { BEARS_ON_ATTEMPT, PROBLEM_ANY_UNKNOWN_DOMAIN },
+        [FENCE_CAUSE_AMBIGUOUS] = { BEARS_ON_ATTEMPT, PROBLEM_ANY_AMBIGUOUS },
+        [FENCE_CAUSE_DISPUTED] = { BEARS_ON_ATTEMPT, PROBLEM_ANY_NODE_CONFLICT },
+        [FENCE_CAUSE_UNREACHABLE] = { BEARS_ON_ATTEMPT, PROBLEM_ANY_UNREACHABLE },
+        [FENCE_CAUSE_UNPROVEN] = { BEARS_ON_ATTEMPT, PROBLEM_ANY_NOT_OFF },
+        [FENCE_CAUSE_OPERATION] = { BEARS_ON_ATTEMPT, PROBLEM_ANY_NOT_OFF },
+        [FENCE_CAUSE_BUSY] = { BEARS_ON_ATTEMPT, PROBLEM_ANY_UNREACHABLE },
+        [FENCE_CAUSE_TIMEOUT] = { BEARS_ON_ATTEMPT, PROBLEM_ANY_TIMEOUT },
+        [FENCE_CAUSE_REQUESTER_FENCED] = { BEARS_ON_NOBODY, PROBLEM_ANY_REQUESTER_FENCED },
+};
+
+#define FOR_EACH_REQUEST(request, f)                     \
+        for (const SeenRequest *request = (f)->requests; \
+                (request) && (request) < (f)->requests + (f)->n_requests; (request)++)
+
+/* Who has asked */
+
+/* NULL if it is not known as a member. */
+static const MemberFacts *find_requester(const HostFacts *f, const SeenRequest *request) {
+        for (size_t i = 0; i < f->n_members; i++)
+                if (request_is_from(request, &f->members[i]) && facts_want_group(f, f->members[i].group))
+                        return &f->members[i];
+        return NULL;
+}
+
+static bool have_same_requester(const SeenRequest *a, const SeenRequest *b) {
+        return *a->uuid && *b->uuid ? uuid_equal(a->uuid, b->uuid) : streq(a->source, b->source);
+}
+
+/* The first that has the key in its Sources=, or NULL. */
+static const GroupFile *find_group_of_key(const HostFacts *f, const char *key) {
         const GroupFiles *groups = &f->configuration.groups;
-        const GroupFile *own = group_files_find(groups, member->group);
 
-        if (own && group_file_key_source(own, key))
-                return false;
-        for (size_t i = 0; i < groups->n; i++)
+        for (size_t i = 0; *key && i < groups->n; i++)
                 if (group_file_key_source(&groups->list[i], key))
-                        return true;
-        return false;
+                        return &groups->list[i];
+        return NULL;
 }
 
-static bool is_in_group(const HostFacts *f, const char *group, const char *word) {
-        for (size_t i = 0; i < f->n_members; i++) {
-                const MemberFacts *member = &f->members[i];
+/* "" if it is unknown. */
+static const char *find_group(const HostFacts *f, const SeenRequest *request) {
+        const MemberFacts *requester = find_requester(f, request);
+        const GroupFile *group = find_group_of_key(f, request->key);
 
-                if (streq(member->group, group) &&
-                        (streq(member->name, word) || uuid_equal(member->uuid, word)))
-                        return true;
-        }
-        return false;
+        return requester ? requester->group : group ? group->name : "";
 }
 
+static bool runs_here(const MemberFacts *member) {
+        return member->answer.state == MEMBER_ON && member->domain.live.is_read;
+}
+
+/* Whether it still counts */
+
+/* The guests of another cluster could send with the member's address. */
 static bool should_be_served(const HostFacts *f, const MemberFacts *member, const SeenRequest *request) {
-        if (!*request->key || is_key_of_others(f, member, request->key))
+        const GroupFile *own = group_files_find(&f->configuration.groups, member->group);
+
+        if (!*request->key ||
+                (find_group_of_key(f, request->key) && !(own && group_file_key_source(own, request->key))))
                 return false;
-        return !*request->target || is_in_group(f, member->group, request->target);
+        for (const MemberFacts *target = f->members; target < f->members + f->n_members; target++)
+                if (streq(target->group, member->group) &&
+                        (streq(target->name, request->target) || uuid_equal(target->uuid, request->target)))
+                        return true;
+        return !*request->target;
 }
 
-/* Earlier failures are outdated by a reload, by a request that was served, or by a change of the domain such as its arrival on this host. */
-static uint64_t find_horizon(const HostFacts *f, const MemberFacts *member) {
-        uint64_t horizon = f->now_usec - RECENT_USEC;
+/* A reload settles it, and so do a request that is served, and a change of the domain such as its arrival on this host. */
+static bool has_closed_path(const HostFacts *f, const SeenRequest *request) {
+        const MemberFacts *member = find_requester(f, request);
+        size_t n_failures = 0;
 
-        if (f->executor.loaded_usec > horizon)
-                horizon = f->executor.loaded_usec;
-        if (member->domain.files.status_usec > horizon)
-                horizon = member->domain.files.status_usec;
-        for (size_t i = 0; i < f->network.n_requests; i++) {
-                const SeenRequest *request = &f->network.requests[i];
-
-                if (request->outcome == REQUEST_SERVED && request->arrival_usec + COPIES_USEC > horizon &&
-                        request_is_from(request, member))
-                        horizon = request->arrival_usec + COPIES_USEC;
+        if (!member || !runs_here(member) || facts_member_needs_no_network(f, member) ||
+                !should_be_served(f, member, request))
+                return false;
+        if (request->arrival_usec <= f->executor.loaded_usec ||
+                request->arrival_usec <= member->domain.files.status_usec ||
+                (!request->is_fence && request->arrival_usec + MONITOR_USEC <= f->now_usec))
+                return false;
+        FOR_EACH_REQUEST(other, f) {
+                if (!request_is_from(other, member))
+                        continue;
+                if (other->outcome == REQUEST_SERVED &&
+                        other->arrival_usec + COPIES_USEC >= request->arrival_usec)
+                        return false;
+                n_failures += other->cause == request->cause &&
+                              other->arrival_usec + MONITOR_USEC > request->arrival_usec &&
+                              other->arrival_usec <= request->arrival_usec;
         }
-        return horizon;
+        /* One callback also fails if the agent is ended just then. */
+        return n_failures > 1 || request->cause != FENCE_CAUSE_NO_CHALLENGE;
 }
 
-/* The latest, or NULL. One callback also fails if the agent is ended just then. */
-static const SeenRequest *find_failure(const HostFacts *f, const MemberFacts *member) {
-        uint64_t horizon = find_horizon(f, member);
-        const SeenRequest *latest = NULL;
+/* The member that the requester has most likely meant, or NULL. That is a guess, so no cure may act on it without a person. */
+static const HealthMember *guess_target(
+        const HostFacts *f, const HealthMember *members, const SeenRequest *request) {
+        const char *group = find_group(f, request);
+        _cleanup_free_ char *label =
+                text_format("%.*s", (int) strcspn(request->target, "."), request->target);
+        const HealthMember *nearest = NULL, *other = NULL;
+        Suggestion best = {};
+        size_t n_others = 0;
+
+        for (const HealthMember *member = members; member < members + f->n_members; member++) {
+                const Suggestion before = best;
+
+                if (!streq(member->group, group) || request_is_from(request, member->facts))
+                        continue;
+                other = member;
+                n_others++;
+                suggestion_consider(&best, label, member->name);
+                if (*member->node)
+                        suggestion_consider(&best, label, member->node);
+                if (!streq(best.name, before.name))
+                        nearest = member;
+        }
+        return nearest ?: n_others == 1 ? other : NULL;
+}
+
+/* By a fence of the same requester, of the same target, or of the requester itself, as after a split. */
+static bool was_followed_by_fence(const HostFacts *f, const SeenRequest *request, const char *target_uuid) {
+        bool is_attempt = causes[request->cause].bearing == BEARS_ON_ATTEMPT;
+
+        FOR_EACH_REQUEST(later, f) {
+                if (!later->has_fenced || later->end_usec < request->arrival_usec)
+                        continue;
+                if (have_same_requester(later, request) && later->end_usec >= request->end_usec)
+                        return true;
+                if (*later->target_uuid &&
+                        (uuid_equal(later->target_uuid, target_uuid) ||
+                                (is_attempt && uuid_equal(later->target_uuid, request->uuid))))
+                        return true;
+        }
+        return false;
+}
+
+static bool is_left_to_other_host(const MemberFacts *target) {
+        return target->answer.cause == MEMBER_CAUSE_ELSEWHERE ||
+               target->answer.cause == MEMBER_CAUSE_MAY_HAVE_MIGRATED;
+}
+
+static bool has_failed_attempt(const HostFacts *f, const SeenRequest *request) {
+        const MemberFacts *requester = find_requester(f, request),
+                          *target = facts_find_member(
+                                  f, *request->target_uuid ? request->target_uuid : request->target);
+
+        /* A requester that has stopped or moved waits for nothing here. */
+        if (requester &&
+                (!runs_here(requester) || requester->domain.files.log.start_usec > request->end_usec))
+                return false;
+        if (target && is_left_to_other_host(target))
+                return false;
+        return request->end_usec > f->executor.loaded_usec &&
+               !was_followed_by_fence(f, request, request->target_uuid);
+}
+
+/* This one outlasts a restart of the executor. The host of the requester has the later records. */
+static bool has_wrong_name(const HostFacts *f, const HealthMember *members, const SeenRequest *request) {
+        const MemberFacts *requester = find_requester(f, request),
+                          *named = facts_find_member(f, request->target);
+        const HealthMember *meant = guess_target(f, members, request);
+
+        if (requester && !streq(requester->host, f->executor.host))
+                return false;
+        if (named && request->cause == FENCE_CAUSE_UNKNOWN_DOMAIN)
+                return false;
+        return request->end_usec > f->configuration.changed_usec &&
+               !was_followed_by_fence(f, request, meant ? meant->uuid : "");
+}
+
+static bool blocks_cluster(const HostFacts *f, const HealthMember *members, const SeenRequest *request) {
+        switch (causes[request->cause].bearing) {
+        case BEARS_ON_PATH:
+                return has_closed_path(f, request);
+        case BEARS_ON_NAMES:
+                return request->is_fence && has_wrong_name(f, members, request);
+        case BEARS_ON_ATTEMPT:
+                return request->is_fence && has_failed_attempt(f, request);
+        default:
+                return false;
+        }
+}
+
+/* The problems */
+
+static char *format_map(const HostFacts *f, const HealthMember *members, const char *group) {
+        _cleanup_free_ HostMapEntry *entries = must(calloc(f->n_members + 1, sizeof(*entries)));
         size_t n = 0;
 
-        for (size_t i = 0; i < f->network.n_requests; i++) {
-                const SeenRequest *request = &f->network.requests[i];
+        for (const HealthMember *member = members; member < members + f->n_members; member++)
+                if (streq(member->group, group))
+                        entries[n++] =
+                                (HostMapEntry){ or_null(member->node), member->name, or_null(member->uuid) };
+        return n > 0 ? must(host_map_format(entries, n)) : text_format("NODE:DOMAIN;...");
+}
 
-                if (request->outcome == REQUEST_SERVED || request->arrival_usec <= horizon)
-                        continue;
-                if (!request_is_from(request, member) || !should_be_served(f, member, request))
-                        continue;
-                if (!latest || request->arrival_usec > latest->arrival_usec)
-                        latest = request;
-                n++;
-        }
-        return n == 1 && latest->outcome == REQUEST_NO_CHALLENGE ? NULL : latest;
+static void add_cure(
+        const HostFacts *f, const HealthMember *members, const SeenRequest *request, Problem *p) {
+        const HealthMember *meant = guess_target(f, members, request);
+        const char *group = find_group(f, request);
+        _cleanup_free_ char *map = format_map(f, members, group),
+                            *pair = text_format("%s=%s",
+                                    meant ? facts_member_word(f, meant->facts) ?: meant->name : "DOMAIN",
+                                    request->target);
+        char device[DEVICE_ID_SIZE];
+
+        host_map_device_id(*group ? group : "GROUP", device);
+        problem_amend(p, causes[request->cause].cure, "target", request->target, "group",
+                *group ? group : "GROUP", "meant", meant ? meant->name : "DOMAIN", "pair", pair, "options",
+                f->executor.n_hosts > 1 ? " --no-channel --all-hosts" : " --no-channel", "device", device,
+                "map", map);
+}
+
+static void add_failure(
+        const HostFacts *f, const HealthMember *members, const SeenRequest *request, Problems *out) {
+        const MemberFacts *requester = find_requester(f, request);
+        const char *subject = requester ? requester->name : request->source;
+        Bearing bearing = causes[request->cause].bearing;
+        char ago[AGO_SIZE];
+
+        if (problems_find(out, PROBLEM_REQUESTS_NOT_SERVED, subject) ||
+                problems_find(out, PROBLEM_LAST_FENCE_FAILED, subject))
+                return;
+        history_format_age(request->end_usec, f->now_usec, ago);
+        Problem *p = problem_add(out,
+                bearing == BEARS_ON_PATH    ? PROBLEM_REQUESTS_NOT_SERVED
+                : bearing == BEARS_ON_NAMES ? PROBLEM_LAST_FENCE_FAILED
+                                            : PROBLEM_LAST_FENCE_FAILED_ATTEMPT,
+                subject, "transport",
+                request->listener < _UNIT_TRANSPORT_MAX ? transport_names[request->listener] : "", "target",
+                request->target, "ago", ago, "reason", request->reason);
+        add_cure(f, members, request, p);
+}
+
+static bool concerns_group(const HostFacts *f, const SeenRequest *request) {
+        return !f->group || streq(find_group(f, request), f->group) || facts_find_member(f, request->target);
 }
 
 void judge_requests(const HostFacts *f, const HealthMember *members, Problems *out) {
-        static const ProblemKey keys[] = {
-                [REQUEST_NOT_LOCAL] = PROBLEM_REQUESTS_NOT_SERVED_NOT_LOCAL,
-                [REQUEST_NO_CHALLENGE] = PROBLEM_REQUESTS_NOT_SERVED_NO_CHALLENGE,
-                [REQUEST_NO_GROUP] = PROBLEM_REQUESTS_NOT_SERVED,
+        FOR_EACH_REQUEST(request, f) {
+                assert(request == f->requests || request[-1].end_usec >= request->end_usec);
+                if (concerns_group(f, request) && blocks_cluster(f, members, request))
+                        add_failure(f, members, request, out);
+        }
+}
+
+/* For doctor */
+
+static bool was_served_since(const HostFacts *f, const SeenRequest *request) {
+        bool needs_target = *request->target && request->outcome == REQUEST_DENIED;
+
+        for (const SeenRequest *later = f->requests; later < request; later++)
+                if (later->outcome == REQUEST_SERVED && later->cause == FENCE_CAUSE_NONE &&
+                        streq(later->source, request->source) &&
+                        (!needs_target || streq(later->target, request->target)))
+                        return true;
+        return false;
+}
+
+static void add_rejection(
+        const HostFacts *f, const HealthMember *members, const SeenRequest *request, Problems *out) {
+        static const ProblemKey keys[_REQUEST_OUTCOME_MAX] = {
+                [REQUEST_SERVED] = PROBLEM_REQUEST_REFUSED_CANCELLED,
+                [REQUEST_DENIED] = PROBLEM_REQUEST_DENIED,
+                [REQUEST_REFUSED] = PROBLEM_REQUEST_REFUSED,
+                [REQUEST_CANCELLED] = PROBLEM_REQUEST_REFUSED_CANCELLED,
         };
+        _cleanup_free_ char *text = text_format("%s%s%s%s%s",
+                *request->source ? request->source : "an unknown client", *request->action ? " for " : "",
+                request->action, *request->target ? " " : "", request->target);
+        char ago[AGO_SIZE];
 
-        for (size_t i = 0; i < f->n_members; i++) {
-                const MemberFacts *member = &f->members[i];
+        history_format_age(request->end_usec, f->now_usec, ago);
+        Problem *p = problem_add(out, keys[request->outcome], request->source, "request", text, "ago", ago,
+                "reason", request->reason);
+        if (request->cause != FENCE_CAUSE_NONE)
+                add_cure(f, members, request, p);
+}
 
-                if (member->answer.state != MEMBER_ON || !member->domain.live.is_read ||
-                        !facts_want_group(f, member->group))
+/* With multicast, each host but one cancels, without a cause. */
+static bool is_rejection(const SeenRequest *request) {
+        if (request->outcome == REQUEST_DENIED || request->outcome == REQUEST_REFUSED)
+                return true;
+        return request->cause != FENCE_CAUSE_NONE && causes[request->cause].bearing != BEARS_ON_ATTEMPT;
+}
+
+/* The latest of each outcome, unless the status has it. */
+void judge_rejections(const HostFacts *f, const HealthMember *members, Problems *out) {
+        bool is_seen[_REQUEST_OUTCOME_MAX] = {};
+
+        FOR_EACH_REQUEST(request, f) {
+                if (!is_rejection(request) || request->end_usec + DOCTOR_USEC < f->now_usec ||
+                        !concerns_group(f, request) || TAKE(is_seen[request->outcome], true))
                         continue;
-                if (facts_member_needs_no_network(f, member) ||
-                        problems_find(out, PROBLEM_REQUESTS_NOT_SERVED, member->name))
-                        continue;
-                const SeenRequest *failure = find_failure(f, member);
-                if (failure)
-                        problem_add(out, keys[failure->outcome], member->name, "transport",
-                                transport_names[failure->listener], "reason", failure->reason, "group",
-                                member->group);
+                if (!was_served_since(f, request) && !blocks_cluster(f, members, request))
+                        add_rejection(f, members, request, out);
         }
 }

@@ -27,5 +27,5 @@ Rule judge_members; /* member-problems.c */
 Rule judge_network; /* network.c */
 Rule judge_passed_checks; /* passed.c */
 Rule judge_requesters; /* requesters.c */
-Rule judge_requests; /* requests.c */
+Rule judge_requests, judge_rejections; /* requests.c */
 Rule judge_waiting; /* waiting.c */

@@ -86,7 +86,18 @@ static void add_mapped(const char *group, const char *name, const char *uuid, vo
                         gathering_copy(g, group), gathering_copy(g, name), gathering_copy(g, uuid) });
 }
 
+static uint64_t find_last_change(const GroupFiles *groups) {
+        uint64_t last_usec = 0;
+        struct stat st;
+
+        for (size_t i = 0; i < groups->n; i++)
+                if (stat(groups->list[i].path, &st) == 0 && timespec_usec(&st.st_ctim) > last_usec)
+                        last_usec = timespec_usec(&st.st_ctim);
+        return last_usec;
+}
+
 void gather_host_files(Gathering *g) {
+        g->facts.configuration.changed_usec = find_last_change(&g->facts.configuration.groups);
         g->facts.hook = hook_report_read(DIR_HOOK_RUN).state;
         read_channels_conf(g);
         read_password_files(g);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The latest requests over the network listeners, from the journal, and where their senders are. */
+/* The latest requests, from the journal, and where their senders are. */
 
 #include "basic/netlink-dump.h"
 #include "health/sources/sources.h"
@@ -11,7 +11,8 @@
 /* Twice the longest interval that is usual for the monitor of a fence device. */
 #define SEEN_USEC (2 * 3600 * USEC_PER_SEC)
 
-enum { RECORDS_MAX = 128 }; /* of the served requests, and again of the others */
+/* Each selection has a limit of its own, so that a flood of one kind hides no other. */
+enum { RECORDS_MAX = 128, SELECTIONS_MAX = 7, REJECTIONS_MAX = 16 };
 
 typedef struct Sender {
         Address address;
@@ -42,41 +43,68 @@ static const Sender *find_sender(RequestReader *reader, const char *source) {
 }
 
 static RequestOutcome outcome_of(const HistoryRecord *record) {
-        static const char *const causes[] = { [REQUEST_NOT_LOCAL] = "not-local",
-                [REQUEST_NO_CHALLENGE] = "no-challenge",
-                [REQUEST_NO_GROUP] = "no-group" };
+        static const char *const decisions[] = {
+                [REQUEST_SERVED] = "allow", [REQUEST_DENIED] = "deny", [REQUEST_REFUSED] = "refuse"
+        };
 
-        return (RequestOutcome) find_word(causes, ELEMENTSOF(causes), record->cause, REQUEST_SERVED);
+        return (RequestOutcome) find_word(
+                decisions, ELEMENTSOF(decisions), record->decision, REQUEST_CANCELLED);
+}
+
+static FenceCause cause_of(const HistoryRecord *record) {
+        FenceCause cause =
+                (FenceCause) find_word(fence_cause_names, _FENCE_CAUSE_MAX, record->cause, FENCE_CAUSE_NONE);
+
+        return cause == FENCE_CAUSE_TIMEOUT && record->duration_usec < FENCE_TIMEOUT_MIN_USEC
+                       ? FENCE_CAUSE_NONE
+                       : cause;
+}
+
+/* Selections overlap. */
+static bool is_known(const HostFacts *f, const HistoryRecord *record) {
+        for (size_t i = 0; i < f->n_requests; i++)
+                if (f->requests[i].end_usec == record->usec && streq(f->requests[i].source, record->source))
+                        return true;
+        return false;
 }
 
 static void add_request(RequestReader *reader, const HistoryRecord *record) {
-        const Sender *sender = find_sender(reader, record->source);
         Gathering *g = reader->gathering;
 
-        if (!sender)
+        if (is_known(&g->facts, record))
                 return;
+        const Sender *sender = g->facts.network.n_links > 0 ? find_sender(reader, record->source) : NULL;
         const SeenRequest request = {
                 .outcome = outcome_of(record),
-                .listener = streq(record->transport, "tcp") ? UNIT_TCP : UNIT_MULTICAST,
+                .listener = (UnitId) find_word(
+                        transport_names, _UNIT_TRANSPORT_MAX, record->transport, _UNIT_TRANSPORT_MAX),
                 .arrival_usec = record->usec - min_usec(record->duration_usec, record->usec),
-                .link = sender->link,
-                .mac = sender->mac,
+                .link = sender ? sender->link : 0,
+                .mac = sender ? sender->mac : "",
                 .uuid = gathering_copy(g, record->source_uuid),
                 .key = gathering_copy(g, record->key),
                 .target = gathering_copy(g, record->target),
                 .reason = gathering_copy(g, record->reason),
+                .cause = cause_of(record),
+                .source = gathering_copy(g, record->source),
+                .action = gathering_copy(g, record->action),
+                .target_uuid = gathering_copy(g, record->target_uuid),
+                .end_usec = record->usec,
+                .is_fence = streq(record->action, "off") || streq(record->action, "reboot"),
+                .has_fenced = history_record_confirms_off(record),
         };
-        APPEND(g->facts.network.requests, g->facts.network.n_requests, request);
+        APPEND(g->facts.requests, g->facts.n_requests, request);
 }
 
 /* Returns the time from which on it has read all. */
-static uint64_t read_records(RequestReader *reader, const char *const matches[], uint64_t since_usec) {
+static uint64_t read_records(
+        RequestReader *reader, const char *const matches[], uint64_t since_usec, size_t n_max) {
         History *history = gathering_history(reader->gathering);
         HistoryRecord record = {};
 
         if (!history || history_select(history, matches) < 0)
                 return UINT64_MAX;
-        for (size_t n = 0; n < RECORDS_MAX; n++) {
+        for (size_t n = 0; n < n_max; n++) {
                 if (history_previous(history, &record) <= 0 || record.usec < since_usec)
                         return since_usec;
                 add_request(reader, &record);
@@ -103,20 +131,55 @@ static void note_neighbour(const void *fixed, RtnetlinkBytes attributes, void *u
                                 mac[0], mac[1], mac[2], mac[3], mac[4], mac[5]);
 }
 
-/* The executor finds these causes only after it has verified the request's signature, and that it is no replay. */
+static int compare_ends(const void *a, const void *b) {
+        const SeenRequest *x = a, *y = b;
+
+        return (x->end_usec < y->end_usec) - (x->end_usec > y->end_usec);
+}
+
+#define MATCHES(...) ((const char *const[]){ __VA_ARGS__, NULL })
+#define NETWORK      "FENCE_LISTENER=tcp", "FENCE_LISTENER=multicast"
+#define FENCES       "FENCE_ACTION=off", "FENCE_ACTION=reboot"
+
+/* No failure is read that is older than a success which is missing. */
+static void read_requests(RequestReader *reader) {
+        const HostFacts *f = &reader->gathering->facts;
+        uint64_t seen_usec = f->now_usec - SEEN_USEC,
+                 settled_usec =
+                         min_usec(f->configuration.changed_usec ?: UINT64_MAX, f->executor.loaded_usec);
+
+        (void) read_records(reader,
+                MATCHES(FENCES, "FENCE_DECISION=allow", "FENCE_DECISION=deny", "+", FENCES,
+                        "FENCE_CAUSE=timeout"),
+                settled_usec, RECORDS_MAX);
+        if (f->network.n_links > 0)
+                /* The executor finds these causes only after it has verified the signature, and that it is no replay. */
+                (void) read_records(reader,
+                        MATCHES(NETWORK, "FENCE_CAUSE=not-local", "FENCE_CAUSE=no-challenge",
+                                "FENCE_CAUSE=no-group"),
+                        read_records(
+                                reader, MATCHES(NETWORK, "FENCE_DECISION=allow"), seen_usec, RECORDS_MAX),
+                        RECORDS_MAX);
+        if (!f->costly)
+                return;
+        seen_usec = read_records(reader, MATCHES("FENCE_DECISION=allow"), seen_usec, RECORDS_MAX);
+        (void) read_records(reader, MATCHES("FENCE_DECISION=deny"), seen_usec, REJECTIONS_MAX);
+        (void) read_records(reader, MATCHES("FENCE_DECISION=refuse"), seen_usec, REJECTIONS_MAX);
+        (void) read_records(reader, MATCHES("FENCE_RESULT=cancelled", "+", "FENCE_CAUSE=unidentified"),
+                seen_usec, REJECTIONS_MAX);
+}
+
 void gather_requests(Gathering *g) {
-        static const char *const served[] = { "FENCE_LISTENER=tcp", "FENCE_LISTENER=multicast",
-                "FENCE_DECISION=allow", NULL };
-        static const char *const failed[] = { "FENCE_LISTENER=tcp", "FENCE_LISTENER=multicast",
-                "FENCE_CAUSE=not-local", "FENCE_CAUSE=no-challenge", "FENCE_CAUSE=no-group", NULL };
         RequestReader reader = { g };
 
-        if (g->facts.network.n_links == 0)
+        if (!facts_have_answer(&g->facts))
                 return;
-        reader.senders = gathering_keep(g, must(calloc(2 * (size_t) RECORDS_MAX, sizeof(*reader.senders))));
-        uint64_t complete_usec = read_records(&reader, served, g->facts.now_usec - SEEN_USEC);
-        (void) read_records(&reader, failed, complete_usec);
-        gathering_keep(g, g->facts.network.requests);
+        reader.senders = gathering_keep(
+                g, must(calloc((size_t) SELECTIONS_MAX * RECORDS_MAX, sizeof(*reader.senders))));
+        read_requests(&reader);
+        gathering_keep(g, g->facts.requests);
+        if (g->facts.n_requests > 0)
+                qsort(g->facts.requests, g->facts.n_requests, sizeof(*g->facts.requests), compare_ends);
         if (reader.n_senders > 0)
                 (void) netlink_dump(
                         NETLINK_ROUTE, RTM_GETNEIGH, sizeof(struct ndmsg), note_neighbour, &reader);
