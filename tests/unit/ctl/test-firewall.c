@@ -32,7 +32,9 @@ Test(firewall, iptables_blocks_only_if_no_rule_can_accept) {
                 { DROP "-A INPUT -p tcp -m multiport --dports 22,1000:2000 -j ACCEPT", PASSAGE_OPEN,
                         PASSAGE_BLOCKED },
                 { DROP "-A INPUT -s 10.0.0.0/8 -p udp -m udp --dport 1229 -j ACCEPT", PASSAGE_BLOCKED,
-                        PASSAGE_OPEN },
+                        PASSAGE_DOUBTFUL },
+                { "-A INPUT -j a\n-A a -s 10.0.0.0/8 -j RETURN\n-A a -j DROP", PASSAGE_DOUBTFUL,
+                        PASSAGE_DOUBTFUL },
                 { DROP "-A INPUT -i virbr+ -m comment --comment \"no -j DROP \\\" here\" -j ACCEPT" },
                 { DROP "-A INPUT ! -i virbr0 -j ACCEPT", PASSAGE_BLOCKED, PASSAGE_BLOCKED },
                 { DROP "-A INPUT -m pkttype --pkt-type multicast -j ACCEPT", PASSAGE_BLOCKED, PASSAGE_OPEN },
@@ -85,7 +87,8 @@ Test(firewall, nftables_blocks_only_if_no_rule_can_accept) {
                 { RULE("in", MATCH(INTERFACE, "==", "'virbr*'") ACCEPT) },
                 { RULE("in", MATCH("{'meta':{'key':'iif'}}", "==", "'lo'") ACCEPT), PASSAGE_BLOCKED },
                 { RULE("in", MATCH(SOURCE, "==", "'10.0.0.1'") ACCEPT), PASSAGE_DOUBTFUL },
-                { RULE("in", MATCH(SOURCE, "==", "'10.0.0.1'") MATCH(TCP_PORT, "==", "1229") ACCEPT) },
+                { RULE("in", MATCH(SOURCE, "==", "'10.0.0.1'") MATCH(TCP_PORT, "==", "1229") ACCEPT),
+                        PASSAGE_DOUBTFUL },
                 { ",{'set':{" IN_TABLE
                   ",'name':'s','elem':[1229]}}" RULE("in", MATCH(TCP_PORT, "==", "'@s'") ACCEPT) },
                 { ",{'set':{" IN_TABLE
@@ -121,7 +124,8 @@ Test(firewall, nftables_blocks_only_if_no_rule_can_accept) {
 #define POLICY(priority, target)                          \
         "'p':{'priority':" #priority ",'target':'" target \
         "','ingress_zones':['ANY'],'egress_zones':['HOST']}"
-#define PORT "'ports':[['1229','tcp']]"
+#define FOR_SOURCE "'rule family=\"ipv4\" source address=\"10.0.0.9\" accept'"
+#define PORT       "'ports':[['1229','tcp']]"
 
 Test(firewall, firewalld_tries_policies_and_zones_in_its_order) {
         static const struct {
@@ -137,7 +141,14 @@ Test(firewall, firewalld_tries_policies_and_zones_in_its_order) {
                 { "'services':['all']", "", "" },
                 { PORT, "'interfaces':['virbr+']", "", PASSAGE_BLOCKED },
                 { "", "'interfaces':['eth0']," PORT, "", PASSAGE_BLOCKED },
-                { "", "'sources':['10.0.0.0/8']," PORT, "" },
+                { "", "'sources':['10.0.0.0/8']," PORT, "", PASSAGE_DOUBTFUL },
+                { "'rules_str':[" FOR_SOURCE "]", "", "", PASSAGE_DOUBTFUL },
+                { PORT ",'rules_str':[" FOR_SOURCE "]", "", "" },
+                { "", "'rules_str':[" FOR_SOURCE "]", "", PASSAGE_BLOCKED },
+                { "", "",
+                        "'p':{'priority':-1,'target':'REJECT','ingress_zones':['a'],'egress_zones':['HOST'],'rich_rules':[" FOR_SOURCE
+                        "]}",
+                        PASSAGE_DOUBTFUL },
                 { "", "'sources':['10.0.0.0/8'],'target':'ACCEPT'", "", PASSAGE_DOUBTFUL },
                 { PORT ",'rules_str':['rule port port=\"1229\" protocol=\"tcp\" reject']", "", "",
                         PASSAGE_BLOCKED },
@@ -168,9 +179,9 @@ Test(firewall, rich_rules_open_the_port_or_reject_everything) {
         } rows[] = {
                 { "rule priority=\"32767\" reject", RICH_RULE_REJECTS_ALL },
                 { "rule family=\"ipv4\" source address=\"10.0.0.9\" drop", RICH_RULE_OTHER },
-                { "rule family=\"ipv4\" source address=\"10.0.0.0/8\" accept", RICH_RULE_OPENS },
+                { "rule family=\"ipv4\" source address=\"10.0.0.0/8\" accept", RICH_RULE_MAY_OPEN },
                 { "rule service name=\"fence-virt\" accept", RICH_RULE_OPENS },
-                { "rule service name=\"ssh\" accept", RICH_RULE_OTHER },
+                { "rule service name=\"ssh\" accept", RICH_RULE_MAY_OPEN },
                 { "rule port port=\"1000-2000\" protocol=\"tcp\" accept", RICH_RULE_OPENS },
                 { "rule port port=\"1229\" protocol=\"udp\" accept", RICH_RULE_OTHER },
         };

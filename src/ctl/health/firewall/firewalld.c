@@ -12,7 +12,6 @@ static const char *after(const char *text, const char *word) {
         return p ? p + strlen(word) : NULL;
 }
 
-/* Any rule that may open the port counts as opening it. */
 RichRule firewalld_rich_rule(const char *rule, const char *protocol, unsigned port) {
         const char *ports = after(rule, " port port=\""), *used = after(rule, " protocol=\""),
                    *whole = after(rule, " protocol value=\"");
@@ -20,13 +19,14 @@ RichRule firewalld_rich_rule(const char *rule, const char *protocol, unsigned po
         bool is_ours = has_port || strstr(rule, " service name=\"fence-virt\"") ||
                        (whole && starts_with(whole, protocol));
         bool is_general = !ports && !whole && !strstr(rule, " service ") && !strstr(rule, " icmp-");
+        bool has_address = strstr(rule, " source") || strstr(rule, " destination ");
 
         if (!is_ours && !is_general)
-                return RICH_RULE_OTHER;
+                return strstr(rule, " service ") && strstr(rule, " accept") ? RICH_RULE_MAY_OPEN
+                                                                            : RICH_RULE_OTHER;
         if (strstr(rule, " accept"))
-                return RICH_RULE_OPENS;
-        if (strstr(rule, " source") || strstr(rule, " destination ") ||
-                !(strstr(rule, " reject") || strstr(rule, " drop")))
+                return has_address ? RICH_RULE_MAY_OPEN : RICH_RULE_OPENS;
+        if (has_address || !(strstr(rule, " reject") || strstr(rule, " drop")))
                 return RICH_RULE_OTHER;
         return is_ours ? RICH_RULE_REJECTS_PORT : RICH_RULE_REJECTS_ALL;
 }
@@ -165,29 +165,26 @@ static bool accepts(
         return action == FILTER_ACCEPT;
 }
 
-/* Such a service may have the port. */
-static bool has_rich_service(json_object *settings) {
-        json_object *rules = rich_rules(settings);
-
-        for (size_t i = 0; i < array_length(rules); i++)
-                if (strstr(item(rules, i), " service ") && strstr(item(rules, i), " accept"))
-                        return true;
-        return false;
-}
-
 /* A zone that has the guest's address as a source is tried before that of the interface. */
-static Passage judge_source_zones(json_object *all, json_object *zones, const GuestPacket *packet) {
-        Passage best = PASSAGE_BLOCKED;
+static bool may_accept(json_object *all, json_object *own_zone, const GuestPacket *packet) {
+        json_object *policies = json_object_object_get(all, "policies");
 
-        json_object_object_foreach(zones, name, zone) {
-                if (array_length(json_object_object_get(zone, "sources")) == 0)
+        json_object_object_foreach(json_object_object_get(all, "zones"), name, zone) {
+                if (zone != own_zone && array_length(json_object_object_get(zone, "sources")) == 0)
                         continue;
-                if (lists_port(all, zone, packet))
-                        return PASSAGE_OPEN;
-                if (accepts(all, zone, packet, &(FirewalldVerdict){ .zone = name }))
-                        best = PASSAGE_DOUBTFUL;
+                if (find_rich_rule(zone, RICH_RULE_MAY_OPEN, packet) ||
+                        accepts(all, zone, packet, &(FirewalldVerdict){ .zone = name }))
+                        return true;
         }
-        return best;
+        if (!json_object_is_type(policies, json_type_object))
+                return false;
+        json_object_object_foreach(policies, policy, settings) {
+                (void) policy;
+                if (firewalld_policy_is_for_host(settings) &&
+                        find_rich_rule(settings, RICH_RULE_MAY_OPEN, packet))
+                        return true;
+        }
+        return false;
 }
 
 static bool has_interface(json_object *zone, const char *interface) {
@@ -211,10 +208,7 @@ FirewalldVerdict firewalld_judge(json_object *all, const GuestPacket *packet) {
                         verdict.zone = name;
         }
         json_object *zone = json_object_object_get(zones, verdict.zone);
-        if (!zone || accepts(all, zone, packet, &verdict))
-                return verdict;
-        verdict.passage = judge_source_zones(all, zones, packet);
-        if (verdict.passage == PASSAGE_BLOCKED && has_rich_service(zone))
-                verdict.passage = PASSAGE_DOUBTFUL;
+        if (zone && !accepts(all, zone, packet, &verdict))
+                verdict.passage = may_accept(all, zone, packet) ? PASSAGE_DOUBTFUL : PASSAGE_BLOCKED;
         return verdict;
 }

@@ -24,6 +24,7 @@ bool firewalld_policy_is_for_host(json_object *settings);
 typedef enum RichRule {
         RICH_RULE_OTHER = 0,
         RICH_RULE_OPENS,
+        RICH_RULE_MAY_OPEN, /* for some addresses, or for a service that may have the port */
         RICH_RULE_REJECTS_ALL,
         RICH_RULE_REJECTS_PORT
 } RichRule;

@@ -23,16 +23,12 @@ static bool is_among(const char *word, const char *list) {
         return strstr(words, needle);
 }
 
-static bool is_port_option(const char *option) {
-        return streq(option, "--dport") || streq(option, "--dports") || streq(option, "--ports");
-}
-
 static Match match_option(const char *option, const char *value, const GuestPacket *packet) {
         if (streq(option, "-i"))
                 return match_if(interface_matches(value, '+', packet->interface));
         if (streq(option, "-p"))
                 return match_if(streq(value, packet->protocol) || streq(value, "all"));
-        if (is_port_option(option))
+        if (is_among(option, "--dport,--dports,--ports"))
                 return match_if(port_list_has(value, packet->port));
         if (streq(option, "--ctstate") || streq(option, "--state"))
                 return match_if(is_among("NEW", value));
@@ -80,7 +76,6 @@ static FilterRule parse_rule(char *line, const GuestPacket *packet) {
                 }
                 Match match = match_option(option, value, packet);
                 filter_rule_require(&rule, is_negated ? match_negate(match) : match);
-                rule.names_port |= is_port_option(option) && !is_negated;
         }
         return rule;
 }

@@ -135,10 +135,9 @@ static void add_comparison(
                 filter_rule_require(rule, field.is_present);
         else if (streq(op, "!="))
                 filter_rule_require(rule, match_negate(match_value(table, &field, right)));
-        else if (streq(op, "==") || streq(op, "in")) {
+        else if (streq(op, "==") || streq(op, "in"))
                 filter_rule_require(rule, match_value(table, &field, right));
-                rule->names_port |= !field.word;
-        } else
+        else
                 filter_rule_require(rule, MATCH_MAYBE);
 }
 

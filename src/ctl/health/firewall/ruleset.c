@@ -59,14 +59,9 @@ typedef struct Exits {
 
 typedef struct Walk {
         const Ruleset *set;
-        bool is_hopeful; /* every rule that may match is tried, and not only those about the port */
+        bool is_hopeful; /* the rules that may match are tried too */
         unsigned n_steps;
 } Walk;
-
-static bool is_tried(const Walk *walk, const FilterRule *rule) {
-        return rule->match == MATCH_YES || walk->is_hopeful || rule->names_port ||
-               rule->action == FILTER_RETURN;
-}
 
 /* NOLINTNEXTLINE(misc-no-recursion): JUMPS_MAX bounds it */
 static Exits walk_chain(Walk *walk, const char *chain, unsigned depth) {
@@ -78,7 +73,7 @@ static Exits walk_chain(Walk *walk, const char *chain, unsigned depth) {
 
                 if (depth > JUMPS_MAX || ++walk->n_steps > STEPS_MAX)
                         return (Exits){ .accepts = true };
-                if (!streq(rule->chain, chain) || !is_tried(walk, rule))
+                if (!streq(rule->chain, chain) || (rule->match != MATCH_YES && !walk->is_hopeful))
                         continue;
                 if (rule->action == FILTER_JUMP || rule->action == FILTER_GOTO)
                         inner = walk_chain(walk, rule->target, depth + 1);

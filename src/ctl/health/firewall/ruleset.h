@@ -15,8 +15,8 @@ typedef struct GuestPacket {
 
 /* From the best to the worst. */
 typedef enum Passage {
-        PASSAGE_OPEN = 0, /* also if only some senders may use the port */
-        PASSAGE_DOUBTFUL, /* only a rule that is not about the port might accept it */
+        PASSAGE_OPEN = 0,
+        PASSAGE_DOUBTFUL, /* it depends on a condition that is not judged, such as the source address */
         PASSAGE_BLOCKED,
 } Passage;
 
@@ -43,7 +43,6 @@ typedef enum FilterAction {
 typedef struct FilterRule {
         const char *chain;
         Match match;
-        bool names_port;
         FilterAction action;
         const char *target;
 } FilterRule;
