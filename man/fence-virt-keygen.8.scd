@@ -16,6 +16,7 @@ gets mode 0600 and the owner of its directory. An existing file is never replace
 that use it. For the keys of a host, use *fence-virtctl key new*, which also reloads the executor.
 
 If no key exists, the service generates the raw key _/etc/fence-virt/keys/default.key_ before the executor starts.
+It does not if a TCP or multicast listener has been imported from fence_virtd, whose guests have their key.
 
 # EXIT STATUS
 

@@ -17,7 +17,8 @@ cluster: any holder of a key can impersonate all others, including the host. For
 
 _web.key_ is _key:web_ in *fence-virt-groups*(5); a name has no whitespace. fence_virtd's _/etc/cluster/fence_xvm.key_ is
 also accepted, under the name _fence_xvm_. The executor reads that file only when it starts, and the status fails if it has
-been replaced since. Identical files count as one key, under the alphabetically first name.
+been replaced since. If it has been deleted, the status warns, and fails once an imported listener is left without a key of
+the guests. Identical files count as one key, under the alphabetically first name.
 
 A key must be a regular file of the user fence-virt, with mode 0600, or a link of root to such a file.
 While one is invalid, a reload fails, and the last valid

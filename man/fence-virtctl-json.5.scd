@@ -408,6 +408,9 @@ Where an entry has several IDs, semicolons separate their meanings, in the same 
 *import-outdated*
 	an earlier release has imported fence_virtd's configuration, and lacked a drop-in
 
+*key-deleted*, *key-lost*
+	fence_virtd's key has been deleted, and works until the executor's next start; it is gone, and the guests have no other
+
 *key-weak*
 	fence_virtd's key is shorter than 16 bytes
 

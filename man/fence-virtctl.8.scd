@@ -472,8 +472,10 @@ in doubt.
 *import* _FILE_ [--apply] --swap
 	Replace fence_virtd. Without *--apply*, _FILE_ must have been imported, as *--compare* checks. The command restarts the executor, runs
 	*--verify*, starts the new listener in place of fence_virtd, and sends a trial request through it, as *status* does. If the listener does not
-	start or the request does not come through, fence_virtd is started again, and the command fails. The imported files stay, and so does the new
-	socket if fence_virtd cannot be started. If this host cannot reach the listener, the command only starts it, and says so.
+	start or the request does not come through, the command fails, restores what ran before, and says which daemon that is. The imported files
+	stay, and so does the new socket if fence_virtd cannot be started again. If this host cannot reach the listener, the command only starts it,
+	and says so. The swap is refused if _FILE_ has a URI that fence-virt cannot use, such as a remote one, or if fence_virtd runs outside
+	_fence_virtd.service_.
 
 *import* _FILE_ --compare
 	Succeed only if the key is imported, and either _FILE_ equals _/var/lib/fence-virt-accepted/fence\_virt.conf_, where *--apply*

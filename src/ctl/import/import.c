@@ -152,11 +152,21 @@ static bool is_local_dropin(const PlanFile *file) {
         return streq(file->path, LOCAL_LISTENER_DROPIN) || streq(file->path, LOCAL_CALLBACK_DROPIN);
 }
 
+/* NULL if the text is not the drop-in of a socket, as any release has written it. */
+static const char *after_swap_lines(const char *text) {
+        static const char *const forms[] = { SWAP_LINES, SWAP_LINES_WITH_KEY, OLD_SWAP_LINES };
+
+        for (size_t i = 0; i < ELEMENTSOF(forms); i++)
+                if (starts_with(text, forms[i]))
+                        return text + strlen(forms[i]);
+        return NULL;
+}
+
 /* For a file that exists. It may be from an earlier release, from doctor, or emptied on purpose. */
 static bool needs_no_change(const PlanFile *file) {
-        return is_local_dropin(file) ||
-               (starts_with(file->current, OLD_SWAP_LINES) && starts_with(file->text, SWAP_LINES) &&
-                       streq(file->current + strlen(OLD_SWAP_LINES), file->text + strlen(SWAP_LINES)));
+        const char *current = after_swap_lines(file->current), *planned = after_swap_lines(file->text);
+
+        return is_local_dropin(file) || (current && planned && streq(current, planned));
 }
 
 /* Reads the current contents of the files in the plan. */
@@ -272,11 +282,13 @@ static int write_plan(const Import *i) {
 }
 
 static void warn_about_host(const Import *i) {
+        struct stat st;
+
         if (i->plan.interface && if_nametoindex(i->plan.interface) == 0)
                 log_warning(
                         "Interface %s does not exist. fence-virt waits for it; fence_virtd used all interfaces.",
                         i->plan.interface);
-        if (i->plan.new_key && access(LEGACY_KEY_PATH, F_OK) == 0)
+        if (i->plan.new_key && stat(LEGACY_KEY_PATH, &st) == 0 && !(st.st_mode & (S_IRWXG | S_IRWXO)))
                 log_warning("fence-virt accepts the key in " LEGACY_KEY_PATH
                             " as well. Remove it if its holders must not fence here.");
 }
@@ -399,6 +411,12 @@ static int import(Import *i) {
                 return log_error_errno(EINVAL,
                         "The backend in %s fences domains on other hosts. Omit --only-host, and connect the hosts. Nothing was written.",
                         i->file);
+        if (i->swap && i->plan.lost_uri_line > 0)
+                return log_error_errno(EREMOTE,
+                        "%s:%u: fence-virt cannot use this URI, so the swap would end the fencing of its domains. If they are on another "
+                        "host, install fence-virt there and run fence-virtctl connect; then delete the line, number the remaining URIs "
+                        "without a gap, and import again. If they are on this host, write a URI such as qemu:///system. Nothing was changed.",
+                        i->file, i->plan.lost_uri_line);
         if (i->only_host && *i->root)
                 plan_write(&i->plan, ONLY_HOST_PATH, ONLY_HOST_TEXT);
         r = read_host(i);

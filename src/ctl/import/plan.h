@@ -29,6 +29,7 @@ typedef struct Plan {
         const char *transport; /* the listener that replaces fence_virtd, such as "tcp" */
         bool allows_all; /* [Policy] Default=allow, which applies only without groups */
         bool spans_hosts; /* fence_virtd had a backend that asks other hosts */
+        unsigned lost_uri_line; /* of the first URI whose domains fence-virt would not fence, or 0 */
         char *legacy_key; /* the key file of fence_virtd; NULL: it needs none */
         char *new_key; /* destination of the copy; NULL: the key is used in place */
         char *interface; /* the only one to listen on, or NULL */

@@ -220,7 +220,6 @@ static int translate_multicast(Translation *t, const LegacyNode *listener, const
         take_interface(t, block);
         allow_own_host(t, LOCAL_LISTENER_DROPIN);
         allow_own_host(t, LOCAL_CALLBACK_DROPIN);
-        take_key(t, block);
         HashType packet = take_hash(t, block, "hash", "-c"), challenge = take_hash(t, block, "auth", "-C");
         write_authentication(t, packet, challenge);
         translation_section(t, "Multicast");
@@ -249,7 +248,6 @@ static int translate_tcp(Translation *t, const LegacyNode *listener, const Legac
         (void) snprintf(lines, sizeof(lines), "\n[Socket]\nListenStream=\nListenStream=%s\n", endpoint);
         if (!streq(endpoint, "0.0.0.0:1229") && !streq(endpoint, "[::]:1229"))
                 write_socket(t, lines);
-        take_key(t, block);
         take_stream_hash(t, block);
         return 0;
 }
@@ -262,7 +260,6 @@ static int translate_vsock(Translation *t, const LegacyNode *listener, const Leg
                 "\n[Socket]\nListenStream=\nListenStream=vsock::%u\nListenStream=vsock::929\n", port);
         if (port != WIRE_PORT)
                 write_socket(t, lines);
-        take_key(t, block);
         take_stream_hash(t, block);
         if (translation_find_block(t, legacy_top(t->old), "groups"))
                 plan_note(t->plan, listener->line,
@@ -292,20 +289,25 @@ static int translate_listener(Translation *t, const LegacyNode *listener) {
         static const struct {
                 const char *transport;
                 int (*translate)(Translation *t, const LegacyNode *listener, const LegacyNode *block);
+                bool has_key;
         } table[] = {
-                { "multicast", translate_multicast },
-                { "tcp", translate_tcp },
-                { "vsock", translate_vsock },
-                { "serial", translate_serial },
+                { "multicast", translate_multicast, true },
+                { "tcp", translate_tcp, true },
+                { "vsock", translate_vsock, true },
+                { "serial", translate_serial, false },
         };
         const LegacyNode *listeners = translation_find_block(t, legacy_top(t->old), "listeners");
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++)
                 if (strcasecmp(table[i].transport, listener->value) == 0) {
+                        const LegacyNode *block = translation_find_block(t, listeners, listener->value);
+
                         t->plan->transport = table[i].transport;
-                        write_socket(t, SWAP_LINES);
-                        return table[i].translate(
-                                t, listener, translation_find_block(t, listeners, listener->value));
+                        if (table[i].has_key)
+                                take_key(t, block);
+                        write_socket(
+                                t, table[i].has_key && !t->plan->new_key ? SWAP_LINES_WITH_KEY : SWAP_LINES);
+                        return table[i].translate(t, listener, block);
                 }
         return conf_refuse(t->error, t->path, listener->line,
                 "fence-virt has no listener \"%.32s\"; it has multicast, tcp, vsock and serial",
@@ -569,7 +571,10 @@ static int translate_backend(Translation *t, const LegacyNode *daemon) {
         for (; (uri = translation_find(t, block, name)); i++) {
                 if (i == 1)
                         translation_section(t, "Libvirt");
-                n_usable += translate_uri(t, uri);
+                if (translate_uri(t, uri))
+                        n_usable++;
+                else if (t->plan->lost_uri_line == 0)
+                        t->plan->lost_uri_line = uri->line;
                 if (n_usable > URIS_MAX)
                         return conf_refuse(t->error, t->path, uri->line,
                                 "fence-virt takes at most %d URIs; remove the others", URIS_MAX);

@@ -10,9 +10,16 @@
 #define LOCAL_LISTENER_DROPIN "/etc/systemd/system/fence-virt-listen@multicast.service.d/" LOCAL_DROPIN_NAME
 #define LOCAL_CALLBACK_DROPIN "/etc/systemd/system/fence-virt-callback.service.d/" LOCAL_DROPIN_NAME
 
+/* systemd makes this copy of fence_virtd's key at the executor's start, and not at a reload. */
+#define LOADED_KEYS_DIR "/run/credentials/" EXECUTOR_UNIT
+#define LOADED_KEY_PATH LOADED_KEYS_DIR "/fence_xvm.key"
+
 /* The drop-in of the socket begins with this. The stop is part of its start, because two commands would leave a longer gap without a listener. */
 #define SWAP_COMMENT "# Starting this socket stops fence_virtd: both use the same address.\n"
-#define SWAP_LINES                \
+#define SWAP_LINES \
+        "[Socket]\n" SWAP_COMMENT "ExecStartPre=-/bin/sh -c 'systemctl stop fence_virtd.service'\n"
+/* Instead, if fence_virtd used this key, whose mode it corrected at each start. Releases 0.6.0 and 0.7.0 wrote this for any key. */
+#define SWAP_LINES_WITH_KEY       \
         "[Socket]\n" SWAP_COMMENT \
         "ExecStartPre=-/bin/sh -c 'systemctl stop fence_virtd.service; chmod -f go= /etc/cluster/fence_xvm.key'\n"
 /* Releases up to 0.5.0 wrote this instead. restart-units replaces it. */

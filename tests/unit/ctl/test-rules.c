@@ -189,6 +189,11 @@ FINDS(multicast_has_no_interface, PROBLEM_MULTICAST_INTERFACE_NONE, FAILS, "no i
 /* What was imported */
 FINDS(the_old_key_has_changed, PROBLEM_CONFIGURATION_OUTDATED_LEGACY_KEY, FAILS, "restart", use_key(UNIT_TCP); f->imported.has_new_key = true)
 FINDS_NOTHING(a_first_key_is_for_fence_virtd, use_key(UNIT_TCP); f->imported.has_new_key = f->imported.has_loaded_no_key = true)
+FINDS(the_old_key_is_deleted, PROBLEM_KEY_DELETED, WARNS, "install -D", use_key(UNIT_TCP); f->imported.missing_key = MISSING_KEY_LOADED)
+FINDS_NOTHING(channels_need_no_old_key, f->imported.missing_key = MISSING_KEY_LOADED)
+FINDS(the_old_key_is_lost, PROBLEM_KEY_LOST, FAILS, "from a guest",
+        use_key(UNIT_TCP); f->imported.missing_key = MISSING_KEY_NO_OTHER; f->imported.uses_key = true; add_finding(PROBLEM_NO_KEYS, "", "", ""))
+FINDS_NOTHING(a_group_may_have_the_generated_key, use_key(UNIT_TCP); f->imported.missing_key = MISSING_KEY_NO_OTHER; f->imported.uses_key = true)
 FINDS(the_old_key_is_short, PROBLEM_KEY_WEAK, WARNS, "only 4 bytes", use_key(UNIT_TCP); f->imported.key_size = 4)
 FINDS(a_dropin_is_missing, PROBLEM_IMPORT_OUTDATED, WARNS, "install -D",
         use_key(UNIT_MULTICAST); f->imported.has_dropin[UNIT_MULTICAST] = f->imported.lacks_local_dropin = true)

@@ -75,6 +75,13 @@ typedef struct
         uint64_t changed_usec; /* the last change of a group's file (CLOCK_REALTIME) */
 } ConfigurationFacts;
 
+/* What is left if fence_virtd's key has no file. */
+typedef enum MissingKey {
+        MISSING_KEY_HARMLESS = 0, /* also if it has one, or if that is unknown */
+        MISSING_KEY_LOADED, /* the executor has it until its next start */
+        MISSING_KEY_NO_OTHER, /* there is at most the key that the host has generated for itself */
+} MissingKey;
+
 /* What this host has taken over from fence_virtd. */
 typedef struct ImportFacts { /* NOLINT(clang-analyzer-optin.performance.Padding): ordered by meaning */
         bool has_dropin[_UNIT_TRANSPORT_MAX], has_old_dropin[_UNIT_TRANSPORT_MAX];
@@ -82,6 +89,8 @@ typedef struct ImportFacts { /* NOLINT(clang-analyzer-optin.performance.Padding)
         size_t key_size;
         bool has_new_key; /* it was written after the executor's start, and differs from the one that is loaded */
         bool has_loaded_no_key;
+        bool uses_key; /* by the drop-in of a socket, fence_virtd's key is used in place */
+        MissingKey missing_key;
         /* The status looks for it only if a socket with a port has failed. */
         pid_t fence_virtd;
         bool fence_virtd_has_unit;

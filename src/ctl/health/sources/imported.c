@@ -2,19 +2,19 @@
 
 /* What a host has taken over from fence_virtd, and whether that still runs. */
 
+#include "health/sources/imported.h"
 #include "basic/file-io.h"
+#include "conf/conf.h"
 #include "health/sources/sources.h"
 #include "health/sources/unit-query.h"
 #include "protocol/auth.h"
 #include "qemu/procfs.h"
+#include "state/directories.h"
 #include "util/imported-files.h"
 
 #include <openssl/crypto.h>
 #include <sys/stat.h>
 #include <systemd/sd-login.h>
-
-/* systemd makes this copy at the executor's start, and not at a reload. */
-#define LOADED_KEY_PATH "/run/credentials/" EXECUTOR_UNIT "/fence_xvm.key"
 
 static void read_dropins(ImportFacts *imported) {
         for (UnitId transport = 0; transport < _UNIT_TRANSPORT_MAX; transport++) {
@@ -22,9 +22,12 @@ static void read_dropins(ImportFacts *imported) {
                                     *text = NULL;
 
                 imported->has_dropin[transport] = access(path, F_OK) == 0;
-                if (imported->has_dropin[transport] &&
-                        read_file_alloc(AT_FDCWD, path, CONF_FILE_MAX, &text) >= 0)
-                        imported->has_old_dropin[transport] = starts_with(text, OLD_SWAP_LINES);
+                if (!imported->has_dropin[transport] ||
+                        read_file_alloc(AT_FDCWD, path, CONF_FILE_MAX, &text) < 0)
+                        continue;
+                imported->has_old_dropin[transport] = starts_with(text, OLD_SWAP_LINES);
+                if (transport_has_port(transport) && starts_with(text, SWAP_LINES_WITH_KEY))
+                        imported->uses_key = true;
         }
         imported->lacks_local_dropin =
                 !path_may_exist(LOCAL_LISTENER_DROPIN) || !path_may_exist(LOCAL_CALLBACK_DROPIN);
@@ -59,16 +62,38 @@ static bool is_newer_than_executor(sd_bus *bus, const char *path) {
         return file.st_ctime >= started || entry.st_ctime >= started;
 }
 
+/* userdata: the name of one more key that does not count. */
+static int refuse_guest_key(const char *path, const char *name, void *userdata) {
+        return streq(name, "amqp") || streq(name, userdata) ? 0 : -EEXIST;
+}
+
+static MissingKey examine_missing_key(bool is_loaded) {
+        char generated[] = "default", legacy[] = "fence_xvm";
+
+        /* "key rotate" has it moved there. */
+        if (path_may_exist(KEYS_DIR "/fence_xvm.key"))
+                return MISSING_KEY_HARMLESS;
+        /* A key that the executor ignores has no such copy. */
+        if (is_loaded && access(LAST_GOOD_CONF_DIR "/keys/fence_xvm.key", F_OK) == 0)
+                return MISSING_KEY_LOADED;
+        if (conf_each_file(KEYS_DIR, ".key", refuse_guest_key, generated) < 0 ||
+                conf_each_file(LOADED_KEYS_DIR, ".key", refuse_guest_key, legacy) < 0)
+                return MISSING_KEY_HARMLESS;
+        return MISSING_KEY_NO_OTHER;
+}
+
 static void read_key(Gathering *g) {
         static const KeyBytes no_key = { LEGACY_KEY_NONE, sizeof(LEGACY_KEY_NONE) - 1 };
         _cleanup_(key_bytes_done) KeyBytes loaded = {}, current = {};
         ImportFacts *imported = &g->facts.imported;
 
         read_key_bytes(LEGACY_KEY_PATH, &current);
+        read_key_bytes(LOADED_KEY_PATH, &loaded);
+        if (current.size == -ENOENT && loaded.size >= 0 && facts_have_answer(&g->facts))
+                imported->missing_key = examine_missing_key(!key_bytes_equal(&loaded, &no_key));
         if (current.size <= 0)
                 return;
         imported->key_size = (size_t) current.size;
-        read_key_bytes(LOADED_KEY_PATH, &loaded);
         if (!facts_have_answer(&g->facts) || loaded.size < 0 || key_bytes_equal(&loaded, &current))
                 return;
         imported->has_loaded_no_key = key_bytes_equal(&loaded, &no_key);
@@ -86,20 +111,27 @@ static bool is_fence_virtd(pid_t pid, const char *own_network) {
 }
 
 /* Reads the whole process table. One in another network namespace takes no port of ours. */
-void gather_fence_virtd(Gathering *g) {
+void imported_find_fence_virtd(ImportFacts *imported) {
         _cleanup_(closedirp) DIR *processes = opendir("/proc");
-        ImportFacts *imported = &g->facts.imported;
-        _cleanup_free_ char *unit = NULL;
         char network[64] = "";
         pid_t pid;
 
         if (!processes || readlink("/proc/self/ns/net", network, sizeof(network) - 1) < 0)
                 return;
-        while (imported->fence_virtd == 0 && process_next(processes, &pid) > 0)
-                if (is_fence_virtd(pid, network))
-                        imported->fence_virtd = pid;
-        if (imported->fence_virtd > 0 && sd_pid_get_unit(imported->fence_virtd, &unit) >= 0)
-                imported->fence_virtd_has_unit = streq(unit, "fence_virtd.service");
+        while ((imported->fence_virtd == 0 || imported->fence_virtd_has_unit) &&
+                process_next(processes, &pid) > 0) {
+                _cleanup_free_ char *unit = NULL;
+
+                if (!is_fence_virtd(pid, network))
+                        continue;
+                imported->fence_virtd = pid;
+                imported->fence_virtd_has_unit =
+                        sd_pid_get_unit(pid, &unit) >= 0 && streq(unit, "fence_virtd.service");
+        }
+}
+
+void gather_fence_virtd(Gathering *g) {
+        imported_find_fence_virtd(&g->facts.imported);
 }
 
 void gather_imported(Gathering *g) {
