@@ -255,6 +255,9 @@ Where an entry has several IDs, semicolons separate their meanings, in the same 
 *multicast-interface*
 	the listener serves no interface, or not that of the guests
 
+*tcp-loopback*
+	the TCP listener has only a loopback address, which the guests cannot reach
+
 *multicast-macvtap*, *tcp-macvtap*
 	a member uses macvtap, and its host has no macvlan device on that interface
 

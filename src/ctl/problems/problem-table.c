@@ -705,6 +705,10 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 "{subject} -I INPUT -p {protocol} --dport {port} -j ACCEPT" },
         [PROBLEM_FIREWALL_BLOCKS_UFW] = { "firewall-blocks/ufw", FAIL, "{subject} {blocks} {port}/{protocol} on {interface}",
                 "ufw has no rule that accepts this port", .commands = "ufw allow {port}/{protocol}" },
+        [PROBLEM_TCP_LOOPBACK] = { "tcp-loopback", FAIL, "guests cannot reach the TCP listener at {address}",
+                "{subject} listens only on a loopback address",
+                "give ListenStream= an address of this host that the guests reach, in the file that \"systemctl cat {subject}\" shows. "
+                "Then run: systemctl daemon-reload && systemctl stop fence-virt-listen@tcp.service && systemctl restart {subject}" },
         [PROBLEM_TCP_MACVTAP] = { "tcp-macvtap", WARN(REQUEST), "the requests of {subject} may not reach this host",
                 "it uses macvtap on {interface}, which passes nothing to the host's own address there",
                 "give the host a macvlan device on {interface}, and the fence device its address. Or give all members a channel" },

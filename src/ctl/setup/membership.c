@@ -288,8 +288,8 @@ static void warn_of_unchanged_hosts(Membership *m, const Health *h) {
 /* A failed trial, or an obstacle between a member and the listeners that probably leaves it no other way. */
 static bool stops_requests(const Problem *p) {
         static const ProblemKey kinds[] = { PROBLEM_FIREWALL_BLOCKS, PROBLEM_MULTICAST_INTERFACE,
-                PROBLEM_MULTICAST_MACVTAP, PROBLEM_MULTICAST_NO_ADDRESS, PROBLEM_TCP_MACVTAP,
-                PROBLEM_UNIT_UNAVAILABLE, PROBLEM_STARTER_INACTIVE };
+                PROBLEM_MULTICAST_MACVTAP, PROBLEM_MULTICAST_NO_ADDRESS, PROBLEM_TCP_LOOPBACK,
+                PROBLEM_TCP_MACVTAP, PROBLEM_UNIT_UNAVAILABLE, PROBLEM_STARTER_INACTIVE };
 
         for (size_t i = 0; i < ELEMENTSOF(kinds); i++)
                 if (p->kind == kinds[i])

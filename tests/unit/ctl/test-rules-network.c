@@ -157,6 +157,13 @@ FINDS(a_bridge_snoops, PROBLEM_MULTICAST_SNOOPING, WARNS, "dev br0", use_bridge(
 FINDS_NOTHING(the_links_are_hidden, use_macvtap(UNIT_MULTICAST); iptables(DROPS); f->network.n_links = 0)
 FINDS_NOTHING(a_second_card_is_passed_through, use_macvtap(UNIT_MULTICAST); fixture.interfaces[1].device = ""; web1->domain.n_interfaces = 2)
 
+/* The address of the listener */
+#define BIND(host) unit(UNIT_TCP)->address = (ListenAddress){ host, 1229 }
+FINDS(tcp_is_on_loopback, PROBLEM_TCP_LOOPBACK, FAILS, "at 127.0.0.1", use_bridge(UNIT_TCP); BIND("127.0.0.1"))
+FINDS(multicast_is_beside_loopback, PROBLEM_TCP_LOOPBACK, WARNS, "at ::1", use_bridge(UNIT_TCP); BIND("::1"); listen_on(UNIT_MULTICAST))
+FINDS_NOTHING(tcp_is_on_the_bridge, use_bridge(UNIT_TCP); BIND("10.0.0.1"))
+FINDS_NOTHING(a_guest_without_a_port_may_reach_loopback, use_bridge(UNIT_TCP); BIND("127.0.0.1"); fixture.interfaces[0].device = fixture.interfaces[1].device = "")
+
 /* The firewalls */
 FINDS(iptables_drops, PROBLEM_FIREWALL_BLOCKS_IPTABLES, FAILS, "iptables blocks 1229/tcp on br0", use_bridge(UNIT_TCP); iptables(DROPS))
 FINDS(iptables_may_drop, PROBLEM_FIREWALL_BLOCKS_IPTABLES, LIMITS, "may block", use_bridge(UNIT_TCP); iptables(MAY_DROP))

@@ -68,6 +68,10 @@ typedef struct ListenAddress {
         unsigned port;
 } ListenAddress;
 
+static inline bool listen_address_is_loopback(const ListenAddress *a) {
+        return starts_with(a->host, "127.") || streq(a->host, "::1");
+}
+
 typedef enum ProgramState {
         PROGRAM_UNKNOWN = 0,
         PROGRAM_MISSING,
@@ -82,7 +86,7 @@ typedef struct UnitState { /* NOLINT(clang-analyzer-optin.performance.Padding): 
         bool is_enabled;
         uint64_t active_since_usec; /* its last start in this boot (CLOCK_REALTIME), or 0 */
         int error; /* the last ERRNO= of a service */
-        ListenAddress address; /* the first IP address of a socket. The port is 0 if there is none */
+        ListenAddress address; /* of a socket; see unit_query_address(). The port is 0 if there is none */
         const char *program; /* of the first ExecStart=, or NULL */
         ProgramState program_state;
 } UnitState;

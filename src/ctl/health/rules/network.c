@@ -103,7 +103,10 @@ static Weight weigh(const HostFacts *f, const Path *path) {
         if (path->obstacle == OBSTACLE_MACVTAP && path->listener == UNIT_MULTICAST && serves_others)
                 return WEIGHT_REMARK;
         if (may_ask_peer)
-                return is_firewall(path->obstacle) && path->is_certain ? WEIGHT_LIMIT : WEIGHT_REMARK;
+                return (is_firewall(path->obstacle) || path->obstacle == OBSTACLE_LOOPBACK) &&
+                                       path->is_certain
+                               ? WEIGHT_LIMIT
+                               : WEIGHT_REMARK;
         return path->is_certain ? WEIGHT_FAILURE : WEIGHT_LIMIT;
 }
 
@@ -222,6 +225,9 @@ static Problem *add_macvtap_problem(const HostFacts *f, const Obstruction *o, Pr
 
 static Problem *add_problem(const HostFacts *f, const Obstruction *o, Problems *out) {
         switch (o->path.obstacle) {
+        case OBSTACLE_LOOPBACK:
+                return problem_add(out, PROBLEM_TCP_LOOPBACK, unit_names[UNIT_TCP], "address",
+                        facts_unit(f, UNIT_TCP)->address.host);
         case OBSTACLE_MACVTAP:
                 return add_macvtap_problem(f, o, out);
         case OBSTACLE_NO_ADDRESS:

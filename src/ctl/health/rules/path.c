@@ -259,6 +259,9 @@ Path path_follow(const HostFacts *f, PathCache *cache, const GuestInterface *int
         /* A port of Open vSwitch that libvirt has not attached has the whole datapath as its master. */
         if (!segment || (segment->kind == LINK_OPEN_VSWITCH && !interface->switch_name))
                 return (Path){ .listener = listener };
+        /* A guest with user-mode networking can reach that address, but has no port. */
+        if (listener == UNIT_TCP && listen_address_is_loopback(&facts_unit(f, listener)->address))
+                return (Path){ OBSTACLE_LOOPBACK, true, listener };
         for (size_t i = 0; i < cache->n; i++) {
                 const KnownPath *known = &cache->list[i];
 

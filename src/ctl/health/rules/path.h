@@ -9,6 +9,7 @@
 
 typedef enum Obstacle {
         OBSTACLE_NONE = 0, /* none is known */
+        OBSTACLE_LOOPBACK,
         OBSTACLE_MACVTAP,
         OBSTACLE_NO_ADDRESS,
         OBSTACLE_NOT_JOINED,

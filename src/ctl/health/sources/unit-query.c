@@ -129,7 +129,11 @@ bool unit_next_address(sd_bus_message *list, ListenAddress *ret) {
 void unit_query_address(sd_bus *bus, const char *socket, ListenAddress *ret) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *list = unit_query_addresses(bus, socket);
 
-        (void) unit_next_address(list, ret);
+        if (!unit_next_address(list, ret))
+                return;
+        for (ListenAddress next; listen_address_is_loopback(ret) && unit_next_address(list, &next);)
+                if (!listen_address_is_loopback(&next))
+                        *ret = next;
 }
 
 bool unit_list_next(sd_bus_message *list, ListedUnit *unit) {

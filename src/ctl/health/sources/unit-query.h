@@ -32,7 +32,7 @@ int unit_query_error(sd_bus *bus, const char *service);
 sd_bus_message *unit_query_addresses(sd_bus *bus, const char *socket);
 /* Skips what is not an IP address. False at the end, or if the list is NULL. */
 bool unit_next_address(sd_bus_message *list, ListenAddress *ret);
-/* The first of them. Leaves *ret alone if there is none. */
+/* The first that is not a loopback address, or else the first. Leaves *ret alone if there is none. */
 void unit_query_address(sd_bus *bus, const char *socket, ListenAddress *ret);
 /* The caller frees it. */
 char *unit_query_program(sd_bus *bus, const char *service);
