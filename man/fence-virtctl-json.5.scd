@@ -361,7 +361,7 @@ Where an entry has several IDs, semicolons separate their meanings, in the same 
 	a unit of fence-virt has failed
 
 *hook-inactive*
-	libvirt does not run the hook (single host: doctor only, unless the fence of a stopped member needs it)
+	libvirt does not run the hook
 
 *gate-closed*, *states-not-saved*
 	the start gate is closed; host states cannot be stored

@@ -22,7 +22,6 @@ static void gather_libvirt(Gathering *g, CostlyFacts *costly) {
 
         if (g->facts.n_members > 0 && !is_down)
                 costly->libvirt = gathering_keep_with(g, domain_probe(PROBE_TIMEOUT_USEC), release_probe);
-        costly->hook = hook_state(&hook_paths);
 }
 
 static void gather_histories(Gathering *g, CostlyFacts *costly) {

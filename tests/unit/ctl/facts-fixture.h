@@ -149,7 +149,6 @@ static inline void fixture_set_up(void) {
 /* Common changes */
 
 static inline CostlyFacts *ask_doctor(void) {
-        fixture.costly.hook = HOOK_ACTIVE;
         f->costly = &fixture.costly;
         return &fixture.costly;
 }

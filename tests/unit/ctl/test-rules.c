@@ -282,11 +282,10 @@ FINDS_NOTHING(a_log_is_in_order, read_files(web2))
 FINDS(a_migration_is_open, PROBLEM_MEMBER_STATE_UNKNOWN_OPEN_MIGRATION, LIMITS, "shut web2 down", read_files(web2)->log.migration_usec = 2)
 FINDS_NOTHING(a_migration_was_aborted, read_files(web2)->log.migration_usec = web2->domain.aborted_usec = 2)
 FINDS(a_log_is_missing, PROBLEM_NEEDS_LIBVIRT, WARNS, "virtlogd", read_files(web2)->log = (LogInstance){})
-FINDS(an_arrival_needs_the_hook, PROBLEM_HOOK_INACTIVE_MISSING, LIMITS, "reinstall", read_files(web2)->log.is_incoming = true; f->hook = HOOK_MISSING)
-FINDS_NOTHING(the_only_host_needs_no_hook, read_files(web2)->log.is_incoming = true; f->hook = HOOK_MISSING; fixture.settings.only_host = true)
-FINDS(a_recent_stop_needs_the_hook, PROBLEM_HOOK_INACTIVE, LIMITS, "does not report",
-        read_files(web2); refuse_after_crash(web2, MEMBER_CAUSE_SHARED_STORAGE); f->hook = HOOK_UNKNOWN; fixture.settings.ended_here_usec = 1)
-FINDS(doctor_examines_the_hook, PROBLEM_HOOK_INACTIVE_NOT_LOADED, WARNS, "reload libvirt", list_domains("web1"); fixture.costly.hook = HOOK_NOT_LOADED)
+FINDS(the_hook_is_missing, PROBLEM_HOOK_INACTIVE_MISSING, LIMITS, "reinstall", f->hook = HOOK_MISSING)
+FINDS(the_hook_is_not_watched, PROBLEM_HOOK_INACTIVE, LIMITS, "does not report", f->hook = HOOK_UNKNOWN)
+FINDS(the_only_host_needs_the_hook_too, PROBLEM_HOOK_INACTIVE_NOT_LOADED, LIMITS, "reload libvirt", f->hook = HOOK_NOT_LOADED; fixture.settings.only_host = true)
+FINDS_NOTHING(a_remote_libvirt_needs_no_hook, static char *remote[] = { (char *) "qemu+ssh://kvm2/system", NULL }; fixture.settings.uris = remote; f->hook = HOOK_MISSING)
 
 /* The starts */
 FINDS(a_start_is_held, PROBLEM_START_HELD, LIMITS, "gate cancel web2", hold_start(false))

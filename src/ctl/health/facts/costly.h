@@ -73,7 +73,6 @@ typedef struct FailedPowerCheck {
 typedef struct CostlyFacts { /* NOLINT(clang-analyzer-optin.performance.Padding): ordered by meaning */
         ConfigurationCheck configuration;
         const DomainProbe *libvirt; /* NULL if it was not asked, or has not answered */
-        HookState hook; /* by its files, and not by its report */
         SharedImage *images;
         size_t n_images;
         LinkName *link_names;
