@@ -488,6 +488,10 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 "if no other host can run them, set OnlyHost=yes in [Libvirt] of fence-virt.conf(5) and reload. Otherwise connect the hosts with Backend=cluster or amqp" },
         [PROBLEM_SHARED_STORAGE_GROUP] = { "shared-storage/group", FAIL_OR(STOPPED_GUEST),
                 .cure = "if another host can run them, see fence-virtctl connect --help. But if no other host can run them, set OnlyHost=yes with: fence-virtctl add {group:q} --only-host" },
+        [PROBLEM_SHARED_STORAGE_ALLOW_ABSENT] = { "shared-storage/allow-absent", FAIL_OR(STOPPED_GUEST),
+                "off cannot be confirmed when these guests have stopped: {members}",
+                .cure = "if {member} is off and runs on no other host, run: virsh start --domain {member:q}. If it is an old copy, undefine it here. "
+                        "To let the hosts ask each other, see fence-virtctl connect --help" },
         [PROBLEM_SHARED_STORAGE_MIGRATED] = { "shared-storage/migrated", FAIL_OR(STOPPED_GUEST), MEMBER_TEXTS,
                 "if it runs on another host, connect the hosts with fence-virtctl connect. If it runs on no other host, run: virsh start {uuid}" },
         [PROBLEM_ONLY_HOST_CONTRADICTED] = { "only-host-contradicted", WARN(NONE), "{member} could be reported as off while it runs on another host",

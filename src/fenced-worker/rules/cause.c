@@ -55,8 +55,7 @@ static const struct {
         [CAUSE_OUTSIDE] = { "outside",
                 "It has migrated away, and no connected host has reported its arrival. If it runs nowhere, run on its last host: rm " HOOK_STATE_DIR
                 "/$u" },
-        [CAUSE_SHARED] = { "shared",
-                "Shut off here, but may run on another host: $s. If no other host runs guests of this one, set OnlyHost=yes (fence-virt.conf(5))" },
+        [CAUSE_SHARED] = { "shared", "Shut off here, but may run on another host: $s. $w" },
         [CAUSE_KILLED_SHARED] = { "killed-shared",
                 "The domain was destroyed here, but may have been started on another host" },
 
@@ -141,6 +140,10 @@ static const char *detail(char letter, const CauseDetails *details, const char *
                 return details->storage;
         case 't':
                 return details->target;
+        case 'w': /* the way out. Beside AllowAbsent=, OnlyHost= would confirm an old copy */
+                return details->may_be_absent
+                               ? "Start it unless it runs there. If it is an old copy, undefine it"
+                               : "If no other host runs guests of this one, set OnlyHost=yes (fence-virt.conf(5))";
         default:
                 assert(letter == 'u');
                 return details->uuid;

@@ -95,6 +95,7 @@ typedef struct CauseDetails {
         const char *storage; /* why it is not local */
         const char *activity;
         int pid; /* of the last process that was found */
+        bool may_be_absent; /* AllowAbsent= has the domain */
 } CauseDetails;
 
 enum { CAUSE_TEXT_SIZE = 1024 };

@@ -114,7 +114,8 @@ void observer_explain(const Observer *o, Cause cause) {
                 .error = o->error,
                 .storage = o->storage,
                 .activity = activity_describe((Activity) o->facts.status.activity),
-                .pid = (int) o->found_pid };
+                .pid = (int) o->found_pid,
+                .may_be_absent = o->job->input.flags & WORKER_JOB_MAY_BE_ABSENT };
         char text[CAUSE_TEXT_SIZE];
 
         cause_describe(cause, &details, text);

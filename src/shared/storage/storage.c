@@ -145,7 +145,7 @@ static bool is_device_local(
 
         if (!is_own && check->host->may_have_copy && is_shared_with_copy(check, device))
                 (void) snprintf(ret_why, STORAGE_WHY_SIZE,
-                        "another host may have a copy of it (AllowAbsent=) that uses its shareable disk %.16s. Undefine an old copy",
+                        "another host may have a copy of it (AllowAbsent=) that uses its shareable disk %.16s",
                         xml_get(xml_child(device, "target"), "dev"));
         else if (device_is_hard_disk(device) && is_own) {
                 if (is_disk_local(check, device))

@@ -282,6 +282,8 @@ FINDS_NOTHING(a_log_is_in_order, read_files(web2))
 FINDS(a_migration_is_open, PROBLEM_MEMBER_STATE_UNKNOWN_OPEN_MIGRATION, LIMITS, "shut web2 down", read_files(web2)->log.migration_usec = 2)
 FINDS_NOTHING(a_migration_was_aborted, read_files(web2)->log.migration_usec = web2->domain.aborted_usec = 2)
 FINDS(a_log_is_missing, PROBLEM_NEEDS_LIBVIRT, WARNS, "virtlogd", read_files(web2)->log = (LogInstance){})
+FINDS(a_member_of_independent_hosts_is_off, PROBLEM_SHARED_STORAGE_ALLOW_ABSENT, FAILS, "virsh start --domain web2",
+        write_group("web", "Members=web1 web2\nAllowAbsent=web1 web2"); refuse(web2, MEMBER_CAUSE_SHARED_STORAGE))
 FINDS(the_hook_is_missing, PROBLEM_HOOK_INACTIVE_MISSING, LIMITS, "reinstall", f->hook = HOOK_MISSING)
 FINDS(the_hook_is_not_watched, PROBLEM_HOOK_INACTIVE, LIMITS, "does not report", f->hook = HOOK_UNKNOWN)
 FINDS(the_only_host_needs_the_hook_too, PROBLEM_HOOK_INACTIVE_NOT_LOADED, LIMITS, "reload libvirt", f->hook = HOOK_NOT_LOADED; fixture.settings.only_host = true)

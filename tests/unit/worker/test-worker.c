@@ -143,6 +143,12 @@ Test(worker, distrusts_shut_off_when_there_are_other_hosts) {
                 cr_expect_not(started);
                 cr_expect_not_null(strstr(e.message, "OnlyHost=yes"), "%s", e.message);
         }
+        /* beside AllowAbsent=, that setting is refused */
+        j = drive_job(WORKER_JOB_ACT, ACTION_OFF, OFF);
+        j.flags = WORKER_JOB_MAY_BE_ABSENT;
+        e = drive_send(&d, &j, NULL, NULL);
+        cr_expect_eq(e.result, WORKER_FAILED);
+        cr_expect(strstr(e.message, "Start it") && !strstr(e.message, "OnlyHost"), "%s", e.message);
         /* a running domain can be fenced all the same */
         j = drive_job(WORKER_JOB_ACT, ACTION_REBOOT, RUNNING);
         j.flags = 0;

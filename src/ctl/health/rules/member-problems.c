@@ -104,7 +104,15 @@ static Affected find_affected(const HealthMember *members, size_t n, MemberCause
         return affected;
 }
 
-static void add_common_problem(MemberCause cause, const Affected *affected, Problems *out) {
+static bool may_be_absent(const HostFacts *f, const HealthMember *member) {
+        const GroupFile *file = group_files_find(&f->configuration.groups, member->group);
+
+        return file && group_file_word(file, GROUP_ALLOW_ABSENT,
+                               (Identity){ .name = member->name, .uuid = member->uuid });
+}
+
+static void add_common_problem(
+        const HostFacts *f, MemberCause cause, const Affected *affected, Problems *out) {
         const HealthMember *first = affected->named[0];
         _cleanup_free_ char *names = NULL;
 
@@ -115,10 +123,12 @@ static void add_common_problem(MemberCause cause, const Affected *affected, Prob
 
         bool only_if_crashed = cause == MEMBER_CAUSE_UNREACHABLE && first->verdict.fenceable == HEALTH_YES;
         ProblemKey key = only_if_crashed ? PROBLEM_MEMBER_UNREACHABLE_IF_CRASHED : causes[cause].problem;
+        if (key == PROBLEM_SHARED_STORAGE && may_be_absent(f, first))
+                key = PROBLEM_SHARED_STORAGE_ALLOW_ABSENT;
         Problem *p = problem_add(out, key, "", "members", names, "member", first->name, "reason",
                 first->verdict.cause == cause ? first->reason : causes[cause].reason);
         set_severity(p, first);
-        if (p->kind == PROBLEM_SHARED_STORAGE && *first->group && *first->group != '-')
+        if (key == PROBLEM_SHARED_STORAGE && *first->group && *first->group != '-')
                 problem_amend(p, PROBLEM_SHARED_STORAGE_GROUP, "group", first->group);
 }
 
@@ -158,7 +168,7 @@ static void add_problems_of_cause(const HostFacts *f, const HealthMember *member
         bool is_common = cause == MEMBER_CAUSE_UNREACHABLE || cause == MEMBER_CAUSE_SHARED_STORAGE;
 
         if (affected.n_named > 0 && is_common) {
-                add_common_problem(cause, &affected, out);
+                add_common_problem(f, cause, &affected, out);
                 return;
         }
         for (size_t i = 0; i < affected.n_named; i++) {
@@ -188,8 +198,7 @@ static void check_only_host(const HostFacts *f, const HealthMember *members, Pro
                 for (const HealthMember *member = members + first; file && member < members + first + n;
                         member++)
                         if (*member->uuid && !health_member_is_elsewhere(member) &&
-                                group_file_word(file, GROUP_ALLOW_ABSENT,
-                                        (Identity){ .name = member->name, .uuid = member->uuid })) {
+                                may_be_absent(f, member)) {
                                 problem_add(out, PROBLEM_ONLY_HOST_CONTRADICTED, file->path, "member",
                                         member->name, "origin", settings->only_host_origin);
                                 break;
