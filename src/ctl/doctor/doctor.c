@@ -169,7 +169,7 @@ int verb_doctor(int argc, char *argv[]) {
                 json_object *document = output_document();
 
                 put_bool(document, "ok", ok);
-                put_bool(document, "fully_ready", ok && health_is_fully_ready(&d.health));
+                put_bool(document, "fully_ready", ok && d.health.fully_ready);
                 problems_put(document, "checks", &d.checks);
                 output_print(document);
         } else

@@ -296,7 +296,7 @@ static void put_all(MetricSink *s, const Health *h, const MetricHistory *history
         put_single(s, "ready", "1 if fence-virtctl status would exit with 0.", h->ready);
         put_single(s, "fully_ready",
                 "1 if stopped members could also be fenced, and rebooted ones would come back.",
-                health_is_fully_ready(h));
+                h->fully_ready);
         put_single(s, "executor_up", "1 if the executor answers.", h->executor_answered);
         put_single(
                 s, "check_timestamp_seconds", "When these metrics were collected.", now_usec / USEC_PER_SEC);

@@ -205,7 +205,7 @@ static void print_json(const Health *h, const MemberHistory *history) {
         json_object *document = output_document(), *members = NULL;
 
         put_bool(document, "ready", h->ready);
-        put_bool(document, "fully_ready", health_is_fully_ready(h));
+        put_bool(document, "fully_ready", h->fully_ready);
         put_string(document, "summary", h->summary);
         put_string(document, "host", h->host);
         put_string(document, "backend", or_null(h->facts->executor.backend_text));

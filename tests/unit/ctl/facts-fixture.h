@@ -231,7 +231,7 @@ static inline void expect_no_problem(void) {
         _cleanup_(health_clear) Health h = judge();
         _cleanup_free_ char *text = describe_problems(&h.problems);
 
-        cr_expect(h.problems.n == 0 && health_is_fully_ready(&h), "%s", text);
+        cr_expect(h.problems.n == 0 && h.fully_ready, "%s", text);
 }
 
 static inline void expect_status_to_agree(bool is_ready) {
@@ -255,7 +255,7 @@ static inline void expect_problem(ProblemKey key, Effect effect, const char *wor
         if (effect == FAILS && !f->group)
                 cr_expect_not(h.ready);
         if (effect == LIMITS && !f->group)
-                cr_expect_not(health_is_fully_ready(&h));
+                cr_expect_not(h.fully_ready);
         if (f->costly)
                 expect_status_to_agree(h.ready);
 }

@@ -106,6 +106,34 @@ Test(health_site, every_host_prints_the_same_first_line) {
                 }
 }
 
+Test(health_site, the_fields_of_a_verdict_decide_and_not_its_words) {
+        static const struct {
+                const char *fields;
+                bool ready, fully_ready;
+        } rows[] = {
+                { "'ready':true,'fully_ready':true,'summary':'Other words'", true, true },
+                { "'ready':true,'fully_ready':false,'summary':'Other words'", true, false },
+                { "'ready':false,'fully_ready':false,'summary':'Other words'", false, false },
+                /* of release 0.7.0 */
+                { "'ready':true,'summary':'Ready: 1 of 1 guest can be fenced'", true, true },
+                { "'ready':true,'summary':'Ready, but a stopped guest could not be fenced'", true, false },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_free_ char *text = text_format("{%s,'common':{}}", rows[i].fields);
+
+                set_up_host(&(Case){}, 0);
+                f->scope = SCOPE_SITE;
+                f->executor.n_hosts = 2;
+                fixture.documents[fixture.n_documents++] = verdict_parse(text);
+                fixture.verdicts[f->executor.n_verdicts++] =
+                        (SiteVerdict){ "kvm2", VERDICT_HAS_ARRIVED, fixture.documents[0] };
+                _cleanup_(health_clear) Health h = judge();
+                cr_expect_eq(h.ready, rows[i].ready, "row %zu: %s", i, h.summary);
+                cr_expect_eq(h.fully_ready, rows[i].fully_ready, "row %zu: %s", i, h.summary);
+        }
+}
+
 Test(health_site, a_warning_of_an_older_host_has_the_limit_of_its_id) {
         static const struct {
                 const char *entry;

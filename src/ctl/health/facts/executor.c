@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "health/facts/executor.h"
-#include "basic/names.h"
 #include "util/output.h"
 
 const char *const power_device_state_names[_POWER_DEVICE_STATE_MAX] = {
@@ -76,13 +75,9 @@ bool executor_has_lost_all_peers(const ExecutorFacts *e) {
 }
 
 static bool is_valid_verdict(json_object *verdict) {
-        json_object *ready = json_object_object_get(verdict, "ready");
-
-        if (!json_object_is_type(ready, json_type_boolean) ||
-                !json_object_is_type(json_object_object_get(verdict, "common"), json_type_object))
-                return false;
-        return starts_with(
-                get_string(verdict, "summary"), json_object_get_boolean(ready) ? "Ready" : STATUS_NOT_READY);
+        return json_object_is_type(json_object_object_get(verdict, "ready"), json_type_boolean) &&
+               json_object_is_type(json_object_object_get(verdict, "common"), json_type_object) &&
+               *get_string(verdict, "summary");
 }
 
 json_object *verdict_parse(const char *text) {

@@ -125,15 +125,19 @@ static char *count_guests(const Health *h) {
         return TAKE(count, NULL);
 }
 
-static char *summarize(const Health *h) {
+static void conclude(Health *h) {
         for (size_t i = 0; i < h->problems.n; i++) {
                 const Problem *p = h->problems.list[i];
 
-                if (p->severity == SEVERITY_FAIL && !p->root)
-                        return text_format(STATUS_NOT_READY "%s", p->summary);
+                if (p->severity == SEVERITY_FAIL && !p->root) {
+                        h->summary = text_format(STATUS_NOT_READY "%s", p->summary);
+                        return;
+                }
         }
         _cleanup_free_ char *limits = problems_describe_limits(&h->problems);
-        return limits ? text_format(STATUS_LIMITED "%s", limits) : count_guests(h);
+        h->ready = true;
+        h->fully_ready = !limits;
+        h->summary = limits ? text_format(STATUS_LIMITED "%s", limits) : count_guests(h);
 }
 
 Health health_judge(const HostFacts *f) {
@@ -156,8 +160,7 @@ Health health_judge(const HostFacts *f) {
         members_explain_rest(h.members, h.n_members, &h.problems);
         reduce_to_removal(&h.problems);
         problems_relate(&h.problems, h.host);
-        h.summary = summarize(&h);
-        h.ready = !starts_with(h.summary, STATUS_NOT_READY);
+        conclude(&h);
         h.hosts[0].ready = h.ready ? HEALTH_YES : HEALTH_NO;
         if (f->scope == SCOPE_SITE && e->n_hosts > 1)
                 health_combine_site(&h);

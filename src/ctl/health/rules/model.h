@@ -38,12 +38,13 @@ static inline const char *health_member_state(const HealthMember *member) {
         return member_state_to_string(member->verdict.state);
 }
 
-/* Peers and scripts take a first line that starts with "Ready" for the exit status 0. */
+/* Scripts, and peers up to release 0.7.0, take a first line that starts with "Ready" for the exit status 0. */
 #define STATUS_LIMITED "Ready, but "
 
 typedef struct Health {
         const HostFacts *facts;
         bool ready; /* every member can be fenced, and no host has a failure */
+        bool fully_ready; /* and no warning has a Limit */
         bool executor_answered; /* otherwise there are no members and no peers */
         char *summary; /* one line, which starts with "Ready:", STATUS_LIMITED or STATUS_NOT_READY */
         const char *host; /* the name of this host */
@@ -54,8 +55,3 @@ typedef struct Health {
         Problems problems;
         struct Gathering *gathering; /* owns the facts, unless it is NULL */
 } Health;
-
-/* It is ready, and no warning has a Limit. */
-static inline bool health_is_fully_ready(const Health *h) {
-        return h->ready && !starts_with(h->summary, STATUS_LIMITED);
-}

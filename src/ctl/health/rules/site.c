@@ -75,6 +75,7 @@ json_object *health_own_verdict(const Health *h) {
                     *mute = put_array(verdict, "mute");
 
         put_bool(verdict, "ready", h->ready);
+        put_bool(verdict, "fully_ready", h->fully_ready);
         put_string(verdict, "summary", h->summary);
         put_bool(verdict, "has_network", facts_have_network(f));
         put_bool(verdict, "may_need_reload",
@@ -222,8 +223,16 @@ static char *summarize_failure(const SiteVerdict *all, size_t n, bool only_cause
         return NULL;
 }
 
+/* Up to release 0.7.0, only the summary tells. */
+static bool is_fully_ready(json_object *verdict) {
+        json_object *field = json_object_object_get(verdict, "fully_ready");
+
+        return field ? json_object_get_boolean(field)
+                     : !starts_with(get_string(verdict, "summary"), STATUS_LIMITED);
+}
+
 /* all: the verdicts that are known, in the order of the hosts' names. */
-static char *summarize_site(const Health *h, const SiteVerdict *all, size_t n) {
+static void conclude_site(Health *h, const SiteVerdict *all, size_t n) {
         char *summary = summarize_failure(all, n, true) ?: summarize_failure(all, n, false);
 
         for (size_t i = 0; !summary && i < h->problems.n; i++)
@@ -232,14 +241,17 @@ static char *summarize_site(const Health *h, const SiteVerdict *all, size_t n) {
         for (size_t i = 0; !summary && i < n; i++)
                 if (!json_object_get_boolean(json_object_object_get(all[i].document, "ready")))
                         summary = must(strdup(get_string(all[i].document, "summary")));
+        h->ready = !summary;
+
         _cleanup_free_ char *limits = problems_describe_limits(&h->problems);
         if (!summary && limits)
                 summary = text_format(STATUS_LIMITED "%s", limits);
         /* A host may have found a limit that it takes for visible from outside. */
         for (size_t i = 0; !summary && i < n; i++)
-                if (starts_with(get_string(all[i].document, "summary"), STATUS_LIMITED))
+                if (!is_fully_ready(all[i].document))
                         summary = must(strdup(get_string(all[i].document, "summary")));
-        return summary ?: must(strdup(get_string(all[0].document, "summary")));
+        h->fully_ready = !summary;
+        free(TAKE(h->summary, summary ?: must(strdup(get_string(all[0].document, "summary")))));
 }
 
 /* The others cannot check this host then. */
@@ -292,7 +304,6 @@ void health_combine_site(Health *h) {
                 requesters_judge_site(h->facts, &h->problems);
         }
         problems_relate(&h->problems, h->host);
-        free(TAKE(h->summary, summarize_site(h, all, n)));
-        h->ready = !starts_with(h->summary, STATUS_NOT_READY);
+        conclude_site(h, all, n);
         json_object_put(own);
 }
