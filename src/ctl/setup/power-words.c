@@ -8,10 +8,14 @@ bool power_word_is_from_input(const char *option) {
 }
 
 /* Agents strip the quotation marks, which keep blanks and backslashes from the parser. */
-char *power_word_to_setting(const char *option, const char *value) {
+static const char *quote_for(const char *value) {
         size_t n = strlen(value);
-        const char *quote =
-                n > 0 && (strpbrk(value, " \t\"\\") || (uint8_t) value[n - 1] >= 0x80) ? "\"" : "";
+
+        return n > 0 && (strpbrk(value, " \t\"\\") || (uint8_t) value[n - 1] >= 0x80) ? "\"" : "";
+}
+
+char *power_word_to_setting(const char *option, const char *value) {
+        const char *quote = quote_for(value);
 
         return text_format("Option=%.*s=%s%s%s\n", (int) strcspn(option, "="), option, quote, value, quote);
 }
@@ -58,23 +62,20 @@ static bool is_needless_plug(const char *agent, const char *word, char **words) 
                has_option(words, "ip");
 }
 
-/* Why power.conf would refuse the option, or NULL. The caller frees it. */
-static char *find_refusal(const char *agent, const char *word) {
-        bool is_secret = power_word_is_from_input(word);
-        _cleanup_free_ char *setting = power_word_to_setting(word, is_secret ? "01" : strchr(word, '=') + 1),
-                            *text = text_format("[Power]\nHost=host\nAgent=%s\n%s", agent, setting);
-        _cleanup_(power_conf_freep) PowerConf *conf = NULL;
-        ConfError e = {};
+/* Why power.conf would refuse the option, or NULL. A secret has not been read yet, so a value that suits each stands in for it. */
+static const char *find_refusal(const char *agent, const char *word) {
+        const char *value = power_word_is_from_input(word) ? "01" : strchr(word, '=') + 1,
+                   *quote = quote_for(value);
+        _cleanup_free_ char *option =
+                text_format("%.*s=%s%s%s", (int) strcspn(word, "="), word, quote, value, quote);
 
-        /* The other lines are at fault for an agent that is refused, and for an option that is missing. */
-        if (power_conf_parse("", text, strlen(text), &conf, &e) >= 0 || e.line != 4)
-                return NULL;
-        return text_format("%s", e.message);
+        return power_option_refusal(agent, option);
 }
 
 static void check_word(PowerWords *w, const char *agent, const char *word) {
         int n_name = (int) strcspn(word, "=");
-        _cleanup_free_ char *why = NULL, *refusal = NULL;
+        _cleanup_free_ char *refusal = NULL;
+        const char *why;
 
         if (power_option_is_secret(word) && !power_word_is_from_input(word)) {
                 w->is_usage_error = true;

@@ -103,12 +103,8 @@ static int parse_host(const char *value, void *target, const char **reason) {
         return 0;
 }
 
-static int parse_agent(const char *value, void *target, const char **reason) {
-        HostDevice *d = add_setting(target, KEY_AGENT, reason);
+static int set_agent(HostDevice *d, const char *value, const char **reason) {
         char name[POWER_VALUE_SIZE];
-
-        if (!d)
-                return -EINVAL;
         const FenceAgent *agent =
                 agent_parse_name(scalar(value, name), d->agent) ? NULL : fence_agent_find(d->agent);
         if (!agent || (agent->kind != AGENT_POWER && !agent->counts_after_test))
@@ -117,6 +113,12 @@ static int parse_agent(const char *value, void *target, const char **reason) {
                         "see fenced-power(8)");
         d->protocol = power_agent_protocol(d->agent);
         return 0;
+}
+
+static int parse_agent(const char *value, void *target, const char **reason) {
+        HostDevice *d = add_setting(target, KEY_AGENT, reason);
+
+        return d ? set_agent(d, value, reason) : -EINVAL;
 }
 
 /* Agents accept '-' for '_', and older names. */
@@ -213,13 +215,10 @@ static const char *check_option(const HostDevice *d, const char *name, const cha
         return d->protocol == PROTOCOL_OTHER ? NULL : check_bmc_option(d, name, value);
 }
 
-static int parse_option(const char *option, void *target, const char **reason) {
+static int add_option(HostDevice *d, const char *option, const char **reason) {
         char name[AGENT_NAME_SIZE], value[POWER_VALUE_SIZE], line[AGENT_NAME_SIZE + POWER_VALUE_SIZE];
-        HostDevice *d = add_setting(target, KEY_REPEATABLE, reason);
         const char *equals = strchr(option, '=');
 
-        if (!d)
-                return -EINVAL;
         if (!d->agent[0])
                 return refuse(reason, "write Agent= above this line");
         if (*option == '"' || *option == '\'')
@@ -240,6 +239,19 @@ static int parse_option(const char *option, void *target, const char **reason) {
         explicit_bzero(value, sizeof(value));
         explicit_bzero(line, sizeof(line));
         return r;
+}
+
+static int parse_option(const char *option, void *target, const char **reason) {
+        HostDevice *d = add_setting(target, KEY_REPEATABLE, reason);
+
+        return d ? add_option(d, option, reason) : -EINVAL;
+}
+
+const char *power_option_refusal(const char *agent, const char *option) {
+        HostDevice d = {};
+        const char *reason = NULL;
+
+        return set_agent(&d, agent, &reason) >= 0 && add_option(&d, option, &reason) < 0 ? reason : NULL;
 }
 
 static int parse_may_power_off(const char *value, void *target, const char **reason) {

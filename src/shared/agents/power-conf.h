@@ -77,3 +77,5 @@ DeviceProtocol power_agent_protocol(const char *agent);
 /* In these, `option` is "NAME=VALUE". The name is returned in its current spelling. */
 void power_option_name(const char *option, char ret[static AGENT_NAME_SIZE]);
 bool power_option_is_secret(const char *option);
+/* Why a device with this agent cannot have it, or NULL. Also NULL if the agent itself is refused. It does not wipe its copy of the value. */
+const char *power_option_refusal(const char *agent, const char *option);

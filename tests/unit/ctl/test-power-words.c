@@ -20,6 +20,9 @@ Test(power_words, a_pasted_line_is_accepted_or_refused_as_a_whole) {
                 { "fence_apc", "ip=pdu port=3 cmd_prompt=", "ip=pdu port=3 cmd_prompt=" },
                 { "fence_ipmilan", "ip=bmc use_sudo=1 passwd_script=/x",
                         .refused = { "use_sudo=", "passwd_script=" } },
+                { "fence_redfish", "ip=bmc auth=digest",
+                        .refused = { "Cannot use auth=: expected auth=basic" } },
+                { "fence_unknown", "method=other", "method=other" }, /* the agent is refused later */
                 { "fence_ipmilan", "passwd=s3cret s3cret use_sudo=1",
                         .refused = { "passwd=-", "Argument 2", "use_sudo=" }, .is_usage_error = true },
         };
