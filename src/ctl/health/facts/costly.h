@@ -5,7 +5,6 @@
  * They explain a failure of the status, and never are the only sign of one. */
 
 #include "journal/history.h"
-#include "qemu/hook-state.h"
 #include "util/domain-probe.h"
 
 #include <sys/types.h>

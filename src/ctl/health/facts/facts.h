@@ -15,6 +15,7 @@
 #include "health/facts/units.h"
 #include "journal/corosync-log.h"
 #include "journal/fences.h"
+#include "qemu/hook-state.h"
 #include "util/group-file.h"
 #include "util/port-test.h"
 
