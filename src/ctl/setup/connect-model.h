@@ -29,8 +29,7 @@ typedef enum ConnectStep {
         STEP_FORGET,
         STEP_SEPARATE, /* makes a single host of the last one, and of one that never joined */
         STEP_DROP_ONLY_HOST, /* as late as possible, since a single host needs it */
-        STEP_SOCKET, /* from here on, the host has a start gate */
-        STEP_LOAD_EXECUTOR, /* one that is stopped, or has missed the start of that socket */
+        STEP_SOCKET, /* also starts and reloads the executor. From here on, the host has a start gate */
         STEP_REMOVE_DEVICES,
         STEP_DELETE_SECRETS, /* of a host that has left. Its gate stays closed: it may define guests that the others run */
         STEP_DELETE_CLUSTER, /* corosync's files on such a single host */

@@ -162,8 +162,7 @@ static void plan_joining(const ConnectPlan *p, ConnectHost *h) {
         h->needs[STEP_RESTART_DROPIN] = corosync_conf_is_editable(p->conf) && !host_has(h, "restart-dropin");
         h->needs[STEP_START] = !h->listed || !runs_and_is_enabled(h, "corosync");
         h->needs[STEP_DROP_ONLY_HOST] = host_has(h, "only-host-file");
-        h->needs[STEP_SOCKET] = !runs_and_is_enabled(h, CLUSTER_UNIT);
-        h->needs[STEP_LOAD_EXECUTOR] = !h->needs[STEP_SOCKET] && host_has(h, "unconnected-executor");
+        h->needs[STEP_SOCKET] = !runs_and_is_enabled(h, CLUSTER_UNIT) || host_has(h, "unconnected-executor");
         h->needs[STEP_AWAIT_COROSYNC] = h->needs[STEP_AWAIT_HOSTS] = true;
 }
 

@@ -350,12 +350,20 @@ Test(scripts, the_steps_for_removed_hosts_get_their_names) {
                 put("/calls", "");
                 take_step(STEP_FORGET, way, NULL);
                 take_step(STEP_REMOVE_DEVICES, way, NULL);
-                take_step(STEP_SOCKET, way, NULL);
                 expect_file("/calls", "systemctl try-reload-or-restart " EXECUTOR_UNIT "\n"
                                       "fence-virtctl host kvm2 forget\n"
                                       "fence-virtctl host kvm3 forget\n"
-                                      "fence-virtctl host kvm3 power --remove\n"
-                                      "systemctl -q enable --now " CLUSTER_UNIT "\n");
+                                      "fence-virtctl host kvm3 power --remove\n");
+        }
+}
+
+Test(scripts, the_executor_is_reloaded_once_the_socket_exists_and_its_own_start_has_ended) {
+        for (Way way = 0; way < N_WAYS; way++) {
+                put("/calls", "");
+                take_step(STEP_SOCKET, way, NULL);
+                expect_file("/calls", "systemctl -q enable --now " CLUSTER_UNIT "\n"
+                                      "systemctl start " EXECUTOR_UNIT "\n"
+                                      "systemctl reload " EXECUTOR_UNIT "\n");
         }
 }
 

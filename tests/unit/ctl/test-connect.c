@@ -52,7 +52,7 @@ static char *outcome(const Case *c) {
                 text_append(&text, "", "[");
                 for (size_t step = 0; step < _STEP_MAX; step++)
                         if (p.hosts[i].needs[step] && !connect_step_waits(step))
-                                text_append(&text, "", (char[]){ "adxoFMKDv.CLTR.fsOSEpwz."[step], '\0' });
+                                text_append(&text, "", (char[]){ "adxoFMKDv.CLTR.fsOSpwz."[step], '\0' });
                 text_append(&text, "", "]");
         }
         text_append(&text, "\n", p.conf);
@@ -81,7 +81,7 @@ Test(connect, each_host_gets_the_steps_that_it_lacks) {
                 { "kvm1 kvm2",
                         { HOST(1) PAIR RUNNING "key=QQ==\n",
                                 HOST(2) PAIR RUNNING "key=QQ==\nhas=unconnected-executor\n" },
-                        "[][E]" },
+                        "[][S]" },
                 { "kvm1 kvm2", { HOST(1) PAIR RUNNING, HOST(2) CONF(NODE(2) NODE(1)) RUNNING }, "[M][K]" },
                 { "kvm1 kvm2", { HOST(1) PAIR KEY_FILE RUNNING, HOST(2) PAIR KEY_FILE "active=corosync\n" },
                         "[][RS]" },

@@ -73,12 +73,10 @@ separate() {
                 rm -f @STATE_DIR@/hosts @EXEC_RUN_DIR@/hosts @STATE_DIR@/@GATE_DECLARATION@.[0-9]*
 }
 
+# systemd drops the socket's own reload while the executor starts. "start" waits for that to end.
 socket() { # FURTHER-UNIT...
-        systemctl -q enable --now @CLUSTER_UNIT@ "$@"
-}
-
-load_executor() {
-        systemctl start @EXECUTOR_UNIT@ && systemctl reload @EXECUTOR_UNIT@
+        systemctl -q enable --now @CLUSTER_UNIT@ "$@" &&
+                systemctl start @EXECUTOR_UNIT@ && systemctl reload @EXECUTOR_UNIT@
 }
 
 remove_devices() { # HOST...
