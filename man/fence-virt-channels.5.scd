@@ -37,7 +37,8 @@ Without _relabel='no'_, libvirt gives the socket to root when the first domain s
 _<reconnect>_ is required too: it lets a domain start while the listener is down, and reconnect when it returns.
 libvirt 9.0 ignores it in a hot-plug, until the domain's next start. So after each start of the listener or its socket,
 _fence-virt-reattach.service_ unplugs a channel that stays disconnected for three seconds, and plugs it in again. While libvirt
-is stopped or busy with the domain, it tries again every 15 seconds. *fence-virtctl add* makes the same repair. A request of
+is stopped or busy with the domain, it tries again every 15 seconds, also if it has already unplugged the channel.
+*fence-virtctl add* makes the same repair. A request of
 *fence_virt*(8) waits for the new port.
 
 ## Per-domain socket

@@ -6,8 +6,11 @@
 #include "basic/wait.h"
 #include "basic/xml.h"
 #include "channel/socket-access.h"
+#include "qemu/domain-files.h"
+#include "state/files.h"
 #include "util/command.h"
 #include "util/domain-channel.h"
+#include "util/libvirt-file.h"
 #include "util/waiting.h"
 
 #include <libvirt/virterror.h>
@@ -139,6 +142,32 @@ static int admit_qemu(Transaction *t, virDomainPtr domain) {
         return 0;
 }
 
+/* A marker says that a repair has begun to unplug the channel. It is named after the QEMU process, so it does not apply to the domain's next start.
+ * The name is empty, and so invalid, if the domain is not running. */
+static char *marker_name(const char *domain) {
+        _cleanup_(xmlFreeDocp) xmlDocPtr status = libvirt_file_parse(LIBVIRT_STATUS_DIR, domain);
+        const xmlNode *root = xmlDocGetRootElement(status),
+                      *node = xml_child(xml_child(root, "domain"), "uuid");
+        _cleanup_(xmlFreep) xmlChar *uuid = node ? xmlNodeGetContent(node) : NULL;
+
+        return uuid ? text_format("unplugged.%s.%s", (const char *) uuid, xml_get(root, "pid"))
+                    : must(strdup(""));
+}
+
+static void end_repair(const char *domain) {
+        _cleanup_free_ char *marker = marker_name(domain);
+
+        (void) state_remove(DIR_SOCKETS, marker);
+}
+
+bool channel_device_is_unplugged(const char *domain) {
+        _cleanup_free_ char *marker = marker_name(domain);
+        DomainChannel c;
+
+        return state_exists(DIR_SOCKETS, marker) && domain_channel_read_live(domain, NULL, &c) &&
+               !c.instance.has_name;
+}
+
 static int undo_attach(Transaction *t, const Undo *u) {
         _cleanup_free_ char *device = NULL;
         int r = find_device(t, u->object, u->flags, NAMED, &device);
@@ -152,9 +181,11 @@ static int undo_attach(Transaction *t, const Undo *u) {
 static int undo_detach(Transaction *t, const Undo *u) {
         if (u->flags == VIR_DOMAIN_AFFECT_LIVE && admit_qemu(t, u->object) < 0)
                 return -ECANCELED;
-        return virDomainAttachDeviceFlags(u->object, u->text, u->flags) < 0
-                       ? fail_in_libvirt(t, "restore", virDomainGetName(u->object))
-                       : 0;
+        if (virDomainAttachDeviceFlags(u->object, u->text, u->flags) < 0)
+                return fail_in_libvirt(t, "restore", virDomainGetName(u->object));
+        if (u->flags == VIR_DOMAIN_AFFECT_LIVE)
+                end_repair(virDomainGetName(u->object));
+        return 0;
 }
 
 static int undo_definition(Transaction *t, const Undo *u) {
@@ -178,9 +209,11 @@ static int attach_live(Transaction *t, const Domain *d) {
                 r = transaction_fail(t,
                         "Cannot add a channel to the running domain %s: %s. Try again, or shut the domain down first",
                         d->name, virGetLastErrorMessage());
-        else
+        else {
+                end_repair(d->name);
                 transaction_on_undo(t,
                         (Undo){ .run = undo_attach, .object = d->handle, .flags = VIR_DOMAIN_AFFECT_LIVE });
+        }
         update_access();
         return r;
 }
@@ -259,6 +292,19 @@ bool channel_socket_listens(void) {
         return fd != -ECONNREFUSED && fd != -ENOENT;
 }
 
+/* Returns 1 if there was such a device. After an error, libvirt may still have removed it. */
+static int begin_repair(Transaction *t, const Domain *d) {
+        _cleanup_free_ char *marker = marker_name(d->name);
+
+        /* Without the marker, a repair is still better than none. */
+        if (!t->dry_run)
+                (void) state_touch(DIR_SOCKETS, marker, 0);
+        int r = detach(t, d, VIR_DOMAIN_AFFECT_LIVE, OURS);
+        if (r == 0 && !t->dry_run)
+                end_repair(d->name);
+        return r;
+}
+
 int channel_device_reattach(Transaction *t, const Domain *d) {
         /* QEMU would refuse the new device, and the old one would be gone. */
         if (!channel_socket_listens())
@@ -267,7 +313,7 @@ int channel_device_reattach(Transaction *t, const Domain *d) {
                         ". Run: fence-virtctl",
                         d->name);
 
-        int r = detach(t, d, VIR_DOMAIN_AFFECT_LIVE, OURS);
+        int r = channel_device_is_unplugged(d->name) ? 1 : begin_repair(t, d);
         if (r <= 0)
                 return r;
         r = attach_live(t, d);
@@ -352,6 +398,8 @@ int channel_device_remove(Transaction *t, const Domain *d, char *const *bind_dir
         int k = r >= 0 && c.live && !c.instance.flaw ? detach(t, d, VIR_DOMAIN_AFFECT_LIVE, OURS) : 0;
         if (r < 0 || k < 0)
                 return -ECANCELED;
+        if (!t->dry_run)
+                end_repair(d->name);
         if (k > 0 && !t->dry_run)
                 update_access();
         if (r > 0 || k > 0)

@@ -21,6 +21,9 @@ int channel_device_add(Transaction *t, const Domain *d, char *const *bind_direct
 /* Unplugs the live channel and plugs it in again. Returns 0 if the domain has none of the form that channel_device_add() makes, else 1. */
 int channel_device_reattach(Transaction *t, const Domain *d);
 
+/* True if that was interrupted, and has left the running domain without a channel. Calling it again completes it. Needs no libvirt daemon. */
+bool channel_device_is_unplugged(const char *domain);
+
 /* Removes only a channel of the form that channel_device_add() makes. */
 int channel_device_remove(Transaction *t, const Domain *d, char *const *bind_directories);
 

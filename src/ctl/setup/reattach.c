@@ -19,6 +19,8 @@ enum { PASSES_MAX = 3 };
 static bool is_cut(const char *name) {
         DomainChannel c;
 
+        if (channel_device_is_unplugged(name))
+                return true;
         return domain_channel_read_live(name, NULL, &c) && domain_channel_can_reattach(&c) &&
                domain_channel_link(name, &c) == LINK_DISCONNECTED;
 }

@@ -22,7 +22,7 @@ static const StateDirRules table[_STATE_DIR_MAX] = {
                 .writers = BY_OWNER | BY_CTL, .readers = BY_EXECUTOR | BY_CTL },
         [DIR_SOCKETS] = { EXEC_SOCKET_DIR, DIR_NONE, MADE_BY_WRITER,
                 "root", "root", 0755, 0600, UNTIL_BOOT, NAMES_PLAIN, 0,
-                .writers = BY_HOOK, .readers = BY_HOOK },
+                .writers = BY_HOOK | BY_CTL, .readers = BY_HOOK | BY_CTL },
 
         [DIR_EXEC_STATE] = { STATE_DIR, DIR_NONE, MADE_BY_UNIT,
                 EXEC_USER, EXEC_USER, 0700, 0600, SYNCED, NAMES_PLAIN, 256 * MIB,

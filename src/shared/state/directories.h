@@ -47,7 +47,7 @@ typedef enum StateDir {
         DIR_NONE = 0, /* has no files, and takes none */
 
         DIR_KEYS, /* fence-virt-keys(5) */
-        DIR_SOCKETS, /* also the request for fence-virt-arm.service */
+        DIR_SOCKETS, /* also the request for fence-virt-arm.service, and the markers of ctl/setup/channel-device.c */
 
         DIR_EXEC_STATE, /* "Files" in docs/host-states.md, the replay cache, and LAST_GOOD_CONF_DIR */
         DIR_KILLED, /* qemu/migration-state.h */
