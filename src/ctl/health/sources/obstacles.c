@@ -135,7 +135,7 @@ static void find_missing_files(const Search *s) {
         }
 }
 
-/* libvirt has a status file for each active network and pool, and starts no domain that needs another. */
+/* libvirt has a status file for each network and pool that it has started, and starts no domain that needs another. */
 static const struct {
         const char *sources, *attribute;
         const char *status_dir, *definition_dir;
@@ -152,13 +152,15 @@ static bool lacks_file(const char *directory, const char *prefix, const char *na
         return !path_may_exist(path);
 }
 
-/* A modular daemon autostarts its objects only when it is first needed. */
+/* A modular daemon autostarts its objects only when it is first needed. And a pool that is usable when the daemon starts, as a directory is,
+ * becomes active without a status file. */
 static bool is_inactive(ResourceKind kind, const char *name) {
         _cleanup_free_ char *marker = text_format("%s/autostarted", resources[kind].status_dir);
 
         if (!*name || !lacks_file(resources[kind].status_dir, "", name))
                 return false;
-        return path_may_exist(marker) || lacks_file(resources[kind].definition_dir, "autostart/", name);
+        return (kind != RESOURCE_POOL && path_may_exist(marker)) ||
+               lacks_file(resources[kind].definition_dir, "autostart/", name);
 }
 
 static InactiveResource find_inactive(const Search *s) {
