@@ -52,8 +52,11 @@ _$NO\_COLOR_ is set.
 	but not reloaded. With _Default=allow_, all domains are listed, and one that cannot be fenced is only a warning. Only for
 	root does the verdict include the channels, the network and the trials of this host.
 
-	The _trials_ observe what a fence needs. Each time, the status starts the listeners and the services for callbacks, starts, saved images
-	and power devices, and sends a harmless request through the serial, TCP and multicast listeners to the executor. A service that is masked,
+	The _trials_ observe what a fence needs. The status starts the listeners and the services for callbacks and power devices, unless they
+	are running, and sends a harmless request through the serial, TCP and multicast listeners to the executor. It starts the services for
+	starts and saved images only if their last run has failed, or if they have not run since the boot or the last *systemctl daemon-reload*.
+	*doctor* always starts them. *metrics*, and a host that answers the status of another, apply that rule to an idle listener too, so
+	their trials add nothing to the journal of an idle host. *host* and *explain* make no trials. A service that is masked,
 	fails or does not start in time is a problem. A trial leaves no record, counts towards no limit, and reaches no guest or power device.
 	A listener that this host cannot reach is only started: that for vsock or IPv6 multicast, one with _BindToDevice=_ or _IPAddressDeny=_, or
 	one whose port the firewall closes on the loopback interface.
@@ -116,7 +119,7 @@ _$NO\_COLOR_ is set.
 	to at most 60. A connected host gets three seconds more to report its own result.
 
 *doctor*
-	Look for every known reason why fencing would fail, and print its cause and cure. Nothing is changed. It has the
+	Look for every known reason why fencing would fail, and print its cause and cure. It starts idle services for its trials, and changes nothing else. It has the
 	problems of *status*, and adds what takes longer: the executor's check of the configuration, shared images, the names in
 	corosync.conf, the power devices, and the last hour's denied and refused requests. Apart from a disabled power device, it fails
 	only if *status* does. *fence-virtctl-json*(5) lists the checks. The last line repeats what

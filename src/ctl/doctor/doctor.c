@@ -40,7 +40,9 @@ static void gather_histories(Gathering *g, CostlyFacts *costly) {
 int doctor_load(Doctor *d, const char *group) {
         static CostlySource *const sources[] = { gather_libvirt, gather_configuration_check, gather_images,
                 gather_link_names, gather_histories };
-        const HostFacts wanted = { .scope = SCOPE_SITE, .group = group, .costly = &d->costly };
+        const HostFacts wanted = {
+                .scope = SCOPE_SITE, .trial_extent = TRY_EVERYTHING, .group = group, .costly = &d->costly
+        };
         Gathering *g = NULL;
 
         if (geteuid() != 0)

@@ -33,7 +33,10 @@ static const struct {
 int health_gather(uint64_t timeout_usec, const HostFacts *wanted, Gathering **ret) {
         _cleanup_(gathering_freep) Gathering *g = must(calloc(1, sizeof(*g)));
 
-        g->facts = (HostFacts){ .scope = wanted->scope, .group = wanted->group, .costly = wanted->costly };
+        g->facts = (HostFacts){ .scope = wanted->scope,
+                .trial_extent = wanted->trial_extent,
+                .group = wanted->group,
+                .costly = wanted->costly };
         int bus_error = gathering_query(g, timeout_usec);
         if (sd_bus_error_has_names(&g->health.error, SD_BUS_ERROR_ACCESS_DENIED,
                     SD_BUS_ERROR_INTERACTIVE_AUTHORIZATION_REQUIRED))
@@ -56,10 +59,10 @@ Health health_judge_gathering(Gathering *g) {
         return h;
 }
 
-static int load_model(uint64_t timeout_usec, FactScope scope, Health *ret) {
+int health_load_scope(uint64_t timeout_usec, FactScope scope, TrialExtent extent, Health *ret) {
         Gathering *g;
 
-        int r = health_gather(timeout_usec, &(HostFacts){ .scope = scope }, &g);
+        int r = health_gather(timeout_usec, &(HostFacts){ .scope = scope, .trial_extent = extent }, &g);
         if (r < 0)
                 return r;
         *ret = health_judge_gathering(g);
@@ -67,15 +70,15 @@ static int load_model(uint64_t timeout_usec, FactScope scope, Health *ret) {
 }
 
 int health_load(uint64_t timeout_usec, Health *ret) {
-        return load_model(timeout_usec, SCOPE_SITE, ret);
+        return health_load_scope(timeout_usec, SCOPE_SITE, TRY_LISTENERS, ret);
 }
 
 int health_load_host(uint64_t timeout_usec, Health *ret) {
-        return load_model(timeout_usec, SCOPE_HOST, ret);
+        return health_load_scope(timeout_usec, SCOPE_HOST, TRY_LISTENERS, ret);
 }
 
 int health_load_executor(uint64_t timeout_usec, Health *ret) {
-        return load_model(timeout_usec, SCOPE_EXECUTOR, ret);
+        return health_load_scope(timeout_usec, SCOPE_EXECUTOR, TRY_NOTHING, ret);
 }
 
 void health_done(Health *h) {

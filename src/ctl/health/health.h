@@ -17,9 +17,11 @@ int health_load(uint64_t timeout_usec, Health *ret);
 int health_load_host(uint64_t timeout_usec, Health *ret);
 /* Likewise, and assuming that requests reach the executor. */
 int health_load_executor(uint64_t timeout_usec, Health *ret);
+/* Any of these, with other trials than those of the status. */
+int health_load_scope(uint64_t timeout_usec, FactScope scope, TrialExtent extent, Health *ret);
 void health_done(Health *h);
 
-/* The two halves of health_load(), for a caller that adds facts in between. wanted: its scope, group and costly facts are taken over. */
+/* The two halves of health_load(), for a caller that adds facts in between. wanted: its scope, trial extent, group and costly facts are taken over. */
 int health_gather(uint64_t timeout_usec, const HostFacts *wanted, struct Gathering **ret);
 /* The result owns the gathering. */
 Health health_judge_gathering(struct Gathering *g);

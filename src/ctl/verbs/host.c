@@ -38,7 +38,7 @@ static bool parse_command(char **operands, size_t n, HostCommand *ret) {
 
 static int list_as_json(void) {
         _cleanup_(health_done) Health h = {};
-        int r = health_load_host(HEALTH_TIMEOUT_USEC, &h);
+        int r = health_load_scope(HEALTH_TIMEOUT_USEC, SCOPE_HOST, TRY_NOTHING, &h);
 
         if (r < 0)
                 return health_report_error(r, true);

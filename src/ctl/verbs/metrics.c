@@ -409,6 +409,6 @@ int verb_metrics(int argc, char *argv[]) {
                 return EXIT_USAGE;
         }
 
-        r = health_load(timeout_usec, &h);
+        r = health_load_scope(timeout_usec, SCOPE_SITE, TRY_QUIETLY, &h);
         return r < 0 ? health_report_error(r, json) : output_metrics(&h, path, json);
 }

@@ -28,7 +28,8 @@ int verb_serve_verdict(int argc, char *argv[]) {
                 log_error_errno(r, "Failed to receive the executor's query: %m");
                 return EXIT_FAILURE;
         }
-        r = health_load_host(query.timeout_usec, &h);
+        /* The metrics of each peer ask every minute. */
+        r = health_load_scope(query.timeout_usec, SCOPE_HOST, TRY_QUIETLY, &h);
         if (r < 0)
                 return health_report_error(r, false);
         json_object *verdict = health_own_verdict(&h);

@@ -158,6 +158,7 @@ typedef struct BadDirectory {
 
 typedef struct HostFacts { /* NOLINT(clang-analyzer-optin.performance.Padding): ordered by meaning */
         FactScope scope;
+        TrialExtent trial_extent;
         const char *group; /* NULL, or only this one is of interest */
         uint64_t now_usec; /* CLOCK_REALTIME */
         ExecutorFacts executor;

@@ -5,6 +5,15 @@
 
 #include "basic/base.h"
 
+/* Which idle services are started. systemd logs each start, so what is called every minute relies on a service's last run. Each extent but the
+ * first also starts the services that have had no successful run with their present units. */
+typedef enum TrialExtent {
+        TRY_NOTHING = -2, /* no request is sent either */
+        TRY_QUIETLY,
+        TRY_LISTENERS, /* the default */
+        TRY_EVERYTHING,
+} TrialExtent;
+
 typedef enum TrialRole {
         ROLE_LISTENER,
         ROLE_DOMAIN_LISTENER, /* of one domain's channel */

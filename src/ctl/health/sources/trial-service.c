@@ -8,6 +8,21 @@
 /* A listener that has just ended its idle time is started again for so long. */
 #define RESTART_USEC (300 * USEC_PER_MSEC)
 
+/* "systemctl reset-failed" clears Result, but not these properties. A start that fails before ExecStart= leaves the time at 0. */
+bool service_has_succeeded(sd_bus *bus, const char *service) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *start = unit_query_property(
+                bus, service, SYSTEMD_NAME ".Service", "ExecMainStartTimestampMonotonic", "t");
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *end =
+                unit_query_property(bus, service, SYSTEMD_NAME ".Service", "ExecMainStatus", "i");
+        uint64_t started_usec, loaded_usec = 0;
+        int32_t status;
+
+        (void) sd_bus_get_property_trivial(bus, SYSTEMD_NAME, SYSTEMD_PATH, SYSTEMD_NAME ".Manager",
+                "UnitsLoadTimestampMonotonic", NULL, 't', &loaded_usec);
+        return start && end && sd_bus_message_read(start, "t", &started_usec) > 0 &&
+               sd_bus_message_read(end, "i", &status) > 0 && status == 0 && started_usec > loaded_usec;
+}
+
 void service_trial_begin(sd_bus *bus, TrialResult *trial) {
         _cleanup_(sd_bus_error_free) sd_bus_error error = SD_BUS_ERROR_NULL;
 

@@ -7,6 +7,9 @@
 
 #include <systemd/sd-bus.h>
 
+/* For an inactive service: true if its last run has exited with status 0, and began after systemd last loaded the units. */
+bool service_has_succeeded(sd_bus *bus, const char *service);
+
 /* Asks systemd to start it. Sets the outcome if that is refused. */
 void service_trial_begin(sd_bus *bus, TrialResult *trial);
 

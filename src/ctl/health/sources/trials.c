@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Tries what a fence needs on this host: starts its services, and sends a harmless request through each listener whose socket is active.
+/* Tries what a fence needs on this host: starts its idle services, and sends a harmless request through each listener whose socket is active.
  * Only root can. A trial leaves no audit record, and reaches no guest, other host or power device. What was stopped stays so, and has no trial. */
 
 #include "basic/names.h"
@@ -110,6 +110,22 @@ static bool would_be_started(const Gathering *g, const Service *service) {
         return service->activator != UNIT_MULTICAST || !is_down(g, service->name);
 }
 
+static bool can_stay_idle(const Gathering *g, const Service *service) {
+        TrialExtent wakes_it = service->role == ROLE_LISTENER ? TRY_LISTENERS : TRY_EVERYTHING;
+        const UnitState unit = find_unit(g, service->name);
+
+        return service->role != ROLE_CALLBACK && g->facts.trial_extent < wakes_it &&
+               unit.load == UNIT_LOADED && unit.activity == UNIT_INACTIVE &&
+               service_has_succeeded(g->connection, service->name);
+}
+
+/* Starting such a service would still start the units that it wants, among them the repair of channels. */
+static bool is_started(const Gathering *g, const char *name) {
+        const UnitState unit = find_unit(g, name);
+
+        return unit.load == UNIT_LOADED && (unit_is_active(&unit) || unit.activity == UNIT_ACTIVATING);
+}
+
 /* QEMU stays connected to the listener of its domain, so that runs unless it cannot. */
 static void watch_domain_listeners(Gathering *g) {
         for (ListedUnit unit = {}; unit_list_next(g->units.message, &unit);) {
@@ -140,20 +156,23 @@ static void try_power(TrialRun *run) {
 }
 
 void gathering_begin_trials(Gathering *g) {
-        if (g->facts.scope < SCOPE_HOST || geteuid() != 0 || !is_active(g, EXECUTOR_UNIT))
+        if (g->facts.scope < SCOPE_HOST || g->facts.trial_extent == TRY_NOTHING || geteuid() != 0 ||
+                !is_active(g, EXECUTOR_UNIT))
                 return;
         if (!g->trials) {
                 g->trials = gathering_keep_with(g, must(calloc(1, sizeof(TrialRun))), free_run);
                 *g->trials = (TrialRun){ g->connection, now_monotonic() };
         }
         for (const Service *service = services; service < services + ELEMENTSOF(services); service++) {
-                if (is_tried(g->trials, service->name) || !would_be_started(g, service))
+                if (is_tried(g->trials, service->name) || !would_be_started(g, service) ||
+                        can_stay_idle(g, service))
                         continue;
 
                 Trial *trial =
                         add_trial(g->trials, service->role, service->name, unit_names[service->activator]);
                 trial->stage = service->stage;
-                service_trial_begin(g->connection, &trial->result);
+                if (!is_started(g, service->name))
+                        service_trial_begin(g->connection, &trial->result);
         }
         if (!is_tried(g->trials, POWER_SERVICE_UNIT) && access(POWER_CONF, F_OK) == 0 &&
                 is_active(g, POWER_SOCKET_UNIT))
