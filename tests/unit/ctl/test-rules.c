@@ -83,8 +83,7 @@ static StartRecord *hold_start(bool is_dropped) {
 static MemberStop *fence_off(void) {
         stop(web2);
         f->are_stops_read = true;
-        web2->stop = (MemberStop){ NOW - 600 * USEC_PER_SEC, .started_usec = 5, .is_defined = true,
-                .was_killed = true };
+        web2->stop = (MemberStop){ NOW - 600 * USEC_PER_SEC, .started_usec = 5, .is_defined = true };
         return &web2->stop;
 }
 
@@ -304,8 +303,8 @@ FINDS_NOTHING(a_fenced_member_has_run_on_a_peer, fence_off(); hear_peer(STOPPED_
 FINDS_NOTHING(a_peer_is_starting_a_fenced_member, fence_off(); hear_peer(STOPPED_THERE("'has_start':true")))
 FINDS_NOTHING(a_peer_does_not_know_of_the_start_here, fence_off()->started_usec = NOW - 1; hear_peer(STOPPED_THERE("'fenced':9,'defined':true") WARNS_THERE))
 FINDS(a_peer_has_recorded_the_fence, PROBLEM_STAYED_OFF, WARNS, "web2", fence_off()->fenced_usec = 0; hear_peer(STOPPED_THERE("'fenced':9")))
-FINDS(a_member_has_stayed_off_beside_an_older_host, PROBLEM_STAYED_OFF, WARNS, "web2", fence_off(); hear_peer(""))
-FINDS_NOTHING(a_fenced_member_may_have_moved_to_an_older_host, fence_off()->was_killed = false; hear_peer(""))
+FINDS_NOTHING(a_fenced_member_may_have_moved_to_an_older_host, fence_off(); hear_peer(""))
+FINDS_NOTHING(a_fenced_member_may_have_moved_to_a_host_in_maintenance, fence_off(); connect_peer(BACKEND_CLUSTER, PEER_MAINTENANCE))
 FINDS_NOTHING(a_fenced_member_may_return_with_a_host_that_is_down, fence_off(); connect_peer(BACKEND_CLUSTER, PEER_DOWN))
 FINDS(a_directory_is_full, PROBLEM_DIRECTORY_UNUSABLE_FULL, LIMITS, "/run is full",
         ONE(f->bad_directories, f->n_bad_directories, (BadDirectory){ DIRECTORY_FULL, "/run/a", "/run" }))

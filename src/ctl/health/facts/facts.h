@@ -30,7 +30,6 @@ typedef struct MemberStop {
         uint64_t fenced_usec; /* see history_last_left_off() */
         uint64_t started_usec;
         bool is_defined;
-        bool was_killed; /* its last instance on that host was destroyed, has crashed, or has lost power */
         bool has_start; /* one that is under way, held or dropped */
 } MemberStop;
 

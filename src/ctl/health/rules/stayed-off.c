@@ -10,9 +10,8 @@
 typedef struct SiteStop {
         MemberStop all; /* the latest times, and whether any host has a start */
         const char *host; /* of those that define it, the one that started it last; or NULL */
-        MemberStop there;
-        bool is_incomplete; /* some host has said nothing */
-        bool has_failed_host; /* the guest may have died with it, and return with it */
+        uint64_t started_there_usec;
+        bool is_incomplete; /* some host has said nothing, and may have run the guest since */
 } SiteStop;
 
 void stayed_off_put_facts(json_object *verdict, const HostFacts *f) {
@@ -29,7 +28,6 @@ void stayed_off_put_facts(json_object *verdict, const HostFacts *f) {
                 put_number(entry, "fenced", (int64_t) stop->fenced_usec);
                 put_number(entry, "started", (int64_t) stop->started_usec);
                 put_bool(entry, "defined", stop->is_defined);
-                put_bool(entry, "killed", stop->was_killed);
                 put_bool(entry, "has_start", stop->has_start);
         }
 }
@@ -39,15 +37,14 @@ static MemberStop read_entry(json_object *entry) {
                 .fenced_usec = json_object_get_uint64(json_object_object_get(entry, "fenced")),
                 .started_usec = json_object_get_uint64(json_object_object_get(entry, "started")),
                 .is_defined = json_object_get_boolean(json_object_object_get(entry, "defined")),
-                .was_killed = json_object_get_boolean(json_object_object_get(entry, "killed")),
                 .has_start = json_object_get_boolean(json_object_object_get(entry, "has_start")),
         };
 }
 
 static bool is_better_host(const SiteStop *site, const char *host, MemberStop stop) {
-        if (!site->host || stop.started_usec > site->there.started_usec)
+        if (!site->host || stop.started_usec > site->started_there_usec)
                 return true;
-        return stop.started_usec == site->there.started_usec && strcmp(host, site->host) < 0;
+        return stop.started_usec == site->started_there_usec && strcmp(host, site->host) < 0;
 }
 
 static void add_host(SiteStop *site, const char *host, MemberStop stop) {
@@ -58,7 +55,7 @@ static void add_host(SiteStop *site, const char *host, MemberStop stop) {
         site->all.has_start = site->all.has_start || stop.has_start;
         if (stop.is_defined && is_better_host(site, host, stop)) {
                 site->host = host;
-                site->there = stop;
+                site->started_there_usec = stop.started_usec;
         }
 }
 
@@ -72,8 +69,6 @@ static SiteStop combine_hosts(const HostFacts *f, const MemberFacts *member) {
                 const SiteVerdict *v = health_host_is_up(peer) ? executor_find_verdict(e, peer->name) : NULL;
                 json_object *all = v ? json_object_object_get(v->document, STOPPED_FIELD) : NULL;
 
-                if (peer->state == PEER_DOWN || health_host_is_lost(peer))
-                        site.has_failed_host = true;
                 if (all)
                         add_host(&site, peer->name, read_entry(json_object_object_get(all, member->uuid)));
                 else
@@ -83,11 +78,8 @@ static SiteStop combine_hosts(const HostFacts *f, const MemberFacts *member) {
 }
 
 static bool has_stayed_off(const SiteStop *site) {
-        if (!site->host || site->has_failed_host || site->all.has_start ||
-                site->all.fenced_usec <= site->all.started_usec)
-                return false;
-        /* After a shutdown or a migration, the definition may be an old copy of a guest of the silent host. */
-        return !site->is_incomplete || site->there.was_killed;
+        return site->host && !site->is_incomplete && !site->all.has_start &&
+               site->all.fenced_usec > site->all.started_usec;
 }
 
 void judge_stayed_off(const HostFacts *f, const HealthMember *members, Problems *out) {

@@ -38,8 +38,6 @@ static bool read_stop(Gathering *g, MemberFacts *member) {
                 .fenced_usec = history_last_left_off(gathering_history(g), member->uuid),
                 .started_usec = find_last_start(member, &log),
                 .is_defined = member->domain.stored.is_read,
-                .was_killed =
-                        log.stop == LOG_STOP_KILLED || (log.stop == LOG_STOP_NONE && log.start_usec > 0),
                 .has_start = has_start,
         };
         return true;
