@@ -2,6 +2,22 @@
 
 #include "peers/hosts-private.h"
 
+const char *evidence_to_string(Evidence evidence) {
+        return evidence == EVIDENCE_FENCED        ? "fenced by Pacemaker"
+               : evidence == EVIDENCE_POWERED_OFF ? "off according to its power device"
+               : evidence == EVIDENCE_MAINTENANCE ? "left with no fenceable domain running"
+                                                  : "confirmed by an operator";
+}
+
+const char *peer_state_to_string(const Peer *p) {
+        const Backend *b = peer_backend(p);
+
+        return !b->unresponsive                        ? "up"
+               : host_is_in_maintenance(peer_state(p)) ? "maintenance"
+               : b->off                                ? "down"
+                                                       : "unresponsive";
+}
+
 bool hosts_peer_health(const Hosts *hosts, uint32_t node, PeerHealth *ret) {
         const Peer *p = hosts_find(hosts, node);
 

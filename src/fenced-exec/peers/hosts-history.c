@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Names the states of the peers, and records their changes for "fence-virtctl history". */
+/* Records the changes of the peers' states for "fence-virtctl history". */
 
 #include "peers/hosts-private.h"
 #include "state/files.h"
@@ -12,22 +12,6 @@
 typedef struct RecordName {
         char text[32];
 } RecordName;
-
-const char *evidence_to_string(Evidence evidence) {
-        return evidence == EVIDENCE_FENCED        ? "fenced by Pacemaker"
-               : evidence == EVIDENCE_POWERED_OFF ? "off according to its power device"
-               : evidence == EVIDENCE_MAINTENANCE ? "left with no fenceable domain running"
-                                                  : "confirmed by an operator";
-}
-
-const char *peer_state_to_string(const Peer *p) {
-        const Backend *b = peer_backend(p);
-
-        return !b->unresponsive                        ? "up"
-               : host_is_in_maintenance(peer_state(p)) ? "maintenance"
-               : b->off                                ? "down"
-                                                       : "unresponsive";
-}
 
 void hosts_record_event(const Hosts *hosts, const char *host, const char *action, const char *user,
         const char *result, const char *reason) {
@@ -60,11 +44,13 @@ RecordedState peer_load_recorded_state(const Peer *p) {
 }
 
 /* A host that has booted, is in maintenance or lacks its transport hears no peer, whatever that peer does. corosync begins
- * with a membership of this host alone. */
+ * with a membership of this host alone. The loss itself can keep the gate closed, so a closed gate only delays the record. */
 static bool can_notice_loss(const Hosts *hosts) {
+        bool is_admitted = hosts->states.gate_open || hosts->states.own.gate != GATE_HOOK;
+
         return hosts->transport_up_usec != 0 &&
-               event_now(hosts->dispatcher->event) >= hosts->transport_up_usec + JOIN_USEC &&
-               (hosts->states.gate_open || hosts->states.own.gate != GATE_HOOK);
+               event_now(hosts->dispatcher->event) >=
+                       hosts->transport_up_usec + (is_admitted ? JOIN_USEC : RETURN_USEC);
 }
 
 /* A power-off must not precede its loss in the history. */

@@ -299,10 +299,13 @@ void hosts_update(Hosts *hosts);
 
 int hosts_listen(Hosts *hosts);
 
-/* hosts-history.c */
+/* hosts-health.c */
 
 const char *evidence_to_string(Evidence evidence);
 const char *peer_state_to_string(const Peer *p);
+
+/* hosts-history.c */
+
 /* Writes an AUDIT_HOST_EVENT. user: may be NULL. */
 void hosts_record_event(const Hosts *hosts, const char *host, const char *action, const char *user,
         const char *result, const char *reason);
