@@ -83,6 +83,22 @@ static char *order_hosts(AllHosts *a) {
         return NULL;
 }
 
+/* ssh needs up to half a minute to give up on a host, during which the others would lack the command. This host stays first. */
+static void put_answering_hosts_first(Site *s) {
+        _cleanup_(health_done) Health h = {};
+        size_t next = 1;
+
+        if (s->n < 3 || health_load_executor(HEALTH_TIMEOUT_USEC, &h) < 0)
+                return;
+        for (size_t i = 1; i < h.n_hosts; i++)
+                for (size_t k = next; k < s->n && health_host_is_up(&h.hosts[i]); k++)
+                        if (streq(s->hosts[k].name, h.hosts[i].name)) {
+                                s->hosts[k] = TAKE(s->hosts[next], s->hosts[k]);
+                                next++;
+                                break;
+                        }
+}
+
 static char *run_on(const AllHosts *a, SiteHost *h, bool dry_run, Bytes *ret_output, bool *ret_refused) {
         _cleanup_free_ const char **argv = must(calloc((size_t) a->command->argc + 7, sizeof(*argv)));
         _cleanup_free_ char *user = text_format(OPERATOR_VARIABLE "=%s", operator_name());
@@ -218,6 +234,8 @@ int all_hosts_run(const Transaction *options, const RepeatedCommand *command) {
                         note_missed(&s->hosts[i], TAKE(why, NULL), &missed);
                 else
                         record(&a, &s->hosts[i], output);
+                if (command->is_urgent && i == 0)
+                        put_answering_hosts_first(s);
         }
         if (missed)
                 return site_fail(s, NULL,
