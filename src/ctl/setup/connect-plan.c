@@ -412,6 +412,10 @@ static char *check_can_leave(const ConnectPlan *p, const ConnectHost *h, const C
                         is_connected || (witness->is_established && host_sees_state(witness, h->name, "up"));
         if (is_connected || facts_have(h->state, "gate", "closed"))
                 return NULL;
+        if (host_sees_state(h, doubter->name, "maintenance"))
+                return text_format(
+                        "%s is in maintenance, so it cannot see %s leave. First, on %s, run: fence-virtctl maintenance --end",
+                        doubter->name, h->name, doubter->name);
         return text_format(
                 "%s is not connected, and its start gate is not closed, so it could still start members. "
                 "A boot closes the gate. Unless fence-virtctl there can connect it again, on %s, run: systemctl disable corosync && systemctl reboot",

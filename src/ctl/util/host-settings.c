@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "util/host-settings.h"
+#include "basic/file-io.h"
 #include "basic/log.h"
 #include "basic/names.h"
+#include "conf/corosync-conf.h"
 #include "util/output.h"
 
 #include <limits.h>
@@ -30,4 +32,9 @@ const char *own_hostname(void) {
 
 const char *operator_name(void) {
         return getenv(OPERATOR_VARIABLE) ?: getenv("SUDO_USER") ?: getlogin() ?: "root";
+}
+
+bool host_was_removed(void) {
+        return access(COROSYNC_CONF_REMOVED, F_OK) == 0 && !path_may_exist(COROSYNC_CONF) &&
+               access(CLUSTER_ENABLED_PATH, F_OK) == 0;
 }

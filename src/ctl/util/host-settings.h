@@ -15,3 +15,6 @@ const char *own_hostname(void);
 #define OPERATOR_VARIABLE "FENCE_VIRTCTL_USER"
 /* Who runs this command, for the history: the user behind sudo or su, or else root. Root can forge it. */
 const char *operator_name(void);
+
+/* By "connect --remove", while its socket for peers is still enabled. */
+bool host_was_removed(void);

@@ -305,6 +305,9 @@ static int end_maintenance(Transaction *t, const Health *h) {
 }
 
 static int change_service(Transaction *t, bool ends) {
+        if (host_was_removed())
+                return transaction_fail(t,
+                        "This host was removed from its site, so it has no maintenance. For the way back, run fence-virtctl");
         _cleanup_(health_done) Health h = {};
         Waiting waiting = waiting_begin(CHECK_USEC, "the states of the hosts and guests");
         int r = health_load_executor(ends ? HEALTH_TIMEOUT_USEC : CHECK_USEC, &h);

@@ -8,6 +8,7 @@
 #include "health/sources/sources.h"
 #include "util/command.h"
 #include "util/common-settings.h"
+#include "util/host-settings.h"
 
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -103,9 +104,8 @@ static void read_corosync(Gathering *g) {
 void gather_cluster(Gathering *g) {
         const HostFacts *f = &g->facts;
         ClusterFacts *cluster = &g->facts.cluster;
-        bool has_left = access(COROSYNC_CONF_REMOVED, F_OK) == 0 && !path_may_exist(COROSYNC_CONF);
 
-        cluster->was_removed = has_left && access(CLUSTER_ENABLED_PATH, F_OK) == 0;
+        cluster->was_removed = host_was_removed();
         if (f->executor.backend == BACKEND_CLUSTER || unit_is_active(facts_unit(f, UNIT_COROSYNC)))
                 read_corosync(g);
         if (f->executor.backend == BACKEND_AMQP) {
