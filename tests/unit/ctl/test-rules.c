@@ -172,6 +172,8 @@ FINDS_NOTHING(an_engine_needs_no_starter, disable(UNIT_START_PATH); f->executor.
 
 /* The listeners */
 FINDS(nothing_listens, PROBLEM_NO_LISTENER, FAILS, "enable --now", disable(UNIT_SERIAL))
+FINDS(the_daemons_are_not_swapped, PROBLEM_NO_LISTENER_NOT_SWAPPED, FAILS, "--swap", disable(UNIT_SERIAL); f->imported.has_dropin[UNIT_TCP] = true;
+        f->imported.fence_virtd = 77)
 FINDS(the_imported_socket_is_off, PROBLEM_NO_LISTENER_IMPORTED, FAILS, "@tcp.socket", disable(UNIT_SERIAL); f->imported.has_dropin[UNIT_TCP] = true)
 FINDS(systemd_does_not_answer, PROBLEM_NO_LISTENER_UNKNOWN, FAILS, "systemd", f->systemd = (SystemdFacts){})
 FINDS(only_peers_are_heard, PROBLEM_NO_LISTENER_ONLY_PEERS, WARNS, "cannot send", connect_peer(BACKEND_CLUSTER, PEER_UP); disable(UNIT_SERIAL))

@@ -42,7 +42,9 @@ static void check_any_listens(const HostFacts *f, Problems *out) {
         size_t n = facts_count_transports(f);
         bool has_peer_socket = facts_have_transport(f, UNIT_CLUSTER) || facts_have_transport(f, UNIT_AMQP);
 
-        if (n == 0 && !facts_are_not_set_up(f))
+        if (n == 0 && imported && f->imported.fence_virtd > 0 && !facts_are_not_set_up(f))
+                problem_add(out, PROBLEM_NO_LISTENER_NOT_SWAPPED, "");
+        else if (n == 0 && !facts_are_not_set_up(f))
                 problem_add(out, imported ? PROBLEM_NO_LISTENER_IMPORTED : PROBLEM_NO_LISTENER, "", "unit",
                         imported);
         else if (n == 1 && has_peer_socket)
