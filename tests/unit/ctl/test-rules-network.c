@@ -161,6 +161,7 @@ FINDS_NOTHING(a_second_card_is_passed_through, use_macvtap(UNIT_MULTICAST); fixt
 #define BIND(host) unit(UNIT_TCP)->address = (ListenAddress){ host, 1229 }
 FINDS(tcp_is_on_loopback, PROBLEM_TCP_LOOPBACK, FAILS, "at 127.0.0.1", use_bridge(UNIT_TCP); BIND("127.0.0.1"))
 FINDS(multicast_is_beside_loopback, PROBLEM_TCP_LOOPBACK, WARNS, "at ::1", use_bridge(UNIT_TCP); BIND("::1"); listen_on(UNIT_MULTICAST))
+FINDS_NOTHING(a_fence_has_come_through_a_proxy, use_bridge(UNIT_TCP); BIND("127.0.0.1"); see(FENCE_CAUSE_NONE, UNIT_TCP, "br0", "", 60)->has_fenced = true)
 FINDS_NOTHING(tcp_is_on_the_bridge, use_bridge(UNIT_TCP); BIND("10.0.0.1"))
 FINDS_NOTHING(a_guest_without_a_port_may_reach_loopback, use_bridge(UNIT_TCP); BIND("127.0.0.1"); fixture.interfaces[0].device = fixture.interfaces[1].device = "")
 

@@ -96,6 +96,18 @@ static bool is_from_member_here(const HostFacts *f, const SeenRequest *request) 
         return false;
 }
 
+/* A mere query may be that of an administrator on this host. */
+static bool has_served_guest(const HostFacts *f, UnitId listener) {
+        for (size_t i = 0; i < f->n_requests; i++) {
+                const SeenRequest *request = &f->requests[i];
+
+                if (is_served(f, request, listener) &&
+                        (request->has_fenced || is_from_member_here(f, request)))
+                        return true;
+        }
+        return false;
+}
+
 /* A host also records the requests that its peers forward. */
 static bool has_served_over(const HostFacts *f, const Link *link, UnitId listener) {
         for (size_t i = 0; i < f->n_requests; i++) {
@@ -259,8 +271,9 @@ Path path_follow(const HostFacts *f, PathCache *cache, const GuestInterface *int
         /* A port of Open vSwitch that libvirt has not attached has the whole datapath as its master. */
         if (!segment || (segment->kind == LINK_OPEN_VSWITCH && !interface->switch_name))
                 return (Path){ .listener = listener };
-        /* A guest with user-mode networking can reach that address, but has no port. */
-        if (listener == UNIT_TCP && listen_address_is_loopback(&facts_unit(f, listener)->address))
+        /* A guest with user-mode networking can reach that address, but has no port. Others may ask through a proxy. */
+        if (listener == UNIT_TCP && listen_address_is_loopback(&facts_unit(f, listener)->address) &&
+                !has_served_guest(f, listener))
                 return (Path){ OBSTACLE_LOOPBACK, true, listener };
         for (size_t i = 0; i < cache->n; i++) {
                 const KnownPath *known = &cache->list[i];
