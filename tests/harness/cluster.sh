@@ -114,5 +114,5 @@ online() { # HOST NUMBER
 }
 
 device_is() {
-        host "$1" crm_mon -1 | grep -E "\* $2\s+\(stonith:fence_virt\):\s+$3"
+        host "$1" crm_mon -1 | grep -E "\* $2\s+\(stonith:fence_(virt|xvm)\):\s+$3"
 }

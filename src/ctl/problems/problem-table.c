@@ -741,7 +741,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
         /* What the journal shows */
         [PROBLEM_REQUESTS_NOT_SERVED] = { "requests-not-served", FAIL, "the requests of {subject} arrive over {transport}, but none is served", "{reason}" },
         [PROBLEM_LAST_FENCE_FAILED] = { "last-fence-failed", FAIL, "{subject} has failed to fence {target}",
-                "{ago}: {reason}. Its next fence ends this failure, and so does a change of the group's file" },
+                "its request for {target} was denied {ago}: {reason}. Its next fence ends this failure, and so does a change of the group's file" },
         [PROBLEM_LAST_FENCE_FAILED_ATTEMPT] = { "last-fence-failed/attempt", WARN(REQUEST),
                 .cause = "{ago}: {reason}. The next fence ends this warning, and so does a reload of fence-virt-exec" },
         [PROBLEM_REQUEST_DENIED] = { "request-denied", WARN(NONE), "a request from {request} was denied {ago}", "{reason}",
