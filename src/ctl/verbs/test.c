@@ -287,6 +287,13 @@ static int refuse_group(const Health *h, const TestOptions *options) {
                 "There is no group \"%s\". fence-virtctl status lists the groups.", options->group);
 }
 
+/* The real test is the fence that ends such a failure. */
+static void tolerate_failed_fences(Problems *checks) {
+        for (size_t i = 0; i < checks->n; i++)
+                if (checks->list[i]->kind == PROBLEM_LAST_FENCE_FAILED)
+                        problem_set_warning(checks->list[i], LIMIT_REQUEST);
+}
+
 int verb_test(int argc, char *argv[]) {
         TestOptions options = { .timeout_usec = TIMEOUT_DEFAULT_USEC };
         _cleanup_(doctor_done) Doctor d = {};
@@ -316,6 +323,8 @@ int verb_test(int argc, char *argv[]) {
         }
 
         judge_group_test(options.group, &d.health.members[first], n, &d.checks);
+        if (options.real)
+                tolerate_failed_fences(&d.checks);
         problems_relate(&d.checks, d.health.host);
         size_t n_harmless = d.checks.n;
         bool watches = options.real && problems_count(&d.checks, SEVERITY_FAIL) == 0;
