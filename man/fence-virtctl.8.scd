@@ -146,7 +146,7 @@ _$NO\_COLOR_ is set.
 *test* _GROUP_ --real [_DOMAIN_] [--yes] [--timeout=_SECONDS_]
 	If those checks pass, watch a real fence. *The member is power-cycled.* After you have typed its name, or with *--yes*,
 	the command prints what to run on another node. It sends no request itself, because only the cluster's own request
-	shows that its host map is right.
+	shows that its host map is right. An earlier fence that has failed is only a warning here, since this test can settle it.
 
 	```
 	Now run on node1:  pcs stonith fence node2   (or: crm node fence node2)
@@ -477,8 +477,8 @@ in doubt.
 	*--verify*, starts the new listener in place of fence_virtd, and sends a trial request through it, as *status* does. If the listener does not
 	start or the request does not come through, the command fails, restores what ran before, and says which daemon that is. The imported files
 	stay, and so does the new socket if fence_virtd cannot be started again. If this host cannot reach the listener, the command only starts it,
-	and says so. The swap is refused if _FILE_ has a URI that fence-virt cannot use, such as a remote one, or if fence_virtd runs outside
-	_fence_virtd.service_.
+	and says so. The swap is refused if _FILE_ has a URI that fence-virt cannot use, such as a remote one, if it lets guests ask without a key,
+	if a serial listener has no usable _path_ and _channels.conf_ is missing, or if fence_virtd runs outside _fence_virtd.service_.
 
 *import* _FILE_ --compare
 	Succeed only if the key is imported, and either _FILE_ equals _/var/lib/fence-virt-accepted/fence\_virt.conf_, where *--apply*
@@ -505,7 +505,7 @@ and members may always fence each other over a channel or vsock, without a key.
 |  _listener_, _address_, _port_, _interface_
 :  drop-ins for the listener's units
 |  _path_ of the serial listener
-:  _BindDirectory=_ in _channels.conf_. Without a usable _path_, set it before the swap: *--verify* does not check it.
+:  _BindDirectory=_ in _channels.conf_. Without a usable _path_, set it before the swap.
 
 # EXIT STATUS
 

@@ -48,6 +48,8 @@ site_groups() { new_key && listen_multicast '' "$(group_of_g1)"; }
 site_no_key() {
         agent+=(-c none -C none) patience=4
         new_key && listen_multicast 'hash = "none"; auth = "none";'
+        # The swap refuses these settings. The running daemon keeps them, and the row shows a guest that was forgotten.
+        wait_until 30 ask -o monitor && host h1 sed -i 's/\(hash\|auth\) = "none";//g' /etc/fence_virt.conf
 }
 
 site_custom() {

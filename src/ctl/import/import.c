@@ -402,6 +402,26 @@ static bool can_be_read_again(const char *path) {
         return path[0] != '-' && !starts_with(path, "/dev/") && stat(path, &st) >= 0 && S_ISREG(st.st_mode);
 }
 
+/* NULL if the swap may go on. */
+static const char *describe_loss(PlanLoss loss) {
+        switch (loss) {
+        case PLAN_LOSES_URI:
+                return "fence-virt cannot use this URI, so the swap would end the fencing of its domains. If they are on another "
+                       "host, install fence-virt there and run fence-virtctl connect; then delete the line, number the remaining URIs "
+                       "without a gap, and import again. If they are on this host, write a URI such as qemu:///system.";
+        case PLAN_LOSES_GUESTS_WITHOUT_KEY:
+                return "fence-virt requires authentication, so the swap would end the fencing of guests that use none. Give the guests "
+                       "the key, and remove \"none\" from their fence devices. Then delete these settings here, and import again.";
+        case PLAN_LOSES_SERIAL_SOCKETS:
+                return access(CHANNELS_PATH, F_OK) == 0
+                               ? NULL
+                               : "the directory of the guests' sockets is unknown, so the swap would end their fencing. First set "
+                                 "BindDirectory= in " CHANNELS_PATH "; see fence-virt-channels(5).";
+        default:
+                return NULL;
+        }
+}
+
 static int import(Import *i) {
         int r = read_plan(i);
 
@@ -411,12 +431,9 @@ static int import(Import *i) {
                 return log_error_errno(EINVAL,
                         "The backend in %s fences domains on other hosts. Omit --only-host, and connect the hosts. Nothing was written.",
                         i->file);
-        if (i->swap && i->plan.lost_uri_line > 0)
-                return log_error_errno(EREMOTE,
-                        "%s:%u: fence-virt cannot use this URI, so the swap would end the fencing of its domains. If they are on another "
-                        "host, install fence-virt there and run fence-virtctl connect; then delete the line, number the remaining URIs "
-                        "without a gap, and import again. If they are on this host, write a URI such as qemu:///system. Nothing was changed.",
-                        i->file, i->plan.lost_uri_line);
+        if (i->swap && describe_loss(i->plan.loss))
+                return log_error_errno(EREMOTE, "%s:%u: %s Nothing was changed.", i->file, i->plan.loss_line,
+                        describe_loss(i->plan.loss));
         if (i->only_host && *i->root)
                 plan_write(&i->plan, ONLY_HOST_PATH, ONLY_HOST_TEXT);
         r = read_host(i);

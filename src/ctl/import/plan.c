@@ -65,6 +65,13 @@ void plan_note(Plan *p, unsigned line, const char *format, ...) {
         p->n_notes++;
 }
 
+void plan_lose(Plan *p, PlanLoss loss, unsigned line) {
+        if (p->loss != PLAN_LOSES_NOTHING && p->loss <= loss)
+                return;
+        p->loss = loss;
+        p->loss_line = line;
+}
+
 static int compare_notes(const void *a, const void *b) {
         const PlanNote *x = a, *y = b;
 

@@ -19,6 +19,14 @@ typedef struct PlanNote {
         size_t order; /* in which they were added */
 } PlanNote;
 
+/* Why a swap would end the fencing of some guest. */
+typedef enum PlanLoss {
+        PLAN_LOSES_NOTHING = 0,
+        PLAN_LOSES_URI,
+        PLAN_LOSES_GUESTS_WITHOUT_KEY,
+        PLAN_LOSES_SERIAL_SOCKETS, /* unless the administrator has written channels.conf */
+} PlanLoss;
+
 typedef struct Plan {
         PlanFile *files;
         size_t n_files;
@@ -29,7 +37,8 @@ typedef struct Plan {
         const char *transport; /* the listener that replaces fence_virtd, such as "tcp" */
         bool allows_all; /* [Policy] Default=allow, which applies only without groups */
         bool spans_hosts; /* fence_virtd had a backend that asks other hosts */
-        unsigned lost_uri_line; /* of the first URI whose domains fence-virt would not fence, or 0 */
+        PlanLoss loss; /* the first in this enum that applies */
+        unsigned loss_line; /* in the legacy file */
         char *legacy_key; /* the key file of fence_virtd; NULL: it needs none */
         char *new_key; /* destination of the copy; NULL: the key is used in place */
         char *interface; /* the only one to listen on, or NULL */
@@ -42,6 +51,7 @@ void plan_done(Plan *p);
 void plan_write(Plan *p, const char *path, const char *format, ...) _printf_(3, 4);
 bool plan_has_file(const Plan *p, const char *path);
 
+void plan_lose(Plan *p, PlanLoss loss, unsigned line);
 void plan_note(Plan *p, unsigned line, const char *format, ...) _printf_(3, 4);
 
 /* Sorts the notes by line. */

@@ -127,11 +127,13 @@ static HashType take_hash(Translation *t, const LegacyNode *block, const char *n
                 return HASH_SHA256;
         for (HashType type = HASH_NONE; type < _HASH_MAX; type++)
                 if (strcasecmp(hash->value, hash_type_to_string(type)) == 0) {
-                        if (type == HASH_NONE)
+                        if (type == HASH_NONE) {
+                                plan_lose(t->plan, PLAN_LOSES_GUESTS_WITHOUT_KEY, hash->line);
                                 plan_note(t->plan, hash->line,
                                         "%s: fence-virt requires authentication; remove \"%s none\" from "
                                         "the guests' agents",
                                         hash->name, option);
+                        }
                         return type;
                 }
         plan_note(t->plan, hash->line, "%s: \"%s\" is not a known hash; using sha256", hash->name,
@@ -276,12 +278,14 @@ static int translate_serial(Translation *t, const LegacyNode *listener, const Le
                 _cleanup_free_ char *word = must(conf_list_quote(path->value));
 
                 plan_write(t->plan, CHANNELS_PATH, "[Channels]\nBindDirectory=%s\n", word);
-        } else
+        } else {
+                plan_lose(t->plan, PLAN_LOSES_SERIAL_SOCKETS, path ? path->line : listener->line);
                 plan_note(t->plan, path ? path->line : listener->line,
                         "%s: guests cannot fence until BindDirectory= in " CHANNELS_PATH
                         " names the directory of their sockets (absolute, without \"..\", short enough for a "
                         "socket). Set it before the swap, see fence-virt-channels(5)",
                         path ? path->name : listener->name);
+        }
         return 0;
 }
 
@@ -573,8 +577,8 @@ static int translate_backend(Translation *t, const LegacyNode *daemon) {
                         translation_section(t, "Libvirt");
                 if (translate_uri(t, uri))
                         n_usable++;
-                else if (t->plan->lost_uri_line == 0)
-                        t->plan->lost_uri_line = uri->line;
+                else
+                        plan_lose(t->plan, PLAN_LOSES_URI, uri->line);
                 if (n_usable > URIS_MAX)
                         return conf_refuse(t->error, t->path, uri->line,
                                 "fence-virt takes at most %d URIs; remove the others", URIS_MAX);
