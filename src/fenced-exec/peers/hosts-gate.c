@@ -231,7 +231,7 @@ static void update_reason(Hosts *hosts) {
                         missing = peer_state(hosts->peers[i]);
         if (hosts->gate->stage == STAGE_FINAL)
                 COPY_STRING(reason, "this host has announced its shutdown; reboot it");
-        else if (hosts->maintenance.stage != MAINTENANCE_NONE)
+        else if (hosts->maintenance.stage != MAINTENANCE_NONE && hosts->cluster->nodes.n > 0)
                 COPY_STRING(reason, "this host is in maintenance until it rejoins the cluster");
         else if (!hosts_own_epoch_is_stored(hosts))
                 (void) snprintf(reason, sizeof(reason),
