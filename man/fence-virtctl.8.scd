@@ -68,9 +68,10 @@ _$NO\_COLOR_ is set.
 	until a request is served over that way, and again two hours after the last one. With _LocalGuestsOnly=no_, a connected host may
 	serve the member, so there is no failure. An obstacle beside an open way is a plain warning.
 
-	The status also shows the last failed fence of each authentic requester, over any transport. A node or domain that this host does
-	not know is a failure, until that requester fences a guest, or the file of a group changes. With any other cause, the first line says
-	_Ready, but_, until the target or the requester is fenced, or the executor is reloaded or restarted. A denial that the groups intend,
+	The status also shows the last failed fence of each authentic requester, over any transport. A node or domain that the requester's groups do
+	not know is a failure, until that requester fences a guest through this host, or _groups.d_ or a file in it changes. With any other cause, the first line says
+	_Ready, but_, until the target or the requester is fenced, or the executor is reloaded or restarted. That includes a key that is in no group,
+	and an unknown domain on a host without groups. A denial that the groups intend,
 	a failed query and a packet without a valid signature appear only in *doctor*.
 
 	It is also a failure if the latest requests of a member on this host were refused by _LocalGuestsOnly=_, denied although the

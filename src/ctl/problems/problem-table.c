@@ -741,7 +741,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
         /* What the journal shows */
         [PROBLEM_REQUESTS_NOT_SERVED] = { "requests-not-served", FAIL, "the requests of {subject} arrive over {transport}, but none is served", "{reason}" },
         [PROBLEM_LAST_FENCE_FAILED] = { "last-fence-failed", FAIL, "{subject} has failed to fence {target}",
-                "its request for {target} was denied {ago}: {reason}. Its next fence ends this failure, and so does a change of the group's file" },
+                "its request for {target} was denied {ago}: {reason}. Its next fence through this host ends this failure, and so does a change of the groups, even \"touch " CONFDIR "/groups.d\"" },
         [PROBLEM_LAST_FENCE_FAILED_ATTEMPT] = { "last-fence-failed/attempt", WARN(REQUEST),
                 .cause = "{ago}: {reason}. The next fence ends this warning, and so does a reload of fence-virt-exec" },
         [PROBLEM_REQUEST_DENIED] = { "request-denied", WARN(NONE), "a request from {request} was denied {ago}", "{reason}",
@@ -769,6 +769,8 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
         [PROBLEM_ANY_UNKNOWN_DOMAIN] = { "any/unknown-domain", WARN(NONE),
                 .cure = "the fence device must name domains that exist. Check that each node's name stands before its domain in this map, and on a cluster node, run: "
                         "pcs stonith update {device} pcmk_host_map=\"{map}\"" },
+        [PROBLEM_ANY_UNKNOWN_DOMAIN_NO_MAP] = { "any/unknown-domain-no-map", WARN(NONE),
+                .cure = "the fence device must name domains that exist. Unless another host has {target}, give that node its domain, as virsh list prints it, in the device's pcmk_host_map" },
         [PROBLEM_ANY_NODE_CONFLICT] = { "any/node-conflict", WARN(NONE),
                 .cure = "give each member one node of its own, the same on all hosts: fence-virtctl add {group:q} DOMAIN=NODE...{options}" },
         [PROBLEM_ANY_RATE_LIMIT] = { "any/rate-limit", WARN(NONE),

@@ -74,6 +74,16 @@ FINDS(the_only_other_member_is_meant, PROBLEM_LAST_FENCE_FAILED, FAILS, "If alph
 FINDS(one_of_several_is_not_guessed, PROBLEM_LAST_FENCE_FAILED, FAILS, "DOMAIN=alpha",
         add_member("web3", WEB3);
         ask_for_unknown_node()->target = "alpha")
+FINDS(a_new_node_is_not_taken_for_a_paired_one, PROBLEM_LAST_FENCE_FAILED, FAILS, "DOMAIN=node4",
+        write_group("web", "Members=web1 web2\nNodes=web1=node1 web2=node2");
+        ask_for_unknown_node()->target = "node4")
+FINDS(a_paired_node_has_a_full_name, PROBLEM_LAST_FENCE_FAILED, FAILS, "web2=NODE2.example.com",
+        write_group("web", "Members=web1 web2\nNodes=web1=node1 web2=node2");
+        ask_for_unknown_node()->target = "NODE2.example.com")
+FINDS(a_map_needs_a_group, PROBLEM_LAST_FENCE_FAILED_ATTEMPT, LIMITS, "Unless another host has wbe2",
+        see(REQUEST_SERVED, FENCE_CAUSE_NOT_FOUND, "wbe2")->uuid = "")
+FINDS_NOTHING(another_host_has_served_the_next_fence, see(REQUEST_CANCELLED, FENCE_CAUSE_NONE, "web2");
+              ask_for_unknown_node())
 FINDS(the_name_stays_text, PROBLEM_LAST_FENCE_FAILED, FAILS, "add web 'web2=$(reboot)'",
         ask_for_unknown_node()->target = "$(reboot)")
 FINDS(the_map_has_a_wrong_domain, PROBLEM_LAST_FENCE_FAILED, FAILS,
@@ -100,6 +110,9 @@ FINDS_NOTHING(the_domain_has_got_that_name, see(REQUEST_DENIED, FENCE_CAUSE_UNKN
 /* An attempt */
 FINDS(an_attempt_has_failed, PROBLEM_LAST_FENCE_FAILED_ATTEMPT, LIMITS,
         "web1 has failed to fence web2 | 10 s ago: " WHY, fail_attempt())
+FINDS(no_group_has_the_key, PROBLEM_LAST_FENCE_FAILED_ATTEMPT, LIMITS,
+        "into Sources=", SeenRequest *r = see(REQUEST_DENIED, FENCE_CAUSE_NO_GROUP, "web2");
+        r->uuid = ""; r->key = "default")
 FINDS_NOTHING(the_next_attempt_has_succeeded, fence(web1, web2); fail_attempt())
 FINDS_NOTHING(the_requester_has_lost_the_split, fence(web2, web1); fail_attempt())
 FINDS_NOTHING(the_requester_has_rebooted, fail_attempt(); web1->domain.files.log.start_usec = NOW)
@@ -108,9 +121,11 @@ FINDS_NOTHING(the_executor_was_reloaded, fail_attempt(); f->executor.loaded_usec
 /* Not this cluster's fault */
 FINDS_NOTHING(a_query_is_mistyped, ask_for_unknown_node()->is_fence = false)
 FINDS_NOTHING(a_stranger_sends_packets, see(REQUEST_REFUSED, FENCE_CAUSE_UNKNOWN_KEY, ""))
-FINDS_NOTHING(
-        the_key_of_another_cluster_asks, SeenRequest *r = see(REQUEST_DENIED, FENCE_CAUSE_NO_GROUP, "web2");
-        r->uuid = ""; r->key = "db")
+FINDS_NOTHING(the_node_is_in_another_group, add_member("db1", WEB3)->group = "db";
+              ask_for_unknown_node()->target = "db1")
+FINDS_NOTHING(the_key_of_another_cluster_asks, write_group("db", "Members=db1\nSources=key:db");
+              SeenRequest *r = see(REQUEST_DENIED, FENCE_CAUSE_NO_GROUP, "web2"); r->uuid = "";
+              r->key = "db")
 FINDS_NOTHING(a_group_denies_another_domain, see(REQUEST_DENIED, FENCE_CAUSE_NO_GROUP, "db1"))
 FINDS_NOTHING(a_domain_is_protected, see(REQUEST_DENIED, FENCE_CAUSE_PROTECTED, "web2"))
 

@@ -72,7 +72,8 @@ typedef struct
         MappedDomain *mapped;
         size_t n_mapped;
         json_object *removed_keys; /* as from removed_keys_put(), or NULL */
-        uint64_t changed_usec; /* the last change of a group's file (CLOCK_REALTIME) */
+        uint64_t
+                changed_usec; /* the last change of a group's file, or of their directory (CLOCK_REALTIME) */
 } ConfigurationFacts;
 
 /* What is left if fence_virtd's key has no file. */

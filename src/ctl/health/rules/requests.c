@@ -8,6 +8,7 @@
 #include "util/host-map.h"
 
 #include <assert.h>
+#include <strings.h>
 
 /* Pacemaker repeats a failed monitor much sooner. */
 #define MONITOR_USEC (10 * 60 * USEC_PER_SEC)
@@ -90,6 +91,35 @@ static bool runs_here(const MemberFacts *member) {
         return member->answer.state == MEMBER_ON && member->domain.live.is_read;
 }
 
+static bool is_node_of_another_group(
+        const HostFacts *f, const HealthMember *members, const SeenRequest *request) {
+        const char *group = find_group(f, request);
+        bool is_elsewhere = false;
+
+        for (const HealthMember *member = members; member < members + f->n_members; member++) {
+                if (strcasecmp(*member->node ? member->node : member->name, request->target) != 0)
+                        continue;
+                if (streq(member->group, group))
+                        return false;
+                is_elsewhere = true;
+        }
+        return is_elsewhere;
+}
+
+/* The key is one of this host's, so its holder is no stranger, and no group has it, so it is not that of another cluster. */
+static bool has_unused_key(const HostFacts *f, const SeenRequest *request) {
+        return *request->key && !find_group_of_key(f, request->key) && !find_requester(f, request) &&
+               facts_find_member(f, request->target);
+}
+
+static Bearing find_bearing(const HostFacts *f, const HealthMember *members, const SeenRequest *request) {
+        if (request->cause == FENCE_CAUSE_UNKNOWN_NODE && is_node_of_another_group(f, members, request))
+                return BEARS_ON_NOBODY;
+        if (request->cause == FENCE_CAUSE_NO_GROUP && has_unused_key(f, request))
+                return BEARS_ON_ATTEMPT;
+        return causes[request->cause].bearing;
+}
+
 /* Whether it still counts */
 
 /* The guests of another cluster could send with the member's address. */
@@ -132,6 +162,10 @@ static bool has_closed_path(const HostFacts *f, const SeenRequest *request) {
         return n_failures > 1 || request->cause != FENCE_CAUSE_NO_CHALLENGE;
 }
 
+static bool have_same_label(const char *node, const char *label) {
+        return strcspn(node, ".") == strlen(label) && strncasecmp(node, label, strlen(label)) == 0;
+}
+
 /* The member that the requester has most likely meant, or NULL. That is a guess, so no cure may act on it without a person. */
 static const HealthMember *guess_target(
         const HostFacts *f, const HealthMember *members, const SeenRequest *request) {
@@ -147,6 +181,12 @@ static const HealthMember *guess_target(
 
                 if (!streq(member->group, group) || request_is_from(request, member->facts))
                         continue;
+                /* A similar name is more likely a new node than a second name of one that has its pair. */
+                if (request->cause == FENCE_CAUSE_UNKNOWN_NODE && *member->node &&
+                        !have_same_label(member->node, label)) {
+                        n_others++;
+                        continue;
+                }
                 other = member;
                 n_others++;
                 suggestion_consider(&best, label, member->name);
@@ -163,6 +203,11 @@ static bool was_followed_by_fence(const HostFacts *f, const SeenRequest *request
         bool is_attempt = causes[request->cause].bearing == BEARS_ON_ATTEMPT;
 
         FOR_EACH_REQUEST(later, f) {
+                /* With multicast, another host has served that one. */
+                if (later->outcome == REQUEST_CANCELLED && later->cause == FENCE_CAUSE_NONE &&
+                        later->is_fence && later->arrival_usec > request->end_usec &&
+                        have_same_requester(later, request) && !streq(later->target, request->target))
+                        return true;
                 if (!later->has_fenced || later->end_usec < request->arrival_usec)
                         continue;
                 if (have_same_requester(later, request) && later->end_usec >= request->end_usec)
@@ -210,7 +255,7 @@ static bool has_wrong_name(const HostFacts *f, const HealthMember *members, cons
 }
 
 static bool blocks_cluster(const HostFacts *f, const HealthMember *members, const SeenRequest *request) {
-        switch (causes[request->cause].bearing) {
+        switch (find_bearing(f, members, request)) {
         case BEARS_ON_PATH:
                 return has_closed_path(f, request);
         case BEARS_ON_NAMES:
@@ -244,10 +289,14 @@ static void add_cure(
                                     meant ? facts_member_word(f, meant->facts) ?: meant->name : "DOMAIN",
                                     request->target);
         char device[DEVICE_ID_SIZE];
+        ProblemKey cure = causes[request->cause].cure;
 
+        /* Without a group, a map of this host's domains would lack the nodes on other hosts. */
+        if (cure == PROBLEM_ANY_UNKNOWN_DOMAIN && !*group)
+                cure = PROBLEM_ANY_UNKNOWN_DOMAIN_NO_MAP;
         host_map_device_id(*group ? group : "GROUP", device);
-        problem_amend(p, causes[request->cause].cure, "target", request->target, "group",
-                *group ? group : "GROUP", "meant", meant ? meant->name : "DOMAIN", "pair", pair, "options",
+        problem_amend(p, cure, "target", request->target, "group", *group ? group : "GROUP", "meant",
+                meant ? meant->name : "DOMAIN", "pair", pair, "options",
                 f->executor.n_hosts > 1 ? " --no-channel --all-hosts" : " --no-channel", "device", device,
                 "map", map);
 }
@@ -256,7 +305,7 @@ static void add_failure(
         const HostFacts *f, const HealthMember *members, const SeenRequest *request, Problems *out) {
         const MemberFacts *requester = find_requester(f, request);
         const char *subject = requester ? requester->name : request->source;
-        Bearing bearing = causes[request->cause].bearing;
+        Bearing bearing = find_bearing(f, members, request);
         char ago[AGO_SIZE];
 
         if (problems_find(out, PROBLEM_REQUESTS_NOT_SERVED, subject) ||

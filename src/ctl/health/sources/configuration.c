@@ -86,9 +86,10 @@ static void add_mapped(const char *group, const char *name, const char *uuid, vo
                         gathering_copy(g, group), gathering_copy(g, name), gathering_copy(g, uuid) });
 }
 
+/* The directory has the time of a removal. */
 static uint64_t find_last_change(const GroupFiles *groups) {
-        uint64_t last_usec = 0;
         struct stat st;
+        uint64_t last_usec = stat(CONFDIR "/groups.d", &st) == 0 ? timespec_usec(&st.st_ctim) : 0;
 
         for (size_t i = 0; i < groups->n; i++)
                 if (stat(groups->list[i].path, &st) == 0 && timespec_usec(&st.st_ctim) > last_usec)
