@@ -9,13 +9,13 @@
 
 #define SILENT "kvm2: cannot be reached; a hypervisor does not answer, so the domain may be there"
 #define CURE   ". If it is powered off, run: fence-virtctl host kvm2 confirm-off"
-#define REBOOT(from, outcome, ...)                                                                   \
-        (HistoryRecord) {                                                                            \
-                .source = from, .action = "reboot", .target = "web2", .result = outcome, __VA_ARGS__ \
+#define REBOOT(from, outcome, ...)                                                                       \
+        (HistoryRecord) {                                                                                \
+                .source = (from), .action = "reboot", .target = "web2", .result = (outcome), __VA_ARGS__ \
         }
-#define HOST(what, outcome)                                       \
-        (HistoryRecord) {                                         \
-                .host = "kvm2", .action = what, .result = outcome \
+#define HOST(what, outcome)                                           \
+        (HistoryRecord) {                                             \
+                .host = "kvm2", .action = (what), .result = (outcome) \
         }
 
 static json_object *document;

@@ -51,8 +51,8 @@ static const struct {
         [FENCE_CAUSE_REQUESTER_FENCED] = { BEARS_ON_NOBODY, PROBLEM_ANY_REQUESTER_FENCED },
 };
 
-#define FOR_EACH_REQUEST(request, f)                     \
-        for (const SeenRequest *request = (f)->requests; \
+#define FOR_EACH_REQUEST(request, f)                       \
+        for (const SeenRequest *(request) = (f)->requests; \
                 (request) && (request) < (f)->requests + (f)->n_requests; (request)++)
 
 /* Who has asked */
