@@ -5,6 +5,7 @@
 #include "basic/file-io.h"
 #include "basic/log.h"
 #include "basic/names.h"
+#include "channel/channels-conf.h"
 #include "import/differences.h"
 #include "import/plan.h"
 #include "import/swap.h"
@@ -402,6 +403,14 @@ static bool can_be_read_again(const char *path) {
         return path[0] != '-' && !starts_with(path, "/dev/") && stat(path, &st) >= 0 && S_ISREG(st.st_mode);
 }
 
+static bool has_bind_directory(void) {
+        _cleanup_(channels_conf_done) ChannelsConf conf = {};
+        ConfError error = {};
+
+        return channels_conf_read(CHANNELS_PATH, &conf, &error) >= 0 && conf.bind_directories &&
+               conf.bind_directories[0];
+}
+
 /* NULL if the swap may go on. */
 static const char *describe_loss(PlanLoss loss) {
         switch (loss) {
@@ -411,9 +420,10 @@ static const char *describe_loss(PlanLoss loss) {
                        "without a gap, and import again. If they are on this host, write a URI such as qemu:///system.";
         case PLAN_LOSES_GUESTS_WITHOUT_KEY:
                 return "fence-virt requires authentication, so the swap would end the fencing of guests that use none. Give the guests "
-                       "the key, and remove \"none\" from their fence devices. Then delete these settings here, and import again.";
+                       "the key. Then, at the same time, remove \"none\" from their fence devices and from this file, and restart "
+                       "fence_virtd. Delete " IMPORTED_CONF ", and import again.";
         case PLAN_LOSES_SERIAL_SOCKETS:
-                return access(CHANNELS_PATH, F_OK) == 0
+                return has_bind_directory()
                                ? NULL
                                : "the directory of the guests' sockets is unknown, so the swap would end their fencing. First set "
                                  "BindDirectory= in " CHANNELS_PATH "; see fence-virt-channels(5).";
