@@ -68,11 +68,12 @@ _$NO\_COLOR_ is set.
 	until a request is served over that way, and again two hours after the last one. With _LocalGuestsOnly=no_, a connected host may
 	serve the member, so there is no failure. An obstacle beside an open way is a plain warning.
 
-	The status also shows the last failed fence of each authentic requester, over any transport. A node or domain that the requester's groups do
-	not know is a failure, until that requester fences a guest through this host, or _groups.d_ or a file in it changes. With any other cause, the first line says
-	_Ready, but_, until the target or the requester is fenced, or the executor is reloaded or restarted. That includes a key that is in no group,
-	and an unknown domain on a host without groups. A denial that the groups intend,
-	a failed query and a packet without a valid signature appear only in *doctor*.
+	The status also shows the last failed fence of each requester that has a channel, a vsock address or one of this host's keys. A node or
+	domain that the requester's groups do not know is a failure, until that requester fences a guest through this host, as in *test --real*, or
+	until _groups.d_ or a file in it changes. With other causes, except those of the next paragraph, the first line says _Ready, but_, until the
+	target or the requester is fenced, or the executor is reloaded or restarted. Those causes include a key that is in no group, and an unknown
+	domain on a host without groups. A denial that the groups intend, a failed query and a packet without a valid signature appear only in
+	*doctor*. A request that the agent gives up before the host has an answer is not shown; over multicast, that can take ten seconds.
 
 	It is also a failure if the latest requests of a member on this host were refused by _LocalGuestsOnly=_, denied although the
 	target is in its group, or could not be called back. That ends with a request that is served, with a reload, or for a query after ten
@@ -479,7 +480,7 @@ in doubt.
 	start or the request does not come through, the command fails, restores what ran before, and says which daemon that is. The imported files
 	stay, and so does the new socket if fence_virtd cannot be started again. If this host cannot reach the listener, the command only starts it,
 	and says so. The swap is refused if _FILE_ has a URI that fence-virt cannot use, such as a remote one, if it lets guests ask without a key,
-	if a serial listener has no usable _path_ and _channels.conf_ is missing, or if fence_virtd runs outside _fence_virtd.service_.
+	if a serial listener has no usable _path_ and _channels.conf_ has no _BindDirectory=_, or if fence_virtd runs outside _fence_virtd.service_.
 
 *import* _FILE_ --compare
 	Succeed only if the key is imported, and either _FILE_ equals _/var/lib/fence-virt-accepted/fence\_virt.conf_, where *--apply*

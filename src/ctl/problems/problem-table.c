@@ -767,7 +767,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 .cure = "give each member the name that its cluster has for it, as crm_node -n prints it there; a wrong pair fences the wrong guest. "
                         "If {target} is the guest {meant}, run: fence-virtctl add {group:q} {pair:q}{options}" },
         [PROBLEM_ANY_UNKNOWN_DOMAIN] = { "any/unknown-domain", WARN(NONE),
-                .cure = "the fence device must name domains that exist. Check that each node's name stands before its domain in this map, and on a cluster node, run: "
+                .cure = "the fence device must name domains that exist. Check that this map has every node, also those on other hosts, each before its domain. Then, on a cluster node, run: "
                         "pcs stonith update {device} pcmk_host_map=\"{map}\"" },
         [PROBLEM_ANY_UNKNOWN_DOMAIN_NO_MAP] = { "any/unknown-domain-no-map", WARN(NONE),
                 .cure = "the fence device must name domains that exist. Unless another host has {target}, give that node its domain, as virsh list prints it, in the device's pcmk_host_map" },

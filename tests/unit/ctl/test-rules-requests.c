@@ -82,8 +82,9 @@ FINDS(a_paired_node_has_a_full_name, PROBLEM_LAST_FENCE_FAILED, FAILS, "web2=NOD
         ask_for_unknown_node()->target = "NODE2.example.com")
 FINDS(a_map_needs_a_group, PROBLEM_LAST_FENCE_FAILED_ATTEMPT, LIMITS, "Unless another host has wbe2",
         see(REQUEST_SERVED, FENCE_CAUSE_NOT_FOUND, "wbe2")->uuid = "")
-FINDS_NOTHING(another_host_has_served_the_next_fence, see(REQUEST_CANCELLED, FENCE_CAUSE_NONE, "web2");
-              ask_for_unknown_node())
+FINDS(another_cluster_has_a_node_of_that_name, PROBLEM_LAST_FENCE_FAILED, FAILS, "web2=db1",
+        add_member("db1", WEB3)->group = "db";
+        ask_for_unknown_node()->target = "db1")
 FINDS(the_name_stays_text, PROBLEM_LAST_FENCE_FAILED, FAILS, "add web 'web2=$(reboot)'",
         ask_for_unknown_node()->target = "$(reboot)")
 FINDS(the_map_has_a_wrong_domain, PROBLEM_LAST_FENCE_FAILED, FAILS,
@@ -113,6 +114,10 @@ FINDS(an_attempt_has_failed, PROBLEM_LAST_FENCE_FAILED_ATTEMPT, LIMITS,
 FINDS(no_group_has_the_key, PROBLEM_LAST_FENCE_FAILED_ATTEMPT, LIMITS,
         "into Sources=", SeenRequest *r = see(REQUEST_DENIED, FENCE_CAUSE_NO_GROUP, "web2");
         r->uuid = ""; r->key = "default")
+FINDS(that_key_asks_for_a_node, PROBLEM_LAST_FENCE_FAILED_ATTEMPT, LIMITS, "Sources= of group web",
+        write_group("web", "Members=web1 web2\nNodes=web1=node1 web2=node2");
+        SeenRequest *r = see(REQUEST_DENIED, FENCE_CAUSE_UNKNOWN_NODE, "node2"); r->uuid = "";
+        r->key = "default")
 FINDS_NOTHING(the_next_attempt_has_succeeded, fence(web1, web2); fail_attempt())
 FINDS_NOTHING(the_requester_has_lost_the_split, fence(web2, web1); fail_attempt())
 FINDS_NOTHING(the_requester_has_rebooted, fail_attempt(); web1->domain.files.log.start_usec = NOW)
@@ -121,8 +126,9 @@ FINDS_NOTHING(the_executor_was_reloaded, fail_attempt(); f->executor.loaded_usec
 /* Not this cluster's fault */
 FINDS_NOTHING(a_query_is_mistyped, ask_for_unknown_node()->is_fence = false)
 FINDS_NOTHING(a_stranger_sends_packets, see(REQUEST_REFUSED, FENCE_CAUSE_UNKNOWN_KEY, ""))
-FINDS_NOTHING(the_node_is_in_another_group, add_member("db1", WEB3)->group = "db";
-              ask_for_unknown_node()->target = "db1")
+FINDS_NOTHING(
+        the_node_is_in_another_group, write_group("web", "Members=web1 web2\nNodes=web1=node1 web2=node2");
+        add_member("db1", WEB3)->group = "db"; ask_for_unknown_node()->target = "db1")
 FINDS_NOTHING(the_key_of_another_cluster_asks, write_group("db", "Members=db1\nSources=key:db");
               SeenRequest *r = see(REQUEST_DENIED, FENCE_CAUSE_NO_GROUP, "web2"); r->uuid = "";
               r->key = "db")

@@ -91,32 +91,45 @@ static bool runs_here(const MemberFacts *member) {
         return member->answer.state == MEMBER_ON && member->domain.live.is_read;
 }
 
+/* The first member whose node has that name, or NULL. */
+static const HealthMember *find_node(const HostFacts *f, const HealthMember *members, const char *node) {
+        for (const HealthMember *member = members; member < members + f->n_members; member++)
+                if (strcasecmp(*member->node ? member->node : member->name, node) == 0)
+                        return member;
+        return NULL;
+}
+
+/* A member without a pair may be a node of the same name. */
 static bool is_node_of_another_group(
         const HostFacts *f, const HealthMember *members, const SeenRequest *request) {
         const char *group = find_group(f, request);
-        bool is_elsewhere = false;
 
-        for (const HealthMember *member = members; member < members + f->n_members; member++) {
-                if (strcasecmp(*member->node ? member->node : member->name, request->target) != 0)
-                        continue;
-                if (streq(member->group, group))
+        for (const HealthMember *member = members; member < members + f->n_members; member++)
+                if (streq(member->group, group) &&
+                        (!*member->node || strcasecmp(member->node, request->target) == 0))
                         return false;
-                is_elsewhere = true;
-        }
-        return is_elsewhere;
+        return find_node(f, members, request->target);
 }
 
-/* The key is one of this host's, so its holder is no stranger, and no group has it, so it is not that of another cluster. */
-static bool has_unused_key(const HostFacts *f, const SeenRequest *request) {
-        return *request->key && !find_group_of_key(f, request->key) && !find_requester(f, request) &&
-               facts_find_member(f, request->target);
+/* The key is one of this host's, so its holder is no stranger, and no group has it, so it is not that of another cluster. Returns the
+ * group of the target, or NULL. */
+static const char *find_group_without_key(
+        const HostFacts *f, const HealthMember *members, const SeenRequest *request) {
+        const MemberFacts *domain = facts_find_member(f, request->target);
+        const HealthMember *node = find_node(f, members, request->target);
+
+        if (!*request->key || find_group_of_key(f, request->key) || find_requester(f, request) ||
+                (request->cause != FENCE_CAUSE_NO_GROUP && request->cause != FENCE_CAUSE_UNKNOWN_NODE &&
+                        request->cause != FENCE_CAUSE_UNKNOWN_DOMAIN))
+                return NULL;
+        return domain ? domain->group : node ? node->group : NULL;
 }
 
 static Bearing find_bearing(const HostFacts *f, const HealthMember *members, const SeenRequest *request) {
+        if (find_group_without_key(f, members, request))
+                return BEARS_ON_ATTEMPT;
         if (request->cause == FENCE_CAUSE_UNKNOWN_NODE && is_node_of_another_group(f, members, request))
                 return BEARS_ON_NOBODY;
-        if (request->cause == FENCE_CAUSE_NO_GROUP && has_unused_key(f, request))
-                return BEARS_ON_ATTEMPT;
         return causes[request->cause].bearing;
 }
 
@@ -203,11 +216,6 @@ static bool was_followed_by_fence(const HostFacts *f, const SeenRequest *request
         bool is_attempt = causes[request->cause].bearing == BEARS_ON_ATTEMPT;
 
         FOR_EACH_REQUEST(later, f) {
-                /* With multicast, another host has served that one. */
-                if (later->outcome == REQUEST_CANCELLED && later->cause == FENCE_CAUSE_NONE &&
-                        later->is_fence && later->arrival_usec > request->end_usec &&
-                        have_same_requester(later, request) && !streq(later->target, request->target))
-                        return true;
                 if (!later->has_fenced || later->end_usec < request->arrival_usec)
                         continue;
                 if (have_same_requester(later, request) && later->end_usec >= request->end_usec)
@@ -283,13 +291,14 @@ static char *format_map(const HostFacts *f, const HealthMember *members, const c
 static void add_cure(
         const HostFacts *f, const HealthMember *members, const SeenRequest *request, Problem *p) {
         const HealthMember *meant = guess_target(f, members, request);
-        const char *group = find_group(f, request);
+        const char *without_key = find_group_without_key(f, members, request),
+                   *group = without_key ?: find_group(f, request);
         _cleanup_free_ char *map = format_map(f, members, group),
                             *pair = text_format("%s=%s",
                                     meant ? facts_member_word(f, meant->facts) ?: meant->name : "DOMAIN",
                                     request->target);
         char device[DEVICE_ID_SIZE];
-        ProblemKey cure = causes[request->cause].cure;
+        ProblemKey cure = without_key ? PROBLEM_ANY_NO_GROUP : causes[request->cause].cure;
 
         /* Without a group, a map of this host's domains would lack the nodes on other hosts. */
         if (cure == PROBLEM_ANY_UNKNOWN_DOMAIN && !*group)
