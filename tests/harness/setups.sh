@@ -243,8 +243,8 @@ stays_unfenced() {
         start_victim >"$scratch/change" 2>&1
         repair "$1" "$2" "${4:-}"
         [ "$(victim_state)" != off ] || wait_until 30 start_victim
-        check "$1: then the first line is plain" wait_until 30 is_fully_ready
-        check "$1: and a stopped guest is fenced" stopped_victim_is_fenced
+        check "$1: then a stopped guest is fenced" stopped_victim_is_fenced
+        check "$1: which makes the first line plain" wait_until 30 is_fully_ready
 }
 
 stays_off() {
