@@ -14,12 +14,6 @@
 #include <sys/wait.h>
 
 /* 0 if there is no such file. */
-static uint64_t changed_usec(const char *path) {
-        struct stat st;
-
-        return stat(path, &st) < 0 ? 0 : timespec_usec(&st.st_ctim);
-}
-
 static ChangedFile find_change(const char *path, uint64_t started_usec) {
         uint64_t usec = changed_usec(path);
 

@@ -86,14 +86,22 @@ static void add_mapped(const char *group, const char *name, const char *uuid, vo
                         gathering_copy(g, group), gathering_copy(g, name), gathering_copy(g, uuid) });
 }
 
+uint64_t changed_usec(const char *path) {
+        struct stat st;
+
+        return stat(path, &st) < 0 ? 0 : timespec_usec(&st.st_ctim);
+}
+
 /* The directory has the time of a removal. */
 static uint64_t find_last_change(const GroupFiles *groups) {
-        struct stat st;
-        uint64_t last_usec = stat(CONFDIR "/groups.d", &st) == 0 ? timespec_usec(&st.st_ctim) : 0;
+        uint64_t last_usec = changed_usec(GROUP_FILES_DIR);
 
-        for (size_t i = 0; i < groups->n; i++)
-                if (stat(groups->list[i].path, &st) == 0 && timespec_usec(&st.st_ctim) > last_usec)
-                        last_usec = timespec_usec(&st.st_ctim);
+        for (size_t i = 0; i < groups->n; i++) {
+                uint64_t usec = changed_usec(groups->list[i].path);
+
+                if (usec > last_usec)
+                        last_usec = usec;
+        }
         return last_usec;
 }
 

@@ -35,3 +35,6 @@ int gather_executor(Gathering *g, int bus_error);
 
 /* firewalld.c: FirewallFacts.firewalld, or NULL. */
 json_object *gather_firewalld(Gathering *g);
+
+/* The last change of the file or its inode (CLOCK_REALTIME), or 0 if that cannot be read. */
+uint64_t changed_usec(const char *path);
