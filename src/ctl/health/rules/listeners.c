@@ -37,16 +37,19 @@ static void check_socket(const HostFacts *f, UnitId transport, Problems *out) {
                         DECIMAL(unit->address.port), "masked", facts_if_masked(f, transport));
 }
 
+static ProblemKey key_for_no_listener(const HostFacts *f, const char *imported_socket) {
+        if (!imported_socket)
+                return PROBLEM_NO_LISTENER;
+        return f->imported.fence_virtd > 0 ? PROBLEM_NO_LISTENER_NOT_SWAPPED : PROBLEM_NO_LISTENER_IMPORTED;
+}
+
 static void check_any_listens(const HostFacts *f, Problems *out) {
         const char *imported = imported_find_socket(f, false);
         size_t n = facts_count_transports(f);
         bool has_peer_socket = facts_have_transport(f, UNIT_CLUSTER) || facts_have_transport(f, UNIT_AMQP);
 
-        if (n == 0 && imported && f->imported.fence_virtd > 0 && !facts_are_not_set_up(f))
-                problem_add(out, PROBLEM_NO_LISTENER_NOT_SWAPPED, "");
-        else if (n == 0 && !facts_are_not_set_up(f))
-                problem_add(out, imported ? PROBLEM_NO_LISTENER_IMPORTED : PROBLEM_NO_LISTENER, "", "unit",
-                        imported);
+        if (n == 0 && !facts_are_not_set_up(f))
+                problem_add(out, key_for_no_listener(f, imported), "", "unit", imported);
         else if (n == 1 && has_peer_socket)
                 problem_add(out, PROBLEM_NO_LISTENER_ONLY_PEERS, "");
 }
