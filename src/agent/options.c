@@ -467,6 +467,7 @@ unsigned options_parse_input(Options *o, char *text) {
                 n_errors += parse_parameter(&in, o, line) < 0;
         }
         n_errors += take_action(&in, o) < 0;
+        o->is_from_input = true;
         o->meant_node = in.values[NODENAME];
         /* The other parameters may have the name from a map that the device has kept. */
         if (o->node_names && o->meant_node)

@@ -35,6 +35,7 @@ typedef struct Options {
         const char *meant_node; /* nodename= of Pacemaker; NULL when none was given */
         unsigned timeout_sec, delay_sec, isolation_delay_sec;
         bool start_if_off;
+        bool is_from_input; /* as Pacemaker calls the agent */
         unsigned retransmit_tenths;
         unsigned port;
         HashType hash; /* of the packet */

@@ -41,11 +41,19 @@ static int make_target(const RequestSpec *spec, char ret[static WIRE_TARGET_MAX 
         return extension_encode(&node, spec->action, ret);
 }
 
-int request_build(const RequestSpec *spec, Request *ret) {
+/* Pacemaker needs only the kill. With start_if_off, the status that follows must not find the domain off before its restart. */
+static uint8_t make_flags(const RequestSpec *spec) {
         const Options *o = spec->options;
-        Request request = {
-                .action = spec->action, .hash = o->hash, .flags = o->use_uuid ? WIRE_FLAG_UUID : 0
-        };
+
+        if (!names_node(spec))
+                return o->use_uuid ? WIRE_FLAG_UUID : 0;
+        return spec->action == ACTION_REBOOT && o->is_from_input && !o->start_if_off
+                       ? EXTENSION_FLAG_EARLY_REPLY
+                       : 0;
+}
+
+int request_build(const RequestSpec *spec, Request *ret) {
+        Request request = { .action = spec->action, .hash = spec->options->hash, .flags = make_flags(spec) };
         int r = make_target(spec, request.target);
 
         if (r < 0)

@@ -27,6 +27,7 @@ typedef struct QueuedJob {
         WorkerJob message;
         uint64_t dispatched_usec; /* when the worker got the job */
         bool late; /* overdue: the job and its worker no longer count against the limits */
+        bool is_hung_up; /* its worker can get no other job */
         bool is_notified; /* its handler knows that the backend is unresponsive */
         bool awaits_restart;
         bool was_passed_over; /* no worker was free when it was submitted */
@@ -212,13 +213,13 @@ static void queue_let_wait(Task *t) {
         schedule_dispatch(q);
 }
 
-/* The worker of a late job gets no other. */
 static void queue_hang_up(Task *t) {
         QueuedJob *job = (QueuedJob *) t;
 
         if (!job->slot || !queue_of(job)->is_direct)
                 return;
         queue_let_wait(t);
+        job->is_hung_up = true;
         worker_hang_up(job->slot->worker);
 }
 
@@ -284,8 +285,11 @@ static void on_worker_event(const WorkerEvent *event, const WorkerRecord *record
         slot->idle_since_usec = q->activity_usec;
         LIST_REMOVE(slot, entry);
         LIST_INSERT_HEAD(&q->slots, slot, entry);
-        if (job->late)
+        /* Every reboot that is answered before its start is late, and the next fence should not have to wait for a new worker. */
+        if (job->late && (job->is_hung_up || q->n_slots >= q->workers_max))
                 slot_free(slot);
+        else if (job->late)
+                q->n_slots++;
         job_detach(job);
         bool has_error = event->result == WORKER_UNREACHABLE ||
                          (job->message.kind == WORKER_JOB_PING && q->is_direct);
@@ -357,7 +361,7 @@ static bool dispatch_one(WorkerQueue *q, QueuedJob *job, uint64_t now) {
         TAILQ_INSERT_TAIL(&q->active, job, entry);
         job->slot = slot;
         slot->job = job;
-        job->late = job->awaits_restart = false;
+        job->late = job->is_hung_up = job->awaits_restart = false;
         job->dispatched_usec = now;
         job->attempts++;
         if (job_needs_grant(job))

@@ -165,6 +165,7 @@ static bool decode_request(Session *session, const uint8_t *bytes, const char **
                 valid = wire_decode_packet(bytes, WIRE_UNSIGNED, &handshake->request) >= 0;
         session->request.action = handshake->request.action;
         session->extension = extension_decode(handshake->request.action, handshake->request.target);
+        session->request.wants_early_reply = extension_wants_early_reply(&handshake->request);
         COPY_STRING(session->request.target, session->extension.kind == EXTENSION_NONE
                                                      ? handshake->request.target
                                                      : session->extension.node);

@@ -330,6 +330,8 @@ static int start_request(InboundRequest *inbound, const MessageHeader *head, Pee
                 return -EBADMSG;
         forwarded.request.traced = message_get_trace(m).forced;
         forwarded.request.was_reboot = message_get_fence(m) == ACTION_REBOOT;
+        forwarded.request.wants_early_reply =
+                message_get_extension(m, PEER_TAG_EARLY_REPLY, &(uint8_t){ 0 }, 0) > 0;
         inbound->trace = fence_request_trace(&forwarded.request);
         trace_log(inbound->trace, "Received \"%s %s\" from the host %s.",
                 action_to_string((Action) forwarded.request.action), forwarded.request.uuid,

@@ -282,6 +282,8 @@ static void send_request(PeerBackend *peer, PeerTask *t, const TaskRequest *requ
                 message_put(&m, &forwarded_request_layout, &forwarded);
                 if (forwarded.request.was_reboot)
                         message_put_fence(&m, ACTION_REBOOT);
+                if (forwarded.request.wants_early_reply)
+                        message_put_extension(&m, PEER_TAG_EARLY_REPLY, "", 0);
                 message_put_trace(&m, t->task.trace);
                 peer_link_send(peer->link, peer->backend.node, &m);
         }

@@ -324,8 +324,38 @@ static int on_restart_lock_timer(sd_event_source *s, uint64_t usec, void *userda
         return 0;
 }
 
+/* Answers a reboot in the place of its worker, which records the result of the start later. */
+static void answer_before_start(Operation *op) {
+        WorkerEvent fenced = op->death;
+
+        fenced.kind = WORKER_EVENT_RESULT;
+        fenced.result = WORKER_OFF_PROVEN;
+        fenced.power = POWER_ON;
+        ellipsize(fenced.message, sizeof(fenced.message),
+                "The domain is still starting. A later record will show the result");
+        answer_waiters(op, &fenced);
+}
+
+static void drop_requests_of(OperationQueue *queue, const char *uuid);
+
+/* Only the reply comes earlier. The next operation on the domain still waits for an ordinary start, and the requests of the killed
+ * instance are dropped once more after it, since some may be on their way. */
+static void on_start_recorded(Operation *op) {
+        task_restart(op->task, RESTART_YES, 0);
+        if (!op->is_starting || stays_open(op))
+                return;
+        task_let_wait(op->task);
+        answer_before_start(op);
+        drop_requests_of(op->queue, op->request.uuid);
+}
+
 static void on_domain_dead(Task *task, const WorkerEvent *event, void *userdata) {
         Operation *op = userdata;
+
+        if (event->power == POWER_ON) {
+                on_start_recorded(op);
+                return;
+        }
         bool needs_lock =
                 backends_have_peers(op->queue->backends) &&
                 decision_restart_lock((PowerState) event->power, op->request.exclusive) != START_LOCK_NONE;
@@ -457,19 +487,12 @@ static void answer_late(Operation *op) {
 static int on_slow_start(sd_event_source *s, uint64_t usec, void *userdata) {
         Operation *op = userdata;
         bool was_slow = TAKE(op->is_slow, true);
-        WorkerEvent fenced = op->death;
 
         task_let_wait(op->task);
         if (stays_open(op))
                 event_arm(op->slow_start_timer, op->open_until_usec);
-        else if (operation_kills(op)) {
-                fenced.kind = WORKER_EVENT_RESULT;
-                fenced.result = WORKER_OFF_PROVEN;
-                fenced.power = POWER_ON;
-                ellipsize(fenced.message, sizeof(fenced.message),
-                        "The domain is still starting. A later record will show the result");
-                answer_waiters(op, &fenced);
-        }
+        else if (operation_kills(op))
+                answer_before_start(op);
         if (operation_kills(op) && !was_slow)
                 drop_requests_of(op->queue, op->request.uuid);
         run_next(op->queue, op->request.uuid);

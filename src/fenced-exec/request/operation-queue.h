@@ -12,7 +12,7 @@
  *
  * A start that takes longer than SLOW_START_USEC holds up nothing: a reboot is answered, since it has fenced, and the next
  * operation on the domain is submitted. Only on a single host, the reboot of a shared domain stays open for its start; see
- * START_REQUEST_USEC. */
+ * START_REQUEST_USEC. A request with `wants_early_reply` gets that answer as soon as its worker allows it. */
 
 #include "request/inventory.h"
 

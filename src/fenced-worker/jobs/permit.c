@@ -57,6 +57,15 @@ void permit_set(
                 permit == PERMIT_LOCK || job->input.flags & WORKER_JOB_HAS_PEERS, asked_usec, reply_usec);
 }
 
+void permit_early_reply(Job *job, const HeldStart *held) {
+        const ReplyFacts facts = { .wants_early_reply = job->input.request.wants_early_reply,
+                .is_recorded = true,
+                .may_have_twin = job->result.migration == WORKER_MIGRATION_RECENT };
+
+        if (start_may_follow_reply(held, &facts))
+                job_allow_early_reply(job);
+}
+
 uint64_t permit_reply_time(const FenceRequest *request) {
         uint64_t boottime_usec = now_boottime(), now_usec = now_monotonic();
 

@@ -13,6 +13,9 @@ StartPermit permit_choose(Libvirt *libvirt, const Job *job, const IntentRecord *
 void permit_set(
         HeldStart *held, StartPermit permit, const Job *job, uint64_t asked_usec, uint64_t reply_usec);
 
+/* Call this once the record is written. The executor then answers the request, if the rule lets the start follow the reply. */
+void permit_early_reply(Job *job, const HeldStart *held);
+
 /* Until when a request can wait for a start, by its deadline (CLOCK_BOOTTIME). */
 uint64_t permit_reply_time(const FenceRequest *request);
 

@@ -6,6 +6,7 @@
 #include "basic/log.h"
 #include "gate/start-domain.h"
 #include "gate/start-lock.h"
+#include "jobs/permit.h"
 #include "libvirt/event-loop.h"
 #include "qemu/hook-state.h"
 #include "state/files.h"
@@ -288,8 +289,10 @@ StartEnd start_and_wait(
         if (!has_starter(libvirt) || starts_without_record(held))
                 end = start_directly(libvirt, job, intent, *held,
                         (StartProgress){ held->id, .is_unanswered = is_resumed }, until_usec);
-        else if (start_hold(libvirt, job, held))
+        else if (start_hold(libvirt, job, held)) {
+                permit_early_reply(job, held);
                 end = await_starter(libvirt, job, held, until_usec);
+        }
         record->started = end == START_END_RUNNING;
         safe_close(open_qemu(&record->request, &pid));
         record->run.pid = pid;

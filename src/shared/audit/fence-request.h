@@ -62,6 +62,8 @@ typedef struct FenceRequest {
         /* These two were padding before release 0.4.0. */
         uint8_t traced; /* Trace.forced */
         uint8_t was_reboot; /* off: the requester asked for a reboot, but other hosts must be checked before the restart */
+        /* reboot: the requester is Pacemaker, which needs only the kill. Padding up to release 0.7.0 */
+        uint8_t wants_early_reply;
 
         Requester requester;
 } FenceRequest;

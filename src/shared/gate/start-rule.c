@@ -365,3 +365,17 @@ HeldStart held_as_standby(HeldStart held, uint64_t now_usec) {
                 held.permit_end_usec = now_usec;
         return held;
 }
+
+/* Whoever gets the reply may start the domain on another host, so the permit must be one that outlasts the request. Under PERMIT_KILL:
+ * 1. The reboot is answered.
+ * 2. The administrator starts the domain on a host that is not connected.
+ * 3. This host starts a second instance.
+ * After a recent migration, the result of the start decides whether the executor looks for a second instance:
+ * 1. A failed migration has left one, whose disk lock makes the start fail.
+ * 2. An early reply would report the domain as fenced, without that search. */
+bool start_may_follow_reply(const HeldStart *held, const ReplyFacts *f) {
+        if (held->kind != HELD_RESTART || !f->wants_early_reply || !f->is_recorded || f->may_have_twin)
+                return false;
+        return held->permit == PERMIT_LOCK || held->permit == PERMIT_DISKS ||
+               held->permit == PERMIT_ONLY_HOST;
+}

@@ -264,3 +264,13 @@ HeldStart held_after_boot(HeldStart held);
 
 /* The record that repeats a start which has just succeeded. Its request is answered by then, so only an unlimited permit remains. */
 HeldStart held_as_standby(HeldStart held, uint64_t now_usec);
+
+/* What a request knows when it begins to wait for its start. */
+typedef struct ReplyFacts {
+        bool wants_early_reply; /* the requester is Pacemaker, which needs only the kill */
+        bool is_recorded; /* fence-virt-start.service makes the start, even if the worker is lost */
+        bool may_have_twin; /* the killed instance was part of a recent migration */
+} ReplyFacts;
+
+/* True if the reboot may be answered now, before its start. */
+bool start_may_follow_reply(const HeldStart *held, const ReplyFacts *facts);

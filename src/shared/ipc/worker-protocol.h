@@ -31,8 +31,8 @@ enum {
 
 /* How long a worker waits for a call to qemu:///system before it does without libvirt. */
 #define CALL_LIMIT_USEC USEC_PER_SEC
-/* How long the reply to a reboot waits for the start, unless WorkerGrant.wait_msec says otherwise. Not zero, because callers of a reboot expect
- * a running domain afterwards, and an ordinary start takes a second. */
+/* How long the reply to a reboot waits for the start, unless WorkerGrant.wait_msec says otherwise. Not zero, because all callers but Pacemaker
+ * expect a running domain afterwards, and an ordinary start takes a second. */
 #define SLOW_START_USEC (5 * USEC_PER_SEC)
 
 typedef enum WorkerJobKind {
@@ -130,7 +130,7 @@ typedef struct WorkerGrant {
 typedef enum WorkerEventKind {
         WORKER_EVENT_READY = 1, /* ACT: requests the grant. ABSENCE: waits for the other hosts */
         /* ACT reboot: asks to restart; has the proof. POWER_OFF if no other host has its disks. Repeated with that value, it ends the wait
-         * of WorkerGrant.wait_msec */
+         * of WorkerGrant.wait_msec. Repeated with POWER_ON, only for `wants_early_reply`: the start is recorded, so the executor may reply */
         WORKER_EVENT_DEAD,
         WORKER_EVENT_RESULT,
         _WORKER_EVENT_MAX,

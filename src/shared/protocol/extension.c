@@ -53,6 +53,13 @@ int extension_encode(const Extension *e, Action action, char ret[static WIRE_TAR
         return 0;
 }
 
+bool extension_wants_early_reply(const Request *request) {
+        const Extension e = extension_decode(request->action, request->target);
+
+        return request->action == ACTION_REBOOT && request->flags & EXTENSION_FLAG_EARLY_REPLY &&
+               e.kind == EXTENSION_NODE && !wire_is_uuid(e.node);
+}
+
 uint8_t extension_node_reply(Reply reply) {
         return reply == REPLY_LIST ? REPLY_NODE_LIST : (uint8_t) (reply | NODE_REPLY_BIT);
 }

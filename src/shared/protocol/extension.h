@@ -3,7 +3,8 @@
 
 /* The extensions of the guest protocol: docs/fx2.md, section 10. No I/O.
  *
- * Each is a text in the target field, so that an old host still decodes the request, and replies with a failure. */
+ * Each is a text in the target field, so that an old host still decodes the request, and replies with a failure. Only the wish for an
+ * early reply is a flag, which an old host ignores. */
 
 #include "protocol/wire.h"
 
@@ -36,6 +37,12 @@ Extension extension_decode(Action action, const char *target);
 
 /* -EINVAL if the result could not be decoded. */
 int extension_encode(const Extension *e, Action action, char ret[static WIRE_TARGET_MAX + 1]);
+
+/* In the reboot of a node: the requester needs only the kill. Hosts up to release 0.7.0 refuse an unknown flag, but ignore this one, which
+ * has no other meaning for the name of a node. */
+enum { EXTENSION_FLAG_EARLY_REPLY = WIRE_FLAG_UUID };
+
+bool extension_wants_early_reply(const Request *request);
 
 /* The code by which a host says that it has understood EXTENSION_NODE. */
 uint8_t extension_node_reply(Reply reply);

@@ -54,7 +54,8 @@ typedef enum WireKind {
 } WireKind;
 
 enum {
-        WIRE_FLAG_UUID = 0x01, /* the target is a UUID. Hosts ignore this, and look at the text */
+        WIRE_FLAG_UUID =
+                0x01, /* the target is a UUID. Hosts look at the text instead; but see extension.h */
         WIRE_FLAG_FX2 = 0x80, /* the guest speaks FX2. fence_virtd ignores this */
 };
 

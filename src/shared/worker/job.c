@@ -260,6 +260,11 @@ bool job_may_start_again(Job *job) {
         return job_ask_restart(job, false, &(uint64_t){ 0 }) == RESTART_YES;
 }
 
+void job_allow_early_reply(Job *job) {
+        if (job->fd >= 0)
+                (void) ask_executor(job, WORKER_EVENT_DEAD, POWER_ON, NULL);
+}
+
 void job_record(Job *job) {
         if (!job->granted)
                 return;

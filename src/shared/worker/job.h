@@ -57,6 +57,8 @@ bool job_may_start_again(Job *job);
 /* The same for a domain that another host may run. With peers, that needs the start lock, which only the executor can take. *ret_wait_usec:
  * how long the executor leaves the reply to this worker, or 0 if it has exited. */
 Restart job_ask_restart(Job *job, bool is_shared, uint64_t *ret_wait_usec);
+/* Lets the executor answer the reboot now. The result of the job still follows the start. */
+void job_allow_early_reply(Job *job);
 
 /* Writes the audit record, if the job was granted. */
 void job_record(Job *job);

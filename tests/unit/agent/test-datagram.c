@@ -148,3 +148,36 @@ Test(datagram, finds_the_loopback_address_of_this_machine) {
         }
         cr_expect_eq(found, 1);
 }
+
+Test(datagram, only_the_reboot_of_a_node_by_pacemaker_wants_an_early_reply) {
+        static const struct {
+                Action action;
+                bool node_names, is_from_input, use_uuid, start_if_off, wants;
+        } table[] = {
+                { ACTION_REBOOT, .node_names = true, .is_from_input = true, .wants = true },
+                { ACTION_REBOOT, .node_names = true },
+                { ACTION_REBOOT, .node_names = true, .use_uuid = true },
+                { ACTION_REBOOT, .is_from_input = true },
+                { ACTION_REBOOT, .is_from_input = true, .use_uuid = true },
+                { ACTION_REBOOT, .node_names = true, .is_from_input = true, .start_if_off = true },
+                { ACTION_ON, .node_names = true, .is_from_input = true },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                uint8_t frame[WIRE_SERIAL_SIZE];
+                Request sent, received;
+                Options o;
+                RequestSpec q;
+
+                fake_spec(&q, &o, NULL, table[i].action);
+                o.node_names = table[i].node_names;
+                o.is_from_input = table[i].is_from_input;
+                o.use_uuid = table[i].use_uuid;
+                o.start_if_off = table[i].start_if_off;
+                cr_assert_eq(request_build(&q, &sent), 0);
+                cr_expect_eq(sent.flags & ~WIRE_FLAG_UUID, 0, "row %zu: an old host would refuse it", i);
+                cr_assert_eq(wire_encode_serial(&sent, frame), 0);
+                cr_assert_eq(wire_decode_serial(frame, &received), 0);
+                cr_expect_eq(extension_wants_early_reply(&received), table[i].wants, "row %zu", i);
+        }
+}

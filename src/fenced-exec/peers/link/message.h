@@ -99,6 +99,7 @@ enum {
         PEER_TAG_RELEASE = 7,
         PEER_TAG_STARTED = 8,
         PEER_TAG_NODE = 9,
+        PEER_TAG_EARLY_REPLY = 10,
 };
 
 /* Adds the range of versions that this host supports to a HELLO. */
