@@ -49,9 +49,13 @@ uint64_t history_last_left_off(History *h, const char *uuid) {
                 "FENCE_RESULT=already-off", "FENCE_RESULT=off-start-failed", NULL };
         HistoryRecord record;
 
-        if (!h || history_select(h, matches) < 0 || history_previous(h, &record) <= 0)
+        if (!h || history_select(h, matches) < 0)
                 return 0;
-        return record.usec - min_usec(record.duration_usec, record.usec);
+        /* The host of the guest knows how a forwarded reboot has ended, and by its clock the start may precede this host's record. */
+        while (history_previous(h, &record) > 0)
+                if (!history_record_is_interim(&record) || !streq(record.backend, "host"))
+                        return record.usec - min_usec(record.duration_usec, record.usec);
+        return 0;
 }
 
 /* An address or a subnet may use any key, so every request over the network counts for it. */

@@ -77,6 +77,9 @@ static bool are_twins(const HistoryRecord *newer, const HistoryRecord *older) {
 
         if (kind != history_record_kind(older) || kind == RECORD_HOST_POWER)
                 return false;
+        /* The clock of the host that was asked may be ahead. */
+        if (history_record_is_interim(newer) && !history_record_is_interim(older))
+                return false;
         if (kind == RECORD_REQUEST)
                 return newer->id[0] && streq(newer->id, older->id) &&
                        (streq(newer->result, older->result) ||

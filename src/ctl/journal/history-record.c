@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "journal/history-record.h"
+#include "worker/outcome.h"
 
 #include <stddef.h>
 
@@ -17,6 +18,10 @@ RecordKind history_record_kind(const HistoryRecord *r) {
 bool history_record_is_fence(const HistoryRecord *r) {
         return streq(r->result, "off-proven") || streq(r->result, "rebooted") ||
                streq(r->result, "off-start-failed");
+}
+
+bool history_record_is_interim(const HistoryRecord *r) {
+        return streq(r->result, "off-proven") && strstr(r->reason, OUTCOME_STILL_STARTING);
 }
 
 bool history_record_confirms_off(const HistoryRecord *r) {

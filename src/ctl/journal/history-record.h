@@ -68,6 +68,9 @@ RecordKind history_record_kind(const HistoryRecord *r);
 /* True if the record reports that a running domain was powered off. */
 bool history_record_is_fence(const HistoryRecord *r);
 
+/* True if it reports only the kill of a reboot. The host of the guest records the result of the start later, with the same ID. */
+bool history_record_is_interim(const HistoryRecord *r);
+
 /* True if the record answers an off or reboot with success, also for a domain that was not running. */
 bool history_record_confirms_off(const HistoryRecord *r);
 

@@ -47,9 +47,11 @@ static bool is_change(const HistoryRecord *r) {
 }
 
 /* Of the records of a request, its row shows the newest with the highest rank. */
-typedef enum Rank { RANK_WARNING, RANK_FAILURE, RANK_SUCCESS, RANK_CHANGE } Rank;
+typedef enum Rank { RANK_WARNING, RANK_FAILURE, RANK_SUCCESS, RANK_INTERIM, RANK_CHANGE } Rank;
 
 static Rank rank_of(const HistoryRecord *r) {
+        if (history_record_is_interim(r))
+                return RANK_INTERIM;
         if (is_success(r))
                 return is_change(r) ? RANK_CHANGE : RANK_SUCCESS;
         return !*r->result || streq(r->result, "wrong-node") ? RANK_WARNING : RANK_FAILURE;

@@ -101,6 +101,11 @@ static void instruct(const Watch *w) {
                 output_line("%s", commands);
 }
 
+static void report_restart(const Watch *w, const HistoryRecord *record) {
+        print_progress(
+                w, record->usec, "%s is started again", *record->target ? record->target : "a domain");
+}
+
 static void report_request(const Watch *w, const HistoryRecord *record) {
         const char *target = *record->target ? record->target : "a domain";
 
@@ -114,7 +119,7 @@ static void report_request(const Watch *w, const HistoryRecord *record) {
         print_progress(w, record->usec, "%s is off: %s", target,
                 streq(record->proof, "pidfd") ? "its QEMU process has exited" : "the backend confirms it");
         if (streq(record->result, "rebooted"))
-                print_progress(w, record->usec, "%s is started again", target);
+                report_restart(w, record);
 }
 
 static void await_fence(Watch *w) {
@@ -143,6 +148,20 @@ static void await_fence(Watch *w) {
         if (r == 0)
                 print_progress(w, clock_usec(CLOCK_REALTIME), "no request for %s was completed",
                         test->target->name);
+}
+
+/* Pacemaker's reboot is answered before the start, whose result is in a second record. */
+static void await_restart(Watch *w) {
+        uint64_t deadline = now_monotonic() + w->options->timeout_usec;
+        RealTest *test = &w->test;
+        HistoryRecord record;
+        WAITING_FOR(w->options->timeout_usec, "the start of %s", test->target->name);
+
+        while (history_record_is_interim(&test->record) && history_next(w->history, deadline, &record) > 0)
+                if (streq(record.id, test->record.id) && history_record_is_fence(&record))
+                        test->record = record;
+        if (streq(test->record.result, "rebooted"))
+                report_restart(w, &test->record);
 }
 
 /* A request of the old instance is recorded before its fence is, or is cancelled. */
@@ -184,6 +203,8 @@ static void watch_real_fence(Watch *w) {
         if (test->verdict != TEST_FENCED)
                 return;
         r = history_add_proof(test->target->uuid, record_requester(&test->record));
+        if (history_record_is_interim(&test->record))
+                await_restart(w);
         if (r < 0)
                 test->error = -r;
         else if (is_identified && streq(test->record.result, "rebooted"))

@@ -331,8 +331,7 @@ static void answer_before_start(Operation *op) {
         fenced.kind = WORKER_EVENT_RESULT;
         fenced.result = WORKER_OFF_PROVEN;
         fenced.power = POWER_ON;
-        ellipsize(fenced.message, sizeof(fenced.message),
-                "The domain is still starting. A later record will show the result");
+        COPY_STRING(fenced.message, OUTCOME_STILL_STARTING);
         answer_waiters(op, &fenced);
 }
 

@@ -8,6 +8,9 @@
 #include "protocol/action.h"
 #include "protocol/wire.h"
 
+/* The reason of a reboot that is answered before its start. The history recognizes the record by it, also that of an earlier release. */
+#define OUTCOME_STILL_STARTING "The domain is still starting. A later record will show the result"
+
 typedef struct Outcome {
         Reply reply;
         AuditKind kind;

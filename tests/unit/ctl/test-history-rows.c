@@ -2,6 +2,7 @@
 
 #include "journal/history-reason.h"
 #include "journal/history-rows.h"
+#include "worker/outcome.h"
 
 #include <criterion/criterion.h>
 #include <criterion/redirect.h>
@@ -121,6 +122,25 @@ Test(history_rows, a_request_has_one_row_which_hides_neither_a_kill_nor_a_failur
         add(3, REBOOT("web1", "denied", .id = "c"));
         add(2, REBOOT("web1", "", .id = "c"));
         expect_results(0, "rebooted (also unfinished)|off-proven (also unreachable)|off|denied");
+}
+
+Test(history_rows, an_early_reply_does_not_hide_the_result_of_the_start_whatever_the_clocks_say) {
+        _cleanup_(history_merge_freep) HistoryMerge *m = history_merge_new();
+        json_object *asked = output_document();
+
+        (void) put_array(asked, record_array_names[RECORD_REQUEST]);
+        history_record_put(asked,
+                &REBOOT("web1", "off-proven", .id = "a", .usec = 9 * USEC_PER_SEC,
+                        .reason = "on kvm2: " OUTCOME_STILL_STARTING),
+                NULL);
+        add(7, REBOOT("web1", "off-start-failed", .id = "a"));
+        add(6, REBOOT("web1", "off-proven", .id = "a", .reason = OUTCOME_STILL_STARTING));
+        history_merge_add_document(m, "kvm1", asked);
+        history_merge_add_document(m, "kvm2", document);
+        json_object_put(asked);
+        cr_assert_eq(history_make_rows(m, 0, 0, true, &rows), 0);
+        cr_assert_eq(rows.table.n_cells, 2 * rows.table.n_columns);
+        cr_expect_str_eq(rows.table.cells[rows.table.n_cells - 1], "off-start-failed");
 }
 
 static void expect_width(const char *wanted) {
