@@ -5,6 +5,7 @@
 #include "actions/kill-steps.h"
 #include "libvirt/call-limit.h"
 #include "libvirt/event-loop.h"
+#include "qemu/domain-lock.h"
 #include "rules/trace.h"
 #include "sources/evaluate.h"
 
@@ -45,6 +46,21 @@ static bool reconnect(Observer *o) {
         return true;
 }
 
+/* For an off request that has got its grant to cancel a restart, and so cannot be tried again with libvirt. True if a hook of the domain
+ * was running, and has ended while the requester still waits. */
+static bool outlast_hook(const Observer *o) {
+        const QemuDomain qemu = observer_qemu(o);
+
+        if (!qemu_waits_for_hook(&qemu, HOOKS_ALL))
+                return false;
+        job_trace(o->job, "Waiting for a hook of the domain to end.");
+        while (loop_wait_interval(
+                RECONNECT_USEC, o->job->input.request.deadline_usec - KILL_REPLY_MARGIN_USEC))
+                if (!qemu_waits_for_hook(&qemu, HOOKS_ALL))
+                        return true;
+        return false;
+}
+
 /* Returns with the final step in *decision, or like observer_evaluate(). */
 static int run_steps(KillActions *actions, KillDecision *decision) {
         Observer *o = actions->observer;
@@ -58,7 +74,9 @@ static int run_steps(KillActions *actions, KillDecision *decision) {
                 if (r < 0)
                         return r;
                 observer_trace(o, &decision->progress, step_kind_to_string(step->kind), step->cause);
-                if (step->kind == STEP_NEED_LIBVIRT && o->job->granted && began_with_libvirt && reconnect(o))
+                if (step->kind == STEP_NEED_LIBVIRT && o->job->granted &&
+                        (began_with_libvirt || (step->cause == CAUSE_LIBVIRT_BUSY && outlast_hook(o))) &&
+                        reconnect(o))
                         continue;
                 if (step->kind <= STEP_NEED_LIBVIRT)
                         return 0;
