@@ -9,6 +9,7 @@
 #   debian_start HOST NAME...      one for each /etc/debian-NAME.conf: debian@NAME.service
 #   ask HOST ACTION NAME [OPTION...]   prints the exit status of our agent, run on HOST against HOST
 #   check_ask_refused CHECK REGEX HOST ACTION NAME [OPTION...]   that request fails, and HOST records a reason that matches
+#   pacemaker_agent_up HOST        installs "as-pacemaker ACTION NODE [PARAMETER...]", which calls our agent there as Pacemaker does
 #   reason HOST NAME               FENCE_REASON of HOST's newest record about NAME
 #
 #   vm_define HOST NAME [PIECES]   defines a domain that has a pulse; PIECES of 64 KiB of its memory change all the time [0]
@@ -70,6 +71,13 @@ ask() {
 
 check_ask_refused() {
         check_refused "$1" "$3" "$2" host "$3" fence_virt -T 127.0.0.1 -k $key "${@:6}" -o "$4" -n "$5" </dev/null
+}
+
+pacemaker_agent_up() {
+        host "$1" install /dev/stdin /usr/local/bin/as-pacemaker <<END
+#!/bin/bash
+printf '%s\n' "action=\$1" "nodename=\$2" node_names=1 key_file=$key ipaddr=127.0.0.1 "\${@:3}" | fence_virt
+END
 }
 
 reason() {
