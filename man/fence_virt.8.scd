@@ -36,7 +36,7 @@ Parameter names for standard input are shown in brackets. Long options also take
 	see _Nodes=_ in *fence-virt-groups*(5). A host older than 0.5.0 cannot: every action then fails, and no domain is touched.
 
 *-u* [_use_uuid_]
-	Treat the domain as a UUID. Needed only for fence_virtd.
+	Treat the domain as a UUID. Needed only for fence_virtd, and ignored with _node\_names_.
 
 *-t*, *--timeout*, *--power-timeout*=_SECONDS_ [_timeout_]
 	Timeout for the whole operation, excluding *-w*, *-W* and *-O*. Shorten it if Pacemaker has a fallback device. Default: 30.
@@ -222,7 +222,12 @@ mistyped action, such as _acton=status_, on an empty action, and on two differen
 For guests with a channel, the device has these parameters, and needs no change when guests come and go:
 
 _node\_names=1_
-	The agent sends _nodename_, and disregards the other names.
+	The agent sends _nodename_, and disregards the other names. It also lets the host confirm a _reboot_ as soon as the domain is off and
+	its restart is recorded, so that the cluster recovers while the domain starts. A _status_ right after that reply may be "off".
+
+	The reply still waits for the start if the agent is called with command-line options or with _start\_if\_off_, and if the domain's host
+	or the one that is asked has release 0.7.0 or earlier. It also waits if the restart cannot be held, as for a guest with a shared boot disk on
+	a single host, or if the domain has just migrated; see STARTS in *fenced-gate*(8).
 
 _pcmk\_host\_check=none_
 	Pacemaker tries the device for every node. Otherwise it asks for the list, and does not see a new node for a minute. If

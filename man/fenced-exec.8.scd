@@ -30,7 +30,8 @@ If libvirt reports a domain as off while such a process exists, the status is "o
 and _off_ waits for the process to exit.
 
 _reboot_ is a confirmed _off_ followed by a start; a domain that was off stays off. Since the node is fenced, the request
-succeeds even if the start fails or takes more than five seconds. During a slow start, _status_ is "on", another _reboot_
+succeeds even if the start fails or takes more than five seconds. Pacemaker's device with _node\_names=1_ gets its reply as
+soon as the restart is recorded; see *fence_virt*(8). During a slow start, _status_ is "on", another _reboot_
 succeeds at once, and _off_ destroys the new QEMU as soon as there is one. A restart that fails is held and repeated. On a single
 host, the reboot of a guest with shared disks waits for its start instead; see STARTS in *fenced-gate*(8).
 
