@@ -3,7 +3,7 @@
 worker_rules_dep = declare_dependency(include_directories: include_directories('.'), dependencies: [audit_dep, domain_files_dep],
         link_with: static_library('worker-rules',
                 'rules/cause.c', 'rules/domain.c', 'rules/facts.c', 'rules/image.c', 'rules/kill.c', 'rules/migration.c',
-                'rules/prediction.c', 'rules/target.c', 'rules/trace.c',
+                'rules/prediction.c', 'rules/start-meet.c', 'rules/start-wait.c', 'rules/target.c', 'rules/trace.c',
                 dependencies: [audit_dep, domain_files_dep]))
 
 # All but main() is a library, for the unit tests.
@@ -38,6 +38,7 @@ libworker = static_library('worker',
         'sources/filters.c',
         'sources/kernel.c',
         'sources/libvirt.c',
+        'sources/pending-start.c',
         'sources/records.c',
         'sources/storage.c',
         dependencies: [change_dep, channel_dep, job_dep, storage_dep, worker_rules_dep, xml_dep])

@@ -7,19 +7,18 @@
 
 #include "basic/file-io.h"
 #include "basic/names.h"
-#include "gate/start-lock.h"
 #include "jobs/permit.h"
 #include "jobs/start.h"
 #include "libvirt/call-limit.h"
 #include "libvirt/event-loop.h"
 #include "libvirt/reports.h"
 #include "protocol/wire.h"
-#include "sources/evaluate.h"
+#include "rules/start-meet.h"
 #include "state/files.h"
 
 /* Shorter than the executor's wait for a start. */
 #define SLOW_USEC (4 * USEC_PER_SEC)
-#define POLL_USEC (100 * USEC_PER_MSEC)
+#define POLL_USEC PENDING_SLOW_POLL_USEC
 
 /* An autostart has no intent, and a cancelled start no record. */
 static bool identify_start(Libvirt *libvirt, const char *uuid, WorkerEvent *ret) {
@@ -78,94 +77,65 @@ bool libvirt_resolve_slow_start(Libvirt *libvirt, Job *job) {
         return true;
 }
 
-static void find_booting_pid(Evaluation *e, void *userdata) {
-        bool is_booting = fact_condition(e) == CONDITION_PAUSED_STARTING &&
-                          fact_pid_file(e).emulator == EMULATOR_BOOTED;
+typedef struct MeetDecision {
+        MeetStep (*rule)(PendingEvaluation *e, const Meeting *m);
+        Meeting meeting;
+        MeetStep step;
+} MeetDecision;
 
-        *(pid_t *) userdata = is_booting ? fact_pid_file(e).pid : 0;
+static void decide_meeting(PendingEvaluation *e, void *userdata) {
+        MeetDecision *decision = userdata;
+
+        decision->step = decision->rule(e, &decision->meeting);
 }
 
-static bool has_not_run_yet(Libvirt *libvirt, Job *job, pid_t pid) {
-        _cleanup_(observer_done) Observer o =
-                observer_new(libvirt, job, SUBJECT_UUID, job->input.request.uuid);
-        pid_t booting = 0;
+static MeetStep meet(Libvirt *libvirt, Job *job, const IntentRecord *last,
+        MeetStep (*rule)(PendingEvaluation *e, const Meeting *m)) {
+        const FenceRequest *request = &job->input.request;
+        MeetDecision decision = { rule,
+                { .action = (Action) request->action,
+                        .wants_off = fence_request_wish(request) == ACTION_OFF,
+                        .received_usec = request->received_usec,
+                        .has_peers = job->input.flags & WORKER_JOB_HAS_PEERS,
+                        .has_libvirt = libvirt->connection,
+                        .killed_usec = last->dead_usec,
+                        .began_usec =
+                                last->request.action == ACTION_ON ? last->run.started_usec : last->dead_usec,
+                        .is_repeated = intent_is_repeated(last, libvirt->uri, request),
+                        .may_hold_reply = permit_may_be_kill(job, last),
+                        .is_unfinished = intent_is_unfinished(last, libvirt->uri),
+                        .is_last_kill = intent_may_be_last(last, libvirt->uri) } };
 
-        if (observer_evaluate(&o, find_booting_pid, &booting) < 0 || booting != pid)
-                return false;
-        observer_identify(&o);
-        return true;
+        pending_evaluate(&(PendingObserver){ libvirt, job, .last = last }, decide_meeting, &decision);
+        return decision.step;
 }
 
-/* Another host may run the guest once the lease has expired, or its permit has ended. */
-static bool lease_excludes_others(const char *uuid) {
-        uint64_t expiry_usec = start_lease_read(DIR_LEASES, uuid).expiry_usec, now_usec = now_boottime();
-        const HeldStart held = held_read(uuid);
-
-        return (expiry_usec == 0 || now_usec < expiry_usec) && !start_permit_was_ended(&held, now_usec);
-}
-
-/* True if the guest has executed nothing here since that start began, and will boot if at all. */
-static bool is_still_off(Libvirt *libvirt, Job *job, const IntentRecord *other) {
-        const QemuDomain qemu = qemu_domain(other->request.name, other->request.uuid);
-        pid_t pid = 0;
-        _cleanup_close_ int pidfd = qemu_pidfd_open(&qemu, &pid);
-
-        if (held_last_progress(other->request.uuid).cause != START_CAUSE_IN_PROGRESS)
-                return false;
-        if (pidfd == -ENOENT)
-                return qemu_find(&qemu, &pid) == QEMU_NONE;
-        return pidfd >= 0 && has_not_run_yet(libvirt, job, pid);
+static LockResult lock_result_of(MeetStep step) {
+        return step == MEET_REPORT_OFF     ? LOCK_NOT_NEEDED
+               : step == MEET_NEED_LIBVIRT ? LOCK_NEEDS_LIBVIRT
+                                           : LOCK_TAKEN;
 }
 
 /* One look at the other worker's start. Returns LOCK_TAKEN to go on waiting. */
 static LockResult meet_start(Libvirt *libvirt, Job *job, const IntentRecord *other, HeldStart *cancelled) {
-        const FenceRequest *request = &job->input.request;
+        MeetStep step = meet(libvirt, job, other, start_meet_awaited);
 
-        if (fence_request_wish(request) == ACTION_OFF) {
+        if (step == MEET_CANCEL_START) {
                 int r = start_cancel(libvirt, job, cancelled);
 
                 return r > 0 ? LOCK_TAKEN : r == 0 ? LOCK_FAILED : LOCK_NEEDS_LIBVIRT;
         }
-        if (request->action == ACTION_ON)
-                return LOCK_TAKEN;
-        /* That start ends with its request, and this one must not reply before it. */
-        uint64_t began_usec =
-                other->request.action == ACTION_ON ? other->run.started_usec : other->dead_usec;
-        if (permit_may_be_kill(job, other) && now_boottime() < began_usec + START_REQUEST_USEC)
-                return LOCK_TAKEN;
-        if (other->dead_usec > request->received_usec || intent_is_repeated(other, libvirt->uri, request))
-                return LOCK_NOT_NEEDED;
-        if (!start_is_being_attempted(libvirt, request->uuid))
-                return LOCK_TAKEN;
-        if (!libvirt->connection)
-                return LOCK_NEEDS_LIBVIRT;
-        return lease_excludes_others(request->uuid) && is_still_off(libvirt, job, other) ? LOCK_NOT_NEEDED
-                                                                                         : LOCK_TAKEN;
+        return lock_result_of(step);
 }
 
-/* For a start that no worker waits for. Returns LOCK_TAKEN once a lookup cannot block on it. An off request cancels it instead. */
 static LockResult await_held_start(Libvirt *libvirt, Job *job, const IntentRecord *last) {
-        const FenceRequest *request = &job->input.request;
+        MeetStep step;
 
-        if (fence_request_wish(request) == ACTION_OFF || intent_is_unfinished(last, libvirt->uri))
-                return LOCK_TAKEN;
-        while (start_is_being_attempted(libvirt, request->uuid)) {
-                if (!libvirt->connection)
-                        return LOCK_TAKEN;
-                bool is_our_restart =
-                        request->action == ACTION_REBOOT && intent_may_be_last(last, libvirt->uri) &&
-                        !held_has_instance_since(request->uuid, request->name, last->dead_usec);
-                bool is_nowhere_else = lease_excludes_others(request->uuid) ||
-                                       (!(job->input.flags & WORKER_JOB_HAS_PEERS) &&
-                                               intent_was_killed(last, libvirt->uri));
-                if (is_our_restart && is_nowhere_else && is_still_off(libvirt, job, last))
-                        return LOCK_NOT_NEEDED;
+        while ((step = meet(libvirt, job, last, start_meet_held)) == MEET_PAUSE) {
                 job_reset(job);
-                if (now_monotonic() + 2 * POLL_USEC >= job->input.deadline_usec)
-                        return LOCK_NEEDS_LIBVIRT;
                 loop_sleep(POLL_USEC);
         }
-        return LOCK_TAKEN;
+        return lock_result_of(step);
 }
 
 LockResult libvirt_lock_domain(Libvirt *libvirt, Job *job, IntentFile *ret, HeldStart *cancelled) {

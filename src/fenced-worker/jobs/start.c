@@ -2,27 +2,12 @@
 
 #include "jobs/start.h"
 
-#include "basic/file-io.h"
 #include "basic/log.h"
 #include "gate/start-domain.h"
 #include "gate/start-lock.h"
 #include "jobs/permit.h"
 #include "libvirt/event-loop.h"
-#include "qemu/hook-state.h"
 #include "state/files.h"
-
-/* Each round reads several files, and many workers may wait at once. The guest does not wait for this. */
-#define POLL_USEC      (25 * USEC_PER_MSEC)
-#define SLOW_POLL_USEC (100 * USEC_PER_MSEC)
-/* An ordinary start has ended, or has failed and can be repeated, within this time of the launch. */
-#define SLOW_LAUNCH_USEC (2 * USEC_PER_SEC)
-
-/* Between two starts of a burst, libvirt may only be cleaning up. */
-#define START_GAP_USEC (2 * USEC_PER_SEC)
-
-static bool has_starter(const Libvirt *libvirt) {
-        return libvirt->proof_method == PROOF_BY_PIDFD;
-}
 
 /* During an upgrade, the executor may be of release 0.3.0 or earlier, whose sandbox lets its workers write no record. A start under
  * PERMIT_KILL then fails: without a record, the hook could not refuse a launch that comes after the reply. */
@@ -67,22 +52,6 @@ bool start_hold(const Libvirt *libvirt, Job *job, const HeldStart *held) {
         return r >= 0;
 }
 
-bool start_is_being_attempted(const Libvirt *libvirt, const char *uuid) {
-        return has_starter(libvirt) && start_lease_read(DIR_LEASES, uuid).is_held;
-}
-
-static int open_qemu(const FenceRequest *request, pid_t *ret_pid) {
-        const QemuDomain qemu = qemu_domain(request->name, request->uuid);
-
-        return qemu_pidfd_open(&qemu, ret_pid);
-}
-
-static bool has_qemu(const FenceRequest *request) {
-        _cleanup_close_ int pidfd = open_qemu(request, &(pid_t){ 0 });
-
-        return pidfd >= 0;
-}
-
 static StartEnd end_because(Job *job, StartEnd end, const char *reason) {
         size_t n = strlen(reason);
 
@@ -90,18 +59,16 @@ static StartEnd end_because(Job *job, StartEnd end, const char *reason) {
         return end;
 }
 
-/* Another attempt may follow one that has failed, for example with a new libvirt daemon. */
-static uint64_t after_attempt(uint64_t until_usec) {
-        uint64_t usec = now_boottime() + SLOW_START_USEC;
+typedef struct WaitDecision {
+        const HeldStart *held;
+        StartWait wait;
+        WaitStep step;
+} WaitDecision;
 
-        return usec > until_usec ? usec : until_usec;
-}
+static void decide_wait(PendingEvaluation *e, void *userdata) {
+        WaitDecision *decision = userdata;
 
-/* 0 unless the attempt in progress has a QEMU. */
-static unsigned launched_attempt(const Libvirt *libvirt, const Job *job, const HeldStart *held) {
-        unsigned number = held_report_read(held).progress.n_attempts;
-
-        return start_is_being_attempted(libvirt, held->uuid) && has_qemu(&job->input.request) ? number : 0;
+        decision->step = start_wait_decide(e, decision->held, decision->wait);
 }
 
 static bool end_permit(HeldStart held) {
@@ -109,99 +76,42 @@ static bool end_permit(HeldStart held) {
         return held_add(&held) >= 0;
 }
 
-/* A QEMU that hangs before its guest runs, as on dead storage, must not hold up the reply. No further attempt may follow then, so the
- * permit ends first. */
-static bool release_reply(const Libvirt *libvirt, Job *job, const HeldStart *held) {
-        unsigned number = launched_attempt(libvirt, job, held);
-
-        if (number == 0 || !end_permit(*held) || launched_attempt(libvirt, job, held) != number)
-                return false;
-        (void) job_may_start_again(job);
-        return true;
+static const char *explain_end(const PendingObserver *o, WaitReason reason) {
+        if (reason == WAIT_REASON_CANCELLED)
+                return "an off request has ended the start, or it was cancelled";
+        if (reason == WAIT_REASON_NO_REQUESTER)
+                return "its requester has stopped waiting";
+        return o->reason[0] ? o->reason : start_cause_text(START_CAUSE_NONE);
 }
 
-static bool libvirt_is_starting(const Libvirt *libvirt) {
-        _cleanup_listing_ StateListing leases = state_list(DIR_LEASES);
-
-        for (const char *uuid; (uuid = state_next(&leases));)
-                if (start_is_being_attempted(libvirt, uuid))
-                        return true;
-        _cleanup_close_ int dir = state_dir_open(DIR_LEASES);
-        return dir >= 0 && clock_usec(CLOCK_REALTIME) - file_time(dir, ".") < START_GAP_USEC;
-}
-
-static bool keeps_permit(
-        const Libvirt *libvirt, const Job *job, const HeldStart *held, const HeldReport *report) {
-        const WaitFacts facts = { now_boottime() - held->id, !job_has_lost_requester(job),
-                libvirt_is_starting(libvirt),
-                start_is_being_attempted(libvirt, held->uuid) &&
-                        hook_report_read(DIR_HOOK_RUN).state != HOOK_ACTIVE };
-
-        return start_keeps_permit(&report->progress, &facts);
-}
-
-/* The hook then refuses an attempt in progress, unless it has just admitted that. The service drops the start. */
-static bool give_up_start(const Libvirt *libvirt, const HeldStart *held) {
-        if (!end_permit(*held))
-                return false;
-        if (start_is_being_attempted(libvirt, held->uuid))
-                loop_sleep(START_LAUNCH_USEC);
-        return true;
-}
-
-/* Other requests can report the guest as off once this one has ended, so no launch under PERMIT_KILL may follow. If the record cannot be
- * removed, the request therefore lasts as long as the permit. */
-static bool leave_start(const HeldStart *held) {
-        return held->permit != PERMIT_KILL || start_permit_was_ended(held, now_boottime()) ||
-               held_remove_exactly(held) >= 0;
-}
-
-static StartEnd await_starter(const Libvirt *libvirt, Job *job, const HeldStart *held, uint64_t until_usec) {
-        uint64_t began_usec = now_boottime(), unlaunched_usec = began_usec;
-        bool is_for_on = job->input.request.action == ACTION_ON;
-        bool waits_out_permit = held->permit == PERMIT_KILL && !is_for_on, holds_reply = waits_out_permit;
+static StartEnd await_starter(Libvirt *libvirt, Job *job, const HeldStart *held, uint64_t until_usec) {
+        PendingObserver o = { libvirt, job, held };
+        WaitDecision decision = { held,
+                start_wait_begin(held, job->input.request.action == ACTION_ON, now_boottime(), until_usec) };
+        const WaitStep *step = &decision.step;
 
         job_trace(job, "Waiting for fence-virt-start.service to start the domain.");
-        for (;; loop_sleep(now_boottime() < began_usec + SLOW_START_USEC ? POLL_USEC : SLOW_POLL_USEC)) {
-                /* The service reports before it removes the record. */
-                bool exists = state_exists(DIR_HELD, held->uuid);
-                const HeldReport report = held_report_read(held);
-
-                if (report.progress.stage == START_STAGE_DONE)
-                        return START_END_RUNNING;
-                if (report.progress.stage == START_STAGE_DROPPED)
-                        return end_because(job, START_END_DROPPED, report.reason);
-                if (!exists && report.progress.stage != START_STAGE_ATTEMPTING &&
-                        held_has_instance_since(held->uuid, held->name, held->id))
-                        return START_END_RUNNING; /* another client has started it first */
-                /* The hook may have admitted an attempt before that. */
-                bool may_launch = waits_out_permit && start_is_being_attempted(libvirt, held->uuid) &&
-                                  !has_qemu(&job->input.request);
-                if (!exists && !may_launch)
-                        return end_because(job, START_END_DROPPED,
-                                "an off request has ended the start, or it was cancelled");
-                if (holds_reply && launched_attempt(libvirt, job, held) == 0)
-                        unlaunched_usec = now_boottime();
-                else if (holds_reply && exists && now_boottime() >= began_usec + SLOW_START_USEC &&
-                         now_boottime() >= unlaunched_usec + SLOW_LAUNCH_USEC)
-                        holds_reply = !release_reply(libvirt, job, held);
-                if (holds_reply && exists && !keeps_permit(libvirt, job, held, &report) &&
-                        !has_qemu(&job->input.request) && give_up_start(libvirt, held))
-                        return end_because(job, START_END_HELD,
-                                job_has_lost_requester(job) ? "its requester has stopped waiting"
-                                : report.reason[0]          ? report.reason
-                                                            : start_cause_text(START_CAUSE_NONE));
-                if (is_for_on && held->permit == PERMIT_KILL && job_is_abandoned(job) &&
-                        !has_qemu(&job->input.request) && leave_start(held))
-                        return end_because(job, START_END_HELD, "its requester has stopped waiting");
-                bool waits_long =
-                        start_cause_class(report.progress.cause) != START_WAITS_BRIEFLY && !waits_out_permit;
-                if (start_is_being_attempted(libvirt, held->uuid) &&
-                        now_monotonic() < job->input.deadline_usec)
-                        until_usec = after_attempt(until_usec);
-                else if ((waits_long || now_boottime() >= until_usec) && leave_start(held))
-                        return end_because(job, START_END_HELD,
-                                report.reason[0] ? report.reason : start_cause_text(START_CAUSE_NONE));
+        for (;;) {
+                pending_evaluate(&o, decide_wait, &decision);
+                decision.wait = step->wait;
+                switch (step->kind) {
+                case WAIT_STEP_PAUSE:
+                        loop_sleep(step->pause_usec);
+                        break;
+                case WAIT_STEP_END_PERMIT:
+                        decision.wait.has_failed = !end_permit(*held);
+                        break;
+                case WAIT_STEP_REMOVE_RECORD:
+                        decision.wait.has_failed = held_remove_exactly(held) < 0;
+                        break;
+                case WAIT_STEP_RELEASE_REPLY:
+                        (void) job_may_start_again(job);
+                        break;
+                case WAIT_STEP_END:
+                        return step->end == START_END_RUNNING
+                                       ? step->end
+                                       : end_because(job, step->end, explain_end(&o, step->reason));
+                }
         }
 }
 
@@ -233,7 +143,8 @@ static StartDaemon connect_to_libvirt(Libvirt *libvirt, Job *job) {
 
 /* A kill ends when a local QEMU has exited, and libvirt may report that instance as running for a while. Elsewhere only libvirt can tell. */
 static bool finds_qemu(const Libvirt *libvirt, const FenceRequest *request, StartDomain domain) {
-        return libvirt->proof_method == PROOF_BY_PIDFD ? has_qemu(request) : domain >= START_DOMAIN_STARTING;
+        return libvirt->proof_method == PROOF_BY_PIDFD ? request_has_qemu(request)
+                                                       : domain >= START_DOMAIN_STARTING;
 }
 
 /* No other host can be asked after the request has taken its lock. */
@@ -253,14 +164,14 @@ static StartEnd start_directly(Libvirt *libvirt, Job *job, const IntentFile *int
                         facts.image = IMAGE_NONE; /* the kill has deleted it */
                 } else if (step.kind == START_STEP_ATTEMPT) {
                         progress = attempt(libvirt, job, intent, &held, &facts, progress);
-                        until_usec = after_attempt(until_usec);
+                        until_usec = start_wait_after_attempt(until_usec, now_boottime());
                         facts = (StartFacts){};
                 } else if (step.kind == START_STEP_FINISH)
                         return START_END_RUNNING;
                 else if (step.kind == START_STEP_WAIT &&
                          start_cause_class(step.cause) == START_WAITS_BRIEFLY &&
                          facts.now_usec < until_usec) {
-                        loop_sleep(SLOW_POLL_USEC);
+                        loop_sleep(PENDING_SLOW_POLL_USEC);
                         facts = (StartFacts){};
                 } else if (has_error || (progress.stage == START_STAGE_WAITING && progress.n_attempts > 0 &&
                                                 !progress.is_unanswered))
@@ -294,7 +205,7 @@ StartEnd start_and_wait(
                 end = await_starter(libvirt, job, held, until_usec);
         }
         record->started = end == START_END_RUNNING;
-        safe_close(open_qemu(&record->request, &pid));
+        safe_close(request_open_qemu(&record->request, &pid));
         record->run.pid = pid;
         return end;
 }
@@ -304,7 +215,7 @@ static bool may_have_record(const Libvirt *libvirt, const Job *job) {
         const FenceRequest *request = &job->input.request;
 
         if (job->input.flags & WORKER_JOB_HAS_PEERS || start_is_being_attempted(libvirt, request->uuid) ||
-                !has_qemu(request))
+                !request_has_qemu(request))
                 return held_exists(request->uuid);
         return state_exists(DIR_HELD, request->uuid);
 }
@@ -336,8 +247,8 @@ int start_cancel(Libvirt *libvirt, Job *job, HeldStart *cancelled) {
                         strerror(-r));
         if (start_is_being_attempted(libvirt, request->uuid))
                 job_trace(job, "Waiting for a start of the domain that is in progress.");
-        while (start_is_being_attempted(libvirt, request->uuid) && !has_qemu(request))
-                if (!loop_wait_interval(2 * POLL_USEC, job->input.deadline_usec))
+        while (start_is_being_attempted(libvirt, request->uuid) && !request_has_qemu(request))
+                if (!loop_wait_interval(2 * PENDING_POLL_USEC, job->input.deadline_usec))
                         return job_fail(
                                 job, "The start of the domain is cancelled, but libvirt does not end it");
         return 1;

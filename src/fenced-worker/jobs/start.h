@@ -4,15 +4,8 @@
 /* The start of a reboot or an on request. For the local QEMU driver, a worker only adds the record, and waits for fence-virt-start.service.
  * For any other it runs the same rule itself, and holds nothing. */
 
-#include "gate/held-start.h"
-#include "intent-file.h"
-#include "libvirt/connection.h"
-
-typedef enum StartEnd {
-        START_END_DROPPED = 0, /* the message of the job says why */
-        START_END_HELD, /* likewise */
-        START_END_RUNNING,
-} StartEnd;
+#include "rules/start-wait.h"
+#include "sources/pending-start.h"
 
 /* A record for the request in the intent file, without a permit. */
 HeldStart start_record_of(const IntentRecord *record);
@@ -24,7 +17,7 @@ bool start_find_recorded(const Libvirt *libvirt, HeldStart *held);
 bool start_hold(const Libvirt *libvirt, Job *job, const HeldStart *held);
 
 /* Also waits: while libvirt is starting the domain, and otherwise up to until_usec (CLOCK_BOOTTIME), unless the start will wait long. A restart
- * with PERMIT_KILL is not left behind while that holds. */
+ * with PERMIT_KILL is not left behind while that holds. Unless the domain runs, the message of the job says why. */
 StartEnd start_and_wait(
         Libvirt *libvirt, Job *job, IntentFile *intent, const HeldStart *held, uint64_t until_usec);
 
@@ -34,6 +27,3 @@ int start_cancel(Libvirt *libvirt, Job *job, HeldStart *cancelled);
 /* At the end of that request, with the domain's lock. A success ends the warning about a dropped start, and a failure brings back the
  * restart that it has cancelled. */
 void start_settle_off(const Libvirt *libvirt, const Job *job, const HeldStart *cancelled, bool is_off);
-
-/* True while libvirt has been asked to start the domain, and has not answered. */
-bool start_is_being_attempted(const Libvirt *libvirt, const char *uuid);
