@@ -27,7 +27,7 @@ typedef struct QueuedJob {
         WorkerJob message;
         uint64_t dispatched_usec; /* when the worker got the job */
         bool late; /* overdue: the job and its worker no longer count against the limits */
-        bool is_hung_up; /* its worker can get no other job */
+        bool is_hung_up; /* its requester has left, which each of its workers is told. They can get no other job */
         bool is_notified; /* its handler knows that the backend is unresponsive */
         bool awaits_restart;
         bool was_passed_over; /* no worker was free when it was submitted */
@@ -216,10 +216,10 @@ static void queue_let_wait(Task *t) {
 static void queue_hang_up(Task *t) {
         QueuedJob *job = (QueuedJob *) t;
 
+        job->is_hung_up = true;
         if (!job->slot || !queue_of(job)->is_direct)
                 return;
         queue_let_wait(t);
-        job->is_hung_up = true;
         worker_hang_up(job->slot->worker);
 }
 
@@ -361,7 +361,7 @@ static bool dispatch_one(WorkerQueue *q, QueuedJob *job, uint64_t now) {
         TAILQ_INSERT_TAIL(&q->active, job, entry);
         job->slot = slot;
         slot->job = job;
-        job->late = job->is_hung_up = job->awaits_restart = false;
+        job->late = job->awaits_restart = false;
         job->dispatched_usec = now;
         job->attempts++;
         if (job_needs_grant(job))
@@ -376,7 +376,8 @@ static bool dispatch_one(WorkerQueue *q, QueuedJob *job, uint64_t now) {
                         job->attempts--; /* the worker died before this job */
                 slot_free(slot);
                 job_worker_lost(job, "failed to send the job to the worker");
-        }
+        } else if (job->is_hung_up)
+                queue_hang_up(&job->task);
         return true;
 }
 

@@ -319,7 +319,9 @@ static bool is_for_job(const IntentRecord *record, const Job *job) {
  * unreachable and the operation remains unfinished, otherwise 0. */
 static int resume_operation(Libvirt *libvirt, const Job *job, IntentFile *intent) {
         const IntentRecord *record = &intent->content;
-        Job resumed = { .input = job->input, .fd = -1, .audit = job->audit, .granted = true };
+        Job resumed = {
+                .input = job->input, .fd = -1, .resumer = job, .audit = job->audit, .granted = true
+        };
 
         call_limit_end();
         /* The executor is still waiting for this very request, and can take its start lock. */

@@ -227,12 +227,16 @@ int job_begin(Job *job) {
         return 0;
 }
 
+static int executor_fd(const Job *job) {
+        return job->resumer ? job->resumer->fd : job->fd;
+}
+
 bool job_is_abandoned(const Job *job) {
-        return poll(&(struct pollfd){ job->fd, POLLRDHUP }, 1, 0) > 0;
+        return poll(&(struct pollfd){ executor_fd(job), POLLRDHUP }, 1, 0) > 0;
 }
 
 bool job_has_lost_requester(const Job *job) {
-        struct pollfd executor = { job->fd, POLLRDHUP };
+        struct pollfd executor = { executor_fd(job), POLLRDHUP };
 
         return poll(&executor, 1, 0) > 0 && executor.revents == POLLRDHUP;
 }

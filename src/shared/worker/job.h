@@ -18,6 +18,8 @@ typedef struct Job {
         WorkerEvent result;
         WorkerRecord *records; /* owned; result.n_records of them */
         int fd; /* not owned; -1: there is no executor to ask, and everything is granted */
+        const struct Job *
+                resumer; /* or NULL: the job that finishes this one for a lost worker, and whose requester counts */
         Audit *audit; /* not owned */
         bool has_asked; /* the executor has been sent an event, so the job cannot begin anew */
         bool granted; /* the domain may have been changed */
