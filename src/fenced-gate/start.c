@@ -55,6 +55,13 @@ static bool is_current(const Starter *s) {
         return held_read(s->held.uuid).id == s->held.id;
 }
 
+/* With the lease. A worker that has ended the permit and finds no lease replies, also on a host whose hook is inactive. */
+static bool is_still_permitted(const Starter *s) {
+        const HeldStart held = held_read(s->held.uuid);
+
+        return held.id == s->held.id && !start_permit_was_ended(&held, now_boottime());
+}
+
 static int open_qemu(const HeldStart *held, pid_t *ret_pid) {
         const QemuDomain qemu = qemu_domain(held->name, held->uuid);
 
@@ -389,7 +396,7 @@ static void attempt(Starter *s, uint64_t expiry_usec) {
         if (lease < 0)
                 reply = change_refuse(
                         VIR_ERR_SYSTEM_ERROR, "cannot write to " GATE_LEASE_DIR ": %s", strerror(-lease));
-        if (is_current(s) && !start_lock_is_held(s->held.uuid)) {
+        if (is_still_permitted(s) && !start_lock_is_held(s->held.uuid)) {
                 StartProgress begun = start_attempt_begin(before, now_boottime());
 
                 if (s->facts.image != IMAGE_NONE)

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # The rules do no I/O, and link no libvirt.
-worker_rules_dep = declare_dependency(include_directories: include_directories('.'), dependencies: [audit_dep, domain_files_dep],
+worker_rules_dep = declare_dependency(include_directories: include_directories('.'), dependencies: [audit_dep, domain_files_dep, gate_dep],
         link_with: static_library('worker-rules',
                 'rules/cause.c', 'rules/domain.c', 'rules/facts.c', 'rules/image.c', 'rules/kill.c', 'rules/migration.c',
                 'rules/prediction.c', 'rules/start-meet.c', 'rules/start-wait.c', 'rules/target.c', 'rules/trace.c',
-                dependencies: [audit_dep, domain_files_dep]))
+                dependencies: [audit_dep, domain_files_dep, gate_dep]))
 
 # All but main() is a library, for the unit tests.
 libworker = static_library('worker',

@@ -97,6 +97,7 @@ static MeetStep meet(Libvirt *libvirt, Job *job, const IntentRecord *last,
                         .wants_off = fence_request_wish(request) == ACTION_OFF,
                         .received_usec = request->received_usec,
                         .has_peers = job->input.flags & WORKER_JOB_HAS_PEERS,
+                        .is_only_host = job->input.flags & WORKER_JOB_ONLY_HOST,
                         .has_libvirt = libvirt->connection,
                         .killed_usec = last->dead_usec,
                         .began_usec =

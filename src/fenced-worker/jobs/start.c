@@ -76,12 +76,12 @@ static bool end_permit(HeldStart held) {
         return held_add(&held) >= 0;
 }
 
-static const char *explain_end(const PendingObserver *o, WaitReason reason) {
+static const char *explain_end(WaitReason reason, const char *reported) {
         if (reason == WAIT_REASON_CANCELLED)
                 return "an off request has ended the start, or it was cancelled";
         if (reason == WAIT_REASON_NO_REQUESTER)
                 return "its requester has stopped waiting";
-        return o->reason[0] ? o->reason : start_cause_text(START_CAUSE_NONE);
+        return reported[0] ? reported : start_cause_text(START_CAUSE_NONE);
 }
 
 static StartEnd await_starter(Libvirt *libvirt, Job *job, const HeldStart *held, uint64_t until_usec) {
@@ -89,10 +89,13 @@ static StartEnd await_starter(Libvirt *libvirt, Job *job, const HeldStart *held,
         WaitDecision decision = { held,
                 start_wait_begin(held, job->input.request.action == ACTION_ON, now_boottime(), until_usec) };
         const WaitStep *step = &decision.step;
+        char reported[HELD_REASON_SIZE] = "";
 
         job_trace(job, "Waiting for fence-virt-start.service to start the domain.");
         for (;;) {
                 pending_evaluate(&o, decide_wait, &decision);
+                if (!decision.wait.has_given_up) /* later reports tell only of that */
+                        COPY_STRING(reported, o.reason);
                 decision.wait = step->wait;
                 switch (step->kind) {
                 case WAIT_STEP_PAUSE:
@@ -101,16 +104,13 @@ static StartEnd await_starter(Libvirt *libvirt, Job *job, const HeldStart *held,
                 case WAIT_STEP_END_PERMIT:
                         decision.wait.has_failed = !end_permit(*held);
                         break;
-                case WAIT_STEP_REMOVE_RECORD:
-                        decision.wait.has_failed = held_remove_exactly(held) < 0;
-                        break;
                 case WAIT_STEP_RELEASE_REPLY:
                         (void) job_may_start_again(job);
                         break;
                 case WAIT_STEP_END:
                         return step->end == START_END_RUNNING
                                        ? step->end
-                                       : end_because(job, step->end, explain_end(&o, step->reason));
+                                       : end_because(job, step->end, explain_end(step->reason, reported));
                 }
         }
 }

@@ -11,7 +11,7 @@
 typedef enum PendingSource {
         PENDING_SOURCE_NONE = 0,
         PENDING_SOURCE_RECORD,
-        PENDING_SOURCE_PERMIT,
+        PENDING_SOURCE_CONTENT,
         PENDING_SOURCE_REPORT,
         PENDING_SOURCE_LEASE,
         PENDING_SOURCE_OTHER_STARTS,
@@ -36,7 +36,7 @@ typedef struct PendingFacts {
 
         uint32_t observed; /* a bit for each PendingSource */
         bool has_record;
-        bool has_ended_permit; /* by the record as it is stored now */
+        HeldStart record; /* as it is stored now */
         StartProgress report;
         StartLease lease;
         bool libvirt_is_starting; /* any domain, for fence-virt */
@@ -65,7 +65,7 @@ static inline const PendingFacts *pending_from(PendingEvaluation *e, PendingSour
         }
 
 DEFINE_PENDING_FACT(bool, has_record, PENDING_SOURCE_RECORD)
-DEFINE_PENDING_FACT(bool, has_ended_permit, PENDING_SOURCE_PERMIT)
+DEFINE_PENDING_FACT(HeldStart, record, PENDING_SOURCE_CONTENT)
 DEFINE_PENDING_FACT(StartProgress, report, PENDING_SOURCE_REPORT)
 DEFINE_PENDING_FACT(StartLease, lease, PENDING_SOURCE_LEASE)
 DEFINE_PENDING_FACT(bool, libvirt_is_starting, PENDING_SOURCE_OTHER_STARTS)

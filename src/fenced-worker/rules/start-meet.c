@@ -4,14 +4,20 @@
 
 #include <assert.h>
 
-/* Another host may run the guest once the lease has expired, or its permit has ended:
- * 1. A site's hook delays the attempt, and its start lock cannot be renewed.
- * 2. The administrator starts the guest on a peer.
+/* Another host may run the guest once the hook would refuse the attempt for its permit:
+ * 1. A site's hook delays the attempt, and its start lock cannot be renewed. Or OnlyHost=yes is withdrawn.
+ * 2. The administrator starts the guest on another host.
  * 3. A reboot finds that the guest has not run here, and reports it as off. */
-static bool lease_excludes_others(PendingEvaluation *e) {
+static bool lease_excludes_others(PendingEvaluation *e, const Meeting *m) {
         uint64_t expiry_usec = pending_lease(e).expiry_usec;
+        const HeldStart held = pending_record(e);
+        const StartFacts facts = { e->facts->now_usec, .is_only_host = m->is_only_host,
+                .has_gate = m->has_peers };
+        StartVeto veto = start_recheck(&held, expiry_usec, &facts);
 
-        return !pending_has_ended_permit(e) && (expiry_usec == 0 || e->facts->now_usec < expiry_usec);
+        /* A cancellation ends neither the start lock nor a permit without a limit. */
+        return veto == START_VETO_NONE ||
+               (veto == START_VETO_CANCELLED && (m->has_peers || expiry_usec == 0));
 }
 
 /* True if the guest has executed nothing here since the attempt began, and will boot if at all. */
@@ -36,14 +42,14 @@ MeetStep start_meet_awaited(PendingEvaluation *e, const Meeting *m) {
                 return MEET_PAUSE;
         if (!m->has_libvirt)
                 return MEET_NEED_LIBVIRT;
-        return lease_excludes_others(e) && is_still_off(e) ? MEET_REPORT_OFF : MEET_PAUSE;
+        return lease_excludes_others(e, m) && is_still_off(e) ? MEET_REPORT_OFF : MEET_PAUSE;
 }
 
 /* The attempt follows a kill of ours, and the guest has run nowhere since. */
 static bool is_off_since_kill(PendingEvaluation *e, const Meeting *m) {
         assert(m->action == ACTION_REBOOT);
         return m->is_last_kill && !pending_has_later_instance(e) &&
-               (lease_excludes_others(e) || (!m->has_peers && pending_can_repeat_kill(e))) &&
+               (lease_excludes_others(e, m) || (!m->has_peers && pending_can_repeat_kill(e))) &&
                is_still_off(e);
 }
 

@@ -11,7 +11,7 @@ typedef struct Meeting {
         Action action;
         bool wants_off; /* see fence_request_wish() */
         uint64_t received_usec;
-        bool has_peers;
+        bool has_peers, is_only_host;
         bool has_libvirt; /* a connection */
 
         uint64_t killed_usec; /* 0: never */

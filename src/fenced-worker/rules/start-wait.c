@@ -28,10 +28,6 @@ StartWait start_wait_begin(const HeldStart *held, bool is_for_on, uint64_t now_u
                 .until_usec = until_usec };
 }
 
-static bool waits_out_permit(const Waiting *w) {
-        return w->held->permit == PERMIT_KILL && !w->wait.is_for_on;
-}
-
 static bool is_slow(const Waiting *w) {
         return w->now_usec >= w->wait.began_usec + SLOW_START_USEC;
 }
@@ -42,15 +38,11 @@ static WaitStep step_into(Waiting *w, WaitStepKind kind, WaitStage next) {
         return (WaitStep){ kind, w->wait };
 }
 
-static WaitStep pause_for(Waiting *w, uint64_t usec, WaitStage next) {
-        WaitStep step = step_into(w, WAIT_STEP_PAUSE, next);
-
-        step.pause_usec = usec;
-        return step;
-}
-
 static WaitStep look_again(Waiting *w) {
-        return pause_for(w, is_slow(w) ? PENDING_SLOW_POLL_USEC : PENDING_POLL_USEC, WAIT_STAGE_WATCHING);
+        WaitStep step = step_into(w, WAIT_STEP_PAUSE, WAIT_STAGE_WATCHING);
+
+        step.pause_usec = is_slow(w) ? PENDING_SLOW_POLL_USEC : PENDING_POLL_USEC;
+        return step;
 }
 
 static WaitStep end_wait(StartEnd end, WaitReason reason) {
@@ -69,35 +61,69 @@ static unsigned launched_attempt(Waiting *w) {
         return pending_is_attempted(w->e) && pending_has_qemu(w->e) ? number : 0;
 }
 
-static bool keeps_permit(Waiting *w) {
+static bool keeps_permit(Waiting *w, bool has_requester) {
         const StartProgress report = pending_report(w->e);
-        WaitFacts facts = { w->now_usec - w->held->id };
+        const WaitFacts facts = { w->now_usec - w->held->id, has_requester,
+                pending_libvirt_is_starting(w->e) };
 
-        facts.has_requester = pending_audience(w->e) != AUDIENCE_HAS_LEFT;
-        facts.libvirt_is_starting = pending_libvirt_is_starting(w->e);
-        facts.is_unstoppable = pending_is_attempted(w->e) && !pending_hook_is_active(w->e);
         return start_keeps_permit(&report, &facts);
 }
 
-/* If the record cannot be removed, the request lasts as long as the permit. Otherwise:
+/* For a start that has been dropped, cancelled or given up. The wait ends only when no launch can follow. Otherwise:
+ * 1. The hook admits an attempt, a moment before the permit ends. Or no hook is active, and libvirt is slow.
+ * 2. The request ends, and it or the next one reports the guest as off.
+ * 3. The administrator starts the guest on another host, and libvirt launches it here.
+ * libvirt goes on with the attempt of a starter that has died, so a lease counts even if nobody holds it. */
+static bool may_launch(Waiting *w) {
+        PendingEvaluation *e = w->e;
+
+        assert(w->wait.refused_usec != 0);
+        if (w->held->permit != PERMIT_KILL || !pending_lease(e).exists || pending_has_qemu(e))
+                return false;
+        bool is_stoppable = pending_hook_is_active(e);
+        if (pending_is_attempted(e) && !(is_stoppable && pending_has_record(e)))
+                return e->facts->left_usec > 0;
+        return w->now_usec <
+               (is_stoppable ? w->wait.refused_usec : w->held->permit_end_usec) + START_LAUNCH_USEC;
+}
+
+static WaitStep end_after_launch(Waiting *w, StartEnd end, WaitReason reason) {
+        w->wait.refused_usec = w->wait.refused_usec ?: w->now_usec;
+        if (may_launch(w))
+                return look_again(w);
+        return w->wait.has_given_up ? end_wait(START_END_HELD, w->wait.reason) : end_wait(end, reason);
+}
+
+/* If the permit cannot be ended early, the request lasts as long as the permit. Otherwise:
  * 1. The request ends, and releases the domain's lock.
  * 2. A reboot request reports the guest as off.
  * 3. libvirt launches the guest under the permit. */
-static WaitStep leave_start(Waiting *w, WaitReason reason) {
-        if (w->held->permit != PERMIT_KILL || start_permit_was_ended(w->held, w->now_usec))
-                return end_wait(START_END_HELD, reason);
+static WaitStep note_given_up(Waiting *w) {
+        if (w->wait.has_failed)
+                return look_again(w);
+        assert(w->held->permit == PERMIT_KILL);
+        w->wait.has_given_up = true;
+        w->wait.refused_usec = w->now_usec;
+        return look_again(w);
+}
+
+static WaitStep give_up_start(Waiting *w, WaitReason reason) {
         w->wait.reason = reason;
-        return step_into(w, WAIT_STEP_REMOVE_RECORD, WAIT_STAGE_LEAVING);
+        if (start_permit_was_ended(w->held, w->now_usec))
+                return note_given_up(w);
+        return end_permit(w, WAIT_STAGE_GIVING_UP);
 }
 
 static WaitStep wait_or_leave(Waiting *w) {
-        bool waits_long =
-                start_cause_class(pending_report(w->e).cause) != START_WAITS_BRIEFLY && !waits_out_permit(w);
+        bool is_under_kill = w->held->permit == PERMIT_KILL;
+        bool waits_long = start_cause_class(pending_report(w->e).cause) != START_WAITS_BRIEFLY &&
+                          (!is_under_kill || w->wait.is_for_on);
 
         if (pending_is_attempted(w->e) && w->e->facts->left_usec > 0)
                 w->wait.until_usec = start_wait_after_attempt(w->wait.until_usec, w->now_usec);
         else if (waits_long || w->now_usec >= w->wait.until_usec)
-                return leave_start(w, WAIT_REASON_REPORT);
+                return is_under_kill ? give_up_start(w, WAIT_REASON_REPORT)
+                                     : end_wait(START_END_HELD, WAIT_REASON_REPORT);
         return look_again(w);
 }
 
@@ -114,17 +140,36 @@ static WaitStep release_reply(Waiting *w) {
         return step_into(w, WAIT_STEP_RELEASE_REPLY, WAIT_STAGE_WATCHING);
 }
 
-static WaitStep end_given_up(Waiting *w) {
-        return end_wait(START_END_HELD,
-                pending_audience(w->e) == AUDIENCE_HAS_LEFT ? WAIT_REASON_NO_REQUESTER : WAIT_REASON_REPORT);
+/* The hook has admitted the attempt just before it was given up, so the guest will probably run. */
+static bool awaits_result(Waiting *w) {
+        return pending_report(w->e).stage == START_STAGE_ATTEMPTING && pending_has_qemu(w->e) &&
+               (pending_is_attempted(w->e) ? w->e->facts->left_usec > 0 : w->now_usec < w->wait.until_usec);
 }
 
-/* The hook refuses an attempt in progress from now on, unless it has just admitted that. The service drops the start. */
-static WaitStep give_up_start(Waiting *w) {
-        if (w->wait.has_failed)
-                return wait_or_leave(w);
-        return pending_is_attempted(w->e) ? pause_for(w, START_LAUNCH_USEC, WAIT_STAGE_GIVEN_UP)
-                                          : end_given_up(w);
+/* A start that has its QEMU can no longer be given up. */
+static WaitStep watch_permit(Waiting *w) {
+        PendingEvaluation *e = w->e;
+
+        assert(w->held->permit == PERMIT_KILL);
+        if (w->wait.holds_reply) {
+                w->wait.launched_attempt = launched_attempt(w);
+                if (w->wait.launched_attempt == 0)
+                        w->wait.unlaunched_usec = w->now_usec;
+                else if (is_slow(w) && w->now_usec >= w->wait.unlaunched_usec + SLOW_LAUNCH_USEC)
+                        return end_permit(w, WAIT_STAGE_RELEASING);
+        }
+        if (w->wait.has_given_up)
+                return may_launch(w) || awaits_result(w) ? look_again(w)
+                                                         : end_wait(START_END_HELD, w->wait.reason);
+        Audience audience = pending_audience(e);
+        /* The agent repeats a reboot with the next executor, and expects the restart. It does not repeat an on request. */
+        bool is_deserted = w->wait.is_for_on ? audience != AUDIENCE_WAITS : audience == AUDIENCE_HAS_LEFT;
+        bool is_wanted =
+                w->wait.is_for_on ? !is_deserted : !w->wait.holds_reply || keeps_permit(w, !is_deserted);
+
+        if (!is_wanted && !pending_has_qemu(e))
+                return give_up_start(w, is_deserted ? WAIT_REASON_NO_REQUESTER : WAIT_REASON_REPORT);
+        return wait_or_leave(w);
 }
 
 /* The record is read before the report, since the service reports before it removes the record. In the other order:
@@ -139,27 +184,13 @@ static WaitStep watch_start(Waiting *w) {
         if (report.stage == START_STAGE_DONE)
                 return end_wait(START_END_RUNNING, WAIT_REASON_REPORT);
         if (report.stage == START_STAGE_DROPPED)
-                return end_wait(START_END_DROPPED, WAIT_REASON_REPORT);
+                return end_after_launch(w, START_END_DROPPED, WAIT_REASON_REPORT);
         /* Another client has started it first. */
         if (!has_record && report.stage != START_STAGE_ATTEMPTING && pending_has_later_instance(e))
                 return end_wait(START_END_RUNNING, WAIT_REASON_REPORT);
-        /* The hook may have admitted an attempt before the record was removed. */
-        if (!has_record && !(waits_out_permit(w) && pending_is_attempted(e) && !pending_has_qemu(e)))
-                return end_wait(START_END_DROPPED, WAIT_REASON_CANCELLED);
-        if (w->wait.holds_reply) {
-                w->wait.launched_attempt = launched_attempt(w);
-                if (w->wait.launched_attempt == 0)
-                        w->wait.unlaunched_usec = w->now_usec;
-                else if (has_record && is_slow(w) &&
-                         w->now_usec >= w->wait.unlaunched_usec + SLOW_LAUNCH_USEC)
-                        return end_permit(w, WAIT_STAGE_RELEASING);
-                if (has_record && !keeps_permit(w) && !pending_has_qemu(e))
-                        return end_permit(w, WAIT_STAGE_GIVING_UP);
-        }
-        if (w->wait.is_for_on && w->held->permit == PERMIT_KILL && pending_audience(e) != AUDIENCE_WAITS &&
-                !pending_has_qemu(e))
-                return leave_start(w, WAIT_REASON_NO_REQUESTER);
-        return wait_or_leave(w);
+        if (!has_record)
+                return end_after_launch(w, START_END_DROPPED, WAIT_REASON_CANCELLED);
+        return w->held->permit == PERMIT_KILL ? watch_permit(w) : wait_or_leave(w);
 }
 
 WaitStep start_wait_decide(PendingEvaluation *e, const HeldStart *held, StartWait wait) {
@@ -170,11 +201,7 @@ WaitStep start_wait_decide(PendingEvaluation *e, const HeldStart *held, StartWai
         case WAIT_STAGE_RELEASING:
                 return release_reply(&w);
         case WAIT_STAGE_GIVING_UP:
-                return give_up_start(&w);
-        case WAIT_STAGE_GIVEN_UP:
-                return end_given_up(&w);
-        case WAIT_STAGE_LEAVING:
-                return wait.has_failed ? look_again(&w) : end_wait(START_END_HELD, wait.reason);
+                return note_given_up(&w);
         default:
                 return watch_start(&w);
         }

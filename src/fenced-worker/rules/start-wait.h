@@ -23,26 +23,25 @@ typedef enum WaitStage {
         WAIT_STAGE_WATCHING = 0,
         WAIT_STAGE_RELEASING, /* after WAIT_STEP_END_PERMIT, for a QEMU that hangs */
         WAIT_STAGE_GIVING_UP, /* after WAIT_STEP_END_PERMIT, for a start without a QEMU */
-        WAIT_STAGE_GIVEN_UP, /* a launch has had its time since */
-        WAIT_STAGE_LEAVING, /* after WAIT_STEP_REMOVE_RECORD */
 } WaitStage;
 
 typedef struct StartWait {
         WaitStage stage;
-        WaitReason reason; /* WAIT_STAGE_LEAVING */
+        WaitReason reason; /* why it gives up the start */
+        bool has_given_up;
         bool is_for_on;
         bool holds_reply; /* the executor reports no success in the worker's place */
         bool has_failed; /* the caller sets this: the last step could not change the record */
         unsigned launched_attempt; /* WAIT_STAGE_RELEASING */
         uint64_t began_usec;
         uint64_t unlaunched_usec; /* when no attempt had a QEMU for the last time */
+        uint64_t refused_usec; /* since when the hook is known to refuse the start, or 0 */
         uint64_t until_usec;
 } StartWait;
 
 typedef enum WaitStepKind {
         WAIT_STEP_PAUSE = 0,
         WAIT_STEP_END_PERMIT, /* in the record. The hook then refuses the start */
-        WAIT_STEP_REMOVE_RECORD,
         WAIT_STEP_RELEASE_REPLY, /* the executor may report the kill */
         WAIT_STEP_END,
 } WaitStepKind;

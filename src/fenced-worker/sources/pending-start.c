@@ -68,12 +68,6 @@ static bool has_yet_to_boot(const PendingObserver *o) {
         return pidfd >= 0 && qemu_has_yet_to_boot(o->libvirt, o->job, pid);
 }
 
-static bool has_ended_permit(const char *uuid) {
-        const HeldStart held = held_read(uuid);
-
-        return start_permit_was_ended(&held, now_boottime());
-}
-
 static StartProgress read_report(PendingObserver *o) {
         if (!o->held)
                 return held_last_progress(o->job->input.request.uuid);
@@ -95,8 +89,8 @@ static void observe(PendingObserver *o, PendingSource source, PendingFacts *f) {
         case PENDING_SOURCE_RECORD:
                 f->has_record = state_exists(DIR_HELD, request->uuid);
                 break;
-        case PENDING_SOURCE_PERMIT:
-                f->has_ended_permit = has_ended_permit(request->uuid);
+        case PENDING_SOURCE_CONTENT:
+                f->record = held_read(request->uuid);
                 break;
         case PENDING_SOURCE_REPORT:
                 f->report = read_report(o);

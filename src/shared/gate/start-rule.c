@@ -107,8 +107,6 @@ bool start_follows_off(uint64_t received_usec, uint64_t replied_usec) {
  * 2. He starts it on another host.
  * 3. libvirt recovers, and starts a second instance here. */
 bool start_keeps_permit(const StartProgress *progress, const WaitFacts *f) {
-        if (f->is_unstoppable)
-                return true;
         if (!f->has_requester)
                 return false;
         if (f->waited_usec + START_LAUNCH_USEC < START_REPORT_USEC)

@@ -149,10 +149,9 @@ typedef struct WaitFacts {
         uint64_t waited_usec; /* since the kill */
         bool has_requester;
         bool libvirt_is_starting; /* any domain, for fence-virt */
-        bool is_unstoppable; /* an attempt is in progress, and no hook would refuse it */
 } WaitFacts;
 
-/* False if the permit is to end now, before its time. The reply may follow START_LAUNCH_USEC later. */
+/* False if the permit is to end now, before its time. */
 bool start_keeps_permit(const StartProgress *progress, const WaitFacts *facts);
 
 typedef enum StartDaemon { START_DAEMON_UNASKED = 0, START_DAEMON_SILENT, START_DAEMON_ANSWERS } StartDaemon;
