@@ -15,8 +15,6 @@
 /* After this time, a person may be repairing a guest that libvirt refuses. One that libvirt accepts again by the second comes back. */
 #define REPAIR_USEC   (60 * SEC)
 #define ACCEPTED_USEC (50 * SEC)
-/* As the manual promises for the reply to a reboot. */
-#define REPORT_USEC (10 * SEC)
 enum { ATTEMPTS_PER_MINUTE_MAX = 12 };
 
 typedef enum Truth {
@@ -53,7 +51,7 @@ const char *violation_name(Violation violation) {
         static const char *const names[_VIOLATION_MAX] = { "second instance",
                 "resume from an outdated image", "lost restart", "start after a later stop",
                 "start after off", "lookup of a locked domain", "false cause", "futile call",
-                "needless delay", "start during a repair", "late reply" };
+                "needless delay", "start during a repair", "late reply", "false \"fenced\"" };
 
         return names[violation];
 }
@@ -71,7 +69,7 @@ static void violate_in(Host *h, Gaps entered, Violation violation, const char *w
         w->why = why;
 }
 
-static void violate(Host *h, Violation violation, const char *why) {
+void violate(Host *h, Violation violation, const char *why) {
         violate_in(h, 0, violation, why);
 }
 
@@ -304,6 +302,7 @@ void check_attempt(Host *h, Call *call) {
                 return;
         check_host(h);
         call->number = ++wish->n_attempts;
+        call->is_under_kill = h->record.permit == PERMIT_KILL;
         if (call->number == 1 && call->expiry_usec == h->record.permit_end_usec)
                 call->gaps |= wish->lock_gaps;
         call->is_unguarded =
@@ -335,7 +334,12 @@ void check_launch(Host *h) {
         uint64_t expiry_usec =
                 h->lease.expiry_usec > call->expiry_usec ? h->lease.expiry_usec : call->expiry_usec;
 
-        if (is_ours && call->checked_usec < expiry_usec && host_clock(h) >= expiry_usec)
+        /* The worker allows for a launch that follows the last check promptly. */
+        bool is_prompt = call->is_under_kill && host_clock(h) < call->checked_usec + START_LAUNCH_USEC;
+
+        if (call->is_under_kill && call->expiry_usec < expiry_usec)
+                expiry_usec = call->expiry_usec;
+        if (is_ours && call->checked_usec < expiry_usec && host_clock(h) >= expiry_usec && !is_prompt)
                 call->gaps |= gap_enter(h, GAP_LATE_LAUNCH);
         if (call->began_under_lock)
                 call->gaps |= gap_enter(h, GAP_OUTLASTED_LOCK);
@@ -358,6 +362,8 @@ void check_launch(Host *h) {
                 w->is_over = true;
         if (is_second)
                 violate_in(h, own | crossing, VIOLATION_SECOND_INSTANCE, "the guest has a QEMU already");
+        if (call->is_under_kill && own == 0 && world_now(w) > h->secret_until)
+                violate(h, VIOLATION_SECOND_INSTANCE, "the guest may have been started elsewhere by now");
         if (is_unwanted && h->wish.was_switched_off)
                 violate_in(h, own, VIOLATION_START_AFTER_OFF,
                         "an off request has succeeded after the record was accepted");
@@ -367,35 +373,6 @@ void check_launch(Host *h) {
         if (is_ours && h->image.saved_usec != 0 && h->image.saved_usec <= h->fenced_usec &&
                 !h->world->is_over)
                 violate_in(h, own, VIOLATION_OUTDATED_IMAGE, "the guest was fenced after it was saved");
-}
-
-static bool libvirt_is_at_work(const Host *h) {
-        return h->lease.is_held ||
-               (h->report.id == h->record.id && h->report.cause == START_CAUSE_HOOK_RUNS);
-}
-
-/* For a reboot that goes on waiting for its start. */
-void check_wait(Host *h) {
-        bool is_at_work = h->wish.first_refused_usec == 0 && libvirt_is_at_work(h);
-
-        if (h->lease.is_held && !h->world->has_hook)
-                return;
-        if (!lasts(h, h->world->requester_until))
-                violate(h, VIOLATION_SECOND_INSTANCE, "the permit has outlasted its requester");
-        if (!is_at_work && !lasts(h, h->killed_usec + REPORT_USEC))
-                violate(h, VIOLATION_LATE_REPLY,
-                        "libvirt is silent or has refused, but the kill is not reported");
-}
-
-void check_give_up(Host *h) {
-        bool is_at_work = h->wish.first_failed_usec == 0 && libvirt_is_at_work(h);
-
-        if (h->lease.is_held && !h->world->has_hook)
-                violate(h, VIOLATION_SECOND_INSTANCE, "nothing stops the attempt in progress");
-        if (lasts(h, h->world->requester_until) &&
-                (is_at_work || lasts(h, h->killed_usec + REPORT_USEC - 2 * SEC)))
-                violate(h, VIOLATION_LOST_RESTART,
-                        "the request is open, and libvirt may still start the guest");
 }
 
 void check_standby(Host *h) {
@@ -444,7 +421,7 @@ void check_end(World *w) {
                         violate(h, VIOLATION_LOST_RESTART,
                                 "the record still waits, long after the last fault");
                 is_quiet = is_quiet && h->is_up && h->record.kind == HELD_NONE && !is_starting(h) &&
-                           !h->queued.exists;
+                           !h->queued.exists && !h->intent.is_unfinished && !h->intent.holder;
         }
         w->is_over = w->is_over || is_quiet || world_now(w) > w->calm_usec + 2 * RECOVERY_USEC;
 }

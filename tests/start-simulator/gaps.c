@@ -24,7 +24,7 @@ static const struct {
                 "the disks become shared after the starter's lookup, and the hook does not refuse the attempt",
                 SECOND | STOP, 20 },
         [GAP_UNSTORED] = { "unstored", "the host is reset before the starter has stored a restart", LOST,
-                30000 },
+                1700 },
         [GAP_UNNOTED] = { "unnoted", "an instance comes and goes without our \"started\" hook",
                 SECOND | STOP, 2000 },
         [GAP_TAKEN_FOR_OURS] = { "taken-for-ours",

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Runs src/shared/gate/start-rule.c against the model of world.h, one run for each seed. */
+/* Runs the rules about starts against the model of world.h, one run for each seed. */
 
 #include "world.h"
 
@@ -22,9 +22,11 @@ static Outcome run(uint64_t seed, bool is_traced) {
         uint64_t n_events = 0;
 
         world_init(&w, seed);
-        for (; !w.is_over && events_step(w.events); n_events++)
+        for (; !w.is_over && events_step(w.events); n_events++) {
+                note_guest(&w);
                 for (unsigned i = 0; i < w.n_hosts; i++)
                         check_host(&w.hosts[i]);
+        }
         events_free(w.events);
         return (Outcome){ w.has_failed, w.explaining_gap, w.violation, w.why, seed, n_events };
 }

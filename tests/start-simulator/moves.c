@@ -33,8 +33,7 @@ static void admin_start(Host *h) {
 
         if (!is_usable(h) || !can_run(h) || w->runs_outside || admin_is_starting(w))
                 return;
-        requests_reply(w);
-        if (w->site != SITE_CONNECTED && h->killed_usec != w->fenced_usec && world_now(w) <= w->secret_until)
+        if (w->site != SITE_CONNECTED && !may_start_here(h))
                 return;
         for (const Host *other = w->hosts; other < w->hosts + w->n_hosts; other++)
                 if (has_qemu(other))
@@ -121,6 +120,7 @@ static void admin_disconnect(Host *h) {
                 if (!can_reach(h, other) || other->image.fenced_usec != other->fenced_usec ||
                         other->image.doubt_usec != 0 || other->lease.exists ||
                         other->starter.facts.daemon != START_DAEMON_UNASKED || w->off_host ||
+                        other->intent.holder || other->intent.is_unfinished ||
                         (other->record.kind != HELD_NONE && other->record.permit == PERMIT_LOCK))
                         return;
         trace(h, "administrator: disconnects the hosts");
@@ -212,18 +212,22 @@ static void move(World *w) {
         static const struct {
                 void (*run)(Host *h);
                 bool is_common; /* no run spares it */
-                bool needs_guest;
+                bool needs_guest, needs_start;
         } moves[] = { { request_reboot, true, true }, { admin_start, true }, { admin_start, true },
                 { admin_start }, { admin_stop, true, true }, { admin_stop, false, true },
                 { admin_migrate, false, true }, { request_off }, { request_on }, { admin_edit },
                 { admin_undefine }, { admin_disable_autostart }, { admin_override, true },
                 { admin_disconnect }, { block_libvirt }, { crash_libvirt }, { fail_starts }, { silence },
-                { close_gate }, { starter_kill }, { reset }, { admin_withdraw_only_host, true } };
+                { close_gate }, { starter_kill }, { reset }, { admin_withdraw_only_host, true },
+                { request_reboot, .needs_start = true }, { request_on, .needs_start = true },
+                { request_lose_worker, .needs_start = true }, { request_lose_executor, .needs_start = true },
+                { request_lose_files, .needs_start = true } };
         size_t i = between(w, 0, ELEMENTSOF(moves) - 1);
         Host *h = &w->hosts[chance(w, 30) ? 0 : between(w, 0, w->n_hosts - 1)];
 
-        for (Host *other = w->hosts; other < w->hosts + w->n_hosts && moves[i].needs_guest; other++)
-                if (other->phase == PHASE_RUNNING)
+        for (Host *other = w->hosts; other < w->hosts + w->n_hosts; other++)
+                if ((moves[i].needs_guest && other->phase == PHASE_RUNNING) ||
+                        (moves[i].needs_start && (other->intent.is_unfinished || other->lease.exists)))
                         h = other;
         if (h->is_up && world_now(w) < w->calm_usec && (moves[i].is_common || !(w->spared_moves >> i & 1)))
                 moves[i].run(h);

@@ -1,22 +1,23 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Fence requests, as in src/fenced-worker/jobs/power.c, permit.c and start.c. */
+/* Fence requests as their requesters and the executor see them (operation-queue.c), and the whole of an off request. */
 
 #include "world.h"
 
-#define EXIT_HANDLER_USEC SEC
-#define CHECKS_USEC       (2 * SEC)
-#define OFF_USEC          (20 * SEC)
+#define OFF_USEC (20 * SEC)
 /* As the manual promises. */
 #define REQUEST_USEC     (25 * SEC)
-#define SLOW_LAUNCH_USEC (2 * SEC)
 #define AFTER_OFF_USEC   (5 * SEC)
+#define UNDELIVERED_USEC (30 * SEC)
+#define SLOW_USEC        (5 * SEC)
+/* From the moment at which the last requester gives up until the administrator starts the guest elsewhere. */
+#define REACTION_USEC SEC
 
 static bool is_involved(const Host *h, const Host *other) {
         return other == h || h->world->site == SITE_CONNECTED;
 }
 
-static void record_fence(Host *h) {
+void record_fence(Host *h) {
         World *w = h->world;
 
         for (Host *other = w->hosts; other < w->hosts + w->n_hosts; other++)
@@ -27,7 +28,7 @@ static void record_fence(Host *h) {
                 }
 }
 
-static void kill_guest(Host *h) {
+void kill_guest(Host *h) {
         World *w = h->world;
 
         /* The administrator's start would come before the reply. */
@@ -37,147 +38,260 @@ static void kill_guest(Host *h) {
         h->was_killed = h->has_kept_definition = true;
         w->fenced_usec = h->killed_usec = world_now(w);
         h->replied_usec = 0;
+        h->intent = (Intent){ h->intent.holder, .killed_usec = h->killed_usec };
         h->owes_exit = w->has_old_libvirt && w->has_hook && mishap(w, 30);
         libvirt_end_qemu(h);
 }
 
-/* What is left of OperationTimeoutSec=. */
-static uint64_t pick_time_left(World *w) {
-        return chance(w, 60) ? 28 * SEC : between(w, MSEC, 60 * SEC);
-}
-
-/* PERMIT_NONE if the start lock is not granted. */
-static HeldStart record_with_permit(Host *h, HeldKind kind, uint64_t left_usec, bool is_in_time) {
-        const World *w = h->world;
-        const PermitFacts facts = { w->site == SITE_CONNECTED, w->site == SITE_ONLY_HOST, !w->is_shared };
-        HeldStart held = { kind, .permit = start_choose_permit(&facts), .is_transient = w->is_transient };
-
-        if (held.permit == PERMIT_LOCK && !peers_lock(h))
-                return (HeldStart){ kind, .is_transient = w->is_transient };
-        held.permit_end_usec = start_permit_end(held.permit, facts.has_peers, host_clock(h),
-                is_in_time ? host_clock(h) + start_request_wait(left_usec) : 0);
-        return held;
-}
-
-static uint64_t latest_reply(const World *w, uint64_t left_usec) {
-        return world_now(w) + (left_usec < REQUEST_USEC ? left_usec : REQUEST_USEC);
-}
-
-static void keep_open(Host *h, uint64_t left_usec) {
-        World *w = h->world;
-
-        w->open_host = h;
-        w->requester_until = world_now(w) + (chance(w, 50) ? between(w, 1, REQUEST_USEC) : 2 * REQUEST_USEC);
-        w->secret_until = h->wish.reply_usec = latest_reply(w, left_usec);
-}
-
-static bool needs_open_request(const World *w) {
+bool needs_open_request(const World *w) {
         return w->site == SITE_UNCONNECTED && w->is_shared;
 }
 
-static void reconsider_permit(Host *h) {
-        World *w = h->world;
-        const StartProgress progress = h->report.id == h->record.id ? h->report : (StartProgress){};
-        const WaitFacts facts = { world_now(w) - h->killed_usec, lasts(h, w->requester_until),
-                h->lease.is_held, h->lease.is_held && !w->has_hook };
-
-        if (start_keeps_permit(&progress, &facts)) {
-                check_wait(h);
-                return;
-        }
-        check_give_up(h);
-        trace(h, "request: gives up the start");
-        h->record.permit_end_usec = host_clock(h);
-        h->wish.reply_usec = world_now(w);
-        if (h->lease.exists && !w->has_hook) /* of a starter that has died */
-                return;
-        if (h->phase == PHASE_START_AFTER && h->call.record_id != 0)
-                h->call.expiry_usec = h->lease.expiry_usec = host_clock(h) + 1;
-        if (world_now(w) + START_LAUNCH_USEC < w->secret_until)
-                w->secret_until = world_now(w) + START_LAUNCH_USEC;
+static void end_secret(Host *h, uint64_t usec) {
+        if (usec < h->secret_until)
+                h->secret_until = usec;
 }
 
-void requests_reply(World *w) {
-        Host *h = w->open_host;
+static bool is_waiting(const Operation *r) {
+        return r->number != 0 && !r->is_answered && lasts(r->host, r->waits_until);
+}
 
-        if (h && h->is_up && h->record.kind == HELD_RESTART && h->record.permit == PERMIT_KILL &&
-                h->record.id == h->wish.id && h->record.id != h->standby_id && !has_qemu(h) &&
-                host_clock(h) < h->record.permit_end_usec)
-                reconsider_permit(h);
-        if (h && h->record.kind == HELD_RESTART && h->record.permit == PERMIT_KILL && h->lease.is_held &&
-                has_qemu(h) && is_starting(h) && !lasts(h, h->launched_usec + SLOW_LAUNCH_USEC)) {
-                h->record.permit_end_usec = host_clock(h);
-                w->secret_until = h->wish.reply_usec = world_now(w);
+static void answer(Operation *r, bool is_success) {
+        Host *h = r->host;
+        World *w = h->world;
+
+        if (is_waiting(r) && !r->has_lost_executor) {
+                trace(h, "request %u: %s", r->number, is_success ? "succeeds" : "fails");
+                if (is_success && r->action == ACTION_REBOOT) {
+                        check_fenced(r);
+                        h->replied_usec = h->replied_usec ?: world_now(w);
+                }
+                bool is_own_start = h->intent.owner == r->number;
+                /* An off request has its own time. */
+                if (r->action == ACTION_REBOOT ? is_success && (is_own_start || !r->is_granted)
+                                               : is_own_start && !w->off_host)
+                        end_secret(h, world_now(w));
+                moves_provoke(w);
         }
-        if (!h ||
-                (lasts(h, w->secret_until) && h->is_up && (h->record.kind != HELD_NONE || h->lease.is_held)))
+        r->is_answered = true;
+}
+
+void request_end(Operation *r, bool is_success) {
+        answer(r, is_success);
+        *r = (Operation){};
+}
+
+static void on_request_timer(void *userdata, void *data);
+
+void request_release_reply(Operation *r) {
+        timer_set(r->host, &r->reply_timer, 1, on_request_timer);
+}
+
+void request_begin_start(Operation *r) {
+        Host *h = r->host;
+        World *w = h->world;
+        uint64_t left_usec = r->deadline_usec - world_now(w);
+        bool is_in_time = r->action == ACTION_REBOOT ||
+                          r->received_usec <= (h->replied_usec ?: h->killed_usec) + AFTER_OFF_USEC;
+
+        r->is_granted = true;
+        if (needs_open_request(w) && is_in_time) {
+                h->secret_until = h->wish.reply_usec =
+                        world_now(w) + (left_usec < REQUEST_USEC ? left_usec : REQUEST_USEC);
+                h->hears_requesters = w->has_hook;
+        }
+        if (r->action != ACTION_REBOOT)
                 return;
-        trace(h, "request: is answered");
-        w->open_host = NULL;
-        /* Nothing is sent if the host or the starter is lost, and an off request has its own time. */
-        if (h->report.id == h->wish.id && h->report.stage == START_STAGE_DROPPED && !h->lease.exists &&
-                !w->off_host)
-                w->secret_until = world_now(w);
+        uint64_t delay_usec = h->record.permit == PERMIT_KILL ? start_request_wait(left_usec) : SLOW_USEC;
+        if (start_may_follow_reply(&h->record,
+                    &(ReplyFacts){ .wants_early_reply = r->is_of_pacemaker, .is_recorded = true }))
+                delay_usec = 0;
+        check_reply_time(r, delay_usec);
+        timer_set(h, &r->reply_timer, delay_usec ?: 1, on_request_timer);
+}
+
+static bool has_requester(const Host *h) {
+        for (const Operation *r = h->requests; r < h->requests + REQUESTS_MAX; r++)
+                if (is_waiting(r))
+                        return true;
+        return false;
+}
+
+static void give_up(Operation *r) {
+        Host *h = r->host;
+
+        trace(h, "request %u: its requester gives up", r->number);
+        if (!r->is_granted)
+                worker_stop(r);
+        if (!has_requester(h) && h->hears_requesters && h->intent.is_unfinished) {
+                h->reaction_until = world_now(h->world) + REACTION_USEC;
+                end_secret(h, h->reaction_until);
+        }
+        if (!r->is_granted)
+                *r = (Operation){};
+}
+
+static void on_request_timer(void *userdata, void *data) {
+        Host *h = userdata;
+
+        for (Operation *r = h->requests; r < h->requests + REQUESTS_MAX; r++) {
+                if (timer_fires(h, &r->reply_timer))
+                        answer(r, true);
+                if (timer_fires(h, &r->leave_timer) && !r->is_answered && !r->has_lost_executor)
+                        give_up(r);
+        }
+}
+
+/* What is left of OperationTimeoutSec=. */
+static uint64_t pick_time_left(World *w) {
+        return chance(w, 60) ? 28 * SEC : between(w, 20 * MSEC, 60 * SEC);
+}
+
+/* key: that of the request which it repeats, or 0. */
+static Operation *submit(Host *h, Action action, unsigned key) {
+        World *w = h->world;
+        Operation *r = h->requests;
+
+        while (r < h->requests + REQUESTS_MAX && r->number != 0)
+                r++;
+        if (r == h->requests + REQUESTS_MAX || w->off_host)
+                return NULL;
+        w->n_requests++;
+        *r = (Operation){ h, w->n_requests, key ?: w->n_requests, action, world_now(w),
+                world_now(w) + pick_time_left(w) };
+        timer_set(h, &r->leave_timer, chance(w, 50) ? between(w, 1, REQUEST_USEC) : 4 * REQUEST_USEC,
+                on_request_timer);
+        r->waits_until = r->leave_timer;
+        r->is_of_pacemaker = chance(w, 50);
+        trace(h, "request %u: %s%s", r->number, action == ACTION_ON ? "on" : "reboot",
+                r->is_of_pacemaker ? ", from Pacemaker" : "");
+        worker_begin(r, 1);
+        return r;
+}
+
+bool reply_is_lost(const Host *h) {
+        return h->replied_usec == 0 && lasts(h, h->killed_usec + UNDELIVERED_USEC);
+}
+
+static bool is_begun_elsewhere(const Host *h) {
+        const World *w = h->world;
+
+        for (const Host *other = w->hosts; other < w->hosts + w->n_hosts; other++)
+                if (other != h && (is_starting(other) || other->queued.exists ||
+                                          other->launched_usec > h->killed_usec))
+                        return true;
+        return w->runs_outside;
+}
+
+/* Connected hosts see an instance on a peer that they reach, and send the request there. */
+static bool is_sent_elsewhere(const Host *h) {
+        const World *w = h->world;
+
+        for (const Host *other = w->hosts; other < w->hosts + w->n_hosts; other++)
+                if (other != h && has_qemu(other) && can_reach(h, other))
+                        return true;
+        return false;
 }
 
 void request_reboot(Host *h) {
-        World *w = h->world;
+        bool relies_on_lost_reply =
+                h->world->site != SITE_CONNECTED && reply_is_lost(h) && is_begun_elsewhere(h);
 
-        if (h->phase != PHASE_RUNNING || w->off_host || w->open_host)
-                return;
-        trace(h, "request: reboot");
-        kill_guest(h);
-        record_fence(h);
-        uint64_t left_usec = pick_time_left(w);
-        HeldStart held = record_with_permit(h, HELD_RESTART, left_usec, true);
-        uint64_t delay_usec = held.permit == PERMIT_NONE ? CHECKS_USEC : 0;
-        if (w->has_old_libvirt && chance(w, 40)) {
-                /* The handler is sometimes later than the worker expects. */
-                h->exit_race_until = world_now(w) + EXIT_HANDLER_USEC * (chance(w, 50) ? 2 : 1);
-                delay_usec = delay_usec ?: EXIT_HANDLER_USEC;
-        }
-        held.not_before_usec = delay_usec > 0 ? host_clock(h) + delay_usec : 0;
-        h->settled_usec = world_now(w) + delay_usec;
-        if (!w->is_transient && mishap(w, 10)) {
-                trace(h, "an image from before the fence is left");
-                h->image.saved_usec = h->fenced_usec - 1;
-                h->image_stays_until = chance(w, 50) ? fault_end(w) : 0;
-        }
-        record_add(h, held);
-        if (needs_open_request(w))
-                keep_open(h, left_usec);
+        if (h->phase == PHASE_RUNNING || ((h->intent.is_unfinished || h->lease.exists) &&
+                                                 !is_sent_elsewhere(h) && !relies_on_lost_reply))
+                (void) submit(h, ACTION_REBOOT, 0);
+}
+
+bool can_switch_on(const Host *h) {
+        const World *w = h->world;
+
+        return !w->runs_outside &&
+               (h->definition == DEFINITION_STORED || (w->is_transient && h->has_kept_definition)) &&
+               (w->site != SITE_ONLY_HOST || h->index == 0) && (!needs_open_request(w) || h->was_killed) &&
+               host_clock(h) >= START_LOCK_USEC;
 }
 
 void request_on(Host *h) {
         World *w = h->world;
+        bool may_be_in_time = h->replied_usec == 0 || lasts(h, h->replied_usec + AFTER_OFF_USEC + 1);
 
-        if (w->off_host || w->open_host || w->runs_outside || is_starting(h) || has_qemu(h) ||
-                (h->definition != DEFINITION_STORED && !(w->is_transient && h->has_kept_definition)) ||
-                (w->site == SITE_ONLY_HOST && h->index != 0) || (needs_open_request(w) && !h->was_killed) ||
-                host_clock(h) < START_LOCK_USEC)
+        if (!can_switch_on(h) || (needs_open_request(w) && may_be_in_time && is_begun_elsewhere(h)))
                 return;
-        HeldKind earlier = h->record.kind;
-        uint64_t left_usec = pick_time_left(w);
-        HeldStart held = record_with_permit(h,
-                earlier == HELD_NONE        ? HELD_ON
-                : earlier == HELD_AUTOSTART ? HELD_ONCE
-                                            : earlier,
-                left_usec, start_follows_off(world_now(w), h->replied_usec));
-        if (held.permit == PERMIT_NONE)
+        Operation *r = submit(h, ACTION_ON, 0);
+        if (r)
+                r->may_be_in_time = may_be_in_time;
+}
+
+void request_lose_worker(Host *h) {
+        Operation *r = h->intent.holder;
+
+        if (!r || !r->is_granted || TAKE(r->has_lost_worker, true))
                 return;
-        trace(h, "request: on");
-        h->settled_usec = 0;
-        record_add(h, held);
-        if (held.kind == HELD_ON)
-                h->withdraw_usec = latest_reply(w, left_usec);
-        if (needs_open_request(w) && world_now(w) <= h->replied_usec + AFTER_OFF_USEC)
-                keep_open(h, left_usec);
+        trace(h, "fault: the worker of request %u is lost", r->number);
+        worker_begin(r, between(h->world, MSEC, 100 * MSEC));
+        moves_provoke(h->world);
+}
+
+/* A worker with the grant outlives it. The agent repeats a reboot. */
+void request_lose_executor(Host *h) {
+        unsigned key = 0;
+
+        if (lasts(h, h->reaction_until))
+                return;
+        trace(h, "fault: the executor exits");
+        h->hears_requesters = false;
+        for (Operation *r = h->requests; r < h->requests + REQUESTS_MAX; r++) {
+                if (is_waiting(r) && r->action == ACTION_REBOOT && !r->has_lost_executor)
+                        key = r->key;
+                if (r->is_granted)
+                        r->has_lost_executor = true;
+                else if (r->number != 0) {
+                        worker_stop(r);
+                        *r = (Operation){};
+                }
+        }
+        if (key != 0)
+                (void) submit(h, ACTION_REBOOT, key);
+}
+
+void request_lose_files(Host *h) {
+        if (lasts(h, h->reaction_until))
+                return;
+        trace(h, "fault: the workers cannot write their files");
+        h->unwritable_until = fault_end(h->world);
+        h->hears_requesters = false;
+}
+
+bool can_write(const Host *h) {
+        return !lasts(h, h->unwritable_until);
+}
+
+static bool keeps_secret(const Host *h) {
+        for (const Operation *r = h->requests; r < h->requests + REQUESTS_MAX; r++)
+                if (r->number != 0 && r->action == ACTION_ON && r->may_be_in_time && !r->is_granted)
+                        return true;
+        return lasts(h, h->secret_until + 1);
+}
+
+bool may_start_here(const Host *h) {
+        const World *w = h->world;
+
+        for (const Host *other = w->hosts; other < w->hosts + w->n_hosts; other++)
+                if (other != h && keeps_secret(other))
+                        return false;
+        return true;
 }
 
 /* Returns true if no instance can come of what is in progress there. */
 static bool switch_off(Host *h) {
+        if (!can_write(h) || (h->intent.holder && !worker_cancels_for_off(h)))
+                return false;
+        if (h->record.kind != HELD_NONE && h->record.permit == PERMIT_KILL)
+                note_permit_end(h);
         record_cancel(h);
         h->wish.was_cancelled = true;
+        if (h->intent.holder || h->intent.is_unfinished)
+                return false;
         if (h->phase == PHASE_RUNNING)
                 kill_guest(h);
         if (has_qemu(h) || h->lease.is_held)
@@ -207,7 +321,7 @@ static void continue_off(Host *h) {
         if (h->was_killed && h->replied_usec == 0 && h->killed_usec == w->fenced_usec &&
                 h->wish.accepted_usec < h->killed_usec) {
                 h->replied_usec = world_now(w);
-                w->secret_until = h->replied_usec + AFTER_OFF_USEC;
+                h->secret_until = h->replied_usec + AFTER_OFF_USEC;
         }
         for (Host *other = w->hosts; other < w->hosts + w->n_hosts; other++)
                 if (is_involved(h, other)) {
@@ -226,13 +340,6 @@ void request_off(Host *h) {
 }
 
 void requests_tick(World *w) {
-        requests_reply(w);
         if (w->off_host)
                 continue_off(w->off_host);
-        for (Host *h = w->hosts; h < w->hosts + w->n_hosts; h++)
-                if (h->record.kind == HELD_ON && !h->lease.is_held &&
-                        (!lasts(h, h->withdraw_usec) ||
-                                (h->report.id == h->record.id &&
-                                        start_cause_class(h->report.cause) == START_WAITS_LONG)))
-                        record_remove(h);
 }

@@ -24,18 +24,19 @@ static void begin_round(Host *h, uint64_t delay_usec) {
         go_after(h, STARTER_OBSERVE_SITE, delay_usec);
 }
 
-static void record_put(Host *h, HeldStart held) {
+void record_put(Host *h, HeldStart held) {
         static const char *const kinds[] = { "none", "autostart", "once", "restart", "on" },
                                  *const permits[] = { "none", "lock", "kill", "disks", "only host" };
 
         h->record = held;
-        h->withdraw_usec = 0;
         trace(h, "record: %s, permit: %s", kinds[held.kind], permits[held.permit]);
         starter_wake(h);
 }
 
 void record_add(Host *h, HeldStart held) {
-        held.id = ++h->world->next_id;
+        /* The workers take the ID for the time of the kill. */
+        h->last_id = host_clock(h) > h->last_id ? host_clock(h) : h->last_id + 1;
+        held.id = h->last_id;
         held.accepted_usec = world_now(h->world);
         h->wish = (Wish){ held.id, held.accepted_usec, .had_peers = h->world->site == SITE_CONNECTED };
         /* What delays the last record delays this one too. */
@@ -320,7 +321,8 @@ static void on_timer(void *userdata, void *data) {
                 go(h, STARTER_BEGIN);
                 break;
         case STARTER_BEGIN:
-                if (!is_current(h) || is_locked_by_peer(h)) {
+                if (!is_current(h) || start_permit_was_ended(&h->record, host_clock(h)) ||
+                        is_locked_by_peer(h)) {
                         end_lease(h);
                         break;
                 }

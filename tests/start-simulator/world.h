@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* A model of one guest on up to three hosts, around the real start-rule.c and image-rule.c. It imitates their callers, and assumes this:
+/* A model of one guest on up to three hosts, around the real start-rule.c, image-rule.c, start-wait.c and start-meet.c. It imitates their
+ * callers, and assumes this:
  *
- * - The clocks agree and are never set. Files can be written. A reset loses /run, and takes at least 20 seconds.
- * - A reboot kills, takes the start lock and writes its record in one step. Likewise an on request. Requests do not overlap, and
- *   their workers are not lost. A reboot's fence reaches every connected host that is up.
+ * - The clocks agree and are never set. Only the workers' files can become unwritable. A reset loses /run, and takes at least 20 seconds.
+ * - A reboot kills, takes the start lock and writes its record in one step. Likewise an on request. Up to three of them overlap on a host,
+ *   but none begins during an off request. Each may lose one worker. A reboot's fence reaches every connected host that is up.
  * - A start lock is taken on all peers in one step, or on none. A silent peer holds back a guest with shared disks. A peer
  *   reports an instance before it grants the lock.
  * - Connected hosts have a start gate and an active hook. A host that is down is known to be so. After a boot, nothing starts there until
@@ -15,7 +16,10 @@
  * - The administrator sees every QEMU and his own starts, and then starts no other instance. He does not see a start of ours that has no QEMU
  *   yet. Between unconnected hosts, he has no start in progress at a fence. He starts a fenced guest elsewhere only after the reply to a
  *   reboot or an on request, and five seconds after that to an off request. Migrations take no time.
- * - A requester gives up at any moment, and the administrator may then start the guest elsewhere after a second.
+ * - A requester gives up at any moment. A second after the last one, the administrator may start the guest elsewhere, unless the hook is
+ *   inactive, the executor has exited or the files were unwritable. He then waits for a reply, or for the 25 seconds.
+ * - Once he has started it there, the old host gets no on request within five seconds of a reply, and no reboot within 30 seconds of a lost
+ *   one. REMAINING RISKS has both. Nor does he take the reply to a reboot for the result of a request that was executed after its restart.
  * - So our hook's last check shows only that libvirt had begun the start in time, not that QEMU exists by then: GAP_LATE_LAUNCH.
  * - An old libvirt kills a running instance by mistake only if it is the first after a fence, a request has started it, and the hook is active.
  * - Local disks become shared only by an edit of the definition. Only the first host has autostart.
@@ -27,15 +31,16 @@
 
 #include "../simulator/events.h"
 #include "../simulator/lock.h"
-#include "gate/start-rule.h"
+#include "rules/start-meet.h"
+#include "rules/start-wait.h"
 
-enum { HOSTS_MAX = 3 };
+enum { HOSTS_MAX = 3, REQUESTS_MAX = 3 };
 
 #define BIT(n) (1U << (n))
 
 typedef enum Site { SITE_CONNECTED, SITE_UNCONNECTED, SITE_ONLY_HOST } Site;
 
-/* Our hook runs at the end of each phase *_BEFORE. The site's hooks take the time. */
+/* Our hook runs at the end of each phase *_BEFORE. The site's hooks and libvirt take the time. */
 typedef enum Phase {
         PHASE_OFF = 0,
         PHASE_PREPARE_BEFORE,
@@ -64,6 +69,7 @@ typedef enum Violation {
         VIOLATION_DELAY,
         VIOLATION_START_DURING_REPAIR,
         VIOLATION_LATE_REPLY,
+        VIOLATION_FALSE_FENCED,
         _VIOLATION_MAX,
 } Violation;
 
@@ -92,7 +98,7 @@ typedef struct Call {
         uint64_t record_id; /* 0 for the administrator's */
         unsigned number; /* among the attempts of its record */
         bool is_awaited; /* by the starter */
-        bool is_automatic, is_unguarded, began_under_lock;
+        bool is_automatic, is_unguarded, began_under_lock, is_under_kill;
         uint64_t checked_usec, expiry_usec; /* the last check of its lease */
         uint64_t began_usec;
         Gaps gaps;
@@ -156,6 +162,46 @@ typedef struct Starter {
         bool is_connected;
 } Starter;
 
+typedef enum WorkerState { WORKER_LOCK, WORKER_MEET, WORKER_WAIT, WORKER_ACT } WorkerState;
+
+typedef struct Worker {
+        WorkerState state;
+        uint64_t timer;
+        bool is_resumed; /* its wait */
+        Meeting meeting;
+        HeldStart held;
+        StartWait wait;
+        WaitStep step;
+        PendingFacts facts;
+        unsigned ever, always; /* for the checks: the truths since it last forgot its facts */
+} Worker;
+
+/* A reboot or an on request. */
+typedef struct Operation {
+        struct Host *host;
+        unsigned number; /* 0: none */
+        unsigned key; /* the number of its first attempt */
+        Action action;
+        uint64_t received_usec, deadline_usec;
+        uint64_t waits_until; /* its requester */
+        uint64_t leave_timer, reply_timer;
+        bool is_of_pacemaker;
+        bool may_be_in_time; /* an on request, for PERMIT_KILL */
+        bool is_granted, is_answered, has_lost_worker, has_lost_executor;
+        Worker worker;
+} Operation;
+
+/* The intent file. */
+typedef struct Intent {
+        Operation *holder; /* of its lock */
+        uint64_t killed_usec;
+        unsigned key; /* of the request that has killed */
+        unsigned owner; /* the number of the last request that has recorded a start */
+        Action action;
+        HeldStart held;
+        bool is_unfinished, has_started;
+} Intent;
+
 /* Times are those of the world. Only records, progress and leases use the host's clock. A fault lasts until its *_until. */
 typedef struct Host {
         struct World *world;
@@ -189,7 +235,15 @@ typedef struct Host {
         StartLease lease;
         bool was_noted_in_attempt; /* the last instance, while an attempt was in progress or unanswered */
         LockFile lock;
-        uint64_t started_usec, known_started_usec[HOSTS_MAX], withdraw_usec;
+        uint64_t started_usec, known_started_usec[HOSTS_MAX], last_id;
+        uint64_t unwritable_until; /* for the workers */
+        Intent intent;
+
+        Operation requests[REQUESTS_MAX];
+        uint64_t
+                secret_until; /* the administrator starts the guest on no other unconnected host before that */
+        bool hears_requesters; /* a worker can end the start of a requester that gives up */
+        uint64_t reaction_until; /* of the administrator, after the last one has */
 
         Starter starter;
         Wish wish;
@@ -204,11 +258,9 @@ typedef struct World {
         unsigned slow_percent, kill_percent, eager_percent;
         uint32_t spared_moves;
         uint64_t calm_usec; /* the end of all faults */
-        uint64_t next_id, fenced_usec;
-        uint64_t
-                secret_until; /* the administrator starts the guest on no other unconnected host before that */
-        Host *open_host; /* where a request waits for a start under PERMIT_KILL */
-        uint64_t requester_until; /* when the requester there gives up */
+        uint64_t fenced_usec;
+        uint64_t off_usec; /* the last time at which the guest ran nowhere */
+        unsigned n_requests;
         Host *off_host; /* where an off request is in progress */
         uint64_t off_deadline_usec;
 
@@ -265,6 +317,8 @@ void peers_tick(Host *h);
 
 /* starter.c */
 void record_add(Host *h, HeldStart held);
+/* Keeps its ID and its history. */
+void record_put(Host *h, HeldStart held);
 void record_remove(Host *h);
 /* Removes the standby record too. */
 void record_cancel(Host *h);
@@ -277,9 +331,28 @@ void starter_reply(Host *h, StartResult result);
 void request_reboot(Host *h);
 void request_off(Host *h);
 void request_on(Host *h);
-/* Replies to the open request if its start has ended, or its time. */
-void requests_reply(World *w);
+void request_lose_worker(Host *h);
+void request_lose_executor(Host *h);
+void request_lose_files(Host *h);
+/* For the worker. The first follows record_add(). */
+void request_begin_start(Operation *r);
+void request_release_reply(Operation *r);
+void request_end(Operation *r, bool is_success);
+void kill_guest(Host *h);
+void record_fence(Host *h);
+bool needs_open_request(const World *w);
+bool can_switch_on(const Host *h);
+bool reply_is_lost(const Host *h);
+bool can_write(const Host *h);
+/* True if the administrator may start a fenced guest on this unconnected host. */
+bool may_start_here(const Host *h);
 void requests_tick(World *w);
+
+/* workers.c */
+/* Replaces the request's worker. */
+void worker_begin(Operation *r, uint64_t delay_usec);
+void worker_stop(Operation *r);
+bool worker_cancels_for_off(const Host *h);
 
 /* moves.c */
 void moves_begin(World *w);
@@ -303,6 +376,7 @@ bool self_test(void);
 
 /* checks.c */
 const char *violation_name(Violation violation);
+void violate(Host *h, Violation violation, const char *why);
 void note_stop(Host *h);
 void note_release(Host *h);
 void note_answer(Host *h, StartResult result);
@@ -312,8 +386,16 @@ void check_step(Host *h, StartStep step);
 void check_lookup(Host *h);
 void check_attempt(Host *h, Call *call);
 void check_launch(Host *h);
-void check_wait(Host *h);
-void check_give_up(Host *h);
 void check_standby(Host *h);
 void check_reset(Host *h);
 void check_end(World *w);
+
+/* reply-checks.c */
+void note_wait_round(Operation *r);
+void note_wait_truths(Operation *r);
+void note_permit_end(Host *h);
+void note_guest(World *w);
+void check_wait_step(Operation *r);
+void check_meeting(Operation *r, MeetStep step);
+void check_reply_time(Operation *r, uint64_t delay_usec);
+void check_fenced(Operation *r);
