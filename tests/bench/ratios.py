@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """ratios.py TIMES [--json FILE]: prints the medians of a shell script's measurements, and their ratios. Each line of TIMES has a row's name,
-its goal or "inf" for none, "debian", "virsh" or "ours", and milliseconds or "inf" for a failure, separated by tabs. A row with the side
-"status" is compared with that instead of fence_virtd. Exits with 1 if a goal is missed."""
+its goal or "inf" for none, "debian", "virsh", "theirs" or "ours", and milliseconds or "inf" for a failure, separated by tabs. A row with the
+side "status" is compared with that instead of fence_virtd. "theirs" is the commit of --against. Exits with 1 if a goal is missed, or a row
+is slower than with that commit."""
 
 import argparse
 import collections
@@ -9,6 +10,8 @@ import json
 import math
 import sys
 from statistics import median
+
+import compare
 
 
 def describe(msec):
@@ -23,6 +26,7 @@ parser = argparse.ArgumentParser()
 parser.add_argument('times', type=argparse.FileType())
 parser.add_argument('--quick', action='store_true')
 parser.add_argument('--json', type=argparse.FileType('a'))
+parser.add_argument('--against')
 arguments = parser.parse_args()
 times = collections.defaultdict(lambda: collections.defaultdict(list))
 for line in arguments.times:
@@ -36,8 +40,11 @@ for (name, goal), sides in times.items():
     met = all(map(math.isfinite, sides['ours'])) and ours <= goal * reference
     missed |= not met
     verdict = f' (goal: <= {goal} x, {"met" if met else "MISSED"})' if math.isfinite(goal) else ''
+    change = compare.verdict(sides['theirs'], sides['ours'], 'ms') if len(sides.get('theirs', ())) > 1 else 'one round'
+    missed |= change == 'slower'
     print(f'{name}: {describe(ours)}, {other} {describe(reference)}: {ours / reference:.2f} x{verdict}' +
-          (f'; with fence_virsh {describe(medians["virsh"])}' if 'virsh' in medians else ''))
+          (f'; with fence_virsh {describe(medians["virsh"])}' if 'virsh' in medians else '') +
+          (f'; with {arguments.against} {describe(medians["theirs"])} (this tree: {change})' if 'theirs' in medians else ''))
     if arguments.json:
         print(json.dumps({'row': name, 'unit': 'ms', **{side: finite(msec) for side, msec in medians.items()}, 'ratio': finite(ours / reference),
                           'n': len(sides['ours']), 'goal': f'<= {goal} x', 'met': met}), file=arguments.json)
