@@ -243,6 +243,10 @@ bool callbacks_wait(Callbacks *callbacks, const RequestSpec *spec, const SentPac
 #define OTHERS_USEC (10 * USEC_PER_SEC)
 /* A host looks up the domain and calls back for each address, so the secondary ones are used only if no host has authenticated by then. */
 #define SECONDARY_DELAY_USEC (20 * USEC_PER_MSEC)
+/* An agent needs the port only until its host has called back, normally for milliseconds. When Pacemaker fences several nodes at once, each
+ * agent's pause adds to the time of the last. */
+#define PORT_POLL_USEC     (2 * USEC_PER_MSEC)
+#define PORT_HANDOVER_USEC (500 * USEC_PER_MSEC)
 
 static void group_address(const Options *o, Endpoint *ret) {
         /* parse_group() has checked o->group. */
@@ -262,10 +266,11 @@ static void group_address(const Options *o, Endpoint *ret) {
 
 /* Waits while another agent uses the port. The guest's firewall may block any other port. */
 static int listen_when_free(Callbacks *callbacks, const RequestSpec *spec, int family) {
+        uint64_t quick_until = now_monotonic() + PORT_HANDOVER_USEC;
         int r;
 
         while ((r = callbacks_listen(callbacks, family, (uint16_t) spec->options->port)) == -EADDRINUSE &&
-                wait_interval(IO_POLL_USEC, spec->deadline))
+                wait_interval(now_monotonic() < quick_until ? PORT_POLL_USEC : IO_POLL_USEC, spec->deadline))
                 log_debug("Port %u was in use; trying again", spec->options->port);
         return r;
 }
