@@ -6,7 +6,7 @@
 #   define_with_data_disk NAME     on kvm1. It boots from a local image, and has a shareable disk on the file server
 #   copy_to_kvm2 NAME              its definition, and its local image if it has one
 #   serve_on_both NAME...          as members with AllowAbsent=. The output of "add" is in $scratch/add-HOST
-#   ask HOST ACTION NAME [SECONDS]
+#   ask HOST ACTION NAME [SECONDS]; ask_by_node calls the agent as Pacemaker does with node_names=1
 . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 
 key=/etc/fence-virt/keys/web.key
@@ -40,4 +40,8 @@ serve_on_both() {
 
 ask() {
         host kvm1 fence_virt -T "$(address "$1")" -k $key -o "$2" -n "$3" -t "${4:-30}"
+}
+
+ask_by_node() {
+        printf '%s\n' "ipaddr=$(address "$1")" "key_file=$key" node_names=1 "action=$2" "nodename=$3" "timeout=${4:-30}" | host kvm1 fence_virt
 }

@@ -66,9 +66,13 @@ def deaths_without_record(entries):
             yield process, 'exited without an audit record'
 
 
+def is_interim(record):
+    """Pacemaker's reboot, or one whose start is slow, is answered with a record of the kill. A second one has the result of the start."""
+    return 'A later record' in record.get('reason', '')
+
+
 def follows_interim_record(entries, record):
-    """A reboot whose start is slow is answered early, with a record of the kill. A second one has the result of the start."""
-    return any('A later record' in other.get('reason', '') and abs(other['begin'] - record['begin']) < SAME_REQUEST and other['end'] < record['end']
+    return any(is_interim(other) and abs(other['begin'] - record['begin']) < SAME_REQUEST and other['end'] < record['end']
                for other in of(entries, 'record', guest=record['guest'], host=record['host'], action=record['action'], result='off-proven'))
 
 
@@ -127,12 +131,12 @@ def held_restart(entries, record):
 
 def is_cut_before_its_record(entries, request, cut):
     may_be_running = request['host'] in (cut['host'], '*') and request['begin'] < cut['begin'] < request['begin'] + OPERATION_TIMEOUT
-    return may_be_running and not any(record['begin'] > request['begin'] - MARGIN and record['end'] < cut['begin']
+    return may_be_running and not any(record['begin'] > request['begin'] - MARGIN and record['end'] < cut['begin'] and not is_interim(record)
                                       for record in of(entries, 'record', guest=request['guest'], host=cut['host'], action='reboot'))
 
 
 def restarts_across_power_loss(entries):
-    """A reboot stores its restart before it writes its record. If the host loses power in between, it starts the guest after its boot."""
+    """A reboot stores its restart before it records its result. If the host loses power in between, it starts the guest after its boot."""
     for op in of(entries, 'operation', name='cut_power'):
         for request in of(entries, 'request', action='reboot'):
             if is_cut_before_its_record(entries, request, op):

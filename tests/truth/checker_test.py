@@ -110,6 +110,9 @@ CASES = {
        for when, how, more, rules in [
            ('once', 'during its reboot', [request(10, 12, 'reboot', 255)], []),
            ('twice', 'during its reboot', [request(10, 12, 'reboot', 255), process(50, None)], ['starts without record']),
+           ('once', 'between the early reply to its reboot and the start', [request(10, 10.7, 'reboot', 0), INTERIM], []),
+           ('twice', 'between the early reply to its reboot and the start', [request(10, 10.7, 'reboot', 0), INTERIM, process(50, None)],
+            ['starts without record']),
            ('once', 'during its off', [request(10, 12, 'off', 255)], ['starts without record']),
            ('once', 'during a request to another host', [request(10, 12, 'reboot', 255, host='b')], ['starts without record']),
            ('once', 'that follows the record of its reboot',
@@ -182,6 +185,9 @@ CASES = {
         [op(13.9, 14.2, 'start', guest='vm'), process(14, 15), record(11, 14.5, 'on', 'already-on'), RESTART_IS_ENDED[-1]], ['deaths of next runs']),
     'a guest whose start by its administrator is ended by a later "off"': (
         [op(11.3, 14.2, 'start', guest='vm'), process(14, 15), record(11, 14.5, 'on', 'already-on'), RESTART_IS_ENDED[-1]], []),
+    'a reboot that is answered before its start': (REBOOTED + [request(10, 10.55, 'reboot', 0, by_node=True), {**INTERIM, 'end': 10.55}], []),
+    'a reboot that is answered before its kill': (
+        REBOOTED + [request(10, 10.2, 'reboot', 0, by_node=True), {**INTERIM, 'end': 10.2}], ['false fences']),
     'a slow reboot that has two records': (REBOOTED + [INTERIM], []),
     'a slow reboot, and another that claims the same kill': (REBOOTED + [{**INTERIM, 'begin': 9.8}], ['records without death']),
     'a guest that an "on" resumes': ([entry('image', 5, 10.8), process(10.2, None, incoming=True), record(10, 11, 'on', 'on')], []),

@@ -8,6 +8,7 @@ import threading
 import time
 
 from host_faults import delay_listeners, kill_all, restart_executor
+from product import HAS_NODE_NAMES
 from timeline import now
 
 ACTIONS = {'off': 6, 'reboot': 6, 'status': 3, 'on': 2}
@@ -18,6 +19,7 @@ P_KILL_ALL = 0.1                       # probability of killing executor and wor
 P_RESTART = 0.05                       # probability of restarting the executor at that moment instead
 KILL_WINDOW = 10                           # seconds after a request within which that may happen
 P_STALL = 0.15                         # probability that a request to kill a running guest times out while its worker is stalled
+P_BY_NODE = 0.5                        # probability that a reboot comes on standard input with node_names=1, and may be answered before its start
 MIGRATING_WEIGHT = 5                          # how much more often a migrating guest is the target
 HUNG_WEIGHT = 5                               # the same for a guest whose QEMU hangs
 MEAN_INTERVAL = 2                           # seconds between two requests of a client
@@ -38,23 +40,34 @@ def stall_worker(state, guest, seconds):
     time.sleep(0.1)
 
 
+def call_by_node(agent, *parameters):
+    """The command that calls the agent as Pacemaker calls a device with node_names=1. Each node has the name of its domain."""
+    program, *address = agent
+    return ['sh', '-c', 'printf "%s\\n" "$@" | "$0"', program, 'node_names=1', *(f'ipaddr={word}' for word in address[1:]), *parameters]
+
+
 def run_agent(state, agent, guest, action, timeout, **fields):
+    if 'by_node' in fields:
+        command = call_by_node(agent, f'key_file={state.key}', f'timeout={timeout}', f'action={action}', f'nodename={guest.name}')
+    else:
+        command = [*agent, '-k', state.key, '-t', str(timeout), '-o', action, '-H', fields.get('uuid', guest.name)]
     request = state.timeline.add('request', now(), None, guest=guest.name, action=action, timeout=timeout, **fields)
     with state.pending(request):
-        request['status'], output = state.client_host.run(*agent, '-k', state.key, '-t', str(timeout), '-o', action,
-                                                          '-H', fields.get('uuid', guest.name), seconds=timeout + 20)
+        request['status'], output = state.client_host.run(*command, seconds=timeout + 20)
         if request['status'] not in (0, 2):
             request['output'] = output.partition('\n')[0]
 
 
-def send_request(state, guest, action, timeout, host, stalled=False, by_uuid=False):
-    """Sends a request with our agent: to the host by TCP, or by multicast if host is None."""
+def send_request(state, guest, action, timeout, host, stalled=False, by_uuid=False, by_node=None):
+    """Sends a request with our agent: to the host by TCP, or by multicast if host is None. If by_node is None, chance decides."""
+    if by_node is None:
+        by_node = HAS_NODE_NAMES and action == 'reboot' and not by_uuid and state.by_node_rng.random() < P_BY_NODE
     agent = ['fence_virt', '-T', host.address] if host else ['fence_xvm']
     with contextlib.nullcontext() if host else state.callback_port:
         if stalled:
             stall_worker(state, guest, timeout + 1)
         run_agent(state, agent, guest, action, timeout, host=host.name if host else '*', **{'stalled': True} if stalled else {},
-                  **{'uuid': guest.uuid} if by_uuid else {})
+                  **{'uuid': guest.uuid} if by_uuid else {}, **{'by_node': True} if by_node else {})
 
 
 def fail_after_death(state, rng, guest, host, fault):

@@ -59,7 +59,8 @@ def describe(events):
     """Yields one line per event."""
     for event in events:
         yield f'{event["begin"] - events[0]["begin"]:6.2f} s  ' + ' '.join(
-            f'{name}={event[name]}' for name in ('kind', 'name', 'seed', 'by', 'action', 'timeout', 'guest', 'host', 'stalled') if name in event)
+            f'{name}={event[name]}' for name in ('kind', 'name', 'seed', 'by', 'action', 'timeout', 'guest', 'host', 'stalled', 'by_node')
+            if name in event)
 
 
 class Replayer:
@@ -97,7 +98,7 @@ class Replayer:
         elif event.get('by'):
             self.guest_clients.send_request(self.guests[event['by']], guest, event['action'], event['timeout'])
         elif not op:
-            send_request(self.state, guest, event['action'], event['timeout'], host, 'stalled' in event)
+            send_request(self.state, guest, event['action'], event['timeout'], host, 'stalled' in event, by_node='by_node' in event)
         elif not guest:
             self.state.do(op, host, event['seed'])
         elif op in admin_ops.possible(self.state, guest):

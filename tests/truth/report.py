@@ -9,6 +9,7 @@ import sys
 import checker
 import availability
 import power_rules
+from audit import is_interim
 from timeline import Indexed, describe, of, overlaps
 
 BEFORE = 8      # seconds of trace to show before a violation
@@ -110,6 +111,9 @@ def main(path, text=None):
     requests = of(entries, 'request')
     print(f'{len(requests)} requests, {sum(availability.succeeded(request) for request in requests)} succeeded. Longest observer gap: '
           f'{run_info["max_gap"]:.2f} s')
+    by_node = [request for request in requests if 'by_node' in request]
+    print(f'{len(by_node)} reboots by the name of a node, {sum(availability.succeeded(request) for request in by_node)} succeeded. '
+          f'{sum(map(is_interim, of(entries, "record")))} reboots were answered before their start')
     print(f'availability: {succeeded} of {expected} expected requests succeeded')
     print(f'violations: {counts(rule for rule, _, _ in found)}')
     for _, entry, _ in found:

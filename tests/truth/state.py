@@ -18,6 +18,7 @@ class SharedState:
 
     def __init__(self, seed, hosts, guests, client_host, key, observer, timeline, outsider=None):
         self.seed = seed
+        self.by_node_rng = random.Random(f'{seed} by node')     # its own, so that the other choices of a seed stay the same
         self.hosts, self.client_host, self.key, self.outsider = hosts, client_host, key, outsider
         self.guests = [guest for guest in guests if not guest.is_unrelated]
         self.unrelated = next((guest for guest in guests if guest.is_unrelated), None)

@@ -5,7 +5,7 @@ wall-clock seconds, as in the journals of all hosts; `end` is None while the ent
     run         seed, product, focus, homes, transient, filed, max_gap (longest time between two polls of the observer)
     request     guest, action, host ("*" for multicast), timeout, status; by: the requesting guest, if any
                 (status is None if that guest died before reporting it); stalled: its worker was held up beyond the timeout;
-                uuid: it named the guest by that; output: the agent's, after a failure
+                uuid: it named the guest by that; by_node: it came as Pacemaker's with node_names=1; output: the agent's, after a failure
     operation   name, guest or host, status, output: an admin operation or a fault; at: the host of an operation on a guest, if known
     down        host: it has been fenced or confirmed down, or is in maintenance; left: when its outage began; output of the confirmation
     power-loss  host: it loses power or shuts down
