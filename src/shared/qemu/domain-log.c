@@ -74,6 +74,7 @@ static LogInstance read_instance(const char *log, const char *start, const char 
                 .is_incoming = memmem(begin, (size_t) (end - begin), INCOMING_LINE, strlen(INCOMING_LINE)),
                 .stop = find_stop(begin, end),
                 .start_usec = time_of_line(log, start),
+                .stop_usec = time_of_line(log, find_last(begin, end, STOP_LINE)),
                 .saved_usec = time_of_line(log, find_last(begin, end, STOP_LINE "saved\n")),
                 .migration_usec = time_of_line(log, find_last(begin, end, MIGRATION_LINE)) };
 
@@ -94,14 +95,13 @@ LogInstance log_last_instance(const char *log, size_t size) {
         return instance;
 }
 
-static LogInstance skip_failed_starts(const char *log, size_t size, bool also_incoming) {
+LogInstance log_last_guest(const char *log, size_t size) {
         enum { FAILED_BOOTS_MAX = 64 }; /* each costs a pass over the log */
 
         for (unsigned n = 0;; n++) {
                 const LogInstance instance = log_last_instance(log, size);
                 bool has_failed_to_boot = instance.stop == LOG_STOP_FAILED && instance.start_usec > 0 &&
-                                          (also_incoming || !instance.is_incoming) &&
-                                          instance.migration_usec == 0;
+                                          !instance.is_incoming && instance.migration_usec == 0;
 
                 if (!has_failed_to_boot || n == FAILED_BOOTS_MAX)
                         return instance;
@@ -111,15 +111,32 @@ static LogInstance skip_failed_starts(const char *log, size_t size, bool also_in
         }
 }
 
-LogInstance log_last_guest(const char *log, size_t size) {
-        return skip_failed_starts(log, size, false);
+/* A restore that was killed while it loaded its memory is logged like one that has run for a year. */
+static bool may_not_have_run(const LogInstance *instance) {
+        if (instance->migration_usec > 0)
+                return false;
+        return instance->stop == LOG_STOP_FAILED ||
+               (instance->is_incoming &&
+                       (instance->stop == LOG_STOP_KILLED || instance->stop == LOG_STOP_NONE));
 }
 
 uint64_t log_last_save(const char *log, size_t size, const char *uuid) {
-        const LogInstance instance = skip_failed_starts(log, size, true);
+        const char *end = log + size, *start = NULL;
+        uint64_t saved_usec = 0;
 
-        /* The UUID is logged at the start, which may have been rotated away. */
-        return !instance.uuid[0] || uuid_equal(instance.uuid, uuid) ? instance.saved_usec : 0;
+        do {
+                const char *from = start ? start + 1 : log;
+                const char *next = memmem(from, (size_t) (end - from), START_LINE, strlen(START_LINE));
+                const LogInstance instance = read_instance(log, start, next ?: end);
+
+                /* The UUID is logged at the start, which may have been rotated away. */
+                if (!may_not_have_run(&instance))
+                        saved_usec = !instance.uuid[0] || uuid_equal(instance.uuid, uuid)
+                                             ? instance.saved_usec
+                                             : 0;
+                start = next;
+        } while (start);
+        return saved_usec;
 }
 
 bool log_shows_mistaken_kill(const char *log, size_t size, pid_t daemon) {
