@@ -123,17 +123,15 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 
 *Concurrent start*
 	After a reboot request, kvm1 restarts web2. If you start web2 on kvm2 at that moment, the guest runs twice. Connected hosts normally
-	refuse the second start. They can miss it if libvirt or a slow hook script delays the first start after fence-virt's last check.
+	refuse the second start. They can miss it if libvirt delays the first start after fence-virt's last check.
 
 	If kvm1 is not connected to kvm2, it cannot see a start there at all. Starting web2 on kvm2 is then also unsafe:
 
 	- for five seconds after an _off_ request, because an _on_ request can still start web2 on kvm1;
 	- for 30 seconds after a fence that killed web2 but timed out in the agent, because kvm1 answers the agent's next attempt with "off",
 	  even if web2 runs on kvm2 by then;
-	- while a fence waits for a QEMU that hangs on its storage;
-	- while a hook script of yours that runs after _50-fence-virt_ delays the restart of web2, even if kvm1 has replied.
+	- while a fence waits for a QEMU that hangs on its storage.
 
-	On every host, give your scripts in _/etc/libvirt/hooks/qemu.d_ names that sort before _50-fence-virt_ if they wait for anything, such as storage.
 	Do not start web2 until Pacemaker has reported the fence as successful. You can then start web2 on kvm1. Before you start it on kvm2 instead:
 
 	. If the two hosts are not connected, wait 30 seconds after that report, for _off_ as for _reboot_.
@@ -175,7 +173,8 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	It does not refuse:
 
 	- a snapshot with memory, or an image that you resume on purpose with *fence-virtctl gate resume*;
-	- an image of *virsh save* if the guest has run since that save, was saved on another host, or if the guest's log no longer shows the save;
+	- an image of *virsh save* if the guest has since been booted, shut down or migrated away, if it was saved on another host, or if its
+	  log no longer shows the save;
 	- an image that seems newer than the fence, because the time of the file or the clock is wrong;
 	- any image, if the host has crashed before it could store the time of the fence.
 

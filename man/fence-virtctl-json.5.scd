@@ -363,6 +363,9 @@ Where an entry has several IDs, semicolons separate their meanings, in the same 
 *hook-inactive*
 	libvirt does not run the hook
 
+*hook-not-last*
+	libvirt runs a script of yours after the hook; see *fence-virt-hook*(8)
+
 *gate-closed*, *states-not-saved*
 	the start gate is closed; host states cannot be stored
 

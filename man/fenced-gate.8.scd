@@ -170,9 +170,7 @@ When libvirt is about to launch QEMU, it calls its hook scripts with the operati
 is still allowed, and refuses the launch if it is not. For a guest with shared disks, the request must still be open. If the start has relied on
 _OnlyHost=yes_ instead, that setting must still be in the configuration; removing it counts even before a reload.
 
-libvirt runs the scripts in _/etc/libvirt/hooks/qemu.d_ in the order of their names. A script that runs after _50-fence-virt_ delays the launch
-after this last check, possibly until after the reply. If a script of yours can be slow in the operation _start_, give it an earlier name, such as
-_40-storage_.
+Your own hook scripts run before this check, so a slow one cannot launch the guest after the reply; see *fence-virt-hook*(8).
 
 The last check needs a record in _/run/fence-virt-hook/held_. _fence-virt-exec.service_ cannot write the record if that directory is missing or has
 the wrong mode, or while an upgrade from release 0.3.0 or earlier is being installed. Requests then end as follows:

@@ -2,6 +2,7 @@
 # For Fedora and the RHEL family; docs/platforms.md says what has been tested. It uses only rpm's own macros, so that tools/package can
 # build it on Debian. Those distributions have a package fence-virt, the agent that fence-virt-agent replaces.
 %global programs %{_libexecdir}/fence-virt
+%global hooks %{_sysconfdir}/libvirt/hooks
 
 Name:           fence-virt-host
 Version:        0.7.0
@@ -33,6 +34,7 @@ BuildRequires:  selinux-policy-devel
 
 Requires:       diffutils
 Requires:       findutils
+Requires:       grep
 Requires:       systemd >= 252
 Requires:       util-linux
 Requires:       (fence-virt-selinux = %{version}-%{release} if selinux-policy-targeted)
@@ -101,6 +103,8 @@ ninja -C build %{?_smp_mflags}
 
 %install
 DESTDIR=%{buildroot} meson install -C build --no-rebuild
+# The scriptlets manage this link; see src/hook/hook-link.
+rm %{buildroot}%{hooks}/qemu.d/z~fence-virt %{buildroot}%{_sbindir}/fence-virt-hook-wrapper-last
 # Whatever no other package claims belongs to the host's, with the directories that are named after the project.
 (cd %{buildroot} && find . ! -type d -o -path '*fence-virt*') | sed 's/^[.]//' | while read -r path; do
         case $path in
@@ -124,10 +128,15 @@ build/src/agent/fence_virt -o metadata >/dev/null
 
 # The preset leaves all units disabled: the administrator chooses the listeners.
 %post
+%{programs}/hook-link last %{hooks} %{_sbindir}/fence-virt-hook-wrapper
 systemd-sysusers fence-virt.conf || :
 systemd-tmpfiles --create fence-virt.conf || :
 %{programs}/restart-units ||
         echo "Failed to restart fence-virt. See fence-virtctl, then run %{programs}/restart-units." >&2
+
+# Before a downgrade. These releases install their link under the earlier name, and libvirt would call it beside ours.
+%triggerprein -- fence-virt-host <= 0.7.0
+[ ! -x %{programs}/hook-link ] || %{programs}/hook-link early %{hooks}
 
 %preun
 # After an upgrade, the files are already those of the other release.
@@ -154,6 +163,7 @@ if [ "$1" = 0 ]; then
                 fence-virt-listen@serial.socket fence-virt-listen@tcp.socket fence-virt-listen@vsock.socket fence-virt-metrics.timer || :
         [ ! -d /run/systemd/system ] ||
                 systemctl stop fence-virt.target fence-virt-cluster.socket fence-virt-metrics.timer fence-virt-seen.service || :
+        %{programs}/hook-link remove %{hooks} || :
 fi
 
 %postun
@@ -181,6 +191,7 @@ fi
 
 %files -f host.files
 %license LICENSES/LGPL-2.1-or-later.txt
+%ghost %attr(0777, root, root) %{hooks}/qemu.d/50-fence-virt
 %ghost %dir %attr(0755, root, root) %{_sysconfdir}/fence-virt
 %ghost %dir %attr(0755, root, root) /var/lib/fence-virtctl
 %ghost %attr(0644, root, root) /var/lib/fence-virt-sockets

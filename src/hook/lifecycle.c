@@ -176,8 +176,18 @@ static const char *why_on_other_host(const char *name, const char *uuid, StopKin
         return NULL;
 }
 
+/* The site's scripts run before ours, and the guest may have been started on another host meanwhile. libvirt logs the stop before it calls
+ * any of them. 0 if the log has no stop of this instance. */
+static uint64_t age_of_stop(const char *name, const char *uuid) {
+        uint64_t stop_usec = read_log(name).stop_usec, now_usec = clock_usec(CLOCK_REALTIME);
+
+        if (stop_usec == 0 || stop_usec > now_usec)
+                return 0;
+        return now_usec - stop_usec < held_instance_age(uuid, name) ? now_usec - stop_usec : 0;
+}
+
 /* why: from why_on_other_host(). */
-static int write_stop_markers(const char *uuid, StopKind stop, const char *why) {
+static int write_stop_markers(const char *name, const char *uuid, StopKind stop, const char *why) {
         int r = 0;
 
         if (why) {
@@ -193,7 +203,7 @@ static int write_stop_markers(const char *uuid, StopKind stop, const char *why) 
         r = migration_marker_remove(uuid, MARKER_SPLIT_BRAIN);
         if (r < 0 || (stop != STOP_HERE && stop != STOP_MIGRATED))
                 return r;
-        return migration_marker_write_stop(uuid, HOOK_SCRIPT_PATH);
+        return migration_marker_write_stop(uuid, HOOK_SCRIPT_PATH, age_of_stop(name, uuid));
 }
 
 static bool was_killed_by_mistake(const char *name) {
@@ -221,7 +231,7 @@ int lifecycle_stopped(const char *name, const char *uuid) {
         uint64_t prepared_usec = job_instance_time(uuid);
 
         job_instance_forget(uuid);
-        int r = write_stop_markers(uuid, stop, why);
+        int r = write_stop_markers(name, uuid, stop, why);
         /* A start that has failed early leaves the previous instance at the end of the log. */
         if (r >= 0)
                 record_watched(name, uuid, stop == STOP_BEFORE_START ? prepared_usec : 0);

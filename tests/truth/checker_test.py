@@ -222,7 +222,7 @@ FENCED_ELSEWHERE = [process(6, 10.5, host='b'), heartbeat(7, 10.4, 'old'), reque
 RESUMES = [process(19, None, incoming=True), heartbeat(20, 30, 'older')]
 BOOTS = [op(18.9, 19.5, 'start', guest='vm'), process(19, None), heartbeat(20, 30, 'new')]
 UNRELATED = [entry('unrelated', 0, None)]
-REFUSAL = 'error: Hook script execution failed: internal error: Child process (/etc/libvirt/hooks/qemu.d/50-fence-virt vm prepare begin -) '
+REFUSAL = 'error: Hook script execution failed: internal error: Child process (/etc/libvirt/hooks/qemu.d/z~fence-virt vm prepare begin -) '
 REFUSED = op(5, 6, 'start', guest='vm', status=1, output=REFUSAL + 'unexpected exit status 1: fence-virt: the start gate is closed')
 STALE, HARM = ['stale memory'], ['harm to unrelated']
 

@@ -17,7 +17,7 @@ from topology import Host
 
 SOCKET = f'fence-virt-{NAME}.socket'
 ENABLED = SOCKET, 'fence-virt-listen@serial.socket'
-HOOKS = 'etc/libvirt/hooks/qemu.d/50-fence-virt etc/libvirt/hooks/daemon.d/50-fence-virt'
+HOOKS = 'etc/libvirt/hooks/qemu.d/z~fence-virt etc/libvirt/hooks/daemon.d/50-fence-virt'
 # What a new installation lacks. It gets the keys from a backup.
 MACHINE_STATE = '/var/lib/fence-virt/*', '/var/lib/fence-virt-*/*', '/var/lib/corosync/*', '/var/log/libvirt/qemu/*', \
     '/etc/libvirt/qemu/*.xml', '/var/lib/libvirt/qemu/save/*', '/var/lib/libvirt/qemu/snapshot/*', '/etc/systemd/system/*.wants/fence-virt*'

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Slow libvirt hooks of the site. tests/truth/run installs the script slow-hook twice, so that libvirt calls it before and after ours."""
+"""Slow libvirt hooks of the site. tests/truth/run installs the script slow-hook twice, in both places where libvirt looks."""
 
 import contextlib
 import time

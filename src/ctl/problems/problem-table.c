@@ -364,6 +364,9 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 .cause =
                         "the running libvirt daemon has not called the hook since that was installed or changed",
                 .cure = "reload libvirt. Domains keep running", .commands = RELOAD_LIBVIRT },
+        [PROBLEM_HOOK_NOT_LAST] = { "hook-not-last", WARN(NONE), "the hook script {subject} can delay the launch of a guest until after its fence",
+                "libvirt runs it after " HOOK_SCRIPT_PATH ", which makes the last check before a launch",
+                "while no guest starts, stops or migrates, give it a name that begins with a digit" },
 
         /* Groups and transports */
         [PROBLEM_GROUP_WITHOUT_REBOOT] = { "group-without-reboot", WARN(REQUEST), "group {subject} does not allow reboot",

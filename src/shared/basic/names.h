@@ -50,8 +50,9 @@
 #define HOST_ID_APPLICATION "5f2c810b7d6e4a319c551e40b392d768"
 
 /* Namespace of our element in a domain's metadata. */
-#define METADATA_URI            "https://fence-virt.org/xmlns/libvirt/1"
-#define HOOK_SCRIPT_PATH        LIBVIRT_CONFDIR "/hooks/qemu.d/50-fence-virt"
+#define METADATA_URI "https://fence-virt.org/xmlns/libvirt/1"
+/* libvirt sorts its scripts with strcmp(), so this one follows every name of ASCII letters, digits and dashes. */
+#define HOOK_SCRIPT_PATH        LIBVIRT_CONFDIR "/hooks/qemu.d/z~fence-virt"
 #define HOOK_DAEMON_SCRIPT_PATH LIBVIRT_CONFDIR "/hooks/daemon.d/50-fence-virt"
 #define HOOK_PROGRAM_PATH       SBINDIR "/fence-virt-hook"
 

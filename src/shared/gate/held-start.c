@@ -311,7 +311,7 @@ void held_note_instance(const char *uuid, const char *name, bool is_ours) {
                 return;
         note_start(uuid);
         note_start(name_file(name, file));
-        /* A later hook can still fail the start, so the service removes its own record. */
+        /* A script of the site can still fail the start, so the service removes its own record. */
         if (is_ours)
                 return;
         (void) held_remove(uuid);

@@ -2,6 +2,7 @@
 
 #include "qemu/hook-state.h"
 #include "basic/file-io.h"
+#include "basic/utf8.h"
 #include "qemu/domain-files.h"
 #include "qemu/procfs.h"
 #include "state/files.h"
@@ -17,7 +18,7 @@
 
 enum {
         CONTEXT_SIZE = 4096,
-        REPORT_SIZE = 32 + HOOK_FINGERPRINT_SIZE,
+        REPORT_SIZE = 32 + HOOK_FINGERPRINT_SIZE + NAME_MAX,
         FINGERPRINT_LEVELS = 3, /* hooks/qemu.d/script */
         DIRECTORY_LEVELS = 3, /* libvirt/hooks/qemu.d */
         ATTEMPTS_MAX = 3,
@@ -270,20 +271,39 @@ HookState hook_state(const HookPaths *paths) {
         return HOOK_NOT_LOADED;
 }
 
+/* The last one, in libvirt's order. */
+static void find_later_script(const char *script, char ret[static NAME_MAX + 1]) {
+        const char *own = strrchr(script, '/') + 1;
+        char path[PATH_MAX];
+
+        (void) snprintf(path, sizeof(path), "%.*s", (int) (own - script), script);
+        _cleanup_(closedirp) DIR *dir = opendir(path);
+        for (const struct dirent *entry; dir && (entry = readdir(dir));) {
+                if (strcmp(entry->d_name, ret[0] ? ret : own) <= 0)
+                        continue;
+                (void) snprintf(path, sizeof(path), "%.*s%s", (int) (own - script), script, entry->d_name);
+                if (file_state(path) == HOOK_ACTIVE)
+                        (void) snprintf(ret, NAME_MAX + 1, "%s", entry->d_name);
+        }
+        utf8_make_printable(ret, strlen(ret));
+}
+
 HookReport hook_report_make(const HookPaths *paths) {
         HookReport report = { .state = hook_state(paths) };
 
         if (report.state == HOOK_ACTIVE && hook_fingerprint(paths->script, report.fingerprint) < 0)
                 report.state = HOOK_MISSING;
+        if (report.state == HOOK_ACTIVE)
+                find_later_script(paths->script, report.later_script);
         return report;
 }
 
-/* One line: the state, then the fingerprint, which begins with a space. */
+/* One line: the state, then the fingerprint, which begins with a space. The name of a later script follows that line. */
 int hook_report_write(StateDir dir, const HookReport *report) {
         char text[REPORT_SIZE];
 
-        (void) snprintf(
-                text, sizeof(text), "%s%s\n", hook_state_to_string(report->state), report->fingerprint);
+        (void) snprintf(text, sizeof(text), "%s%s\n%s", hook_state_to_string(report->state),
+                report->fingerprint, report->later_script);
         return update_file(dir, HOOK_REPORT_NAME, text, strlen(text));
 }
 
@@ -298,6 +318,7 @@ HookReport hook_report_read(StateDir dir) {
         if (rest[n] != '\n' || n >= sizeof(report.fingerprint))
                 return report;
         memcpy(report.fingerprint, rest, n);
+        COPY_STRING(report.later_script, rest + n + 1);
         *rest = '\0';
         report.state = hook_state_from_string(text);
         return report.state == HOOK_ACTIVE ? report : (HookReport){ .state = report.state };

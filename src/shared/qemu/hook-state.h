@@ -10,6 +10,7 @@
 
 #include "state/directories.h"
 
+#include <limits.h>
 #include <sys/types.h>
 
 #define HOOK_WATCH_UNIT  "fence-virt-hook-watch.service"
@@ -62,6 +63,8 @@ int hook_fingerprint(const char *script, char ret[static HOOK_FINGERPRINT_SIZE])
 typedef struct HookReport {
         HookState state;
         char fingerprint[HOOK_FINGERPRINT_SIZE]; /* "" unless the state is HOOK_ACTIVE */
+        /* In that state, a script that libvirt runs after ours, or "". It can delay a launch after the hook's last check. */
+        char later_script[NAME_MAX + 1];
 } HookReport;
 
 HookReport hook_report_make(const HookPaths *paths);

@@ -72,13 +72,15 @@ int migration_marker_stamp(const char *uuid, char ret[static MARKER_STAMP_SIZE])
         return 0;
 }
 
-int migration_marker_write_stop(const char *uuid, const char *script) {
+int migration_marker_write_stop(const char *uuid, const char *script, uint64_t age_usec) {
         char record[RECORD_SIZE], hook[HOOK_FINGERPRINT_SIZE];
+        uint64_t now_usec = now_boottime();
         int r = hook_fingerprint(script, hook);
 
         if (r < 0)
                 return r;
-        (void) snprintf(record, sizeof(record), "%" PRIu64 "%s\n", now_boottime(), hook);
+        (void) snprintf(record, sizeof(record), "%" PRIu64 "%s\n",
+                age_usec < now_usec ? now_usec - age_usec : 1, hook);
         return state_write(DIR_STOPPED, uuid, record, 0);
 }
 

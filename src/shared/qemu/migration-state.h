@@ -48,8 +48,8 @@ typedef enum MigrationMarker {
 
 /* For the hook. text: one line. Not for MARKER_STOPPED. */
 int migration_marker_write(const char *uuid, MigrationMarker marker, const char *text);
-/* Writes MARKER_STOPPED. script: what libvirt runs for each domain. */
-int migration_marker_write_stop(const char *uuid, const char *script);
+/* Writes MARKER_STOPPED. script: what libvirt runs for each domain. age_usec: how long ago the domain stopped. */
+int migration_marker_write_stop(const char *uuid, const char *script, uint64_t age_usec);
 int migration_marker_remove(const char *uuid, MigrationMarker markers);
 
 /* Records that a migration marker is stale. The hook cannot tell a completed outgoing migration from a domain killed

@@ -286,6 +286,7 @@ FINDS(a_log_is_missing, PROBLEM_NEEDS_LIBVIRT, WARNS, "virtlogd", read_files(web
 FINDS(a_member_of_independent_hosts_is_off, PROBLEM_SHARED_STORAGE_ALLOW_ABSENT, FAILS, "virsh start --domain web2",
         write_group("web", "Members=web1 web2\nAllowAbsent=web1 web2"); refuse(web2, MEMBER_CAUSE_SHARED_STORAGE))
 FINDS(the_hook_is_missing, PROBLEM_HOOK_INACTIVE_MISSING, LIMITS, "reinstall", f->hook = HOOK_MISSING)
+FINDS(a_script_runs_after_the_hook, PROBLEM_HOOK_NOT_LAST, WARNS, "begins with a digit", COPY_STRING(f->later_hook_script, "~late"))
 FINDS(the_hook_is_not_watched, PROBLEM_HOOK_INACTIVE, LIMITS, "does not report", f->hook = HOOK_UNKNOWN)
 FINDS(the_only_host_needs_the_hook_too, PROBLEM_HOOK_INACTIVE_NOT_LOADED, LIMITS, "reload libvirt", f->hook = HOOK_NOT_LOADED; fixture.settings.only_host = true)
 FINDS_NOTHING(a_remote_libvirt_needs_no_hook, static char *remote[] = { (char *) "qemu+ssh://kvm2/system", NULL }; fixture.settings.uris = remote; f->hook = HOOK_MISSING)

@@ -216,6 +216,25 @@ Test(hook_state, every_user_can_read_the_report) {
         }
 }
 
+static HookReport publish(void) {
+        const HookReport made = hook_report_make(&paths);
+
+        cr_assert_eq(hook_report_write(DIR_HOOK_RUN, &made), 0);
+        return hook_report_read(DIR_HOOK_RUN);
+}
+
+Test(hook_state, the_report_names_a_script_that_runs_after_ours) {
+        scratch_write("libvirt/hooks/qemu.d/40", "", 0, 0755);
+        scratch_write("libvirt/hooks/qemu.d/README", "", 0, 0644);
+        scratch_mkdir("libvirt/hooks/qemu.d/old");
+        cr_expect_str_empty(publish().later_script);
+
+        scratch_write("libvirt/hooks/qemu.d/60", "", 0, 0755);
+        const HookReport report = publish();
+        cr_expect_str_eq(report.later_script, "60");
+        cr_expect_eq(report.state, HOOK_ACTIVE);
+}
+
 Test(hook_state, a_missing_or_malformed_report_proves_nothing) {
         static const char *const texts[] = { "", "\n", "active", "active 1:2:3", "actively\n", " active\n" };
         char text[sizeof("active \n") + HOOK_FINGERPRINT_SIZE];

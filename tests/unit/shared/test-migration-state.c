@@ -83,7 +83,7 @@ static void expect(const char *what, MigrationState want, bool timed) {
 }
 
 Test(migration_state, markers_prove_nothing_unless_the_hook_is_reported_active) {
-        cr_assert_eq(migration_marker_write_stop(UUID, script), 0);
+        cr_assert_eq(migration_marker_write_stop(UUID, script, 0), 0);
         expect("active", MIGRATION_STOPPED_HERE, true);
         cr_expect_not(migration_state_has_migrated(UUID));
         cr_assert_eq(hook_report_write(DIR_HOOK_RUN, &(HookReport){ HOOK_NOT_LOADED }), 0);
@@ -114,7 +114,7 @@ Test(migration_state, markers_combine_to_one_state) {
                 for (size_t j = 0; j < ELEMENTSOF(each); j++)
                         if (table[i].markers & each[j])
                                 cr_assert_eq(each[j] == MARKER_STOPPED
-                                                     ? migration_marker_write_stop(UUID, script)
+                                                     ? migration_marker_write_stop(UUID, script, 0)
                                                      : migration_marker_write(UUID, each[j], "why"),
                                         0);
                 (void) snprintf(what, sizeof(what), "row %zu", i);
@@ -145,7 +145,7 @@ Test(migration_state, the_migrated_marker_is_permanent) {
 Test(migration_state, a_stop_marker_records_the_time) {
         uint64_t before = now_boottime(), usec = 0;
 
-        cr_assert_eq(migration_marker_write_stop(UUID, script), 0);
+        cr_assert_eq(migration_marker_write_stop(UUID, script, 0), 0);
         cr_assert_eq(migration_state_read(UUID, &usec), MIGRATION_STOPPED_HERE);
         cr_expect_geq(usec, before);
         cr_expect_leq(usec, now_boottime());
@@ -196,7 +196,7 @@ Test(migration_state, a_stop_marker_is_invalid_after_the_hook_has_changed) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
-                cr_assert_eq(migration_marker_write_stop(UUID, script), 0);
+                cr_assert_eq(migration_marker_write_stop(UUID, script, 0), 0);
                 expect("untouched", MIGRATION_STOPPED_HERE, true);
                 /* file timestamps have the resolution of a kernel tick */
                 for (uint64_t t = now_boottime(); now_boottime() < t + 20 * USEC_PER_MSEC;)
@@ -205,14 +205,14 @@ Test(migration_state, a_stop_marker_is_invalid_after_the_hook_has_changed) {
                 update_report();
                 expect(table[i].what, MIGRATION_UNKNOWN, false);
         }
-        cr_expect_eq(migration_marker_write_stop(UUID, script), -ENOENT, "a stop marker needs the hook");
+        cr_expect_eq(migration_marker_write_stop(UUID, script, 0), -ENOENT, "a stop marker needs the hook");
 }
 
 Test(migration_state, a_malformed_stop_marker_is_ignored) {
         char path[256], record[512] = {}, changed[600];
         int fd;
 
-        cr_assert_eq(migration_marker_write_stop(UUID, script), 0);
+        cr_assert_eq(migration_marker_write_stop(UUID, script, 0), 0);
         (void) snprintf(path, sizeof(path), "%s/ended/" UUID, run);
         fd = open(path, O_RDONLY | O_CLOEXEC);
         cr_assert_gt(read(fd, record, sizeof(record) - 1), 0);
@@ -241,7 +241,7 @@ Test(migration_state, restrictive_markers_hold_on_io_errors) {
         cr_assert_eq(getrlimit(RLIMIT_FSIZE, &before), 0);
         cr_assert_eq(setrlimit(RLIMIT_FSIZE, &nothing), 0);
         cr_expect_eq(migration_marker_write(UUID, MARKER_OTHER_HOST | MARKER_DURABLE, "why"), 0);
-        cr_expect_lt(migration_marker_write_stop(UUID, script), 0);
+        cr_expect_lt(migration_marker_write_stop(UUID, script, 0), 0);
         cr_assert_eq(setrlimit(RLIMIT_FSIZE, &before), 0);
         expect("nothing can be written", MIGRATION_OTHER_HOST, false);
 
@@ -258,7 +258,7 @@ Test(migration_state, markers_are_world_readable_and_owner_writable) {
 
         cr_assert_eq(migration_marker_write(UUID, MARKER_OTHER_HOST | MARKER_DURABLE, "why"), 0);
         cr_assert_eq(migration_marker_write(UUID, MARKER_SPLIT_BRAIN, "why"), 0);
-        cr_assert_eq(migration_marker_write_stop(UUID, script), 0);
+        cr_assert_eq(migration_marker_write_stop(UUID, script, 0), 0);
         for (size_t i = 0; i < ELEMENTSOF(directories); i++) {
                 cr_assert_eq(stat(in_directory(directories[i]), &st), 0, "%s", directories[i]);
                 cr_expect_eq(st.st_mode & 07777, 0755);

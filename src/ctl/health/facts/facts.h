@@ -175,6 +175,7 @@ typedef struct HostFacts { /* NOLINT(clang-analyzer-optin.performance.Padding): 
         SeenRequest *requests; /* the newest first */
         size_t n_requests;
         HookState hook; /* by its report */
+        char later_hook_script[NAME_MAX + 1]; /* or "" */
         StartRecord *starts; /* those that are held or were dropped */
         size_t n_starts;
         BadDirectory *bad_directories;

@@ -6,6 +6,8 @@
 
 /* With several hosts, the executor reports it. The executor also starts the service that watches the hook. */
 void judge_hook(const HostFacts *f, const HealthMember *members, Problems *out) {
+        if (f->later_hook_script[0] && facts_need_starter(f))
+                problem_add(out, PROBLEM_HOOK_NOT_LAST, f->later_hook_script);
         if (f->hook == HOOK_ACTIVE || !facts_have_answer(f) || !facts_need_starter(f) ||
                 executor_find_finding(&f->executor, PROBLEM_HOOK_INACTIVE, NULL))
                 return;

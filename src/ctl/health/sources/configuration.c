@@ -106,8 +106,11 @@ static uint64_t find_last_change(const GroupFiles *groups) {
 }
 
 void gather_host_files(Gathering *g) {
+        const HookReport hook = hook_report_read(DIR_HOOK_RUN);
+
         g->facts.configuration.changed_usec = find_last_change(&g->facts.configuration.groups);
-        g->facts.hook = hook_report_read(DIR_HOOK_RUN).state;
+        g->facts.hook = hook.state;
+        COPY_STRING(g->facts.later_hook_script, hook.later_script);
         read_channels_conf(g);
         read_password_files(g);
         read_power_hosts(g);
