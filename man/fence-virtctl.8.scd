@@ -447,7 +447,8 @@ in doubt.
 
 *gate* cancel _DOMAIN_
 	Drop the held start that *gate* lists under this name or UUID, or the warning about a dropped one. The domain's autostart setting stays.
-	If libvirt is already about to launch QEMU, the guest still starts, so check *virsh list* afterwards.
+	If libvirt is at work on that start, the command waits up to three seconds for the result. It fails if libvirt has launched QEMU or may
+	still do so, and then names the command that stops or shows the guest. In either case the host makes no further attempt.
 
 *gate* open [--force]
 	Open the gate without the other hosts. *A host that treats this one as down then reports its running guests as off*, so

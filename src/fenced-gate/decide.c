@@ -3,10 +3,13 @@
 /* Executes what an operator decides about a domain that the gate holds back: fence-virtctl gate boot|resume|cancel. */
 
 #include "basic/log.h"
+#include "basic/wait.h"
 #include "gate/held-start.h"
 #include "gate/inventory-text.h"
 #include "gate/start-lock.h"
 #include "images.h"
+#include "qemu/domain-lock.h"
+#include "qemu/hook-state.h"
 #include "state/files.h"
 #include "verbs.h"
 
@@ -159,6 +162,49 @@ int gate_resume_domain(const char *name) {
         return r;
 }
 
+/* Far longer than the hook takes from its last check to its exit. */
+#define CANCEL_WAIT_USEC (3 * USEC_PER_SEC)
+#define CANCEL_POLL_USEC (50 * USEC_PER_MSEC)
+
+static bool has_qemu(const QemuDomain *qemu) {
+        _cleanup_close_ int pidfd = qemu_pidfd_open(qemu, &(pid_t){ 0 });
+
+        return pidfd >= 0;
+}
+
+/* For a start that libvirt has been asked for: true if the hook's last check is still to come. */
+static bool hook_will_check(const QemuDomain *qemu) {
+        const HookReport hook = hook_report_read(DIR_HOOK_RUN);
+        char job[sizeof(HOOK_JOB_PREFIX) + DOMAIN_UUID_SIZE];
+
+        (void) snprintf(job, sizeof(job), HOOK_JOB_PREFIX "%.36s", qemu->uuid);
+        return hook.state == HOOK_ACTIVE &&
+               (state_time(DIR_HOOK_RUN, job) == 0 ||
+                       (!hook.later_script[0] && qemu_waits_for_hook(qemu, HOOKS_BEFORE_START)));
+}
+
+/* After the removal of the record, which makes the hook refuse an attempt unless it has admitted that already. The facts are read in the
+ * order of a start. */
+static int check_not_launched(const HeldStart *held, const char *name) {
+        const QemuDomain qemu = qemu_domain(held->name, held->uuid);
+        uint64_t deadline_usec = now_monotonic() + CANCEL_WAIT_USEC;
+        bool was_attempted = start_lease_read(DIR_LEASES, held->uuid).exists, is_attempted = was_attempted;
+
+        while (is_attempted && !has_qemu(&qemu) && wait_interval(CANCEL_POLL_USEC, deadline_usec))
+                is_attempted = start_lease_read(DIR_LEASES, held->uuid).exists;
+        bool may_launch = is_attempted && !hook_will_check(&qemu);
+        /* Any other QEMU is the fenced one, which may hang on its storage. */
+        if ((was_attempted || held_instance_age(held->uuid, held->name) < held_age(held)) && has_qemu(&qemu))
+                return log_error_errno(EALREADY,
+                        "It is too late to cancel the start, because libvirt has launched %s. To stop it, run: virsh destroy %s",
+                        name, held->uuid);
+        if (may_launch)
+                return log_error_errno(EINPROGRESS,
+                        "libvirt is starting %s, and may still launch it. No further attempt follows. For the result, run: virsh domstate %s",
+                        name, held->uuid);
+        return 0;
+}
+
 int gate_cancel_start(const char *name) {
         Search search = { name };
 
@@ -169,6 +215,8 @@ int gate_cancel_start(const char *name) {
         int r = held_remove(search.found.uuid);
         if (r < 0)
                 return log_error_errno(r, "Failed to cancel the start of %s: %m", name);
-        log_notice("The held start of %s is cancelled.", name);
-        return 0;
+        r = check_not_launched(&search.found, name);
+        if (r >= 0)
+                log_notice("The held start of %s is cancelled.", name);
+        return r;
 }
