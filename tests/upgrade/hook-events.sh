@@ -6,6 +6,7 @@
 #   while_busy NAME LINK CMD...    runs the installer CMD, and checks that the hook was called once for each event, and is then active
 #                                  under the name LINK. With an empty LINK, CMD removes the hook
 #   while_idle NAME LINK CMD...    the same, but the events begin after CMD
+[ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 
 hooks=/etc/libvirt/hooks
 
