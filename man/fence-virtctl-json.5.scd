@@ -129,7 +129,8 @@ test adds *group*.
 
 ## history
 
-*records* has the records of requests, newest first; unlike the text, it folds none. *truncated*: the limit cut off older ones. A record has its end *time*
+*records* has the records of requests, newest first; unlike the text, it folds none. Only the record of an early reply to a _reboot_ is
+left out, once the result of the start is known. *truncated*: the limit cut off older ones. A record has its end *time*
 and these fields of *fence-virt-journal*(7):
 
 - *id*, *transport*, *action*, *decision*, *result*, *reason*, *requester*, *target*: empty if missing

@@ -97,6 +97,14 @@ static bool was_returned(const HistoryMerge *m, const Stream *s) {
         return false;
 }
 
+/* The result of the start replaces the record of the early reply, so that the JSON too has such a reboot once. */
+static bool is_superseded(const HistoryMerge *m, const HistoryRecord *r) {
+        for (size_t i = 0; history_record_is_interim(r) && i < m->n_recent && i < RECENT_MAX; i++)
+                if (are_twins(&m->recent[i].record, r))
+                        return true;
+        return false;
+}
+
 int history_merge_previous(HistoryMerge *m, HistoryRecord *ret, const char **ret_host) {
         for (;;) {
                 Stream *newest = NULL;
@@ -113,7 +121,8 @@ int history_merge_previous(HistoryMerge *m, HistoryRecord *ret, const char **ret
                 if (!newest)
                         return 0;
                 newest->state = HEAD_UNREAD;
-                if (streq(newest->head.result, "repeated") || was_returned(m, newest))
+                if (streq(newest->head.result, "repeated") || was_returned(m, newest) ||
+                        is_superseded(m, &newest->head))
                         continue;
                 m->recent[m->n_recent++ % RECENT_MAX] = (Recent){ newest->head, newest->host };
                 *ret = newest->head;

@@ -2,6 +2,7 @@
 
 #include "journal/fences.h"
 #include "journal/history-merge.h"
+#include "worker/outcome.h"
 
 #include <criterion/criterion.h>
 
@@ -44,6 +45,14 @@ Test(history_merge, the_newest_record_comes_first_whatever_its_host_and_kind) {
 Test(history_merge, a_forwarded_request_comes_once) {
         expect_merge("{'records':[" REQUEST(2, "a", "rebooted") "]}",
                 "{'records':[" REQUEST(1, "a", "off-proven") "]}", "kvm1:rebooted");
+}
+
+Test(history_merge, an_early_reply_comes_only_until_the_start_has_ended) {
+#define EARLY(time, id)               \
+        "{'time':" #time ",'id':'" id \
+        "','action':'reboot','result':'off-proven','reason':'" OUTCOME_STILL_STARTING "'}"
+        expect_merge("{'records':[" EARLY(3, "b") "," REQUEST(2, "a", "rebooted") "," EARLY(1, "a") "]}",
+                "{}", "kvm1:off-proven kvm1:rebooted");
 }
 
 Test(history_merge, a_kill_is_shown_although_the_host_that_was_asked_has_failed) {
