@@ -126,7 +126,7 @@ int serial_make_frame(const RequestSpec *spec, uint8_t ret[static WIRE_SERIAL_SI
         if (r < 0)
                 return r;
         request.hash = HASH_NONE;
-        request.flags = 0;
+        request.flags = extension_wants_early_reply(&request) ? EXTENSION_FLAG_EARLY_REPLY : 0;
         return wire_encode_serial(&request, ret);
 }
 

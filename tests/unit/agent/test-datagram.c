@@ -6,6 +6,7 @@
 
 #include "host.h"
 #include "transport-multicast.h"
+#include "transport-serial.h"
 
 static Endpoint address(const char *text) {
         Endpoint a = {};
@@ -176,7 +177,8 @@ Test(datagram, only_the_reboot_of_a_node_by_pacemaker_wants_an_early_reply) {
                 o.start_if_off = table[i].start_if_off;
                 cr_assert_eq(request_build(&q, &sent), 0);
                 cr_expect_eq(sent.flags & ~WIRE_FLAG_UUID, 0, "row %zu: an old host would refuse it", i);
-                cr_assert_eq(wire_encode_serial(&sent, frame), 0);
+                cr_expect_eq(extension_wants_early_reply(&sent), table[i].wants, "row %zu", i);
+                cr_assert_eq(serial_make_frame(&q, frame), 0);
                 cr_assert_eq(wire_decode_serial(frame, &received), 0);
                 cr_expect_eq(extension_wants_early_reply(&received), table[i].wants, "row %zu", i);
         }
