@@ -114,7 +114,12 @@ judge_events() { # NAME LINK
 }
 
 guests_and_daemon() { qemu_pid h1 steady && host h1 systemctl show -P MainPID libvirtd.service; }
-waits_or_has_ended() { grep -q 'Waiting until libvirt' "$scratch/installer" || not kill -0 "$1" 2>/dev/null; }
+
+# meson hides what hook-link prints.
+waits_or_has_ended() { # PID
+        grep -q 'Waiting until libvirt' "$scratch/installer" || not kill -0 "$1" 2>/dev/null ||
+                pgrep --older 3 -f "/src/hook/hook-link last"
+}
 
 # libvirt has listed its scripts for the start of "parked" before the installer begins, and runs ours only once that has to wait.
 while_busy() {
