@@ -105,6 +105,8 @@ ninja -C build %{?_smp_mflags}
 DESTDIR=%{buildroot} meson install -C build --no-rebuild
 # The scriptlets manage this link; see src/hook/hook-link.
 rm %{buildroot}%{hooks}/qemu.d/z~fence-virt %{buildroot}%{_sbindir}/fence-virt-hook-wrapper-last
+# As a ghost, the link of releases up to 0.7.0 is not missed by rpm once it is renamed.
+ln -s %{_sbindir}/fence-virt-hook-wrapper %{buildroot}%{hooks}/qemu.d/50-fence-virt
 # Whatever no other package claims belongs to the host's, with the directories that are named after the project.
 (cd %{buildroot} && find . ! -type d -o -path '*fence-virt*') | sed 's/^[.]//' | while read -r path; do
         case $path in
@@ -119,6 +121,7 @@ rm %{buildroot}%{hooks}/qemu.d/z~fence-virt %{buildroot}%{_sbindir}/fence-virt-h
         fi
         case $path in
         %{_mandir}/*) path="$path*" ;;
+        %{hooks}/qemu.d/*) path="%%ghost $path" ;;
         esac
         echo "$path" >>$list.files
 done
@@ -191,7 +194,6 @@ fi
 
 %files -f host.files
 %license LICENSES/LGPL-2.1-or-later.txt
-%ghost %attr(0777, root, root) %{hooks}/qemu.d/50-fence-virt
 %ghost %dir %attr(0755, root, root) %{_sysconfdir}/fence-virt
 %ghost %dir %attr(0755, root, root) /var/lib/fence-virtctl
 %ghost %attr(0644, root, root) /var/lib/fence-virt-sockets
