@@ -134,7 +134,8 @@ _libvirt-guests.service_ active although its starts were refused, so that it sti
 ## On a single host
 
 A guest with local disks normally cannot run on another host, so its restart is held for as long as necessary. The same goes for every guest if
-_OnlyHost=yes_ is set. The reply to _reboot_ waits at most five seconds for such a restart.
+_OnlyHost=yes_ is set. The reply to _reboot_ waits at most five seconds for such a restart, and not at all if it goes to a
+Pacemaker device with _node\_names=1_; see *fence_virt*(8).
 
 Without that setting, a guest with shared disks is restarted only *before* the reply. After the reply, somebody might start the guest on another host, and a host
 without peers would not know. For example, if web2 boots from NFS, kvm1 kills web2, waits until libvirt has started web2 again, and then replies.
