@@ -25,7 +25,7 @@ static void list_start(const HeldStart *held, void *userdata) {
         const char *kind = start_kind_name(held);
         _cleanup_free_ char *reason = health_held_reason(held, listing->is_closed);
 
-        if (!health_start_is_held(held))
+        if (!health_start_is_pending(held))
                 return;
         table_add_row(&listing->table,
                 (const char *const[]){ held->name[0] ? held->name : held->uuid, kind, reason });

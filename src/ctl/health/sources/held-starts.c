@@ -9,14 +9,18 @@
 /* A younger start may belong to a request that is still waiting for it, and is not reported as held. */
 #define UNDER_WAY_USEC (SLOW_START_USEC - START_LEAD_USEC)
 
-bool health_start_is_held(const HeldStart *held) {
+bool health_start_is_pending(const HeldStart *held) {
+        return held->kind != HELD_ON && held_report_read(held).progress.stage < START_STAGE_DONE;
+}
+
+static bool is_held(const HeldStart *held) {
         const StartProgress progress = held_report_read(held).progress;
         /* Every reboot has a record for a moment. */
         bool is_under_way = held->permit != PERMIT_NONE && held_age(held) < UNDER_WAY_USEC &&
                             start_cause_class(progress.cause) == START_WAITS_BRIEFLY &&
                             progress.cause != START_CAUSE_NO_LIBVIRT;
 
-        return held->kind != HELD_ON && progress.stage < START_STAGE_DONE && !is_under_way;
+        return health_start_is_pending(held) && !is_under_way;
 }
 
 /* Without its last full stop. */
@@ -74,7 +78,7 @@ static void add_held(const HeldStart *held, void *userdata) {
                 COPY_STRING(dropped.reason, report.reason);
                 add_dropped(&dropped, g);
         }
-        if (!health_start_is_held(held))
+        if (!is_held(held))
                 return;
         const char *reason =
                 gathering_keep(g, health_held_reason(held, g->facts.executor.gate == START_GATE_CLOSED));

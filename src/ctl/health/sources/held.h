@@ -7,5 +7,5 @@
 
 /* What a held start waits for, as a clause. The caller frees it. */
 char *health_held_reason(const HeldStart *held, bool gate_is_closed);
-/* False for the record of a request that is still waiting for the start, and for one that has ended. */
-bool health_start_is_held(const HeldStart *held);
+/* True if the host has yet to make this start, and would do so without its request. */
+bool health_start_is_pending(const HeldStart *held);
