@@ -73,7 +73,8 @@ The hook misses two cases, in which you must check the other host:
 For each operation, libvirt runs _/etc/libvirt/hooks/qemu_, and then the scripts in _qemu.d_ in the byte order of their names, even if one
 of them fails. The hook makes the last check before a launch, so it must run last. _z~fence-virt_ sorts after every name of ASCII letters,
 digits, dots, dashes and underscores. If a script sorts after it, such as _~storage_, the status warns with the ID _hook-not-last_. While
-that script runs in the operation _start_, a fence can succeed although the guest is launched afterwards.
+that script runs in the operations _restore_, _prepare_ or _start_, a fence can succeed although the guest is launched afterwards, or resumes
+its old memory.
 
 A slow script of yours delays the hook's work, including the channel units of that domain. A stop still counts from the time in the
 domain's log, as for _EndedHereSec=_.
@@ -88,7 +89,7 @@ libvirt lists _qemu.d_ before it runs the first script there. If a listed script
 migration, or kills the domain that it is reconnecting to. The installers therefore rename or remove the link in _qemu.d_ only while libvirt
 runs no script there, and stop libvirt's daemon for the few milliseconds that this takes. That happens in an upgrade from 0.7.0 or earlier,
 whose link is _50-fence-virt_, in a downgrade to such a release, and in a removal. If a script of yours hangs, the installer says so, and
-waits until it ends. Where both names exist, only _50-fence-virt_ runs the hook; reinstall the package to remove it.
+waits until it ends. If the restore of a backup brings the old link back, that link does nothing.
 
 libvirt looks for hooks only when it starts or reloads. The packages reload it. After any other change to these files, run
 the following; domains keep running.
@@ -130,7 +131,8 @@ The hook refuses a start, and _virsh start_ shows the reason, in these cases; se
 
 - The start gate holds the domain, or another host holds its start lock.
 - Its managed save image is older than a fence, or in doubt.
-- It is a *virsh restore*, and the domain was fenced after its last save.
+- It is a *virsh restore*, and the domain was fenced after its last save on this host. libvirt does not say which image it restores,
+  so restore a later image on the host that has saved it.
 - The start is fence-virt's own, and was cancelled, has lost its start lock, or is too late for a single host.
 
 Otherwise it exits with 0, even if the program fails. Since events may then have been missed, it deletes the records of

@@ -173,8 +173,9 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	It does not refuse:
 
 	- a snapshot with memory, or an image that you resume on purpose with *fence-virtctl gate resume*;
-	- an image of *virsh save* if the guest has since been booted, shut down or migrated away, if it was saved on another host, or if its
-	  log no longer shows the save;
+	- an image of *virsh save* if the guest has since been booted, shut down or migrated away, or if its log on this host does not show
+	  the save, as after a save on another host;
+	- a restore that a hook script with the warning _hook-not-last_ delays until after the fence;
 	- an image that seems newer than the fence, because the time of the file or the clock is wrong;
 	- any image, if the host has crashed before it could store the time of the fence.
 

@@ -259,7 +259,7 @@ bool start_gate_admits_restore(const char *name, const char *xml, size_t size) {
                 image_state_at(name, &domain, saved_usec) != IMAGE_OUTDATED)
                 return true;
         (void) fprintf(stderr,
-                "fence-virt: the domain was fenced after it was saved, so its memory must not be restored. To boot it, run \"virsh start %s\".\n",
+                "fence-virt: the domain was fenced after it was saved, so its memory must not be restored. To boot it, run \"virsh start %s\". An image that another host has saved since the fence can be restored on that host.\n",
                 domain_in_command(name));
         return false;
 }
