@@ -17,7 +17,7 @@ from topology import Host
 
 SOCKET = f'fence-virt-{NAME}.socket'
 ENABLED = SOCKET, 'fence-virt-listen@serial.socket'
-HOOKS = 'etc/libvirt/hooks/qemu.d/z~fence-virt etc/libvirt/hooks/daemon.d/50-fence-virt'
+DAEMON_HOOK = 'etc/libvirt/hooks/daemon.d/50-fence-virt'    # the maintainer scripts manage the link in qemu.d
 # What a new installation lacks. It gets the keys from a backup.
 MACHINE_STATE = '/var/lib/fence-virt/*', '/var/lib/fence-virt-*/*', '/var/lib/corosync/*', '/var/log/libvirt/qemu/*', \
     '/etc/libvirt/qemu/*.xml', '/var/lib/libvirt/qemu/save/*', '/var/lib/libvirt/qemu/snapshot/*', '/etc/systemd/system/*.wants/fence-virt*'
@@ -102,7 +102,7 @@ def reinstall_package(outage, rng):
         return
     with closed(host):
         with outage.state.unrelated.busy:   # libvirt fails a start if a hook disappears under it
-            must(host, f'tar -C / -cf /root/package.tar etc/fence-virt {HOOKS}; sh {PACKAGE_SCRIPTS}.prerm remove; cd /; rm {HOOKS}; '
+            must(host, f'tar -C / -cf /root/package.tar etc/fence-virt {DAEMON_HOOK}; sh {PACKAGE_SCRIPTS}.prerm remove; rm /{DAEMON_HOOK}; '
                        f'sh {PACKAGE_SCRIPTS}.postrm {"purge" if purge else "remove"}')
         if rng.random() < 0.7:
             with outage.state.logged('restart_libvirtd', host, during='outage'):
