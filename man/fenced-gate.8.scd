@@ -158,7 +158,8 @@ These events change the wait:
 - If you restart _fence-virt-exec.service_ or a listener, the wait continues.
 - If you upgrade fence-virt or restart _fence-virt.target_ just while libvirt is starting the guest, the host misses libvirt's answer, and does not
   try again. The fence still succeeds. If that one start has failed, the guest stays off, and *fence-virtctl* shows the same warning.
-- An _off_ request for the guest ends the wait, and the guest stays off. A second _reboot_ request waits together with the first, and the guest
+- An _off_ request for the guest cancels the restart. If libvirt is in a hook script for that start, the _off_ succeeds only when the script
+  has ended. A second _reboot_ request waits together with the first, and the guest
   is restarted once.
 - If QEMU has not set up its devices two seconds after its launch, as on dead storage, the host reports success, but no earlier than
   five seconds after the kill. If that start then fails, the guest stays off.

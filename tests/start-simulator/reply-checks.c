@@ -100,6 +100,7 @@ void check_wait_step(Operation *r) {
         Host *h = r->host;
         const Worker *k = &r->worker;
         bool is_restart = h->intent.action == ACTION_REBOOT;
+        bool is_orphan = h->lease.exists && k->facts.report.stage == START_STAGE_DROPPED;
 
         if (k->step.kind == WAIT_STEP_END && k->step.end == START_END_RUNNING &&
                 h->launched_usec < k->held.accepted_usec && !has_qemu(h))
@@ -107,10 +108,17 @@ void check_wait_step(Operation *r) {
         if (k->held.permit != PERMIT_KILL)
                 return;
         if (k->step.kind == WAIT_STEP_END && k->step.end != START_END_RUNNING && !h->wish.was_cancelled &&
-                k->always & WAIT_HAS_QEMU && k->always & WAIT_IS_ATTEMPTED && is_starting(h) &&
-                h->call.record_id == k->held.id)
+                k->always & WAIT_HAS_QEMU && (k->always & WAIT_IS_ATTEMPTED || is_orphan) &&
+                is_starting(h) && h->call.record_id == k->held.id)
                 violate(h, VIOLATION_FALSE_CAUSE,
                         "the guest is reported as not started, but libvirt has launched it");
+        if (!is_restart && h->world->has_hook && k->step.kind == WAIT_STEP_PAUSE &&
+                !k->step.wait.has_given_up && k->wait.stage == WAIT_STAGE_WATCHING &&
+                k->facts.report.stage != START_STAGE_DROPPED && k->always & WAIT_HAS_RECORD &&
+                !(k->ever & WAIT_HAS_QEMU) && k->held.permit_end_usec != 0 &&
+                host_clock(h) > k->held.permit_end_usec + SEC)
+                violate(h, VIOLATION_LATE_REPLY,
+                        "an on request waits for a start that the hook will refuse");
         if (is_restart && k->step.kind == WAIT_STEP_PAUSE && k->step.wait.stage == WAIT_STAGE_WATCHING)
                 check_pause(r);
         if (is_restart && k->step.kind == WAIT_STEP_END_PERMIT &&

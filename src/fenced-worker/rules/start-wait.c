@@ -91,6 +91,10 @@ static WaitStep end_after_launch(Waiting *w, StartEnd end, WaitReason reason) {
         w->wait.refused_usec = w->wait.refused_usec ?: w->now_usec;
         if (may_launch(w))
                 return look_again(w);
+        /* The next starter cannot know that libvirt has gone on with the attempt of one that died. */
+        if (w->held->permit == PERMIT_KILL && pending_report(w->e).stage == START_STAGE_DROPPED &&
+                pending_lease(w->e).exists && pending_has_qemu(w->e))
+                return end_wait(START_END_RUNNING, WAIT_REASON_REPORT);
         return w->wait.has_given_up ? end_wait(START_END_HELD, w->wait.reason) : end_wait(end, reason);
 }
 
@@ -164,8 +168,10 @@ static WaitStep watch_permit(Waiting *w) {
         Audience audience = pending_audience(e);
         /* The agent repeats a reboot with the next executor, and expects the restart. It does not repeat an on request. */
         bool is_deserted = w->wait.is_for_on ? audience != AUDIENCE_WAITS : audience == AUDIENCE_HAS_LEFT;
-        bool is_wanted =
-                w->wait.is_for_on ? !is_deserted : !w->wait.holds_reply || keeps_permit(w, !is_deserted);
+        /* An on request that came too late has had no permit, and the service says so. */
+        bool has_expired = w->held->permit_end_usec != 0 && start_permit_was_ended(w->held, w->now_usec);
+        bool is_wanted = w->wait.is_for_on ? !is_deserted && !has_expired
+                                           : !w->wait.holds_reply || keeps_permit(w, !is_deserted);
 
         if (!is_wanted && !pending_has_qemu(e))
                 return give_up_start(w, is_deserted ? WAIT_REASON_NO_REQUESTER : WAIT_REASON_REPORT);
