@@ -214,7 +214,8 @@ the _off_ has failed only because its time ran out, the host still completes it,
 
 Before fence-virt starts a domain that other hosts could start too, those hosts confirm that it is not running there, and take its
 _start lock_. Their hooks then refuse to start the domain. The starting host renews the lock until the start has ended, however slow
-libvirt or another hook is, and then releases it.
+libvirt or another hook is, and then releases it. If a start on another host still waits in a _prepare_ script then, that start is
+refused as well.
 
 A lock that is not renewed expires after ten seconds. The starting host's hook then refuses the start, unless it has already
 admitted it.

@@ -55,7 +55,7 @@ static void remove_expired_files(void) {
                 bool is_recent = record.dead_usec != 0 &&
                                  record.dead_usec + DEFINITION_KEEP_SEC * USEC_PER_SEC >= now_boottime();
 
-                if (is_idle && !is_recent && !start_lock_is_held(uuid)) {
+                if (is_idle && !is_recent && !start_lock_is_in_use(uuid)) {
                         remove_marker(uuid, UNDELIVERED_SUFFIX);
                         remove_marker(uuid, REPLIED_SUFFIX);
                         remove_marker(uuid, START_LOCK_SUFFIX);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "basic/file-io.h"
 #include "basic/log.h"
 #include "basic/names.h"
 #include "gate/held-start.h"
@@ -12,6 +13,7 @@
 #include "qemu/stop-rule.h"
 #include "state/files.h"
 
+#include <fcntl.h>
 #include <stdio.h>
 
 /* The file has one of these texts, or a DomainStatus.job_id. */
@@ -114,7 +116,7 @@ int log_marker_error(const char *name, int r) {
 int lifecycle_prepare(const char *uuid) {
         int k = job_instance_prepare(uuid);
 
-        if (start_lock_is_held(uuid)) {
+        if (start_lock_refuses_start(uuid, file_time(AT_FDCWD, LIBVIRT_DRIVER_PID_PATH))) {
                 job_instance_forget(uuid);
                 return -EALREADY;
         }

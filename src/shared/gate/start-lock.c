@@ -11,6 +11,9 @@
 
 enum { LOCK_NAME_SIZE = 64, NUMBER_SIZE = 32 };
 
+/* The time in the file of a lock that was released but for one start. To earlier releases, that lock has expired. */
+#define BUT_ONE_USEC 1
+
 static const char *lock_name(const char *uuid, char ret[static LOCK_NAME_SIZE]) {
         (void) snprintf(ret, LOCK_NAME_SIZE, "%.36s" START_LOCK_SUFFIX, uuid);
         return ret;
@@ -50,7 +53,7 @@ uint64_t start_lock_time(const char *uuid) {
 bool start_lock_is_held(const char *uuid) {
         uint64_t taken_usec = start_lock_time(uuid);
 
-        return taken_usec != 0 && now_boottime() - taken_usec < START_LOCK_USEC;
+        return taken_usec > BUT_ONE_USEC && now_boottime() - taken_usec < START_LOCK_USEC;
 }
 
 void start_lock_release(const char *uuid, uint64_t until_usec) {
@@ -60,8 +63,32 @@ void start_lock_release(const char *uuid, uint64_t until_usec) {
                 (void) state_remove(DIR_INTENTS, lock_name(uuid, name));
 }
 
+void start_lock_release_but_one(const char *uuid, uint64_t until_usec) {
+        uint64_t taken_usec = start_lock_time(uuid);
+
+        if (taken_usec != 0 && taken_usec <= until_usec)
+                (void) write_lock(uuid, BUT_ONE_USEC);
+}
+
+bool start_lock_refuses_start(const char *uuid, uint64_t daemon_usec) {
+        char name[LOCK_NAME_SIZE];
+
+        if (start_lock_is_held(uuid))
+                return true;
+        if (start_lock_time(uuid) != BUT_ONE_USEC)
+                return false;
+        /* A start cannot outlast the daemon that has taken it. */
+        bool is_that_start = state_time(DIR_INTENTS, lock_name(uuid, name)) >= daemon_usec;
+        start_lock_release(uuid, BUT_ONE_USEC);
+        return is_that_start;
+}
+
+bool start_lock_is_in_use(const char *uuid) {
+        return start_lock_is_held(uuid) || start_lock_time(uuid) == BUT_ONE_USEC;
+}
+
 void start_lock_restore(const char *uuid, uint64_t usec) {
-        if (usec == 0 || now_boottime() - usec >= START_LOCK_USEC)
+        if (usec == 0 || (usec != BUT_ONE_USEC && now_boottime() - usec >= START_LOCK_USEC))
                 start_lock_release(uuid, UINT64_MAX);
         else
                 (void) write_lock(uuid, usec);

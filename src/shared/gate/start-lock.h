@@ -20,6 +20,13 @@ uint64_t start_lock_time(const char *uuid);
 void start_lock_restore(const char *uuid, uint64_t usec);
 /* Keeps a lock that was taken after until_usec, which belongs to a later start. */
 void start_lock_release(const char *uuid, uint64_t until_usec);
+/* The same while a start on this host waits in the site's scripts, which run before the hook. That start has begun under the lock, so the
+ * hook still refuses it, however late. */
+void start_lock_release_but_one(const char *uuid, uint64_t until_usec);
+/* True if the hook is to refuse the start that it is preparing. daemon_usec: when libvirt's daemon was started (CLOCK_REALTIME). */
+bool start_lock_refuses_start(const char *uuid, uint64_t daemon_usec);
+/* True if the lock's file must stay. */
+bool start_lock_is_in_use(const char *uuid);
 
 /* fenced-gate has a lease while libvirt executes its start: a file with the expiry of the lock, or of the time that a single host has. The hook
  * recognizes the start by it, and refuses one that has expired. The executor's file in DIR_RENEWALS has the expiry of the last renewal.

@@ -48,10 +48,10 @@ static bool is_hook(const char *arguments, size_t size, const char *name, HookOp
                 HookOperations group;
                 const char *operation, *suboperation;
         } hooks[] = {
-                { HOOKS_BEFORE_START, "migrate", "begin" },
-                { HOOKS_BEFORE_START, "restore", "begin" },
-                { HOOKS_BEFORE_START, "prepare", "begin" },
-                { HOOKS_BEFORE_START, "start", "begin" },
+                { HOOKS_AROUND_PREPARE, "migrate", "begin" },
+                { HOOKS_AROUND_PREPARE, "restore", "begin" },
+                { HOOKS_PREPARE, "prepare", "begin" },
+                { HOOKS_AROUND_PREPARE, "start", "begin" },
                 { HOOKS_AFTER_START, "started", "begin" },
                 { HOOKS_AFTER_STOP, "stopped", "end" },
                 { HOOKS_AFTER_STOP, "release", "end" },

@@ -13,9 +13,11 @@ bool qemu_has_left_files(const char *name);
 bool qemu_cleanup_is_pending(const char *name);
 
 typedef enum HookOperations {
-        HOOKS_BEFORE_START = 1 << 0, /* also of a restore or an arrival */
+        HOOKS_AROUND_PREPARE = 1 << 0, /* "migrate" and "restore" before it, "start" after it */
         HOOKS_AFTER_STOP = 1 << 1,
         HOOKS_AFTER_START = 1 << 2,
+        HOOKS_PREPARE = 1 << 3,
+        HOOKS_BEFORE_START = HOOKS_PREPARE | HOOKS_AROUND_PREPARE,
         HOOKS_WITHOUT_QEMU = HOOKS_BEFORE_START | HOOKS_AFTER_STOP,
         HOOKS_ALL = HOOKS_WITHOUT_QEMU | HOOKS_AFTER_START,
 } HookOperations;

@@ -120,6 +120,25 @@ Test(gate, a_release_keeps_the_lock_of_a_later_start, .init = set_up, .fini = sc
         cr_expect_not(start_lock_is_held(UUID));
 }
 
+Test(gate, a_start_that_has_begun_under_the_lock_is_refused_after_its_release, .init = set_up,
+        .fini = scratch_tear_down) {
+        start_lock_release_but_one(UUID, UINT64_MAX);
+        cr_expect_not(start_lock_refuses_start(UUID, 0), "there was no lock");
+
+        cr_assert_eq(start_lock_take(UUID), 0);
+        start_lock_release_but_one(UUID, UINT64_MAX);
+        cr_expect_not(start_lock_is_held(UUID));
+        uint64_t usec = start_lock_time(UUID);
+        cr_assert_eq(start_lock_take(UUID), 0);
+        start_lock_restore(UUID, usec);
+        cr_expect(start_lock_refuses_start(UUID, 0), "also after a failed attempt to lock it again");
+        cr_expect_not(start_lock_refuses_start(UUID, 0), "the next start");
+
+        cr_assert_eq(start_lock_take(UUID), 0);
+        start_lock_release_but_one(UUID, UINT64_MAX);
+        cr_expect_not(start_lock_refuses_start(UUID, UINT64_MAX), "a start by the next daemon");
+}
+
 Test(gate, a_failed_attempt_leaves_the_lock_as_it_was, .init = set_up, .fini = scratch_tear_down) {
         cr_assert_eq(start_lock_take(UUID), 0);
         uint64_t earlier_usec = start_lock_time(UUID) - USEC_PER_SEC;
