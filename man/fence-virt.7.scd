@@ -123,23 +123,19 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 
 *Concurrent start*
 	After a reboot request, kvm1 restarts web2. If you start web2 on kvm2 at that moment, the guest runs twice. Connected hosts normally
-	refuse the second start. They can miss it if libvirt delays the first start after fence-virt's last check.
+	refuse the second start. They can miss it if libvirt delays either start.
 
-	If kvm1 is not connected to kvm2, it cannot see a start there at all. Starting web2 on kvm2 is then also unsafe:
+	If kvm1 is not connected to kvm2, it cannot see a start there at all. Starting web2 on kvm2 is then also unsafe just after an _off_, because
+	an _on_ request can still start web2 on kvm1, and while a fence waits for a QEMU that hangs on its storage.
 
-	- for five seconds after an _off_ request, because an _on_ request can still start web2 on kvm1;
-	- for 30 seconds after a fence that killed web2 but timed out in the agent, because kvm1 answers the agent's next attempt with "off",
-	  even if web2 runs on kvm2 by then;
-	- while a fence waits for a QEMU that hangs on its storage.
+	Before you start a fenced guest on another host, follow "Starting it on another host" in _runbook.md_. As a further protection, follow
+	"Enabling disk locking" in _shared-storage.md_. libvirt then refuses the second start.
 
-	Do not start web2 until Pacemaker has reported the fence as successful. You can then start web2 on kvm1. Before you start it on kvm2 instead:
+*Lost reply*
+	If kvm1 has killed web2, but its reply has not reached the agent, the agent asks again. For 30 seconds, kvm1 answers such a request with "off" on the
+	strength of that kill. If you have started web2 in the meantime on kvm2, which is not connected, that answer is wrong.
 
-	. If the two hosts are not connected, wait 30 seconds after that report, for _off_ as for _reboot_.
-	. As root on kvm1, check that *fence-virtctl gate* lists no held start for web2. *fence-virtctl gate cancel web2* cancels one.
-	. Then check that *virsh list* on kvm1 does not show web2. If it does, web2 has been restarted, so migrate it instead. If the command hangs,
-	  libvirt may be starting web2, so wait for the output. If the cause is a hook script, repair what it waits for, and repeat both checks.
-
-	As a further protection, follow "Enabling disk locking" in _shared-storage.md_. libvirt then refuses the second start.
+	Follow "Starting it on another host" in _runbook.md_, or connect the hosts.
 
 *Held start*
 	If a restart or an autostart cannot be made at once, the host keeps it and makes it later. *fence-virtctl gate* lists these _held
@@ -305,8 +301,7 @@ remote libvirt or a driver other than QEMU, it deletes the image.
 |  not running, with local disks
 :  Success, since it cannot run elsewhere. But see "Copies on independent hosts".
 |  not running, with shared disks
-:  Failure, unless it was fenced, every reply about that was lost, and the last was due within 30 seconds. Or _OnlyHost=_ or
-   _EndedHereSec=_ of *fence-virt.conf*(5) applies.
+:  Failure, since another host may run it. For the exceptions, see below.
 |  migrated to another host
 :  Failure, until it is started here again.
 |  unknown
@@ -315,6 +310,10 @@ remote libvirt or a driver other than QEMU, it deletes the image.
 *A guest with shared disks that powers itself off therefore blocks its cluster.* _status_ and _on_ fail for it too.
 *fence-virtctl* warns of such guests beforehand. After our own kill, a single host starts such a guest only while a request waits for that; see
 *fenced-gate*(8).
+
+There are two exceptions. _OnlyHost=_ and _EndedHereSec=_ of *fence-virt.conf*(5) tell the host that such a guest runs nowhere else. And an agent
+that has missed the reply to a kill gets "off" when it asks again; see "Lost reply" under REMAINING RISKS. The host cannot tell that a reply was missed if
+the agent has given up on a serial port without saying so. That agent's next attempt can therefore fail.
 
 Once a migration has sent all memory, it is too late to abort it. If libvirt then resumes the guest here, the destination may be running
 it too. A request destroys the local instance, but fails. Check that the destination does not run the guest, and then start it here with
@@ -370,9 +369,10 @@ definition and image. kvm1 must not report web2 as off, nor start that copy, bec
 _AllowAbsent=_ in the group tells kvm1 that there is such a second host. For a stopped member that is listed there, a further shareable disk
 therefore counts as shared, unless it is local too. *fence-virtctl add* and the status warn of the stopped member; undefine the old copy.
 
-There is one exception: if libvirt's hook has seen the guest stop on this host within the last two minutes, and not by a save, the guest has
-run here last and counts as off. The same goes while libvirt has not cleaned up after it. So its cluster can fence it after a crash;
-undefine the old copy before you start the new one. A host restarts such a guest only while a request waits for that.
+There is one exception, so that a cluster can fence a guest that has just crashed. If the guest has stopped on this host within the last two minutes,
+it has run here last, and counts as off. That needs libvirt's hook to have seen the stop, or libvirt to be still cleaning up after it; a save does not count.
+When you move a guest, therefore undefine the old copy before you start the new one. A host restarts such a guest only while a request waits for that.
+
 Without _AllowAbsent=_, or without a shareable disk, a host cannot tell an old copy from a stopped guest.
 
 ## On connected hosts
