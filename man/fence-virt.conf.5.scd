@@ -131,9 +131,13 @@ continues the list. Ambiguous text loads with a warning:
 	guest that has a filter waits up to 3 seconds for that. Without an answer, as while libvirt restarts, no guest counts as filtered.
 	A restart of _nftables.service_ deletes the filters' rules unnoticed; restart libvirtd or virtnwfilterd after it.
 
-	While a port is unfiltered, such as that of a container or the uplink, requesters have only the rights of their key
-	and address. So has a guest that is known by its MAC address, and one whose v1 request the host has masqueraded (see
-	*fenced-listen*(8)). Domains without the filter are logged after each start and reload.
+	In these cases the host cannot be sure which guest is asking, so the requester has only the rights of its key and address:
+
+	- At least one port of the bridge has no filter, such as that of a container or the uplink.
+	- The host knows the guest only by its MAC address.
+	- The host has masqueraded the guest's v1 request; see *fenced-listen*(8).
+
+	Domains without the filter are logged after each start and reload.
 
 # [Compatibility]
 

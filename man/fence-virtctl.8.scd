@@ -61,12 +61,13 @@ _$NO\_COLOR_ is set.
 	A listener that this host cannot reach is only started: that for vsock or IPv6 multicast, one with _BindToDevice=_ or _IPAddressDeny=_, or
 	one whose port the firewall closes on the loopback interface.
 
-	A running member needs a channel unless its group has _Sources=_, or vsock or its bridge port identifies it. Without one, each
-	of its interfaces is followed to the TCP and multicast listeners: over a bridge, a VLAN on a bridge, Open vSwitch, or macvtap
-	and a macvlan device, and through the zones and policies of firewalld and the input chains of nftables and iptables. It is a failure
-	if every way of a member is closed for certain. If that is a guess, as with a rule for some source addresses, the first line says _Ready, but_
-	until a request is served over that way, and again two hours after the last one. With _LocalGuestsOnly=no_, a connected host may
-	serve the member, so there is no failure. An obstacle beside an open way is a plain warning.
+	A running member must have a way to ask. It needs a channel, unless its group has _Sources=_, or vsock or its bridge port identifies it. For a member
+	without a channel, the status follows each interface to the TCP and multicast listeners: over a bridge, a VLAN on a bridge, Open vSwitch, or macvtap
+	and a macvlan device, and through the zones and policies of firewalld and the input chains of nftables and iptables.
+
+	If every way is certainly closed, that is a failure. If the status cannot tell, as when a firewall rule admits only some addresses, the first line says
+	_Ready, but_. A request that the host serves over that way shows it to be open, and ends the warning for two hours. An obstacle beside an open
+	way is a plain warning. With _LocalGuestsOnly=no_, a connected host may serve the member, so there is no failure.
 
 	The status also shows the last failed fence of each requester that has a channel, a vsock address or one of this host's keys. A node or
 	domain that the requester's groups do not know is a failure, until that requester fences a guest through this host, as in *test --real*, or

@@ -117,7 +117,7 @@ A held start must not undo what has happened since. The host therefore forgets t
 
 - An _off_ for the domain has succeeded on any host.
 - A domain with the same UUID or name has been started since, here or on a connected host, even if it has stopped again or a _started_ hook
-  script has failed it. A host with release 0.4.0 or earlier reports such a start only while that host is connected.
+  script has failed it.
 - The domain was undefined, or another domain has taken its name.
 - The start is an autostart, and the domain no longer has autostart.
 - The start is a restart, this host went down before it could make it, and another host has told a requester meanwhile that the guest is off. The
@@ -135,55 +135,40 @@ _libvirt-guests.service_ active although its starts were refused, so that it sti
 
 A guest with local disks normally cannot run on another host, so its restart is held for as long as necessary. The same goes for every guest if
 _OnlyHost=yes_ is set. The reply to _reboot_ waits at most five seconds for such a restart, and not at all if it goes to a
-Pacemaker device with _node\_names=1_; see *fence_virt*(8).
+Pacemaker device with _node\_names=1_; see *fence_virt*(8). For which disks are local, see "Local and shared disks" and "Copies on independent hosts" in
+*fence-virt*(7).
 
-Without that setting, a guest with shared disks is restarted only *before* the reply. After the reply, somebody might start the guest on another host, and a host
+Any other guest is restarted only *before* the reply. After the reply, somebody might start the guest on another host, and a host
 without peers would not know. For example, if web2 boots from NFS, kvm1 kills web2, waits until libvirt has started web2 again, and then replies.
+It does not wait for the guest to boot.
 
-A guest whose own disks are local counts as having local disks, even if it also has a shareable disk on a SAN. But if _AllowAbsent=_ lists a guest
-with such a shareable disk, it counts as having shared disks, because it may have a copy on another host; see "Copies on independent hosts" in *fence-virt*(7).
+If libvirt does not launch QEMU in time, the host still reports success, because the guest is off. It drops the restart, and *fence-virtctl* shows a
+warning with the command that starts the guest. The host waits for the launch:
 
-A start has three steps: libvirt prepares the domain and runs the hook scripts, launches the QEMU process, and waits until QEMU has set up its devices.
-The reply normally follows the last step, but only the launch must come before it. The reply does not wait for the guest to boot.
+- for ten seconds after the kill;
+- longer while libvirt is starting guests or runs a hook script for this guest: until shortly before the request's deadline, and for at most 25 seconds in all;
+- only while the agent waits. If the agent closes its connection, its next attempt succeeds, but does not start the guest. A guest that has asked for its
+  own reboot over a serial port or virtio channel is still restarted.
 
-The reply waits for the launch for up to ten seconds after the kill. While libvirt is busy starting guests or runs a hook script for this guest,
-the reply waits longer: until shortly before the request's deadline, and for at most 25 seconds in all. If the time runs out, the host still reports success,
-because the guest is off. The host then does not restart the guest. *fence-virtctl* shows a warning, with the command that starts the guest.
-Only a start that has already passed the hook's last check, which is described below, can still launch the guest.
+The hook refuses a launch after that time. It makes this last check in libvirt's operation _start_, after your own scripts; see *fence-virt-hook*(8).
+For a start that relies on _OnlyHost=yes_, it checks that the setting is still in the configuration, even before a reload.
 
-These events change the wait:
+A QEMU that hangs after its launch, as on dead storage, holds up the reply for two seconds, or until five seconds after the kill if that is later. If that
+start then fails, the guest stays off.
 
-- If the agent gives up and closes its connection, the guest stays off, and *fence-virtctl* shows the same warning. The agent's next attempt
-  succeeds, but does not start the guest. A guest that has asked for its own reboot over a serial port or virtio channel is still restarted.
-- If you restart _fence-virt-exec.service_ or a listener, the wait continues.
-- If you upgrade fence-virt or restart _fence-virt.target_ just while libvirt is starting the guest, the host misses libvirt's answer, and does not
-  try again. The fence still succeeds. If that one start has failed, the guest stays off, and *fence-virtctl* shows the same warning.
-- An _off_ request for the guest cancels the restart. If libvirt is in a hook script for that start, the _off_ succeeds only when the script
-  has ended. A second _reboot_ request waits together with the first, and the guest
-  is restarted once.
-- If QEMU has not set up its devices two seconds after its launch, as on dead storage, the host reports success, but no earlier than
-  five seconds after the kill. If that start then fails, the guest stays off.
+A second _reboot_ waits together with the first, and the guest is restarted once. An _off_ cancels the restart, but succeeds only when a hook script
+that libvirt is running for that start has ended. A restart of the executor or of a listener does not end the wait. After an upgrade or a restart of
+_fence-virt.target_ during the start, the host does not repeat a start that has failed.
 
-Pacemaker sends _off_ and then _on_ instead of _reboot_ if a fencing level has two devices. For a guest with shared disks, the host accepts the _on_
-only within five seconds of its reply to the _off_. The _on_ then waits for the launch in the same way. A later _on_ fails: the guest stays off,
-and *fence-virtctl* shows the same warning. Pacemaker logs that failure, but counts the node as fenced, since the _off_ has succeeded.
+Pacemaker sends _off_ and then _on_ instead of _reboot_ if a fencing level has two devices. The host accepts that _on_ only within five seconds of its
+reply to the _off_, and it waits for the launch in the same way. A later _on_ fails, and leaves the same warning. Pacemaker logs that failure, but counts
+the node as fenced.
 
-When libvirt is about to launch QEMU, it calls its hook scripts with the operation _start_. fence-virt's hook then checks once more that the start
-is still allowed, and refuses the launch if it is not. For a guest with shared disks, the request must still be open. If the start has relied on
-_OnlyHost=yes_ instead, that setting must still be in the configuration; removing it counts even before a reload.
+The last check needs a record in _/run/fence-virt-hook/held_. If that directory is missing or has the wrong mode, the status warns, and requests end as follows:
 
-Your own hook scripts run before this check, so a slow one cannot launch the guest after the reply; see *fence-virt-hook*(8).
-
-The last check needs a record in _/run/fence-virt-hook/held_. _fence-virt-exec.service_ cannot write the record if that directory is missing or has
-the wrong mode, or while an upgrade from release 0.3.0 or earlier is being installed. Requests then end as follows:
-
-- If _OnlyHost=yes_ is set, or the guest counts as having local disks, _reboot_ and _on_ start the guest without the check.
-- For any other guest, _reboot_ succeeds but leaves the guest off, and _on_ fails.
-- An _off_ first removes the guest's records from that directory. If the wrong mode prevents that, the _off_ fails and the guest keeps running.
-
-The status, which *fence-virtctl* prints without arguments, warns of a missing directory or a wrong mode. Type the commands of that warning,
-or let the upgrade finish. Then look for the reason "was not restarted" in *fence-virtctl history* to find the guests that have stayed off.
-Check that such a guest runs on no other host, and start it with *virsh start*, or with *virsh create* if it is transient.
+- A guest whose restart may be held is started without the check.
+- For any other guest, _reboot_ succeeds but leaves the guest off, and _on_ fails. *fence-virtctl history* shows such reboots as "was not restarted".
+- An _off_ fails if it cannot remove the guest's records, and the guest keeps running.
 
 ## Dropped starts
 
