@@ -12,6 +12,7 @@
 #include "jobs/start.h"
 #include "libvirt/call-limit.h"
 #include "libvirt/cleanup.h"
+#include "libvirt/event-loop.h"
 #include "qemu/hung-qemu.h"
 #include "rules/trace.h"
 #include "sources/evaluate.h"
@@ -236,16 +237,28 @@ static void judge_start(Evaluation *e, void *userdata) {
         starting->basis = domain_assess_start(e, starting->is_exclusive);
 }
 
-/* A process that is exiting may be a mere hook named "qemu", of any domain. */
+/* A process that is exiting may be a mere hook named "qemu", of any domain. And a held start may have begun while libvirt made the lookup
+ * wait, and may yet fail. */
 static int assess_start(Observer *o, Starting *starting) {
+        const char *uuid = o->job->input.request.uuid;
+        uint64_t until_usec = o->job->input.deadline_usec - KILL_REPLY_MARGIN_USEC;
         int r = observer_evaluate(o, judge_start, starting);
 
-        if (r < 0 || starting->basis.knowledge.cause != CAUSE_EXITING)
+        if (r < 0)
                 return r;
-        const QemuDomain qemu = observer_qemu(o);
-        job_trace(o->job, "Waiting for process %d to exit.", (int) o->found_pid);
-        (void) qemu_wait_for_exit(
-                &qemu, NULL, o->job->input.deadline_usec - KILL_REPLY_MARGIN_USEC, &o->found_pid);
+        if (starting->basis.knowledge.cause == CAUSE_EXITING) {
+                const QemuDomain qemu = observer_qemu(o);
+
+                job_trace(o->job, "Waiting for process %d to exit.", (int) o->found_pid);
+                (void) qemu_wait_for_exit(&qemu, NULL, until_usec, &o->found_pid);
+        } else if (starting->basis.knowledge.standing == STANDING_RUNNING &&
+                   start_is_being_attempted(o->libvirt, uuid)) {
+                job_trace(o->job, "Waiting for a start of the domain that is in progress.");
+                while (start_is_being_attempted(o->libvirt, uuid))
+                        if (!loop_wait_interval(PENDING_POLL_USEC, until_usec))
+                                return r;
+        } else
+                return r;
         observer_drop_domain(o);
         facts_forget(&o->facts);
         return observer_evaluate(o, judge_start, starting);
