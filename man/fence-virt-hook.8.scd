@@ -76,12 +76,12 @@ digits, dots, dashes and underscores. If a script sorts after it, such as _~stor
 that script runs in the operations _restore_, _prepare_ or _start_, a fence can succeed although the guest is launched afterwards, or resumes
 its old memory.
 
-A slow script of yours delays the hook's work, including the channel units of that domain. A stop still counts from the time in the
-domain's log, as for _EndedHereSec=_.
+A slow script of yours delays the hook's work, including the channel units of that domain. It does not extend _EndedHereSec=_, which counts from the
+stop in the domain's log.
 
 # INSTALLATION
 
-The files in _/etc/libvirt/hooks_ are links to _/usr/sbin/fence-virt-hook-wrapper_ or its copy, which runs the program and hides its
+fence-virt's entries in _/etc/libvirt/hooks_ are symbolic links to a wrapper in _/usr/sbin_, which runs the program and hides its
 failures. *Do not replace the links by copies*, which SELinux does not let libvirt execute. libvirt then starts no domain,
 and kills the running ones when it restarts.
 
@@ -90,7 +90,7 @@ migration, or kills the domain that it is reconnecting to. The installers theref
 runs no script there, and stop libvirt's daemon for the few milliseconds that this takes. That happens in an upgrade from 0.7.0 or earlier,
 whose link is _50-fence-virt_, in a downgrade to such a release, and in a removal. If a script of yours hangs, the installer says so, and
 waits until it ends. If the restore of a backup brings the old link back, that link does nothing. If it has come back as a file, the hook runs twice, so
-delete that file.
+delete that file while no domain starts or migrates, and libvirt is not restarting.
 
 libvirt looks for hooks only when it starts or reloads. The packages reload it. After any other change to these files, run
 the following; domains keep running.

@@ -125,8 +125,8 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	After a reboot request, kvm1 restarts web2. If you start web2 on kvm2 at that moment, the guest runs twice. Connected hosts normally
 	refuse the second start. They can miss it if libvirt delays either start.
 
-	If kvm1 is not connected to kvm2, it cannot see a start there at all. Starting web2 on kvm2 is then also unsafe just after an _off_, because
-	an _on_ request can still start web2 on kvm1, and while a fence waits for a QEMU that hangs on its storage.
+	If kvm1 is not connected to kvm2, it cannot see a start there at all. Starting web2 on kvm2 is then unsafe in two more cases: while a fence waits
+	for a QEMU that hangs on its storage; and just after an _off_, when an _on_ request can still start web2 on kvm1.
 
 	Before you start a fenced guest on another host, follow "Starting it on another host" in _runbook.md_. As a further protection, follow
 	"Enabling disk locking" in _shared-storage.md_. libvirt then refuses the second start.
@@ -169,9 +169,9 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	It does not refuse:
 
 	- a snapshot with memory, or an image that you resume on purpose with *fence-virtctl gate resume*;
-	- an image of *virsh save* if the guest has since been booted, shut down or migrated away, or if its log on this host does not show
-	  the save, as after a save on another host;
-	- a restore that a hook script with the warning _hook-not-last_ delays until after the fence;
+	- an image of *virsh save* once the guest has been booted, also by the restart after a fence, or shut down or migrated away; or if its log
+	  on this host does not show the save, as after a save on another host;
+	- a restore that is delayed past the fence by a script that runs after the hook; the status warns of such a script;
 	- an image that seems newer than the fence, because the time of the file or the clock is wrong;
 	- any image, if the host has crashed before it could store the time of the fence.
 
@@ -308,12 +308,12 @@ remote libvirt or a driver other than QEMU, it deletes the image.
 :  Failure.
 
 *A guest with shared disks that powers itself off therefore blocks its cluster.* _status_ and _on_ fail for it too.
-*fence-virtctl* warns of such guests beforehand. After our own kill, a single host starts such a guest only while a request waits for that; see
+*fence-virtctl* warns of such guests beforehand. If a single host has killed a guest with shared disks, it restarts the guest only before it replies; see
 *fenced-gate*(8).
 
 There are two exceptions. _OnlyHost=_ and _EndedHereSec=_ of *fence-virt.conf*(5) tell the host that such a guest runs nowhere else. And an agent
-that has missed the reply to a kill gets "off" when it asks again; see "Lost reply" under REMAINING RISKS. The host cannot tell that a reply was missed if
-the agent has given up on a serial port without saying so. That agent's next attempt can therefore fail.
+that has missed the reply to a kill gets "off" when it asks again; see "Lost reply" under REMAINING RISKS. But if an agent on a serial port is killed while it waits,
+the host assumes that the reply has arrived, and the next attempt can fail. Start the guest on this host then, so that it can be fenced again.
 
 Once a migration has sent all memory, it is too late to abort it. If libvirt then resumes the guest here, the destination may be running
 it too. A request destroys the local instance, but fails. Check that the destination does not run the guest, and then start it here with
@@ -366,13 +366,15 @@ its mount point therefore counts as local. Delete such images, or list the mount
 A guest with local disks can still be copied to another host. For example, web2 was copied from kvm1 to kvm2, and kvm1 still has the old
 definition and image. kvm1 must not report web2 as off, nor start that copy, because both copies would write to the cluster's shareable disk.
 
-_AllowAbsent=_ in the group tells kvm1 that there is such a second host. For a stopped member that is listed there, a further shareable disk
-therefore counts as shared, unless it is local too. *fence-virtctl add* and the status warn of the stopped member; undefine the old copy.
+List such a guest in _AllowAbsent=_ of its group, which tells kvm1 that there is a second host. While the guest is stopped, kvm1 then neither reports
+it as off nor starts it, provided that it has a _<shareable/>_ disk that another host can reach. *fence-virtctl add* and the status warn of that stopped
+member; undefine the old copy.
 
-There is one exception, so that a cluster can fence a guest that has just crashed. If the guest has stopped on this host within the last two minutes,
-it has run here last, and counts as off. That needs libvirt's hook to have seen the stop, or libvirt to be still cleaning up after it; a save does not count.
-When you move a guest, therefore undefine the old copy before you start the new one. A host restarts such a guest only while a request waits for that.
+There is one exception, so that a cluster can fence a guest that has just crashed. For two minutes after the guest has stopped on kvm1, that host assumes
+that it runs nowhere else, and reports it as off. That is wrong if you have started the copy meanwhile, so undefine the old copy before you start the new one.
+The exception needs libvirt's hook to have seen the stop, or libvirt to be still cleaning up after it; a save does not count.
 
+After a _reboot_, kvm1 restarts such a guest only before it replies.
 Without _AllowAbsent=_, or without a shareable disk, a host cannot tell an old copy from a stopped guest.
 
 ## On connected hosts

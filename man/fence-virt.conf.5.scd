@@ -117,8 +117,8 @@ continues the list. Ambiguous text loads with a warning:
 	is identified where possible, but has only the rights of its key and address.
 
 	With _yes_, a requester on a Linux bridge has the rights of its domain: a group member needs a key, but no _Sources=_ entry. Since guests
-	can spoof addresses, this applies only while *every* bridge port that is up belongs to a running domain with this
-	filter:
+	can spoof addresses, this applies only while *every* bridge port that is up belongs to a running domain with the
+	filter below. A bridge with an uplink therefore never qualifies; use _Sources=_ there.
 
 	```
 	<filterref filter='clean-traffic'>
@@ -129,7 +129,8 @@ continues the list. Ambiguous text loads with a warning:
 	_clean-traffic-gateway_ is accepted too; custom filters are not. Without _IP_, the guest could pick its address. The
 	filter passes only IPv4. With modular daemons, virtnwfilterd reports the filters, and may have to start first. The request of a
 	guest that has a filter waits up to 3 seconds for that. Without an answer, as while libvirt restarts, no guest counts as filtered.
-	A restart of _nftables.service_ deletes the filters' rules unnoticed; restart libvirtd or virtnwfilterd after it.
+	A restart of _nftables.service_ deletes the filters' rules unnoticed, so that guests can spoof addresses which the host still
+	trusts. Restart libvirtd or virtnwfilterd after it.
 
 	In these cases the host cannot be sure which guest is asking, so the requester has only the rights of its key and address:
 

@@ -31,16 +31,17 @@ does that. With _no_, a host answers early only if it could say yes:
 . The third is also answered by a host that would have to wait, for example for a peer that is lost.
 . The fourth is also answered by a host that would refuse, or that is in maintenance. A host that seems to be alone refuses at the third.
 
-So a success can take three datagrams and a refusal four; allow the agent a timeout of eight seconds. With FX2, these steps are one second apart
+So a success can take three datagrams and a refusal four; do not set the agent's timeout below eight seconds. With FX2, these steps are one second apart
 and need no further datagram. Each address of a guest is judged by its own rights. A host that has answered late says why in the journal of
 _fence-virt-exec.service_. An independent host lists only its own domains.
 
-A host seems to be alone until a request that it has left to others is not repeated, or two requests end after it has called back in vain. It
-remembers that until its executor restarts.
+A host _seems to be alone_ until it sees a sign of another one: the agent does not repeat a request that this host has left to others, or two requests
+end after this host has called back in vain. From then on it assumes that there are others, until its executor restarts.
 
 A target that is shut off may run on a host that is not connected, so its request normally waits for the second datagram. That is only a head
 start: *a shut-off copy of a guest can be confirmed off while the guest runs on an independent host* that is slow or misses a datagram.
-Undefine such copies, or connect the hosts. There are two exceptions to the wait, unless the member is under _AllowAbsent=_:
+Undefine such copies, or connect the hosts. In two cases the host answers at once, without even that head start. Neither applies to a member in
+_AllowAbsent=_:
 
 - the host has _OnlyHost=yes_;
 - the target has stopped there within the last ten seconds, and the host is connected or seems to be alone, or the request is _on_.
@@ -49,7 +50,7 @@ Undefine such copies, or connect the hosts. There are two exceptions to the wait
 During a migration between independent hosts, the source answers first. If the migration ends before the kill, that request fails, and the
 next one goes to the destination.
 
-If no connected host runs a requester, the one that has answered it takes its first datagram for the next ten minutes.
+If a requester runs on none of the connected hosts, the host that has last answered it answers first for the next ten minutes.
 
 A late callback could reach the guest's next agent; see LATE CALLBACKS in *fence-virt-security*(7). So a host ignores a v1 datagram that has
 waited for more than 0.1 seconds, or 1.8 seconds if no other host should answer it. Each time that the host was too slow for a request, it allows

@@ -133,7 +133,7 @@ _libvirt-guests.service_ active although its starts were refused, so that it sti
 
 ## On a single host
 
-A guest with local disks normally cannot run on another host, so its restart is held for as long as necessary. The same goes for every guest if
+A guest with local disks normally cannot run on another host, so if its restart cannot be made at once, the host makes it later, without a time limit. The same goes for every guest if
 _OnlyHost=yes_ is set. The reply to _reboot_ waits at most five seconds for such a restart, and not at all if it goes to a
 Pacemaker device with _node\_names=1_; see *fence_virt*(8). For which disks are local, see "Local and shared disks" and "Copies on independent hosts" in
 *fence-virt*(7).
@@ -143,12 +143,9 @@ without peers would not know. For example, if web2 boots from NFS, kvm1 kills we
 It does not wait for the guest to boot.
 
 If libvirt does not launch QEMU in time, the host still reports success, because the guest is off. It drops the restart, and *fence-virtctl* shows a
-warning with the command that starts the guest. The host waits for the launch:
-
-- for ten seconds after the kill;
-- longer while libvirt is starting guests or runs a hook script for this guest: until shortly before the request's deadline, and for at most 25 seconds in all;
-- only while the agent waits. If the agent closes its connection, its next attempt succeeds, but does not start the guest. A guest that has asked for its
-  own reboot over a serial port or virtio channel is still restarted.
+warning with the command that starts the guest. The host waits for ten seconds after the kill, or for up to 25 while libvirt is starting guests or runs a
+hook script for this guest. It stops earlier if _OperationTimeoutSec=_ is about to expire, or if the agent closes its connection. The agent's next attempt
+then succeeds, but does not start the guest. A guest that has asked for its own reboot over a serial port or virtio channel is still restarted.
 
 The hook refuses a launch after that time. It makes this last check in libvirt's operation _start_, after your own scripts; see *fence-virt-hook*(8).
 For a start that relies on _OnlyHost=yes_, it checks that the setting is still in the configuration, even before a reload.
@@ -160,11 +157,12 @@ A second _reboot_ waits together with the first, and the guest is restarted once
 that libvirt is running for that start has ended. A restart of the executor or of a listener does not end the wait. After an upgrade or a restart of
 _fence-virt.target_ during the start, the host does not repeat a start that has failed.
 
-Pacemaker sends _off_ and then _on_ instead of _reboot_ if a fencing level has two devices. The host accepts that _on_ only within five seconds of its
+Pacemaker sends _off_ and then _on_ instead of _reboot_ if a fencing level has two devices. For a guest with shared disks, the host accepts that _on_ only within five seconds of its
 reply to the _off_, and it waits for the launch in the same way. A later _on_ fails, and leaves the same warning. Pacemaker logs that failure, but counts
 the node as fenced.
 
-The last check needs a record in _/run/fence-virt-hook/held_. If that directory is missing or has the wrong mode, the status warns, and requests end as follows:
+The last check needs a record in _/run/fence-virt-hook/held_. If that directory is missing or has the wrong mode, the status warns, and prints the commands
+that repair it. Until then, requests end as follows:
 
 - A guest whose restart may be held is started without the check.
 - For any other guest, _reboot_ succeeds but leaves the guest off, and _on_ fails. *fence-virtctl history* shows such reboots as "was not restarted".
@@ -199,11 +197,11 @@ the _off_ has failed only because its time ran out, the host still completes it,
 
 Before fence-virt starts a domain that other hosts could start too, those hosts confirm that it is not running there, and take its
 _start lock_. Their hooks then refuse to start the domain. The starting host renews the lock until the start has ended, however slow
-libvirt or another hook is, and then releases it. If a start on another host still waits in a _prepare_ script then, that start is
-refused as well.
+libvirt or another hook is, and then releases it. A start on another host that is still in a _prepare_ script when the lock is
+released is refused too.
 
 A lock that is not renewed expires after ten seconds. The starting host's hook then refuses the start, unless it has already
-admitted it.
+admitted it. In that case another host can start the domain too; see "Concurrent start" in *fence-virt*(7).
 
 # MAINTENANCE
 
