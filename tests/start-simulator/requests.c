@@ -103,8 +103,7 @@ void request_begin_start(Operation *r) {
         if (r->action != ACTION_REBOOT)
                 return;
         uint64_t delay_usec = h->record.permit == PERMIT_KILL ? start_request_wait(left_usec) : SLOW_USEC;
-        if (start_may_follow_reply(&h->record,
-                    &(ReplyFacts){ .wants_early_reply = r->is_of_pacemaker, .is_recorded = true }))
+        if (start_may_follow_reply(&h->record, &(ReplyFacts){ .wants_early_reply = r->is_of_pacemaker }))
                 delay_usec = 0;
         check_reply_time(r, delay_usec);
         timer_set(h, &r->reply_timer, delay_usec ?: 1, on_request_timer);

@@ -59,7 +59,6 @@ void permit_set(
 
 void permit_early_reply(Job *job, const HeldStart *held) {
         const ReplyFacts facts = { .wants_early_reply = job->input.request.wants_early_reply,
-                .is_recorded = true,
                 .may_have_twin = job->result.migration == WORKER_MIGRATION_RECENT };
 
         if (start_may_follow_reply(held, &facts))

@@ -372,7 +372,7 @@ HeldStart held_as_standby(HeldStart held, uint64_t now_usec) {
  * 1. A failed migration has left one, whose disk lock makes the start fail.
  * 2. An early reply would report the domain as fenced, without that search. */
 bool start_may_follow_reply(const HeldStart *held, const ReplyFacts *f) {
-        if (held->kind != HELD_RESTART || !f->wants_early_reply || !f->is_recorded || f->may_have_twin)
+        if (held->kind != HELD_RESTART || !f->wants_early_reply || f->may_have_twin)
                 return false;
         return held->permit == PERMIT_LOCK || held->permit == PERMIT_DISKS ||
                held->permit == PERMIT_ONLY_HOST;

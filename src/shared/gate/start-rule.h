@@ -267,9 +267,8 @@ HeldStart held_as_standby(HeldStart held, uint64_t now_usec);
 /* What a request knows when it begins to wait for its start. */
 typedef struct ReplyFacts {
         bool wants_early_reply; /* the requester is Pacemaker, which needs only the kill */
-        bool is_recorded; /* fence-virt-start.service makes the start, even if the worker is lost */
         bool may_have_twin; /* the killed instance was part of a recent migration */
 } ReplyFacts;
 
-/* True if the reboot may be answered now, before its start. */
+/* True if the reboot may be answered now, before its start. held is on record, so the start is made even if the worker is lost. */
 bool start_may_follow_reply(const HeldStart *held, const ReplyFacts *facts);

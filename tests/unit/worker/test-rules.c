@@ -266,8 +266,8 @@ Test(rules, on_creates_a_transient_guest_that_we_have_killed) {
                 "method=pidfd observed=libvirt,log,processes,markers,intent lookup=not-found log=here processes=none last-instance=kept-local -> elsewhere killed-shared");
 }
 
-Test(rules, only_a_recorded_restart_that_outlasts_its_request_may_follow_the_reply) {
-        const ReplyFacts pacemaker = { .wants_early_reply = true, .is_recorded = true };
+Test(rules, only_a_restart_that_outlasts_its_request_may_follow_the_reply) {
+        const ReplyFacts pacemaker = { .wants_early_reply = true };
         const HeldStart restart = { HELD_RESTART, .permit = PERMIT_DISKS };
 
         for (StartPermit permit = 0; permit < _PERMIT_MAX; permit++)
@@ -275,7 +275,6 @@ Test(rules, only_a_recorded_restart_that_outlasts_its_request_may_follow_the_rep
                         start_may_follow_reply(&(HeldStart){ HELD_RESTART, .permit = permit }, &pacemaker),
                         permit != PERMIT_NONE && permit != PERMIT_KILL, "permit %d", permit);
         cr_expect_not(start_may_follow_reply(&(HeldStart){ HELD_ON, .permit = PERMIT_DISKS }, &pacemaker));
-        cr_expect_not(start_may_follow_reply(&restart, &(ReplyFacts){ .is_recorded = true }));
-        cr_expect_not(start_may_follow_reply(&restart, &(ReplyFacts){ .wants_early_reply = true }));
-        cr_expect_not(start_may_follow_reply(&restart, &(ReplyFacts){ true, true, .may_have_twin = true }));
+        cr_expect_not(start_may_follow_reply(&restart, &(ReplyFacts){}));
+        cr_expect_not(start_may_follow_reply(&restart, &(ReplyFacts){ true, .may_have_twin = true }));
 }
