@@ -166,20 +166,12 @@ int gate_resume_domain(const char *name) {
 #define CANCEL_WAIT_USEC (3 * USEC_PER_SEC)
 #define CANCEL_POLL_USEC (50 * USEC_PER_MSEC)
 
-static bool has_qemu(const QemuDomain *qemu) {
-        _cleanup_close_ int pidfd = qemu_pidfd_open(qemu, &(pid_t){ 0 });
-
-        return pidfd >= 0;
-}
-
 /* For a start that libvirt has been asked for: true if the hook's last check is still to come. */
 static bool hook_will_check(const QemuDomain *qemu) {
         const HookReport hook = hook_report_read(DIR_HOOK_RUN);
-        char job[sizeof(HOOK_JOB_PREFIX) + DOMAIN_UUID_SIZE];
 
-        (void) snprintf(job, sizeof(job), HOOK_JOB_PREFIX "%.36s", qemu->uuid);
         return hook.state == HOOK_ACTIVE &&
-               (state_time(DIR_HOOK_RUN, job) == 0 ||
+               (state_time(DIR_HOOK_RUN, hook_job_file(qemu->uuid).name) == 0 ||
                        (!hook.later_script[0] && qemu_waits_for_hook(qemu, HOOKS_BEFORE_START)));
 }
 
@@ -190,11 +182,12 @@ static int check_not_launched(const HeldStart *held, const char *name) {
         uint64_t deadline_usec = now_monotonic() + CANCEL_WAIT_USEC;
         bool was_attempted = start_lease_read(DIR_LEASES, held->uuid).exists, is_attempted = was_attempted;
 
-        while (is_attempted && !has_qemu(&qemu) && wait_interval(CANCEL_POLL_USEC, deadline_usec))
+        while (is_attempted && !qemu_has_process(&qemu) && wait_interval(CANCEL_POLL_USEC, deadline_usec))
                 is_attempted = start_lease_read(DIR_LEASES, held->uuid).exists;
         bool may_launch = is_attempted && !hook_will_check(&qemu);
         /* Any other QEMU is the fenced one, which may hang on its storage. */
-        if ((was_attempted || held_instance_age(held->uuid, held->name) < held_age(held)) && has_qemu(&qemu))
+        if ((was_attempted || held_instance_age(held->uuid, held->name) < held_age(held)) &&
+                qemu_has_process(&qemu))
                 return log_error_errno(EALREADY,
                         "It is too late to cancel the start, because libvirt has launched %s. To stop it, run: virsh destroy %s",
                         name, held->uuid);

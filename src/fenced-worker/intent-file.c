@@ -39,6 +39,11 @@ static void read_content(const char *uuid, int fd, IntentRecord *ret) {
         ret->undelivered = state_exists(DIR_INTENTS, undelivered);
 }
 
+/* 0 stands for no termination, which is not the same as one at the boot. */
+static bool died_within(const IntentRecord *record, uint64_t usec) {
+        return record->dead_usec != 0 && record->dead_usec + usec >= now_boottime();
+}
+
 /* Removes the files of domains that were terminated long ago, except those locked by another worker. */
 static void remove_expired_files(void) {
         _cleanup_listing_ StateListing listing = state_list(DIR_INTENTS);
@@ -51,9 +56,7 @@ static void remove_expired_files(void) {
                         continue;
                 read_content(uuid, fd, &record);
                 bool is_idle = record.phase == INTENT_COMPLETED || record.phase == INTENT_NONE;
-                /* 0 stands for no termination, which is not the same as one at the boot. */
-                bool is_recent = record.dead_usec != 0 &&
-                                 record.dead_usec + DEFINITION_KEEP_SEC * USEC_PER_SEC >= now_boottime();
+                bool is_recent = died_within(&record, DEFINITION_KEEP_SEC * USEC_PER_SEC);
 
                 if (is_idle && !is_recent && !start_lock_is_in_use(uuid)) {
                         remove_marker(uuid, UNDELIVERED_SUFFIX);
@@ -214,8 +217,7 @@ uint64_t intent_reply_time(const IntentFile *intent) {
 }
 
 static bool terminated_within(const IntentRecord *record, const char *uri, uint64_t usec) {
-        return record->dead_usec > 0 && record->dead_usec + usec >= now_boottime() &&
-               streq(record->uri, uri);
+        return died_within(record, usec) && streq(record->uri, uri);
 }
 
 bool intent_is_repeated(const IntentRecord *record, const char *uri, const FenceRequest *request) {

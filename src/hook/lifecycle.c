@@ -20,25 +20,14 @@
 #define UNKNOWN_JOB "" /* needs no space in /run */
 #define ABANDONED   "abandoned"
 
-typedef struct JobFile {
-        char name[sizeof(HOOK_JOB_PREFIX) + WIRE_UUID_SIZE];
-} JobFile;
-
-static JobFile job_file(const char *uuid) {
-        JobFile file;
-
-        (void) snprintf(file.name, sizeof(file.name), HOOK_JOB_PREFIX "%.36s", uuid);
-        return file;
-}
-
 static int job_instance_write(const char *uuid, const char *text) {
-        return state_write(DIR_HOOK_RUN, job_file(uuid).name, text, 0);
+        return state_write(DIR_HOOK_RUN, hook_job_file(uuid).name, text, 0);
 }
 
 /* True if in doubt, which keeps the migration markers. */
 static bool belongs_to_job(const char *uuid, const DomainStatus *status) {
         _cleanup_free_ char *text = NULL;
-        int r = state_read(DIR_HOOK_RUN, job_file(uuid).name, &text);
+        int r = state_read(DIR_HOOK_RUN, hook_job_file(uuid).name, &text);
 
         if (r < 0)
                 return r != -ENOENT && status_has_local_job(status);
@@ -59,12 +48,12 @@ int job_instance_abandon(const char *uuid, const DomainStatus *status) {
 }
 
 void job_instance_forget(const char *uuid) {
-        (void) state_remove(DIR_HOOK_RUN, job_file(uuid).name);
+        (void) state_remove(DIR_HOOK_RUN, hook_job_file(uuid).name);
 }
 
 /* UINT64_MAX if there is no such instance. */
 static uint64_t job_instance_time(const char *uuid) {
-        return state_time(DIR_HOOK_RUN, job_file(uuid).name) ?: UINT64_MAX;
+        return state_time(DIR_HOOK_RUN, hook_job_file(uuid).name) ?: UINT64_MAX;
 }
 
 StopKind job_instance_stop_kind(const char *uuid, const DomainStatus *status) {

@@ -25,9 +25,9 @@ int request_open_qemu(const FenceRequest *request, pid_t *ret_pid) {
 }
 
 bool request_has_qemu(const FenceRequest *request) {
-        _cleanup_close_ int pidfd = request_open_qemu(request, &(pid_t){ 0 });
+        const QemuDomain qemu = qemu_domain(request->name, request->uuid);
 
-        return pidfd >= 0;
+        return qemu_has_process(&qemu);
 }
 
 static bool libvirt_is_starting(const Libvirt *libvirt) {

@@ -49,13 +49,11 @@ bool markers_say_stopped_within(const Observer *o, uint64_t usec) {
 
 /* The site's hooks may run before ours. */
 void observe_starts(Observer *o) {
-        char file[sizeof(HOOK_JOB_PREFIX) + WORKER_UUID_SIZE];
         const QemuDomain qemu = observer_qemu(o);
-
-        (void) snprintf(file, sizeof(file), HOOK_JOB_PREFIX "%.36s", o->uuid);
         bool is_starting = qemu_waits_for_hook(&qemu, HOOKS_BEFORE_START) ||
-                           state_time(DIR_HOOK_RUN, file) != 0 ||
+                           state_time(DIR_HOOK_RUN, hook_job_file(o->uuid).name) != 0 ||
                            start_lease_read(DIR_LEASES, o->uuid).is_held;
+
         o->facts.start = is_starting ? PRESENCE_YES : PRESENCE_NO;
 }
 

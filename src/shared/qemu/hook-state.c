@@ -323,3 +323,10 @@ HookReport hook_report_read(StateDir dir) {
         report.state = hook_state_from_string(text);
         return report.state == HOOK_ACTIVE ? report : (HookReport){ .state = report.state };
 }
+
+HookJobFile hook_job_file(const char *uuid) {
+        HookJobFile file;
+
+        (void) snprintf(file.name, sizeof(file.name), HOOK_JOB_PREFIX "%.36s", uuid);
+        return file;
+}

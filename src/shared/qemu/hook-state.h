@@ -8,6 +8,7 @@
  *
  * /etc/libvirt may be closed to all but root. Other users read the report of fence-virt-hook-watch.service. */
 
+#include "protocol/wire.h"
 #include "state/directories.h"
 
 #include <limits.h>
@@ -20,6 +21,12 @@
 
 /* With a UUID, a file in HOOK_RUN_DIR. It exists at least from "prepare" to "started" or "stopped". */
 #define HOOK_JOB_PREFIX "job-"
+
+typedef struct HookJobFile {
+        char name[sizeof(HOOK_JOB_PREFIX) + WIRE_UUID_SIZE];
+} HookJobFile;
+
+HookJobFile hook_job_file(const char *uuid);
 
 typedef struct HookPaths {
         const char *script,

@@ -118,6 +118,12 @@ int qemu_pidfd_open(const QemuDomain *qemu, pid_t *ret_pid) {
         return TAKE(pidfd, -1);
 }
 
+bool qemu_has_process(const QemuDomain *qemu) {
+        _cleanup_close_ int pidfd = qemu_pidfd_open(qemu, &(pid_t){ 0 });
+
+        return pidfd >= 0;
+}
+
 bool qemu_pid_file_is_left_over(const QemuDomain *qemu) {
         pid_t pid = 0;
         _cleanup_close_ int file = qemu_pid_file_open(qemu, &pid);

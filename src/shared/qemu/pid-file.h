@@ -36,6 +36,8 @@ int qemu_has_uuid(const QemuDomain *qemu, pid_t pid);
  * -ENOENT if there is no PID file, -ESRCH if the process is gone, -EBADMSG if the file names another process or none,
  * or another negative errno if the check failed. */
 int qemu_pidfd_open(const QemuDomain *qemu, pid_t *ret_pid);
+/* True if that succeeds. False does not prove that there is none. */
+bool qemu_has_process(const QemuDomain *qemu);
 
 /* True if the PID file names a process that has exited. libvirt removes the file when it cleans up. */
 bool qemu_pid_file_is_left_over(const QemuDomain *qemu);
