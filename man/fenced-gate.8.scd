@@ -53,6 +53,9 @@ A fenced guest must not resume from older memory. Every host, even a single one,
 fenced, and the hook refuses to restore an image from before that time. _fence-virt-gate.service_ _sets aside_ such an image by
 renaming it to _NAME.fenced_, so that the guest boots at its next start.
 
+A fence on another host counts from the moment at which this host learns of it. So if this host is cut off or its executor is
+stopped at that time, an image that you save before the hosts are connected again is set aside too.
+
 The time of an image is the earlier of the file's creation and modification times. Preserve the modification time when you copy an
 image.
 
