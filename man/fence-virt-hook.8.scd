@@ -81,8 +81,8 @@ stop in the domain's log.
 
 # INSTALLATION
 
-fence-virt's entries in _/etc/libvirt/hooks_ are symbolic links to a wrapper in _/usr/sbin_, which runs the program and hides its
-failures. *Do not replace the links by copies*, which SELinux does not let libvirt execute. libvirt then starts no domain,
+fence-virt's entries in _/etc/libvirt/hooks_ are symbolic links to _/usr/sbin/fence-virt-hook-wrapper_, which runs the program and hides its
+failures. *Do not replace the links by copies.* SELinux does not let libvirt execute a copy, so libvirt then starts no domain,
 and kills the running ones when it restarts.
 
 libvirt lists _qemu.d_ before it runs the first script there. If a listed script has vanished by its turn, libvirt fails the start or
@@ -90,7 +90,7 @@ migration, or kills the domain that it is reconnecting to. The installers theref
 runs no script there, and stop libvirt's daemon for the few milliseconds that this takes. That happens in an upgrade from 0.7.0 or earlier,
 whose link is _50-fence-virt_, in a downgrade to such a release, and in a removal. If a script of yours hangs, the installer says so, and
 waits until it ends. If the restore of a backup brings the old link back, that link does nothing. If it has come back as a file, the hook runs twice, so
-delete that file while no domain starts or migrates, and libvirt is not restarting.
+delete _qemu.d/50-fence-virt_. Do not do that while a domain starts or migrates, or while libvirt restarts.
 
 libvirt looks for hooks only when it starts or reloads. The packages reload it. After any other change to these files, run
 the following; domains keep running.

@@ -169,8 +169,8 @@ _/usr/share/doc/fence-virt-host/docs_. If a guest runs twice, follow "A guest ru
 	It does not refuse:
 
 	- a snapshot with memory, or an image that you resume on purpose with *fence-virtctl gate resume*;
-	- an image of *virsh save* once the guest has been booted, also by the restart after a fence, or shut down or migrated away; or if its log
-	  on this host does not show the save, as after a save on another host;
+	- an image of *virsh save*, if the guest has since been booted, shut down or migrated away. The restart after a fence counts as a boot;
+	- an image of *virsh save* that the guest's log on this host does not show, such as one from another host;
 	- a restore that is delayed past the fence by a script that runs after the hook; the status warns of such a script;
 	- an image that seems newer than the fence, because the time of the file or the clock is wrong;
 	- any image, if the host has crashed before it could store the time of the fence.
@@ -308,12 +308,15 @@ remote libvirt or a driver other than QEMU, it deletes the image.
 :  Failure.
 
 *A guest with shared disks that powers itself off therefore blocks its cluster.* _status_ and _on_ fail for it too.
-*fence-virtctl* warns of such guests beforehand. If a single host has killed a guest with shared disks, it restarts the guest only before it replies; see
-*fenced-gate*(8).
+*fence-virtctl* warns of such guests beforehand. The fence of a stopped guest with shared disks succeeds in these cases:
 
-There are two exceptions. _OnlyHost=_ and _EndedHereSec=_ of *fence-virt.conf*(5) tell the host that such a guest runs nowhere else. And an agent
-that has missed the reply to a kill gets "off" when it asks again; see "Lost reply" under REMAINING RISKS. But if an agent on a serial port is killed while it waits,
-the host assumes that the reply has arrived, and the next attempt can fail. Start the guest on this host then, so that it can be fenced again.
+- _OnlyHost=_ or _EndedHereSec=_ of *fence-virt.conf*(5) tells the host that the guest runs nowhere else.
+- The agent has missed the reply to a kill, and asks again; see "Lost reply" under REMAINING RISKS.
+
+If an agent on a serial port is killed while it waits, the host assumes that the reply has arrived, so the next attempt can fail. In that
+case, check that no other host runs the guest, and start it on this host. The next fence then succeeds.
+
+If a single host has killed a guest with shared disks, it restarts the guest only before it replies; see *fenced-gate*(8).
 
 Once a migration has sent all memory, it is too late to abort it. If libvirt then resumes the guest here, the destination may be running
 it too. A request destroys the local instance, but fails. Check that the destination does not run the guest, and then start it here with
@@ -366,16 +369,14 @@ its mount point therefore counts as local. Delete such images, or list the mount
 A guest with local disks can still be copied to another host. For example, web2 was copied from kvm1 to kvm2, and kvm1 still has the old
 definition and image. kvm1 must not report web2 as off, nor start that copy, because both copies would write to the cluster's shareable disk.
 
-List such a guest in _AllowAbsent=_ of its group, which tells kvm1 that there is a second host. While the guest is stopped, kvm1 then neither reports
-it as off nor starts it, provided that it has a _<shareable/>_ disk that another host can reach. *fence-virtctl add* and the status warn of that stopped
-member; undefine the old copy.
+Before you copy a guest, list it in _AllowAbsent=_ of its group on both hosts. That tells each host that there is another. While the guest is stopped,
+kvm1 then neither reports it as off nor starts it, provided that it has a _<shareable/>_ disk that another host can reach. Without _AllowAbsent=_, or
+without such a disk, a host cannot tell an old copy from a stopped guest. *fence-virtctl add* and the status warn of that stopped
+member; undefine the old copy. If a _reboot_ has killed a running member of _AllowAbsent=_, the host restarts it only before it replies.
 
-There is one exception, so that a cluster can fence a guest that has just crashed. For two minutes after the guest has stopped on kvm1, that host assumes
-that it runs nowhere else, and reports it as off. That is wrong if you have started the copy meanwhile, so undefine the old copy before you start the new one.
+There is one exception, so that a cluster can fence a guest that has just crashed. For two minutes after web2 has stopped on kvm1, kvm1 assumes
+that web2 runs nowhere else, and reports web2 as off. That is wrong if you have started the copy meanwhile, so undefine the old copy before you start the new one.
 The exception needs libvirt's hook to have seen the stop, or libvirt to be still cleaning up after it; a save does not count.
-
-After a _reboot_, kvm1 restarts such a guest only before it replies.
-Without _AllowAbsent=_, or without a shareable disk, a host cannot tell an old copy from a stopped guest.
 
 ## On connected hosts
 

@@ -129,13 +129,14 @@ continues the list. Ambiguous text loads with a warning:
 	_clean-traffic-gateway_ is accepted too; custom filters are not. Without _IP_, the guest could pick its address. The
 	filter passes only IPv4. With modular daemons, virtnwfilterd reports the filters, and may have to start first. The request of a
 	guest that has a filter waits up to 3 seconds for that. Without an answer, as while libvirt restarts, no guest counts as filtered.
-	A restart of _nftables.service_ deletes the filters' rules unnoticed, so that guests can spoof addresses which the host still
-	trusts. Restart libvirtd or virtnwfilterd after it.
+
+	After each restart of _nftables.service_, restart libvirtd, or virtnwfilterd with modular daemons. Until then the filters' rules are
+	missing, and fence-virt does not detect that. Guests can then spoof addresses which the host still trusts.
 
 	In these cases the host cannot be sure which guest is asking, so the requester has only the rights of its key and address:
 
-	- At least one port of the bridge has no filter, such as that of a container or the uplink.
-	- The host knows the guest only by its MAC address.
+	- At least one port of the bridge has no filter, such as that of a container.
+	- The request arrives on an interface other than a Linux bridge, where the host knows the guest only by its MAC address.
 	- The host has masqueraded the guest's v1 request; see *fenced-listen*(8).
 
 	Domains without the filter are logged after each start and reload.

@@ -61,13 +61,13 @@ _$NO\_COLOR_ is set.
 	A listener that this host cannot reach is only started: that for vsock or IPv6 multicast, one with _BindToDevice=_ or _IPAddressDeny=_, or
 	one whose port the firewall closes on the loopback interface.
 
-	A running member needs one of these in order to ask: a channel, vsock, _Sources=_ in its group, or a bridge port that identifies it. For a member
-	without a channel, the status follows each interface to the TCP and multicast listeners: over a bridge, a VLAN on a bridge, Open vSwitch, or macvtap
+	A running member needs one of these to send a request: a channel, vsock, _Sources=_ in its group, or a bridge port that identifies it. For a member
+	without a channel, the status follows the path from each interface to the TCP and multicast listeners: over a bridge, a VLAN on a bridge, Open vSwitch, or macvtap
 	and a macvlan device, and through the zones and policies of firewalld and the input chains of nftables and iptables.
 
-	If every way is certainly closed, that is a failure. If the status cannot tell, as when a firewall rule admits only some addresses, the first line says
-	_Ready, but_. A request that the host serves over that way, such as the monitor of the fence device, ends the warning for two hours. If one way
-	is open and another is blocked, the status warns, but the first line stays _Ready_. With _LocalGuestsOnly=no_, a connected host may serve the member, so there is no failure.
+	If every path is certainly closed, that is a failure, unless _LocalGuestsOnly=no_ lets a connected host serve the member. If the status cannot tell, as when a firewall rule admits only some addresses, the first line says
+	_Ready, but_. A request that the host serves over that path, such as the monitor of the fence device, ends the warning for two hours. If one path
+	is open and another is blocked, the status warns, but the first line stays _Ready_.
 
 	The status also shows the last failed fence of each requester that has a channel, a vsock address or one of this host's keys. A node or
 	domain that the requester's groups do not know is a failure, until that requester fences a guest through this host, as in *test --real*, or

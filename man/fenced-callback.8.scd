@@ -35,8 +35,8 @@ So a success can take three datagrams and a refusal four; do not set the agent's
 and need no further datagram. Each address of a guest is judged by its own rights. A host that has answered late says why in the journal of
 _fence-virt-exec.service_. An independent host lists only its own domains.
 
-A host _seems to be alone_ until it sees a sign of another one: the agent does not repeat a request that this host has left to others, or two requests
-end after this host has called back in vain. From then on it assumes that there are others, until its executor restarts.
+A host _seems to be alone_ until it sees a sign of another one. One such sign is a request that this host has not answered, and that the agent does
+not repeat. The other is two requests for which the agent has not accepted this host's callback. From then on it assumes that there are others, until its executor restarts.
 
 A target that is shut off may run on a host that is not connected, so its request normally waits for the second datagram. That is only a head
 start: *a shut-off copy of a guest can be confirmed off while the guest runs on an independent host* that is slow or misses a datagram.
@@ -44,13 +44,13 @@ Undefine such copies, or connect the hosts. In two cases the host answers at onc
 _AllowAbsent=_:
 
 - the host has _OnlyHost=yes_;
-- the target has stopped there within the last ten seconds, and the host is connected or seems to be alone, or the request is _on_.
+- the target has stopped on this host within the last ten seconds, and one of these holds: the host is connected, it seems to be alone, or the request is _on_.
   If you start a copy of it on an independent host within that time, a fence can succeed while the copy boots.
 
 During a migration between independent hosts, the source answers first. If the migration ends before the kill, that request fails, and the
 next one goes to the destination.
 
-If a requester runs on none of the connected hosts, the host that has last answered it answers first for the next ten minutes.
+If a requester runs on none of the connected hosts, the host that has served its last request answers first for the next ten minutes.
 
 A late callback could reach the guest's next agent; see LATE CALLBACKS in *fence-virt-security*(7). So a host ignores a v1 datagram that has
 waited for more than 0.1 seconds, or 1.8 seconds if no other host should answer it. Each time that the host was too slow for a request, it allows

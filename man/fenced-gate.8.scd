@@ -53,8 +53,8 @@ A fenced guest must not resume from older memory. Every host, even a single one,
 fenced, and the hook refuses to restore an image from before that time. _fence-virt-gate.service_ _sets aside_ such an image by
 renaming it to _NAME.fenced_, so that the guest boots at its next start.
 
-A fence on another host counts from the moment at which this host learns of it. So if this host is cut off or its executor is
-stopped at that time, an image that you save before the hosts are connected again is set aside too.
+If another host fences a guest while this host is unreachable or its executor is stopped, this host dates the fence to the moment
+when the two are connected again. So it also sets aside an image of that guest that was saved between the fence and that moment.
 
 The time of an image is the earlier of the file's creation and modification times. Preserve the modification time when you copy an
 image.
@@ -141,23 +141,23 @@ _OnlyHost=yes_ is set. The reply to _reboot_ waits at most five seconds for such
 Pacemaker device with _node\_names=1_; see *fence_virt*(8). For which disks are local, see "Local and shared disks" and "Copies on independent hosts" in
 *fence-virt*(7).
 
-Any other guest is restarted only *before* the reply. After the reply, somebody might start the guest on another host, and a host
+Any other guest is restarted only *before* the reply, even with _node\_names=1_. After the reply, somebody might start the guest on another host, and a host
 without peers would not know. For example, if web2 boots from NFS, kvm1 kills web2, waits until libvirt has started web2 again, and then replies.
-It does not wait for the guest to boot.
+kvm1 does not wait for the guest to boot.
 
-If libvirt does not launch QEMU in time, the host still reports success, because the guest is off. It drops the restart, and *fence-virtctl* shows a
-warning with the command that starts the guest. The host waits for ten seconds after the kill, or for up to 25 while libvirt is starting guests or runs a
-hook script for this guest. It stops earlier if _OperationTimeoutSec=_ is about to expire, or if the agent closes its connection. The agent's next attempt
-then succeeds, but does not start the guest. A guest that has asked for its own reboot over a serial port or virtio channel is still restarted.
+The host waits for the launch of QEMU for ten seconds after the kill, or for up to 25 while libvirt is starting guests or runs a hook script for this
+guest. The wait ends earlier if _OperationTimeoutSec=_ is about to expire, or if the agent closes its connection. Without a launch, the host still reports success,
+because the guest is off. The restart is dropped, and *fence-virtctl* shows a warning with the command that starts the guest. If the agent has left, its next attempt
+succeeds, but does not start the guest. A guest that has asked for its own reboot over a serial port or virtio channel is still restarted.
 
-The hook refuses a launch after that time. It makes this last check in libvirt's operation _start_, after your own scripts; see *fence-virt-hook*(8).
+The hook refuses a launch after the end of that wait. It makes this last check in libvirt's operation _start_, after your own scripts; see *fence-virt-hook*(8).
 For a start that relies on _OnlyHost=yes_, it checks that the setting is still in the configuration, even before a reload.
 
 A QEMU that hangs after its launch, as on dead storage, holds up the reply for two seconds, or until five seconds after the kill if that is later. If that
 start then fails, the guest stays off.
 
-A second _reboot_ waits together with the first, and the guest is restarted once. An _off_ cancels the restart, but succeeds only when a hook script
-that libvirt is running for that start has ended. A restart of the executor or of a listener does not end the wait. After an upgrade or a restart of
+A second _reboot_ waits together with the first, and the guest is restarted once. An _off_ cancels the restart. If libvirt is running a hook script
+for that start, the _off_ waits for the script to end. A request goes on waiting while the executor or a listener is restarted. After an upgrade or a restart of
 _fence-virt.target_ during the start, the host does not repeat a start that has failed.
 
 Pacemaker sends _off_ and then _on_ instead of _reboot_ if a fencing level has two devices. For a guest with shared disks, the host accepts that _on_ only within five seconds of its
@@ -167,7 +167,7 @@ the node as fenced.
 The last check needs a record in _/run/fence-virt-hook/held_. If that directory is missing or has the wrong mode, the status warns, and prints the commands
 that repair it. Until then, requests end as follows:
 
-- A guest whose restart may be held is started without the check.
+- A guest with local disks, or any guest with _OnlyHost=yes_, is started without the check.
 - For any other guest, _reboot_ succeeds but leaves the guest off, and _on_ fails. *fence-virtctl history* shows such reboots as "was not restarted".
 - An _off_ fails if it cannot remove the guest's records, and the guest keeps running.
 
@@ -198,13 +198,13 @@ the _off_ has failed only because its time ran out, the host still completes it,
 
 # START LOCK
 
-Before fence-virt starts a domain that other hosts could start too, those hosts confirm that it is not running there, and take its
-_start lock_. Their hooks then refuse to start the domain. The starting host renews the lock until the start has ended, however slow
+Before fence-virt starts a domain that other hosts could start too, those hosts confirm that it is not running there, and grant the
+starting host a _start lock_. Their hooks then refuse to start the domain. The starting host renews the lock until the start has ended, however slow
 libvirt or another hook is, and then releases it. A start on another host that is still in a _prepare_ script when the lock is
 released is refused too.
 
-A lock that is not renewed expires after ten seconds. The starting host's hook then refuses the start, unless it has already
-admitted it. In that case another host can start the domain too; see "Concurrent start" in *fence-virt*(7).
+A lock that is not renewed expires after ten seconds. The starting host's hook then refuses the start. But if the hook had
+admitted the start before the lock expired, another host can start the domain too; see "Concurrent start" in *fence-virt*(7).
 
 # MAINTENANCE
 

@@ -174,7 +174,7 @@ type_drill() { # ROW NUMBER
         # shellcheck disable=SC2016 # the backquotes are Markdown
         line=$(grep -F "| $1 |" "$top/docs/before-production.md" | grep -oE '`[a-z]+1# [^`]+`' | tr -d '`') ||
                 die "the guide has no drill '$1'"
-        command=$(sed "s/web1/web$2/g; s/vnet0/$(port_of "$2")/; s/node2/10.99.0.1$((3 - $2))/g; s|AGENT|$service_agent|" <<<"${line#*# }")
+        command=$(sed "s/web1/web$2/g; s/vnet0/$(port_of "$2")/; s/ADDRESS2/10.99.0.1$((3 - $2))/g; s|SCRIPT|$service_agent|" <<<"${line#*# }")
         case $line in
         kvm1*) host "$(host_of "$2")" sh -ec "$command" ;;
         *) guest_run "web$2" "setsid sh -ec 'sleep 0.2; $command' >/dev/ttyS0 2>&1 &" ;; # a crashed guest would not answer
@@ -183,7 +183,7 @@ type_drill() { # ROW NUMBER
 
 unplug() { type_drill 'node1 loses its link' "$active"; }
 take_down() { type_drill 'node1 takes its interface down' "$active"; }
-leave_bridge() { type_drill 'its port leaves the bridge' "$1"; }
+leave_bridge() { type_drill 'the port of node1 leaves the bridge' "$1"; }
 cut_active() { leave_bridge "$active"; }
 cut_passive() { leave_bridge "$passive"; }
 block_corosync() { type_drill 'corosync is blocked between the nodes' "$active"; }
