@@ -316,7 +316,7 @@ remote libvirt or a driver other than QEMU, it deletes the image.
 If an agent on a serial port is killed while it waits, the host assumes that the reply has arrived, so the next attempt can fail. In that
 case, check that no other host runs the guest, and start it on this host. The next fence then succeeds.
 
-If a single host has killed a guest with shared disks, it restarts the guest only before it replies; see *fenced-gate*(8).
+If a single host without _OnlyHost=yes_ has killed a guest with shared disks, it restarts the guest only before it replies; see *fenced-gate*(8).
 
 Once a migration has sent all memory, it is too late to abort it. If libvirt then resumes the guest here, the destination may be running
 it too. A request destroys the local instance, but fails. Check that the destination does not run the guest, and then start it here with
@@ -371,10 +371,12 @@ definition and image. kvm1 must not report web2 as off, nor start that copy, bec
 
 Before you copy a guest, list it in _AllowAbsent=_ of its group on both hosts. That tells each host that there is another. While the guest is stopped,
 kvm1 then neither reports it as off nor starts it, provided that it has a _<shareable/>_ disk that another host can reach. Without _AllowAbsent=_, or
-without such a disk, a host cannot tell an old copy from a stopped guest. *fence-virtctl add* and the status warn of that stopped
-member; undefine the old copy. If a _reboot_ has killed a running member of _AllowAbsent=_, the host restarts it only before it replies.
+without such a disk, a host cannot tell an old copy from a stopped guest.
 
-There is one exception, so that a cluster can fence a guest that has just crashed. For two minutes after web2 has stopped on kvm1, kvm1 assumes
+*fence-virtctl add* and the status warn of a stopped member of _AllowAbsent=_. If the guest has moved to another host, undefine the copy on
+this one. Otherwise start it. If a _reboot_ has killed a running member of _AllowAbsent=_, the host restarts it only before it replies.
+
+In one case kvm1 does report the stopped guest as off, so that a cluster can fence a guest that has just crashed. For two minutes after web2 has stopped on kvm1, kvm1 assumes
 that web2 runs nowhere else, and reports web2 as off. That is wrong if you have started the copy meanwhile, so undefine the old copy before you start the new one.
 The exception needs libvirt's hook to have seen the stop, or libvirt to be still cleaning up after it; a save does not count.
 

@@ -138,7 +138,7 @@ _libvirt-guests.service_ active although its starts were refused, so that it sti
 
 A guest with local disks normally cannot run on another host, so if its restart cannot be made at once, the host makes it later, without a time limit. The same goes for every guest if
 _OnlyHost=yes_ is set. The reply to _reboot_ waits at most five seconds for such a restart, and not at all if it goes to a
-Pacemaker device with _node\_names=1_; see *fence_virt*(8). For which disks are local, see "Local and shared disks" and "Copies on independent hosts" in
+Pacemaker device with _node\_names=1_ and without _start\_if\_off_; see *fence_virt*(8). For which disks are local, see "Local and shared disks" and "Copies on independent hosts" in
 *fence-virt*(7).
 
 Any other guest is restarted only *before* the reply, even with _node\_names=1_. After the reply, somebody might start the guest on another host, and a host
@@ -148,7 +148,8 @@ kvm1 does not wait for the guest to boot.
 The host waits for the launch of QEMU for ten seconds after the kill, or for up to 25 while libvirt is starting guests or runs a hook script for this
 guest. The wait ends earlier if _OperationTimeoutSec=_ is about to expire, or if the agent closes its connection. Without a launch, the host still reports success,
 because the guest is off. The restart is dropped, and *fence-virtctl* shows a warning with the command that starts the guest. If the agent has left, its next attempt
-succeeds, but does not start the guest. A guest that has asked for its own reboot over a serial port or virtio channel is still restarted.
+succeeds, but does not start the guest. A guest that asks for its own reboot over a serial port or virtio channel loses its agent in the kill. That does not
+end the wait.
 
 The hook refuses a launch after the end of that wait. It makes this last check in libvirt's operation _start_, after your own scripts; see *fence-virt-hook*(8).
 For a start that relies on _OnlyHost=yes_, it checks that the setting is still in the configuration, even before a reload.
@@ -164,7 +165,7 @@ Pacemaker sends _off_ and then _on_ instead of _reboot_ if a fencing level has t
 reply to the _off_, and it waits for the launch in the same way. A later _on_ fails, and leaves the same warning. Pacemaker logs that failure, but counts
 the node as fenced.
 
-The last check needs a record in _/run/fence-virt-hook/held_. If that directory is missing or has the wrong mode, the status warns, and prints the commands
+The hook's check before a launch needs a record in _/run/fence-virt-hook/held_. If that directory is missing or has the wrong mode, the status warns, and prints the commands
 that repair it. Until then, requests end as follows:
 
 - A guest with local disks, or any guest with _OnlyHost=yes_, is started without the check.
