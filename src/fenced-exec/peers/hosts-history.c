@@ -53,16 +53,18 @@ static bool can_notice_loss(const Hosts *hosts) {
                        hosts->transport_up_usec + (is_admitted ? JOIN_USEC : RETURN_USEC);
 }
 
-/* A power-off must not precede its loss in the history. */
 static bool is_expected_back(const Peer *p) {
+        return p->left_usec != 0 && event_now(p->hosts->dispatcher->event) < p->left_usec + RETURN_USEC;
+}
+
+static bool is_being_powered_off(const Peer *p) {
         const PeerPower *power = &peer_state(p)->power;
 
-        return p->left_usec != 0 && event_now(p->hosts->dispatcher->event) < p->left_usec + RETURN_USEC &&
-               power->claim_usec == 0 && power->wanted == WANT_NOTHING;
+        return power->claim_usec != 0 || power->wanted != WANT_NOTHING;
 }
 
 /* A member of corosync whose executor restarts keeps its state. So does a host whose evidence only lacks a majority. */
-static RecordedState find_state(const Peer *p) {
+static RecordedState find_state(const Peer *p, bool awaits_power_off) {
         const HostState *h = peer_state(p);
 
         if (host_is_in_maintenance(h))
@@ -71,10 +73,12 @@ static RecordedState find_state(const Peer *p) {
                 return RECORDED_DOWN;
         if (h->connected)
                 return RECORDED_UP;
-        if (!host_has_reported(h) || host_is_running(h) || !can_notice_loss(p->hosts) ||
-                is_expected_back(p) || h->record.lasting)
+        if (!host_has_reported(h) || host_is_running(h) || h->record.lasting)
                 return p->recorded;
-        return RECORDED_LOST;
+        /* A record about a power-off must not precede the loss. */
+        if (awaits_power_off || is_being_powered_off(p))
+                return RECORDED_LOST;
+        return can_notice_loss(p->hosts) && !is_expected_back(p) ? RECORDED_LOST : p->recorded;
 }
 
 static const char *describe_loss(const Peer *p, RecordedState before) {
@@ -85,13 +89,13 @@ static const char *describe_loss(const Peer *p, RecordedState before) {
                        : "It does not answer, and may still run its guests";
 }
 
-void peer_record_state(Peer *p) {
+static void record_state(Peer *p, RecordedState state) {
         static const char *const results[] = { [RECORDED_UP] = "up",
                 [RECORDED_LOST] = "lost",
                 [RECORDED_DOWN] = "down",
                 [RECORDED_MAINTENANCE] = "maintenance" };
         const HostState *h = peer_state(p);
-        RecordedState state = find_state(p), before = TAKE(p->recorded, state);
+        RecordedState before = TAKE(p->recorded, state);
         char reason[128];
 
         /* Its evidence can end a moment before this host sees it join. */
@@ -111,4 +115,16 @@ void peer_record_state(Peer *p) {
                 (void) snprintf(reason, sizeof(reason), "Its guests count as off (%s)",
                         evidence_to_string((Evidence) h->record.evidence));
         hosts_record_event(p->hosts, h->name, "host-state", NULL, results[state], reason);
+}
+
+void peer_record_state(Peer *p) {
+        record_state(p, find_state(p, false));
+}
+
+void peer_record_delay(Peer *p, const char *reason) {
+        char sentence[POWER_MESSAGE_SIZE];
+
+        (void) snprintf(sentence, sizeof(sentence), "Not yet, since %s", reason);
+        record_state(p, find_state(p, true));
+        hosts_record_event(p->hosts, peer_state(p)->name, "power-off", NULL, "delayed", sentence);
 }

@@ -316,6 +316,8 @@ void hosts_record_own_event(
 RecordedState peer_load_recorded_state(const Peer *p);
 /* Writes one if the peer was lost, counts as down or has returned since the last call. */
 void peer_record_state(Peer *p);
+/* Records why the peer is not powered off yet, after its loss. */
+void peer_record_delay(Peer *p, const char *reason);
 
 /* hosts-input.c */
 

@@ -105,13 +105,8 @@ static void record_verdict(Peer *p, PowerVerdict verdict) {
                 return;
         c->logged_verdicts |= 1U << verdict;
         log_notice("Not powering %s off: %s. %s", peer_state(p)->name, reason, peer_backend(p)->remedy);
-        if (is_delay(verdict)) {
-                char sentence[POWER_MESSAGE_SIZE];
-
-                (void) snprintf(sentence, sizeof(sentence), "Not yet, since %s", reason);
-                peer_record_state(p); /* the loss comes first */
-                hosts_record_event(p->hosts, peer_state(p)->name, "power-off", NULL, "delayed", sentence);
-        }
+        if (is_delay(verdict))
+                peer_record_delay(p, reason);
 }
 
 static void trace_verdict(const Peer *p, PowerVerdict verdict, Trace trace) {
