@@ -152,7 +152,7 @@ STAGES = {
     "interop": Stage("unit interop lab guest networks hosts", folder("interop", PROGRAMS)),
     "guest": Stage("unit lab guest networks hosts operator doctor", folder("guest", PROGRAMS)),
     "operator": Stage("unit lab guest networks hosts operator doctor ansible", folder("operator", PROGRAMS)),
-    "admin": Stage("unit lab guest networks hosts operator doctor bmc package ansible cockpit", folder("admin", PROGRAMS, PACKAGES)),
+    "admin": Stage("unit lab guest networks hosts operator resources doctor bmc package ansible cockpit", folder("admin", PROGRAMS, PACKAGES)),
     "cluster": Stage("unit lab networks hosts operator resources doctor bmc repository", folder("cluster", PROGRAMS)),
     "lab": Stage("unit lab guest hosts tpm doctor ansible", folder("lab", PROGRAMS)),
     "truth": Stage("unit lab guest hosts bmc", one(replace(suite("truth"), needs=(PROGRAMS,)))),
