@@ -6,7 +6,6 @@
 #include "basic/child.h"
 #include "basic/file-io.h"
 #include "basic/xml.h"
-#include "disks/pool.h"
 #include "doctor/sources.h"
 #include "qemu/domain-files.h"
 #include "qemu/qemu-conf.h"
@@ -43,10 +42,6 @@ static const struct {
 
 /* libvirt's files */
 
-static xmlDocPtr read_pool(const char *directory, const char *name, const void *userdata) {
-        return libvirt_file_parse(directory, name);
-}
-
 /* NULL unless the source is a file, by its path or as a volume. */
 static char *find_file(const xmlNode *source) {
         const char *file = xml_get(source, "file");
@@ -54,7 +49,7 @@ static char *find_file(const xmlNode *source) {
 
         if (*file)
                 return must(strdup(file));
-        if (!pool_find_volume(source, read_pool, NULL, &volume) || !volume.is_file)
+        if (!libvirt_file_find_volume(source, &volume) || !volume.is_file)
                 return NULL;
         return must(strdup(volume.path));
 }

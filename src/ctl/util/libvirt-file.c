@@ -10,3 +10,11 @@ xmlDocPtr libvirt_file_parse(const char *directory, const char *name) {
 
         return fd >= 0 && domain_file_read(fd, &xml, &size) >= 0 ? xml_parse(xml, size) : NULL;
 }
+
+static xmlDocPtr read_pool(const char *directory, const char *name, const void *userdata) {
+        return libvirt_file_parse(directory, name);
+}
+
+bool libvirt_file_find_volume(const xmlNode *source, PoolVolume *ret) {
+        return pool_find_volume(source, read_pool, NULL, ret);
+}

@@ -13,9 +13,6 @@
 #define INTERFACES "/sys/class/net/"
 #define DOMAIN     "(/domain|/domstatus/domain)/"
 
-#define POOL_STATUS_DIR     "/run/libvirt/storage"
-#define POOL_DEFINITION_DIR LIBVIRT_CONFDIR "/storage"
-
 typedef struct Search {
         Gathering *gathering;
         const Mounts *mounts;
@@ -53,17 +50,13 @@ static void report(
 /* NULL if the disk has none, or if it is unknown. The caller frees it. */
 static char *find_source_path(const xmlNode *source) {
         const char *path = xml_get(source, "file")[0] ? xml_get(source, "file") : xml_get(source, "dev");
+        PoolVolume volume;
 
         if (!xml_get(source, "volume")[0])
                 return path[0] ? must(strdup(path)) : NULL;
-        /* A directory can be an active pool without a status file; see is_inactive(). */
-        const char *name = xml_get(source, "pool");
-        _cleanup_(xmlFreeDocp) xmlDocPtr pool =
-                libvirt_file_parse(POOL_STATUS_DIR, name) ?: libvirt_file_parse(POOL_DEFINITION_DIR, name);
-        const xmlNode *node = xml_first(xmlDocGetRootElement(pool),
-                "(/poolstate/pool[@type='dir' or @type='fs']|/pool[@type='dir'])/target/path", "");
-        _cleanup_(xmlFreep) xmlChar *directory = node ? xmlNodeGetContent(node) : NULL;
-        return directory ? text_format("%s/%s", (const char *) directory, xml_get(source, "volume")) : NULL;
+        if (!libvirt_file_find_volume(source, &volume) || !volume.is_file || volume.needs_start)
+                return NULL;
+        return must(strdup(volume.path));
 }
 
 /* Usually only the live definition lists them. */
@@ -148,7 +141,7 @@ static const struct {
         [RESOURCE_NETWORK] = { DOMAIN "devices/interface[@type='network']/source", "network",
                 "/run/libvirt/network", LIBVIRT_DEFINITION_DIR "/networks" },
         [RESOURCE_POOL] = { DOMAIN "devices/disk[@type='volume']/source[not(@startupPolicy='optional')]",
-                "pool", POOL_STATUS_DIR, POOL_DEFINITION_DIR },
+                "pool", "/run/libvirt/storage", POOL_DEFINITION_DIR },
 };
 
 static bool lacks_file(const char *directory, const char *prefix, const char *name) {
