@@ -191,7 +191,6 @@ known_wrong_blame() { # KIND SUBJECT
         case "$1 $2" in
         "fails fence-virt-change@.service") echo '^backend-read-only: .*Lost the connection to libvirt' ;;
         "hangs fence-virt-change@.service") echo '^backend-timeout: qemu:///system' ;;
-        "hangs "*.socket) echo '^executor-not-running: .* is activating' ;;
         *) return 1 ;;
         esac
 }

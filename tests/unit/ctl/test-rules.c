@@ -138,6 +138,8 @@ FINDS(the_executor_cannot_start, PROBLEM_EXECUTOR_NOT_RUNNING_REJECTED, FAILS, "
         stop_executor(CALL_NO_NAME, UNIT_ACTIVATING); f->executor.rejection = "line 3")
 FINDS(the_host_is_new, PROBLEM_EXECUTOR_NOT_RUNNING_NOT_SET_UP, FAILS, "not set up",
         stop_executor(CALL_NO_NAME, UNIT_INACTIVE); disable(UNIT_SERIAL); group_file_done(fixture.files); f->configuration.groups.n = 0)
+FINDS(the_executor_waits_for_another_unit, PROBLEM_EXECUTOR_NOT_RUNNING_QUEUED, FAILS, "systemctl status fence-virt-hook-watch.service",
+        stop_executor(CALL_NO_NAME, UNIT_ACTIVATING); f->systemd.awaited = "fence-virt-hook-watch.service")
 FINDS(there_is_no_bus, PROBLEM_EXECUTOR_NOT_RUNNING_NO_BUS, FAILS, "neither", stop_executor(CALL_FAILED, UNIT_ACTIVE); f->systemd = (SystemdFacts){})
 FINDS(the_executor_hangs, PROBLEM_EXECUTOR_NOT_ANSWERING, FAILS, "in time", stop_executor(CALL_FAILED, UNIT_ACTIVE))
 FINDS(the_executor_is_busy, PROBLEM_EXECUTOR_NOT_ANSWERING_BUSY, FAILS, "again", stop_executor(CALL_BUSY, UNIT_ACTIVE))

@@ -109,6 +109,7 @@ typedef struct SystemdFacts {
         UnitState units[_UNIT_MAX];
         bool has_own_channel; /* a socket for one domain is active */
         bool is_helper_masked; /* the template of the backend's helper. Only if the executor cannot use it */
+        const char *awaited; /* the unit behind whose start that of the executor is queued, or NULL */
         const char **failed; /* the failed units of fence-virt */
         size_t n_failed;
 } SystemdFacts;

@@ -10,6 +10,9 @@ static void add_stopped_executor(const HostFacts *f, Problems *out) {
                         f->executor.rejection);
         else if (facts_are_not_set_up(f))
                 problem_add(out, PROBLEM_EXECUTOR_NOT_RUNNING_NOT_SET_UP, EXECUTOR_UNIT);
+        else if (f->systemd.awaited)
+                problem_add(
+                        out, PROBLEM_EXECUTOR_NOT_RUNNING_QUEUED, EXECUTOR_UNIT, "unit", f->systemd.awaited);
         else
                 problem_add(out, PROBLEM_EXECUTOR_NOT_RUNNING, EXECUTOR_UNIT, "state",
                         unit_activity_names[facts_unit(f, UNIT_EXECUTOR)->activity]);

@@ -70,6 +70,28 @@ bool unit_query_has_job(sd_bus *bus, const char *unit) {
         return reply && sd_bus_message_read(reply, "(uo)", &id, NULL) > 0 && id != 0;
 }
 
+char *unit_query_awaited(sd_bus *bus, const char *unit) {
+        const UnitState state = unit_query_state(bus, unit);
+        const char *earlier;
+
+        if (!unit_is_down(&state))
+                return NULL;
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply =
+                unit_query_property(bus, unit, SYSTEMD_NAME ".Unit", "After", "as");
+        if (!reply || sd_bus_message_enter_container(reply, 'a', "s") < 0)
+                return NULL;
+        while (sd_bus_message_read(reply, "s", &earlier) > 0) {
+                UnitActivity activity = unit_query_state(bus, earlier).activity;
+
+                if (activity == UNIT_ACTIVATING)
+                        return must(strdup(earlier));
+                /* systemd has stopped answering, and each further call would wait as long. */
+                if (activity == UNIT_ACTIVITY_UNKNOWN)
+                        break;
+        }
+        return NULL;
+}
+
 uint64_t unit_query_active_since(sd_bus *bus, const char *unit) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply =
                 unit_query_property(bus, unit, SYSTEMD_NAME ".Unit", "ActiveEnterTimestamp", "t");

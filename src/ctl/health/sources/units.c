@@ -90,6 +90,8 @@ static void read_helper(Gathering *g) {
 static void read_causes_of_findings(Gathering *g) {
         const ExecutorFacts *e = &g->facts.executor;
 
+        if (e->call == CALL_NO_NAME && facts_unit(&g->facts, UNIT_EXECUTOR)->activity == UNIT_ACTIVATING)
+                g->facts.systemd.awaited = gathering_keep(g, unit_query_awaited(g->bus, EXECUTOR_UNIT));
         if (executor_find_finding(e, PROBLEM_BACKEND_UNREACHABLE, NULL) ||
                 executor_find_finding(e, PROBLEM_BACKEND_READ_ONLY, NULL))
                 read_helper(g);
