@@ -13,6 +13,7 @@
 #
 # Rows. CHANGE and REPAIR are shell code; there, "on CODE" runs code in /etc/fence-virt of $site.
 #   healthy NAME [CHANGE]          status and doctor succeed, and so does off
+#   needs_person NAME              while the victim runs, the only warning is that the loss of a host needs a person
 #   broken NAME ID CHANGE [REPAIR] status fails, and so does off. doctor reports ID, a regular expression. Its commands repair it; or, where no command can,
 #                                  REPAIR does what its text says
 #   degraded NAME ID CHANGE [REPAIR]   the same, but the victim is not affected: status says so, and off succeeds
@@ -135,6 +136,11 @@ healthy() {
         check "$1: status says ready" verdict_is 0
         if examine; then pass "$1: doctor finds no failure"; else fail "$1: doctor finds no failure" "$(findings)"; fi
         check "$1: off works" off_works
+}
+
+needs_person() {
+        begin_row "$1" '' || return 0
+        check "$1: the only warning is that a loss needs a person" only_warns_of_loss
 }
 
 diagnose() { # NAME ID CHANGE
