@@ -179,7 +179,7 @@ right_blame() { # SUBJECT
         case $1 in
         /etc/*) echo "$1|^configuration-.*/etc/fence-virt" ;;
         /*.sock) echo "$1$(host h1 systemctl list-sockets --all --full --no-legend |
-                awk -v path="$1" '$1 == path { printf "|%s", $2 }')" ;;
+                awk -v path="$1" '$1 == path { sub(/\.socket$/, "", $2); printf "|%s@?\\.(service|socket)", $2 }')" ;;
         /*) echo "$1" ;;
         fence-virt-listen@*.socket) echo "$stem\.|^no-listener:" ;;
         *) echo "${stem%@}@?\.(service|socket|path|timer|target)" ;;
