@@ -20,9 +20,10 @@ static void resolve(Evaluation *e, void *userdata) {
 
         resolution->knowledge = domain_assess(e, PURPOSE_STATUS);
         resolution->may_have_twin = domain_may_have_twin(e, resolution->knowledge);
+        /* Only the job shows a migration: a boot, too, is paused and "starting up". */
         resolution->is_arriving = resolution->may_have_twin && is_local_qemu(e) &&
                                   resolution->knowledge.standing == STANDING_RUNNING &&
-                                  fact_status(e).is_incoming;
+                                  fact_status(e).job == STATUS_JOB_IN;
         resolution->is_saved = e->site->has_peers && domain_is_saved(e, resolution->knowledge);
         resolution->obstacle = resolution->predicts && resolution->knowledge.standing == STANDING_RUNNING
                                        ? kill_predict(e)
