@@ -8,9 +8,12 @@
 #include "ipc/verdict-protocol.h"
 #include "verbs.h"
 
+/* The scripts that call it look for one problem, also just after a restart of the services. A check that ends early would hide that. */
+#define SCRIPT_TIMEOUT_USEC (15 * USEC_PER_SEC)
+
 int verb_verdict(int argc, char *argv[]) {
         _cleanup_(health_done) Health h = {};
-        int r = health_load_host(HEALTH_TIMEOUT_USEC, &h);
+        int r = health_load_host(SCRIPT_TIMEOUT_USEC, &h);
 
         if (r < 0)
                 return health_report_error(r, true);
