@@ -223,6 +223,8 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
         [PROBLEM_PEER_UNREACHABLE_SILENT] = { "peer-unreachable/silent", FAIL,
                 .cure = "look at the console of {subject}: if it runs, repair the network between the hosts, and if it hangs, switch it off. "
                         "Make sure that it has no power: " CONFIRMATION_RISK ". Then run: fence-virtctl host {subject:q} confirm-off" },
+        [PROBLEM_PEER_UNREACHABLE_NO_EVIDENCE] = { "peer-unreachable/no-evidence", FAIL,
+                .cause = "no domain that may run on {subject} can be confirmed off, and that needs a person: {reason}" },
         [PROBLEM_PEER_UNREACHABLE_RUNNING] = { "peer-unreachable/running", FAIL, .cause = "{subject} is running, since {evidence}",
                 .cure = "on {subject}, run: fence-virtctl" },
         [PROBLEM_PEER_UNREACHABLE_NO_COROSYNC] = { "peer-unreachable/no-corosync", FAIL,

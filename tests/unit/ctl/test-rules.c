@@ -375,6 +375,9 @@ FINDS(a_lost_peer_is_being_powered_off, PROBLEM_PEER_UNREACHABLE_SWITCHING, FAIL
 FINDS(a_power_off_that_fails_needs_a_person, PROBLEM_PEER_UNREACHABLE_HAS_POWER, FAILS, "reset it",
         HealthHost *kvm2 = connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); kvm2->silence = SILENCE_HAS_POWER; kvm2->if_lost = IF_LOST_POWER_OFF;
         kvm2->switching = "off"; kvm2->switch_error = "refused")
+FINDS(a_loss_that_needs_a_person_says_why, PROBLEM_PEER_UNREACHABLE_NO_EVIDENCE, FAILS, "its power device does not answer",
+        HealthHost *kvm2 = connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); kvm2->silence = SILENCE_SILENT; kvm2->if_lost = IF_LOST_NEEDS_PERSON;
+        kvm2->why = "its power device does not answer either")
 FINDS(a_connected_peer_is_not_to_be_confirmed, PROBLEM_PEER_UNREACHABLE_CONNECTED, FAILS, "wait half a minute",
         connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE)->silence = SILENCE_CONNECTED)
 FINDS(a_peer_is_being_switched_on, PROBLEM_PEER_DOWN_SWITCHING, WARNS, "wait: it is being switched on",
