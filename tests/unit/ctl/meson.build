@@ -28,6 +28,7 @@ ctl_tests = {
         'rules': [ctl_dep],
         'rules-network': [ctl_dep],
         'rules-requests': [ctl_dep],
+        'trial-service': [ctl_dep],
 }
 ctl_args = ['-DIMPORT_DIR="@0@"'.format(meson.project_source_root() / 'tests/data/import'),
             '-DFAKE_PROGRAM="@0@"'.format(meson.current_source_dir() / 'fake-program'),

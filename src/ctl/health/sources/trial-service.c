@@ -5,9 +5,6 @@
 
 #include <stdio.h>
 
-/* A listener that has just ended its idle time is started again for so long. */
-#define RESTART_USEC (300 * USEC_PER_MSEC)
-
 /* "systemctl reset-failed" clears Result, but not these properties. A start that fails before ExecStart= leaves the time at 0. */
 bool service_has_succeeded(sd_bus *bus, const char *service) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *start = unit_query_property(
@@ -40,11 +37,13 @@ static bool may_exit(const TrialResult *trial) {
                trial->role == ROLE_DOMAIN_LISTENER;
 }
 
-TrialOutcome service_trial_poll(sd_bus *bus, TrialResult *trial, uint64_t elapsed_usec) {
+TrialOutcome service_trial_poll(sd_bus *bus, TrialResult *trial, bool *is_started_again) {
         bool has_job = unit_query_has_job(bus, trial->service);
         _cleanup_free_ char *state =
                 unit_query_word(bus, trial->service, SYSTEMD_NAME ".Unit", "ActiveState");
 
+        if (!state[0])
+                return TRIAL_PENDING;
         if (streq(state, unit_activity_names[UNIT_ACTIVE]))
                 return TRIAL_PASSED;
 
@@ -59,7 +58,9 @@ TrialOutcome service_trial_poll(sd_bus *bus, TrialResult *trial, uint64_t elapse
                 return TRIAL_PENDING;
         if (may_exit(trial))
                 return TRIAL_PASSED;
-        if (elapsed_usec < RESTART_USEC) {
+        /* A listener may just have ended its idle time. */
+        if (!*is_started_again) {
+                *is_started_again = true;
                 service_trial_begin(bus, trial);
                 return trial->outcome;
         }

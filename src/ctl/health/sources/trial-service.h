@@ -13,5 +13,6 @@ bool service_has_succeeded(sd_bus *bus, const char *service);
 /* Asks systemd to start it. Sets the outcome if that is refused. */
 void service_trial_begin(sd_bus *bus, TrialResult *trial);
 
-/* Returns TRIAL_PENDING, TRIAL_PASSED or TRIAL_START_FAILED. With the last, and with the first after a failed attempt, it sets the detail. */
-TrialOutcome service_trial_poll(sd_bus *bus, TrialResult *trial, uint64_t elapsed_usec);
+/* Returns TRIAL_PENDING, TRIAL_PASSED or TRIAL_START_FAILED. With the last, and with the first after a failed attempt, it sets the detail.
+ * *is_started_again is false at first, and records that a service that had exited was started once more. */
+TrialOutcome service_trial_poll(sd_bus *bus, TrialResult *trial, bool *is_started_again);

@@ -31,13 +31,13 @@ typedef struct Trial {
         TrialResult result;
         TrialStep step;
         TrialStage stage; /* 0 if the start is all */
+        bool is_started_again;
         int fd;
         uint64_t sent_usec;
 } Trial;
 
 typedef struct TrialRun {
         sd_bus *bus;
-        uint64_t began_usec;
         uint64_t token; /* 0 if the executor takes no trials, as one before 0.7.0 does not */
         unsigned stages; /* that were reached */
         Trial *list;
@@ -161,7 +161,7 @@ void gathering_begin_trials(Gathering *g) {
                 return;
         if (!g->trials) {
                 g->trials = gathering_keep_with(g, must(calloc(1, sizeof(TrialRun))), free_run);
-                *g->trials = (TrialRun){ g->connection, now_monotonic() };
+                *g->trials = (TrialRun){ g->connection };
         }
         for (const Service *service = services; service < services + ELEMENTSOF(services); service++) {
                 if (is_tried(g->trials, service->name) || !would_be_started(g, service) ||
@@ -180,8 +180,7 @@ void gathering_begin_trials(Gathering *g) {
 }
 
 static void poll_start(const TrialRun *run, Trial *trial) {
-        TrialOutcome outcome =
-                service_trial_poll(run->bus, &trial->result, now_monotonic() - run->began_usec);
+        TrialOutcome outcome = service_trial_poll(run->bus, &trial->result, &trial->is_started_again);
 
         if (outcome == TRIAL_PASSED && trial->stage != 0)
                 trial->step = STEP_REQUEST;
