@@ -114,7 +114,8 @@ foreach path, needed : shell_tests # they mostly wait, so six at a time
                 executable('test-' + name, path.split('/')[0] / 'test-@0@.c'.format(path.split('/')[1]),
                         dependencies: deps, c_args: fake_worker_args,
                         include_directories: exec_test_inc,
-                        link_args: ['-Wl,--no-gc-sections', name == 'exec-bus-limits' ? '-Wl,--wrap=limits_admit' : []]),
+                        link_args: ['-Wl,--no-gc-sections', name == 'exec-bus-limits' ? '-Wl,--wrap=limits_admit' : [],
+                                    name == 'exec-multicast' ? '-Wl,--wrap=clock_gettime' : []]),
                 args: ['--tap', '--jobs=6'], depends: fake_worker, protocol: 'tap', suite: 'unit',
                 timeout: 120, priority: path.startswith('peers/') ? 1 : 0)
 endforeach

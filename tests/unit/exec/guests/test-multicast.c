@@ -19,10 +19,31 @@ static Fixture *multicast_fixture(const char *conf) {
         return f;
 }
 
+/* A host drops a copy that it has not judged within 0.1 seconds, so the clock stops meanwhile. The age of a copy is then the test's alone. */
+static struct timespec stopped_at;
+static pid_t stopped_in;
+
+int real_clock(clockid_t clock, struct timespec *ret) __asm__("__real_clock_gettime");
+int stoppable_clock(clockid_t clock, struct timespec *ret) __asm__("__wrap_clock_gettime");
+
+int stoppable_clock(clockid_t clock, struct timespec *ret) {
+        if (clock != CLOCK_MONOTONIC || stopped_in != getpid())
+                return real_clock(clock, ret);
+        *ret = stopped_at;
+        return 0;
+}
+
+static void open_at_once(Fixture *f, Copy copy, Call *c) {
+        cr_assert_eq(clock_gettime(CLOCK_MONOTONIC, &stopped_at), 0);
+        stopped_in = getpid();
+        open_copy(f, copy, c);
+        stopped_in = 0;
+}
+
 static bool is_called_back(Fixture *f, Copy copy) {
         Call c;
 
-        open_copy(f, copy, &c);
+        open_at_once(f, copy, &c);
         safe_close(c.call);
         return c.error[0] == '\0';
 }
@@ -89,7 +110,7 @@ Test(multicast, each_address_of_a_guest_is_judged_by_its_own_rights) {
 static void fail_callback(Fixture *f, Copy copy) {
         Call c;
 
-        open_copy(f, copy, &c);
+        open_at_once(f, copy, &c);
         cr_assert_str_empty(c.error);
         safe_close(c.call);
         session_abort(newest(f), "the guest hung up");
@@ -139,7 +160,7 @@ static bool survives(const Copy *later, size_t n) {
         Fixture *f = multicast_fixture(NOT_LOCAL);
         Call opened, proved, result;
 
-        open_copy(f, (Copy){ ACTION_REBOOT, "vm1", 1 }, &opened);
+        open_at_once(f, (Copy){ ACTION_REBOOT, "vm1", 1 }, &opened);
         cr_assert_str_empty(opened.error);
         prove(f, opened.id, guest_challenge, &proved);
         for (size_t i = 0; i < n; i++)
