@@ -3,7 +3,6 @@
 compat_tests = {
         'ctl-files': ['0.2.0', ctl_dep,
                 ['test-history.c', 'test-imported-files.c', 'test-printed-maps.c', 'test-removed-keys.c', 'test-verdict.c']],
-        'fence-devices': ['0.7.0', agent_dep],
         'gate-files': ['0.2.0', [exec_core_dep, change_dep, gate_dep, hook_dep],
                 ['test-fence-times.c', 'test-held-starts.c', 'test-locks.c', 'test-start-records.c']],
         'peer': ['0.1.0', exec_core_dep, 'test-node-names.c'],
@@ -12,6 +11,9 @@ compat_tests = {
                 ['test-host-identity.c', 'test-node-disputes.c', 'test-pause.c', 'test-power-state.c',
                         backends['delegate'] ? 'test-device-files.c' : []]],
 }
+if want_agent
+        compat_tests += {'fence-devices': ['0.7.0', agent_dep]}
+endif
 if backends['amqp']
         compat_tests += {'amqp': ['0.1.0', amqp_dep]}
 endif
