@@ -137,7 +137,8 @@ static void update_declaration(World *w, Host *h) {
                 if (declaration_of_host(&h->states, h->policy, &h->inventory, &wanted) < 0)
                         abort();
                 format_machine(h, wanted.machine);
-                if (own_declaration_want(&h->declaration, &wanted) < 0)
+                if (own_declaration_want(&h->declaration, &wanted) < 0 ||
+                        own_declaration_hold_uuids(&h->declaration, &h->inventory) < 0)
                         abort();
         }
         if (own_declaration_update(&h->declaration, &h->states) <= 0)

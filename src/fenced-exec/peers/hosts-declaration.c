@@ -98,7 +98,11 @@ static int update_wanted(Hosts *hosts) {
         _cleanup_(declaration_done) Declaration wanted = {};
         int r = build_declaration(hosts, hosts->dispatcher->rules.policy, &wanted);
 
-        return r < 0 ? r : own_declaration_want(&hosts->declaration, &wanted);
+        if (r < 0)
+                return r;
+        int wants = own_declaration_want(&hosts->declaration, &wanted);
+        r = own_declaration_hold_uuids(&hosts->declaration, &hosts->dispatcher->inventory);
+        return r < 0 ? r : wants;
 }
 
 void hosts_update_declaration(Hosts *hosts) {

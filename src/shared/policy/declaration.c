@@ -236,6 +236,14 @@ int declaration_merge(const Declaration *older, const Declaration *newer, Declar
         return 0;
 }
 
+int declaration_add_uuid_of_name(Declaration *d, const char *uuid, const char *name) {
+        if (!word_set_has(&d->listed.names, name) || has_uuid(&d->listed, uuid))
+                return 0;
+        int r = add_uuid(&d->listed, uuid);
+        word_set_sort(&d->listed.uuids);
+        return r;
+}
+
 bool declaration_lists(const Declaration *d, const char *uuid, const char *name) {
         bool may_be_excepted = has_domain(&d->excepted, uuid, name) || (!name[0] && d->excepted.names.n > 0);
 

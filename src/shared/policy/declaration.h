@@ -57,6 +57,9 @@ int declaration_build(const Policy *policy, const DeclaredDomain *domains, size_
 /* Gives `newer`, extended by all that `older` lists. */
 int declaration_merge(const Declaration *older, const Declaration *newer, Declaration *ret);
 
+/* If the name is listed, lists the UUID too. */
+int declaration_add_uuid_of_name(Declaration *d, const char *uuid, const char *name);
+
 /* Whether the host's gate holds this domain. uuid and name may be "". Without a name: whether it does so under every name. */
 bool declaration_lists(const Declaration *d, const char *uuid, const char *name);
 

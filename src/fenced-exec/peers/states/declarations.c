@@ -69,6 +69,23 @@ int own_declaration_want(OwnDeclaration *own, const Declaration *wanted) {
         return 0;
 }
 
+static bool is_local(const KnownDomain *known) {
+        return known->node == INVENTORY_LOCAL && known->flags & DOMAIN_PRESENT;
+}
+
+int own_declaration_hold_uuids(OwnDeclaration *own, const Inventory *inventory) {
+        _cleanup_(declaration_done) Declaration held = {};
+        int r = declaration_merge(&own->held, &own->held, &held);
+
+        for (size_t i = 0; r >= 0 && i < inventory->n; i++) {
+                const KnownDomain *known = &inventory->list[i];
+
+                if (is_local(known) && domain_is_target(known->flags))
+                        r = declaration_add_uuid_of_name(&held, known->uuid, known->name);
+        }
+        return r < 0 ? r : set_held(own, &held);
+}
+
 static bool is_declared(const OwnDeclaration *own, const HostStates *s) {
         return own->declared_text && s->own.digest == own->wanted_digest;
 }
@@ -86,10 +103,12 @@ static int declare(OwnDeclaration *own, HostStates *s) {
         return 1;
 }
 
+/* In maintenance the peers count every domain of a declared name as off, also one that was defined since and has been renamed. */
 static int shrink(OwnDeclaration *own, const HostStates *s) {
         _cleanup_(declaration_done) Declaration wanted = {};
 
-        if (own->held_digest == own->wanted_digest || !is_declared(own, s))
+        if (own->held_digest == own->wanted_digest || !is_declared(own, s) ||
+                s->own.evidence == EVIDENCE_MAINTENANCE)
                 return 0;
         for (size_t i = 0; i < s->n; i++)
                 if (host_has_reported(&s->peers[i]) && !s->peers[i].has_our_declaration)
@@ -122,9 +141,7 @@ int declaration_of_host(
                 const KnownDomain *known = &inventory->list[i];
 
                 if (domain_is_target(known->flags))
-                        domains[n++] = (DeclaredDomain){ policy_domain_of(known),
-                                .is_local =
-                                        known->node == INVENTORY_LOCAL && known->flags & DOMAIN_PRESENT };
+                        domains[n++] = (DeclaredDomain){ policy_domain_of(known), is_local(known) };
         }
         int r = declaration_build(policy, domains, n, ret);
         if (r < 0)

@@ -27,6 +27,8 @@ int own_declaration_load(OwnDeclaration *own, HostStates *s, const char *text);
 int own_declaration_hold(OwnDeclaration *own, const Declaration *d);
 /* -E2BIG: it is held, but is too large to be declared. */
 int own_declaration_want(OwnDeclaration *own, const Declaration *wanted);
+/* Also holds the UUID of each local domain that is held by its name, so that a rename does not release it. */
+int own_declaration_hold_uuids(OwnDeclaration *own, const Inventory *inventory);
 
 /* Declares and shrinks as far as that is safe. Returns 1 if there is a new declaration to send. */
 int own_declaration_update(OwnDeclaration *own, HostStates *s);
