@@ -2,12 +2,17 @@
 
 #include "guests/callback-rule.h"
 
+#include "ipc/worker-protocol.h"
+
 #include <assert.h>
 
 /* The agents' default interval is two seconds. The copies from a guest's addresses arrive together. */
 #define ROUND_USEC USEC_PER_SEC
 /* For the ways of the datagram to another host, and of its callback to the guest. */
 #define NETWORK_USEC (20 * USEC_PER_MSEC)
+/* FX2: a host that runs the target waits CALL_LIMIT_USEC for a libvirt that hangs or calls a hook, and then answers without it. A host with an old
+ * copy must come after that. */
+#define STOPPED_TURN_USEC (CALL_LIMIT_USEC + 500 * USEC_PER_MSEC)
 
 /* Who answers in which round. */
 enum { ROUND_BEST = 0, ROUND_YES, ROUND_WAITS, ROUND_REFUSES };
@@ -79,6 +84,9 @@ CallbackDecision callback_decide(
         assert(earliest <= latest);
         if (round < latest && f->is_bound)
                 return (CallbackDecision){ CALLBACK_WAIT, first_usec + (round + 1) * ROUND_USEC };
+        if (f->is_bound && f->prospect == PROSPECT_STOPPED && latest == ROUND_YES &&
+                now_usec < first_usec + STOPPED_TURN_USEC)
+                return (CallbackDecision){ CALLBACK_WAIT, first_usec + STOPPED_TURN_USEC };
         if (round < earliest)
                 return (CallbackDecision){ CALLBACK_YIELD };
         if (round < latest)

@@ -15,7 +15,7 @@
  * A host therefore calls back at once or not at all, and one that has competed with others keeps the agent until their time is over. Silence is
  * safe, because an agent sends another copy every two seconds until it is answered. A host that yields to others ignores up to three copies.
  *
- * An FX2 agent rejects the reply to another request. So there a host that yields just waits, for one second in place of each copy. */
+ * An FX2 agent rejects the reply to another request. So there a host that yields just waits, for about a second in place of each copy. */
 
 #include "basic/base.h"
 

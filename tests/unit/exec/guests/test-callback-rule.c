@@ -172,7 +172,9 @@ Test(callback_rule, a_host_that_yields_such_a_request_waits_instead) {
                 callback_decide(&stopped, FIRST_USEC, (CopyTime){ 0, FIRST_USEC }, FIRST_USEC);
 
         cr_expect(first.step == CALLBACK_WAIT && first.deadline_usec == FIRST_USEC + USEC_PER_SEC);
-        cr_expect_eq(step(stopped, 1, USEC_PER_SEC), CALLBACK_NOW);
+        cr_expect_eq(step(stopped, 1, 1200 * USEC_PER_MSEC), CALLBACK_WAIT,
+                "the target's host may have waited a second for libvirt");
+        cr_expect_eq(step(stopped, 1, 1500 * USEC_PER_MSEC), CALLBACK_NOW);
         cr_expect_eq(step(unknown, 1, USEC_PER_SEC), CALLBACK_WAIT);
         cr_expect_eq(step(unknown, 1, 2 * USEC_PER_SEC), CALLBACK_NOW);
 }
