@@ -245,6 +245,9 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
         [PROBLEM_PEER_DOWN_MAINTENANCE] = { "peer-down/maintenance", WARN(NONE), "{subject} is in maintenance, and its guests count as off",
                 .cure = "when the work is done, boot that host. If it has kept running, on {subject}, run: fence-virtctl maintenance --end" },
         [PROBLEM_PEER_DOWN_SWITCHING] = { "peer-down/switching", WARN(NONE), .cure = "wait: it is being switched on again, and rejoins by itself" },
+        [PROBLEM_PEER_DOWN_EXPIRES] = { "peer-down/expires", WARN(NONE),
+                .cure = "keep {subject} powered off until ten minutes after its last confirmation, since it could start guests that count as off. "
+                        "Then start it; it rejoins by itself" },
         [PROBLEM_FENCE_WAITING] = { "fence-waiting", WARN(NONE), "{requester} has been waiting since {since} to fence {subject}, which needs {wait}",
                 "its cluster moves no resources of that node until then",
                 "if this lasts, see why the earlier attempts have failed: fence-virtctl history {subject:q}" },

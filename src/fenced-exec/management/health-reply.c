@@ -431,7 +431,7 @@ static void put_backend(HealthReply *h, const SurveyPart *part) {
                 !hosts_peer_health(*h->executor->hosts, backend->node, &peer))
                 return;
         if (survey_state(part) == SURVEY_DOWN)
-                put_finding(h, "peer-down", peer.name, peer.evidence, "");
+                put_finding(h, "peer-down", peer.name, peer.evidence, peer.must_stay_off ? "expires" : "");
         if (peer.warning[0])
                 put_finding(h, "peer-warning", peer.name, peer.warning, "");
         if (part->state == SURVEY_LISTED && peer.groups->list)

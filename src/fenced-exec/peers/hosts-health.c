@@ -26,7 +26,7 @@ bool hosts_peer_health(const Hosts *hosts, uint32_t node, PeerHealth *ret) {
         const HostState *h = peer_state(p);
         *ret = (PeerHealth){ h->name, peer_state_to_string(p),
                 peer_backend(p)->off ? evidence_to_string((Evidence) h->record.evidence) : "", p->warning,
-                p->silence ?: "", &p->host->groups };
+                p->silence ?: "", &p->host->groups, now_boottime() < h->record.until_usec };
         return true;
 }
 

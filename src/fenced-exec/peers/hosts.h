@@ -57,6 +57,7 @@ typedef struct PeerHealth {
         const char
                 *silence; /* what is known about it if it does not answer; org.fencevirt1(5) has the words */
         const Digests *groups; /* from its reply to the last survey */
+        bool must_stay_off; /* a confirmation counts that its start gate does not back */
 } PeerHealth;
 
 /* False if the node is not a peer. */

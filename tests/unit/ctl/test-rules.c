@@ -221,6 +221,8 @@ FINDS(a_node_is_ambiguous, PROBLEM_NODE_AMBIGUOUS, FAILS, "on web1", add_finding
 FINDS(nodes_come_by_multicast, PROBLEM_NODE_NAMES_MULTICAST, WARNS, "10.0.0.1 sends", add_finding(PROBLEM_NODE_NAMES_MULTICAST, "10.0.0.1", "", ""))
 FINDS(a_guest_runs_twice, PROBLEM_MEMBER_RUNS_TWICE, FAILS, "on kvm1 and on kvm2", add_finding(PROBLEM_MEMBER_RUNS_TWICE, "web2", "kvm1", "kvm2"))
 FINDS(a_peer_is_down, PROBLEM_PEER_DOWN, WARNS, "kvm2 is down", add_finding(PROBLEM_PEER_DOWN, "kvm2", "fenced", ""))
+FINDS(a_confirmation_that_expires_keeps_a_peer_off, PROBLEM_PEER_DOWN_EXPIRES, WARNS, "keep kvm2 powered off",
+        add_finding(PROBLEM_PEER_DOWN, "kvm2", "confirmed by an operator", "expires"))
 FINDS(a_peer_is_in_maintenance, PROBLEM_PEER_DOWN_MAINTENANCE, WARNS, "kvm2 is in maintenance",
         connect_peer(BACKEND_CLUSTER, PEER_MAINTENANCE); add_finding(PROBLEM_PEER_DOWN, "kvm2", "left", ""))
 FINDS(a_fence_waits, PROBLEM_FENCE_WAITING_ANSWER, WARNS, "web1 has been waiting since noon to fence web2, which needs an answer from kvm2",

@@ -35,6 +35,8 @@ static ProblemKey key_for_keys(const HostFacts *f, const Finding *finding) {
 static ProblemKey key_for_down(const HostFacts *f, const Finding *finding) {
         const HealthHost *host = executor_find_peer(&f->executor, finding->subject);
 
+        if (streq(finding->hint, "expires"))
+                return PROBLEM_PEER_DOWN_EXPIRES;
         if (host && streq(host->switching, "on") && !*host->switch_error)
                 return PROBLEM_PEER_DOWN_SWITCHING;
         return host && host->state == PEER_MAINTENANCE ? PROBLEM_PEER_DOWN_MAINTENANCE : PROBLEM_PEER_DOWN;
