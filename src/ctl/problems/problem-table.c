@@ -220,6 +220,8 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
         [PROBLEM_PEER_UNREACHABLE_SWITCHING] = { "peer-unreachable/switching", FAIL, .cure = "wait: {host} is powering {subject} off and on" },
         [PROBLEM_PEER_UNREACHABLE_HAS_POWER] = { "peer-unreachable/has-power", FAIL, .cause = "its BMC says \"on\", so it is cut off or hangs",
                 .cure = "look at the console of {subject}. If it runs, repair the network between the hosts. If it hangs, reset it" },
+        [PROBLEM_PEER_UNREACHABLE_STAYS_ON] = { "peer-unreachable/stays-on", FAIL,
+                .cause = "its BMC says \"on\", so it is cut off or hangs. This host does not power it off: {reason}" },
         [PROBLEM_PEER_UNREACHABLE_SILENT] = { "peer-unreachable/silent", FAIL,
                 .cure = "look at the console of {subject}: if it runs, repair the network between the hosts, and if it hangs, switch it off. "
                         "Make sure that it has no power: " CONFIRMATION_RISK ". Then run: fence-virtctl host {subject:q} confirm-off" },

@@ -380,6 +380,9 @@ FINDS(a_power_off_that_fails_needs_a_person, PROBLEM_PEER_UNREACHABLE_HAS_POWER,
 FINDS(a_loss_that_needs_a_person_says_why, PROBLEM_PEER_UNREACHABLE_NO_EVIDENCE, FAILS, "its power device does not answer",
         HealthHost *kvm2 = connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); kvm2->silence = SILENCE_SILENT; kvm2->if_lost = IF_LOST_NEEDS_PERSON;
         kvm2->why = "its power device does not answer either")
+FINDS(a_host_with_power_that_needs_a_person_says_why, PROBLEM_PEER_UNREACHABLE_STAYS_ON, FAILS, "its TurnSec= differs",
+        HealthHost *kvm2 = connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); kvm2->silence = SILENCE_HAS_POWER; kvm2->if_lost = IF_LOST_NEEDS_PERSON;
+        kvm2->why = "its TurnSec= differs from this host's")
 FINDS(a_connected_peer_is_not_to_be_confirmed, PROBLEM_PEER_UNREACHABLE_CONNECTED, FAILS, "wait half a minute",
         connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE)->silence = SILENCE_CONNECTED)
 FINDS(a_peer_is_being_switched_on, PROBLEM_PEER_DOWN_SWITCHING, WARNS, "wait: it is being switched on",

@@ -77,9 +77,12 @@ void lost_peer_explain(const HostFacts *f, Problem *p) {
 
         if (p->key == PROBLEM_PEER_UNREACHABLE && host && key_for_outlook(host) != PROBLEM_UNKNOWN)
                 problem_amend(p, key_for_outlook(host), "host", f->executor.host);
-        if (p->key == PROBLEM_PEER_UNREACHABLE_SILENT && host && host->if_lost == IF_LOST_NEEDS_PERSON &&
-                *host->why)
-                problem_amend(p, PROBLEM_PEER_UNREACHABLE_NO_EVIDENCE, "reason", host->why);
+        if (host && host->if_lost == IF_LOST_NEEDS_PERSON && *host->why) {
+                if (p->key == PROBLEM_PEER_UNREACHABLE_SILENT)
+                        problem_amend(p, PROBLEM_PEER_UNREACHABLE_NO_EVIDENCE, "reason", host->why);
+                else if (p->key == PROBLEM_PEER_UNREACHABLE_HAS_POWER)
+                        problem_amend(p, PROBLEM_PEER_UNREACHABLE_STAYS_ON, "reason", host->why);
+        }
         for (size_t i = 0; i < f->cluster.n_lost; i++) {
                 const LostPeer *peer = &f->cluster.lost[i];
                 ProblemKey key = key_for_probe(peer);
