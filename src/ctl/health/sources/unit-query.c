@@ -8,6 +8,8 @@
 
 #define UNIT_SIGNATURE "(ssssssouso)"
 
+enum { JOB_CHAIN_MAX = 8 };
+
 sd_bus *unit_query_open_bus(void) {
         sd_bus *bus = NULL;
 
@@ -70,7 +72,8 @@ bool unit_query_has_job(sd_bus *bus, const char *unit) {
         return reply && sd_bus_message_read(reply, "(uo)", &id, NULL) > 0 && id != 0;
 }
 
-char *unit_query_awaited(sd_bus *bus, const char *unit) {
+/* One that waits for its Restart= is activating too, but has no job, and so delays nothing. */
+static char *find_earlier_job(sd_bus *bus, const char *unit) {
         const UnitState state = unit_query_state(bus, unit);
         const char *earlier;
 
@@ -81,15 +84,26 @@ char *unit_query_awaited(sd_bus *bus, const char *unit) {
         if (!reply || sd_bus_message_enter_container(reply, 'a', "s") < 0)
                 return NULL;
         while (sd_bus_message_read(reply, "s", &earlier) > 0) {
-                UnitActivity activity = unit_query_state(bus, earlier).activity;
-
-                if (activity == UNIT_ACTIVATING)
-                        return must(strdup(earlier));
                 /* systemd has stopped answering, and each further call would wait as long. */
-                if (activity == UNIT_ACTIVITY_UNKNOWN)
+                if (unit_query_state(bus, earlier).activity == UNIT_ACTIVITY_UNKNOWN)
                         break;
+                if (unit_query_has_job(bus, earlier))
+                        return must(strdup(earlier));
         }
         return NULL;
+}
+
+char *unit_query_awaited(sd_bus *bus, const char *unit) {
+        char *awaited = NULL;
+
+        for (unsigned i = 0; i < JOB_CHAIN_MAX; i++) {
+                char *earlier = find_earlier_job(bus, awaited ?: unit);
+
+                if (!earlier)
+                        break;
+                free(TAKE(awaited, earlier));
+        }
+        return awaited;
 }
 
 uint64_t unit_query_active_since(sd_bus *bus, const char *unit) {
