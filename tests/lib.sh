@@ -43,6 +43,7 @@
 #   lab CMD...                     tools/lab: cut, heal, kill, boot, down...
 #   has_power NAME, has_no_power NAME   both fail for a host that the lab does not know
 #   status_is HOST TEXT            succeeds when the status line of its executor matches
+#   unit_pause HOST UNIT, unit_resume HOST UNIT   stops and continues its main process
 #   give_key HOST NAME             copies HOST's default.key to NAME's /etc/cluster/fence_xvm.key
 #
 #   libvirt_pair A B               two hosts as of host_up, with libvirtd, between which domains migrate live, and with storage that
@@ -440,6 +441,9 @@ libvirt_lock() {
                 printf geheim | saslpasswd2 -p -a libvirt vdsm@ovirt && systemctl restart libvirtd.service' ||
                 die "cannot lock libvirt on $1"
 }
+
+unit_pause() { host "$1" systemctl kill --kill-who=main -s STOP "$2"; }
+unit_resume() { host "$1" systemctl kill --kill-who=main -s CONT "$2"; }
 
 libvirt_silence() {
         host "$1" sh -ec 'systemctl kill --kill-who=main -s STOP libvirtd; mv /etc/libvirt/qemu /etc/libvirt/qemu.away' || die "cannot silence $1"

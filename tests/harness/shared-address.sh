@@ -6,7 +6,6 @@
 #   swap_hosts                     imports and swaps on each
 #   connect_hosts                  makes a corosync cluster of them
 #   hosts_are_ready                succeeds when every executor is, and with connect_hosts sees all others
-#   pause HOST UNIT, resume HOST UNIT   stops and continues its main process
 #   outcome HOST DOMAIN CMD...     runs a fence, and prints "fenced", "failed", or "false" if it succeeds while the QEMU runs
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
 . "$top/tests/harness/swap.sh"
@@ -54,9 +53,6 @@ connect_hosts() {
         are_connected=yes
         wait_until 90 hosts_are_ready || die "the hosts do not connect"
 }
-
-pause() { host "$1" systemctl kill --kill-who=main -s STOP "$2"; }
-resume() { host "$1" systemctl kill --kill-who=main -s CONT "$2"; }
 
 outcome() {
         local pid

@@ -18,7 +18,9 @@ int verb_verdict(int argc, char *argv[]) {
         if (r < 0)
                 return health_report_error(r, true);
         output_print(health_own_verdict(&h));
-        return EXIT_SUCCESS;
+        /* Then the verdict lacks the problems that only the executor finds. */
+        CallResult call = h.facts->executor.call;
+        return call == CALL_FAILED || call == CALL_BUSY ? EXIT_FAILURE : EXIT_SUCCESS;
 }
 
 int verb_serve_verdict(int argc, char *argv[]) {
