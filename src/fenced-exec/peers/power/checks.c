@@ -230,6 +230,19 @@ const char *device_obstacle(const PeerDevice *device) {
         return "";
 }
 
+const char *peer_why_devices_only_read(const Peer *p) {
+        const char *why = NULL;
+
+        FOR_EACH_PEER_DEVICE(device, p) {
+                if (!device_is_usable(device))
+                        continue;
+                if (known_reply(device)->may_power_off)
+                        return NULL;
+                why = "its power device lacks MayPowerOff=yes on this host";
+        }
+        return why;
+}
+
 /* As in its last check, or as it has since the peer was lost. */
 ExpectedReading device_expected_reading(const PeerDevice *device) {
         const Peer *p = device->peer;

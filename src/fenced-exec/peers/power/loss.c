@@ -25,7 +25,8 @@ static const char *why_no_device(const Peer *p) {
                 if (device_is_usable(device) && device->reply.power == DEVICE_UNKNOWN &&
                         device->reply.message[0])
                         return device_error_in_loss(device);
-        return "no power device that may cut its power, and is fast enough for TurnSec=, has reported it on";
+        return peer_why_devices_only_read(p)
+                       ?: "no power device that may cut its power, and is fast enough for TurnSec=, has reported it on";
 }
 
 /* For the verdicts that last a few seconds. */

@@ -166,7 +166,8 @@ static LossOutlook find_outcome(const Hosts *hosts, const Peer *p) {
         if (p && p->control->was_requested && forecast.powers_off)
                 return (LossOutlook){ LOSS_POWER_OFF, "" };
         if (p && !peer_backend(p)->off && seems_to_run(p) && !forecast.powers_off)
-                return (LossOutlook){ LOSS_NEEDS_PERSON, why_only_read(hosts, p, forecast) };
+                return (LossOutlook){ LOSS_NEEDS_PERSON,
+                        peer_why_devices_only_read(p) ?: why_only_read(hosts, p, forecast) };
         return abilities & VIEW_SWITCHES ? (LossOutlook){ LOSS_POWER_OFF, "" }
                                          : (LossOutlook){ LOSS_READ, why_only_read(hosts, p, forecast) };
 }

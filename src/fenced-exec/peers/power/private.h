@@ -110,6 +110,8 @@ bool device_is_usable(const PeerDevice *device);
 void device_doubt_if_disabled(const PeerDevice *device);
 /* See DeviceHealth. */
 const char *device_obstacle(const PeerDevice *device);
+/* As a clause, if the peer has usable devices and all of them lack MayPowerOff=yes. Otherwise NULL. */
+const char *peer_why_devices_only_read(const Peer *p);
 ExpectedReading device_expected_reading(const PeerDevice *device);
 size_t peer_device_health(const Peer *p, DeviceHealth ret[static POWER_DEVICES_MAX]);
 
