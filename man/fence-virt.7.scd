@@ -374,7 +374,7 @@ kvm1 then neither reports it as off nor starts it, provided that it has a _<shar
 without such a disk, a host cannot tell an old copy from a stopped guest.
 
 *fence-virtctl add* and the status warn of a stopped member of _AllowAbsent=_. If the guest has moved to another host, undefine the copy on
-this one. Otherwise start it. If a _reboot_ has killed a running member of _AllowAbsent=_, the host tries to restart it before it replies.
+this one. Otherwise start it with *virsh start*. If a _reboot_ has killed a running member of _AllowAbsent=_, the host tries to restart it before it replies.
 If it cannot, the guest stays off, and the status warns.
 
 In one case kvm1 does report the stopped guest as off, so that a cluster can fence a guest that has just crashed. For two minutes after web2 has stopped on kvm1, kvm1 assumes

@@ -227,7 +227,7 @@ _node\_names=1_
 
 	The reply still waits for the start if the agent is called with command-line options or with _start\_if\_off_, and if the domain's host
 	or the one that is asked has release 0.7.0 or earlier. It also waits if the restart cannot be held, as for a guest with a shared boot disk on
-	a single host, or if the domain has migrated or was resumed from saved memory in the last ten minutes; see STARTS in *fenced-gate*(8).
+	a single host without _OnlyHost=yes_, or if the domain has migrated or was resumed from saved memory in the last ten minutes; see STARTS in *fenced-gate*(8).
 
 _pcmk\_host\_check=none_
 	Pacemaker tries the device for every node. Otherwise it asks for the list, and does not see a new node for a minute. If

@@ -84,8 +84,8 @@ has all domains that _Never=_ does not protect, in the group "". The fields are:
 
 _findings_ has the other problems: ID, subject, detail and hint. The IDs are among those of
 *fence-virtctl-json*(5). The hint of _backend-unreachable_ may be _engine-login_, _engine-certificate_ or
-_engine-connection_. That of _peer-down_ is _expires_ while the host must stay off, because its confirmation is one that
-expires. Later releases may add keys, causes and IDs.
+_engine-connection_. The finding _peer-down_ has the hint _expires_ while a confirmation with a time limit counts, so that
+the host must stay off. Later releases may add keys, causes and IDs.
 
 ## GetVerdicts(t timeout_usec) → a(sss) peers
 
