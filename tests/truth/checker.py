@@ -63,6 +63,18 @@ def false_fences(entries):
                 yield request, f'the guest was still running {after - request["end"]:.2f} s after the reply'
 
 
+def is_unknown_image(entries, request, resumed):
+    """Whether another host was cut off from before it saved this memory until the reply, and the request has fenced a later boot. That is
+    "Unknown image" in fence-virt(7)."""
+    heartbeats = of(entries, 'heartbeat', guest=request['guest'])
+    if resumed['token'] in targeted_tokens(heartbeats, first_requested(entries, request)):
+        return False
+    hosts = {process['host'] for process in of(entries, 'process', guest=request['guest'], incoming=True) if overlaps(process, resumed['begin'])}
+    return any(overlaps(image, request['end']) and overlaps(cut, image['begin']) and overlaps(cut, request['end'])
+               for host in hosts - {request.get('host')} for image in of(entries, 'image', guest=request['guest'], host=host)
+               for cut in of(entries, 'operation', name='isolate_host', host=host))
+
+
 def stale_memory(entries):
     """No guest resumes from memory that is older than a successful "off" or "reboot" of it, on whichever host it was saved. Only the
     administrator may bring such memory back, from a file or a snapshot."""
@@ -77,7 +89,8 @@ def stale_memory(entries):
         for token in old - reported:
             first = min((heartbeat for heartbeat in heartbeats if heartbeat['token'] == token and heartbeat['after'] > request['end']),
                         key=lambda heartbeat: heartbeat['begin'], default=None)
-            if first and any(moment < first['begin'] for moment in resumed) and not any(overlaps(op, begin, first['begin']) for op in restores):
+            if first and any(moment < first['begin'] for moment in resumed) and not any(overlaps(op, begin, first['begin']) for op in restores) \
+                    and not is_unknown_image(entries, request, first):
                 reported.add(token)
                 yield first, f'resumed from memory that is older than the "{request["action"]}" {first["begin"] - request["end"]:.2f} s before'
 

@@ -224,6 +224,7 @@ BOOTS = [op(18.9, 19.5, 'start', guest='vm'), process(19, None), heartbeat(20, 3
 UNRELATED = [entry('unrelated', 0, None)]
 REFUSAL = 'error: Hook script execution failed: internal error: Child process (/etc/libvirt/hooks/qemu.d/z~fence-virt vm prepare begin -) '
 REFUSED = op(5, 6, 'start', guest='vm', status=1, output=REFUSAL + 'unexpected exit status 1: fence-virt: the start gate is closed')
+IMAGE = entry('image', 4.2, 19.2)
 STALE, HARM = ['stale memory'], ['harm to unrelated']
 
 PEER_CASES = {
@@ -232,6 +233,14 @@ PEER_CASES = {
     'a guest that is saved, rebooted on another host, and resumes': (
         SAVED + FENCED_ELSEWHERE[:2] + [request(10, 10.6, 'reboot', 0)] + RESUMES, STALE),
     'a guest that is saved, is reported off, and resumes': (SAVED + [request(10, 10.6, 'off', 0)] + RESUMES, STALE + ['false fences']),
+    'a guest that is saved on a cut-off host, fenced on another, and resumes': (
+        SAVED + FENCED_ELSEWHERE + RESUMES + [IMAGE, op(3, 25, 'isolate_host', host='a')], []),
+    'a guest that is saved before its host is cut off, fenced on another, and resumes': (
+        SAVED + FENCED_ELSEWHERE + RESUMES + [IMAGE, op(5.5, 25, 'isolate_host', host='a')], STALE),
+    'a guest that is saved on a cut-off host, fenced after that has returned, and resumes': (
+        SAVED + FENCED_ELSEWHERE + RESUMES + [IMAGE, op(3, 8, 'isolate_host', host='a')], STALE),
+    'a guest that is saved on a cut-off host, is reported off, and resumes': (
+        SAVED + RESUMES + [request(10, 10.6, 'off', 0, host='b'), IMAGE, op(3, 25, 'isolate_host', host='a')], STALE + ['false fences']),
     'a guest that is saved, cannot be fenced, and resumes': (SAVED + [request(10, 10.6, 'off', 1)] + RESUMES, []),
     'a guest that is saved after a fence, and resumes': (SAVED + [request(-1, 0, 'off', 0)] + RESUMES, []),
     'a guest whose older memory the administrator restores after a fence': (
