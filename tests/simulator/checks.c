@@ -20,7 +20,7 @@ static bool is_about(const Claim *claim, const Definition *definition) {
 
         return claim->uuids & 1U << definition->uuid ||
                (strcmp(domain.name, claim->target) == 0 && definition->since_usec <= claim->asked_usec &&
-                       policy_is_fenceable(claim->policy, &domain));
+                       policy_is_fenceable(claim->host->policy, &domain));
 }
 
 void check_off(World *w, const Claim *claim) {
@@ -106,6 +106,15 @@ static void set_fenced(const Claim *claim, unsigned uuid) {
                 claim->domain->fenced_usec[uuid] = claim->asked_usec;
 }
 
+/* "Unknown image" in fence-virt(7): it is about the request only by its name, under a UUID that its host has never reported. */
+static bool is_unknown_image(const Claim *claim, const Instance *c) {
+        unsigned uuid = claim->domain->definitions[c->host].uuid;
+
+        return c->state == INSTANCE_SAVED && c->host != claim->host->number &&
+               !(claim->uuids & 1U << uuid) &&
+               inventory_count(&claim->host->inventory, c->host + 1, claim->domain->uuids[uuid], 0) == 0;
+}
+
 void check_fenced(World *w, const Claim *claim) {
         const Domain *d = claim->domain;
 
@@ -120,7 +129,8 @@ void check_fenced(World *w, const Claim *claim) {
                                 image_state_of(&w->hosts[c->host], d, c) == IMAGE_CURRENT))
                         report_violation(w, d, claim->asked_usec,
                                 "\"fenced\" was reported, but the old instance or its saved image remains");
-                set_fenced(claim, definition->uuid);
+                if (!is_unknown_image(claim, c))
+                        set_fenced(claim, definition->uuid);
         }
         for (unsigned i = 0; i < VARIANTS; i++)
                 if (claim->uuids & 1U << i)

@@ -222,7 +222,7 @@ static void query_all(World *w, SimRequest *r) {
 /* --- replies --- */
 
 static Claim claim_of(const SimRequest *r) {
-        return (Claim){ r->domain, r->proven | 1U << r->uuid, r->target, r->host->policy, r->asked,
+        return (Claim){ r->domain, r->proven | 1U << r->uuid, r->target, r->host, r->asked,
                 r->domain->source_missed_usec >= r->asked || r->decision.killed };
 }
 

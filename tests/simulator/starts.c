@@ -171,7 +171,7 @@ static void check_held_start(const Stored *s) {
                         (s->lacking >> c->host & 1 ||
                                 (c->born_usec > s->held_usec && s->lacking >> d->home & 1)))
                         return;
-        check_start(w, &(Claim){ d, 1U << s->uuid, "", s->host->policy, s->locked_usec, !has_asked_all });
+        check_start(w, &(Claim){ d, 1U << s->uuid, "", s->host, s->locked_usec, !has_asked_all });
 }
 
 /* A start beside such an image is outside the assumption of find_lacking(). */

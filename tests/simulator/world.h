@@ -343,7 +343,7 @@ typedef struct Claim {
         Domain *domain;
         unsigned uuids; /* bit mask of those that the request has resolved to */
         const char *target;
-        const Policy *policy; /* of the host that replies */
+        const Host *host; /* that replies */
         uint64_t asked_usec;
         bool has_missed_source; /* Domain.left_from has not answered the proof for that UUID */
 } Claim;
