@@ -93,6 +93,7 @@ void hosts_power_configure(Hosts *hosts) {
 
                 if (!power->is_configured)
                         forget_devices(p);
+                p->control->reason[0] = '\0'; /* the new settings may have ended it */
                 power_end_pauses(peer_state(p));
                 peer_restart_checks(p);
         }
