@@ -67,7 +67,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 "no group is configured, and no listener is active",
                 "name the guests that may fence each other, or import the configuration of fence_virtd. For a new group, run: fence-virtctl add GROUP DOMAIN=NODE..." },
         [PROBLEM_EXECUTOR_NOT_RUNNING_QUEUED] = { "executor-not-running/queued", FAIL, "{subject} waits for {unit}",
-                "systemd starts the executor after that unit, which is still starting",
+                "systemd starts the executor once that unit has finished starting or stopping",
                 "if the host is booting or busy, check again. Otherwise see what that unit waits for: systemctl status {unit:q}" },
         [PROBLEM_EXECUTOR_NOT_RUNNING_NO_BUS] = { "executor-not-running/no-bus", FAIL,
                 "the state of {subject} is unknown, because the system bus does not answer", "{error}",

@@ -8,7 +8,7 @@
 
 #define UNIT_SIGNATURE "(ssssssouso)"
 
-enum { JOB_CHAIN_MAX = 8 };
+enum { JOB_CHAIN_MAX = 32 };
 
 sd_bus *unit_query_open_bus(void) {
         sd_bus *bus = NULL;
@@ -64,46 +64,39 @@ bool unit_query_is_enabled(sd_bus *bus, const char *unit) {
         return streq(state, "enabled");
 }
 
-bool unit_query_has_job(sd_bus *bus, const char *unit) {
+/* 0 if it has none. */
+static uint32_t query_job(sd_bus *bus, const char *unit) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply =
                 unit_query_property(bus, unit, SYSTEMD_NAME ".Unit", "Job", "(uo)");
         uint32_t id = 0;
 
-        return reply && sd_bus_message_read(reply, "(uo)", &id, NULL) > 0 && id != 0;
+        if (reply)
+                (void) sd_bus_message_read(reply, "(uo)", &id, NULL);
+        return id;
 }
 
-/* One that waits for its Restart= is activating too, but has no job, and so delays nothing. */
-static char *find_earlier_job(sd_bus *bus, const char *unit) {
-        const UnitState state = unit_query_state(bus, unit);
-        const char *earlier;
-
-        if (!unit_is_down(&state))
-                return NULL;
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply =
-                unit_query_property(bus, unit, SYSTEMD_NAME ".Unit", "After", "as");
-        if (!reply || sd_bus_message_enter_container(reply, 'a', "s") < 0)
-                return NULL;
-        while (sd_bus_message_read(reply, "s", &earlier) > 0) {
-                /* systemd has stopped answering, and each further call would wait as long. */
-                if (unit_query_state(bus, earlier).activity == UNIT_ACTIVITY_UNKNOWN)
-                        break;
-                if (unit_query_has_job(bus, earlier))
-                        return must(strdup(earlier));
-        }
-        return NULL;
+bool unit_query_has_job(sd_bus *bus, const char *unit) {
+        return query_job(bus, unit) != 0;
 }
 
 char *unit_query_awaited(sd_bus *bus, const char *unit) {
-        char *awaited = NULL;
+        const UnitState state = unit_query_state(bus, unit);
+        uint32_t job = unit_is_down(&state) ? query_job(bus, unit) : 0;
 
-        for (unsigned i = 0; i < JOB_CHAIN_MAX; i++) {
-                char *earlier = find_earlier_job(bus, awaited ?: unit);
+        for (unsigned i = 0; job != 0 && i < JOB_CHAIN_MAX; i++) {
+                _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
+                const char *earlier, *progress;
 
-                if (!earlier)
+                if (sd_bus_call_method(bus, SYSTEMD_NAME, SYSTEMD_PATH, SYSTEMD_NAME ".Manager",
+                            "GetJobBefore", NULL, &reply, "u", TAKE(job, 0)) < 0 ||
+                        sd_bus_message_enter_container(reply, 'a', "(usssoo)") < 0)
                         break;
-                free(TAKE(awaited, earlier));
+                while (sd_bus_message_read(reply, "(usssoo)", &job, &earlier, NULL, &progress, NULL, NULL) >
+                        0)
+                        if (streq(progress, "running"))
+                                return must(strdup(earlier));
         }
-        return awaited;
+        return NULL;
 }
 
 uint64_t unit_query_active_since(sd_bus *bus, const char *unit) {
