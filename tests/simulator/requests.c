@@ -325,7 +325,7 @@ static void on_locked(const char *why, void *userdata) {
                       !find_instance(r->domain, h->number) && !h->stored[r->domain->number].has_departed &&
                       (r->wish != ACTION_REBOOT || w->old_peers || restart_is_held(r->domain, h));
         if (starts) {
-                check_start(w, &(Claim){ r->domain, 1U << r->uuid, r->name, r->host->policy, r->asked,
+                check_start(w, &(Claim){ r->domain, 1U << r->uuid, r->name, r->host, r->asked,
                                        r->domain->source_missed_usec >= r->asked });
                 if (!r->domain->lives)
                         cold_start(w, r->domain, h);
