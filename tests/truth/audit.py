@@ -143,13 +143,14 @@ def restarts_across_power_loss(entries):
                 yield from next_process(entries, request['guest'], op['host'], op['begin'])
 
 
-def start_hangs(entries, request):
-    """Whether libvirt hung during the request, on a host where the product was starting the guest."""
+def start_is_obstructed(entries, request):
+    """Whether libvirt hung or /run was full during the request, on a host where the product was starting the guest. With a full /run, each
+    attempt fails before it has executed QEMU."""
     for record in of(entries, 'record', guest=request['guest']):
         if record['action'] in ('on', 'reboot') and record['result'] in MAY_HAVE_STARTED:
             launched = max([record['end']] + [process['begin'] for process in held_restart(entries, record)])
             begin, end = max(record['begin'], request['begin']), min(launched, request['end'])
-            if begin <= end and any(op['name'] in HANGS_OF_LIBVIRT and overlaps(op, begin, end)
+            if begin <= end and any(op['name'] in (*HANGS_OF_LIBVIRT, 'fill_run') and overlaps(op, begin, end)
                                     for op in of(entries, 'operation', host=record['host'])):
                 return True
     return False

@@ -9,7 +9,7 @@ import math
 import power_rules
 from fence_race import both_die
 from audit import MARGIN, deaths_of_next_runs, deaths_without_record, ended_by_others, late_deaths, records_without_death, \
-    records_without_start, start_hangs, starts_without_record, was_delayed, was_still_requested
+    records_without_start, start_is_obstructed, starts_without_record, was_delayed, was_still_requested
 from harm import harm_to_unrelated
 from progress import lost_memory, reboots_left_off, runs_after_off
 from timeline import has_left, of, overlaps
@@ -31,9 +31,10 @@ def first_requested(entries, request):
 
 
 def was_off(entries, request):
-    """Whether the guest had no process at some point between request and reply."""
+    """Whether the guest had no process at some point between request and reply. The observer may notice an exit only after the reply."""
     processes = of(entries, 'process', guest=request['guest'])
-    ends = [process['end'] + EPSILON for process in processes if process['end'] and request['begin'] < process['end'] < request['end']]
+    ends = [process['end'] + EPSILON for process in processes
+            if process['end'] and request['begin'] < process['end'] < request['end'] + DETECTION_DELAY]
     return any(not any(overlaps(process, moment) for process in processes) for moment in [request['begin']] + ends)
 
 
@@ -113,13 +114,13 @@ def second_copies(entries):
 
 def false_status(entries):
     """Status is never "off" for a guest that ran throughout the request, nor "on" for one that had no process, unless its start was held up
-    by a slow hook or a hung libvirt."""
+    by a slow hook, a hung libvirt or a full /run."""
     for request in of(entries, 'request', action='status'):
         begin, end = request['begin'], request['end']
         if request['status'] == 2 and any(heartbeat['begin'] < begin and heartbeat['after'] > end
                                           for heartbeat in of(entries, 'heartbeat', guest=request['guest'])):
             yield request, 'reported off, but ran throughout the request'
-        if request['status'] == 0 and not start_hangs(entries, request) and \
+        if request['status'] == 0 and not start_is_obstructed(entries, request) and \
                 not any(overlaps(entry, begin - DETECTION_DELAY, end + DETECTION_DELAY)
                         for kind in ('process', 'hook') for entry in of(entries, kind, guest=request['guest'])):
             yield request, 'reported on, but had no process'

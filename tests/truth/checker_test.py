@@ -70,6 +70,12 @@ CASES = {
     'a guest that its administrator restores with its old memory': (
         FENCED + [request(10, 10.6, 'off', 0), op(19, 20, 'restore', guest='vm'), process(19, None, incoming=True), heartbeat(20, 30, 'old')],
         []),
+    'a guest whose exit is noticed just after the reply, and that its administrator restores': (
+        [process(0, 10.62), heartbeat(1, 10.4, 'old'), record(10, 10.6, 'off', 'off-proven'), request(10, 10.6, 'off', 0),
+         op(19, 20, 'restore', guest='vm'), process(19, None, incoming=True), heartbeat(20, 30, 'old')], []),
+    'a guest that runs just after the reply, and that its administrator restores': (
+        [process(0, 10.9), heartbeat(1, 10.85, 'old'), record(10, 10.6, 'off', 'off-proven'), request(10, 10.6, 'off', 0),
+         op(19, 20, 'restore', guest='vm'), process(19, None, incoming=True), heartbeat(20, 30, 'old')], ['false fences']),
     'a guest that is restored before it is reported off': (
         [op(5, 7, 'restore', guest='vm'), process(6, None, incoming=True), heartbeat(7, 30, 'old'), request(10, 10.6, 'off', 0)],
         ['false fences']),
@@ -196,6 +202,10 @@ CASES = {
     'a guest that is reported on during the slow hook of another': (
         [entry('hook', 5, 20, guest='bob'), request(10, 10.1, 'status', 0)], ['false status']),
     'a guest that is reported on while its start hangs in libvirtd': (SLOW_ON + [LIBVIRTD_HANGS, request(10, 11, 'status', 0)], []),
+    'a guest that is reported on while its start fails on a full /run': (
+        SLOW_ON + [op(3, 13, 'fill_run', host='a'), request(10, 11, 'status', 0)], []),
+    'a guest that is reported on while /run is full, before anybody starts it': (
+        SLOW_ON + [op(3, 13, 'fill_run', host='a'), request(3.5, 4.5, 'status', 0)], ['false status']),
     'a guest that is reported on while its held restart hangs in libvirtd': (
         [process(0, 2.5), record(2, 7, 'reboot', 'off-start-failed', reason='its restart is held'), process(14, None), LIBVIRTD_HANGS,
          request(10, 11, 'status', 0)], []),
