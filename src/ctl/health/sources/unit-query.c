@@ -64,25 +64,34 @@ bool unit_query_is_enabled(sd_bus *bus, const char *unit) {
         return streq(state, "enabled");
 }
 
-/* 0 if it has none. */
-static uint32_t query_job(sd_bus *bus, const char *unit) {
+bool unit_query_has_job(sd_bus *bus, const char *unit) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply =
                 unit_query_property(bus, unit, SYSTEMD_NAME ".Unit", "Job", "(uo)");
         uint32_t id = 0;
 
-        if (reply)
-                (void) sd_bus_message_read(reply, "(uo)", &id, NULL);
-        return id;
+        return reply && sd_bus_message_read(reply, "(uo)", &id, NULL) > 0 && id != 0;
 }
 
-bool unit_query_has_job(sd_bus *bus, const char *unit) {
-        return query_job(bus, unit) != 0;
+/* 0 if it has no job, or one that has begun. */
+static uint32_t query_waiting_job(sd_bus *bus, const char *unit) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply =
+                unit_query_property(bus, unit, SYSTEMD_NAME ".Unit", "Job", "(uo)");
+        _cleanup_free_ char *progress = NULL;
+        const char *path;
+        uint32_t id;
+
+        if (!reply || sd_bus_message_read(reply, "(uo)", &id, &path) <= 0 || id == 0 ||
+                sd_bus_get_property_string(
+                        bus, SYSTEMD_NAME, path, SYSTEMD_NAME ".Job", "State", NULL, &progress) < 0)
+                return 0;
+        return streq(progress, "waiting") ? id : 0;
 }
 
 char *unit_query_awaited(sd_bus *bus, const char *unit) {
-        const UnitState state = unit_query_state(bus, unit);
-        uint32_t job = unit_is_down(&state) ? query_job(bus, unit) : 0;
+        uint32_t job = query_waiting_job(bus, unit);
+        char *awaited = NULL;
 
+        /* The last job of the chain may be waiting too, as for its unit's RestartSec=. */
         for (unsigned i = 0; job != 0 && i < JOB_CHAIN_MAX; i++) {
                 _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
                 const char *earlier, *progress;
@@ -92,11 +101,13 @@ char *unit_query_awaited(sd_bus *bus, const char *unit) {
                         sd_bus_message_enter_container(reply, 'a', "(usssoo)") < 0)
                         break;
                 while (sd_bus_message_read(reply, "(usssoo)", &job, &earlier, NULL, &progress, NULL, NULL) >
-                        0)
+                        0) {
+                        free(TAKE(awaited, must(strdup(earlier))));
                         if (streq(progress, "running"))
-                                return must(strdup(earlier));
+                                return awaited;
+                }
         }
-        return NULL;
+        return awaited;
 }
 
 uint64_t unit_query_active_since(sd_bus *bus, const char *unit) {

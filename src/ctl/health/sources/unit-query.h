@@ -25,7 +25,7 @@ char *unit_query_word(sd_bus *bus, const char *unit, const char *interface, cons
 UnitState unit_query_state(sd_bus *bus, const char *unit);
 bool unit_query_is_enabled(sd_bus *bus, const char *unit);
 bool unit_query_has_job(sd_bus *bus, const char *unit);
-/* For a unit whose start is queued: the one whose running job it waits for, also through other queued jobs, or NULL. The caller frees it. */
+/* For a unit whose start is queued: the one whose job it waits for, also through other queued jobs, or NULL. The caller frees it. */
 char *unit_query_awaited(sd_bus *bus, const char *unit);
 /* These are the fields of UnitState. */
 uint64_t unit_query_active_since(sd_bus *bus, const char *unit);
