@@ -32,7 +32,7 @@ does that. With _no_, a host answers early only if it could say yes:
 . The fourth is also answered by a host that would refuse, or that is in maintenance. A host that seems to be alone refuses at the third.
 
 So a success can take three datagrams and a refusal four; do not set the agent's timeout below eight seconds. With FX2, these steps are one second apart
-and need no further datagram. Only a host on which the target is shut off takes its second step later, 1.5 seconds after the request. Each address of a guest is judged by its own rights. A host that has answered late says why in the journal of
+and need no further datagram. As an exception, a host on which the target is shut off takes the second step after 1.5 seconds instead of one. Each address of a guest is judged by its own rights. A host that has answered late says why in the journal of
 _fence-virt-exec.service_. An independent host lists only its own domains.
 
 A host _seems to be alone_ until it sees a sign of another one. One such sign is a request that this host has not answered, and that the agent does

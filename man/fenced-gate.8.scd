@@ -47,9 +47,9 @@ The gate holds the declared domains, and whatever the current groups make fencea
 label or leaves its group, the gate keeps holding it until all other hosts have acknowledged the change. A host without a valid
 declaration holds the members of its valid group files, and holds nothing if its settings are invalid.
 
-The gate recognizes a new domain only by its name until the executor has learned of it from libvirt. So on a running host that
-the others count as down, do not rename a member that you have just defined, or have defined while the executor was stopped. It could start
-although the others report it as off.
+The gate recognizes a new domain only by its name until the executor has learned of it from libvirt. So while the others count
+this host as down, rename a new member only once its UUID is in _/var/lib/fence-virt/declaration_. Otherwise it could start although they
+report it as off.
 
 # MANAGED SAVE IMAGES
 
