@@ -57,10 +57,19 @@ def half_started(entries, process):
         not any(overlaps(heartbeat, process['begin'], process['end']) for heartbeat in of(entries, 'heartbeat', guest=process['guest']))
 
 
+def killed_by_mistake(entries):
+    """For each of the hook's reports, the process that had exited last. libvirt starts no other until the hook has returned."""
+    for report in of(entries, 'mistaken-kill'):
+        exited = [process for process in of(entries, 'process', guest=report['guest'], host=report['host'])
+                  if process['end'] and process['begin'] < report['begin'] and process['end'] < report['begin'] + MARGIN]
+        yield from sorted(exited, key=lambda process: process['end'])[-1:]
+
+
 def deaths_without_record(entries):
     """Every QEMU that the product killed has a record."""
     recorded = {id(process) for record in of(entries, 'record') if record['result'] in KILLED + PERHAPS_KILLED
                 for process in deaths(entries, record)}
+    recorded.update(map(id, killed_by_mistake(entries)))
     for process in of(entries, 'process'):
         if process['end'] and id(process) not in recorded and not half_started(entries, process) and not ended_by_others(entries, process):
             yield process, 'exited without an audit record'
@@ -161,6 +170,8 @@ def starts_without_record(entries):
     recorded = {id(process) for record in of(entries, 'record') if record['action'] in ('on', 'reboot')
                 for process in starts(entries, record) + held_restart(entries, record)}
     recorded.update(map(id, restarts_across_power_loss(entries)))
+    recorded.update(id(process) for report in of(entries, 'mistaken-kill')     # the start is repeated
+                    for process in next_process(entries, report['guest'], report['host'], report['begin']))
     for process in of(entries, 'process', incoming=False):
         if id(process) not in recorded and not by_others(entries, process, process['begin']):
             yield process, 'started without an audit record'

@@ -52,6 +52,7 @@ LATE = ['late deaths', 'unwanted deaths']
 INTERIM = record(10, 10.7, 'reboot', 'off-proven', reason='The domain is still starting. A later record will show the result')
 RESTART_IS_ENDED = [process(0, 10.5), process(14, 15), record(10, 14.5, 'reboot', 'rebooted'), record(12, 15.1, 'off', 'off-proven')]
 SLOW_ON = [record(6, 14.2, 'on', 'on'), process(14, None)]
+MISTAKEN_KILL = entry('mistaken-kill', 14, 14)
 LIBVIRTD_HANGS = op(3, 13, 'hang_libvirtd', host='a')
 
 RACE = [request(10, 11, 'off', None, guest='bob', by='alice'), request(10.2, 11.5, 'off', 0, guest='alice', by='bob')]
@@ -100,6 +101,16 @@ CASES = {
     'a guest that is killed long after libvirtd died': (
         [op(9, 9.1, 'kill_libvirtd', host='a'), op(7, 7.5, 'start', guest='vm'), process(7.5, 12), heartbeat(8, 12, 'old')],
         ['deaths without record']),
+    **{f'a guest whose new QEMU exits, {how}': ([process(0, 10.5), record(10, 10.9, 'reboot', 'rebooted'), process(10.6, 13), *more], rules)
+       for how, more, rules in [
+           ('killed by mistake', [MISTAKEN_KILL], []),
+           ('killed by mistake, and that starts again', [MISTAKEN_KILL, process(15, None)], []),
+           ('killed by mistake, and that dies again', [MISTAKEN_KILL, process(15, 20)], ['deaths without record']),
+           ('killed by mistake, and that starts twice', [MISTAKEN_KILL, process(15, 20), op(20, 20, 'crash', guest='vm'), process(30, None)],
+            ['starts without record']),
+           ('while another guest is killed by mistake', [{**MISTAKEN_KILL, 'guest': 'bob'}], ['deaths without record']),
+           ('before its successor is killed by mistake', [op(13.6, 13.7, 'start', guest='vm'), process(13.7, 13.9), MISTAKEN_KILL],
+            ['deaths without record'])]},
     'a guest that is recorded as killed but was not': (
         [process(0, None), record(10, 11, 'off', 'off-proven')], ['records without death']),
     'a guest that was killed once but has two records': (

@@ -3,6 +3,7 @@
 prints the timeline for report.py, one JSON entry per line. Guest.parse() describes the format of GUEST."""
 
 import json
+import re
 import sys
 
 import bmcs
@@ -62,6 +63,17 @@ def records(host):
                    'reason': record.get('FENCE_REASON', ''), 'proof': record.get('FENCE_PROOF', '')}
 
 
+def mistaken_kills(host):
+    """Yields the hook's reports that libvirt has killed a new QEMU in place of the fenced one."""
+    _, text = host.run('journalctl', '--merge', '-t', 'fence-virt-hook', '-o', 'json', '--no-pager')
+    for line in text.splitlines():
+        entry = json.loads(line)
+        found = re.match(r'Domain (\S+): libvirt has killed its new QEMU', entry['MESSAGE'])
+        if found:
+            begin = int(entry['__REALTIME_TIMESTAMP']) / 1e6
+            yield {'kind': 'mistaken-kill', 'begin': begin, 'end': begin, 'host': host.name, 'guest': found[1]}
+
+
 def crashes(host):
     """Yields spontaneous crashes of libvirtd 9.0.0 as if they were injected faults."""
     _, text = host.run('journalctl', '--merge', '-t', 'systemd', '-u', 'libvirtd', '-o', 'json', '--no-pager')
@@ -90,7 +102,7 @@ def main(seed, seconds, key, *guests):
     observer.stop()
     timeline.entries[0].update(end=now(), max_gap=observer.max_gap)
     entries = timeline.entries + observer.entries() + [loss for host in state.hosts for loss in host.power_losses] + [
-        entry for host in state.hosts for what in (records, crashes) for entry in what(host)]
+        entry for host in state.hosts for what in (records, mistaken_kills, crashes) for entry in what(host)]
     if FOCUS == 'power':
         entries += [entry for host in state.hosts for entry in bmcs.entries(host)]
     for entry in sorted(entries, key=lambda entry: entry['begin']):

@@ -23,7 +23,7 @@ from product import NAME
 from observer import Observer
 from state import SharedState
 from timeline import Timeline, now, of, overlaps
-from driver import HOSTS, CLIENT_HOST, records
+from driver import HOSTS, CLIENT_HOST, mistaken_kills, records
 
 OPERATIONS = {op.__name__: op for op in [*admin_ops.RUNNING, *admin_ops.OFF, *host_faults.FAULTS, host_faults.hang_storage, *sites.ALL]}
 SPANS = 8, 25       # seconds to replay around the violation; the longer span is used only if the shorter one does not reproduce it
@@ -120,7 +120,8 @@ class Replayer:
         if self.script.rule == 'reboots left off':
             calm.wait(self.state)
         self.state.done.wait(OBSERVE_AFTER)
-        seen = self.state.observer.entries() + [record for host in self.state.hosts for record in [*records(host), *host.power_losses]]
+        seen = self.state.observer.entries() + [
+            record for host in self.state.hosts for record in [*records(host), *mistaken_kills(host), *host.power_losses]]
         entries = timeline.entries + [entry for entry in seen if overlaps(entry, begin, now())]
         return any(rule == self.script.rule for rule, _, _ in checker.violations(entries, checker.rules_for(NAME)))
 

@@ -21,6 +21,7 @@ wall-clock seconds, as in the journals of all hosts; `end` is None while the ent
     calm        no fault, request or admin operation is in progress; see calm.py
     round       name: with FOCUS=starts, see rounds.py
     record      guest, action, host, result, by, reason, proof: an audit record; begins when the request was received
+    mistaken-kill   guest, host: our hook logs that libvirt has killed the new QEMU in place of the fenced one
     boot        host: its PID 1 exists
 
 With FOCUS=power:
