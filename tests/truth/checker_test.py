@@ -229,6 +229,10 @@ CASES = {
     'a guest that is killed late, during a slow hook on another host': (KILLED_LATE + [entry('hook', 9, 14, host='b')], LATE),
     'two guests that fence each other, of which one survives': (RACE + ALICE_DIES + [process(0, None, guest='bob')], []),
     'two guests that kill each other': (RACE + BOTH_DIE, ['both die']),
+    **{f'two guests that fence each other while a client asks too, and the record of the second kill names {who}': (
+        RACE + ALICE_DIES + [process(0, 12, guest='bob'), record(10.1, 12.1, 'off', 'off-proven', guest='bob', by=by),
+                             request(10, 12.2, 'off', 0, guest='bob')], rules)
+       for who, by, rules in [('the dead guest', 'alice', ['both die']), ('the client', '', [])]},
     'two guests that fence each other, and a node that fences the one that survives': (
         RACE + BOTH_DIE + [request(11.2, 12.1, 'off', 0, guest='bob')], []),
     'two guests that fence each other, and an administrator who stops the one that survives': (
