@@ -46,12 +46,16 @@ def run_threads(state, seed, seconds):
     state.observer.stopping.wait(OBSERVE_AFTER)
 
 
+def journal(host, *options):
+    """The entries of all the host's journals that journalctl selects with these options."""
+    _, text = host.run('journalctl', '--merge', *options, '-o', 'json', '--no-pager')
+    return map(json.loads, text.splitlines())
+
+
 def records(host):
     """Yields the host's audit records of fence requests and power-offs, also those from before a reinstallation."""
     host.run('journalctl', '--sync')
-    _, text = host.run('journalctl', '--merge', '-t', 'fence-virt', '-o', 'json', '--no-pager')
-    for line in text.splitlines():
-        record = json.loads(line)
+    for record in journal(host, '-t', 'fence-virt'):
         end = int(record.get('_SOURCE_REALTIME_TIMESTAMP', record['__REALTIME_TIMESTAMP'])) / 1e6
         if record.get('FENCE_HOST'):
             yield {'kind': 'power-record', 'begin': end, 'end': end, 'host': host.name, 'target': record['FENCE_HOST'],
@@ -65,9 +69,7 @@ def records(host):
 
 def mistaken_kills(host):
     """Yields the hook's reports that libvirt has killed a new QEMU in place of the fenced one."""
-    _, text = host.run('journalctl', '--merge', '-t', 'fence-virt-hook', '-o', 'json', '--no-pager')
-    for line in text.splitlines():
-        entry = json.loads(line)
+    for entry in journal(host, '-t', 'fence-virt-hook'):
         found = re.match(r'Domain (\S+): libvirt has killed its new QEMU', entry['MESSAGE'])
         if found:
             begin = int(entry['__REALTIME_TIMESTAMP']) / 1e6
@@ -76,9 +78,7 @@ def mistaken_kills(host):
 
 def crashes(host):
     """Yields spontaneous crashes of libvirtd 9.0.0 as if they were injected faults."""
-    _, text = host.run('journalctl', '--merge', '-t', 'systemd', '-u', 'libvirtd', '-o', 'json', '--no-pager')
-    for line in text.splitlines():
-        entry = json.loads(line)
+    for entry in journal(host, '-t', 'systemd', '-u', 'libvirtd'):
         if entry.get('EXIT_CODE') in ('killed', 'dumped') and entry.get('EXIT_STATUS') not in ('9', '15'):
             begin = int(entry['__REALTIME_TIMESTAMP']) / 1e6
             yield {'kind': 'operation', 'name': 'kill_libvirtd', 'begin': begin, 'end': begin, 'host': host.name, 'status': 0,
