@@ -112,9 +112,10 @@ configure_file(output: 'config.h', configuration: config)
 version_h = vcs_tag(input: 'src/shared/basic/version.h.in', output: 'version.h', command: [find_program('tools/build-id').full_path()], fallback: 'unknown')
 generated_inc = include_directories('.')
 
-# A component's include path has only src/shared and itself, so including another component fails to compile.
+# A component's include path has only src/shared, src/libvirt-host and itself, so including another component fails to compile.
 subdir('src/shared')
 if want_host
+        subdir('src/libvirt-host')
         subdir('src/fenced-callback')
         subdir('src/fenced-change')
         subdir('src/fenced-listen')

@@ -6,8 +6,8 @@ libexec_core = static_library('exec-core',
         'peers/states/clocks.c', 'peers/states/fence-records.c', 'peers/link/message.c',
         'guests/announcement.c', 'guests/callback-rule.c', 'guests/reply.c',
         'identity/keyring.c', 'identity/replay.c', 'identity/handshake.c',
-        include_directories: exec_inc, dependencies: [auth_dep, audit_dep, policy_dep])
-exec_core_dep = declare_dependency(link_with: libexec_core, include_directories: exec_inc, dependencies: [auth_dep, audit_dep, policy_dep])
+        include_directories: exec_inc, dependencies: [auth_dep, audit_dep, libvirt_host_dep, policy_dep])
+exec_core_dep = declare_dependency(link_with: libexec_core, include_directories: exec_inc, dependencies: [auth_dep, audit_dep, libvirt_host_dep, policy_dep])
 
 # The event-driven part: buses, backends and request handling. A library, so that tests can link it.
 libexec_shell = static_library('exec-shell',

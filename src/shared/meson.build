@@ -30,13 +30,6 @@ shared_dep = declare_dependency(include_directories: shared_inc, link_with: stat
         'conf/secret-file.c',
         'conf/suggestion.c',
         'conf/system-uuid.c',
-        'gate/held-start.c',
-        'gate/maintenance.c',
-        'gate/image-rule.c',
-        'gate/inventory-text.c',
-        'gate/saved-image.c',
-        'gate/start-lock.c',
-        'gate/start-rule.c',
         'ipc/health-protocol.c',
         'ipc/host-command.c',
         'ipc/ipc.c',
@@ -44,11 +37,6 @@ shared_dep = declare_dependency(include_directories: shared_inc, link_with: stat
         'protocol/extension.c',
         'protocol/trial.c',
         'protocol/wire.c',
-        'qemu/daemon-uri.c',
-        'qemu/hook-state.c',
-        'qemu/migration-state.c',
-        'qemu/procfs.c',
-        'qemu/qemu-conf.c',
         'state/directories.c',
         'state/files.c',
         'state/paths.c',
@@ -73,38 +61,17 @@ policy_dep = declare_dependency(dependencies: audit_dep, link_with: static_libra
         'policy/declaration.c', 'policy/limits.c', 'policy/nodes.c', 'policy/policy-file.c',
         'policy/policy.c', 'policy/requester.c', 'policy/settings.c', 'policy/slips.c', dependencies: audit_dep))
 
-xml_dep = declare_dependency(dependencies: libxml2, link_with: static_library('xml', 'basic/xml.c', 'qemu/labels-xml.c',
-        dependencies: [shared_dep, libxml2]))
+xml_dep = declare_dependency(dependencies: libxml2, link_with: static_library('xml', 'basic/xml.c', dependencies: [shared_dep, libxml2]))
 
 if libcurl.found()
         http_dep = declare_dependency(dependencies: libcurl, link_with: static_library('http', 'basic/http.c', dependencies: [shared_dep, libcurl]))
 endif
 
-domain_files_dep = declare_dependency(dependencies: [shared_dep, xml_dep], link_with: static_library('domain-files',
-        'qemu/domain-files.c', 'qemu/domain-lock.c', 'qemu/domain-log.c', 'qemu/domain-status.c', 'qemu/helper-record.c', 'qemu/helper-search.c',
-        'qemu/pid-file.c', 'qemu/quiet.c', 'qemu/stop-rule.c', dependencies: [shared_dep, xml_dep]))
-
 systemd_client_dep = declare_dependency(dependencies: [shared_dep, libsystemd], link_with: static_library('systemd-client', 'ipc/systemd.c',
         dependencies: [shared_dep, libsystemd]))
 
-disks_dep = declare_dependency(dependencies: [systemd_client_dep, xml_dep], link_with: static_library('disks',
-        'disks/exports.c', 'disks/fstab.c', 'disks/locations.c', 'disks/mount-units.c', 'disks/mounts.c', 'disks/own-networks.c',
-        'disks/path-walk.c', 'disks/pool.c', dependencies: [systemd_client_dep, xml_dep]))
+ipc_server_dep = declare_dependency(dependencies: [shared_dep, libsystemd], link_with: static_library('ipc-server', 'ipc/ipc-server.c',
+        dependencies: [shared_dep, libsystemd]))
 
-storage_dep = declare_dependency(dependencies: disks_dep, link_with: static_library('storage',
-        'storage/block-devices.c', 'storage/boot-device.c', 'storage/exported.c', 'storage/filesystems.c', 'storage/search.c',
-        'storage/storage.c', dependencies: disks_dep))
-
-# NAME_dep -> sources, external libraries
-foreach name, library : {
-        'change': [['gate/start-domain.c', 'qemu/activity.c', 'qemu/change.c', 'qemu/destroy.c', 'qemu/hung-qemu.c', 'qemu/timed-call.c'],
-                [domain_files_dep, libvirt, dependency('threads')]],
-        'channel': [['channel/channel.c', 'channel/channels-conf.c', 'channel/filter-xml.c', 'channel/socket-access.c',
-                'channel/unit-name.c'], xml_dep],
-        'gate': [['gate/gate.c', 'gate/held-disks.c'], [systemd_client_dep, domain_files_dep, policy_dep, storage_dep]],
-        'ipc_server': ['ipc/ipc-server.c', libsystemd],
-        'link': ['ipc/link-relay.c', libsystemd],
-}
-        deps = [shared_dep, library[1]]
-        set_variable(name + '_dep', declare_dependency(dependencies: deps, link_with: static_library(name, library[0], dependencies: deps)))
-endforeach
+link_dep = declare_dependency(dependencies: [shared_dep, libsystemd], link_with: static_library('link', 'ipc/link-relay.c',
+        dependencies: [shared_dep, libsystemd]))

@@ -30,7 +30,7 @@ if want_host
                 'replay-file': exec_core_dep,
                 'settings': [channel_dep, exec_core_dep],
                 'start-files': gate_dep,
-                'stop-marker': shared_dep,
+                'stop-marker': libvirt_host_dep,
                 'sysfs': worker_dep,
                 'worker-xml': worker_dep,
         }

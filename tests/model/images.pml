@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The rule for managed save images: src/shared/gate/saved-image.c, src/fenced-gate/{images,open}.c, src/fenced-exec/peers/hosts-gate.c and
+/* The rule for managed save images: src/libvirt-host/gate/saved-image.c, src/fenced-gate/{images,open}.c, src/fenced-exec/peers/hosts-gate.c and
  * the hook. Each access to a file is a step of its own.
  *
  * This host saves the guest and boots. The directory of the images is mounted at any later time. The peer reports the guest off while this host

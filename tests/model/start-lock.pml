@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The start lock: src/shared/gate/start-lock.c, src/fenced-exec/peers/start-locks.c, check_by_process() of the worker, and the hook.
+/* The start lock: src/libvirt-host/gate/start-lock.c, src/fenced-exec/peers/start-locks.c, check_by_process() of the worker, and the hook.
  *
  * STARTERS of three hosts each make one start for fence-virt, which a hook of the site delays for any time. A client starts the guest on any
  * other host while it runs nowhere. Times are counted down in ticks. A release can arrive at any later time.

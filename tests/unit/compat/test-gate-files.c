@@ -34,7 +34,7 @@ static const InstalledPath paths_of_0_3_0[] = { { DIR_EXEC_STATE, GATE_DECLARATI
 static bool libvirt_answers = true;
 #include "../../../src/fenced-gate/images.c" /* NOLINT(bugprone-suspicious-include) */
 #include "../../../src/fenced-gate/open.c" /* NOLINT(bugprone-suspicious-include) */
-#include "../../../src/shared/gate/saved-image.c" /* NOLINT(bugprone-suspicious-include) */
+#include "../../../src/libvirt-host/gate/saved-image.c" /* NOLINT(bugprone-suspicious-include) */
 
 #define XML(uuid, labels)                                                                     \
         "<domain><uuid>" uuid "</uuid><metadata><f:labels xmlns:f='" METADATA_URI "'>" labels \

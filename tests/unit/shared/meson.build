@@ -17,10 +17,8 @@ shared_tests = {
         'conf-list': [shared_dep],
         'conf-value': [shared_dep],
         'corosync-conf': [shared_dep],
-        'daemon-uri': [shared_dep],
         'ellipsize': [shared_dep],
         'file-io': [shared_dep],
-        'hook-state': [shared_dep],
         'state-directories': [shared_dep],
         'state-files': [shared_dep],
         'suggestion': [shared_dep],
@@ -33,7 +31,6 @@ shared_tests = {
         'power-conf': [shared_dep],
         'remote-operation': [job_dep],
         'rtnetlink': [shared_dep],
-        'migration-state': [shared_dep],
         'extension': [shared_dep, vectors_dep],
         'wait': [shared_dep],
         'wire': [shared_dep, vectors_dep],
@@ -43,20 +40,7 @@ shared_tests = {
         'token-bucket': [shared_dep],
 }
 if want_host
-        shared_tests += {
-                'change': [change_dep],
-                'channel': [channel_dep],
-                'channels-conf': [channel_dep],
-                'domain-files': [change_dep],
-                'helper-search': [change_dep],
-                'hung-qemu': [change_dep],
-                'labels': [shared_dep, xml_dep],
-                'restart-definition': [change_dep],
-                'stop-rule': [domain_files_dep],
-                'timed-call': [change_dep],
-                'unit-name': [channel_dep],
-                'xml': [shared_dep, xml_dep],
-        }
+        shared_tests += {'xml': [shared_dep, xml_dep]}
 endif
 # Criterion finds its cases by their section, which --gc-sections takes for garbage.
 foreach name, deps : shared_tests
@@ -66,6 +50,3 @@ foreach name, deps : shared_tests
                         link_args: '-Wl,--no-gc-sections'),
                 args: ['--tap'], protocol: 'tap', suite: 'unit')
 endforeach
-
-# for tests/lab
-executable('migration-state', 'migration-state.c', dependencies: shared_dep)
