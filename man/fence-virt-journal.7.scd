@@ -66,6 +66,13 @@ Empty fields are omitted.
 	The outcome, absent from refusals and storm records, and an explanation. A message from a backend or peer loses its
 	middle if it exceeds 255 bytes; the log of its source has the full text.
 
+*FENCE_SUMMARY*
+	The reason without the advice that the executor has appended, such as the remedy for an unresponsive host.
+
+*FENCE_INTERIM*
+	For a _reboot_ with the result _off-proven_: _yes_ if it was answered before its start, which a second record reports, otherwise _no_.
+	*fence-virtctl history* takes such a record without this field for _yes_.
+
 *FENCE_CAUSE*
 	Why the request has not succeeded. Later releases may add values. A malformed request has none, and a forwarded one has it on the
 	host that was asked.

@@ -135,7 +135,7 @@ and these fields of *fence-virt-journal*(7):
 
 - *id*, *transport*, *action*, *decision*, *result*, *reason*, *requester*, *target*: empty if missing
 - *requester_uuid*, *key*, *target_uuid*, *proof*, *duration_usec*: null if missing
-- *key_file*, *cause*, *backend*: left out if missing
+- *key_file*, *cause*, *summary*, *interim*, *backend*: left out if missing
 
 *host_power* has the hosts' power steps, each with *time*, *host*, *agent*, *action*, *result* and *reason*. Its
 *id*, *requester* and *target* are those of the causing request, or null for an operator's test. The *requester_uuid*, *key* and

@@ -190,7 +190,7 @@ _$NO\_COLOR_ is set.
 	_rebooted (also unfinished)_. Equal attempts of one requester share the row of the newest, as in _unreachable (60 times since
 	03:12:19)_. A new row begins when a domain or host has changed its state, or after 20 minutes without an attempt.
 
-	A row says what has happened, and leaves out the advice in a reason; *status* has the cure that applies now. Lines are
+	A row says what has happened, and leaves out the advice if the record has _FENCE\_SUMMARY_; *status* has the cure that applies now. Lines are
 	wrapped at the width of the terminal, or else at 120 columns. *--json* and *journalctl -t fence-virt* have each record with its
 	whole reason.
 

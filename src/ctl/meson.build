@@ -86,7 +86,6 @@ ctl_sources = files(
         'journal/history-json.c',
         'journal/history-merge.c',
         'journal/history-proofs.c',
-        'journal/history-reason.c',
         'journal/history-record.c',
         'journal/history-rows.c',
         'journal/history-times.c',

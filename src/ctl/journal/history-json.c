@@ -34,9 +34,7 @@ void history_record_put(json_object *document, const HistoryRecord *r, const cha
 }
 
 void history_record_parse(json_object *entry, HistoryRecord *ret) {
-        /* Before release 0.7.0, there were only seconds. */
-        *ret = (HistoryRecord){ .usec = get_number(entry, "time_usec")
-                                                ?: get_number(entry, "time") * USEC_PER_SEC,
+        *ret = (HistoryRecord){ .usec = get_number(entry, "time_usec"),
                 .duration_usec = get_number(entry, "duration_usec") };
         for (const HistoryField *f = history_fields; f->size > 0; f++)
                 copy_string_sized((char *) ret + f->offset, f->size, get_string(entry, f->json_key));

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "journal/history-record.h"
-#include "worker/outcome.h"
 
 #include <stddef.h>
 
@@ -21,7 +20,7 @@ bool history_record_is_fence(const HistoryRecord *r) {
 }
 
 bool history_record_is_interim(const HistoryRecord *r) {
-        return streq(r->result, "off-proven") && strstr(r->reason, OUTCOME_STILL_STARTING);
+        return streq(r->action, "reboot") && streq(r->result, "off-proven") && !streq(r->interim, "no");
 }
 
 bool history_record_confirms_off(const HistoryRecord *r) {

@@ -37,6 +37,8 @@ enum { HISTORY_FIELD_SIZE = AUDIT_VALUE_MAX + 1, HISTORY_REASON_SIZE = AUDIT_REA
         F(decision,    HISTORY_FIELD_SIZE,  "FENCE_DECISION",    "decision",       OF_REQUEST,          0) \
         F(result,      HISTORY_FIELD_SIZE,  "FENCE_RESULT",      "result",         OF_ALL,              0) \
         F(reason,      HISTORY_REASON_SIZE, "FENCE_REASON",      "reason",         OF_ALL,              0) \
+        F(summary,     HISTORY_REASON_SIZE, "FENCE_SUMMARY",     "summary",        0,                   0) \
+        F(interim,     HISTORY_FIELD_SIZE,  "FENCE_INTERIM",     "interim",        0,                   0) \
         F(cause,       HISTORY_FIELD_SIZE,  "FENCE_CAUSE",       "cause",          0,                   0) \
         F(backend,     HISTORY_FIELD_SIZE,  "FENCE_BACKEND",     "backend",        0,                   0) \
         F(proof,       HISTORY_FIELD_SIZE,  "FENCE_PROOF",       "proof",          0,                   OF_REQUEST) \
@@ -68,7 +70,8 @@ RecordKind history_record_kind(const HistoryRecord *r);
 /* True if the record reports that a running domain was powered off. */
 bool history_record_is_fence(const HistoryRecord *r);
 
-/* True if it reports only the kill of a reboot. The host of the guest records the result of the start later, with the same ID. */
+/* True if it reports only the kill of a reboot. The host of the guest records the result of the start later, with the same ID.
+ * Without FENCE_INTERIM, that is assumed: only a concurrent off request makes such a record the last one. */
 bool history_record_is_interim(const HistoryRecord *r);
 
 /* True if the record answers an off or reboot with success, also for a domain that was not running. */

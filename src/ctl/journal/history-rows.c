@@ -2,8 +2,6 @@
 
 #include "journal/history-rows.h"
 
-#include "journal/history-reason.h"
-
 #include <stdio.h>
 
 /* Attempts that are further apart belong to different incidents. Pacemaker begins again after 15 minutes at the latest. */
@@ -13,9 +11,8 @@ enum { N_COLUMNS = 7, LINE_COLUMNS = 120, PENDING_MAX = 256, FOLDS_MAX = 64 };
 
 /* A record about a host, or all records of a request. */
 typedef struct Entry {
-        HistoryRecord record; /* the one that says most, without its advice */
+        HistoryRecord record; /* the one that says most */
         const char *recorder;
-        bool had_advice;
         char other_result[HISTORY_FIELD_SIZE];
 } Entry;
 
@@ -83,9 +80,30 @@ static const char *target_of(const HistoryRecord *r) {
         return *r->host ? r->host : *r->target ? r->target : r->target_uuid;
 }
 
+/* The advice changes from one attempt to the next, and is outdated by the time it is read. */
+static const char *shown_reason(const HistoryRecord *r) {
+        return *r->summary ? r->summary : r->reason;
+}
+
 static bool ask_the_same(const HistoryRecord *a, const HistoryRecord *b) {
         return streq(a->source, b->source) && streq(a->key, b->key) && streq(a->action, b->action) &&
                streq(target_of(a), target_of(b));
+}
+
+/* True if they differ at most in words that are numbers, such as the seconds that are left. */
+static bool reasons_are_alike(const char *a, const char *b) {
+        for (;;) {
+                size_t n = strcspn(a, " "), m = strcspn(b, " ");
+                bool are_numbers =
+                        n > 0 && m > 0 && strspn(a, "0123456789") == n && strspn(b, "0123456789") == m;
+
+                if (!are_numbers && (n != m || memcmp(a, b, n) != 0))
+                        return false;
+                if (!a[n] || !b[m])
+                        return a[n] == b[m];
+                a += n + 1;
+                b += m + 1;
+        }
 }
 
 static bool repeats(const Fold *fold, const Entry *e) {
@@ -94,7 +112,7 @@ static bool repeats(const Fold *fold, const Entry *e) {
         return fold->count > 0 && fold->oldest_usec <= r->usec + ATTEMPT_GAP_USEC &&
                ask_the_same(newest, r) && streq(newest->result, r->result) &&
                streq(fold->newest.other_result, e->other_result) &&
-               reasons_are_alike(newest->reason, r->reason);
+               reasons_are_alike(shown_reason(newest), shown_reason(r));
 }
 
 /* The journal's "lost" is the state that the status calls unresponsive. */
@@ -123,7 +141,7 @@ static char *format_result(const Fold *fold) {
                 text_append(&notes, ", ", also);
         }
         return text_format("%s%s%s%s%s%s", result_word(r), notes ? " (" : "", notes ?: "", notes ? ")" : "",
-                *r->reason ? ": " : "", r->reason);
+                *shown_reason(r) ? ": " : "", shown_reason(r));
 }
 
 static void add_cells(Builder *b, const char *cells[static N_COLUMNS]) {
@@ -147,7 +165,7 @@ static void add_row(Builder *b, const Entry *e) {
                             *result = format_result(&fold);
         add_cells(b, (const char *[]){
                              when, e->recorder, requester, r->action, or_null(target_of(r)), took, result });
-        b->rows->omits_advice = b->rows->omits_advice || e->had_advice;
+        b->rows->omits_advice = b->rows->omits_advice || *r->summary;
 
         /* To keep the order of events, no row has attempts from both sides of a change, or of the opposite answer. */
         for (Fold *f = b->folds; f < b->folds + FOLDS_MAX; f++)
@@ -178,7 +196,6 @@ static void take_pending(Builder *b) {
 static void add_record(Builder *b, const HistoryRecord *r, const char *recorder) {
         Entry e = { *r, recorder }, *request = find_request(b, r);
 
-        e.had_advice = reason_without_advice(r->reason, e.record.reason);
         if (request) {
                 join_request(request, e);
                 return;

@@ -331,7 +331,7 @@ static void answer_before_start(Operation *op) {
         fenced.kind = WORKER_EVENT_RESULT;
         fenced.result = WORKER_OFF_PROVEN;
         fenced.power = POWER_ON;
-        COPY_STRING(fenced.message, OUTCOME_STILL_STARTING);
+        COPY_STRING(fenced.message, "The domain is still starting. A later record will show the result");
         answer_waiters(op, &fenced);
 }
 

@@ -110,16 +110,25 @@ static Failure failure_of(FenceCause cause) {
         }
 }
 
-/* Only the host that was asked learns whether a later attempt succeeds, so the status of this one must not show the failure. */
-void request_record_failure(const RequestContext *request, FenceCause cause, const char *reason) {
+/* summary: the reason without its advice, or NULL if it has none. */
+static void record_failure(
+        const RequestContext *request, FenceCause cause, const char *reason, const char *summary) {
         const Failure failure = failure_of(cause);
-        bool is_forwarded = request->origin == REQUEST_FORWARDED && cause != FENCE_CAUSE_NO_GROUP;
+        AuditRecord record = fence_request_record(&request->fence, failure.kind, reason);
 
         assert(cause != FENCE_CAUSE_NONE);
+        record.decision = failure.decision;
+        record.result = failure.result;
+        record.summary = summary;
+        /* Only the host that was asked learns whether a later attempt succeeds, so the status of this one must not show the failure. */
+        if (request->origin != REQUEST_FORWARDED || cause == FENCE_CAUSE_NO_GROUP)
+                record.cause = cause;
         if (request->origin != REQUEST_UNRECORDED)
-                fence_request_audit(request->dispatcher->audit, &request->fence, failure.kind,
-                        failure.decision, reason, failure.result, NULL,
-                        is_forwarded ? FENCE_CAUSE_NONE : cause);
+                audit_write(request->dispatcher->audit, &record, now_boottime());
+}
+
+void request_record_failure(const RequestContext *request, FenceCause cause, const char *reason) {
+        record_failure(request, cause, reason, NULL);
 }
 
 static FenceCause cause_of_denial(const RequestContext *request, const Reason *reason, bool is_known) {
@@ -133,13 +142,17 @@ static FenceCause cause_of_denial(const RequestContext *request, const Reason *r
 }
 
 void request_record_denial(const RequestContext *request, const Reason *reason, bool is_known) {
-        static const char outdated[] =
-                ". But the files have changed since they were loaded; run systemctl reload fence-virt-exec";
-        char text[sizeof((Reason){}.text) + 128];
+        FenceCause cause = cause_of_denial(request, reason, is_known);
+        char summary[sizeof(reason->text) + 64], text[sizeof(summary) + 64];
 
-        (void) snprintf(text, sizeof(text), "%s%s", reason->text,
-                request->dispatcher->rules.outdated ? outdated : "");
-        request_record_failure(request, cause_of_denial(request, reason, is_known), text);
+        if (!request->dispatcher->rules.outdated) {
+                request_record_failure(request, cause, reason->text);
+                return;
+        }
+        (void) snprintf(summary, sizeof(summary), "%s. But the files have changed since they were loaded",
+                reason->text);
+        (void) snprintf(text, sizeof(text), "%s; run systemctl reload fence-virt-exec", summary);
+        record_failure(request, cause, text, summary);
 }
 
 RequestContext *request_cancel(RequestContext *request, const char *reason) {
@@ -274,11 +287,12 @@ void request_reply_not_found(RequestContext *request, const CachedLocation *know
         }
         /* A remote backend may only be hiding it, and says how to correct that. */
         char hinted[QUERY_SENTENCE_SIZE];
+        const char *summary = NULL;
         if (hint[0] && backend_kind_is_remote(request->dispatcher->rules.settings->backend)) {
                 (void) snprintf(hinted, sizeof(hinted), "%s. %s", reason, hint);
-                reason = hinted;
+                summary = TAKE(reason, hinted);
         }
-        request_record_failure(request, FENCE_CAUSE_NOT_FOUND, reason);
+        record_failure(request, FENCE_CAUSE_NOT_FOUND, reason, summary);
         request_reply_with(
                 request, &(RequestResult){ .reply = REPLY_FAILURE, .reason = reason, .event = &event });
 }
@@ -286,7 +300,8 @@ void request_reply_not_found(RequestContext *request, const CachedLocation *know
 void request_fail_unreachable(RequestContext *request, const QueryResult *result) {
         const Backend *backend = result->backends[request->decision.index];
         QueryResult named = { .outcome = RESOLVE_UNREACHABLE, .last_error = result->last_error };
-        char last_error[QUERY_ERROR_SIZE], sentence[QUERY_SENTENCE_SIZE], reason[2 * QUERY_SENTENCE_SIZE];
+        char last_error[QUERY_ERROR_SIZE], sentence[QUERY_SENTENCE_SIZE], summary[sizeof(sentence) + 64],
+                reason[sizeof(summary) + 2 + sizeof(backend->remedy)];
 
         /* The query reports the last failure, which may be that of another host. */
         if (backend->remedy[0] && !starts_with(named.last_error, backend->address)) {
@@ -295,11 +310,13 @@ void request_fail_unreachable(RequestContext *request, const QueryResult *result
                 named.last_error = last_error;
         }
         query_describe(&named, sentence);
-        (void) snprintf(reason, sizeof(reason), "%s%s%s%s",
-                request->decision.killed ? "Killed, but a duplicate may be running: " : "", sentence,
-                backend->remedy[0] ? ". " : "", backend->remedy);
-        request_fail(
-                request, reason, request->decision.killed ? FENCE_CAUSE_UNPROVEN : FENCE_CAUSE_UNREACHABLE);
+        (void) snprintf(summary, sizeof(summary), "%s%s",
+                request->decision.killed ? "Killed, but a duplicate may be running: " : "", sentence);
+        (void) snprintf(
+                reason, sizeof(reason), "%s%s%s", summary, backend->remedy[0] ? ". " : "", backend->remedy);
+        record_failure(request, request->decision.killed ? FENCE_CAUSE_UNPROVEN : FENCE_CAUSE_UNREACHABLE,
+                reason, backend->remedy[0] ? summary : NULL);
+        request_reply_with(request, &(RequestResult){ .reply = REPLY_FAILURE, .reason = reason });
 }
 
 void request_deny_delayed(RequestContext *request, const Reason *reason, bool is_known) {

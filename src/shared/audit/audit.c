@@ -41,7 +41,8 @@ typedef struct JournalFields {
         struct iovec iov[JOURNAL_FIELDS_MAX];
         int n;
         size_t used;
-        char text[JOURNAL_FIELDS_MAX * (NAME_MAX_SIZE + AUDIT_VALUE_MAX) + AUDIT_REASON_MAX + MESSAGE_MAX];
+        char text[JOURNAL_FIELDS_MAX * (NAME_MAX_SIZE + AUDIT_VALUE_MAX) + 2 * AUDIT_REASON_MAX +
+                  MESSAGE_MAX];
 } JournalFields;
 
 static const struct {
@@ -238,8 +239,11 @@ static void fill_fields(const AuditRecord *r, uint64_t suppressed, uint64_t lost
         add_text(f, "FENCE_DECISION", r->decision);
         if (is_given(r->reason))
                 add_field(f, "FENCE_REASON", r->reason, AUDIT_REASON_MAX);
+        if (is_given(r->summary))
+                add_field(f, "FENCE_SUMMARY", r->summary, AUDIT_REASON_MAX);
         add_text(f, "FENCE_CAUSE", fence_cause_names[r->cause]);
         add_text(f, "FENCE_RESULT", r->result);
+        add_text(f, "FENCE_INTERIM", r->interim);
         add_text(f, "FENCE_BACKEND", r->backend);
         add_text(f, "FENCE_PROOF", r->proof);
         add_text(f, "FENCE_HOST", r->host);

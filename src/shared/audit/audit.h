@@ -27,8 +27,8 @@ enum { AUDIT_ID_SIZE = 2 * 16 + 1 };
 void audit_id_text(const uint8_t id[static 16], char ret[static AUDIT_ID_SIZE]);
 bool audit_id_is_null(const uint8_t id[static 16]);
 
-/* NULL, "" and 0 omit the field. The reason is truncated to AUDIT_REASON_MAX bytes and other strings to
- * AUDIT_VALUE_MAX; unprintable bytes become '?'. */
+/* NULL, "" and 0 omit the field. The reason and the summary are truncated to AUDIT_REASON_MAX bytes and other
+ * strings to AUDIT_VALUE_MAX; unprintable bytes become '?'. */
 enum { AUDIT_VALUE_MAX = 255, AUDIT_REASON_MAX = 1535 };
 typedef struct AuditRecord {
         AuditKind kind;
@@ -46,8 +46,10 @@ typedef struct AuditRecord {
         const char *target_uuid;
         const char *decision; /* FENCE_DECISION: allow, deny, refuse */
         const char *reason; /* FENCE_REASON: one sentence */
+        const char *summary; /* FENCE_SUMMARY: the reason without its advice */
         FenceCause cause; /* FENCE_CAUSE */
         const char *result; /* FENCE_RESULT: off-proven, already-off, on, status-on, failed, ... */
+        const char *interim; /* FENCE_INTERIM: yes, no */
         const char *backend; /* FENCE_BACKEND: libvirt */
         const char *proof; /* FENCE_PROOF: pidfd, state */
         const char *host, *agent; /* FENCE_HOST, FENCE_AGENT: of AUDIT_HOST_POWER */

@@ -18,7 +18,7 @@ const char *requester_uuid(const Requester *r) {
         return r->likely_uuid[0] ? r->likely_uuid : r->uuid;
 }
 
-static AuditRecord record_of(const FenceRequest *request, AuditKind kind, const char *reason) {
+AuditRecord fence_request_record(const FenceRequest *request, AuditKind kind, const char *reason) {
         const Requester *requester = &request->requester;
         AuditRecord record = {
                 .kind = kind,
@@ -45,7 +45,7 @@ static AuditRecord record_of(const FenceRequest *request, AuditKind kind, const 
 
 void fence_request_audit(Audit *audit, const FenceRequest *request, AuditKind kind, const char *decision,
         const char *reason, const char *result, const char *proof, FenceCause cause) {
-        AuditRecord record = record_of(request, kind, reason);
+        AuditRecord record = fence_request_record(request, kind, reason);
 
         record.decision = decision;
         record.result = result;
@@ -56,7 +56,7 @@ void fence_request_audit(Audit *audit, const FenceRequest *request, AuditKind ki
 
 void fence_request_audit_rejection(
         Audit *audit, const FenceRequest *request, AuditKind kind, const char *reason, FenceCause cause) {
-        AuditRecord record = record_of(request, kind, reason);
+        AuditRecord record = fence_request_record(request, kind, reason);
 
         record.decision = kind == AUDIT_DENIED ? "deny" : kind == AUDIT_REFUSED ? "refuse" : NULL;
         record.result = kind == AUDIT_DENIED ? "denied" : kind == AUDIT_CANCELLED ? "cancelled" : NULL;

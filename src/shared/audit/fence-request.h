@@ -92,6 +92,8 @@ bool requester_is_valid(const Requester *r);
 /* The UUID of the requester's domain, even if it is only likely. */
 const char *requester_uuid(const Requester *r);
 
+/* The fields that all audit records of a request have. The result points into the arguments. */
+AuditRecord fence_request_record(const FenceRequest *request, AuditKind kind, const char *reason);
 /* Writes one audit record for a request. Strings may be NULL. */
 void fence_request_audit(Audit *a, const FenceRequest *f, AuditKind kind, const char *decision,
         const char *reason, const char *result, const char *proof, FenceCause cause);

@@ -67,7 +67,14 @@ static FenceCause cause_of_failure(WorkerResult result) {
 
 void outcome_record(Audit *a, const FenceRequest *request, const WorkerEvent *result) {
         Outcome o = outcome_of_operation((Action) request->action, (WorkerResult) result->result);
+        AuditRecord record = fence_request_record(request, o.kind, result->message);
 
-        fence_request_audit(a, request, o.kind, "allow", result->message, o.result, result->proof,
-                o.kind == AUDIT_DONE ? FENCE_CAUSE_NONE : cause_of_failure((WorkerResult) result->result));
+        record.decision = "allow";
+        record.result = o.result;
+        record.proof = result->proof;
+        if (o.kind != AUDIT_DONE)
+                record.cause = cause_of_failure((WorkerResult) result->result);
+        if (request->action == ACTION_REBOOT && result->result == WORKER_OFF_PROVEN)
+                record.interim = result->power == POWER_ON ? "yes" : "no";
+        audit_write(a, &record, now_boottime());
 }

@@ -8,9 +8,6 @@
 #include "protocol/action.h"
 #include "protocol/wire.h"
 
-/* The reason of a reboot that is answered before its start. The history recognizes the record by it, also that of an earlier release. */
-#define OUTCOME_STILL_STARTING "The domain is still starting. A later record will show the result"
-
 typedef struct Outcome {
         Reply reply;
         AuditKind kind;
@@ -27,5 +24,6 @@ bool outcome_is_termination(WorkerResult result);
 /* An unknown power state is a failure, neither on nor off. */
 Outcome outcome_of_status(PowerState power);
 
-/* Writes the audit record of an allowed request. */
+/* Writes the audit record of an allowed request. WORKER_OFF_PROVEN with POWER_ON is the reply to a reboot before its start, also on
+ * the peers' wire. */
 void outcome_record(Audit *a, const FenceRequest *request, const WorkerEvent *result);

@@ -2,13 +2,15 @@
 
 #include "journal/fences.h"
 #include "journal/history-merge.h"
-#include "worker/outcome.h"
 
 #include <criterion/criterion.h>
 
-#define REQUEST(time, id, result) "{'time':" #time ",'id':'" id "','action':'reboot','result':'" result "'}"
-#define EVENT(time, action, result) \
-        "{'time':" #time ",'host':'kvm3','action':'" action "','result':'" result "'}"
+#define REQUEST(time, id, result)      \
+        "{'time_usec':" #time "000000" \
+        ",'id':'" id "','action':'reboot','result':'" result "'}"
+#define EVENT(time, action, result)    \
+        "{'time_usec':" #time "000000" \
+        ",'host':'kvm3','action':'" action "','result':'" result "'}"
 
 static void add(HistoryMerge *m, const char *host, const char *text) {
         json_object *document = json_tokener_parse(text);
@@ -48,11 +50,23 @@ Test(history_merge, a_forwarded_request_comes_once) {
 }
 
 Test(history_merge, an_early_reply_comes_only_until_the_start_has_ended) {
-#define EARLY(time, id)               \
-        "{'time':" #time ",'id':'" id \
-        "','action':'reboot','result':'off-proven','reason':'" OUTCOME_STILL_STARTING "'}"
+#define EARLY(time, id)                \
+        "{'time_usec':" #time "000000" \
+        ",'id':'" id "','action':'reboot','result':'off-proven','interim':'yes'}"
         expect_merge("{'records':[" EARLY(3, "b") "," REQUEST(2, "a", "rebooted") "," EARLY(1, "a") "]}",
                 "{}", "kvm1:off-proven kvm1:rebooted");
+}
+
+Test(history_merge, an_early_reply_without_its_field_is_replaced_too) {
+        expect_merge("{'records':[" REQUEST(2, "a", "rebooted") "," REQUEST(1, "a", "off-proven") "]}", "{}",
+                "kvm1:rebooted");
+}
+
+Test(history_record, no_start_follows_an_off_request_or_a_reboot_that_has_left_the_domain_off) {
+        cr_expect_not(
+                history_record_is_interim(&(HistoryRecord){ .action = "off", .result = "off-proven" }));
+        cr_expect_not(history_record_is_interim(
+                &(HistoryRecord){ .action = "reboot", .result = "off-proven", .interim = "no" }));
 }
 
 Test(history_merge, a_kill_is_shown_although_the_host_that_was_asked_has_failed) {
@@ -73,7 +87,7 @@ Test(history_merge, each_confirmation_stays) {
 }
 
 Test(history_merge, a_malformed_document_hides_no_other_record) {
-        expect_merge("{'records':7,'host_power':[null,{'time':-1,'result':'odd'}]}",
+        expect_merge("{'records':7,'host_power':[null,{'time_usec':-1,'result':'odd'}]}",
                 "{'records':[" REQUEST(1, "a", "on") "]}", "kvm2:on kvm1: kvm1:odd");
 }
 

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "journal/history-reason.h"
 #include "journal/history-rows.h"
-#include "worker/outcome.h"
 
 #include <criterion/criterion.h>
 #include <criterion/redirect.h>
@@ -66,8 +64,9 @@ static void expect_results(unsigned limit, const char *wanted) {
 
 Test(history_rows, half_an_hour_of_alternating_attempts_leaves_the_loss_in_view) {
         for (unsigned sec = 1900; sec > 100; sec -= 2) {
-                add(sec, REBOOT("web1", "unreachable", .reason = SILENT CURE));
-                add(sec - 1, REBOOT("web3", "unreachable", .reason = SILENT ". Its BMC says \"on\""));
+                add(sec, REBOOT("web1", "unreachable", .reason = SILENT CURE, .summary = SILENT));
+                add(sec - 1, REBOOT("web3", "unreachable", .reason = SILENT ". Its BMC says \"on\"",
+                                     .summary = SILENT));
         }
         add(100, HOST("host-state", "lost"));
         expect_results(50, "unreachable (900 times since 00:01:42): " SILENT
@@ -75,6 +74,13 @@ Test(history_rows, half_an_hour_of_alternating_attempts_leaves_the_loss_in_view)
         cr_expect(rows.omits_advice && !rows.is_truncated);
         make_rows(2);
         cr_expect(rows.is_truncated && rows.table.n_cells == 3 * rows.table.n_columns);
+}
+
+Test(history_rows, a_record_without_a_summary_is_shown_whole) {
+        add(2, REBOOT("web1", "unreachable", .reason = SILENT CURE));
+        add(1, REBOOT("web1", "unreachable", .reason = SILENT CURE));
+        expect_results(0, "unreachable (2 times since 00:00:01): " SILENT CURE);
+        cr_expect_not(rows.omits_advice);
 }
 
 Test(history_rows, failed_power_offs_are_folded_too) {
@@ -130,11 +136,9 @@ Test(history_rows, an_early_reply_does_not_hide_the_result_of_the_start_whatever
 
         (void) put_array(asked, record_array_names[RECORD_REQUEST]);
         history_record_put(asked,
-                &REBOOT("web1", "off-proven", .id = "a", .usec = 9 * USEC_PER_SEC,
-                        .reason = "on kvm2: " OUTCOME_STILL_STARTING),
-                NULL);
+                &REBOOT("web1", "off-proven", .id = "a", .usec = 9 * USEC_PER_SEC, .interim = "yes"), NULL);
         add(7, REBOOT("web1", "off-start-failed", .id = "a"));
-        add(6, REBOOT("web1", "off-proven", .id = "a", .reason = OUTCOME_STILL_STARTING));
+        add(6, REBOOT("web1", "off-proven", .id = "a", .interim = "yes"));
         history_merge_add_document(m, "kvm1", asked);
         history_merge_add_document(m, "kvm2", document);
         json_object_put(asked);
@@ -159,7 +163,7 @@ static void expect_width(const char *wanted) {
 
 Test(history_rows, lines_have_120_columns_in_a_pipe) {
         cr_redirect_stdout();
-        add(1, REBOOT("10.0.0.1", "unreachable", .key = "web", .reason = SILENT CURE));
+        add(1, REBOOT("10.0.0.1", "unreachable", .key = "web", .reason = SILENT CURE, .summary = SILENT));
         expect_width("there\n");
 }
 
@@ -190,33 +194,5 @@ Test(history_rows, every_field_reaches_another_host_whole) {
                 for (const HistoryField *f = history_fields; f->size > 0; f++)
                         cr_expect_str_eq(
                                 (char *) &got + f->offset, (char *) &sent + f->offset, "%s", f->json_key);
-        }
-}
-
-Test(history_reason, only_the_advice_is_left_out) {
-        static const char *const reasons[][2] = {
-                { "" },
-                { "It does not answer, and may still run its guests" },
-                { "It runs on no host of the cluster; the guests of kvm2 count as off" },
-                { "Its guests count as off (off according to its power device)" },
-                { "Powering off kvm2 with fence_ipmilan..." },
-                { SILENT CURE, SILENT },
-                { SILENT
-                        "; a hypervisor does not answer, so the domain may be there. If it is powered off, ru",
-                        SILENT },
-                { "kvm2 does not answer. Its messages fail authentication", "kvm2 does not answer" },
-                { "no socket (is it running? systemctl start libvirtd.socket); no answer",
-                        "no socket; no answer" },
-                { "no group. But the files have changed; run systemctl reload fence-virt-exec",
-                        "no group. But the files have changed" },
-                { "It has an image (busy; locked). To delete it, run: virsh managedsave-remove a",
-                        "It has an image (busy; locked)" },
-        };
-        char text[HISTORY_REASON_SIZE];
-
-        for (size_t i = 0; i < ELEMENTSOF(reasons); i++) {
-                cr_expect_eq(reason_without_advice(reasons[i][0], text), reasons[i][1] != NULL, "%s",
-                        reasons[i][0]);
-                cr_expect_str_eq(text, reasons[i][1] ?: reasons[i][0]);
         }
 }

@@ -48,6 +48,39 @@ Test(outcome, an_operation_succeeds_with_proof_only) {
                 }
 }
 
+static int read_interim(const struct iovec *fields, int n, void *userdata) {
+        static const char name[] = "FENCE_INTERIM=";
+
+        for (const struct iovec *f = fields; f < fields + n; f++)
+                if (f->iov_len > strlen(name) && memcmp(f->iov_base, name, strlen(name)) == 0)
+                        memcpy(userdata, (char *) f->iov_base + strlen(name), f->iov_len - strlen(name));
+        return 0;
+}
+
+Test(outcome, the_record_of_a_reboot_says_whether_another_follows) {
+        static const struct {
+                Action action;
+                WorkerResult result;
+                PowerState power;
+                const char *interim;
+        } rows[] = {
+                { ACTION_REBOOT, WORKER_OFF_PROVEN, POWER_ON, "yes" },
+                { ACTION_REBOOT, WORKER_OFF_PROVEN, POWER_OFF, "no" },
+                { ACTION_REBOOT, WORKER_REBOOTED, POWER_ON, "" },
+                { ACTION_OFF, WORKER_OFF_PROVEN, POWER_OFF, "" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_(audit_freep) Audit *a = NULL;
+                char interim[AUDIT_VALUE_MAX + 1] = "";
+
+                cr_assert_eq(audit_new(read_interim, interim, &a), 0);
+                outcome_record(a, &(FenceRequest){ .action = rows[i].action },
+                        &(WorkerEvent){ .result = rows[i].result, .power = rows[i].power });
+                cr_expect_str_eq(interim, rows[i].interim, "row %zu", i);
+        }
+}
+
 Test(outcome, unknown_power_is_neither_on_nor_off) {
         cr_expect_eq(outcome_of_status(POWER_ON).reply, REPLY_SUCCESS);
         cr_expect_eq(outcome_of_status(POWER_OFF).reply, REPLY_OFF);
