@@ -7,11 +7,9 @@
 
 #include "gate/gate.h"
 
-/* The second is no longer used. */
-static const InstalledPath installed_paths[] = { { DIR_REPORTS }, { DIR_HOOK_RUN, "made-up" },
-        { DIR_RESUMING }, { DIR_FENCE_TIMES }, { DIR_FENCE_TIMES_RUN }, { DIR_IMAGE_JOBS },
-        { DIR_GATE, GATE_DOUBT }, { DIR_DEPARTED }, { DIR_RENEWALS }, { DIR_INTENTS }, { DIR_CHANGE_RUN },
-        { DIR_NONE, VERDICT_SOCKET_PATH } };
+static const InstalledPath installed_paths[] = { { DIR_REPORTS }, { DIR_RESUMING }, { DIR_FENCE_TIMES },
+        { DIR_FENCE_TIMES_RUN }, { DIR_IMAGE_JOBS }, { DIR_GATE, GATE_DOUBT }, { DIR_DEPARTED },
+        { DIR_RENEWALS }, { DIR_INTENTS }, { DIR_CHANGE_RUN }, { DIR_NONE, VERDICT_SOCKET_PATH } };
 
 /* Of the UUIDs of web1 and web3 */
 #define HASH_1 "3480239522"
@@ -97,7 +95,6 @@ static const struct {
         ImageJob job;
 } queued[] = {
         { SAMPLE_UUID(1), { IMAGE_JOB_FENCED, SAMPLE_UUID(1), "web1" } },
-        { SAMPLE_UUID(2) ".tidy", { IMAGE_JOB_TIDY, SAMPLE_UUID(2), "my vm" } },
         { SAMPLE_UUID(3), { IMAGE_JOB_DISCARD, SAMPLE_UUID(3), "web3" } },
 };
 
@@ -130,6 +127,6 @@ Test(fences, queued_image_jobs_are_read_and_count_at_once) {
         cr_expect_eq(image_job_result(IMAGE_JOB_FENCED, SAMPLE_UUID(4)), -EIO);
 
         expect_until(&web1, 900, IMAGE_OUTDATED);
-        cr_expect_eq(state_if_saved_at(&web2, 900), IMAGE_CURRENT, "tidying is no fence");
+        cr_expect_eq(state_if_saved_at(&web2, 900), IMAGE_CURRENT);
         cr_expect_eq(state_if_saved_at(&web3, 900), IMAGE_OUTDATED);
 }

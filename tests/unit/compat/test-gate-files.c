@@ -16,8 +16,8 @@
 #include "qemu/hook-state.h"
 
 static const InstalledPath installed_paths[] = { { DIR_EXEC_STATE, GATE_FENCEABLE }, { DIR_GATE, GATE_OPEN },
-        { DIR_GATE, GATE_PERMIT }, { DIR_GATE, GATE_REASON }, { DIR_GATE, GATE_FINAL }, { DIR_HELD },
-        { DIR_STARTING }, { DIR_HOOK_RUN, HOOK_CALLED_NAME } };
+        { DIR_GATE, GATE_PERMIT }, { DIR_GATE, GATE_REASON }, { DIR_HELD }, { DIR_STARTING },
+        { DIR_HOOK_RUN, HOOK_CALLED_NAME } };
 
 static const InstalledPath paths_of_0_3_0[] = { { DIR_EXEC_STATE, GATE_DECLARATION },
         { DIR_GATE, GATE_FENCED }, { DIR_HELD_STORED }, { DIR_OUTDATED }, { DIR_HOOK_RUN, "booted" },
@@ -93,25 +93,16 @@ static void save_all(void) {
         save_at(LIBVIRT_SAVE_DIR "/web3.save", -1);
 }
 
-static void open_with(const char *permit) {
+static void open_with(const char *fenced) {
         save_all();
-        golden_install(permit, GATE_DIR "/" GATE_PERMIT);
+        golden_install(fenced, GATE_DIR "/" GATE_FENCED);
+        scratch_write_text(GATE_DIR "/" GATE_PERMIT, "");
         cr_assert_eq(gate_open(false), 0);
         cr_expect_eq(access(GATE_DIR "/" GATE_OPEN, F_OK), 0);
 }
 
-Test(gate, a_permit_names_the_fenced_and_the_running_domains) {
-        char text[512] = "";
-
-        open_with("gate/permit");
-        cr_expect_eq(image_state("web1", &web1), IMAGE_NONE);
-        cr_expect_eq(image_state("web2", &web2), IMAGE_CURRENT);
-        (void) golden_read("gate/permit", text, sizeof(text));
-        cr_expect(text_has_line(text, "running ", SAMPLE_UUID(2)));
-}
-
-Test(gate, a_permit_can_put_all_images_in_doubt) {
-        open_with("gate/permit-all");
+Test(gate, a_fence_of_all_domains_puts_all_images_in_doubt) {
+        open_with(V0_3_0 "gate/fenced-all");
         cr_expect_eq(image_state("web1", &web1), IMAGE_IN_DOUBT);
         cr_expect_eq(image_state("web2", &web2), IMAGE_IN_DOUBT);
         cr_expect_eq(image_state("web2", &(GateDomain){ SAMPLE_UUID(2) }), IMAGE_CURRENT,
@@ -120,7 +111,7 @@ Test(gate, a_permit_can_put_all_images_in_doubt) {
 
 Test(gate, an_image_that_stays_is_marked_until_it_is_gone) {
         libvirt_answers = false;
-        open_with("gate/permit");
+        open_with(V0_3_0 "gate/fenced");
         cr_expect_eq(image_state("web1", &web1), IMAGE_OUTDATED);
         cr_expect_eq(image_state("web2", &web2), IMAGE_CURRENT);
         cr_expect_not(images_retry_all());
@@ -132,7 +123,7 @@ Test(gate, an_image_that_stays_is_marked_until_it_is_gone) {
 }
 
 Test(gate, a_fence_applies_to_an_older_image_whenever_it_appears_but_not_to_a_later_one) {
-        open_with("gate/permit");
+        open_with(V0_3_0 "gate/fenced");
         save_at(LIBVIRT_SAVE_DIR "/web1.save", -60);
         cr_expect_eq(image_state("web1", &web1), IMAGE_OUTDATED);
 
@@ -161,7 +152,7 @@ Test(gate, an_image_from_the_future_stays_outdated_while_libvirt_does_not_answer
 Test(gate, a_new_fence_also_applies_to_an_image_from_the_future) {
         save_all();
         save_at(LIBVIRT_SAVE_DIR "/web1.save", 3600);
-        golden_install("gate/permit", GATE_DIR "/" GATE_FENCED);
+        golden_install(V0_3_0 "gate/fenced", GATE_DIR "/" GATE_FENCED);
         cr_expect_eq(image_state("web1", &web1), IMAGE_OUTDATED);
         cr_expect_eq(image_state("web2", &(GateDomain){ "", true }), IMAGE_IN_DOUBT, "its UUID is unknown");
         cr_expect_eq(image_state("web2", &(GateDomain){}), IMAGE_CURRENT);

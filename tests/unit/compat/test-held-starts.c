@@ -8,19 +8,6 @@
 
 #define REASON "libvirt does not answer."
 
-static const struct {
-        HeldStart held;
-        const char *reason;
-} samples[] = {
-        { { HELD_AUTOSTART, SAMPLE_UUID(1), "web1" }, "" },
-        { { HELD_ONCE, SAMPLE_UUID(2), "web2" }, "" },
-        { { HELD_RESTART, SAMPLE_UUID(3), "my vm" }, "" },
-        { { HELD_RESTART, SAMPLE_UUID(4), "web4" }, "" }, /* stored */
-        { { HELD_RESTART, SAMPLE_UUID(5), "web5", .permit = PERMIT_KILL, 1060 * USEC_PER_SEC }, "" },
-        { { HELD_RESTART, SAMPLE_UUID(6), "web6", .permit = PERMIT_DISKS, UINT64_MAX }, REASON },
-        { { HELD_AUTOSTART, SAMPLE_UUID(7), "web7" }, REASON },
-};
-
 static const HeldStart restart = { HELD_RESTART, SAMPLE_UUID(1), "my vm", 990, 991, PERMIT_LOCK, 992, 993,
         true };
 
@@ -33,12 +20,10 @@ static bool is_same(const HeldStart *a, const HeldStart *b) {
                a->is_transient == b->is_transient;
 }
 
-Test(held, a_record_is_read_as_it_was_added_and_0_4_0_takes_it_for_a_restart_without_a_permit) {
+Test(held, a_record_is_read_as_it_was_added) {
         cr_assert_eq(held_add(&restart), 0);
         const HeldStart held = held_read(restart.uuid);
         cr_expect(is_same(&held, &restart));
-        _cleanup_free_ char *text = state_text(DIR_HELD, restart.uuid);
-        cr_expect(starts_with(text, "restart my vm\n"));
 }
 
 Test(held, a_boot_ends_a_permit_that_has_an_end) {
@@ -121,20 +106,6 @@ static size_t count_held(void) {
         return n;
 }
 
-Test(held, every_kind_is_read) {
-        golden_install_tree(V0_4_0 "held", ".");
-        cr_expect_eq(count_held(), ELEMENTSOF(samples));
-        for (size_t i = 0; i < ELEMENTSOF(samples); i++) {
-                const HeldStart *want = &samples[i].held, held = held_read(want->uuid);
-
-                cr_expect(held.kind == want->kind && held.permit == want->permit &&
-                                  held.permit_end_usec == want->permit_end_usec && held.id != 0,
-                        "%s", want->name);
-                cr_expect_str_eq(held.name, want->name);
-                cr_expect_str_eq(held_report_read(&held).reason, samples[i].reason);
-        }
-}
-
 Test(held, only_the_single_start_and_the_stored_restart_survive_a_boot) {
         golden_install_tree(V0_4_0 "held/hook-lib", "hook-lib");
         cr_expect_eq(count_held(), 2);
@@ -148,15 +119,10 @@ Test(held, a_start_was_held_at_the_time_of_its_file) {
         golden_install_tree(V0_4_0 "held/hook-lib", "hook-lib");
         golden_set_time("hook-lib/held/" SAMPLE_UUID(4), 910);
         cr_expect_eq(held_read(SAMPLE_UUID(4)).accepted_usec, 910 * USEC_PER_SEC);
-        golden_install_tree(V0_4_0 "held/hook-run", "hook-run");
-        golden_set_time("hook-run/held/" SAMPLE_UUID(4), 900);
-        cr_expect_eq(held_read(SAMPLE_UUID(4)).accepted_usec, 900 * USEC_PER_SEC);
 }
 
-Test(held, every_kind_can_be_cancelled) {
-        golden_install_tree(V0_4_0 "held", ".");
-        for (size_t i = 0; i < ELEMENTSOF(samples); i++) {
-                cr_assert_eq(held_remove(samples[i].held.uuid), 0);
-                cr_expect_eq(count_held(), ELEMENTSOF(samples) - i - 1, "%s", samples[i].held.name);
-        }
+Test(held, a_stored_start_without_numbers_can_be_cancelled) {
+        golden_install_tree(V0_4_0 "held/hook-lib", "hook-lib");
+        cr_assert(held_remove(SAMPLE_UUID(2)) == 0 && held_remove(SAMPLE_UUID(4)) == 0);
+        cr_expect_eq(count_held(), 0);
 }

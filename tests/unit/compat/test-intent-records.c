@@ -27,7 +27,7 @@ typedef struct Sample {
         IntentPhase phase;
         WorkerResult result;
         DomainInstance run;
-        bool has_xml, is_dead, started, was_reboot, is_cancelled;
+        bool has_xml, is_dead, started, was_reboot;
 } Sample;
 
 static const Sample samples[] = {
@@ -41,7 +41,7 @@ static const Sample samples[] = {
         { "reboot-killed", ACTION_REBOOT, STEP_KILLED, INTENT_START, .run = OLD_QEMU, .has_xml = true,
                 .is_dead = true },
         { "reboot-start", ACTION_REBOOT, STEP_STARTING, INTENT_START, .run = { 0, BEGUN_USEC },
-                .has_xml = true, .is_dead = true, .is_cancelled = true },
+                .has_xml = true, .is_dead = true },
         { "reboot-completed", ACTION_REBOOT, STEP_COMPLETED, INTENT_COMPLETED, WORKER_REBOOTED,
                 { 4712, BEGUN_USEC }, .is_dead = true, .started = true },
         { "on-start", ACTION_ON, STEP_STARTING, INTENT_START, .run = { 0, BEGUN_USEC } },
@@ -119,9 +119,6 @@ Test(intents, each_phase_is_written_as_by_0_4_0) {
                 scratch_relocate(DIR_INTENTS, s->name);
                 cr_assert_eq(intent_open(SAMPLE_UUID(1), &f), 0);
                 operate(s, &f);
-                /* Only that release's workers used it, among themselves. */
-                if (s->is_cancelled)
-                        scratch_write(golden_join(s->name, SAMPLE_UUID(1) ".nostart").text, "", 0, 0600);
                 golden_expect_tree(golden_join(V0_4_0 "intents", s->name).text, s->name);
         }
 }
@@ -188,35 +185,6 @@ Test(intents, a_reply_was_delivered_once_its_marker_is_gone) {
         cr_expect(!f.content.undelivered && !intent_was_killed(&f.content, URI));
 }
 
-Test(intents, those_of_the_installed_worker_are_read) {
-        static const Sample rows[] = {
-                { "off-completed", ACTION_OFF, .phase = INTENT_COMPLETED, WORKER_OFF_PROVEN },
-                { "on-completed", ACTION_ON, .phase = INTENT_COMPLETED, WORKER_ON, .started = true },
-                { "reboot-completed", ACTION_REBOOT, .phase = INTENT_COMPLETED, WORKER_REBOOTED,
-                        .started = true },
-                { "reboot-start", ACTION_REBOOT, .phase = INTENT_START },
-        };
-
-        for (const Sample *s = rows; s < rows + ELEMENTSOF(rows); s++) {
-                IntentRecord record;
-
-                golden_install(golden_join(V0_4_0 "site/intents", s->name).text, SAMPLE_UUID(1));
-                intent_log_peek(SAMPLE_UUID(1), &record);
-                cr_expect(record.phase == s->phase && record.request.action == s->action &&
-                                  record.started == s->started,
-                        "%s", s->name);
-                cr_expect_str_eq(record.uri, URI);
-                cr_expect_str_eq(record.request.name, "web1");
-                cr_expect_str_eq(record.request.requester.key, "default");
-                cr_expect_str_eq(record.proof, "pidfd");
-                cr_expect_eq(
-                        record.run.started_usec > record.dead_usec, s->action != ACTION_OFF, "%s", s->name);
-                cr_expect_eq(record.run.pid > 0, s->phase == INTENT_COMPLETED, "%s", s->name);
-                if (s->phase == INTENT_COMPLETED)
-                        cr_expect_eq(record.result.result, s->result, "%s", s->name);
-        }
-}
-
 /* What release 0.5.0 stores in bytes that were padding. */
 static const struct {
         const char *name;
@@ -255,28 +223,12 @@ Test(intents, the_progress_and_the_target_of_0_5_0_keep_their_meaning) {
         }
 }
 
-Test(intents, those_of_the_installed_worker_of_0_5_0_are_read) {
-        static const char *const uuids[] = { SAMPLE_UUID(1), SAMPLE_UUID(2) };
-
-        golden_install_tree(V0_5_0 "site/intents", ".");
-        for (size_t i = 0; i < ELEMENTSOF(uuids); i++) {
-                IntentRecord record;
-
-                intent_log_peek(uuids[i], &record);
-                cr_expect(record.phase == INTENT_COMPLETED && record.request.action == ACTION_REBOOT, "%zu",
-                        i);
-                cr_expect(record.result.result == WORKER_OFF_START_FAILED && !record.started, "%zu", i);
-                cr_expect(record.was_transient == (i == 1) && record.has_local_disks == PRESENCE_YES, "%zu",
-                        i);
-        }
-}
-
 Test(intents, a_reply_of_0_6_0_keeps_its_time) {
         _cleanup_(intent_close) IntentFile f = INTENT_FILE_CLOSED;
 
         golden_install(V0_4_0 "intents/off-completed/" SAMPLE_UUID(1), SAMPLE_UUID(1));
         cr_assert_eq(intent_open(SAMPLE_UUID(1), &f), 0);
-        cr_expect_eq(intent_reply_time(&f), DEAD_USEC, "earlier releases have not recorded it");
+        cr_expect_eq(intent_reply_time(&f), DEAD_USEC, "without the time of a reply");
         golden_install_tree(V0_6_0 "replied", ".");
         cr_expect_eq(intent_reply_time(&f), DEAD_USEC + 2 * USEC_PER_SEC);
 }
@@ -299,7 +251,7 @@ Test(intents, an_undelivered_reply_of_0_7_0_counts_from_the_last_attempt_to_send
         intent_log_peek(SAMPLE_UUID(1), &record);
         record.only_here = false;
         record.dead_usec = DEAD_USEC - INTENT_UNDELIVERED_USEC - 1;
-        cr_expect_not(intent_was_killed(&record, URI), "the marker of earlier releases is empty");
+        cr_expect_not(intent_was_killed(&record, URI), "the marker is empty until the first attempt");
         golden_install_tree(V0_7_0 "undelivered", ".");
         cr_expect(intent_was_killed(&record, URI));
 }

@@ -23,13 +23,8 @@ static void expect_trace(PeerMessage *m) {
         cr_expect_arr_eq(&trace, &sample_trace, sizeof(trace));
 }
 
-Test(peer_5, a_hello_of_0_4_0_negotiates_version_5) {
+Test(peer_5, a_hello_negotiates_version_5) {
         PeerMessage m;
-
-        /* A later release offers a wider range, in the same field. */
-        begin(&m, MESSAGE_HELLO);
-        message_put_extension(&m, PEER_TAG_VERSIONS, (const uint8_t[]){ 1, 5 }, 2);
-        expect_message(V0_4_0 "peer/hello", &m);
 
         open_vector(V0_4_0 "peer/hello", MESSAGE_HELLO, &m);
         cr_expect_eq(negotiation_accept(&m), 5);

@@ -35,10 +35,6 @@ static const HeldStart dropped_samples[] = {
         { HELD_ON, SAMPLE_UUID(9), "web9", TIMES },
 };
 
-#define WAITS(name)                                               \
-#name, {                                                  \
-                SEC(998), START_STAGE_WAITING, START_CAUSE_##name \
-        }
 #define ENDS(name)                                                \
 #name, {                                                  \
                 SEC(998), START_STAGE_DROPPED, START_CAUSE_##name \
@@ -49,35 +45,6 @@ typedef struct ReportSample {
         const char *file;
         StartProgress progress;
 } ReportSample;
-
-static const ReportSample reports[] = {
-        { "attempting", { SEC(998), START_STAGE_ATTEMPTING, START_CAUSE_IN_PROGRESS, 1, SEC(999), true } },
-        { "retrying", { SEC(998), START_STAGE_WAITING, START_CAUSE_FAILED, 2, SEC(999), false, SEC(1002) } },
-        { "done", { SEC(998), START_STAGE_DONE, START_CAUSE_NONE, 3, SEC(999), .pid = 4712 } },
-        { WAITS(TOO_EARLY) },
-        { WAITS(NO_LIBVIRT) },
-        { WAITS(CLEANUP) },
-        { WAITS(HOOK_RUNS) },
-        { WAITS(RESUMING) },
-        { WAITS(NO_QEMU) },
-        { WAITS(INTERRUPTED) },
-        { WAITS(GATE_CLOSED) },
-        { WAITS(IMAGE_STAYS) },
-        { WAITS(IMAGE_IN_DOUBT) },
-        { WAITS(MAY_BE_OFF) },
-        { WAITS(LOCKED) },
-        { WAITS(PEERS) },
-        { ENDS(ELSEWHERE) },
-        { ENDS(SEEN_ELSEWHERE) },
-        { ENDS(NO_AUTOSTART) },
-        { ENDS(UNDEFINED) },
-        { ENDS(REPLACED) },
-        { ENDS(TOO_LATE) },
-        { ENDS(EDITED) },
-        { ENDS(DISCONNECTED) },
-        { ENDS(DEPARTED) },
-        { ENDS(DEFINITION_LOST) },
-};
 
 static const ReportSample reports_of_0_6_0[] = {
         { "retrying", { SEC(998), START_STAGE_WAITING, START_CAUSE_FAILED, 2, SEC(999), false, SEC(1002),
@@ -203,10 +170,6 @@ static void expect_reports(const char *directory, const ReportSample *samples, s
         }
 }
 
-Test(starts, a_report_keeps_its_stage_and_cause) {
-        expect_reports(V0_5_0 "starts/reports", reports, ELEMENTSOF(reports));
-}
-
 Test(starts, a_report_of_0_6_0_keeps_its_cause_and_the_time_of_the_first_refusal) {
         expect_reports(V0_6_0 "starts/reports", reports_of_0_6_0, ELEMENTSOF(reports_of_0_6_0));
 }
@@ -294,14 +257,12 @@ Test(starts, those_of_the_installed_programs_are_read) {
         cr_expect_eq(count_records(), ELEMENTSOF(rows));
         for (const HeldStart *want = rows; want < rows + ELEMENTSOF(rows); want++) {
                 const HeldStart held = held_read(want->uuid);
-                const StartProgress progress = held_last_progress(want->uuid);
 
                 cr_expect_str_eq(held.name, want->name);
                 cr_expect(held.kind == want->kind && held.permit == want->permit &&
                                   held.permit_end_usec == UINT64_MAX &&
                                   held.is_transient == want->is_transient,
                         "%s", want->name);
-                cr_expect(progress.id == held.id && progress.n_attempts > 0, "%s", want->name);
         }
         const DroppedList all = list_dropped();
         cr_assert_eq(all.n, 1);

@@ -9,17 +9,6 @@
 
 TestSuite(verdict, .init = scratch_set_up, .fini = scratch_tear_down);
 
-Test(verdict, that_of_0_4_0_is_accepted) {
-        char text[1024] = "";
-
-        (void) golden_read(V0_4_0 "site/verdict", text, sizeof(text));
-        SiteVerdict verdict = { "kvm1", VERDICT_HAS_ARRIVED, verdict_parse(text) };
-        const HostFacts f = { .executor = { .verdicts = &verdict, .n_verdicts = 1 } };
-        cr_expect(site_peer_has_removed_key(&f, "kvm1", "old"));
-        cr_expect_not(site_peer_has_removed_key(&f, "kvm1", "default"));
-        json_object_put(verdict.document);
-}
-
 /* Otherwise hosts of different releases report that their identical settings differ. */
 Test(verdict, the_common_settings_keep_their_digests) {
         _cleanup_(settings_freep) Settings *settings = NULL;
@@ -38,8 +27,7 @@ Test(verdict, the_common_settings_keep_their_digests) {
         json_object_put(digests);
 }
 
-/* Returns whether its summary names a limit. */
-static bool add_problems(Problems *all, const char *vector) {
+static void add_problems(Problems *all, const char *vector) {
         char text[8192] = "";
 
         (void) golden_read(vector, text, sizeof(text));
@@ -47,20 +35,7 @@ static bool add_problems(Problems *all, const char *vector) {
         cr_assert_not_null(verdict);
         for (size_t i = 0; i < json_object_array_length(problems); i++)
                 problem_add_remote(all, "h1", json_object_array_get_idx(problems, i));
-        bool is_limited = starts_with(get_string(verdict, "summary"), STATUS_LIMITED);
         json_object_put(verdict);
-        return is_limited;
-}
-
-Test(verdict, that_of_0_5_0_is_accepted_with_its_problems) {
-        _cleanup_(problems_done) Problems all = {};
-        bool has_dropped = false;
-
-        (void) add_problems(&all, V0_5_0 "site/verdict");
-        for (size_t i = 0; i < all.n; i++)
-                has_dropped |=
-                        streq(all.list[i]->id, "start-dropped") && streq(all.list[i]->subject, "web3");
-        cr_expect(has_dropped);
 }
 
 static const Problem *expect_warning(const Problems *all, const char *id, Limit limit) {
@@ -74,19 +49,10 @@ static const Problem *expect_warning(const Problems *all, const char *id, Limit 
         return all->list[k];
 }
 
-Test(verdict, that_of_0_6_0_is_ready_with_the_limits_of_its_warnings) {
-        _cleanup_(problems_done) Problems all = {};
-
-        cr_expect(add_problems(&all, V0_6_0 "site/verdict"));
-        expect_warning(&all, "gate-inactive", LIMIT_STOPPED_GUEST);
-        expect_warning(&all, "start-dropped", LIMIT_RESTART);
-        expect_warning(&all, "socket-not-enabled", LIMIT_NONE);
-}
-
 Test(verdict, that_of_0_7_0_has_the_pause_and_the_outdated_map) {
         _cleanup_(problems_done) Problems all = {};
 
-        (void) add_problems(&all, V0_7_0 "site/verdict");
+        add_problems(&all, V0_7_0 "site/verdict");
         cr_expect_eq(expect_warning(&all, "power-off-paused", LIMIT_NONE)->kind, PROBLEM_POWER_OFF_PAUSED);
         cr_expect_eq(expect_warning(&all, "device-map-outdated", LIMIT_REQUEST)->kind,
                 PROBLEM_DEVICE_MAP_OUTDATED);

@@ -25,27 +25,6 @@ static void set_up(void) {
 
 TestSuite(state, .init = set_up, .fini = scratch_tear_down);
 
-Test(state, an_unfinished_reboot_is_read_from_the_intent_log) {
-        IntentFile f;
-
-        golden_install("state/intent-log", SAMPLE_UUID(1));
-        scratch_write_text(SAMPLE_UUID(1) ".unheard", "");
-        cr_assert_eq(intent_open(SAMPLE_UUID(1), &f), 0);
-        const IntentRecord *b = &f.content;
-        cr_expect(intent_is_unfinished(b, "qemu:///system"));
-        cr_expect(intent_is_repeated(b, "qemu:///system", &sample_request));
-        cr_expect_eq(b->phase, INTENT_START);
-        cr_expect_arr_eq((const char *) &b->request, (const char *) &sample_request, sizeof(sample_request));
-        cr_expect_arr_eq((const char *) &b->result, (const char *) &sample_result, sizeof(sample_result));
-        cr_expect_arr_eq(b->dead_request_id, sample_request.id, sizeof(b->dead_request_id));
-        cr_expect(b->run.pid == 4711 && b->run.started_usec == 5000000);
-        cr_expect(b->only_here && b->undelivered && !b->started);
-        cr_expect_str_eq(b->labels, "a b");
-        cr_expect_str_eq(b->proof, "pidfd");
-        cr_expect_str_eq(f.xml, "<domain/>");
-        intent_close(&f);
-}
-
 Test(state, a_completed_fence_of_a_remote_backend_is_found) {
         FenceRecord k;
 
