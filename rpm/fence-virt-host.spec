@@ -17,9 +17,11 @@ BuildRequires:  gcc
 BuildRequires:  make
 BuildRequires:  meson >= 0.63.3
 BuildRequires:  pkgconfig(json-c)
+BuildRequires:  pkgconfig(libacl)
 BuildRequires:  pkgconfig(libcpg)
 BuildRequires:  pkgconfig(libcrypto)
 BuildRequires:  pkgconfig(libcurl)
+BuildRequires:  pkgconfig(libmnl)
 BuildRequires:  pkgconfig(libquorum)
 BuildRequires:  pkgconfig(librabbitmq)
 BuildRequires:  pkgconfig(libseccomp)
@@ -104,9 +106,7 @@ ninja -C build %{?_smp_mflags}
 %install
 DESTDIR=%{buildroot} meson install -C build --no-rebuild
 # The scriptlets manage this link; see src/hook/hook-link.
-rm %{buildroot}%{hooks}/qemu.d/z~fence-virt %{buildroot}%{_sbindir}/fence-virt-hook-wrapper-last
-# As a ghost, the link of releases up to 0.7.0 is not missed by rpm once it is renamed.
-ln -s %{_sbindir}/fence-virt-hook-wrapper %{buildroot}%{hooks}/qemu.d/50-fence-virt
+rm %{buildroot}%{hooks}/qemu.d/z~fence-virt
 # Whatever no other package claims belongs to the host's, with the directories that are named after the project.
 (cd %{buildroot} && find . ! -type d -o -path '*fence-virt*') | sed 's/^[.]//' | while read -r path; do
         case $path in
@@ -121,7 +121,6 @@ ln -s %{_sbindir}/fence-virt-hook-wrapper %{buildroot}%{hooks}/qemu.d/50-fence-v
         fi
         case $path in
         %{_mandir}/*) path="$path*" ;;
-        %{hooks}/qemu.d/*) path="%%ghost $path" ;;
         esac
         echo "$path" >>$list.files
 done
@@ -137,37 +136,26 @@ systemd-tmpfiles --create fence-virt.conf || :
 %{programs}/restart-units ||
         echo "Failed to restart fence-virt. See fence-virtctl, then run %{programs}/restart-units." >&2
 
-# Before a downgrade. These releases install their link under the earlier name, and libvirt would call it beside ours.
-%triggerprein -- fence-virt-host <= 0.7.0
-[ ! -x %{programs}/hook-link ] || %{programs}/hook-link early %{hooks}
-
 %preun
-# After an upgrade, the files are already those of the other release.
-if [ "$1" = 0 ]; then
-        what="removing the closed start gate"
-elif fence-virtctl --version 2>/dev/null | grep -qE ' 0\.[12]\.'; then
-        what="the older release does not hold all guests that the closed start gate holds now"
-fi
+[ "$1" = 0 ] || exit 0
 # The directory belongs to the user fence-virt, whose link could lead to a mount that hangs.
 gate_is_closed() {
         [ -h /run/fence-virt-gate/open ] || [ ! -e /run/fence-virt-gate/open ]
 }
 # A closed gate means that the other hosts may count this one as down, and cannot be told.
 for socket in fence-virt-amqp.socket fence-virt-cluster.socket; do
-        if [ -n "${what:-}" ] && gate_is_closed && systemctl --quiet is-enabled $socket 2>/dev/null; then
-                echo "Warning: $what. The other hosts may still report this host's guests as off." >&2
+        if gate_is_closed && systemctl --quiet is-enabled $socket 2>/dev/null; then
+                echo "Warning: removing the closed start gate. The other hosts may still report this host's guests as off." >&2
                 echo "On each of them, run \"fence-virtctl host NAME unknown\" with the name of this host." >&2
                 break
         fi
 done
-if [ "$1" = 0 ]; then
-        # Disable first, so that the executor tells its peers that the start gate is gone.
-        systemctl --quiet disable fence-virt-amqp.socket fence-virt-cluster.socket fence-virt-listen@multicast.socket \
-                fence-virt-listen@serial.socket fence-virt-listen@tcp.socket fence-virt-listen@vsock.socket fence-virt-metrics.timer || :
-        [ ! -d /run/systemd/system ] ||
-                systemctl stop fence-virt.target fence-virt-cluster.socket fence-virt-metrics.timer fence-virt-seen.service || :
-        %{programs}/hook-link remove %{hooks} || :
-fi
+# Disable first, so that the executor tells its peers that the start gate is gone.
+systemctl --quiet disable fence-virt-amqp.socket fence-virt-cluster.socket fence-virt-listen@multicast.socket \
+        fence-virt-listen@serial.socket fence-virt-listen@tcp.socket fence-virt-listen@vsock.socket fence-virt-metrics.timer || :
+[ ! -d /run/systemd/system ] ||
+        systemctl stop fence-virt.target fence-virt-cluster.socket fence-virt-metrics.timer fence-virt-seen.service || :
+%{programs}/hook-link remove %{hooks} || :
 
 %postun
 [ "$1" != 0 ] || [ ! -d /run/systemd/system ] || systemctl daemon-reload || :

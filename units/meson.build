@@ -22,8 +22,6 @@ if backends['corosync']
                   'peers/nodes.service', 'peers/outage.service.d', 'peers/outage.service.in', 'peers/outage.socket',
                   'peers/pacemaker.socket', 'peers/pacemaker@.service', 'peers/pacemaker@.service.d']
         install_data('peers/corosync-restart.conf', install_dir: libexecdir)
-        # A local copy of 0.1.0's unit blocks libvirt until it reaches corosync.
-        install_data('peers/fence-virt-cluster.service.d/10-corosync.conf', install_dir: unitdir / 'fence-virt-seen.service.d')
 endif
 if backends['corosync'] or backends['amqp']
         units += ['peers/leave.service.in', 'peers/seen.service.in', 'peers/verdict.socket', 'peers/verdict@.service.in']
