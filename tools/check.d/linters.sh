@@ -96,6 +96,19 @@ no_marks() {
         } | xargs -d '\n' grep -nE '\b(TO[D]O|FI[X]ME|XX[X])\b'
 }
 
+long_table() {
+        local full long pattern kept job
+        full=$(tools/check --list full | cut -d ' ' -f 1) && long=$(tools/check --list long | cut -d ' ' -f 1) || return
+        while read -r pattern kept; do
+                grep -qxF -- "$kept" <<<"$full" || echo "the row of $pattern names $kept, which is no job of full"
+                for job in $long; do
+                        # shellcheck disable=SC2053
+                        [[ $job != $pattern ]] || continue 2
+                done
+                echo "no job matches $pattern"
+        done < <(grep '^[^#]' tools/check.d/long)
+}
+
 python_syntax() {
         python3 - "$@" <<'END'
 import ast, sys
@@ -110,7 +123,7 @@ lint_selected() {
         local file
         check "every file has an SPDX line" licensed
         check "no file has more than 1,000 lines" short_files
-        check "every job has a time, and full takes three hours at most" python3 -B tools/check.d/runner/budget.py
+        check "each row of tools/check.d/long has a job, and names one of full" long_table
         check "nothing is marked as unfinished" no_marks
         check clang-format each clang-format --dry-run -Werror < <(lines "${c_files[@]}")
         check shellcheck lint_files shellcheck -f gcc < <(lines "${shell_files[@]}")
