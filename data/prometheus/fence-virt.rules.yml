@@ -7,7 +7,7 @@ groups:
   - name: fence-virt
     rules:
       # A failure is resolved once any host has fenced the target, or the requester, as after a split. The requester's last attempt may
-      # end after its own fence, so the arrival counts; hosts of release 0.7.0 do not report that. A success outlasts the loss of its host.
+      # end after its own fence, so the arrival counts. A success outlasts the loss of its host.
       #
       # Pacemaker repeats a failed fence at once. After stonith-max-attempts failures, by default ten, it tries again only at the next
       # cluster-recheck-interval, by default 15 minutes. That may be longer, so ten failures count for as long as a host reports them.
@@ -24,11 +24,7 @@ groups:
               >= max by (job, site, domain) (fence_virt_fence_failed_timestamp_seconds)
             )
             unless on (job, site, domain, requester) (
-              max by (job, site, domain, requester, requester_domain) (
-                fence_virt_fence_failed_request_timestamp_seconds
-                or on (job, site, instance, domain, requester)
-                label_replace(fence_virt_fence_failed_timestamp_seconds, "requester_domain", "$1", "requester", "(.*)")
-              )
+              max by (job, site, domain, requester, requester_domain) (fence_virt_fence_failed_request_timestamp_seconds)
               <= on (job, site, requester_domain) group_left ()
               max by (job, site, requester_domain) (
                 label_replace(max_over_time(fence_virt_fence_succeeded_timestamp_seconds[1h]), "requester_domain", "$1", "domain", "(.*)")

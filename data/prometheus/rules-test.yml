@@ -188,7 +188,9 @@ tests:
     interval: 1m
     input_series:
       - {series: 'fence_virt_fence_failed_timestamp_seconds{domain="web2",requester="web1",instance="kvm1",hostname="kvm1",job="node",site="a"}', values: 10+0x20}
+      - {series: 'fence_virt_fence_failed_request_timestamp_seconds{domain="web2",requester="web1",requester_domain="web1",instance="kvm1",hostname="kvm1",job="node",site="a"}', values: 10+0x20}
       - {series: 'fence_virt_fence_failed_timestamp_seconds{domain="web1",requester="web2",instance="kvm2",hostname="kvm2",job="node",site="a"}', values: 10+0x7 stale}
+      - {series: 'fence_virt_fence_failed_request_timestamp_seconds{domain="web1",requester="web2",requester_domain="web2",instance="kvm2",hostname="kvm2",job="node",site="a"}', values: 10+0x7 stale}
       - {series: 'fence_virt_fence_succeeded_timestamp_seconds{domain="web1",requester="web2",instance="kvm2",hostname="kvm2",job="node",site="a"}', values: _x4 240+0x3 stale}
     promql_expr_test:
       - {expr: 'count by (alertname, site) (ALERTS{alertstate="firing",severity="critical"})', eval_time: 5m, exp_samples: []}
@@ -247,6 +249,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'fence_virt_fence_failed_timestamp_seconds{domain="web2",requester="web1",instance="kvm1",hostname="kvm1",job="node",site="a"}', values: 10+0x10}
+      - {series: 'fence_virt_fence_failed_request_timestamp_seconds{domain="web2",requester="web1",requester_domain="web1",instance="kvm1",hostname="kvm1",job="node",site="a"}', values: 10+0x10}
       - {series: 'fence_virt_fence_succeeded_timestamp_seconds{domain="web2",requester="web1",instance="kvm1",hostname="kvm1",job="node",site="b"}', values: 20+0x10}
       - {series: 'fence_virt_fence_succeeded_timestamp_seconds{domain="web1",requester="web2",instance="kvm1",hostname="kvm1",job="node",site="b"}', values: 20+0x10}
     promql_expr_test:

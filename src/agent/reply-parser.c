@@ -85,7 +85,7 @@ static void evaluate_reply(ReplyParser *rp) {
                 set_verdict(rp, VERDICT_PENDING);
         else if (rp->by_node && !rp->translated)
                 reply_parser_fail(rp, VERDICT_FAILED,
-                        "The host cannot translate the names of nodes (node_names). Upgrade it to fence-virt 0.5.0, or "
+                        "The host cannot translate the names of nodes (node_names). Replace its fence_virtd by fence-virt, or "
                         "give the fence device a pcmk_host_map instead");
         else if (rp->listed == list && (list ? list_is_good(rp) : rp->reply == REPLY_SUCCESS))
                 set_verdict(rp, VERDICT_SUCCESS);

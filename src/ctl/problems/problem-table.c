@@ -53,7 +53,7 @@
 /* clang-format gives up on a table of this size. */
 /* clang-format off */
 static const ProblemType types[_PROBLEM_KEY_MAX] = {
-        /* A newer executor or peer may send an ID that this table lacks. */
+        /* A newer peer may send an ID that this table lacks. */
         [PROBLEM_UNKNOWN] = { "", FAIL, "{id} {subject}", "{detail}" },
 
         /* The executor and the listeners */
@@ -78,8 +78,6 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 .cure = "try again" },
         [PROBLEM_EXECUTOR_NOT_ANSWERING_NO_NAME] = { "executor-not-answering/no-name", FAIL, .cause = "it cannot own the name " MANAGER_NAME,
                 .commands = "systemctl reload dbus.service\nsystemctl restart {subject}" },
-        [PROBLEM_EXECUTOR_NOT_ANSWERING_OUTDATED] = { "executor-not-answering/outdated", FAIL, .cause = "it was not restarted after an upgrade",
-                .commands = "systemctl restart {subject}" },
         [PROBLEM_NO_LISTENER] = { "no-listener", FAIL, "no listener is active", "no socket unit accepts the requests of guests",
                 "enable the socket of the guests' transport: serial (for channels), vsock, tcp or multicast",
                 "systemctl enable --now " SERIAL_SOCKET_UNIT },
@@ -443,8 +441,9 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 .cure = "journalctl -u 'fence-virt-verdict*' there says why. On {subject}, run: systemctl unmask fence-virt-verdict.socket && systemctl restart fence-virt-verdict.socket" },
         [PROBLEM_HOST_NOT_CHECKED_NO_REPLY] = { "host-not-checked/no-reply", FAIL, .cause = "the executor of this host has not asked it",
                 .cure = "try again" },
-        [PROBLEM_HOST_NOT_CHECKED_OLDER] = { "host-not-checked/older", WARN(NONE), "the listeners, channels and settings of {subject} were not checked",
-                "it runs an older release, which does not report them", "upgrade it. Until then, run fence-virtctl there, too" },
+        [PROBLEM_HOST_NOT_CHECKED_INCOMPATIBLE] = { "host-not-checked/incompatible", FAIL, "{subject} runs an incompatible release",
+                "its fence-virt is older than 0.8.0",
+                "upgrade it to 0.8.0 first, or upgrade it with its services stopped" },
         [PROBLEM_SETTINGS_DIFFER] = { "settings-differ", WARN(NONE), "{what} differs on {subject}",
                 "the result of a request then depends on the host that handles it",
                 "make it the same in " CONFDIR " on both hosts, and run on both: " RELOAD_TEXT },
@@ -659,7 +658,7 @@ static const ProblemType types[_PROBLEM_KEY_MAX] = {
                 .cause = "it holds the port of a listener, and ignores the groups of fence-virt",
                 .commands = "systemctl disable --now {unit}\nkill {pid}" },
         [PROBLEM_IMPORT_OUTDATED] = { "import-outdated", WARN(NONE), "fence_xvm gets no answer on this host itself, unlike with fence_virtd",
-                "an earlier release has imported the configuration",
+                "the imported configuration lacks a drop-in",
                 "admit the holders of the key here. To keep them out instead, create both files empty",
                 "install -D -m 0644 " LIBEXECDIR "/allow-local.conf " LOCAL_LISTENER_DROPIN "\n"
                 "install -D -m 0644 " LIBEXECDIR "/allow-local.conf " LOCAL_CALLBACK_DROPIN "\n"

@@ -145,12 +145,10 @@ Problem *problem_add_copy(Problems *all, const Problem *original) {
         return p;
 }
 
-/* Release 0.5.0 and earlier send no limit. A later one may have a limit that this one lacks. */
-static Limit read_limit(json_object *entry, ProblemKey kind) {
+/* A later release may have a limit that this one lacks. */
+static Limit read_limit(json_object *entry) {
         const char *name = get_string(entry, "limit");
 
-        if (!json_object_object_get_ex(entry, "limit", NULL))
-                return problem_type(kind)->limit;
         for (Limit limit = LIMIT_REQUEST; limit < _LIMIT_MAX; limit++)
                 if (streq(name, limit_names[limit]))
                         return limit;
@@ -169,7 +167,7 @@ Problem *problem_add_remote(Problems *all, const char *host, json_object *entry)
 
         p->severity = streq(get_string(entry, "severity"), severities[SEVERITY_WARN].name) ? SEVERITY_WARN
                                                                                            : SEVERITY_FAIL;
-        p->limit = read_limit(entry, p->kind);
+        p->limit = read_limit(entry);
         p->host = must(strdup(host));
         p->summary = must(strdup(get_string(entry, "summary")));
         p->cause = *cause ? must(strdup(cause)) : NULL;

@@ -181,7 +181,7 @@ static int check_hosts(AllHosts *a) {
                                         why,
                                         local || refused
                                                 ? ""
-                                                : " If that host is down, or has an older fence-virt, omit --all-hosts, and repeat the command there later.");
+                                                : " If that host is down, omit --all-hosts, and repeat the command there later.");
                 }
         return EXIT_SUCCESS;
 }

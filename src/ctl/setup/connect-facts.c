@@ -9,7 +9,6 @@
 #include "setup/only-host.h"
 #include "util/group-file.h"
 #include "util/removed-keys.h"
-#include "verbs.h"
 
 char *facts_gather(const Site *s, SiteHost *h, const Nodes *names, Bytes *ret) {
         const char *arguments[NODES_MAX + NODES_MAX * NODE_LINKS_MAX + 1] = {};
@@ -34,13 +33,12 @@ static void add_fact(Bytes *facts, const char *key, const char *subkey, const ch
         facts->size = strlen(facts->data);
 }
 
-/* Release 0.7.0 called a host in maintenance "unresponsive" unless it counted as down, and lacks that field. */
+/* For connect, a host in maintenance is "unresponsive" unless it counts as down. */
 static const char *state_of_peer(json_object *host) {
-        json_object *is_down = json_object_object_get(host, "counts_as_down");
+        bool is_down = json_object_get_boolean(json_object_object_get(host, "counts_as_down"));
         const char *state = get_string(host, "state");
 
-        return streq(state, "maintenance") && is_down && !json_object_get_boolean(is_down) ? "unresponsive"
-                                                                                           : state;
+        return streq(state, "maintenance") && !is_down ? "unresponsive" : state;
 }
 
 char *facts_gather_state(SiteHost *h, Bytes *ret) {

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* What "connect" needs to know about a host, as lines of KEY=VALUE. A key may be repeated. Only programs that every release has are
- * needed there.
+/* What "connect" needs to know about a host, as lines of KEY=VALUE. A key may be repeated. The host may have another release.
  *
  *   machine, hostname   its machine ID and hostname
  *   host-id             the ID by which its peers know it
@@ -12,7 +11,7 @@
  *   address             an address of its own, other than loopback and link-local ones
  *   looked-up           the name of a host, or a name that its corosync.conf has for an address
  *   resolves:NAME       an address that such a name has there
- *   has                 "fence-virt", "port-test", "corosync"; else "apt-get" or "dnf" if that can install corosync;
+ *   has                 "fence-virt", "corosync"; else "apt-get" or "dnf" if that can install corosync;
  *                       "conf" for a corosync.conf, and "stock-conf" if that is the distribution's;
  *                       "unloaded-change" if corosync may not have loaded its files; "restart-dropin"; "been-removed" by connect;
  *                       "unconnected-executor" if the socket is active, but no executor uses it;

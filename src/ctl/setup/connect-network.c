@@ -17,7 +17,8 @@ static const char *const arrival_names[] = {
         [ARRIVAL_NONE] = "none", [ARRIVAL_DROPPED] = "dropped", [ARRIVAL_PASSED] = "passed"
 };
 
-/* The arguments are the port, this host's address, and those of the peers. Without any, it shows that this release has the verb. */
+/* The arguments are the port, this host's address, and those of the peers. Without any it succeeds, since the connect of
+ * release 0.8.0 looks for the verb that way. */
 int verb_port_test(int argc, char *argv[]) {
         PortTest test = { .n = argc > 3 ? (size_t) argc - 3 : 0 };
         bool is_valid = test.n > 0 && test.n <= NODES_MAX &&
@@ -39,20 +40,20 @@ int verb_port_test(int argc, char *argv[]) {
         return EXIT_SUCCESS;
 }
 
-typedef struct Trial {
+typedef struct NetworkTrial {
         char *addresses
                 [NODES_MAX]; /* of each host, as this one looks it up; NULL for a host that it does not test */
         CommandRun run;
         bool has_begun;
         Bytes output; /* empty if the test has failed to run */
-} Trial;
+} NetworkTrial;
 
-typedef struct Trials {
-        Trial of_host[NODES_MAX];
-} Trials;
+typedef struct NetworkTrials {
+        NetworkTrial of_host[NODES_MAX];
+} NetworkTrials;
 
-static void trials_done(Trials *all) {
-        for (Trial *t = all->of_host; t < all->of_host + NODES_MAX; t++) {
+static void trials_done(NetworkTrials *all) {
+        for (NetworkTrial *t = all->of_host; t < all->of_host + NODES_MAX; t++) {
                 for (size_t i = 0; i < NODES_MAX; i++)
                         free(t->addresses[i]);
                 bytes_done(&t->output);
@@ -66,13 +67,12 @@ static void warn_untested(Connect *c, size_t i, const char *why) {
         site_warn(&c->site, &c->site.hosts[i], text);
 }
 
-static void begin_trial(Connect *c, size_t i, Trial *t) {
+static void begin_trial(Connect *c, size_t i, NetworkTrial *t) {
         const ConnectPlan *p = &c->plan;
         const ConnectHost *h = &p->hosts[i];
         _cleanup_free_ char *port = text_format("%u", p->nodes.port),
                             *own = h->node ? connect_look_up(p, h, h->node->addresses[0]) : NULL;
         const char *argv[4 + NODES_MAX + 1] = { SBINDIR "/fence-virtctl", PORT_TEST_VERB, port, own };
-        bool is_needed = false;
         size_t n = 4;
 
         for (size_t k = 0; k < p->n; k++) {
@@ -80,27 +80,23 @@ static void begin_trial(Connect *c, size_t i, Trial *t) {
 
                 if (!connect_plan_must_prove(p, h, peer))
                         continue;
-                is_needed = true;
-                t->addresses[k] =
-                        host_has(peer, "port-test") ? connect_look_up(p, h, peer->node->addresses[0]) : NULL;
+                t->addresses[k] = connect_look_up(p, h, peer->node->addresses[0]);
                 if (t->addresses[k])
                         argv[n++] = t->addresses[k];
         }
-        if (is_needed && !host_has(h, "port-test"))
-                warn_untested(c, i, "it has an older fence-virt.");
-        t->has_begun = n > 4 && own && host_has(h, "port-test");
+        t->has_begun = n > 4 && own;
         if (t->has_begun)
                 t->run = site_start(&c->site.hosts[i], argv, (Bytes){});
 }
 
-static bool has_result(const Trials *all, size_t receiver, size_t sender, Arrival arrival) {
-        const Trial *t = &all->of_host[receiver];
+static bool has_result(const NetworkTrials *all, size_t receiver, size_t sender, Arrival arrival) {
+        const NetworkTrial *t = &all->of_host[receiver];
 
         return t->addresses[sender] && all->of_host[sender].output.data &&
                facts_have(t->output, arrival_names[arrival], t->addresses[sender]);
 }
 
-static char *find_failure(const ConnectPlan *p, const Trials *all, Arrival arrival) {
+static char *find_failure(const ConnectPlan *p, const NetworkTrials *all, Arrival arrival) {
         for (size_t i = 0; i < p->n; i++)
                 for (size_t k = 0; k < p->n; k++) {
                         if (!has_result(all, i, k, arrival))
@@ -121,13 +117,13 @@ static char *find_failure(const ConnectPlan *p, const Trials *all, Arrival arriv
 }
 
 char *connect_prove_network(Connect *c) {
-        _cleanup_(trials_done) Trials all = {};
+        _cleanup_(trials_done) NetworkTrials all = {};
 
         for (size_t i = 0; i < c->plan.n; i++)
                 begin_trial(c, i, &all.of_host[i]);
         WAITING_FOR(TEST_USEC, "the hosts to exchange datagrams on UDP port %u", c->plan.nodes.port);
         for (size_t i = 0; i < c->plan.n; i++) {
-                Trial *t = &all.of_host[i];
+                NetworkTrial *t = &all.of_host[i];
                 _cleanup_free_ char *why = t->has_begun ? site_finish(&c->site.hosts[i], "fence-virtctl",
                                                                   t->run, &t->output, &(bool){ false })
                                                         : NULL;

@@ -400,7 +400,7 @@ static Device make_device(const Membership *m, const NetworkEndpoint *endpoint, 
                 device_set(&d, "node_names", "1");
                 /* Pacemaker would not find a new node in the list that it has cached. */
                 device_set(&d, "pcmk_host_check", "none");
-                /* An old agent then fails, instead of fencing a domain with the node's name. */
+                /* The distribution's agent then fails, instead of fencing a domain with the node's name. */
                 device_set(&d, "pcmk_host_argument", "none");
         }
         /* By default, a fence would queue behind one that waits for a lost host. */
@@ -610,7 +610,8 @@ static void report_device(Membership *m, bool creates) {
         if (has_uuids)
                 explain_uuids(m);
         if (has_command || (creates && update.n > 0))
-                report_advice(&m->t, "For crmsh or an older agent, see \"add\" in fence-virtctl(8).");
+                report_advice(
+                        &m->t, "For crmsh or the distribution's agent, see \"add\" in fence-virtctl(8).");
         if (has_uuids || creates || !*map)
                 remember_map(m, has_uuids);
 }

@@ -45,7 +45,6 @@ int power_peer_describe(Transaction *t, const char *name, PeerDescription *ret) 
         if (r < 0)
                 return r;
         memcpy(ret, reply.text, sizeof(*ret));
-        ret->job.kind = POWER_JOB_CHECK; /* an older executor names another */
         return 0;
 }
 
@@ -67,7 +66,7 @@ int power_peer_await(Transaction *t, const char *name, PeerDescription *ret) {
                         " and reload fence-virt-exec",
                         name);
         return transaction_fail(t,
-                "%s has declared no system UUID that only it has. Upgrade fence-virt there if it is older. Otherwise write the UUID that its BMC shows "
+                "%s has declared no system UUID that only it has. Write the UUID that its BMC shows "
                 "(for a PDU, any new one) to " CONFDIR
                 "/system-uuid there, and run: systemctl reload fence-virt-exec. " SYSTEM_UUID_WARNING,
                 name);

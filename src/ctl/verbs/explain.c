@@ -37,7 +37,6 @@ typedef struct Explanation {
         size_t n_sources;
         NamedDomain requester, target; /* .shown is NULL if there is none */
         sd_bus_message *reply;
-        bool has_details; /* the executor has ExplainDetails */
         int allowed, by_never;
         const char *group, *reason, *found_name, *found_uuid;
         PolicyDomain judged_requester, judged_target; /* as the executor compared them with the policy */
@@ -130,17 +129,11 @@ static int call_executor(Explanation *e, const char *requester, const char *targ
                 return r;
         r = sd_bus_call_method(bus, MANAGER_NAME, BUS_PATH, MANAGER_INTERFACE, "ExplainDetails", error,
                 &e->reply, "sss", requester, e->action, target);
-        e->has_details = !sd_bus_error_has_name(error, SD_BUS_ERROR_UNKNOWN_METHOD);
-        if (!e->has_details) {
-                sd_bus_error_free(error);
-                r = sd_bus_call_method(bus, MANAGER_NAME, BUS_PATH, MANAGER_INTERFACE, "Explain", error,
-                        &e->reply, "sss", requester, e->action, target);
-        }
         if (r < 0)
                 return r;
         r = sd_bus_message_read(
                 e->reply, "bssss", &e->allowed, &e->group, &e->reason, &e->found_name, &e->found_uuid);
-        if (r < 0 || !e->has_details)
+        if (r < 0)
                 return r;
         return sd_bus_message_read(e->reply, "b(sss)(sss)", &e->by_never, &from->name, &from->uuid,
                 &from->labels, &to->name, &to->uuid, &to->labels);
@@ -185,11 +178,6 @@ static void find_never(Explanation *e) {
 static void find_rules(Explanation *e) {
         const GroupFiles groups = e->groups;
 
-        if (!e->has_details) {
-                log_notice(
-                        "The executor is of an older release. To see the lines, run: systemctl restart fence-virt-exec");
-                return;
-        }
         if (e->by_never && e->target.shown) {
                 find_never(e);
                 return;

@@ -125,9 +125,9 @@ static inline void fixture_set_up(void) {
                 .scope = SCOPE_SITE,
                 .now_usec = NOW,
                 .executor = { CALL_ANSWERED, .host = "kvm1", .backend = BACKEND_LIBVIRT,
-                        .backend_text = "libvirt", .needs_starter = true, .hosts = fixture.hosts,
-                        .groups = fixture.groups, .n_groups = 1, .findings = fixture.findings,
-                        .verdicts_call = CALL_ANSWERED, .verdicts = fixture.verdicts },
+                        .backend_text = "libvirt", .hosts = fixture.hosts, .groups = fixture.groups,
+                        .n_groups = 1, .findings = fixture.findings, .verdicts_call = CALL_ANSWERED,
+                        .verdicts = fixture.verdicts },
                 .members = fixture.members,
                 .systemd.has_answered = true,
                 .configuration = { &fixture.settings, true, { fixture.files, 1 } },
@@ -180,7 +180,7 @@ static inline HealthHost *connect_peer(BackendKind backend, PeerState state) {
         listen_on(backend == BACKEND_AMQP ? UNIT_AMQP_SERVICE : UNIT_COROSYNC);
         listen_on(UNIT_VERDICT_SOCKET);
         if (state == PEER_UP)
-                add_verdict("kvm2", "{'ready':true,'summary':'Ready: all','common':{}}");
+                add_verdict("kvm2", "{'ready':true,'fully_ready':true,'summary':'Ready: all','common':{}}");
         if (state == PEER_UNRESPONSIVE)
                 (void) add_finding(PROBLEM_PEER_UNREACHABLE, "kvm2", "no answer", "wait");
         return add_host("kvm2", state);

@@ -57,7 +57,6 @@ Test(health_hosts, each_cause_gives_one_warning_and_never_a_failure) {
                 const char *expected;
         } rows[] = {
                 { { SAFE(1, IF_LOST_NOT_SAID) }, "" },
-                { { SAFE(1, IF_LOST_NOT_SAID), SAFE(2, IF_LOST_NOT_SAID) }, "" }, /* an older executor */
                 { { SAFE(1, IF_LOST_PACEMAKER), SAFE(2, IF_LOST_POWER_OFF), SAFE(3, IF_LOST_READ_POWER) },
                         "" },
                 { { SAFE(1, IF_LOST_PACEMAKER), SAFE(2, IF_LOST_OTHER) }, "" },

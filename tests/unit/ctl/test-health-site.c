@@ -114,9 +114,6 @@ Test(health_site, the_fields_of_a_verdict_decide_and_not_its_words) {
                 { "'ready':true,'fully_ready':true,'summary':'Other words'", true, true },
                 { "'ready':true,'fully_ready':false,'summary':'Other words'", true, false },
                 { "'ready':false,'fully_ready':false,'summary':'Other words'", false, false },
-                /* of release 0.7.0 */
-                { "'ready':true,'summary':'Ready: 1 of 1 guest can be fenced'", true, true },
-                { "'ready':true,'summary':'Ready, but a stopped guest could not be fenced'", true, false },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
@@ -134,14 +131,12 @@ Test(health_site, the_fields_of_a_verdict_decide_and_not_its_words) {
         }
 }
 
-Test(health_site, a_warning_of_an_older_host_has_the_limit_of_its_id) {
+Test(health_site, a_warning_of_a_peer_has_the_limit_that_the_peer_names) {
         static const struct {
                 const char *entry;
                 Limit limit;
         } rows[] = {
-                { "{'id':'start-dropped','severity':'warn'}", LIMIT_RESTART },
-                { "{'id':'hook-inactive','severity':'warn'}", LIMIT_NONE },
-                { "{'id':'unheard-of','severity':'warn'}", LIMIT_NONE },
+                { "{'id':'unheard-of','severity':'warn','limit':'restart'}", LIMIT_RESTART },
                 { "{'id':'start-dropped','severity':'warn','limit':null}", LIMIT_NONE },
                 { "{'id':'unheard-of','severity':'warn','limit':'of-a-later-release'}", LIMIT_REQUEST },
         };
@@ -175,25 +170,27 @@ Test(health_site, a_cure_is_given_for_each_host_that_needs_it_and_never_as_a_loc
         json_object_put(document);
 }
 
-Test(health_site, a_host_without_a_readable_verdict_is_not_ready_unless_it_is_older) {
+Test(health_site, a_host_without_a_readable_verdict_is_not_ready) {
         static const struct { /* NOLINT(clang-analyzer-optin.performance.Padding): ordered by meaning */
                 VerdictDelivery delivery;
                 const char *text;
                 bool is_ready;
         } rows[] = {
                 { VERDICT_HAS_ARRIVED,
-                        "{\"ready\":true,\"summary\":\"Ready\",\"common\":{},\"problems\":7,\"mute\":[1,null]}",
+                        "{\"ready\":true,\"fully_ready\":true,\"summary\":\"Ready\",\"common\":{},\"problems\":7,\"mute\":[1,null]}",
                         true },
-                { VERDICT_IS_UNSUPPORTED, "", true },
                 { VERDICT_IS_MISSING, "" },
                 { VERDICT_HAS_ARRIVED, "" },
                 { VERDICT_HAS_ARRIVED, "[]" },
                 { VERDICT_HAS_ARRIVED, "{\"ready\":\"true\",\"summary\":\"Ready\",\"common\":{}}" },
-                { VERDICT_HAS_ARRIVED, "{\"ready\":true,\"summary\":\"Ready\",\"common\":[]}" },
-                { VERDICT_HAS_ARRIVED, "{\"ready\":false,\"summary\":\"Ready\",\"common\":{}}" },
-                { VERDICT_HAS_ARRIVED, "{\"ready\":false,\"summary\":\"Not ready: x\",\"common\":{}}" },
                 { VERDICT_HAS_ARRIVED,
-                        "{\"ready\":true,\"summary\":\"Ready\",\"common\":{},\"problems\":[null]}" },
+                        "{\"ready\":true,\"fully_ready\":true,\"summary\":\"Ready\",\"common\":[]}" },
+                { VERDICT_HAS_ARRIVED,
+                        "{\"ready\":false,\"fully_ready\":false,\"summary\":\"Ready\",\"common\":{}}" },
+                { VERDICT_HAS_ARRIVED,
+                        "{\"ready\":false,\"fully_ready\":false,\"summary\":\"Not ready: x\",\"common\":{}}" },
+                { VERDICT_HAS_ARRIVED,
+                        "{\"ready\":true,\"fully_ready\":true,\"summary\":\"Ready\",\"common\":{},\"problems\":[null]}" },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {

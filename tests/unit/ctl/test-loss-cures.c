@@ -46,7 +46,7 @@ static void describe_peer(const World *w, const Machine *m) {
 
         host->if_lost = w->has_devices && has_majority(w) ? IF_LOST_POWER_OFF : IF_LOST_NEEDS_PERSON;
         if (m->condition == IN_SERVICE) {
-                add_verdict(m->name, "{'ready':true,'summary':'Ready: all','common':{}}");
+                add_verdict(m->name, "{'ready':true,'fully_ready':true,'summary':'Ready: all','common':{}}");
                 return;
         }
         (void) add_finding(is_obstacle ? PROBLEM_PEER_UNREACHABLE : PROBLEM_PEER_DOWN, m->name, "", "");

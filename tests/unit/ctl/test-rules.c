@@ -89,15 +89,14 @@ static MemberStop *fence_off(void) {
 
 /* kvm2 is up. fields: the end of its verdict. */
 static void hear_peer(const char *fields) {
-        _cleanup_free_ char *text =
-                text_format("{'ready':true,'summary':'Ready: all','common':{}%s}", fields);
+        _cleanup_free_ char *text = text_format(
+                "{'ready':true,'fully_ready':true,'summary':'Ready: all','common':{}%s}", fields);
 
         (void) connect_peer(BACKEND_CLUSTER, PEER_UP);
         fixture.verdicts[0].document = json(text);
 }
 
 #define STOPPED_THERE(fields) ",'stopped':{'" WEB2 "':{" fields "}}"
-#define WARNS_THERE           ",'problems':[{'id':'stayed-off','severity':'warn','subject':'web2'}]"
 
 static void lack(MissingKind kind) {
         static MissingFile file;
@@ -144,7 +143,6 @@ FINDS(there_is_no_bus, PROBLEM_EXECUTOR_NOT_RUNNING_NO_BUS, FAILS, "neither", st
 FINDS(the_executor_hangs, PROBLEM_EXECUTOR_NOT_ANSWERING, FAILS, "in time", stop_executor(CALL_FAILED, UNIT_ACTIVE))
 FINDS(the_executor_is_busy, PROBLEM_EXECUTOR_NOT_ANSWERING_BUSY, FAILS, "again", stop_executor(CALL_BUSY, UNIT_ACTIVE))
 FINDS(the_executor_has_no_name, PROBLEM_EXECUTOR_NOT_ANSWERING_NO_NAME, FAILS, "dbus", stop_executor(CALL_NO_NAME, UNIT_ACTIVE))
-FINDS(the_executor_is_old, PROBLEM_EXECUTOR_NOT_ANSWERING_OUTDATED, FAILS, "upgrade", stop_executor(CALL_UNKNOWN_METHOD, UNIT_ACTIVE))
 FINDS(a_unit_has_failed, PROBLEM_UNIT_FAILED, FAILS, "start fence-virt-change.socket",
         ONE(f->systemd.failed, f->systemd.n_failed, (const char *){ "fence-virt-change.socket" }))
 FINDS(a_unit_that_no_fence_needs_has_failed, PROBLEM_UNIT_FAILED_AUXILIARY, WARNS, "start fence-virt-arm.service",
@@ -308,7 +306,7 @@ FINDS_NOTHING(a_fenced_member_runs, fence_off(); web2->answer.state = MEMBER_ON)
 FINDS_NOTHING(the_starts_of_a_fenced_member_are_unknown, fence_off(); f->are_stops_read = false)
 FINDS_NOTHING(a_fenced_member_has_run_on_a_peer, fence_off(); hear_peer(STOPPED_THERE("'started':999999000000")))
 FINDS_NOTHING(a_peer_is_starting_a_fenced_member, fence_off(); hear_peer(STOPPED_THERE("'has_start':true")))
-FINDS_NOTHING(a_peer_does_not_know_of_the_start_here, fence_off()->started_usec = NOW - 1; hear_peer(STOPPED_THERE("'fenced':9,'defined':true") WARNS_THERE))
+FINDS_NOTHING(a_peer_does_not_know_of_the_start_here, fence_off()->started_usec = NOW - 1; hear_peer(STOPPED_THERE("'fenced':9,'defined':true")))
 FINDS(a_peer_has_recorded_the_fence, PROBLEM_STAYED_OFF, WARNS, "web2", fence_off()->fenced_usec = 0; hear_peer(STOPPED_THERE("'fenced':9")))
 FINDS_NOTHING(a_fenced_member_may_have_moved_to_an_older_host, fence_off(); hear_peer(""))
 FINDS_NOTHING(a_fenced_member_may_have_moved_to_a_host_in_maintenance, fence_off(); connect_peer(BACKEND_CLUSTER, PEER_MAINTENANCE))
@@ -396,6 +394,9 @@ FINDS(a_name_of_corosync_is_unusable, PROBLEM_COROSYNC_ADDRESS, WARNS, "loopback
 FINDS(the_own_address_is_gone, PROBLEM_OWN_ADDRESS_MISSING, FAILS, "10.0.0.1",
         connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); f->cluster.missing_address = "10.0.0.1")
 FINDS(no_peer_answers, PROBLEM_HOST_ISOLATED, FAILS, "none of the 2", connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE); add_host("kvm3", PEER_UNRESPONSIVE))
+FINDS(a_peer_is_incompatible, PROBLEM_PEER_UNREACHABLE, FAILS, "to 0.8.0 first",
+        connect_peer(BACKEND_AMQP, PEER_UNRESPONSIVE)->silence = SILENCE_INCOMPATIBLE; f->executor.n_findings = 0;
+        add_finding(PROBLEM_PEER_UNREACHABLE, "kvm2", "incompatible peer protocol version", "upgrade it to 0.8.0 first"))
 FINDS(a_cable_may_end_in_the_peer, PROBLEM_HOST_ISOLATED_CARRIER_OF_PAIR, FAILS, "eth1 has no carrier",
         connect_peer(BACKEND_CLUSTER, PEER_UNRESPONSIVE)->silence = SILENCE_SILENT; f->cluster.dead_interface = "eth1")
 FINDS(the_host_was_removed, PROBLEM_HOST_REMOVED, FAILS, "kvm1", f->cluster.was_removed = true)
@@ -406,9 +407,11 @@ FINDS(a_reload_has_missed_the_peers, PROBLEM_PEERS_IGNORED, FAILS, "backend clus
 FINDS(only_host_hides_the_peers, PROBLEM_PEERS_IGNORED_ONLY_HOST, FAILS, "only.conf has OnlyHost=yes",
         listen_on(UNIT_AMQP); fixture.settings.only_host = true; fixture.settings.only_host_origin = (char[]){ "only.conf" })
 FINDS(the_backend_hides_the_peers, PROBLEM_PEERS_IGNORED_BACKEND, FAILS, "Backend=libvirt", listen_on(UNIT_AMQP); fixture.settings.backend_why = NULL)
+FINDS(the_verdict_of_a_peer_is_incompatible, PROBLEM_HOST_NOT_CHECKED_INCOMPATIBLE, FAILS, "to 0.8.0 first",
+        connect_peer(BACKEND_CLUSTER, PEER_UP); fixture.verdicts[0].document = json("{'ready':true,'summary':'Ready: all','common':{}}"))
 FINDS(a_peer_has_not_reported, PROBLEM_HOST_NOT_CHECKED, FAILS, "in time", connect_peer(BACKEND_CLUSTER, PEER_UP); fixture.verdicts[0] = (SiteVerdict){ "kvm2" })
 FINDS(a_setting_differs, PROBLEM_SETTINGS_DIFFER, WARNS, "Never= differs on kvm2",
-        connect_peer(BACKEND_CLUSTER, PEER_UP); fixture.verdicts[0].document = json("{'ready':true,'summary':'Ready: all','common':{'Never=':'1'}}"))
+        connect_peer(BACKEND_CLUSTER, PEER_UP); fixture.verdicts[0].document = json("{'ready':true,'fully_ready':true,'summary':'Ready: all','common':{'Never=':'1'}}"))
 
 /* The loss of a host */
 FINDS(a_device_fails, PROBLEM_POWER_DEVICE_FAILING, WARNS, "broken", add_device(POWER_DEVICE_FAILING))
@@ -512,7 +515,7 @@ Test(rules, a_verdict_leaves_the_executors_answer_and_a_later_state_alone) {
 Test(rules, a_member_that_has_stayed_off_is_to_be_started_where_it_last_ran) {
         fixture_set_up();
         (void) fence_off();
-        hear_peer(STOPPED_THERE("'started':6,'defined':true") WARNS_THERE);
+        hear_peer(STOPPED_THERE("'started':6,'defined':true"));
         _cleanup_(health_clear) Health h = judge();
 
         cr_assert_eq(h.problems.n, 1);

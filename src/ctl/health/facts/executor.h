@@ -15,7 +15,6 @@ typedef enum CallResult {
         CALL_FAILED = 0, /* also in time */
         CALL_NO_NAME, /* the executor is not on the bus */
         CALL_BUSY,
-        CALL_UNKNOWN_METHOD,
         CALL_ANSWERED,
 } CallResult;
 
@@ -65,7 +64,7 @@ typedef enum PeerState {
 
 /* What happens if a host is lost. */
 typedef enum IfLost {
-        IF_LOST_NOT_SAID = 0, /* without peers, or by an older executor */
+        IF_LOST_NOT_SAID = 0, /* without peers */
         IF_LOST_OTHER,
         IF_LOST_NEEDS_PERSON,
         IF_LOST_READ_POWER,
@@ -78,6 +77,7 @@ typedef enum IfLost {
 typedef enum Silence {
         SILENCE_OTHER = 0,
         SILENCE_WRONG_KEY,
+        SILENCE_INCOMPATIBLE,
         SILENCE_OWN_TRANSPORT,
         SILENCE_CONNECTED,
         SILENCE_NO_EXECUTOR,
@@ -113,11 +113,7 @@ typedef struct Finding {
         const char *id; /* for PROBLEM_UNKNOWN */
 } Finding;
 
-typedef enum VerdictDelivery {
-        VERDICT_IS_MISSING = 0,
-        VERDICT_IS_UNSUPPORTED,
-        VERDICT_HAS_ARRIVED
-} VerdictDelivery;
+typedef enum VerdictDelivery { VERDICT_IS_MISSING = 0, VERDICT_HAS_ARRIVED } VerdictDelivery;
 
 typedef struct SiteVerdict {
         const char *host;
@@ -161,7 +157,6 @@ typedef struct ExecutorFacts { /* NOLINT(clang-analyzer-optin.performance.Paddin
         BackendKind backend; /* BACKEND_AUTO if it is unknown */
         const char *backend_text;
         StartGate gate;
-        bool needs_starter; /* up to release 0.4.0, it did not */
         uint64_t loaded_usec; /* when it last loaded its configuration (CLOCK_REALTIME), or 0 */
         uint64_t paused_until_usec; /* the end of the pause of the power-off (CLOCK_REALTIME), or 0 */
         const char *paused_until_text;

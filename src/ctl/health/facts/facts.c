@@ -85,7 +85,7 @@ UnitId facts_helper_socket(const HostFacts *f) {
 bool facts_need_starter(const HostFacts *f) {
         const Settings *settings = f->configuration.settings;
 
-        if (!f->executor.needs_starter || backend_kind_is_remote(f->executor.backend))
+        if (!facts_have_answer(f) || backend_kind_is_remote(f->executor.backend))
                 return false;
         if (!settings)
                 return true;

@@ -23,6 +23,9 @@ ProblemKey lost_peer_key(const HostFacts *f, const char *name) {
 
         if (host && health_host_is_up(host))
                 return PROBLEM_PEER_UNREACHABLE_BACKEND;
+        /* Its messages arrive, so the broker is not at fault. The executor's hint has the cure. */
+        if (host && host->silence == SILENCE_INCOMPATIBLE)
+                return PROBLEM_PEER_UNREACHABLE;
         if (host && host->silence == SILENCE_NO_EXECUTOR)
                 return PROBLEM_PEER_UNREACHABLE_NO_EXECUTOR;
         if (host && host->silence == SILENCE_MAINTENANCE)
@@ -32,7 +35,7 @@ ProblemKey lost_peer_key(const HostFacts *f, const char *name) {
 
 bool lost_peer_is_unexplained(const HostFacts *f, const HealthHost *host) {
         if (!health_host_is_lost(host) || host->silence == SILENCE_WRONG_KEY ||
-                host->silence == SILENCE_OWN_TRANSPORT)
+                host->silence == SILENCE_INCOMPATIBLE || host->silence == SILENCE_OWN_TRANSPORT)
                 return false;
         return executor_find_finding(&f->executor, PROBLEM_PEER_UNREACHABLE, host->name) &&
                lost_peer_key(f, host->name) == PROBLEM_PEER_UNREACHABLE;

@@ -38,7 +38,7 @@ static inline const char *health_member_state(const HealthMember *member) {
         return member_state_to_string(member->verdict.state);
 }
 
-/* Scripts, and peers up to release 0.7.0, take a first line that starts with "Ready" for the exit status 0. */
+/* Scripts take a first line that starts with "Ready" for the exit status 0. */
 #define STATUS_LIMITED "Ready, but "
 
 typedef struct Health {

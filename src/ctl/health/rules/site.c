@@ -26,8 +26,7 @@ static bool is_own_warning(const Problem *p) {
                 PROBLEM_MULTICAST_INTERFACE, PROBLEM_MULTICAST_MACVTAP, PROBLEM_MULTICAST_NO_ADDRESS,
                 PROBLEM_NEEDS_LIBVIRT, PROBLEM_POWER_DEVICE_DISABLED, PROBLEM_POWER_DEVICE_FAILING,
                 PROBLEM_POWER_OFF_PAUSED, PROBLEM_POWER_SWITCH_FAILING, PROBLEM_SOCKET_NOT_ENABLED,
-                PROBLEM_STATES_NOT_SAVED, PROBLEM_STAYED_OFF, PROBLEM_TCP_LOOPBACK, PROBLEM_TCP_MACVTAP,
-                PROBLEM_UNIT_FAILED };
+                PROBLEM_STATES_NOT_SAVED, PROBLEM_TCP_LOOPBACK, PROBLEM_TCP_MACVTAP, PROBLEM_UNIT_FAILED };
 
         for (size_t i = 0; i < ELEMENTSOF(kinds); i++)
                 if (p->kind == kinds[i])
@@ -128,9 +127,6 @@ static bool is_listed(const Health *h, json_object *entry) {
         bool is_common = kind == PROBLEM_GROUPS_DIFFER || kind == PROBLEM_NO_DOMAINS ||
                          kind == PROBLEM_SHARED_STORAGE;
 
-        /* That entry is for older releases. judge_stayed_off() has used the facts of all hosts. */
-        if (kind == PROBLEM_STAYED_OFF)
-                return true;
         for (size_t i = 0; i < h->problems.n; i++) {
                 const Problem *p = h->problems.list[i];
 
@@ -151,11 +147,16 @@ static void merge_verdict(Health *h, const SiteVerdict *v) {
                         problem_add_remote(&h->problems, v->host, json_object_array_get_idx(problems, i));
 }
 
+/* The peer protocol version does not tell every incompatible release apart, but this field does. */
+static bool is_compatible(json_object *verdict) {
+        return json_object_object_get(verdict, "fully_ready");
+}
+
 static ProblemKey key_for_unchecked(const SiteVerdict *v) {
         if (!v)
                 return PROBLEM_HOST_NOT_CHECKED_NO_REPLY;
-        if (v->delivery == VERDICT_IS_UNSUPPORTED)
-                return PROBLEM_HOST_NOT_CHECKED_OLDER;
+        if (v->document)
+                return PROBLEM_HOST_NOT_CHECKED_INCOMPATIBLE;
         return v->delivery == VERDICT_HAS_ARRIVED ? PROBLEM_HOST_NOT_CHECKED_FAILED
                                                   : PROBLEM_HOST_NOT_CHECKED;
 }
@@ -223,14 +224,6 @@ static char *summarize_failure(const SiteVerdict *all, size_t n, bool only_cause
         return NULL;
 }
 
-/* Up to release 0.7.0, only the summary tells. */
-static bool is_fully_ready(json_object *verdict) {
-        json_object *field = json_object_object_get(verdict, "fully_ready");
-
-        return field ? json_object_get_boolean(field)
-                     : !starts_with(get_string(verdict, "summary"), STATUS_LIMITED);
-}
-
 /* all: the verdicts that are known, in the order of the hosts' names. */
 static void conclude_site(Health *h, const SiteVerdict *all, size_t n) {
         char *summary = summarize_failure(all, n, true) ?: summarize_failure(all, n, false);
@@ -248,7 +241,7 @@ static void conclude_site(Health *h, const SiteVerdict *all, size_t n) {
                 summary = text_format(STATUS_LIMITED "%s", limits);
         /* A host may have found a limit that it takes for visible from outside. */
         for (size_t i = 0; !summary && i < n; i++)
-                if (!is_fully_ready(all[i].document))
+                if (!json_object_get_boolean(json_object_object_get(all[i].document, "fully_ready")))
                         summary = must(strdup(get_string(all[i].document, "summary")));
         h->fully_ready = !summary;
         free(TAKE(h->summary, summary ?: must(strdup(get_string(all[0].document, "summary")))));
@@ -272,14 +265,13 @@ static size_t collect_verdicts(Health *h, SiteVerdict *all) {
 
                 if (!health_host_is_up(host))
                         continue;
-                if (v && v->document) {
+                if (v && is_compatible(v->document)) {
                         bool is_ready =
                                 json_object_get_boolean(json_object_object_get(v->document, "ready"));
 
                         host->ready = is_ready ? HEALTH_YES : HEALTH_NO;
                         all[n++] = *v;
-                } else if (e->verdicts_call !=
-                           CALL_UNKNOWN_METHOD) /* until an upgrade restarts the executor */
+                } else
                         problem_add(&h->problems, key_for_unchecked(v), host->name);
         }
         return n;

@@ -32,8 +32,6 @@ void judge_executor(const HostFacts *f, const HealthMember *members, Problems *o
                 problem_add(out, PROBLEM_EXECUTOR_NOT_ANSWERING_NO_NAME, EXECUTOR_UNIT);
         else if (e->call == CALL_BUSY)
                 problem_add(out, PROBLEM_EXECUTOR_NOT_ANSWERING_BUSY, EXECUTOR_UNIT);
-        else if (e->call == CALL_UNKNOWN_METHOD)
-                problem_add(out, PROBLEM_EXECUTOR_NOT_ANSWERING_OUTDATED, EXECUTOR_UNIT);
         else
                 problem_add(out, PROBLEM_EXECUTOR_NOT_ANSWERING, EXECUTOR_UNIT, "error",
                         e->error ?: "no reply arrived in time");

@@ -16,7 +16,7 @@ typedef struct ReplyReader {
         size_t n_properties;
 } ReplyReader;
 
-/* "" if the executor has not sent the key, as an older one may not. */
+/* "" if the executor has not sent the key. */
 static const char *find_property(const ReplyReader *r, const char *prefix, const char *name) {
         for (size_t i = 0; i < r->n_properties; i++)
                 if (starts_with(r->properties[i].key, prefix) &&
@@ -61,6 +61,7 @@ static void read_devices(const ReplyReader *r, const char *host_prefix, HealthHo
 static HealthHost read_host(const ReplyReader *r, size_t number, const char *name, const char *state) {
         static const char *const silences[_SILENCE_MAX] = {
                 [SILENCE_WRONG_KEY] = "wrong-key",
+                [SILENCE_INCOMPATIBLE] = "incompatible",
                 [SILENCE_OWN_TRANSPORT] = "own-transport",
                 [SILENCE_CONNECTED] = "connected",
                 [SILENCE_NO_EXECUTOR] = "no-executor",
@@ -214,7 +215,6 @@ static void read_own_properties(const ReplyReader *reader, ExecutorFacts *e) {
         e->backend = backend_of(e->backend_text);
         e->gate = (StartGate) find_word(
                 start_gate_names, _START_GATE_MAX, find_property(reader, "", "gate"), START_GATE_NONE);
-        e->needs_starter = *find_property(reader, "", "starter");
         e->loaded_usec = strtoull(find_property(reader, "", "loaded"), NULL, 10);
         e->paused_until_usec = strtoull(find_property(reader, "", "paused_until"), NULL, 10);
         e->maintenance = has_answered ? read_maintenance(reader) : maintenance_load(DIR_GATE);
@@ -251,9 +251,6 @@ static void sort_members(HostFacts *f) {
 }
 
 static void read_verdicts(Gathering *g) {
-        static const char *const deliveries[] = {
-                [VERDICT_IS_UNSUPPORTED] = "unsupported", [VERDICT_HAS_ARRIVED] = "received"
-        };
         ExecutorFacts *e = &g->facts.executor;
         sd_bus_message *m = g->verdicts.message;
         const char *host, *state, *text;
@@ -261,8 +258,8 @@ static void read_verdicts(Gathering *g) {
         if (!m || sd_bus_message_enter_container(m, 'a', "(sss)") < 0)
                 return;
         while (sd_bus_message_read(m, "(sss)", &host, &state, &text) > 0) {
-                VerdictDelivery delivery = (VerdictDelivery) find_word(
-                        deliveries, ELEMENTSOF(deliveries), state, VERDICT_IS_MISSING);
+                VerdictDelivery delivery =
+                        streq(state, "received") ? VERDICT_HAS_ARRIVED : VERDICT_IS_MISSING;
 
                 APPEND(e->verdicts, e->n_verdicts,
                         (SiteVerdict){ host, delivery, gathering_keep_json(g, verdict_parse(text)) });
@@ -276,10 +273,7 @@ static CallResult result_of(const BusReply *reply) {
         if (sd_bus_error_has_names(
                     &reply->error, SD_BUS_ERROR_SERVICE_UNKNOWN, SD_BUS_ERROR_NAME_HAS_NO_OWNER))
                 return CALL_NO_NAME;
-        if (sd_bus_error_has_name(&reply->error, BUS_ERROR_BUSY))
-                return CALL_BUSY;
-        return sd_bus_error_has_name(&reply->error, SD_BUS_ERROR_UNKNOWN_METHOD) ? CALL_UNKNOWN_METHOD
-                                                                                 : CALL_FAILED;
+        return sd_bus_error_has_name(&reply->error, BUS_ERROR_BUSY) ? CALL_BUSY : CALL_FAILED;
 }
 
 int gather_executor(Gathering *g, int bus_error) {

@@ -27,20 +27,20 @@
 
 typedef enum TrialStep { STEP_START, STEP_REQUEST, STEP_POWER_REPLY } TrialStep;
 
-typedef struct Trial {
+typedef struct ServiceTrial {
         TrialResult result;
         TrialStep step;
         TrialStage stage; /* 0 if the start is all */
         bool is_started_again;
         int fd;
         uint64_t sent_usec;
-} Trial;
+} ServiceTrial;
 
 typedef struct TrialRun {
         sd_bus *bus;
-        uint64_t token; /* 0 if the executor takes no trials, as one before 0.7.0 does not */
+        uint64_t token; /* 0 if the executor has not given one, or has lost it */
         unsigned stages; /* that were reached */
-        Trial *list;
+        ServiceTrial *list;
         size_t n;
 } TrialRun;
 
@@ -77,8 +77,9 @@ static bool is_tried(const TrialRun *run, const char *service) {
         return false;
 }
 
-static Trial *add_trial(TrialRun *run, TrialRole role, const char *service, const char *socket) {
-        APPEND(run->list, run->n, (Trial){ { role, .service = service, .socket = socket }, .fd = -1 });
+static ServiceTrial *add_trial(TrialRun *run, TrialRole role, const char *service, const char *socket) {
+        APPEND(run->list, run->n,
+                (ServiceTrial){ { role, .service = service, .socket = socket }, .fd = -1 });
         return &run->list[run->n - 1];
 }
 
@@ -138,13 +139,13 @@ static void watch_domain_listeners(Gathering *g) {
         }
 }
 
-static void set_error(Trial *trial, TrialOutcome outcome, int error) {
+static void set_error(ServiceTrial *trial, TrialOutcome outcome, int error) {
         trial->result.outcome = outcome;
         (void) snprintf(trial->result.detail, sizeof(trial->result.detail), "%s", strerror(-error));
 }
 
 static void try_power(TrialRun *run) {
-        Trial *trial = add_trial(run, ROLE_POWER, POWER_SERVICE_UNIT, POWER_SOCKET_UNIT);
+        ServiceTrial *trial = add_trial(run, ROLE_POWER, POWER_SERVICE_UNIT, POWER_SOCKET_UNIT);
 
         trial->step = STEP_POWER_REPLY;
         trial->fd = unix_connect(POWER_SOCKET_PATH, SOCK_SEQPACKET | SOCK_NONBLOCK);
@@ -168,7 +169,7 @@ void gathering_begin_trials(Gathering *g) {
                         can_stay_idle(g, service))
                         continue;
 
-                Trial *trial =
+                ServiceTrial *trial =
                         add_trial(g->trials, service->role, service->name, unit_names[service->activator]);
                 trial->stage = service->stage;
                 if (!is_started(g, service->name))
@@ -179,7 +180,7 @@ void gathering_begin_trials(Gathering *g) {
                 try_power(g->trials);
 }
 
-static void poll_start(const TrialRun *run, Trial *trial) {
+static void poll_start(const TrialRun *run, ServiceTrial *trial) {
         TrialOutcome outcome = service_trial_poll(run->bus, &trial->result, &trial->is_started_again);
 
         if (outcome == TRIAL_PASSED && trial->stage != 0)
@@ -190,7 +191,7 @@ static void poll_start(const TrialRun *run, Trial *trial) {
                 trial->result.outcome = outcome;
 }
 
-static void send_request(const TrialRun *run, Trial *trial) {
+static void send_request(const TrialRun *run, ServiceTrial *trial) {
         (void) safe_close(trial->fd);
         trial->fd = trial_request_send(run->bus, trial->stage, run->token);
         trial->sent_usec = now_monotonic();
@@ -201,14 +202,14 @@ static void send_request(const TrialRun *run, Trial *trial) {
 }
 
 static bool awaits_datagram(const TrialRun *run) {
-        for (const Trial *trial = run->list; trial && trial < run->list + run->n; trial++)
+        for (const ServiceTrial *trial = run->list; trial && trial < run->list + run->n; trial++)
                 if (trial->stage == TRIAL_STAGE_MULTICAST)
                         return trial->result.outcome == TRIAL_PENDING;
         return false;
 }
 
 /* Only a datagram makes the executor ask fenced-callback. Without one, the start of that service is all. */
-static void poll_request(const TrialRun *run, Trial *trial) {
+static void poll_request(const TrialRun *run, ServiceTrial *trial) {
         bool is_callback = trial->stage == TRIAL_STAGE_CALLBACK;
         bool lacks_datagram = is_callback && !(run->stages & TRIAL_STAGE_MULTICAST) && !awaits_datagram(run);
         bool is_due = trial->sent_usec == 0 || (trial->stage == TRIAL_STAGE_MULTICAST &&
@@ -222,7 +223,7 @@ static void poll_request(const TrialRun *run, Trial *trial) {
                 send_request(run, trial);
 }
 
-static void poll_power(Trial *trial) {
+static void poll_power(ServiceTrial *trial) {
         PowerReply reply;
         int r = ipc_recv(trial->fd, IPC_POWER_REPLY, &reply, sizeof(reply), MSG_DONTWAIT, NULL);
 
@@ -247,7 +248,7 @@ static bool poll_all(TrialRun *run) {
         bool is_pending = false;
 
         read_stages(run);
-        for (Trial *trial = run->list; trial && trial < run->list + run->n; trial++) {
+        for (ServiceTrial *trial = run->list; trial && trial < run->list + run->n; trial++) {
                 if (trial->result.outcome == TRIAL_PENDING && trial->step == STEP_START)
                         poll_start(run, trial);
                 if (trial->result.outcome == TRIAL_PENDING && trial->step == STEP_REQUEST)
@@ -259,7 +260,7 @@ static bool poll_all(TrialRun *run) {
         return is_pending;
 }
 
-static TrialOutcome outcome_at_deadline(const TrialRun *run, const Trial *trial) {
+static TrialOutcome outcome_at_deadline(const TrialRun *run, const ServiceTrial *trial) {
         if (trial->step != STEP_REQUEST)
                 return trial->result.detail[0] ? TRIAL_START_FAILED : TRIAL_START_HANGS;
         if (trial->stage == TRIAL_STAGE_CALLBACK && !(run->stages & TRIAL_STAGE_MULTICAST))
@@ -292,7 +293,7 @@ static void complete_list(Gathering *g) {
                 set_error(add_trial(run, ROLE_CALLBACK, CALLBACK_SERVICE_UNIT,
                                   unit_names[UNIT_CALLBACK_SOCKET]),
                         TRIAL_NOT_CONNECTED, -ECONNREFUSED);
-        for (Trial *trial = run->list; trial && trial < run->list + run->n; trial++)
+        for (ServiceTrial *trial = run->list; trial && trial < run->list + run->n; trial++)
                 if (!is_needed(f, trial->result.role))
                         trial->result.outcome = TRIAL_PASSED;
 }
@@ -313,7 +314,7 @@ void gather_trials(Gathering *g) {
                 (void) sd_bus_message_read(reply, "t", &run->token);
         for (uint64_t began_usec = now_monotonic(); poll_all(run) && now_monotonic() < deadline_usec;)
                 sleep_usec(USEC_PER_MSEC + (now_monotonic() - began_usec) / 10);
-        for (Trial *trial = run->list; trial && trial < run->list + run->n; trial++) {
+        for (ServiceTrial *trial = run->list; trial && trial < run->list + run->n; trial++) {
                 if (trial->result.outcome == TRIAL_PENDING)
                         trial->result.outcome = outcome_at_deadline(run, trial);
                 if (is_needed(f, trial->result.role))

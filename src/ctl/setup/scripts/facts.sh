@@ -54,7 +54,6 @@ for name in "$@" $names; do
 done
 
 succeeds systemctl cat @CLUSTER_UNIT@ && echo has=fence-virt
-succeeds @SBINDIR@/fence-virtctl @PORT_TEST_VERB@ && echo has=port-test
 sed -n 's/^[[:space:]]*Host[[:space:]]*=[[:space:]"]*\([^[:space:]"]*\).*/device=\1/p' @POWER_CONF@ 2>/dev/null
 
 if succeeds command -v corosync; then
