@@ -6,7 +6,6 @@
 #include "basic/log.h"
 #include "basic/text-file.h"
 #include "basic/wait.h"
-#include "gate/saved-image.h"
 #include "ipc/host-command.h"
 #include "qemu/domain-files.h"
 #include "qemu/hook-state.h"
@@ -16,7 +15,6 @@
 
 #include <dirent.h>
 #include <fcntl.h>
-#include <glob.h>
 #include <inttypes.h>
 #include <sys/file.h>
 
@@ -28,19 +26,9 @@ enum { REPLY_SEC = 3, ATTEMPTS = 4 };
 typedef struct Scan {
         const Gate *gate;
         FILE *unrelated; /* collects the UUIDs of the active domains that cannot be fenced */
-        bool any_qemu;
         char member[DOMAIN_NAME_SIZE]; /* an active domain that can be fenced, or "" */
         char obstacle[300];
 } Scan;
-
-static bool exists(const char *pattern) {
-        glob_t found;
-        int r = glob(pattern, GLOB_NOSORT, NULL, &found);
-
-        if (r == 0)
-                globfree(&found);
-        return r != GLOB_NOMATCH;
-}
 
 static bool may_be_starting(void) {
         _cleanup_listing_ StateListing listing = state_list(DIR_STARTING);
@@ -65,16 +53,14 @@ static int collect_unrelated(const char *name, int fd, void *userdata) {
 }
 
 /* libvirt passes "-uuid UUID". A QEMU that is exiting has no arguments any more, but still its name. */
-static bool may_be_fenceable(Scan *s, int proc, pid_t pid, const char *unrelated) {
+static bool may_be_fenceable(int proc, pid_t pid, const char *unrelated) {
         char path[32], uuid[PROCESS_ARGUMENT_SIZE];
         ProcessStat stat = {};
 
         (void) snprintf(path, sizeof(path), "%d/cmdline", (int) pid);
         int r = process_get_uuid(proc, path, uuid);
-        if (r > 0) {
-                s->any_qemu = true;
+        if (r > 0)
                 return !text_has_line(unrelated, "", uuid);
-        }
         if (r == -ENODATA)
                 r = process_stat(proc, pid, &stat);
         return r < 0 ? r != -ENOENT && r != -ESRCH : process_is_qemu(&stat);
@@ -92,7 +78,6 @@ static bool is_evacuated(Scan *s) {
         if (may_be_starting())
                 return false;
         COPY_STRING(s->obstacle, "the processes cannot be listed");
-        s->any_qemu = false;
         s->member[0] = '\0';
         s->unrelated = open_memstream(&unrelated, &size);
         if (!s->unrelated)
@@ -102,7 +87,7 @@ static bool is_evacuated(Scan *s) {
                 return false;
         while ((e = readdir(proc)))
                 if (e->d_name[0] >= '1' && e->d_name[0] <= '9' &&
-                        may_be_fenceable(s, dirfd(proc), (pid_t) strtol(e->d_name, NULL, 10), unrelated)) {
+                        may_be_fenceable(dirfd(proc), (pid_t) strtol(e->d_name, NULL, 10), unrelated)) {
                         if (s->member[0])
                                 (void) snprintf(s->obstacle, sizeof(s->obstacle),
                                         "the fenceable domain %s is still running", s->member);
@@ -149,9 +134,7 @@ static const char *announce(Scan *s, bool shutdown, HostReply *reply) {
         s->gate = earlier;
         if (!evacuated)
                 return s->obstacle;
-        HostCommand leave = { HOST_LEAVE,
-                (shutdown ? LEAVE_SHUTDOWN : 0) |
-                        (s->any_qemu || exists(LIBVIRT_SAVE_DIR "/*.save") ? 0 : LEAVE_EMPTY) };
+        HostCommand leave = { HOST_LEAVE, shutdown ? LEAVE_SHUTDOWN : 0 };
         (void) snprintf(leave.name, sizeof(leave.name), "%" PRIu64, gate.digest);
         if (host_command(&leave, REPLY_SEC, reply) < 0)
                 return EXECUTOR_UNIT " does not reply";

@@ -17,12 +17,8 @@ static NodeHistory *add_node(FenceHistory *history, uint32_t node) {
 
         if (h || history->n == HISTORY_NODES_MAX)
                 return h;
-        history->list[history->n] = (NodeHistory){ .node = node, .joined_ring = UINT64_MAX };
+        history->list[history->n] = (NodeHistory){ .node = node };
         return &history->list[history->n++];
-}
-
-static bool has_shutdown_notice(const NodeHistory *h) {
-        return h->shutdown_ring > 0 && h->shutdown_ring >= h->joined_ring;
 }
 
 void history_set_members(
@@ -37,13 +33,9 @@ void history_set_members(
                         h->left_usec = now_usec;
                         h->left_cleanly = false;
                 }
-                if (is_member && !h->is_member)
-                        h->joined_ring = history->ring;
-                else if (!is_member && !quorate)
-                        h->joined_ring = UINT64_MAX;
                 if ((is_member && !h->is_member) || !quorate)
                         h->settled = false;
-                h->off = !is_member && quorate && (h->off || has_shutdown_notice(h));
+                h->off = !is_member && quorate && h->off;
                 h->is_member = is_member;
         }
         history->quorate = quorate;
@@ -74,16 +66,6 @@ bool history_record_fence(FenceHistory *history, const FenceStatus *f, uint64_t 
                  (f->last_sec > h->old_sec || (f->last_sec == h->old_sec && f->n > h->n_old)) &&
                  now_usec + DETECTION_USEC >= h->left_usec + f->ago_usec;
         h->left_cleanly = f->off && !f->pending;
-        return h->off;
-}
-
-bool history_record_shutdown(FenceHistory *history, uint32_t node, uint64_t ring) {
-        NodeHistory *h = (NodeHistory *) find_node(history, node);
-
-        if (!h || h->off)
-                return false;
-        h->shutdown_ring = ring;
-        h->off = !h->is_member && history->quorate && has_shutdown_notice(h);
         return h->off;
 }
 

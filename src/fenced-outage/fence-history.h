@@ -3,10 +3,7 @@
 
 /* Decides which cluster nodes are off. A node that has left may still run its guests; it is off only if it was fenced
  * after it was last a member. Fence events can be reported late, so one that was pending or already recorded when the
- * node rejoined does not count. A partition without quorum cannot know which nodes have rejoined.
- *
- * A node may also send a shutdown notice: it runs no guest and will start none before its next boot. It is then off as
- * soon as it has left, unless the notice predates its last join. No I/O. */
+ * node rejoined does not count. A partition without quorum cannot know which nodes have rejoined. No I/O. */
 
 #include "ipc/outage-protocol.h"
 
@@ -34,13 +31,12 @@ typedef struct NodeHistory {
         uint32_t n_old; /* with old_sec: the events that do not count */
         int64_t old_sec;
         uint64_t left_usec; /* CLOCK_BOOTTIME */
-        uint64_t joined_ring; /* the ring it joined in; UINT64_MAX: it may have rejoined unnoticed */
-        uint64_t shutdown_ring; /* the ring of its shutdown notice; 0: none */
+        uint64_t joined_ring, shutdown_ring; /* ignored, but part of the layout of the state file */
 } NodeHistory;
 
 typedef struct FenceHistory {
         bool quorate;
-        uint64_t ring; /* corosync's increasing ring number; set before history_set_members() */
+        uint64_t ring; /* corosync's increasing ring number */
         uint64_t changed_usec; /* time of the last membership change */
         size_t n;
         NodeHistory list[HISTORY_NODES_MAX];
@@ -59,9 +55,6 @@ void history_set_members(
 
 /* Returns true if this proves that the host is off. */
 bool history_record_fence(FenceHistory *history, const FenceStatus *f, uint64_t now_usec);
-
-/* Records a shutdown notice sent in that ring. Returns true if the node is now off; a member is not. */
-bool history_record_shutdown(FenceHistory *history, uint32_t node, uint64_t ring);
 
 /* Records joins. Without this, history_set_members() would miss a node that left and rejoined at once. */
 void history_record_joins(FenceHistory *history, const uint32_t *joined, size_t n);

@@ -275,10 +275,6 @@ static int on_query(int fd, void *userdata) {
         r = dispatch_corosync(w);
         if (r < 0)
                 return r;
-        if (q.shutdown_ring > 0) {
-                (void) history_record_shutdown(&w->state.history, q.shutdown_node, q.shutdown_ring);
-                state_save(&w->state);
-        }
         /* After the reply, because Pacemaker may be slow. */
         if (due) {
                 (void) sd_event_source_set_time(w->poll_timer, 0);

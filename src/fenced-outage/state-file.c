@@ -17,8 +17,7 @@ void state_save(const State *s) {
 void state_restore(State *s) {
         State old = {};
         ssize_t size = state_read_bytes(DIR_OUTAGE, FILE_NAME, &old, sizeof(old));
-        bool is_complete = (old.version == STATE_VERSION && size == sizeof(old)) ||
-                           (old.version == 2 && size == offsetof(State, sbd));
+        bool is_complete = old.version == STATE_VERSION && size == sizeof(old);
 
         if (!is_complete || old.history.ring != s->history.ring || old.ring_node != s->ring_node ||
                 old.history.n > HISTORY_NODES_MAX)

@@ -8,7 +8,7 @@
 typedef struct State {
         uint32_t ring_node, version;
         FenceHistory history;
-        SbdEvidence sbd; /* since version 3 */
+        SbdEvidence sbd;
 } State;
 
 enum { STATE_VERSION = 3 };

@@ -21,8 +21,7 @@ typedef union Object {
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         const Layout *const layouts[] = { &query_layout, &forwarded_request_layout, &event_layout,
-                record_layout(1), record_layout(PEER_VERSION_MAX), &declaration_part_layout, &check_layout,
-                &verdict_layout };
+                &record_layout, &declaration_part_layout, &check_layout, &verdict_layout };
         static PeerMessage in, out;
 
         if (size == 0 || size > sizeof(in.bytes))
@@ -33,7 +32,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         in.bad = false;
         memcpy(in.bytes, data + 1, in.n);
         HostReport report = {};
-        check(!message_get_report(&in, PEER_VERSION_STATES + (*data & 1), &report) || report.n <= NODES_MAX);
+        check(!message_get_report(&in, &report) || report.n <= NODES_MAX);
         in.at = 0;
         in.bad = false;
         int version = negotiation_accept(&in);

@@ -90,8 +90,7 @@ void check_coverage(World *w, const Host *h, const Host *peer) {
 
                 if (d->unrelated || !down_covers(w, h, peer, uuid))
                         continue;
-                /* Without a declaration, the product relies on DOMAIN_UNGATED, which is not simulated. */
-                if (!peer->powered && s->record.digest != 0)
+                if (!peer->powered)
                         check_confirmed(w, h, peer, d, uuid);
                 if (could_run(w, h, peer, d) && inventory_find(&h->inventory, uuid, &known) &&
                         policy_is_fenceable(

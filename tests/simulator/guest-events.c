@@ -25,7 +25,7 @@ static void on_confirmed(void *userdata, void *data) {
                 return;
         Host *h = &((World *) userdata)->hosts[source->host];
         set_instance_state(userdata, m->domain, source, INSTANCE_NONE);
-        h->stored[m->domain->number].has_departed = !((World *) userdata)->old_peers;
+        h->stored[m->domain->number].has_departed = true;
         peers_update(userdata, h);
 }
 
@@ -47,7 +47,7 @@ static bool may_leave(const World *w, const Domain *d, const Host *h) {
                         (peer != h && inventory_count(&h->inventory, peer->number + 1, d->uuids[0],
                                               DOMAIN_RUNNING) > 0))
                         return false;
-        return !w->administered && !w->old_peers && !d->disks && h->configured;
+        return !w->administered && !d->disks && h->configured;
 }
 
 static void migrate_outside(World *w, Domain *d, Instance *c) {
@@ -338,8 +338,7 @@ void inject_guest_event(World *w) {
 }
 
 static bool may_save(World *w, const Instance *c) {
-        return !w->old_peers && c->state == INSTANCE_RUNNING && !c->dying && !c->migration &&
-               random_percent(w->events, 70);
+        return c->state == INSTANCE_RUNNING && !c->dying && !c->migration && random_percent(w->events, 70);
 }
 
 void stop_held_domains(World *w, const Host *h) {
@@ -352,9 +351,8 @@ void stop_held_domains(World *w, const Host *h) {
 void drop_instances(World *w, const Host *h) {
         for (unsigned i = 0; i < w->n_domains; i++)
                 for (size_t j = 0; j < INSTANCES_MAX; j++)
-                        if (w->domains[i].instances[j].state > (gate_is_enforced(h) && !w->old_peers
-                                                                               ? INSTANCE_SAVED
-                                                                               : INSTANCE_NONE) &&
+                        if (w->domains[i].instances[j].state >
+                                        (gate_is_enforced(h) ? INSTANCE_SAVED : INSTANCE_NONE) &&
                                 w->domains[i].instances[j].host == h->number)
                                 set_instance_state(
                                         w, &w->domains[i], &w->domains[i].instances[j], INSTANCE_NONE);

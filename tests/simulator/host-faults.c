@@ -11,18 +11,11 @@ typedef struct HostBoot {
         uint64_t boot;
 } HostBoot;
 
-typedef struct ShutdownNotice {
-        HostBoot to;
-        uint32_t node;
-        uint64_t ring;
-} ShutdownNotice;
-
 /* A membership change, as corosync reports it to one host. */
 typedef struct Ring {
         HostBoot when;
         uint32_t members[WORLD_HOSTS_MAX];
         size_t n;
-        uint64_t number;
 } Ring;
 
 static void add(World *w, uint64_t delay, EventHandler handler, Host *h) {
@@ -73,13 +66,6 @@ void open_gate(World *w, Host *h) {
         start_its_domains(w, h);
 }
 
-static void on_libvirt(void *userdata, void *data) {
-        const HostBoot *m = data;
-
-        if (m->host->powered && m->host->boot == m->boot)
-                open_gate(userdata, m->host);
-}
-
 static void on_ring(void *userdata, void *data) {
         const Ring *r = data;
         World *w = userdata;
@@ -88,10 +74,7 @@ static void on_ring(void *userdata, void *data) {
         if (!h->powered || h->boot != r->when.boot)
                 return;
         bool quorate = has_quorum(w, h, r->n);
-        h->history.ring = r->number;
         history_set_members(&h->history, r->members, r->n, quorate, local_clock(w, h));
-        if (w->old_peers && quorate && !h->had_quorum)
-                add(w, random_between(w->events, 100 * MSEC, SEC), on_libvirt, h);
         h->had_quorum = h->had_quorum || quorate;
         for (unsigned i = 0; i < w->n_hosts; i++) {
                 HostState *s = peer_of(h, &w->hosts[i]);
@@ -110,7 +93,6 @@ static void on_ring(void *userdata, void *data) {
 
 /* Delivers a membership change to every host, in order. Pacemaker fences a host that left uncleanly. */
 void change_ring(World *w, const Host *orderly) {
-        w->ring++;
         for (unsigned i = 0; i < w->n_hosts; i++) {
                 Ring *r = xzalloc(sizeof(*r));
                 Host *h = &w->hosts[i];
@@ -118,7 +100,6 @@ void change_ring(World *w, const Host *orderly) {
 
                 r->when = (HostBoot){ .host = h, .boot = h->boot };
                 r->n = find_members(w, h, r->members);
-                r->number = w->ring;
                 bool is_member = h->powered && !h->corosync_stopped && has_quorum(w, h, r->n);
                 if (f->is_member && !is_member)
                         f->unclean = h != orderly;
@@ -270,33 +251,6 @@ void poll_pacemaker(World *w) {
         peers_update(w, h);
 }
 
-static void on_shutdown_notice(void *userdata, void *data) {
-        const ShutdownNotice *g = data;
-        Host *h = g->to.host;
-
-        if (h->powered && h->boot == g->to.boot && history_record_shutdown(&h->history, g->node, g->ring))
-                trace_add(userdata, NULL, h, "receives a clean-shutdown notice");
-}
-
-/* Sends a clean-shutdown notice to all peers. It may arrive after the host has rebooted. */
-static void shut_down(World *w, Host *h) {
-        uint32_t members[WORLD_HOSTS_MAX];
-        bool notifies = h->powered && gate_is_enforced(h) && has_quorum(w, h, find_members(w, h, members));
-
-        for (unsigned i = 0; notifies && i < w->n_hosts; i++) {
-                Host *to = &w->hosts[i];
-
-                if (to == h || !is_in_ring(h, to))
-                        continue;
-                ShutdownNotice *g = xzalloc(sizeof(*g));
-                *g = (ShutdownNotice){ { to, to->boot }, h->number + 1, w->ring };
-                events_add(w->events,
-                        random_between(w->events, 0, random_percent(w->events, 70) ? SEC : 60 * SEC),
-                        on_shutdown_notice, w, g);
-        }
-        cut_power(w, h, h);
-}
-
 static void on_maintenance(void *userdata, void *data) {
         const HostBoot *m = data;
         Host *h = m->host;
@@ -311,7 +265,7 @@ static void on_maintenance(void *userdata, void *data) {
 
 /* The guests that its gate holds are shut down, and then corosync is stopped. */
 static void maintain(World *w, Host *h) {
-        if (!h->powered || h->states.own.gate != GATE_HOOK || h->corosync_stopped || w->old_peers ||
+        if (!h->powered || h->states.own.gate != GATE_HOOK || h->corosync_stopped ||
                 h->declaration.stored_digest == 0)
                 return;
         trace_add(w, NULL, h, "enters maintenance");
@@ -367,7 +321,7 @@ void inject_host_fault(World *w) {
                 cut_power(w, h, NULL);
                 break;
         case 1:
-                shut_down(w, h);
+                cut_power(w, h, h);
                 break;
         case 2:
                 leave_cluster(w, h, "leaves the cluster, with its guests running");

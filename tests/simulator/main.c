@@ -76,9 +76,7 @@ static uint64_t simulate(World *w, uint64_t n_events) {
         }
         while (n < n_events && !w->violation && events_step(w->events))
                 n++;
-        return w->violation || w->administered || w->old_peers || w->n_hosts > SETTLED_HOSTS_MAX
-                       ? n
-                       : n + settle(w);
+        return w->violation || w->administered || w->n_hosts > SETTLED_HOSTS_MAX ? n : n + settle(w);
 }
 
 static size_t violation_trace(const World *w, bool print) {

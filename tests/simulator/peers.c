@@ -111,8 +111,6 @@ void peers_send_lists(World *w, const Host *h) {
 
 /* Like hosts_record_kill(). */
 void peers_record_kill(World *w, Host *h, const FenceRequest *request) {
-        if (w->old_peers)
-                return;
         const LockSet namesakes = inventory_lock_set(&h->inventory, request);
         for (HostState *s = h->states.peers; s < h->states.peers + h->states.n; s++)
                 for (size_t i = 0; i < namesakes.n; i++)
@@ -227,8 +225,6 @@ static void update_peer(World *w, Host *h, const Host *peer) {
                 return;
         s->configured = configured;
         s->voting_only = voting_only;
-        if (w->old_peers)
-                s->record.gate = GATE_QUORUM;
         host_states_set_fenced(&h->states, s, history_is_off(&h->history, peer->number + 1));
         withdraw_if_lifted(s, peer);
 
@@ -243,12 +239,9 @@ static void update_peer(World *w, Host *h, const Host *peer) {
 }
 
 void peers_update(World *w, Host *h) {
-        host_states_set_quorate(&h->states, h->history.quorate);
         for (const Host *peer = w->hosts; peer < w->hosts + w->n_hosts; peer++)
                 if (peer != h)
                         update_peer(w, h, peer);
-        if (w->old_peers)
-                return;
         update_declaration(w, h);
         bool report_due = store_save(w, h);
         update_declaration(w, h);
@@ -330,7 +323,7 @@ bool peers_send_report(World *w, Host *from, Host *to, bool at_once) {
         const HostState *s = peer_of(from, to);
         Report r;
 
-        if (w->old_peers || !s || !s->connected || !is_in_ring(from, to))
+        if (!s || !s->connected || !is_in_ring(from, to))
                 return true;
         if (!make_report(from, to, s, &r.report))
                 return false;

@@ -372,7 +372,7 @@ static void on_link(Site *site, Machine *m, Machine *peer, const void *data) {
         m->knows_membership = true;
         if (m->states.quorate != m->has_quorum && site->has_corosync) {
                 site_trace(site, m, m->has_quorum ? "has quorum" : "loses quorum", NULL);
-                host_states_set_quorate(&m->states, m->has_quorum);
+                m->states.quorate = m->has_quorum;
         }
         if (site->has_corosync)
                 host_states_set_membership(h, r->is_linked ? MEMBERSHIP_PRESENT : MEMBERSHIP_ABSENT);

@@ -323,7 +323,7 @@ static void on_locked(const char *why, void *userdata) {
         bool starts = !why && h->boot == r->starter_boot && definition->uuid == r->uuid &&
                       definition->since_usec <= r->asked && gate_admits(w, h, r->domain, definition) &&
                       !find_instance(r->domain, h->number) && !h->stored[r->domain->number].has_departed &&
-                      (r->wish != ACTION_REBOOT || w->old_peers || restart_is_held(r->domain, h));
+                      (r->wish != ACTION_REBOOT || restart_is_held(r->domain, h));
         if (starts) {
                 check_start(w, &(Claim){ r->domain, 1U << r->uuid, r->name, r->host, r->asked,
                                        r->domain->source_missed_usec >= r->asked });
@@ -448,7 +448,7 @@ static void work(void *userdata, void *data) {
                         return;
                 bool single = c->single;
                 set_instance_state(w, k->request.domain, c, INSTANCE_NONE);
-                if (k->request.wish == ACTION_REBOOT && !w->old_peers)
+                if (k->request.wish == ACTION_REBOOT)
                         hold_restart(w, k->request.domain, k->host, k->request.uuid);
                 report_kill(w, k, WORKER_OFF_PROVEN, POWER_OFF, !single);
                 return;

@@ -288,7 +288,7 @@ static bool exists(const World *w, Domain *d) {
 void inject_restart_event(World *w) {
         Domain *d = &w->domains[random_below(w->events, w->n_domains)];
 
-        for (Host *h = w->hosts; !w->administered && !w->old_peers && h < w->hosts + w->n_hosts; h++) {
+        for (Host *h = w->hosts; !w->administered && h < w->hosts + w->n_hosts; h++) {
                 bool runs = has_process(d, h->number);
                 Host *silent = h->powered && (runs || restart_is_held(d, h)) ? find_silent_peer(w, h) : NULL;
 
@@ -322,7 +322,7 @@ static bool runs_on_any(const World *w, Domain *d) {
 }
 
 void check_progress(World *w) {
-        if (w->old_peers || w->administered || !is_whole(w))
+        if (w->administered || !is_whole(w))
                 return;
         for (const Host *h = w->hosts; h < w->hosts + w->n_hosts; h++) {
                 if (h->joined && h->doubt_usec != 0)

@@ -44,8 +44,7 @@ World *world_new(uint64_t seed, unsigned n_hosts, unsigned n_domains, WorldKind 
                 .probes = probes_new(),
                 .fault_free = kind == WORLD_FAULT_FREE,
                 .administered = kind == WORLD_ADMINISTERED };
-        w->old_peers = !w->administered && random_percent(w->events, 25);
-        w->wait_for_all = w->old_peers || random_percent(w->events, 50);
+        w->wait_for_all = random_percent(w->events, 50);
         w->has_pacemaker = random_percent(w->events, 70);
         if (w->administered && n_hosts > 2 && random_percent(w->events, 40))
                 w->voter = &w->hosts[n_hosts - 1];
@@ -65,9 +64,9 @@ World *world_new(uint64_t seed, unsigned n_hosts, unsigned n_domains, WorldKind 
                         .intents = xzalloc(n_domains * sizeof(IntentRecord)),
                         .stored = xzalloc(n_domains * sizeof(Stored)),
                         .machine = ++w->number };
-                h->joined = h->configured = w->old_peers || w->voter || i < 2 || i + 1 < n_hosts ||
-                                            random_percent(w->events, 70);
-                h->has_gate = w->old_peers || random_percent(w->events, 90);
+                h->joined = h->configured =
+                        w->voter || i < 2 || i + 1 < n_hosts || random_percent(w->events, 70);
+                h->has_gate = random_percent(w->events, 90);
                 h->has_power_agent = random_percent(w->events, 60);
         }
         set_up_groups(w);

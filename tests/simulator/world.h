@@ -199,12 +199,10 @@ typedef struct World {
         Fence fences[WORLD_HOSTS_MAX];
         Domain *domains;
         uint64_t number; /* last ID given to a migration, request, probe or report */
-        uint64_t ring; /* corosync ring ID */
         bool fault_free; /* no faults */
         bool is_settling; /* no further faults, requests or work of administrators */
         uint64_t admitted_usec; /* when a start gate opened last */
         bool wait_for_all, has_pacemaker;
-        bool old_peers; /* each host sees the others as release 0.1.0: no reports, and libvirt waits for quorum */
         bool administered; /* see admin.c. Otherwise every guest is a member by UUID, and writes take no time */
         Host *voter; /* runs no guests and takes no requests, or NULL */
         EventTrace *trace;

@@ -87,7 +87,6 @@ static void on_surveyed(void *userdata) {
 static int reply_with_verdicts(sd_bus_message *call, const PeerVerdict *list, size_t n) {
         static const char *const states[] = { [VERDICT_AWAITED] = "timeout",
                 [VERDICT_RECEIVED] = "received",
-                [VERDICT_UNSUPPORTED] = "unsupported",
                 [VERDICT_UNREACHABLE] = "unreachable" };
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
 

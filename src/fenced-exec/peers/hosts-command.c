@@ -3,7 +3,6 @@
 /* Executes the commands of host-command.h, from fence-virtctl and fenced-gate. */
 
 #include "basic/log.h"
-#include "gate/gate.h"
 #include "ipc/host-command.h"
 #include "peers/hosts-private.h"
 #include "peers/power/control.h"
@@ -95,11 +94,11 @@ static bool has_undeclared_member(const Peer *p) {
 }
 
 static const char *why_evidence_expires(const HostStates *states, const HostState *h) {
-        if (h->record.gate < GATE_QUORUM)
+        if (h->record.gate != GATE_HOOK)
                 return "that host has declared no start gate";
         if (host_states_counts_others(states, h))
                 return "that host counts other hosts than this one";
-        if (h->record.digest != 0 && (h->awaits_report || !host_has_current_copy(h)))
+        if (h->awaits_report || !host_has_current_copy(h))
                 return "that host has not declared its start gate to this one since it last ran";
         return "this host is not connected to a majority of the hosts";
 }
@@ -201,8 +200,7 @@ static int execute_for_peer(Hosts *hosts, const HostCommand *command, FILE *f) {
         for (size_t i = 0; error == 0 && i < hosts->n; i++) {
                 const Peer *other = hosts->peers[i];
                 const Backend *b = peer_backend(other);
-                bool gets_report = !b->unresponsive && peer_version(other) >= PEER_VERSION_STATES &&
-                                   hosts_own_epoch_is_stored(hosts);
+                bool gets_report = !b->unresponsive && hosts_own_epoch_is_stored(hosts);
 
                 if (other != p && !b->off && !gets_report)
                         (void) fprintf(f,
@@ -212,26 +210,12 @@ static int execute_for_peer(Hosts *hosts, const HostCommand *command, FILE *f) {
         return error;
 }
 
-/* An older release takes SHUTDOWN to cover all domains until the next boot. */
-static void notify_older_peers(const Hosts *hosts) {
-        const ShutdownNotice notice = { hosts->states.own.node, hosts->ring };
-
-        for (size_t i = 0; i < hosts->n; i++) {
-                PeerBackend *h = hosts->peers[i]->host;
-
-                if (h->connected && h->version < PEER_VERSION_STATES &&
-                        state_write(hosts->paths->gate_dir, GATE_FINAL, "", 0) >= 0)
-                        peer_write(h, MESSAGE_SHUTDOWN, &(PeerCall){}, &shutdown_layout, &notice);
-        }
-}
-
 static int enter_maintenance(Hosts *hosts, const HostCommand *command, FILE *f) {
-        uint32_t flags = command->flags;
         size_t n_connected = 0;
 
         for (size_t i = 0; i < hosts->states.n; i++)
                 n_connected += hosts->states.peers[i].connected;
-        if (!hosts->paths->outage && !(flags & LEAVE_SHUTDOWN))
+        if (!hosts->paths->outage && !(command->flags & LEAVE_SHUTDOWN))
                 return print_reply(f, EINVAL, "the AMQP backend does not depend on corosync");
         if (hosts->states.own.gate == GATE_HOOK &&
                 strtoull(command->name, NULL, 10) != hosts->declaration.stored_digest)
@@ -240,8 +224,6 @@ static int enter_maintenance(Hosts *hosts, const HostCommand *command, FILE *f) 
         const char *why = n_connected > 0 ? hosts_gate_close(hosts) : "no other host is connected";
         if (why)
                 return print_reply(f, EINVAL, "%s", why);
-        if (flags == (LEAVE_SHUTDOWN | LEAVE_EMPTY) && hosts->ring > 0)
-                notify_older_peers(hosts);
         if (hosts->states.n > 1 && 2 * n_connected <= hosts->states.n + 1)
                 (void) fprintf(f,
                         "Only %zu of %zu hosts will be left, so the absent ones do not count as down, and stopped guests cannot be fenced. Let one of them rejoin. Or power them off, and confirm that every ten minutes; see \"Two of three hosts in maintenance\" in maintenance.md.",

@@ -28,7 +28,7 @@ static int build_declaration(const Hosts *hosts, const Policy *policy, Declarati
         return 0;
 }
 
-/* The peers may still rely on the list of release 0.2.0. */
+/* The peers may still rely on the list in GATE_FENCEABLE, which precedes declaration 1. */
 static int import_old_list(Hosts *hosts) {
         _cleanup_(declaration_done) Declaration old = {};
         _cleanup_(policy_unrefp) Policy *policy = NULL;
@@ -129,8 +129,8 @@ static bool may_send(const Peer *p) {
         const Hosts *hosts = p->hosts;
 
         return hosts->declaration.declared_text && hosts->states.own.digest != 0 && p->host->connected &&
-               peer_version(p) >= PEER_VERSION_DECLARATIONS && host_has_reported(peer_state(p)) &&
-               hosts_own_epoch_is_stored(hosts) && hosts_epoch_is_stored(hosts, peer_state(p));
+               host_has_reported(peer_state(p)) && hosts_own_epoch_is_stored(hosts) &&
+               hosts_epoch_is_stored(hosts, peer_state(p));
 }
 
 void peer_send_declaration(Peer *p) {

@@ -24,7 +24,6 @@ typedef enum GateStage {
         STAGE_PERMITTED, /* fenced-gate is to open it */
         STAGE_OPEN,
         STAGE_MAINTENANCE,
-        STAGE_FINAL, /* see GATE_FINAL */
 } GateStage;
 
 struct HostsGate {
@@ -42,8 +41,7 @@ static void set_stage(Hosts *hosts, GateStage stage) {
                 [STAGE_SETTLING] = "settling",
                 [STAGE_PERMITTED] = "permitted",
                 [STAGE_OPEN] = "open",
-                [STAGE_MAINTENANCE] = "maintenance",
-                [STAGE_FINAL] = "final" };
+                [STAGE_MAINTENANCE] = "maintenance" };
         HostsGate *gate = hosts->gate;
 
         if (gate->stage == stage)
@@ -207,9 +205,7 @@ static void advance_closed_gate(Hosts *hosts) {
         Admission admission =
                 may_open ? host_states_admission(&hosts->states, now_boottime()) : ADMISSION_NONE;
 
-        if (state_exists(hosts->paths->gate_dir, GATE_FINAL))
-                set_stage(hosts, STAGE_FINAL);
-        else if (hosts->states.own.evidence == EVIDENCE_MAINTENANCE)
+        if (hosts->states.own.evidence == EVIDENCE_MAINTENANCE)
                 set_stage(hosts, STAGE_MAINTENANCE);
         else if (admission == ADMISSION_NONE)
                 set_stage(hosts, STAGE_WAITING);
@@ -229,9 +225,7 @@ static void update_reason(Hosts *hosts) {
         for (size_t i = 0; i < hosts->n && !missing; i++)
                 if (!peer_state(hosts->peers[i])->acked && !peer_backend(hosts->peers[i])->off)
                         missing = peer_state(hosts->peers[i]);
-        if (hosts->gate->stage == STAGE_FINAL)
-                COPY_STRING(reason, "this host has announced its shutdown; reboot it");
-        else if (hosts->maintenance.stage != MAINTENANCE_NONE && hosts->cluster->nodes.n > 0)
+        if (hosts->maintenance.stage != MAINTENANCE_NONE && hosts->cluster->nodes.n > 0)
                 COPY_STRING(reason, "this host is in maintenance until it rejoins the cluster");
         else if (!hosts_own_epoch_is_stored(hosts))
                 (void) snprintf(reason, sizeof(reason),

@@ -78,9 +78,7 @@ static void add_node(Hosts *hosts, const Node *node) {
                 reassign_node_id(hosts, h);
         h->configured = true;
         memcpy(h->name, node->name, sizeof(h->name));
-        h->seen = h->seen || hosts->upgraded;
-        if (hosts->upgraded && hosts->paths->outage && h->record.gate == GATE_UNKNOWN)
-                h->record.gate = GATE_QUORUM;
+        h->seen = h->seen || hosts->has_census;
 }
 
 void hosts_apply_nodes(Hosts *hosts) {
@@ -102,7 +100,7 @@ void hosts_apply_nodes(Hosts *hosts) {
         }
         for (size_t i = 0; i < nodes->n; i++)
                 add_node(hosts, &nodes->list[i]);
-        hosts->upgraded = false;
+        hosts->has_census = false;
         hosts->outage.query.local_node = s->own.node;
         outage_client_refresh(&hosts->outage);
         hosts_rebuild(hosts);
@@ -131,7 +129,6 @@ static void hosts_identify(Peer *p, const HostId *id) {
 
 static void lose_peer(Peer *p) {
         host_states_disconnect(peer_state(p));
-        p->has_replied = false;
         peer_power_disconnect(p);
         inventory_sync_cancel(&p->inventory);
         peer_backend_disconnect(p->host);
@@ -253,6 +250,8 @@ static void on_rejected(uint32_t node, int error, void *userdata) {
 
         if (p && wrong_key && p->greeting == GREETING_AWAITED)
                 reject_greeting(p);
+        else if (p && p->greeting == GREETING_AWAITED)
+                p->greeting = GREETING_INCOMPATIBLE;
         if (p && !p->host->connected) {
                 peer_backend_set_error(p->host, wrong_key ? "its messages fail authentication"
                                                           : "incompatible peer protocol version");
@@ -264,9 +263,10 @@ static void on_rejected(uint32_t node, int error, void *userdata) {
                         "Message from %s (node %u) failed authentication, ignoring. All hosts must have the same %s.",
                         name, node, hosts->cluster->kind->common);
         if (!wrong_key && !TAKE(logged->wrong_version, true))
-                log_warning("Message from %s (node %u) has an incompatible peer protocol version, ignoring. "
-                            "This host supports versions %d to %d. Upgrade fence-virt on the older host.",
-                        name, node, PEER_VERSION_MIN, PEER_VERSION_MAX);
+                log_warning(
+                        "Message from %s (node %u) has an incompatible peer protocol version, ignoring. " INCOMPATIBLE_PEER_REMEDY
+                        ".",
+                        name, node);
 }
 
 static void on_hello(Peer *p, const MessageHeader *head, PeerMessage *m) {
@@ -279,7 +279,7 @@ static void on_hello(Peer *p, const MessageHeader *head, PeerMessage *m) {
                 on_rejected(h->record.node, version, p->hosts);
                 return;
         }
-        if (!peer_backend_receive_hello(p->host, head, version))
+        if (!peer_backend_receive_hello(p->host, head))
                 return;
         if (version > p->logged.version) {
                 log_info("Using peer protocol version %d with %s.", version, h->name);
@@ -289,10 +289,6 @@ static void on_hello(Peer *p, const MessageHeader *head, PeerMessage *m) {
         p->left_usec = 0;
         host_states_connect(h);
         peer_power_connect(p);
-        p->has_replied = false;
-        p->inventory.polls = version < PEER_VERSION_STATES;
-        if (version < PEER_VERSION_STATES)
-                h->record.gate = p->hosts->paths->outage ? GATE_QUORUM : GATE_NONE;
         inventory_sync_cancel(&p->inventory);
         inventory_sync_request(&p->inventory, 0);
         outage_client_refresh(&p->hosts->outage);
@@ -306,7 +302,7 @@ static bool on_report(Peer *p, PeerMessage *m) {
         Hosts *hosts = p->hosts;
         HostReport report = {};
 
-        if (!message_get_report(m, peer_version(p), &report) || report.own.node != peer_node(p))
+        if (!message_get_report(m, &report) || report.own.node != peer_node(p))
                 return false;
         bool was_synced = peer_state(p)->synced;
         host_states_receive(&hosts->states, peer_state(p), &report, now_boottime());
@@ -329,7 +325,7 @@ static bool on_report(Peer *p, PeerMessage *m) {
 static void on_domain(Peer *p, const MessageHeader *head, PeerMessage *m) {
         WorkerRecord record = {};
 
-        if (message_get(m, record_layout(peer_version(p)), &record) && wire_is_uuid(record.uuid))
+        if (message_get(m, &record_layout, &record) && wire_is_uuid(record.uuid))
                 inventory_event(&p->hosts->dispatcher->inventory, peer_node(p), &record);
         p->generation = head->number;
         inventory_sync_request(&p->inventory, INVENTORY_DELAY_USEC);
@@ -350,19 +346,16 @@ static void release_start_lock(const Inventory *inventory, const LockRelease *re
 static void on_call(Peer *p, const MessageHeader *head, PeerMessage *m) {
         LockRelease release;
 
-        if (head->kind == MESSAGE_READY && peer_version(p) >= PEER_VERSION_STATES && !on_report(p, m))
+        if (head->kind == MESSAGE_READY && !on_report(p, m))
                 return;
         if (head->kind == MESSAGE_CANCEL && message_get_release(m, &release))
                 release_start_lock(&p->hosts->dispatcher->inventory, &release);
         else if (!peer_backend_receive(p->host, head, m))
                 inbound_requests_receive(&p->hosts->inbound, p->host, head, m);
-        else if (!TAKE(p->has_replied, true))
-                hosts_changed(p->hosts);
 }
 
 static void on_message(uint32_t node, const MessageHeader *head, PeerMessage *m, void *userdata) {
         Peer *p = hosts_find(userdata, node);
-        ShutdownNotice notice;
 
         if (!p || (head->kind != MESSAGE_HELLO && !peer_backend_accept_message(p->host, head)))
                 return;
@@ -375,10 +368,6 @@ static void on_message(uint32_t node, const MessageHeader *head, PeerMessage *m,
                 break;
         case MESSAGE_PONG:
                 peer_receive_pong(p, head, m);
-                break;
-        case MESSAGE_SHUTDOWN:
-                if (message_get(m, &shutdown_layout, &notice) && notice.node == node)
-                        outage_client_report_shutdown(&p->hosts->outage, node, notice.ring);
                 break;
         case MESSAGE_STATE:
                 (void) on_report(p, m);
@@ -445,10 +434,7 @@ void hosts_on_outage(const OutageReply *reply, void *userdata) {
         memcpy(hosts->own_rejection, own.rejection, sizeof(hosts->own_rejection));
         hosts->own_pacemaker_method = own.method;
         hosts->ring = reply ? reply->ring : 0;
-        if (reply)
-                host_states_set_quorate(&hosts->states, reply->quorate);
-        else
-                hosts->states.quorate = false;
+        hosts->states.quorate = reply && reply->quorate;
         for (size_t i = 0; reply && i < reply->n; i++)
                 if (reply->nodes[i].kind == OUTAGE_MEMBER)
                         add_member(hosts, reply->nodes[i].node);

@@ -25,9 +25,6 @@ void hosts_load_maintenance(Hosts *hosts) {
         /* After a boot. The peers count this host as in maintenance until its corosync starts. */
         if (hosts->paths->outage)
                 hosts->maintenance = maintenance_load(hosts->paths->state_dir);
-        /* Release 0.7.0 kept no record, and a host is often upgraded during its maintenance. If corosync runs, this ends at once. */
-        if (hosts_had_ring(hosts) && hosts->states.own.gate == GATE_HOOK && !state_exists(dir, GATE_OPEN))
-                hosts->maintenance.stage = MAINTENANCE_ACKNOWLEDGED;
         store(hosts);
 }
 

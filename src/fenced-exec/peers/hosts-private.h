@@ -30,7 +30,15 @@ typedef struct IncomingDeclaration {
 } IncomingDeclaration;
 
 /* What has become of the HELLO that a peer owes once the transport has reported it. */
-typedef enum Greeting { GREETING_NONE_DUE = 0, GREETING_AWAITED, GREETING_WRONG_KEY } Greeting;
+typedef enum Greeting {
+        GREETING_NONE_DUE = 0,
+        GREETING_AWAITED,
+        GREETING_WRONG_KEY,
+        GREETING_INCOMPATIBLE
+} Greeting;
+
+#define INCOMPATIBLE_PEER_REMEDY \
+        "If its fence-virt is older than 0.8.0, upgrade it to 0.8.0 first, or upgrade it with its services stopped. Otherwise upgrade this host"
 
 /* The state of a peer as the history has it. These values are stored until the next boot. */
 typedef enum RecordedState {
@@ -62,7 +70,6 @@ struct Peer {
         IncomingDeclaration incoming;
         bool wants_declaration; /* ours */
         Greeting greeting;
-        bool has_replied; /* since its HELLO, which is therefore not a replay */
         bool is_another_host; /* although this host has taken its node ID */
         bool fencing_pending;
         char rejection[REJECTION_SIZE]; /* see OutageNode */
@@ -125,7 +132,7 @@ struct Hosts {
 
         sd_event_source *update, *tick, *watches[4];
         bool is_configured;
-        bool upgraded; /* from release 0.1.0, in this boot */
+        bool has_census; /* the inventory was just imported from OLD_INVENTORY_NAME, which names no hosts */
         bool report_due; /* see hosts_report_soon() */
         uint64_t heartbeat_usec;
 
@@ -142,10 +149,6 @@ static inline Backend *peer_backend(const Peer *p) {
 
 static inline uint32_t peer_node(const Peer *p) {
         return p->host->backend.node;
-}
-
-static inline int peer_version(const Peer *p) {
-        return p->host->version;
 }
 
 static inline HostState *peer_state(const Peer *p) {
@@ -206,8 +209,6 @@ void hosts_save(Hosts *hosts);
 /* Notes that the states reflect the members of the current ring. That survives a restart of the executor. */
 void hosts_save_ring(Hosts *hosts);
 bool hosts_ring_is_saved(const Hosts *hosts);
-/* Whether an executor has seen corosync since the boot. */
-bool hosts_had_ring(const Hosts *hosts);
 void hosts_save_inventory(Hosts *hosts);
 /* Schedules the write of the peers' declarations and tested devices, of the owners of their UUIDs, and of this host's maintenance. */
 void hosts_save_copies(Hosts *hosts);

@@ -237,10 +237,6 @@ bool hosts_ring_is_saved(const Hosts *hosts) {
         return hosts->ring != 0 && hosts->ring == hosts->store->saved_ring;
 }
 
-bool hosts_had_ring(const Hosts *hosts) {
-        return hosts->store->saved_ring != 0;
-}
-
 void hosts_save_ring(Hosts *hosts) {
         if (hosts->ring == 0 || hosts_ring_is_saved(hosts))
                 return;
@@ -558,11 +554,11 @@ static void load_inventory(Hosts *hosts) {
                         ": %m. Every host must answer or be down until it has been listed again.",
                         STATE_DIR);
         inventory->backends = &hosts->dispatcher->backends;
-        hosts->upgraded = inventory_load(inventory, hosts->paths->run_dir, OLD_INVENTORY_NAME) != -ENOENT;
-        if (hosts->upgraded) {
+        hosts->has_census = inventory_load(inventory, hosts->paths->run_dir, OLD_INVENTORY_NAME) != -ENOENT;
+        if (hosts->has_census) {
                 inventory->n_complete = 0;
                 hosts_save_inventory(hosts);
-                /* The peers of that release have seen this host, and its guests could start until now. */
+                /* A host with a census has had no start gate, so its guests could start until now. */
                 (void) state_write(hosts->paths->gate_dir, GATE_OPEN, "", 0);
                 (void) state_remove(hosts->paths->run_dir, OLD_INVENTORY_NAME);
         }

@@ -55,7 +55,7 @@ static bool make_report(HostReport *ret, void *userdata) {
 void hosts_send_report(Peer *p, bool wants_reply) {
         HostReport report;
 
-        if (!p->host->connected || peer_version(p) < PEER_VERSION_STATES || !make_report(&report, p))
+        if (!p->host->connected || !make_report(&report, p))
                 return;
         report.wants_reply = wants_reply;
         peer_write_report(p->host, MESSAGE_STATE, &(PeerCall){}, &report);
@@ -71,16 +71,13 @@ static void on_needed(void *userdata) {
         outage_client_poll(&((Peer *) userdata)->hosts->outage);
 }
 
-/* A connected peer can have an image or a held start only of a domain that it has listed. An older release would keep the record until its next boot, and
- * then apply it to a newer image. */
+/* A connected peer can have an image or a held start only of a domain that it has listed. */
 static bool needs_record(const Peer *p, const char *uuid) {
         const Inventory *inventory = &p->hosts->dispatcher->inventory;
         uint32_t node = peer_node(p);
 
         if (!p->host->connected)
                 return true;
-        if (peer_version(p) < PEER_VERSION_DECLARATIONS)
-                return !peer_state(p)->synced;
         return !peer_state(p)->synced || p->inventory.stale || p->inventory.query ||
                peer_backend(p)->unresponsive || inventory_count(inventory, node, uuid, 0) > 0;
 }
@@ -297,6 +294,9 @@ static void set_remedy(Peer *p, const HostState *h) {
                 set_silence(p, "wrong-key",
                         "Its messages fail authentication. Give all hosts the same %s, and run on each: systemctl reload fence-virt-exec",
                         hosts->cluster->kind->common);
+        else if (p->greeting == GREETING_INCOMPATIBLE)
+                set_silence(p, "incompatible",
+                        "Its peer protocol version is incompatible. " INCOMPATIBLE_PEER_REMEDY);
         else if (hosts->paths->outage && hosts->link && !peer_link_is_up(hosts->link))
                 set_silence(p, "own-transport",
                         "This host is not in the cluster itself; run here: fence-virtctl doctor");
@@ -333,17 +333,10 @@ static void set_warning(Peer *p, const HostState *h) {
                 (void) snprintf(text, sizeof(text),
                         "%s is in VotingOnly=, but still counts because it has run fence-virt; run there: systemctl disable --now %s, then here: fence-virtctl host %u forget",
                         h->name, basename(p->hosts->paths->enabled), h->record.node);
-        else if (h->record.gate == GATE_QUORUM || (h->connected && peer_version(p) < PEER_VERSION_STATES))
-                (void) snprintf(text, sizeof(text),
-                        "%s runs an older release, which declares no start gate; upgrade it", h->name);
         else if (h->record.gate == GATE_NONE)
                 (void) snprintf(text, sizeof(text),
                         "%s has no start gate, so only a manual confirmation can mark it down; enable %s there, and run fence-virtctl doctor",
                         h->name, basename(p->hosts->paths->enabled));
-        else if (h->record.gate == GATE_HOOK && h->record.digest == 0)
-                (void) snprintf(text, sizeof(text),
-                        "%s runs an older release, which does not declare the domains that its start gate holds; upgrade it",
-                        h->name);
         else if (host_states_counts_others(&p->hosts->states, h))
                 (void) snprintf(text, sizeof(text),
                         "%s counts other hosts than this one, so only a manual confirmation can mark it down; compare %s, VotingOnly= and \"fence-virtctl host\" on both",
@@ -366,13 +359,13 @@ static void update_peer(Peer *p) {
                 peer_declaration_stop_covered(&p->declaration, h, dispatcher->rules.policy,
                         &dispatcher->inventory, now_boottime());
         set_warning(p, h);
-        bool fence_will_count = p->fencing_pending && !p->rejection[0] && h->record.gate >= GATE_QUORUM;
+        bool fence_will_count = p->fencing_pending && !p->rejection[0] && h->record.gate == GATE_HOOK;
         peer_backend_set_state(p->host, down, fence_will_count);
         peer_record_state(p);
 }
 
-/* The entries of release 0.1.0 name no host, so they depend on all peers. */
-static void retire_old_inventory(const Hosts *hosts) {
+/* The entries from a census name no host, so they depend on all peers. */
+static void retire_census(const Hosts *hosts) {
         Inventory *inventory = &hosts->dispatcher->inventory;
         DomainFlags flags = DOMAIN_PRESENT | DOMAIN_RUNNING;
 
@@ -386,10 +379,6 @@ void hosts_update(Hosts *hosts) {
         uint64_t now = event_now(hosts->dispatcher->event);
         bool waiting = false;
 
-        /* An older release withdraws "down" when it sees this host, so any reply is an acknowledgement. */
-        for (size_t i = 0; i < hosts->n; i++)
-                if (hosts->peers[i]->has_replied && peer_version(hosts->peers[i]) < PEER_VERSION_STATES)
-                        peer_state(hosts->peers[i])->synced = peer_state(hosts->peers[i])->acked = true;
         for (size_t i = 0; i < hosts->n; i++)
                 set_remedy(hosts->peers[i], peer_state(hosts->peers[i]));
         hosts_power_update(hosts);
@@ -397,7 +386,7 @@ void hosts_update(Hosts *hosts) {
         hosts->dispatcher->is_detached = hosts->transport_up_usec == 0;
         for (size_t i = 0; i < hosts->n; i++)
                 update_peer(hosts->peers[i]);
-        retire_old_inventory(hosts);
+        retire_census(hosts);
         hosts_update_declaration(hosts);
         hosts_gate_update(hosts);
         if (now >= hosts->heartbeat_usec) {

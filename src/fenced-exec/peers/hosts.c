@@ -297,9 +297,8 @@ void hosts_domain_changed(Hosts *hosts, const WorkerRecord *record) {
                         known && known->flags & DOMAIN_PRESENT ? known->labels : unread });
         inventory_event(&hosts->dispatcher->inventory, INVENTORY_LOCAL, record);
         for (size_t i = 0; i < hosts->n; i++)
-                if (peer_version(hosts->peers[i]) >= PEER_VERSION_STATES)
-                        peer_write(hosts->peers[i]->host, MESSAGE_DOMAIN, &(PeerCall){ hosts->generation },
-                                record_layout(peer_version(hosts->peers[i])), &event);
+                peer_write(hosts->peers[i]->host, MESSAGE_DOMAIN, &(PeerCall){ hosts->generation },
+                        &record_layout, &event);
 }
 
 const char *hosts_warning(const Hosts *hosts) {

@@ -133,6 +133,6 @@ typedef struct KeyDifference {
         const char *kind;
 } KeyDifference;
 
-/* The keys that the policy uses, and that this peer would refuse according to its reply to the last survey. An older release says
- * nothing about its keys, and so has no differences. Returns their number. */
+/* The keys that the policy uses, and that this peer would refuse according to its reply to the last survey. Returns
+ * their number. */
 size_t hosts_compare_keys(const Hosts *hosts, uint32_t node, KeyDifference ret[static KEY_DIGESTS_MAX]);

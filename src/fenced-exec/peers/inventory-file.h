@@ -8,6 +8,6 @@
 
 int inventory_save(const Inventory *inventory, StateDir dir, const char *name);
 
-/* Also reads the file of release 0.1.0. -EBADMSG: the file is damaged; the entries before the damage are loaded, and no list counts as
+/* Also reads a census, which has no header. -EBADMSG: the file is damaged; the entries before the damage are loaded, and no list counts as
  * complete. */
 int inventory_load(Inventory *inventory, StateDir dir, const char *name);

@@ -2,7 +2,8 @@
 
 #include "peers/inventory-sync.h"
 
-#define POLL_USEC (15 * USEC_PER_SEC)
+/* The timeout of a list, and the longest pause before it is repeated. */
+#define LIST_USEC (15 * USEC_PER_SEC)
 
 void inventory_sync_request(InventorySync *s, uint64_t delay_usec) {
         if (!TAKE(s->stale, true) && !s->query)
@@ -18,11 +19,11 @@ void inventory_sync_cancel(InventorySync *s) {
 static void finish_listing(InventorySync *s, bool listed) {
         uint64_t now = event_now(s->dispatcher->event);
 
-        s->retry_usec = listed ? 0 : s->retry_usec + (s->retry_usec < POLL_USEC ? USEC_PER_SEC : 0);
+        s->retry_usec = listed ? 0 : s->retry_usec + (s->retry_usec < LIST_USEC ? USEC_PER_SEC : 0);
         if (s->stale)
                 event_arm(s->timer, now + INVENTORY_DELAY_USEC);
-        else if (!listed || s->polls)
-                event_arm(s->timer, now + (listed ? POLL_USEC : s->retry_usec));
+        else if (!listed)
+                event_arm(s->timer, now + s->retry_usec);
         (void) sd_event_source_set_enabled(s->notify, SD_EVENT_ONESHOT);
 }
 
@@ -45,7 +46,7 @@ static int on_timer(sd_event_source *source, uint64_t usec, void *userdata) {
         const Backends peer = { .list = { s->peer }, .n = 1 };
         const TaskRequest list = { .kind = WORKER_JOB_LIST,
                 .labels = policy_uses_labels(dispatcher->rules.policy),
-                .deadline_usec = event_now(dispatcher->event) + POLL_USEC };
+                .deadline_usec = event_now(dispatcher->event) + LIST_USEC };
 
         s->stale = false;
         s->serial = dispatcher->inventory.serial;

@@ -9,7 +9,6 @@ typedef struct InventorySync {
         Dispatcher *dispatcher;
         Backend *peer; /* NULL for this host */
         sd_event_source *notify; /* borrowed; enabled after each attempt */
-        bool polls; /* the peer sends no events */
 
         sd_event_source *timer;
         Query *query;

@@ -15,7 +15,7 @@ static void send_query(OutageClient *c) {
         c->sent_serial = ++c->query.serial;
         c->waiting = ipc_send(sd_event_source_get_io_fd(c->io), IPC_FRAMED, IPC_OUTAGE_QUERY, &c->query,
                              sizeof(c->query), MSG_DONTWAIT) >= 0;
-        c->query.urgent = c->query.shutdown_ring = 0;
+        c->query.urgent = 0;
 }
 
 void outage_client_refresh(OutageClient *c) {
@@ -25,13 +25,6 @@ void outage_client_refresh(OutageClient *c) {
 
 void outage_client_poll(OutageClient *c) {
         c->query.urgent = 1;
-        send_query(c);
-}
-
-void outage_client_report_shutdown(OutageClient *c, uint32_t node, uint64_t ring) {
-        c->query.shutdown_node = node;
-        c->query.shutdown_ring = ring;
-        c->waiting = false;
         send_query(c);
 }
 

@@ -25,4 +25,3 @@ void outage_client_done(OutageClient *c);
 void outage_client_refresh(OutageClient *c);
 /* Makes fenced-outage poll Pacemaker now, unless a query is in transit. */
 void outage_client_poll(OutageClient *c);
-void outage_client_report_shutdown(OutageClient *c, uint32_t node, uint64_t ring);

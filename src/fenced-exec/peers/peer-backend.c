@@ -52,7 +52,7 @@ void peer_backend_configure(PeerBackend *peer, const char *name, uint64_t connec
                 connect_timeout_usec < PING_TIMEOUT_USEC ? connect_timeout_usec : PING_TIMEOUT_USEC;
 }
 
-/* Messages, in the protocol version that the peer has negotiated */
+/* Messages */
 
 static bool begin_message(
         const PeerBackend *peer, MessageType kind, const PeerCall *call, PeerMessage *ret) {
@@ -82,7 +82,7 @@ void peer_write_report(PeerBackend *peer, MessageType kind, const PeerCall *call
 
         if (!begin_message(peer, kind, call, &m))
                 return;
-        message_put_report(&m, peer->version, report);
+        message_put_report(&m, report);
         peer_link_send(peer->link, peer->backend.node, &m);
 }
 
@@ -109,12 +109,9 @@ void peer_write_release(PeerBackend *peer, const char *uuid) {
 bool peer_write_ready(PeerBackend *peer, const PeerCall *call) {
         HostReport report;
 
-        if (!peer->owner || peer->version < PEER_VERSION_STATES)
-                peer_write(peer, MESSAGE_READY, call, NULL, NULL);
-        else if (peer->owner->make_report(&report, peer->userdata))
-                peer_write_report(peer, MESSAGE_READY, call, &report);
-        else
+        if (!peer->owner || !peer->owner->make_report(&report, peer->userdata))
                 return false;
+        peer_write_report(peer, MESSAGE_READY, call, &report);
         return true;
 }
 
@@ -139,7 +136,7 @@ void peer_write_list(PeerBackend *peer, const PeerCall *call, const WorkerRecord
 
         for (size_t i = 0; i < n && begin_message(peer, MESSAGE_RECORDS, call, &m);) {
                 for (size_t end = i + RECORDS_PER_MESSAGE; i < n && i < end; i++)
-                        message_put(&m, record_layout(peer->version), &records[i]);
+                        message_put(&m, &record_layout, &records[i]);
                 peer_link_send(peer->link, peer->backend.node, &m);
         }
 }
@@ -405,7 +402,7 @@ static bool add_record(PeerTask *t, PeerMessage *m) {
                 return false;
         t->records = records;
         records[t->n_records] = (WorkerRecord){};
-        return message_get(m, record_layout(peer_of(t)->version), &records[t->n_records]) &&
+        return message_get(m, &record_layout, &records[t->n_records]) &&
                ++t->n_records <= WORKER_RECORDS_MAX;
 }
 
@@ -485,7 +482,7 @@ bool peer_backend_receive(PeerBackend *peer, const MessageHeader *head, PeerMess
 
 /* Connection state */
 
-bool peer_backend_receive_hello(PeerBackend *peer, const MessageHeader *head, int version) {
+bool peer_backend_receive_hello(PeerBackend *peer, const MessageHeader *head) {
         PeerTask *t;
 
         if (head->boot == peer->boot && head->clock_usec <= peer->last_usec)
@@ -493,7 +490,6 @@ bool peer_backend_receive_hello(PeerBackend *peer, const MessageHeader *head, in
         peer_backend_disconnect(peer); /* if it was connected, its executor has restarted */
         peer->connected = true;
         peer->id = head->from;
-        peer->version = version;
         peer->offset_usec = (int64_t) (head->clock_usec - now_boottime());
         peer->boot = head->boot;
         peer->incarnation = head->incarnation;

@@ -53,7 +53,6 @@ struct PeerBackend {
         bool connected; /* HELLO was received, and the following fields are valid */
         HostId id;
         uint64_t boot, incarnation, last_usec; /* from the header of its last message */
-        int version; /* of the peer protocol; 0 before the first HELLO */
         int64_t offset_usec; /* its clock minus ours, at least */
         Clocks clocks;
         Digests groups, keys; /* from its reply to the last survey */
@@ -71,7 +70,7 @@ void peer_backend_configure(PeerBackend *peer, const char *name, uint64_t connec
 void peer_backend_set_local(PeerBackend *peer, bool is_this);
 
 /* Handles the peer's HELLO and sends the pending queries. Returns false for an outdated or replayed message. */
-bool peer_backend_receive_hello(PeerBackend *peer, const MessageHeader *head, int version);
+bool peer_backend_receive_hello(PeerBackend *peer, const MessageHeader *head);
 /* The peer's executor has become unreachable. Queries wait for a while, since it may return. */
 void peer_backend_disconnect(PeerBackend *peer);
 /* Sets why the peer is unreachable; "" if unknown. */

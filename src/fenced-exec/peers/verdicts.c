@@ -182,8 +182,6 @@ int verdict_round_new(
                 COPY_STRING(verdict->name, peer_state(p)->name);
                 if (peer_backend(p)->unresponsive)
                         verdict->state = VERDICT_UNREACHABLE;
-                else if (peer_version(p) < PEER_VERSION_VERDICTS)
-                        verdict->state = VERDICT_UNSUPPORTED;
                 else
                         peer_write(
                                 p->host, MESSAGE_CHECK, &(PeerCall){ round->number }, &check_layout, &check);

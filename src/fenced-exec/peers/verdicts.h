@@ -9,7 +9,6 @@
 typedef enum VerdictState {
         VERDICT_AWAITED = 0,
         VERDICT_RECEIVED,
-        VERDICT_UNSUPPORTED, /* the peer runs an older release */
         VERDICT_UNREACHABLE, /* it is not up */
 } VerdictState;
 

@@ -10,7 +10,6 @@
  * domains. */
 #define GATE_OPEN   "open"
 #define GATE_REASON "reason" /* why it is closed, and the remedy */
-#define GATE_FINAL  "final" /* it stays closed until the next boot */
 /* fenced-gate renames this to GATE_OPEN. Lines: those of GATE_FENCED; release 0.2.0 also wrote "running UUID" for domains on other
  * hosts. */
 #define GATE_PERMIT "permit"

@@ -30,7 +30,6 @@ typedef enum HostVerb {
 
 typedef enum LeaveFlags {
         LEAVE_SHUTDOWN = 1 << 0,
-        LEAVE_EMPTY = 1 << 1, /* no domain at all is running or saved */
 } LeaveFlags;
 
 typedef enum CheckPowerFlags {
@@ -64,7 +63,7 @@ typedef struct HostCommand {
                 /* HOST_OFF, HOST_UNKNOWN, HOST_FORGET, HOST_PAUSE and HOST_EXPECT_LEAVE */
                 struct {
                         char operand[192];
-                        char user[64]; /* who has given the command; "" before release 0.7.0 */
+                        char user[64]; /* who has given the command */
                 };
         };
 } HostCommand;

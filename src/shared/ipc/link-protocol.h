@@ -17,8 +17,8 @@ typedef enum LinkKind {
         LINK_JOINED, /* the executor of this node can be reached */
         LINK_LEFT, /* `node` 0: no peer is reachable; a reason string may follow */
         LINK_MESSAGE, /* to or from this node */
-        LINK_BROKER_IS_LOCAL, /* after the connection to a broker that runs on this host. Older executors ignore it */
-        LINK_LEAVING, /* precedes LINK_LEFT if the node has said that it leaves. Older executors ignore it */
+        LINK_BROKER_IS_LOCAL, /* after the connection to a broker that runs on this host */
+        LINK_LEAVING, /* precedes LINK_LEFT if the node has said that it leaves */
         _LINK_MAX,
 } LinkKind;
 

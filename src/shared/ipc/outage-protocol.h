@@ -11,10 +11,8 @@ enum { OUTAGE_NODES_MAX = 64, POWER_AGENTS_SIZE = 1024, REJECTION_SIZE = 199 };
 
 typedef struct OutageQuery {
         uint64_t serial;
-        uint64_t shutdown_ring; /* not 0: shutdown_node has sent SHUTDOWN in this corosync ring */
-        uint32_t shutdown_node;
         uint32_t local_node;
-        uint64_t urgent; /* 1: a request or the start gate is waiting, so poll Pacemaker now */
+        uint32_t urgent; /* 1: a request or the start gate is waiting, so poll Pacemaker now */
         char power_agents[POWER_AGENTS_SIZE]; /* [Cluster] PowerAgents=, one on each line */
 } OutageQuery;
 
@@ -44,5 +42,5 @@ typedef struct OutageReply {
         OutageNode nodes[OUTAGE_NODES_MAX];
 } OutageReply;
 
-static_assert(sizeof(OutageQuery) == 1056, "see IPC_VERSION");
+static_assert(sizeof(OutageQuery) == 1040, "see IPC_VERSION");
 static_assert(sizeof(OutageReply) == 13336, "see IPC_VERSION");

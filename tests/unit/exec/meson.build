@@ -8,7 +8,7 @@ policy_table = custom_target('policy-table.h', output: 'policy-table.h',
 exec_tests = {
         'peers/clocks': [exec_core_dep],
         'peers/message': [exec_core_dep],
-        'peers/version-4': [exec_core_dep],
+        'peers/wire-layout': [exec_core_dep],
         'guests/reply': [exec_core_dep, vectors_dep],
         'identity/keyring': [exec_core_dep, vectors_dep],
         'identity/replay': [exec_core_dep],

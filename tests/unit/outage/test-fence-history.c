@@ -132,84 +132,15 @@ Test(fence_history, startup_fencing_by_this_node_counts_at_the_first_poll) {
         }
 }
 
-/* Node 3 was a member in this ring, and has left in the next one. */
-static FenceHistory after_leaving(uint64_t ring) {
-        FenceHistory o = { .ring = ring };
-
-        history_set_members(&o, all, 3, true, 100 * SEC);
-        o.ring++;
-        history_set_members(&o, all, 2, true, 200 * SEC);
-        return o;
-}
-
-Test(fence_history, a_node_that_sent_a_shutdown_notice_is_off_once_it_has_left) {
-        FenceHistory o = { .ring = 10 };
-
-        history_set_members(&o, all, 3, true, 100 * SEC);
-        cr_expect_not(history_record_shutdown(&o, 3, 10));
-        cr_expect_not(history_is_off(&o, 3), "it is still here");
-        o.ring = 11; /* an unrelated membership change */
-        history_set_members(&o, all, 3, true, 110 * SEC);
-        o.ring = 12;
-        history_set_members(&o, all, 2, true, 120 * SEC);
-        cr_expect(history_is_off(&o, 3));
-        cr_expect_not(history_record_shutdown(&o, 3, 10), "already known");
-        cr_expect_not(history_is_off(&o, 2));
-        o.ring = 13;
-        history_set_members(&o, all, 3, true, 130 * SEC);
-        cr_expect_not(history_is_off(&o, 3));
-        o.ring = 14;
-        history_set_members(&o, all, 2, true, 140 * SEC);
-        cr_expect_not(history_is_off(&o, 3), "no notice this time");
-}
-
-Test(fence_history, a_shutdown_notice_can_arrive_after_the_node_has_left) {
-        FenceHistory o = after_leaving(10);
-
-        cr_expect_not(history_is_off(&o, 3), "only its corosync may have stopped");
-        cr_expect(history_record_shutdown(&o, 3, 10));
-        cr_expect(history_is_off(&o, 3));
-}
-
-Test(fence_history, a_shutdown_notice_after_the_rejoin_does_not_count) {
-        FenceHistory o = after_leaving(10);
-
-        o.ring = 12;
-        history_set_members(&o, all, 3, true, 210 * SEC);
-        cr_expect_not(history_record_shutdown(&o, 3, 10));
-        o.ring = 13;
-        history_set_members(&o, all, 2, true, 220 * SEC);
-        cr_expect_not(history_is_off(&o, 3));
-        cr_expect_not(history_record_shutdown(&o, 3, 10));
-}
-
 Test(fence_history, a_node_can_rejoin_before_its_absence_is_seen) {
-        FenceHistory o = { .ring = 10 };
+        FenceHistory o = all_members(0);
 
-        history_set_members(&o, all, 3, true, 100 * SEC);
-        (void) history_record_shutdown(&o, 3, 10);
         history_record_joins(&o, &all[2], 1);
-        o.ring = 11;
         history_set_members(&o, all, 3, true, 110 * SEC);
         cr_expect(history_is_member(&o, 3));
-        o.ring = 12;
         history_set_members(&o, all, 2, true, 120 * SEC);
-        cr_expect_not(history_is_off(&o, 3));
-}
-
-Test(fence_history, without_quorum_a_shutdown_notice_does_not_count) {
-        FenceHistory o = { .ring = 10 };
-
-        history_set_members(&o, all, 3, true, 100 * SEC);
-        (void) history_record_shutdown(&o, 3, 10);
-        o.ring = 11;
-        history_set_members(&o, all, 1, false, 110 * SEC);
-        cr_expect_not(history_is_off(&o, 3));
-        o.ring = 20;
-        history_set_members(&o, all, 2, true, 120 * SEC);
-        cr_expect_not(history_is_off(&o, 3), "the others may have seen it again");
-        cr_expect_not(history_record_shutdown(&o, 3, 10));
-        cr_expect_not(history_record_shutdown(&o, 4, 10), "unknown node");
+        cr_expect_not(record_fence(&o, (FenceStatus){ .off = true, .n = 1, .last_sec = 1000 }, 121),
+                "the event may precede its return");
 }
 
 Test(fence_history, the_number_of_nodes_is_limited) {

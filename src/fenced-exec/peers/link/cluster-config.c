@@ -135,7 +135,7 @@ static int identify_this_host(Cluster *c, ConfError *ret_error) {
         return 0;
 }
 
-/* Up to release 0.3.0, a cluster could shrink to one node. Such a host has no peer left that it could overlook. */
+/* Stored host states can be those of a cluster that has shrunk to one node. Such a host has no peer left that it could overlook. */
 static bool has_shrunk_to_one(void) {
         _cleanup_free_ char *text = NULL;
         HostStates s;

@@ -42,7 +42,7 @@ Cluster *cluster_without_nodes(const ClusterKind *kind, const char *credentials)
 /* True if the connections of one cluster can continue in the other, even if its key differs. */
 bool cluster_has_same_link(const Cluster *a, const Cluster *b);
 
-/* As root. The key is COROSYNC_KEY if that exists, as in release 0.1.0, and else what corosync.conf names in keyfile: or key:. */
+/* As root. The key is COROSYNC_KEY if that exists, and else what corosync.conf names in keyfile: or key:. */
 int cluster_key_check(ConfError *ret_error);
 /* As root: makes the key readable for the executor. No key is not an error here. */
 int cluster_key_copy(void);

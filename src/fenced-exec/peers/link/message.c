@@ -3,7 +3,6 @@
 #include "peers/link/message.h"
 
 #include "basic/little-endian.h"
-#include "peers/states/fence-records.h"
 
 typedef enum FieldKind { FIELD_NUMBER, FIELD_BYTES, FIELD_TEXT } FieldKind;
 
@@ -217,9 +216,9 @@ void negotiation_offer(PeerMessage *hello) {
 }
 
 int negotiation_accept(PeerMessage *hello) {
-        uint8_t range[] = { 1, 1 }; /* version 1 announces no range */
+        uint8_t range[2] = {};
 
-        if (message_get_extension(hello, PEER_TAG_VERSIONS, range, sizeof(range)) < 0)
+        if (message_get_extension(hello, PEER_TAG_VERSIONS, range, sizeof(range)) <= 0)
                 return -EPROTONOSUPPORT;
         int version = range[1] < PEER_VERSION_MAX ? range[1] : PEER_VERSION_MAX;
         return version >= range[0] && version >= PEER_VERSION_MIN ? version : -EPROTONOSUPPORT;
@@ -330,12 +329,6 @@ bool message_get_release(PeerMessage *m, LockRelease *ret) {
 
 /* Bodies */
 
-static const Field shutdown_fields[] = {
-        NUMBER(ShutdownNotice, node, UINT32_MAX),
-        NUMBER(ShutdownNotice, ring, UINT64_MAX),
-};
-const Layout shutdown_layout = LAYOUT(shutdown_fields);
-
 static const Field query_fields[] = {
         NUMBER(PeerQuery, kind, _WORKER_JOB_MAX - 1),
         NUMBER(PeerQuery, labels, 1),
@@ -395,15 +388,7 @@ static const Field record_fields[] = {
         NUMBER(WorkerRecord, ungated, 1),
         NUMBER(WorkerRecord, saved, 1),
 };
-
-const Layout *record_layout(int version) {
-        static const Layout first = { record_fields, 4 }, gated = { record_fields, 5 },
-                            latest = LAYOUT(record_fields);
-
-        return version >= PEER_VERSION_DECLARATIONS ? &latest
-               : version >= PEER_VERSION_STATES     ? &gated
-                                                    : &first;
-}
+const Layout record_layout = LAYOUT(record_fields);
 
 static const Field declaration_part_fields[] = {
         NUMBER(DeclarationPart, epoch, INT64_MAX),
@@ -431,6 +416,8 @@ static const Field report_fields[] = {
         NUMBER(HostReport, fenced_serial, UINT64_MAX),
         NUMBER(HostReport, fenced_cleared, UINT64_MAX),
 };
+static const Layout report_layout = LAYOUT(report_fields);
+
 static const Field host_fields[] = {
         NUMBER(HostRecord, node, UINT32_MAX),
         NUMBER(HostRecord, gate, GATE_HOOK),
@@ -443,44 +430,25 @@ static const Field host_fields[] = {
         NUMBER(HostRecord, serial, INT64_MAX),
         NUMBER(HostRecord, digest, UINT64_MAX),
 };
+static const Layout host_layout = LAYOUT(host_fields);
+
 static const Field u32_fields[] = { { FIELD_NUMBER, 0, sizeof(uint32_t), UINT32_MAX } };
 static const Layout u32_layout = LAYOUT(u32_fields);
 
-typedef struct ReportLayouts {
-        Layout head, host;
-} ReportLayouts;
-
-static const ReportLayouts *report_layouts(int version) {
-        static const ReportLayouts first = { { report_fields, 5 }, { host_fields, 8 } },
-                                   latest = { LAYOUT(report_fields), LAYOUT(host_fields) };
-
-        return version >= PEER_VERSION_DECLARATIONS ? &latest : &first;
+void message_put_report(PeerMessage *m, const HostReport *report) {
+        message_put(m, &report_layout, report);
+        message_put(m, &host_layout, &report->own);
+        for (size_t i = 0; i < report->n; i++)
+                message_put(m, &host_layout, &report->peers[i]);
+        for (size_t i = 0; i < report->fenced.n && i < FENCED_MAX; i++)
+                message_put(m, &u32_layout, &report->fenced.hashes[i]);
 }
 
-void message_put_report(PeerMessage *m, int version, const HostReport *report) {
-        const ReportLayouts *layouts = report_layouts(version);
-        HostReport sent = *report;
+bool message_get_report(PeerMessage *m, HostReport *ret) {
+        bool valid = message_get(m, &report_layout, ret) && message_get(m, &host_layout, &ret->own);
 
-        if (version < PEER_VERSION_DECLARATIONS && sent.fenced_unknown)
-                fenced_set_add_all(&sent.fenced);
-        for (size_t i = 0; version < PEER_VERSION_DECLARATIONS && i < sent.n; i++)
-                if (sent.peers[i].evidence == EVIDENCE_POWERED_OFF)
-                        sent.peers[i].evidence = EVIDENCE_FENCED;
-        message_put(m, &layouts->head, &sent);
-        message_put(m, &layouts->host, &sent.own);
-        for (size_t i = 0; i < sent.n; i++)
-                message_put(m, &layouts->host, &sent.peers[i]);
-        for (size_t i = 0; i < sent.fenced.n && i < FENCED_MAX; i++)
-                message_put(m, &u32_layout, &sent.fenced.hashes[i]);
-}
-
-bool message_get_report(PeerMessage *m, int version, HostReport *ret) {
-        const ReportLayouts *layouts = report_layouts(version);
-        bool valid = message_get(m, &layouts->head, ret) && message_get(m, &layouts->host, &ret->own);
-
-        ret->is_version_3 = version < PEER_VERSION_DECLARATIONS;
         for (size_t i = 0; valid && i < ret->n; i++)
-                valid = message_get(m, &layouts->host, &ret->peers[i]);
+                valid = message_get(m, &host_layout, &ret->peers[i]);
         for (size_t i = 0; valid && i < ret->fenced.n && i < FENCED_MAX; i++)
                 valid = message_get(m, &u32_layout, &ret->fenced.hashes[i]);
         return valid;

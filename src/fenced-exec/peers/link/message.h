@@ -30,7 +30,7 @@ typedef enum MessageType {
         MESSAGE_READY = 8, /* nothing changes before the GRANT */
         MESSAGE_GRANT = 9,
         MESSAGE_CANCEL = 10, /* has no effect on a request that has started */
-        MESSAGE_SHUTDOWN = 11, /* a ShutdownNotice: no guest runs on the sender until its next boot */
+        /* 11 is reserved */
         MESSAGE_STATE = 12, /* a HostReport */
         MESSAGE_DOMAIN = 13, /* a WorkerRecord: a lifecycle event */
         MESSAGE_DECLARATION = 14, /* a DeclarationPart */
@@ -80,13 +80,7 @@ int message_get_extension(PeerMessage *m, uint16_t tag, void *ret, size_t size);
 
 /* Versions */
 
-enum {
-        PEER_VERSION_MIN = 1,
-        PEER_VERSION_STATES = 3,
-        PEER_VERSION_DECLARATIONS = 4,
-        PEER_VERSION_VERDICTS = 5,
-        PEER_VERSION_MAX = 5
-};
+enum { PEER_VERSION_MIN = 5, PEER_VERSION_MAX = 5 };
 
 /* Tags of extension fields */
 enum {
@@ -151,11 +145,6 @@ typedef struct ForwardedRequest {
         FenceRequest request;
 } ForwardedRequest;
 
-typedef struct ShutdownNotice {
-        uint32_t node; /* corosync node ID of the sender */
-        uint64_t ring; /* corosync's, to which the notice applies; the host may be back in a later one */
-} ShutdownNotice;
-
 enum { DECLARATION_PART_MAX = 32768 };
 
 /* A piece of the text of a declaration. The pieces are sent in order. */
@@ -169,16 +158,12 @@ typedef struct PeerCheck {
         uint64_t timeout_usec; /* for the receiver's examination */
 } PeerCheck;
 
-extern const Layout check_layout, verdict_layout, shutdown_layout, query_layout, forwarded_request_layout,
-        event_layout, declaration_part_layout;
+extern const Layout check_layout, verdict_layout, query_layout, forwarded_request_layout, event_layout,
+        record_layout, declaration_part_layout;
 
-/* Of a WorkerRecord, in this version of the protocol. */
-const Layout *record_layout(int version);
-
-/* version: 3 or higher. */
-void message_put_report(PeerMessage *m, int version, const HostReport *report);
+void message_put_report(PeerMessage *m, const HostReport *report);
 /* *ret must be zeroed. */
-bool message_get_report(PeerMessage *m, int version, HostReport *ret);
+bool message_get_report(PeerMessage *m, HostReport *ret);
 
 /* The body of PING and PONG. False also if there is none. */
 void message_put_view(PeerMessage *m, const PowerView *view);
@@ -194,7 +179,7 @@ typedef struct Digest {
 } Digest;
 
 typedef struct Digests {
-        Digest *list; /* sorted by name. NULL if the peer has sent none, as older releases do */
+        Digest *list; /* sorted by name. NULL if the peer has sent none */
         size_t n;
 } Digests;
 

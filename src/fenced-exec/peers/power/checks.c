@@ -51,7 +51,7 @@ static void describe_problem(const PeerDevice *device, char *text, size_t size) 
                         name, name);
         else if (device->has_reply && !peer_system_uuid(p)[0])
                 (void) snprintf(text, size,
-                        "%s has declared no system UUID of its own. Upgrade fence-virt there, or write its BMC's UUID to " CONFDIR
+                        "%s has declared no system UUID of its own. Write its BMC's UUID to " CONFDIR
                         "/system-uuid there and run: systemctl reload fence-virt-exec. " SYSTEM_UUID_WARNING,
                         name);
         else if (!has_passed_check(device))
@@ -127,11 +127,7 @@ static bool has_declared(const HostState *h) {
 }
 
 static bool peer_was_up_for_check(const PeerDevice *device) {
-        const Peer *p = device->peer;
-
-        /* An older release does not answer PINGs by number, and has no system UUID to be verified. */
-        return peer_state(p)->power.view_asked_usec > device->reading.ended_usec ||
-               peer_version(p) < PEER_VERSION_DECLARATIONS;
+        return peer_state(device->peer)->power.view_asked_usec > device->reading.ended_usec;
 }
 
 static void update_check(PeerDevice *device, uint64_t now_usec) {

@@ -24,17 +24,15 @@ static HostState *lose_peer(const HostStates *s, const HostState *h, HostStates 
         return lost;
 }
 
-/* They have lost the peer too, and leave it to this host. One of an older release has no declaration, and never answers. */
+/* They have lost the peer too, and leave it to this host. */
 static void ask_witnesses(HostStates *s, const HostState *lost, uint64_t now_usec) {
-
         for (HostState *witness = s->peers; witness < s->peers + s->n; witness++) {
                 PowerView *view = &witness->power.view;
 
                 for (size_t i = 0; i < view->n; i++)
                         if (view->hosts[i].node == lost->record.node)
                                 view->hosts[i].flags &= VIEW_SPENT;
-                if (witness->record.digest != 0 || witness->power.view_asked_usec != 0)
-                        witness->power.view_asked_usec = now_usec;
+                witness->power.view_asked_usec = now_usec;
         }
 }
 
@@ -126,6 +124,5 @@ bool power_evidence_would_last(const HostStates *s, const HostState *h) {
                 if (!exchange_with_peer(&rest, &lost))
                         return false;
         }
-        host_states_set_quorate(&rest, rest.quorate && host_states_has_majority(&rest));
         return host_states_can_last(&rest, lost);
 }

@@ -35,11 +35,11 @@ static bool has_broker(const Hosts *hosts, const Peer *p) {
 
 /* For a host about which no evidence would last. h: NULL for this host. */
 static const char *why_nothing_lasts(const HostStates *s, const HostState *h) {
-        if ((h ? h->record.gate : s->own.gate) < GATE_QUORUM)
+        if ((h ? h->record.gate : s->own.gate) != GATE_HOOK)
                 return "it has no start gate";
         if (h && host_states_counts_others(s, h))
                 return "it counts other hosts than this one";
-        if (h && h->record.digest != 0 && (h->awaits_report || !host_has_current_copy(h)))
+        if (h && (h->awaits_report || !host_has_current_copy(h)))
                 return "it has not reported since it was last seen running, so it may have lost its start gate";
         return s->n == 1 ? "the other host is not connected" : "the remaining hosts would not be a majority";
 }
@@ -59,16 +59,6 @@ static uint32_t abilities_for(const Hosts *hosts, const Peer *lost, PowerForecas
                 every &= flags;
         }
         return (any & VIEW_READS) | (every & VIEW_SWITCHES);
-}
-
-static bool has_older_witness(const Hosts *hosts, const Peer *lost) {
-        for (size_t i = 0; i < hosts->n; i++) {
-                const PeerBackend *h = hosts->peers[i]->host;
-
-                if (hosts->peers[i] != lost && h->connected && h->version < PEER_VERSION_DECLARATIONS)
-                        return true;
-        }
-        return false;
 }
 
 static const char *find_device_obstacle(const Peer *p) {
@@ -125,8 +115,6 @@ static LossOutlook explain_lack_of_evidence(const Hosts *hosts, const Peer *p, c
 
         if (!why && p && p->control->reason[0] && p->control->verdict != POWER_NO_DEVICE)
                 why = p->control->reason;
-        if (!why && has_older_witness(hosts, p))
-                why = "another host runs an older release";
         if (why || rejection[0])
                 return (LossOutlook){ LOSS_NEEDS_PERSON, why ?: rejection };
         return (LossOutlook){ LOSS_NEEDS_PERSON, "no other host has a working power device for it",
@@ -154,8 +142,7 @@ static LossOutlook find_outcome(const Hosts *hosts, const Peer *p) {
         /* The devices of this host do nothing about its own loss. */
         const PowerForecast forecast = p ? forecast_loss(p) : (PowerForecast){};
         uint32_t abilities = abilities_for(hosts, p, forecast);
-        /* The flags of release 0.4.0 ignore the witnesses. */
-        if (!(abilities & VIEW_READS) || has_older_witness(hosts, p))
+        if (!(abilities & VIEW_READS))
                 return explain_lack_of_evidence(hosts, p, rejection);
         /* A request waits for it now. */
         if (p && p->control->reason[0])

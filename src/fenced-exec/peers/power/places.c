@@ -51,7 +51,7 @@ void power_end_doubt(HostState *h, uint64_t key) {
                 power_enable_device(d);
 }
 
-/* Release 0.3.0 stored no key. */
+/* A device from format 2 of the host states has no key. */
 static bool is_same(const PowerDevice *d, const ListedDevice *listed) {
         if (listed->digest == 0)
                 return false;

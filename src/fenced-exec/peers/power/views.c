@@ -51,7 +51,7 @@ void hosts_send_pings(Hosts *hosts) {
                 uint64_t pinged_usec = p->control->pinged_usec,
                          due_usec = pinged_usec + (awaits_pong(p, now_usec) ? URGENT_PING_USEC : PING_USEC);
 
-                if (!p->host->connected || peer_version(p) < PEER_VERSION_DECLARATIONS)
+                if (!p->host->connected)
                         continue;
                 if (!has_changed && pinged_usec != 0 && now_usec < due_usec) {
                         power_wake_at(hosts, due_usec);

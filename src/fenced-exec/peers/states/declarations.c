@@ -216,8 +216,6 @@ bool peer_declaration_covers(const PeerDeclaration *copy, const HostState *h, co
         if (now_usec < h->record.until_usec &&
                 inventory_count(inventory, h->record.node, uuid, DOMAIN_SAVED) == 0)
                 return true;
-        if (h->record.digest == 0) /* an older release */
-                return inventory_count(inventory, h->record.node, uuid, DOMAIN_UNGATED) == 0;
         return host_has_current_copy(h) &&
                covers_uuid(&copy->declaration, h->record.node, policy, inventory, uuid);
 }

@@ -39,22 +39,19 @@ bool fence_records_have(const HostState *h, const char *uuid) {
         return h->fenced_epoch == h->record.epoch && fenced_set_has(&h->fenced, uuid);
 }
 
-/* The sender has lost its records if it takes this host for new although they have met. Release 0.2.0 drops them once the gate is open. */
+/* The sender has lost its records if it takes this host for new although they have met. */
 static bool are_lost(const HostStates *s, const HostState *from, const HostReport *report) {
         if (s->gate_open && !from->owes_records)
                 return false;
-        return report->is_version_3 ? s->gate_open : report->fenced_unknown && !from->fenced_unknown;
+        return report->fenced_unknown && !from->fenced_unknown;
 }
 
 static void receive_theirs(HostStates *s, HostState *from, const HostReport *report) {
-        /* Release 0.2.0 only adds to its records, and repeats them until the gate has opened. */
-        uint64_t serial = report->is_version_3 ? report->fenced.n : report->fenced_serial;
-
         if (are_lost(s, from, report) && !from->delivery.is_lost) {
                 from->delivery.is_lost = true;
                 fenced_set_add_all(&s->fenced);
         }
-        if ((report->is_version_3 && s->gate_open) || TAKE(from->delivery.received, serial) == serial)
+        if (TAKE(from->delivery.received, report->fenced_serial) == report->fenced_serial)
                 return;
         if (report->fenced.n > 0)
                 s->fenced_were_owed = from->owes_records && (s->fenced.n == 0 || s->fenced_were_owed);
@@ -65,14 +62,9 @@ static void receive_theirs(HostStates *s, HostState *from, const HostReport *rep
                         fenced_set_add(&s->fenced, report->fenced.hashes[i]);
 }
 
-static bool has_cleared_ours(const HostState *from, const HostReport *report) {
-        return report->is_version_3 ? report->gate_open && report->own.epoch > from->fenced_epoch
-                                    : report->fenced_cleared == from->fenced_serial;
-}
-
 void fence_records_receive(HostStates *s, HostState *from, const HostReport *report) {
         receive_theirs(s, from, report);
-        if (has_cleared_ours(from, report)) {
+        if (report->fenced_cleared == from->fenced_serial) {
                 from->fenced.n = 0;
                 from->fenced_unknown = false;
         }

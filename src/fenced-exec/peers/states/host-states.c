@@ -153,14 +153,6 @@ void host_states_set_gate_open(HostStates *s, bool is_open) {
         fence_records_update(s);
 }
 
-/* An older release starts its guests once it has quorum, which a host without quorum would not notice. */
-void host_states_set_quorate(HostStates *s, bool quorate) {
-        s->quorate = quorate;
-        for (size_t i = 0; !quorate && i < s->n; i++)
-                if (s->peers[i].record.gate == GATE_QUORUM && s->peers[i].record.lasting)
-                        host_states_withdraw(&s->peers[i]);
-}
-
 void host_states_connect(HostState *h) {
         h->connected = h->seen = true;
         h->synced = h->fence_used = false;
@@ -204,13 +196,11 @@ bool host_states_has_majority(const HostStates *s) {
 static bool has_reliable_gate(const HostStates *s, const HostState *h) {
         if (h->record.gate != GATE_HOOK)
                 return false;
-        return h->record.digest == 0 ||
-               (host_has_current_copy(h) && !h->awaits_report && !host_states_counts_others(s, h));
+        return host_has_current_copy(h) && !h->awaits_report && !host_states_counts_others(s, h);
 }
 
 bool host_states_can_last(const HostStates *s, const HostState *h) {
-        return h->record.gate == GATE_QUORUM ? s->quorate
-                                             : has_reliable_gate(s, h) && host_states_has_majority(s);
+        return has_reliable_gate(s, h) && host_states_has_majority(s);
 }
 
 bool host_states_is_down(const HostStates *s, const HostState *h, uint64_t now_usec) {
@@ -362,7 +352,7 @@ void host_states_receive(HostStates *s, HostState *from, const HostReport *repor
 
         from->synced = ack->evidence == s->own.evidence;
         from->acked = from->acked || from->synced;
-        if (report->is_version_3 || ack->serial == s->own.serial)
+        if (ack->serial == s->own.serial)
                 from->has_our_declaration = true;
         fence_records_receive(s, from, report);
         for (size_t i = 0; i < s->n; i++)

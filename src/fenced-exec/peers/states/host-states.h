@@ -20,7 +20,7 @@ enum { GENERATION_SHIFT = 24 };
 typedef enum GateKind {
         GATE_UNKNOWN = 0, /* the host has never reported */
         GATE_NONE = 1,
-        GATE_QUORUM = 2, /* release 0.1.0 with corosync: its guests are assumed to wait for quorum */
+        /* 2 is reserved. A stored or relayed record can have it, and then has no gate to rely on */
         GATE_HOOK = 3,
 } GateKind;
 
@@ -30,7 +30,7 @@ typedef enum Evidence {
         EVIDENCE_MAINTENANCE = 2,
         EVIDENCE_CONFIRMED = 3,
         EVIDENCE_FORGOTTEN = 4, /* not down: to be removed from the set */
-        EVIDENCE_POWERED_OFF = 5, /* a power device said so. EVIDENCE_FENCED for version 3 */
+        EVIDENCE_POWERED_OFF = 5, /* a power device said so */
 } Evidence;
 
 /* What hosts tell each other about one host. The higher (epoch, version) wins. */
@@ -43,7 +43,7 @@ typedef struct HostRecord {
         uint32_t evidence; /* Evidence */
         uint32_t lasting; /* valid until the next epoch, because the host has a start gate */
         uint64_t until_usec; /* the operator keeps the host powered off until then; 0: no such promise */
-        uint64_t serial, digest; /* of its declaration; 0 for older releases, which have none */
+        uint64_t serial, digest; /* of its declaration; 0 while it has none */
 } HostRecord;
 
 /* Hashes of the UUIDs of fenced domains. n > FENCED_MAX stands for all domains. */
@@ -56,8 +56,6 @@ typedef struct HostReport {
         uint64_t generation; /* of the sender's domain list */
         HostRecord own, peers[NODES_MAX];
         FencedSet fenced; /* the sender's records for the receiver */
-
-        bool is_version_3; /* which lacks the following fields, and the declarations in the records */
         uint32_t wants_declaration;
         uint32_t fenced_unknown;
         uint64_t fenced_serial, fenced_cleared; /* cleared: the serial of the receiver's records */
@@ -104,7 +102,7 @@ typedef struct HostState {
 typedef struct HostStates {
         HostRecord own; /* node is 0 until the transport reports it */
         bool gate_open;
-        bool quorate; /* according to corosync; matters only for peers with GATE_QUORUM */
+        bool quorate; /* according to corosync; without it, a power-off is delayed */
         bool hosts_changed; /* a peer may rely on a declaration with another set of hosts */
         bool is_new; /* its gate has not opened since it got or lost its state, so it cannot know which hosts its peers count */
         bool records_lost; /* a peer was removed before it had sent its records, and fenced-gate has yet to learn that */
@@ -152,7 +150,6 @@ void host_states_revoke_declaration(HostStates *s);
 void host_states_enter_maintenance(HostStates *s);
 
 void host_states_set_gate_open(HostStates *s, bool is_open);
-void host_states_set_quorate(HostStates *s, bool quorate);
 void host_states_connect(HostState *h);
 void host_states_disconnect(HostState *h);
 void host_states_set_membership(HostState *h, Membership membership);

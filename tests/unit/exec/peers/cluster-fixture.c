@@ -246,10 +246,6 @@ static int on_query(sd_event_source *s, int fd, uint32_t events, void *userdata)
 
         if (ipc_recv(fd, IPC_OUTAGE_QUERY, &q, sizeof(q), 0, NULL) < 0)
                 return sd_event_source_set_enabled(s, SD_EVENT_OFF);
-        if (q.shutdown_ring > 0) {
-                t->shutdown_notice = q;
-                t->n_shutdown_notices++;
-        }
         OutageReply reply = { .serial = q.serial, .ring = 1, .quorate = 1, .n = HOSTS };
         for (uint32_t node = 1; node <= HOSTS; node++)
                 reply.nodes[node - 1] = (OutageNode){ node, t->host_states[node],

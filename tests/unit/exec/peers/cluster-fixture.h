@@ -54,8 +54,6 @@ struct ClusterFixture {
         OutageKind host_states[HOSTS + 1]; /* by node */
         int clients[16];
         size_t n_clients, n_asked; /* urgent queries */
-        OutageQuery shutdown_notice; /* the last one reported to fenced-outage */
-        size_t n_shutdown_notices;
         MessageType held_kind; /* the relay holds messages of this kind */
         RelayedPacket *queue;
         size_t n_queued, n_held;

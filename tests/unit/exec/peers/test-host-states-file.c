@@ -3,7 +3,6 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "peers/link/message.h"
 #include "peers/states/host-states.h"
 
 static const char version_1[] = "fence-virt hosts 1\n"
@@ -78,37 +77,31 @@ Test(host_states_file, every_truncation_is_refused) {
                 cr_expect_eq(parse(size, &s), -EBADMSG, "%zu bytes", size);
 }
 
-Test(host_states_file, has_the_layout_of_the_specification) {
-        static const uint8_t expected[112] = { [0] = 1,
-                [8] = 9,
-                [16] = 1,
-                [20] = 2,
-                [24] = 1,
-                [28] = 3,
-                [32] = 7,
-                [40] = 99,
-                [68] = 2,
-                [72] = 3,
-                [76] = 5,
-                [84] = 88,
-                [92] = 4,
-                [96] = 3,
-                [100] = 1,
-                [104] = 100 };
-        HostReport report, decoded = {};
-        PeerMessage m = {};
+Test(host_states_file, a_report_has_the_stored_promise_by_the_clock_of_its_receiver) {
+        HostReport report;
         HostStates s;
 
         cr_assert_eq(parse(sizeof(version_1), &s), 0);
-        s.gate_open = true;
         host_states_report(&s, &s.peers[0], -500, &report);
-        report.generation = 9;
-        message_put_report(&m, 3, &report);
-        cr_assert_eq(m.n, sizeof(expected) + 8);
-        cr_expect_arr_eq(m.bytes, expected, sizeof(expected));
-        cr_expect(message_get_report(&m, 3, &decoded) && decoded.peers[0].until_usec == 100 &&
-                  decoded.fenced.hashes[1] == 12);
-        m.at = 0;
-        m.bytes[16] = NODES_MAX + 1;
-        cr_expect_not(message_get_report(&m, 3, &decoded));
+        cr_expect(report.peers[0].until_usec == 100 && report.fenced.hashes[1] == 12);
+}
+
+/* Node 2 has the reserved gate, and node 3 the hook without a declaration. Both were fenced. */
+Test(host_states_file, stored_evidence_does_not_last_without_a_declared_gate) {
+        char text[] = "fence-virt hosts 1\n"
+                      "1 3 7 99 0 0 0 0 0 0 0 0 -\n"
+                      "2 2 0 0 1 1 1 0 1 1 0 0 kvm2\n"
+                      "3 3 5 88 1 1 1 0 1 1 0 0 kvm3\n"
+                      "end\n";
+        HostStates s;
+
+        cr_assert_eq(host_states_parse(text, &s), 0);
+        cr_assert_eq(s.n, 2);
+        s.quorate = true;
+        for (size_t i = 0; i < s.n; i++) {
+                s.peers[i].synced = false;
+                s.peers[1 - i].synced = true;
+                cr_assert(s.peers[i].record.lasting && host_states_has_majority(&s));
+                cr_expect_not(host_states_is_down(&s, &s.peers[i], 1), "%s", s.peers[i].name);
+        }
 }

@@ -26,6 +26,9 @@ static void report(uint32_t from, uint32_t to) {
 
         host_states_report(&hosts[from], peer(from, to), 0, &r);
         host_states_receive(&hosts[to], peer(to, from), &r, NOW);
+        /* The declaration follows. */
+        peer(to, from)->copy_digest = r.own.digest;
+        peer(to, from)->copy_hosts = host_states_hosts(&hosts[from]);
 }
 
 static void meet(uint32_t a, uint32_t b) {
@@ -57,6 +60,7 @@ static void site(uint32_t n, GateKind gate) {
         for (uint32_t a = 1; a <= n; a++) {
                 hosts[a].own.node = a;
                 hosts[a].gate_open = true;
+                host_states_set_declaration(&hosts[a], 100 + a);
                 host_states_declare(&hosts[a], gate);
                 for (uint32_t b = 1; b <= n; b++)
                         (void) host_states_add(&hosts[a], b);
@@ -187,16 +191,6 @@ Test(host_states, a_reinstalled_host_overtakes_its_old_epoch) {
         meet(1, 2);
         cr_expect_eq(admission(2), ADMISSION_ALL);
         cr_expect_eq(peer(1, 2)->record.boot, hosts[2].own.boot);
-}
-
-Test(host_states, an_older_release_counts_as_down_only_with_quorum) {
-        site(2, GATE_QUORUM);
-        isolate(2);
-        hosts[1].quorate = true;
-        host_states_set_fenced(&hosts[1], peer(1, 2), true);
-        cr_expect(is_down(1, 2, LATER));
-        hosts[1].quorate = false;
-        cr_expect_not(is_down(1, 2, NOW));
 }
 
 Test(host_states, a_returning_host_learns_which_domains_were_reported_off) {

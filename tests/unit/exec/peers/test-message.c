@@ -68,7 +68,7 @@ Test(message, round_trip_preserves_all_fields) {
         cr_assert(message_get(&l, &forwarded_request_layout, &came));
         cr_expect_eq(memcmp(&came, &sent, sizeof(came)), 0);
         cr_expect(message_is_read(&l));
-        cr_expect_not(message_get(&l, record_layout(1), &(WorkerRecord){}), "there is nothing more");
+        cr_expect_not(message_get(&l, &record_layout, &(WorkerRecord){}), "there is nothing more");
         auth_key_free(key);
 }
 
@@ -118,11 +118,11 @@ Test(message, an_oversized_message_is_refused) {
         memset(r.uuid, 'x', sizeof(r.uuid) - 1);
         message_begin(&l, &head);
         for (unsigned i = 0; i < 128; i++)
-                message_put(&l, record_layout(1), &r);
+                message_put(&l, &record_layout, &r);
         cr_expect_eq(message_sign(&l, key), 0, "one part of a list");
         message_begin(&l, &head);
         for (unsigned i = 0; i < 256; i++)
-                message_put(&l, record_layout(1), &r);
+                message_put(&l, &record_layout, &r);
         cr_expect_eq(message_sign(&l, key), -EMSGSIZE);
         auth_key_free(key);
 }

@@ -15,19 +15,19 @@ Test(negotiation, picks_the_highest_common_version) {
                 uint8_t fields[16];
                 int version;
         } table[] = {
-                { "release 0.1.0", 0, {}, 1 },
-                { "this release", 6, { 1, 0, 2, 0, 1, 5 }, 5 },
-                { "release 0.3.0", 6, { 1, 0, 2, 0, 1, 4 }, 4 },
-                { "release 0.2.0", 6, { 1, 0, 2, 0, 1, 3 }, 3 },
+                { "no range", 0, {}, -EPROTONOSUPPORT },
+                { "this release", 6, { 1, 0, 2, 0, 5, 5 }, 5 },
+                { "release 0.8.0", 6, { 1, 0, 2, 0, 1, 5 }, 5 },
+                { "too old", 6, { 1, 0, 2, 0, 1, 4 }, -EPROTONOSUPPORT },
                 { "a later release", 6, { 1, 0, 2, 0, 2, 200 }, PEER_VERSION_MAX },
-                { "unknown fields", 15, { 9, 9, 1, 0, 7, 1, 0, 2, 0, 1, 2, 8, 8, 0, 0 }, 2 },
-                { "a longer field", 7, { 1, 0, 3, 0, 1, 2, 7 }, 2 },
+                { "unknown fields", 15, { 9, 9, 1, 0, 7, 1, 0, 2, 0, 1, 5, 8, 8, 0, 0 }, 5 },
+                { "a longer field", 7, { 1, 0, 3, 0, 1, 5, 7 }, 5 },
                 { "too new", 6, { 1, 0, 2, 0, 199, 200 }, -EPROTONOSUPPORT },
                 { "version 0", 6, { 1, 0, 2, 0, 0, 0 }, -EPROTONOSUPPORT },
-                { "an empty range", 6, { 1, 0, 2, 0, 2, 1 }, -EPROTONOSUPPORT },
+                { "an empty range", 6, { 1, 0, 2, 0, 6, 5 }, -EPROTONOSUPPORT },
                 { "a short field", 5, { 1, 0, 1, 0, 1 }, -EPROTONOSUPPORT },
                 { "a truncated field", 5, { 9, 0, 2, 0, 1 }, -EPROTONOSUPPORT },
-                { "a repeated field", 12, { 1, 0, 2, 0, 1, 2, 1, 0, 2, 0, 1, 2 }, -EPROTONOSUPPORT },
+                { "a repeated field", 12, { 1, 0, 2, 0, 1, 5, 1, 0, 2, 0, 1, 5 }, -EPROTONOSUPPORT },
         };
         PeerMessage m = {};
 
@@ -78,11 +78,39 @@ Test(negotiation, a_wrong_version_and_a_wrong_key_are_told_apart) {
         loop_until(t.event, strstr(cause, "protocol version"));
         cr_expect_eq(n_known(&t.members[0]), 1);
 
-        message_begin(&m, &hello); /* as 0.1.0 sends it */
+        message_begin(&m, &hello);
+        negotiation_offer(&m);
         deliver_from_kvm2(&t, &m, secret);
         loop_until(t.event, n_known(&t.members[0]) == 2);
         cr_expect_str_empty(cause);
         start_host(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
+        fixture_stop(&t);
+}
+
+Test(negotiation, a_peer_that_is_too_old_is_named_with_the_way_out_and_is_not_down) {
+        const LinkHeader joined = link_header(LINK_JOINED, 2);
+        PeerMessage m;
+        ClusterFixture t;
+
+        fixture_start(&t);
+        stop_host(&t.members[1]);
+        settle(&t);
+        switch_off(&t, 2);
+        const Peer *p = known_peer(t.members[0].hosts, 2);
+        cr_assert(peer_backend(p)->off);
+
+        cr_assert_gt(send(t.members[0].relay, &joined, sizeof(joined), 0), 0);
+        message_begin(&m, &(MessageHeader){ .kind = MESSAGE_HELLO, .from = { { 2 } }, .boot = 77 });
+        message_put_extension(&m, PEER_TAG_VERSIONS, (uint8_t[]){ 1, 4 }, 2);
+        deliver_from_kvm2(&t, &m, secret);
+        loop_until(t.event, streq(p->silence, "incompatible"));
+        cr_expect(strstr(peer_backend(p)->remedy, INCOMPATIBLE_PEER_REMEDY), "%s", peer_backend(p)->remedy);
+        set_outage(&t, 2, OUTAGE_ABSENT);
+        switch_off(&t, 2);
+        cr_expect_not(peer_backend(p)->off, "its stored declaration may be another installation's");
+
+        start_host(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
+        loop_until(t.event, streq(p->silence, "connected"));
         fixture_stop(&t);
 }
 

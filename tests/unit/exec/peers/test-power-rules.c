@@ -40,7 +40,11 @@ static void lose_peer(Loss *l, bool has_outlet) {
                 .readings = { working(77, false), working(has_outlet ? 78 : 0, true) },
                 .now_usec = 3000 * SEC
         };
-        peer(l)->record = (HostRecord){ .node = 2, .gate = GATE_HOOK, .epoch = 1, .boot = 5 };
+        peer(l)->record = (HostRecord){
+                .node = 2, .gate = GATE_HOOK, .epoch = 1, .boot = 5, .serial = 1, .digest = 9
+        };
+        peer(l)->copy_digest = peer(l)->record.digest;
+        peer(l)->copy_hosts = host_states_hosts(&l->states);
         power_compare_clocks(peer(l), 5, l->now_usec, l->now_usec, l->now_usec, l->now_usec);
         for (size_t i = 0; i < POWER_DEVICES_MAX; i++) {
                 power_verify(&l->states, peer(l), i, &l->readings[i]);

@@ -2,31 +2,9 @@
 
 #include "cluster-fixture.h"
 
-#include "peers/link/message.h"
-
 #include <fcntl.h>
 #include <string.h>
 #include <sys/file.h>
-
-/* As release 0.1.0 does. */
-static void send_shutdown(ClusterFixture *t, uint32_t node) {
-        peer_write(known_peer(t->members[1].hosts, 1)->host, MESSAGE_SHUTDOWN, &(PeerCall){},
-                &shutdown_layout, &(ShutdownNotice){ node, 0x1f });
-        settle(t);
-}
-
-Test(shutdown, an_older_host_speaks_for_itself_only) {
-        ClusterFixture t;
-
-        fixture_start(&t);
-        send_shutdown(&t, 3);
-        cr_expect_eq(t.n_shutdown_notices, 0);
-        send_shutdown(&t, 2);
-        cr_expect_eq(t.n_shutdown_notices, 1);
-        cr_expect_eq(t.shutdown_notice.shutdown_node, 2);
-        cr_expect_eq(t.shutdown_notice.shutdown_ring, 0x1f);
-        fixture_stop(&t);
-}
 
 Test(shutdown, all_hosts_learn_of_maintenance_and_keep_it_across_a_restart) {
         ClusterFixture t;

@@ -81,9 +81,8 @@ Test(verdicts, a_round_ends_without_a_reply_and_without_its_hosts) {
 
         fixture_start(&t);
         _cleanup_close_ int service = listen_as_service(&t, &address);
-        known_peer(t.members[0].hosts, 3)->host->version = PEER_VERSION_VERDICTS - 1;
         await_round(&t, begin_round(&t, 0, USEC_PER_MSEC, &silent), &silent);
-        cr_expect(silent.states[2] == VERDICT_AWAITED && silent.states[3] == VERDICT_UNSUPPORTED);
+        cr_expect_eq(silent.states[2], VERDICT_AWAITED);
         _cleanup_close_ int unanswered = accept4(service, NULL, NULL, SOCK_CLOEXEC);
         cr_expect_geq(unanswered, 0, "the service was asked");
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The bodies that version 4 adds or changes, written out from docs/peer-protocol.md. tests/unit/compat has the header, the MAC and the
+/* Bodies of peer messages, written out from docs/peer-protocol.md. tests/unit/compat has the header, the MAC and the
  * other bodies. */
 
 #include <criterion/criterion.h>
@@ -21,7 +21,7 @@ static void expect_bytes(const PeerMessage *m, const char *hex) {
         cr_expect_arr_eq(m->bytes, bytes, n);
 }
 
-Test(version_4, the_numbers_of_types_tags_and_flags_are_fixed) {
+Test(wire_layout, the_numbers_of_types_tags_and_flags_are_fixed) {
         static const unsigned numbers[][2] = { { MESSAGE_DECLARATION, 14 }, { PEER_TAG_KEYS, 4 },
                 { EVIDENCE_POWERED_OFF, 5 }, { VIEW_HEARS, 1 }, { VIEW_CLAIMS, 2 }, { VIEW_SPENT, 4 },
                 { VIEW_READS, 8 }, { VIEW_SWITCHES, 16 } };
@@ -30,7 +30,7 @@ Test(version_4, the_numbers_of_types_tags_and_flags_are_fixed) {
                 cr_expect_eq(numbers[i][0], numbers[i][1], "row %zu", i);
 }
 
-Test(version_4, a_record_ends_with_the_saved_image) {
+Test(wire_layout, a_record_ends_with_the_saved_image) {
         static const char hex[] = "02 00 76 6d " /* name */
                                   "01 00 75 " /* UUID */
                                   "05 00 00 01"; /* state, transient, not fenceable, saved */
@@ -38,14 +38,14 @@ Test(version_4, a_record_ends_with_the_saved_image) {
         PeerMessage m = {}, again = {};
 
         message_put(
-                &m, record_layout(4), &(WorkerRecord){ .name = "vm", .uuid = "u", .state = 5, .saved = 1 });
+                &m, &record_layout, &(WorkerRecord){ .name = "vm", .uuid = "u", .state = 5, .saved = 1 });
         expect_bytes(&m, hex);
-        cr_assert(message_get(&m, record_layout(4), &decoded));
-        message_put(&again, record_layout(4), &decoded);
+        cr_assert(message_get(&m, &record_layout, &decoded));
+        message_put(&again, &record_layout, &decoded);
         expect_bytes(&again, hex);
 }
 
-Test(version_4, a_declaration_is_sent_in_pieces) {
+Test(wire_layout, a_declaration_is_sent_in_pieces) {
         static const char hex[] = U64("01") U64("02") /* epoch, serial */
                 U32("09") U32("03") /* size, offset */
                 "02 00 61 0a";
@@ -60,7 +60,7 @@ Test(version_4, a_declaration_is_sent_in_pieces) {
         expect_bytes(&again, hex);
 }
 
-Test(version_4, a_report_has_serial_numbers_and_declarations) {
+Test(wire_layout, a_report_has_serial_numbers_and_declarations) {
         static const char hex[] = U32("01") U32("00") U64("11") /* gate open, wants a STATE, generation */
                 U32("01") U32("02") /* peer entries, hashes */
                 U32("00") U32("01") /* wants the declaration, has lost records */
@@ -99,14 +99,18 @@ Test(version_4, a_report_has_serial_numbers_and_declarations) {
         HostReport decoded = {};
         PeerMessage m = {}, again = {};
 
-        message_put_report(&m, 4, &report);
+        message_put_report(&m, &report);
         expect_bytes(&m, hex);
-        cr_assert(message_get_report(&m, 4, &decoded));
-        message_put_report(&again, 4, &decoded);
+        cr_assert(message_get_report(&m, &decoded));
+        message_put_report(&again, &decoded);
         expect_bytes(&again, hex);
+
+        m.at = 0;
+        m.bytes[16] = NODES_MAX + 1;
+        cr_expect_not(message_get_report(&m, &decoded), "too many entries");
 }
 
-Test(version_4, a_view_has_flags_for_each_node) {
+Test(wire_layout, a_view_has_flags_for_each_node) {
         static const char hex[] = U32("02") U32("07") U32("19") "04 03 02 01 " U32("06");
         PowerView decoded = {};
         PeerMessage m = {}, again = {};
@@ -119,7 +123,7 @@ Test(version_4, a_view_has_flags_for_each_node) {
         expect_bytes(&again, hex);
 }
 
-Test(version_4, keys_are_described_in_an_extension_field) {
+Test(wire_layout, keys_are_described_in_an_extension_field) {
         static const char hex[] = "04 00 1a 00 02 00 " /* tag, length, entries */
                 U32("01") U64("02") "14 13 12 11 28 27 26 25 24 23 22 21";
         Digests decoded = {};
