@@ -5,15 +5,13 @@
 #   events_up                      once h1 has the product and h2 is its partner of libvirt_pair: guests, scripts of the site, a closed gate
 #   while_busy NAME LINK CMD...    runs the installer CMD, and checks that the hook was called once for each event, and is then active
 #                                  under the name LINK. With an empty LINK, CMD removes the hook
-#   while_idle NAME LINK CMD...    the same, but the events begin after CMD
 [ -n "${scratch:-}" ] || . "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 
 hooks=/etc/libvirt/hooks
 
 # hooks/qemu logs each event, and a preloaded library each call of our program.
 events_up() {
-        cc -shared -fPIC -o "$(root_of h1)/usr/local/lib/log-calls.so" "$top/tests/upgrade/log-calls.c" || die "cannot build log-calls.so"
-        put h1 /etc/ld.so.preload <<</usr/local/lib/log-calls.so
+        log_calls h1
         put h1 $hooks/qemu <<'END'
 #!/bin/sh
 echo "$1 $2" >>/run/events
@@ -143,10 +141,4 @@ while_busy() {
         host h1 virsh -q destroy parked >&2
         judge_events "$1" "$2"
         check_equal "$1: libvirtd and a running guest are the same processes" "$before" "$(guests_and_daemon)"
-}
-
-while_idle() {
-        check "$1: it succeeds" "${@:3}"
-        begin_events "$2"
-        judge_events "$1" "$2"
 }
