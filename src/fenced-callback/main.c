@@ -46,14 +46,13 @@ static int log_refusal(const CallbackRequest *request) {
 }
 
 /* Returns 0 and a connecting socket, or a positive errno. */
-static int connect_to_guest(Server *s, const TimedCallback *callback, int *ret_fd) {
-        const CallbackRequest *request = &callback->request;
+static int connect_to_guest(Server *s, const CallbackRequest *request, int *ret_fd) {
         SocketAddress sa = {};
         _cleanup_close_ int fd = -1;
         RouteReply route;
         int r;
 
-        if (now_monotonic() > callback->deadline_usec) /* as that of a trial always is */
+        if (now_monotonic() > request->deadline_usec) /* as that of a trial always is */
                 return ETIME;
         if (!bucket_take(&s->calls, CALL_LIMIT, now_monotonic()))
                 return EBUSY;
@@ -76,7 +75,7 @@ static int connect_to_guest(Server *s, const TimedCallback *callback, int *ret_f
         fd = socket(request->family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
         if (fd < 0)
                 return errno;
-        if (now_monotonic() > callback->deadline_usec)
+        if (now_monotonic() > request->deadline_usec)
                 return ETIME;
         if (connect(fd, &sa.sa, request->family == AF_INET ? sizeof(sa.in) : sizeof(sa.in6)) < 0 &&
                 errno != EINPROGRESS)
@@ -85,30 +84,15 @@ static int connect_to_guest(Server *s, const TimedCallback *callback, int *ret_f
         return 0;
 }
 
-static int receive_request(int fd, TimedCallback *ret, IpcFraming *ret_framing) {
-        uint8_t packet[sizeof(IpcHeader) + sizeof(TimedCallback) + 1];
-        ssize_t n = recv(fd, packet, sizeof(packet), MSG_DONTWAIT);
-
-        if (n < 0)
-                return -errno;
-        if ((size_t) n == sizeof(IpcHeader) + sizeof(TimedCallback))
-                return ipc_unpack(
-                        packet, (size_t) n, IPC_CALLBACK_TIMED_REQUEST, ret, sizeof(*ret), ret_framing);
-        ret->deadline_usec = UINT64_MAX;
-        return ipc_unpack(
-                packet, (size_t) n, IPC_CALLBACK_REQUEST, &ret->request, sizeof(ret->request), ret_framing);
-}
-
 /* Answers one request. If sending would block, the client is not waiting for the reply. */
 static void serve_request(Server *s, int fd) {
         _cleanup_close_ int guest_fd = -1;
-        TimedCallback callback = {};
-        IpcFraming framing = IPC_FRAMED;
+        CallbackRequest request;
 
-        if (receive_request(fd, &callback, &framing) < 0)
+        if (ipc_recv(fd, IPC_CALLBACK_REQUEST, &request, sizeof(request), MSG_DONTWAIT) < 0)
                 return;
-        const CallbackReply reply = { .error = connect_to_guest(s, &callback, &guest_fd) };
-        (void) ipc_send_full(fd, framing, IPC_CALLBACK_REPLY, &reply, sizeof(reply), MSG_DONTWAIT, guest_fd);
+        const CallbackReply reply = { .error = connect_to_guest(s, &request, &guest_fd) };
+        (void) ipc_send_with_fd(fd, IPC_CALLBACK_REPLY, &reply, sizeof(reply), MSG_DONTWAIT, guest_fd);
 }
 
 static void close_connection(Server *s, nfds_t i) {

@@ -348,7 +348,7 @@ static int defer_termination(sigset_t *ret_old) {
         return signalfd(-1, &signals, SFD_CLOEXEC);
 }
 
-void client_slots_keep_free(const DaemonUri *uri, int fd, IpcFraming framing) {
+void client_slots_keep_free(const DaemonUri *uri, int fd) {
         _cleanup_free_ char *socket_uri = admin_uri(uri);
         Admin admin = { .uri = socket_uri, .record = -1 };
         sigset_t old_mask;
@@ -360,8 +360,8 @@ void client_slots_keep_free(const DaemonUri *uri, int fd, IpcFraming framing) {
         do {
                 (void) alarm(TIMEOUT_SEC); /* SIGALRM terminates us if libvirt hangs */
                 if (free_slots(&admin))
-                        (void) ipc_send(fd, framing, IPC_CHANGE_REPLY, &(ChangeReply){}, sizeof(ChangeReply),
-                                MSG_DONTWAIT);
+                        (void) ipc_send(
+                                fd, IPC_CHANGE_REPLY, &(ChangeReply){}, sizeof(ChangeReply), MSG_DONTWAIT);
                 if (admin.limit.configured > 0 && admin.server)
                         record_newest_client(&admin);
         } while (poll(end, ELEMENTSOF(end), POLL_MS) == 0);

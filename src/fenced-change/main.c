@@ -11,7 +11,6 @@
 #include "qemu/change.h"
 #include "without-libvirt.h"
 
-#include <inttypes.h>
 #include <sys/socket.h>
 
 enum { CONNECT_SEC = 60 };
@@ -48,19 +47,18 @@ static ChangeReply connect_to(const char *uri, virConnectPtr *connection) {
 }
 
 static void report_exit(void) {
-        const ChangeReply reply = { .message = CHANGE_EXITED };
+        const ChangeReply reply = { .detail = CHANGE_EXITED };
 
-        (void) ipc_send(STDIN_FILENO, IPC_FRAMED, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0);
+        (void) ipc_send(STDIN_FILENO, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0);
 }
 
-static uint64_t budget_end(const ChangeRequest *request, uint64_t default_usec) {
-        return now_monotonic() + request->budget_sec * USEC_PER_SEC +
-               (request->budget > 0 ? (request->budget - 1U) * CHANGE_BUDGET_UNIT_USEC : default_usec);
+static uint64_t budget_end(const ChangeRequest *request) {
+        return now_monotonic() + request->budget_msec * USEC_PER_MSEC;
 }
 
 static ChangeReply execute_change(const ChangeRequest *request, virConnectPtr connection) {
         ChangeKind kind = (ChangeKind) request->kind;
-        const ChangeContext context = { true, budget_end(request, KILL_BUDGET_USEC),
+        const ChangeContext context = { true, budget_end(request),
                 request->reports_exit ? report_exit : NULL };
 
         trace_log(request->trace, "Waiting for %s to %s the domain %s.",
@@ -72,8 +70,7 @@ static ChangeReply execute_change(const ChangeRequest *request, virConnectPtr co
         return reply;
 }
 
-static ChangeReply execute_request(
-        const ChangeRequest *request, IpcFraming framing, virConnectPtr *connection) {
+static ChangeReply execute_request(const ChangeRequest *request, virConnectPtr *connection) {
         DaemonUri uri = {};
 
         if (request->uuid[0] != '\0')
@@ -84,7 +81,7 @@ static ChangeReply execute_request(
                 return change_refuse(VIR_ERR_INVALID_ARG, "This is not the URI of a daemon on this host");
         if (request->kind == CHANGE_CONNECT)
                 return connect_to(request->uri, connection);
-        client_slots_keep_free(&uri, STDIN_FILENO, framing);
+        client_slots_keep_free(&uri, STDIN_FILENO);
         return (ChangeReply){};
 }
 
@@ -99,34 +96,34 @@ static int send_read_only_socket(const char *path) {
         if (fd < 0)
                 reply = change_refuse(
                         -fd, "Cannot connect to a read-only socket of libvirt: %s", strerror(-fd));
-        return ipc_send_with_fd(STDIN_FILENO, IPC_CHANGE_REPLY, &reply, sizeof(reply), fd);
+        return ipc_send_with_fd(STDIN_FILENO, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0, fd);
 }
 
 static int send_domain_files(const ChangeRequest *request) {
         _cleanup_close_ int fd = -1;
         const ChangeReply reply = read_domain_files(request->uri, (ReadDepth) request->depth, &fd);
 
-        return ipc_send_with_fd(STDIN_FILENO, IPC_CHANGE_REPLY, &reply, sizeof(reply), fd);
+        return ipc_send_with_fd(STDIN_FILENO, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0, fd);
 }
 
 static int send_locations(const ChangeRequest *request) {
         _cleanup_close_ int fd = -1;
-        const ChangeReply reply = locate_disks(request->uri, budget_end(request, LOCATE_USEC), &fd);
+        const ChangeReply reply = locate_disks(request->uri, budget_end(request), &fd);
 
-        return ipc_send_with_fd(STDIN_FILENO, IPC_CHANGE_REPLY, &reply, sizeof(reply), fd);
+        return ipc_send_with_fd(STDIN_FILENO, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0, fd);
 }
 
 static int send_log_end(const char *name) {
         LogInstance guest;
         LogEnd end = domain_log_end(name, &guest);
-        const ChangeReply reply =
-                change_refuse(0, "%d %" PRIu64 " %s", (int) end, log_mark(&guest), guest.uuid);
+        ChangeReply reply = { .log = { .end = end, .mark = log_mark(&guest) } };
 
-        return ipc_send(STDIN_FILENO, IPC_FRAMED, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0);
+        COPY_STRING(reply.log.uuid, guest.uuid);
+        return ipc_send(STDIN_FILENO, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0);
 }
 
 /* Returns a negative errno if this process should exit. */
-static int serve_request(const ChangeRequest *request, IpcFraming framing, virConnectPtr *connection) {
+static int serve_request(const ChangeRequest *request, virConnectPtr *connection) {
         if (request->kind == CHANGE_OPEN_READ_ONLY)
                 return send_read_only_socket(request->uri);
         if (request->kind == CHANGE_READ_FILES)
@@ -135,7 +132,7 @@ static int serve_request(const ChangeRequest *request, IpcFraming framing, virCo
                 return send_log_end(request->uri);
         if (request->kind == CHANGE_LOCATE_DISKS)
                 return send_locations(request);
-        ChangeReply reply = execute_request(request, framing, connection);
+        ChangeReply reply = execute_request(request, connection);
         if (is_logged(request->kind))
                 log_info("Asked to %s domain %s%s: %s", change_describe((ChangeKind) request->kind),
                         request->uuid,
@@ -145,22 +142,21 @@ static int serve_request(const ChangeRequest *request, IpcFraming framing, virCo
                         reply.message[0] ? reply.message : "done");
         if (reply.error != 0 && *connection && virConnectIsAlive(*connection) != 1)
                 return -ENOTCONN; /* the worker retries with a new process and connection */
-        return ipc_send(STDIN_FILENO, framing, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0);
+        return ipc_send(STDIN_FILENO, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0);
 }
 
 int main(void) {
         virConnectPtr connection = NULL;
         ChangeRequest request;
-        IpcFraming framing;
 
         log_parse_environment();
         if (libvirt_initialize() < 0) {
                 log_error("Cannot set up libvirt");
                 return EXIT_FAILURE;
         }
-        while (ipc_recv(STDIN_FILENO, IPC_CHANGE_REQUEST, &request, sizeof(request), 0, &framing) >= 0 &&
+        while (ipc_recv(STDIN_FILENO, IPC_CHANGE_REQUEST, &request, sizeof(request), 0) >= 0 &&
                 request_is_valid(&request))
-                if (serve_request(&request, framing, &connection) < 0)
+                if (serve_request(&request, &connection) < 0)
                         break;
         if (connection)
                 (void) virConnectClose(connection);

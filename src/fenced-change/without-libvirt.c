@@ -394,7 +394,8 @@ ChangeReply read_domain_files(const char *target, ReadDepth depth, int *ret_fd) 
                         "cannot read the files in " LIBVIRT_STATUS_DIR " and " LIBVIRT_DEFINITION_DIR ": %s",
                         strerror(-r));
         *ret_fd = TAKE(fd, -1);
-        return change_refuse(0, "%s", prctl(PR_CAPBSET_READ, CAP_KILL) == 1 ? "" : CHANGE_CANNOT_SIGNAL);
+        return (ChangeReply){ .detail = prctl(PR_CAPBSET_READ, CAP_KILL) == 1 ? CHANGE_PLAIN
+                                                                              : CHANGE_CANNOT_SIGNAL };
 }
 
 /* Returns the size of the Locations, which are in `xml`. */

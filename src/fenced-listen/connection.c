@@ -15,10 +15,8 @@
 static int callback_take(int fd, int *ret_socket, int *ret_error) {
         _cleanup_close_ int received = -1;
         CallbackReply reply = {};
-        IpcFraming framing; /* follows the executor's request */
 
-        int r = ipc_recv_full(
-                fd, IPC_CALLBACK_REPLY, &reply, sizeof(reply), MSG_DONTWAIT, &framing, &received);
+        int r = ipc_recv_with_fd(fd, IPC_CALLBACK_REPLY, &reply, sizeof(reply), MSG_DONTWAIT, &received);
         if (r < 0)
                 return r == -EAGAIN ? 0 : r;
         if (reply.error < 0 || (reply.error == 0) != (received >= 0))

@@ -264,7 +264,7 @@ static int on_query(int fd, void *userdata) {
         Watch *w = userdata;
         OutageReply reply;
         OutageQuery q;
-        int r = ipc_recv(fd, IPC_OUTAGE_QUERY, &q, sizeof(q), MSG_DONTWAIT, NULL);
+        int r = ipc_recv(fd, IPC_OUTAGE_QUERY, &q, sizeof(q), MSG_DONTWAIT);
 
         if (r < 0)
                 return r;
@@ -281,7 +281,7 @@ static int on_query(int fd, void *userdata) {
                 (void) sd_event_source_set_enabled(w->poll_timer, SD_EVENT_ONESHOT);
         }
         make_reply(w, q.serial, &reply);
-        return ipc_send(fd, IPC_FRAMED, IPC_OUTAGE_REPLY, &reply, sizeof(reply), MSG_DONTWAIT);
+        return ipc_send(fd, IPC_OUTAGE_REPLY, &reply, sizeof(reply), MSG_DONTWAIT);
 }
 
 static int run(Watch *w) {

@@ -68,7 +68,7 @@ static bool caller_is_root(void) {
 static int receive_job(PowerJob *job, int *candidate) {
         if (poll(&(struct pollfd){ .fd = CONNECTION_FD, .events = POLLIN }, 1, JOB_TIMEOUT_MSEC) <= 0)
                 return -ETIMEDOUT;
-        int r = ipc_recv_with_fd(CONNECTION_FD, IPC_POWER_JOB, job, sizeof(*job), candidate);
+        int r = ipc_recv_with_fd(CONNECTION_FD, IPC_POWER_JOB, job, sizeof(*job), 0, candidate);
         if (r < 0)
                 return r;
         if (job->kind == 0 || job->kind >= _POWER_JOB_MAX)
@@ -105,8 +105,7 @@ static int serve(void) {
         if (r < 0)
                 return r;
         if (call.job.kind == POWER_JOB_TRIAL)
-                return ipc_send(
-                        call.fd, IPC_FRAMED, IPC_POWER_REPLY, &(PowerReply){}, sizeof(PowerReply), 0);
+                return ipc_send(call.fd, IPC_POWER_REPLY, &(PowerReply){}, sizeof(PowerReply), 0);
         call.has_candidate = candidate >= 0;
         r = call.has_candidate ? power_conf_read(candidate, POWER_CONF, &conf, &error)
                                : secret_file_load(&file, credentials ? credentials : "", &conf, &error);

@@ -45,13 +45,8 @@ static void record(const Operation *o, HostPowerStep step, const char *detail) {
 }
 
 int power_job_reply(const PowerCall *call, PowerReply reply) {
-        bool is_old = call->job.kind == POWER_JOB_READ_0_3 || call->job.kind == POWER_JOB_OFF_0_3;
-
         utf8_make_printable(reply.message, strlen(reply.message));
-        if (is_old && reply.probe == PROBE_ECHOED)
-                reply.probe = PROBE_FAILED;
-        return ipc_send(call->fd, IPC_FRAMED, IPC_POWER_REPLY, &reply,
-                is_old ? POWER_REPLY_SIZE_0_3 : sizeof(reply), MSG_DONTWAIT);
+        return ipc_send(call->fd, IPC_POWER_REPLY, &reply, sizeof(reply), MSG_DONTWAIT);
 }
 
 /* Another attempt with a refused password could lock the account. */
@@ -78,8 +73,6 @@ static const char *find_objection(const Operation *o) {
         const PowerJob *job = &o->call->job;
         const Device *d = &o->device;
 
-        if (job->kind == POWER_JOB_OFF_0_3)
-                return "The executor is of an older release. Run: systemctl restart fence-virt-exec";
         if (!is_test(o) && !d->reply.may_power_off)
                 return "The device lacks MayPowerOff=yes";
         if (job->digest != d->reply.digest)
@@ -248,7 +241,7 @@ static int run_test(Operation *o) {
         if (d->reply.off != POWER_OFF_DONE && d->reply.off != POWER_OFF_UNCONFIRMED)
                 return r;
         (void) poll(&caller, 1, (int) (POWER_STAY_OFF_USEC / USEC_PER_MSEC));
-        (void) ipc_recv(caller.fd, IPC_POWER_ON, &(char){ 0 }, 0, MSG_DONTWAIT, NULL);
+        (void) ipc_recv(caller.fd, IPC_POWER_ON, &(char){ 0 }, 0, MSG_DONTWAIT);
 
         uint64_t end_usec = now_monotonic() + TEST_SWITCH_ON_USEC;
         while (!switch_on(o)) {
@@ -271,7 +264,6 @@ static int run(Operation *o) {
         case POWER_JOB_ON_AGAIN:
                 return run_on(o);
         case POWER_JOB_OFF:
-        case POWER_JOB_OFF_0_3:
                 d->reply.off = switch_off(o);
                 break;
         default:

@@ -101,7 +101,7 @@ def check(bmc, protocol, expected, *options):
     kind = "read" if bmc.is_on else "on"
     connection, process = start_job(bmc, protocol, kind, *options)
     with connection:
-        reply = parse_reply(kind, connection.recv(4096))
+        reply = parse_reply(connection.recv(4096))
     process.wait()
     if bmc.step and bmc.n_hits == 0:
         return "the step was not reached"
@@ -148,7 +148,7 @@ def ask_pdu(pdu, kind, digest=0):
     mark = (fnv(f"{UUID}fence_netio={plug}") + sum(map(fnv, options))) % 2**64
     connection, process = run_job(kind, "fence_netio", [*options, "plug=" + plug, "password=secret"], f"Tested={mark:016x}", digest=digest)
     with connection:
-        reply = parse_reply(kind, connection.recv(4096))
+        reply = parse_reply(connection.recv(4096))
     process.wait()
     return reply
 
@@ -169,7 +169,7 @@ def check_replaced_system():
     def read():
         connection, process = run_job("read", "fence_redfish", [*options, "password=secret"], f"Tested={mark:016x}")
         with connection:
-            reply = parse_reply("read", connection.recv(4096))
+            reply = parse_reply(connection.recv(4096))
         process.wait()
         return reply
 

@@ -7,12 +7,11 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         Job j = { .fd = -1 };
-        IpcFraming framing;
 
         log_set_max_level(-1);
-        if (size == 0 || ipc_unpack(data, size, IPC_WORKER_JOB, &j.input, sizeof(j.input), &framing) < 0)
+        if (size == 0 || ipc_unpack(data, size, IPC_WORKER_JOB, &j.input, sizeof(j.input)) < 0)
                 return 0;
-        check(size == sizeof(j.input) + (framing == IPC_FRAMED ? sizeof(IpcHeader) : 0));
+        check(size == sizeof(j.input) + sizeof(IpcHeader));
         if (job_check(&j))
                 check(j.input.kind < _WORKER_JOB_MAX && memchr(j.input.target, 0, sizeof(j.input.target)));
         else

@@ -9,7 +9,7 @@ import subprocess
 import sys
 import tempfile
 
-HEADER = struct.pack('=4H', 0xf5a7, 1, 4, 300)
+HEADER = struct.pack('=4H', 0xf5a7, 2, 4, 320)
 OPEN_READ_ONLY = 8
 
 
@@ -25,7 +25,7 @@ def relay(a, b):
 def main():
     helper = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
     helper.connect('/run/fence-virt/change.sock')
-    helper.send(HEADER + struct.pack('=I37s256s3x', OPEN_READ_ONLY, b'', b'/run/libvirt/libvirt-sock-ro'))
+    helper.send(HEADER + struct.pack('=I37s256s23x', OPEN_READ_ONLY, b'', b'/run/libvirt/libvirt-sock-ro'))
     _, (fd,), _, _ = socket.recv_fds(helper, 1024, 1)
     with tempfile.TemporaryDirectory() as directory, socket.create_server(f'{directory}/sock', family=socket.AF_UNIX) as server:
         server.settimeout(60)

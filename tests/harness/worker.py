@@ -10,7 +10,7 @@ import sys
 import time
 
 HEADER = struct.Struct('=HHHH')   # src/shared/ipc/ipc.h
-IPC_MAGIC, IPC_VERSION = 0xf5a7, 1
+IPC_MAGIC, IPC_VERSION = 0xf5a7, 2
 JOB = struct.Struct('=IIQQQQ256s37s3x' '16s16sQQII64s37s256s16s64s3x700x4x')
 GRANT = struct.Struct('=QII')
 EVENT = struct.Struct('=IIQIIIII256s37s128s32s256s7x')
@@ -24,7 +24,7 @@ READY, DEAD, RESULT = 1, 2, 3
 
 
 def header(message):
-    """What precedes a JOB, a GRANT or an EVENT. Release 0.1.0 has no headers."""
+    """What precedes a JOB, a GRANT or an EVENT. """
     return HEADER.pack(IPC_MAGIC, IPC_VERSION, {JOB: 1, GRANT: 2, EVENT: 3}[message], message.size)
 
 

@@ -78,7 +78,7 @@ read_bmcs() {
         printf '%s\n' '[Power]' Host=other Agent=fence_ipmilan Option={ip=127.0.0.1,username=fence,password=secret,lanplus=1,cipher=3} \
                 Host=third Agent=fence_redfish Option={ip=127.0.0.1,username=fence,password=secret,ssl_insecure=1} | secret power.conf
         retry 20 sh -c 'ss -ltn | grep -q :443' && systemctl reload-or-restart fence-virt-exec || return
-        for job in {check,read-0.3}' '{other,third}; do
+        for job in {check,read}' '{other,third}; do
                 # shellcheck disable=SC2086
                 python3 /mnt/power_job.py $job $uuid 10.9.0.2 | tee /dev/stderr | grep -qx 'on answered ' || return
         done

@@ -40,8 +40,8 @@ static bool bmc_says_on(int fd, uint64_t deadline_usec) {
         PowerReply reply;
 
         return fd >= 0 && poll_until(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, deadline_usec) > 0 &&
-               ipc_recv(fd, IPC_POWER_REPLY, &reply, sizeof(reply), 0, NULL) >= 0 &&
-               reply.power == DEVICE_ON && !reply.is_outlet;
+               ipc_recv(fd, IPC_POWER_REPLY, &reply, sizeof(reply), 0) >= 0 && reply.power == DEVICE_ON &&
+               !reply.is_outlet;
 }
 
 static void ask_host(Transaction *t, PowerJob job, char **evidence) {

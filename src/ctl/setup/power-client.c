@@ -110,8 +110,9 @@ int power_job_send(Transaction *t, const PowerJob *job, const char *candidate) {
                         "Failed to connect to " POWER_SOCKET_PATH
                         ": %s. Run: systemctl start fence-virt-power.socket",
                         strerror(-fd));
-        int r = candidate && attached < 0 ? attached
-                                          : ipc_send_with_fd(fd, IPC_POWER_JOB, job, sizeof(*job), attached);
+        int r = candidate && attached < 0
+                        ? attached
+                        : ipc_send_with_fd(fd, IPC_POWER_JOB, job, sizeof(*job), 0, attached);
         return r < 0 ? transaction_fail(t, "Failed to send a job to fenced-power: %s", strerror(-r))
                      : TAKE(fd, -1);
 }
@@ -120,7 +121,7 @@ int power_job_receive(Transaction *t, int fd, PowerReply *ret) {
         WAITING_FOR(REPLY_MSEC * USEC_PER_MSEC, "the power device");
         int r = poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, REPLY_MSEC) <= 0
                         ? -ETIMEDOUT
-                        : ipc_recv(fd, IPC_POWER_REPLY, ret, sizeof(*ret), 0, NULL);
+                        : ipc_recv(fd, IPC_POWER_REPLY, ret, sizeof(*ret), 0);
 
         if (r < 0)
                 return transaction_fail(t,

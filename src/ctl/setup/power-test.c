@@ -75,7 +75,7 @@ static int cycle_power(Transaction *t, const PowerTest *test, PowerReply *ret_of
                 return transaction_fail(t, "Failed to power %s off: %s", host, off.message);
 
         bool passed = has_silenced(t, peer, &off);
-        (void) ipc_send(fd, IPC_FRAMED, IPC_POWER_ON, "", 0, 0);
+        (void) ipc_send(fd, IPC_POWER_ON, "", 0, 0);
         r = power_job_receive(t, fd, &on);
         if (r < 0 || on.power != DEVICE_ON)
                 return transaction_fail(t, "Failed to switch the power of %s on again; do that yourself. %s",

@@ -28,7 +28,7 @@ int verb_serve_verdict(int argc, char *argv[]) {
         HostVerdict reply = {};
         VerdictQuery query;
 
-        int r = ipc_recv(STDIN_FILENO, IPC_VERDICT_QUERY, &query, sizeof(query), 0, NULL);
+        int r = ipc_recv(STDIN_FILENO, IPC_VERDICT_QUERY, &query, sizeof(query), 0);
         if (r < 0) {
                 log_error_errno(r, "Failed to receive the executor's query: %m");
                 return EXIT_FAILURE;
@@ -41,6 +41,6 @@ int verb_serve_verdict(int argc, char *argv[]) {
         COPY_STRING(reply.text, health_verdict_text(verdict));
         json_object_put(verdict);
         /* The executor may have been restarted meanwhile. */
-        (void) ipc_send(STDIN_FILENO, IPC_FRAMED, IPC_VERDICT, &reply, sizeof(reply), 0);
+        (void) ipc_send(STDIN_FILENO, IPC_VERDICT, &reply, sizeof(reply), 0);
         return EXIT_SUCCESS;
 }

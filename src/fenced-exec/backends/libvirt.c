@@ -16,7 +16,7 @@
 static int on_slot_reply(sd_event_source *s, int fd, uint32_t revents, void *userdata) {
         ChangeReply reply;
 
-        if (ipc_recv(fd, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0, NULL) < 0)
+        if (ipc_recv(fd, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0) < 0)
                 return sd_event_source_set_enabled(s, SD_EVENT_OFF);
         if (reply.error == 0) /* that shows that libvirt responds */
                 queue_on_activity(userdata);
@@ -33,7 +33,7 @@ static int send_slot_request(Backend *b, sd_event_source **ret) {
         _cleanup_close_ int fd = unix_connect(CHANGE_SOCKET_PATH, SOCK_SEQPACKET | SOCK_NONBLOCK);
         if (fd < 0)
                 return fd;
-        int r = ipc_send(fd, IPC_FRAMED, IPC_CHANGE_REQUEST, &request, sizeof(request), 0);
+        int r = ipc_send(fd, IPC_CHANGE_REQUEST, &request, sizeof(request), 0);
         if (r < 0)
                 return r;
         r = sd_event_add_io(b->event, ret, fd, EPOLLIN, on_slot_reply, b);

@@ -156,7 +156,7 @@ int worker_new(sd_event *event, int fd, pid_t pid, const WorkerOwner *owner, voi
 
 /* A worker has one job at a time, so the socket buffer is empty and a short write means that the worker is broken. */
 int worker_send(Worker *w, IpcType type, const void *message, size_t size) {
-        return ipc_send(w->fd, IPC_FRAMED, type, message, size, MSG_DONTWAIT) < 0 ? -EIO : 0;
+        return ipc_send(w->fd, type, message, size, MSG_DONTWAIT) < 0 ? -EIO : 0;
 }
 
 void worker_hang_up(Worker *w) {

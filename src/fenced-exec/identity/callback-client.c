@@ -7,15 +7,15 @@
 
 int callback_request(
         const char *socket_path, const Requester *guest, uint16_t port, uint64_t deadline_usec) {
-        TimedCallback callback = { .deadline_usec = deadline_usec,
-                .request = { .family = (uint16_t) guest->family,
-                        .port = port,
-                        .ifindex = requester_is_link_local(guest) ? guest->interface : 0 } };
+        CallbackRequest request = { .family = (uint16_t) guest->family,
+                .port = port,
+                .ifindex = requester_is_link_local(guest) ? guest->interface : 0,
+                .deadline_usec = deadline_usec };
 
-        memcpy(callback.request.address, guest->address, sizeof(callback.request.address));
+        memcpy(request.address, guest->address, sizeof(request.address));
         _cleanup_close_ int fd = unix_connect(socket_path, SOCK_SEQPACKET | SOCK_NONBLOCK);
         if (fd < 0)
                 return fd;
-        int r = ipc_send(fd, IPC_FRAMED, IPC_CALLBACK_TIMED_REQUEST, &callback, sizeof(callback), 0);
+        int r = ipc_send(fd, IPC_CALLBACK_REQUEST, &request, sizeof(request), 0);
         return r < 0 ? r : TAKE(fd, -1);
 }

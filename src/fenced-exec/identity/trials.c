@@ -40,7 +40,7 @@ int trials_begin(Trials *all, uint64_t *ret_token) {
 
 static void read_callback_reply(Trial *trial) {
         CallbackReply reply;
-        int r = ipc_recv(trial->callback_fd, IPC_CALLBACK_REPLY, &reply, sizeof(reply), MSG_DONTWAIT, NULL);
+        int r = ipc_recv(trial->callback_fd, IPC_CALLBACK_REPLY, &reply, sizeof(reply), MSG_DONTWAIT);
 
         if (r == -EAGAIN)
                 return;

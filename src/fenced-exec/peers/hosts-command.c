@@ -277,7 +277,7 @@ static int on_command(int fd, void *userdata) {
         struct ucred peer = {};
         HostReply reply = {};
         HostCommand command;
-        int r = ipc_recv(fd, IPC_HOST_COMMAND, &command, sizeof(command), MSG_DONTWAIT, NULL);
+        int r = ipc_recv(fd, IPC_HOST_COMMAND, &command, sizeof(command), MSG_DONTWAIT);
 
         if (r < 0)
                 return r;
@@ -295,7 +295,7 @@ static int on_command(int fd, void *userdata) {
         reply.error = (uint32_t) execute_command(hosts, &command, f);
         (void) fclose(f);
         hosts_update(hosts);
-        return ipc_send(fd, IPC_FRAMED, IPC_HOST_REPLY, &reply, sizeof(reply), MSG_DONTWAIT);
+        return ipc_send(fd, IPC_HOST_REPLY, &reply, sizeof(reply), MSG_DONTWAIT);
 }
 
 int hosts_listen(Hosts *hosts) {

@@ -13,7 +13,7 @@ static void send_query(OutageClient *c) {
         if (!c->io || c->waiting)
                 return;
         c->sent_serial = ++c->query.serial;
-        c->waiting = ipc_send(sd_event_source_get_io_fd(c->io), IPC_FRAMED, IPC_OUTAGE_QUERY, &c->query,
+        c->waiting = ipc_send(sd_event_source_get_io_fd(c->io), IPC_OUTAGE_QUERY, &c->query,
                              sizeof(c->query), MSG_DONTWAIT) >= 0;
         c->query.urgent = 0;
 }
@@ -38,7 +38,7 @@ static void disconnect(OutageClient *c) {
 static int on_io(sd_event_source *s, int fd, uint32_t events, void *userdata) {
         OutageClient *c = userdata;
         OutageReply reply;
-        int r = ipc_recv(fd, IPC_OUTAGE_REPLY, &reply, sizeof(reply), MSG_DONTWAIT, NULL);
+        int r = ipc_recv(fd, IPC_OUTAGE_REPLY, &reply, sizeof(reply), MSG_DONTWAIT);
 
         if (r == -EAGAIN || r == -EINTR)
                 return 0;

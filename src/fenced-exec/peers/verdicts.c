@@ -53,7 +53,7 @@ static void finish_examination(Verdicts *v, const HostVerdict *verdict) {
 
 static int on_examined(sd_event_source *s, int fd, uint32_t events, void *userdata) {
         HostVerdict verdict;
-        int r = ipc_recv(fd, IPC_VERDICT, &verdict, sizeof(verdict), MSG_DONTWAIT, NULL);
+        int r = ipc_recv(fd, IPC_VERDICT, &verdict, sizeof(verdict), MSG_DONTWAIT);
 
         if (r == -EAGAIN || r == -EINTR)
                 return 0;
@@ -85,7 +85,7 @@ static int begin_examination(Verdicts *v, uint64_t timeout_usec) {
         if (r < 0)
                 return r;
         (void) sd_event_source_set_io_fd_own(v->io, true);
-        return ipc_send(TAKE(fd, -1), IPC_FRAMED, IPC_VERDICT_QUERY, &query, sizeof(query), MSG_DONTWAIT);
+        return ipc_send(TAKE(fd, -1), IPC_VERDICT_QUERY, &query, sizeof(query), MSG_DONTWAIT);
 }
 
 /* The examination outlasts the most patient of its checks, which would otherwise be told that it has failed. */

@@ -111,7 +111,7 @@ static ActionOutcome abort_migration(Observer *o, const KillStep *step) {
 
         switch (reply.error) {
         case 0:
-                return streq(reply.message, CHANGE_ABORTED_EARLY) ? OUTCOME_EARLY : OUTCOME_DONE;
+                return reply.detail == CHANGE_ABORTED_EARLY ? OUTCOME_EARLY : OUTCOME_DONE;
         case VIR_ERR_OPERATION_TIMEOUT:
                 return OUTCOME_STUCK;
         default:
@@ -132,7 +132,7 @@ static ActionOutcome destroy_domain(Observer *o, bool is_quiet) {
                          : libvirt_change(o->libvirt, o->uuid, kind);
         switch (reply.error) {
         case 0:
-                return streq(reply.message, CHANGE_EXITED) ? OUTCOME_EXITED : OUTCOME_DONE;
+                return reply.detail == CHANGE_EXITED ? OUTCOME_EXITED : OUTCOME_DONE;
         case VIR_ERR_ACCESS_DENIED:
         case VIR_ERR_OPERATION_DENIED:
         case VIR_ERR_NO_SUPPORT:
@@ -164,7 +164,7 @@ static ActionOutcome delete_image(Observer *o) {
         const ChangeReply reply = libvirt_change(o->libvirt, o->uuid, CHANGE_REMOVE_MANAGED_SAVE);
 
         if (reply.error == 0)
-                return streq(reply.message, CHANGE_NO_IMAGE) ? OUTCOME_NEEDLESS : OUTCOME_DONE;
+                return reply.detail == CHANGE_NO_IMAGE ? OUTCOME_NEEDLESS : OUTCOME_DONE;
         return reply.error == VIR_ERR_NO_DOMAIN || reply.error == VIR_ERR_NO_SUPPORT
                        ? OUTCOME_NEEDLESS
                        : report(o, OUTCOME_FAILED, reply.message);

@@ -33,7 +33,8 @@ static ChangeReply change_receive(Libvirt *libvirt, uint64_t deadline_usec, int 
 
         if (r == 0)
                 call_limit_exceed();
-        if (r <= 0 || ipc_recv_with_fd(libvirt->change_fd, IPC_CHANGE_REPLY, &reply, sizeof(reply), &fd) < 0)
+        if (r <= 0 ||
+                ipc_recv_with_fd(libvirt->change_fd, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0, &fd) < 0)
                 return lose_helper(libvirt);
         reply.message[sizeof(reply.message) - 1] = '\0';
         if (ret_fd)
@@ -43,7 +44,7 @@ static ChangeReply change_receive(Libvirt *libvirt, uint64_t deadline_usec, int 
 
 static ChangeReply change_call(
         Libvirt *libvirt, const ChangeRequest *request, uint64_t deadline_usec, int *ret_fd) {
-        if (ipc_send(libvirt->change_fd, IPC_FRAMED, IPC_CHANGE_REQUEST, request, sizeof(*request), 0) < 0)
+        if (ipc_send(libvirt->change_fd, IPC_CHANGE_REQUEST, request, sizeof(*request), 0) < 0)
                 return lose_helper(libvirt);
         return change_receive(libvirt, deadline_usec, ret_fd);
 }
@@ -141,6 +142,13 @@ void libvirt_check_change(Libvirt *libvirt, Job *job) {
                         "Termination of its domains cannot be proven. Use this host's qemu:///system, or libvirt 11.3 there");
 }
 
+uint32_t libvirt_budget_msec(const Libvirt *libvirt) {
+        uint64_t now = now_monotonic();
+
+        return now < libvirt->budget_end_usec ? (uint32_t) ((libvirt->budget_end_usec - now) / USEC_PER_MSEC)
+                                              : 0;
+}
+
 static ChangeReply change_until(
         Libvirt *libvirt, const char *uuid, ChangeKind kind, bool reports_exit, uint64_t deadline_usec) {
         ChangeRequest request = { .kind = kind, .reports_exit = reports_exit };
@@ -156,10 +164,7 @@ static ChangeReply change_until(
         reply = change_connect(libvirt);
         if (reply.error != 0)
                 return reply;
-        uint64_t now = now_monotonic(),
-                 left = now < libvirt->budget_end_usec ? libvirt->budget_end_usec - now : 0;
-        request.budget = (uint8_t) (1 + left % USEC_PER_SEC / CHANGE_BUDGET_UNIT_USEC);
-        request.budget_sec = (uint8_t) (min_usec(left, UINT8_MAX * USEC_PER_SEC) / USEC_PER_SEC);
+        request.budget_msec = libvirt_budget_msec(libvirt);
         trace_log(libvirt->trace, "Waiting for fenced-change to %s the domain.", change_describe(kind));
         return change_call(libvirt, &request, deadline_usec, NULL);
 }
@@ -171,7 +176,7 @@ ChangeReply libvirt_change(Libvirt *libvirt, const char *uuid, ChangeKind kind) 
 ChangeReply libvirt_kill_quiet(Libvirt *libvirt, const char *uuid, ChangeKind kind, uint64_t deadline_usec) {
         ChangeReply reply = change_until(libvirt, uuid, kind, true, deadline_usec);
 
-        if (reply.error == 0 && streq(reply.message, CHANGE_EXITED))
+        if (reply.error == 0 && reply.detail == CHANGE_EXITED)
                 libvirt->helper = HELPER_DESTROYING;
         return reply;
 }

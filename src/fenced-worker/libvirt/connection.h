@@ -79,6 +79,9 @@ ChangeReply libvirt_change(Libvirt *libvirt, const char *uuid, ChangeKind kind);
 /* The same for a kill of a quiet domain. Its reply may be CHANGE_EXITED, and is an error if none comes by the deadline. */
 ChangeReply libvirt_kill_quiet(Libvirt *libvirt, const char *uuid, ChangeKind kind, uint64_t deadline_usec);
 
+/* What is left until budget_end_usec. */
+uint32_t libvirt_budget_msec(const Libvirt *libvirt);
+
 /* True once libvirt has returned from that destroy, or no longer will to this worker. */
 bool libvirt_await_destroy(Libvirt *libvirt, uint64_t deadline_usec);
 

@@ -12,7 +12,7 @@
 
 static void send_event(WorkerEvent *message) {
         message->kind = WORKER_EVENT_RESULT;
-        if (ipc_send(WORKER_FD, IPC_FRAMED, IPC_WORKER_EVENT, message, sizeof(*message), 0) < 0)
+        if (ipc_send(WORKER_FD, IPC_WORKER_EVENT, message, sizeof(*message), 0) < 0)
                 _exit(EXIT_FAILURE);
 }
 

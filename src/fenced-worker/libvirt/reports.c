@@ -62,7 +62,7 @@ int reports_read(Libvirt *libvirt, const char *target, ReadDepth depth, Reports 
         ssize_t size = read_all_alloc(fd, REPORTS_SIZE_MAX, &domains.buffer);
         if (size < 0 || parse_reports(&domains, (size_t) size) < 0)
                 return -ENOTCONN;
-        domains.can_signal = !streq(reply.message, CHANGE_CANNOT_SIGNAL);
+        domains.can_signal = reply.detail != CHANGE_CANNOT_SIGNAL;
         *ret = TAKE(domains, (Reports){});
         return 0;
 }

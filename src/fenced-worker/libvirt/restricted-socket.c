@@ -38,9 +38,8 @@ static int ask_helper(const ChangeRequest *request) {
         _cleanup_close_ int helper = unix_connect(CHANGE_SOCKET_PATH, SOCK_SEQPACKET), fd = -1;
         ChangeReply reply;
 
-        if (helper < 0 ||
-                ipc_send(helper, IPC_FRAMED, IPC_CHANGE_REQUEST, request, sizeof(*request), 0) < 0 ||
-                ipc_recv_with_fd(helper, IPC_CHANGE_REPLY, &reply, sizeof(reply), &fd) < 0)
+        if (helper < 0 || ipc_send(helper, IPC_CHANGE_REQUEST, request, sizeof(*request), 0) < 0 ||
+                ipc_recv_with_fd(helper, IPC_CHANGE_REPLY, &reply, sizeof(reply), 0, &fd) < 0)
                 return -EACCES;
         if (fd < 0)
                 return reply.error > 0 ? -reply.error : -EACCES;

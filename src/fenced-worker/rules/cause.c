@@ -113,7 +113,7 @@ static const struct {
         [CAUSE_PROCESS_IN_DOUBT] = { "process-in-doubt",
                 "a QEMU or its helper is still exiting, or the process table cannot be read" },
         [CAUSE_UNIDENTIFIED] = { "unidentified", "its PID file does not name its QEMU" },
-        [CAUSE_CANNOT_SIGNAL] = { "cannot-signal", CHANGE_CANNOT_SIGNAL },
+        [CAUSE_CANNOT_SIGNAL] = { "cannot-signal", "fenced-change lacks CAP_KILL" },
         [CAUSE_SIGNAL_REFUSED] = { "signal-refused", "$e" },
         [CAUSE_EXIT_UNPROVEN] = { "exit-unproven", "it may have migrated before its exit" },
         [CAUSE_HAS_IMAGE] = { "has-image", "it has a managed save image" },

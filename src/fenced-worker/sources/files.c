@@ -94,17 +94,16 @@ static bool is_log_of_namesake(const Observer *o, const char *logged_uuid) {
 
 void observe_log(Observer *o) {
         ChangeRequest request = { .kind = CHANGE_READ_LOG };
-        char *rest;
 
         COPY_STRING(request.uri, o->name);
         job_trace(o->job, "Waiting for fenced-change to read the log of the domain.");
         const ChangeReply reply = libvirt_ask_helper(o->libvirt, &request, NULL);
-        unsigned long end = strtoul(reply.message, &rest, 10);
-        if (reply.error != 0 || end >= _LOG_END_MAX || !o->name[0])
+        uint32_t end = reply.log.end;
+        uint64_t mark = reply.log.mark;
+        if (reply.error != 0 || end >= _LOG_END_MAX || !IS_TEXT(reply.log.uuid) || !o->name[0])
                 return;
-        uint64_t mark = strtoull(rest, &rest, 10);
         /* A namesake that is known to have left may still be the guest that a request means. */
-        if (end != LOG_END_DEPARTED && is_log_of_namesake(o, rest + strspn(rest, " ")))
+        if (end != LOG_END_DEPARTED && is_log_of_namesake(o, reply.log.uuid))
                 end = LOG_END_HERE;
         o->facts.log = (LogFacts){ .end = (uint8_t) end,
                 .is_accounted = end > LOG_END_HERE && mark > 0 &&

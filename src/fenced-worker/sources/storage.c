@@ -63,8 +63,9 @@ static char *find_volume(const char *pool, const char *volume, void *userdata) {
         return path;
 }
 
-static ChangeReply ask_for_locations(Libvirt *libvirt, const char *name, uint8_t budget, Locations *ret) {
-        ChangeRequest request = { .kind = CHANGE_LOCATE_DISKS, .budget = budget };
+static ChangeReply ask_for_locations(
+        Libvirt *libvirt, const char *name, uint32_t budget_msec, Locations *ret) {
+        ChangeRequest request = { .kind = CHANGE_LOCATE_DISKS, .budget_msec = budget_msec };
         _cleanup_(locations_done) Locations locations = {};
         _cleanup_close_ int fd = -1;
 
@@ -89,7 +90,7 @@ static ChangeReply locate_disks(const Libvirt *libvirt, Libvirt *helper, const c
         Libvirt other = { .uri = libvirt->uri, .change_fd = -1, .trace = libvirt->trace };
         const ChangeReply reply =
                 ask_for_locations(helper && helper->helper != HELPER_DESTROYING ? helper : &other,
-                        name ? (const char *) name : "", 0, ret);
+                        name ? (const char *) name : "", LOCATE_USEC / USEC_PER_MSEC, ret);
 
         safe_close(other.change_fd);
         return reply;
@@ -130,13 +131,11 @@ static bool has_local_storage(Libvirt *libvirt, Libvirt *helper, const char *xml
 }
 
 Locations libvirt_locate_before_kill(Libvirt *libvirt, const char *name) {
-        uint64_t now_usec = now_monotonic();
+        uint32_t budget_msec = libvirt_budget_msec(libvirt);
         Locations locations = {};
 
-        if (is_system_qemu(libvirt) && now_usec < libvirt->budget_end_usec)
-                (void) ask_for_locations(libvirt, name,
-                        (uint8_t) (1 + (libvirt->budget_end_usec - now_usec) / CHANGE_BUDGET_UNIT_USEC),
-                        &locations);
+        if (is_system_qemu(libvirt) && budget_msec > 0)
+                (void) ask_for_locations(libvirt, name, budget_msec, &locations);
         return locations;
 }
 

@@ -214,7 +214,8 @@ static ChangeReply abort_migration(virDomainPtr domain, uint64_t budget_end_usec
         if (!answer)
                 return change_refuse(VIR_ERR_OPERATION_TIMEOUT, "libvirt did not answer in time");
         if (answer->value == ABORTED_EARLY)
-                return change_refuse(0, CHANGE_ABORTED_EARLY);
+                return (ChangeReply){ .detail = CHANGE_ABORTED_EARLY,
+                        .message = "aborted before all memory was sent" };
         return answer->value == ABORTED_NOTHING
                        ? change_refuse(VIR_ERR_OPERATION_INVALID, "No outgoing migration is active")
                        : reply_of(answer);
@@ -243,8 +244,9 @@ static ChangeReply remove_managed_save(virDomainPtr domain) {
         bool no_file = error && error->code == VIR_ERR_SYSTEM_ERROR && error->int1 == ENOENT;
         ChangeReply reply = change_libvirt_failed();
 
-        return no_file || virDomainHasManagedSaveImage(domain, 0) == 0 ? change_refuse(0, CHANGE_NO_IMAGE)
-                                                                       : reply;
+        return no_file || virDomainHasManagedSaveImage(domain, 0) == 0
+                       ? (ChangeReply){ .detail = CHANGE_NO_IMAGE, .message = "there is none" }
+                       : reply;
 }
 
 static virDomainPtr create_from(virConnectPtr connection, const char *live_xml) {
@@ -327,7 +329,6 @@ const char *change_describe(ChangeKind kind) {
                 [CHANGE_START] = "start",
                 [CHANGE_FORGET_DEFINITION] = "forget the saved definition of",
                 [CHANGE_RESTART] = "restart",
-                [CHANGE_READ_JOB] = "report the job of",
                 [CHANGE_KEEP_DEFINITION] = "save the definition of",
                 [CHANGE_SIGNAL] = "signal",
                 [CHANGE_SIGNAL_FOR_REBOOT] = "signal",

@@ -9,17 +9,11 @@
 #include "ipc/ipc.h"
 
 /* The time that all queries before a destroy may wait for libvirt, together. */
-#define KILL_BUDGET_USEC        (500 * USEC_PER_MSEC)
-#define LOCATE_USEC             (2 * USEC_PER_SEC)
-#define CHANGE_BUDGET_UNIT_USEC (10 * USEC_PER_MSEC)
+#define KILL_BUDGET_USEC (500 * USEC_PER_MSEC)
+#define LOCATE_USEC      (2 * USEC_PER_SEC)
 
 /* How long a saved definition lasts, unless the start of its domain is held or was dropped. */
 enum { DEFINITION_KEEP_SEC = 600 };
-
-#define CHANGE_NO_IMAGE      "there is none"
-#define CHANGE_ABORTED_EARLY "aborted before all memory was sent"
-#define CHANGE_EXITED        "QEMU has exited"
-#define CHANGE_CANNOT_SIGNAL "fenced-change lacks CAP_KILL"
 
 typedef enum ChangeKind {
         /* Connects to the libvirt daemon at `uri`. Must come before any change of a domain */
@@ -28,11 +22,11 @@ typedef enum ChangeKind {
         CHANGE_KILL,
         /* The same, but saves its live definition for CHANGE_RESTART, or for the CHANGE_START of a transient domain */
         CHANGE_KILL_FOR_REBOOT,
-        /* Aborts its outgoing migration. VIR_ERR_OPERATION_TIMEOUT: libvirt is still trying. The message may be CHANGE_ABORTED_EARLY */
+        /* Aborts its outgoing migration. VIR_ERR_OPERATION_TIMEOUT: libvirt is still trying */
         CHANGE_ABORT_MIGRATION,
-        /* Deletes its managed save image; for the drivers whose images fenced-gate cannot keep. The reply's message is CHANGE_NO_IMAGE if there was none */
+        /* Deletes its managed save image; for the drivers whose images fenced-gate cannot keep */
         CHANGE_REMOVE_MANAGED_SAVE,
-        /* Starts it; a transient domain from its saved definition. fenced-gate makes the starts of the QEMU driver, except for workers of 0.4.0 */
+        /* Starts it; a transient domain from its saved definition. fenced-gate makes the starts of the QEMU driver */
         CHANGE_START,
         /* Unprivileged clients may occupy all connection slots of the daemon at `uri`. Keeps one free while this
          * connection is open, and replies each time after none was free */
@@ -43,22 +37,19 @@ typedef enum ChangeKind {
         CHANGE_FORGET_DEFINITION,
         /* Like CHANGE_START, but prefers the saved definition, which includes hot-plugged devices */
         CHANGE_RESTART,
-        /* Refused. A worker of release 0.4.0 then asks libvirt for the domain's job */
-        CHANGE_READ_JOB,
         /* Saves its live definition now, in case CHANGE_KILL_FOR_REBOOT cannot */
         CHANGE_KEEP_DEFINITION,
 
         /* The rest need no CHANGE_CONNECT, and concern qemu:///system. */
 
         /* Reads libvirt's files for the domain whose name or UUID is in `uri`, or for all domains if that is "". The reply has a file
-         * with a DomainReport for each match. Its message may be CHANGE_CANNOT_SIGNAL */
+         * with a DomainReport for each match */
         CHANGE_READ_FILES,
         /* Ends a quiet domain with signals, and replies after its exit. VIR_ERR_OPERATION_DENIED: nothing was done */
         CHANGE_SIGNAL,
         /* The same, but saves its live definition for CHANGE_RESTART */
         CHANGE_SIGNAL_FOR_REBOOT,
-        /* Reads the log of the domain whose name is in `uri`. The reply's message has a LogEnd and the log_mark(), as decimal numbers,
-         * and after release 0.5.0 the UUID of that instance */
+        /* Reads the log of the domain whose name is in `uri` */
         CHANGE_READ_LOG,
         /* Resolves the paths of the disks of the domain whose name is in `uri`, and of the directories that this host exports. The reply has
          * a file with the Locations. VIR_ERR_OPERATION_TIMEOUT: storage hangs */
@@ -76,27 +67,36 @@ typedef enum ReadDepth {
 typedef struct ChangeRequest {
         uint32_t kind; /* ChangeKind */
         char uuid[DOMAIN_UUID_SIZE]; /* of the domain; "" if the request has a `uri` */
-        union {
-                char uri[256]; /* CONNECT, FREE_SLOT, OPEN_READ_ONLY: see daemon-uri.h. READ_FILES, READ_LOG, LOCATE_DISKS; else "" */
-                struct {
-                        char empty_uri;
-                        Trace trace; /* with `uuid`. Zero before release 0.4.0 */
-                };
-        };
-        /* KILL_FOR_REBOOT, KEEP_DEFINITION, ABORT_MIGRATION: how long to wait for libvirt, in 10 ms plus one; 0: KILL_BUDGET_USEC.
-         * LOCATE_DISKS: the same; 0: LOCATE_USEC */
-        uint8_t budget;
+        char uri[256]; /* CONNECT, FREE_SLOT, OPEN_READ_ONLY: see daemon-uri.h. READ_FILES, READ_LOG, LOCATE_DISKS; else "" */
+        Trace trace; /* with `uuid` */
         /* KILL, KILL_FOR_REBOOT: if the domain is quiet until its QEMU exits, send an extra reply then, with CHANGE_EXITED */
         uint8_t reports_exit;
-        union {
-                uint8_t depth; /* READ_FILES: a ReadDepth */
-                uint8_t budget_sec; /* is added to `budget`. Zero before release 0.7.0 */
-        };
+        uint8_t depth; /* READ_FILES: a ReadDepth */
+        /* KILL_FOR_REBOOT, KEEP_DEFINITION, ABORT_MIGRATION: how long to wait for libvirt. LOCATE_DISKS: for the storage */
+        uint32_t budget_msec;
 } ChangeRequest;
+
+/* What a reply without an error says beyond "done". */
+typedef enum ChangeDetail {
+        CHANGE_PLAIN = 0,
+        CHANGE_EXITED, /* see `reports_exit` */
+        CHANGE_ABORTED_EARLY, /* ABORT_MIGRATION: before all memory was sent */
+        CHANGE_NO_IMAGE, /* REMOVE_MANAGED_SAVE: there was none */
+        CHANGE_CANNOT_SIGNAL, /* READ_FILES: fenced-change lacks CAP_KILL */
+} ChangeDetail;
+
+/* The last instance in a domain's log. */
+typedef struct LogReport {
+        uint64_t mark; /* log_mark() */
+        uint32_t end; /* LogEnd */
+        char uuid[DOMAIN_UUID_SIZE]; /* or "" */
+} LogReport;
 
 typedef struct ChangeReply {
         int32_t error; /* virErrorNumber, or an errno with OPEN_READ_ONLY; 0: done */
-        char message[252]; /* of the error, or as the ChangeKind says */
+        uint32_t detail; /* ChangeDetail */
+        LogReport log; /* READ_LOG */
+        char message[256]; /* for the journal */
 } ChangeReply;
 
 /* It is followed by the live definition, or else the stored one, without passwords and with a NUL. */
@@ -106,7 +106,6 @@ typedef struct DomainReport {
         uint8_t is_being_destroyed; /* a destroy of ours has not returned, so libvirt begins no start */
         uint8_t is_persistent;
         uint8_t image; /* Presence of a managed save image */
-        uint8_t reserved; /* zero; release 0.4.0 reads it */
         /* These five come from the status. */
         uint8_t state; /* virDomainState */
         uint8_t activity; /* Activity */
@@ -117,5 +116,6 @@ typedef struct DomainReport {
 } DomainReport;
 
 static_assert(sizeof(DomainReport) == 440, "see IPC_VERSION");
-static_assert(sizeof(ChangeRequest) == 300, "see IPC_VERSION");
-static_assert(sizeof(ChangeReply) == 256, "see IPC_VERSION");
+static_assert(sizeof(ChangeRequest) == 320, "see IPC_VERSION");
+/* i386 pads this less. */
+static_assert(_Alignof(uint64_t) < 8 || sizeof(ChangeReply) == 320, "see IPC_VERSION");

@@ -14,13 +14,13 @@
 static int call(const HostCommand *command, unsigned timeout_sec, HostReply *ret) {
         _cleanup_close_ int fd =
                 state_connect(DIR_EXEC_RUN, HOSTS_SOCKET_NAME, SOCK_SEQPACKET | SOCK_NONBLOCK);
-        int r = fd < 0 ? fd : ipc_send(fd, IPC_FRAMED, IPC_HOST_COMMAND, command, sizeof(*command), 0);
+        int r = fd < 0 ? fd : ipc_send(fd, IPC_HOST_COMMAND, command, sizeof(*command), 0);
 
         if (r < 0)
                 return r;
         if (poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, (int) timeout_sec * 1000) <= 0)
                 return -ETIMEDOUT;
-        r = ipc_recv(fd, IPC_HOST_REPLY, ret, sizeof(*ret), 0, NULL);
+        r = ipc_recv(fd, IPC_HOST_REPLY, ret, sizeof(*ret), 0);
         ret->text[sizeof(ret->text) - 1] = '\0';
         return r;
 }

@@ -46,7 +46,7 @@ void ipc_server_broadcast(const IpcServer *s, IpcType type, const void *body, si
         for (size_t i = 0; i < IPC_CLIENTS_MAX; i++) {
                 int fd = s->clients[i] ? sd_event_source_get_io_fd(s->clients[i]) : -1;
 
-                if (fd >= 0 && ipc_send(fd, IPC_FRAMED, type, body, size, MSG_DONTWAIT) < 0)
+                if (fd >= 0 && ipc_send(fd, type, body, size, MSG_DONTWAIT) < 0)
                         (void) shutdown(fd, SHUT_RDWR);
         }
 }

@@ -61,69 +61,55 @@ ssize_t ipc_recv_bytes(int fd, void *buffer, size_t size, int flags, IpcAttached
         return n;
 }
 
-int ipc_send_full(
-        int fd, IpcFraming framing, IpcType type, const void *body, size_t size, int flags, int attached) {
+int ipc_send_with_fd(int fd, IpcType type, const void *body, size_t size, int flags, int attached) {
         IpcHeader h = ipc_header(type, size);
-        struct iovec parts[] = { { &h, framing == IPC_BARE ? 0 : sizeof(h) }, { (void *) body, size } };
+        struct iovec parts[] = { { &h, sizeof(h) }, { (void *) body, size } };
 
         ssize_t n = ipc_send_bytes(fd, parts, ELEMENTSOF(parts), flags, attached);
         if (n < 0)
                 return (int) n;
-        return (size_t) n == parts[0].iov_len + size ? 0 : -EIO;
+        return (size_t) n == sizeof(h) + size ? 0 : -EIO;
 }
 
-int ipc_send(int fd, IpcFraming framing, IpcType type, const void *body, size_t size, int flags) {
-        return ipc_send_full(fd, framing, type, body, size, flags, -1);
+int ipc_send(int fd, IpcType type, const void *body, size_t size, int flags) {
+        return ipc_send_with_fd(fd, type, body, size, flags, -1);
 }
 
-int ipc_send_with_fd(int fd, IpcType type, const void *body, size_t size, int attached) {
-        return ipc_send_full(fd, IPC_FRAMED, type, body, size, 0, attached);
-}
-
-int ipc_unpack(const void *packet, size_t n, IpcType type, void *ret, size_t size, IpcFraming *ret_framing) {
+int ipc_unpack(const void *packet, size_t n, IpcType type, void *ret, size_t size) {
         IpcHeader h = {};
 
         memcpy(&h, packet, n < sizeof(h) ? n : sizeof(h));
-        bool bare = ret_framing && h.magic != IPC_MAGIC;
-        size_t offset = bare ? 0 : sizeof(h);
-        int r = bare ? 0 : ipc_check(&h, type, size);
+        int r = ipc_check(&h, type, size);
         if (r < 0)
                 return r;
-        if (n != offset + size)
+        if (n != sizeof(h) + size)
                 return -EBADMSG;
-        memcpy(ret, (const uint8_t *) packet + offset, size);
-        if (ret_framing)
-                *ret_framing = bare ? IPC_BARE : IPC_FRAMED;
+        memcpy(ret, (const uint8_t *) packet + sizeof(h), size);
         return 0;
 }
 
-int ipc_recv(int fd, IpcType type, void *ret, size_t size, int flags, IpcFraming *ret_framing) {
+int ipc_recv(int fd, IpcType type, void *ret, size_t size, int flags) {
         uint8_t packet[PACKET_MAX];
 
         assert(sizeof(IpcHeader) + size < sizeof(packet)); /* so a truncated packet has the wrong size */
         ssize_t n = recv(fd, packet, sizeof(packet), flags);
         if (n <= 0)
                 return n < 0 ? -errno : -ECONNRESET;
-        return ipc_unpack(packet, (size_t) n, type, ret, size, ret_framing);
+        return ipc_unpack(packet, (size_t) n, type, ret, size);
 }
 
-int ipc_recv_full(int fd, IpcType type, void *ret, size_t size, int flags, IpcFraming *ret_framing,
-        int *ret_attached) {
+int ipc_recv_with_fd(int fd, IpcType type, void *ret, size_t size, int flags, int *ret_attached) {
         uint8_t packet[PACKET_MAX];
         IpcAttached attached = { .fd = -1 };
 
         ssize_t n = ipc_recv_bytes(fd, packet, sizeof(packet), flags, &attached);
         if (n < 0)
                 return (int) n;
-        int r = n == 0 ? -ECONNRESET : ipc_unpack(packet, (size_t) n, type, ret, size, ret_framing);
+        int r = n == 0 ? -ECONNRESET : ipc_unpack(packet, (size_t) n, type, ret, size);
         if (r < 0) {
                 (void) safe_close(attached.fd);
                 return r;
         }
         *ret_attached = attached.fd;
         return 0;
-}
-
-int ipc_recv_with_fd(int fd, IpcType type, void *ret, size_t size, int *ret_attached) {
-        return ipc_recv_full(fd, type, ret, size, 0, NULL, ret_attached);
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The header of all messages between the programs of one host (*-protocol.h). During an upgrade, a running program may
- * talk to one of the next release, and must not misread its structs. */
+/* The header of all messages between the programs of one host (*-protocol.h). They speak only their own release, and refuse any other
+ * version instead of misreading its structs. hold-units keeps two releases apart during an upgrade. */
 
 #include "basic/base.h"
 
@@ -10,7 +10,7 @@
 #include <sys/uio.h>
 
 /* Increment the version when the layout or the meaning of any message changes. */
-enum { IPC_MAGIC = 0xf5a7, IPC_VERSION = 1 };
+enum { IPC_MAGIC = 0xf5a7, IPC_VERSION = 2 };
 
 typedef enum IpcType {
         IPC_WORKER_JOB = 1,
@@ -30,7 +30,6 @@ typedef enum IpcType {
         IPC_POWER_ON = 17, /* without a body */
         IPC_VERDICT_QUERY = 18,
         IPC_VERDICT = 19,
-        IPC_CALLBACK_TIMED_REQUEST = 20,
 } IpcType;
 
 typedef struct IpcHeader {
@@ -40,34 +39,23 @@ typedef struct IpcHeader {
 } IpcHeader;
 static_assert(sizeof(IpcHeader) == 8, "the header is the same in all versions");
 
-/* Release 0.1.0 sends the structs of version 1 without a header; none begins with the magic. Its executor keeps starting
- * workers and helpers until the upgrade restarts it, so these accept bare requests and reply in the same way. */
-typedef enum IpcFraming { IPC_FRAMED = 0, IPC_BARE } IpcFraming;
-static_assert(IPC_VERSION == 1, "bare messages are version 1: convert or refuse them");
-
 IpcHeader ipc_header(IpcType type, size_t size);
 
 /* -EPROTONOSUPPORT, which is logged with the remedy: another version. -EBADMSG: another type or size. */
 int ipc_check(const IpcHeader *h, IpcType type, size_t size);
 
 /* Sends one message. flags: for sendmsg(). -EIO if a stream took only a part. */
-int ipc_send(int fd, IpcFraming framing, IpcType type, const void *body, size_t size, int flags);
+int ipc_send(int fd, IpcType type, const void *body, size_t size, int flags);
 
-/* Extracts the body from a packet of n bytes. ret_framing: NULL to refuse a bare message. */
-int ipc_unpack(const void *packet, size_t n, IpcType type, void *ret, size_t size, IpcFraming *ret_framing);
+/* Extracts the body from a packet of n bytes. */
+int ipc_unpack(const void *packet, size_t n, IpcType type, void *ret, size_t size);
 
 /* Receives and unpacks a SOCK_SEQPACKET message. flags: for recv(). -ECONNRESET at the end of the connection. */
-int ipc_recv(int fd, IpcType type, void *ret, size_t size, int flags, IpcFraming *ret_framing);
+int ipc_recv(int fd, IpcType type, void *ret, size_t size, int flags);
 
-/* ipc_send() and ipc_recv() for a framed SOCK_SEQPACKET message with a descriptor attached; -1 for none. */
-int ipc_send_with_fd(int fd, IpcType type, const void *body, size_t size, int attached);
-int ipc_recv_with_fd(int fd, IpcType type, void *ret, size_t size, int *ret_attached);
-
-/* The same with any framing and flags. */
-int ipc_send_full(
-        int fd, IpcFraming framing, IpcType type, const void *body, size_t size, int flags, int attached);
-int ipc_recv_full(
-        int fd, IpcType type, void *ret, size_t size, int flags, IpcFraming *ret_framing, int *ret_attached);
+/* ipc_send() and ipc_recv() with a descriptor attached; -1 for none. */
+int ipc_send_with_fd(int fd, IpcType type, const void *body, size_t size, int flags, int attached);
+int ipc_recv_with_fd(int fd, IpcType type, void *ret, size_t size, int flags, int *ret_attached);
 
 typedef struct IpcAttached {
         int fd; /* owned; -1: none */

@@ -34,28 +34,24 @@ static inline uint64_t power_shortest_turn(uint32_t command_msec, uint32_t delay
 }
 
 typedef enum PowerJobKind {
-        /* From an executor of release 0.3.0, until the upgrade restarts it. It gets POWER_REPLY_SIZE_0_3 bytes. Its power-off is refused,
-         * because it would not switch the host on again. */
-        POWER_JOB_READ_0_3 = 1,
-        POWER_JOB_OFF_0_3 = 2,
         /* The operator's real test. As POWER_JOB_OFF, but for a host that answers the probe, and it measures the device. After its reply,
          * it waits for IPC_POWER_ON, the end of the connection or POWER_STAY_OFF_USEC. It then switches the host on, and replies again.
          *
          * It needs a candidate: root may attach to any job a memfd whose text replaces power.conf. */
-        POWER_JOB_TEST = 3,
+        POWER_JOB_TEST = 1,
         /* As POWER_JOB_READ, for a host that is up. Unless it has a candidate, it stores what the later jobs need: see learned.h. */
-        POWER_JOB_CHECK = 4,
+        POWER_JOB_CHECK,
         /* Verifies the device's identity, reads its status, and probes the host for at least two seconds unless its kernel answers. */
-        POWER_JOB_READ = 5,
+        POWER_JOB_READ,
         /* Verifies the identity again, and sends "off", unless the digest differs, anything answers the probe, or the caller has
          * disconnected. It repeats the command while the device is busy, but sends nothing after send_by_usec. Then it reads until the power
          * is off, for a few seconds. It writes the audit records. */
-        POWER_JOB_OFF = 6,
+        POWER_JOB_OFF,
         /* Verifies the identity, and sends "on" unless the device reports that already. The second kind records no failure. */
-        POWER_JOB_ON = 7,
-        POWER_JOB_ON_AGAIN = 8,
+        POWER_JOB_ON,
+        POWER_JOB_ON_AGAIN,
         /* Only shows that the service starts: its reply is empty. */
-        POWER_JOB_TRIAL = 9,
+        POWER_JOB_TRIAL,
         _POWER_JOB_MAX,
 } PowerJobKind;
 
@@ -152,6 +148,3 @@ typedef struct PowerReply {
         ListedDevice listed
                 [POWER_DEVICES_MAX]; /* all of the host, unless the digest is 0 and the failure DEVICE_FAILURE_NOT_ASKED */
 } PowerReply;
-
-enum { POWER_REPLY_SIZE_0_3 = offsetof(PowerReply, failure) };
-static_assert(POWER_REPLY_SIZE_0_3 == 608, "see IPC_VERSION");

@@ -36,24 +36,17 @@ static int receive_all(int fd, void *data, size_t size) {
         return 1;
 }
 
-/* The same for one message. Sets job->framing. */
+/* The same for one message. */
 static int receive_message(Job *job, IpcType type, void *body, size_t size) {
         IpcHeader header;
-        size_t have = 0;
         int r = receive_all(job->fd, &header, sizeof(header));
 
         if (r <= 0)
                 return r;
-        job->framing = header.magic == IPC_MAGIC ? IPC_FRAMED : IPC_BARE;
-        if (job->framing == IPC_BARE) {
-                memcpy(body, &header, sizeof(header));
-                have = sizeof(header);
-        } else {
-                r = ipc_check(&header, type, size);
-                if (r < 0)
-                        return r;
-        }
-        r = receive_all(job->fd, (char *) body + have, size - have);
+        r = ipc_check(&header, type, size);
+        if (r < 0)
+                return r;
+        r = receive_all(job->fd, body, size);
         return r == 0 ? -EPIPE : r;
 }
 
@@ -198,7 +191,7 @@ static int ask_executor(Job *job, WorkerEventKind kind, PowerState power, uint32
         job->has_asked = true;
         memcpy(event.proof, job->result.proof, sizeof(event.proof));
         memcpy(event.labels, job->result.labels, sizeof(event.labels));
-        int r = ipc_send(job->fd, job->framing, IPC_WORKER_EVENT, &event, sizeof(event), 0);
+        int r = ipc_send(job->fd, IPC_WORKER_EVENT, &event, sizeof(event), 0);
 
         if (r < 0)
                 return r;
@@ -277,7 +270,7 @@ void job_record(Job *job) {
 }
 
 int job_send_result(Job *job) {
-        int r = ipc_send(job->fd, job->framing, IPC_WORKER_EVENT, &job->result, sizeof(job->result), 0);
+        int r = ipc_send(job->fd, IPC_WORKER_EVENT, &job->result, sizeof(job->result), 0);
 
         return r < 0 ? r : send_all(job->fd, job->records, job->result.n_records * sizeof(WorkerRecord));
 }

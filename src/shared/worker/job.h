@@ -13,7 +13,6 @@
 #define JOB_FINISH_USEC (3600 * USEC_PER_SEC)
 
 typedef struct Job {
-        IpcFraming framing; /* of the request, and so of all replies */
         WorkerJob input;
         WorkerEvent result;
         WorkerRecord *records; /* owned; result.n_records of them */

@@ -95,19 +95,22 @@ static int ask_bytes(const Host *h, const void *bytes, size_t size) {
 
         cr_assert_eq(connect(fd, (const void *) &h->address, sizeof(h->address)), 0, "%s", strerror(errno));
         if (size > 0)
-                cr_assert_eq(send(fd, bytes, size, MSG_NOSIGNAL), (ssize_t) size);
+                cr_assert_eq(ipc_send(fd, IPC_CALLBACK_REQUEST, bytes, size, 0), 0);
         return fd;
 }
 
 static int ask_link_local(const Host *h, const char *address, const char *interface) {
-        CallbackRequest r = { .family = AF_INET6, .port = PORT, .ifindex = if_nametoindex(interface) };
+        CallbackRequest r = { .family = AF_INET6,
+                .port = PORT,
+                .ifindex = if_nametoindex(interface),
+                .deadline_usec = UINT64_MAX };
 
         cr_assert_eq(inet_pton(AF_INET6, address, r.address), 1);
         return ask_bytes(h, &r, sizeof(r));
 }
 
 static int ask(const Host *h, const char *address, uint16_t port) {
-        CallbackRequest r = { .family = AF_INET, .port = port };
+        CallbackRequest r = { .family = AF_INET, .port = port, .deadline_usec = UINT64_MAX };
 
         cr_assert_eq(inet_pton(AF_INET, address, r.address), 1);
         return ask_bytes(h, &r, sizeof(r));
@@ -115,27 +118,16 @@ static int ask(const Host *h, const char *address, uint16_t port) {
 
 /* Closes fd. Returns the errno of the answer, or -1 without an answer. */
 static int answer(int fd, int *ret_socket) {
-        union {
-                struct cmsghdr h;
-                uint8_t space[CMSG_SPACE(sizeof(int))];
-        } control;
         CallbackReply a = {};
-        struct iovec iov = { &a, sizeof(a) };
-        struct msghdr m = {
-                .msg_iov = &iov, .msg_iovlen = 1, .msg_control = &control, .msg_controllen = sizeof(control)
-        };
         struct pollfd p = { fd, POLLIN, 0 };
-        ssize_t n;
 
         *ret_socket = -1;
         cr_assert_eq(poll(&p, 1, TIMEOUT_MS), 1, "no answer");
-        n = recvmsg(fd, &m, MSG_CMSG_CLOEXEC);
+        int r = ipc_recv_with_fd(fd, IPC_CALLBACK_REPLY, &a, sizeof(a), 0, ret_socket);
         close(fd);
-        if (n <= 0)
+        if (r == -ECONNRESET)
                 return -1;
-        cr_assert_eq(n, sizeof(a));
-        if (CMSG_FIRSTHDR(&m))
-                memcpy(ret_socket, CMSG_DATA(CMSG_FIRSTHDR(&m)), sizeof(int));
+        cr_assert_eq(r, 0);
         cr_expect_eq(a.error == 0, *ret_socket >= 0);
         return a.error;
 }
@@ -179,19 +171,14 @@ Test(program, answers_with_a_socket_that_connects) {
 }
 
 Test(program, does_not_connect_after_the_deadline) {
-        TimedCallback callback = {
-                .request = { .family = AF_INET, .port = PORT, .address = { 127, 0, 0, 1 } },
-                .deadline_usec = now_monotonic()
-        };
+        const CallbackRequest request = { .family = AF_INET,
+                .port = PORT,
+                .address = { 127, 0, 0, 1 },
+                .deadline_usec = now_monotonic() };
         Host h;
 
         setup(&h, "--allow-local");
-        _cleanup_close_ int fd = ask_bytes(&h, NULL, 0);
-        CallbackReply reply;
-        cr_assert_eq(
-                ipc_send(fd, IPC_FRAMED, IPC_CALLBACK_TIMED_REQUEST, &callback, sizeof(callback), 0), 0);
-        cr_assert_eq(ipc_recv(fd, IPC_CALLBACK_REPLY, &reply, sizeof(reply), 0, NULL), 0);
-        cr_expect_eq(reply.error, ETIME);
+        expect_error(ask_bytes(&h, &request, sizeof(request)), ETIME);
         cr_expect_eq(accept(h.tcp, NULL, NULL), -1);
         teardown(&h);
 }

@@ -48,7 +48,7 @@ static int end(pid_t pid, int fd) {
 }
 
 static ChangeRequest request(ChangeKind kind, const char *uuid, const char *uri) {
-        ChangeRequest q = { .kind = kind };
+        ChangeRequest q = { .kind = kind, .budget_msec = KILL_BUDGET_USEC / USEC_PER_MSEC };
 
         (void) snprintf(q.uuid, sizeof(q.uuid), "%s", uuid);
         (void) snprintf(q.uri, sizeof(q.uri), "%s", uri);
@@ -59,8 +59,8 @@ static ChangeRequest request(ChangeKind kind, const char *uuid, const char *uri)
 static int ask(int fd, ChangeRequest q) {
         ChangeReply a;
 
-        if (ipc_send(fd, IPC_FRAMED, IPC_CHANGE_REQUEST, &q, sizeof(q), 0) < 0 ||
-                ipc_recv(fd, IPC_CHANGE_REPLY, &a, sizeof(a), 0, NULL) < 0)
+        if (ipc_send(fd, IPC_CHANGE_REQUEST, &q, sizeof(q), 0) < 0 ||
+                ipc_recv(fd, IPC_CHANGE_REPLY, &a, sizeof(a), 0) < 0)
                 return -1;
         return a.error;
 }
@@ -143,8 +143,8 @@ Test(program, only_read_only_sockets_are_passed_on) {
                 ChangeReply a;
                 char c;
 
-                cr_assert_eq(ipc_send(fd, IPC_FRAMED, IPC_CHANGE_REQUEST, &q, sizeof(q), 0), 0);
-                cr_assert_eq(ipc_recv_with_fd(fd, IPC_CHANGE_REPLY, &a, sizeof(a), &passed), 0);
+                cr_assert_eq(ipc_send(fd, IPC_CHANGE_REQUEST, &q, sizeof(q), 0), 0);
+                cr_assert_eq(ipc_recv_with_fd(fd, IPC_CHANGE_REPLY, &a, sizeof(a), 0, &passed), 0);
                 _cleanup_close_ int accepted = accept4(listening, NULL, NULL, SOCK_CLOEXEC);
                 cr_expect_eq(a.error, table[i].error, "%s", table[i].path);
                 cr_expect_eq(passed >= 0, table[i].error == 0, "%s", table[i].path);
@@ -176,13 +176,14 @@ Test(program, a_malformed_request_ends_it) {
                 cr_expect_eq(ask(fd, table[i]), -1, "%zu", i);
                 cr_expect_eq(end(pid, fd), 0);
         }
-        for (size_t size = 1; size < sizeof(ChangeRequest) + 2; size += size < 300 ? 99 : 1) {
+        for (size_t size = 1; size < sizeof(ChangeRequest) + 2;
+                size += size + 99 < sizeof(ChangeRequest) ? 99 : 1) {
                 uint8_t bytes[sizeof(ChangeRequest) + 1] = { CHANGE_KILL };
                 pid_t pid = start(&fd);
                 ChangeReply a;
 
                 if (size != sizeof(ChangeRequest)) {
-                        cr_assert_eq(send(fd, bytes, size, MSG_NOSIGNAL), (ssize_t) size);
+                        cr_assert_eq(ipc_send(fd, IPC_CHANGE_REQUEST, bytes, size, 0), 0);
                         cr_expect_leq(recv(fd, &a, sizeof(a), 0), 0, "%zu bytes", size);
                 }
                 cr_expect_eq(end(pid, fd), 0);

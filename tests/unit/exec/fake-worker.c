@@ -65,7 +65,7 @@ static void send_bytes(const void *p, size_t size) {
 }
 
 static void send_event(const WorkerEvent *e) {
-        if (ipc_send(WORKER_FD, IPC_FRAMED, IPC_WORKER_EVENT, e, sizeof(*e), 0) < 0)
+        if (ipc_send(WORKER_FD, IPC_WORKER_EVENT, e, sizeof(*e), 0) < 0)
                 exit(0);
 }
 
@@ -149,7 +149,7 @@ static bool ask(const WorkerJob *j, WorkerEventKind kind) {
         WorkerGrant grant;
 
         send_event(&e);
-        if (ipc_recv(WORKER_FD, IPC_WORKER_GRANT, &grant, sizeof(grant), 0, NULL) < 0)
+        if (ipc_recv(WORKER_FD, IPC_WORKER_GRANT, &grant, sizeof(grant), 0) < 0)
                 exit(0);
         return grant.id == j->id && grant.granted;
 }
@@ -302,8 +302,7 @@ int main(int argc, char *argv[]) {
                 return 1;
         uri = argv[2] + 6;
         directory = strchr(uri, '/');
-        for (bool warm = false; ipc_recv(WORKER_FD, IPC_WORKER_JOB, &j, sizeof(j), 0, NULL) == 0;
-                warm = true) {
+        for (bool warm = false; ipc_recv(WORKER_FD, IPC_WORKER_JOB, &j, sizeof(j), 0) == 0; warm = true) {
                 if (warm && strcmp(j.target, "stop-if-warm") == 0)
                         (void) raise(SIGSTOP);
                 serve(&j);

@@ -76,7 +76,7 @@ static int ask_for_call(const CallbackRequest *request) {
         int fd = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 
         must(connect(fd, (const void *) &sa, sizeof(sa)) == 0, "fenced-callback");
-        must(ipc_send(fd, IPC_FRAMED, IPC_CALLBACK_REQUEST, request, sizeof(*request), 0) == 0, "a call");
+        must(ipc_send(fd, IPC_CALLBACK_REQUEST, request, sizeof(*request), 0) == 0, "a call");
         return fd;
 }
 
@@ -127,7 +127,9 @@ static Session read_request(sd_bus_message *m) {
         if (s.size == WIRE_SERIAL_SIZE)
                 memcpy(s.frame, bytes, s.size);
         else if (wire_decode_packet(bytes, WIRE_MULTICAST, &r) >= 0) {
-                s.callback = (CallbackRequest){ .family = (uint16_t) r.family, .port = r.port };
+                s.callback = (CallbackRequest){
+                        .family = (uint16_t) r.family, .port = r.port, .deadline_usec = UINT64_MAX
+                };
                 memcpy(s.callback.address, r.address, sizeof(r.address));
         }
         memcpy(s.target, bytes + (s.size == WIRE_SERIAL_SIZE ? 6 : 4), sizeof(s.target));

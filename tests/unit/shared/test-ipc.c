@@ -26,26 +26,22 @@ Test(ipc, a_message_must_have_the_expected_version_type_and_size) {
                         IpcHeader header;
                         uint32_t body[2];
                 } packet = { table[i].header, { 7 } };
-                IpcFraming framing;
                 uint32_t body = 0;
 
-                cr_expect_eq(ipc_unpack(&packet, table[i].n, IPC_LINK, &body, sizeof(body), &framing),
-                        table[i].result, "row %zu", i);
+                cr_expect_eq(ipc_unpack(&packet, table[i].n, IPC_LINK, &body, sizeof(body)), table[i].result,
+                        "row %zu", i);
                 cr_expect_eq(body, table[i].result == 0 ? 7 : 0, "row %zu", i);
         }
 }
 
-Test(ipc, a_bare_message_is_accepted_only_on_request) {
+Test(ipc, a_message_without_a_header_is_refused) {
         uint32_t sent = 7, received = 0;
-        IpcFraming framing;
         int fds[2];
 
         cr_assert_eq(socketpair(AF_UNIX, SOCK_SEQPACKET, 0, fds), 0);
-        for (int i = 0; i < 2; i++)
-                cr_assert_eq(ipc_send(fds[0], IPC_BARE, IPC_LINK, &sent, sizeof(sent), 0), 0);
+        cr_assert_eq(send(fds[0], &sent, sizeof(sent), 0), sizeof(sent));
         safe_close(fds[0]);
-        cr_expect_eq(ipc_recv(fds[1], IPC_LINK, &received, sizeof(received), 0, NULL), -EPROTONOSUPPORT);
-        cr_assert_eq(ipc_recv(fds[1], IPC_LINK, &received, sizeof(received), 0, &framing), 0);
-        cr_expect(received == sent && framing == IPC_BARE);
-        cr_expect_eq(ipc_recv(fds[1], IPC_LINK, &received, sizeof(received), 0, NULL), -ECONNRESET);
+        cr_expect_eq(ipc_recv(fds[1], IPC_LINK, &received, sizeof(received), 0), -EPROTONOSUPPORT);
+        cr_expect_eq(received, 0);
+        cr_expect_eq(ipc_recv(fds[1], IPC_LINK, &received, sizeof(received), 0), -ECONNRESET);
 }

@@ -65,7 +65,7 @@ WorkerEvent drive_send(Drive *d, const WorkerJob *j, bool *ret_started, WorkerRe
         bool started = false;
         WorkerEvent e;
 
-        cr_assert_eq(ipc_send(d->fd, IPC_FRAMED, IPC_WORKER_JOB, j, sizeof(*j), 0), 0);
+        cr_assert_eq(ipc_send(d->fd, IPC_WORKER_JOB, j, sizeof(*j), 0), 0);
         for (;;) {
                 IpcHeader h;
 
@@ -83,7 +83,7 @@ WorkerEvent drive_send(Drive *d, const WorkerJob *j, bool *ret_started, WorkerRe
                 cr_assert_eq(e.kind, started ? WORKER_EVENT_DEAD : WORKER_EVENT_READY);
                 started = true;
                 const WorkerGrant grant = { .id = e.id, .granted = 1 };
-                cr_assert_eq(ipc_send(d->fd, IPC_FRAMED, IPC_WORKER_GRANT, &grant, sizeof(grant), 0), 0);
+                cr_assert_eq(ipc_send(d->fd, IPC_WORKER_GRANT, &grant, sizeof(grant), 0), 0);
         }
         if (ret_started)
                 *ret_started = started;

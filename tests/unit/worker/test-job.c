@@ -86,7 +86,7 @@ Test(job, begins_when_it_is_granted_and_only_then) {
 
                 pair(fds);
                 j.fd = fds[0];
-                cr_assert_eq(ipc_send(fds[1], IPC_FRAMED, IPC_WORKER_GRANT, &grant, sizeof(grant), 0), 0);
+                cr_assert_eq(ipc_send(fds[1], IPC_WORKER_GRANT, &grant, sizeof(grant), 0), 0);
                 cr_expect_eq(job_begin(&j) == 0, table[i].begins, "row %zu", i);
                 cr_expect_eq(j.granted, table[i].begins, "row %zu", i);
                 cr_assert_eq(

@@ -150,8 +150,8 @@ static void try_power(TrialRun *run) {
         trial->step = STEP_POWER_REPLY;
         trial->fd = unix_connect(POWER_SOCKET_PATH, SOCK_SEQPACKET | SOCK_NONBLOCK);
         int r = trial->fd < 0 ? trial->fd
-                              : ipc_send(trial->fd, IPC_FRAMED, IPC_POWER_JOB,
-                                        &(PowerJob){ POWER_JOB_TRIAL }, sizeof(PowerJob), 0);
+                              : ipc_send(trial->fd, IPC_POWER_JOB, &(PowerJob){ POWER_JOB_TRIAL },
+                                        sizeof(PowerJob), 0);
         if (r < 0)
                 set_error(trial, TRIAL_NOT_CONNECTED, r);
 }
@@ -225,7 +225,7 @@ static void poll_request(const TrialRun *run, ServiceTrial *trial) {
 
 static void poll_power(ServiceTrial *trial) {
         PowerReply reply;
-        int r = ipc_recv(trial->fd, IPC_POWER_REPLY, &reply, sizeof(reply), MSG_DONTWAIT, NULL);
+        int r = ipc_recv(trial->fd, IPC_POWER_REPLY, &reply, sizeof(reply), MSG_DONTWAIT);
 
         if (r >= 0)
                 trial->result.outcome = TRIAL_PASSED;

@@ -113,7 +113,7 @@ static bool is_valid(const PowerReply *reply) {
 
 static int on_reply(sd_event_source *source, int fd, uint32_t events, void *userdata) {
         PowerReply reply = {};
-        int r = ipc_recv(fd, IPC_POWER_REPLY, &reply, sizeof(reply), MSG_DONTWAIT, NULL);
+        int r = ipc_recv(fd, IPC_POWER_REPLY, &reply, sizeof(reply), MSG_DONTWAIT);
 
         if (r == -EAGAIN || r == -EINTR)
                 return 0;
@@ -146,7 +146,7 @@ static int send_job(PeerDevice *device, const PowerJob *job) {
         if (r < 0)
                 return r;
         (void) sd_event_source_set_io_fd_own(device->io, true);
-        return ipc_send(TAKE(fd, -1), IPC_FRAMED, IPC_POWER_JOB, job, sizeof(*job), MSG_DONTWAIT);
+        return ipc_send(TAKE(fd, -1), IPC_POWER_JOB, job, sizeof(*job), MSG_DONTWAIT);
 }
 
 void device_start_job(PeerDevice *device, DeviceStep step, PowerJob job, DeviceJobDone done) {

@@ -16,7 +16,7 @@ static Fixture *multicast_fixture(const char *conf) {
 Test(callback, goes_to_the_signer_and_the_listener_gets_the_result) {
         Fixture *f = multicast_fixture("[Multicast]\nLocalGuestsOnly=no\n");
         static const uint8_t source[16] = { 127, 0, 0, 1 };
-        TimedCallback callback = {};
+        CallbackRequest r = {};
         char byte = 0;
         Call c;
 
@@ -24,9 +24,8 @@ Test(callback, goes_to_the_signer_and_the_listener_gets_the_result) {
         cr_assert_str_empty(c.error);
         int fd = accept(f->callbacks, NULL, NULL);
         cr_assert_geq(fd, 0);
-        cr_assert_eq(ipc_recv(fd, IPC_CALLBACK_TIMED_REQUEST, &callback, sizeof(callback), 0, NULL), 0);
-        cr_expect_leq(callback.deadline_usec, now_monotonic() + CALLBACK_SOLE_AGE_USEC);
-        const CallbackRequest r = callback.request;
+        cr_assert_eq(ipc_recv(fd, IPC_CALLBACK_REQUEST, &r, sizeof(r), 0), 0);
+        cr_expect_leq(r.deadline_usec, now_monotonic() + CALLBACK_SOLE_AGE_USEC);
         cr_expect_eq(r.family, AF_INET);
         cr_expect_eq(r.port, 1229);
         cr_expect_eq(r.ifindex, 0, "for link-local addresses only");

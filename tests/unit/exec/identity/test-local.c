@@ -207,12 +207,12 @@ Test(local, a_masqueraded_request_gets_no_rights_of_a_domain) {
 
 static uint16_t next_callback_port(Fixture *f) {
         struct pollfd waiting = { f->callbacks, POLLIN };
-        TimedCallback callback;
+        CallbackRequest callback;
 
         loop_until(f->event, poll(&waiting, 1, 0) == 1);
         _cleanup_close_ int fd = accept(f->callbacks, NULL, NULL);
-        cr_assert_eq(ipc_recv(fd, IPC_CALLBACK_TIMED_REQUEST, &callback, sizeof(callback), 0, NULL), 0);
-        return callback.request.port;
+        cr_assert_eq(ipc_recv(fd, IPC_CALLBACK_REQUEST, &callback, sizeof(callback), 0), 0);
+        return callback.port;
 }
 
 /* The kernel learns a MAC address when it sends to it. A callback would take the request from the guest's own host. */

@@ -46,17 +46,16 @@ Test(trials, a_datagram_asks_for_a_callback_that_is_never_made) {
         Fixture *f = fixture();
         uint64_t token = begin(f);
         const Request request = trial_request(token);
-        TimedCallback callback;
+        CallbackRequest callback;
         Call c;
 
         open_multicast(f, request.action, request.target, 1, &c);
         cr_expect_eq(trials_get(trials_of(f), token), TRIAL_STAGE_MULTICAST);
         _cleanup_close_ int fd = accept(f->callbacks, NULL, NULL);
-        cr_assert_eq(ipc_recv(fd, IPC_CALLBACK_TIMED_REQUEST, &callback, sizeof(callback), 0, NULL), 0);
+        cr_assert_eq(ipc_recv(fd, IPC_CALLBACK_REQUEST, &callback, sizeof(callback), 0), 0);
         cr_expect_eq(callback.deadline_usec, 0);
-        cr_assert_eq(ipc_send(fd, IPC_FRAMED, IPC_CALLBACK_REPLY, &(CallbackReply){ ETIME },
-                             sizeof(CallbackReply), 0),
-                0);
+        cr_assert_eq(
+                ipc_send(fd, IPC_CALLBACK_REPLY, &(CallbackReply){ ETIME }, sizeof(CallbackReply), 0), 0);
         cr_expect_eq(trials_get(trials_of(f), token), TRIAL_STAGE_MULTICAST | TRIAL_STAGE_CALLBACK);
         cr_expect_eq(f->n_audit, 0);
         fixture_end(f);

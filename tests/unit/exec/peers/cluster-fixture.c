@@ -244,14 +244,14 @@ static int on_query(sd_event_source *s, int fd, uint32_t events, void *userdata)
         ClusterFixture *t = userdata;
         OutageQuery q;
 
-        if (ipc_recv(fd, IPC_OUTAGE_QUERY, &q, sizeof(q), 0, NULL) < 0)
+        if (ipc_recv(fd, IPC_OUTAGE_QUERY, &q, sizeof(q), 0) < 0)
                 return sd_event_source_set_enabled(s, SD_EVENT_OFF);
         OutageReply reply = { .serial = q.serial, .ring = 1, .quorate = 1, .n = HOSTS };
         for (uint32_t node = 1; node <= HOSTS; node++)
                 reply.nodes[node - 1] = (OutageNode){ node, t->host_states[node],
                         .method = t->host_states[node] == OUTAGE_PENDING ? OUTAGE_METHOD_ANY
                                                                          : OUTAGE_METHOD_UNKNOWN };
-        (void) ipc_send(fd, IPC_FRAMED, IPC_OUTAGE_REPLY, &reply, sizeof(reply), 0);
+        (void) ipc_send(fd, IPC_OUTAGE_REPLY, &reply, sizeof(reply), 0);
         t->n_asked += q.urgent;
         return 0;
 }
@@ -307,8 +307,7 @@ void allow_all(Member *m) {
 void set_outage(ClusterFixture *t, uint32_t node, OutageKind kind) {
         t->host_states[node] = kind;
         for (size_t i = 0; i < t->n_clients; i++)
-                (void) ipc_send(t->clients[i], IPC_FRAMED, IPC_OUTAGE_REPLY, &(OutageReply){},
-                        sizeof(OutageReply), 0);
+                (void) ipc_send(t->clients[i], IPC_OUTAGE_REPLY, &(OutageReply){}, sizeof(OutageReply), 0);
         settle(t);
 }
 

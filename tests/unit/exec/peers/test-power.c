@@ -23,7 +23,7 @@ typedef struct Site {
 } Site;
 
 static void reply(int fd, const PowerReply *r) {
-        (void) ipc_send(fd, IPC_FRAMED, IPC_POWER_REPLY, r, sizeof(*r), 0);
+        (void) ipc_send(fd, IPC_POWER_REPLY, r, sizeof(*r), 0);
 }
 
 static int on_message(sd_event_source *source, int fd, uint32_t events, void *userdata) {

@@ -59,11 +59,9 @@ Test(verdicts, two_hosts_share_one_examination_of_the_largest_size) {
         settle(&t);
         _cleanup_close_ int connection = accept4(service, NULL, NULL, SOCK_CLOEXEC);
         cr_expect_lt(accept4(service, NULL, NULL, SOCK_CLOEXEC), 0);
-        cr_assert_eq(
-                ipc_recv(connection, IPC_VERDICT_QUERY, &(VerdictQuery){}, sizeof(VerdictQuery), 0, NULL),
-                0);
+        cr_assert_eq(ipc_recv(connection, IPC_VERDICT_QUERY, &(VerdictQuery){}, sizeof(VerdictQuery), 0), 0);
         memset(verdict.text, 'x', sizeof(verdict.text));
-        cr_assert_eq(ipc_send(connection, IPC_FRAMED, IPC_VERDICT, &verdict, sizeof(verdict), 0), 0);
+        cr_assert_eq(ipc_send(connection, IPC_VERDICT, &verdict, sizeof(verdict), 0), 0);
         await_round(&t, rounds[0], &first);
         await_round(&t, rounds[1], &third);
 
