@@ -65,7 +65,6 @@ Sources=key:web
 
 	kvm1 remembers a conflict while kvm2 is unreachable. If the pair on kvm1 is wrong, correct it. If the pair on kvm2 is wrong, delete
 	_/run/fence-virt-exec/disputes_ on kvm1, as a boot does, and correct kvm2 when it returns.
-	Hosts with release 0.5.0 or earlier do not check the pairs of others.
 
 	The case of node names is ignored, except for a member that has no pair and is listed by UUID or label.
 

@@ -68,7 +68,7 @@ ends a guest's request when a newer one arrives. A wrong result remains possible
 - if a host misses the next agent's datagram, and its own callback for the earlier request comes late. The network can delay a callback by up to
   3 seconds, and a host that was too slow before allows itself more time. A host also misses the datagram if the next agent sends to
   another multicast address.
-- if fence_virtd or a release up to 0.6.0 listens on the same address.
+- if fence_virtd listens on the same address.
 
 To rule that out, install our agent, which speaks FX2, or use TCP, vsock or a channel.
 

@@ -79,8 +79,8 @@ The manual pages are the reference. To set up or run a site, follow the guides i
 	restored. See QUIET DOMAINS in *fenced-change*(8).
 
 *No head-of-line blocking*
-	A hung guest, worker, libvirtd or host does not delay requests that do not depend on it. On a channel, that needs an agent of
-	release 0.5.0 or later.
+	A hung guest, worker, libvirtd or host does not delay requests that do not depend on it. On a channel, that needs
+	fence-virt's own agent.
 
 # REMAINING RISKS
 

@@ -105,7 +105,7 @@ and *message*, a line per device; or an error if one fails. *--cancel* prints *c
 
 ## gate, gate-change
 
-The list has *gate* as for host, and *held_starts*. Each has the domain's *uuid* and *name* (null if an earlier release held it),
+The list has *gate* as for host, and *held_starts*. Each has the domain's *uuid* and *name* (null if its record has none),
 its *kind* (_autostart_ or _restart_), and the *reason* why it waits. boot, resume, cancel and open print *message*.
 
 ## doctor, test
@@ -341,7 +341,7 @@ Where an entry has several IDs, semicolons separate their meanings, in the same 
 	another host has a problem; see _host_id_
 
 *host-not-checked*
-	a host has not reported on itself; only a warning if it runs an older release
+	a host has not reported on itself, or runs an incompatible release
 
 *host-isolated*, *host-removed*
 	this host is cut off from all others; _connect --remove_ has removed it
@@ -378,7 +378,7 @@ Where an entry has several IDs, semicolons separate their meanings, in the same 
 
 *stayed-off*
 	a member has not run since it was fenced, and no host has a start for it. The cure is for the host that defines it and started it
-	last; there is no warning while that is the only one, and is down or has release 0.7.0
+	last; there is no warning while that is the only one, and is down
 
 *starter-inactive*
 	_fence-virt-start.path_ is not active or its service cannot run, so fence-virt starts no guest
@@ -413,7 +413,7 @@ Where an entry has several IDs, semicolons separate their meanings, in the same 
 	the old daemon still runs. The status looks for it only if the socket of a listener has failed
 
 *import-outdated*
-	an earlier release has imported fence_virtd's configuration, and lacked a drop-in
+	a drop-in of the configuration that was imported from fence_virtd is missing or outdated
 
 *key-deleted*, *key-lost*
 	fence_virtd's key has been deleted, and works until the executor's next start; it is gone, and the guests have no other

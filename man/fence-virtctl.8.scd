@@ -82,8 +82,8 @@ _$NO\_COLOR_ is set.
 
 	The verdict covers the whole site, so all connected hosts print the same first line. For this, each of them examines itself
 	as root, in _fence-virt-verdict@.service_. A problem of another host is marked _reported by kvm2_, and its cure _on kvm2:_.
-	A host that is cut off speaks only for itself, and says so. One in maintenance prints two lines: since when and by whom, and which host to ask. A host with an older release cannot be checked,
-	which causes a warning. Each host asks all others during its examination, so the cost of a call grows with the square of their
+	A host that is cut off speaks only for itself, and says so. One in maintenance prints two lines: since when and by whom, and which host to ask.
+	Each host asks all others during its examination, so the cost of a call grows with the square of their
 	number.
 
 	The hosts compare their groups and keys, corosync's configuration and key, _Nodes=_, and the settings _Default=_, _Never=_,
@@ -227,7 +227,7 @@ Access: key:web may no longer fence web3.
 
 	- For crmsh, take *next.crm*, or *next.without_map.crm* for a device with _node\_names=1_, and *next.crm_property*.
 	  *next.crm_update* updates a device that has a map.
-	- An agent or a host older than 0.5.0 does not know _node\_names_. Take *next.pcs* or *next.crm*, which have a map.
+	- The distribution's agent and fence_virtd do not know _node\_names_. Take *next.pcs* or *next.crm*, which have a map.
 
 	On connected hosts, _stonith-max-attempts=INFINITY_ keeps Pacemaker trying after the loss of a host; Pacemaker 3.0.2 and later
 	prefer the name _fencing-max-attempts_. With more than two members, _concurrent-fencing=true_ lets it fence several nodes at

@@ -33,7 +33,7 @@ Parameter names for standard input are shown in brackets. Long options also take
 
 *-N*, *--node-names* [_node\_names_]
 	The target is a node of the guests' cluster, of at most 60 bytes, and _list_ prints nodes. The host translates the names,
-	see _Nodes=_ in *fence-virt-groups*(5). A host older than 0.5.0 cannot: every action then fails, and no domain is touched.
+	see _Nodes=_ in *fence-virt-groups*(5). fence_virtd cannot: every action then fails, and no domain is touched.
 
 *-u* [_use_uuid_]
 	Treat the domain as a UUID. Needed only for fence_virtd, and ignored with _node\_names_.
@@ -95,7 +95,7 @@ These options select a transport, in order of precedence:
 	restarted host receives the request.
 
 	All agents of a guest share the device. If a request takes more than 0.3 seconds, the agent releases the device, and
-	opens it only to ask for the result, usually twice a second or more. With a host older than 0.5.0, it keeps the device.
+	opens it only to ask for the result, usually twice a second or more. With fence_virtd, it keeps the device.
 
 *-A* _ADDRESS_ [_channel_address_]
 	QEMU's VM channel, a TCP forward of its user networking, usually at 10.0.2.179. Replies are not authenticated, so use
@@ -225,8 +225,8 @@ _node\_names=1_
 	The agent sends _nodename_, and disregards the other names. It also lets the host confirm a _reboot_ as soon as the domain is off and
 	its restart is recorded, so that the cluster recovers while the domain starts. A _status_ right after that reply may be "off".
 
-	The reply still waits for the start if the agent is called with command-line options or with _start\_if\_off_, and if the domain's host
-	or the one that is asked has release 0.7.0 or earlier. It also waits if the restart cannot be held, as for a guest with a shared boot disk on
+	The reply still waits for the start if the agent is called with command-line options or with _start\_if\_off_.
+	It also waits if the restart cannot be held, as for a guest with a shared boot disk on
 	a single host without _OnlyHost=yes_, or if the domain has migrated or was resumed from saved memory in the last ten minutes; see STARTS in *fenced-gate*(8).
 
 _pcmk\_host\_check=none_
@@ -234,7 +234,7 @@ _pcmk\_host\_check=none_
 	the cluster also has other machines, the device fails for them, and Pacemaker tries the next one.
 
 _pcmk\_host\_argument=none_
-	Pacemaker passes no domain. An agent older than 0.5.0 then fails. Otherwise it would ignore _node\_names_, and fence the
+	Pacemaker passes no domain. The distribution's agent then fails. Otherwise it would ignore _node\_names_, and fence the
 	domain that has the node's name.
 
 _pcmk\_action\_limit=-1_
@@ -242,7 +242,7 @@ _pcmk\_action\_limit=-1_
 	Pacemaker also runs fewer actions at once while a node is above its _load-threshold_.
 
 Over multicast with _LocalGuestsOnly=no_, another host with the key may translate a node's name for its own cluster. So with a key, and
-with older agents or hosts, name the domains either in _pcmk\_host\_map_, with one device for all nodes, or in _plug_, with one
+with the distribution's agent or fence_virtd, name the domains either in _pcmk\_host\_map_, with one device for all nodes, or in _plug_, with one
 device for each node and _pcmk\_host\_list=NODE_. The agent tells the host _nodename_ before an _off_ or _reboot_, and the
 host warns if the domain contradicts _Nodes=_. That needs a name of at most 52 bytes, and over multicast an FX2-only key.
 

@@ -62,8 +62,9 @@ It reloads systemd, the system bus and libvirt, and restarts the running service
 has changed, not counting drop-ins. The other sockets stay open, so their requests are queued.
 
 A log message about a _local protocol version_ means that programs from two releases are running on this host: run
-_restart-units_. One about an _incompatible peer protocol version_ means that the releases of two hosts are too far apart:
-upgrade the older one.
+_restart-units_. One about an _incompatible peer protocol version_ means that the releases of two hosts are too far apart,
+and the status names that host. Hosts upgrade one by one from 0.8.0. If the other host is older, upgrade it to 0.8.0 first, or upgrade it
+with its services stopped; see "Upgrading" in _maintenance.md_. Otherwise upgrade this host.
 
 # REPLAY PROTECTION
 

@@ -50,8 +50,7 @@ The file _system-uuid_ counts only on the machine that it was written for, since
 - A host ignores it once its hardware has changed, as far as the firmware shows a UUID or a serial number. The journal says how to
   accept it again.
 - The other hosts stop using the host's devices if it declares that UUID with another machine ID. On other hardware, write the new
-  BMC's UUID to the file, and set the devices up again. After a new installation on the same hardware, remove them first. The same
-  goes for a host that is installed anew with release 0.4.0 or earlier, which does not say where its UUID comes from.
+  BMC's UUID to the file, and set the devices up again. After a new installation on the same hardware, remove them first.
 
 A host checks a device when the device's host connects, after a reload, and hourly. Each check stores the addresses of all names, so
 that no name server is needed when the host is lost. A check can take a device out of use:

@@ -48,13 +48,13 @@ libvirt has lost, and a machine whose state the engine or fence agent cannot tel
 not predicted: a QEMU process that does not exit, a missing permission on the engine, or a rate limit.
 
 _executor_ has the keys _status_ (the unit's status line), _backend_, _host_ (its name), _loaded_ (when it last loaded its
-configuration, in microseconds since the epoch; absent up to release 0.6.0), _starter_ (the unit that it needs for
-starts; absent up to release 0.4.0) and _gate_ (_open_, _closed_, or
+configuration, in microseconds since the epoch), _starter_ (the unit that it needs for
+starts) and _gate_ (_open_, _closed_, or
 empty). With peers, it also has _hosts.N.if_lost_, _.reason_, _.needs_device_ (the remedy is a power device),
 _.switching_ and _.switch_error_ (of its last attempt), and for each power device _hosts.N.devices.M.agent_, _.state_,
 _.may_power_off_, _.tested_, _.needs_test_ and _.reason_. N is 0 for this host, and counts _peers_
 from 1; M counts from 0. The values are those of *fence-virtctl-json*(5), with _yes_ and _no_ for booleans. _hosts.N.silence_ says
-what is known about a peer if it does not answer: _wrong-key_, _own-transport_ (this host is not in the cluster), _connected_,
+what is known about a peer if it does not answer: _wrong-key_, _incompatible_ (its peer protocol version), _own-transport_ (this host is not in the cluster), _connected_,
 _no-executor_ (corosync connects it), _maintenance_ (but it does not count as down), _answers_ (the probe), _has-power_, _unlisted_ or _silent_.
 
 During a pause of the power-off, _paused_until_ is its end, in microseconds since the epoch. While this host is in maintenance, there are
@@ -90,8 +90,8 @@ the host must stay off. Later releases may add keys, causes and IDs.
 ## GetVerdicts(t timeout_usec) → a(sss) peers
 
 Has each peer examine itself, with this timeout for *GetHealth*, and waits up to three seconds longer. An entry has
-the peer's name, a state and a text. The state is _received_, _timeout_, _unreachable_, or _unsupported_
-for an older release. The text is for *fence-virtctl*(8), and its format
+the peer's name, a state and a text. The state is _received_, _timeout_ or _unreachable_.
+The text is for *fence-virtctl*(8), and its format
 may change; it is empty if the examination has failed.
 
 # LOG LEVEL
