@@ -3,18 +3,16 @@
 
     status.py fill MEMBERS RECORDS      writes audit records; every 100th is a fence
     status.py measure MEMBERS RUNS
-    status.py once                      prints the seconds of one status
-    status.py compare OLD NEW           files with such times; runs outside the hosts"""
+    status.py small RUNS                on the host with three members"""
 
 import json
 import socket
 import subprocess
 import sys
 import time
-from pathlib import Path
 from statistics import median
 
-GOAL_LARGE, GOAL_SMALL = 5, 2
+GOAL_LARGE = 5
 MESSAGE_ID_DONE = '66d7d859dbe0d4bdf932c108238ad001'
 
 
@@ -52,17 +50,9 @@ def measure(members, runs):
     return not met
 
 
-def once():
-    print(seconds('fence-virtctl', 'status'))
+def small(runs: int) -> None:
+    print(f'fence-virtctl status, 3 members: {median(seconds("fence-virtctl", "status") for _ in range(runs)) * 1000:.0f} ms')
 
 
-def compare(*paths):
-    old, new = (median(map(float, Path(path).read_text().split())) for path in paths)
-    met = new / old <= GOAL_SMALL
-    print(f'fence-virtctl status, 3 members: {new * 1000:.0f} ms, {new / old:.1f} times that of 0.6.0 '
-          f'(goal: at most {GOAL_SMALL}, {"met" if met else "MISSED"})')
-    return not met
-
-
-VERBS = {'fill': fill, 'measure': measure, 'once': once, 'compare': compare}
+VERBS = {'fill': fill, 'measure': measure, 'small': small}
 sys.exit(VERBS[sys.argv[1]](*(int(word) if word.isdigit() else word for word in sys.argv[2:])))

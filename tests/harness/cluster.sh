@@ -84,9 +84,7 @@ power_device_up() {
         wait_until 60 power_works "$1" || die "the power switch does not start"
 }
 
-# Release 0.1.0 does not know the setting, and allows the agent anyway.
 allow_power_agent() { # HOST
-        host "$1" test -e /lib/systemd/system/fence-virt-gate.path || return 0
         printf '[Cluster]\nPowerAgents=fence_power\n' | put "$1" /etc/fence-virt/fence-virt.conf.d/power.conf
         host "$1" systemctl try-reload-or-restart fence-virt-exec.service
 }

@@ -28,5 +28,5 @@ if __name__ == "__main__":
     with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as service:
         service.connect("/run/fence-virt/power.sock")
         service.send(format_job(*sys.argv[1:5]))
-        reply = parse_reply( service.recv(4096))
+        reply = parse_reply(service.recv(4096))
     print(reply.power, reply.probe, reply.message)

@@ -80,10 +80,9 @@ def ignore_host(outage, rng):
 
 
 def override_gate(outage, rng):
-    """The releases up to 0.3.0 have no such verb. Their override must keep working."""
-    released = 'systemctl start fence-virt-seen.service; systemctl stop fence-virt-seen.service'
+    by_unit = 'systemctl start fence-virt-seen.service; systemctl stop fence-virt-seen.service'
     if outage.withdraw():
-        must(outage.host, rng.choice((released, f'fence-virtctl gate open --force || {{ [ $? = 2 ]; {released}; }}')))
+        must(outage.host, rng.choice((by_unit, 'fence-virtctl gate open --force')))
         outage.start_and_ask()
 
 
@@ -111,7 +110,7 @@ def reinstall_package(outage, rng):
         outage.each_guest(lambda _, rng, guest: rng.random() < 0.3 and temporary_guests.start(outage, guest, host, '--force-boot'))
         with outage.state.unrelated.busy:
             must(host, 'systemd-sysusers; tar -C / -xf /root/package.tar; systemd-tmpfiles --create fence-virt.conf; '
-                       f'systemctl try-reload-or-restart dbus; sh {PACKAGE_SCRIPTS}.postinst configure {"" if purge else "0.2.0"}; '
+                       f'systemctl try-reload-or-restart dbus; sh {PACKAGE_SCRIPTS}.postinst configure {"" if purge else "0.8.0"}; '
                        f'systemctl -q enable --now {" ".join(ENABLED)}; systemctl start {" ".join(sites.OWN_SERVICES)}')
 
 

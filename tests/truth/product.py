@@ -20,7 +20,7 @@ PRODUCTS['cluster'] = PRODUCTS['ours']._replace(
 PRODUCTS['amqp'] = PRODUCTS['ours']._replace(started=('fence-virt-amqp.socket', *PRODUCTS['ours'].started), links=('fenced-amqp',))
 NAME = os.environ.get('PRODUCT', 'ours')
 PRODUCT = PRODUCTS[NAME]
-HAS_NODE_NAMES = NAME != 'debian' and not os.environ.get('RELEASE')     # the first releases lack them
+HAS_NODE_NAMES = NAME != 'debian'
 HOSTS = tuple(os.environ.get('SITE_HOSTS', 'a b c').split())
 DEVICE = os.environ.get('SITE_DEVICE', '')
 SPARE = os.environ.get('SITE_SPARE', '')                # a host without power that can take the node ID of the last one

@@ -58,9 +58,9 @@ def must_stay_off(output):
 
 
 def withdraw(state, host):
-    """Returns whether all other hosts have withdrawn "down". Release 0.1.0 has no such verb, and forgets confirmations when it restarts."""
-    command = f'fence-virtctl host {host.name} unknown || {{ [ $? = 2 ] && systemctl restart fence-virt-exec; }}'
-    return all([wait_for(lambda at=other: not at.run('sh', '-c', command)[0], RECOVERS) for other in others(state, host)])
+    """Returns whether all other hosts have withdrawn "down"."""
+    return all([wait_for(lambda at=other: not at.run('fence-virtctl', 'host', host.name, 'unknown')[0], RECOVERS)
+                for other in others(state, host)])
 
 
 def stay_down(state, rng, host):
