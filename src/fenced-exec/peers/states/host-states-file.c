@@ -13,15 +13,80 @@
 #define OWES     "owes-records\n"
 #define TRAILER  "end\n"
 
-enum { N_FIELDS_1 = 12, N_FIELDS = 16 }; /* the numbers before the hashes */
-enum { N_POWER_FIELDS_2 = 10, N_POWER_FIELDS = 27 };
+/* The numbers of a host's line before the hashes, in the stored order. */
+enum {
+        FIELD_NODE,
+        FIELD_GATE,
+        FIELD_EPOCH,
+        FIELD_BOOT,
+        FIELD_VERSION,
+        FIELD_EVIDENCE,
+        FIELD_LASTING,
+        FIELD_UNTIL,
+        FIELD_SEEN,
+        FIELD_FENCE_USED,
+        FIELD_FENCED_EPOCH,
+        FIELD_N_FENCED,
+        FIELD_SERIAL, /* and the rest: since format 2 */
+        FIELD_DIGEST,
+        FIELD_AWAITS_REPORT,
+        FIELD_FENCED_UNKNOWN,
+        N_FIELDS,
+        N_FIELDS_1 = FIELD_SERIAL,
+};
+
+/* Those of its line "power". */
+enum {
+        FIELD_VERIFIED_0,
+        FIELD_DISABLED_0,
+        FIELD_VERIFIED_1,
+        FIELD_DISABLED_1,
+        FIELD_OFF_EPOCH,
+        FIELD_OFF_TIME,
+        FIELD_AHEAD_LEAST,
+        FIELD_AHEAD_MOST,
+        FIELD_COMPARED,
+        FIELD_CLOCKS_BOOT,
+        FIELD_WANTED, /* and the rest: since format 3 */
+        FIELD_WANTED_EPOCH,
+        FIELD_ON_TIME,
+        FIELD_STRUCK,
+        FIELD_CARRIER_CHANGED,
+        FIELD_REFUSED_0,
+        FIELD_COMMANDED_0,
+        FIELD_CARRIER_MARK_0,
+        FIELD_REFUSED_1,
+        FIELD_COMMANDED_1,
+        FIELD_CARRIER_MARK_1,
+        FIELD_KEY_0,
+        FIELD_KEY_1,
+        FIELD_DOUBTED_0,
+        FIELD_DOUBTED_1,
+        FIELD_DOUBTED_2,
+        FIELD_DOUBTED_3,
+        N_POWER_FIELDS,
+        N_POWER_FIELDS_2 = FIELD_WANTED,
+};
 static_assert(POWER_DEVICES_MAX == 2 && POWER_DOUBTED_MAX == 4, "the line has that many");
 
 static void format_host(FILE *f, const HostState *h) {
         const HostRecord *r = &h->record;
-        const uint64_t numbers[N_FIELDS] = { r->node, r->gate, r->epoch, r->boot, r->version, r->evidence,
-                r->lasting, r->until_usec, h->seen, h->fence_used, h->fenced_epoch, h->fenced.n, r->serial,
-                r->digest, h->awaits_report, h->fenced_unknown };
+        const uint64_t numbers[N_FIELDS] = { [FIELD_NODE] = r->node,
+                [FIELD_GATE] = r->gate,
+                [FIELD_EPOCH] = r->epoch,
+                [FIELD_BOOT] = r->boot,
+                [FIELD_VERSION] = r->version,
+                [FIELD_EVIDENCE] = r->evidence,
+                [FIELD_LASTING] = r->lasting,
+                [FIELD_UNTIL] = r->until_usec,
+                [FIELD_SEEN] = h->seen,
+                [FIELD_FENCE_USED] = h->fence_used,
+                [FIELD_FENCED_EPOCH] = h->fenced_epoch,
+                [FIELD_N_FENCED] = h->fenced.n,
+                [FIELD_SERIAL] = r->serial,
+                [FIELD_DIGEST] = r->digest,
+                [FIELD_AWAITS_REPORT] = h->awaits_report,
+                [FIELD_FENCED_UNKNOWN] = h->fenced_unknown };
 
         for (size_t i = 0; i < ELEMENTSOF(numbers); i++)
                 (void) fprintf(f, "%" PRIu64 " ", numbers[i]);
@@ -32,14 +97,33 @@ static void format_host(FILE *f, const HostState *h) {
 
 static void format_power(FILE *f, const HostState *h) {
         const PeerPower *p = &h->power;
-        const uint64_t numbers[N_POWER_FIELDS] = { p->devices[0].verified, p->devices[0].disabled,
-                p->devices[1].verified, p->devices[1].disabled, p->off_epoch, p->off_usec,
-                (uint64_t) p->clocks.ahead_least, (uint64_t) p->clocks.ahead_most, p->clocks.compared_usec,
-                p->clocks_boot, p->wanted, p->wanted_epoch, p->on_usec, p->struck_usec,
-                p->carrier_changed_usec, p->devices[0].has_refused, p->devices[0].commanded_usec,
-                p->devices[0].carrier_mark, p->devices[1].has_refused, p->devices[1].commanded_usec,
-                p->devices[1].carrier_mark, p->devices[0].key, p->devices[1].key, p->doubted[0],
-                p->doubted[1], p->doubted[2], p->doubted[3] };
+        const uint64_t numbers[N_POWER_FIELDS] = { [FIELD_VERIFIED_0] = p->devices[0].verified,
+                [FIELD_DISABLED_0] = p->devices[0].disabled,
+                [FIELD_VERIFIED_1] = p->devices[1].verified,
+                [FIELD_DISABLED_1] = p->devices[1].disabled,
+                [FIELD_OFF_EPOCH] = p->off_epoch,
+                [FIELD_OFF_TIME] = p->off_usec,
+                [FIELD_AHEAD_LEAST] = (uint64_t) p->clocks.ahead_least,
+                [FIELD_AHEAD_MOST] = (uint64_t) p->clocks.ahead_most,
+                [FIELD_COMPARED] = p->clocks.compared_usec,
+                [FIELD_CLOCKS_BOOT] = p->clocks_boot,
+                [FIELD_WANTED] = p->wanted,
+                [FIELD_WANTED_EPOCH] = p->wanted_epoch,
+                [FIELD_ON_TIME] = p->on_usec,
+                [FIELD_STRUCK] = p->struck_usec,
+                [FIELD_CARRIER_CHANGED] = p->carrier_changed_usec,
+                [FIELD_REFUSED_0] = p->devices[0].has_refused,
+                [FIELD_COMMANDED_0] = p->devices[0].commanded_usec,
+                [FIELD_CARRIER_MARK_0] = p->devices[0].carrier_mark,
+                [FIELD_REFUSED_1] = p->devices[1].has_refused,
+                [FIELD_COMMANDED_1] = p->devices[1].commanded_usec,
+                [FIELD_CARRIER_MARK_1] = p->devices[1].carrier_mark,
+                [FIELD_KEY_0] = p->devices[0].key,
+                [FIELD_KEY_1] = p->devices[1].key,
+                [FIELD_DOUBTED_0] = p->doubted[0],
+                [FIELD_DOUBTED_1] = p->doubted[1],
+                [FIELD_DOUBTED_2] = p->doubted[2],
+                [FIELD_DOUBTED_3] = p->doubted[3] };
 
         if (memcmp(numbers, (const uint64_t[N_POWER_FIELDS]){}, sizeof(numbers)) == 0)
                 return;
@@ -71,21 +155,43 @@ int host_states_format(const HostStates *s, char **ret) {
 }
 
 static bool parse_host(char *line, size_t n_fields, HostState *ret) {
-        static const uint64_t limits[N_FIELDS] = { UINT32_MAX, GATE_HOOK, INT64_MAX, UINT64_MAX, INT32_MAX,
-                EVIDENCE_POWERED_OFF, 1, INT64_MAX / 2, 1, 1, INT64_MAX, FENCED_MAX + 1, INT64_MAX,
-                UINT64_MAX, 1, 1 };
+        static const uint64_t limits[N_FIELDS] = { [FIELD_NODE] = UINT32_MAX,
+                [FIELD_GATE] = GATE_HOOK,
+                [FIELD_EPOCH] = INT64_MAX,
+                [FIELD_BOOT] = UINT64_MAX,
+                [FIELD_VERSION] = INT32_MAX,
+                [FIELD_EVIDENCE] = EVIDENCE_POWERED_OFF,
+                [FIELD_LASTING] = 1,
+                [FIELD_UNTIL] = INT64_MAX / 2,
+                [FIELD_SEEN] = 1,
+                [FIELD_FENCE_USED] = 1,
+                [FIELD_FENCED_EPOCH] = INT64_MAX,
+                [FIELD_N_FENCED] = FENCED_MAX + 1,
+                [FIELD_SERIAL] = INT64_MAX,
+                [FIELD_DIGEST] = UINT64_MAX,
+                [FIELD_AWAITS_REPORT] = 1,
+                [FIELD_FENCED_UNKNOWN] = 1 };
         uint64_t v[N_FIELDS] = {}, hash;
 
         for (size_t i = 0; i < n_fields; i++)
                 if (!line || !text_take_number(&line, limits[i], &v[i]))
                         return false;
-        *ret = (HostState){ .record = { v[0], v[1], v[2], v[3], v[4], v[5], v[6], v[7], v[12], v[13] },
-                .seen = v[8],
-                .fence_used = v[9],
-                .fenced_epoch = v[10],
-                .fenced.n = v[11],
-                .awaits_report = v[14],
-                .fenced_unknown = v[15] };
+        *ret = (HostState){ .record = { .node = v[FIELD_NODE],
+                                    .gate = v[FIELD_GATE],
+                                    .epoch = v[FIELD_EPOCH],
+                                    .boot = v[FIELD_BOOT],
+                                    .version = v[FIELD_VERSION],
+                                    .evidence = v[FIELD_EVIDENCE],
+                                    .lasting = v[FIELD_LASTING],
+                                    .until_usec = v[FIELD_UNTIL],
+                                    .serial = v[FIELD_SERIAL],
+                                    .digest = v[FIELD_DIGEST] },
+                .seen = v[FIELD_SEEN],
+                .fence_used = v[FIELD_FENCE_USED],
+                .fenced_epoch = v[FIELD_FENCED_EPOCH],
+                .fenced.n = v[FIELD_N_FENCED],
+                .awaits_report = v[FIELD_AWAITS_REPORT],
+                .fenced_unknown = v[FIELD_FENCED_UNKNOWN] };
         for (size_t i = 0; i < ret->fenced.n && i < FENCED_MAX; i++) {
                 if (!text_take_number(&line, UINT32_MAX, &hash))
                         return false;
@@ -101,20 +207,37 @@ static bool parse_power(char *line, size_t n_fields, PeerPower *ret) {
         for (size_t i = 0; i < n_fields; i++)
                 if (!text_take_number(&line, UINT64_MAX, &v[i]))
                         return false;
-        if (*line || v[10] > WANT_ON || (v[10] == WANT_NOTHING && (v[16] != 0 || v[19] != 0)))
+        if (*line || v[FIELD_WANTED] > WANT_ON ||
+                (v[FIELD_WANTED] == WANT_NOTHING &&
+                        (v[FIELD_COMMANDED_0] != 0 || v[FIELD_COMMANDED_1] != 0)))
                 return false;
-        *ret = (PeerPower){ .devices = { { v[21], v[0], v[1], v[15] != 0, v[16], v[17] },
-                                    { v[22], v[2], v[3], v[18] != 0, v[19], v[20] } },
-                .doubted = { v[23], v[24], v[25], v[26] },
-                .off_epoch = v[4],
-                .off_usec = v[5],
-                .clocks = { (int64_t) v[6], (int64_t) v[7], v[8] },
-                .clocks_boot = v[9],
-                .wanted = (WantedPower) v[10],
-                .wanted_epoch = v[11],
-                .on_usec = v[12],
-                .struck_usec = v[13],
-                .carrier_changed_usec = v[14] };
+        *ret = (PeerPower){ .devices[0].verified = v[FIELD_VERIFIED_0],
+                .devices[0].disabled = v[FIELD_DISABLED_0],
+                .devices[1].verified = v[FIELD_VERIFIED_1],
+                .devices[1].disabled = v[FIELD_DISABLED_1],
+                .off_epoch = v[FIELD_OFF_EPOCH],
+                .off_usec = v[FIELD_OFF_TIME],
+                .clocks.ahead_least = (int64_t) v[FIELD_AHEAD_LEAST],
+                .clocks.ahead_most = (int64_t) v[FIELD_AHEAD_MOST],
+                .clocks.compared_usec = v[FIELD_COMPARED],
+                .clocks_boot = v[FIELD_CLOCKS_BOOT],
+                .wanted = (WantedPower) v[FIELD_WANTED],
+                .wanted_epoch = v[FIELD_WANTED_EPOCH],
+                .on_usec = v[FIELD_ON_TIME],
+                .struck_usec = v[FIELD_STRUCK],
+                .carrier_changed_usec = v[FIELD_CARRIER_CHANGED],
+                .devices[0].has_refused = v[FIELD_REFUSED_0] != 0,
+                .devices[0].commanded_usec = v[FIELD_COMMANDED_0],
+                .devices[0].carrier_mark = v[FIELD_CARRIER_MARK_0],
+                .devices[1].has_refused = v[FIELD_REFUSED_1] != 0,
+                .devices[1].commanded_usec = v[FIELD_COMMANDED_1],
+                .devices[1].carrier_mark = v[FIELD_CARRIER_MARK_1],
+                .devices[0].key = v[FIELD_KEY_0],
+                .devices[1].key = v[FIELD_KEY_1],
+                .doubted[0] = v[FIELD_DOUBTED_0],
+                .doubted[1] = v[FIELD_DOUBTED_1],
+                .doubted[2] = v[FIELD_DOUBTED_2],
+                .doubted[3] = v[FIELD_DOUBTED_3] };
         return true;
 }
 
