@@ -18,12 +18,9 @@
  * remembered until it is on, and no host is switched on without a command. hosts.pml has the rest of the start gate, and the exchange of
  * evidence.
  *
- * N hosts; at most FAULTS faults, and LOSSES lost probes. With ISOLATED, the links of host 0 are cut throughout. Host OLD runs release 0.3.0:
- * it ignores the signs, its order uses up the limit, and it remembers no command. Each MUTANT_* removes one rule or assumption. */
+ * N hosts; at most FAULTS faults, and LOSSES lost probes. With ISOLATED, the links of host 0 are cut throughout. Each MUTANT_* removes one
+ * rule or assumption. */
 
-#ifndef OLD
-#define OLD N
-#endif
 #ifndef LOSSES
 #define LOSSES 0
 #endif
@@ -220,7 +217,6 @@ inline boot(host) {
 /* The job has not sent its command. */
 inline end_order(host) {
         order[host] = 0;
-        spent[host] = spent[host] && host != OLD;
 #ifndef MUTANT_UNSENT_COMMAND_KEPT
         commanded[host] = (commanded[host] == REVOCABLE -> 0 : commanded[host])
 #endif
@@ -270,7 +266,7 @@ inline read(result) {
 inline confirm_off() {
         if
 #ifdef MUTANT_FOUND_OFF_SWITCHED_ON
-        :: a != OLD && state[b] == OFF && order[a] != ORDERED ->
+        :: state[b] == OFF && order[a] != ORDERED ->
 #else
         :: commanded[a] && order[a] != ORDERED ->
 #endif
@@ -287,7 +283,7 @@ inline confirm_off() {
 #define SEEN(host) signs[host]
 #endif
 #define WAIT_TURNS(host) (SEEN(host) -> DELAY_TURNS + (SEEN(host) - 1) * RANK_TURNS : 0)
-#define WAITS(host)      (host != OLD && (waited[host] < WAIT_TURNS(host) || hold[host] > 0))
+#define WAITS(host)      (waited[host] < WAIT_TURNS(host) || hold[host] > 0)
 #define IS_BETTER(host)  (link_fault == LASTING && signs[host] < signs[PEER_OF(host)])
 #define TURN_OF(host)    (host * 5)
 
@@ -336,8 +332,6 @@ inline count_turn() {
 #endif
 #ifdef MUTANT_NO_TURNS
 #define HAS_TURN (fifth % 5 == 0)
-#elif defined(MUTANT_OTHER_TURNS)
-#define HAS_TURN (fifth == ((a < b) == (a == OLD) -> 0 : 5))
 #else
 #define HAS_TURN (fifth == (a < b -> 0 : 5))
 #endif
@@ -353,8 +347,8 @@ inline count_turn() {
 inline send() {
         assert(!ordered_wrongly[a]);
         order[a] = SENT;
-        commanded[a] = (a != OLD -> KEPT : 0);
-        may_have_sent[a] = a != OLD
+        commanded[a] = KEPT;
+        may_have_sent[a] = 1
 }
 
 #define ACTS (READS && state[a] == UP)
@@ -453,8 +447,7 @@ init {
                         ACTS && MAY_CLAIM && claims[a] && order[a] == 0 && WITNESS_AGREES && !(HAS_WITNESS && DEFERS) && HAS_TURN ->
                         assert((!kernel_answered[a] || probe_was_lost[a]) && !third_heard[a]);
                         ordered_wrongly[a] = kernel_answered[a];
-                        spent[a] = a == OLD;
-                        commanded[a] = (a == OLD -> 0 : (commanded[a] -> KEPT : REVOCABLE));
+                        commanded[a] = (commanded[a] -> KEPT : REVOCABLE);
                         order[a] = ORDERED; void_reading(a)
                 }
                 :: d_step { READS && order[a] == ORDERED && !IS_BETTER(a) -> end_order(a) }
@@ -465,9 +458,9 @@ init {
                 :: d_step {
                         READS && order[a] >= SENT ->
                         assert(!was_cut[b] && cut_by[a] != b);
-                        assert(a == OLD || (link_fault != OUTAGE && !IS_BETTER(b)));
-                        owed_by[b] = (a != OLD && state[b] != OFF -> a : owed_by[b]);
-                        was_cut[b] = state[b] != OFF || a == OLD;
+                        assert(link_fault != OUTAGE && !IS_BETTER(b));
+                        owed_by[b] = (state[b] != OFF -> a : owed_by[b]);
+                        was_cut[b] = state[b] != OFF;
                         order[a] = 0; cut_by[b] = a; stop(b, OFF); skip
                 }
                 :: d_step { ACTS && wants_on[a] && state[b] == OFF -> assert(may_have_sent[a]); boot(b) }
