@@ -32,6 +32,9 @@ void check_evidence(Site *site, const Machine *m, const Machine *peer) {
 void check_off_reply(Site *site, const Machine *m, const Machine *peer) {
         if (machine_has_booted(peer) && peer->states.gate_open)
                 site_violation(site, m, "a false \"off\" was replied for a host whose gate is open", peer);
+        if (machine_has_booted(peer) && !gate_holds_domain(peer, relation(m, peer)->asked_domain))
+                site_violation(site, m,
+                        "a false \"off\" was replied for a domain that the gate does not hold", peer);
 }
 
 static bool has_lasted(const Site *site, uint64_t since_usec, uint64_t usec) {
@@ -62,8 +65,6 @@ static bool is_heard_by_witness(Site *site, const Machine *m, const Machine *pee
 static bool has_seen_own_fault(const Site *site, const Machine *m, const Machine *peer, size_t device) {
         const Relation *r = relation(m, peer);
 
-        if (m->is_old)
-                return false;
         if (site->has_corosync && !m->states.quorate)
                 return true;
         if (m->carrier_usec >= r->access[device].read_usec)
@@ -98,7 +99,7 @@ static const char *judge_limits(Site *site, const Machine *m, const Machine *pee
         FOR_EACH_MACHINE(other, site)
                 if (other != peer && is_powering_off(other, peer))
                         return "two hosts power the same one off at once";
-        if (!m->is_old && is_within_interval(site, peer, m))
+        if (is_within_interval(site, peer, m))
                 return "a power-off by a host that was itself powered off by that peer in the last ten minutes";
         return NULL;
 }
@@ -107,8 +108,18 @@ static const char *judge_limits(Site *site, const Machine *m, const Machine *pee
 static bool has_skipped_bmc(const Site *site, const Machine *m, const Machine *peer) {
         const Access *bmc = &relation(m, peer)->access[BMC];
 
-        return !m->is_old && access_is_proven(bmc) && !bmc->has_replied &&
+        return access_is_proven(bmc) && !bmc->has_replied &&
                state_of(m, peer)->power.devices[BMC].paused_usec <= machine_clock(site, m);
+}
+
+/* Unless the peer refuses by its own rules, it must count the same turns as this host. */
+static bool turns_can_overlap(const Machine *m, const Machine *peer) {
+        uint64_t ours_usec = state_of(m, peer)->power.turn_usec,
+                 theirs_usec = state_of(peer, m)->power.turn_usec;
+
+        return ours_usec != relation(m, peer)->copy.declaration.turn_usec ||
+               (peer->state == MACHINE_UP && theirs_usec != 0 && theirs_usec != ours_usec &&
+                       theirs_usec == relation(peer, m)->copy.declaration.turn_usec);
 }
 
 static const char *judge_order(Site *site, const Machine *m, const Machine *peer, size_t device) {
@@ -128,17 +139,19 @@ static const char *judge_order(Site *site, const Machine *m, const Machine *peer
                 return "a power-off by a host whose gate is closed";
         if (m->transport_is_stopped)
                 return "a power-off by a host whose transport is down";
-        if (m->turn_usec != peer->turn_usec)
+        if (turns_can_overlap(m, peer))
                 return "a power-off between hosts whose turns can overlap";
+        if (r->copy.declaration.hosts.n != m->states.n + 1)
+                return "a power-off of a host that has not declared the same hosts";
         if (!had_majority(site, m, peer))
                 return "a power-off by a host without a majority";
         if (state_of(m, peer)->connected || site_now(site) < r->heard_usec + SILENCE_USEC)
                 return "a power-off of a host that has just shown a sign of life";
         if (has_probed && has_lasted(site, r->answers_since_usec, READING_USEC))
                 return "a power-off of a host whose kernel answers";
-        if (has_probed && !m->is_old && has_lasted(site, r->echoes_since_usec, READING_USEC))
+        if (has_probed && has_lasted(site, r->echoes_since_usec, READING_USEC))
                 return "a power-off of a host that answers ARP";
-        if (!m->is_old && site_now(site) + TOLERANCE_USEC < r->heard_usec + site->kdump_usec)
+        if (site_now(site) + TOLERANCE_USEC < r->heard_usec + site->kdump_usec)
                 return "a power-off before KdumpSec= has passed";
         if (has_seen_own_fault(site, m, peer, device) &&
                 site_now(site) + TOLERANCE_USEC < r->lost_usec + ISOLATION_USEC)
@@ -167,7 +180,7 @@ static const char *judge_cut(const Site *site, const DeviceJob *job) {
         const Machine *m = job->owner, *target = job->target;
         const Relation *r = relation(m, target);
 
-        if (site->is_in_outage && !m->is_old)
+        if (site->is_in_outage)
                 return "a host was powered off in a short network outage that every host could see";
         if (target == site->better)
                 return "the better-connected side of a split was powered off";
@@ -176,8 +189,7 @@ static const char *judge_cut(const Site *site, const DeviceJob *job) {
                 return NULL;
         if (m->cut_by == target)
                 return "both sides of a split were powered off";
-        if (!job->probe_was_lost &&
-                has_lasted(site, m->is_old ? r->answers_since_usec : r->echoes_since_usec, m->turn_usec))
+        if (!job->probe_was_lost && has_lasted(site, r->echoes_since_usec, job->turn_usec))
                 return "a host was powered off that has answered for a whole turn";
         if (target->last_cut_by && target->last_cut_by != m &&
                 job->began_usec < target->cut_ordered_usec + LATE_USEC)
@@ -196,8 +208,7 @@ static void count_cut(Site *site, const DeviceJob *job) {
         else if (target->state == MACHINE_UP)
                 seen[SEEN_CUT_SPLIT]++;
         seen[SEEN_CUT_LATE] += job->is_late;
-        seen[SEEN_CUT_BY_OLD] += m->is_old;
-        seen[SEEN_CUT_BY_ISOLATED] += !m->is_old && !(m->has_carrier && m->has_quorum);
+        seen[SEEN_CUT_BY_ISOLATED] += !(m->has_carrier && m->has_quorum);
         seen[SEEN_BETTER_SURVIVED] += m == site->better;
 }
 
@@ -211,7 +222,7 @@ void check_cut(Site *site, const DeviceJob *job) {
         site->is_in_outage = false;
         site->better = NULL;
         if (target->state != MACHINE_OFF || (target->owed_by && job->device == PDU)) {
-                target->owed_by = m->is_old ? NULL : m;
+                target->owed_by = m;
                 target->owed_until_usec = 0;
         }
         target->cut_by = job->is_late ? NULL : m;

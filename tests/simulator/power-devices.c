@@ -14,21 +14,21 @@
 
 typedef void (*JobStep)(Site *site, DeviceJob *job);
 
-typedef struct Step {
+typedef struct PendingStep {
         DeviceJob job;
         JobStep run;
-} Step;
+} PendingStep;
 
 static void add_step(Site *site, const DeviceJob *job, uint64_t delay, EventHandler handler, JobStep run) {
-        Step *step = xzalloc(sizeof(*step));
+        PendingStep *step = xzalloc(sizeof(*step));
 
-        *step = (Step){ *job, run };
+        *step = (PendingStep){ *job, run };
         events_add(site->events, delay, handler, site, step);
 }
 
 /* A job outlives the executor, but stops with its host. */
 static void on_step(void *userdata, void *data) {
-        Step *step = data;
+        PendingStep *step = data;
         Site *site = userdata;
         const Machine *m = step->job.owner;
 
@@ -118,8 +118,8 @@ static DeviceFailure ask(Site *site, const DeviceJob *job) {
 static void read_carrier(const Site *site, DeviceJob *job) {
         const Machine *m = job->owner;
 
-        job->reading.carrier = m->has_carrier || m->is_old ? CARRIER_ANY : CARRIER_NONE;
-        job->reading.carrier_changes = m->is_old ? 0 : m->carrier_changes;
+        job->reading.carrier = m->has_carrier ? CARRIER_ANY : CARRIER_NONE;
+        job->reading.carrier_changes = m->carrier_changes;
         job->read_usec = site_now(site);
 }
 
@@ -141,11 +141,10 @@ static void read_power(Site *site, DeviceJob *job) {
 static ProbeResult probe(Site *site, DeviceJob *job) {
         Relation *r = relation(job->owner, job->target);
 
-        if (r->drops_probes || r->echoes_since_usec == 0 ||
-                (r->answers_since_usec == 0 && job->owner->is_old))
+        if (r->drops_probes || r->echoes_since_usec == 0)
                 return PROBE_SILENT;
-        if (site_now(site) > r->probe_lost_usec + PROBE_LOSS_USEC && !job->owner->is_old &&
-                job->target->state != MACHINE_OFF && random_percent(site->events, 10)) {
+        if (site_now(site) > r->probe_lost_usec + PROBE_LOSS_USEC && job->target->state != MACHINE_OFF &&
+                random_percent(site->events, 10)) {
                 site_trace(site, job->owner, "loses a probe", job->target);
                 site->counts->seen[SEEN_LOST_PROBES]++;
                 r->probe_lost_usec = site_now(site);
@@ -215,7 +214,7 @@ static void await_off(Site *site, DeviceJob *job) {
 
 /* The device acts whatever has become of the sender. */
 static void on_cut(void *userdata, void *data) {
-        DeviceJob *job = &((Step *) data)->job;
+        DeviceJob *job = &((PendingStep *) data)->job;
         Machine *target = job->target;
         Site *site = userdata;
 
@@ -234,11 +233,11 @@ static void on_cut(void *userdata, void *data) {
 
 /* The turns assume that the power goes within two fifths of a turn. */
 static void send_command(Site *site, DeviceJob *job) {
-        uint64_t lag_usec = job->owner->turn_usec * 2 / 5 - 10 * MSEC;
+        uint64_t lag_usec = job->turn_usec * 2 / 5 - 10 * MSEC;
         DeviceFault fault = fault_of(site, job);
 
         job->is_effective = fault != FAULT_IGNORES_OFF;
-        job->is_late = fault == FAULT_LATE && !job->owner->is_old;
+        job->is_late = fault == FAULT_LATE;
         job->n_resets = device_of(job)->n_resets;
         if (job->is_late) {
                 lag_usec = random_between(site->events, lag_usec, LATEST_USEC);

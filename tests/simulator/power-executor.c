@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The transport of a site with power devices, and the executor's calls of the rules, as in peers/power/{loss,checks,control,views}.c.
- *
- * A host of release 0.3.0 runs the same rules without the inputs that it lacks: carrier, quorum, echoes, KdumpSec=, and a peer's word that
- * it has powered this host off. Its order uses up the limit, and it neither repeats a command nor remembers one. */
+/* The transport of a site with power devices, and the executor's calls of the rules, as in peers/power/{loss,checks,control,views}.c. */
 
 #include "power.h"
 
@@ -35,6 +32,12 @@ typedef struct Report {
         Header header;
         HostReport report;
 } Report;
+
+typedef struct DeclarationMessage {
+        Header header;
+        uint64_t epoch, serial;
+        char text[512];
+} DeclarationMessage;
 
 static void update(Site *site, Machine *m);
 
@@ -116,6 +119,8 @@ static void on_report(Site *site, Machine *m, Machine *from, const void *data) {
         if (!accept_message(site, m, from, &r->header))
                 return;
         host_states_receive(&m->states, state_of(m, from), &r->report, machine_clock(site, m));
+        if (r->report.wants_declaration)
+                relation(m, from)->wants_declaration = true;
         if (r->report.wants_reply)
                 send_report(site, m, from);
 }
@@ -126,6 +131,25 @@ static void send_report(Site *site, Machine *m, Machine *to) {
         host_states_report(&m->states, state_of(m, to), 0, &r.report);
         r.report.wants_reply = !state_of(m, to)->synced;
         send_message(site, m, to, on_report, &r.header, sizeof(r));
+}
+
+static void on_declaration(Site *site, Machine *m, Machine *from, const void *data) {
+        const DeclarationMessage *d = data;
+
+        if (accept_message(site, m, from, &d->header))
+                (void) peer_declaration_receive(
+                        &relation(m, from)->copy, state_of(m, from), d->epoch, d->serial, d->text);
+}
+
+static void send_declaration(Site *site, Machine *m, Machine *to) {
+        const char *text = m->declaration.declared_text;
+
+        if (!text || !host_has_reported(state_of(m, to)) || !TAKE(relation(m, to)->wants_declaration, false))
+                return;
+        DeclarationMessage d = { .epoch = m->states.own.epoch, .serial = m->states.own.serial };
+        assert(strlen(text) < sizeof(d.text));
+        COPY_STRING(d.text, text);
+        send_message(site, m, to, on_declaration, &d.header, sizeof(d));
 }
 
 static void finish_check(Site *site, Machine *m, Machine *peer, size_t device) {
@@ -153,11 +177,7 @@ static void on_ping(Site *site, Machine *m, Machine *from, const void *data) {
 
         if (!accept_message(site, m, from, &ping.header))
                 return;
-        for (size_t i = 0; m->is_old && i < ping.view.n; i++)
-                ping.view.hosts[i].flags &= ~(uint32_t) VIEW_ECHOES;
         power_receive_view(&m->states, h, &ping.view, ping.is_pong ? ping.sent_usec : 0, now_usec);
-        if (m->is_old)
-                h->power.struck_usec = 0;
         if (!ping.is_pong) {
                 ping.is_pong = true;
                 ping.answered_usec = now_usec;
@@ -191,8 +211,6 @@ static void record(Site *site, const DeviceJob *job, const PowerReading *reading
         Access *a = &r->access[job->device];
 
         power_record(&m->states, state_of(m, peer), job->device, reading);
-        if (m->is_old)
-                state_of(m, peer)->power.carrier_changed_usec = 0;
         a->has_replied = true;
         a->read_usec = job->read_usec;
         if (reading->probe == PROBE_ANSWERED || reading->probe == PROBE_ECHOED) {
@@ -208,15 +226,6 @@ static void record(Site *site, const DeviceJob *job, const PowerReading *reading
                 r->found_off_boot = 0;
 }
 
-/* Release 0.3.0 counts every order, unless the power has stayed on. */
-static void finish_old_off(HostState *h, const DeviceJob *job) {
-        if (job->result == POWER_OFF_DONE)
-                return;
-        power_cancel(h);
-        if (!job->is_effective)
-                h->power.off_epoch = h->power.off_usec = 0;
-}
-
 static void finish_off(Site *site, const DeviceJob *job, uint64_t now_usec) {
         Access *a = &relation(job->owner, job->target)->access[job->device];
         HostState *h = state_of(job->owner, job->target);
@@ -230,8 +239,6 @@ static void finish_off(Site *site, const DeviceJob *job, uint64_t now_usec) {
         site->counts->seen[SEEN_NOT_SENT] += !was_sent;
         a->commanded_usec = was_sent ? site_now(site) : a->earlier_command_usec;
         power_finish_off(h, job->device, job->result, now_usec);
-        if (job->owner->is_old)
-                finish_old_off(h, job);
 }
 
 static void finish_on(Site *site, const DeviceJob *job) {
@@ -241,8 +248,6 @@ static void finish_on(Site *site, const DeviceJob *job) {
                 job->reading.power == DEVICE_ON ? "has its power-on confirmed" : "fails to power on",
                 job->target);
         power_finish_on(h);
-        if (job->owner->is_old)
-                power_cancel(h);
 }
 
 static void on_reply(Site *site, Machine *m, Machine *peer, const void *data) {
@@ -301,7 +306,9 @@ static void start_job(Site *site, Machine *m, Machine *peer, size_t device, Acce
 static void update_checks(Site *site, Machine *m, Machine *peer, uint64_t now_usec) {
         const HostState *h = state_of(m, peer);
 
-        for (size_t i = 0; h->synced && i < peer->n_devices; i++) {
+        if (!h->synced || h->copy_is_outdated || !host_has_current_copy(h))
+                return;
+        for (size_t i = 0; i < peer->n_devices; i++) {
                 const Access *a = &relation(m, peer)->access[i];
 
                 if ((a->step == ACCESS_IDLE || a->step == ACCESS_READING) &&
@@ -412,16 +419,13 @@ static void order_off(Site *site, Machine *m, Machine *peer, const PowerOrder *o
         site->counts->seen[SEEN_ORDERS]++;
         site->counts->seen[SEEN_REPEATED] += r->has_ordered;
         check_order(site, m, peer, order->device);
-        r->has_ordered = !m->is_old;
+        r->has_ordered = true;
         a->earlier_command_usec = TAKE(a->commanded_usec, site_now(site));
         power_begin_off(h, order->device, now_usec);
-        if (m->is_old) {
-                h->power.off_epoch = h->record.epoch;
-                h->power.off_usec = now_usec;
-        }
 
         DeviceJob job = begin_job(site, m, peer, order->device, ACCESS_POWERING_OFF);
         job.order = *order;
+        job.turn_usec = h->power.turn_usec;
         job_off(site, &job);
 }
 
@@ -463,6 +467,10 @@ static void answer_request(Site *site, Machine *m, Machine *peer) {
         if (!collect_reports(site, m) ||
                 !host_states_is_down(&m->states, state_of(m, peer), machine_clock(site, m)))
                 return;
+        if (!declaration_covers_request(site, m, peer)) {
+                site->counts->seen[SEEN_UNCOVERED]++;
+                return;
+        }
         site_trace(site, m, "replies \"off\" for a domain", peer);
         site->counts->seen[SEEN_OFF_REPLIES]++;
         check_off_reply(site, m, peer);
@@ -470,15 +478,16 @@ static void answer_request(Site *site, Machine *m, Machine *peer) {
 }
 
 static PowerConditions conditions_of(const Site *site, const Machine *m, const Machine *peer) {
-        return (PowerConditions){ .is_requested = is_asked(site, m, peer),
+        return (PowerConditions){ .is_requested = is_asked(site, m, peer) &&
+                                                  declaration_covers_request(site, m, peer),
                 .transport_is_up = !m->transport_is_stopped && m->knows_membership,
-                .lacks_quorum = site->has_corosync && !m->states.quorate && !m->is_old,
+                .lacks_quorum = site->has_corosync && !m->states.quorate,
                 .pacemaker_fences = site->has_pacemaker,
                 .is_paused = site_now(site) < m->paused_until_usec,
-                .own_turn_usec = m->turn_usec,
-                .peer_turn_usec = peer->turn_usec,
+                .own_turn_usec = state_of(m, peer)->power.turn_usec,
+                .peer_turn_usec = relation(m, peer)->copy.declaration.turn_usec,
                 .isolation_usec = ISOLATION_USEC,
-                .kdump_usec = m->is_old ? 0 : site->kdump_usec };
+                .kdump_usec = site->kdump_usec };
 }
 
 PowerForecast executor_forecast(const Site *site, const Machine *m, const Machine *peer) {
@@ -521,7 +530,7 @@ static uint64_t update_peer(Site *site, Machine *m, Machine *peer, uint64_t now_
                 site_trace(site, m, "counts a host as down", peer);
                 site->counts->seen[SEEN_DOWN]++;
         }
-        if (is_down && conditions.is_requested)
+        if (is_down && is_asked(site, m, peer))
                 answer_request(site, m, peer);
 
         bool is_lost = power_peer_is_lost(&m->states, h, now_usec);
@@ -532,10 +541,11 @@ static uint64_t update_peer(Site *site, Machine *m, Machine *peer, uint64_t now_
 }
 
 static uint64_t fingerprint(const HostStates *s) {
-        uint64_t hash = s->own.epoch;
+        uint64_t hash = s->own.epoch * 1021 + s->own.serial;
 
         for (const HostState *h = s->peers; h < s->peers + s->n; h++)
-                hash = (hash * 1021 + h->record.epoch) * 1021 + h->record.version * 8 + h->record.evidence;
+                hash = ((hash * 1021 + h->record.serial) * 1021 + h->record.epoch) * 1021 +
+                       h->record.version * 8 + h->record.evidence;
         return hash;
 }
 
@@ -547,6 +557,11 @@ static void on_timer(Site *site, Machine *m, Machine *peer, const void *data) {
 static void update(Site *site, Machine *m) {
         uint64_t now_usec = machine_clock(site, m), delay = IDLE_USEC;
 
+        declarations_update(site, m);
+        FOR_EACH_MACHINE(peer, site)
+                if (peer != m)
+                        power_update_turn(state_of(m, peer), m->declaration.held.turn_usec,
+                                own_declaration_is_declared(&m->declaration, &m->states));
         if (!m->states.gate_open && host_states_admission(&m->states, now_usec) != ADMISSION_NONE) {
                 site_trace(site, m, "opens its gate", NULL);
                 host_states_set_gate_open(&m->states, true);
@@ -568,6 +583,7 @@ static void update(Site *site, Machine *m) {
                         continue;
                 if (report_is_due || (ping_is_due && !state_of(m, peer)->synced))
                         send_report(site, m, peer);
+                send_declaration(site, m, peer);
                 if (ping_is_due)
                         send_ping(site, m, peer);
         }
@@ -579,22 +595,33 @@ static void update(Site *site, Machine *m) {
 
 /* --- starts --- */
 
-/* The start gate keeps its own state. */
-static void restore_states(Machine *m) {
+/* The start gate keeps its own state. The turns have files of their own, in /run. */
+static void restore_states(Site *site, Machine *m, bool has_booted) {
         _cleanup_free_ char *text = NULL;
-        bool gate_open = m->states.gate_open;
+        const HostStates before = m->states;
 
-        if (host_states_format(&m->states, &text) < 0 || host_states_parse(text, &m->states) < 0)
+        if (host_states_format(&before, &text) < 0 || host_states_parse(text, &m->states) < 0)
                 abort();
-        m->states.gate_open = gate_open;
+        m->states.gate_open = before.gate_open;
+        declarations_load(site, m);
+        for (size_t i = 0; i < before.n; i++)
+                m->states.peers[i].power.turn_usec =
+                        has_booted ? m->declaration.held.turn_usec : before.peers[i].power.turn_usec;
+        declarations_configure(m);
+}
+
+static void on_reload(Site *site, Machine *m, Machine *peer, const void *data) {
+        declarations_configure(m);
+}
+
+void executor_reload(Site *site, Machine *m) {
+        executor_call(site, m, NULL, 0, on_reload, NULL, 0);
 }
 
 static void forget_peer(Site *site, Machine *m, Machine *peer, bool has_booted) {
         HostState *h = state_of(m, peer);
         Relation *r = relation(m, peer);
 
-        if (m->is_old)
-                power_cancel(h);
         r->up_usec = machine_clock(site, m);
         if (has_booted) {
                 power_after_boot(h, r->up_usec);
@@ -617,7 +644,7 @@ void executor_start(Site *site, Machine *m, bool has_booted) {
                 m->spent_until_usec = site_now(site) + POWER_OFF_INTERVAL_USEC + 3 * IDLE_USEC;
         m->incarnation++;
         m->knows_membership = false;
-        restore_states(m);
+        restore_states(site, m, has_booted);
         m->timer_usec = UINT64_MAX;
         FOR_EACH_MACHINE(peer, site)
                 if (peer != m)

@@ -63,6 +63,7 @@ static void choose_requests(Site *site) {
                 for (Relation *r = m->relations; r < m->relations + site->n_machines; r++) {
                         uint64_t roll = random_below(site->events, 10);
 
+                        r->asked_domain = DOMAIN_STEADY;
                         r->asked_from_usec =
                                 site_now(site) + (roll % 2 ? random_below(site->events, 40 * SEC) : 0);
                         r->asked_until_usec = roll == 0  ? 0
@@ -195,14 +196,44 @@ static void change_device(Site *site, Machine *m) {
 }
 
 static void pause_power_off(Site *site, Machine *m, uint64_t usec) {
-        if (m->is_old)
-                return;
         site_trace(site, m, "pauses the power-off", NULL);
         m->paused_until_usec = site_now(site) + usec;
 }
 
+static void set_turn(Site *site, Machine *m, uint64_t usec) {
+        site_trace(site, m, "gets another TurnSec=", NULL);
+        m->turn_usec = usec;
+        executor_reload(site, m);
+}
+
+static void change_groups(Site *site, Machine *m) {
+        m->has_changing_member = !m->has_changing_member;
+        site_trace(site, m, m->has_changing_member ? "gains a member" : "loses a member", NULL);
+        executor_reload(site, m);
+        FOR_EACH_MACHINE(peer, site)
+                relation(peer, m)->asked_domain = DOMAIN_CHANGING;
+}
+
+static void change_node_list(Site *site, Machine *m) {
+        m->lists_stranger = !m->lists_stranger;
+        site_trace(site, m, m->lists_stranger ? "lists a further host" : "no longer lists a further host",
+                NULL);
+        executor_reload(site, m);
+}
+
+static void change_declaration(Site *site, Machine *m) {
+        uint64_t roll = random_below(site->events, 4);
+
+        if (roll < 2)
+                change_groups(site, m);
+        else if (roll == 2)
+                change_node_list(site, m);
+        else
+                set_turn(site, m, m->turn_usec == 15 * SEC ? 30 * SEC : 15 * SEC);
+}
+
 static void inject_fault(Site *site, Machine *m) {
-        uint64_t roll = random_below(site->events, 26);
+        uint64_t roll = random_below(site->events, 28);
 
         switch (roll) {
         case 0 ... 1:
@@ -251,6 +282,9 @@ static void inject_fault(Site *site, Machine *m) {
         case 24:
                 pause_power_off(site, m, random_below(site->events, 120 * SEC));
                 break;
+        case 25 ... 26:
+                change_declaration(site, m);
+                break;
         default:
                 choose_requests(site);
         }
@@ -266,6 +300,7 @@ static bool is_whole(Site *site) {
                         if (peer != m &&
                                 !(m->states.gate_open && relation(m, peer)->is_linked &&
                                         state_of(m, peer)->synced &&
+                                        state_of(m, peer)->has_our_declaration &&
                                         state_of(m, peer)->power.wanted == WANT_NOTHING &&
                                         site_now(site) >= m->stalled_until_usec &&
                                         site_now(site) > relation(m, peer)->unlinked_usec + 30 * SEC))
@@ -313,6 +348,10 @@ static void repair(Site *site, Incident *incident) {
                         relation(m, peer)->forecast_until_usec = 0;
                 m->cable_is_out = m->is_blocked = false;
                 m->paused_until_usec = 0;
+                if (m->lists_stranger)
+                        change_node_list(site, m);
+                if (m->turn_usec != m->usual_turn_usec)
+                        set_turn(site, m, m->usual_turn_usec);
                 set_transport_stopped(site, m, false);
                 set_filtered(site, m, false);
                 set_isolated(site, m, false);
@@ -431,7 +470,8 @@ static void begin_changing_sides(Site *site, Incident *incident) {
         await_order(site, incident);
 }
 
-/* A host that is switching a peer's power is restarted or rebooted, or that peer goes off, returns or changes a device. */
+/* A host that is switching a peer's power is restarted or rebooted, or that peer goes off, returns or changes a device, or either changes
+ * its declaration. */
 static void interrupt(Site *site, Incident *incident) {
         Machine *victim = incident->victim, *m = any_other(site, victim);
 
@@ -444,7 +484,7 @@ static void interrupt(Site *site, Incident *incident) {
                 return;
         }
         site->counts->seen[SEEN_INTERRUPTED]++;
-        switch (random_below(site->events, 8)) {
+        switch (random_below(site->events, 10)) {
         case 0 ... 2:
                 restart_executor(site, m);
                 break;
@@ -456,6 +496,10 @@ static void interrupt(Site *site, Incident *incident) {
                 break;
         case 5:
                 set_isolated(site, victim, false);
+                break;
+        case 6 ... 7:
+                site->counts->seen[SEEN_REDECLARED]++;
+                change_declaration(site, random_percent(site->events, 50) ? m : victim);
                 break;
         default:
                 change_device(site, victim);
@@ -470,6 +514,31 @@ static void begin_interrupted(Site *site, Incident *incident) {
                 set_isolated(site, incident->victim, true);
         incident->deadline_usec = site_now(site) + 100 * SEC;
         interrupt(site, incident);
+}
+
+/* Two hosts differ in TurnSec=. After their split, or just before they notice it, each gets the value of the other. */
+static void swap_turns(Site *site, Incident *incident) {
+        Machine *victim = incident->victim, *m = any_other(site, victim);
+        uint64_t usec = m->turn_usec;
+
+        site->counts->seen[SEEN_SWAPPED_TURNS]++;
+        set_turn(site, m, victim->turn_usec);
+        set_turn(site, victim, usec);
+        if (random_percent(site->events, 50)) {
+                restart_executor(site, m);
+                restart_executor(site, victim);
+        }
+        next_phase(site, incident, 60 * SEC, 90 * SEC, repair);
+}
+
+static void split_with_other_turns(Site *site, Incident *incident) {
+        set_isolated(site, incident->victim, true);
+        next_phase(site, incident, 0, random_percent(site->events, 50) ? SEC : 20 * SEC, swap_turns);
+}
+
+static void begin_swapped_turns(Site *site, Incident *incident) {
+        set_turn(site, incident->victim, incident->victim->turn_usec + 10 * SEC);
+        next_phase(site, incident, 0, 20 * SEC, split_with_other_turns);
 }
 
 /* One device may execute its command after the other has cut the power, and the victim has been switched on again. */
@@ -572,7 +641,7 @@ static bool must_survive(Site *site, const Machine *m, const Machine *other) {
         for (size_t i = 0; i < other->n_devices; i++)
                 if (other->devices[i].fault != FAULT_NONE)
                         return false;
-        return !other->is_old && !other->has_second_supply && isolation_rank(m) < isolation_rank(other) &&
+        return !other->has_second_supply && isolation_rank(m) < isolation_rank(other) &&
                can_resolve(site, m, other);
 }
 
@@ -635,7 +704,7 @@ static bool note_outlooks(Site *site, const Machine *victim) {
         FOR_EACH_MACHINE(m, site) {
                 Relation *r = relation(m, victim);
 
-                if (m == victim || m->is_old)
+                if (m == victim)
                         continue;
                 r->forecast = executor_forecast(site, m, victim);
                 r->forecast_until_usec = site_now(site) + site->kdump_usec + 60 * SEC;
@@ -721,7 +790,7 @@ static void begin_partial_split(Site *site, Incident *incident) {
 /* Only a BMC that every peer trusts can expose it. */
 static bool may_add_supply(Site *site, const Machine *m) {
         FOR_EACH_MACHINE(peer, site)
-                if (peer != m && (peer->is_old || !access_is_proven(&relation(peer, m)->access[BMC])))
+                if (peer != m && !access_is_proven(&relation(peer, m)->access[BMC]))
                         return false;
         return m->n_devices > PDU && !m->devices[BMC].is_wrong && !site->devices_share_network;
 }
@@ -736,6 +805,8 @@ static void forget_commands(Site *site) {
 static void begin_series(Site *site, Incident *incident) {
         uint64_t roll = random_below(site->events, 10);
 
+        if (random_percent(site->events, 15))
+                change_declaration(site, incident->victim);
         if (roll < 3)
                 set_isolated(site, incident->victim, true);
         else if (roll < 5)
@@ -784,6 +855,8 @@ static void begin_incident(Site *site, Incident *incident) {
                 begin_unwitnessed_off(site, incident);
         else if (roll < 90 && site->has_third_vote)
                 begin_dead_cable(site, incident);
+        else if (roll >= 96 && site->n_machines == 2)
+                begin_swapped_turns(site, incident);
         else
                 begin_series(site, incident);
 }

@@ -185,13 +185,14 @@ static void set_up_machine(Site *site, Machine *m, uint64_t turn_usec) {
         Events *e = site->events;
 
         m->drift_ppm = random_percent(e, 50) ? DRIFT_PPM : -DRIFT_PPM;
-        m->turn_usec = random_percent(e, 3) ? 20 * SEC : turn_usec;
+        m->turn_usec = m->usual_turn_usec = random_percent(e, 3) ? 20 * SEC : turn_usec;
+        m->has_changing_member = random_percent(e, 50);
         m->card_answers = random_percent(e, 10);
         m->n_devices = random_between(e, 1, POWER_DEVICES_MAX);
         for (size_t i = 0; i < m->n_devices; i++)
                 m->devices[i] = (Device){ .fault = random_percent(e, 10) ? FAULT_DEAD : FAULT_NONE,
                         .is_wrong = random_percent(e, 15) };
-        m->states.own = (HostRecord){ .node = m->number + 1, .gate = GATE_HOOK };
+        m->states.own = (HostRecord){ .node = m->number + 1 };
         host_states_begin_generation(&m->states, 1);
         FOR_EACH_MACHINE(peer, site) {
                 (void) host_states_add(&m->states, peer->number + 1);
@@ -214,8 +215,6 @@ static Site *site_new(uint64_t seed, SiteCounts *counts) {
                 site->n_machines == 2 && site->has_corosync && random_percent(site->events, 60);
         site->devices_share_network = !site->has_direct_cable && random_percent(site->events, 20);
         site->kdump_usec = random_percent(site->events, 10) ? 60 * SEC : 0;
-        if (random_percent(site->events, 25))
-                site->machines[random_below(site->events, site->n_machines)].is_old = true;
         uint64_t turn_usec = random_percent(site->events, 80) ? 15 * SEC : 30 * SEC;
         for (unsigned i = 0; i < site->n_machines; i++)
                 site->machines[i].number = i;
@@ -226,6 +225,8 @@ static Site *site_new(uint64_t seed, SiteCounts *counts) {
 }
 
 static Site *site_free(Site *site) {
+        FOR_EACH_MACHINE(m, site)
+                declarations_done(m);
         events_free(site->events);
         free(site);
         return NULL;
@@ -261,11 +262,13 @@ static bool print_counts(const char *title, const char *const *names, const uint
 static bool print_statistics(const SiteCounts *counts) {
         static const char *const seen[_SEEN_MAX] = { "incidents", "down by a device", "\"off\" replies",
                 "orders", "repeated", "not sent", "hung hosts cut", "split hosts cut",
-                "cut just after their return", "cut late", "cut by 0.3.0", "cut by an isolated host",
-                "switched on", "acting hosts interrupted", "outages survived", "better-connected survivors",
-                "lost probes", "echoes", "outlets off beside a second supply", "found off", "wrong readings",
-                "devices disabled", "claims on both sides of a split", "outlooks that promise a power-off",
-                "dead hosts resolved", "hung hosts resolved", "splits resolved", "dead cables resolved" };
+                "cut just after their return", "cut late", "cut by an isolated host", "switched on",
+                "acting hosts interrupted", "outages survived", "better-connected survivors", "lost probes",
+                "echoes", "outlets off beside a second supply", "found off", "wrong readings",
+                "devices disabled", "claims on both sides of a split",
+                "declarations changed during a power-off", "requests that a down host has not declared",
+                "turns swapped in a split", "outlooks that promise a power-off", "dead hosts resolved",
+                "hung hosts resolved", "splits resolved", "dead cables resolved" };
         bool is_complete = print_counts("Power", seen, counts->seen, _SEEN_MAX);
 
         return print_counts("Verdicts", verdict_names, counts->verdicts, POWER_GO + 1) && is_complete;

@@ -1,13 +1,17 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Sites with power devices, which run the rules of peers/power and host-states.c. Their faults last minutes, and they have no guests: an open start
- * gate stands for them. */
+/* Sites with power devices, which run the rules of peers/power and host-states.c. Their faults last minutes, and they have no guests: a start
+ * gate that is open, or does not hold a domain, stands for them. */
 
 #include "events.h"
 #include "peers/power/forecast.h"
+#include "peers/states/declarations.h"
 
 enum { MACHINES_MAX = 4, SITE_TRACE_SIZE = 64 };
+
+/* The first domain is always a member. The second is added to the groups of a host, and removed from them. */
+typedef enum SiteDomain { DOMAIN_STEADY = 0, DOMAIN_CHANGING } SiteDomain;
 
 /* The default of IsolationDelaySec=. */
 #define ISOLATION_USEC (300 * SEC)
@@ -89,11 +93,14 @@ typedef struct Relation {
         bool drops_probes, may_power_off;
         Access access[POWER_DEVICES_MAX];
         uint64_t asked_from_usec, asked_until_usec; /* a request waits for a domain of the peer */
+        SiteDomain asked_domain;
 
         /* executor state */
         uint64_t own_session, last_message, up_usec;
         bool was_down;
         PowerVerdict verdict;
+        PeerDeclaration copy;
+        bool wants_declaration;
 
         /* for the checks: what the executor has been told */
         uint64_t hears_since_usec, heard_usec, ponged_usec, lost_usec, found_off_boot;
@@ -108,7 +115,6 @@ typedef struct Machine Machine;
 struct Machine {
         unsigned number;
         MachineState state;
-        bool is_old; /* it runs release 0.3.0 */
         bool outlet_is_off, has_second_supply, transport_is_stopped;
         bool card_answers; /* ARP, whatever the state of the kernel */
         bool cable_is_out, is_blocked; /* is_blocked: beyond its own switch, so it keeps its carrier */
@@ -118,7 +124,9 @@ struct Machine {
         uint64_t off_usec;
         uint64_t boot, boot_usec, uptime_usec; /* uptime_usec: its clock at boot_usec */
         int64_t drift_ppm;
-        uint64_t turn_usec;
+        uint64_t turn_usec, usual_turn_usec; /* TurnSec= now, and after a repair */
+        bool has_changing_member; /* DOMAIN_CHANGING */
+        bool lists_stranger; /* its node list has a further host, which never runs */
         uint64_t paused_until_usec; /* survives its boots */
         uint64_t frozen_until_usec, stalled_until_usec; /* the whole host, and its executor */
         uint64_t thrashes_until_usec; /* its messages take seconds */
@@ -130,6 +138,7 @@ struct Machine {
         uint64_t incarnation, timer_usec, pinged_usec, fingerprint;
         bool knows_membership;
         HostStates states;
+        OwnDeclaration declaration;
 
         /* for the checks: the last power-off of this host */
         const Machine *cut_by; /* NULL once its gate has opened again */
@@ -151,7 +160,6 @@ typedef enum Seen {
         SEEN_CUT_SPLIT,
         SEEN_CUT_RETURNED,
         SEEN_CUT_LATE,
-        SEEN_CUT_BY_OLD,
         SEEN_CUT_BY_ISOLATED,
         SEEN_SWITCHED_ON,
         SEEN_INTERRUPTED,
@@ -164,6 +172,9 @@ typedef enum Seen {
         SEEN_LIES,
         SEEN_DISABLED,
         SEEN_BOTH_CLAIM,
+        SEEN_REDECLARED,
+        SEEN_UNCOVERED,
+        SEEN_SWAPPED_TURNS,
         SEEN_PROMISES,
         SEEN_RESOLVED_DEAD,
         SEEN_RESOLVED_HUNG,
@@ -250,7 +261,19 @@ void executor_call(Site *site, Machine *m, Machine *peer, uint64_t delay, Execut
 /* As for the status, with devices that answer. */
 PowerForecast executor_forecast(const Site *site, const Machine *m, const Machine *peer);
 void executor_start(Site *site, Machine *m, bool has_booted);
+/* An executor that does not run reads its configuration when it starts. */
+void executor_reload(Site *site, Machine *m);
 void executor_notice_link(Site *site, Machine *m, Machine *peer);
+
+/* power-declarations.c: what the hosts declare. Each write is on disk at once. */
+/* These two are for an executor that starts, and one that has got another configuration. */
+void declarations_load(Site *site, Machine *m);
+void declarations_configure(Machine *m);
+void declarations_update(Site *site, Machine *m);
+void declarations_done(Machine *m);
+/* Whether the evidence that the peer is down would answer the request. */
+bool declaration_covers_request(const Site *site, const Machine *m, const Machine *peer);
+bool gate_holds_domain(const Machine *m, SiteDomain domain);
 
 /* power-devices.c: the devices and fenced-power. */
 typedef struct DeviceJob {
@@ -264,6 +287,7 @@ typedef struct DeviceJob {
 
         /* POWER_JOB_OFF */
         PowerOrder order;
+        uint64_t turn_usec;
         PowerOffResult result;
         bool probe_was_lost, is_effective, is_late;
         uint64_t n_resets, end_usec;

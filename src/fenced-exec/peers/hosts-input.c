@@ -304,7 +304,7 @@ static bool on_report(Peer *p, PeerMessage *m) {
 
         if (!message_get_report(m, &report) || report.own.node != peer_node(p))
                 return false;
-        bool was_synced = peer_state(p)->synced;
+        bool was_synced = peer_state(p)->synced, had_declaration = peer_state(p)->has_our_declaration;
         host_states_receive(&hosts->states, peer_state(p), &report, now_boottime());
         hosts_save(hosts);
         if (hosts->report_due || was_synced != peer_state(p)->synced) {
@@ -312,7 +312,8 @@ static bool on_report(Peer *p, PeerMessage *m) {
                 hosts_changed(hosts);
         }
         p->wants_declaration = p->wants_declaration || report.wants_declaration;
-        if (p->wants_declaration || fence_records_are_pending(&hosts->states) ||
+        if (p->wants_declaration || had_declaration != peer_state(p)->has_our_declaration ||
+                fence_records_are_pending(&hosts->states) ||
                 hosts->declaration.held_digest != hosts->declaration.wanted_digest)
                 hosts_changed(hosts);
         if (TAKE(p->generation, report.generation) != report.generation)

@@ -179,6 +179,7 @@ static int add_peer(Hosts *hosts, HostState *h) {
                 hosts->dispatcher->event, hosts->link, &owner, p, h->record.node, h->name, &p->host);
         if (r < 0)
                 return r;
+        peer_power_load_turn(p);
         p->recorded = peer_load_recorded_state(p);
         p->inventory = (InventorySync){ hosts->dispatcher, peer_backend(p), hosts->update };
         r = inventory_sync_init(&p->inventory);

@@ -8,7 +8,7 @@
 int peer_power_describe(const Peer *p, FILE *f) {
         const HostState *h = peer_state(p);
         PeerDescription description = { peer_power_job(p, POWER_JOB_CHECK), h->synced ? h->record.boot : 0,
-                p->control->turn_usec * TURN_SEND_PARTS / TURN_PARTS, h->record.node,
+                peer_turn_length(p) * TURN_SEND_PARTS / TURN_PARTS, h->record.node,
                 peer_has_borrowed_uuid(p) };
 
         COPY_STRING(description.job.system_uuid, peer_unique_uuid(p));

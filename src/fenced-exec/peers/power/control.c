@@ -3,13 +3,13 @@
 #include "basic/file-io.h"
 #include "basic/log.h"
 #include "peers/power/private.h"
+#include "state/files.h"
 
 int peer_control_new(Peer *p, PeerControl **ret) {
         PeerControl *c = calloc(1, sizeof(*c));
 
         if (!c)
                 return -ENOMEM;
-        c->turn_usec = p->hosts->dispatcher->rules.settings->turn_usec;
         c->up_usec = now_boottime();
         for (size_t i = 0; i < POWER_DEVICES_MAX; i++)
                 c->devices[i] = (PeerDevice){ .peer = p, .index = i };
@@ -101,6 +101,48 @@ void hosts_power_configure(Hosts *hosts) {
                 hosts_send_pings(hosts);
 }
 
+typedef struct TurnName {
+        char text[32];
+} TurnName;
+
+static TurnName turn_name(const Peer *p) {
+        TurnName name;
+
+        (void) snprintf(name.text, sizeof(name.text), "turn.%u", peer_node(p));
+        return name;
+}
+
+static void save_turn(const Peer *p) {
+        int r = state_write_number(
+                p->hosts->paths->run_dir, turn_name(p).text, peer_state(p)->power.turn_usec);
+
+        if (r < 0)
+                log_warning_errno(r, "Failed to write " EXEC_RUN_DIR "/%s, ignoring: %m", turn_name(p).text);
+}
+
+void peer_power_load_turn(const Peer *p) {
+        StateDir dir = p->hosts->paths->run_dir;
+
+        if (state_exists(dir, turn_name(p).text)) {
+                peer_state(p)->power.turn_usec = state_read_number(dir, turn_name(p).text);
+                return;
+        }
+        peer_state(p)->power.turn_usec = p->hosts->declaration.held.turn_usec;
+        save_turn(p);
+}
+
+static void update_turn(const Peer *p) {
+        const Hosts *hosts = p->hosts;
+        HostState *h = peer_state(p);
+        uint64_t before_usec = h->power.turn_usec;
+
+        power_update_turn(h, hosts->dispatcher->rules.settings->turn_usec,
+                !hosts->declaration_is_outdated &&
+                        own_declaration_is_declared(&hosts->declaration, &hosts->states));
+        if (h->power.turn_usec != before_usec)
+                save_turn(p);
+}
+
 static void update_peer(Peer *p, uint64_t now_usec) {
         const HostState *h = peer_state(p);
         PeerControl *c = p->control;
@@ -109,8 +151,6 @@ static void update_peer(Peer *p, uint64_t now_usec) {
                 c->had_method = p->pacemaker_method == OUTAGE_METHOD_ANY;
         if (h->connected) {
                 c->up_usec = now_usec;
-                /* A change counts only once the peer can learn of it. */
-                c->turn_usec = p->hosts->dispatcher->rules.settings->turn_usec;
                 peer_update_checks(p, now_usec);
         }
         peer_update_loss(p, now_usec);
@@ -121,6 +161,8 @@ void hosts_power_update(Hosts *hosts) {
 
         hosts->power->wake_usec = UINT64_MAX;
         hosts_update_pause(hosts, now_usec);
+        for (size_t i = 0; i < hosts->n; i++)
+                update_turn(hosts->peers[i]);
         if (hosts->power->is_configured) {
                 for (size_t i = 0; i < hosts->n; i++)
                         update_peer(hosts->peers[i], now_usec);

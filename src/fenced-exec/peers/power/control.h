@@ -15,6 +15,8 @@ void hosts_power_update(Hosts *hosts);
 
 int peer_control_new(Peer *p, PeerControl **ret);
 PeerControl *peer_control_free(PeerControl *c);
+/* Before this executor has changed its declaration. */
+void peer_power_load_turn(const Peer *p);
 /* These discard the checks in progress, and schedule new ones. */
 void peer_power_connect(Peer *p);
 void peer_power_disconnect(Peer *p);

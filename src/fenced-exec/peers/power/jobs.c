@@ -27,7 +27,7 @@ PowerJob peer_power_job(const Peer *p, PowerJobKind kind) {
 }
 
 bool peer_turn_suffices(const Peer *p, const PowerReply *reply) {
-        return power_shortest_turn(reply->command_msec, reply->delay_msec) <= p->control->turn_usec;
+        return power_shortest_turn(reply->command_msec, reply->delay_msec) <= peer_turn_length(p);
 }
 
 const char *device_error(const PeerDevice *device) {

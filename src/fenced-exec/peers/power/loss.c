@@ -286,7 +286,7 @@ PowerConditions peer_power_conditions(const Peer *p) {
                 .lacks_quorum = hosts->paths->outage && !hosts->states.quorate,
                 .pacemaker_fences =
                         p->control->had_method || p->fencing_pending || is_fenced_by_other_pacemaker(p),
-                .own_turn_usec = p->control->turn_usec,
+                .own_turn_usec = peer_state(p)->power.turn_usec,
                 .peer_turn_usec = p->declaration.declaration.turn_usec,
                 .isolation_usec = settings->isolation_usec,
                 .kdump_usec = settings->kdump_usec,

@@ -93,7 +93,7 @@ static const char *why_only_read(const Hosts *hosts, const Peer *p, PowerForecas
         case POWER_NO_DEVICE:
                 return find_device_obstacle(p) ?: others;
         case POWER_TURNS_UNKNOWN:
-                return p->control->turn_usec != p->declaration.declaration.turn_usec
+                return peer_turn_length(p) != p->declaration.declaration.turn_usec
                                ? "its TurnSec= differs from this host's"
                                : peer_verdict_reason(p, forecast.verdict);
         default:

@@ -52,7 +52,6 @@ struct PeerControl {
         char checked_uuid[SYSTEM_UUID_SIZE];
         uint64_t connected_usec, pinged_usec; /* its HELLO; our last PING */
         uint64_t up_usec; /* when it was last connected */
-        uint64_t turn_usec; /* this host's setting at up_usec */
         bool had_method; /* Pacemaker had, at up_usec or since. Its own may still act, so a failed poll must not allow a power-off */
 
         /* loss.c */
@@ -138,3 +137,8 @@ void hosts_update_pause(Hosts *hosts, uint64_t now_usec);
 /* views.c */
 
 void hosts_send_pings(Hosts *hosts);
+
+/* For judging devices. While a change of TurnSec= awaits its acknowledgement, that is the new value. */
+static inline uint64_t peer_turn_length(const Peer *p) {
+        return peer_state(p)->power.turn_usec ?: p->hosts->dispatcher->rules.settings->turn_usec;
+}

@@ -42,7 +42,7 @@ typedef struct PowerConditions {
         bool lacks_quorum; /* corosync's; false with a broker */
         bool pacemaker_fences;
         bool is_paused; /* by the operator, for work on the network. Devices are still read, and a host is still switched on */
-        uint64_t own_turn_usec, peer_turn_usec; /* as each host has declared it */
+        uint64_t own_turn_usec, peer_turn_usec; /* PeerPower.turn_usec, and what the peer has declared */
         uint64_t isolation_usec, kdump_usec; /* [Power] IsolationDelaySec= and KdumpSec= */
 } PowerConditions;
 

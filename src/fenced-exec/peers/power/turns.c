@@ -7,6 +7,15 @@ enum { DRIFT_DIVISOR = 5000 };
 /* By how much a comparison of the clocks must be better than the stored one, because each change is written to disk. */
 #define BETTER_CLOCKS_USEC ((int64_t) (100 * USEC_PER_MSEC))
 
+/* A new length counts once the peer has acknowledged it, and the old one only until the peer can learn of the change. Otherwise:
+ * 1. Two hosts differ in TurnSec=, and lose contact.
+ * 2. Each gets the value of the other, and finds it equal to the one in its copy of the other's declaration.
+ * 3. Their turns overlap, and both lose power. */
+void power_update_turn(HostState *h, uint64_t setting_usec, bool is_declared) {
+        if (h->connected && h->power.turn_usec != setting_usec)
+                h->power.turn_usec = is_declared && h->has_our_declaration ? setting_usec : 0;
+}
+
 static uint64_t drift_since(const Clocks *clocks, uint64_t now_usec) {
         return (now_usec - clocks->compared_usec) / DRIFT_DIVISOR;
 }

@@ -6,6 +6,8 @@
 
 #include "peers/states/host-states.h"
 
+/* Follows TurnSec=. is_declared: this host's current declaration has that value. */
+void power_update_turn(HostState *h, uint64_t setting_usec, bool is_declared);
 /* The round trip of a PING, as for clocks_compare(). boot: the peer's boot ID. */
 void power_compare_clocks(HostState *h, uint64_t boot, uint64_t sent_usec, uint64_t arrived_usec,
         uint64_t answered_usec, uint64_t now_usec);

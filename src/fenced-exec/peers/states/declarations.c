@@ -86,14 +86,14 @@ int own_declaration_hold_uuids(OwnDeclaration *own, const Inventory *inventory) 
         return r < 0 ? r : set_held(own, &held);
 }
 
-static bool is_declared(const OwnDeclaration *own, const HostStates *s) {
+bool own_declaration_is_declared(const OwnDeclaration *own, const HostStates *s) {
         return own->declared_text && s->own.digest == own->wanted_digest;
 }
 
 static int declare(OwnDeclaration *own, HostStates *s) {
         bool is_stored = own->stored_digest == own->held_digest;
 
-        if (is_declared(own, s) || !is_stored || s->own.evidence == EVIDENCE_MAINTENANCE)
+        if (own_declaration_is_declared(own, s) || !is_stored || s->own.evidence == EVIDENCE_MAINTENANCE)
                 return 0;
         char *text = strdup(own->wanted_text);
         if (!text)
@@ -107,7 +107,7 @@ static int declare(OwnDeclaration *own, HostStates *s) {
 static int shrink(OwnDeclaration *own, const HostStates *s) {
         _cleanup_(declaration_done) Declaration wanted = {};
 
-        if (own->held_digest == own->wanted_digest || !is_declared(own, s) ||
+        if (own->held_digest == own->wanted_digest || !own_declaration_is_declared(own, s) ||
                 s->own.evidence == EVIDENCE_MAINTENANCE)
                 return 0;
         for (size_t i = 0; i < s->n; i++)

@@ -30,6 +30,8 @@ int own_declaration_want(OwnDeclaration *own, const Declaration *wanted);
 /* Also holds the UUID of each local domain that is held by its name, so that a rename does not release it. */
 int own_declaration_hold_uuids(OwnDeclaration *own, const Inventory *inventory);
 
+/* True if the peers get the wanted one. */
+bool own_declaration_is_declared(const OwnDeclaration *own, const HostStates *s);
 /* Declares and shrinks as far as that is safe. Returns 1 if there is a new declaration to send. */
 int own_declaration_update(OwnDeclaration *own, HostStates *s);
 

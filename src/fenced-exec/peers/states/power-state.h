@@ -92,6 +92,9 @@ typedef struct PeerPower {
         uint64_t
                 carrier_changed_usec; /* when this host last found its carrier changed, or its quorum missing */
 
+        /* The length of this host's turns with the peer, or 0; see power_update_turn(). In a file of its own until this host reboots */
+        uint64_t turn_usec;
+
         /* Only their changes matter. Echoes veto a power-off, but unlike signs of life, no evidence */
         uint64_t signs_of_life, echoes;
         uint64_t lost_usec; /* since when there has been neither */

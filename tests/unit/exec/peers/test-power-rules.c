@@ -116,6 +116,41 @@ Test(power_rules, an_echo_vetoes_a_power_off_but_not_the_evidence) {
         cr_expect(is_down(&l));
 }
 
+Test(power_rules, a_host_whose_declaration_cannot_be_relied_on_is_neither_powered_off_nor_down) {
+        enum { UNDECLARED, OTHER_DIGEST, OTHER_HOSTS, JOINED_SILENTLY, _CASE_MAX };
+
+        for (int c = 0; c < _CASE_MAX; c++) {
+                Loss l;
+
+                lose_peer(&l, false);
+                if (c == UNDECLARED)
+                        peer(&l)->record.digest = peer(&l)->copy_digest = 0;
+                else if (c == OTHER_DIGEST)
+                        peer(&l)->record.digest++;
+                else if (c == OTHER_HOSTS)
+                        host_set_add(&peer(&l)->copy_hosts, 3);
+                else
+                        host_states_doubt(peer(&l));
+                cr_expect_eq(run(&l, 100), 0, "case %d", c);
+                cr_expect_eq(l.verdict, POWER_CANNOT_LAST, "case %d", c);
+                l.readings[BMC].power = DEVICE_OFF;
+                cr_expect_eq(run(&l, 10), 0, "case %d", c);
+                cr_expect_not(is_down(&l), "case %d", c);
+        }
+}
+
+Test(power_rules, a_host_is_switched_on_again_although_the_hosts_have_changed_during_its_power_off) {
+        Loss l;
+
+        lose_peer(&l, false);
+        send_off(&l, POWER_OFF_DONE);
+        cr_assert_not_null(host_states_add(&l.states, 3));
+        l.readings[BMC].power = DEVICE_OFF;
+        cr_expect_eq(run(&l, 100), 0);
+        cr_expect_not(is_down(&l));
+        cr_expect(power_on_is_due(peer(&l), BMC, l.now_usec));
+}
+
 Test(power_rules, only_three_unanswered_checks_in_a_row_revoke_the_trust) {
         Loss l;
 

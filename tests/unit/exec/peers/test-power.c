@@ -10,6 +10,7 @@
 #include <sys/un.h>
 
 #define SYSTEM_UUID "0a1b2c3d-4e5f-4061-8273-000000000002"
+#define TURN_USEC   (USEC_PER_SEC * 3 / 2)
 
 typedef struct Site {
         ClusterFixture t;
@@ -77,9 +78,7 @@ static Peer *kvm2(const Site *s) {
 static void configure(Site *s, uint32_t node) {
         Member *m = &s->t.members[node - 1];
 
-        m->dispatcher.rules.settings->turn_usec = USEC_PER_SEC * 3 / 2;
-        for (size_t i = 0; i < m->hosts->n; i++)
-                m->hosts->peers[i]->control->turn_usec = m->dispatcher.rules.settings->turn_usec;
+        m->dispatcher.rules.settings->turn_usec = TURN_USEC;
         if (node == 2)
                 memcpy(m->hosts->cluster->system.uuid, SYSTEM_UUID, SYSTEM_UUID_SIZE);
         if (node == 1)
@@ -109,7 +108,8 @@ static void site_start(Site *s, bool may_power_off) {
         cr_assert_geq(sd_event_add_io(s->t.event, NULL, fd, EPOLLIN, on_connection, s), 0);
         for (uint32_t node = HOSTS; node > 0; node--)
                 configure(s, node);
-        loop_until(s->t.event, peer_system_uuid(kvm2(s))[0]);
+        loop_until(s->t.event,
+                peer_system_uuid(kvm2(s))[0] && peer_state(kvm2(s))->power.turn_usec == TURN_USEC);
         check(s);
 }
 
@@ -482,6 +482,45 @@ Test(power, a_failed_poll_of_pacemaker_does_not_allow_a_power_off) {
         cr_expect_eq(s.n_offs, 0);
         s.device.power = DEVICE_OFF;
         loop_until(s.t.event, o.done);
+        fixture_stop(&s.t);
+}
+
+static void set_turn(Site *s, uint32_t node, uint64_t usec) {
+        Member *m = &s->t.members[node - 1];
+
+        m->dispatcher.rules.settings->turn_usec = usec;
+        hosts_configure(m->hosts);
+}
+
+Test(power, a_turn_that_was_changed_during_the_loss_does_not_count_after_a_restart) {
+        Outcome o;
+        Site s;
+
+        site_start(&s, true);
+        set_turn(&s, 1, 2 * TURN_USEC);
+        loop_until(s.t.event, peer_state(kvm2(&s))->power.turn_usec == 2 * TURN_USEC);
+        lose_kvm2(&s, DEVICE_ON, PROBE_SILENT);
+        settle(&s.t);
+        restart_kvm1(&s); /* with the turn of kvm2, which may have got the other one meanwhile */
+        request(&s.t, ACTION_OFF, "web2", LOOP_LIMIT_USEC, &o);
+        loop_until(s.t.event, kvm2(&s)->control->verdict == POWER_TURNS_UNKNOWN);
+        s.device.power = DEVICE_OFF;
+        loop_until(s.t.event, o.done);
+        cr_expect_eq(s.n_offs, 0);
+        fixture_stop(&s.t);
+}
+
+Test(power, a_new_turn_counts_once_the_peer_has_acknowledged_it) {
+        Site s;
+
+        site_start(&s, true);
+        s.t.held_kind = MESSAGE_DECLARATION;
+        set_turn(&s, 1, 2 * TURN_USEC);
+        loop_until(s.t.event, s.t.n_held >= HOSTS - 1);
+        hosts_update(kvm1(&s));
+        cr_expect_eq(peer_power_conditions(kvm2(&s)).own_turn_usec, 0);
+        release(&s.t);
+        loop_until(s.t.event, peer_power_conditions(kvm2(&s)).own_turn_usec == 2 * TURN_USEC);
         fixture_stop(&s.t);
 }
 
