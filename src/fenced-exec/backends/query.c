@@ -69,10 +69,7 @@ void query_describe(const QueryResult *result, char ret[static QUERY_SENTENCE_SI
         const char *error = has_error ? result->last_error : "",
                    *meaning = resolve_outcome_reason(result->outcome);
 
-        /* A peer of release 0.7.0 or older sends both. */
-        if (strstr(error, meaning))
-                meaning = "";
-        (void) snprintf(ret, QUERY_SENTENCE_SIZE, "%s%s%s", error, *error && *meaning ? "; " : "", meaning);
+        (void) snprintf(ret, QUERY_SENTENCE_SIZE, "%s%s%s", error, *error ? "; " : "", meaning);
 }
 
 static void query_evaluate(Query *q);

@@ -26,18 +26,14 @@ Test(inbound, a_guest_is_fenced_where_it_runs) {
 }
 
 Test(inbound, the_reason_for_a_silent_hypervisor_has_each_clause_once) {
-        /* The second is what a peer of release 0.7.0 sends. */
-        static const char *const errors[] = { "libvirt hangs",
-                "libvirt hangs; a hypervisor does not answer, so the domain may be there" };
         ClusterFixture t;
 
         fixture_start(&t);
-        for (size_t i = 0; i < ELEMENTSOF(errors); i++) {
-                t.members[1].domains[0].error = errors[i];
-                cr_expect_eq(ask_in_vain(&t, ACTION_STATUS, "web2"), REPLY_FAILURE);
-                expect_record(&t.members[0], errors[1]);
-                cr_expect_null(strstr(t.members[0].record, "may be there; "), "%s", t.members[0].record);
-        }
+        t.members[1].domains[0].error = "libvirt hangs";
+        cr_expect_eq(ask_in_vain(&t, ACTION_STATUS, "web2"), REPLY_FAILURE);
+        expect_record(
+                &t.members[0], "libvirt hangs; a hypervisor does not answer, so the domain may be there");
+        cr_expect_null(strstr(t.members[0].record, "may be there; "), "%s", t.members[0].record);
         fixture_stop(&t);
 }
 
