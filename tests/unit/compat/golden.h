@@ -1,18 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Access to the files in tests/data/vectors. Names are relative to GOLDEN_DIR, the directory of the oldest release that the test reads. */
+/* Access to the files in GOLDEN_DIR, which is tests/data/vectors/formats. */
 
 #include "basic/file-io.h"
 #include "samples.h"
 #include "scratch.h"
-
-/* The prefixes for the files of later releases. */
-#define V0_3_0 "../0.3.0/"
-#define V0_4_0 "../0.4.0/"
-#define V0_5_0 "../0.5.0/"
-#define V0_6_0 "../0.6.0/"
-#define V0_7_0 "../0.7.0/"
 
 /* Returns the size of the file, which must fit into the buffer. */
 static inline size_t golden_read(const char *name, void *buffer, size_t size) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The values from which the releases wrote their files in tests/data/vectors. */
+/* The values from which the releases wrote their files in tests/data/vectors/formats. */
 
 #include "ipc/worker-protocol.h"
 

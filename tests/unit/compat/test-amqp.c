@@ -4,8 +4,9 @@
 
 #include "basic/hash.h"
 #include "peers.h"
+#include "settings.h"
 
-Test(amqp, frame_headers_are_those_of_0_1_0) {
+Test(amqp, frame_headers_keep_their_bytes) {
         static const FrameType kinds[] = { FRAME_HELLO, FRAME_HELLO_REPLY, FRAME_LEAVE, FRAME_MESSAGE };
         uint8_t frames[ELEMENTSOF(kinds)][FRAME_HEADER_SIZE];
 
@@ -20,5 +21,19 @@ Test(amqp, frame_headers_are_those_of_0_1_0) {
                 cr_expect(decoded.kind == sent.kind && decoded.node == sent.node &&
                           decoded.incarnation == sent.incarnation);
         }
-        golden_expect("peer/amqp-frames", frames, sizeof(frames));
+        golden_expect("peer-5/amqp-frames", frames, sizeof(frames));
+}
+
+Test(amqp, its_configuration_keeps_the_broker_and_the_login, .init = scratch_set_up,
+        .fini = scratch_tear_down) {
+        Settings s = {};
+        ConfError e = {};
+
+        golden_install("amqp.conf", "amqp.conf");
+        cr_assert_eq(settings_read(scratch, &s, &e), 0, "%s", e.message);
+        cr_expect_str_eq(s.url, "amqps://mq.example.com/fence-virt");
+        cr_expect_str_eq(s.user, "fence-virt");
+        cr_expect_str_eq(s.password.text, "PASSWORD");
+        cr_expect_str_eq(s.ca_file, "/etc/fence-virt/amqp-ca.pem");
+        settings_done(&s);
 }

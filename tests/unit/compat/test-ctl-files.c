@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The proofs of "fence-virtctl test --real" that release 0.2.0 has left, and the files that fence-virtctl of 0.3.0 and 0.4.0 has written. */
+/* The proofs of "fence-virtctl test --real", and the configuration files that fence-virtctl writes. */
 
 #include "golden.h"
 
@@ -31,7 +31,7 @@ Test(proofs, a_member_stays_proven) {
 
         cr_expect_str_eq(state_dir_rules(DIR_CTL_STATE)->path, "/var/lib/fence-virtctl");
         scratch_mkdir("proofs");
-        golden_install("state/" PROOF, PROOF);
+        golden_install(PROOF, PROOF);
         cr_assert_eq(utimensat(AT_FDCWD, PROOF, times, 0), 0);
         cr_expect_eq(history_of_member(NULL, SAMPLE_UUID(1)).proven_usec, SAMPLE_CLOCK_SEC * USEC_PER_SEC);
         cr_expect_eq(history_of_member(NULL, SAMPLE_UUID(2)).proven_usec, 0);
@@ -43,7 +43,7 @@ Test(proofs, new_proofs_have_the_same_lines) {
         cr_assert_geq(history_add_proof(SAMPLE_UUID(1), "web2"), 0);
         cr_assert_geq(history_add_proof(SAMPLE_UUID(1), "192.0.2.1"), 0);
         cr_assert_gt(read_file_string(AT_FDCWD, PROOF, 0, text, sizeof(text)), 0);
-        golden_expect("state/" PROOF, text, strlen(text));
+        golden_expect(PROOF, text, strlen(text));
 }
 
 /* A command that wrote other bytes would report a change on a host that is set up already. */
@@ -63,9 +63,9 @@ Test(setup, add_writes_the_same_group) {
         cr_assert_eq(group_file_parse("web", "web.conf", "", 0, &written), 0);
         for (size_t i = 0; i < ELEMENTSOF(words); i++)
                 cr_assert_geq(group_edit_append(&written, words[i].key, words[i].word), 0);
-        golden_expect_text(V0_3_0 "site/group", written.text);
+        golden_expect_text("group", written.text);
 
-        size_t size = golden_read(V0_3_0 "site/group", text, sizeof(text));
+        size_t size = golden_read("group", text, sizeof(text));
         cr_assert_eq(group_file_parse("web", "web.conf", text, size, &g), 0);
         cr_expect_str_eq(group_file_node(&g, identity_of_word("web2")) ?: "", "node2");
         cr_expect(group_file_member(&g, identity_of_word("web3")) && group_file_key_source(&g, "web"));
@@ -76,7 +76,7 @@ Test(setup, the_channel_that_add_has_defined_is_served) {
         char xml[4096] = "";
         Channels c;
 
-        size_t size = golden_read(V0_3_0 "site/web1.xml", xml, sizeof(xml));
+        size_t size = golden_read("channel.xml", xml, sizeof(xml));
         cr_assert_geq(channels_parse(xml, size, NULL, &c, &reason), 0, "%s", reason);
         cr_expect_str_eq(c.uuid, SAMPLE_UUID(1));
         cr_expect(c.has_name && channels_have(&c, CHANNEL_SHARED) && !c.unserved && !c.flaw);
@@ -91,9 +91,9 @@ Test(setup, connect_writes_the_same_corosync_conf) {
         for (size_t i = 0; i < ELEMENTSOF(arguments); i++)
                 cr_assert_null(connect_plan_add_host(&p, arguments[i], WISH_CONNECTED));
         cr_assert_null(connect_plan_make(&p));
-        golden_expect_text(V0_3_0 "site/corosync", p.conf);
+        golden_expect_text("corosync.conf", p.conf);
 
-        (void) golden_read(V0_3_0 "site/corosync", text, sizeof(text));
+        (void) golden_read("corosync.conf", text, sizeof(text));
         cr_assert_null(nodes_parse(text, &nodes, NULL, &line));
         cr_expect(nodes.n == 2 && !nodes.objection);
         cr_expect(nodes_find(&nodes, "kvm1") == 1 && nodes_find(&nodes, SAMPLE_ADDRESS) == 2);
@@ -130,10 +130,10 @@ Test(setup, host_power_writes_the_same_power_conf) {
                                .host = "kvm2",
                                .agent = "fence_netio",
                                .options = (char *[]){ ip, user, plug, NULL } });
-        golden_expect_text(V0_3_0 "site/power", f.text);
+        golden_expect_text("power.conf/two-devices", f.text);
 }
 
-Test(setup, the_test_of_a_device_with_a_uuid_is_recorded_as_by_0_4_0) {
+Test(setup, the_test_of_a_device_with_a_uuid_keeps_its_text) {
         char settings[] = "[Power]\nHost=kvm2\nAgent=fence_ipmilan\nOption=ip=10.78.0.112\n", text[512] = "";
         _cleanup_(power_conf_freep) PowerConf *untested = NULL, *c = NULL;
         ConfError e = {};
@@ -144,9 +144,9 @@ Test(setup, the_test_of_a_device_with_a_uuid_is_recorded_as_by_0_4_0) {
                 .tested = host_device_test_mark(
                         power_conf_find(untested, "kvm2", 0), SAMPLE_SYSTEM_UUID, true),
                 .delay_msec = 6500 });
-        golden_expect_text(V0_4_0 "state/power-tested", written);
+        golden_expect_text("power.conf/tested", written);
 
-        size_t size = golden_read(V0_4_0 "state/power-tested", text, sizeof(text));
+        size_t size = golden_read("power.conf/tested", text, sizeof(text));
         cr_assert_eq(power_conf_parse("power.conf", text, size, &c, &e), 0, "%s", e.message);
         const HostDevice *bmc = power_conf_find(c, "kvm2", 0);
         cr_assert(bmc);

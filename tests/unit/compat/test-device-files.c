@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What fenced-power of release 0.4.0 has learned about a device. While its host is down, that cannot be learned again. */
+/* What fenced-power has learned about a device, in version 1. While its host is down, that cannot be learned again. */
 
 #include "golden-tree.h"
 
@@ -32,7 +32,7 @@ static Address address_of(const char *text) {
         return a;
 }
 
-Test(devices, their_files_are_named_and_written_as_by_0_4_0) {
+Test(devices, their_files_keep_their_names_and_texts) {
         const Learned of_ipmi = { .digest = 51,
                 .device = address_of("10.78.0.112"),
                 .cipher = "17",
@@ -50,11 +50,11 @@ Test(devices, their_files_are_named_and_written_as_by_0_4_0) {
                                                     .n_targets = 1,
                                                     .targets = { { address_of("10.77.0.13"), "br0" } } }),
                 0);
-        golden_expect_tree(V0_4_0 "state/devices", DEVICES);
+        golden_expect_tree("device-1/samples", DEVICES);
 }
 
 Test(devices, their_files_are_found_and_read) {
-        golden_install_tree(V0_4_0 "state/devices", DEVICES);
+        golden_install_tree("device-1/samples", DEVICES);
 
         Learned l = learned_load(&ipmi, 51);
         cr_expect_str_eq(address_format(&l.device).text, "10.78.0.112");
@@ -85,9 +85,9 @@ Test(devices, the_bmc_of_a_site_stays_trusted_and_known) {
         ConfError e = {};
         HostStates s;
 
-        size_t size = golden_read(V0_4_0 "site/power", conf, sizeof(conf));
+        size_t size = golden_read("power.conf/bmc", conf, sizeof(conf));
         cr_assert_eq(power_conf_parse("power.conf", conf, size, &c, &e), 0, "%s", e.message);
-        (void) golden_read(V0_4_0 "site/hosts", states, sizeof(states));
+        (void) golden_read("hosts-3/site", states, sizeof(states));
         cr_assert_eq(host_states_parse(states, &s), 0);
         const HostDevice *bmc = power_conf_find(c, "kvm2", 0);
         const HostState *h = host_states_find(&s, 2);
@@ -95,7 +95,7 @@ Test(devices, the_bmc_of_a_site_stays_trusted_and_known) {
         cr_expect(power_device_is_trusted(&h->power.devices[0], device_digest(bmc, &job)));
         cr_expect_eq(h->power.devices[0].key, power_agent_key(bmc->agent));
 
-        golden_install_tree(V0_4_0 "site/devices", DEVICES);
+        golden_install_tree("device-1/site", DEVICES);
         const Learned l = learned_load(bmc, device_digest(bmc, &job));
         cr_expect(streq(l.cipher, "3") && l.n_targets == 1 && l.targets[0].has_mac);
 }

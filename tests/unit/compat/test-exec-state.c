@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The executor reads the state that release 0.1.0 has left. */
+/* The replay file, the census and the accepted copies of the configuration. */
 
 #include "golden.h"
 
@@ -18,7 +18,7 @@ TestSuite(state, .init = set_up, .fini = scratch_tear_down);
 Test(state, packets_in_the_replay_file_stay_refused) {
         _cleanup_(replay_freep) Replay *r = NULL;
 
-        golden_install("state/replay", "replay");
+        golden_install("replay-1", "replay");
         scratch_mkdir("run");
         scratch_relocate(DIR_EXEC_RUN, "run");
         cr_assert_eq(replay_open(DIR_EXEC_RUN, DIR_EXEC_STATE, &r), 0);
@@ -34,7 +34,7 @@ Test(state, the_domain_inventory_is_restored) {
         Inventory c = {};
         CachedLocation found;
 
-        golden_install("state/census", "census");
+        golden_install("census", "census");
 
         cr_assert_geq(inventory_load(&c, DIR_EXEC_STATE, "census"), 0);
         cr_expect_eq(c.n, 2);
@@ -52,9 +52,9 @@ Test(state, the_last_known_good_configuration_loads) {
 
         scratch_mkdir("groups.d");
         scratch_mkdir("keys");
-        golden_install("state/accepted/fence-virt.conf", "fence-virt.conf");
-        golden_install("state/accepted/groups.d/web.conf", "groups.d/web.conf");
-        golden_install("state/accepted/keys/web.key", "keys/web.key");
+        golden_install("accepted/fence-virt.conf", "fence-virt.conf");
+        golden_install("accepted/groups.d/web.conf", "groups.d/web.conf");
+        golden_install("accepted/keys/web.key", "keys/web.key");
         cr_assert_eq(configuration_load(scratch, NULL, &c, &e), 0, "%s", e.message);
         cr_expect_str_eq(c.settings->never.entries.words[0], "db1");
         cr_expect_eq(policy_n_groups(c.policy), 1);

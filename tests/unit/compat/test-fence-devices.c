@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The fence devices that release 0.7.0 has printed are stored in the CIBs of its users. The agent must keep their meaning. */
+/* The fence devices that fence-virtctl has printed are stored in the CIBs of its users. The agent must keep their meaning. */
 
 #include "golden.h"
 
@@ -16,7 +16,7 @@ static Options parse_device(Device device) {
         int n = 0;
         Options o;
 
-        (void) golden_read("site/devices", text, sizeof(text));
+        (void) golden_read("fence-devices", text, sizeof(text));
         for (unsigned i = 0; i <= device; i++)
                 line = strsep(&rest, "\n");
         cr_assert(line && sscanf(line, "pcs stonith create %*s %15s %n", agent, &n) == 1);

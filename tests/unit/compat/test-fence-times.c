@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The fences that release 0.4.0 has stored, queued or listed, and its doubts, still decide about managed save images. */
+/* Stored, queued and listed fences, and doubts, still decide about managed save images. */
 
 #include "gate-files.h"
 #include "golden-tree.h"
@@ -35,11 +35,11 @@ static void expect_until(const GateDomain *domain, time_t sec, ImageState want) 
         cr_expect_eq(state_if_saved_at(domain, sec + 1), IMAGE_CURRENT, "%s", domain->uuid);
 }
 
-Test(fences, the_files_that_0_4_0_added_keep_their_names) {
-        golden_expect_paths(V0_4_0 "paths", installed_paths, ELEMENTSOF(installed_paths));
+Test(fences, the_files_keep_their_names) {
+        golden_expect_paths("paths/images", installed_paths, ELEMENTSOF(installed_paths));
 }
 
-Test(fences, their_times_are_stored_as_by_0_4_0) {
+Test(fences, their_times_are_stored_the_same_way) {
         cr_assert_eq(fence_time_store(web1.uuid, 900 * USEC_PER_SEC), 0);
         cr_assert_eq(fence_list_store(&(FenceList){ .all = true, .usec = 800 * USEC_PER_SEC }), 0);
         cr_assert_eq(rename(HOOK_STATE_DIR, "away"), 0);
@@ -48,14 +48,14 @@ Test(fences, their_times_are_stored_as_by_0_4_0) {
         cr_assert_eq(unlink(HOOK_STATE_DIR), 0);
         cr_assert_eq(rename("away", HOOK_STATE_DIR), 0);
 
-        golden_expect_tree(V0_4_0 "fence-times", ".");
+        golden_expect_tree("fence-times", ".");
         golden_expect_time("hook-lib/fenced/all", 800);
         golden_expect_time("hook-lib/fenced/" HASH_1, 900);
         golden_expect_time("hook-run/fenced/" HASH_3, 950);
 }
 
 Test(fences, a_stored_time_applies_to_earlier_images) {
-        golden_install_tree(V0_4_0 "fence-times", ".");
+        golden_install_tree("fence-times", ".");
         golden_set_time("hook-lib/fenced/all", 800);
         golden_set_time("hook-lib/fenced/" HASH_1, 900);
         golden_set_time("hook-run/fenced/" HASH_3, 950);
@@ -67,7 +67,7 @@ Test(fences, a_stored_time_applies_to_earlier_images) {
 
 /* test-text-state.c writes it. */
 Test(fences, those_that_a_peer_has_owed_are_as_old_as_the_doubt) {
-        golden_install(V0_4_0 "gate/fenced-before", GATE_DIR "/" GATE_FENCED);
+        golden_install("gate/fenced-before", GATE_DIR "/" GATE_FENCED);
         expect_until(&web1, 900, IMAGE_OUTDATED);
         cr_expect_eq(state_if_saved_at(&web2, 900), IMAGE_CURRENT);
 }
@@ -77,16 +77,16 @@ Test(fences, a_doubt_keeps_its_beginning_and_its_hosts) {
 
         scratch_write_text(GATE_DIR "/" GATE_DOUBT, "900000000 ");
         cr_assert_eq(doubt_write(DIR_GATE, "kvm2"), 0);
-        golden_expect_file(V0_4_0 "gate/doubt", GATE_DIR "/" GATE_DOUBT);
+        golden_expect_file("gate/doubt", GATE_DIR "/" GATE_DOUBT);
         cr_assert_eq(unlink(GATE_DIR "/" GATE_DOUBT), 0);
         cr_assert_eq(doubt_write(DIR_GATE, NULL), 0);
-        golden_expect_file(V0_4_0 "gate/doubt-new", GATE_DIR "/" GATE_DOUBT);
+        golden_expect_file("gate/doubt-new", GATE_DIR "/" GATE_DOUBT);
 
-        golden_install(V0_4_0 "gate/doubt", GATE_DIR "/" GATE_DOUBT);
+        golden_install("gate/doubt", GATE_DIR "/" GATE_DOUBT);
         expect_until(&web1, 900, IMAGE_IN_DOUBT);
         doubt_explain(cause);
         cr_expect(starts_with(cause, "kvm2 "), "%s", cause);
-        golden_install(V0_4_0 "gate/doubt-new", GATE_DIR "/" GATE_DOUBT);
+        golden_install("gate/doubt-new", GATE_DIR "/" GATE_DOUBT);
         cr_expect_eq(doubt_began(DIR_GATE), SAMPLE_CLOCK_SEC * USEC_PER_SEC);
 }
 
@@ -98,7 +98,7 @@ static const struct {
         { SAMPLE_UUID(3), { IMAGE_JOB_DISCARD, SAMPLE_UUID(3), "web3" } },
 };
 
-Test(fences, image_jobs_are_queued_as_by_0_4_0) {
+Test(fences, image_jobs_are_queued_the_same_way) {
         ImageJob failed;
 
         for (size_t i = 0; i < ELEMENTSOF(queued); i++)
@@ -106,13 +106,13 @@ Test(fences, image_jobs_are_queued_as_by_0_4_0) {
         cr_assert_eq(image_job_add(IMAGE_JOB_FENCED, SAMPLE_UUID(4), "web4"), 0);
         cr_assert(image_job_read(SAMPLE_UUID(4), &failed));
         image_job_finish(&failed, false);
-        golden_expect_tree(V0_4_0 "gate/images", IMAGE_QUEUE_DIR);
+        golden_expect_tree("image-jobs", IMAGE_QUEUE_DIR);
 }
 
 Test(fences, queued_image_jobs_are_read_and_count_at_once) {
         ImageJob job;
 
-        golden_install_tree(V0_4_0 "gate/images", IMAGE_QUEUE_DIR);
+        golden_install_tree("image-jobs", IMAGE_QUEUE_DIR);
         for (size_t i = 0; i < ELEMENTSOF(queued); i++) {
                 const ImageJob *want = &queued[i].job;
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The hook and fenced-gate read the files that releases 0.2.0 and 0.3.0 have written. They do so from the moment when
- * a new package is unpacked. */
+/* The files that the hook and fenced-gate read. They do so from the moment when a new package is unpacked. */
 
 #include "gate/gate.h"
 #include "gate/held-start.h"
@@ -19,7 +18,7 @@ static const InstalledPath installed_paths[] = { { DIR_EXEC_STATE, GATE_FENCEABL
         { DIR_GATE, GATE_PERMIT }, { DIR_GATE, GATE_REASON }, { DIR_HELD }, { DIR_STARTING },
         { DIR_HOOK_RUN, HOOK_CALLED_NAME } };
 
-static const InstalledPath paths_of_0_3_0[] = { { DIR_EXEC_STATE, GATE_DECLARATION },
+static const InstalledPath paths_of_the_hook[] = { { DIR_EXEC_STATE, GATE_DECLARATION },
         { DIR_GATE, GATE_FENCED }, { DIR_HELD_STORED }, { DIR_OUTDATED }, { DIR_HOOK_RUN, "booted" },
         { DIR_LEASES }, { DIR_HOOK_RUN, GATE_GUESTS }, { DIR_HOOK_RUN, HOOK_REPORT_NAME },
         { DIR_EXEC_RUN, "starting" }, { DIR_COMPLETED }, { DIR_EXEC_RUN, POLKIT_UNUSABLE_NAME },
@@ -43,7 +42,7 @@ static bool libvirt_answers = true;
 TestSuite(gate, .init = set_up, .fini = scratch_tear_down);
 
 Test(gate, the_files_keep_their_names) {
-        golden_expect_paths("gate/paths", installed_paths, ELEMENTSOF(installed_paths));
+        golden_expect_paths("paths/gate", installed_paths, ELEMENTSOF(installed_paths));
 }
 
 Test(gate, the_same_domains_are_fenceable) {
@@ -51,14 +50,14 @@ Test(gate, the_same_domains_are_fenceable) {
                 const char *file, *name, *xml;
                 bool want;
         } rows[] = {
-                { "gate/fenceable", "web1", XML(SAMPLE_UUID(1), ""), true },
-                { "gate/fenceable", "other", XML(SAMPLE_UUID(2), ""), true },
-                { "gate/fenceable", "other", XML(SAMPLE_UUID(3), "a web"), true },
-                { "gate/fenceable", "other", XML(SAMPLE_UUID(3), "a"), false },
-                { "gate/fenceable", "db1", XML(SAMPLE_UUID(3), ""), false },
-                { "gate/fenceable", "web1", XML(SAMPLE_UUID(1), "holy"), false },
-                { "gate/fenceable-all", "other", XML(SAMPLE_UUID(3), ""), true },
-                { "gate/fenceable-all", "db1", XML(SAMPLE_UUID(3), ""), false },
+                { "fenceable/listed", "web1", XML(SAMPLE_UUID(1), ""), true },
+                { "fenceable/listed", "other", XML(SAMPLE_UUID(2), ""), true },
+                { "fenceable/listed", "other", XML(SAMPLE_UUID(3), "a web"), true },
+                { "fenceable/listed", "other", XML(SAMPLE_UUID(3), "a"), false },
+                { "fenceable/listed", "db1", XML(SAMPLE_UUID(3), ""), false },
+                { "fenceable/listed", "web1", XML(SAMPLE_UUID(1), "holy"), false },
+                { "fenceable/all", "other", XML(SAMPLE_UUID(3), ""), true },
+                { "fenceable/all", "db1", XML(SAMPLE_UUID(3), ""), false },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
@@ -102,7 +101,7 @@ static void open_with(const char *fenced) {
 }
 
 Test(gate, a_fence_of_all_domains_puts_all_images_in_doubt) {
-        open_with(V0_3_0 "gate/fenced-all");
+        open_with("gate/fenced-all");
         cr_expect_eq(image_state("web1", &web1), IMAGE_IN_DOUBT);
         cr_expect_eq(image_state("web2", &web2), IMAGE_IN_DOUBT);
         cr_expect_eq(image_state("web2", &(GateDomain){ SAMPLE_UUID(2) }), IMAGE_CURRENT,
@@ -111,7 +110,7 @@ Test(gate, a_fence_of_all_domains_puts_all_images_in_doubt) {
 
 Test(gate, an_image_that_stays_is_marked_until_it_is_gone) {
         libvirt_answers = false;
-        open_with(V0_3_0 "gate/fenced");
+        open_with("gate/fenced");
         cr_expect_eq(image_state("web1", &web1), IMAGE_OUTDATED);
         cr_expect_eq(image_state("web2", &web2), IMAGE_CURRENT);
         cr_expect_not(images_retry_all());
@@ -123,7 +122,7 @@ Test(gate, an_image_that_stays_is_marked_until_it_is_gone) {
 }
 
 Test(gate, a_fence_applies_to_an_older_image_whenever_it_appears_but_not_to_a_later_one) {
-        open_with(V0_3_0 "gate/fenced");
+        open_with("gate/fenced");
         save_at(LIBVIRT_SAVE_DIR "/web1.save", -60);
         cr_expect_eq(image_state("web1", &web1), IMAGE_OUTDATED);
 
@@ -152,14 +151,14 @@ Test(gate, an_image_from_the_future_stays_outdated_while_libvirt_does_not_answer
 Test(gate, a_new_fence_also_applies_to_an_image_from_the_future) {
         save_all();
         save_at(LIBVIRT_SAVE_DIR "/web1.save", 3600);
-        golden_install(V0_3_0 "gate/fenced", GATE_DIR "/" GATE_FENCED);
+        golden_install("gate/fenced", GATE_DIR "/" GATE_FENCED);
         cr_expect_eq(image_state("web1", &web1), IMAGE_OUTDATED);
         cr_expect_eq(image_state("web2", &(GateDomain){ "", true }), IMAGE_IN_DOUBT, "its UUID is unknown");
         cr_expect_eq(image_state("web2", &(GateDomain){}), IMAGE_CURRENT);
 }
 
-Test(gate, the_files_that_0_3_0_added_keep_their_names) {
-        golden_expect_paths(V0_3_0 "gate/paths", paths_of_0_3_0, ELEMENTSOF(paths_of_0_3_0));
+Test(gate, the_files_of_the_hook_keep_their_names) {
+        golden_expect_paths("paths/hook", paths_of_the_hook, ELEMENTSOF(paths_of_the_hook));
 }
 
 Test(gate, a_declaration_holds_the_same_domains) {
@@ -167,12 +166,12 @@ Test(gate, a_declaration_holds_the_same_domains) {
                 const char *file, *name, *xml;
                 bool want;
         } rows[] = {
-                { V0_3_0 "state/declaration", "web1", XML(SAMPLE_UUID(5), ""), true },
-                { V0_3_0 "state/declaration", "other", XML(SAMPLE_UUID(2), ""), true },
-                { V0_3_0 "state/declaration", "db1", XML(SAMPLE_UUID(4), ""), false },
-                { V0_3_0 "state/declaration-all", "other", XML(SAMPLE_UUID(5), ""), true },
-                { V0_3_0 "state/declaration-all", "db1", XML(SAMPLE_UUID(5), ""), false },
-                { V0_3_0 "state/declaration-all", "other", XML(SAMPLE_UUID(4), ""), false },
+                { "declaration-1/listed", "web1", XML(SAMPLE_UUID(5), ""), true },
+                { "declaration-1/listed", "other", XML(SAMPLE_UUID(2), ""), true },
+                { "declaration-1/listed", "db1", XML(SAMPLE_UUID(4), ""), false },
+                { "declaration-1/all", "other", XML(SAMPLE_UUID(5), ""), true },
+                { "declaration-1/all", "db1", XML(SAMPLE_UUID(5), ""), false },
+                { "declaration-1/all", "other", XML(SAMPLE_UUID(4), ""), false },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
@@ -188,15 +187,15 @@ Test(gate, a_declaration_holds_the_same_domains) {
 
 Test(gate, the_list_of_fenced_domains_outdates_their_images) {
         save_all();
-        golden_install(V0_3_0 "gate/fenced", GATE_DIR "/" GATE_FENCED);
+        golden_install("gate/fenced", GATE_DIR "/" GATE_FENCED);
         cr_expect(image_state("web1", &web1) == IMAGE_OUTDATED &&
                   image_state("web3", &web3) == IMAGE_OUTDATED);
         cr_expect_eq(image_state("web2", &web2), IMAGE_CURRENT);
-        golden_install(V0_3_0 "gate/fenced-all", GATE_DIR "/" GATE_FENCED);
+        golden_install("gate/fenced-all", GATE_DIR "/" GATE_FENCED);
         cr_expect_eq(image_state("web2", &web2), IMAGE_IN_DOUBT);
 }
 
-Test(gate, held_starts_and_outdated_images_are_marked_as_by_0_3_0) {
+Test(gate, held_starts_and_outdated_images_are_marked_the_same_way) {
         static const char *const markers[] = { "hook-run/held/" SAMPLE_UUID(1),
                 "hook-run/held/" SAMPLE_UUID(2), "hook-lib/held/" SAMPLE_UUID(2),
                 "hook-lib/outdated/my vm.save" };
@@ -212,7 +211,7 @@ Test(gate, held_starts_and_outdated_images_are_marked_as_by_0_3_0) {
         cr_expect_eq(image_state("my vm", &(GateDomain){}), IMAGE_OUTDATED);
         cr_expect_eq(image_state("web1", &(GateDomain){}), IMAGE_CURRENT);
 
-        cr_assert_eq(chdir(GOLDEN_DIR "/" V0_3_0 "gate"), 0);
+        cr_assert_eq(chdir(GOLDEN_DIR "/held-automatic"), 0);
         cr_expect_eq(held_read(SAMPLE_UUID(1)).kind, HELD_AUTOSTART);
         cr_expect_eq(held_read(SAMPLE_UUID(2)).kind, HELD_ONCE);
         cr_expect_eq(held_read(SAMPLE_UUID(3)).kind, HELD_NONE);
@@ -223,8 +222,8 @@ Test(gate, an_override_is_recognized) {
         scratch_mkdir(GATE_DIR);
         scratch_mkdir(LIBVIRT_DEFINITION_DIR);
         cr_assert_eq(gate_open(true), 0);
-        golden_expect_file(V0_3_0 "gate/open-overridden", GATE_DIR "/" GATE_OPEN);
-        golden_install(V0_3_0 "gate/open-overridden", GATE_DIR "/" GATE_OPEN);
+        golden_expect_file("gate/open-overridden", GATE_DIR "/" GATE_OPEN);
+        golden_install("gate/open-overridden", GATE_DIR "/" GATE_OPEN);
         cr_expect(gate_is_open() && gate_is_overridden());
 }
 
@@ -234,8 +233,8 @@ Test(gate, a_start_lease_keeps_its_expiry) {
                 uint64_t expiry_sec;
                 StartVeto want;
         } rows[] = {
-                { V0_3_0 "gate/lease", SAMPLE_CLOCK_SEC + 1, START_VETO_NONE },
-                { V0_3_0 "gate/lease-expired", SAMPLE_CLOCK_SEC, START_VETO_EXPIRED },
+                { "leases/valid", SAMPLE_CLOCK_SEC + 1, START_VETO_NONE },
+                { "leases/expired", SAMPLE_CLOCK_SEC, START_VETO_EXPIRED },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
@@ -255,8 +254,8 @@ Test(gate, the_report_of_the_hook_is_read) {
                 " 801:11:1000.000000001 801:12:1000.000000002 801:13:1000.000000003" };
 
         cr_assert_eq(hook_report_write(DIR_HOOK_RUN, &sample), 0);
-        golden_expect_file(V0_3_0 "gate/hook-state", HOOK_REPORT_PATH);
-        golden_install(V0_3_0 "gate/hook-state", HOOK_REPORT_PATH);
+        golden_expect_file("hook-markers/state", HOOK_REPORT_PATH);
+        golden_install("hook-markers/state", HOOK_REPORT_PATH);
         const HookReport report = hook_report_read(DIR_HOOK_RUN);
         cr_expect_eq(report.state, HOOK_ACTIVE);
         cr_expect_str_eq(report.fingerprint, sample.fingerprint);
@@ -269,14 +268,14 @@ Test(gate, an_instance_stays_bound_to_its_job) {
         };
 
         cr_assert_eq(job_instance_bind(SAMPLE_UUID(1), &status), 0);
-        golden_expect_file(V0_3_0 "gate/job", file);
+        golden_expect_file("hook-markers/job", file);
         cr_assert_eq(job_instance_abandon(SAMPLE_UUID(1), &status), 0);
-        golden_expect_file(V0_3_0 "gate/job-abandoned", file);
+        golden_expect_file("hook-markers/job-abandoned", file);
 
-        golden_install(V0_3_0 "gate/job", file);
+        golden_install("hook-markers/job", file);
         cr_expect_eq(job_instance_stop_kind(SAMPLE_UUID(1), &status), STOP_BEFORE_START);
         COPY_STRING(status.job_id, "2000000");
         cr_expect_eq(job_instance_stop_kind(SAMPLE_UUID(1), &status), STOP_HERE);
-        golden_install(V0_3_0 "gate/job-abandoned", file);
+        golden_install("hook-markers/job-abandoned", file);
         cr_expect_eq(job_instance_stop_kind(SAMPLE_UUID(1), &status), STOP_BEFORE_START);
 }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The held starts that release 0.4.0 has left are still made, and an "off" still cancels them. Also tests the records
- * that have replaced them. */
+/* Start records. Those that were stored without numbers are still made, and an "off" still cancels them. */
 
 #include "gate-files.h"
 #include "golden-tree.h"
@@ -107,7 +106,7 @@ static size_t count_held(void) {
 }
 
 Test(held, only_the_single_start_and_the_stored_restart_survive_a_boot) {
-        golden_install_tree(V0_4_0 "held/hook-lib", "hook-lib");
+        golden_install_tree("held-without-numbers", "hook-lib");
         cr_expect_eq(count_held(), 2);
         cr_expect_eq(held_read(SAMPLE_UUID(2)).kind, HELD_ONCE);
         const HeldStart held = held_read(SAMPLE_UUID(4));
@@ -116,13 +115,13 @@ Test(held, only_the_single_start_and_the_stored_restart_survive_a_boot) {
 }
 
 Test(held, a_start_was_held_at_the_time_of_its_file) {
-        golden_install_tree(V0_4_0 "held/hook-lib", "hook-lib");
+        golden_install_tree("held-without-numbers", "hook-lib");
         golden_set_time("hook-lib/held/" SAMPLE_UUID(4), 910);
         cr_expect_eq(held_read(SAMPLE_UUID(4)).accepted_usec, 910 * USEC_PER_SEC);
 }
 
 Test(held, a_stored_start_without_numbers_can_be_cancelled) {
-        golden_install_tree(V0_4_0 "held/hook-lib", "hook-lib");
+        golden_install_tree("held-without-numbers", "hook-lib");
         cr_assert(held_remove(SAMPLE_UUID(2)) == 0 && held_remove(SAMPLE_UUID(4)) == 0);
         cr_expect_eq(count_held(), 0);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The events of hosts that release 0.7.0 writes to the journal, and the history that it sends to "fence-virtctl history --all-hosts". */
+/* The events of hosts in the journal, and the history that a host sends to "fence-virtctl history --all-hosts". */
 
 #include "golden.h"
 
@@ -19,7 +19,7 @@ static int append_fields(const struct iovec *fields, int n, void *userdata) {
         return 0;
 }
 
-Test(history, an_event_of_a_host_has_the_journal_fields_of_0_7_0) {
+Test(history, an_event_of_a_host_has_the_same_journal_fields) {
         _cleanup_(audit_freep) Audit *audit = NULL;
         _cleanup_free_ char *text = NULL;
 
@@ -32,16 +32,16 @@ Test(history, an_event_of_a_host_has_the_journal_fields_of_0_7_0) {
                         .result = "begun",
                         .reason = "It powers no host off for 30 min" },
                 SAMPLE_CLOCK_SEC * USEC_PER_SEC);
-        golden_expect_text(V0_7_0 "host-event", text);
+        golden_expect_text("history/host-event", text);
 }
 
-Test(history, that_of_a_host_of_0_7_0_is_merged) {
+Test(history, that_of_a_peer_is_merged) {
         _cleanup_(history_merge_freep) HistoryMerge *merge = history_merge_new();
         HistoryRecord paused, rebooted;
         char text[8192] = "";
         const char *host;
 
-        (void) golden_read(V0_7_0 "site/history", text, sizeof(text));
+        (void) golden_read("history/document", text, sizeof(text));
         json_object *document = json_tokener_parse(text);
         history_merge_add_document(merge, "kvm1", document);
         json_object_put(document);

@@ -14,7 +14,7 @@ TestSuite(state, .init = set_up, .fini = scratch_tear_down);
 Test(state, the_state_of_another_ring_is_not_restored) {
         State s = { .ring_node = 1, .history.ring = 0x1235 };
 
-        golden_install(V0_3_0 "state/outage", "state");
+        golden_install("outage-3", "state");
         state_restore(&s);
         cr_expect_eq(s.history.n, 0);
 }
@@ -23,7 +23,7 @@ Test(state, the_history_and_the_evidence_of_sbd_are_restored) {
         State s = { .ring_node = 1, .history.ring = 0x1234 };
         const NodeHistory *h = &s.history.list[1];
 
-        golden_install(V0_3_0 "state/outage", "state");
+        golden_install("outage-3", "state");
         state_restore(&s);
         cr_assert_eq(s.history.n, 3);
         cr_expect(s.history.quorate && s.history.changed_usec == 11);

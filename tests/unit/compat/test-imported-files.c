@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The files that "fence-virtctl import" of release 0.6.0 has written. Each start of fence_virtd compares them with its configuration, and
+/* The files that "fence-virtctl import" has written. Each start of fence_virtd compares them with its configuration, and
  * fails if they seem to differ. */
 
 #include "golden-tree.h"
@@ -16,13 +16,14 @@
 static const struct {
         const char *vector, *path;
 } files[] = {
-        { "import/fence_virt", "/etc/fence_virt.conf" },
+        { "import-multicast/fence_virt", "/etc/fence_virt.conf" },
         { "keys/long", "/etc/cluster/lab.key" },
-        { "import/key", CONFDIR "/keys/lab.key" },
-        { "import/settings", CONFDIR "/fence-virt.conf.d/imported.conf" },
-        { "import/socket", UNITS "fence-virt-listen@multicast.socket.d/imported.conf" },
-        { "import/listener-local", UNITS "fence-virt-listen@multicast.service.d/imported-local.conf" },
-        { "import/callback-local", UNITS "fence-virt-callback.service.d/imported-local.conf" },
+        { "import-multicast/key", CONFDIR "/keys/lab.key" },
+        { "import-multicast/settings", CONFDIR "/fence-virt.conf.d/imported.conf" },
+        { "import-multicast/socket", UNITS "fence-virt-listen@multicast.socket.d/imported.conf" },
+        { "import-multicast/listener-local",
+                UNITS "fence-virt-listen@multicast.service.d/imported-local.conf" },
+        { "import-multicast/callback-local", UNITS "fence-virt-callback.service.d/imported-local.conf" },
 };
 
 TestSuite(imported, .init = scratch_set_up, .fini = scratch_tear_down);
@@ -32,7 +33,7 @@ static void install_files(void) {
                 GoldenPath path = golden_join(scratch, files[i].path + 1);
 
                 cr_assert_eq(make_parents(path.text), 0);
-                golden_install(golden_join(V0_6_0, files[i].vector).text, files[i].path);
+                golden_install(files[i].vector, files[i].path);
         }
 }
 
@@ -52,8 +53,8 @@ Test(imported, they_still_match_the_configuration_of_fence_virtd) {
 }
 
 Test(imported, both_drop_ins_still_admit_the_host_itself) {
-        static const char *const vectors[] = { V0_6_0 "import/listener-local",
-                V0_6_0 "import/callback-local" };
+        static const char *const vectors[] = { "import-multicast/listener-local",
+                "import-multicast/callback-local" };
         static const char prefix[] = "\nEnvironment=";
 
         for (size_t i = 0; i < ELEMENTSOF(vectors); i++) {
@@ -72,7 +73,7 @@ Test(imported, both_drop_ins_still_admit_the_host_itself) {
 
 /* "add --only-host" takes a file with other bytes for the administrator's. */
 Test(imported, the_file_of_only_host_keeps_its_text) {
-        golden_expect_text(V0_6_0 "import/only-host", ONLY_HOST_TEXT);
+        golden_expect_text("import-multicast/only-host", ONLY_HOST_TEXT);
 }
 
 /* The vector has the last two without the configurable directory. */
@@ -82,5 +83,5 @@ Test(imported, the_files_keep_their_names) {
                 { DIR_NONE, &ONLY_HOST_PATH[sizeof(CONFDIR)] },
                 { DIR_NONE, &ONLY_HOST_REMOVED_PATH[sizeof(CONFDIR)] } };
 
-        golden_expect_paths(V0_6_0 "import/paths", paths, ELEMENTSOF(paths));
+        golden_expect_paths("paths/import", paths, ELEMENTSOF(paths));
 }

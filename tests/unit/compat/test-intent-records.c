@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A worker must be able to resume what a worker of a release since 0.4.0 has left in the intent log, in any phase. */
+/* A worker must be able to resume what it finds in version 6 of the intent log, in any phase. */
 
 #include "golden-tree.h"
 
@@ -112,14 +112,14 @@ static void operate(const Sample *s, IntentFile *f) {
         }
 }
 
-Test(intents, each_phase_is_written_as_by_0_4_0) {
+Test(intents, each_phase_is_written_the_same_way) {
         for (const Sample *s = samples; s < samples + ELEMENTSOF(samples); s++) {
                 _cleanup_(intent_close) IntentFile f = INTENT_FILE_CLOSED;
 
                 scratch_relocate(DIR_INTENTS, s->name);
                 cr_assert_eq(intent_open(SAMPLE_UUID(1), &f), 0);
                 operate(s, &f);
-                golden_expect_tree(golden_join(V0_4_0 "intents", s->name).text, s->name);
+                golden_expect_tree(golden_join("intent-log-6/phases", s->name).text, s->name);
         }
 }
 
@@ -153,7 +153,7 @@ Test(intents, each_phase_keeps_its_meaning) {
                 bool is_unfinished = s->phase == INTENT_KILL || s->phase == INTENT_START,
                      was_killed = s->is_dead && !s->started;
 
-                golden_install_tree(golden_join(V0_4_0 "intents", s->name).text, s->name);
+                golden_install_tree(golden_join("intent-log-6/phases", s->name).text, s->name);
                 scratch_relocate(DIR_INTENTS, s->name);
                 cr_assert_eq(intent_open(SAMPLE_UUID(1), &f), 0);
                 cr_expect_eq(f.content.phase, s->phase, "%s", s->name);
@@ -179,13 +179,13 @@ Test(intents, each_phase_keeps_its_meaning) {
 Test(intents, a_reply_was_delivered_once_its_marker_is_gone) {
         _cleanup_(intent_close) IntentFile f = INTENT_FILE_CLOSED;
 
-        golden_install(V0_4_0 "intents/off-completed/" SAMPLE_UUID(1), SAMPLE_UUID(1));
+        golden_install("intent-log-6/phases/off-completed/" SAMPLE_UUID(1), SAMPLE_UUID(1));
         cr_assert_eq(intent_open(SAMPLE_UUID(1), &f), 0);
         cr_expect_eq(f.content.phase, INTENT_COMPLETED);
         cr_expect(!f.content.undelivered && !intent_was_killed(&f.content, URI));
 }
 
-/* What release 0.5.0 stores in bytes that were padding. */
+/* The progress of a kill, and what is known of the target. */
 static const struct {
         const char *name;
         IntentPhase phase;
@@ -201,13 +201,13 @@ static const struct {
         { "start-shared", INTENT_START, .was_transient = true, .has_local_disks = PRESENCE_NO },
 };
 
-Test(intents, the_progress_and_the_target_of_0_5_0_keep_their_meaning) {
+Test(intents, the_progress_and_the_target_keep_their_meaning) {
         for (size_t i = 0; i < ELEMENTSOF(additions); i++) {
                 _cleanup_(intent_close) IntentFile f = INTENT_FILE_CLOSED;
                 const KillProgress *want = &additions[i].progress;
                 const char *name = additions[i].name;
 
-                golden_install(golden_join(V0_5_0 "intents", name).text, SAMPLE_UUID(1));
+                golden_install(golden_join("intent-log-6/progress", name).text, SAMPLE_UUID(1));
                 cr_assert_eq(intent_open(SAMPLE_UUID(1), &f), 0);
                 const KillProgress progress = kill_progress_resume(f.content.progress);
                 cr_expect(f.content.phase == additions[i].phase && intent_is_unfinished(&f.content, URI),
@@ -223,41 +223,53 @@ Test(intents, the_progress_and_the_target_of_0_5_0_keep_their_meaning) {
         }
 }
 
-Test(intents, a_reply_of_0_6_0_keeps_its_time) {
+Test(intents, a_reply_keeps_its_time) {
         _cleanup_(intent_close) IntentFile f = INTENT_FILE_CLOSED;
 
-        golden_install(V0_4_0 "intents/off-completed/" SAMPLE_UUID(1), SAMPLE_UUID(1));
+        golden_install("intent-log-6/phases/off-completed/" SAMPLE_UUID(1), SAMPLE_UUID(1));
         cr_assert_eq(intent_open(SAMPLE_UUID(1), &f), 0);
         cr_expect_eq(intent_reply_time(&f), DEAD_USEC, "without the time of a reply");
-        golden_install_tree(V0_6_0 "replied", ".");
+        golden_install_tree("intent-log-6/replied", ".");
         cr_expect_eq(intent_reply_time(&f), DEAD_USEC + 2 * USEC_PER_SEC);
 }
 
-Test(intents, those_of_the_installed_programs_of_0_6_0_are_read) {
+Test(intents, those_of_the_installed_programs_are_read) {
         _cleanup_(intent_close) IntentFile f = INTENT_FILE_CLOSED;
+        IntentRecord reboot;
 
-        golden_install_tree(V0_6_0 "site/intents", ".");
-        cr_assert_eq(intent_open(SAMPLE_UUID(4), &f), 0);
+        golden_install_tree("intent-log-6/site", ".");
+        intent_log_peek(SAMPLE_UUID(1), &reboot);
+        cr_expect(reboot.phase == INTENT_COMPLETED && reboot.result.result == WORKER_REBOOTED &&
+                  reboot.started);
+        cr_expect(reboot.request.action == ACTION_REBOOT && reboot.request.wants_early_reply);
+        cr_expect(reboot.run.pid > 0 && reboot.run.started_usec > reboot.dead_usec);
+        cr_expect_eq(reboot.has_local_disks, PRESENCE_YES);
+        cr_expect_str_eq(reboot.uri, URI);
+        cr_expect_str_eq(reboot.request.requester.key, "default");
+
+        cr_assert_eq(intent_open(SAMPLE_UUID(2), &f), 0);
         cr_expect(f.content.phase == INTENT_COMPLETED && f.content.result.result == WORKER_OFF_PROVEN);
-        cr_expect_str_eq(f.content.request.name, "web4");
-        cr_expect_not(f.content.undelivered);
+        cr_expect_str_eq(f.content.request.name, "web2");
+        cr_expect_str_eq(f.content.proof, "pidfd");
+        cr_expect_str_eq(f.content.result.proof, "pidfd");
+        cr_expect(!f.content.undelivered && !f.content.request.wants_early_reply);
         cr_expect_gt(intent_reply_time(&f), f.content.dead_usec);
 }
 
-Test(intents, an_undelivered_reply_of_0_7_0_counts_from_the_last_attempt_to_send_it) {
+Test(intents, an_undelivered_reply_counts_from_the_last_attempt_to_send_it) {
         IntentRecord record;
 
-        golden_install_tree(V0_4_0 "intents/off-completed", ".");
+        golden_install_tree("intent-log-6/phases/off-completed", ".");
         intent_log_peek(SAMPLE_UUID(1), &record);
         record.only_here = false;
         record.dead_usec = DEAD_USEC - INTENT_UNDELIVERED_USEC - 1;
         cr_expect_not(intent_was_killed(&record, URI), "the marker is empty until the first attempt");
-        golden_install_tree(V0_7_0 "undelivered", ".");
+        golden_install_tree("intent-log-6/undelivered", ".");
         cr_expect(intent_was_killed(&record, URI));
 }
 
-Test(intents, an_undelivered_reply_is_renewed_as_by_0_7_0) {
+Test(intents, an_undelivered_reply_is_renewed_the_same_way) {
         scratch_write_text(SAMPLE_UUID(1) UNDELIVERED_SUFFIX, "");
         intent_renew_undelivered(SAMPLE_UUID(1));
-        golden_expect_tree(V0_7_0 "undelivered", ".");
+        golden_expect_tree("intent-log-6/undelivered", ".");
 }

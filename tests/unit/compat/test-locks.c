@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The locks by which processes of release 0.4.0 and later ones exclude each other during an upgrade. */
+/* The locks by which old and new processes exclude each other during an upgrade. */
 
 #include "gate-files.h"
 #include "golden-tree.h"
@@ -25,14 +25,14 @@ static void set_up_locks(void) {
 
 TestSuite(locks, .init = set_up_locks, .fini = scratch_tear_down);
 
-Test(locks, a_start_lock_and_a_renewal_are_written_as_by_0_4_0) {
+Test(locks, a_start_lock_and_a_renewal_are_written_the_same_way) {
         cr_assert_eq(start_lock_take(SAMPLE_UUID(1)), 0);
         start_lease_renew(SAMPLE_UUID(2), 1010 * USEC_PER_SEC);
-        golden_expect_tree(V0_4_0 "locks", EXEC_FILES);
+        golden_expect_tree("locks", EXEC_FILES);
 }
 
 Test(locks, a_start_lock_has_its_time_in_the_file) {
-        golden_install_tree(V0_4_0 "locks", EXEC_FILES);
+        golden_install_tree("locks", EXEC_FILES);
         golden_set_time(LOCK_DIR "/" SAMPLE_UUID(1) ".claimed", 1);
         cr_expect_eq(start_lock_time(SAMPLE_UUID(1)), SAMPLE_CLOCK_SEC * USEC_PER_SEC);
         cr_expect(start_lock_is_held(SAMPLE_UUID(1)) && !start_lock_is_held(SAMPLE_UUID(2)));
@@ -40,10 +40,10 @@ Test(locks, a_start_lock_has_its_time_in_the_file) {
 
 Test(locks, a_renewal_extends_an_expired_lease) {
         scratch_mkdir(GATE_LEASE_DIR);
-        golden_install(V0_3_0 "gate/lease-expired", GATE_LEASE_DIR "/" SAMPLE_UUID(2));
+        golden_install("leases/expired", GATE_LEASE_DIR "/" SAMPLE_UUID(2));
         cr_expect_eq(
                 start_lease_read(DIR_LEASES, SAMPLE_UUID(2)).expiry_usec, SAMPLE_CLOCK_SEC * USEC_PER_SEC);
-        golden_install_tree(V0_4_0 "locks", EXEC_FILES);
+        golden_install_tree("locks", EXEC_FILES);
         const StartLease lease = start_lease_read(DIR_LEASES, SAMPLE_UUID(2));
         cr_expect(lease.exists && lease.expiry_usec == 1010 * USEC_PER_SEC);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A dispute that release 0.6.0 has recorded still keeps a silent peer from counting as consent. Its file is named after two hashes. */
+/* A recorded dispute still keeps a silent peer from counting as consent. Its file is named after two hashes. */
 
 #include "golden-tree.h"
 
@@ -46,10 +46,10 @@ static bool is_disputed(const Policy *policy, uint32_t peer, const char *node) {
         return node_dispute_exists(policy, peer, &claim);
 }
 
-Test(disputes, the_files_of_the_executor_that_0_6_0_added_keep_their_names) {
+Test(disputes, the_files_of_the_executor_keep_their_names) {
         static const InstalledPath paths[] = { { DIR_DISPUTES }, { DIR_EXEC_RUN, NODE_USERS_NAME } };
 
-        golden_expect_paths(V0_6_0 "paths", paths, ELEMENTSOF(paths));
+        golden_expect_paths("paths/nodes", paths, ELEMENTSOF(paths));
 }
 
 Test(disputes, each_applies_to_its_peer_and_to_the_same_pair) {
@@ -57,7 +57,7 @@ Test(disputes, each_applies_to_its_peer_and_to_the_same_pair) {
                                         *corrected =
                                                 parse_group(GROUP("web1=node2 " SAMPLE_UUID(2) "=node1"));
 
-        golden_install_tree(V0_6_0 "disputes", "disputes");
+        golden_install_tree("disputes", "disputes");
         for (size_t i = 0; i < ELEMENTSOF(samples); i++) {
                 cr_expect(is_disputed(policy, samples[i].peer, samples[i].node), "%s", samples[i].node);
                 cr_expect_not(is_disputed(policy, 3, samples[i].node), "%s", samples[i].node);
@@ -69,7 +69,7 @@ Test(disputes, each_applies_to_its_peer_and_to_the_same_pair) {
 Test(disputes, the_consent_of_its_peer_ends_each) {
         _cleanup_(policy_unrefp) Policy *policy = parse_group(PAIRS);
 
-        golden_install_tree(V0_6_0 "disputes", "disputes");
+        golden_install_tree("disputes", "disputes");
         for (size_t i = 0; i < ELEMENTSOF(samples); i++) {
                 const NodeClaim claim = claim_of(samples[i].node);
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The node names and pending replies that release 0.5.0 has added to the guest protocol: docs/fx2.md, section 10. */
+/* The node names and pending replies of the guest protocol: docs/fx2.md, section 10. */
 
 #include "golden-tree.h"
 
@@ -18,12 +18,12 @@ Test(guest, each_extension_keeps_its_frame) {
                 Action action;
                 Extension extension;
         } rows[] = {
-                { V0_5_0 "guest/node-reboot", ACTION_REBOOT, { EXTENSION_NODE, .node = "node2" } },
-                { V0_5_0 "guest/node-list", ACTION_LIST, { EXTENSION_NODE } },
-                { V0_5_0 "guest/announce", ACTION_NULL, { EXTENSION_ANNOUNCE, SEQNO, "node2" } },
-                { V0_5_0 "guest/announce-polls", ACTION_NULL, { EXTENSION_ANNOUNCE_POLLS, SEQNO } },
-                { V0_5_0 "guest/poll", ACTION_NULL, { EXTENSION_POLL, SEQNO } },
-                { V0_5_0 "guest/cancel", ACTION_NULL, { EXTENSION_CANCEL, SEQNO } },
+                { "guest-extensions/node-reboot", ACTION_REBOOT, { EXTENSION_NODE, .node = "node2" } },
+                { "guest-extensions/node-list", ACTION_LIST, { EXTENSION_NODE } },
+                { "guest-extensions/announce", ACTION_NULL, { EXTENSION_ANNOUNCE, SEQNO, "node2" } },
+                { "guest-extensions/announce-polls", ACTION_NULL, { EXTENSION_ANNOUNCE_POLLS, SEQNO } },
+                { "guest-extensions/poll", ACTION_NULL, { EXTENSION_POLL, SEQNO } },
+                { "guest-extensions/cancel", ACTION_NULL, { EXTENSION_CANCEL, SEQNO } },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
@@ -50,9 +50,9 @@ Test(guest, the_replies_for_a_node_keep_their_codes) {
 
         for (size_t i = 0; i < ELEMENTSOF(replies); i++)
                 codes[i] = extension_node_reply(replies[i]);
-        golden_expect(V0_5_0 "guest/node-replies", codes, sizeof(codes));
+        golden_expect("guest-extensions/node-replies", codes, sizeof(codes));
 
-        (void) golden_read(V0_5_0 "guest/node-replies", golden, sizeof(golden));
+        (void) golden_read("guest-extensions/node-replies", golden, sizeof(golden));
         for (size_t i = 0; i < ELEMENTSOF(replies); i++)
                 cr_expect(extension_decode_node_reply(golden[i], &reply) && reply == replies[i], "%zu", i);
 }
@@ -61,8 +61,8 @@ Test(guest, a_pending_reply_keeps_its_frame) {
         uint8_t frame[WIRE_SERIAL_REPLY_SIZE], golden[WIRE_SERIAL_REPLY_SIZE + 1], code;
 
         wire_encode_serial_reply(REPLY_PENDING, frame);
-        golden_expect(V0_5_0 "guest/pending", frame, sizeof(frame));
-        (void) golden_read(V0_5_0 "guest/pending", golden, sizeof(golden));
+        golden_expect("guest-extensions/pending", frame, sizeof(frame));
+        (void) golden_read("guest-extensions/pending", golden, sizeof(golden));
         cr_expect(wire_decode_serial_reply(golden, &code) == 0 && code == REPLY_PENDING);
 }
 
@@ -72,9 +72,9 @@ Test(guest, the_replies_to_a_poll_keep_their_frames) {
                 const char *file;
                 Reply reply;
         } rows[] = {
-                { V0_5_0 "guest/polled-pending", REPLY_PENDING },
-                { V0_5_0 "guest/polled-unknown", REPLY_UNKNOWN_REQUEST },
-                { V0_5_0 "guest/polled-success", REPLY_SUCCESS },
+                { "guest-extensions/polled-pending", REPLY_PENDING },
+                { "guest-extensions/polled-unknown", REPLY_UNKNOWN_REQUEST },
+                { "guest-extensions/polled-success", REPLY_SUCCESS },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
@@ -97,7 +97,7 @@ Test(guest, a_stored_group_gives_its_members_the_same_node_names) {
         NodeTarget target;
         Reason reason;
 
-        (void) golden_read(V0_3_0 "site/group", text, sizeof(text));
+        (void) golden_read("group", text, sizeof(text));
         cr_assert_geq(policy_parse(&(GroupText){ "web", "web.conf", text }, 1, POLICY_DEFAULT_DENY, NULL,
                               &policy, &e),
                 0, "%s", e.message);

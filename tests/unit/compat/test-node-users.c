@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The requesters that release 0.6.0 has recorded as users of node names. The file is an array of Requester without a version, so the reader
+/* The requesters that are recorded as users of node names. The file is an array of Requester without a version, so the reader
  * ignores it after any change of that struct's size. */
 
 #include "golden.h"
@@ -42,7 +42,7 @@ static void expect_requester(const Requester *r, const Requester *want) {
 Test(node_users, each_keeps_its_fields) {
         _cleanup_(node_users_done) NodeUsers users = {};
 
-        golden_install(V0_6_0 "state/node-users", "node-users");
+        golden_install("node-users/sample", "node-users");
         node_users_load(&users, DIR_EXEC_RUN);
         cr_assert_eq(users.n, 2);
         expect_requester(&users.list[0], &sample_request.requester);
@@ -52,7 +52,7 @@ Test(node_users, each_keeps_its_fields) {
 Test(node_users, that_of_the_installed_executor_is_read) {
         _cleanup_(node_users_done) NodeUsers users = {};
 
-        golden_install(V0_6_0 "site/node-users", "node-users");
+        golden_install("node-users/site", "node-users");
         node_users_load(&users, DIR_EXEC_RUN);
         cr_assert_eq(users.n, 1);
         cr_expect_str_eq(users.list[0].transport, "tcp");

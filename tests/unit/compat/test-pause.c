@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A pause of the power-off that release 0.7.0 has stored stays in force. */
+/* A stored pause of the power-off stays in force. */
 
 #include "golden.h"
 
@@ -22,19 +22,18 @@ static uint64_t load(const char *vector) {
 Test(pause, its_file_keeps_its_name) {
         static const InstalledPath path = { DIR_ROOT_ACCEPTED, POWER_PAUSE_NAME };
 
-        golden_expect_paths(V0_7_0 "paths", &path, 1);
+        golden_expect_paths("paths/pause", &path, 1);
 }
 
 Test(pause, it_keeps_its_end) {
-        cr_expect_eq(load(V0_7_0 "pause/30min"), (SAMPLE_CLOCK_SEC + 30 * 60) * USEC_PER_SEC);
+        cr_expect_eq(load("pause/30min"), (SAMPLE_CLOCK_SEC + 30 * 60) * USEC_PER_SEC);
 }
 
 Test(pause, one_that_was_ended_stays_ended) {
-        cr_expect_eq(load(V0_7_0 "pause/ended"), 0);
+        cr_expect_eq(load("pause/ended"), 0);
 }
 
 /* Its end is decades after the time of the test. */
 Test(pause, that_of_the_installed_program_is_read) {
-        cr_expect_eq(
-                load(V0_7_0 "site/power-pause"), SAMPLE_CLOCK_SEC * USEC_PER_SEC + POWER_PAUSE_MAX_USEC);
+        cr_expect_eq(load("pause/site"), SAMPLE_CLOCK_SEC * USEC_PER_SEC + POWER_PAUSE_MAX_USEC);
 }

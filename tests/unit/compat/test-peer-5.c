@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What version 5 adds to the peer protocol is encoded and decoded exactly as by releases 0.4.0 to 0.7.0. */
+/* The extension fields, results and verdicts of peer version 5 keep their bytes. */
 
 #include "peer-messages.h"
 
@@ -26,16 +26,25 @@ static void expect_trace(PeerMessage *m) {
 Test(peer_5, a_hello_negotiates_version_5) {
         PeerMessage m;
 
-        open_vector(V0_4_0 "peer/hello", MESSAGE_HELLO, &m);
+        open_vector("peer-5/hello", MESSAGE_HELLO, &m);
         cr_expect_eq(negotiation_accept(&m), 5);
+}
+
+Test(peer_5, a_hello_that_offers_less_is_refused) {
+        PeerMessage m;
+
+        open_vector("peer-5/hello-up-to-4", MESSAGE_HELLO, &m);
+        cr_expect_eq(negotiation_accept(&m), -EPROTONOSUPPORT);
+        open_vector("peer-5/hello-without-range", MESSAGE_HELLO, &m);
+        cr_expect_eq(negotiation_accept(&m), -EPROTONOSUPPORT);
 }
 
 Test(peer_5, a_check_has_its_timeout) {
         PeerCheck check = { 5000000 }, decoded = {};
         PeerMessage m;
 
-        round_trip(V0_4_0 "peer/check", MESSAGE_CHECK, &check_layout, &check, sizeof(check), 1);
-        open_vector(V0_4_0 "peer/check", MESSAGE_CHECK, &m);
+        round_trip("peer-5/check", MESSAGE_CHECK, &check_layout, &check, sizeof(check), 1);
+        open_vector("peer-5/check", MESSAGE_CHECK, &m);
         cr_assert(message_get(&m, &check_layout, &decoded));
         cr_expect_eq(decoded.timeout_usec, 5000000);
 }
@@ -44,16 +53,15 @@ Test(peer_5, a_verdict_has_its_text_or_none) {
         HostVerdict verdict = {}, decoded = {};
         PeerMessage m;
 
-        round_trip(V0_4_0 "peer/verdict-failed", MESSAGE_VERDICT, &verdict_layout, &verdict, sizeof(verdict),
-                1);
-        verdict.text[golden_read(V0_4_0 "site/verdict", verdict.text, sizeof(verdict.text)) - 1] =
+        round_trip("peer-5/verdict-failed", MESSAGE_VERDICT, &verdict_layout, &verdict, sizeof(verdict), 1);
+        verdict.text[golden_read("peer-5/verdict-text", verdict.text, sizeof(verdict.text)) - 1] =
                 '\0'; /* the newline */
-        round_trip(V0_4_0 "peer/verdict", MESSAGE_VERDICT, &verdict_layout, &verdict, sizeof(verdict), 1);
+        round_trip("peer-5/verdict", MESSAGE_VERDICT, &verdict_layout, &verdict, sizeof(verdict), 1);
 
-        open_vector(V0_4_0 "peer/verdict", MESSAGE_VERDICT, &m);
+        open_vector("peer-5/verdict", MESSAGE_VERDICT, &m);
         cr_assert(message_get(&m, &verdict_layout, &decoded));
         cr_expect_str_eq(decoded.text, verdict.text);
-        open_vector(V0_4_0 "peer/verdict-failed", MESSAGE_VERDICT, &m);
+        open_vector("peer-5/verdict-failed", MESSAGE_VERDICT, &m);
         cr_assert(message_get(&m, &verdict_layout, &decoded));
         cr_expect_str_eq(decoded.text, "");
 }
@@ -62,8 +70,7 @@ Test(peer_5, an_absence_query_says_what_the_requester_asked_for) {
         static const struct {
                 const char *file;
                 Action action;
-        } rows[] = { { V0_4_0 "peer/query-off", ACTION_OFF },
-                { V0_4_0 "peer/query-reboot", ACTION_REBOOT } };
+        } rows[] = { { "peer-5/query-off", ACTION_OFF }, { "peer-5/query-reboot", ACTION_REBOOT } };
         const PeerQuery query = {
                 .kind = WORKER_JOB_ABSENCE, .left_usec = 5000000, .target = SAMPLE_UUID(1)
         };
@@ -98,13 +105,27 @@ Test(peer_5, a_reboot_is_forwarded_as_an_off) {
         message_put(&m, &forwarded_request_layout, &request);
         message_put_fence(&m, ACTION_REBOOT);
         message_put_trace(&m, sample_trace);
-        expect_message(V0_4_0 "peer/request", &m);
+        expect_message("peer-5/request-off-for-reboot", &m);
 
-        open_vector(V0_4_0 "peer/request", MESSAGE_REQUEST, &m);
+        open_vector("peer-5/request-off-for-reboot", MESSAGE_REQUEST, &m);
         cr_assert(message_get(&m, &forwarded_request_layout, &decoded));
         cr_expect(decoded.request.action == ACTION_OFF && decoded.granted);
         cr_expect_eq(message_get_fence(&m), ACTION_REBOOT);
         expect_trace(&m);
+}
+
+Test(peer_5, a_request_asks_for_an_early_reply_with_an_empty_field) {
+        const ForwardedRequest request = { .lease = { .incarnation = 7, .written_usec = 8, .left_usec = 9 },
+                .granted = 1,
+                .request = sample_request };
+        PeerMessage m;
+
+        begin(&m, MESSAGE_REQUEST);
+        message_put(&m, &forwarded_request_layout, &request);
+        message_put_extension(&m, PEER_TAG_EARLY_REPLY, "", 0);
+        expect_message("peer-5/request-early-reply", &m);
+        cr_assert(message_get(&m, &forwarded_request_layout, &(ForwardedRequest){}));
+        cr_expect_eq(message_get_extension(&m, PEER_TAG_EARLY_REPLY, &(uint8_t){ 0 }, 0), 1);
 }
 
 Test(peer_5, a_cancel_without_a_call_releases_a_start_lock) {
@@ -115,9 +136,9 @@ Test(peer_5, a_cancel_without_a_call_releases_a_start_lock) {
                                   .from = { ID_BYTES("sending-host-001") },
                                   .to = { ID_BYTES("receiving-host-2") } });
         message_put_release(&m, &(LockRelease){ SAMPLE_UUID(1), 0x5152535455565758 });
-        expect_message(V0_4_0 "peer/release", &m);
+        expect_message("peer-5/release", &m);
 
-        open_vector(V0_4_0 "peer/release", MESSAGE_CANCEL, &m);
+        open_vector("peer-5/release", MESSAGE_CANCEL, &m);
         cr_assert(message_get_release(&m, &decoded));
         cr_expect_str_eq(decoded.uuid, SAMPLE_UUID(1));
         cr_expect_eq(decoded.ended_usec, 0x5152535455565758);
@@ -127,31 +148,31 @@ Test(peer_5, a_view_has_the_new_flags) {
         static const PowerView view = { 2,
                 { { 2, VIEW_ECHOES | VIEW_HAS_BROKER }, { 3, VIEW_HEARS | VIEW_HAS_BROKER } } };
 
-        view_round_trip(V0_4_0 "peer/ping-view", MESSAGE_PING, &view);
-        view_round_trip(V0_4_0 "peer/pong-view", MESSAGE_PONG, &view);
+        view_round_trip("peer-5/ping-view-broker", MESSAGE_PING, &view);
+        view_round_trip("peer-5/pong-view-broker", MESSAGE_PONG, &view);
 }
 
-Test(peer_5, a_view_of_0_5_0_says_whom_its_pacemaker_fences) {
+Test(peer_5, a_view_says_whom_its_pacemaker_fences) {
         static const PowerView view = { 2, { { 2, VIEW_PACEMAKER | VIEW_HEARS }, { 3, VIEW_HEARS } } };
 
-        view_round_trip(V0_5_0 "peer/ping-view", MESSAGE_PING, &view);
+        view_round_trip("peer-5/ping-view-pacemaker", MESSAGE_PING, &view);
 }
 
-Test(peer_5, a_lookup_of_0_5_0_says_when_the_domain_was_started_or_that_it_executes) {
+Test(peer_5, a_lookup_says_when_the_domain_was_started_or_that_it_executes) {
         static const struct {
                 const char *file;
                 WorkerEvent result;
         } rows[] = {
-                { V0_5_0 "peer/result-started", { .result = WORKER_FOUND,
-                                                        .power = POWER_OFF,
-                                                        .name = "web1",
-                                                        .uuid = SAMPLE_UUID(1),
-                                                        .started_msec = 0x01020304 } },
-                { V0_5_0 "peer/result-executing", { .result = WORKER_FOUND,
-                                                          .power = POWER_ON,
-                                                          .name = "web1",
-                                                          .uuid = SAMPLE_UUID(1),
-                                                          .proof = WORKER_EXECUTING } },
+                { "peer-5/result-started", { .result = WORKER_FOUND,
+                                                   .power = POWER_OFF,
+                                                   .name = "web1",
+                                                   .uuid = SAMPLE_UUID(1),
+                                                   .started_msec = 0x01020304 } },
+                { "peer-5/result-executing", { .result = WORKER_FOUND,
+                                                     .power = POWER_ON,
+                                                     .name = "web1",
+                                                     .uuid = SAMPLE_UUID(1),
+                                                     .proof = WORKER_EXECUTING } },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
@@ -171,7 +192,7 @@ Test(peer_5, a_lookup_of_0_5_0_says_when_the_domain_was_started_or_that_it_execu
         }
 }
 
-Test(peer_5, a_lookup_of_0_6_0_has_the_node_and_the_requester) {
+Test(peer_5, a_lookup_has_the_node_and_the_requester) {
         const PeerQuery query = { .kind = WORKER_JOB_RESOLVE, .left_usec = 5000000, .target = "web1" };
         const NodeClaim claim = { "node1", sample_request.requester };
         const Requester *want = &claim.requester;
@@ -183,9 +204,9 @@ Test(peer_5, a_lookup_of_0_6_0_has_the_node_and_the_requester) {
         message_put(&m, &query_layout, &query);
         message_put_claim(&m, &claim);
         message_put_trace(&m, sample_trace);
-        expect_message(V0_6_0 "peer/query-node", &m);
+        expect_message("peer-5/query-node", &m);
 
-        open_vector(V0_6_0 "peer/query-node", MESSAGE_QUERY, &m);
+        open_vector("peer-5/query-node", MESSAGE_QUERY, &m);
         cr_assert(message_get(&m, &query_layout, &decoded_query));
         cr_expect(decoded_query.kind == WORKER_JOB_RESOLVE && streq(decoded_query.target, "web1"));
         cr_assert_eq(message_get_claim(&m, &decoded), 1);
@@ -199,26 +220,42 @@ Test(peer_5, a_lookup_of_0_6_0_has_the_node_and_the_requester) {
         expect_trace(&m);
 }
 
-Test(peer_5, a_dispute_of_0_6_0_is_an_ambiguous_result_with_a_message) {
+Test(peer_5, a_dispute_is_an_ambiguous_result_with_a_message) {
         static const WorkerEvent result = { .result = WORKER_AMBIGUOUS,
                 .message = "the domain web1 is the node node2" };
         WorkerEvent decoded = {};
         PeerMessage m;
 
-        round_trip(V0_6_0 "peer/result-disputed", MESSAGE_RESULT, &event_layout, &result, sizeof(result), 1);
-        open_vector(V0_6_0 "peer/result-disputed", MESSAGE_RESULT, &m);
+        round_trip("peer-5/result-disputed", MESSAGE_RESULT, &event_layout, &result, sizeof(result), 1);
+        open_vector("peer-5/result-disputed", MESSAGE_RESULT, &m);
         cr_assert(message_get(&m, &event_layout, &decoded));
         cr_expect_eq(decoded.result, WORKER_AMBIGUOUS);
         cr_expect_str_eq(decoded.message, result.message);
 }
 
-Test(peer_5, a_lookup_of_0_7_0_says_that_the_domain_has_just_stopped) {
-        static const WorkerEvent result = { .result = WORKER_FOUND,
-                .power = POWER_OFF,
-                .name = "web1",
-                .uuid = SAMPLE_UUID(1),
-                .proof = WORKER_JUST_STOPPED };
+Test(peer_5, the_proof_of_a_result_carries_each_flag) {
+        static const struct {
+                const char *file, *proof;
+                PowerState power;
+        } lookups[] = {
+                { "peer-5/result-managed-save", WORKER_SAVED, POWER_OFF },
+                { "peer-5/result-just-stopped", WORKER_JUST_STOPPED, POWER_OFF },
+                { "peer-5/result-off-untrusted", WORKER_OFF_UNTRUSTED, POWER_ON },
+                { "peer-5/result-unfenceable", WORKER_UNFENCEABLE, POWER_ON },
+                { "peer-5/result-migrating", WORKER_MIGRATING, POWER_ON },
+                { "peer-5/result-arriving", WORKER_ARRIVING, POWER_ON },
+                { "peer-5/result-executing", WORKER_EXECUTING, POWER_ON },
+        };
+        static const WorkerEvent list = { .result = WORKER_OK, .proof = WORKER_NO_COROSYNC };
 
-        round_trip(V0_7_0 "peer/result-just-stopped", MESSAGE_RESULT, &event_layout, &result, sizeof(result),
-                1);
+        for (size_t i = 0; i < ELEMENTSOF(lookups); i++) {
+                WorkerEvent result = { .result = WORKER_FOUND,
+                        .power = lookups[i].power,
+                        .name = "web1",
+                        .uuid = SAMPLE_UUID(1) };
+
+                COPY_STRING(result.proof, lookups[i].proof);
+                round_trip(lookups[i].file, MESSAGE_RESULT, &event_layout, &result, sizeof(result), 1);
+        }
+        round_trip("peer-5/result-no-corosync", MESSAGE_RESULT, &event_layout, &list, sizeof(list), 1);
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Version 3 of the host states, as release 0.4.0 writes it: what is known of each peer's power, and whether it owes fence records. */
+/* Version 3 of the host states: what is known of each peer's power, and whether it owes fence records. */
 
 #include "golden.h"
 
@@ -42,18 +42,18 @@ static void expect_power(const PeerPower *p, const PeerPower *want) {
                   p->carrier_changed_usec == want->carrier_changed_usec);
 }
 
-Test(hosts_3, they_are_written_as_by_0_4_0) {
+Test(hosts_3, they_are_written_the_same_way) {
         _cleanup_free_ char *text = NULL;
 
         cr_assert_eq(host_states_format(&sample, &text), 0);
-        golden_expect_text(V0_4_0 "state/hosts", text);
+        golden_expect_text("hosts-3/sample", text);
 }
 
 Test(hosts_3, the_power_and_the_owed_records_are_restored) {
         char text[4096] = "";
         HostStates s;
 
-        (void) golden_read(V0_4_0 "state/hosts", text, sizeof(text));
+        (void) golden_read("hosts-3/sample", text, sizeof(text));
         cr_assert_eq(host_states_parse(text, &s), 0);
         cr_expect(s.own.epoch == 11 && s.own.serial == 14 && s.own.digest == 15);
         cr_assert_eq(s.n, sample.n);

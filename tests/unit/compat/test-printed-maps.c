@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The maps that "fence-virtctl add" of release 0.7.0 has printed for fence devices, and its record of them. */
+/* The maps that "fence-virtctl add" has printed for fence devices, and its record of them. */
 
 #include "golden-tree.h"
 
@@ -31,18 +31,18 @@ static void expect_entries(const char *want) {
         cr_expect_str_eq(entries ?: "", want);
 }
 
-Test(maps, they_are_stored_as_by_0_7_0) {
+Test(maps, they_are_stored_the_same_way) {
         cr_assert_geq(printed_map_store("web", samples, ELEMENTSOF(samples)), 0);
-        golden_expect_tree(V0_7_0 "maps", "maps");
+        golden_expect_tree("printed-maps/sample", "maps");
 }
 
 Test(maps, each_domain_keeps_its_group_and_its_uuid) {
-        golden_install_tree(V0_7_0 "maps", "maps");
+        golden_install_tree("printed-maps/sample", "maps");
         expect_entries("web/web1/" SAMPLE_UUID(1) ",web/my vm/" SAMPLE_UUID(2));
 }
 
 Test(maps, that_of_the_installed_program_is_read) {
-        golden_install(V0_7_0 "site/map-web", "maps/map-web");
+        golden_install("printed-maps/site", "maps/map-web");
         expect_entries("web/web1/" SAMPLE_UUID(1) ",web/web2/" SAMPLE_UUID(2));
 }
 
@@ -55,7 +55,7 @@ Test(maps, a_device_in_the_cib_keeps_its_id_and_its_map) {
         char id[DEVICE_ID_SIZE], devices[2048] = "";
 
         host_map_device_id("web", id);
-        (void) golden_read(V0_7_0 "site/devices", devices, sizeof(devices));
+        (void) golden_read("fence-devices", devices, sizeof(devices));
         _cleanup_free_ char *create = text_format("pcs stonith create %s ", id),
                             *with_names = text_format(" pcmk_host_map=\"%s\" ", names),
                             *with_uuids = text_format(" pcmk_host_map=\"%s\" ", uuids);

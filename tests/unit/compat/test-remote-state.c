@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* fenced-manager and fenced-delegate finish the reboot that a worker of release 0.2.0 has begun. */
+/* fenced-manager and fenced-delegate finish the reboot that another worker has begun. */
 
 #include "golden.h"
 
@@ -40,10 +40,10 @@ Test(state, a_reboot_continues_from_its_phase) {
                 const char *file;
                 Calls want;
         } rows[] = {
-                { "state/remote/granted", { 1, 1, 1 } },
-                { "state/remote/dead", { 0, 1, 1 } },
-                { "state/remote/restarting", { 0, 1, 1 } },
-                { "state/remote/recorded", { 0, 0, 0 } },
+                { "remote-operation-1/granted", { 1, 1, 1 } },
+                { "remote-operation-1/dead", { 0, 1, 1 } },
+                { "remote-operation-1/restarting", { 0, 1, 1 } },
+                { "remote-operation-1/recorded", { 0, 0, 0 } },
         };
         Calls calls;
         const RemoteBackend b = { .directory = DIR_DELEGATE,

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A key that was removed with release 0.4.0 or 0.6.0 must not be accepted again. */
+/* A key that was removed must not be accepted again. */
 
 #include "golden-tree.h"
 
@@ -39,42 +39,42 @@ static bool is_removed(const void *key, size_t size) {
         return removed_keys_have(text, fingerprint);
 }
 
-Test(removed_keys, they_are_recorded_as_by_0_4_0) {
+Test(removed_keys, they_are_recorded_the_same_way) {
         cr_expect_str_eq(state_dir_rules(DIR_CTL_STATE)->path, "/var/lib/fence-virtctl");
         cr_expect_str_eq(REMOVED_KEYS_NAME, "removed-keys");
-        golden_install(V0_4_0 "site/old.key", "key");
+        golden_install("keys/old.key", "key");
         remove_key("old");
-        golden_expect_file(V0_4_0 "site/removed-keys", STORED);
-        golden_install(V0_3_0 "site/keys/web.key", "key");
+        golden_expect_file("removed-keys/one", STORED);
+        golden_install("keys/web.key", "key");
         remove_key("web");
         scratch_write("key", GUESSABLE_KEY, strlen(GUESSABLE_KEY), 0600);
         remove_key("weak");
-        golden_expect_file(V0_4_0 "state/removed-keys", STORED);
+        golden_expect_file("removed-keys/three", STORED);
 }
 
 Test(removed_keys, they_are_recognized) {
         uint8_t key[8192];
 
-        golden_install(V0_4_0 "state/removed-keys", STORED);
-        cr_expect(is_removed(key, golden_read(V0_4_0 "site/old.key", key, sizeof(key))));
-        cr_expect(is_removed(key, golden_read(V0_3_0 "site/keys/web.key", key, sizeof(key))));
+        golden_install("removed-keys/three", STORED);
+        cr_expect(is_removed(key, golden_read("keys/old.key", key, sizeof(key))));
+        cr_expect(is_removed(key, golden_read("keys/web.key", key, sizeof(key))));
         cr_expect(is_removed(GUESSABLE_KEY, strlen(GUESSABLE_KEY)));
-        cr_expect_not(is_removed(key, golden_read(V0_3_0 "site/keys/db.key", key, sizeof(key))));
+        cr_expect_not(is_removed(key, golden_read("keys/db.key", key, sizeof(key))));
 }
 
-Test(removed_keys, short_and_long_ones_are_recorded_and_recognized_as_by_0_6_0) {
+Test(removed_keys, short_and_long_ones_are_recorded_and_recognized_the_same_way) {
         static const char *const names[] = { "short", "long", "long-guessable" };
         uint8_t key[8192];
 
         for (size_t i = 0; i < ELEMENTSOF(names); i++) {
-                golden_install(golden_join(V0_6_0 "keys", names[i]).text, "key");
+                golden_install(golden_join("keys", names[i]).text, "key");
                 remove_key(names[i]);
         }
-        golden_expect_file(V0_6_0 "state/removed-keys", STORED);
+        golden_expect_file("removed-keys/short-and-long", STORED);
 
-        golden_install(V0_6_0 "state/removed-keys", STORED);
+        golden_install("removed-keys/short-and-long", STORED);
         for (size_t i = 0; i < ELEMENTSOF(names); i++) {
-                size_t size = golden_read(golden_join(V0_6_0 "keys", names[i]).text, key, sizeof(key));
+                size_t size = golden_read(golden_join("keys", names[i]).text, key, sizeof(key));
 
                 cr_expect(is_removed(key, size), "%s", names[i]);
         }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The records, reports and leases of the starts that releases 0.5.0 to 0.7.0 have left keep their meaning. */
+/* The records, reports and leases of starts keep their meaning. */
 
 #include "gate-files.h"
 #include "golden-tree.h"
@@ -35,6 +35,10 @@ static const HeldStart dropped_samples[] = {
         { HELD_ON, SAMPLE_UUID(9), "web9", TIMES },
 };
 
+#define WAITS(name)                                               \
+#name, {                                                  \
+                SEC(998), START_STAGE_WAITING, START_CAUSE_##name \
+        }
 #define ENDS(name)                                                \
 #name, {                                                  \
                 SEC(998), START_STAGE_DROPPED, START_CAUSE_##name \
@@ -46,15 +50,41 @@ typedef struct ReportSample {
         StartProgress progress;
 } ReportSample;
 
-static const ReportSample reports_of_0_6_0[] = {
+static const ReportSample reports[] = {
+        { "attempting", { SEC(998), START_STAGE_ATTEMPTING, START_CAUSE_IN_PROGRESS, 1, SEC(999), true } },
+        { "done", { SEC(998), START_STAGE_DONE, START_CAUSE_NONE, 3, SEC(999), .pid = 4712 } },
+        { WAITS(TOO_EARLY) },
+        { WAITS(NO_LIBVIRT) },
+        { WAITS(CLEANUP) },
+        { WAITS(HOOK_RUNS) },
+        { WAITS(RESUMING) },
+        { WAITS(NO_QEMU) },
+        { WAITS(INTERRUPTED) },
+        { WAITS(GATE_CLOSED) },
+        { WAITS(IMAGE_STAYS) },
+        { WAITS(IMAGE_IN_DOUBT) },
+        { WAITS(MAY_BE_OFF) },
+        { WAITS(LOCKED) },
+        { WAITS(PEERS) },
+        { ENDS(ELSEWHERE) },
+        { ENDS(SEEN_ELSEWHERE) },
+        { ENDS(NO_AUTOSTART) },
+        { ENDS(UNDEFINED) },
+        { ENDS(REPLACED) },
+        { ENDS(TOO_LATE) },
+        { ENDS(EDITED) },
+        { ENDS(DISCONNECTED) },
+        { ENDS(DEPARTED) },
+        { ENDS(DEFINITION_LOST) },
         { "retrying", { SEC(998), START_STAGE_WAITING, START_CAUSE_FAILED, 2, SEC(999), false, SEC(1002),
                               .refused_usec = SEC(997) } },
         { ENDS(REQUEST_ENDED) },
         { ENDS(NOT_ONLY_HOST) },
         { ENDS(REFUSED) },
+        { ENDS(KILLED) },
 };
 
-/* What 0.6.0 has made of the starts of the same domains in requested[], once they had succeeded. */
+/* What the starter has made of the starts of the same domains in requested[], once they had succeeded. */
 #define STANDBY_TIMES SEC(SAMPLE_CLOCK_SEC), SEC(999)
 
 static const HeldStart standby_samples[] = {
@@ -106,12 +136,12 @@ static DroppedList list_dropped(void) {
         return all;
 }
 
-Test(starts, the_files_that_0_5_0_added_keep_their_names) {
-        golden_expect_paths(V0_5_0 "paths", installed_paths, ELEMENTSOF(installed_paths));
+Test(starts, the_files_keep_their_names) {
+        golden_expect_paths("paths/starts", installed_paths, ELEMENTSOF(installed_paths));
 }
 
 Test(starts, every_kind_and_permit_is_read) {
-        golden_install_tree(V0_5_0 "starts/held", ".");
+        golden_install_tree("start-records/held", ".");
         cr_expect_eq(count_records(), ELEMENTSOF(requested) + 2);
         for (size_t i = 0; i < ELEMENTSOF(requested); i++) {
                 const HeldStart held = held_read(requested[i].uuid);
@@ -127,7 +157,7 @@ Test(starts, every_kind_and_permit_is_read) {
 }
 
 Test(starts, the_restarts_survive_a_boot_without_the_times_of_the_last_one) {
-        golden_install_tree(V0_5_0 "starts/held/hook-lib", "hook-lib");
+        golden_install_tree("start-records/held/hook-lib", "hook-lib");
         cr_expect_eq(held_read(SAMPLE_UUID(1)).kind, HELD_NONE);
         cr_expect_eq(held_read(SAMPLE_UUID(2)).kind, HELD_ONCE);
         for (size_t i = 0; i < ELEMENTSOF(requested); i++) {
@@ -144,21 +174,22 @@ Test(starts, the_restarts_survive_a_boot_without_the_times_of_the_last_one) {
 }
 
 Test(starts, every_record_can_be_cancelled) {
-        golden_install_tree(V0_5_0 "starts/held", ".");
+        golden_install_tree("start-records/held", ".");
         for (size_t i = 0; i < ELEMENTSOF(requested); i++) {
                 cr_assert_eq(held_remove(requested[i].uuid), 0);
                 cr_expect_eq(count_records(), ELEMENTSOF(requested) + 1 - i, "%s", requested[i].name);
         }
 }
 
-static void expect_reports(const char *directory, const ReportSample *samples, size_t n) {
+Test(starts, a_report_keeps_its_stage_its_cause_and_its_times) {
         scratch_mkdir(HOOK_RUN_DIR "/waiting");
-        for (size_t i = 0; i < n; i++) {
-                const char *file = samples[i].file;
+        for (size_t i = 0; i < ELEMENTSOF(reports); i++) {
+                const char *file = reports[i].file;
 
-                golden_install(golden_join(directory, file).text, HOOK_RUN_DIR "/waiting/" SAMPLE_UUID(3));
+                golden_install(
+                        golden_join("start-reports", file).text, HOOK_RUN_DIR "/waiting/" SAMPLE_UUID(3));
                 const HeldReport report = held_report_read(&requested[0]);
-                const StartProgress *p = &report.progress, *want = &samples[i].progress;
+                const StartProgress *p = &report.progress, *want = &reports[i].progress;
                 cr_expect(p->stage == want->stage && p->cause == want->cause, "%s", file);
                 cr_expect(p->n_attempts == want->n_attempts && p->attempt_usec == want->attempt_usec &&
                                   p->is_unanswered == want->is_unanswered &&
@@ -170,18 +201,8 @@ static void expect_reports(const char *directory, const ReportSample *samples, s
         }
 }
 
-Test(starts, a_report_of_0_6_0_keeps_its_cause_and_the_time_of_the_first_refusal) {
-        expect_reports(V0_6_0 "starts/reports", reports_of_0_6_0, ELEMENTSOF(reports_of_0_6_0));
-}
-
-Test(starts, a_report_of_0_7_0_keeps_its_cause) {
-        static const ReportSample killed = { ENDS(KILLED) };
-
-        expect_reports(V0_7_0 "starts/reports", &killed, 1);
-}
-
 Test(starts, a_standby_record_is_a_start_only_once_it_is_activated) {
-        golden_install_tree(V0_6_0 "starts/standby", GATE_HELD_DIR);
+        golden_install_tree("start-records/standby", GATE_HELD_DIR);
         for (size_t i = 0; i < ELEMENTSOF(standby_samples); i++) {
                 const HeldStart *want = &standby_samples[i];
 
@@ -194,14 +215,14 @@ Test(starts, a_standby_record_is_a_start_only_once_it_is_activated) {
 }
 
 Test(starts, a_standby_record_can_be_cancelled) {
-        golden_install_tree(V0_6_0 "starts/standby", GATE_HELD_DIR);
+        golden_install_tree("start-records/standby", GATE_HELD_DIR);
         for (size_t i = 0; i < ELEMENTSOF(standby_samples); i++)
                 cr_assert_eq(held_cancel(standby_samples[i].uuid), 0);
         cr_expect_eq(rmdir(GATE_HELD_DIR), 0, "no file is left");
 }
 
 Test(starts, a_lease_has_an_expiry_or_none) {
-        golden_install_tree(V0_5_0 "starts/leases", GATE_LEASE_DIR);
+        golden_install_tree("leases/by-domain", GATE_LEASE_DIR);
         const StartLease limited = start_lease_read(DIR_LEASES, SAMPLE_UUID(5)),
                          unlimited = start_lease_read(DIR_LEASES, SAMPLE_UUID(6));
 
@@ -211,7 +232,7 @@ Test(starts, a_lease_has_an_expiry_or_none) {
 }
 
 Test(starts, a_dropped_start_keeps_its_record_and_reason_until_it_is_cancelled) {
-        golden_install_tree(V0_5_0 "starts/dropped", GATE_DROPPED_DIR);
+        golden_install_tree("start-records/dropped", GATE_DROPPED_DIR);
         const DroppedList all = list_dropped();
 
         cr_assert_eq(all.n, ELEMENTSOF(dropped_samples));
@@ -232,14 +253,14 @@ Test(starts, a_dropped_start_keeps_its_record_and_reason_until_it_is_cancelled) 
 #define NAME_FILE "57b0dfde5f16f880.name"
 
 Test(starts, the_last_start_is_found_by_uuid_and_by_name) {
-        golden_install_tree(V0_5_0 "starts/started", ".");
+        golden_install_tree("start-records/started", ".");
         cr_expect_eq(held_instance_age(SAMPLE_UUID(1), "other"), 0);
         cr_expect_eq(held_instance_age(SAMPLE_UUID(2), "my vm"), 0);
         cr_expect_eq(held_instance_age(SAMPLE_UUID(2), "other"), UINT64_MAX);
 }
 
 Test(starts, a_start_before_the_boot_is_at_least_as_old_as_that) {
-        golden_install_tree(V0_5_0 "starts/started/hook-lib", "hook-lib");
+        golden_install_tree("start-records/started/hook-lib", "hook-lib");
         golden_set_time(HOOK_STATE_DIR "/started/" SAMPLE_UUID(1), 900);
         golden_set_time(HOOK_STATE_DIR "/started/" NAME_FILE, 900);
         cr_expect_eq(held_instance_age(SAMPLE_UUID(1), "other"), SEC(SAMPLE_CLOCK_SEC));
@@ -253,7 +274,7 @@ Test(starts, those_of_the_installed_programs_are_read) {
                 { HELD_RESTART, SAMPLE_UUID(4), "web4", .permit = PERMIT_ONLY_HOST },
         };
 
-        golden_install_tree(V0_5_0 "site/starts", ".");
+        golden_install_tree("start-records/site-held", ".");
         cr_expect_eq(count_records(), ELEMENTSOF(rows));
         for (const HeldStart *want = rows; want < rows + ELEMENTSOF(rows); want++) {
                 const HeldStart held = held_read(want->uuid);
@@ -270,8 +291,8 @@ Test(starts, those_of_the_installed_programs_are_read) {
         cr_expect(all.list[0].held.permit == PERMIT_KILL && all.list[0].reason[0]);
 }
 
-Test(starts, those_of_the_installed_programs_of_0_6_0_are_read) {
-        golden_install_tree(V0_6_0 "site/starts", ".");
+Test(starts, the_standby_and_dropped_records_of_the_installed_programs_are_read) {
+        golden_install_tree("start-records/site-dropped", ".");
         const DroppedList all = list_dropped();
 
         cr_assert_eq(all.n, 2);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The host states, the inventory and the other text files that releases 0.2.0, 0.3.0, 0.4.0 and 0.6.0 have left. */
+/* The host states, the inventory, declarations, the configuration and the executor's other text files. */
 
 #include "golden.h"
 
@@ -31,11 +31,11 @@ static void set_up(void) {
 
 TestSuite(state, .init = set_up, .fini = scratch_tear_down);
 
-Test(state, the_host_states_are_restored) {
+Test(state, version_1_of_the_host_states_is_restored) {
         char text[4096] = "";
         HostStates s;
 
-        (void) golden_read("state/hosts", text, sizeof(text));
+        (void) golden_read("hosts-1", text, sizeof(text));
         cr_assert_eq(host_states_parse(text, &s), 0);
         cr_expect(s.own.node == 1 && s.own.gate == GATE_HOOK && s.own.epoch == 11 &&
                   s.own.boot == 0x0102030405060708);
@@ -78,7 +78,7 @@ Test(state, the_inventory_is_restored) {
         };
         _cleanup_(inventory_done) Inventory c = {};
 
-        golden_install("state/inventory", "inventory");
+        golden_install("inventory-1/plain", "inventory");
         cr_assert_geq(inventory_load(&c, DIR_EXEC_STATE, INVENTORY_NAME), 0);
         cr_assert_eq(c.n, ELEMENTSOF(want));
         for (size_t i = 0; i < c.n; i++) {
@@ -97,8 +97,8 @@ Test(state, the_inventory_is_restored) {
 
 Test(state, a_reboot_finds_the_saved_definition) {
         scratch_mkdir("persistent");
-        golden_install("state/definitions/" SAMPLE_UUID(1), SAMPLE_UUID(1));
-        golden_install("state/definitions/persistent/" SAMPLE_UUID(2), "persistent/" SAMPLE_UUID(2));
+        golden_install("definitions/" SAMPLE_UUID(1), SAMPLE_UUID(1));
+        golden_install("definitions/persistent/" SAMPLE_UUID(2), "persistent/" SAMPLE_UUID(2));
 
         _cleanup_free_ char *transient = definition_find(false, SAMPLE_UUID(1)),
                             *persistent = definition_find(true, SAMPLE_UUID(2));
@@ -119,7 +119,7 @@ static void states_round_trip(const char *name, const HostStates *sample, HostSt
         cr_expect_str_eq(found, expected);
 }
 
-Test(state, the_host_states_of_0_3_0_are_restored) {
+Test(state, version_2_of_the_host_states_is_restored) {
         HostStates s, sample = {
                 .own = { .node = 1, .gate = GATE_HOOK, .epoch = 11, .boot = 0x0102030405060708, .serial = 14, .digest = 0x8182838485868788 },
                 .records_lost = true,
@@ -138,7 +138,7 @@ Test(state, the_host_states_of_0_3_0_are_restored) {
         };
 
         fence_records_add(&sample.peers[0], SAMPLE_UUID(1));
-        states_round_trip(V0_3_0 "state/hosts", &sample, &s);
+        states_round_trip("hosts-2/sample", &sample, &s);
         cr_expect(s.own.serial == 14 && s.own.digest == 0x8182838485868788 && s.records_lost && !s.is_new);
         cr_assert_eq(s.n, 3);
 
@@ -153,12 +153,12 @@ Test(state, the_host_states_of_0_3_0_are_restored) {
         h = host_states_find(&s, 4);
         cr_expect(h && h->awaits_report && !h->fenced_unknown && h->power.devices[0].verified == 0);
 
-        states_round_trip(V0_3_0 "state/hosts-new",
-                &(HostStates){ .own = { .node = 1, .epoch = 11 }, .is_new = true }, &s);
+        states_round_trip(
+                "hosts-2/new", &(HostStates){ .own = { .node = 1, .epoch = 11 }, .is_new = true }, &s);
         cr_expect(s.is_new && !s.records_lost && s.n == 0);
 }
 
-Test(state, the_inventory_of_0_3_0_has_the_saved_domains) {
+Test(state, the_inventory_has_the_saved_domains) {
         static char web1[] = "web1", my_vm[] = "my vm", labels[] = "a b  too-long", none[] = "";
         static const KnownDomain sample[] = {
                 { .uuid = SAMPLE_UUID(1),
@@ -180,9 +180,9 @@ Test(state, the_inventory_of_0_3_0_has_the_saved_domains) {
                 cr_assert_geq(inventory_put(&written, &sample[i]), 0);
         inventory_set_complete(&written, 2, true);
         cr_assert_eq(inventory_save(&written, DIR_EXEC_STATE, INVENTORY_NAME), 0);
-        golden_expect_file(V0_3_0 "state/inventory", scratch_path("inventory"));
+        golden_expect_file("inventory-1/saved", scratch_path("inventory"));
 
-        golden_install(V0_3_0 "state/inventory", "inventory");
+        golden_install("inventory-1/saved", "inventory");
         cr_assert_geq(inventory_load(&c, DIR_EXEC_STATE, INVENTORY_NAME), 0);
         cr_assert_eq(c.n, ELEMENTSOF(sample));
         for (size_t i = 0; i < c.n; i++) {
@@ -235,8 +235,8 @@ static void declaration_round_trip(const char *name, const char *group, uint64_t
 }
 
 Test(state, a_declaration_keeps_its_text_and_digest) {
-        declaration_round_trip(V0_3_0 "state/declaration", SAMPLE_GROUP, 0x846b6397cf3a650e);
-        declaration_round_trip(V0_3_0 "state/declaration-all", NULL, 0x433b8346852f79f7);
+        declaration_round_trip("declaration-1/listed", SAMPLE_GROUP, 0x846b6397cf3a650e);
+        declaration_round_trip("declaration-1/all", NULL, 0x433b8346852f79f7);
 }
 
 Test(state, a_uuid_from_the_firmware_is_declared_without_a_new_keyword) {
@@ -267,27 +267,27 @@ Test(state, a_damaged_list_of_system_uuids_keeps_its_whole_lines) {
 }
 
 /* test-gate-files.c reads them. */
-Test(state, the_fenced_domains_are_listed_as_by_0_3_0) {
+Test(state, the_fenced_domains_are_listed_the_same_way) {
         const HostsPaths paths = { .gate_dir = DIR_GATE };
         HostState h = {};
 
         fence_records_add(&h, SAMPLE_UUID(1));
         fence_records_add(&h, SAMPLE_UUID(3));
         cr_assert_eq(write_fenced(&paths, &(HostStates){ .fenced = h.fenced }), 0);
-        golden_expect_file(V0_3_0 "gate/fenced", scratch_path(GATE_FENCED));
+        golden_expect_file("gate/fenced", scratch_path(GATE_FENCED));
         cr_assert_eq(write_fenced(&paths, &(HostStates){ .fenced.n = FENCED_MAX + 1 }), 0);
-        golden_expect_file(V0_3_0 "gate/fenced-all", scratch_path(GATE_FENCED));
+        golden_expect_file("gate/fenced-all", scratch_path(GATE_FENCED));
 }
 
 /* test-fence-times.c reads it. */
-Test(state, owed_fences_are_listed_as_by_0_4_0) {
+Test(state, owed_fences_are_listed_the_same_way) {
         const HostsPaths paths = { .gate_dir = DIR_GATE };
         HostState h = {};
 
-        golden_install(V0_4_0 "gate/doubt", GATE_DOUBT);
+        golden_install("gate/doubt", GATE_DOUBT);
         fence_records_add(&h, SAMPLE_UUID(1));
         cr_assert_eq(write_fenced(&paths, &(HostStates){ .fenced = h.fenced, .fenced_were_owed = true }), 0);
-        golden_expect_file(V0_4_0 "gate/fenced-before", scratch_path(GATE_FENCED));
+        golden_expect_file("gate/fenced-before", scratch_path(GATE_FENCED));
 }
 
 Test(state, a_raised_limit_of_libvirt_is_read) {
@@ -298,9 +298,9 @@ Test(state, a_raised_limit_of_libvirt_is_read) {
         LimitRecord record = {};
 
         cr_assert_eq(limit_record_write(written, &sample), 0);
-        golden_expect_file(V0_3_0 "state/limit", scratch_path("limit"));
+        golden_expect_file("limit", scratch_path("limit"));
 
-        _cleanup_close_ int fd = open_readonly(AT_FDCWD, GOLDEN_DIR "/" V0_3_0 "state/limit", 0);
+        _cleanup_close_ int fd = open_readonly(AT_FDCWD, GOLDEN_DIR "/limit", 0);
         cr_assert_eq(read_record(fd, &record), 1);
         cr_expect(record.configured == 20 && record.raised == 5000);
         cr_expect_str_eq(record.uri, sample.uri);
@@ -333,13 +333,13 @@ static bool may_fence(const Configuration *c, const char *sources, const char *n
 
 TestSuite(configuration, .init = scratch_set_up, .fini = scratch_tear_down);
 
-Test(configuration, the_groups_and_keys_of_0_3_0_load) {
+Test(configuration, the_groups_and_keys_load) {
         static const ConfigurationFile files[] = {
-                { V0_3_0 "site/group", "groups.d/web.conf" },
-                { V0_3_0 "site/keys/db.key", "keys/db.key" },
-                { V0_3_0 "site/keys/default.key", "keys/default.key" },
-                { V0_3_0 "site/keys/web.key", "keys/web.key" },
-                { V0_3_0 "site/keys/web.next.key", "keys/web.next.key" },
+                { "group", "groups.d/web.conf" },
+                { "keys/db.key", "keys/db.key" },
+                { "keys/default.key", "keys/default.key" },
+                { "keys/web.key", "keys/web.key" },
+                { "keys/web.next.key", "keys/web.next.key" },
         };
         static const struct {
                 const char *name, *file;
@@ -362,11 +362,11 @@ Test(configuration, the_groups_and_keys_of_0_3_0_load) {
         }
 }
 
-Test(configuration, what_0_3_0_has_imported_loads) {
+Test(configuration, imported_groups_load) {
         static const ConfigurationFile files[] = {
-                { V0_3_0 "import/settings", "fence-virt.conf.d/imported.conf" },
-                { V0_3_0 "import/cluster1", "groups.d/cluster1.conf" },
-                { V0_3_0 "import/cluster2", "groups.d/cluster2.conf" },
+                { "import-groups/settings", "fence-virt.conf.d/imported.conf" },
+                { "import-groups/cluster1", "groups.d/cluster1.conf" },
+                { "import-groups/cluster2", "groups.d/cluster2.conf" },
         };
         _cleanup_(configuration_done) Configuration c = {};
 
@@ -378,12 +378,12 @@ Test(configuration, what_0_3_0_has_imported_loads) {
                 may_fence(&c, "key:fence_xvm 192.168.122.11", "", "a1b2c3d4-0000-4000-8000-000000000022"));
 }
 
-Test(configuration, what_0_6_0_has_imported_loads_with_short_and_long_keys) {
+Test(configuration, imported_settings_load_with_short_and_long_keys) {
         static const ConfigurationFile files[] = {
-                { V0_6_0 "import/settings", "fence-virt.conf.d/imported.conf" },
-                { V0_6_0 "import/only-host", "fence-virt.conf.d/only-host.conf" },
-                { V0_6_0 "import/key", "keys/copy.key" },
-                { V0_6_0 "keys/short", "keys/short.key" },
+                { "import-multicast/settings", "fence-virt.conf.d/imported.conf" },
+                { "import-multicast/only-host", "fence-virt.conf.d/only-host.conf" },
+                { "import-multicast/key", "keys/copy.key" },
+                { "keys/short", "keys/short.key" },
         };
         _cleanup_(configuration_done) Configuration c = {};
         _cleanup_(auth_key_freep) AuthKey *original = NULL;
@@ -393,7 +393,7 @@ Test(configuration, what_0_6_0_has_imported_loads_with_short_and_long_keys) {
         cr_expect(may_fence(&c, "key:short", "web1", SAMPLE_UUID(1)));
         cr_assert_eq(keyring_size(c.keyring), 2);
 
-        _cleanup_close_ int fd = open_readonly(AT_FDCWD, GOLDEN_DIR "/" V0_6_0 "keys/long", 0);
+        _cleanup_close_ int fd = open_readonly(AT_FDCWD, GOLDEN_DIR "/keys/long", 0);
         cr_assert_eq(auth_key_load_fd(fd, 0, &original, NULL), 0);
         cr_expect(auth_key_equal(original, keyring_at(c.keyring, 0)->auth), "the guests have the long file");
 }
@@ -402,14 +402,14 @@ static PowerConf *load_power_conf(void) {
         PowerConf *c = NULL;
         ConfError e = {};
         char text[1024];
-        size_t size = golden_read(V0_3_0 "site/power", text, sizeof(text));
+        size_t size = golden_read("power.conf/two-devices", text, sizeof(text));
 
         cr_assert_eq(power_conf_parse("power.conf", text, size, &c, &e), 0, "%s", e.message);
         cr_assert_eq(power_conf_count(c, "kvm2"), 2);
         return c;
 }
 
-Test(configuration, a_device_that_0_3_0_has_tested_stays_tested) {
+Test(configuration, a_tested_device_stays_tested) {
         _cleanup_(power_conf_freep) PowerConf *c = load_power_conf();
         const HostDevice *bmc = power_conf_find(c, "kvm2", 0), *pdu = power_conf_find(c, "kvm2", 1);
         char value[POWER_VALUE_SIZE];
@@ -426,13 +426,13 @@ Test(configuration, a_device_that_0_3_0_has_tested_stays_tested) {
 }
 
 /* While its host is down, a device cannot be verified again. */
-Test(configuration, the_peer_of_0_3_0_keeps_its_declaration_and_its_trusted_devices) {
+Test(configuration, a_peer_keeps_its_declaration_and_its_trusted_devices) {
         _cleanup_(declaration_done) Declaration d = {};
         char states[1024] = "", declaration[1024] = "";
         HostStates s;
 
-        (void) golden_read(V0_3_0 "site/hosts", states, sizeof(states));
-        (void) golden_read(V0_3_0 "site/declaration.2", declaration, sizeof(declaration));
+        (void) golden_read("hosts-2/site", states, sizeof(states));
+        (void) golden_read("declaration-1/site", declaration, sizeof(declaration));
         cr_assert_eq(host_states_parse(states, &s), 0);
         cr_assert_eq(declaration_parse(declaration, &d), 0);
         const HostState *h = host_states_find(&s, 2);

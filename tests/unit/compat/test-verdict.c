@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The JSON in a VERDICT of releases 0.4.0 to 0.7.0. */
+/* The JSON in a VERDICT. */
 
 #include "golden.h"
 
@@ -8,6 +8,17 @@
 #include "util/common-settings.h"
 
 TestSuite(verdict, .init = scratch_set_up, .fini = scratch_tear_down);
+
+Test(verdict, it_names_the_removed_keys) {
+        char text[8192] = "";
+
+        (void) golden_read("verdict/site", text, sizeof(text));
+        SiteVerdict verdict = { "kvm1", VERDICT_HAS_ARRIVED, verdict_parse(text) };
+        const HostFacts f = { .executor = { .verdicts = &verdict, .n_verdicts = 1 } };
+        cr_expect(site_peer_has_removed_key(&f, "kvm1", "old"));
+        cr_expect_not(site_peer_has_removed_key(&f, "kvm1", "default"));
+        json_object_put(verdict.document);
+}
 
 /* Otherwise hosts of different releases report that their identical settings differ. */
 Test(verdict, the_common_settings_keep_their_digests) {
@@ -17,13 +28,13 @@ Test(verdict, the_common_settings_keep_their_digests) {
         char text[1024] = "";
         ConfError e = {};
 
-        golden_install(V0_4_0 "state/common-settings", "fence-virt.conf");
+        golden_install("verdict/common-settings", "fence-virt.conf");
         cr_assert_geq(settings_load_directory(scratch, &settings, &e), 0, "%s", e.message);
-        size_t size = golden_read(V0_3_0 "site/group", text, sizeof(text));
+        size_t size = golden_read("group", text, sizeof(text));
         cr_assert_eq(group_file_parse("web", "web.conf", text, size, &group), 0);
         common_settings_put(digests, settings);
         common_nodes_put(digests, &group);
-        golden_expect_text(V0_4_0 "state/common", health_verdict_text(digests));
+        golden_expect_text("verdict/common", health_verdict_text(digests));
         json_object_put(digests);
 }
 
@@ -38,7 +49,7 @@ static void add_problems(Problems *all, const char *vector) {
         json_object_put(verdict);
 }
 
-static const Problem *expect_warning(const Problems *all, const char *id, Limit limit) {
+static void expect_warning(const Problems *all, const char *id, Limit limit) {
         size_t k = 0;
 
         while (k < all->n && !streq(all->list[k]->id, id))
@@ -46,14 +57,12 @@ static const Problem *expect_warning(const Problems *all, const char *id, Limit 
         cr_assert_lt(k, all->n, "%s", id);
         cr_expect_eq(all->list[k]->severity, SEVERITY_WARN, "%s", id);
         cr_expect_eq(problem_limit(all->list[k]), limit, "%s", id);
-        return all->list[k];
 }
 
-Test(verdict, that_of_0_7_0_has_the_pause_and_the_outdated_map) {
+Test(verdict, its_warnings_keep_their_limits) {
         _cleanup_(problems_done) Problems all = {};
 
-        add_problems(&all, V0_7_0 "site/verdict");
-        cr_expect_eq(expect_warning(&all, "power-off-paused", LIMIT_NONE)->kind, PROBLEM_POWER_OFF_PAUSED);
-        cr_expect_eq(expect_warning(&all, "device-map-outdated", LIMIT_REQUEST)->kind,
-                PROBLEM_DEVICE_MAP_OUTDATED);
+        add_problems(&all, "verdict/site");
+        expect_warning(&all, "gate-inactive", LIMIT_STOPPED_GUEST);
+        expect_warning(&all, "socket-not-enabled", LIMIT_NONE);
 }

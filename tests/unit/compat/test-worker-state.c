@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Workers read the state that the workers and the hook of releases 0.1.0, 0.3.0, 0.4.0 and 0.5.0 have left. */
+/* Workers read the state that other workers and the hook have left. */
 
 #include "golden-tree.h"
 #include "qemu/hook-state.h"
@@ -28,7 +28,7 @@ TestSuite(state, .init = set_up, .fini = scratch_tear_down);
 Test(state, a_completed_fence_of_a_remote_backend_is_found) {
         FenceRecord k;
 
-        golden_install("state/completed-fence", SAMPLE_UUID(1));
+        golden_install("remote-fence", SAMPLE_UUID(1));
         cr_assert(fence_record_find(DIR_DELEGATE, &sample_request, &k));
         cr_expect_eq(k.dead_usec, SAMPLE_CLOCK_SEC * USEC_PER_SEC);
         cr_expect_arr_eq(k.id, sample_request.id, sizeof(k.id));
@@ -38,8 +38,8 @@ Test(state, a_completed_fence_of_a_remote_backend_is_found) {
 Test(state, migration_markers_keep_their_meaning) {
         uint64_t usec;
 
-        state_tree_relocate(DIR_HOOK_STATE, GOLDEN_DIR "/state/hook-lib");
-        golden_install_tree("state/hook-run", ".");
+        state_tree_relocate(DIR_HOOK_STATE, GOLDEN_DIR "/hook-markers/hook-lib");
+        golden_install_tree("hook-markers/hook-run", ".");
         cr_assert_eq(hook_report_write(DIR_HOOK_RUN, &(HookReport){ HOOK_ACTIVE }), 0);
         cr_expect_eq(migration_state_read(SAMPLE_UUID(1), &usec), MIGRATION_OTHER_HOST);
         cr_expect_eq(migration_state_read(SAMPLE_UUID(2), &usec), MIGRATION_SPLIT_BRAIN);
@@ -48,23 +48,23 @@ Test(state, migration_markers_keep_their_meaning) {
         cr_expect_not(migration_state_has_migrated(SAMPLE_UUID(4)));
 }
 
-Test(state, a_departure_is_marked_as_by_0_4_0) {
+Test(state, a_departure_is_marked_the_same_way) {
         static const char why[] = "It went to another host.";
 
         scratch_mkdir("departed");
         cr_assert_eq(migration_marker_write(SAMPLE_UUID(1), MARKER_OTHER_HOST, why), 0);
         cr_assert_eq(migration_marker_write(SAMPLE_UUID(1), MARKER_DEPARTED, why), 0);
         cr_assert_eq(migration_marker_write(SAMPLE_UUID(2), MARKER_OTHER_HOST, why), 0);
-        golden_expect_tree(V0_4_0 "departure", ".");
+        golden_expect_tree("hook-markers/departure", ".");
 
-        state_tree_relocate(DIR_HOOK_STATE, GOLDEN_DIR "/" V0_4_0 "departure");
-        golden_install(V0_3_0 "gate/hook-state", HOOK_REPORT_NAME);
+        state_tree_relocate(DIR_HOOK_STATE, GOLDEN_DIR "/hook-markers/departure");
+        golden_install("hook-markers/state", HOOK_REPORT_NAME);
         cr_expect(migration_state_is_unaccounted(SAMPLE_UUID(1)));
         cr_expect_not(migration_state_is_unaccounted(SAMPLE_UUID(2)), "a peer has received it");
         cr_expect_eq(migration_state_read(SAMPLE_UUID(2), NULL), MIGRATION_OTHER_HOST);
 }
 
-/* These two markers name inodes, so they cannot be recorded. They are written here in the format of 0.1.0. */
+/* These two markers name inodes, so they cannot be recorded. They are written here in their format. */
 Test(state, markers_that_name_inodes_keep_their_format) {
         static const char *const levels[] = { "hooks/qemu.d/script", "hooks/qemu.d", "hooks" };
         _cleanup_free_ char *script = strdup(scratch_path(levels[0]));
@@ -89,7 +89,7 @@ Test(state, markers_that_name_inodes_keep_their_format) {
         cr_expect_eq(migration_state_read(SAMPLE_UUID(1), &usec), MIGRATION_STOPPED_HERE);
         cr_expect_eq(usec, 5000000);
 
-        golden_install("state/hook-lib/" SAMPLE_UUID(1), SAMPLE_UUID(1));
+        golden_install("hook-markers/hook-lib/" SAMPLE_UUID(1), SAMPLE_UUID(1));
         cr_assert_eq(stat(scratch_path(SAMPLE_UUID(1)), &st), 0);
         (void) snprintf(
                 text, sizeof(text), "%lu %ld.%09ld", st.st_ino, st.st_ctim.tv_sec, st.st_ctim.tv_nsec);
@@ -98,7 +98,7 @@ Test(state, markers_that_name_inodes_keep_their_format) {
         cr_expect(stale_marker_is_recorded(SAMPLE_UUID(1)));
 }
 
-Test(state, a_request_that_0_3_0_has_completed_is_not_repeated) {
+Test(state, a_completed_request_is_not_repeated) {
         static const char file[] = "6964656d706f74656e63792d6b657931"; /* the idempotency key */
         FenceRequest request = sample_request;
         CompletedRequest written, c;
@@ -108,7 +108,7 @@ Test(state, a_request_that_0_3_0_has_completed_is_not_repeated) {
         completed_request_write(DIR_COMPLETED, &request, &sample_result, true);
         cr_assert(completed_request_find(DIR_COMPLETED, &sample_request, &written));
 
-        golden_install(V0_3_0 "state/completed-request", file);
+        golden_install("completed-request-1", file);
         cr_assert(completed_request_find(DIR_COMPLETED, &sample_request, &c));
         cr_expect(c.is_final && c.usec == SAMPLE_CLOCK_SEC * USEC_PER_SEC);
         cr_expect_arr_eq(c.id, sample_request.id, sizeof(c.id));
@@ -127,28 +127,28 @@ Test(state, a_request_that_0_3_0_has_completed_is_not_repeated) {
 }
 
 /* A mark counts only while the same log gives the same number. */
-Test(state, a_log_keeps_the_marks_of_0_5_0) {
+Test(state, a_log_keeps_the_same_marks) {
         static const char *const files[] = { "started", "migrating" };
 
         for (size_t i = 0; i < ELEMENTSOF(files); i++) {
-                const GoldenFile log = golden_load(GOLDEN_DIR "/" V0_5_0 "logs", files[i]);
+                const GoldenFile log = golden_load(GOLDEN_DIR "/log-marks/logs", files[i]);
                 const LogInstance instance = log_last_instance((const char *) log.bytes, log.size);
 
                 cr_assert_neq(log_mark(&instance), 0);
                 cr_assert_eq(log_mark_record(DIR_ABORTED, files[i], log_mark(&instance)), 0);
-                golden_expect_file(golden_join(V0_5_0 "marks", files[i]).text, scratch_path(files[i]));
-                golden_install(golden_join(V0_5_0 "marks", files[i]).text, files[i]);
+                golden_expect_file(golden_join("log-marks/marks", files[i]).text, scratch_path(files[i]));
+                golden_install(golden_join("log-marks/marks", files[i]).text, files[i]);
                 cr_expect_eq(log_mark_read(DIR_ABORTED, files[i]), log_mark(&instance));
         }
 }
 
-Test(state, a_helper_process_is_recorded_as_by_0_5_0) {
+Test(state, a_helper_process_is_recorded_the_same_way) {
         const QemuDomain qemu = { PROC_DIR, .name = "web1", .uuid = SAMPLE_UUID(1), .helpers = DIR_HELPERS };
         /* No process can have this PID. */
         const Helper helper = { .pid = 4194305, .started_usec = 5000000, .qemu_pid = 4711 };
 
         cr_assert_eq(helper_record_add(&qemu, &helper), 0);
-        golden_expect_tree(V0_5_0 "helpers", ".");
+        golden_expect_tree("helpers", ".");
         helper_record_prune(&qemu);
         cr_expect_lt(access(scratch_path(SAMPLE_UUID(1)), F_OK), 0, "it has been found to have exited");
 }
