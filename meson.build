@@ -8,9 +8,6 @@ project('fence-virt', 'c',
 
 cc = meson.get_compiler('c')
 add_project_arguments('-D_GNU_SOURCE', language: 'c')
-if not cc.has_header('sys/pidfd.h')
-        add_project_arguments('-I' + meson.project_source_root() / 'compat', language: 'c')
-endif
 add_project_arguments(cc.get_supported_arguments(
         '-Wshadow', '-Wstrict-prototypes', '-Wmissing-prototypes', '-Wold-style-definition', '-Wvla',
         '-Wundef', '-Wpointer-arith', '-Wwrite-strings', '-Wformat=2', '-Wformat-nonliteral', '-Wnull-dereference',

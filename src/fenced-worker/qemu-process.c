@@ -2,6 +2,7 @@
 
 #include "qemu-process.h"
 #include "basic/file-io.h"
+#include "basic/pidfd.h"
 #include "libvirt/event-loop.h"
 #include "qemu/helper-record.h"
 #include "qemu/procfs.h"
@@ -11,7 +12,6 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
-#include <sys/pidfd.h>
 
 int qemu_instance(const QemuDomain *qemu, pid_t pid, DomainInstance *ret) {
         _cleanup_close_ int proc = open(qemu->proc, O_RDONLY | O_DIRECTORY | O_CLOEXEC);

@@ -3,6 +3,7 @@
 #include "util/domain-channel.h"
 #include "basic/file-io.h"
 #include "basic/names.h"
+#include "basic/pidfd.h"
 #include "qemu/domain-files.h"
 #include "qemu/procfs.h"
 #include "state/directories.h"
@@ -15,7 +16,6 @@
 #include <stdio.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <sys/un.h>
 #include <sys/xattr.h>
 
@@ -94,7 +94,7 @@ ChannelLink domain_channel_link(const char *name, const DomainChannel *c) {
         _cleanup_close_ int pid_file = c->live && geteuid() == 0 ? open_readonly(AT_FDCWD, path, 0) : -1;
         if (pid_file < 0 || process_read_pid(pid_file, &pid) < 0)
                 return LINK_UNKNOWN;
-        _cleanup_close_ int process = (int) syscall(SYS_pidfd_open, pid, 0);
+        _cleanup_close_ int process = pidfd_open(pid, 0);
         (void) snprintf(path, sizeof(path), "/proc/%d/fd", (int) pid);
         _cleanup_(closedirp) DIR *fds = process < 0 ? NULL : opendir(path);
         if (!fds)
@@ -104,8 +104,7 @@ ChannelLink domain_channel_link(const char *name, const DomainChannel *c) {
         for (const struct dirent *entry; (entry = readdir(fds));) {
                 if (!is_unix_socket(path, entry->d_name))
                         continue;
-                _cleanup_close_ int fd =
-                        (int) syscall(SYS_pidfd_getfd, process, strtol(entry->d_name, NULL, 10), 0);
+                _cleanup_close_ int fd = pidfd_getfd(process, (int) strtol(entry->d_name, NULL, 10), 0);
                 if (fd >= 0 && is_connected_channel(fd, &c->instance))
                         return LINK_CONNECTED;
                 if (fd >= 0)

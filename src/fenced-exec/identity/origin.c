@@ -2,11 +2,11 @@
 
 #include "identity/origin.h"
 #include "basic/names.h"
+#include "basic/pidfd.h"
 #include "protocol/wire.h"
 
 #include <poll.h>
 #include <stdio.h>
-#include <sys/pidfd.h>
 #include <sys/socket.h>
 
 #ifndef SO_PEERPIDFD

@@ -5,6 +5,7 @@
 #include "basic/hash.h"
 #include "basic/log.h"
 #include "basic/names.h"
+#include "basic/pidfd.h"
 #include "basic/wait.h"
 #include "qemu/activity.h"
 #include "qemu/helper-record.h"
@@ -15,7 +16,6 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
-#include <sys/pidfd.h>
 
 /* Each destroy locks the byte at the hash of its UUID. */
 #define DESTROYS_NAME "destroys"

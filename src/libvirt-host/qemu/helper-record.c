@@ -6,6 +6,7 @@
 
 #include "basic/file-io.h"
 #include "basic/log.h"
+#include "basic/pidfd.h"
 #include "protocol/wire.h"
 #include "qemu/procfs.h"
 #include "state/files.h"
@@ -15,7 +16,6 @@
 #include <limits.h>
 #include <signal.h>
 #include <stdio.h>
-#include <sys/pidfd.h>
 #include <sys/stat.h>
 
 enum { FILE_NAME_SIZE = 48, ADD_ATTEMPTS_MAX = 3 };

@@ -4,12 +4,12 @@
 
 #include "basic/file-io.h"
 #include "basic/log.h"
+#include "basic/pidfd.h"
 #include "qemu/procfs.h"
 
 #include <limits.h>
 #include <signal.h>
 #include <stdio.h>
-#include <sys/pidfd.h>
 
 /* The kernel has no event for a pending signal. */
 #define POLL_USEC (25 * USEC_PER_MSEC)

@@ -2,12 +2,12 @@
 
 #include "qemu/pid-file.h"
 #include "basic/file-io.h"
+#include "basic/pidfd.h"
 #include "qemu/procfs.h"
 
 #include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
-#include <sys/pidfd.h>
 
 static const struct {
         char character;

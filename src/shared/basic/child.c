@@ -2,19 +2,17 @@
 
 #include "basic/child.h"
 #include "basic/file-io.h"
+#include "basic/pidfd.h"
 #include "basic/wait.h"
 
 #include <assert.h>
 #include <limits.h>
 #include <signal.h>
 #include <stdalign.h>
-#include <sys/pidfd.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 
 #define KILL_TIMEOUT_USEC (100 * USEC_PER_MSEC)
-/* For the agent, since the kernel of a guest may lack pidfds. */
-#define REAP_POLL_USEC USEC_PER_MSEC
 
 /* All children of a call share one pipe, since there may be more of them than a process may have descriptors. */
 typedef struct Reply {
@@ -77,15 +75,13 @@ static void reap_abandoned(void) {
                         abandoned[i] = abandoned[--n_abandoned];
 }
 
+/* The kernel of a guest may lack pidfds. The agent then does not wait, and a later call reaps the child. */
 static bool reap_until(pid_t pid, uint64_t deadline_usec) {
         _cleanup_close_ int pidfd = pidfd_open(pid, 0);
 
         if (pidfd >= 0)
                 (void) poll_until(&(struct pollfd){ .fd = pidfd, .events = POLLIN }, 1, deadline_usec);
-        while (!try_reap(pid))
-                if (!wait_interval(REAP_POLL_USEC, deadline_usec))
-                        return false;
-        return true;
+        return try_reap(pid);
 }
 
 /* Skips entries that are not positive. */

@@ -2,6 +2,7 @@
 
 #include "basic/subprocess.h"
 #include "basic/file-io.h"
+#include "basic/pidfd.h"
 #include "basic/text-file.h"
 #include "basic/wait.h"
 
@@ -11,7 +12,6 @@
 #include <signal.h>
 #include <spawn.h>
 #include <sys/mman.h>
-#include <sys/pidfd.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 

@@ -2,6 +2,7 @@
 
 /* Processes that are started as libvirt starts a helper, and what the record makes of them. */
 
+#include "basic/pidfd.h"
 #include "qemu/helper-record.h"
 #include "qemu/helper-search.h"
 #include "qemu/procfs.h"
@@ -9,7 +10,6 @@
 #include "scratch.h"
 
 #include <signal.h>
-#include <sys/pidfd.h>
 #include <sys/wait.h>
 
 #define UUID  "00000000-0000-4000-8000-0000000000a1"

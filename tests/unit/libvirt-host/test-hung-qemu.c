@@ -2,13 +2,13 @@
 
 /* A shell that catches SIGTERM and keeps running stands in for QEMU, and the test for libvirt. */
 
+#include "basic/pidfd.h"
 #include "qemu/hung-qemu.h"
 
 #include "scratch.h"
 
 #include <poll.h>
 #include <signal.h>
-#include <sys/pidfd.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include "basic/pidfd.h"
 #include "libvirt/event-loop.h"
 #include "qemu-process.h"
 #include "qemu/helper-record.h"
@@ -7,7 +8,6 @@
 
 #include <poll.h>
 #include <signal.h>
-#include <sys/pidfd.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 

@@ -2,6 +2,7 @@
 
 /* Every kind of job and result that libvirt's test driver can give. tests/lab/worker does QEMU. */
 
+#include "basic/pidfd.h"
 #include "drive.h"
 
 #include <criterion/criterion.h>
@@ -9,7 +10,6 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/pidfd.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
