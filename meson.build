@@ -79,13 +79,13 @@ libcpg = dependency('libcpg', version: '>= 3.1', required: corosync_option)
 libquorum = dependency('libquorum', version: '>= 3.1', required: corosync_option)
 librabbitmq = dependency('librabbitmq', version: '>= 0.11', required: get_option('amqp').disable_auto_if(not want_host))
 ovirt_option = get_option('ovirt').disable_auto_if(not want_host)
-# Without it, fenced-power has no Redfish.
-libcurl = dependency('libcurl', version: '>= 7.76', required: ovirt_option.enabled())
+delegate_option = get_option('delegate').disable_auto_if(not want_host)
+libcurl = dependency('libcurl', version: '>= 7.76', required: ovirt_option.enabled() or delegate_option.enabled())
 backends = {
         'corosync': want_host and libcpg.found() and libquorum.found(),
         'amqp': want_host and librabbitmq.found(),
         'ovirt': want_host and ovirt_option.allowed() and libcurl.found(),
-        'delegate': want_host and get_option('delegate').allowed(),
+        'delegate': want_host and delegate_option.allowed() and libcurl.found(),
 }
 
 # By default, the policy module is built only on a machine that runs SELinux.
@@ -98,7 +98,6 @@ config = configuration_data()
 foreach name, built : backends
         config.set10('HAVE_' + name.to_upper(), built)
 endforeach
-config.set10('HAVE_LIBCURL', libcurl.found())
 config.set_quoted('PROJECT_VERSION', meson.project_version())
 config.set_quoted('LIBEXECDIR', libexecdir)
 config.set_quoted('QEMU_GROUP', qemu_group)

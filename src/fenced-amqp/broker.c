@@ -4,15 +4,14 @@
 #include "basic/hash.h"
 #include "basic/names.h"
 
-#if __has_include(<rabbitmq-c/amqp.h>) /* since 0.12, which deprecates the old names */
-#include <rabbitmq-c/amqp.h>
-#include <rabbitmq-c/framing.h>
-#include <rabbitmq-c/ssl_socket.h>
-#else
+/* Debian 12 has librabbitmq 0.11, which has only these names. Later versions keep them, with a #warning. */
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wcpp"
 #include <amqp.h>
 #include <amqp_framing.h>
 #include <amqp_ssl_socket.h>
-#endif
+#pragma GCC diagnostic pop
+
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <stdio.h>

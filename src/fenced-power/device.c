@@ -49,11 +49,7 @@ static const Driver *find_driver(DeviceProtocol protocol) {
         case PROTOCOL_IPMI:
                 return &ipmi_driver;
         case PROTOCOL_REDFISH:
-#if HAVE_LIBCURL
                 return &redfish_driver;
-#else
-                return NULL;
-#endif
         default:
                 return &agent_driver;
         }
@@ -85,7 +81,7 @@ void device_init(
 }
 
 void device_done(Device *d) {
-        if (d->driver && d->driver->done)
+        if (d->driver->done)
                 d->driver->done(&d->connection);
 }
 
@@ -129,9 +125,6 @@ static bool begin_request(Device *d, uint64_t deadline_usec) {
         c->deadline_usec = deadline_usec;
         c->failure = DEVICE_FAILURE_NONE;
         c->message[0] = '\0';
-        if (!d->driver)
-                return connection_fail(c, DEVICE_FAILURE_NOT_ASKED,
-                        "This build of fence-virt cannot use Redfish. Build it with libcurl, or use fence_ipmilan");
         if (!system_uuid_is_usable(c->job->system_uuid))
                 return connection_fail(c, DEVICE_FAILURE_NOT_ASKED,
                         "%s has declared no system UUID that identifies it. Write the one that its BMC shows to " CONFDIR

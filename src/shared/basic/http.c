@@ -3,6 +3,10 @@
 #include "basic/http.h"
 #include "basic/wait.h"
 
+/* RHEL 9 has libcurl 7.76, which lacks the successor of CURLOPT_PROTOCOLS, and the name CURLOPT_QUICK_EXIT. */
+#define CURL_DISABLE_DEPRECATION
+#define OPTION_QUICK_EXIT ((CURLoption) (CURLOPTTYPE_LONG + 322))
+
 #include <assert.h>
 #include <curl/curl.h>
 #include <stdio.h>
@@ -94,22 +98,13 @@ static int reset_on_close(void *userdata, curl_socket_t fd, curlsocktype purpose
 
 #define SET(option, value) (curl_easy_setopt(h->easy, option, value) == CURLE_OK)
 
-static bool set_versioned_options(Http *h) {
-#if CURL_AT_LEAST_VERSION(7, 87, 0)
-        /* Do not wait for a hung DNS lookup. Older versions wait for the resolver's own timeout. */
-        return SET(CURLOPT_PROTOCOLS_STR, "https") && SET(CURLOPT_QUICK_EXIT, 1L);
-#elif CURL_AT_LEAST_VERSION(7, 85, 0)
-        return SET(CURLOPT_PROTOCOLS_STR, "https");
-#else
-        return SET(CURLOPT_PROTOCOLS, (long) CURLPROTO_HTTPS);
-#endif
-}
-
 static bool prepare_transfer(
         Http *h, const HttpCall *call, struct curl_slist *headers, struct curl_slist *address) {
         curl_easy_reset(h->easy);
-        return SET(CURLOPT_URL, call->url) && set_versioned_options(h) && SET(CURLOPT_PROXY, "") &&
-               SET(CURLOPT_FOLLOWLOCATION, 0L) &&
+        /* Do not wait for a hung DNS lookup. libcurl before 7.87 refuses this, and waits for the resolver's own timeout. */
+        (void) SET(OPTION_QUICK_EXIT, 1L);
+        return SET(CURLOPT_URL, call->url) && SET(CURLOPT_PROTOCOLS, (long) CURLPROTO_HTTPS) &&
+               SET(CURLOPT_PROXY, "") && SET(CURLOPT_FOLLOWLOCATION, 0L) &&
                SET(CURLOPT_SSL_VERIFYPEER, call->skips_verification ? 0L : 1L) &&
                SET(CURLOPT_SSL_VERIFYHOST, call->skips_verification ? 0L : 2L) &&
                SET(CURLOPT_CONNECT_TO, address) &&
