@@ -87,24 +87,12 @@ void io_keep_alive(int fd) {
 
 /* --- addresses --- */
 
-socklen_t endpoint_size(const Endpoint *a) {
-        switch (a->any.sa_family) {
-        case AF_INET:
-                return sizeof(a->v4);
-        case AF_INET6:
-                return sizeof(a->v6);
-        case AF_VSOCK:
-                return sizeof(a->vsock);
-        default:
-                return 0;
-        }
+SocketAddress endpoint_vsock(unsigned cid, unsigned port) {
+        return (SocketAddress){ .vsock = { .svm_family = AF_VSOCK, .svm_cid = cid, .svm_port = port } };
 }
 
-Endpoint endpoint_vsock(unsigned cid, unsigned port) {
-        return (Endpoint){ .vsock = { .svm_family = AF_VSOCK, .svm_cid = cid, .svm_port = port } };
-}
-
-static int lookup_addresses(const char *host, uint16_t port, int flags, Endpoint ret[static ENDPOINTS_MAX]) {
+static int lookup_addresses(
+        const char *host, uint16_t port, int flags, SocketAddress ret[static ENDPOINTS_MAX]) {
         struct addrinfo hints = { .ai_socktype = SOCK_STREAM, .ai_flags = flags | AI_NUMERICSERV }, *list;
         char service[8];
         int n = 0, r;
@@ -115,7 +103,7 @@ static int lookup_addresses(const char *host, uint16_t port, int flags, Endpoint
                 return r == EAI_MEMORY ? -ENOMEM : r == EAI_AGAIN ? -EAGAIN : -ENOENT;
         for (struct addrinfo *i = list; i && n < ENDPOINTS_MAX; i = i->ai_next)
                 if ((i->ai_family == AF_INET || i->ai_family == AF_INET6) && i->ai_addrlen <= sizeof(*ret)) {
-                        ret[n] = (Endpoint){};
+                        ret[n] = (SocketAddress){};
                         memcpy(&ret[n++], i->ai_addr, i->ai_addrlen);
                 }
         freeaddrinfo(list);
@@ -129,7 +117,7 @@ typedef struct Lookup {
 
 typedef struct Found {
         int n; /* or negative errno */
-        Endpoint addresses[ENDPOINTS_MAX];
+        SocketAddress addresses[ENDPOINTS_MAX];
 } Found;
 
 static void lookup_in_child(const void *userdata, size_t index, void *result) {
@@ -142,7 +130,7 @@ static void lookup_in_child(const void *userdata, size_t index, void *result) {
 }
 
 int endpoint_resolve(
-        const char *host, uint16_t port, uint64_t deadline, Endpoint ret[static ENDPOINTS_MAX]) {
+        const char *host, uint16_t port, uint64_t deadline, SocketAddress ret[static ENDPOINTS_MAX]) {
         const Lookup lookup = { host, port };
         Found found;
         int r = lookup_addresses(host, port, AI_NUMERICHOST, ret);
@@ -159,7 +147,7 @@ int endpoint_resolve(
         return found.n;
 }
 
-int endpoint_connect(const Endpoint *a, uint64_t deadline) {
+int endpoint_connect(const SocketAddress *a, uint64_t deadline) {
         _cleanup_close_ int fd = socket(a->any.sa_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
         struct pollfd p = { .fd = fd, .events = POLLOUT };
         socklen_t size = sizeof(int);
@@ -169,7 +157,7 @@ int endpoint_connect(const Endpoint *a, uint64_t deadline) {
                 return -errno;
         if (a->any.sa_family != AF_VSOCK)
                 io_keep_alive(fd);
-        if (connect(fd, &a->any, endpoint_size(a)) < 0) {
+        if (connect(fd, &a->any, socket_address_size(a)) < 0) {
                 if (errno != EINPROGRESS && errno != EINTR)
                         return -errno;
                 r = poll_until(&p, 1, deadline);

@@ -3,12 +3,8 @@
 
 /* I/O on non-blocking descriptors, with absolute CLOCK_MONOTONIC deadlines in microseconds. */
 
+#include "basic/socket-address.h"
 #include "basic/wait.h"
-
-#include <netinet/in.h>
-#include <sys/socket.h>
-
-#include <linux/vm_sockets.h>
 
 /* The deadline of a step that may take `usec`, within the overall deadline. */
 static inline uint64_t deadline_within(uint64_t deadline, uint64_t usec) {
@@ -37,22 +33,13 @@ enum {
         VSOCK_PORT_RESERVED_MAX = 1023, /* only root can listen on ports up to this one */
 };
 
-typedef union Endpoint {
-        struct sockaddr any;
-        struct sockaddr_in v4;
-        struct sockaddr_in6 v6;
-        struct sockaddr_vm vsock;
-        struct sockaddr_storage storage;
-} Endpoint;
-
-socklen_t endpoint_size(const Endpoint *a);
-
 /* Resolves "10.0.0.1", "fe80::1%eth0" or "host", keeping the resolver's order. getaddrinfo(3) has no timeout, so names
  * are resolved in a child that is killed at the deadline. Returns the number of addresses, -ENOENT for an unknown name,
  * -ETIMEDOUT, or another negative errno. */
-int endpoint_resolve(const char *host, uint16_t port, uint64_t deadline, Endpoint ret[static ENDPOINTS_MAX]);
+int endpoint_resolve(
+        const char *host, uint16_t port, uint64_t deadline, SocketAddress ret[static ENDPOINTS_MAX]);
 
-Endpoint endpoint_vsock(unsigned cid, unsigned port);
+SocketAddress endpoint_vsock(unsigned cid, unsigned port);
 
 /* Returns a connected stream socket, or -ETIMEDOUT or another negative errno. */
-int endpoint_connect(const Endpoint *a, uint64_t deadline);
+int endpoint_connect(const SocketAddress *a, uint64_t deadline);

@@ -10,17 +10,17 @@
 
 /* --- datagrams --- */
 
-bool datagram_source_is_usable(const Endpoint *a, int family) {
+bool datagram_source_is_usable(const SocketAddress *a, int family) {
         if (a->any.sa_family != family)
                 return false;
         if (family == AF_INET)
-                return a->v4.sin_addr.s_addr != htonl(INADDR_ANY);
-        return family == AF_INET6 && !IN6_IS_ADDR_LINKLOCAL(&a->v6.sin6_addr) &&
-               !IN6_IS_ADDR_LOOPBACK(&a->v6.sin6_addr) && !IN6_IS_ADDR_UNSPECIFIED(&a->v6.sin6_addr);
+                return a->ipv4.sin_addr.s_addr != htonl(INADDR_ANY);
+        return family == AF_INET6 && !IN6_IS_ADDR_LINKLOCAL(&a->ipv6.sin6_addr) &&
+               !IN6_IS_ADDR_LOOPBACK(&a->ipv6.sin6_addr) && !IN6_IS_ADDR_UNSPECIFIED(&a->ipv6.sin6_addr);
 }
 
 int datagram_sources(
-        int family, Endpoint ret[static SOURCES_MAX], unsigned ret_ifindex[static SOURCES_MAX]) {
+        int family, SocketAddress ret[static SOURCES_MAX], unsigned ret_ifindex[static SOURCES_MAX]) {
         struct ifaddrs *list;
         const char *previous = "";
         int n = 0;
@@ -28,11 +28,11 @@ int datagram_sources(
         if (getifaddrs(&list) < 0)
                 return -errno;
         for (struct ifaddrs *i = list; i && n < SOURCES_MAX; i = i->ifa_next) {
-                Endpoint a = {};
+                SocketAddress a = {};
 
                 if (!i->ifa_addr || !(i->ifa_flags & IFF_UP) || i->ifa_addr->sa_family != family)
                         continue;
-                memcpy(&a, i->ifa_addr, family == AF_INET ? sizeof(a.v4) : sizeof(a.v6));
+                memcpy(&a, i->ifa_addr, family == AF_INET ? sizeof(a.ipv4) : sizeof(a.ipv6));
                 if (!datagram_source_is_usable(&a, family))
                         continue;
                 ret[n] = a;
@@ -45,33 +45,33 @@ int datagram_sources(
         return n;
 }
 
-static int open_sender(const Endpoint *source, unsigned ifindex) {
+static int open_sender(const SocketAddress *source, unsigned ifindex) {
         static const int ttl = MULTICAST_TTL;
-        struct ip_mreqn interface = { .imr_address = source->v4.sin_addr, .imr_ifindex = (int) ifindex };
+        struct ip_mreqn interface = { .imr_address = source->ipv4.sin_addr, .imr_ifindex = (int) ifindex };
         _cleanup_close_ int fd = -1;
-        Endpoint from = *source;
+        SocketAddress from = *source;
         bool ready;
 
         fd = socket(source->any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
         if (fd < 0)
                 return -errno;
         if (source->any.sa_family == AF_INET) {
-                from.v4.sin_port = 0;
+                from.ipv4.sin_port = 0;
                 ready = setsockopt(fd, IPPROTO_IP, IP_MULTICAST_IF, &interface, sizeof(interface)) >= 0 &&
                         setsockopt(fd, IPPROTO_IP, IP_MULTICAST_TTL, &ttl, sizeof(ttl)) >= 0;
         } else {
-                from.v6.sin6_port = 0;
+                from.ipv6.sin6_port = 0;
                 ready = setsockopt(fd, IPPROTO_IPV6, IPV6_MULTICAST_IF, &ifindex, sizeof(ifindex)) >= 0 &&
                         setsockopt(fd, IPPROTO_IPV6, IPV6_MULTICAST_HOPS, &ttl, sizeof(ttl)) >= 0;
         }
         /* fence-virt hosts require the source address to match the callback address in the packet. */
-        if (!ready || bind(fd, &from.any, endpoint_size(&from)) < 0)
+        if (!ready || bind(fd, &from.any, socket_address_size(&from)) < 0)
                 return -errno;
         return TAKE(fd, -1);
 }
 
-int datagram_send(const RequestSpec *spec, const Request *request, const Endpoint *group,
-        const Endpoint *source, unsigned ifindex, SentPackets *sent) {
+int datagram_send(const RequestSpec *spec, const Request *request, const SocketAddress *group,
+        const SocketAddress *source, unsigned ifindex, SentPackets *sent) {
         uint8_t packet[WIRE_PACKET_SIZE];
         _cleanup_close_ int fd = -1;
         Request addressed = *request;
@@ -80,9 +80,9 @@ int datagram_send(const RequestSpec *spec, const Request *request, const Endpoin
         addressed.family = source->any.sa_family;
         addressed.port = (uint16_t) spec->options->port;
         if (addressed.family == AF_INET)
-                memcpy(addressed.address, &source->v4.sin_addr, sizeof(source->v4.sin_addr));
+                memcpy(addressed.address, &source->ipv4.sin_addr, sizeof(source->ipv4.sin_addr));
         else
-                memcpy(addressed.address, &source->v6.sin6_addr, sizeof(source->v6.sin6_addr));
+                memcpy(addressed.address, &source->ipv6.sin6_addr, sizeof(source->ipv6.sin6_addr));
         r = request_build_packet(spec, &addressed, WIRE_MULTICAST, packet);
         if (r < 0)
                 return r;
@@ -90,7 +90,7 @@ int datagram_send(const RequestSpec *spec, const Request *request, const Endpoin
         if (fd < 0)
                 return fd;
         sent_add(sent, packet);
-        if (sendto(fd, packet, sizeof(packet), MSG_NOSIGNAL, &group->any, endpoint_size(group)) < 0)
+        if (sendto(fd, packet, sizeof(packet), MSG_NOSIGNAL, &group->any, socket_address_size(group)) < 0)
                 return -errno;
         return 0;
 }
@@ -104,10 +104,10 @@ static SourceRank rank_of(const unsigned *ifindexes, int i) {
 
 /* Sends from these local addresses. 0 if at least one datagram was sent, -EADDRNOTAVAIL if there is no such address, otherwise the
  * last error. */
-static int datagram_send_all(const RequestSpec *spec, const Request *request, const Endpoint *group,
+static int datagram_send_all(const RequestSpec *spec, const Request *request, const SocketAddress *group,
         SourceRank rank, SentPackets *sent) {
         unsigned ifindexes[SOURCES_MAX] = {};
-        Endpoint sources[SOURCES_MAX] = {};
+        SocketAddress sources[SOURCES_MAX] = {};
         int n, n_sent = 0, r = -EADDRNOTAVAIL;
 
         n = datagram_sources(group->any.sa_family, sources, ifindexes);
@@ -144,21 +144,21 @@ void callbacks_done(Callbacks *callbacks) {
 int callbacks_listen(Callbacks *callbacks, int family, uint16_t port) {
         static const int on = 1;
         _cleanup_close_ int fd = -1;
-        Endpoint any = {};
+        SocketAddress any = {};
 
         fd = socket(family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
         if (fd < 0)
                 return -errno;
         if (family == AF_INET)
-                any.v4 = (struct sockaddr_in){ .sin_family = AF_INET, .sin_port = htons(port) };
+                any.ipv4 = (struct sockaddr_in){ .sin_family = AF_INET, .sin_port = htons(port) };
         else
-                any.v6 = (struct sockaddr_in6){ .sin6_family = AF_INET6, .sin6_port = htons(port) };
+                any.ipv6 = (struct sockaddr_in6){ .sin6_family = AF_INET6, .sin6_port = htons(port) };
         if (setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on)) < 0)
                 return -errno;
         if (family == AF_INET6 && setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &on, sizeof(on)) < 0)
                 return -errno;
         io_keep_alive(fd); /* accepted sockets inherit this */
-        if (bind(fd, &any.any, endpoint_size(&any)) < 0 || listen(fd, CALLBACKS_MAX) < 0)
+        if (bind(fd, &any.any, socket_address_size(&any)) < 0 || listen(fd, CALLBACKS_MAX) < 0)
                 return -errno;
         callbacks->listener = TAKE(fd, -1);
         return 0;
@@ -248,18 +248,19 @@ bool callbacks_wait(Callbacks *callbacks, const RequestSpec *spec, const SentPac
 #define PORT_POLL_USEC     (2 * USEC_PER_MSEC)
 #define PORT_HANDOVER_USEC (500 * USEC_PER_MSEC)
 
-static void group_address(const Options *o, Endpoint *ret) {
+static void group_address(const Options *o, SocketAddress *ret) {
         /* parse_group() has checked o->group. */
         const char *text = o->group ? o->group : o->family == AF_INET6 ? GROUP_V6 : GROUP_V4;
-        Endpoint a = {};
+        SocketAddress a = {};
 
         if (strchr(text, ':')) {
-                a.v6 = (struct sockaddr_in6){ .sin6_family = AF_INET6,
+                a.ipv6 = (struct sockaddr_in6){ .sin6_family = AF_INET6,
                         .sin6_port = htons((uint16_t) o->port) };
-                (void) inet_pton(AF_INET6, text, &a.v6.sin6_addr);
+                (void) inet_pton(AF_INET6, text, &a.ipv6.sin6_addr);
         } else {
-                a.v4 = (struct sockaddr_in){ .sin_family = AF_INET, .sin_port = htons((uint16_t) o->port) };
-                (void) inet_pton(AF_INET, text, &a.v4.sin_addr);
+                a.ipv4 =
+                        (struct sockaddr_in){ .sin_family = AF_INET, .sin_port = htons((uint16_t) o->port) };
+                (void) inet_pton(AF_INET, text, &a.ipv4.sin_addr);
         }
         *ret = a;
 }
@@ -289,8 +290,8 @@ static void fail_unanswered(const Callbacks *callbacks, int send_error, ReplyPar
 
 /* Retransmits until a host has authenticated, then reads its reply. Returns false, with the error in *ret, if none
  * did. */
-static bool retransmit_until_answered(const RequestSpec *spec, const Request *request, const Endpoint *group,
-        SentPackets *sent, ReplyParser *ret) {
+static bool retransmit_until_answered(const RequestSpec *spec, const Request *request,
+        const SocketAddress *group, SentPackets *sent, ReplyParser *ret) {
         _cleanup_(callbacks_done) Callbacks callbacks;
         _cleanup_close_ int fd = -1;
         GuestHandshake handshake;
@@ -340,7 +341,7 @@ void multicast_request(const RequestSpec *spec, ReplyParser *ret) {
         ReplyParser refused = {};
         SentPackets sent = {};
         Request request;
-        Endpoint group;
+        SocketAddress group;
         int r;
 
         group_address(spec->options, &group);

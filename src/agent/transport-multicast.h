@@ -17,14 +17,15 @@ enum {
 
 /* Lists the possible callback addresses of all interfaces that are up. Includes 127.0.0.1, but neither ::1 nor
  * link-local IPv6 addresses (the packet has no scope field). Returns their number or a negative errno. */
-int datagram_sources(int family, Endpoint ret[static SOURCES_MAX], unsigned ret_ifindex[static SOURCES_MAX]);
+int datagram_sources(
+        int family, SocketAddress ret[static SOURCES_MAX], unsigned ret_ifindex[static SOURCES_MAX]);
 
 /* True if datagram_sources() may list this address for this family. */
-bool datagram_source_is_usable(const Endpoint *a, int family);
+bool datagram_source_is_usable(const SocketAddress *a, int family);
 
 /* Sends a signed packet from the callback address `source` through its interface, and adds it to *sent. */
-int datagram_send(const RequestSpec *spec, const Request *request, const Endpoint *group,
-        const Endpoint *source, unsigned ifindex, SentPackets *sent);
+int datagram_send(const RequestSpec *spec, const Request *request, const SocketAddress *group,
+        const SocketAddress *source, unsigned ifindex, SentPackets *sent);
 
 typedef enum SourceRank {
         SOURCES_PRIMARY, /* the first address of each interface */

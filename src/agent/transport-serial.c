@@ -334,7 +334,7 @@ bool device_answers(const RequestSpec *spec) {
 
 void channel_request(const RequestSpec *spec, ReplyParser *ret) {
         const Options *o = spec->options;
-        Endpoint addresses[ENDPOINTS_MAX];
+        SocketAddress addresses[ENDPOINTS_MAX];
         _cleanup_close_ int fd =
                 endpoint_resolve(o->channel_address, (uint16_t) o->port, spec->deadline, addresses);
         SerialSession s;

@@ -155,7 +155,7 @@ void stream_session(int fd, const RequestSpec *spec, ReplyParser *ret) {
 }
 
 /* Tries the addresses in order, giving each an equal share of the remaining time. A refusal at any of them shows that the host is up. */
-static int connect_any(const Endpoint *addresses, int n, uint64_t deadline) {
+static int connect_any(const SocketAddress *addresses, int n, uint64_t deadline) {
         bool was_refused = false;
         int r = -EHOSTUNREACH;
 
@@ -173,7 +173,7 @@ static int connect_any(const Endpoint *addresses, int n, uint64_t deadline) {
 
 void tcp_request(const RequestSpec *spec, ReplyParser *ret) {
         const Options *o = spec->options;
-        Endpoint addresses[ENDPOINTS_MAX];
+        SocketAddress addresses[ENDPOINTS_MAX];
         _cleanup_close_ int fd = -1;
         int n = endpoint_resolve(o->host, (uint16_t) o->port, spec->deadline, addresses);
 
@@ -205,7 +205,7 @@ unsigned vsock_port(const Options *o, bool has_key) {
 void vsock_request(const RequestSpec *spec, ReplyParser *ret) {
         const Options *o = spec->options;
         unsigned port = vsock_port(o, spec->key);
-        Endpoint address = endpoint_vsock(o->cid, port);
+        SocketAddress address = endpoint_vsock(o->cid, port);
         _cleanup_close_ int fd = connect_any(&address, 1, spec->deadline);
 
         if (fd >= 0) {

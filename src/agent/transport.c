@@ -117,7 +117,7 @@ static bool is_vsock_guest(void) {
 }
 
 static bool host_accepts(unsigned port, uint64_t deadline) {
-        Endpoint host = endpoint_vsock(VSOCK_CID_HOST, port);
+        SocketAddress host = endpoint_vsock(VSOCK_CID_HOST, port);
         _cleanup_close_ int fd = endpoint_connect(&host, deadline_within(deadline, VSOCK_USEC_MAX));
 
         return fd >= 0;
@@ -165,7 +165,7 @@ const TransportProbe *discover(const TransportProbe *probes, size_t n, Options *
 }
 
 void discover_optional_host(Options *o, uint64_t deadline) {
-        Endpoint addresses[ENDPOINTS_MAX];
+        SocketAddress addresses[ENDPOINTS_MAX];
 
         if (!o->optional_host)
                 return;

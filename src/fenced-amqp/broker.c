@@ -3,6 +3,7 @@
 #include "broker.h"
 #include "basic/hash.h"
 #include "basic/names.h"
+#include "basic/socket-address.h"
 
 /* Debian 12 has librabbitmq 0.11, which has only these names. Later versions keep them, with a #warning. */
 #pragma GCC diagnostic push
@@ -228,11 +229,7 @@ int broker_connect(const Settings *settings, Broker **ret, char why[static BROKE
 /* --- messages --- */
 
 bool broker_is_local(const Broker *b) {
-        union {
-                struct sockaddr_in6 ipv6;
-                struct sockaddr_in ipv4;
-                struct sockaddr any;
-        } own = {}, peer = {};
+        SocketAddress own = {}, peer = {};
 
         if (getsockname(broker_fd(b), &own.any, &(socklen_t){ sizeof(own) }) < 0 ||
                 getpeername(broker_fd(b), &peer.any, &(socklen_t){ sizeof(peer) }) < 0)

@@ -6,6 +6,7 @@
 #include "address-check.h"
 #include "basic/log.h"
 #include "basic/rtnetlink.h"
+#include "basic/socket-address.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -19,13 +20,6 @@
 /* The executor sends its request right after connecting, so above the maximum the oldest connection is idle and is
  * closed. */
 enum { CONNECTIONS_MAX = 64 };
-
-typedef union SocketAddress {
-        struct sockaddr sa;
-        struct sockaddr_in in;
-        struct sockaddr_in6 in6;
-        struct sockaddr_un un;
-} SocketAddress;
 
 typedef struct Server {
         struct pollfd fds[1 + CONNECTIONS_MAX]; /* the listening socket, then oldest first */
@@ -64,21 +58,20 @@ static int connect_to_guest(Server *s, const CallbackRequest *request, int *ret_
         if (!address_check_route(route.type, s->allow_local))
                 return log_refusal(request);
         if (request->family == AF_INET) {
-                sa.in = (struct sockaddr_in){ .sin_family = AF_INET, .sin_port = htons(request->port) };
-                memcpy(&sa.in.sin_addr, request->address, 4);
+                sa.ipv4 = (struct sockaddr_in){ .sin_family = AF_INET, .sin_port = htons(request->port) };
+                memcpy(&sa.ipv4.sin_addr, request->address, 4);
         } else {
-                sa.in6 = (struct sockaddr_in6){ .sin6_family = AF_INET6,
+                sa.ipv6 = (struct sockaddr_in6){ .sin6_family = AF_INET6,
                         .sin6_port = htons(request->port),
                         .sin6_scope_id = request->ifindex };
-                memcpy(&sa.in6.sin6_addr, request->address, 16);
+                memcpy(&sa.ipv6.sin6_addr, request->address, 16);
         }
         fd = socket(request->family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
         if (fd < 0)
                 return errno;
         if (now_monotonic() > request->deadline_usec)
                 return ETIME;
-        if (connect(fd, &sa.sa, request->family == AF_INET ? sizeof(sa.in) : sizeof(sa.in6)) < 0 &&
-                errno != EINPROGRESS)
+        if (connect(fd, &sa.any, socket_address_size(&sa)) < 0 && errno != EINPROGRESS)
                 return errno;
         *ret_fd = TAKE(fd, -1);
         return 0;
@@ -141,7 +134,7 @@ static int run(Server *s) {
 
 /* Only the owner of the socket (SocketUser= in the socket unit) may send requests. */
 static int take_sockets(Server *s) {
-        SocketAddress sa = {};
+        struct sockaddr_un sa = {};
         socklen_t length = sizeof(sa) - 1;
         struct stat st;
         int n = sd_listen_fds(false), flags;
@@ -156,7 +149,7 @@ static int take_sockets(Server *s) {
         flags = fcntl(s->fds[0].fd, F_GETFL);
         if (flags < 0 || fcntl(s->fds[0].fd, F_SETFL, flags | O_NONBLOCK) < 0)
                 return log_error_errno(errno, "Cannot make the socket non-blocking: %m");
-        if (getsockname(s->fds[0].fd, &sa.sa, &length) < 0 || stat(sa.un.sun_path, &st) < 0)
+        if (getsockname(s->fds[0].fd, (void *) &sa, &length) < 0 || stat(sa.sun_path, &st) < 0)
                 return log_error_errno(errno, "Cannot determine the owner of the socket: %m");
         s->owner = st.st_uid;
         return 0;

@@ -72,7 +72,7 @@ static int on_connection(sd_event_source *s, int listen_fd, uint32_t revents, vo
         for (unsigned i = 0; i < ACCEPTS_PER_WAKEUP; i++) {
                 SocketAddress sa = {};
                 socklen_t length = sizeof(sa);
-                int fd = accept4(listen_fd, &sa.sa, &length, SOCK_CLOEXEC | SOCK_NONBLOCK);
+                int fd = accept4(listen_fd, &sa.any, &length, SOCK_CLOEXEC | SOCK_NONBLOCK);
                 Address address;
 
                 if (fd < 0 && errno == EAGAIN)

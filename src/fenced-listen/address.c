@@ -5,20 +5,20 @@
 Address address_from_sockaddr(const SocketAddress *sa) {
         Address a = { .family = AF_UNSPEC };
 
-        if (sa->sa.sa_family == AF_INET) {
+        if (sa->any.sa_family == AF_INET) {
                 a.family = AF_INET;
-                memcpy(a.bytes, &sa->in.sin_addr, 4);
-        } else if (sa->sa.sa_family == AF_INET6 && IN6_IS_ADDR_V4MAPPED(&sa->in6.sin6_addr)) {
+                memcpy(a.bytes, &sa->ipv4.sin_addr, 4);
+        } else if (sa->any.sa_family == AF_INET6 && IN6_IS_ADDR_V4MAPPED(&sa->ipv6.sin6_addr)) {
                 a.family = AF_INET;
-                memcpy(a.bytes, sa->in6.sin6_addr.s6_addr + 12, 4);
-        } else if (sa->sa.sa_family == AF_INET6) {
+                memcpy(a.bytes, sa->ipv6.sin6_addr.s6_addr + 12, 4);
+        } else if (sa->any.sa_family == AF_INET6) {
                 a.family = AF_INET6;
-                memcpy(a.bytes, &sa->in6.sin6_addr, 16);
+                memcpy(a.bytes, &sa->ipv6.sin6_addr, 16);
                 if (address_is_link_local(&a))
-                        a.scope = sa->in6.sin6_scope_id;
-        } else if (sa->sa.sa_family == AF_VSOCK) {
+                        a.scope = sa->ipv6.sin6_scope_id;
+        } else if (sa->any.sa_family == AF_VSOCK) {
                 a.family = AF_VSOCK;
-                memcpy(a.bytes, &sa->vm.svm_cid, sizeof(sa->vm.svm_cid));
+                memcpy(a.bytes, &sa->vsock.svm_cid, sizeof(sa->vsock.svm_cid));
         }
         return a;
 }
@@ -27,7 +27,7 @@ int address_of_socket(int fd, Address *ret) {
         SocketAddress sa = {};
         socklen_t length = sizeof(sa);
 
-        if (getsockname(fd, &sa.sa, &length) < 0)
+        if (getsockname(fd, &sa.any, &length) < 0)
                 return -errno;
         *ret = address_from_sockaddr(&sa);
         return 0;

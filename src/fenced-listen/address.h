@@ -4,11 +4,7 @@
 /* Comparable socket addresses. IPv4-mapped IPv6 addresses become IPv4, so that a guest has a single address. */
 
 #include "basic/base.h"
-
-#include <netinet/in.h>
-#include <sys/socket.h>
-
-#include <linux/vm_sockets.h>
+#include "basic/socket-address.h"
 
 typedef struct Address {
         int family; /* AF_INET, AF_INET6, AF_VSOCK, AF_UNIX, or AF_UNSPEC, which equals nothing */
@@ -16,14 +12,6 @@ typedef struct Address {
         uint8_t bytes[16];
         uint32_t scope; /* the interface of an IPv6 link-local address, else 0 */
 } Address;
-
-/* For system calls. A union, because casts between these structs would break strict aliasing. */
-typedef union SocketAddress {
-        struct sockaddr sa;
-        struct sockaddr_in in;
-        struct sockaddr_in6 in6;
-        struct sockaddr_vm vm;
-} SocketAddress;
 
 /* AF_UNSPEC for families other than IP and vsock. */
 Address address_from_sockaddr(const SocketAddress *sa);

@@ -63,17 +63,14 @@ static bool is_channel_address(const Channels *c, const struct sockaddr_un *addr
 }
 
 static bool is_connected_channel(int fd, const Channels *c) {
-        union {
-                struct sockaddr_un un;
-                struct sockaddr any;
-        } own = {}, peer = {};
+        struct sockaddr_un own = {}, peer = {};
         socklen_t n_own = sizeof(own), n_peer = sizeof(peer);
         struct pollfd hang_up = { .fd = fd };
 
-        if (getpeername(fd, &peer.any, &n_peer) < 0 || getsockname(fd, &own.any, &n_own) < 0 ||
+        if (getpeername(fd, (void *) &peer, &n_peer) < 0 || getsockname(fd, (void *) &own, &n_own) < 0 ||
                 poll(&hang_up, 1, 0) != 0)
                 return false;
-        return is_channel_address(c, &peer.un) || is_channel_address(c, &own.un);
+        return is_channel_address(c, &peer) || is_channel_address(c, &own);
 }
 
 /* Duplicating a network socket would move it to this process's net_cls class. */

@@ -4,19 +4,15 @@
 /* IP addresses, name lookups with a deadline, and routes. */
 
 #include "basic/base.h"
+#include "basic/socket-address.h"
 
 #include <net/ethernet.h>
 #include <net/if.h>
-#include <netinet/in.h>
 
 enum { ADDRESS_TEXT_SIZE = INET6_ADDRSTRLEN + IFNAMSIZ };
 
-/* The family is AF_UNSPEC for none. */
-typedef union Address {
-        struct sockaddr_in6 ipv6;
-        struct sockaddr_in ipv4;
-        struct sockaddr any;
-} Address;
+/* One whose family is AF_INET or AF_INET6, or AF_UNSPEC for none. */
+typedef SocketAddress Address;
 
 typedef struct AddressText {
         char text[ADDRESS_TEXT_SIZE];

@@ -1,22 +1,16 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "basic/rtnetlink.h"
-
-#include <sys/socket.h>
-
-typedef union NetlinkAddress {
-        struct sockaddr sa;
-        struct sockaddr_nl nl;
-} NetlinkAddress;
+#include "basic/socket-address.h"
 
 bool rtnetlink_is_socket(int fd, uint32_t groups) {
-        NetlinkAddress sa = {};
+        SocketAddress sa = {};
         socklen_t length = sizeof(sa), size = sizeof(int);
         int protocol;
 
-        return getsockname(fd, &sa.sa, &length) >= 0 && sa.sa.sa_family == AF_NETLINK &&
-               sa.nl.nl_groups == groups && getsockopt(fd, SOL_SOCKET, SO_PROTOCOL, &protocol, &size) >= 0 &&
-               protocol == NETLINK_ROUTE;
+        return getsockname(fd, &sa.any, &length) >= 0 && sa.any.sa_family == AF_NETLINK &&
+               sa.netlink.nl_groups == groups &&
+               getsockopt(fd, SOL_SOCKET, SO_PROTOCOL, &protocol, &size) >= 0 && protocol == NETLINK_ROUTE;
 }
 
 void *rtnetlink_begin(struct nlmsghdr *h, uint16_t type, size_t fixed_size) {
@@ -58,24 +52,24 @@ int rtnetlink_drain(int fd) {
 }
 
 int rtnetlink_call(int fd, const struct nlmsghdr *request, void *reply, size_t *ret_size) {
-        static const NetlinkAddress kernel = { .nl = { .nl_family = AF_NETLINK } };
-        NetlinkAddress from = {};
+        static const SocketAddress kernel = { .netlink = { .nl_family = AF_NETLINK } };
+        SocketAddress from = {};
         ssize_t n;
 
         /* A process that died before reading its reply has left it in the socket. */
         int r = request ? rtnetlink_drain(fd) : 0;
         if (r < 0)
                 return r;
-        if (request &&
-                sendto(fd, request, request->nlmsg_len, MSG_DONTWAIT, &kernel.sa, sizeof(kernel.nl)) < 0)
+        if (request && sendto(fd, request, request->nlmsg_len, MSG_DONTWAIT, &kernel.any,
+                               sizeof(kernel.netlink)) < 0)
                 return -errno;
         do {
                 socklen_t length = sizeof(from);
 
-                n = recvfrom(fd, reply, RTNETLINK_BUFFER_SIZE, MSG_TRUNC | MSG_DONTWAIT, &from.sa, &length);
+                n = recvfrom(fd, reply, RTNETLINK_BUFFER_SIZE, MSG_TRUNC | MSG_DONTWAIT, &from.any, &length);
                 if (n < 0 && errno != EINTR)
                         return -errno;
-        } while (n < 0 || from.nl.nl_pid != 0); /* trust only the kernel */
+        } while (n < 0 || from.netlink.nl_pid != 0); /* trust only the kernel */
         if (n > RTNETLINK_BUFFER_SIZE)
                 return -EMSGSIZE;
         *ret_size = (size_t) n;

@@ -1,20 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "policy/requester.h"
+#include "basic/socket-address.h"
 #include "policy/policy-data.h"
 
 #include <arpa/inet.h>
-#include <linux/vm_sockets.h>
-#include <netinet/in.h>
 #include <stdio.h>
-
-typedef union Address {
-        struct sockaddr sa;
-        struct sockaddr_in in;
-        struct sockaddr_in6 in6;
-        struct sockaddr_vm vm;
-        struct sockaddr_storage storage;
-} Address;
 
 int requester_from_address(const void *bytes, size_t size, Requester *r) {
         static const uint8_t mapped[12] = { [10] = 0xff, [11] = 0xff }; /* ::ffff:0.0.0.0/96 */
@@ -35,24 +26,24 @@ static void set_cid(Requester *r, uint32_t cid) {
 }
 
 int requester_from_sockaddr(const struct sockaddr *address, socklen_t size, Requester *r) {
-        Address a = {}; /* a copy, because the caller's bytes may not be aligned for their family */
+        SocketAddress a = {}; /* a copy, because the caller's bytes may not be aligned for their family */
 
         if (size < sizeof(address->sa_family))
                 return -EINVAL;
         memcpy(&a, address, size < sizeof(a) ? size : sizeof(a));
-        switch (a.sa.sa_family) {
+        switch (a.any.sa_family) {
         case AF_INET:
-                return size < sizeof(a.in) ? -EINVAL : requester_from_address(&a.in.sin_addr, 4, r);
+                return size < sizeof(a.ipv4) ? -EINVAL : requester_from_address(&a.ipv4.sin_addr, 4, r);
         case AF_INET6:
-                if (size < sizeof(a.in6))
+                if (size < sizeof(a.ipv6))
                         return -EINVAL;
-                if (a.in6.sin6_scope_id != 0)
-                        r->interface = a.in6.sin6_scope_id;
-                return requester_from_address(&a.in6.sin6_addr, 16, r);
+                if (a.ipv6.sin6_scope_id != 0)
+                        r->interface = a.ipv6.sin6_scope_id;
+                return requester_from_address(&a.ipv6.sin6_addr, 16, r);
         case AF_VSOCK:
-                if (size < sizeof(a.vm))
+                if (size < sizeof(a.vsock))
                         return -EINVAL;
-                set_cid(r, a.vm.svm_cid);
+                set_cid(r, a.vsock.svm_cid);
                 return 0;
         default:
                 return -EAFNOSUPPORT;
@@ -60,7 +51,7 @@ int requester_from_sockaddr(const struct sockaddr *address, socklen_t size, Requ
 }
 
 int requester_from_peer(int fd, Requester *r) {
-        Address peer = {};
+        SocketAddress peer = {};
         socklen_t size = sizeof(peer), size_type = sizeof(int);
         int type = 0;
 
@@ -68,9 +59,9 @@ int requester_from_peer(int fd, Requester *r) {
                 return errno == ENOTSOCK ? -EPROTOTYPE : -errno;
         if (type != SOCK_STREAM)
                 return -EPROTOTYPE;
-        if (getpeername(fd, &peer.sa, &size) < 0)
+        if (getpeername(fd, &peer.any, &size) < 0)
                 return -errno;
-        return requester_from_sockaddr(&peer.sa, size, r);
+        return requester_from_sockaddr(&peer.any, size, r);
 }
 
 void requester_set_domain(Requester *r, const char *name, const char *uuid, const char *labels) {

@@ -22,30 +22,32 @@ Test(address, parses_ipv4_and_ipv6) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
-                Endpoint a[ENDPOINTS_MAX];
+                SocketAddress a[ENDPOINTS_MAX];
                 char text[INET6_ADDRSTRLEN];
 
                 cr_assert_eq(endpoint_resolve(table[i].text, 1229, soon(), a), 1, "%s", table[i].text);
                 cr_expect_eq(a->any.sa_family, table[i].family);
-                cr_expect_eq(endpoint_size(a), table[i].family == AF_INET ? sizeof(struct sockaddr_in)
-                                                                          : sizeof(struct sockaddr_in6));
-                cr_expect_eq(table[i].family == AF_INET ? a->v4.sin_port : a->v6.sin6_port, htons(1229));
+                cr_expect_eq(socket_address_size(a), table[i].family == AF_INET
+                                                             ? sizeof(struct sockaddr_in)
+                                                             : sizeof(struct sockaddr_in6));
+                cr_expect_eq(table[i].family == AF_INET ? a->ipv4.sin_port : a->ipv6.sin6_port, htons(1229));
                 cr_assert(inet_ntop(table[i].family,
-                        table[i].family == AF_INET ? (void *) &a->v4.sin_addr : (void *) &a->v6.sin6_addr,
+                        table[i].family == AF_INET ? (void *) &a->ipv4.sin_addr
+                                                   : (void *) &a->ipv6.sin6_addr,
                         text, sizeof(text)));
                 cr_expect_str_eq(text, table[i].text);
         }
 }
 
 Test(address, a_link_local_address_has_an_interface) {
-        Endpoint a[ENDPOINTS_MAX];
+        SocketAddress a[ENDPOINTS_MAX];
 
         cr_assert_eq(endpoint_resolve("fe80::1%lo", 1229, soon(), a), 1);
-        cr_expect_eq(a->v6.sin6_scope_id, 1);
+        cr_expect_eq(a->ipv6.sin6_scope_id, 1);
 }
 
 Test(address, finds_names) {
-        Endpoint a[ENDPOINTS_MAX];
+        SocketAddress a[ENDPOINTS_MAX];
         int n = endpoint_resolve("localhost", 7, soon(), a);
 
         cr_assert_gt(n, 0);
@@ -55,7 +57,7 @@ Test(address, finds_names) {
 
 Test(address, unknown_name_is_an_error) {
         uint64_t deadline = now_monotonic() + 3 * USEC_PER_SEC; /* if no name server answers */
-        Endpoint a[ENDPOINTS_MAX];
+        SocketAddress a[ENDPOINTS_MAX];
 
         cr_expect_lt(endpoint_resolve("no such name", 7, deadline, a), 0);
         cr_expect_lt(endpoint_resolve("", 7, deadline, a), 0);
@@ -63,29 +65,29 @@ Test(address, unknown_name_is_an_error) {
 }
 
 Test(address, gives_up_at_the_deadline) {
-        Endpoint a[ENDPOINTS_MAX];
+        SocketAddress a[ENDPOINTS_MAX];
 
         cr_expect_eq(endpoint_resolve("localhost", 7, 0, a), -ETIMEDOUT);
 }
 
 Test(address, vsock_address_has_cid_and_port) {
-        Endpoint a = endpoint_vsock(4294967294U, 1229);
+        SocketAddress a = endpoint_vsock(4294967294U, 1229);
 
         cr_expect_eq(a.vsock.svm_family, AF_VSOCK);
         cr_expect_eq(a.vsock.svm_cid, 4294967294U);
         cr_expect_eq(a.vsock.svm_port, 1229);
         cr_expect_eq(a.vsock.svm_flags, 0);
-        cr_expect_eq(endpoint_size(&a), sizeof(struct sockaddr_vm));
+        cr_expect_eq(socket_address_size(&a), sizeof(struct sockaddr_vm));
         a.any.sa_family = AF_UNSPEC;
-        cr_expect_eq(endpoint_size(&a), 0);
+        cr_expect_eq(socket_address_size(&a), 0);
 }
 
 Test(address, connects_or_returns_the_error) {
         socklen_t size = sizeof(struct sockaddr_in);
-        Endpoint a = { .v4 = { .sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK) } };
+        SocketAddress a = { .ipv4 = { .sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK) } };
         int listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0), fd;
 
-        cr_assert_eq(bind(listener, &a.any, sizeof(a.v4)), 0);
+        cr_assert_eq(bind(listener, &a.any, sizeof(a.ipv4)), 0);
         cr_assert_eq(getsockname(listener, &a.any, &size), 0);
         cr_expect_eq(endpoint_connect(&a, soon()), -ECONNREFUSED);
         cr_assert_eq(listen(listener, 1), 0);

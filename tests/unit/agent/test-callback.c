@@ -13,7 +13,7 @@
 static const uint8_t yes = 0;
 static AuthKey *key, *other_key;
 static Callbacks callbacks;
-static Endpoint at;
+static SocketAddress at;
 static Options options;
 static RequestSpec question;
 static SentPackets sent;
@@ -24,7 +24,7 @@ static void listen_again(void) {
         callbacks_init(&callbacks);
         cr_assert_eq(callbacks_listen(&callbacks, AF_INET, 0), 0);
         cr_assert_eq(getsockname(callbacks.listener, &at.any, &size), 0);
-        at.v4.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+        at.ipv4.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
 }
 
 static void set_up(void) {
@@ -183,6 +183,6 @@ Test(callback, a_port_that_is_taken_is_an_error) {
         Callbacks second;
 
         callbacks_init(&second);
-        cr_expect_eq(callbacks_listen(&second, AF_INET, ntohs(at.v4.sin_port)), -EADDRINUSE);
+        cr_expect_eq(callbacks_listen(&second, AF_INET, ntohs(at.ipv4.sin_port)), -EADDRINUSE);
         cr_expect_eq(second.listener, -1);
 }

@@ -8,15 +8,15 @@
 #include "transport-multicast.h"
 #include "transport-serial.h"
 
-static Endpoint address(const char *text) {
-        Endpoint a = {};
+static SocketAddress address(const char *text) {
+        SocketAddress a = {};
 
         if (strchr(text, ':')) {
-                a.v6.sin6_family = AF_INET6;
-                cr_assert_eq(inet_pton(AF_INET6, text, &a.v6.sin6_addr), 1);
+                a.ipv6.sin6_family = AF_INET6;
+                cr_assert_eq(inet_pton(AF_INET6, text, &a.ipv6.sin6_addr), 1);
         } else {
-                a.v4.sin_family = AF_INET;
-                cr_assert_eq(inet_pton(AF_INET, text, &a.v4.sin_addr), 1);
+                a.ipv4.sin_family = AF_INET;
+                cr_assert_eq(inet_pton(AF_INET, text, &a.ipv4.sin_addr), 1);
         }
         return a;
 }
@@ -44,7 +44,7 @@ Test(datagram, uses_only_valid_callback_addresses) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
-                Endpoint a = address(table[i].text);
+                SocketAddress a = address(table[i].text);
 
                 cr_expect_eq(datagram_source_is_usable(&a, table[i].family), table[i].usable, "%s",
                         table[i].text);
@@ -55,11 +55,12 @@ Test(datagram, uses_only_valid_callback_addresses) {
  * same. */
 Test(datagram, comes_from_the_address_that_it_names_and_is_signed_afresh) {
         _cleanup_(auth_key_freep) AuthKey *k = fake_key(1);
-        Endpoint here = { .v4 = { .sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK) } };
-        Endpoint source = address("127.0.0.3"), from[2] = {};
+        SocketAddress here = { .ipv4 = {
+                                       .sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK) } };
+        SocketAddress source = address("127.0.0.3"), from[2] = {};
         int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
         uint8_t packets[2][WIRE_PACKET_SIZE];
-        socklen_t size = sizeof(here.v4);
+        socklen_t size = sizeof(here.ipv4);
         Request request, r[2];
         SentPackets sent = {};
         Options o;
@@ -75,7 +76,7 @@ Test(datagram, comes_from_the_address_that_it_names_and_is_signed_afresh) {
                 cr_assert_eq(datagram_send(&q, &request, &here, &source, 1, &sent), 0);
                 cr_assert_eq(recvfrom(fd, packets[i], WIRE_PACKET_SIZE, MSG_TRUNC, &from[i].any, &size),
                         WIRE_PACKET_SIZE);
-                cr_expect_eq(from[i].v4.sin_addr.s_addr, source.v4.sin_addr.s_addr);
+                cr_expect_eq(from[i].ipv4.sin_addr.s_addr, source.ipv4.sin_addr.s_addr);
                 cr_assert_eq(wire_decode_packet(packets[i], WIRE_MULTICAST, r + i), 0);
                 cr_expect_eq(auth_verify_packet(k, packets[i]), 0);
                 cr_assert_eq(sent.n, i + 1);
@@ -83,7 +84,7 @@ Test(datagram, comes_from_the_address_that_it_names_and_is_signed_afresh) {
                 cr_expect_eq(r[i].action, ACTION_OFF);
                 cr_expect_str_eq(r[i].target, "vm1");
                 cr_expect_eq(r[i].family, AF_INET);
-                cr_expect_arr_eq(r[i].address, &source.v4.sin_addr, 4);
+                cr_expect_arr_eq(r[i].address, &source.ipv4.sin_addr, 4);
                 cr_expect_eq(r[i].port, 4711);
         }
         cr_expect_arr_eq(r[0].seqno, r[1].seqno, sizeof(r[0].seqno), "one run, one number");
@@ -139,13 +140,13 @@ Test(datagram, offers_fx2_and_selects_the_hash_by_key_type) {
 
 Test(datagram, finds_the_loopback_address_of_this_machine) {
         unsigned ifindexes[SOURCES_MAX];
-        Endpoint sources[SOURCES_MAX];
+        SocketAddress sources[SOURCES_MAX];
         int n = datagram_sources(AF_INET, sources, ifindexes), found = 0;
 
         cr_assert_gt(n, 0);
         for (int i = 0; i < n; i++) {
                 cr_expect_gt(ifindexes[i], 0);
-                found += sources[i].v4.sin_addr.s_addr == htonl(INADDR_LOOPBACK);
+                found += sources[i].ipv4.sin_addr.s_addr == htonl(INADDR_LOOPBACK);
         }
         cr_expect_eq(found, 1);
 }

@@ -278,13 +278,13 @@ Test(program, debug_goes_to_standard_error) {
 /* Starts these hosts behind one port, for one connection each. Adds the port and a key file with
  * the key of the first host to the words. */
 static pid_t serve(const FakeHost *hosts, size_t n, const char *words, char ret[static 1024]) {
-        Endpoint at = { .v4 = { .sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK) } };
+        SocketAddress at = { .ipv4 = { .sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK) } };
         int listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
         char path[] = "/tmp/test-agent-key-XXXXXX", file[FAKE_FILE_MAX] = { 1 };
         bool only = auth_key_is_fx2_only(hosts->key);
         size_t n_file = only ? fake_fx2_file(1, file) : 64;
         int fd = mkstemp(path);
-        socklen_t size = sizeof(at.v4);
+        socklen_t size = sizeof(at.ipv4);
         pid_t pid;
 
         cr_assert_eq(write(fd, file, n_file), (ssize_t) n_file);
@@ -292,7 +292,7 @@ static pid_t serve(const FakeHost *hosts, size_t n, const char *words, char ret[
         cr_assert_eq(bind(listener, &at.any, size), 0);
         cr_assert_eq(getsockname(listener, &at.any, &size), 0);
         cr_assert_eq(listen(listener, 8), 0);
-        (void) snprintf(ret, 1024, "%s -T 127.0.0.1 -p %u -k %s", words, ntohs(at.v4.sin_port), path);
+        (void) snprintf(ret, 1024, "%s -T 127.0.0.1 -p %u -k %s", words, ntohs(at.ipv4.sin_port), path);
         pid = fork();
         cr_assert_geq(pid, 0);
         if (pid == 0) {

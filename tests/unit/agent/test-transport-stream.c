@@ -186,8 +186,8 @@ Test(transport_stream, tcp_connects_by_address) {
         static const uint8_t off = 0;
         _cleanup_(auth_key_freep) AuthKey *k = fake_key(1);
         FakeHost h = FAKE_HOST(.key = k, .has_packet = true, .answer = &off, .n_answer = 1);
-        Endpoint at = { .v4 = { .sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK) } };
-        socklen_t size = sizeof(at.v4);
+        SocketAddress at = { .ipv4 = { .sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK) } };
+        socklen_t size = sizeof(at.ipv4);
         int listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
         pid_t pid;
         Options o;
@@ -198,7 +198,7 @@ Test(transport_stream, tcp_connects_by_address) {
         cr_assert_eq(getsockname(listener, &at.any, &size), 0);
         fake_spec(&q, &o, k, ACTION_OFF);
         o.host = "127.0.0.1";
-        o.port = ntohs(at.v4.sin_port);
+        o.port = ntohs(at.ipv4.sin_port);
         reply_parser_start(&a, ACTION_OFF);
         tcp_request(&q, &a);
         cr_expect_eq(a.verdict, VERDICT_FAILED);

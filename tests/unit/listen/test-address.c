@@ -7,33 +7,33 @@
 #include "address.h"
 
 static Address address(const char *text, uint32_t scope) {
-        SocketAddress sa = { .sa.sa_family = AF_INET };
+        SocketAddress sa = { .any.sa_family = AF_INET };
 
-        if (inet_pton(AF_INET, text, &sa.in.sin_addr) != 1) {
-                sa.sa.sa_family = AF_INET6;
-                cr_assert_eq(inet_pton(AF_INET6, text, &sa.in6.sin6_addr), 1, "%s", text);
-                sa.in6.sin6_scope_id = scope;
+        if (inet_pton(AF_INET, text, &sa.ipv4.sin_addr) != 1) {
+                sa.any.sa_family = AF_INET6;
+                cr_assert_eq(inet_pton(AF_INET6, text, &sa.ipv6.sin6_addr), 1, "%s", text);
+                sa.ipv6.sin6_scope_id = scope;
         }
         return address_from_sockaddr(&sa);
 }
 
 Test(address, is_converted_from_a_sockaddr) {
-        SocketAddress v4 = { .in = { .sin_family = AF_INET } },
-                      v6 = { .in6 = { .sin6_family = AF_INET6, .sin6_scope_id = 7 } };
+        SocketAddress v4 = { .ipv4 = { .sin_family = AF_INET } },
+                      v6 = { .ipv6 = { .sin6_family = AF_INET6, .sin6_scope_id = 7 } };
         static const uint8_t zero[12];
         Address a;
 
-        cr_assert_eq(inet_pton(AF_INET, "192.0.2.1", &v4.in.sin_addr), 1);
-        cr_assert_eq(inet_pton(AF_INET6, "fe80::1", &v6.in6.sin6_addr), 1);
+        cr_assert_eq(inet_pton(AF_INET, "192.0.2.1", &v4.ipv4.sin_addr), 1);
+        cr_assert_eq(inet_pton(AF_INET6, "fe80::1", &v6.ipv6.sin6_addr), 1);
         a = address_from_sockaddr(&v4);
         cr_expect_eq(a.family, AF_INET);
         cr_expect_eq(a.scope, 0);
-        cr_expect_arr_eq(a.bytes, &v4.in.sin_addr, 4);
+        cr_expect_arr_eq(a.bytes, &v4.ipv4.sin_addr, 4);
         cr_expect_arr_eq(a.bytes + 4, zero, sizeof(zero));
         a = address_from_sockaddr(&v6);
         cr_expect_eq(a.family, AF_INET6);
         cr_expect_eq(a.scope, 7);
-        cr_expect_arr_eq(a.bytes, &v6.in6.sin6_addr, 16);
+        cr_expect_arr_eq(a.bytes, &v6.ipv6.sin6_addr, 16);
 }
 
 Test(address, is_ipv4_when_it_is_mapped_into_ipv6) {
@@ -55,7 +55,7 @@ Test(address, has_an_interface_only_when_it_is_link_local) {
 }
 
 Test(address, equals_nothing_when_unspecified) {
-        SocketAddress sa = { .sa.sa_family = AF_UNIX };
+        SocketAddress sa = { .any.sa_family = AF_UNIX };
         Address a = address_from_sockaddr(&sa);
 
         cr_expect(!address_equal(&a, &a));
@@ -86,15 +86,15 @@ Test(address, of_vsock_is_the_cid) {
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 SocketAddress sa = {
-                        .vm = { .svm_family = AF_VSOCK, .svm_cid = rows[i].cid, .svm_port = 1023 }
+                        .vsock = { .svm_family = AF_VSOCK, .svm_cid = rows[i].cid, .svm_port = 1023 }
                 };
                 Address a = address_from_sockaddr(&sa), b;
 
                 cr_expect_eq(address_is_vsock_host(&a), rows[i].host, "%u", rows[i].cid);
-                sa.vm.svm_port++;
+                sa.vsock.svm_port++;
                 b = address_from_sockaddr(&sa);
                 cr_expect(address_equal(&a, &b));
-                sa.vm.svm_cid ^= 0x100;
+                sa.vsock.svm_cid ^= 0x100;
                 b = address_from_sockaddr(&sa);
                 cr_expect_not(address_equal(&a, &b));
         }

@@ -31,7 +31,7 @@ static int listen_at(const char *path) {
 }
 
 Test(seccomp_filter, allows_the_executor_and_no_network_address) {
-        const SocketAddress to = { .in = { .sin_family = AF_INET, .sin_port = htons(1) } };
+        const SocketAddress to = { .ipv4 = { .sin_family = AF_INET, .sin_port = htons(1) } };
         const struct linger linger = { 1, 3600 };
         int tcp;
 
@@ -49,12 +49,12 @@ Test(seccomp_filter, allows_the_executor_and_no_network_address) {
                         "reconnecting must work");
         cr_expect_eq(unix_connect(EXEC_SOCKET_PATH, SOCK_STREAM | SOCK_NONBLOCK), -EPERM);
         for (socklen_t size = 0; size <= sizeof(to); size++) {
-                cr_expect_eq(connect(tcp, &to.sa, size), -1);
+                cr_expect_eq(connect(tcp, &to.any, size), -1);
                 cr_expect_eq(errno, size == EXEC_ADDRESS_SIZE ? EINVAL : EPERM, "%u", size);
         }
-        cr_expect_eq(sendto(tcp, "x", 1, MSG_FASTOPEN | MSG_NOSIGNAL, &to.sa, sizeof(to.in)), -1);
+        cr_expect_eq(sendto(tcp, "x", 1, MSG_FASTOPEN | MSG_NOSIGNAL, &to.any, sizeof(to.ipv4)), -1);
         cr_expect_eq(errno, EPERM);
-        cr_expect_eq(sendto(tcp, "x", 1, MSG_NOSIGNAL, &to.sa, sizeof(to.in)), -1);
+        cr_expect_eq(sendto(tcp, "x", 1, MSG_NOSIGNAL, &to.any, sizeof(to.ipv4)), -1);
         cr_expect_eq(errno, EPIPE, "other flags are allowed");
         cr_expect_eq(setsockopt(tcp, SOL_SOCKET, SO_LINGER, &linger, sizeof(linger)), -1);
         cr_expect_eq(errno, EPERM);

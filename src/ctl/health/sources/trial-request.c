@@ -10,35 +10,32 @@
 
 #include <assert.h>
 #include <net/if.h>
-#include <netdb.h>
 #include <netinet/in.h>
 #include <poll.h>
 
 enum { CONNECT_MSEC = 200 };
 
-DEFINE_CLEANUP(struct addrinfo *, freeaddrinfo)
-
-/* NULL after the last one of that family. */
-static struct addrinfo *next_address(sd_bus_message *list, int family) {
-        const struct addrinfo hints = { .ai_flags = AI_NUMERICHOST | AI_NUMERICSERV, .ai_family = family };
-
+/* False after the last one. family: AF_UNSPEC for any. */
+static bool next_address(sd_bus_message *list, int family, Address *ret) {
         for (ListenAddress listen; unit_next_address(list, &listen);) {
-                struct addrinfo *address;
-                char port[sizeof("4294967295")];
+                Address address;
 
-                (void) snprintf(port, sizeof(port), "%u", listen.port);
-                if (getaddrinfo(listen.host, port, &hints, &address) == 0)
-                        return address;
+                if (!address_parse(listen.host, &address) ||
+                        (family != AF_UNSPEC && address.any.sa_family != family))
+                        continue;
+                address_set_port(&address, (uint16_t) listen.port);
+                *ret = address;
+                return true;
         }
-        return NULL;
+        return false;
 }
 
 /* Returns a socket beside those of systemd, which has SO_REUSEADDR too; or a negative errno. */
-static int bind_beside(const struct addrinfo *address, int type) {
-        _cleanup_close_ int fd = socket(address->ai_family, type | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+static int bind_beside(const Address *address, int type) {
+        _cleanup_close_ int fd = socket(address->any.sa_family, type | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 
         if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){ 1 }, sizeof(int)) < 0 ||
-                bind(fd, address->ai_addr, address->ai_addrlen) < 0)
+                bind(fd, &address->any, socket_address_size(address)) < 0)
                 return -errno;
         return TAKE(fd, -1);
 }
@@ -69,26 +66,21 @@ static int send_frame(const Request *request) {
 }
 
 /* With FreeBind=, a unit may listen on an address that another machine has. */
-static int bind_to_same_address(int fd, const struct addrinfo *address) {
-        Address own = {};
-
-        memcpy(&own, address->ai_addr, address->ai_addrlen);
-        if (address->ai_family == AF_INET)
-                own.ipv4.sin_port = 0;
-        else
-                own.ipv6.sin6_port = 0;
-        return bind(fd, &own.any, address->ai_addrlen) < 0 ? -errno : 0;
+static int bind_to_same_address(int fd, Address own) {
+        address_set_port(&own, 0);
+        return bind(fd, &own.any, socket_address_size(&own)) < 0 ? -errno : 0;
 }
 
-static int connect_to(const struct addrinfo *address) {
-        _cleanup_close_ int fd = socket(address->ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+static int connect_to(const Address *address) {
+        _cleanup_close_ int fd =
+                socket(address->any.sa_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 
         if (fd < 0)
                 return -EOPNOTSUPP;
-        int r = bind_to_same_address(fd, address);
+        int r = bind_to_same_address(fd, *address);
         if (r < 0)
                 return r;
-        if (connect(fd, address->ai_addr, address->ai_addrlen) < 0 && errno != EINPROGRESS)
+        if (connect(fd, &address->any, socket_address_size(address)) < 0 && errno != EINPROGRESS)
                 return -errno;
         struct pollfd connection = { fd, POLLOUT };
         if (poll(&connection, 1, CONNECT_MSEC) != 1)
@@ -96,24 +88,17 @@ static int connect_to(const struct addrinfo *address) {
         return connection.revents == POLLOUT ? TAKE(fd, -1) : -ECONNREFUSED;
 }
 
-static bool is_ipv6_wildcard(const struct addrinfo *address) {
-        return address->ai_family == AF_INET6 &&
-               IN6_IS_ADDR_UNSPECIFIED(
-                       &((const struct sockaddr_in6 *) (const void *) address->ai_addr)->sin6_addr);
+static bool is_ipv6_wildcard(const Address *address) {
+        return address->any.sa_family == AF_INET6 && IN6_IS_ADDR_UNSPECIFIED(&address->ipv6.sin6_addr);
 }
 
 /* The kernel takes a wildcard for the loopback address. A host with disable_ipv6 has none for IPv6. */
-static int connect_to_listener(const struct addrinfo *address) {
+static int connect_to_listener(const Address *address) {
         int fd = connect_to(address);
 
         if (fd >= 0 || !is_ipv6_wildcard(address))
                 return fd;
-        Address wildcard = {
-                .ipv4 = { AF_INET,
-                        ((const struct sockaddr_in6 *) (const void *) address->ai_addr)->sin6_port }
-        };
-        return connect_to(&(struct addrinfo){
-                .ai_family = AF_INET, .ai_addr = &wildcard.any, .ai_addrlen = sizeof(wildcard.ipv4) });
+        return connect_to(&(Address){ .ipv4 = { AF_INET, address->ipv6.sin6_port } });
 }
 
 /* The kernel accepts a connection whatever the state of the listener. So if the port is taken, only a firewall can refuse one. */
@@ -122,11 +107,9 @@ static int connect_to_any(sd_bus *bus) {
         bool is_filtered = false;
         int r = -EOPNOTSUPP;
 
-        for (struct addrinfo *next; r < 0 && (next = next_address(list, AF_UNSPEC));) {
-                _cleanup_(freeaddrinfop) struct addrinfo *address = next;
-
-                r = connect_to_listener(address);
-                _cleanup_close_ int probe = r < 0 ? bind_beside(address, SOCK_STREAM) : -1;
+        for (Address address; r < 0 && next_address(list, AF_UNSPEC, &address);) {
+                r = connect_to_listener(&address);
+                _cleanup_close_ int probe = r < 0 ? bind_beside(&address, SOCK_STREAM) : -1;
                 is_filtered = is_filtered || probe == -EADDRINUSE || probe == -EACCES;
         }
         return r < 0 && is_filtered ? -EOPNOTSUPP : r;
@@ -157,13 +140,13 @@ static bool receives(int fd, const uint8_t packet[static WIRE_PACKET_SIZE]) {
         return false;
 }
 
-/* The loopback interface carries no IPv6 multicast. A second receiver shows whether the datagram has arrived there: a firewall may drop it, and
- * a listener of an earlier release, which runs until it is restarted, has not joined the group on that interface. */
+/* The loopback interface carries no IPv6 multicast. A second receiver shows whether the datagram has arrived there: a firewall may drop it. */
 static int send_datagram(sd_bus *bus, Request request) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *list =
                 unit_query_addresses(bus, MULTICAST_SOCKET_UNIT);
-        _cleanup_(freeaddrinfop) struct addrinfo *group = next_address(list, AF_INET);
-        _cleanup_close_ int receiver = group ? bind_beside(group, SOCK_DGRAM) : -1;
+        Address group = {};
+        _cleanup_close_ int receiver =
+                next_address(list, AF_INET, &group) ? bind_beside(&group, SOCK_DGRAM) : -1;
         _cleanup_close_ int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
         const struct ip_mreqn loopback = { .imr_address.s_addr = htonl(INADDR_LOOPBACK),
                 .imr_ifindex = (int) if_nametoindex("lo") };
@@ -178,7 +161,7 @@ static int send_datagram(sd_bus *bus, Request request) {
         if (r < 0)
                 return r;
         if (setsockopt(fd, IPPROTO_IP, IP_MULTICAST_IF, &loopback, sizeof(loopback)) < 0 ||
-                sendto(fd, packet, sizeof(packet), 0, group->ai_addr, group->ai_addrlen) < 0 ||
+                sendto(fd, packet, sizeof(packet), 0, &group.any, socket_address_size(&group)) < 0 ||
                 !receives(receiver, packet))
                 return -EOPNOTSUPP;
         return TAKE(fd, -1);
