@@ -1,12 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "io.h"
-#include "basic/child.h"
+#include "basic/ip-address.h"
 
-#include <netdb.h>
 #include <netinet/tcp.h>
-#include <nss.h>
-#include <stdio.h>
 
 static int wait_for_events(int fd, short events, uint64_t deadline) {
         struct pollfd p = { .fd = fd, .events = events };
@@ -91,60 +88,13 @@ SocketAddress endpoint_vsock(unsigned cid, unsigned port) {
         return (SocketAddress){ .vsock = { .svm_family = AF_VSOCK, .svm_cid = cid, .svm_port = port } };
 }
 
-static int lookup_addresses(
-        const char *host, uint16_t port, int flags, SocketAddress ret[static ENDPOINTS_MAX]) {
-        struct addrinfo hints = { .ai_socktype = SOCK_STREAM, .ai_flags = flags | AI_NUMERICSERV }, *list;
-        char service[8];
-        int n = 0, r;
-
-        (void) snprintf(service, sizeof(service), "%u", port);
-        r = getaddrinfo(host, service, &hints, &list);
-        if (r != 0)
-                return r == EAI_MEMORY ? -ENOMEM : r == EAI_AGAIN ? -EAGAIN : -ENOENT;
-        for (struct addrinfo *i = list; i && n < ENDPOINTS_MAX; i = i->ai_next)
-                if ((i->ai_family == AF_INET || i->ai_family == AF_INET6) && i->ai_addrlen <= sizeof(*ret)) {
-                        ret[n] = (SocketAddress){};
-                        memcpy(&ret[n++], i->ai_addr, i->ai_addrlen);
-                }
-        freeaddrinfo(list);
-        return n > 0 ? n : -ENOENT;
-}
-
-typedef struct Lookup {
-        const char *host;
-        uint16_t port;
-} Lookup;
-
-typedef struct Found {
-        int n; /* or negative errno */
-        SocketAddress addresses[ENDPOINTS_MAX];
-} Found;
-
-static void lookup_in_child(const void *userdata, size_t index, void *result) {
-        const Lookup *lookup = userdata;
-        Found *found = result;
-
-        /* A static binary must not load the NSS modules of the guest's libc. */
-        (void) __nss_configure_lookup("hosts", "files dns");
-        found->n = lookup_addresses(lookup->host, lookup->port, 0, found->addresses);
-}
-
 int endpoint_resolve(
         const char *host, uint16_t port, uint64_t deadline, SocketAddress ret[static ENDPOINTS_MAX]) {
-        const Lookup lookup = { host, port };
-        Found found;
-        int r = lookup_addresses(host, port, AI_NUMERICHOST, ret);
+        int n = address_resolve(host, RESOLVE_WITHOUT_NSS, deadline, ret, ENDPOINTS_MAX);
 
-        if (r > 0)
-                return r;
-        if (usec_until(deadline) == 0)
-                return -ETIMEDOUT;
-        r = child_call(&(ChildCall){ lookup_in_child, &lookup, sizeof(found), deadline }, &found);
-        if (r < 0)
-                return r;
-        if (found.n > 0)
-                memcpy(ret, found.addresses, sizeof(found.addresses));
-        return found.n;
+        for (int i = 0; i < n; i++)
+                address_set_port(&ret[i], port);
+        return n;
 }
 
 int endpoint_connect(const SocketAddress *a, uint64_t deadline) {

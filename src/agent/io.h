@@ -33,9 +33,7 @@ enum {
         VSOCK_PORT_RESERVED_MAX = 1023, /* only root can listen on ports up to this one */
 };
 
-/* Resolves "10.0.0.1", "fe80::1%eth0" or "host", keeping the resolver's order. getaddrinfo(3) has no timeout, so names
- * are resolved in a child that is killed at the deadline. Returns the number of addresses, -ENOENT for an unknown name,
- * -ETIMEDOUT, or another negative errno. */
+/* As address_resolve(), with this port in each address. */
 int endpoint_resolve(
         const char *host, uint16_t port, uint64_t deadline, SocketAddress ret[static ENDPOINTS_MAX]);
 

@@ -88,9 +88,9 @@ void device_done(Device *d) {
 /* Prefers an address that this host has a route to. */
 static bool resolve(const char *name, uint64_t deadline_usec, Address *ret) {
         Address found[8];
-        size_t n = address_resolve(name, deadline_usec, found, ELEMENTSOF(found));
+        int n = address_resolve(name, RESOLVE_OWN_FAMILIES, deadline_usec, found, ELEMENTSOF(found));
 
-        for (size_t i = 0; i < n && i < ELEMENTSOF(found); i++)
+        for (int i = 0; i < n; i++)
                 if (address_find_route(&found[i], &(Route){}) >= 0) {
                         *ret = found[i];
                         return true;

@@ -40,9 +40,9 @@ static void add_target(Probe *p, const ProbeTarget *target) {
 
 static bool add_name(Probe *p, const char *name, Learned *before, uint64_t deadline_usec) {
         Address found[PROBE_TARGETS_MAX + 1];
-        size_t n = address_resolve(name, deadline_usec, found, ELEMENTSOF(found));
+        int n = address_resolve(name, RESOLVE_OWN_FAMILIES, deadline_usec, found, ELEMENTSOF(found));
 
-        for (size_t i = 0; i < n && i < ELEMENTSOF(found); i++)
+        for (int i = 0; i < n; i++)
                 add_target(p, find_target(before, &found[i]) ?: &(ProbeTarget){ .address = found[i] });
         return n > 0;
 }

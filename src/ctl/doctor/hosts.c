@@ -23,9 +23,10 @@ static bool is_loopback(const Address *a) {
 /* By the address that corosync would choose. */
 static NameResolution resolve(const Nodes *nodes, const char *name) {
         Address all[ADDRESSES_MAX], found = {};
-        size_t n = address_resolve(name, now_monotonic() + RESOLVE_USEC, all, ADDRESSES_MAX);
+        int n = address_resolve(
+                name, RESOLVE_OWN_FAMILIES, now_monotonic() + RESOLVE_USEC, all, ADDRESSES_MAX);
 
-        for (size_t i = 0; i < n && i < ADDRESSES_MAX; i++)
+        for (int i = 0; i < n; i++)
                 if (nodes_rank_family(nodes, all[i].any.sa_family) >
                         nodes_rank_family(nodes, found.any.sa_family))
                         found = all[i];

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "setup/site.h"
+#include "basic/ip-address.h"
 #include "basic/log.h"
 #include "basic/names.h"
 #include "basic/text-file.h"
@@ -10,50 +11,40 @@
 
 #include <assert.h>
 #include <ifaddrs.h>
-#include <netdb.h>
 #include <pwd.h>
 #include <sys/wait.h>
 
 enum { SSH_FAILURE = 255, ERRORS_SHOWN_MAX = 1500, CONTROL_DIRECTORY_MAX = 38 };
 
-DEFINE_CLEANUP(struct addrinfo *, freeaddrinfo)
 DEFINE_CLEANUP(struct ifaddrs *, freeifaddrs)
 
-static struct addrinfo *resolve(const char *name) {
-        struct addrinfo *list = NULL;
+static bool has_address(const struct ifaddrs *interface, const Address *a) {
+        Address own = {};
 
-        return getaddrinfo(name, NULL, &(struct addrinfo){ .ai_socktype = SOCK_DGRAM }, &list) == 0 ? list
-                                                                                                    : NULL;
-}
-
-static bool is_same_address(const struct sockaddr *a, const struct sockaddr *b) {
-        if (!a || a->sa_family != b->sa_family)
+        if (!interface->ifa_addr || interface->ifa_addr->sa_family != a->any.sa_family)
                 return false;
-        if (a->sa_family == AF_INET)
-                return ((const struct sockaddr_in *) (const void *) a)->sin_addr.s_addr ==
-                       ((const struct sockaddr_in *) (const void *) b)->sin_addr.s_addr;
-        return IN6_ARE_ADDR_EQUAL(&((const struct sockaddr_in6 *) (const void *) a)->sin6_addr,
-                &((const struct sockaddr_in6 *) (const void *) b)->sin6_addr);
+        memcpy(&own, interface->ifa_addr, socket_address_size(a));
+        return address_equal(&own, a);
 }
 
 /* Debian gives a host's own names 127.0.1.1, which no interface lists. */
-static bool is_loopback(const struct sockaddr *a) {
-        return a->sa_family == AF_INET &&
-               ntohl(((const struct sockaddr_in *) (const void *) a)->sin_addr.s_addr) >> IN_CLASSA_NSHIFT ==
-                       IN_LOOPBACKNET;
+static bool is_loopback(const Address *a) {
+        return a->any.sa_family == AF_INET &&
+               ntohl(a->ipv4.sin_addr.s_addr) >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET;
 }
 
 bool site_is_local(const char *name, const char *address) {
         _cleanup_(freeifaddrsp) struct ifaddrs *interfaces = NULL;
+        Address found[RESOLVE_ADDRESSES_MAX];
 
         if (strcasecmp(own_hostname(), name) == 0)
                 return true;
         if (getifaddrs(&interfaces) < 0)
                 return false;
-        _cleanup_(freeaddrinfop) struct addrinfo *list = resolve(address ? address : name);
-        for (const struct addrinfo *a = list; a; a = a->ai_next)
+        int n = address_resolve(address ? address : name, 0, UINT64_MAX, found, ELEMENTSOF(found));
+        for (int k = 0; k < n; k++)
                 for (const struct ifaddrs *i = interfaces; i; i = i->ifa_next)
-                        if (is_loopback(a->ai_addr) || is_same_address(i->ifa_addr, a->ai_addr))
+                        if (is_loopback(&found[k]) || has_address(i, &found[k]))
                                 return true;
         return false;
 }
@@ -201,10 +192,13 @@ static char *try_logins(SiteHost *h, bool uses_address, bool *ret_unreachable) {
 }
 
 static bool name_leads_to(const char *name, const char *address) {
-        _cleanup_(freeaddrinfop) struct addrinfo *found = resolve(name), *wanted = resolve(address);
+        Address found[RESOLVE_ADDRESSES_MAX], wanted;
 
-        for (const struct addrinfo *a = found; a && wanted; a = a->ai_next)
-                if (is_same_address(a->ai_addr, wanted->ai_addr))
+        if (address_resolve(address, 0, UINT64_MAX, &wanted, 1) < 0)
+                return false;
+        int n = address_resolve(name, 0, UINT64_MAX, found, ELEMENTSOF(found));
+        for (int i = 0; i < n; i++)
+                if (address_equal(&found[i], &wanted))
                         return true;
         return false;
 }

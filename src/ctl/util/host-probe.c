@@ -51,11 +51,11 @@ char *host_probe(const HostProbe *probe, uint64_t deadline_usec) {
 
         for (size_t i = 0; i < POWER_ADDRESSES_MAX; i++) {
                 Address found[TARGETS_MAX];
-                size_t n = probe->names[i][0]
-                                   ? address_resolve(probe->names[i], resolved_usec, found, TARGETS_MAX)
-                                   : 0;
+                int n = probe->names[i][0] ? address_resolve(probe->names[i], RESOLVE_OWN_FAMILIES,
+                                                     resolved_usec, found, TARGETS_MAX)
+                                           : 0;
 
-                for (size_t k = 0; k < n && k < TARGETS_MAX; k++)
+                for (int k = 0; k < n; k++)
                         begin_attempt(&a, found[k], probe->port);
         }
         while (a.n_open > 0 && now_monotonic() < deadline_usec) {

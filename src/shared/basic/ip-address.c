@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "basic/ip-address.h"
+#include "basic/child.h"
 #include "basic/rtnetlink.h"
-#include "basic/subprocess.h"
+#include "basic/wait.h"
 
 #include <assert.h>
 #include <net/if_arp.h>
 #include <netdb.h>
+#include <nss.h>
 #include <sys/ioctl.h>
-
-#define GETENT "/usr/bin/getent"
 
 bool address_parse(const char *text, Address *ret) {
         const struct addrinfo hints = { .ai_flags = AI_NUMERICHOST, .ai_socktype = SOCK_STREAM };
@@ -45,27 +45,52 @@ void address_set_port(Address *a, uint16_t port) {
         *(a->any.sa_family == AF_INET ? &a->ipv4.sin_port : &a->ipv6.sin6_port) = htons(port);
 }
 
-/* In another process, because getaddrinfo() has no deadline. Its lines look like "10.0.0.2 STREAM kvm2". */
-size_t address_resolve(const char *name, uint64_t deadline_usec, Address *ret, size_t n_max) {
-        _cleanup_(subprocess_done) Subprocess getent = { .path = GETENT,
-                .argv = (const char *const[]){ GETENT, "--", "ahosts", name, NULL },
-                .input = "",
-                .deadline_usec = deadline_usec,
-                .watch = -1 };
-        size_t n = 0;
-        Address a;
+typedef struct Lookup {
+        const char *name;
+        ResolveFlags flags;
+} Lookup;
 
-        assert(n_max > 0);
+typedef struct Found {
+        int n; /* or a negative errno */
+        Address addresses[RESOLVE_ADDRESSES_MAX];
+} Found;
+
+static void look_up_in_child(const void *userdata, size_t index, void *result) {
+        const Lookup *lookup = userdata;
+        const struct addrinfo hints = { .ai_flags = lookup->flags & RESOLVE_OWN_FAMILIES ? AI_ADDRCONFIG : 0,
+                .ai_socktype = SOCK_STREAM };
+        Found *found = result;
+        struct addrinfo *list;
+
+        if (lookup->flags & RESOLVE_WITHOUT_NSS)
+                (void) __nss_configure_lookup("hosts", "files dns");
+        int r = getaddrinfo(lookup->name, NULL, &hints, &list);
+        if (r != 0) {
+                found->n = r == EAI_MEMORY ? -ENOMEM : r == EAI_AGAIN ? -EAGAIN : -ENOENT;
+                return;
+        }
+        for (const struct addrinfo *i = list; i && found->n < RESOLVE_ADDRESSES_MAX; i = i->ai_next) {
+                assert(i->ai_addrlen <= sizeof(Address));
+                memcpy(&found->addresses[found->n++], i->ai_addr, i->ai_addrlen);
+        }
+        freeaddrinfo(list);
+}
+
+int address_resolve(const char *name, ResolveFlags flags, uint64_t deadline_usec, Address *ret, int n_max) {
+        const Lookup lookup = { name, flags };
+        Found found;
+
+        assert(n_max > 0 && n_max <= RESOLVE_ADDRESSES_MAX);
         if (address_parse(name, ret))
                 return 1;
-        char *rest = subprocess_run(&getent) == 0 ? getent.output : NULL;
-        for (char *line; (line = strsep(&rest, "\n"));) {
-                if (!strstr(line, " STREAM") || !address_parse(strsep(&line, " "), &a))
-                        continue;
-                if (n < n_max)
-                        ret[n] = a;
-                n++;
-        }
+        if (usec_until(deadline_usec) == 0)
+                return -ETIMEDOUT;
+        int r = child_call(&(ChildCall){ look_up_in_child, &lookup, sizeof(found), deadline_usec }, &found);
+        if (r < 0)
+                return r;
+        int n = found.n < n_max ? found.n : n_max;
+        for (int i = 0; i < n; i++)
+                ret[i] = found.addresses[i];
         return n;
 }
 

@@ -26,8 +26,18 @@ bool address_equal(const Address *a, const Address *b);
 uint16_t address_port(const Address *a);
 void address_set_port(Address *a, uint16_t port);
 
-/* Takes a number or a name. Returns how many addresses it has, of which at most n_max are stored. The deadline is CLOCK_MONOTONIC. */
-size_t address_resolve(const char *name, uint64_t deadline_usec, Address *ret, size_t n_max);
+enum { RESOLVE_ADDRESSES_MAX = 32 };
+
+typedef enum ResolveFlags {
+        RESOLVE_OWN_FAMILIES = 1 << 0, /* only the families in which this machine has an address */
+        RESOLVE_WITHOUT_NSS =
+                1 << 1, /* only /etc/hosts and DNS, since a static program must not load NSS modules */
+} ResolveFlags;
+
+/* Resolves "10.0.0.1", "fe80::1%eth0" or "host", keeping the resolver's order. getaddrinfo(3) has no timeout, so a name is resolved by
+ * child_call(), until the deadline of CLOCK_MONOTONIC. Returns how many addresses were stored, from 1 to n_max; or -ENOENT for an unknown
+ * name, -EAGAIN if no name server answers, -ETIMEDOUT, or another negative errno. */
+int address_resolve(const char *name, ResolveFlags flags, uint64_t deadline_usec, Address *ret, int n_max);
 
 typedef struct Route {
         char interface[IFNAMSIZ];
