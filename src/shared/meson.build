@@ -9,6 +9,7 @@ shared_dep = declare_dependency(include_directories: shared_inc, link_with: stat
         'agents/power-conf.c',
         'audit/cause.c',
         'basic/child.c',
+        'basic/duration.c',
         'basic/echo.c',
         'basic/ellipsize.c',
         'basic/file-io.c',

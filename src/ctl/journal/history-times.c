@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "journal/history-times.h"
+#include "basic/duration.h"
 
 #include <stdio.h>
 
@@ -35,44 +36,13 @@ void history_format_time(uint64_t usec, char ret[static HISTORY_TIME_SIZE]) {
 
 enum { DIGITS_MAX = 11 };
 
-/* Returns the rest of the text, or NULL. */
-static const char *take_number(const char *text, long long *ret) {
-        size_t n = strspn(text, "0123456789");
-
-        if (n == 0 || n > DIGITS_MAX)
-                return NULL;
-        *ret = strtoll(text, NULL, 10);
-        return text + n;
-}
-
-const char *history_take_duration(const char *text, long long *ret_sec) {
-        static const struct {
-                const char *name;
-                long long sec;
-        } units[] = { { "s", 1 }, { "m", 60 }, { "min", 60 }, { "h", 3600 }, { "hour", 3600 },
-                { "hours", 3600 }, { "d", 86400 }, { "day", 86400 }, { "days", 86400 }, { "w", 604800 },
-                { "week", 604800 }, { "weeks", 604800 } };
-        long long n = 0;
-        const char *unit = take_number(text, &n);
-
-        if (!unit)
-                return NULL;
-        unit += *unit == ' ';
-        size_t length = strcspn(unit, " ");
-        for (size_t i = 0; i < ELEMENTSOF(units); i++)
-                if (strlen(units[i].name) == length && strncmp(unit, units[i].name, length) == 0) {
-                        *ret_sec = n * units[i].sec;
-                        return unit + length;
-                }
-        return NULL;
-}
-
 static int parse_age(const char *text, time_t now, time_t *ret) {
-        long long sec = 0;
-        const char *rest = history_take_duration(text + (*text == '-'), &sec);
+        uint64_t usec = 0;
+        const char *rest = duration_take(text + (*text == '-'), 0, &usec);
 
         if (!rest || (*rest && !streq(rest, " ago")))
                 return -EINVAL;
+        int64_t sec = (int64_t) (usec / USEC_PER_SEC);
         *ret = sec < now ? (time_t) (now - sec) : 0;
         return 0;
 }
@@ -117,10 +87,9 @@ int history_parse_time(const char *text, time_t now, time_t *ret) {
         if (*text != '@')
                 return parse_date(text, ret) >= 0 ? 0 : parse_age(text, now, ret);
 
-        long long sec = 0;
-        const char *rest = take_number(text + 1, &sec);
-        if (!rest || *rest)
+        size_t n = strspn(text + 1, "0123456789");
+        if (n == 0 || n > DIGITS_MAX || text[1 + n])
                 return -EINVAL;
-        *ret = (time_t) sec;
+        *ret = (time_t) strtoll(text + 1, NULL, 10);
         return 0;
 }

@@ -16,9 +16,6 @@ void history_format_age(uint64_t then_usec, uint64_t now_usec, char ret[static A
 enum { HISTORY_TIME_SIZE = 32 };
 void history_format_time(uint64_t usec, char ret[static HISTORY_TIME_SIZE]);
 
-/* Accepts a number with a unit, such as "90s", "30min", "2h" or "3 days". Returns the rest of the text, or NULL. */
-const char *history_take_duration(const char *text, long long *ret_sec);
-
 /* Accepts "2026-03-01", the same with " 12:30" or " 12:30:15" (local time), "today", "yesterday", "@SECONDS" since the
  * epoch, and an age such as "90s", "-30min", "2h" or "3 days ago". Fails with -EINVAL. */
 int history_parse_time(const char *text, time_t now, time_t *ret);

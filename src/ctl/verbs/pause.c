@@ -2,6 +2,7 @@
 
 /* fence-virtctl pause: keeps this host from powering others off for a while. */
 
+#include "basic/duration.h"
 #include "basic/log.h"
 #include "health/health.h"
 #include "ipc/host-command.h"
@@ -14,13 +15,13 @@
 enum { COMMAND_SEC = 10 };
 
 static int parse_duration(const char *text, uint64_t *ret_usec) {
-        long long sec = 0;
-        const char *rest = history_take_duration(text, &sec);
+        uint64_t usec = 0;
+        const char *rest = duration_take(text, 0, &usec);
 
-        if (!rest || *rest || sec == 0 || (uint64_t) sec > POWER_PAUSE_MAX_USEC / USEC_PER_SEC)
+        if (!rest || *rest || usec < USEC_PER_SEC || usec > POWER_PAUSE_MAX_USEC)
                 return log_error_errno(EINVAL,
                         "Invalid duration \"%s\". Give one of at most 24 hours, such as 30min or 2h.", text);
-        *ret_usec = (uint64_t) sec * USEC_PER_SEC;
+        *ret_usec = usec;
         return 0;
 }
 

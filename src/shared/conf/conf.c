@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "conf/conf.h"
+#include "basic/duration.h"
 #include "basic/log.h"
 #include "basic/utf8.h"
 #include "conf/conf-list.h"
@@ -463,43 +464,15 @@ char **strv_free(char **l) {
 }
 
 int conf_parse_sec(const char *value, void *target, const char **reason) {
-        static const struct {
-                const char *suffix;
-                uint64_t usec;
-        } units[] = {
-                { "", USEC_PER_SEC },
-                { "s", USEC_PER_SEC },
-                { "ms", USEC_PER_MSEC },
-                { "us", 1 },
-                { "min", 60 * USEC_PER_SEC },
-        };
-        size_t whole = strspn(value, "0123456789"), fraction = 0;
-        uint64_t n = 0, scale = 1;
+        uint64_t usec = 0;
+        const char *rest = duration_take(value, USEC_PER_SEC, &usec);
 
-        *reason = "expected a number of seconds, as in 5, 0.5, 500ms or 2min";
-        if (whole == 0 || whole > 9)
+        if (!rest || *rest) {
+                *reason = "expected a number of seconds, as in 5, 0.5, 500ms or 2min";
                 return -EINVAL;
-        if (value[whole] == '.')
-                fraction = 1 + strspn(value + whole + 1, "0123456789");
-        if (fraction == 1 || fraction > 7)
-                return -EINVAL;
-        /* strtod() would expect the decimal point of the user's locale */
-        for (size_t i = 0; i < whole + fraction; i++) {
-                if (value[i] == '.')
-                        continue;
-                n = n * 10 + (uint64_t) (value[i] - '0');
-                if (i > whole)
-                        scale *= 10;
         }
-        const char *unit = value + whole + fraction;
-        unit += strspn(unit, " \t");
-        for (size_t i = 0; i < ELEMENTSOF(units); i++)
-                if (streq(unit, units[i].suffix)) {
-                        /* in two steps, because 15 digits times 6e7 could exceed 2^64 */
-                        *(uint64_t *) target = n / scale * units[i].usec + n % scale * units[i].usec / scale;
-                        return 0;
-                }
-        return -EINVAL;
+        *(uint64_t *) target = usec;
+        return 0;
 }
 
 int conf_parse_unsigned(const char *value, void *target, const char **reason) {

@@ -95,8 +95,7 @@ int conf_each_file(const char *directory, const char *suffix,
 int conf_parse_bool(const char *value, void *target /* bool */, const char **reason);
 int conf_parse_unsigned(const char *value, void *target /* unsigned */, const char **reason);
 
-/* Microseconds, from a number of seconds that may have a fraction, or a number with the unit us,
- * ms, s, or min. */
+/* Microseconds, from a duration of basic/duration.h. A number without a unit is in seconds. The caller checks the range. */
 int conf_parse_sec(const char *value, void *target /* uint64_t */, const char **reason);
 
 char **strv_free(char **l);

@@ -60,6 +60,12 @@ Test(conf_value, a_time_is_seconds_or_has_its_unit) {
                 { "2min", 0, 120000000 },
                 { "0.5min", 0, 30000000 },
                 { "999999999.999999min", 0, UINT64_C(59999999999999940) },
+                { "5\ts", 0, 5000000 },
+                { "1m", 0, 60000000 },
+                { "1.5 hours", 0, UINT64_C(5400000000) },
+                { "0.999999w", 0, UINT64_C(604799395200) },
+                { "30500568.999999w", 0, UINT64_MAX },
+                { "99999999999w", 0, UINT64_MAX },
                 { "", -EINVAL, 0 },
                 { "-1", -EINVAL, 0 },
                 { "+1", -EINVAL, 0 },
@@ -73,9 +79,10 @@ Test(conf_value, a_time_is_seconds_or_has_its_unit) {
                 { "0x10", -EINVAL, 0 },
                 { "inf", -EINVAL, 0 },
                 { "5 S", -EINVAL, 0 },
-                { "5h", -EINVAL, 0 },
+                { "5y", -EINVAL, 0 },
+                { "5mi", -EINVAL, 0 },
                 { "5s 3ms", -EINVAL, 0 },
-                { "9999999999", -EINVAL, 0 },
+                { "999999999999", -EINVAL, 0 },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
