@@ -80,15 +80,6 @@ char *shell_command(const char *const argv[]) {
         return must(line);
 }
 
-/* length: of utf8_char_length(), and not 0. */
-static unsigned decode_character(const uint8_t *p, size_t length) {
-        unsigned c = length == 1 ? p[0] : p[0] & (0x7fU >> length);
-
-        for (size_t i = 1; i < length; i++)
-                c = c << 6 | (p[i] & 0x3fU);
-        return c;
-}
-
 /* The output is UTF-8 whatever the user's locale is, and wcwidth() knows only the characters of the current one. */
 static size_t character_width(unsigned c) {
         locale_t utf8 = c < 0x80 ? NULL : newlocale(LC_CTYPE_MASK, "C.UTF-8", NULL);
@@ -107,9 +98,10 @@ static size_t span_width(const char *text, size_t n) {
         size_t width = 0;
 
         for (size_t i = 0; i < n;) {
-                size_t length = utf8_char_length(p + i, n - i);
+                uint32_t c;
+                size_t length = utf8_decode(p + i, n - i, &c);
 
-                width += length > 0 ? character_width(decode_character(p + i, length)) : 1;
+                width += length > 0 ? character_width(c) : 1;
                 i += length > 0 ? length : 1;
         }
         return width;
@@ -368,14 +360,16 @@ void output_print(json_object *document) {
 
         /* json-c escapes only ASCII control characters, and terminals obey others too. All of them are below U+10000. */
         for (size_t n = strlen((const char *) p), length; n > 0; p += length, n -= length) {
-                length = utf8_char_length(p, n);
+                uint32_t c;
+
+                length = utf8_decode(p, n, &c);
                 if (length == 0) {
                         length = 1;
                         (void) putchar('?');
                 } else if (utf8_is_printable(p, length))
                         (void) fwrite(p, 1, length, stdout);
                 else
-                        printf("\\u%04x", decode_character(p, length));
+                        printf("\\u%04x", c);
         }
         (void) putchar('\n');
         (void) fflush(stdout);

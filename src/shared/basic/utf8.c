@@ -2,8 +2,7 @@
 
 #include "basic/utf8.h"
 
-/* Decodes one UTF-8 sequence. Returns the number of its bytes, or 0 if it is invalid. */
-static size_t utf8_next(const uint8_t *p, size_t n, uint32_t *ret) {
+size_t utf8_decode(const uint8_t *p, size_t n, uint32_t *ret) {
         static const uint32_t smallest[] = { 0, 0, 0x80, 0x800, 0x10000 };
         size_t length = p[0] < 0x80 ? 1 : p[0] >= 0xf0 ? 4 : p[0] >= 0xe0 ? 3 : p[0] >= 0xc2 ? 2 : 0;
         uint32_t c;
@@ -25,7 +24,7 @@ static size_t utf8_next(const uint8_t *p, size_t n, uint32_t *ret) {
 size_t utf8_char_length(const uint8_t *p, size_t n) {
         uint32_t c;
 
-        return utf8_next(p, n, &c);
+        return utf8_decode(p, n, &c);
 }
 
 /* Characters that can make a line look like another one: control characters, line and paragraph
@@ -45,7 +44,7 @@ static bool is_control(uint32_t c) {
 /* Like utf8_char_length(), but 0 for a control character as well. */
 static size_t printable_length(const uint8_t *p, size_t n) {
         uint32_t c;
-        size_t length = utf8_next(p, n, &c);
+        size_t length = utf8_decode(p, n, &c);
 
         return length > 0 && is_control(c) ? 0 : length;
 }
@@ -74,8 +73,8 @@ size_t utf8_blank_length(const char *s) {
 
         if (c < 0x80)
                 return c == ' ' || c == '\t';
-        /* Blanks have at most 3 bytes. utf8_next() stops at a NUL. */
-        size_t length = utf8_next((const uint8_t *) s, 3, &c);
+        /* Blanks have at most 3 bytes. utf8_decode() stops at a NUL. */
+        size_t length = utf8_decode((const uint8_t *) s, 3, &c);
         bool blank = c == 0xa0 || (c >= 0x2000 && c <= 0x200b) || c == 0x202f || c == 0x205f ||
                      c == 0x2060 || c == 0x3000 || c == 0xfeff;
         return blank ? length : 0;

@@ -5,7 +5,10 @@
 
 #include "basic/base.h"
 
-/* The length of the first character of n > 0 bytes, or 0 if they do not begin with valid UTF-8. */
+/* Decodes the first character of n > 0 bytes. Returns its length, or 0 if they do not begin with valid UTF-8. */
+size_t utf8_decode(const uint8_t *p, size_t n, uint32_t *ret);
+
+/* The same without the character. */
 size_t utf8_char_length(const uint8_t *p, size_t n);
 
 /* True if all n bytes are valid UTF-8 without control characters. */
