@@ -15,7 +15,6 @@
 #include <signal.h>
 #include <stdio.h>
 #include <sys/prctl.h>
-#include <sys/random.h>
 #include <systemd/sd-daemon.h>
 
 /* Reconnect back-off. It is randomized, because all hosts lose the broker at the same moment. */
@@ -61,7 +60,7 @@ static void send_frame(const Relay *relay, uint32_t node, FrameType kind, const 
 }
 
 static int send_hello(Relay *relay) {
-        if (getrandom(&relay->incarnation, sizeof(relay->incarnation), 0) != sizeof(relay->incarnation))
+        if (getentropy(&relay->incarnation, sizeof(relay->incarnation)) < 0)
                 return log_error_errno(errno, "Cannot get random bytes: %m");
         send_frame(relay, 0, FRAME_HELLO, NULL, 0);
         return 0;
@@ -198,7 +197,7 @@ static int connect_broker(Relay *relay) {
 static int jittered_backoff(const Relay *relay) {
         unsigned random = 0;
 
-        if (getrandom(&random, sizeof(random), 0) < 0)
+        if (getentropy(&random, sizeof(random)) < 0)
                 random = 0;
         return (int) (relay->backoff_msec / 2 + random % (relay->backoff_msec / 2 + 1));
 }

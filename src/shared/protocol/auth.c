@@ -5,10 +5,10 @@
 #include "protocol/auth-fx2.h"
 #include "protocol/auth-key.h"
 
+#include <assert.h>
 #include <openssl/core_names.h>
 #include <openssl/crypto.h>
 #include <openssl/kdf.h>
-#include <sys/random.h>
 #include <sys/stat.h>
 
 enum { TAG_SIZE = 32 };
@@ -24,19 +24,7 @@ bool auth_equal(const void *a, const void *b, size_t size) {
 }
 
 int random_bytes(void *buffer, size_t size) {
-        uint8_t *p = buffer;
-
-        while (size > 0) {
-                ssize_t n = getrandom(p, size, 0);
-
-                if (n < 0 && errno != EINTR)
-                        return -errno;
-                if (n > 0) {
-                        p += n;
-                        size -= (size_t) n;
-                }
-        }
-        return 0;
+        return getentropy(buffer, size) < 0 ? -errno : 0;
 }
 
 void auth_init(bool load_configuration) {
@@ -259,40 +247,26 @@ static unsigned size_warnings(size_t size) {
                (extensible ? AUTH_KEY_LENGTH_EXTENSION : 0);
 }
 
-static int base64_value(uint8_t c) {
-        static const char alphabet[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-        const char *p = c ? strchr(alphabet, c) : NULL;
+/* RFC 4648, with padding, in lines of any length. Removes the line breaks from the text. libcrypto tolerates misplaced padding and stray
+ * bits, so this accepts only a text that the result encodes to again. */
+static int decode_base64(uint8_t *text, size_t n_text, uint8_t *ret, size_t *ret_size) {
+        uint8_t canonical[AUTH_KEY_MAX + 1];
+        int n = 0;
 
-        return p ? (int) (p - alphabet) : -1;
-}
-
-/* RFC 4648, with padding, in lines of any length. Accepts only the canonical encoding. */
-static int decode_base64(const uint8_t *text, size_t n_text, uint8_t *ret, size_t *ret_size) {
-        unsigned n_values = 0, n_padding = 0;
-        uint32_t bits = 0;
-        size_t n = 0;
-
-        for (size_t i = 0; i < n_text; i++) {
-                int value = base64_value(text[i]);
-
-                if (text[i] == '\n')
-                        continue;
-                if (text[i] == '=')
-                        n_padding++;
-                else if (value < 0 || n_padding > 0)
-                        return -EBADMSG;
-                bits = bits << 6 | (uint32_t) (value < 0 ? 0 : value);
-                if (++n_values % 4 != 0)
-                        continue;
-                for (int shift = 16; shift >= 0; shift -= 8)
-                        ret[n++] = (uint8_t) (bits >> shift);
-        }
-        if (n_values % 4 != 0 || n_padding > 2 || n_padding > n)
+        assert(n_text <= AUTH_KEY_MAX);
+        for (size_t i = 0; i < n_text; i++)
+                if (text[i] != '\n')
+                        text[n++] = text[i];
+        int size = EVP_DecodeBlock(ret, text, n);
+        if (size <= 0)
                 return -EBADMSG;
-        for (unsigned i = 0; i < n_padding; i++)
-                if (ret[--n] != 0)
-                        return -EBADMSG;
-        *ret_size = n;
+        size -= (text[n - 1] == '=') + (text[n - 2] == '=');
+        bool is_canonical =
+                EVP_EncodeBlock(canonical, ret, size) == n && auth_equal(canonical, text, (size_t) n);
+        OPENSSL_cleanse(canonical, sizeof(canonical));
+        if (!is_canonical)
+                return -EBADMSG;
+        *ret_size = (size_t) size;
         return 0;
 }
 
@@ -324,7 +298,7 @@ static size_t skip_comments(const uint8_t *text, size_t size) {
         return i;
 }
 
-static int parse_fx2_key(AuthKey *k, const uint8_t *text, size_t size) {
+static int parse_fx2_key(AuthKey *k, uint8_t *text, size_t size) {
         size_t start = skip_comments(text, size);
 
         if (!begins_with(text + start, size - start, AUTH_KEY_FX2 "\n"))

@@ -102,5 +102,5 @@ void auth_sha256(const void *data, size_t size, uint8_t ret[static 32]);
 /* Compares in constant time. */
 bool auth_equal(const void *a, const void *b, size_t size);
 
-/* Fills the whole buffer from getrandom(2). 0 or negative errno. */
+/* Fills a buffer of at most 256 bytes. 0 or negative errno. */
 int random_bytes(void *buffer, size_t size);

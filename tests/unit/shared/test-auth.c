@@ -276,7 +276,7 @@ Test(auth, equal_means_every_byte) {
 }
 
 Test(auth, random_bytes_fills_the_buffer_with_fresh_bytes) {
-        uint8_t a[4096] = {}, b[4096] = {};
+        uint8_t a[256] = {}, b[256] = {};
         unsigned zeros = 0;
 
         cr_assert_eq(random_bytes(a, sizeof(a)), 0);
@@ -284,8 +284,9 @@ Test(auth, random_bytes_fills_the_buffer_with_fresh_bytes) {
         cr_expect_arr_neq(a, b, sizeof(a));
         for (size_t i = 0; i < sizeof(a); i++)
                 zeros += a[i] == 0;
-        cr_expect_lt(zeros, 80, "16 zeros are expected, %u found", zeros);
+        cr_expect_lt(zeros, 16, "1 zero is expected, %u found", zeros);
         cr_assert_eq(random_bytes(a, 0), 0);
+        cr_expect_eq(random_bytes((uint8_t[257]){}, 257), -EIO);
 }
 
 /* Each test is a new process, so no algorithm has been fetched yet. */
