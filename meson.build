@@ -71,6 +71,7 @@ libsystemd = dependency('libsystemd', version: '>= 252', required: want_host)
 libvirt = dependency('libvirt', version: '>= 9.0', required: want_host)
 libvirt_admin = dependency('libvirt-admin', version: '>= 9.0', required: want_host)
 jsonc = dependency('json-c', version: '>= 0.14', required: want_host)
+libacl = dependency('libacl', required: want_host)
 libseccomp = dependency('libseccomp', version: '>= 2.5', required: want_host)
 libxml2 = dependency('libxml-2.0', version: '>= 2.9.12', required: want_host)
 

@@ -2,27 +2,12 @@
 
 #include "channel/socket-access.h"
 
-#include <endian.h>
-#include <linux/limits.h>
-#include <linux/posix_acl.h>
-#include <linux/posix_acl_xattr.h>
+#include <acl/libacl.h>
 #include <pwd.h>
 #include <stdio.h>
 #include <sys/stat.h>
-#include <sys/xattr.h>
 
-#define ACL_ATTRIBUTE "system.posix_acl_access"
-
-typedef struct posix_acl_xattr_entry AclEntry;
-
-enum { ENTRIES_MAX = XATTR_SIZE_MAX / sizeof(AclEntry) - 1, CONNECT = ACL_READ | ACL_WRITE };
-
-/* Begins with the value of the attribute. */
-typedef struct Acl {
-        struct posix_acl_xattr_header header;
-        AclEntry entries[ENTRIES_MAX];
-        size_t n;
-} Acl;
+DEFINE_CLEANUP(acl_t, acl_free)
 
 bool socket_access_is_needed(const char *path, const Channels *channels) {
         const char *group = strchr(channels->dac_label, ':');
@@ -55,81 +40,65 @@ int socket_access_find_user(const Channels *channels, uid_t *ret) {
 }
 
 bool socket_access_has_acl(const char *path) {
-        return getxattr(path, ACL_ATTRIBUTE, NULL, 0) > 0;
+        return acl_extended_file(path) > 0;
 }
 
-static int acl_add(Acl *acl, unsigned tag, unsigned permissions, uint32_t id) {
-        const AclEntry entry = { htole16((uint16_t) tag), htole16((uint16_t) permissions), htole32(id) };
+static bool has_tag(acl_entry_t entry, acl_tag_t wanted) {
+        acl_tag_t tag;
 
-        for (size_t i = 0; i < acl->n; i++)
-                if (acl->entries[i].e_tag == entry.e_tag && acl->entries[i].e_id == entry.e_id) {
-                        acl->entries[i].e_perm |= entry.e_perm;
-                        return 0;
-                }
-        if (acl->n == ENTRIES_MAX)
-                return -E2BIG;
-        acl->entries[acl->n++] = entry;
+        return acl_get_tag_type(entry, &tag) >= 0 && tag == wanted;
+}
+
+static void remove_entries(acl_t acl, acl_tag_t tag) {
+        acl_entry_t entry;
+
+        for (int which = ACL_FIRST_ENTRY; acl_get_entry(acl, which, &entry) > 0; which = ACL_NEXT_ENTRY)
+                if (has_tag(entry, tag))
+                        (void) acl_delete_entry(acl, entry);
+}
+
+static bool is_for_user(acl_entry_t entry, uid_t user) {
+        uid_t *id = has_tag(entry, ACL_USER) ? acl_get_qualifier(entry) : NULL;
+
+        if (!id)
+                return false;
+        bool is_same = *id == user;
+        (void) acl_free(id);
+        return is_same;
+}
+
+static int admit_user(acl_t *acl, uid_t user) {
+        acl_permset_t permissions;
+        acl_entry_t entry;
+        int found = acl_get_entry(*acl, ACL_FIRST_ENTRY, &entry);
+
+        while (found > 0 && !is_for_user(entry, user))
+                found = acl_get_entry(*acl, ACL_NEXT_ENTRY, &entry);
+        if (found <= 0 && (acl_create_entry(acl, &entry) < 0 || acl_set_tag_type(entry, ACL_USER) < 0 ||
+                                  acl_set_qualifier(entry, &user) < 0))
+                return -errno;
+        if (acl_get_permset(entry, &permissions) < 0 || acl_add_perm(permissions, ACL_READ | ACL_WRITE) < 0)
+                return -errno;
         return 0;
 }
 
-/* A file without an ACL has the three entries of its mode. */
-static int acl_read(const char *path, Acl *acl) {
-        ssize_t size = getxattr(path, ACL_ATTRIBUTE, acl, sizeof(acl->header) + sizeof(acl->entries));
-        struct stat st;
-
-        if (size >= (ssize_t) sizeof(acl->header)) {
-                acl->n = ((size_t) size - sizeof(acl->header)) / sizeof(AclEntry);
-                return 0;
-        }
-        if ((size < 0 && errno != ENODATA) || stat(path, &st) < 0)
-                return -errno;
-        acl->header.a_version = htole32(POSIX_ACL_XATTR_VERSION);
-        (void) acl_add(acl, ACL_USER_OBJ, st.st_mode >> 6 & 7, UINT32_MAX);
-        (void) acl_add(acl, ACL_GROUP_OBJ, st.st_mode >> 3 & 7, UINT32_MAX);
-        return acl_add(acl, ACL_OTHER, st.st_mode & 7, UINT32_MAX);
-}
-
-static void acl_drop(Acl *acl, unsigned tag) {
-        size_t before = acl->n;
-
-        acl->n = 0;
-        for (size_t i = 0; i < before; i++)
-                if (le16toh(acl->entries[i].e_tag) != tag)
-                        acl->entries[acl->n++] = acl->entries[i];
-}
-
-static uint64_t rank_of(const AclEntry *e) {
-        return (uint64_t) le16toh(e->e_tag) << 32 | le32toh(e->e_id);
-}
-
-/* The kernel requires this order. */
-static int compare_entries(const void *a, const void *b) {
-        return (rank_of(a) > rank_of(b)) - (rank_of(a) < rank_of(b));
-}
-
 int socket_access_set(const char *path, const uid_t *users, size_t n_users, bool keep) {
-        enum { N_MINIMAL = 3 };
-
         if (n_users == 0 && !socket_access_has_acl(path))
                 return 0;
-        _cleanup_free_ Acl *acl = calloc(1, sizeof(*acl));
+        _cleanup_(acl_freep) acl_t acl = acl_get_file(path, ACL_TYPE_ACCESS);
         if (!acl)
-                return -ENOMEM;
-        int r = acl_read(path, acl);
-        if (r < 0)
-                return r;
+                return -errno;
         if (!keep)
-                acl_drop(acl, ACL_USER);
-        acl_drop(acl, ACL_MASK);
-        for (size_t i = 0; r >= 0 && i < n_users; i++)
-                r = acl_add(acl, ACL_USER, CONNECT, users[i]);
+                remove_entries(acl, ACL_USER);
+        for (size_t i = 0; i < n_users; i++) {
+                int r = admit_user(&acl, users[i]);
+
+                if (r < 0)
+                        return r;
+        }
         /* The kernel turns an ACL without a mask back into a mode. */
-        if (r >= 0 && acl->n > N_MINIMAL)
-                r = acl_add(acl, ACL_MASK, CONNECT, UINT32_MAX);
-        if (r < 0)
-                return r;
-        qsort(acl->entries, acl->n, sizeof(AclEntry), compare_entries);
-        return setxattr(path, ACL_ATTRIBUTE, acl, sizeof(acl->header) + acl->n * sizeof(AclEntry), 0) < 0
-                       ? -errno
-                       : 0;
+        remove_entries(acl, ACL_MASK);
+        if (acl_equiv_mode(acl, NULL) != 0 && acl_calc_mask(&acl) < 0)
+                return -errno;
+        return acl_set_file(path, ACL_TYPE_ACCESS, acl) < 0 ? -errno : 0;
 }

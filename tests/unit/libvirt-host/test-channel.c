@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include <acl/libacl.h>
 #include <criterion/criterion.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "channel/channel.h"
 #include "channel/socket-access.h"
+#include "scratch.h"
 
 #define UUID "6ee9d9e2-43a5-4e8c-a0f6-f4f9bd2e3a11"
 #define OWN  "/run/fence-virt/vm/" UUID ".sock"
@@ -415,4 +417,53 @@ Test(channel, a_document_may_be_as_long_as_the_limit) {
         cr_expect_eq(channels_parse(xml, DOMAIN_XML_MAX, NULL, &c, &reason), 0);
         cr_expect(c.own_socket);
         cr_expect_eq(channels_parse(xml, DOMAIN_XML_MAX + 1, NULL, &c, &reason), -EMSGSIZE);
+}
+
+/* Creates a file with this ACL, and returns its path. */
+static const char *file_with_acl(const char *text) {
+        acl_t acl = acl_from_text(text);
+
+        scratch_write_text("socket", "");
+        int r = acl_set_file(scratch_path("socket"), ACL_TYPE_ACCESS, acl);
+        cr_assert_eq(r, 0, "%s: %s", text, strerror(errno));
+        (void) acl_free(acl);
+        return scratch_path("socket");
+}
+
+Test(channel, admitting_users_leaves_the_rest_of_the_acl_alone, .init = scratch_set_up,
+        .fini = scratch_tear_down) {
+        static const struct {
+                const char *before;
+                uid_t users[3];
+                size_t n_users;
+                bool keep;
+                const char *after;
+        } table[] = {
+                { "u::rw-,g::rw-,o::---", {}, 0, false, "u::rw-,g::rw-,o::---" },
+                { "u::rw-,g::rw-,o::---", { 9, 7, 9 }, 3, false,
+                        "u::rw-,u:7:rw-,u:9:rw-,g::rw-,m::rw-,o::---" },
+                { "u::rw-,u:7:rw-,g::rw-,m::rw-,o::---", { 8 }, 1, false,
+                        "u::rw-,u:8:rw-,g::rw-,m::rw-,o::---" },
+                { "u::rw-,u:7:rw-,g::rw-,m::rw-,o::---", { 8 }, 1, true,
+                        "u::rw-,u:7:rw-,u:8:rw-,g::rw-,m::rw-,o::---" },
+                { "u::rw-,u:7:r--,g::---,m::r--,o::---", { 7 }, 1, true,
+                        "u::rw-,u:7:rw-,g::---,m::rw-,o::---" },
+                { "u::rw-,u:7:rw-,u:8:rw-,g::---,m::rw-,o::---", {}, 0, false, "u::rw-,g::---,o::---" },
+                { "u::rw-,u:7:rw-,g::rw-,g:7:rw-,m::rw-,o::---", {}, 0, false,
+                        "u::rw-,g::rw-,g:7:rw-,m::rw-,o::---" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                const char *path = file_with_acl(table[i].before);
+
+                cr_assert_eq(socket_access_set(path, table[i].users, table[i].n_users, table[i].keep), 0,
+                        "row %zu", i);
+                acl_t acl = acl_get_file(path, ACL_TYPE_ACCESS);
+                char *text = acl_to_any_text(acl, NULL, ',', TEXT_ABBREVIATE | TEXT_NUMERIC_IDS);
+                cr_expect_str_eq(text, table[i].after, "row %zu: %s", i, text);
+                cr_expect_eq(
+                        socket_access_has_acl(path), strstr(table[i].after, "m::") != NULL, "row %zu", i);
+                (void) acl_free(text);
+                (void) acl_free(acl);
+        }
 }
