@@ -65,6 +65,7 @@ void fstab_take_entry(const FstabEntry *entry, MountPointHandler *each, void *us
                         userdata);
 }
 
+/* As mount(8) reads it. getmntent_r() would decode only four of the octal escapes, and leave the CR of a CRLF in the options. */
 void fstab_parse(char *text, MountPointHandler *each, void *userdata) {
         for (char *line; (line = strsep(&text, "\n"));) {
                 const char *fields[N_FIELDS] = { "", "", "", "" };
