@@ -123,7 +123,7 @@ static bool host_accepts(unsigned port, uint64_t deadline) {
         return fd >= 0;
 }
 
-/* Older hosts listen only on the port for signed requests. Select vsock even without a key: the request then fails with
+/* fence_virtd listens only on the port for signed requests. Select vsock even without a key: the request then fails with
  * a message that names the remedy. */
 static bool detect_vsock(Options *o, uint64_t deadline) {
         unsigned port = vsock_port(o, o->has_key_file);
