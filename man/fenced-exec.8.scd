@@ -59,7 +59,7 @@ loses its connection, and the agent repeats the request.
 
 _/usr/lib/fence-virt/restart-units_ completes an upgrade. The package runs it; after installing from source, run it as root.
 It reloads systemd, the system bus and libvirt, and restarts the running services, and those sockets whose [Socket] section
-has changed, not counting drop-ins. The other sockets stay open, so their requests are queued.
+has changed, not counting drop-ins; its first run on a host restarts no socket. The other sockets stay open, so their requests are queued.
 
 A log message about a _local protocol version_ means that programs from two releases are running on this host: run
 _restart-units_. One about an _incompatible peer protocol version_ means that the releases of two hosts are too far apart,

@@ -7,7 +7,7 @@ pages = {
         'fence-virt-channels.5': ['channels.conf.5', 'fence-virt-listen@serial.socket.8', 'fence-virt-reattach.service.8'],
         'fence-virt-groups.5': [],
         'fence-virt-hook.8': ['fence-virt-arm.path.8', 'fence-virt-arm.service.8', 'fence-virt-dial@.service.8',
-                              'fence-virt-hook-watch.service.8', 'fence-virt-hook-wrapper.8', 'fence-virt-hook-wrapper-last.8',
+                              'fence-virt-hook-watch.service.8', 'fence-virt-hook-wrapper.8',
                               'fence-virt-vm@.service.8', 'fence-virt-vm@.socket.8'],
         'fence-virt-keygen.8': ['fence-virt-keygen.service.8'],
         'fence-virt-keys.5': [],
