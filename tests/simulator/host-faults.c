@@ -80,6 +80,9 @@ static void on_ring(void *userdata, void *data) {
                 HostState *s = peer_of(h, &w->hosts[i]);
                 bool member = history_is_member(&h->history, i + 1);
 
+                if (!quorate && history_is_off(&h->history, i + 1))
+                        report_violation(w, NULL, events_now(w->events),
+                                "a host counts as fenced in a partition that would not see it rejoin");
                 if (!s)
                         continue;
                 host_states_set_membership(s, member ? MEMBERSHIP_PRESENT : MEMBERSHIP_ABSENT);

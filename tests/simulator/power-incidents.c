@@ -735,8 +735,8 @@ static void lose_victim(Site *site, Incident *incident) {
         bool is_promised = note_outlooks(site, victim);
         site->third_vote_is_down = random_percent(site->events, 30);
         break_victim(site, incident);
-        /* The pause delays only a power-off. */
-        if (random_percent(site->events, 15)) {
+        /* The pause delays only a power-off. It matters most where one of two hosts is better connected. */
+        if (random_percent(site->events, site->n_machines == 2 && isolation_rank(victim) > 0 ? 50 : 15)) {
                 uint64_t pause_usec = pause_all(site);
 
                 usec += victim->state == MACHINE_OFF ? 0 : pause_usec;
