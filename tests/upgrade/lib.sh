@@ -164,7 +164,7 @@ keep_rebooting() { # HOST OWNER DOMAIN
         while [ -e "$scratch/asking" ]; do
                 pid=$(qemu_pid "$2" "$3")
                 if ! said=$(host "$1" /root/fence_virt -T 127.0.0.1 -k /etc/fence-virt/keys/default.key -t 60 -o reboot -n "$3" 2>&1); then
-                        echo "$1 does not reboot $3: $said"
+                        echo "$1 does not reboot $3: $said $(audit_field "$1" FENCE_REASON "FENCE_TARGET=$3")"
                 elif ! qemu_gone "$2" "$pid" >&2; then
                         echo "$1 has replied before the end of $3"
                 elif ! wait_until 90 qemu_replaced "$2" "$3" "$pid" >&2; then
