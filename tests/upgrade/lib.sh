@@ -119,7 +119,7 @@ is_held() { # HOST DOMAIN
         host "$1" fence-virtctl gate | grep -E "^$2 +restart"
 }
 
-# The restart of web1 fails on kvm1.
+# The restart of web1 fails on kvm1. It is dropped a minute after libvirt's first refusal, so release it before that.
 hold_restart() {
         slow_hook_up kvm1
         slow_hook_set kvm1 fail
@@ -182,19 +182,19 @@ await_reboot() {
 # Meanwhile ASKED is told again and again to reboot a guest of OWNER, and kvm1 holds the restart of web1.
 upgrade_under_load() { # HOST ASKED OWNER
         local client
-        hold_restart
         : >"$scratch/failures"
         touch "$scratch/asking"
         keep_rebooting "$2" "$3" "web${3#kvm}" &
         client=$!
         await_reboot
+        hold_restart
         check "$1 is upgraded" upgrade "$1"
+        check "$1: the restart is still held" is_held kvm1 web1
+        release_restart
         await_reboot
         rm "$scratch/asking"
         wait $client
         check_equal "$1: no request has failed meanwhile" '' "$(<"$scratch/failures")"
-        check "$1: the restart is still held" is_held kvm1 web1
-        release_restart
 }
 
 rolling_upgrade() {
