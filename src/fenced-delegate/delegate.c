@@ -76,7 +76,8 @@ static PowerState apply_trust(Job *job, const Machine *machine, PowerState power
         if (kind == AGENT_POWER || power == POWER_UNKNOWN)
                 return power;
         agent_explain_distrust(job, machine->agent);
-        COPY_STRING(job->result.proof, kind == AGENT_UNTRUSTED ? WORKER_UNFENCEABLE : WORKER_OFF_UNTRUSTED);
+        job->result.resolve.obstacle =
+                kind == AGENT_UNTRUSTED ? OBSTACLE_UNFENCEABLE : OBSTACLE_OFF_UNTRUSTED;
         if (power == POWER_ON)
                 machine_set_left_off(machine, false);
         return power == POWER_OFF && !machine_was_left_off(machine) ? POWER_UNKNOWN : power;
@@ -99,7 +100,7 @@ static void delegate_resolve(Delegate *delegate, Job *job) {
         power = apply_trust(job, machine, power);
         job->result.result = WORKER_FOUND;
         job->result.power = (uint32_t) power;
-        job->result.state = state_of(power);
+        job->result.resolve.is_executing = power == POWER_ON;
         memcpy(job->result.name, machine->name, sizeof(job->result.name));
         memcpy(job->result.uuid, machine->uuid, sizeof(job->result.uuid));
 }

@@ -15,10 +15,10 @@
 
 enum { URL_SIZE = 2048 };
 
-/* A failed PING or LIST names its problem in `proof`, for fence-virtctl status. */
-static void set_cause(Job *job, const char *cause) {
+/* For fence-virtctl status. */
+static void set_problem(Job *job, EngineProblem problem) {
         if (job->input.kind == WORKER_JOB_PING || job->input.kind == WORKER_JOB_LIST)
-                COPY_STRING(job->result.proof, cause);
+                job->result.backend.problem = problem;
 }
 
 static int call_url(Engine *engine, Job *job, const char *path, const char *const *headers, const char *body,
@@ -51,7 +51,8 @@ static int call_url(Engine *engine, Job *job, const char *path, const char *cons
                 job_set_message(job, "Cannot query engine %.64s: %s", engine->settings.url,
                         http_error(engine->http));
                 job->result.result = job->granted ? WORKER_FAILED : WORKER_UNREACHABLE;
-                set_cause(job, r == -EKEYREJECTED ? "engine-certificate" : "engine-connection");
+                set_problem(
+                        job, r == -EKEYREJECTED ? ENGINE_PROBLEM_CERTIFICATE : ENGINE_PROBLEM_CONNECTION);
         }
         return r;
 }
@@ -59,7 +60,7 @@ static int call_url(Engine *engine, Job *job, const char *path, const char *cons
 static int refuse_user(Engine *engine, Job *job, const char *why) {
         job_fail(job, "Login to the engine as %.48s failed. Check " MANAGER_CONF ". Reason: %s",
                 engine->login->user, why);
-        set_cause(job, "engine-login");
+        set_problem(job, ENGINE_PROBLEM_LOGIN);
         /* Every request needs the default login for its lookup. */
         if (!job->granted && engine->login == &engine->settings.login)
                 job->result.result = WORKER_UNREACHABLE;

@@ -22,7 +22,8 @@ void engine_describe(Job *job, const Vm *vm) {
         memcpy(job->result.name, vm->name, sizeof(job->result.name));
         memcpy(job->result.uuid, vm->id, sizeof(job->result.uuid));
         job->result.power = (uint32_t) vm_power(vm);
-        job->result.state = state_of(vm);
+        if (job->input.kind == WORKER_JOB_RESOLVE)
+                job->result.resolve.is_executing = job->result.power == POWER_ON;
         if (vm_state(vm) == VM_UNKNOWN)
                 job_set_message(job,
                         "The engine does not know the VM's state (status \"%s\"), because its host is unresponsive. "

@@ -48,7 +48,7 @@ auth_dep = declare_dependency(link_with: libauth, dependencies: [shared_dep, lib
 
 audit_dep = declare_dependency(dependencies: shared_dep, link_with: static_library('audit',
         'audit/audit.c', 'audit/fence-request.c', 'audit/host-power.c', 'audit/trace.c',
-        'worker/describe.c', 'worker/intent-log.c', 'worker/outcome.c',
+        'worker/describe.c', 'worker/intent-log.c', 'worker/outcome.c', 'worker/stored-result.c',
         dependencies: shared_dep))
 
 job_dep = declare_dependency(dependencies: audit_dep, link_with: static_library('job',

@@ -12,34 +12,72 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 typedef union Object {
-        PeerQuery query;
         ForwardedRequest request;
-        WorkerEvent event;
-        WorkerRecord record;
         DeclarationPart part;
+        HostVerdict verdict;
 } Object;
 
+static PeerMessage *rewound(PeerMessage *m) {
+        m->at = 0;
+        m->bad = false;
+        return m;
+}
+
+static void check_query(PeerMessage *in) {
+        static PeerMessage out;
+        PeerQuery query;
+
+        if (!message_get_query(in, &query))
+                return;
+        out.n = 0;
+        message_put_query(&out, &query);
+        check(out.n == in->at && memcmp(out.bytes, in->bytes, out.n) == 0);
+}
+
+/* The translation drops what does not belong to the job, so only the second one must change nothing. */
+static void check_result(PeerMessage *in, WorkerJobKind job) {
+        static PeerMessage first, second;
+        WorkerEvent result;
+
+        if (!message_get_result(in, job, &(PeerList){}, &result))
+                return;
+        first.n = second.n = 0;
+        message_put_result(&first, &result, NULL);
+        check(message_get_result(rewound(&first), job, &(PeerList){}, &result));
+        message_put_result(&second, &result, NULL);
+        check(first.n == second.n && memcmp(first.bytes, second.bytes, first.n) == 0);
+}
+
+static void check_records(PeerMessage *in) {
+        PeerList list = {};
+
+        if (message_get_records(in, &list))
+                check(message_is_read(in) && list.n <= list.n_received);
+        for (size_t i = 0; i < list.n; i++)
+                check(memchr(list.records[i].labels, 0, WORKER_LABELS_SIZE) &&
+                        list.records[i].state != UINT8_MAX);
+        free(list.records);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
-        const Layout *const layouts[] = { &query_layout, &forwarded_request_layout, &event_layout,
-                &record_layout, &declaration_part_layout, &check_layout, &verdict_layout };
+        const Layout *const layouts[] = { &forwarded_request_layout, &declaration_part_layout, &check_layout,
+                &verdict_layout };
         static PeerMessage in, out;
 
         if (size == 0 || size > sizeof(in.bytes))
                 return 0;
         const Layout *layout = layouts[*data % ELEMENTSOF(layouts)];
         in.n = size - 1;
-        in.at = 0;
-        in.bad = false;
         memcpy(in.bytes, data + 1, in.n);
+        check_query(rewound(&in));
+        check_result(rewound(&in), WORKER_JOB_RESOLVE);
+        check_result(rewound(&in), WORKER_JOB_ACT);
+        check_records(rewound(&in));
         HostReport report = {};
-        check(!message_get_report(&in, &report) || report.n <= NODES_MAX);
-        in.at = 0;
-        in.bad = false;
-        int version = negotiation_accept(&in);
+        check(!message_get_report(rewound(&in), &report) || report.n <= NODES_MAX);
+        int version = negotiation_accept(rewound(&in));
         check(version == -EPROTONOSUPPORT || (version >= PEER_VERSION_MIN && version <= PEER_VERSION_MAX));
-        in.at = 0;
-        in.bad = false;
-        while (!message_is_read(&in)) {
+        for (rewound(&in); !message_is_read(&in);) {
                 size_t at = in.at;
                 Object o = {};
 

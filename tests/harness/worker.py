@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """The executor's side of the worker protocol (src/shared/ipc/worker-protocol.h)."""
 
+import collections
 import os
 import select
 import socket
@@ -13,14 +14,16 @@ HEADER = struct.Struct('=HHHH')   # src/shared/ipc/ipc.h
 IPC_MAGIC, IPC_VERSION = 0xf5a7, 2
 JOB = struct.Struct('=IIQQQQ256s37s3x' '16s16sQQII64s37s256s16s64s3x700x4x')
 GRANT = struct.Struct('=QII')
-EVENT = struct.Struct('=IIQIIIII256s37s128s32s256s7x')
-RECORD = struct.Struct('=256s37s16sB2s')
+EVENT = struct.Struct('=IIQII256sI256s37s128s3x40s4x')
+Event = collections.namedtuple('Event', 'kind job id result n_records message power name uuid labels report')
+ACT_REPORT, RESOLVE_REPORT = struct.Struct('=6x32s2x'), struct.Struct('=8x?31x')   # the proof; is_executing
+RECORD = struct.Struct('=256s37s128sB20x')
 RESULTS = ('failed', 'unreachable', 'ok', 'not-found', 'ambiguous', 'found', 'off-proven', 'already-off', 'already-fenced', 'on',
            'already-on', 'rebooted', 'off-start-failed', 'cancelled')
 POWER = ('unknown', 'on', 'off', 'not-here')
 KINDS = {   # job kind, and the action of its request
-    'ping': (1, 0), 'resolve': (2, 0), 'list': (4, 0), 'off': (3, 1), 'reboot': (3, 2), 'on': (3, 3), 'port': (7, 0), 'ports': (8, 0)}
-READY, DEAD, RESULT = 1, 2, 3
+    'ping': (1, 0), 'resolve': (2, 0), 'list': (4, 0), 'off': (3, 1), 'reboot': (3, 2), 'on': (3, 3), 'port': (7, 0), 'ports': (9, 0)}
+READY, DEAD, RESULT = 1, 3, 6
 
 
 def header(message):
@@ -65,22 +68,20 @@ class Worker:
             sys.exit(f'the worker ended: {self.process.communicate()[1].decode()}')
         if not data.startswith(header(EVENT)):
             sys.exit(f'the worker sent the header {data[:HEADER.size].hex()}')
-        return EVENT.unpack_from(data, HEADER.size)
+        return Event(*EVENT.unpack_from(data, HEADER.size))
 
-    def grant(self, yes=1):
-        self.socket.sendall(header(GRANT) + GRANT.pack(1, yes, 0))
+    def grant(self, restart=1):
+        self.socket.sendall(header(GRANT) + GRANT.pack(1, restart, 0))
 
     def do(self, job, target='', deadline=10.0, again=1, question=None, asked=None, group=''):
         """(result, power, message, records, seconds)"""
         begin = time.monotonic()
         self.send(job, target, deadline, question, asked, group)
-        n_asked = 0
-        while (e := self.event())[0] != RESULT:
-            n_asked += 1
-            self.grant(1 if n_asked == 1 else again)
-        records = [RECORD.unpack(self.socket.recv(RECORD.size, socket.MSG_WAITALL)) for _ in range(e[5])]
-        self.messages.append(text(e[12]))
-        return RESULTS[e[1]], POWER[e[3]], text(e[12]), [(text(r[0]), r[3]) for r in records], time.monotonic() - begin
+        while (e := self.event()).kind != RESULT:
+            self.grant(again)
+        records = [RECORD.unpack(self.socket.recv(RECORD.size, socket.MSG_WAITALL)) for _ in range(e.n_records)]
+        self.messages.append(text(e.message))
+        return RESULTS[e.result], POWER[e.power], text(e.message), [(text(r[0]), r[3]) for r in records], time.monotonic() - begin
 
     def end(self, seconds=5):
         self.socket.close()

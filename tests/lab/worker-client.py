@@ -1,12 +1,11 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """Sends jobs to a worker by hand, as the executor would (src/shared/ipc/worker-protocol.h), and prints the events.
 
-    worker-client.py [--uri URI] [--worker PATH] [--deadline SEC] [--kill] [--labels] [--bare] JOB...
+    worker-client.py [--uri URI] [--worker PATH] [--deadline SEC] [--kill] [--labels]  JOB...
 
 A JOB is ping, list, resolve:TARGET, off:UUID, on:UUID, reboot:UUID, port:NAME/UUID (of who had it before); run:COMMAND runs a shell command between two jobs. All
-go to one worker, one after the other. One line for each: RESULT name=... uuid=... power=... state=... proof=... n=... ms=...
+go to one worker, one after the other. One line for each: RESULT name=... uuid=... power=... executing=... proof=... n=... ms=...
 started=... labels=... message. With --kill a worker that has not answered at the deadline is killed, which prints KILLED.
-With --bare the messages have no header, as in release 0.1.0.
 The exit status is that of the last worker when it ended by itself, 0 after a kill, 2 for a protocol error."""
 
 import argparse
@@ -18,14 +17,13 @@ import subprocess
 import sys
 import time
 
-from harness.worker import EVENT, GRANT, JOB, KINDS, POWER, RECORD, RESULT, RESULTS, header, text
+from harness.worker import ACT_REPORT, EVENT, GRANT, JOB, KINDS, POWER, RECORD, RESOLVE_REPORT, RESULT, RESULTS, Event, header, text
 
 
 class Worker:
     def __init__(self, args):
         ours, theirs = socket.socketpair(socket.AF_UNIX, socket.SOCK_STREAM)
         self.sock = ours
-        self.bare = args.bare
         ours.settimeout(args.deadline + 60)  # expires only if this file no longer matches the protocol
         self.process = subprocess.Popen([args.worker, "--backend=libvirt", "--uri=" + args.uri], pass_fds=(3,),
                                         preexec_fn=lambda: os.dup2(theirs.fileno(), 3))
@@ -44,14 +42,12 @@ class Worker:
         return bytes(data)
 
     def send(self, message, *fields):
-        self.sock.sendall((b"" if self.bare else header(message)) + message.pack(*fields))
+        self.sock.sendall(header(message) + message.pack(*fields))
 
     def event(self, until):
-        if not self.bare and self.read(len(header(EVENT)), until) != header(EVENT):
+        if  self.read(len(header(EVENT)), until) != header(EVENT):
             sys.exit(2)
-        e = EVENT.unpack(self.read(EVENT.size, until))
-        return dict(kind=e[0], result=e[1], id=e[2], power=e[3], state=e[4], n=e[5], name=text(e[8]), uuid=text(e[9]),
-                    labels=text(e[10]), proof=text(e[11]), message=text(e[12]))
+        return Event(*EVENT.unpack(self.read(EVENT.size, until)))
 
 
 def do_job(worker, job, number, args):
@@ -69,23 +65,25 @@ def do_job(worker, job, number, args):
     try:
         while True:
             e = worker.event(until if args.kill else None)
-            if e["id"] != number:
+            if e.id != number:
                 sys.exit(2)
-            if e["kind"] == RESULT:
+            if e.kind == RESULT:
                 break
             started = True
             worker.send(GRANT, number, 1, 0)
-        records = worker.read(e["n"] * RECORD.size, None)
+        records = worker.read(e.n_records * RECORD.size, None)
         end = time.monotonic()
     except TimeoutError:
         worker.process.send_signal(signal.SIGKILL)
         print("KILLED started=%s" % started, flush=True)
         worker.process.wait()
         sys.exit(0)
-    print("%s name=%s uuid=%s power=%s state=%d proof=%s n=%d ms=%.2f started=%s labels=%s %s" % (
-        RESULTS[e["result"]], e["name"], e["uuid"], POWER[e["power"]], e["state"], e["proof"], e["n"],
-        (end - begin) * 1e3, started, e["labels"], e["message"]), flush=True)
-    for r in RECORD.iter_unpack(records) if e["n"] <= 100 else ():
+    proof = text(*ACT_REPORT.unpack(e.report)) if action else ""
+    executing = name == "resolve" and RESOLVE_REPORT.unpack(e.report)[0]
+    print("%s name=%s uuid=%s power=%s executing=%s proof=%s n=%d ms=%.2f started=%s labels=%s %s" % (
+        RESULTS[e.result], text(e.name), text(e.uuid), POWER[e.power], executing, proof, e.n_records,
+        (end - begin) * 1e3, started, text(e.labels), text(e.message)), flush=True)
+    for r in RECORD.iter_unpack(records) if e.n_records <= 100 else ():
         print("  %s %s %d" % (text(r[0]), text(r[1]), r[3]), flush=True)
 
 
@@ -96,7 +94,6 @@ def main():
     p.add_argument("--deadline", type=float, default=28)
     p.add_argument("--kill", action="store_true")
     p.add_argument("--labels", action="store_true")
-    p.add_argument("--bare", action="store_true")
     p.add_argument("--only-host", action="store_true")
     p.add_argument("job", nargs="+")
     args = p.parse_args()

@@ -88,8 +88,7 @@ void peers_send_event(World *w, const Domain *d, const Host *h) {
 }
 
 void peers_list(World *w, Host *h, const Host *peer) {
-        _cleanup_free_ WorkerRecord *records =
-                xzalloc((w->administered ? 2 : 1) * (size_t) w->n_domains * sizeof(*records));
+        _cleanup_free_ WorkerRecord *records = xzalloc((size_t) w->n_domains * sizeof(*records));
         size_t n = 0;
 
         for (Domain *d = w->domains; d < w->domains + w->n_domains; d++) {
@@ -97,7 +96,7 @@ void peers_list(World *w, Host *h, const Host *peer) {
                         continue;
                 records[n++] = record_of(d, peer);
                 if (d->definitions[peer->number].labelled)
-                        records[n++] = (WorkerRecord){ .name = LABEL, .state = WORKER_STATE_LABELS };
+                        COPY_STRING(records[n - 1].labels, LABEL);
         }
         h->links[peer->number].has_listed = true;
         inventory_replace(&h->inventory, inventory_node(h, peer), records, n, h->inventory.serial);

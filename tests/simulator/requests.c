@@ -334,7 +334,7 @@ static void on_locked(const char *why, void *userdata) {
         if (r->decision.action == ACTION_REBOOT)
                 finish_operation(w, r,
                         &(WorkerEvent){ .result = starts ? WORKER_REBOOTED : WORKER_OFF_START_FAILED,
-                                .migration = r->had_migrated });
+                                .act.migration = r->had_migrated });
         else if (starts)
                 end(w, r, COUNT_ON);
         else
@@ -380,15 +380,14 @@ static void on_result(World *w, Host *from, Host *to, const void *message) {
                 return;
         }
         const Domain *d = r->domain;
-        r->had_migrated = result->event.migration;
+        r->had_migrated = result->event.act.migration;
         start(w, r, from,
-                decision_restart_lock(d->disks && !d->has_migrated ? POWER_OFF : POWER_NOT_HERE,
-                        d->disks & ~(1U << from->number)));
+                decision_restart_lock(!d->disks || d->has_migrated, d->disks & ~(1U << from->number)));
 }
 
 static void report_kill(World *w, const Kill *k, WorkerResult what, PowerState power, bool migration) {
         const Result result = { k->request.about,
-                { .result = what, .power = power, .migration = migration } };
+                { .result = what, .power = power, .act.migration = migration } };
 
         if (k->from == k->host)
                 on_result(w, k->host, k->from, &result);

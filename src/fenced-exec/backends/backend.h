@@ -39,10 +39,13 @@ typedef struct TaskHandler {
         void (*done)(Task *t, const WorkerEvent *result, const WorkerRecord *records, void *userdata);
         /* The backend has become unresponsive while the task is pending. May be NULL. */
         void (*unresponsive)(Task *t, void *userdata);
-        /* ACT: the task waits for task_grant(). */
+        /* ACT, ABSENCE: the task waits for task_grant(). */
         void (*ready)(Task *t, void *userdata);
-        /* ACT reboot: the domain was terminated, and the task waits for task_restart(). See WORKER_EVENT_DEAD */
+        /* ACT reboot: the domain was terminated, and the task waits for task_restart(). */
         void (*dead)(Task *t, const WorkerEvent *event, void *userdata);
+        /* ACT reboot: see WORKER_EVENT_PERMIT_ENDED and WORKER_EVENT_START_RECORDED. */
+        void (*permit_ended)(Task *t, void *userdata);
+        void (*start_recorded)(Task *t, void *userdata);
 } TaskHandler;
 
 typedef struct BackendType {

@@ -141,12 +141,9 @@ struct DomainEvents {
 
 static void on_domain_event(const WorkerEvent *event, const WorkerRecord *records, void *userdata) {
         const DomainEvents *events = userdata;
-        WorkerRecord record = { .state = (uint8_t) event->state,
-                .saved = streq(event->proof, WORKER_SAVED) };
+        bool is_named = event->kind == WORKER_EVENT_DOMAIN && wire_is_uuid(records[0].uuid);
 
-        memcpy(record.name, event->name, sizeof(record.name));
-        memcpy(record.uuid, event->uuid, sizeof(record.uuid));
-        events->handler(wire_is_uuid(record.uuid) ? &record : NULL, events->userdata);
+        events->handler(is_named ? &records[0] : NULL, events->userdata);
 }
 
 static void on_event_worker_lost(const char *why, void *userdata) {

@@ -234,14 +234,10 @@ static void on_task_done(Task *t, const WorkerEvent *event, const WorkerRecord *
                 ellipsize(q->dispute, sizeof(q->dispute),
                         "the hosts differ in Nodes=. On %s, %s. Repeat the right fence-virtctl add with --all-hosts",
                         part->backend->address, event->message);
-        lookup->started_msec = event->started_msec;
+        if (q->kind == WORKER_JOB_RESOLVE)
+                lookup_take_report(lookup, &event->resolve);
         if (lookup->kind == LOOKUP_FOUND) {
                 lookup->power = (PowerState) event->power;
-                lookup->migration = event->migration;
-                lookup->saved = streq(event->proof, WORKER_SAVED);
-                lookup->has_just_stopped = streq(event->proof, WORKER_JUST_STOPPED);
-                lookup->is_arriving = streq(event->proof, WORKER_ARRIVING);
-                lookup->is_executing = worker_event_is_executing(event);
                 memcpy(lookup->name, event->name, sizeof(lookup->name));
                 memcpy(lookup->uuid, event->uuid, sizeof(lookup->uuid));
                 memcpy(lookup->labels, event->labels, sizeof(lookup->labels));

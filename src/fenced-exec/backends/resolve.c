@@ -127,6 +127,17 @@ bool resolve_is_certain(const Lookup *lookups, size_t n) {
         return tally.pending == 0 && tally.missing == 0 && tally.missing_hosts == 0;
 }
 
+void lookup_take_report(Lookup *lookup, const ResolveReport *report) {
+        lookup->started_msec = report->started_msec;
+        if (lookup->kind != LOOKUP_FOUND)
+                return;
+        lookup->migration = report->may_have_twin;
+        lookup->saved = report->is_saved;
+        lookup->has_just_stopped = report->has_just_stopped;
+        lookup->is_arriving = report->is_arriving;
+        lookup->is_executing = report->is_executing;
+}
+
 Lookup lookup_of_domain(const char *name, const char *uuid, const char *labels) {
         Lookup lookup = { .kind = LOOKUP_FOUND };
 

@@ -30,20 +30,21 @@ typedef struct Lookup { /* NOLINT(clang-analyzer-optin.performance.Padding): ord
         uint32_t node; /* see Backend */
         Listed listed;
         bool saved; /* it has a managed save image there */
-        bool has_just_stopped; /* see WORKER_JUST_STOPPED */
-        bool is_arriving; /* see WORKER_ARRIVING */
-        bool is_executing; /* see worker_event_is_executing() */
+        bool has_just_stopped, is_arriving, is_executing; /* see ResolveReport */
         bool unresponsive; /* pending, and its backend is unresponsive */
         bool other_host; /* the backend is a peer */
         bool was_here; /* the backend is the cached location */
         bool cached; /* likewise, and the other backends need not be awaited */
         PowerState power;
         bool migration; /* possibly an incoming migration that still runs on the source; if not running, it ran elsewhere before */
-        uint32_t started_msec; /* see WorkerEvent; also if it was not found */
+        uint32_t started_msec; /* see ResolveReport; also if it was not found */
         char name[WORKER_NAME_SIZE];
         char uuid[WORKER_UUID_SIZE];
         char labels[WORKER_LABELS_SIZE];
 } Lookup;
+
+/* Takes over the report of a RESOLVE. */
+void lookup_take_report(Lookup *lookup, const ResolveReport *report);
 
 /* A found domain, for one that is known from elsewhere than a backend's answer. */
 Lookup lookup_of_domain(const char *name, const char *uuid, const char *labels);

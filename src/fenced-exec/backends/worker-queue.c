@@ -150,7 +150,10 @@ static void job_finish(QueuedJob *job, const WorkerEvent *event, const WorkerRec
 }
 
 static void job_fail(QueuedJob *job, WorkerResult result, const char *why) {
-        WorkerEvent result_event = { .kind = WORKER_EVENT_RESULT, .result = result, .id = job->message.id };
+        WorkerEvent result_event = { .kind = WORKER_EVENT_RESULT,
+                .job = job->message.kind,
+                .id = job->message.id,
+                .result = result };
 
         COPY_STRING(result_event.message, why);
         job_finish(job, &result_event, NULL);
@@ -186,9 +189,8 @@ static void job_worker_lost(QueuedJob *job, const char *why) {
 }
 
 /* If sending fails, the worker is lost and on_worker_lost() follows. */
-static void answer_worker(const QueuedJob *job, uint32_t granted, uint32_t wait_msec) {
-        const WorkerGrant grant = { job->message.id, granted, wait_msec };
-
+static void answer_worker(const QueuedJob *job, WorkerGrant grant) {
+        grant.id = job->message.id;
         if (job->slot)
                 (void) worker_send(job->slot->worker, IPC_WORKER_GRANT, &grant, sizeof(grant));
 }
@@ -197,7 +199,7 @@ static void queue_grant(Task *t) {
         QueuedJob *job = (QueuedJob *) t;
 
         job->deadline = sd_event_source_disable_unref(job->deadline);
-        answer_worker(job, true, 0);
+        answer_worker(job, (WorkerGrant){});
 }
 
 static void queue_let_wait(Task *t) {
@@ -225,21 +227,40 @@ static void queue_hang_up(Task *t) {
 
 static void queue_restart(Task *t, Restart restart, uint32_t wait_msec) {
         if (TAKE(((QueuedJob *) t)->awaits_restart, false))
-                answer_worker((QueuedJob *) t, restart, wait_msec);
+                answer_worker((QueuedJob *) t, (WorkerGrant){ .restart = restart, .wait_msec = wait_msec });
 }
 
-static void on_grant_request(QueuedJob *job, const WorkerEvent *event) {
+static void on_grant_request(QueuedJob *job) {
         Task *t = &job->task;
 
-        job->awaits_restart = event->kind == WORKER_EVENT_DEAD;
-        if (job->awaits_restart && t->handler)
-                t->handler->dead(t, event, t->userdata);
-        else if (job->awaits_restart)
-                queue_restart(t, queue_of(job)->has_peers ? RESTART_UNLOCKED : RESTART_YES, 0);
-        else if (t->granted)
-                answer_worker(job, true, 0); /* an earlier worker had the grant, and died */
+        if (t->granted)
+                answer_worker(job, (WorkerGrant){}); /* an earlier worker had the grant, and died */
         else
                 t->handler->ready(t, t->userdata);
+}
+
+static void on_restart_request(QueuedJob *job, const WorkerEvent *event) {
+        Task *t = &job->task;
+
+        job->awaits_restart = true;
+        if (t->handler)
+                t->handler->dead(t, event, t->userdata);
+        else
+                queue_restart(t, queue_of(job)->has_peers ? RESTART_UNLOCKED : RESTART_YES, 0);
+}
+
+/* For any event of a job but its result. */
+static void on_progress(QueuedJob *job, const WorkerEvent *event) {
+        Task *t = &job->task;
+
+        if (event->kind == WORKER_EVENT_READY || event->kind == WORKER_EVENT_ABSENT)
+                on_grant_request(job);
+        else if (event->kind == WORKER_EVENT_DEAD)
+                on_restart_request(job, event);
+        else if (event->kind == WORKER_EVENT_PERMIT_ENDED && t->handler)
+                t->handler->permit_ended(t, t->userdata);
+        else if (event->kind == WORKER_EVENT_START_RECORDED && t->handler)
+                t->handler->start_recorded(t, t->userdata);
 }
 
 void queue_on_activity(Backend *b) {
@@ -270,7 +291,7 @@ static void on_worker_event(const WorkerEvent *event, const WorkerRecord *record
         WorkerQueue *q = slot->queue;
         QueuedJob *job = slot->job;
 
-        if (!job || event->id != job->message.id) {
+        if (!job || event->id != job->message.id || event->job != job->message.kind) {
                 log_warning("A worker for %s replied to an unknown job, replacing it.", q->backend.address);
                 slot_free(slot);
                 if (job)
@@ -279,7 +300,7 @@ static void on_worker_event(const WorkerEvent *event, const WorkerRecord *record
         }
         queue_on_activity(&q->backend);
         if (event->kind != WORKER_EVENT_RESULT) {
-                on_grant_request(job, event);
+                on_progress(job, event);
                 return;
         }
         slot->idle_since_usec = q->activity_usec;

@@ -53,10 +53,41 @@ static int on_child(sd_event_source *s, const siginfo_t *si, void *userdata) {
         return sd_event_source_set_floating(s, false); /* frees it; sd-event reaps the process */
 }
 
+static bool fits_job(const WorkerEvent *event) {
+        switch (event->kind) {
+        case WORKER_EVENT_READY:
+        case WORKER_EVENT_DEAD:
+        case WORKER_EVENT_PERMIT_ENDED:
+        case WORKER_EVENT_START_RECORDED:
+                return event->job == WORKER_JOB_ACT && event->n_records == 0;
+        case WORKER_EVENT_ABSENT:
+                return event->job == WORKER_JOB_ABSENCE && event->n_records == 0;
+        case WORKER_EVENT_RESULT:
+                return event->job > 0 && event->job < _WORKER_JOB_MAX &&
+                       event->n_records <= WORKER_RECORDS_MAX;
+        case WORKER_EVENT_DOMAIN:
+                return event->job == 0 && event->n_records == 1;
+        case WORKER_EVENT_ANY_DOMAIN:
+                return event->job == 0 && event->n_records == 0;
+        default:
+                return false;
+        }
+}
+
+static bool report_is_valid(const WorkerEvent *event) {
+        switch (event->job) {
+        case WORKER_JOB_ACT:
+                return event->act.migration < _WORKER_MIGRATION_MAX;
+        case WORKER_JOB_RESOLVE:
+                return event->resolve.obstacle < _OBSTACLE_MAX;
+        default:
+                return event->backend.problem < _ENGINE_PROBLEM_MAX;
+        }
+}
+
 static bool event_is_valid(const WorkerEvent *event) {
-        return event->kind > 0 && event->kind < _WORKER_EVENT_MAX && event->result < _WORKER_RESULT_MAX &&
-               event->power <= POWER_NOT_HERE &&
-               event->n_records <= (event->kind == WORKER_EVENT_RESULT ? WORKER_RECORDS_MAX : 0);
+        return fits_job(event) && report_is_valid(event) && event->result < _WORKER_RESULT_MAX &&
+               event->power <= POWER_NOT_HERE;
 }
 
 static void sanitize(char *s, size_t size) {
@@ -83,11 +114,13 @@ static void deliver_event(Worker *w) {
         sanitize(event.name, sizeof(event.name));
         sanitize(event.uuid, sizeof(event.uuid));
         sanitize(event.labels, sizeof(event.labels));
-        sanitize(event.proof, sizeof(event.proof));
         sanitize(event.message, sizeof(event.message));
+        if (event.job == WORKER_JOB_ACT)
+                sanitize(event.act.proof, sizeof(event.act.proof));
         for (size_t i = 0; records && i < event.n_records; i++) {
                 sanitize(records[i].name, sizeof(records[i].name));
                 sanitize(records[i].uuid, sizeof(records[i].uuid));
+                sanitize(records[i].labels, sizeof(records[i].labels));
                 sanitize(records[i].port, sizeof(records[i].port));
         }
         w->owner->event(&event, records, w->userdata);

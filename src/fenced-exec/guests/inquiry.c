@@ -178,7 +178,7 @@ static Finding judge_stopped(const Inquiry *i, const char *group, bool may_share
                 return stopped;
         if (i->dispatcher->rules.settings->only_host)
                 return (Finding){ PROSPECT_ENDED_HERE };
-        if (!here->has_just_stopped)
+        if (!here->has_just_stopped || here->saved)
                 return stopped;
         /* No other host is a better place for a start. */
         if (may_share_address && i->request.action != ACTION_ON &&

@@ -68,8 +68,8 @@ const char *port_cache_find(const PortCache *p, const char *name) {
 
 enum { NAMES_SHOWN = 800 }; /* bytes */
 
-static bool can_spoof(const WorkerRecord *record, const char *labels, void *userdata) {
-        return record->state == 0;
+static bool can_spoof(const WorkerRecord *record, void *userdata) {
+        return !record->is_protected;
 }
 
 static void on_listed(const QueryResult *result, void *userdata) {
@@ -312,7 +312,8 @@ static void on_hinted_mac(const QueryResult *result, void *userdata) {
 }
 
 static IdentifyStatus query_port(Identify *i, bool labels, uint64_t deadline_usec, const char **ret_reason) {
-        const TaskRequest request = { .kind = WORKER_JOB_IDENTIFY_PORT,
+        const TaskRequest request = { .kind = neighbour_has_port(&i->port) ? WORKER_JOB_IDENTIFY_PORT
+                                                                           : WORKER_JOB_IDENTIFY_MAC,
                 .trace = i->trace,
                 .target = i->port.name,
                 .domain = port_cache_find(port_cache_of(i), i->port.name),

@@ -67,7 +67,7 @@ typedef struct Identities {
         NeighbourKernel kernel; /* if unset, LocalGuestsOnly= refuses every request */
         PortScan ports;
         const char *callback; /* the socket of fenced-callback */
-        PortCache macs; /* by WORKER_MAC_PORT */
+        PortCache macs; /* by MAC address */
         PortCache cids; /* by "cid:N" */
 } Identities;
 

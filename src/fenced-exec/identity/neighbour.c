@@ -113,8 +113,8 @@ static NeighbourOutcome find_neighbour(
                 const uint8_t *mac = neighbour.mac;
 
                 *ret = (Neighbour){ n.bridge, n.bridge };
-                (void) snprintf(ret->name, sizeof(ret->name), WORKER_MAC_PORT "%02x%02x%02x%02x%02x%02x",
-                        mac[0], mac[1], mac[2], mac[3], mac[4], mac[5]);
+                (void) snprintf(ret->name, sizeof(ret->name), "%02x%02x%02x%02x%02x%02x", mac[0], mac[1],
+                        mac[2], mac[3], mac[4], mac[5]);
                 return NEIGHBOUR_FOUND;
         }
         outcome = find_port(query, n.bridge, &bridge, neighbour.mac, &n.port);

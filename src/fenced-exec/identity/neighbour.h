@@ -24,7 +24,7 @@ typedef enum NeighbourOutcome {
 typedef struct Neighbour {
         uint32_t bridge,
                 port; /* interface indices, which the kernel does not reuse. Without a Linux bridge, both are the interface */
-        char name[IFNAMSIZ]; /* of the port. Without a Linux bridge, the MAC address as in WORKER_MAC_PORT */
+        char name[IFNAMSIZ]; /* of the port. Without a Linux bridge, the twelve digits of the MAC address */
         bool is_tap; /* as the port of a QEMU domain is, unlike an uplink */
 } Neighbour;
 

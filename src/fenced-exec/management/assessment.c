@@ -43,8 +43,7 @@ static void apply_probe(Lookup *found, const WorkerEvent *probe) {
                       : probe->result == WORKER_AMBIGUOUS ? LOOKUP_AMBIGUOUS
                                                           : LOOKUP_UNREACHABLE;
         found->power = found->kind == LOOKUP_FOUND ? (PowerState) probe->power : POWER_UNKNOWN;
-        found->migration = probe->migration;
-        found->saved = streq(probe->proof, WORKER_SAVED);
+        lookup_take_report(found, &probe->resolve);
 }
 
 static void look_up(TargetLookup *lookup, size_t i) {
@@ -66,7 +65,7 @@ static void look_up(TargetLookup *lookup, size_t i) {
                 return;
         memcpy(found->name, d->record->name, sizeof(found->name));
         memcpy(found->uuid, d->record->uuid, sizeof(found->uuid));
-        (void) snprintf(found->labels, sizeof(found->labels), "%.*s", WORKER_LABELS_SIZE - 1, d->labels);
+        memcpy(found->labels, d->record->labels, sizeof(found->labels));
         if (d->probe)
                 apply_probe(found, d->probe);
         else if (part->error[0])
@@ -148,6 +147,10 @@ static Answer judge_failure(const TargetLookup *lookup, const DryRun *run, Asses
         }
 }
 
+static bool has_obstacle(const SurveyDomain *d, Obstacle obstacle) {
+        return d && d->probe && d->probe->resolve.obstacle == obstacle;
+}
+
 /* The decision succeeds. The backends that carry it out have conditions of their own. */
 static Answer judge_execution(
         const TargetLookup *lookup, const Hosts *hosts, const DryRun *run, Assessment *a) {
@@ -159,16 +162,15 @@ static Answer judge_execution(
         if (run->prediction == PREDICT_STOPS && part->read_only[0])
                 return because(
                         a, ANSWER_NO, MEMBER_CAUSE_READ_ONLY, part->backend->address, part->read_only);
-        if (d && d->probe && streq(d->probe->proof, WORKER_UNFENCEABLE))
+        if (has_obstacle(d, OBSTACLE_UNFENCEABLE))
                 return because(a, ANSWER_NO, MEMBER_CAUSE_OFF_UNTRUSTED, "", d->probe->message);
-        if (d && d->probe && d->probe->state == WORKER_STATE_SHUTOFF && d->probe->power == POWER_ON &&
-                !survey_is_remote(part))
+        if (has_obstacle(d, OBSTACLE_STRAY_PROCESS))
                 return because(a, ANSWER_NO, MEMBER_CAUSE_STRAY_PROCESS, "", d->probe->message);
-        if (d && d->probe && streq(d->probe->proof, WORKER_MIGRATING))
+        if (has_obstacle(d, OBSTACLE_MIGRATING))
                 return because(a, ANSWER_NO, MEMBER_CAUSE_MIGRATING, "", d->probe->message);
         if (run->prediction == PREDICT_STOPS)
                 return ANSWER_YES;
-        if (d && d->probe && streq(d->probe->proof, WORKER_OFF_UNTRUSTED))
+        if (has_obstacle(d, OBSTACLE_OFF_UNTRUSTED))
                 return because(a, ANSWER_NO, MEMBER_CAUSE_OFF_UNTRUSTED, "", d->probe->message);
         for (part = lookup->survey->parts; hosts && part < lookup->survey->parts + lookup->survey->n; part++)
                 if (survey_state(part) == SURVEY_DOWN &&
@@ -248,7 +250,7 @@ static MemberState state_of(const TargetLookup *lookup, const DryRun *run) {
                         return MEMBER_ON;
         if (run->prediction == PREDICT_NOT_FOUND)
                 return MEMBER_ABSENT;
-        if (d && d->probe && streq(d->probe->proof, WORKER_OFF_UNTRUSTED))
+        if (has_obstacle(d, OBSTACLE_OFF_UNTRUSTED))
                 return MEMBER_UNKNOWN;
         return prediction_is_success(run->prediction) ? MEMBER_OFF : MEMBER_UNKNOWN;
 }

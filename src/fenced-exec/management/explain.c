@@ -153,13 +153,13 @@ static void on_requester(const QueryResult *result, void *userdata) {
 static int add_domains(sd_bus_message *m, const Policy *policy, const WorkerRecord *records, size_t n) {
         int r = 0;
 
-        for (ListCursor c = { records, n }; r >= 0 && list_next(&c);) {
-                const PolicyGroupSet groups = policy_groups_of(policy, &c.domain);
+        for (size_t i = 0; r >= 0 && i < n; i++) {
+                const PolicyGroupSet groups = policy_groups_of(policy, RECORD_DOMAIN(&records[i]));
                 const char *group;
 
                 for (size_t k = 0; r >= 0 && policy_next_group(policy, &groups, &k, &group);)
-                        r = sd_bus_message_append(m, "(sssb)", group, c.domain.name, c.domain.uuid,
-                                c.record->state == WORKER_STATE_RUNNING);
+                        r = sd_bus_message_append(m, "(sssb)", group, records[i].name, records[i].uuid,
+                                records[i].state == WORKER_STATE_RUNNING);
         }
         return r;
 }

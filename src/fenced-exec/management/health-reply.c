@@ -5,6 +5,7 @@
 #include "management/health.h"
 #include "management/load-check.h"
 #include "qemu/hook-state.h"
+#include "request/listing.h"
 #include "request/node-request.h"
 #include "request/waiting.h"
 
@@ -90,7 +91,7 @@ static void visit_domains(HealthReply *h, DomainVisitor visit, void *userdata) {
 
         for (const SurveyPart *p = h->survey->parts; p < h->survey->parts + h->survey->n; p++) {
                 for (const SurveyDomain *d = p->domains; d && d < p->domains + p->n_domains; d++)
-                        visit(h, &(PolicyDomain){ d->record->name, d->record->uuid, d->labels }, userdata);
+                        visit(h, RECORD_DOMAIN(d->record), userdata);
                 for (size_t i = 0; p->state != SURVEY_LISTED && i < inventory->n; i++) {
                         const KnownDomain *d = &inventory->list[i];
 
@@ -381,8 +382,7 @@ static PolicyGroupSet groups_on(const Survey *s, const SurveyPart *part) {
         for (const SurveyDomain *d = part->domains; d && d < part->domains + part->n_domains; d++) {
                 if (!d->is_member)
                         continue;
-                const PolicyGroupSet groups = policy_groups_of(
-                        s->policy, &(PolicyDomain){ d->record->name, d->record->uuid, d->labels });
+                const PolicyGroupSet groups = policy_groups_of(s->policy, RECORD_DOMAIN(d->record));
                 for (size_t i = 0; i < ELEMENTSOF(all.bits); i++)
                         all.bits[i] |= groups.bits[i];
         }
@@ -415,6 +415,14 @@ static void put_key_differences(HealthReply *h, const Backend *peer, const char 
                 put_finding(h, "keys-differ", name, found[i].key, found[i].kind);
 }
 
+/* The IDs of fence-virtctl's problems. */
+static const char *const engine_problems[_ENGINE_PROBLEM_MAX] = {
+        [ENGINE_PROBLEM_NONE] = "",
+        [ENGINE_PROBLEM_CONNECTION] = "engine-connection",
+        [ENGINE_PROBLEM_CERTIFICATE] = "engine-certificate",
+        [ENGINE_PROBLEM_LOGIN] = "engine-login",
+};
+
 static void put_backend(HealthReply *h, const SurveyPart *part) {
         const Backend *backend = part->backend;
         PeerHealth peer;
@@ -424,7 +432,8 @@ static void put_backend(HealthReply *h, const SurveyPart *part) {
         else if (part->error[0] && backend->type->is_peer)
                 put_finding(h, "peer-unreachable", backend->address, part->error, backend->remedy);
         else if (part->error[0])
-                put_finding(h, "backend-unreachable", backend->address, part->error, part->cause);
+                put_finding(h, "backend-unreachable", backend->address, part->error,
+                        engine_problems[part->problem]);
         if (part->read_only[0])
                 put_finding(h, "backend-read-only", backend->address, part->read_only, "");
         if (!backend->type->is_peer || !*h->executor->hosts ||

@@ -11,8 +11,8 @@ enum { WARNINGS_MAX = 16 };
 static void warn_of_member(const char *group, const char *member, const WorkerRecord *domains, size_t n) {
         Suggestion nearest = {};
 
-        for (ListCursor c = { domains, n }; list_next(&c);)
-                suggestion_consider(&nearest, member, c.domain.name);
+        for (size_t i = 0; i < n; i++)
+                suggestion_consider(&nearest, member, domains[i].name);
         log_warning("groups.d/%s.conf has the member %s, but no domain has that name.%s%s%s", group, member,
                 nearest.name[0] ? " Did you mean " : "", nearest.name, nearest.name[0] ? "?" : "");
 }
@@ -24,15 +24,17 @@ static void warn_of_never(const Policy *policy, const WorkerRecord *domains, siz
 
         if (!matched)
                 return;
-        for (ListCursor c = { domains, n }; list_next(&c);)
-                policy_mark_never(policy, &c.domain, matched);
+        for (size_t i = 0; i < n; i++)
+                policy_mark_never(policy, RECORD_DOMAIN(&domains[i]), matched);
         for (size_t i = 0; n_warnings++ < WARNINGS_MAX && policy_next_never(policy, matched, &i, &entry);) {
                 Suggestion nearest = {};
 
-                /* Labels are suggested, too. */
-                for (size_t k = 0; k < n; k++)
+                for (size_t k = 0; k < n; k++) {
                         suggestion_consider(
                                 &nearest, entry, wire_is_uuid(entry) ? domains[k].uuid : domains[k].name);
+                        if (domains[k].labels[0] && !wire_is_uuid(entry))
+                                suggestion_consider(&nearest, entry, domains[k].labels);
+                }
                 log_warning("Never= names %s, but no domain has that name, UUID or label.%s%s%s", entry,
                         nearest.name[0] ? " Did you mean " : "", nearest.name, nearest.name[0] ? "?" : "");
         }
@@ -58,11 +60,10 @@ static void on_listed(const QueryResult *result, void *userdata) {
                 }
 }
 
-static bool is_member(const WorkerRecord *record, const char *labels, void *userdata) {
+static bool is_member(const WorkerRecord *record, void *userdata) {
         const LoadCheck *check = userdata;
 
-        return policy_has_member(
-                check->dispatcher->rules.policy, &(PolicyDomain){ record->name, record->uuid, labels });
+        return policy_has_member(check->dispatcher->rules.policy, RECORD_DOMAIN(record));
 }
 
 static void on_shared_listed(const QueryResult *result, void *userdata) {

@@ -60,9 +60,9 @@ static int take_list(SurveyPart *part, const WorkerRecord *records, size_t n) {
                 return -ENOMEM;
         if (n > 0)
                 memcpy(part->records, records, n * sizeof(*records));
-        for (ListCursor c = { part->records, n }; list_next(&c);)
-                part->domains[part->n_domains++] = (SurveyDomain){ c.record, c.domain.labels,
-                        policy_has_member(part->survey->policy, &c.domain) };
+        for (const WorkerRecord *record = part->records; record < part->records + n; record++)
+                part->domains[part->n_domains++] = (SurveyDomain){ record,
+                        policy_has_member(part->survey->policy, RECORD_DOMAIN(record)) };
         qsort(part->domains, part->n_domains, sizeof(*part->domains), compare_names);
         for (size_t i = 0; i < part->n_domains; i++)
                 part->by_uuid[i] = &part->domains[i];
@@ -82,7 +82,7 @@ static void take_probe(SurveyPart *part, const WorkerEvent *result) {
 
 static void take_shared(SurveyPart *part, const WorkerEvent *result, const WorkerRecord *records) {
         part->knows_shared = true;
-        part->lacks_corosync = streq(result->proof, WORKER_NO_COROSYNC);
+        part->lacks_corosync = result->backend.lacks_corosync;
         for (size_t i = 0; i < result->n_records; i++) {
                 SurveyDomain *d = find_uuid(part, records[i].uuid);
 
@@ -97,12 +97,12 @@ static void take_result(SurveyPart *part, const WorkerEvent *result, const Worke
         if (part->phase == PHASE_PROBE)
                 take_probe(part, result);
         else if (part->phase == PHASE_RECHECK)
-                part->probed->still_runs_twice = worker_event_is_executing(result);
+                part->probed->still_runs_twice = result->resolve.is_executing;
         else if (part->phase == PHASE_SHARED && ok)
                 take_shared(part, result, records);
         else if (part->phase != PHASE_SHARED && !ok) {
                 set_error(part, result->message);
-                COPY_STRING(part->cause, result->proof);
+                part->problem = (EngineProblem) result->backend.problem;
         } else if (part->phase == PHASE_LIST && take_list(part, records, result->n_records) < 0)
                 set_error(part, "out of memory");
         else if (part->phase == PHASE_LIST) {
@@ -128,7 +128,7 @@ static SurveyDomain *next_probe(SurveyPart *part) {
 }
 
 static bool was_executing(const SurveyPart *part, const SurveyDomain *d) {
-        return d->probe && !part->error[0] && worker_event_is_executing(d->probe);
+        return d->probe && !part->error[0] && d->probe->resolve.is_executing;
 }
 
 static bool is_still_executing(const SurveyPart *part, const SurveyDomain *d) {
@@ -197,8 +197,7 @@ static int part_submit(SurveyPart *part, SurveyPhase phase, TaskRequest request)
 static int submit_probe(SurveyPart *part, SurveyPhase phase) {
         const Policy *policy = part->survey->policy;
         const WorkerRecord *r = part->probed->record;
-        const PolicyGroupSet groups =
-                policy_groups_of(policy, &(PolicyDomain){ r->name, r->uuid, part->probed->labels });
+        const PolicyGroupSet groups = policy_groups_of(policy, RECORD_DOMAIN(r));
         FenceRequest request = {};
         const char *group = "";
 

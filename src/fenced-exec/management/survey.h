@@ -16,7 +16,6 @@ enum { SURVEY_PROBES_MAX = 64 }; /* RESOLVE tasks for each backend */
 
 typedef struct SurveyDomain {
         const WorkerRecord *record;
-        const char *labels;
         bool is_member;
         bool is_shared; /* valid with SurveyPart.knows_shared */
         bool still_runs_twice; /* its CPUs were running here and on another host, and afterwards here again */
@@ -45,7 +44,7 @@ typedef struct SurveyPart {
         Backend *backend;
         SurveyState state;
         char error[WORKER_MESSAGE_SIZE]; /* with SURVEY_LISTED: why the PING failed, or "" */
-        char cause[32]; /* the ID of that error, if the worker has one */
+        EngineProblem problem; /* behind that error */
         char read_only[WORKER_MESSAGE_SIZE]; /* why it could not stop a domain, or "" */
         bool knows_shared;
         bool lacks_corosync; /* valid with knows_shared and EndedHereSec= */

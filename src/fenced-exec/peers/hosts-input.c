@@ -324,9 +324,9 @@ static bool on_report(Peer *p, PeerMessage *m) {
 }
 
 static void on_domain(Peer *p, const MessageHeader *head, PeerMessage *m) {
-        WorkerRecord record = {};
+        WorkerRecord record;
 
-        if (message_get(m, &record_layout, &record) && wire_is_uuid(record.uuid))
+        if (message_get_record(m, &record) && wire_is_uuid(record.uuid))
                 inventory_event(&p->hosts->dispatcher->inventory, peer_node(p), &record);
         p->generation = head->number;
         inventory_sync_request(&p->inventory, INVENTORY_DELAY_USEC);

@@ -297,8 +297,7 @@ void hosts_domain_changed(Hosts *hosts, const WorkerRecord *record) {
                         known && known->flags & DOMAIN_PRESENT ? known->labels : unread });
         inventory_event(&hosts->dispatcher->inventory, INVENTORY_LOCAL, record);
         for (size_t i = 0; i < hosts->n; i++)
-                peer_write(hosts->peers[i]->host, MESSAGE_DOMAIN, &(PeerCall){ hosts->generation },
-                        &record_layout, &event);
+                peer_write_domain(hosts->peers[i]->host, &(PeerCall){ hosts->generation }, &event);
 }
 
 const char *hosts_warning(const Hosts *hosts) {

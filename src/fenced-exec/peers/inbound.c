@@ -56,7 +56,7 @@ static void send_refusal(PeerBackend *peer, const PeerCall *call, WorkerResult r
         WorkerEvent event = { .result = result };
 
         ellipsize(event.message, sizeof(event.message), "%s", why);
-        peer_write_result(peer, call, &event, NULL);
+        peer_write_result(peer, call, &event);
 }
 
 static bool runs_on_asking_host(const InboundRequest *inbound, const char *word) {
@@ -104,7 +104,7 @@ static void on_resolved(const QueryResult *result, void *userdata) {
                 [RESOLVE_TWICE] = WORKER_AMBIGUOUS,
                 [RESOLVE_FOUND] = WORKER_FOUND,
                 [RESOLVE_UNREACHABLE] = WORKER_UNREACHABLE };
-        WorkerEvent event = { .result = results[result->outcome] };
+        WorkerEvent event = { .job = WORKER_JOB_RESOLVE, .result = results[result->outcome] };
         InboundRequest *inbound = userdata;
 
         inbound->query = NULL;
@@ -115,14 +115,12 @@ static void on_resolved(const QueryResult *result, void *userdata) {
                 return;
         }
         for (size_t i = 0; i < result->n_asked; i++)
-                event.started_msec = event.started_msec ?: result->lookups[i].started_msec;
+                event.resolve.started_msec = event.resolve.started_msec ?: result->lookups[i].started_msec;
         if (result->domain) {
                 event.power = result->domain->power;
-                event.migration = result->domain->migration;
-                if (result->domain->saved)
-                        memcpy(event.proof, WORKER_SAVED, sizeof(WORKER_SAVED));
-                else if (result->domain->is_executing)
-                        memcpy(event.proof, WORKER_EXECUTING, sizeof(WORKER_EXECUTING));
+                event.resolve.may_have_twin = result->domain->migration;
+                event.resolve.is_saved = result->domain->saved;
+                event.resolve.is_executing = result->domain->is_executing;
                 memcpy(event.name, result->domain->name, sizeof(event.name));
                 memcpy(event.uuid, result->domain->uuid, sizeof(event.uuid));
                 memcpy(event.labels, result->domain->labels, sizeof(event.labels));
@@ -130,12 +128,12 @@ static void on_resolved(const QueryResult *result, void *userdata) {
         /* Only the error: the asking host says what follows from it. */
         if (result->domain || result->outcome == RESOLVE_UNREACHABLE)
                 ellipsize(event.message, sizeof(event.message), "%s", result->last_error);
-        peer_write_result(inbound->peer, &inbound->call, &event, NULL);
+        peer_write_result(inbound->peer, &inbound->call, &event);
         inbound_free(inbound);
 }
 
 static void send_list(InboundRequest *inbound, const WorkerRecord *listed, size_t n, const char *message) {
-        WorkerEvent event = { .result = WORKER_OK, .n_records = (uint32_t) n };
+        WorkerEvent event = { .job = WORKER_JOB_LIST, .result = WORKER_OK, .n_records = (uint32_t) n };
         _cleanup_free_ WorkerRecord *records = calloc(n + 1, sizeof(*records));
 
         if (!records) {
@@ -144,15 +142,11 @@ static void send_list(InboundRequest *inbound, const WorkerRecord *listed, size_
         }
         for (size_t i = 0; i < n; i++) {
                 records[i] = listed[i];
-                /* It shares its byte with `port`, which was made printable. */
-                records[i].saved = listed[i].saved != 0;
+                records[i].ungated = !policy_is_fenceable(
+                        inbound->owner->dispatcher->rules.policy, RECORD_DOMAIN(&listed[i]));
         }
-        for (ListCursor c = { listed, n }; list_next(&c);)
-                records[c.record - listed].ungated =
-                        !policy_is_fenceable(inbound->owner->dispatcher->rules.policy, &c.domain);
-        peer_write_list(inbound->peer, &inbound->call, records, n);
         ellipsize(event.message, sizeof(event.message), "%s", message);
-        peer_write_result(inbound->peer, &inbound->call, &event,
+        peer_write_list(inbound->peer, &inbound->call, &event, records,
                 inbound->survey ? inbound->owner->dispatcher->rules.policy : NULL);
 }
 
@@ -215,7 +209,7 @@ static int start_query(InboundRequest *inbound, PeerMessage *m) {
         uint64_t now = event_now(dispatcher->event);
         PeerQuery query;
 
-        if (!message_get(m, &query_layout, &query))
+        if (!message_get_query(m, &query))
                 return -EBADMSG;
         inbound->survey = message_get_extension(m, PEER_TAG_SURVEY, &(uint8_t){ 0 }, 0) > 0;
         const TaskRequest request = { .kind = (WorkerJobKind) query.kind,
@@ -246,10 +240,11 @@ static int start_query(InboundRequest *inbound, PeerMessage *m) {
 
 /* Synthesizes an event if the request ended without an operation: its reply was cached, or it was refused. */
 static WorkerEvent event_of(const RequestResult *result) {
-        WorkerEvent event = {};
+        WorkerEvent event = result->event ? *result->event : (WorkerEvent){};
 
+        event.job = WORKER_JOB_ACT;
         if (result->event)
-                return *result->event;
+                return event;
         if (result->reply == REPLY_SUCCESS)
                 event.result =
                         result->request->action == ACTION_ON ? WORKER_ALREADY_ON : WORKER_ALREADY_FENCED;
@@ -265,7 +260,7 @@ static bool on_done(const RequestResult *result, void *userdata) {
         InboundRequest *inbound = userdata;
 
         inbound->context = NULL;
-        peer_write_result(inbound->peer, &inbound->call, &event, NULL);
+        peer_write_result(inbound->peer, &inbound->call, &event);
         inbound_free(inbound);
         return true;
 }

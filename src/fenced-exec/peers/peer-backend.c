@@ -17,8 +17,6 @@
 /* How long after its deadline the result of a granted request is still awaited. */
 #define LATE_USEC (60 * USEC_PER_SEC)
 
-enum { RECORDS_PER_MESSAGE = 128 }; /* they fit even with the longest names */
-
 /* A query or fence request for the peer.
  *
  *   waiting for HELLO --> sent --> [READY --> granted] --> RESULT
@@ -37,9 +35,8 @@ typedef struct PeerTask {
         uint64_t sent_usec; /* CLOCK_BOOTTIME; 0: not sent yet */
         uint64_t deadline_usec; /* CLOCK_MONOTONIC */
         sd_event_source *timer;
-        PeerQuery query; /* unless is_request */
-        WorkerRecord *records;
-        uint32_t n_records;
+        PeerQuery query; /* of a request, only the kind */
+        PeerList list;
         LIST_ENTRY(PeerTask) entry;
 } PeerTask;
 
@@ -115,15 +112,26 @@ bool peer_write_ready(PeerBackend *peer, const PeerCall *call) {
         return true;
 }
 
-void peer_write_result(
-        PeerBackend *peer, const PeerCall *call, const WorkerEvent *result, const Policy *groups) {
+void peer_write_domain(PeerBackend *peer, const PeerCall *call, const WorkerRecord *record) {
         PeerMessage m;
 
+        if (!begin_message(peer, MESSAGE_DOMAIN, call, &m))
+                return;
+        message_put_record(&m, record);
+        peer_link_send(peer->link, peer->backend.node, &m);
+}
+
+void peer_write_list(PeerBackend *peer, const PeerCall *call, const WorkerEvent *result,
+        const WorkerRecord *records, const Policy *groups) {
+        PeerMessage m;
+
+        for (size_t i = 0; i < result->n_records && begin_message(peer, MESSAGE_RECORDS, call, &m);) {
+                i += message_put_records(&m, records + i, result->n_records - i);
+                peer_link_send(peer->link, peer->backend.node, &m);
+        }
         if (!begin_message(peer, MESSAGE_RESULT, call, &m))
                 return;
-        message_put(&m, &event_layout, result);
-        if (result->result == WORKER_FOUND || (result->result == WORKER_NOT_FOUND && !result->uuid[0]))
-                message_put_started(&m, result->started_msec);
+        message_put_result(&m, result, records);
         if (groups)
                 group_digests_put(&m, groups);
         if (groups && peer->owner)
@@ -131,14 +139,9 @@ void peer_write_result(
         peer_link_send(peer->link, peer->backend.node, &m);
 }
 
-void peer_write_list(PeerBackend *peer, const PeerCall *call, const WorkerRecord *records, size_t n) {
-        PeerMessage m;
-
-        for (size_t i = 0; i < n && begin_message(peer, MESSAGE_RECORDS, call, &m);) {
-                for (size_t end = i + RECORDS_PER_MESSAGE; i < n && i < end; i++)
-                        message_put(&m, &record_layout, &records[i]);
-                peer_link_send(peer->link, peer->backend.node, &m);
-        }
+void peer_write_result(PeerBackend *peer, const PeerCall *call, const WorkerEvent *result) {
+        assert(result->n_records == 0);
+        peer_write_list(peer, call, result, NULL, NULL);
 }
 
 /* Outgoing queries and requests */
@@ -152,13 +155,13 @@ static void task_free(PeerTask *t) {
 
         LIST_REMOVE(t, entry);
         sd_event_source_disable_unref(t->timer);
-        free(t->records);
+        free(t->list.records);
         free(t);
         backend_unref(b);
 }
 
 static void task_finish(PeerTask *t, const WorkerEvent *event) {
-        task_report(&t->task, event, t->records);
+        task_report(&t->task, event, t->list.records);
         task_free(t);
 }
 
@@ -254,7 +257,7 @@ static void send_query(PeerBackend *peer, PeerTask *t) {
         t->sent_usec = now_boottime();
         t->query.left_usec = time_left(t->deadline_usec);
         if (begin_message(peer, MESSAGE_QUERY, &(PeerCall){ t->number }, &m)) {
-                message_put(&m, &query_layout, &t->query);
+                message_put_query(&m, &t->query);
                 if (t->survey)
                         message_put_extension(&m, PEER_TAG_SURVEY, "", 0);
                 message_put_fence(&m, t->fence);
@@ -395,34 +398,18 @@ static const BackendType peer_type = { .name = "host",
 
 /* Incoming replies */
 
-static bool add_record(PeerTask *t, PeerMessage *m) {
-        WorkerRecord *records = array_grow(t->records, t->n_records, sizeof(*records));
-
-        if (!records)
-                return false;
-        t->records = records;
-        records[t->n_records] = (WorkerRecord){};
-        return message_get(m, &record_layout, &records[t->n_records]) &&
-               ++t->n_records <= WORKER_RECORDS_MAX;
-}
-
 static void take_records(PeerTask *t, PeerMessage *m) {
-        while (!message_is_read(m))
-                if (!add_record(t, m)) {
-                        task_give_up(t, "sent a malformed domain list");
-                        return;
-                }
+        if (!message_get_records(m, &t->list))
+                task_give_up(t, "sent a malformed domain list");
 }
 
 static void take_result(PeerTask *t, PeerMessage *m) {
-        WorkerEvent result = { .kind = WORKER_EVENT_RESULT }, received;
+        WorkerEvent result, received;
 
-        if (!message_get(m, &event_layout, &result) || result.n_records != t->n_records) {
+        if (!message_get_result(m, (WorkerJobKind) t->query.kind, &t->list, &result)) {
                 task_give_up(t, "sent a malformed reply");
                 return;
         }
-        if (!t->is_request && t->query.kind == WORKER_JOB_RESOLVE)
-                result.started_msec = message_get_started(m);
         if (t->survey) {
                 message_get_digests(m, PEER_TAG_GROUPS, &peer_of(t)->groups);
                 message_get_digests(m, PEER_TAG_KEYS, &peer_of(t)->keys);
@@ -523,7 +510,8 @@ void peer_backend_disconnect(PeerBackend *peer) {
         fail_half_done_tasks(peer);
         mark_unresponsive(peer, RETURN_USEC);
         LIST_FOREACH(t, &peer->tasks, entry) {
-                t->sent_usec = t->n_records = 0;
+                t->sent_usec = 0;
+                free(TAKE(t->list, (PeerList){}).records);
                 event_arm(t->timer, wait_limit(peer, t));
         }
 }

@@ -100,7 +100,8 @@ void peer_write_release(PeerBackend *peer, const char *uuid);
 /* READY includes our report, so that the transport cannot deliver the one and drop the other. False if nothing was
  * sent because the report must wait. */
 bool peer_write_ready(PeerBackend *peer, const PeerCall *call);
-/* groups: described in the reply to a survey, as are the keys; else NULL. */
-void peer_write_result(
-        PeerBackend *peer, const PeerCall *call, const WorkerEvent *result, const Policy *groups);
-void peer_write_list(PeerBackend *peer, const PeerCall *call, const WorkerRecord *records, size_t n);
+void peer_write_domain(PeerBackend *peer, const PeerCall *call, const WorkerRecord *record);
+void peer_write_result(PeerBackend *peer, const PeerCall *call, const WorkerEvent *result);
+/* Sends the result->n_records, and then the result. groups: described in the reply to a survey, as are the keys; else NULL. */
+void peer_write_list(PeerBackend *peer, const PeerCall *call, const WorkerEvent *result,
+        const WorkerRecord *records, const Policy *groups);

@@ -182,14 +182,14 @@ static void on_answer(Task *t, const WorkerEvent *event, const WorkerRecord *rec
                 permission_decide(p, EEXIST);
                 return;
         }
-        if (event->started_msec > 0 &&
-                (int64_t) now_boottime() - (int64_t) (event->started_msec * USEC_PER_MSEC) >
+        if (event->resolve.started_msec > 0 &&
+                (int64_t) now_boottime() - (int64_t) (event->resolve.started_msec * USEC_PER_MSEC) >
                         p->accepted_usec) {
                 refuse_as_started(p, t->backend);
                 return;
         }
         /* That host would refuse the lock, and each attempt would lock the domain out of all others. */
-        if (event->result == WORKER_FOUND && streq(event->proof, WORKER_SAVED)) {
+        if (event->result == WORKER_FOUND && event->resolve.is_saved) {
                 ellipsize(p->text, sizeof(p->text),
                         "it is saved on %s. Start it there, or run there: virsh managedsave-remove %s",
                         t->backend->address, event->uuid);

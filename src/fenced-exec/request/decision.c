@@ -237,7 +237,7 @@ static Step enter_verification(Decision *d, const WorkerEvent *result) {
         d->action = ACTION_OFF;
         if (d->needs_proof)
                 d->wait = WAIT_FOR_ALL;
-        else if (result->migration == WORKER_MIGRATION_OLD)
+        else if (result->act.migration == WORKER_MIGRATION_OLD)
                 d->wait = WAIT_FOR_NONE;
         else
                 d->wait = WAIT_IF_NEEDED;
@@ -246,7 +246,7 @@ static Step enter_verification(Decision *d, const WorkerEvent *result) {
 
 /* With peers, for an off or reboot request that has not restarted the domain. */
 static Step decide_after_kill(Decision *d, const WorkerEvent *result, Effect effect, uint64_t now_usec) {
-        bool may_have_twin = result->migration != WORKER_MIGRATION_NONE;
+        bool may_have_twin = result->act.migration != WORKER_MIGRATION_NONE;
 
         if (d->has_other_image)
                 d->needs_proof = true;
@@ -313,6 +313,6 @@ Step decision_blocked(Decision *d, uint64_t now_usec) {
         return enter_step(d, plan_retry(d, now_usec) ? STEP_RETRY : STEP_FAIL_BLOCKED);
 }
 
-StartLock decision_restart_lock(PowerState power, bool listed_elsewhere) {
-        return power == POWER_OFF && !listed_elsewhere ? START_LOCK_NONE : START_LOCK_LIVE_HOSTS;
+StartLock decision_restart_lock(bool is_shared, bool listed_elsewhere) {
+        return is_shared || listed_elsewhere ? START_LOCK_LIVE_HOSTS : START_LOCK_NONE;
 }

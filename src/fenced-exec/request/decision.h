@@ -77,4 +77,4 @@ Step decision_proven(Decision *d);
 Step decision_blocked(Decision *d, uint64_t now_usec);
 
 /* The lock that a reboot takes on the owning host between termination and start. power: POWER_OFF if only that host has the disks. */
-StartLock decision_restart_lock(PowerState power, bool listed_elsewhere);
+StartLock decision_restart_lock(bool is_shared, bool listed_elsewhere);

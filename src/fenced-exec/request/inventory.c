@@ -150,11 +150,12 @@ void inventory_replace(
         uint64_t listed = ++inventory->serial;
 
         inventory_set_complete(inventory, node, true);
-        for (ListCursor c = { records, n }; list_next(&c);) {
-                KnownDomain entry = entry_of(node, c.domain.uuid, c.domain.name, c.domain.labels, listed);
+        for (size_t i = 0; i < n; i++) {
+                KnownDomain entry =
+                        entry_of(node, records[i].uuid, records[i].name, records[i].labels, listed);
                 const KnownDomain *known = find_entry(inventory, &entry);
 
-                entry.flags = flags_of(c.record);
+                entry.flags = flags_of(&records[i]);
                 if (known && known->serial > serial)
                         entry.flags = (entry.flags & ~INSTANCE_FLAGS) | (known->flags & INSTANCE_FLAGS);
                 (void) inventory_put(inventory, &entry);
@@ -177,9 +178,10 @@ void inventory_event(Inventory *inventory, uint32_t node, const WorkerRecord *re
         if (known)
                 entry.labels = known->labels;
         if (present)
-                entry.flags |= known->flags &
-                               (DOMAIN_UNGATED | (record->state == 0 ? INSTANCE_FLAGS : DOMAIN_TRANSIENT));
-        else if (record->state != 0) /* it was started without being defined */
+                entry.flags |= known->flags & (DOMAIN_UNGATED | (record->state == WORKER_STATE_UNCHANGED
+                                                                                ? INSTANCE_FLAGS
+                                                                                : DOMAIN_TRANSIENT));
+        else if (record->state != WORKER_STATE_UNCHANGED) /* it was started without being defined */
                 entry.flags |= DOMAIN_TRANSIENT;
         if (inventory_put(inventory, &entry) >= 0 && has_started)
                 find_entry(inventory, &entry)->started_usec = now_boottime();
@@ -285,12 +287,6 @@ bool inventory_is_on_peer(const Inventory *inventory, const char *name, const ch
         return false;
 }
 
-static void write_record(WorkerRecord *ret, const char *uuid, const char *name, uint8_t state) {
-        COPY_STRING(ret->uuid, uuid);
-        COPY_STRING(ret->name, name);
-        ret->state = state;
-}
-
 static bool is_newer(const KnownDomain *a, const KnownDomain *b) {
         if ((a->flags ^ b->flags) & DOMAIN_PRESENT)
                 return a->flags & DOMAIN_PRESENT;
@@ -363,18 +359,19 @@ int inventory_complete(const Inventory *inventory, QueryResult *list, WorkerReco
                 *ret = NULL;
                 return 0;
         }
-        WorkerRecord *records = calloc(list->n_records + 2 * n, sizeof(*records));
+        WorkerRecord *records = calloc(list->n_records + n, sizeof(*records));
         if (!records)
                 return -ENOMEM;
         if (list->n_records > 0)
                 memcpy(records, list->records, list->n_records * sizeof(*records));
         for (size_t i = 0; i < n; i++) {
                 const KnownDomain *entry = omitted[i];
+                WorkerRecord *record = &records[list->n_records++];
 
-                write_record(&records[list->n_records++], entry->uuid, entry->name,
-                        entry->flags & DOMAIN_RUNNING ? WORKER_STATE_RUNNING : WORKER_STATE_SHUTOFF);
-                if (entry->labels[0])
-                        write_record(&records[list->n_records++], "", entry->labels, WORKER_STATE_LABELS);
+                COPY_STRING(record->uuid, entry->uuid);
+                COPY_STRING(record->name, entry->name);
+                COPY_STRING(record->labels, entry->labels);
+                record->state = entry->flags & DOMAIN_RUNNING ? WORKER_STATE_RUNNING : WORKER_STATE_SHUTOFF;
         }
         list->records = *ret = records;
         return 0;

@@ -28,14 +28,6 @@ static void cut_name(const char *name, char ret[static WIRE_TARGET_MAX + 1]) {
         ret[n] = 0;
 }
 
-size_t list_count(const WorkerRecord *records, size_t n) {
-        size_t k = 0;
-
-        for (ListCursor c = { records, n }; list_next(&c);)
-                k++;
-        return k;
-}
-
 /* Merges the entries of a domain that several hosts define. It is running if any of them runs it. */
 static size_t merge_duplicates(Record *list, size_t n) {
         size_t k = 0;
@@ -63,17 +55,18 @@ int list_build(const WorkerRecord *records, size_t n, const Policy *initial_poli
         policy_scope(initial_policy, requester, ACTION_LIST, &initial);
         policy_scope(policy, requester, ACTION_LIST, &current);
         const NodeNames nodes = node_names_for(policy, requester);
-        for (ListCursor c = { records, n }; list_next(&c);) {
-                const char *name = kind == LIST_NODES ? node_name_of(&nodes, &c.domain) : c.record->name;
+        for (size_t i = 0; i < n; i++) {
+                const char *name = kind == LIST_NODES ? node_name_of(&nodes, RECORD_DOMAIN(&records[i]))
+                                                      : records[i].name;
 
-                if (!name || !c.record->name[0] ||
-                        policy_scope_check(&current, &c.domain) != VERDICT_ALLOW ||
+                if (!name || !records[i].name[0] ||
+                        policy_scope_check(&current, RECORD_DOMAIN(&records[i])) != VERDICT_ALLOW ||
                         (initial_policy != policy &&
-                                policy_scope_check(&initial, &c.domain) != VERDICT_ALLOW))
+                                policy_scope_check(&initial, RECORD_DOMAIN(&records[i])) != VERDICT_ALLOW))
                         continue;
                 cut_name(name, list[k].name);
-                COPY_STRING(list[k].uuid, c.record->uuid);
-                list[k].state = c.record->state;
+                COPY_STRING(list[k].uuid, records[i].uuid);
+                list[k].state = records[i].state;
                 k++;
         }
         qsort(list, k, sizeof(*list), compare_records);
@@ -83,16 +76,15 @@ int list_build(const WorkerRecord *records, size_t n, const Policy *initial_poli
 }
 
 void list_names(const WorkerRecord *records, size_t n,
-        bool (*wanted)(const WorkerRecord *record, const char *labels, void *userdata), void *userdata,
-        char *ret, size_t size) {
+        bool (*wanted)(const WorkerRecord *record, void *userdata), void *userdata, char *ret, size_t size) {
         const char *last = "";
         size_t used = 0;
 
         ret[0] = '\0';
-        for (ListCursor c = { records, n }; list_next(&c);) {
-                const char *name = c.record->name;
+        for (size_t i = 0; i < n; i++) {
+                const char *name = records[i].name;
 
-                if (streq(name, last) || !wanted(c.record, c.domain.labels, userdata))
+                if (streq(name, last) || !wanted(&records[i], userdata))
                         continue;
                 last = name;
                 if (used + strlen(name) + sizeof(", and others") > size) {
@@ -111,7 +103,7 @@ const char **list_sort_names(const WorkerRecord *records, size_t n) {
         const char **names = calloc(n + 1, sizeof(*names));
 
         for (size_t i = 0; names && i < n; i++)
-                names[i] = records[i].state == WORKER_STATE_LABELS ? "" : records[i].name;
+                names[i] = records[i].name;
         if (names)
                 qsort(names, n, sizeof(*names), compare_names);
         return names;

@@ -7,27 +7,8 @@
 #include "policy/policy.h"
 #include "protocol/wire.h"
 
-/* Visits the domains of a list, in which an extra record after a domain may hold its labels:
- * for (ListCursor c = { records, n }; list_next(&c);) */
-typedef struct ListCursor {
-        const WorkerRecord *records;
-        size_t n, position;
-        const WorkerRecord *record; /* of the current domain */
-        PolicyDomain domain;
-} ListCursor;
-
-static inline bool list_next(ListCursor *c) {
-        while (c->position < c->n && c->records[c->position].state == WORKER_STATE_LABELS)
-                c->position++;
-        if (c->position == c->n)
-                return false;
-        c->record = &c->records[c->position++];
-        bool has_labels = c->position < c->n && c->record[1].state == WORKER_STATE_LABELS;
-        c->domain = (PolicyDomain){ c->record->name, c->record->uuid, has_labels ? c->record[1].name : "" };
-        return true;
-}
-
-size_t list_count(const WorkerRecord *records, size_t n);
+/* A pointer to the PolicyDomain of a WorkerRecord, valid until the end of the block. */
+#define RECORD_DOMAIN(record) (&(const PolicyDomain){ (record)->name, (record)->uuid, (record)->labels })
 
 typedef enum ListNames { LIST_DOMAINS, LIST_NODES } ListNames;
 
@@ -42,5 +23,4 @@ bool list_has_name(const char *const *names, size_t n, const char *name);
 
 /* Joins the distinct names of the wanted domains with commas. "and others" replaces those that do not fit. */
 void list_names(const WorkerRecord *records, size_t n,
-        bool (*wanted)(const WorkerRecord *record, const char *labels, void *userdata), void *userdata,
-        char *ret, size_t size);
+        bool (*wanted)(const WorkerRecord *record, void *userdata), void *userdata, char *ret, size_t size);

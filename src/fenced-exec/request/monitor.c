@@ -65,8 +65,8 @@ static bool finds_node_fault(
 
         (void) inventory_complete(&request->dispatcher->inventory, &list, &completed);
         _cleanup_free_ PolicyDomain *domains = calloc(list.n_records + 1, sizeof(*domains));
-        for (ListCursor c = { list.records, list.n_records }; domains && list_next(&c);)
-                domains[n++] = c.domain;
+        for (size_t i = 0; domains && i < list.n_records; i++)
+                domains[n++] = *RECORD_DOMAIN(&list.records[i]);
         ret[0] = '\0';
         nodes_dry_run(request->dispatcher->rules.policy, &request->fence.requester, domains, n,
                 note_node_fault, ret);
@@ -87,16 +87,18 @@ static void collect_nodes(RequestContext *request, const QueryResult *list) {
         RequestedNode *nodes = calloc(list->n_records + 1, sizeof(*nodes));
         size_t n = 0;
 
-        for (ListCursor c = { list->records, list->n_records }; nodes && list_next(&c);) {
-                const char *node = may_fence(&scope, &c.domain) ? node_name_of(&names, &c.domain) : NULL;
-                size_t i = 0;
+        for (size_t i = 0; nodes && i < list->n_records; i++) {
+                const char *node = may_fence(&scope, RECORD_DOMAIN(&list->records[i]))
+                                           ? node_name_of(&names, RECORD_DOMAIN(&list->records[i]))
+                                           : NULL;
+                size_t k = 0;
 
                 if (!node)
                         continue;
-                while (i < n && !streq(nodes[i].name, node))
-                        i++;
-                COPY_STRING(nodes[i].name, node);
-                n += i == n;
+                while (k < n && !streq(nodes[k].name, node))
+                        k++;
+                COPY_STRING(nodes[k].name, node);
+                n += k == n;
         }
         request->unchecked.list = nodes;
         request->unchecked.n = n;
@@ -142,8 +144,8 @@ static void on_node_looked_up(const QueryResult *result, void *userdata) {
 }
 
 static bool is_listed(const QueryResult *list, const char *entry) {
-        for (ListCursor c = { list->records, list->n_records }; list_next(&c);)
-                if (policy_word_matches(entry, &c.domain))
+        for (size_t i = 0; i < list->n_records; i++)
+                if (policy_word_matches(entry, RECORD_DOMAIN(&list->records[i])))
                         return true;
         return false;
 }
@@ -210,8 +212,8 @@ static void on_monitor_listed(const QueryResult *result, void *userdata) {
                 request_fail(request, reason, FENCE_CAUSE_DISPUTED);
                 return;
         }
-        for (ListCursor c = { result->records, result->n_records }; !found && list_next(&c);)
-                found = may_fence(&scope, &c.domain);
+        for (size_t i = 0; !found && i < result->n_records; i++)
+                found = may_fence(&scope, RECORD_DOMAIN(&result->records[i]));
         if (found) {
                 if (request->node.is_target && request->decision.has_peers)
                         collect_nodes(request, result);

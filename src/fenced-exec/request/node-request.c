@@ -40,8 +40,8 @@ bool request_translate_node(RequestContext *request, const QueryResult *list, Re
                                 ret_reason))
                         return false;
         }
-        for (ListCursor c = { list ? list->records : NULL, list ? list->n_records : 0 }; list_next(&c);)
-                if (!node_consider(&names, node, &c.domain, &target, ret_reason))
+        for (size_t i = 0; list && i < list->n_records; i++)
+                if (!node_consider(&names, node, RECORD_DOMAIN(&list->records[i]), &target, ret_reason))
                         return false;
         COPY_STRING(request->fence.target, target.text);
         request_claim_node(request, request->node.name);

@@ -258,13 +258,21 @@ static bool restart_is_awaited(const Operation *op) {
         return has_requester(op) || is_from(op, op->request.uuid);
 }
 
+static void release_reply(Operation *op) {
+        if (TAKE(op->open_until_usec, 0) != 0)
+                event_arm(op->slow_start_timer, 0);
+}
+
+static void on_permit_ended(Task *task, void *userdata) {
+        release_reply(userdata);
+}
+
 /* Returns WorkerGrant.wait_msec. */
 static uint32_t keep_open(Operation *op) {
         uint64_t now = event_now(op->backend->event), deadline_usec = op->request.deadline_usec;
 
-        if (backends_have_peers(op->queue->backends) || op->death.power == POWER_OFF) {
-                if (TAKE(op->open_until_usec, 0) != 0)
-                        event_arm(op->slow_start_timer, 0);
+        if (backends_have_peers(op->queue->backends) || !op->death.act.is_shared) {
+                release_reply(op);
                 return 0;
         }
         if (op->open_until_usec == 0 && !restart_is_awaited(op))
@@ -339,8 +347,9 @@ static void drop_requests_of(OperationQueue *queue, const char *uuid);
 
 /* Only the reply comes earlier. The next operation on the domain still waits for an ordinary start, and the requests of the killed
  * instance are dropped once more after it, since some may be on their way. */
-static void on_start_recorded(Operation *op) {
-        task_restart(op->task, RESTART_YES, 0);
+static void on_start_recorded(Task *task, void *userdata) {
+        Operation *op = userdata;
+
         if (!op->is_starting || stays_open(op))
                 return;
         task_let_wait(op->task);
@@ -350,14 +359,9 @@ static void on_start_recorded(Operation *op) {
 
 static void on_domain_dead(Task *task, const WorkerEvent *event, void *userdata) {
         Operation *op = userdata;
-
-        if (event->power == POWER_ON) {
-                on_start_recorded(op);
-                return;
-        }
         bool needs_lock =
                 backends_have_peers(op->queue->backends) &&
-                decision_restart_lock((PowerState) event->power, op->request.exclusive) != START_LOCK_NONE;
+                decision_restart_lock(event->act.is_shared, op->request.exclusive) != START_LOCK_NONE;
 
         op->death = *event;
         cancel_restart_lock(op); /* of a worker that was lost */
@@ -428,7 +432,7 @@ static void operation_end(Operation *op, const WorkerEvent *result) {
         char uuid[DOMAIN_UUID_SIZE];
 
         memcpy(uuid, op->request.uuid, sizeof(uuid));
-        if (LIST_EMPTY(&op->waiters) && !result->recorded)
+        if (LIST_EMPTY(&op->waiters) && !result->act.recorded)
                 outcome_record(queue->audit, &op->request, result);
         answer_waiters(op, result);
         operation_free(op);
@@ -450,7 +454,11 @@ static void on_task_done(
 
 static int submit_task(Operation *op) {
         static const TaskHandler handler = {
-                .done = on_task_done, .ready = on_task_ready, .dead = on_domain_dead
+                .done = on_task_done,
+                .ready = on_task_ready,
+                .dead = on_domain_dead,
+                .permit_ended = on_permit_ended,
+                .start_recorded = on_start_recorded,
         };
         const TaskRequest request = { .kind = WORKER_JOB_ACT,
                 .request = &op->request,

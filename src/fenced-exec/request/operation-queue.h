@@ -21,7 +21,7 @@ enum { OPERATIONS_MAX = 512 };
 typedef struct OperationQueue OperationQueue;
 typedef struct Waiter Waiter;
 
-/* The waiter is freed when this returns. result->recorded: the audit record is already written. */
+/* The waiter is freed when this returns. result->act.recorded: the audit record is already written. */
 typedef void (*OperationDone)(const WorkerEvent *result, void *userdata);
 
 /* True if a request that has no operation yet wants this request's domain off. */

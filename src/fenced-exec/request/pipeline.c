@@ -122,11 +122,11 @@ static void adopt_earlier_attempt(RequestContext *request, const CompletedReques
         memcpy(request->fence.uuid, earlier->result.uuid, sizeof(request->fence.uuid));
         memcpy(request->fence.backend, earlier->backend, sizeof(request->fence.backend));
         request->is_repeated = true;
-        request->termination = earlier->result;
+        request->termination = result_restore(&earlier->result, 0);
         request->termination.result = WORKER_ALREADY_FENCED;
         request->termination.power = POWER_OFF;
         if (earlier->is_final)
-                request->termination.migration = WORKER_MIGRATION_NONE;
+                request->termination.act.migration = WORKER_MIGRATION_NONE;
         audit_id_text(earlier->id, id);
         (void) snprintf(request->termination.message, sizeof(request->termination.message),
                 "The domain was destroyed for request %s", id);
@@ -259,7 +259,7 @@ static void on_operation_done(const WorkerEvent *result, void *userdata) {
 
         request->waiter = NULL;
         request->start_lock = absence_free(request->start_lock);
-        if (!result->recorded && (step == STEP_VERIFY || step == STEP_REPLY_RESULT))
+        if (!result->act.recorded && (step == STEP_VERIFY || step == STEP_REPLY_RESULT))
                 outcome_record(request->dispatcher->audit, &request->fence, result);
         if (step == STEP_VERIFY) {
                 request->termination = *result;

@@ -245,13 +245,13 @@ static void record_absence(const RequestContext *request, WorkerEvent event) {
 void request_reply_off(RequestContext *request) {
         static const WorkerEvent off = { .result = WORKER_ALREADY_OFF,
                 .power = POWER_OFF,
-                .proof = "absence",
+                .act.proof = "absence",
                 .message = "It runs on no host of the cluster" };
         const WorkerEvent *event = request->termination.result ? &request->termination : &off;
 
         assert(request->state == REQUEST_PROVEN || request->termination.result != 0);
         if (request->fence.action == ACTION_STATUS) {
-                request_record(request, AUDIT_DONE, "allow", off.message, "status-off", off.proof);
+                request_record(request, AUDIT_DONE, "allow", off.message, "status-off", off.act.proof);
                 request_reply(request, REPLY_OFF);
                 return;
         }
@@ -349,8 +349,7 @@ void request_reply_list(const QueryResult *result, void *userdata) {
                 request_fail(request, "failed to build the domain list", FENCE_CAUSE_BUSY);
                 return;
         }
-        (void) snprintf(reason, sizeof(reason), "%zu of %zu domains are shown%s%s%s", n,
-                list_count(list.records, list.n_records),
+        (void) snprintf(reason, sizeof(reason), "%zu of %zu domains are shown%s%s%s", n, list.n_records,
                 completed ? "; some are known only from the inventory" : "",
                 result->last_error[0] ? "; incomplete: " : "", result->last_error);
         request_record(request, AUDIT_DONE, "allow", reason, "listed", NULL);

@@ -22,4 +22,5 @@ int libvirt_list_shared(Libvirt *libvirt, Job *job);
 int libvirt_identify_process(Libvirt *libvirt, Job *job);
 int libvirt_identify_cid(Libvirt *libvirt, Job *job);
 int libvirt_identify_port(Libvirt *libvirt, Job *job);
+int libvirt_identify_mac(Libvirt *libvirt, Job *job);
 int libvirt_list_ports(Libvirt *libvirt, Job *job);

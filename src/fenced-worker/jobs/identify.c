@@ -255,7 +255,15 @@ static bool has_port(const char *xml, const WorkerJob *input) {
 }
 
 static bool has_mac(const char *xml, const WorkerJob *input) {
-        return domain_xml_has_mac(xml, input->target + strlen(WORKER_MAC_PORT));
+        return domain_xml_has_mac(xml, input->target);
+}
+
+int libvirt_identify_mac(Libvirt *libvirt, Job *job) {
+        if (libvirt->proof_method != PROOF_BY_PIDFD)
+                return refuse_requester(
+                        job, "only a domain of qemu:///system can be identified by its MAC address");
+        _cleanup_(observer_done) Observer o = observer_new(libvirt, job, SUBJECT_NAME, "");
+        return identify_by_definition(&o, (DefinitionMatch){ has_mac, .is_ambiguous = true }, NO_MAC);
 }
 
 static void add_record(Job *job, const WorkerRecord *record) {
@@ -303,10 +311,6 @@ int libvirt_identify_port(Libvirt *libvirt, Job *job) {
                 return refuse_requester(
                         job, "only a domain of qemu:///system can be identified by its port");
         _cleanup_(observer_done) Observer o = observer_new(libvirt, job, SUBJECT_NAME, "");
-        if (starts_with(job->input.target, WORKER_MAC_PORT))
-                return identify_by_definition(
-                        &o, (DefinitionMatch){ has_mac, .is_ambiguous = true }, NO_MAC);
-
         int r = identify_by_definition(&o, (DefinitionMatch){ has_port }, NO_PORT);
         /* Only libvirt knows its filters, so without it no port counts as protected against spoofing. */
         if (r <= 0 || !libvirt->connection)
@@ -339,7 +343,7 @@ static void mark_clean_port(const char *port, void *userdata) {
 
         for (size_t i = 0; i < job->result.n_records; i++)
                 if (streq(job->records[i].port, port))
-                        job->records[i].state = 1;
+                        job->records[i].is_protected = true;
 }
 
 /* Only this host's QEMU domains have ports on its bridges. */

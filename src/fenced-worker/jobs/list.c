@@ -73,23 +73,38 @@ static DomainList list_if_needed(Libvirt *libvirt, bool needed, unsigned flags) 
         return list;
 }
 
-/* Sets the flag at this offset in the records of these domains. records holds n sorted entries of n_each records each. */
-static void set_flag(
-        const DomainList *list, size_t flag_offset, WorkerRecord *records, size_t n, size_t n_each) {
-        for (int i = 0; i < list->n; i++) {
-                WorkerRecord key = {}, *r = NULL;
+/* The record of this domain in the job's sorted list, or NULL. */
+static WorkerRecord *find_record(const Job *job, size_t n, virDomainPtr domain) {
+        WorkerRecord key = {};
 
-                if (n > 0 && fill_record(list->domains[i], &key))
-                        r = bsearch(&key, records, n, n_each * sizeof(*records), compare_records);
-                if (r && streq(r->uuid, key.uuid))
-                        ((uint8_t *) r)[flag_offset] = 1;
+        if (!fill_record(domain, &key))
+                return NULL;
+        WorkerRecord *record = bsearch(&key, job->records, n, sizeof(key), compare_records);
+        return record && streq(record->uuid, key.uuid) ? record : NULL;
+}
+
+static void mark_transient(const Job *job, size_t n, const DomainList *list) {
+        for (int i = 0; i < list->n; i++) {
+                WorkerRecord *record = find_record(job, n, list->domains[i]);
+
+                if (record)
+                        record->transient = true;
+        }
+}
+
+static void mark_saved(const Job *job, size_t n, const DomainList *list) {
+        for (int i = 0; i < list->n; i++) {
+                WorkerRecord *record = find_record(job, n, list->domains[i]);
+
+                if (record)
+                        record->saved = true;
         }
 }
 
 typedef struct Listing {
         Libvirt *libvirt;
         Job *job;
-        size_t n, n_each; /* job->records has n entries of n_each records */
+        size_t n; /* of job->records */
 } Listing;
 
 static bool add_if_killed(const char *uuid, void *userdata) {
@@ -100,27 +115,23 @@ static bool add_if_killed(const char *uuid, void *userdata) {
         if (listing->n >= WORKER_DOMAINS_MAX || !intent_find_killed(listing->libvirt->uri, uuid, &last))
                 return true;
         for (size_t i = 0; i < listing->n; i++) {
-                const WorkerRecord *listed = &job->records[i * listing->n_each];
+                const WorkerRecord *listed = &job->records[i];
 
                 if (uuid_equal(listed->uuid, uuid) || streq(listed->name, last.request.name))
                         return true;
         }
-        WorkerRecord *records =
-                reallocarray(job->records, listing->n + 1, listing->n_each * sizeof(*records));
+        WorkerRecord *records = reallocarray(job->records, listing->n + 1, sizeof(*records));
         if (!records)
                 return false;
         job->records = records;
-        WorkerRecord *record =
-                memset(&records[listing->n++ * listing->n_each], 0, listing->n_each * sizeof(*records));
+        WorkerRecord *record = memset(&records[listing->n++], 0, sizeof(*records));
         COPY_STRING(record->name, last.request.name);
         COPY_STRING(record->uuid, uuid);
         record->state =
                 intent_was_killed(&last, listing->libvirt->uri) ? VIR_DOMAIN_SHUTOFF : VIR_DOMAIN_RUNNING;
-        if (listing->n_each > 1) {
-                record[1].state = WORKER_STATE_LABELS;
-                COPY_STRING(record[1].name, last.labels);
-        }
-        qsort(records, listing->n, listing->n_each * sizeof(*records), compare_records);
+        if (job->input.flags & WORKER_JOB_LABELS)
+                COPY_STRING(record->labels, last.labels);
+        qsort(records, listing->n, sizeof(*records), compare_records);
         return true;
 }
 
@@ -131,15 +142,12 @@ static bool lists_killed(const Job *job) {
                !(job->input.flags & (WORKER_JOB_HAS_PEERS | WORKER_JOB_CHECK_CHANGE));
 }
 
-/* A domain without labels needs no record for them. */
 static int finish_list(Listing *listing) {
         Job *job = listing->job;
 
         if (lists_killed(job) && !intent_each(add_if_killed, listing))
                 return job_fail(job, "Out of memory listing %zu domains", listing->n);
-        for (size_t i = 0; i < listing->n * listing->n_each; i++)
-                if (job->records[i].name[0])
-                        job->records[job->result.n_records++] = job->records[i];
+        job->result.n_records = (uint32_t) listing->n;
         job->result.result = WORKER_OK;
         return 0;
 }
@@ -147,8 +155,7 @@ static int finish_list(Listing *listing) {
 /* Without labels, a few round trips fetch everything: name, UUID and, for an active domain, its ID.
  * only_shared: NULL for all domains, or the result of libvirt_locate_host(). */
 static int list_records(Libvirt *libvirt, Job *job, const Locations *only_shared) {
-        /* one record for the domain, directly followed by one for its labels */
-        size_t n_each = job->input.flags & WORKER_JOB_LABELS ? 2 : 1, n_used = 0;
+        size_t n_used = 0;
         bool needs_transient = job->input.flags & (WORKER_JOB_HAS_PEERS | WORKER_JOB_CHECK_CHANGE);
         /* Listed before and after, or a transient domain that stops in between would look undefined. */
         _cleanup_(domain_list_done) DomainList before =
@@ -161,45 +168,42 @@ static int list_records(Libvirt *libvirt, Job *job, const Locations *only_shared
                 return r;
         if (n > WORKER_DOMAINS_MAX)
                 return job_fail(job, "Cannot list %d domains: the limit is %d", n, WORKER_DOMAINS_MAX);
-        job->records = records = calloc((size_t) n * n_each + 1, sizeof(*records));
+        job->records = records = calloc((size_t) n + 1, sizeof(*records));
         if (!records)
                 return job_fail(job, "Out of memory listing %d domains", n);
         for (int i = 0; i < n; i++)
                 if ((!only_shared || libvirt_is_shared(libvirt, libvirt->listed.domains[i], only_shared)) &&
                         fill_record(libvirt->listed.domains[i], records + n_used)) {
-                        if (n_each > 1) {
-                                libvirt_labels(job, libvirt->listed.domains[i], records[n_used + 1].name);
-                                records[n_used + 1].state = WORKER_STATE_LABELS;
-                        }
-                        n_used += n_each;
+                        if (job->input.flags & WORKER_JOB_LABELS)
+                                libvirt_labels(job, libvirt->listed.domains[i], records[n_used].labels);
+                        n_used++;
                 }
-        qsort(records, n_used / n_each, n_each * sizeof(*records), compare_records);
+        qsort(records, n_used, sizeof(*records), compare_records);
         after = list_if_needed(libvirt, needs_transient, VIR_CONNECT_LIST_DOMAINS_TRANSIENT);
         saved = list_if_needed(
                 libvirt, job->input.flags & WORKER_JOB_HAS_PEERS, VIR_CONNECT_LIST_DOMAINS_MANAGEDSAVE);
         if (saved.n < 0)
                 return libvirt_fail(libvirt, job, "Cannot list the saved domains");
-        set_flag(&before, offsetof(WorkerRecord, transient), records, n_used / n_each, n_each);
-        set_flag(&after, offsetof(WorkerRecord, transient), records, n_used / n_each, n_each);
-        set_flag(&saved, offsetof(WorkerRecord, saved), records, n_used / n_each, n_each);
-        return finish_list(&(Listing){ libvirt, job, n_used / n_each, n_each });
+        mark_transient(job, n_used, &before);
+        mark_transient(job, n_used, &after);
+        mark_saved(job, n_used, &saved);
+        return finish_list(&(Listing){ libvirt, job, n_used });
 }
 
 static int list_reports(Libvirt *libvirt, Job *job) {
-        size_t n_each = job->input.flags & WORKER_JOB_LABELS ? 2 : 1;
         bool has_peers = job->input.flags & WORKER_JOB_HAS_PEERS;
         _cleanup_(reports_done) Reports domains = {};
         int r = reports_read(libvirt, "", has_peers ? READ_IMAGES : READ_DEFINITIONS, &domains);
 
         if (r < 0)
                 return r;
-        job->records = calloc(domains.n * n_each + 1, sizeof(*job->records));
+        job->records = calloc(domains.n + 1, sizeof(*job->records));
         if (!job->records)
                 return job_fail(job, "Out of memory listing %zu domains", domains.n);
         for (size_t i = 0; i < domains.n; i++) {
                 const DomainReport *report = &domains.list[i].report;
                 _cleanup_(observer_done) Observer o = observer_new(libvirt, job, SUBJECT_UUID, report->uuid);
-                WorkerRecord *record = &job->records[i * n_each];
+                WorkerRecord *record = &job->records[i];
 
                 if (has_peers && report->image == PRESENCE_UNKNOWN)
                         return -ENOTCONN;
@@ -211,13 +215,11 @@ static int list_reports(Libvirt *libvirt, Job *job) {
                         return r;
                 record->transient = has_peers && !report->is_persistent;
                 record->saved = report->image == PRESENCE_YES;
-                if (n_each > 1) {
-                        record[1].state = WORKER_STATE_LABELS;
-                        COPY_STRING(record[1].name, report->labels);
-                }
+                if (job->input.flags & WORKER_JOB_LABELS)
+                        COPY_STRING(record->labels, report->labels);
         }
-        qsort(job->records, domains.n, n_each * sizeof(*job->records), compare_records);
-        return finish_list(&(Listing){ libvirt, job, domains.n, n_each });
+        qsort(job->records, domains.n, sizeof(*job->records), compare_records);
+        return finish_list(&(Listing){ libvirt, job, domains.n });
 }
 
 int libvirt_list(Libvirt *libvirt, Job *job) {
@@ -240,8 +242,7 @@ int libvirt_list_shared(Libvirt *libvirt, Job *job) {
                 int r = observer_evaluate(&o, judge_corosync, &corosync);
                 if (r < 0)
                         return r;
-                if (corosync == PRESENCE_NO)
-                        COPY_STRING(job->result.proof, WORKER_NO_COROSYNC);
+                job->result.backend.lacks_corosync = corosync == PRESENCE_NO;
         }
         _cleanup_(locations_done) Locations host = libvirt_locate_host(libvirt);
         return list_records(libvirt, job, &host);

@@ -99,11 +99,11 @@ static int take_result(const Observer *o, const KillStep *step) {
         WorkerEvent *result = &o->job->result;
 
         observer_identify(o);
-        result->migration =
+        result->act.migration =
                 kill_migration(&step->progress, target->pid > 0 ? now_boottime() - target->started_usec : 0);
         result->power = step->kind == STEP_FAIL_ELSEWHERE ? POWER_NOT_HERE : POWER_UNKNOWN;
         if (step->progress.finding == FINDING_TERMINATED || step->kind == STEP_SUCCEED)
-                COPY_STRING(result->proof, proof_to_string((Proof) step->progress.proof));
+                COPY_STRING(result->act.proof, proof_to_string((Proof) step->progress.proof));
         if (step->kind == STEP_SUCCEED)
                 return 0;
         int r = observer_fail(o, step->cause);

@@ -59,7 +59,7 @@ void permit_set(
 
 void permit_early_reply(Job *job, const HeldStart *held) {
         const ReplyFacts facts = { .wants_early_reply = job->input.request.wants_early_reply,
-                .may_have_twin = job->result.migration == WORKER_MIGRATION_RECENT };
+                .may_have_twin = job->result.act.migration == WORKER_MIGRATION_RECENT };
 
         if (start_may_follow_reply(held, &facts))
                 job_allow_early_reply(job);

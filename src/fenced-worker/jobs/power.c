@@ -28,8 +28,7 @@
 
 /* Keeps the proof that is already in the result. Returns 0. */
 static int reply_success(Job *job, WorkerResult result) {
-        job_succeed(job, result, job->result.proof);
-        job->result.state = job->result.power == POWER_ON ? VIR_DOMAIN_RUNNING : VIR_DOMAIN_SHUTOFF;
+        job_succeed(job, result, job->result.act.proof);
         return 0;
 }
 
@@ -128,8 +127,8 @@ static int after_termination(Libvirt *libvirt, Job *job, IntentFile *intent) {
                 /* First: an executor stops waiting for it when the phase changes. */
                 if (!is_hidden)
                         record_for_repetition(
-                                job, intent, reboot && job->result.migration == WORKER_MIGRATION_NONE);
-                intent_record_termination(intent, libvirt->uri, &job->input.request, job->result.proof,
+                                job, intent, reboot && job->result.act.migration == WORKER_MIGRATION_NONE);
+                intent_record_termination(intent, libvirt->uri, &job->input.request, job->result.act.proof,
                         reboot ? INTENT_START : INTENT_KILL);
         }
         if (!reboot) {
@@ -155,7 +154,7 @@ static int reply_already_fenced(Job *job, const IntentRecord *record) {
         audit_id_text(record->dead_request_id, id);
         reply_success(job, WORKER_ALREADY_FENCED);
         job_set_message(job, "The domain was destroyed for request %s", id);
-        memcpy(job->result.proof, record->proof, sizeof(job->result.proof));
+        memcpy(job->result.act.proof, record->proof, sizeof(job->result.act.proof));
         return 0;
 }
 
@@ -320,7 +319,7 @@ static void record_completion(Job *job, IntentFile *intent) {
         if (!job->granted)
                 return;
         job_record(job);
-        intent->content.result = job->result;
+        intent->content.result = result_store(&job->result);
         save_phase(intent, INTENT_COMPLETED);
 }
 
@@ -341,16 +340,17 @@ static int resume_operation(Libvirt *libvirt, const Job *job, IntentFile *intent
         if (job->input.flags & WORKER_JOB_HAS_PEERS && job->input.kind == WORKER_JOB_ACT &&
                 is_for_job(record, job))
                 resumed.fd = job->fd;
+        resumed.input.kind = WORKER_JOB_ACT;
         resumed.input.request = record->request;
         resumed.input.request.traced = libvirt->trace.forced;
         resumed.input.deadline_usec = now_monotonic() + JOB_FINISH_USEC;
-        resumed.result = (WorkerEvent){ .kind = WORKER_EVENT_RESULT, .id = job->input.id };
+        job_reset(&resumed);
         COPY_STRING(resumed.result.name, record->request.name);
         COPY_STRING(resumed.result.uuid, record->request.uuid);
         if (record->phase == INTENT_START && record->request.action == ACTION_ON)
                 start_for_on(libvirt, &resumed, intent, record_of_on(libvirt, &resumed, intent, 0));
         else if (record->phase == INTENT_START) {
-                memcpy(resumed.result.proof, record->proof, sizeof(resumed.result.proof));
+                memcpy(resumed.result.act.proof, record->proof, sizeof(resumed.result.act.proof));
                 (void) after_termination(libvirt, &resumed, intent);
         } else if (kill_and_reply(libvirt, &resumed, intent) == -ENOTCONN)
                 return -ENOTCONN;
@@ -419,8 +419,7 @@ static int execute_locked(Libvirt *libvirt, Job *job, IntentFile *intent, HeldSt
                 record->undelivered = true;
         if (record->phase == INTENT_COMPLETED && is_for_job(record, job)) {
                 /* another worker completed it, but died before replying */
-                job->result = record->result;
-                job->result.id = job->input.id;
+                job->result = result_restore(&record->result, job->input.id);
                 r = 0;
         } else
                 r = request->action == ACTION_ON ? switch_on(libvirt, job, intent)

@@ -77,21 +77,19 @@ int libvirt_resolve(Libvirt *libvirt, Job *job) {
         if (knowledge.cause != CAUSE_UNDEFINED)
                 observer_explain(&o, resolution.obstacle ?: knowledge.cause);
         result->result = result_of(knowledge.cause);
-        result->started_msec = find_last_start(&o, knowledge);
         result->power = powers[knowledge.standing];
-        if (result->power == POWER_OFF || result->power == POWER_NOT_HERE)
-                result->state = o.domain ? result->state : VIR_DOMAIN_SHUTOFF;
-        result->migration = resolution.may_have_twin ? WORKER_MIGRATION_RECENT : WORKER_MIGRATION_NONE;
-        if (resolution.obstacle != CAUSE_NONE)
-                COPY_STRING(result->proof, WORKER_MIGRATING);
-        else if (resolution.is_arriving)
-                COPY_STRING(result->proof, WORKER_ARRIVING);
-        else if (resolution.is_saved)
-                COPY_STRING(result->proof, WORKER_SAVED);
-        else
-                COPY_STRING(result->proof, knowledge.standing == STANDING_OFF &&
-                                                           markers_say_stopped_within(&o, JUST_STOPPED_USEC)
-                                                   ? WORKER_JUST_STOPPED
-                                                   : "");
+        bool is_on = result->power == POWER_ON;
+        result->resolve = (ResolveReport){
+                .obstacle = is_on && o.state == VIR_DOMAIN_SHUTOFF ? OBSTACLE_STRAY_PROCESS
+                            : resolution.obstacle != CAUSE_NONE    ? OBSTACLE_MIGRATING
+                                                                   : OBSTACLE_NONE,
+                .started_msec = find_last_start(&o, knowledge),
+                .is_executing = is_on && o.state == VIR_DOMAIN_RUNNING,
+                .may_have_twin = resolution.may_have_twin,
+                .is_arriving = resolution.is_arriving,
+                .is_saved = resolution.is_saved,
+                .has_just_stopped = knowledge.standing == STANDING_OFF &&
+                                    markers_say_stopped_within(&o, JUST_STOPPED_USEC),
+        };
         return 0;
 }

@@ -57,6 +57,7 @@ static const struct {
         [WORKER_JOB_IDENTIFY_PROCESS] = { libvirt_identify_process },
         [WORKER_JOB_IDENTIFY_CID] = { libvirt_identify_cid },
         [WORKER_JOB_IDENTIFY_PORT] = { libvirt_identify_port },
+        [WORKER_JOB_IDENTIFY_MAC] = { libvirt_identify_mac },
         [WORKER_JOB_LIST_PORTS] = { libvirt_list_ports, true },
         [WORKER_JOB_FINISH] = { libvirt_finish },
         [WORKER_JOB_LIST_SHARED] = { libvirt_list_shared, true },

@@ -73,7 +73,6 @@ bool libvirt_resolve_slow_start(Libvirt *libvirt, Job *job) {
         job->result = found;
         job->result.result = WORKER_FOUND;
         job->result.power = POWER_ON;
-        job->result.state = VIR_DOMAIN_PAUSED;
         return true;
 }
 

@@ -105,7 +105,7 @@ static StartEnd await_starter(Libvirt *libvirt, Job *job, const HeldStart *held,
                         decision.wait.has_failed = !end_permit(*held);
                         break;
                 case WAIT_STEP_RELEASE_REPLY:
-                        (void) job_may_start_again(job);
+                        job_release_reply(job);
                         break;
                 case WAIT_STEP_END:
                         return step->end == START_END_RUNNING

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* fenced-worker --events: reports libvirt's lifecycle events until the executor exits. Each is a WorkerEvent with
- * name, UUID and state; one without a UUID means that events may have been missed. */
+/* fenced-worker --events: reports libvirt's lifecycle events until the executor exits. */
 
 #include "libvirt/events.h"
 #include "libvirt/event-loop.h"
@@ -10,34 +9,38 @@
 /* For a driver without events. */
 #define POLL_USEC (15 * USEC_PER_SEC)
 
-static void send_event(WorkerEvent *message) {
-        message->kind = WORKER_EVENT_RESULT;
-        if (ipc_send(WORKER_FD, IPC_WORKER_EVENT, message, sizeof(*message), 0) < 0)
+static void send_event(Job *job) {
+        if (job_send_result(job) < 0)
                 _exit(EXIT_FAILURE);
+}
+
+static void report_any_domain(void) {
+        send_event(&(Job){ .fd = WORKER_FD, .result.kind = WORKER_EVENT_ANY_DOMAIN });
 }
 
 /* Makes no call to the daemon, which could block on this domain and delay the events of others. */
 static int on_lifecycle(
         virConnectPtr connection, virDomainPtr domain, int event, int detail, void *userdata) {
-        WorkerEvent message = {};
+        WorkerRecord record = { .state = WORKER_STATE_UNCHANGED };
 
         if (event == VIR_DOMAIN_EVENT_STARTED)
-                message.state = WORKER_STATE_RUNNING;
+                record.state = WORKER_STATE_RUNNING;
         else if (event == VIR_DOMAIN_EVENT_STOPPED)
-                message.state = WORKER_STATE_SHUTOFF;
+                record.state = WORKER_STATE_SHUTOFF;
         else if (event != VIR_DOMAIN_EVENT_DEFINED && event != VIR_DOMAIN_EVENT_UNDEFINED)
                 return 0;
-        if (event == VIR_DOMAIN_EVENT_STOPPED && detail == VIR_DOMAIN_EVENT_STOPPED_SAVED)
-                memcpy(message.proof, WORKER_SAVED, sizeof(WORKER_SAVED));
-        COPY_STRING(message.name, virDomainGetName(domain));
-        (void) virDomainGetUUIDString(domain, message.uuid);
-        send_event(&message);
+        record.saved = event == VIR_DOMAIN_EVENT_STOPPED && detail == VIR_DOMAIN_EVENT_STOPPED_SAVED;
+        COPY_STRING(record.name, virDomainGetName(domain));
+        (void) virDomainGetUUIDString(domain, record.uuid);
+        send_event(&(Job){ .fd = WORKER_FD,
+                .result = { .kind = WORKER_EVENT_DOMAIN, .n_records = 1 },
+                .records = &record });
         return 0;
 }
 
 static void on_metadata(
         virConnectPtr connection, virDomainPtr domain, int type, const char *uri, void *userdata) {
-        send_event(&(WorkerEvent){});
+        report_any_domain();
 }
 
 static void on_close(virConnectPtr connection, int reason, void *userdata) {
@@ -62,7 +65,7 @@ int libvirt_report_events(Libvirt *libvirt) {
                 subscribe(libvirt, VIR_DOMAIN_EVENT_ID_LIFECYCLE, (void (*)(void)) on_lifecycle) >= 0;
         (void) subscribe(libvirt, VIR_DOMAIN_EVENT_ID_METADATA_CHANGE, (void (*)(void)) on_metadata);
         while (r == 0 && !closed && !libvirt_is_lost(libvirt)) {
-                send_event(&(WorkerEvent){});
+                report_any_domain();
                 r = loop_wait(WORKER_FD, &closed, has_events ? UINT64_MAX : now_monotonic() + POLL_USEC);
         }
         (void) virConnectUnregisterCloseCallback(libvirt->connection, on_close);

@@ -102,7 +102,6 @@ void observer_identify(const Observer *o) {
         COPY_STRING(result->name, o->name);
         COPY_STRING(result->uuid, o->uuid);
         memcpy(result->labels, o->labels, sizeof(result->labels));
-        result->state = (uint32_t) o->state;
 }
 
 void observer_explain(const Observer *o, Cause cause) {

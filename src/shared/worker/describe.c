@@ -9,6 +9,7 @@ static const char *const jobs[_WORKER_JOB_MAX] = {
         [WORKER_JOB_IDENTIFY_PROCESS] = "identify the domain at the channel",
         [WORKER_JOB_IDENTIFY_CID] = "identify the domain with the requester's CID",
         [WORKER_JOB_IDENTIFY_PORT] = "identify the domain at the port",
+        [WORKER_JOB_IDENTIFY_MAC] = "identify the domain with the MAC address",
         [WORKER_JOB_LIST_PORTS] = "list the ports of the domains",
         [WORKER_JOB_FINISH] = "finish interrupted operations",
         [WORKER_JOB_LIST_SHARED] = "list the domains with shared disks",

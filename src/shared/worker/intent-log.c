@@ -71,7 +71,7 @@ static void remove_expired(StateDir dir) {
 void completed_request_write(
         StateDir dir, const FenceRequest *request, const WorkerEvent *result, bool is_final) {
         CompletedRequest completed = { COMPLETED_REQUEST_VERSION, now_boottime(), .is_final = is_final,
-                .result = *result };
+                .result = result_store(result) };
         char name[AUDIT_ID_SIZE];
 
         memcpy(completed.id, request->id, sizeof(completed.id));
@@ -93,16 +93,16 @@ static bool is_terminated(const char *text, size_t size) {
 }
 
 static bool completed_request_is_valid(const CompletedRequest *completed) {
-        const WorkerEvent *event = &completed->result;
+        const StoredResult *result = &completed->result;
 
         return memcmp(completed->version, COMPLETED_REQUEST_VERSION, sizeof(COMPLETED_REQUEST_VERSION)) ==
                        0 &&
-               event->migration < _WORKER_MIGRATION_MAX &&
+               result->migration < _WORKER_MIGRATION_MAX &&
                is_terminated(completed->backend, sizeof(completed->backend)) &&
-               is_terminated(event->name, sizeof(event->name)) &&
-               is_terminated(event->uuid, sizeof(event->uuid)) &&
-               is_terminated(event->labels, sizeof(event->labels)) &&
-               is_terminated(event->proof, sizeof(event->proof));
+               is_terminated(result->name, sizeof(result->name)) &&
+               is_terminated(result->uuid, sizeof(result->uuid)) &&
+               is_terminated(result->labels, sizeof(result->labels)) &&
+               is_terminated(result->proof, sizeof(result->proof));
 }
 
 bool completed_request_find(StateDir dir, const FenceRequest *request, CompletedRequest *ret) {

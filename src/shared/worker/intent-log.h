@@ -6,6 +6,7 @@
 
 #include "ipc/worker-protocol.h"
 #include "state/directories.h"
+#include "worker/stored-result.h"
 
 /* Change this whenever IntentRecord changes. Files of other versions are ignored. */
 #define INTENT_LOG_VERSION "fence-virt 6"
@@ -25,7 +26,7 @@ typedef enum IntentPhase {
         INTENT_COMPLETED, /* the audit record is written */
 } IntentPhase;
 
-/* How far a kill has come; see fenced-worker/rules/kill.h. Up to release 0.4.0 this was padding, and zero. */
+/* How far a kill has come; see fenced-worker/rules/kill.h. */
 typedef struct StoredProgress {
         uint8_t stage, doubt, origin;
 } StoredProgress;
@@ -38,7 +39,7 @@ typedef struct IntentRecord {
         /* INTENT_KILL: the target. From the start on: when that began and, once it has ended, the new PID or -1 */
         DomainInstance run;
         char labels[WORKER_LABELS_SIZE];
-        char proof[32];
+        char proof[WORKER_PROOF_SIZE];
         /* CLOCK_BOOTTIME: when the last kill was verified; 0: never */
         uint64_t dead_usec;
         uint8_t dead_request_id[16]; /* the ID of the request that caused it */
@@ -48,10 +49,10 @@ typedef struct IntentRecord {
         /* the result has not reached a requester: mirrors a file that the executor removes on delivery */
         bool undelivered;
         StoredProgress progress; /* INTENT_KILL */
-        /* Of the last target. Up to release 0.4.0 these two were padding, and zero. */
+        /* Of the last target */
         bool was_transient; /* so its definition was saved, even for an off request */
         uint8_t has_local_disks; /* Presence; only for a start, or a transient domain */
-        WorkerEvent result; /* INTENT_COMPLETED */
+        StoredResult result; /* INTENT_COMPLETED */
 } IntentRecord;
 
 /* All zero if the file is empty, truncated or of another version. */
@@ -79,7 +80,7 @@ typedef struct CompletedRequest {
         uint32_t
                 is_final; /* otherwise one instance was terminated, and other hosts may still have to be checked */
         char backend[16];
-        WorkerEvent result; /* name, uuid, labels, proof and migration */
+        StoredResult result; /* name, uuid, labels, proof and migration */
 } CompletedRequest;
 
 /* Also removes expired files. Nothing is recorded or found if the directory is NULL, or its parent is missing. */

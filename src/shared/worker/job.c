@@ -10,8 +10,14 @@
 #include <sys/prctl.h>
 #include <sys/socket.h>
 
+enum { MAC_DIGITS = 12 };
+
+static WorkerEvent event_of(const Job *job, WorkerEventKind kind) {
+        return (WorkerEvent){ .kind = kind, .job = job->input.kind, .id = job->input.id };
+}
+
 void job_reset(Job *job) {
-        job->result = (WorkerEvent){ .kind = WORKER_EVENT_RESULT, .id = job->input.id };
+        job->result = event_of(job, WORKER_EVENT_RESULT);
 }
 
 /* Returns 1, or 0 if the executor disconnected before the first byte. */
@@ -105,11 +111,12 @@ void job_refuse(Job *job, const ConfError *error) {
 void job_succeed(Job *job, WorkerResult result, const char *proof) {
         bool on = result == WORKER_ON || result == WORKER_ALREADY_ON || result == WORKER_REBOOTED;
 
+        assert(job->input.kind == WORKER_JOB_ACT);
         job->result.result = (uint32_t) result;
         job->result.power = on ? POWER_ON : POWER_OFF;
         job->result.message[0] = '\0';
         if (result != WORKER_ON && result != WORKER_ALREADY_ON)
-                COPY_STRING(job->result.proof, proof);
+                COPY_STRING(job->result.act.proof, proof);
 }
 
 static bool fence_request_is_valid(const FenceRequest *request) {
@@ -133,13 +140,16 @@ static bool target_is_valid(const WorkerJob *input) {
                 return t[0] == '/' && input->subject > 0 && input->subject <= INT32_MAX;
         case WORKER_JOB_IDENTIFY_PORT:
                 return t[0] != '\0' && strlen(t) < WORKER_PORT_SIZE;
+        case WORKER_JOB_IDENTIFY_MAC:
+                return strlen(t) == MAC_DIGITS && strspn(t, "0123456789abcdef") == MAC_DIGITS;
         default:
                 return t[0] == '\0';
         }
 }
 
 static bool domain_is_valid(const WorkerJob *input) {
-        if (input->kind != WORKER_JOB_IDENTIFY_PORT && input->kind != WORKER_JOB_IDENTIFY_CID)
+        if (input->kind != WORKER_JOB_IDENTIFY_PORT && input->kind != WORKER_JOB_IDENTIFY_MAC &&
+                input->kind != WORKER_JOB_IDENTIFY_CID)
                 return input->domain[0] == '\0';
         return memchr(input->domain, '\0', sizeof(input->domain)) &&
                (input->domain[0] == '\0' || wire_is_uuid(input->domain));
@@ -181,26 +191,33 @@ static int send_all(int fd, const void *data, size_t size) {
         return 0;
 }
 
-/* Returns `granted` of the executor's reply, or a negative errno if the executor has exited. ret_wait_msec may be NULL. */
-static int ask_executor(Job *job, WorkerEventKind kind, PowerState power, uint32_t *ret_wait_msec) {
-        WorkerEvent event = { .kind = kind, .id = job->input.id, .power = power };
+static int tell_executor(const Job *job, const WorkerEvent *event) {
+        return job->fd < 0 ? -EPIPE : ipc_send(job->fd, IPC_WORKER_EVENT, event, sizeof(*event), 0);
+}
+
+/* -EBADMSG: the executor's reply is not valid. Any other negative errno: it has exited. */
+static int ask_executor(Job *job, const WorkerEvent *event, WorkerGrant *ret) {
         WorkerGrant grant;
 
         job_trace(job, "Waiting for the executor to %s.",
-                kind == WORKER_EVENT_DEAD ? "allow the restart" : "grant the next step");
+                event->kind == WORKER_EVENT_DEAD ? "allow the restart" : "grant the next step");
         job->has_asked = true;
-        memcpy(event.proof, job->result.proof, sizeof(event.proof));
-        memcpy(event.labels, job->result.labels, sizeof(event.labels));
-        int r = ipc_send(job->fd, IPC_WORKER_EVENT, &event, sizeof(event), 0);
-
+        int r = tell_executor(job, event);
         if (r < 0)
                 return r;
         r = receive_message(job, IPC_WORKER_GRANT, &grant, sizeof(grant));
         if (r <= 0)
                 return r == 0 ? -EPIPE : r;
-        if (ret_wait_msec)
-                *ret_wait_msec = grant.wait_msec;
-        return grant.id == job->input.id && grant.granted <= RESTART_UNLOCKED ? (int) grant.granted : 0;
+        if (grant.id != job->input.id || grant.restart > RESTART_UNLOCKED)
+                return -EBADMSG;
+        *ret = grant;
+        return 0;
+}
+
+static int await_grant(Job *job, WorkerEventKind kind) {
+        const WorkerEvent event = event_of(job, kind);
+
+        return ask_executor(job, &event, &(WorkerGrant){});
 }
 
 int job_begin(Job *job) {
@@ -208,12 +225,12 @@ int job_begin(Job *job) {
                 return 0;
         if (now_monotonic() >= job->input.deadline_usec)
                 return job_fail_errno(job, -ETIME, "The deadline passed before anything was started");
-        int r = job->fd < 0 ? 1 : ask_executor(job, WORKER_EVENT_READY, POWER_UNKNOWN, NULL);
+        int r = job->fd < 0 ? 0 : await_grant(job, WORKER_EVENT_READY);
 
+        if (r == -EBADMSG)
+                return job_fail_errno(job, -EPERM, "The grant is not valid; nothing was started");
         if (r < 0)
                 return job_fail_errno(job, r, "The executor exited; nothing was started");
-        if (r != 1)
-                return job_fail_errno(job, -EPERM, "The grant was refused; nothing was started");
         (void) prctl(PR_SET_PDEATHSIG, 0);
         job->granted = true;
         job->input.deadline_usec = now_monotonic() + JOB_FINISH_USEC;
@@ -235,21 +252,25 @@ bool job_has_lost_requester(const Job *job) {
 }
 
 bool job_wait_for_peers(Job *job) {
-        if (ask_executor(job, WORKER_EVENT_READY, POWER_UNKNOWN, NULL) == 1)
+        if (await_grant(job, WORKER_EVENT_ABSENT) >= 0)
                 return true;
         job_fail(job, "The executor exited");
         return false;
 }
 
 Restart job_ask_restart(Job *job, bool is_shared, uint64_t *ret_wait_usec) {
-        uint32_t wait_msec = 0;
-        int r = job->fd < 0 ? -EPIPE
-                            : ask_executor(job, WORKER_EVENT_DEAD, is_shared ? POWER_NOT_HERE : POWER_OFF,
-                                      &wait_msec);
+        WorkerEvent dead = event_of(job, WORKER_EVENT_DEAD);
+        WorkerGrant grant = {};
 
-        *ret_wait_usec = r < 0 ? 0 : wait_msec * USEC_PER_MSEC ?: SLOW_START_USEC;
+        dead.act.is_shared = is_shared;
+        memcpy(dead.act.proof, job->result.act.proof, sizeof(dead.act.proof));
+        memcpy(dead.labels, job->result.labels, sizeof(dead.labels));
+        int r = job->fd < 0 ? -EPIPE : ask_executor(job, &dead, &grant);
+        *ret_wait_usec = r < 0 ? 0 : grant.wait_msec * USEC_PER_MSEC ?: SLOW_START_USEC;
         if (r >= 0)
-                return (Restart) r;
+                return (Restart) grant.restart;
+        if (r == -EBADMSG)
+                return RESTART_UNWANTED;
         return is_shared && job->input.flags & WORKER_JOB_HAS_PEERS ? RESTART_UNLOCKED : RESTART_YES;
 }
 
@@ -257,20 +278,27 @@ bool job_may_start_again(Job *job) {
         return job_ask_restart(job, false, &(uint64_t){ 0 }) == RESTART_YES;
 }
 
+void job_release_reply(Job *job) {
+        const WorkerEvent event = event_of(job, WORKER_EVENT_PERMIT_ENDED);
+
+        (void) tell_executor(job, &event);
+}
+
 void job_allow_early_reply(Job *job) {
-        if (job->fd >= 0)
-                (void) ask_executor(job, WORKER_EVENT_DEAD, POWER_ON, NULL);
+        const WorkerEvent event = event_of(job, WORKER_EVENT_START_RECORDED);
+
+        (void) tell_executor(job, &event);
 }
 
 void job_record(Job *job) {
         if (!job->granted)
                 return;
         outcome_record(job->audit, &job->input.request, &job->result);
-        job->result.recorded = 1;
+        job->result.act.recorded = 1;
 }
 
 int job_send_result(Job *job) {
-        int r = ipc_send(job->fd, IPC_WORKER_EVENT, &job->result, sizeof(job->result), 0);
+        int r = tell_executor(job, &job->result);
 
         return r < 0 ? r : send_all(job->fd, job->records, job->result.n_records * sizeof(WorkerRecord));
 }

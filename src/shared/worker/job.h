@@ -58,6 +58,8 @@ bool job_may_start_again(Job *job);
 /* The same for a domain that another host may run. With peers, that needs the start lock, which only the executor can take. *ret_wait_usec:
  * how long the executor leaves the reply to this worker, or 0 if it has exited. */
 Restart job_ask_restart(Job *job, bool is_shared, uint64_t *ret_wait_usec);
+/* Ends the wait of *ret_wait_usec, because the start's permit has ended. */
+void job_release_reply(Job *job);
 /* Lets the executor answer the reboot now. The result of the job still follows the start. */
 void job_allow_early_reply(Job *job);
 

@@ -71,7 +71,7 @@ void outcome_record(Audit *a, const FenceRequest *request, const WorkerEvent *re
 
         record.decision = "allow";
         record.result = o.result;
-        record.proof = result->proof;
+        record.proof = result->act.proof;
         if (o.kind != AUDIT_DONE)
                 record.cause = cause_of_failure((WorkerResult) result->result);
         if (request->action == ACTION_REBOOT && result->result == WORKER_OFF_PROVEN)

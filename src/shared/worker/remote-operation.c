@@ -5,6 +5,7 @@
 #include "basic/file-io.h"
 #include "basic/log.h"
 #include "state/files.h"
+#include "worker/stored-result.h"
 
 #include <stdio.h>
 #include <sys/file.h>
@@ -67,7 +68,7 @@ typedef struct Progress {
         uint32_t phase; /* RemotePhase */
         uint32_t ran;
         FenceRequest request;
-        WorkerEvent result; /* PHASE_RECORDED */
+        StoredResult result; /* PHASE_RECORDED */
 } Progress;
 
 struct RemoteOperation {
@@ -162,7 +163,7 @@ static void record_result(RemoteOperation *op, Job *job) {
         if (!job->granted)
                 return;
         job_record(job);
-        op->progress.result = job->result;
+        op->progress.result = result_store(&job->result);
         save_phase(op, PHASE_RECORDED);
 }
 
@@ -231,10 +232,8 @@ void remote_act(const RemoteBackend *backend, Job *job) {
         if (op.progress.phase != PHASE_NONE && is_same_request(request, &op.progress.request)) {
                 if (is_unfinished(&op))
                         resume_operation(backend, &op, job, false);
-                else {
-                        job->result = op.progress.result;
-                        job->result.id = job->input.id;
-                }
+                else
+                        job->result = result_restore(&op.progress.result, job->input.id);
                 return;
         }
         if (is_unfinished(&op))

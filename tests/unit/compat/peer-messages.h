@@ -62,6 +62,23 @@ static inline void round_trip(const char *name, MessageType kind, const Layout *
         expect_message(name, &again);
 }
 
+/* records: those that result->n_records counts. Returns the decoded result. */
+static inline WorkerEvent result_round_trip(
+        const char *name, const WorkerEvent *result, WorkerRecord *records, uint32_t n_sent) {
+        const PeerList list = { records, result->n_records, n_sent };
+        WorkerEvent decoded;
+        PeerMessage m;
+
+        begin(&m, MESSAGE_RESULT);
+        message_put_result(&m, result, records);
+        expect_message(name, &m);
+        cr_assert(message_get_result(&m, (WorkerJobKind) result->job, &list, &decoded), "%s", name);
+        begin(&m, MESSAGE_RESULT);
+        message_put_result(&m, &decoded, records);
+        expect_message(name, &m);
+        return decoded;
+}
+
 static inline void view_round_trip(const char *name, MessageType kind, const PowerView *view) {
         PowerView decoded = {};
         PeerMessage m;

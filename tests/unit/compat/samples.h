@@ -3,7 +3,7 @@
 
 /* The values from which the releases wrote their files in tests/data/vectors/formats. */
 
-#include "ipc/worker-protocol.h"
+#include "worker/stored-result.h"
 
 #include <sys/socket.h>
 
@@ -49,19 +49,20 @@ static const FenceRequest sample_request = {
 };
 
 static const WorkerEvent sample_result = {
+        .job = WORKER_JOB_ACT,
         .result = WORKER_OFF_PROVEN,
         .power = POWER_OFF,
-        .n_records = 3,
-        .migration = WORKER_MIGRATION_RECENT,
         .name = "web1",
         .uuid = SAMPLE_UUID(1),
         .labels = "a b",
-        .proof = "pidfd",
+        .act = { .migration = WORKER_MIGRATION_RECENT, .proof = "pidfd" },
         .message = "Größe",
 };
 
-static const WorkerRecord sample_records[] = {
-        { .name = "web1", .uuid = SAMPLE_UUID(1), .state = WORKER_STATE_RUNNING, .transient = 1 },
-        { .name = "a b", .state = WORKER_STATE_LABELS },
-        { .name = "my vm", .uuid = SAMPLE_UUID(2), .state = WORKER_STATE_SHUTOFF },
-};
+/* The same in the vectors of stored results, which have a number in a reserved field. */
+static inline StoredResult sample_stored_result(void) {
+        StoredResult stored = result_store(&sample_result);
+
+        stored.reserved_3[1] = 3;
+        return stored;
+}

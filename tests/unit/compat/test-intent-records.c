@@ -68,8 +68,11 @@ static void make_request(const Sample *s, FenceRequest *ret) {
         memcpy(ret->group, "web", sizeof("web"));
 }
 
-static void make_result(const Sample *s, WorkerEvent *ret) {
-        memcpy(ret, &sample_result, sizeof(*ret));
+static void make_result(const Sample *s, StoredResult *ret) {
+        const StoredResult sample = sample_stored_result();
+
+        memset(ret, 0, sizeof(*ret));
+        memcpy(ret, &sample, offsetof(StoredResult, message) + sizeof(sample.message));
         ret->result = s->result;
         ret->power = s->started ? POWER_ON : POWER_OFF;
 }
@@ -125,7 +128,7 @@ Test(intents, each_phase_is_written_the_same_way) {
 
 static void expect_members(const Sample *s, const IntentRecord *record) {
         FenceRequest request;
-        WorkerEvent result;
+        StoredResult result;
 
         make_request(s, &request);
         make_result(s, &result);

@@ -80,13 +80,13 @@ Test(peer_5, an_absence_query_says_what_the_requester_asked_for) {
                 PeerMessage m;
 
                 begin(&m, MESSAGE_QUERY);
-                message_put(&m, &query_layout, &query);
+                message_put_query(&m, &query);
                 message_put_fence(&m, rows[i].action);
                 message_put_trace(&m, sample_trace);
                 expect_message(rows[i].file, &m);
 
                 open_vector(rows[i].file, MESSAGE_QUERY, &m);
-                cr_assert(message_get(&m, &query_layout, &decoded));
+                cr_assert(message_get_query(&m, &decoded));
                 cr_expect(decoded.kind == WORKER_JOB_ABSENCE && streq(decoded.target, SAMPLE_UUID(1)));
                 cr_expect_eq(message_get_fence(&m), rows[i].action);
                 expect_trace(&m);
@@ -167,28 +167,28 @@ Test(peer_5, a_lookup_says_when_the_domain_was_started_or_that_it_executes) {
                                                    .power = POWER_OFF,
                                                    .name = "web1",
                                                    .uuid = SAMPLE_UUID(1),
-                                                   .started_msec = 0x01020304 } },
+                                                   .resolve.started_msec = 0x01020304 } },
                 { "peer-5/result-executing", { .result = WORKER_FOUND,
                                                      .power = POWER_ON,
                                                      .name = "web1",
                                                      .uuid = SAMPLE_UUID(1),
-                                                     .proof = WORKER_EXECUTING } },
+                                                     .resolve.is_executing = true } },
+                { "peer-5/result-managed-save", { .result = WORKER_FOUND,
+                                                        .power = POWER_OFF,
+                                                        .name = "web1",
+                                                        .uuid = SAMPLE_UUID(1),
+                                                        .resolve.is_saved = true } },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
-                const WorkerEvent *want = &rows[i].result;
-                WorkerEvent decoded = {};
-                PeerMessage m;
+                WorkerEvent want = rows[i].result;
 
-                begin(&m, MESSAGE_RESULT);
-                message_put(&m, &event_layout, want);
-                message_put_started(&m, want->started_msec);
-                expect_message(rows[i].file, &m);
-
-                open_vector(rows[i].file, MESSAGE_RESULT, &m);
-                cr_assert(message_get(&m, &event_layout, &decoded));
-                cr_expect_eq(worker_event_is_executing(&decoded), want->power == POWER_ON);
-                cr_expect_eq(message_get_started(&m), want->started_msec);
+                want.job = WORKER_JOB_RESOLVE;
+                const ResolveReport got = result_round_trip(rows[i].file, &want, NULL, 0).resolve;
+                cr_expect(got.is_executing == want.resolve.is_executing &&
+                                  got.is_saved == want.resolve.is_saved,
+                        "%s", rows[i].file);
+                cr_expect_eq(got.started_msec, want.resolve.started_msec, "%s", rows[i].file);
         }
 }
 
@@ -201,13 +201,13 @@ Test(peer_5, a_lookup_has_the_node_and_the_requester) {
         PeerMessage m;
 
         begin(&m, MESSAGE_QUERY);
-        message_put(&m, &query_layout, &query);
+        message_put_query(&m, &query);
         message_put_claim(&m, &claim);
         message_put_trace(&m, sample_trace);
         expect_message("peer-5/query-node", &m);
 
         open_vector("peer-5/query-node", MESSAGE_QUERY, &m);
-        cr_assert(message_get(&m, &query_layout, &decoded_query));
+        cr_assert(message_get_query(&m, &decoded_query));
         cr_expect(decoded_query.kind == WORKER_JOB_RESOLVE && streq(decoded_query.target, "web1"));
         cr_assert_eq(message_get_claim(&m, &decoded), 1);
         cr_expect_str_eq(decoded.node, "node1");
@@ -221,41 +221,22 @@ Test(peer_5, a_lookup_has_the_node_and_the_requester) {
 }
 
 Test(peer_5, a_dispute_is_an_ambiguous_result_with_a_message) {
-        static const WorkerEvent result = { .result = WORKER_AMBIGUOUS,
+        static const WorkerEvent result = { .job = WORKER_JOB_RESOLVE,
+                .result = WORKER_AMBIGUOUS,
                 .message = "the domain web1 is the node node2" };
-        WorkerEvent decoded = {};
-        PeerMessage m;
+        const WorkerEvent decoded = result_round_trip("peer-5/result-disputed", &result, NULL, 0);
 
-        round_trip("peer-5/result-disputed", MESSAGE_RESULT, &event_layout, &result, sizeof(result), 1);
-        open_vector("peer-5/result-disputed", MESSAGE_RESULT, &m);
-        cr_assert(message_get(&m, &event_layout, &decoded));
         cr_expect_eq(decoded.result, WORKER_AMBIGUOUS);
         cr_expect_str_eq(decoded.message, result.message);
 }
 
-Test(peer_5, the_proof_of_a_result_carries_each_flag) {
-        static const struct {
-                const char *file, *proof;
-                PowerState power;
-        } lookups[] = {
-                { "peer-5/result-managed-save", WORKER_SAVED, POWER_OFF },
-                { "peer-5/result-just-stopped", WORKER_JUST_STOPPED, POWER_OFF },
-                { "peer-5/result-off-untrusted", WORKER_OFF_UNTRUSTED, POWER_ON },
-                { "peer-5/result-unfenceable", WORKER_UNFENCEABLE, POWER_ON },
-                { "peer-5/result-migrating", WORKER_MIGRATING, POWER_ON },
-                { "peer-5/result-arriving", WORKER_ARRIVING, POWER_ON },
-                { "peer-5/result-executing", WORKER_EXECUTING, POWER_ON },
-        };
-        static const WorkerEvent list = { .result = WORKER_OK, .proof = WORKER_NO_COROSYNC };
+Test(peer_5, any_other_word_in_a_lookup_is_ignored) {
+        WorkerEvent decoded;
+        PeerMessage m;
 
-        for (size_t i = 0; i < ELEMENTSOF(lookups); i++) {
-                WorkerEvent result = { .result = WORKER_FOUND,
-                        .power = lookups[i].power,
-                        .name = "web1",
-                        .uuid = SAMPLE_UUID(1) };
-
-                COPY_STRING(result.proof, lookups[i].proof);
-                round_trip(lookups[i].file, MESSAGE_RESULT, &event_layout, &result, sizeof(result), 1);
-        }
-        round_trip("peer-5/result-no-corosync", MESSAGE_RESULT, &event_layout, &list, sizeof(list), 1);
+        open_vector("peer-5/result-just-stopped", MESSAGE_RESULT, &m);
+        cr_assert(message_get_result(&m, WORKER_JOB_RESOLVE, &(PeerList){}, &decoded));
+        cr_expect(decoded.result == WORKER_FOUND && streq(decoded.name, "web1"));
+        cr_expect_not(decoded.resolve.has_just_stopped || decoded.resolve.is_saved ||
+                      decoded.resolve.is_executing);
 }

@@ -40,30 +40,62 @@ Test(peer, messages_with_a_view) {
         view_round_trip("peer-5/pong-view", MESSAGE_PONG, &view);
 }
 
-Test(peer, messages_with_a_body) {
-        static const WorkerRecord records[] = {
-                { .name = "web1", .uuid = SAMPLE_UUID(1), .state = WORKER_STATE_RUNNING, .transient = 1 },
-                { .name = "a b  too-long", .state = WORKER_STATE_LABELS },
+Test(peer, a_list_has_a_record_for_each_domain_and_one_for_its_labels) {
+        WorkerRecord records[] = {
+                { .name = "web1",
+                        .uuid = SAMPLE_UUID(1),
+                        .labels = "a b  too-long",
+                        .state = WORKER_STATE_RUNNING,
+                        .transient = 1 },
                 { .name = "my vm", .uuid = SAMPLE_UUID(2), .state = WORKER_STATE_SHUTOFF, .ungated = 1 },
                 { .name = "web3", .uuid = SAMPLE_UUID(3), .state = WORKER_STATE_SHUTOFF, .saved = 1 },
         };
-        static const DeclarationPart part = {
-                .epoch = 11, .serial = 12, .size = 40000, .offset = 39986, .text = "name web1\nend\n"
-        };
+        WorkerEvent result = sample_result;
+        WorkerRecord record;
+        PeerList list = {};
+        PeerMessage m;
+
+        begin(&m, MESSAGE_RECORDS);
+        cr_assert_eq(message_put_records(&m, records, ELEMENTSOF(records)), ELEMENTSOF(records));
+        expect_message("peer-5/records", &m);
+        cr_assert(message_get_records(&m, &list) && list.n == 3 && list.n_received == 4);
+        cr_expect_arr_eq(list.records, records, sizeof(records));
+        free(list.records);
+
+        begin(&m, MESSAGE_DOMAIN);
+        message_put_record(&m, &records[2]);
+        expect_message("peer-5/domain", &m);
+        cr_assert(message_get_record(&m, &record) && message_is_read(&m));
+        cr_expect_arr_eq(&record, &records[2], sizeof(record));
+
+        result.n_records = 2;
+        (void) result_round_trip("peer-5/result", &result, records, 3);
+}
+
+Test(peer, an_absence_query_has_the_start_lock) {
         const PeerQuery query = {
                 .kind = WORKER_JOB_ABSENCE, .lock_start = 1, .left_usec = 5000000, .target = SAMPLE_UUID(1)
+        };
+        PeerQuery decoded;
+        PeerMessage m;
+
+        begin(&m, MESSAGE_QUERY);
+        message_put_query(&m, &query);
+        expect_message("peer-5/query", &m);
+        cr_assert(message_get_query(&m, &decoded) && message_is_read(&m));
+        cr_expect(decoded.kind == query.kind && decoded.lock_start && !decoded.labels);
+        cr_expect(decoded.left_usec == query.left_usec && streq(decoded.target, query.target));
+}
+
+Test(peer, messages_with_a_body) {
+        static const DeclarationPart part = {
+                .epoch = 11, .serial = 12, .size = 40000, .offset = 39986, .text = "name web1\nend\n"
         };
         const ForwardedRequest request = { .lease = { .incarnation = 7, .written_usec = 8, .left_usec = 9 },
                 .granted = 1,
                 .request = sample_request };
-
-        round_trip("peer-5/query", MESSAGE_QUERY, &query_layout, &query, sizeof(query), 1);
         round_trip(
                 "peer-5/request", MESSAGE_REQUEST, &forwarded_request_layout, &request, sizeof(request), 1);
-        round_trip("peer-5/result", MESSAGE_RESULT, &event_layout, &sample_result, sizeof(sample_result), 1);
-        round_trip("peer-5/records", MESSAGE_RECORDS, &record_layout, records, sizeof(*records),
-                ELEMENTSOF(records));
-        round_trip("peer-5/domain", MESSAGE_DOMAIN, &record_layout, &records[3], sizeof(*records), 1);
         round_trip(
                 "peer-5/declaration", MESSAGE_DECLARATION, &declaration_part_layout, &part, sizeof(part), 1);
 }
@@ -115,10 +147,10 @@ Test(peer, a_list_query_for_the_status_has_its_extension_field) {
         PeerMessage m;
 
         begin(&m, MESSAGE_QUERY);
-        message_put(&m, &query_layout, &query);
+        message_put_query(&m, &query);
         message_put_extension(&m, PEER_TAG_SURVEY, "", 0);
         expect_message("peer-5/survey", &m);
-        cr_assert(message_get(&m, &query_layout, &decoded));
+        cr_assert(message_get_query(&m, &decoded));
         cr_expect(decoded.kind == WORKER_JOB_LIST && decoded.labels);
         cr_expect_eq(message_get_extension(&m, PEER_TAG_SURVEY, &(uint8_t){ 0 }, 0), 1);
 }
@@ -143,12 +175,12 @@ Test(peer, groups_and_keys_keep_their_digests) {
         const Peer peer = { .hosts = &hosts };
 
         begin(&m, MESSAGE_RESULT);
-        message_put(&m, &event_layout, &result);
+        message_put_result(&m, &result, NULL);
         group_digests_put(&m, policy);
         peer_put_keys(&peer, &m);
         expect_message("peer-5/survey-result", &m);
 
-        cr_assert(message_get(&m, &event_layout, &result));
+        cr_assert(message_get_result(&m, WORKER_JOB_LIST, &(PeerList){}, &result));
         message_get_digests(&m, PEER_TAG_GROUPS, &digests);
         _cleanup_free_ GroupSummary *summary = policy_summarize(policy);
         const GroupDigest *web = group_digests_find(&digests, "web");
@@ -158,14 +190,36 @@ Test(peer, groups_and_keys_keep_their_digests) {
         free(digests.list);
 }
 
+static uint8_t sent_job(WorkerJobKind kind) {
+        PeerMessage m = {};
+
+        message_put_query(&m, &(PeerQuery){ .kind = kind });
+        return m.bytes[0];
+}
+
+/* field: the index among the four numbers with which a result begins. */
+static uint8_t sent_in_result(WorkerEvent result, size_t field) {
+        PeerMessage m = {};
+
+        result.job = WORKER_JOB_ACT;
+        message_put_result(&m, &result, NULL);
+        return m.bytes[field * sizeof(uint32_t)];
+}
+
+#define RESULT(value)    sent_in_result((WorkerEvent){ .result = (value) }, 0)
+#define POWER(value)     sent_in_result((WorkerEvent){ .power = (value) }, 1)
+#define MIGRATION(value) sent_in_result((WorkerEvent){ .act.migration = (value) }, 3)
+
 Test(peer, the_enumerations_of_a_call_keep_their_wire_numbers) {
-        static const uint8_t numbers[] = { WORKER_JOB_RESOLVE, WORKER_JOB_LIST, WORKER_JOB_ABSENCE,
-                ACTION_OFF, ACTION_REBOOT, ACTION_ON, WORKER_FAILED, WORKER_UNREACHABLE, WORKER_OK,
-                WORKER_NOT_FOUND, WORKER_AMBIGUOUS, WORKER_FOUND, WORKER_OFF_PROVEN, WORKER_ALREADY_OFF,
-                WORKER_ALREADY_FENCED, WORKER_ON, WORKER_ALREADY_ON, WORKER_REBOOTED,
-                WORKER_OFF_START_FAILED, WORKER_CANCELLED, WORKER_UNFINISHED, POWER_UNKNOWN, POWER_ON,
-                POWER_OFF, POWER_NOT_HERE, WORKER_MIGRATION_NONE, WORKER_MIGRATION_RECENT,
-                WORKER_MIGRATION_OLD };
+        const uint8_t numbers[] = { sent_job(WORKER_JOB_RESOLVE), sent_job(WORKER_JOB_LIST),
+                sent_job(WORKER_JOB_ABSENCE), ACTION_OFF, ACTION_REBOOT, ACTION_ON, RESULT(WORKER_FAILED),
+                RESULT(WORKER_UNREACHABLE), RESULT(WORKER_OK), RESULT(WORKER_NOT_FOUND),
+                RESULT(WORKER_AMBIGUOUS), RESULT(WORKER_FOUND), RESULT(WORKER_OFF_PROVEN),
+                RESULT(WORKER_ALREADY_OFF), RESULT(WORKER_ALREADY_FENCED), RESULT(WORKER_ON),
+                RESULT(WORKER_ALREADY_ON), RESULT(WORKER_REBOOTED), RESULT(WORKER_OFF_START_FAILED),
+                RESULT(WORKER_CANCELLED), RESULT(WORKER_UNFINISHED), POWER(POWER_UNKNOWN), POWER(POWER_ON),
+                POWER(POWER_OFF), POWER(POWER_NOT_HERE), MIGRATION(WORKER_MIGRATION_NONE),
+                MIGRATION(WORKER_MIGRATION_RECENT), MIGRATION(WORKER_MIGRATION_OLD) };
 
         golden_expect("peer-5/enumerations-of-calls", numbers, sizeof(numbers));
 }

@@ -69,7 +69,7 @@ Test(state, a_reboot_continues_from_its_phase) {
 
                 job_reset(&j);
                 remote_act(&b, &j);
-                cr_expect(j.result.result == WORKER_REBOOTED && j.result.recorded, "%s", rows[i].file);
+                cr_expect(j.result.result == WORKER_REBOOTED && j.result.act.recorded, "%s", rows[i].file);
                 cr_expect_arr_eq(&calls, &rows[i].want, sizeof(calls), "%s, repeated", rows[i].file);
         }
 }

@@ -122,8 +122,9 @@ Test(state, a_completed_request_is_not_repeated) {
         /* The padding after these two members is not defined. */
         cr_expect_arr_eq((const char *) &written, (const char *) &c,
                 offsetof(CompletedRequest, backend) + sizeof(c.backend));
+        written.result.reserved_3[1] = sample_stored_result().reserved_3[1];
         cr_expect_arr_eq((const char *) &written.result, (const char *) &c.result,
-                offsetof(WorkerEvent, message) + sizeof(c.result.message));
+                offsetof(StoredResult, message) + sizeof(c.result.message));
 }
 
 /* A mark counts only while the same log gives the same number. */

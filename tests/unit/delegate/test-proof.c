@@ -160,10 +160,10 @@ Test(proof, off_succeeds_only_with_proof_and_a_lookup_predicts_it) {
                 WorkerEvent e = run(d, WORKER_JOB_RESOLVE, ACTION_NULL).result;
                 cr_expect(e.result == WORKER_FOUND && e.power == rows[i].lookup, "row %zu: %u", i, e.power);
                 bool never = fence_agent_find(d->map->agents->name)->kind == AGENT_UNTRUSTED;
-                cr_expect_str_eq(e.proof,
-                        !distrust ? ""
-                        : never   ? WORKER_UNFENCEABLE
-                                  : WORKER_OFF_UNTRUSTED,
+                cr_expect_eq(e.resolve.obstacle,
+                        !distrust ? OBSTACLE_NONE
+                        : never   ? OBSTACLE_UNFENCEABLE
+                                  : OBSTACLE_OFF_UNTRUSTED,
                         "row %zu", i);
                 cr_expect(distrust ? strstr(e.message, distrust) != NULL : !e.message[0], "row %zu: %s", i,
                         e.message);

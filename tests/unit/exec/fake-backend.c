@@ -91,7 +91,7 @@ static bool probe(FakeTask *t, const FakeDomain *d, WorkerEvent *e) {
 static int on_later(sd_event_source *s, void *userdata) {
         FakeTask *t = userdata;
         const Backend *b = t->task.backend;
-        WorkerEvent e = { .kind = WORKER_EVENT_RESULT, .result = WORKER_OK };
+        WorkerEvent e = { .kind = WORKER_EVENT_RESULT, .job = t->kind, .result = WORKER_OK };
         WorkerRecord records[16] = {};
 
         const FakeDomain *target = find(b, t->target);
@@ -118,23 +118,23 @@ static int on_later(sd_event_source *s, void *userdata) {
                         r->transient = d->transient;
                         (void) snprintf(r->name, sizeof(r->name), "%s", d->name);
                         (void) snprintf(r->uuid, sizeof(r->uuid), "%s", d->uuid);
-                        if (!d->labels)
-                                continue;
-                        r = &records[e.n_records++];
-                        r->state = WORKER_STATE_LABELS;
-                        (void) snprintf(r->name, sizeof(r->name), "%s", d->labels);
+                        (void) snprintf(r->labels, sizeof(r->labels), "%s", d->labels ?: "");
                 }
         else if (t->kind != WORKER_JOB_PING) {
                 FakeDomain *d = find(b, t->target);
 
                 e.result = !d ? WORKER_NOT_FOUND : t->kind == WORKER_JOB_ACT ? change(t, d) : WORKER_FOUND;
                 if (e.result == WORKER_UNFINISHED && t->task.handler) {
-                        t->task.handler->dead(
-                                &t->task, &(WorkerEvent){ .power = POWER_OFF }, t->task.userdata);
+                        t->task.handler->dead(&t->task,
+                                &(WorkerEvent){ .kind = WORKER_EVENT_DEAD, .job = WORKER_JOB_ACT },
+                                t->task.userdata);
                         return 0;
                 }
                 e.power = d ? d->power : POWER_UNKNOWN;
-                e.migration = d && d->arrived && (t->kind == WORKER_JOB_ACT || d->power == POWER_OFF);
+                if (t->kind == WORKER_JOB_ACT)
+                        e.act.migration = d && d->arrived;
+                else
+                        e.resolve.may_have_twin = d && d->arrived && d->power == POWER_OFF;
                 (void) snprintf(e.name, sizeof(e.name), "%s", d ? d->name : "");
                 (void) snprintf(e.uuid, sizeof(e.uuid), "%s", d ? d->uuid : "");
                 (void) snprintf(e.labels, sizeof(e.labels), "%s", d && d->labels ? d->labels : "");

@@ -50,12 +50,8 @@ static bool is_meant(size_t i, const char *target) {
         return strcmp(domains[i].name, target) == 0 || strcmp(uuid, target) == 0;
 }
 
-static bool has_labels(const WorkerJob *j, size_t i) {
-        return j->flags & WORKER_JOB_LABELS && domains[i].labels;
-}
-
 static void set_labels(const WorkerJob *j, size_t i, char ret[static WORKER_LABELS_SIZE]) {
-        if (has_labels(j, i))
+        if (j->flags & WORKER_JOB_LABELS && domains[i].labels)
                 (void) snprintf(ret, WORKER_LABELS_SIZE, "%s", domains[i].labels);
 }
 
@@ -70,7 +66,7 @@ static void send_event(const WorkerEvent *e) {
 }
 
 static WorkerEvent event_for(const WorkerJob *j, WorkerEventKind kind, WorkerResult result) {
-        return (WorkerEvent){ .kind = kind, .result = result, .id = j->id };
+        return (WorkerEvent){ .kind = kind, .job = j->kind, .result = result, .id = j->id };
 }
 
 /* Exits with the executor, which may have died before prctl(). */
@@ -129,12 +125,13 @@ static void resolve(const WorkerJob *j) {
                 }
         if (strcmp(j->target, "crashed") == 0)
                 e = (WorkerEvent){ .kind = WORKER_EVENT_RESULT,
+                        .job = j->kind,
                         .result = WORKER_FOUND,
                         .id = j->id,
                         .power = POWER_OFF,
                         .name = "crashed",
                         .uuid = UUID_BASE "c",
-                        .proof = WORKER_JUST_STOPPED };
+                        .resolve.has_just_stopped = true };
         if (other && strcmp(j->target, "elsewhere") == 0) {
                 e.result = WORKER_FOUND;
                 e.power = POWER_ON;
@@ -151,7 +148,7 @@ static bool ask(const WorkerJob *j, WorkerEventKind kind) {
         send_event(&e);
         if (ipc_recv(WORKER_FD, IPC_WORKER_GRANT, &grant, sizeof(grant), 0) < 0)
                 exit(0);
-        return grant.id == j->id && grant.granted;
+        return grant.id == j->id && (kind != WORKER_EVENT_DEAD || grant.restart != RESTART_UNWANTED);
 }
 
 static void act(const WorkerJob *j) {
@@ -172,27 +169,22 @@ static void act(const WorkerJob *j) {
         (void) append_line("acts", j);
         if (j->request.action == ACTION_REBOOT && ask(j, WORKER_EVENT_DEAD))
                 e.result = WORKER_REBOOTED;
-        (void) snprintf(e.proof, sizeof(e.proof), "fake");
+        (void) snprintf(e.act.proof, sizeof(e.act.proof), "fake");
         send_event(&e);
 }
 
 static void list(const WorkerJob *j) {
         WorkerEvent e = event_for(j, WORKER_EVENT_RESULT, WORKER_OK);
 
-        for (size_t i = 0; i < ELEMENTSOF(domains); i++)
-                e.n_records += has_labels(j, i) ? 2 : 1;
+        e.n_records = ELEMENTSOF(domains);
         send_event(&e);
         for (size_t i = 0; i < ELEMENTSOF(domains); i++) {
                 WorkerRecord r = { .state = domains[i].power == POWER_ON ? 1 : 5 };
 
                 (void) snprintf(r.name, sizeof(r.name), "%s", domains[i].name);
                 (void) snprintf(r.uuid, sizeof(r.uuid), UUID_BASE "%c", domains[i].last);
+                set_labels(j, i, r.labels);
                 send_bytes(&r, sizeof(r));
-                if (has_labels(j, i)) {
-                        r = (WorkerRecord){ .state = WORKER_STATE_LABELS };
-                        (void) snprintf(r.name, sizeof(r.name), "%s", domains[i].labels);
-                        send_bytes(&r, sizeof(r));
-                }
         }
 }
 
@@ -229,7 +221,7 @@ static bool is_down(void) {
 static void identify_port(const WorkerJob *j) {
         WorkerEvent e = event_for(j, WORKER_EVENT_RESULT, WORKER_NOT_FOUND);
         bool clean = strncmp(j->target, "vnet", 4) == 0;
-        unsigned i = strcmp(j->target, WORKER_MAC_PORT "525400010203") == 0 ? 3 : 0;
+        unsigned i = j->kind == WORKER_JOB_IDENTIFY_MAC && strcmp(j->target, "525400010203") == 0 ? 3 : 0;
 
         (void) snprintf(e.message, sizeof(e.message), "it is no domain of ours");
         if ((i > 0 || sscanf(j->target, "vnet%u", &i) == 1 || sscanf(j->target, "tap%u", &i) == 1) &&
@@ -255,7 +247,7 @@ static void list_ports(const WorkerJob *j) {
         e.n_records = 4;
         send_event(&e);
         for (unsigned i = 1; i <= 4; i++) {
-                WorkerRecord r = { .state = i != 2 };
+                WorkerRecord r = { .is_protected = i != 2 };
 
                 (void) snprintf(r.name, sizeof(r.name), "vm%u", i);
                 (void) snprintf(r.uuid, sizeof(r.uuid), UUID_BASE "%u", i);
@@ -286,7 +278,7 @@ static void serve(const WorkerJob *j) {
                 list(j);
         else if (j->kind == WORKER_JOB_IDENTIFY_PROCESS || j->kind == WORKER_JOB_IDENTIFY_CID)
                 identify(j);
-        else if (j->kind == WORKER_JOB_IDENTIFY_PORT)
+        else if (j->kind == WORKER_JOB_IDENTIFY_PORT || j->kind == WORKER_JOB_IDENTIFY_MAC)
                 identify_port(j);
         else if (j->kind == WORKER_JOB_LIST_PORTS)
                 list_ports(j);

@@ -104,7 +104,7 @@ def interrupted():
         asked = time.clock_gettime_ns(time.CLOCK_BOOTTIME) // 1000
         worker = new_worker(USER)
         worker.send('reboot', uuid, 30, asked=asked)
-        events = worker.event()[0], worker.grant(), worker.event()[0]
+        events = worker.event().kind, worker.grant(), worker.event().kind
         worker.process.kill()
         worker.end()
         drain(journal)

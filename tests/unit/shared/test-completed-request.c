@@ -19,9 +19,8 @@ static const FenceRequest request = { .id = { 7 },
         .uuid = "u",
         .backend = "libvirt" },
                           other = { .idempotency_key = { 2 } };
-static const WorkerEvent result = {
-        .migration = WORKER_MIGRATION_RECENT, .labels = "a b", .proof = "pidfd"
-};
+static const WorkerEvent result = { .labels = "a b",
+        .act = { .migration = WORKER_MIGRATION_RECENT, .proof = "pidfd" } };
 
 Test(completed_request, is_found_by_its_idempotency_key_alone) {
         CompletedRequest c;

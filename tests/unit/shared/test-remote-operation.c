@@ -146,7 +146,7 @@ Test(remote_operation, an_interrupted_operation_is_finished_and_recorded_once) {
                 if (rows[i].successor != FINISH)
                         remote_act(&b, &j);
                 cr_expect_eq(j.result.result, rows[i].result, "row %zu: %u", i, j.result.result);
-                cr_expect(rows[i].successor != SAME_JOB || j.result.recorded, "row %zu", i);
+                cr_expect(rows[i].successor != SAME_JOB || j.result.act.recorded, "row %zu", i);
                 remote_finish(&b, audit);
                 cr_expect_str_eq(p->records, rows[i].records, "row %zu: %s", i, p->records);
                 cr_expect(p->running == rows[i].running && p->n_stops == rows[i].n_stops, "row %zu", i);

@@ -76,13 +76,17 @@ WorkerEvent drive_send(Drive *d, const WorkerJob *j, bool *ret_started, WorkerRe
                 check_text(e.name, sizeof(e.name));
                 check_text(e.uuid, sizeof(e.uuid));
                 check_text(e.labels, sizeof(e.labels));
-                check_text(e.proof, sizeof(e.proof));
+                cr_assert_eq(e.job, j->kind);
+                if (e.job == WORKER_JOB_ACT)
+                        check_text(e.act.proof, sizeof(e.act.proof));
                 check_text(e.message, sizeof(e.message));
                 if (e.kind == WORKER_EVENT_RESULT)
                         break;
-                cr_assert_eq(e.kind, started ? WORKER_EVENT_DEAD : WORKER_EVENT_READY);
+                cr_assert_eq(e.kind, j->kind == WORKER_JOB_ABSENCE ? WORKER_EVENT_ABSENT
+                                     : started                     ? WORKER_EVENT_DEAD
+                                                                   : WORKER_EVENT_READY);
                 started = true;
-                const WorkerGrant grant = { .id = e.id, .granted = 1 };
+                const WorkerGrant grant = { .id = e.id, .restart = RESTART_YES };
                 cr_assert_eq(ipc_send(d->fd, IPC_WORKER_GRANT, &grant, sizeof(grant), 0), 0);
         }
         if (ret_started)

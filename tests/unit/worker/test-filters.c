@@ -86,7 +86,7 @@ static Outcome run_job(WorkerJobKind kind, const char *filter, uint64_t usec) {
                 job.result.message);
         for (size_t i = 0; i < job.result.n_records; i++)
                 outcome.n_clean += streq(job.records[i].port, "port0") &&
-                                   (kind != WORKER_JOB_LIST_PORTS || job.records[i].state == 1);
+                                   (kind != WORKER_JOB_LIST_PORTS || job.records[i].is_protected);
         outcome.replaces_connection = libvirt.is_spent;
 
         cr_expect_eq(virDomainDestroy(domain), 0);

@@ -74,12 +74,12 @@ Test(job, does_not_begin_when_nobody_listens) {
 Test(job, begins_when_it_is_granted_and_only_then) {
         static const struct {
                 uint64_t id;
-                uint32_t granted;
+                uint32_t restart;
                 bool begins;
-        } table[] = { { 77, 1, true }, { 77, 0, false }, { 76, 1, false } };
+        } table[] = { { 77, 0, true }, { 77, RESTART_UNLOCKED + 1, false }, { 76, 0, false } };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
-                const WorkerGrant grant = { .id = table[i].id, .granted = table[i].granted };
+                const WorkerGrant grant = { .id = table[i].id, .restart = table[i].restart };
                 int fds[2];
                 Job j = { .input = { .id = 77, .deadline_usec = UINT64_MAX } };
                 WorkerEvent e;

@@ -44,19 +44,19 @@ Test(worker, resolves_names_and_uuids) {
                 const char *name;
                 const char *uuid;
                 PowerState power;
-                uint32_t state;
+                bool is_executing;
         } table[] = {
-                { "web1", WORKER_FOUND, "web1", RUNNING, POWER_ON, VIR_DOMAIN_RUNNING },
-                { "Web1", WORKER_FOUND, "Web1", OFF, POWER_OFF, VIR_DOMAIN_SHUTOFF },
-                { "WEB1", WORKER_NOT_FOUND, "", "", POWER_UNKNOWN, 0 },
-                { "nobody", WORKER_NOT_FOUND, "", "", POWER_UNKNOWN, 0 },
-                { RUNNING, WORKER_FOUND, "web1", RUNNING, POWER_ON, VIR_DOMAIN_RUNNING },
+                { "web1", WORKER_FOUND, "web1", RUNNING, POWER_ON, true },
+                { "Web1", WORKER_FOUND, "Web1", OFF, POWER_OFF, false },
+                { "WEB1", WORKER_NOT_FOUND, "", "", POWER_UNKNOWN, false },
+                { "nobody", WORKER_NOT_FOUND, "", "", POWER_UNKNOWN, false },
+                { RUNNING, WORKER_FOUND, "web1", RUNNING, POWER_ON, true },
                 { "ABCDEF00-0000-4000-8000-000000000004", WORKER_FOUND, "suspended", SUSPENDED, POWER_ON,
-                        VIR_DOMAIN_PMSUSPENDED },
-                { "paused", WORKER_FOUND, "paused", PAUSED, POWER_ON, VIR_DOMAIN_PAUSED },
-                { PAUSED, WORKER_AMBIGUOUS, "", "", POWER_UNKNOWN, 0 },
-                { NOBODY, WORKER_NOT_FOUND, "", "", POWER_UNKNOWN, 0 },
-                { SELFNAMED, WORKER_FOUND, SELFNAMED, SELFNAMED, POWER_OFF, VIR_DOMAIN_SHUTOFF },
+                        false },
+                { "paused", WORKER_FOUND, "paused", PAUSED, POWER_ON, false },
+                { PAUSED, WORKER_AMBIGUOUS, "", "", POWER_UNKNOWN, false },
+                { NOBODY, WORKER_NOT_FOUND, "", "", POWER_UNKNOWN, false },
+                { SELFNAMED, WORKER_FOUND, SELFNAMED, SELFNAMED, POWER_OFF, false },
         };
         Drive d = drive_test_domains();
 
@@ -68,7 +68,7 @@ Test(worker, resolves_names_and_uuids) {
                 cr_expect_str_eq(e.name, table[i].name);
                 cr_expect_str_eq(e.uuid, table[i].uuid);
                 cr_expect_eq(e.power, table[i].power, "%s: power %u", table[i].target, e.power);
-                cr_expect_eq(e.state, table[i].state, "%s: state %u", table[i].target, e.state);
+                cr_expect_eq(e.resolve.is_executing, table[i].is_executing, "%s", table[i].target);
                 cr_expect_not(started);
         }
         cr_assert_eq(drive_stop(&d), 0);
@@ -109,7 +109,7 @@ Test(worker, executes_actions_and_reports_results) {
                 const char *name = e.name;
 
                 cr_expect_eq(e.result, table[i].result, "row %zu: result %u, %s", i, e.result, e.message);
-                cr_expect_str_eq(e.proof, table[i].proof, "row %zu: proof %s", i, e.proof);
+                cr_expect_str_eq(e.act.proof, table[i].proof, "row %zu: proof %s", i, e.act.proof);
                 cr_expect_eq(started, table[i].started, "row %zu: started %d", i, started);
                 if (e.result == WORKER_NOT_FOUND)
                         continue;
@@ -233,12 +233,9 @@ Test(worker, reads_labels_when_they_are_wanted) {
                         continue;
                 }
                 /* only "web1" has labels, and it comes last */
-                cr_assert_eq(e.n_records, table[i].wanted ? 9 : 8, "row %zu", i);
+                cr_assert_eq(e.n_records, 8, "row %zu", i);
                 cr_expect_str_eq(records[7].name, "web1");
-                if (table[i].wanted) {
-                        cr_expect_eq(records[8].state, WORKER_STATE_LABELS);
-                        cr_expect_str_eq(records[8].name, table[i].labels);
-                }
+                cr_expect_str_eq(records[7].labels, table[i].wanted ? table[i].labels : "");
         }
         cr_assert_eq(drive_stop(&d), 0);
 }
@@ -391,10 +388,14 @@ Test(worker, refuses_an_unterminated_target) {
 Test(worker, takes_a_job_that_comes_in_pieces) {
         Drive d = drive_test_domains();
         WorkerJob j = drive_job(WORKER_JOB_PING, ACTION_NULL, "");
+        IpcHeader h = ipc_header(IPC_WORKER_JOB, sizeof(j));
         WorkerEvent e;
 
+        for (size_t i = 0; i < sizeof(h); i++)
+                cr_assert_eq(send(d.fd, (const char *) &h + i, 1, 0), 1);
         for (size_t i = 0; i < sizeof(j); i++)
                 cr_assert_eq(send(d.fd, (const char *) &j + i, 1, 0), 1);
+        cr_assert_eq(recv(d.fd, &h, sizeof(h), MSG_WAITALL), (ssize_t) sizeof(h));
         cr_assert_eq(recv(d.fd, &e, sizeof(e), MSG_WAITALL), (ssize_t) sizeof(e));
         cr_expect_eq(e.result, WORKER_OK);
         cr_assert_eq(drive_stop(&d), 0);
@@ -403,8 +404,10 @@ Test(worker, takes_a_job_that_comes_in_pieces) {
 Test(worker, fails_when_the_executor_hangs_up_within_a_job) {
         Drive d = drive_test_domains();
         WorkerJob j = drive_job(WORKER_JOB_PING, ACTION_NULL, "");
+        const IpcHeader h = ipc_header(IPC_WORKER_JOB, sizeof(j));
         int status;
 
+        cr_assert_eq(send(d.fd, &h, sizeof(h), 0), (ssize_t) sizeof(h));
         cr_assert_eq(send(d.fd, &j, sizeof(j) - 1, 0), (ssize_t) sizeof(j) - 1);
         status = drive_stop(&d);
         cr_assert(WIFEXITED(status) && WEXITSTATUS(status) == EXIT_FAILURE);

@@ -290,17 +290,6 @@ int message_get_claim(PeerMessage *m, NodeClaim *ret) {
         return 1;
 }
 
-void message_put_started(PeerMessage *m, uint32_t msec) {
-        if (msec > 0)
-                message_put_extension(m, PEER_TAG_STARTED, &(uint32_t){ htole32(msec) }, sizeof(msec));
-}
-
-uint32_t message_get_started(PeerMessage *m) {
-        uint32_t msec = 0;
-
-        return message_get_extension(m, PEER_TAG_STARTED, &msec, sizeof(msec)) > 0 ? le32toh(msec) : 0;
-}
-
 enum { RELEASE_SIZE = WIRE_UUID_SIZE + sizeof(uint64_t) };
 
 void message_put_release(PeerMessage *m, const LockRelease *release) {
@@ -330,13 +319,46 @@ bool message_get_release(PeerMessage *m, LockRelease *ret) {
 /* Bodies */
 
 static const Field query_fields[] = {
-        NUMBER(PeerQuery, kind, _WORKER_JOB_MAX - 1),
+        NUMBER(PeerQuery, kind, UINT32_MAX),
         NUMBER(PeerQuery, labels, 1),
         NUMBER(PeerQuery, lock_start, 1),
         NUMBER(PeerQuery, left_usec, UINT64_MAX),
         TEXT(PeerQuery, target),
 };
-const Layout query_layout = LAYOUT(query_fields);
+static const Layout query_layout = LAYOUT(query_fields);
+
+/* The following tables have our value at the index of its number on the wire. */
+static const uint32_t wire_jobs[] = {
+        [2] = WORKER_JOB_RESOLVE, [4] = WORKER_JOB_LIST, [11] = WORKER_JOB_ABSENCE
+};
+
+static uint32_t wire_number(const uint32_t *table, size_t n, uint32_t value) {
+        uint32_t number = 0;
+
+        while (number < n && table[number] != value)
+                number++;
+        assert(number < n);
+        return number;
+}
+#define WIRE_NUMBER(table, value) wire_number(table, ELEMENTSOF(table), value)
+
+void message_put_query(PeerMessage *m, const PeerQuery *query) {
+        PeerQuery sent = *query;
+
+        sent.kind = WIRE_NUMBER(wire_jobs, query->kind);
+        message_put(m, &query_layout, &sent);
+}
+
+bool message_get_query(PeerMessage *m, PeerQuery *ret) {
+        PeerQuery query;
+
+        if (!message_get(m, &query_layout, &query) || query.kind >= ELEMENTSOF(wire_jobs) ||
+                wire_jobs[query.kind] == 0)
+                return false;
+        query.kind = wire_jobs[query.kind];
+        *ret = query;
+        return true;
+}
 
 static const Field forwarded_request_fields[] = {
         NUMBER(ForwardedRequest, lease.incarnation, UINT64_MAX),
@@ -367,19 +389,6 @@ static const Field forwarded_request_fields[] = {
 };
 const Layout forwarded_request_layout = LAYOUT(forwarded_request_fields);
 
-static const Field event_fields[] = {
-        NUMBER(WorkerEvent, result, _WORKER_RESULT_MAX - 1),
-        NUMBER(WorkerEvent, power, POWER_NOT_HERE),
-        NUMBER(WorkerEvent, n_records, WORKER_RECORDS_MAX),
-        NUMBER(WorkerEvent, migration, _WORKER_MIGRATION_MAX - 1),
-        TEXT(WorkerEvent, name),
-        TEXT(WorkerEvent, uuid),
-        TEXT(WorkerEvent, labels),
-        TEXT(WorkerEvent, proof),
-        TEXT(WorkerEvent, message),
-};
-const Layout event_layout = LAYOUT(event_fields);
-
 static const Field record_fields[] = {
         TEXT(WorkerRecord, name),
         TEXT(WorkerRecord, uuid),
@@ -388,7 +397,173 @@ static const Field record_fields[] = {
         NUMBER(WorkerRecord, ungated, 1),
         NUMBER(WorkerRecord, saved, 1),
 };
-const Layout record_layout = LAYOUT(record_fields);
+static const Layout record_layout = LAYOUT(record_fields);
+
+enum {
+        STATE_LABELS = UINT8_MAX, /* the record's name has the labels of the domain before it */
+        RECORDS_MAX = 2 * WORKER_DOMAINS_MAX,
+        DOMAINS_PER_MESSAGE = 128,
+};
+
+static_assert(DOMAINS_PER_MESSAGE * (sizeof(WorkerRecord) + 16) + 1024 < LINK_MESSAGE_MAX,
+        "they fit with the longest names and labels");
+
+void message_put_record(PeerMessage *m, const WorkerRecord *record) {
+        message_put(m, &record_layout, record);
+}
+
+bool message_get_record(PeerMessage *m, WorkerRecord *ret) {
+        WorkerRecord record = {};
+
+        if (!message_get(m, &record_layout, &record))
+                return false;
+        *ret = record;
+        return true;
+}
+
+size_t message_put_records(PeerMessage *m, const WorkerRecord *records, size_t n) {
+        size_t n_taken = n < DOMAINS_PER_MESSAGE ? n : DOMAINS_PER_MESSAGE;
+
+        for (size_t i = 0; i < n_taken; i++) {
+                message_put_record(m, &records[i]);
+                if (!records[i].labels[0])
+                        continue;
+                WorkerRecord labels = { .state = STATE_LABELS };
+                COPY_STRING(labels.name, records[i].labels);
+                message_put_record(m, &labels);
+        }
+        return n_taken;
+}
+
+static bool add_labels(PeerList *list, const char *labels) {
+        if (list->n == 0 || list->records[list->n - 1].labels[0] || strlen(labels) >= WORKER_LABELS_SIZE)
+                return false;
+        COPY_STRING(list->records[list->n - 1].labels, labels);
+        return true;
+}
+
+static bool add_domain(PeerList *list, const WorkerRecord *record) {
+        WorkerRecord *records = array_grow(list->records, list->n, sizeof(*records));
+
+        if (!records)
+                return false;
+        list->records = records;
+        records[list->n++] = *record;
+        return true;
+}
+
+bool message_get_records(PeerMessage *m, PeerList *list) {
+        while (!message_is_read(m)) {
+                WorkerRecord record;
+
+                if (!message_get_record(m, &record) || ++list->n_received > RECORDS_MAX)
+                        return false;
+                if (record.state == STATE_LABELS ? !add_labels(list, record.name)
+                                                 : !add_domain(list, &record))
+                        return false;
+        }
+        return true;
+}
+
+static const uint32_t wire_results[] = { WORKER_FAILED, WORKER_UNREACHABLE, WORKER_OK, WORKER_NOT_FOUND,
+        WORKER_AMBIGUOUS, WORKER_FOUND, WORKER_OFF_PROVEN, WORKER_ALREADY_OFF, WORKER_ALREADY_FENCED,
+        WORKER_ON, WORKER_ALREADY_ON, WORKER_REBOOTED, WORKER_OFF_START_FAILED, WORKER_CANCELLED,
+        WORKER_UNFINISHED };
+static const uint32_t wire_powers[] = { POWER_UNKNOWN, POWER_ON, POWER_OFF, POWER_NOT_HERE };
+static const uint32_t wire_migrations[] = { WORKER_MIGRATION_NONE, WORKER_MIGRATION_RECENT,
+        WORKER_MIGRATION_OLD };
+
+static_assert(ELEMENTSOF(wire_results) == _WORKER_RESULT_MAX &&
+                      ELEMENTSOF(wire_migrations) == _WORKER_MIGRATION_MAX,
+        "a new value needs a number that all peers know");
+
+/* The wire has one form for the results of all jobs. */
+typedef struct WireResult {
+        uint32_t result, power, n_records, migration;
+        char name[WORKER_NAME_SIZE], uuid[WORKER_UUID_SIZE], labels[WORKER_LABELS_SIZE];
+        char word[WORKER_PROOF_SIZE]; /* ACT: the proof. RESOLVE: one of the following, or "" */
+        char message[WORKER_MESSAGE_SIZE];
+} WireResult;
+
+#define WORD_SAVED     "managed-save"
+#define WORD_EXECUTING "executing"
+
+static const Field result_fields[] = {
+        NUMBER(WireResult, result, ELEMENTSOF(wire_results) - 1),
+        NUMBER(WireResult, power, ELEMENTSOF(wire_powers) - 1),
+        NUMBER(WireResult, n_records, RECORDS_MAX),
+        NUMBER(WireResult, migration, ELEMENTSOF(wire_migrations) - 1),
+        TEXT(WireResult, name),
+        TEXT(WireResult, uuid),
+        TEXT(WireResult, labels),
+        TEXT(WireResult, word),
+        TEXT(WireResult, message),
+};
+static const Layout result_layout = LAYOUT(result_fields);
+
+void message_put_result(PeerMessage *m, const WorkerEvent *result, const WorkerRecord *records) {
+        const ResolveReport report = result->job == WORKER_JOB_RESOLVE ? result->resolve : (ResolveReport){};
+        WireResult wire = { .result = WIRE_NUMBER(wire_results, result->result),
+                .power = WIRE_NUMBER(wire_powers, result->power) };
+
+        for (size_t i = 0; i < result->n_records; i++)
+                wire.n_records += records[i].labels[0] ? 2 : 1;
+        COPY_STRING(wire.name, result->name);
+        COPY_STRING(wire.uuid, result->uuid);
+        COPY_STRING(wire.labels, result->labels);
+        COPY_STRING(wire.message, result->message);
+        if (result->job == WORKER_JOB_ACT) {
+                wire.migration = WIRE_NUMBER(wire_migrations, result->act.migration);
+                COPY_STRING(wire.word, result->act.proof);
+        }
+        if (report.may_have_twin)
+                wire.migration = WIRE_NUMBER(wire_migrations, WORKER_MIGRATION_RECENT);
+        if (report.is_saved)
+                COPY_STRING(wire.word, WORD_SAVED);
+        else if (report.is_executing)
+                COPY_STRING(wire.word, WORD_EXECUTING);
+        message_put(m, &result_layout, &wire);
+        if (report.started_msec > 0 &&
+                (result->result == WORKER_FOUND || result->result == WORKER_NOT_FOUND))
+                message_put_extension(
+                        m, PEER_TAG_STARTED, &(uint32_t){ htole32(report.started_msec) }, sizeof(uint32_t));
+}
+
+static ResolveReport read_resolve_report(PeerMessage *m, const WireResult *wire) {
+        uint32_t msec = 0;
+
+        return (ResolveReport){
+                .started_msec = message_get_extension(m, PEER_TAG_STARTED, &msec, sizeof(msec)) > 0
+                                        ? le32toh(msec)
+                                        : 0,
+                .is_executing = wire_powers[wire->power] == POWER_ON && streq(wire->word, WORD_EXECUTING),
+                .may_have_twin = wire_migrations[wire->migration] != WORKER_MIGRATION_NONE,
+                .is_saved = streq(wire->word, WORD_SAVED),
+        };
+}
+
+bool message_get_result(PeerMessage *m, WorkerJobKind job, const PeerList *list, WorkerEvent *ret) {
+        WireResult wire;
+
+        if (!message_get(m, &result_layout, &wire) || wire.n_records != list->n_received)
+                return false;
+        WorkerEvent result = { .kind = WORKER_EVENT_RESULT,
+                .job = job,
+                .result = wire_results[wire.result],
+                .n_records = list->n,
+                .power = wire_powers[wire.power] };
+        COPY_STRING(result.name, wire.name);
+        COPY_STRING(result.uuid, wire.uuid);
+        COPY_STRING(result.labels, wire.labels);
+        COPY_STRING(result.message, wire.message);
+        if (job == WORKER_JOB_ACT) {
+                result.act.migration = wire_migrations[wire.migration];
+                COPY_STRING(result.act.proof, wire.word);
+        } else if (job == WORKER_JOB_RESOLVE)
+                result.resolve = read_resolve_report(m, &wire);
+        *ret = result;
+        return true;
+}
 
 static const Field declaration_part_fields[] = {
         NUMBER(DeclarationPart, epoch, INT64_MAX),

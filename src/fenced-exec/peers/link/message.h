@@ -25,7 +25,7 @@ typedef enum MessageType {
         MESSAGE_PONG = 3,
         MESSAGE_QUERY = 4, /* a PeerQuery; answered by any number of RECORDS and a RESULT */
         MESSAGE_RECORDS = 5, /* WorkerRecords */
-        MESSAGE_RESULT = 6, /* a WorkerEvent */
+        MESSAGE_RESULT = 6, /* the result of a job */
         MESSAGE_REQUEST = 7, /* a ForwardedRequest; answered by a RESULT, after READY if it needs a grant */
         MESSAGE_READY = 8, /* nothing changes before the GRANT */
         MESSAGE_GRANT = 9,
@@ -116,10 +116,6 @@ Action message_get_fence(PeerMessage *m);
 void message_put_claim(PeerMessage *m, const NodeClaim *claim);
 int message_get_claim(PeerMessage *m, NodeClaim *ret);
 
-/* For the RESULT of a lookup: WorkerEvent.started_msec. Adds nothing for 0, which a message without it yields. */
-void message_put_started(PeerMessage *m, uint32_t msec);
-uint32_t message_get_started(PeerMessage *m);
-
 /* For a CANCEL without a call: the start of a domain has ended, by the receiver's clock at the earliest. */
 typedef struct LockRelease {
         char uuid[WORKER_UUID_SIZE];
@@ -158,8 +154,32 @@ typedef struct PeerCheck {
         uint64_t timeout_usec; /* for the receiver's examination */
 } PeerCheck;
 
-extern const Layout check_layout, verdict_layout, query_layout, forwarded_request_layout, event_layout,
-        record_layout, declaration_part_layout;
+extern const Layout check_layout, verdict_layout, forwarded_request_layout, declaration_part_layout;
+
+void message_put_query(PeerMessage *m, const PeerQuery *query);
+bool message_get_query(PeerMessage *m, PeerQuery *ret);
+
+/* The body of DOMAIN, which has no labels. */
+void message_put_record(PeerMessage *m, const WorkerRecord *record);
+bool message_get_record(PeerMessage *m, WorkerRecord *ret);
+
+/* The body of RECORDS. Returns how many of the records it has taken. */
+size_t message_put_records(PeerMessage *m, const WorkerRecord *records, size_t n);
+
+/* The domains of the RECORDS that precede a RESULT. The owner frees `records`. */
+typedef struct PeerList {
+        WorkerRecord *records;
+        uint32_t n;
+        uint32_t n_received; /* as the sender counts them */
+} PeerList;
+
+/* Appends to the list. False if the message is malformed, the list too long, or memory short. */
+bool message_get_records(PeerMessage *m, PeerList *list);
+
+/* The body of RESULT, with the extension fields that belong to it. records: the result->n_records that were sent before. */
+void message_put_result(PeerMessage *m, const WorkerEvent *result, const WorkerRecord *records);
+/* job: what was asked. False also if the list is not complete. */
+bool message_get_result(PeerMessage *m, WorkerJobKind job, const PeerList *list, WorkerEvent *ret);
 
 void message_put_report(PeerMessage *m, const HostReport *report);
 /* *ret must be zeroed. */

@@ -84,7 +84,7 @@ Test(neighbour, without_a_linux_bridge_the_mac_address_stands_in_for_the_port) {
 
                 cr_assert_eq(find(&k, FAKE_BRIDGE, &n), NEIGHBOUR_FOUND, "%s", kinds[i]);
                 cr_expect(!neighbour_has_port(&n) && !n.is_tap);
-                cr_expect_str_eq(n.name, ":525400010203");
+                cr_expect_str_eq(n.name, "525400010203");
                 k.neighbour_state = NUD_INCOMPLETE;
                 cr_expect_eq(find(&k, FAKE_BRIDGE, &n), NEIGHBOUR_NO_ENTRY);
         }

@@ -68,7 +68,7 @@ Test(message, round_trip_preserves_all_fields) {
         cr_assert(message_get(&l, &forwarded_request_layout, &came));
         cr_expect_eq(memcmp(&came, &sent, sizeof(came)), 0);
         cr_expect(message_is_read(&l));
-        cr_expect_not(message_get(&l, &record_layout, &(WorkerRecord){}), "there is nothing more");
+        cr_expect_not(message_get_record(&l, &(WorkerRecord){}), "there is nothing more");
         auth_key_free(key);
 }
 
@@ -93,15 +93,17 @@ Test(message, no_bit_can_be_changed_and_no_byte_left_out) {
 
 Test(message, values_out_of_range_are_refused) {
         AuthKey *key = key_new(secret);
-        WorkerEvent e = { .result = _WORKER_RESULT_MAX };
+        WorkerEvent e = {};
         MessageHeader h;
         PeerMessage l;
 
         message_begin(&l, &head);
-        message_put(&l, &event_layout, &e);
+        size_t body = l.n;
+        message_put_result(&l, &e, NULL);
+        l.bytes[body] = 15; /* the result */
         cr_assert_eq(message_sign(&l, key), 0);
         cr_assert_eq(message_open(&l, key, &h), 0);
-        cr_expect_not(message_get(&l, &event_layout, &e));
+        cr_expect_not(message_get_result(&l, WORKER_JOB_ACT, &(PeerList){}, &e));
 
         message_begin(&l, &(MessageHeader){ .kind = _MESSAGE_TYPE_MAX });
         cr_assert_eq(message_sign(&l, key), 0);
@@ -111,18 +113,20 @@ Test(message, values_out_of_range_are_refused) {
 
 Test(message, an_oversized_message_is_refused) {
         AuthKey *key = key_new(secret);
-        WorkerRecord r = { .state = 1 };
+        static WorkerRecord records[300];
         PeerMessage l;
 
-        memset(r.name, 'x', sizeof(r.name) - 1);
-        memset(r.uuid, 'x', sizeof(r.uuid) - 1);
+        for (WorkerRecord *r = records; r < records + ELEMENTSOF(records); r++) {
+                memset(r->name, 'x', sizeof(r->name) - 1);
+                memset(r->uuid, 'x', sizeof(r->uuid) - 1);
+                memset(r->labels, 'x', sizeof(r->labels) - 1);
+        }
         message_begin(&l, &head);
-        for (unsigned i = 0; i < 128; i++)
-                message_put(&l, &record_layout, &r);
+        cr_expect_eq(message_put_records(&l, records, ELEMENTSOF(records)), 128);
         cr_expect_eq(message_sign(&l, key), 0, "one part of a list");
         message_begin(&l, &head);
         for (unsigned i = 0; i < 256; i++)
-                message_put(&l, &record_layout, &r);
+                message_put_record(&l, &records[i]);
         cr_expect_eq(message_sign(&l, key), -EMSGSIZE);
         auth_key_free(key);
 }
@@ -144,15 +148,55 @@ Test(message, the_requested_fence_is_an_extension_field) {
 
 Test(message, the_last_start_is_an_extension_field) {
         static const uint8_t field[] = { 8, 0, 4, 0, 2, 1, 0, 0 };
-        static PeerMessage m;
+        static PeerMessage without, with;
+        WorkerEvent e = { .job = WORKER_JOB_RESOLVE, .result = WORKER_NOT_FOUND };
 
-        message_put_started(&m, 0);
-        cr_expect_eq(m.n, 0);
-        cr_expect_eq(message_get_started(&m), 0);
-        message_put_started(&m, 0x102);
-        cr_assert_eq(m.n, sizeof(field));
-        cr_expect_eq(memcmp(m.bytes, field, sizeof(field)), 0);
-        cr_expect_eq(message_get_started(&m), 0x102);
+        message_put_result(&without, &e, NULL);
+        e.resolve.started_msec = 0x102;
+        message_put_result(&with, &e, NULL);
+        cr_assert_eq(with.n, without.n + sizeof(field));
+        cr_expect_arr_eq(with.bytes + without.n, field, sizeof(field));
+        cr_assert(message_get_result(&without, WORKER_JOB_RESOLVE, &(PeerList){}, &e));
+        cr_expect_eq(e.resolve.started_msec, 0);
+        cr_assert(message_get_result(&with, WORKER_JOB_RESOLVE, &(PeerList){}, &e));
+        cr_expect_eq(e.resolve.started_msec, 0x102);
+}
+
+/* A sender may end a message between a domain and its labels. */
+Test(message, labels_belong_to_the_domain_before_them_even_in_an_earlier_message) {
+        static const WorkerRecord domain = { .name = "web1", .state = WORKER_STATE_RUNNING },
+                                  labels = { .name = "red", .state = 255 };
+        static PeerMessage first, second, result;
+        PeerList list = {};
+        WorkerEvent e = { .job = WORKER_JOB_LIST, .result = WORKER_OK, .n_records = 1 };
+
+        message_put_record(&first, &domain);
+        message_put_record(&second, &labels);
+        cr_expect_not(message_get_records(&second, &(PeerList){}), "without a domain");
+        second.at = 0;
+        cr_assert(message_get_records(&first, &list) && message_get_records(&second, &list));
+        cr_assert_eq(list.n, 1);
+        cr_expect_str_eq(list.records[0].labels, "red");
+
+        message_put_result(&result, &e, list.records);
+        cr_expect_not(message_get_result(&result, WORKER_JOB_LIST, &(PeerList){ list.records, 1, 1 }, &e),
+                "the labels were lost");
+        result.at = 0;
+        cr_assert(message_get_result(&result, WORKER_JOB_LIST, &list, &e));
+        cr_expect_eq(e.n_records, 1);
+        free(list.records);
+}
+
+Test(message, only_the_result_of_a_lookup_has_its_flags) {
+        static PeerMessage m;
+        WorkerEvent e = { .job = WORKER_JOB_RESOLVE, .result = WORKER_FOUND, .resolve.is_saved = true };
+
+        message_put_result(&m, &e, NULL);
+        cr_assert(message_get_result(&m, WORKER_JOB_RESOLVE, &(PeerList){}, &e));
+        cr_expect(e.resolve.is_saved && !e.resolve.is_executing && e.resolve.obstacle == OBSTACLE_NONE);
+        m.at = 0;
+        cr_assert(message_get_result(&m, WORKER_JOB_ABSENCE, &(PeerList){}, &e));
+        cr_expect_not(e.resolve.is_saved);
 }
 
 Test(message, the_node_of_a_request_is_an_extension_field) {

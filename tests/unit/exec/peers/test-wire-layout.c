@@ -37,11 +37,10 @@ Test(wire_layout, a_record_ends_with_the_saved_image) {
         WorkerRecord decoded = {};
         PeerMessage m = {}, again = {};
 
-        message_put(
-                &m, &record_layout, &(WorkerRecord){ .name = "vm", .uuid = "u", .state = 5, .saved = 1 });
+        message_put_record(&m, &(WorkerRecord){ .name = "vm", .uuid = "u", .state = 5, .saved = 1 });
         expect_bytes(&m, hex);
-        cr_assert(message_get(&m, &record_layout, &decoded));
-        message_put(&again, &record_layout, &decoded);
+        cr_assert(message_get_record(&m, &decoded));
+        message_put_record(&again, &decoded);
         expect_bytes(&again, hex);
 }
 

@@ -73,8 +73,8 @@ Test(decision, a_domain_of_unknown_state_that_turns_out_to_be_stopped_is_looked_
 
         d = request(ACTION_OFF);
         cr_expect_eq(locate(&d, unknown, unresponsive(LISTED_DEFINED)), STEP_OPERATE);
-        cr_expect_eq(decision_operated(
-                             &d, &(WorkerEvent){ .result = WORKER_ALREADY_OFF, .proof = "no-process" }, 0),
+        cr_expect_eq(decision_operated(&d,
+                             &(WorkerEvent){ .result = WORKER_ALREADY_OFF, .act.proof = "no-process" }, 0),
                 STEP_RETRY);
         cr_expect_eq(locate(&d, local_disks, unresponsive(LISTED_DEFINED)), STEP_LOCATE,
                 "the silent host may run its copy");
@@ -125,8 +125,8 @@ Test(decision, a_copied_domain_needs_the_start_lock) {
 
         cr_expect_eq(locate(&d, local_disks, local_disks), STEP_OPERATE);
         cr_expect_eq(d.lock, START_LOCK_LIVE_HOSTS);
-        cr_expect_eq(decision_restart_lock(POWER_OFF, true), START_LOCK_LIVE_HOSTS);
-        cr_expect_eq(decision_restart_lock(POWER_OFF, false), START_LOCK_NONE);
+        cr_expect_eq(decision_restart_lock(false, true), START_LOCK_LIVE_HOSTS);
+        cr_expect_eq(decision_restart_lock(false, false), START_LOCK_NONE);
 }
 
 Test(decision, a_repeated_request_needs_only_the_hosts_that_its_first_attempt_needed) {

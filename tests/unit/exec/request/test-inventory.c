@@ -14,8 +14,7 @@ static Backends where = { .list = { &peer }, .n = 1 };
 static Inventory c = { .backends = &where };
 
 static const WorkerRecord domains[] = {
-        { .name = "web1", .uuid = VM("1"), .state = WORKER_STATE_RUNNING },
-        { .name = "blue green", .state = WORKER_STATE_LABELS },
+        { .name = "web1", .uuid = VM("1"), .state = WORKER_STATE_RUNNING, .labels = "blue green" },
         { .name = "a name with\ta tab", .uuid = VM("2"), .state = WORKER_STATE_SHUTOFF },
         { .name = "web3", .uuid = VM("3"), .state = WORKER_STATE_RUNNING, .transient = 1 },
 };
@@ -53,7 +52,7 @@ static int reload(void) {
 
 Test(inventory, a_peer_vetoes_by_name_and_by_uuid) {
         cr_expect_eq(listed("web9", VM("9")), LISTED_UNKNOWN);
-        list(4);
+        list(3);
         cr_expect_eq(listed("web9", VM("9")), LISTED_NOT);
         cr_expect_eq(listed("web1", VM("9")), LISTED_RUNNING);
         cr_expect_eq(listed("web9", VM("2")), LISTED_DEFINED);
@@ -64,16 +63,16 @@ Test(inventory, a_peer_vetoes_by_name_and_by_uuid) {
 Test(inventory, a_start_on_a_peer_is_remembered_after_its_stop) {
         const FenceRequest running = { .name = "web1" }, stopped = { .uuid = VM("2") };
         int64_t before_usec = (int64_t) now_boottime() - 1;
-        WorkerRecord event = domains[2];
+        WorkerRecord event = domains[1];
 
-        list(4);
+        list(3);
         inventory_event(&c, 2, &domains[0]);
         cr_expect_not(
                 inventory_has_started(&c, 2, &running, before_usec), "it has only been paused or resumed");
         event.state = WORKER_STATE_RUNNING;
         inventory_event(&c, 2, &event);
-        inventory_event(&c, 2, &domains[2]);
-        list(4);
+        inventory_event(&c, 2, &domains[1]);
+        list(3);
         cr_expect(inventory_has_started(&c, 2, &stopped, before_usec));
         cr_expect_not(inventory_has_started(&c, 3, &stopped, before_usec));
         cr_expect_not(inventory_has_started(&c, 2, &stopped, (int64_t) now_boottime()));
@@ -82,7 +81,7 @@ Test(inventory, a_start_on_a_peer_is_remembered_after_its_stop) {
 Test(inventory, a_former_definition_vetoes_only_while_its_host_does_not_answer) {
         Lookup answered = { .kind = LOOKUP_NOT_FOUND, .other_host = true, .node = 2 };
 
-        list(4);
+        list(3);
         list(0);
         inventory_annotate(&c, "web1", VM("1"), &answered, 1);
         cr_expect_eq(answered.listed, LISTED_NOT);
@@ -118,8 +117,8 @@ static void expire(const char *members) {
 Test(inventory, only_entries_that_a_host_no_longer_lists_expire) {
         CachedLocation p;
 
-        list(4);
-        list(2);
+        list(3);
+        list(1);
         expire("db1 db2");
         cr_expect(inventory_find(&c, "web1", &p));
         cr_expect_not(inventory_find(&c, "web3", &p));
@@ -131,7 +130,7 @@ Test(inventory, the_latest_entry_of_a_member_does_not_expire) {
         };
         CachedLocation p;
 
-        list(4);
+        list(3);
         inventory_replace(&c, 2, &again, 1, c.serial);
         list(0);
         expire("web3 db1");
@@ -142,7 +141,7 @@ Test(inventory, the_latest_entry_of_a_member_does_not_expire) {
 }
 
 Test(inventory, knows_which_domains_were_undefined) {
-        list(4);
+        list(3);
         peer.unresponsive = true;
         cr_expect_not(is_undefined("web1"), "its host is down");
         where.n = 0;
@@ -157,10 +156,10 @@ Test(inventory, a_restart_loses_nothing_and_a_truncated_file_vetoes) {
         struct stat st;
         CachedLocation p;
 
-        list(4);
+        list(3);
         cr_assert_eq(inventory_save(&c, DIR_EXEC_STATE, "inventory"), 0);
         cr_assert_eq(reload(), 0);
-        cr_expect_eq(listed(domains[2].name, ""), LISTED_DEFINED);
+        cr_expect_eq(listed(domains[1].name, ""), LISTED_DEFINED);
         cr_expect_eq(listed("web9", ""), LISTED_NOT);
         cr_expect_not(is_undefined("web3"));
         cr_assert(inventory_find(&c, VM("1"), &p));
@@ -203,12 +202,11 @@ static const char *appended(LookupKind kind, const WorkerRecord *answer, size_t 
         for (size_t i = n; i < result.n_records; i++) {
                 const WorkerRecord *r = &result.records[i];
 
-                if (r->state == WORKER_STATE_LABELS)
-                        used += snprintf(text + used, sizeof(text) - (size_t) used, "[%s]", r->name);
-                else
-                        used += snprintf(text + used, sizeof(text) - (size_t) used, "%s%s:%c:%s",
-                                used > 0 ? " " : "", r->name, r->uuid[35],
-                                r->state == WORKER_STATE_RUNNING ? "on" : "off");
+                used += snprintf(text + used, sizeof(text) - (size_t) used, "%s%s:%c:%s",
+                        used > 0 ? " " : "", r->name, r->uuid[35],
+                        r->state == WORKER_STATE_RUNNING ? "on" : "off");
+                if (r->labels[0])
+                        used += snprintf(text + used, sizeof(text) - (size_t) used, "[%s]", r->labels);
         }
         return text;
 }
@@ -220,19 +218,20 @@ static const char *appended(LookupKind kind, const WorkerRecord *answer, size_t 
         } while (0)
 
 Test(inventory, a_list_includes_the_domains_of_an_unresponsive_host) {
-        list(3);
-        expect_appended("", LOOKUP_FOUND, domains, 3);
+        list(2);
+        expect_appended("", LOOKUP_FOUND, domains, 2);
         expect_appended("a name with\ta tab:2:off web1:1:on[blue green]", LOOKUP_UNREACHABLE, NULL, 0);
         inventory_clear(&c, 2, DOMAIN_RUNNING);
         expect_appended("a name with\ta tab:2:off web1:1:off[blue green]", LOOKUP_UNREACHABLE, NULL, 0);
 }
 
 Test(inventory, a_list_includes_a_stopped_transient_domain_but_no_undefined_one) {
-        const WorkerRecord labelled[] = { domains[3], domains[1] };
+        WorkerRecord labelled = domains[2];
 
-        list(4);
-        expect_appended("", LOOKUP_FOUND, domains, 4);
-        inventory_replace(&c, 2, labelled, 2, c.serial);
+        list(3);
+        expect_appended("", LOOKUP_FOUND, domains, 3);
+        COPY_STRING(labelled.labels, domains[0].labels);
+        inventory_replace(&c, 2, &labelled, 1, c.serial);
         /* The answer can precede the event. */
         expect_appended("web3:3:on[blue green]", LOOKUP_FOUND, NULL, 0);
         list(0);
@@ -245,7 +244,7 @@ Test(inventory, a_list_includes_only_the_last_domain_that_had_a_name) {
                 .name = "web3", .uuid = VM("4"), .state = WORKER_STATE_RUNNING, .transient = 1
         };
 
-        list(4);
+        list(3);
         list(0);
         expect_appended("", LOOKUP_FOUND, &next, 1);
         inventory_replace(&c, 2, &next, 1, c.serial);
@@ -262,7 +261,7 @@ Test(inventory, a_list_includes_only_the_last_domain_that_had_a_name) {
 Test(inventory, a_list_omits_the_former_name_of_a_running_domain) {
         const WorkerRecord renamed = { .name = "new", .uuid = VM("3"), .state = WORKER_STATE_RUNNING };
 
-        list(4);
+        list(3);
         inventory_replace(&c, 2, &renamed, 1, c.serial);
         expect_appended("", LOOKUP_FOUND, &renamed, 1);
 }

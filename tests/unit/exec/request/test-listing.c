@@ -93,16 +93,16 @@ Test(listing, a_list_shows_what_both_policies_let_be_listed) {
         }
 }
 
-static bool has_wanted_label(const WorkerRecord *r, const char *labels, void *userdata) {
-        return strcmp(labels, userdata) == 0;
+static bool has_wanted_label(const WorkerRecord *r, void *userdata) {
+        return strcmp(r->labels, userdata) == 0;
 }
 
 Test(listing, names_are_joined_and_truncated) {
-        WorkerRecord in[] = { record("web1", '1'), record("db", '2'), { .state = WORKER_STATE_LABELS },
-                record("web2", '3'), record("web2", '4') };
-        char names[64], *label = in[2].name;
+        WorkerRecord in[] = { record("web1", '1'), record("db", '2'), record("web2", '3'),
+                record("web2", '4') };
+        char names[64];
 
-        (void) snprintf(label, sizeof(in[2].name), "red");
+        COPY_STRING(in[1].labels, "red");
         list_names(in, ELEMENTSOF(in), has_wanted_label, (char[]){ "" }, names, sizeof(names));
         cr_expect_str_eq(names, "web1, web2");
         list_names(in, ELEMENTSOF(in), has_wanted_label, (char[]){ "red" }, names, sizeof(names));
