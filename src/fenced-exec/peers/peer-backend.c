@@ -173,6 +173,8 @@ static void task_give_up(PeerTask *t, const char *why) {
                           : may_have_run ? WORKER_FAILED
                                          : WORKER_CANCELLED };
 
+        if (t->is_request)
+                result.act.was_cut_off = t->sent_usec > 0 && !peer_of(t)->connected;
         (void) snprintf(result.message, sizeof(result.message), "%.100s%s%s%s",
                 t->is_request ? t->task.backend->address : "", t->is_request ? " " : "", why,
                 may_have_run ? " after the request was granted; see its journal for the result" : "");

@@ -275,8 +275,9 @@ static Step decide_operated_with_peers(Decision *d, const WorkerEvent *result, u
                 d->first_retry_usec = 0;
                 return decision_blocked(d, now_usec);
         }
-        /* The domain has left since the lookup. It is followed while there is time. */
-        if (effect == EFFECT_MOVED && (d->was_running || d->was_unknown)) {
+        /* The domain has left since the lookup, and is followed while there is time. Or the executor of its host was restarted: the request
+         * is then repeated as its agent would repeat it, and so fences only once. */
+        if ((effect == EFFECT_MOVED && (d->was_running || d->was_unknown)) || result->act.was_cut_off) {
                 d->first_retry_usec = 0;
                 if (plan_retry(d, now_usec))
                         return enter_step(d, STEP_RETRY);

@@ -2,6 +2,7 @@
 
 /* A request begins in request_start(), and passes through the states of RequestState. Every reply frees it. */
 
+#include "basic/log.h"
 #include "basic/names.h"
 #include "request/authorization.h"
 #include "request/monitor.h"
@@ -261,6 +262,8 @@ static void on_operation_done(const WorkerEvent *result, void *userdata) {
         request->start_lock = absence_free(request->start_lock);
         if (!result->act.recorded && (step == STEP_VERIFY || step == STEP_REPLY_RESULT))
                 outcome_record(request->dispatcher->audit, &request->fence, result);
+        if (step == STEP_RETRY && result->act.was_cut_off)
+                log_notice("Repeating the request for %s: %s.", request->fence.name, result->message);
         if (step == STEP_VERIFY) {
                 request->termination = *result;
                 request->termination.result = WORKER_OFF_PROVEN;
@@ -270,7 +273,7 @@ static void on_operation_done(const WorkerEvent *result, void *userdata) {
                         outcome_of_operation((Action) request->fence.action, (WorkerResult) result->result);
                 request_reply_with(request, &(RequestResult){ .reply = outcome.reply, .event = result });
         } else
-                execute_step(request, step, NULL);
+                execute_step(request, step, result->act.was_cut_off ? result->message : NULL);
 }
 
 static void on_forwarded_ready(void *userdata) {

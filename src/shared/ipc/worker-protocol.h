@@ -185,6 +185,7 @@ typedef struct ActReport {
         uint32_t migration; /* WorkerMigration */
         uint8_t recorded; /* the journal has the record */
         uint8_t is_shared; /* DEAD: another host may have its disks */
+        uint8_t was_cut_off; /* set by the executor: the peer has disconnected before its result */
         char proof[WORKER_PROOF_SIZE]; /* FENCE_PROOF: how termination was verified, such as "pidfd" */
 } ActReport;
 

@@ -456,10 +456,38 @@ Test(inbound, a_host_that_is_lost_leaves_no_success_behind) {
         stop_host(&t.members[1]);
         loop_until(t.event, o.done);
         cr_expect_eq(o.reply, REPLY_FAILURE);
-        expect_record(&t.members[0], "after the request was granted");
+        expect_record(&t.members[0], "FENCE_CAUSE=unreachable");
         t.held_kind = 0;
         start_host(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
         fixture_stop(&t);
+}
+
+Test(inbound, a_request_is_repeated_after_a_restart_of_the_executor_that_had_it) {
+        static const MessageType lost[] = { MESSAGE_REQUEST, MESSAGE_RESULT };
+
+        for (size_t i = 0; i < ELEMENTSOF(lost); i++) {
+                Outcome o;
+                ClusterFixture t;
+
+                fixture_start(&t);
+                request_and_hold(&t, MESSAGE_REQUEST, ACTION_OFF, "web2", &o);
+                if (lost[i] == MESSAGE_RESULT) {
+                        release_and_hold(&t, MESSAGE_RESULT);
+                        loop_until(t.event, t.n_held > 0);
+                }
+                cr_expect_eq(
+                        t.members[1].domains[0].power == POWER_OFF, lost[i] == MESSAGE_RESULT, "row %zu", i);
+                const PowerState power = t.members[1].domains[0].power;
+                stop_host(&t.members[1]);
+                t.n_queued = t.n_held = 0;
+                t.held_kind = 0;
+                start_host(&t, 2, 2, secret, POLICY_DEFAULT_ALLOW);
+                t.members[1].domains[0].power = power;
+                loop_until(t.event, o.done);
+                cr_expect_eq(o.reply, REPLY_SUCCESS, "row %zu: %s", i, t.members[0].record);
+                cr_expect_eq(t.members[1].domains[0].power, POWER_OFF, "row %zu", i);
+                fixture_stop(&t);
+        }
 }
 
 Test(inbound, hosts_with_a_wrong_key_or_a_cloned_machine_id_are_rejected) {
