@@ -103,7 +103,7 @@ static void accept_configuration(Executor *executor) {
                 log_warning_errno(r, "Cannot keep a copy of the configuration: %m");
 }
 
-/* An earlier version started with these files, so this one does too. */
+/* See CONF_OBJECTION. */
 static void start_despite_objections(Executor *executor) {
         const Settings *s = executor->dispatcher.rules.settings;
         char why[CONF_ERROR_SIZE];
@@ -191,7 +191,7 @@ static int on_post(sd_event_source *s, void *userdata) {
 }
 
 /* Returns the socket of the private bus. *ret_netlink is the rtnetlink socket that LocalGuestsOnly=
- * needs, or -1: socket units of older versions do not pass one. */
+ * needs, or -1 if a drop-in has removed it. */
 static int take_sockets(int *ret_netlink) {
         int n = sd_listen_fds(true), bus = -1, netlink = -1;
 

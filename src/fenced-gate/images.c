@@ -189,7 +189,7 @@ int images_apply_list(const FenceList *list) {
 }
 
 static int run_job(Sweep *sweep, const ImageJob *job) {
-        int r = job->kind == IMAGE_JOB_TIDY ? 0 : fence_time_store(job->uuid, job->usec);
+        int r = fence_time_store(job->uuid, job->usec);
 
         if (r < 0)
                 return log_error_errno(r, "Failed to write to " FENCE_TIMES_DIR ": %m");
@@ -199,7 +199,7 @@ static int run_job(Sweep *sweep, const ImageJob *job) {
 }
 
 int images_run_jobs(void) {
-        state_remove_strays(DIR_IMAGE_JOBS, image_job_name_is_valid);
+        state_remove_strays(DIR_IMAGE_JOBS, wire_is_uuid);
         _cleanup_listing_ StateListing listing = state_list(DIR_IMAGE_JOBS);
         Sweep sweep = {};
         ImageJob job;

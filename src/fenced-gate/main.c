@@ -46,7 +46,7 @@ static bool others_are_stopped(Systemd *systemd) {
                systemd_is_stopped(systemd, EXECUTOR_UNIT) != 0;
 }
 
-/* The override of earlier releases. ExecStop= also runs for a restart and at shutdown. */
+/* A stop of fence-virt-seen.service alone overrides the gate. ExecStop= also runs for a restart and at shutdown. */
 static int on_unit_stop(const Gate *gate, Systemd *systemd) {
         if (systemd_has_job(systemd, "fence-virt-seen.service", "stop") <= 0 ||
                 systemd_has_job(systemd, "shutdown.target", "start") != 0)

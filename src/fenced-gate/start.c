@@ -80,13 +80,6 @@ static pid_t find_orphaned_cleanup(const QemuDomain *qemu) {
         return qemu_find_orphaned_cleanup(qemu, age_usec < now_usec ? now_usec - age_usec : 0);
 }
 
-static bool was_seen_elsewhere(const HeldStart *held) {
-        _cleanup_free_ char *permit = state_text(DIR_GATE, GATE_OPEN);
-
-        return (permit && text_has_line(permit, "running ", held->uuid)) ||
-               held_was_seen_elsewhere(held->uuid, held->name);
-}
-
 static void observe_site(StartFacts *f) {
         f->has_gate = gate_is_enforced();
         f->gate_is_open = gate_is_open();
@@ -105,7 +98,7 @@ static void observe(Starter *s) {
         observe_site(f);
         f->is_only_host = start_relies_on_only_host(held, f->was_edited) && gate_is_only_host();
         f->may_be_fenced = doubt_covers(held->uuid, held->accepted_usec);
-        f->was_seen_elsewhere = held_is_automatic(held) && was_seen_elsewhere(held);
+        f->was_seen_elsewhere = held_is_automatic(held) && held_was_seen_elsewhere(held->uuid, held->name);
         f->has_departed = migration_state_is_unaccounted(held->uuid);
         f->is_locked_by_peer = start_lock_is_held(held->uuid);
         /* These are read in the order of an instance's life. Otherwise:
@@ -183,9 +176,7 @@ static StartPeers ask_executor(Starter *s) {
         }
         COPY_STRING(s->peers_reply, reply.text);
         if (reply.error != 0)
-                return reply.error == EOPNOTSUPP ? START_PEERS_UNSUPPORTED
-                       : reply.error == EEXIST   ? START_PEERS_HAVE_RUN_IT
-                                                 : START_PEERS_WAIT;
+                return reply.error == EEXIST ? START_PEERS_HAVE_RUN_IT : START_PEERS_WAIT;
         if (text_take_number(&(char *){ reply.text }, UINT64_MAX, &s->facts.lock_expiry_usec))
                 return START_PEERS_GRANT;
         COPY_STRING(

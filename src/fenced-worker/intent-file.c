@@ -129,7 +129,7 @@ static int write_marker(const char *uuid, const char *suffix) {
 void intent_save(IntentFile *intent) {
         IntentRecord record = intent->content;
 
-        /* A worker of release 0.4.0 would carry it over to its own kill. */
+        /* It belongs to one kill. */
         if (record.phase != INTENT_KILL)
                 record.progress = (StoredProgress){};
         memcpy(record.version, INTENT_LOG_VERSION, sizeof(INTENT_LOG_VERSION));

@@ -61,7 +61,7 @@ static void fuzz_images(const uint8_t *data, size_t size) {
         ImageJob job;
 
         put(DIR_IMAGE_JOBS, UUID, data, size);
-        check(image_job_read(UUID, &job) && job.kind != IMAGE_JOB_TIDY && !strchr(job.name, '/'));
+        check(image_job_read(UUID, &job) && !strchr(job.name, '/'));
 
         put(DIR_GATE, GATE_FENCED, data, size);
         put(DIR_GATE, GATE_DOUBT, data, size);

@@ -81,7 +81,7 @@ static unsigned truths_of(const Host *h) {
         const World *w = h->world;
         const HeldStart *held = &h->record;
         ImageState image = image_judge(&h->image);
-        bool is_connected = w->site == SITE_CONNECTED, is_alone = !is_connected || w->has_old_executor;
+        bool is_connected = w->site == SITE_CONNECTED;
         bool is_automatic = held_is_automatic(held), is_elsewhere = false;
         /* Without the hook, nothing shows what has become of an unanswered attempt. */
         bool is_late = world_now(w) + LAST_START_USEC >= h->wish.reply_usec ||
@@ -114,10 +114,10 @@ static unsigned truths_of(const Host *h) {
                when(!is_automatic && h->wish.first_failed_usec != 0 &&
                                !lasts(h, h->wish.first_failed_usec + REPAIR_USEC),
                        TRUTH_REFUSED_FOR_LONG) |
-               when(is_alone && h->wish.had_peers && !is_automatic, TRUTH_DISCONNECTED) |
+               when(!is_connected && h->wish.had_peers && !is_automatic, TRUTH_DISCONNECTED) |
                when(h->has_departed, TRUTH_DEPARTED) |
                when(w->is_transient && !h->has_kept_definition, TRUTH_DEFINITION_LOST) |
-               when(is_automatic && (is_alone || h->gate_is_overridden), TRUTH_UNGUARDED) |
+               when(is_automatic && (!is_connected || h->gate_is_overridden), TRUTH_UNGUARDED) |
                when(lasts(h, h->settled_usec), TRUTH_UNSETTLED);
 }
 

@@ -32,8 +32,6 @@ StartPeers peers_search(Host *h, uint64_t accepted_usec) {
         World *w = h->world;
         StartPeers result = w->site == SITE_CONNECTED ? START_PEERS_GRANT : START_PEERS_WAIT;
 
-        if (w->has_old_executor)
-                return START_PEERS_UNSUPPORTED;
         for (unsigned i = 0; i < w->n_hosts && w->site == SITE_CONNECTED; i++) {
                 const Host *peer = &w->hosts[i];
 

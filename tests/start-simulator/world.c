@@ -82,7 +82,6 @@ void world_init(World *w, uint64_t seed) {
         w->is_gated = w->is_shared || chance(w, 50);
         w->has_hook = w->site == SITE_CONNECTED || chance(w, 70);
         w->has_old_libvirt = chance(w, 40);
-        w->has_old_executor = w->site == SITE_CONNECTED && chance(w, 8);
         w->slow_percent = pick_percent(w, 30);
         w->kill_percent = pick_percent(w, 20);
         w->eager_percent = pick_percent(w, 60);

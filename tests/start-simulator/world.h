@@ -23,7 +23,7 @@
  * - So our hook's last check shows only that libvirt had begun the start in time, not that QEMU exists by then: GAP_LATE_LAUNCH.
  * - An old libvirt kills a running instance by mistake only if it is the first after a fence, a request has started it, and the hook is active.
  * - Local disks become shared only by an edit of the definition. Only the first host has autostart.
- * - Without the peers (override, executor of 0.2.0, disconnected), an automatic start is only as safe as the stored inventory. It
+ * - Without the peers (override,  disconnected), an automatic start is only as safe as the stored inventory. It
  *   holds no lock, so the guest may also be fenced on another host after our hook has admitted its image.
  *
  * The product has the windows of `Gap`. The model enters them, and counts separately the violations of the attempt that has
@@ -254,7 +254,7 @@ typedef struct World {
         Site site;
         unsigned n_hosts;
         Host hosts[HOSTS_MAX];
-        bool is_shared, is_transient, is_gated, has_hook, has_old_libvirt, has_old_executor, runs_outside;
+        bool is_shared, is_transient, is_gated, has_hook, has_old_libvirt, runs_outside;
         unsigned slow_percent, kill_percent, eager_percent;
         uint32_t spared_moves;
         uint64_t calm_usec; /* the end of all faults */

@@ -117,7 +117,7 @@ typedef struct ListenerInput {
         const void *source;
         size_t source_size;
         uint32_t interface;
-        uint64_t arrival_usec; /* 0 up to release 0.6.0 */
+        uint64_t arrival_usec;
         int is_masqueraded;
 } ListenerInput;
 

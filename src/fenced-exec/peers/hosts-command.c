@@ -267,8 +267,7 @@ static int execute_command(Hosts *hosts, const HostCommand *command, FILE *f) {
         case HOST_SETTLED:
                 return check_settled(hosts);
         default:
-                return print_reply(f, EOPNOTSUPP,
-                        "Unknown command. Restart " EXECUTOR_UNIT " to complete the upgrade.");
+                return print_reply(f, EOPNOTSUPP, "Unknown command.");
         }
 }
 

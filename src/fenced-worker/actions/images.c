@@ -34,7 +34,7 @@ int libvirt_discard_image(Job *job, virDomainPtr domain) {
         if (r < 0)
                 return r;
         job_trace(job, "Waiting for fenced-gate to set the managed save image aside.");
-        while ((r = image_job_result(IMAGE_JOB_DISCARD, uuid)) == -EINPROGRESS)
+        while ((r = image_job_result(uuid)) == -EINPROGRESS)
                 if (!loop_wait_interval(POLL_USEC, deadline_usec))
                         return -ETIME;
         return r;

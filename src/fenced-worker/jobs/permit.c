@@ -11,15 +11,10 @@ static bool may_be_absent(const Job *job) {
 }
 
 static PermitFacts recorded_facts(const Job *job, const IntentRecord *record) {
-        bool is_only_host = job->input.flags & WORKER_JOB_ONLY_HOST;
-
         return (PermitFacts){ .has_peers =
                                       job->input.flags & WORKER_JOB_HAS_PEERS || record->request.exclusive,
-                .is_only_host = is_only_host,
-                /* Release 0.4.0 has recorded only `only_here`. */
-                .has_local_disks = record->has_local_disks == PRESENCE_UNKNOWN
-                                           ? record->only_here && !is_only_host
-                                           : record->has_local_disks == PRESENCE_YES,
+                .is_only_host = job->input.flags & WORKER_JOB_ONLY_HOST,
+                .has_local_disks = record->has_local_disks == PRESENCE_YES,
                 .may_have_copy = record->request.exclusive };
 }
 
@@ -41,8 +36,7 @@ StartPermit permit_choose(Libvirt *libvirt, const Job *job, const IntentRecord *
 
         if (facts.has_peers && !facts.may_have_copy)
                 facts.may_have_copy = migration_state_has_migrated(uuid);
-        bool is_unknown = record->has_local_disks == PRESENCE_UNKNOWN && !facts.has_local_disks &&
-                          !facts.may_have_copy;
+        bool is_unknown = record->has_local_disks == PRESENCE_UNKNOWN && !facts.may_have_copy;
         /* The kill has ignored a shareable disk, but a late start would share it with a copy that was started on another host meanwhile. */
         if (is_unknown ||
                 (facts.has_local_disks && may_be_absent(job) && libvirt->proof_method == PROOF_BY_PIDFD))

@@ -9,12 +9,6 @@
 #include "libvirt/event-loop.h"
 #include "state/files.h"
 
-/* During an upgrade, the executor may be of release 0.3.0 or earlier, whose sandbox lets its workers write no record. A start under
- * PERMIT_KILL then fails: without a record, the hook could not refuse a launch that comes after the reply. */
-static bool starts_without_record(const HeldStart *held) {
-        return held->permit != PERMIT_KILL && access(GATE_HELD_DIR, W_OK) < 0;
-}
-
 HeldStart start_record_of(const IntentRecord *record) {
         const FenceRequest *request = &record->request;
         bool is_on = request->action == ACTION_ON;
@@ -197,7 +191,7 @@ StartEnd start_and_wait(
         if (held->permit != PERMIT_NONE)
                 start_lock_release(
                         intent->uuid, UINT64_MAX); /* left by another host's failed attempt to start it */
-        if (!has_starter(libvirt) || starts_without_record(held))
+        if (!has_starter(libvirt))
                 end = start_directly(libvirt, job, intent, *held,
                         (StartProgress){ held->id, .is_unanswered = is_resumed }, until_usec);
         else if (start_hold(libvirt, job, held)) {

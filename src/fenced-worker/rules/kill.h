@@ -140,7 +140,7 @@ static inline bool step_needs_grant(StepKind kind) {
 
 #define KILL_PROGRESS_INITIAL ((KillProgress){ .stage = KILL_EXAMINING })
 
-/* The caller stores the progress before each step that changes the target. All zero, as in a record of 0.4.0, is valid. */
+/* The caller stores the progress before each step that changes the target. */
 StoredProgress kill_progress_store(const KillProgress *progress);
 KillProgress kill_progress_resume(StoredProgress stored);
 

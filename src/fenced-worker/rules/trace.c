@@ -67,7 +67,6 @@ static const char *const activities[_ACTIVITY_MAX] = { [ACTIVITY_UNKNOWN] = "unk
         [ACTIVITY_MIGRATION] = "migration",
         [ACTIVITY_SAVE] = "save",
         [ACTIVITY_START] = "start",
-        [ACTIVITY_SNAPSHOT] = "snapshot",
         [ACTIVITY_QUIET] = "quiet" };
 static const char *const status_jobs[_STATUS_JOB_MAX] = { [STATUS_JOB_UNKNOWN] = "unknown",
         [STATUS_JOB_UNCONFIRMED] = "unconfirmed",

@@ -62,8 +62,7 @@ bool gate_load(Gate *ret) {
         if (ret->old_list || may_have_declaration())
                 return true;
         /* This host is new or reinstalled, so its peers may treat it as down. Nothing would open the gate of one without peers. */
-        return rules.settings && settings_may_have_peers(rules.settings, "") &&
-               !state_exists(DIR_EXEC_RUN, OLD_INVENTORY_NAME);
+        return rules.settings && settings_may_have_peers(rules.settings, "");
 }
 
 bool gate_is_enforced(void) {

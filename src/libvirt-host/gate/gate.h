@@ -10,8 +10,7 @@
  * domains. */
 #define GATE_OPEN   "open"
 #define GATE_REASON "reason" /* why it is closed, and the remedy */
-/* fenced-gate renames this to GATE_OPEN. Lines: those of GATE_FENCED; release 0.2.0 also wrote "running UUID" for domains on other
- * hosts. */
+/* fenced-gate renames this to GATE_OPEN. Lines: those of GATE_FENCED. */
 #define GATE_PERMIT "permit"
 /* The domains that other hosts have fenced. Lines: "fenced HASH", with the node_number() of a UUID, or "fenced all" if records are lost
  * for good. The executor writes it only while it does not exist. fenced-gate removes it once it has stored them (saved-image.h), which
@@ -24,9 +23,9 @@
 #define GATE_HOST_STATES "hosts"
 /* In STATE_DIR: all that a peer may rely on (declaration.h). */
 #define GATE_DECLARATION "declaration"
-/* In its place, release 0.2.0 wrote the lines "all", "member WORD" and "never WORD", with the words of Members= and Never=. */
+/* A host that has no declaration yet may have this file, with the lines "all", "member WORD" and "never WORD", with the words of Members= and Never=. */
 #define GATE_FENCEABLE "fenceable"
-/* In EXEC_RUN_DIR, while the executor of release 0.1.0 runs, which opens no gate. */
+/* In EXEC_RUN_DIR: an inventory without hosts, which the executor imports. */
 #define OLD_INVENTORY_NAME "census"
 
 /* The hook keeps an empty file in GATE_STARTING_DIR for each UUID that it has admitted, and that may have no QEMU process yet. */

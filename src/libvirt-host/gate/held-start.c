@@ -10,10 +10,10 @@
 #include <inttypes.h>
 
 /* The record of an automatic start is empty, and has the time of its file. Any other has two lines: one of these words with the name, and
- * the numbers of format_record(). Release 0.4.0 wrote only the first line, and only for a restart. */
+ * the numbers of format_record(). A stored restart may have only the first line. */
 #define RESTART "restart "
 #define START   "start "
-/* On a single host, it put this and the end of the permit before that. */
+/* This and the end of its permit may precede that line. */
 #define ALONE "alone "
 
 enum { NUMBERS_SIZE = 200, RECORD_SIZE = sizeof(RESTART) + DOMAIN_NAME_SIZE + NUMBERS_SIZE };
@@ -82,11 +82,10 @@ static HeldStart read_file_in(StateDir directory, const char *uuid) {
         return held;
 }
 
-/* A report has three lines: the name, the reason, and the numbers. The hook and release 0.4.0 write only the first ones.
- * Release 0.5.0 lacks the last number. */
+/* A report has three lines: the name, the reason, and the numbers. The hook writes only the first ones. */
 static HeldReport read_report(const char *uuid, char ret_name[static DOMAIN_NAME_SIZE]) {
         static const uint64_t limits[] = { UINT64_MAX, _START_STAGE_MAX - 1, _START_CAUSE_MAX - 1,
-                UINT32_MAX, UINT64_MAX, 1, UINT64_MAX, INT32_MAX };
+                UINT32_MAX, UINT64_MAX, 1, UINT64_MAX, INT32_MAX, UINT64_MAX };
         _cleanup_free_ char *text = state_text(DIR_REPORTS, uuid);
         uint64_t n[ELEMENTSOF(limits)];
         HeldReport report = {};
@@ -98,8 +97,7 @@ static HeldReport read_report(const char *uuid, char ret_name[static DOMAIN_NAME
                 (n[1] == START_STAGE_DROPPED && start_cause_class((StartCause) n[2]) < START_IS_OBSOLETE))
                 return report;
         report.progress = (StartProgress){ n[0], (StartStage) n[1], (StartCause) n[2], (unsigned) n[3], n[4],
-                n[5], n[6], (int32_t) n[7] };
-        (void) text_take_number(&rest, UINT64_MAX, &report.progress.refused_usec);
+                n[5], n[6], (int32_t) n[7], .refused_usec = n[8] };
         return report;
 }
 

@@ -10,7 +10,7 @@
 #define INVENTORY_HEADER       "fence-virt inventory 1\n"
 #define INVENTORY_TRAILER      "complete "
 
-/* Node IDs of this host, and of the entries that release 0.1.0 stored without a host. */
+/* Node IDs of this host, and of the entries of a census, which have no host. */
 #define INVENTORY_LOCAL 0U
 #define INVENTORY_ANY   UINT32_MAX
 
@@ -36,7 +36,7 @@ typedef struct InventoryVisitor {
         bool skips_damage; /* also visits the domains after a damaged line */
 } InventoryVisitor;
 
-/* Changes the text. Also reads that of release 0.1.0. -EBADMSG: it is damaged. What precedes the damage has been visited, but no list is
+/* Changes the text. Also reads a census. -EBADMSG: it is damaged. What precedes the damage has been visited, but no list is
  * complete then. */
 int inventory_parse(char *text, const InventoryVisitor *visitor, void *userdata);
 

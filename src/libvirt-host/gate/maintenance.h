@@ -19,7 +19,7 @@ typedef enum MaintenanceStage {
 
 typedef struct Maintenance {
         MaintenanceStage stage;
-        uint64_t since_usec; /* CLOCK_REALTIME. 0 if it began under release 0.7.0 or earlier */
+        uint64_t since_usec; /* CLOCK_REALTIME. 0 if unknown */
         char user[64]; /* "" unless it began with fence-virtctl maintenance */
 } Maintenance;
 

@@ -18,7 +18,6 @@
 #define LIST_PREFIX "fenced "
 #define ALL         "all"
 #define DISCARD     "discard "
-#define TIDY_SUFFIX ".tidy"
 /* A fence may be stored between two readings of the clock. */
 #define CLOCK_SLACK_USEC (5 * USEC_PER_SEC)
 
@@ -293,11 +292,10 @@ void image_unmark(const char *name) {
 
 /* The queue. A job's file has the domain's name. A hidden one remains after a failure; systemd ignores those. */
 
-static FileName job_file(ImageJobKind kind, const char *uuid, const char *prefix) {
+static FileName job_file(const char *uuid, const char *prefix) {
         FileName file;
 
-        (void) snprintf(file.text, sizeof(file.text), "%s%s%s", prefix, uuid,
-                kind == IMAGE_JOB_TIDY ? TIDY_SUFFIX : "");
+        (void) snprintf(file.text, sizeof(file.text), "%s%s", prefix, uuid);
         return file;
 }
 
@@ -308,38 +306,29 @@ int image_job_add(ImageJobKind kind, const char *uuid, const char *name) {
         if (lock >= 0)
                 (void) TEMP_FAILURE_RETRY(flock(lock, LOCK_EX));
         (void) snprintf(text, sizeof(text), "%s/%s", kind == IMAGE_JOB_DISCARD ? DISCARD : "", name);
-        (void) state_remove(DIR_IMAGE_JOBS, job_file(kind, uuid, ".").text);
-        int r = state_write(DIR_IMAGE_JOBS, job_file(kind, uuid, "").text, text, 0);
+        (void) state_remove(DIR_IMAGE_JOBS, job_file(uuid, ".").text);
+        int r = state_write(DIR_IMAGE_JOBS, job_file(uuid, "").text, text, 0);
         /* The time alone needs no space in /run. */
         if (r == -ENOSPC && kind == IMAGE_JOB_FENCED)
                 r = state_touch(DIR_IMAGE_JOBS, uuid, 0);
         return r;
 }
 
-int image_job_result(ImageJobKind kind, const char *uuid) {
-        if (state_exists(DIR_IMAGE_JOBS, job_file(kind, uuid, "").text))
+int image_job_result(const char *uuid) {
+        if (state_exists(DIR_IMAGE_JOBS, job_file(uuid, "").text))
                 return -EINPROGRESS;
-        return state_exists(DIR_IMAGE_JOBS, job_file(kind, uuid, ".").text) ? -EIO : 0;
-}
-
-bool image_job_name_is_valid(const char *file) {
-        char uuid[DOMAIN_UUID_SIZE];
-
-        COPY_STRING(uuid, file);
-        return wire_is_uuid(uuid) && (!file[WIRE_UUID_SIZE] || streq(file + WIRE_UUID_SIZE, TIDY_SUFFIX));
+        return state_exists(DIR_IMAGE_JOBS, job_file(uuid, ".").text) ? -EIO : 0;
 }
 
 bool image_job_read(const char *file, ImageJob *ret) {
         ImageJob job = { .kind = IMAGE_JOB_FENCED, .usec = state_time(DIR_IMAGE_JOBS, file) };
 
         COPY_STRING(job.uuid, file);
-        if (!image_job_name_is_valid(file) || job.usec == 0)
+        if (!wire_is_uuid(file) || job.usec == 0)
                 return false;
         _cleanup_free_ char *text = state_text(DIR_IMAGE_JOBS, file);
         const char *slash = text ? strrchr(text, '/') : NULL;
-        if (streq(file + WIRE_UUID_SIZE, TIDY_SUFFIX))
-                job.kind = IMAGE_JOB_TIDY;
-        else if (text && starts_with(text, DISCARD "/"))
+        if (text && starts_with(text, DISCARD "/"))
                 job.kind = IMAGE_JOB_DISCARD;
         COPY_STRING(job.name, slash ? slash + 1 : "");
         *ret = job;
@@ -347,7 +336,7 @@ bool image_job_read(const char *file, ImageJob *ret) {
 }
 
 void image_job_finish(const ImageJob *job, bool succeeded) {
-        const FileName file = job_file(job->kind, job->uuid, "");
+        const FileName file = job_file(job->uuid, "");
         _cleanup_close_ int lock = state_dir_open(DIR_IMAGE_JOBS);
         ImageJob current;
 
@@ -356,6 +345,6 @@ void image_job_finish(const ImageJob *job, bool succeeded) {
                 current.kind != job->kind)
                 return;
         if (!succeeded)
-                (void) state_touch(DIR_IMAGE_JOBS, job_file(job->kind, job->uuid, ".").text, 0);
+                (void) state_touch(DIR_IMAGE_JOBS, job_file(job->uuid, ".").text, 0);
         (void) state_remove(DIR_IMAGE_JOBS, file.text);
 }

@@ -67,8 +67,8 @@ void image_unmark(const char *name);
 /* The workers' requests to fenced-gate */
 
 typedef enum ImageJobKind {
-        IMAGE_JOB_TIDY = 0, /* set the image aside if it is outdated; from the workers of release 0.4.0 */
-        IMAGE_JOB_FENCED, /* the same, after a fence that has just taken place */
+        IMAGE_JOB_FENCED =
+                0, /* set the image aside if it is outdated, after a fence that has just taken place */
         IMAGE_JOB_DISCARD, /* after such a fence, and whatever the time of the image */
 } ImageJobKind;
 
@@ -80,10 +80,8 @@ typedef struct ImageJob {
 
 int image_job_add(ImageJobKind kind, const char *uuid, const char *name);
 /* -EINPROGRESS, -EIO if the image could not be set aside, or 0. */
-int image_job_result(ImageJobKind kind, const char *uuid);
+int image_job_result(const char *uuid);
 
-/* Whether a file of this name in IMAGE_QUEUE_DIR would be a job. */
-bool image_job_name_is_valid(const char *file);
 /* For fenced-gate. file: in IMAGE_QUEUE_DIR. False if it is no job. */
 bool image_job_read(const char *file, ImageJob *ret);
 /* Leaves a later job for the same domain in the queue. */

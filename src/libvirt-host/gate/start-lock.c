@@ -11,7 +11,7 @@
 
 enum { LOCK_NAME_SIZE = 64, NUMBER_SIZE = 32 };
 
-/* The time in the file of a lock that was released but for one start. To earlier releases, that lock has expired. */
+/* The time in the file of a lock that was released but for one start. */
 #define BUT_ONE_USEC 1
 
 static const char *lock_name(const char *uuid, char ret[static LOCK_NAME_SIZE]) {
@@ -35,7 +35,7 @@ int start_lock_take(const char *uuid) {
         return write_lock(uuid, now_boottime());
 }
 
-/* The file is empty if /run is full, and before release 0.4.0; its time has to do then. */
+/* The file is empty if /run is full; its time has to do then. */
 uint64_t start_lock_time(const char *uuid) {
         char name[LOCK_NAME_SIZE], text[NUMBER_SIZE] = "";
         struct stat st;

@@ -165,7 +165,7 @@ static bool permit_holds(const HeldStart *held, const StartProgress *progress, c
 static StartCause why_hopeless(const HeldStart *held, const StartFacts *f) {
         if (held->permit == PERMIT_KILL)
                 return held->permit_end_usec == 0 ? START_CAUSE_TOO_LATE : START_CAUSE_REQUEST_ENDED;
-        if (held_is_automatic(held) || (f->has_peers && f->peers != START_PEERS_UNSUPPORTED))
+        if (held_is_automatic(held) || f->has_peers)
                 return START_CAUSE_NONE;
         if (held->permit == PERMIT_ONLY_HOST)
                 return START_CAUSE_NOT_ONLY_HOST;
@@ -184,8 +184,7 @@ static bool was_refused_for_long(const HeldStart *held, const StartProgress *pro
 
 /* The override lets this host's own domains start without the other hosts. A request needs its lock as long as there are any. */
 static bool needs_peers(const HeldStart *held, const StartFacts *f) {
-        return !held_is_automatic(held) ||
-               (f->has_gate && !f->gate_is_overridden && f->peers != START_PEERS_UNSUPPORTED);
+        return !held_is_automatic(held) || (f->has_gate && !f->gate_is_overridden);
 }
 
 static StartStep decide_without_permit(const HeldStart *held, const StartFacts *f) {

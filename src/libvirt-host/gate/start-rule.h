@@ -170,7 +170,6 @@ typedef enum StartPeers {
         START_PEERS_UNASKED = 0,
         START_PEERS_WAIT,
         START_PEERS_HAVE_RUN_IT, /* one runs the domain, or has started it since the record was accepted */
-        START_PEERS_UNSUPPORTED, /* the executor of release 0.2.0 cannot ask them */
         START_PEERS_GRANT,
 } StartPeers;
 

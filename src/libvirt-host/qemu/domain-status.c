@@ -179,7 +179,6 @@ const char *activity_describe(Activity activity) {
                 [ACTIVITY_MIGRATION] = "it may be migrating, or have migrated",
                 [ACTIVITY_SAVE] = "it is being saved",
                 [ACTIVITY_START] = "it is being started or restored",
-                [ACTIVITY_SNAPSHOT] = "a snapshot job is in progress",
                 [ACTIVITY_QUIET] = "it is quiet",
         };
 

@@ -62,7 +62,6 @@ typedef enum Activity {
         ACTIVITY_MIGRATION,
         ACTIVITY_SAVE,
         ACTIVITY_START, /* also a restore, or the revert to a snapshot */
-        ACTIVITY_SNAPSHOT, /* only up to release 0.4.0, whose workers read these numbers */
         ACTIVITY_QUIET,
         _ACTIVITY_MAX,
 } Activity;

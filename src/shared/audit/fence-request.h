@@ -59,10 +59,9 @@ typedef struct FenceRequest {
         char backend[16];
         char group[64]; /* the group that allows the request; "": Default=allow */
 
-        /* These two were padding before release 0.4.0. */
         uint8_t traced; /* Trace.forced */
         uint8_t was_reboot; /* off: the requester asked for a reboot, but other hosts must be checked before the restart */
-        /* reboot: the requester is Pacemaker, which needs only the kill. Padding up to release 0.7.0 */
+        /* reboot: the requester is Pacemaker, which needs only the kill */
         uint8_t wants_early_reply;
 
         Requester requester;

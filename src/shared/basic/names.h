@@ -69,7 +69,7 @@
  *          peer: the accepted connection, with the request still unread: 176 bytes, 74 for serial.
  *          origin: "transport" (s: "tcp", "serial", "vsock"). vsock also accepts packets without a hash, authenticated
  *          by the CID alone. For serial and vsock, returns once the executor has identified the requester's domain.
- *          Unknown keys of origin are ignored, such as "prove", which the listeners of 0.2.0 send.
+ *          Unknown keys of origin are ignored.
  *   OpenDatagram (ay packet, h socket, a{sv} origin) -> (t session, h call)
  *          The same for "multicast". packet: 176 bytes. socket: the UDP socket. origin: also "source" (ay: 4 or 16
  *          address bytes), "ifindex" (u), "arrival" (t: when the kernel received it, CLOCK_MONOTONIC) and "masqueraded"

@@ -7,7 +7,7 @@
  *   "my vm" 'a,b'        quotes enclose a whole word; within "", \" and \\ are escapes
  *   web1 # db1           # or ; at the start of a word begins a comment, which ends with the physical line
  *
- * Reading never fails: text that fits none of these forms is literal, as in earlier versions, and sets `doubt`. Give
+ * Reading never fails: text that fits none of these forms is literal, and sets `doubt`. Give
  * the ConfItem of a list the flag CONF_LIST. */
 
 #include "conf/conf.h"
@@ -17,7 +17,7 @@
 /* Start with { .next = value }. */
 typedef struct ConfListReader {
         const char *next;
-        bool literal; /* read like 0.1.0: only spaces and tabs are special */
+        bool literal; /* only spaces and tabs are special */
 
         const char *start; /* the last word as written, with its quotes; it ends at `next` */
         const char *comment; /* the first comment so far, or NULL */

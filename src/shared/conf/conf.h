@@ -27,7 +27,7 @@ int conf_refuse(ConfError *ret_error, const char *path, unsigned line, const cha
 /* Results for text that loads, but deserves a message. */
 enum {
         CONF_WARNING = 1, /* logged with file and line */
-        /* An error that an earlier version accepted. It fails a check or a reload, but never prevents a start. */
+        /* An error in a file that may already be in service. It fails a check or a reload, but never prevents a start. */
         CONF_OBJECTION = 2,
 };
 

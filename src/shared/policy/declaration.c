@@ -284,7 +284,7 @@ int declaration_format(const Declaration *d, char **ret) {
         if (!f)
                 return -ENOMEM;
         (void) fprintf(f, HEADER "\nmachine %s\n", d->machine);
-        /* Older releases would reject a new keyword. */
+        /* Declaration 1 has no keyword for the source of the UUID, so a repeated line stands for the firmware. */
         for (int i = 0; d->system_uuid[0] && i < (d->uuid_is_from_firmware ? 2 : 1); i++)
                 (void) fprintf(f, "system %s\n", d->system_uuid);
         if (d->turn_usec > 0)

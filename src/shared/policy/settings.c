@@ -197,7 +197,7 @@ static int add_never_aliases(
                 if (in_comment && is_certain_comment(comment)) {
                         if (old.start > comment)
                                 warnings->lost =
-                                        "the comment protects nothing, but version 0.1.0 protected the "
+                                        "the comment protects nothing, but may have been meant to protect the "
                                         "names in it; list any such name before the #, and move the "
                                         "comment to a line of its own";
                 } else if (in_comment || (conf_list_needs_quotes(word) && !strchr(word, ','))) {
@@ -322,7 +322,7 @@ static int parse_power_agents(const char *value, void *target, const char **reas
         return size < POWER_AGENTS_SIZE ? r : refuse(reason, "the list is longer than 1022 bytes");
 }
 
-/* The names are part of the message key, so a host of 0.1.0 must read the same ones from the same line. */
+/* The names are part of the message key, so a line must always yield the same ones. */
 static int parse_hosts(const char *value, void *target, const char **reason) {
         _cleanup_free_ char *word = malloc(strlen(value) + 1);
         ConfListReader list = { .next = value, .literal = true };

@@ -35,7 +35,7 @@ BackendKind backend_kind_detect(const char *root, bool only_host, const char **r
 /* The meson feature that this backend needs and this build lacks, or NULL. */
 const char *backend_kind_missing_feature(BackendKind kind);
 
-/* Version 0.1.0 split Never= at spaces and knew neither quotes nor comments, and an upgrade must not remove a
+/* A stored Never= may have been written to be split at spaces, without quotes or comments, and an upgrade must not remove a
  * protection without a message. Where the two readings differ, the old one therefore stays in force too, or there is a
  * warning. */
 typedef struct NeverList {

@@ -38,8 +38,7 @@ Extension extension_decode(Action action, const char *target);
 /* -EINVAL if the result could not be decoded. */
 int extension_encode(const Extension *e, Action action, char ret[static WIRE_TARGET_MAX + 1]);
 
-/* In the reboot of a node: the requester needs only the kill. Hosts up to release 0.7.0 refuse an unknown flag, but ignore this one, which
- * has no other meaning for the name of a node. */
+/* In the reboot of a node: the requester needs only the kill. This flag has no other meaning for the name of a node. */
 enum { EXTENSION_FLAG_EARLY_REPLY = WIRE_FLAG_UUID };
 
 bool extension_wants_early_reply(const Request *request);

@@ -121,10 +121,10 @@ Test(fences, queued_image_jobs_are_read_and_count_at_once) {
                 cr_expect(job.kind == want->kind && job.usec == 900 * USEC_PER_SEC, "%s", want->name);
                 cr_expect_str_eq(job.uuid, want->uuid);
                 cr_expect_str_eq(job.name, want->name);
-                cr_expect_eq(image_job_result(want->kind, want->uuid), -EINPROGRESS);
+                cr_expect_eq(image_job_result(want->uuid), -EINPROGRESS);
         }
         cr_expect_not(image_job_read("." SAMPLE_UUID(4), &job));
-        cr_expect_eq(image_job_result(IMAGE_JOB_FENCED, SAMPLE_UUID(4)), -EIO);
+        cr_expect_eq(image_job_result(SAMPLE_UUID(4)), -EIO);
 
         expect_until(&web1, 900, IMAGE_OUTDATED);
         cr_expect_eq(state_if_saved_at(&web2, 900), IMAGE_CURRENT);

@@ -78,7 +78,7 @@ Test(change, a_transient_domain_is_restarted_from_its_saved_definition) {
         cr_expect_eq(change(CHANGE_RESTART, TRANSIENT), 0);
         cr_expect_eq(runs(TRANSIENT), 1);
 
-        /* as a worker of an earlier release asks */
+        /* as an on request asks */
         cr_expect_eq(change(CHANGE_KILL_FOR_REBOOT, TRANSIENT), 0);
         cr_expect_eq(change(CHANGE_START, TRANSIENT), 0);
         cr_expect_eq(runs(TRANSIENT), 1);

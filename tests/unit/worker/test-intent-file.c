@@ -240,7 +240,7 @@ Test(intent_file, a_start_lock_expires) {
         pass_more_than(START_LOCK_USEC);
         cr_expect_not(start_lock_is_held(WEB1));
         scratch_write_text("orders/" WEB1 START_LOCK_SUFFIX, "");
-        cr_expect(start_lock_is_held(WEB1), "as release 0.3.0 writes it");
+        cr_expect(start_lock_is_held(WEB1), "an empty file, as on a full /run");
         grow_old(scratch_path("orders/" WEB1 START_LOCK_SUFFIX), START_LOCK_USEC / USEC_PER_SEC);
         cr_expect_not(start_lock_is_held(WEB1));
         f = open_file(WEB1);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Open with "prove", as the listeners of 0.2.0 call it: they continue with Prove if the reply is only the session. */
+/* Open leaves the guest's challenge in the socket, and Prove answers it. */
 
 #include <sys/ioctl.h>
 
@@ -14,16 +14,14 @@ static int n_unread(const Fixture *f) {
 }
 
 /* The guest sends an off request and the first n bytes of its challenge. */
-static void open_with(Fixture *f, const AuthKey *key, bool with_prove, size_t n, Call *c) {
+static void open_with(Fixture *f, const AuthKey *key, size_t n, Call *c) {
         uint8_t bytes[WIRE_PACKET_SIZE + WIRE_CHALLENGE_SIZE];
         sd_bus_message *m = new_call(f->bus, "Open");
 
         make_packet(key, ACTION_OFF, "vm1", bytes);
         memcpy(bytes + WIRE_PACKET_SIZE, guest_challenge, n);
         cr_assert_eq(send(f->guest, bytes, WIRE_PACKET_SIZE + n, 0), (ssize_t) (WIRE_PACKET_SIZE + n));
-        cr_assert_geq(sd_bus_message_append(m, "ha{sv}", f->host, with_prove ? 2 : 1, ORIGIN_TRANSPORT, "s",
-                              "tcp", "prove", "b", 1),
-                0);
+        cr_assert_geq(sd_bus_message_append(m, "ha{sv}", f->host, 1, ORIGIN_TRANSPORT, "s", "tcp"), 0);
         send_call(f->bus, m, c);
         loop_until(f->event, c->done);
 }
@@ -48,7 +46,7 @@ Test(bus_prove, a_challenge_that_came_with_the_packet_is_answered_by_prove) {
         Fixture *f = fixture();
         Call c, proof;
 
-        open_with(f, f->key, true, WIRE_CHALLENGE_SIZE, &c);
+        open_with(f, f->key, WIRE_CHALLENGE_SIZE, &c);
         cr_assert_str_empty(c.error);
         cr_assert_eq(recv(f->host, challenge, sizeof(challenge), MSG_DONTWAIT), WIRE_CHALLENGE_SIZE);
         cr_expect_eq(n_unread(f), 0);
@@ -57,22 +55,18 @@ Test(bus_prove, a_challenge_that_came_with_the_packet_is_answered_by_prove) {
         fixture_end(f);
 }
 
-Test(bus_prove, the_challenge_is_left_to_an_older_listener_or_if_it_is_incomplete) {
-        static const struct {
-                bool with_prove;
-                size_t n;
-        } table[] = { { false, WIRE_CHALLENGE_SIZE }, { true, 0 }, { true, 1 },
-                { true, WIRE_CHALLENGE_SIZE - 1 } };
+Test(bus_prove, the_challenge_is_left_to_the_listener_even_if_it_is_incomplete) {
+        static const size_t table[] = { 0, 1, WIRE_CHALLENGE_SIZE - 1, WIRE_CHALLENGE_SIZE };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 uint8_t rest[WIRE_CHALLENGE_SIZE];
                 Fixture *f = fixture();
                 Call opened, proof;
 
-                open_with(f, f->key, table[i].with_prove, table[i].n, &opened);
+                open_with(f, f->key, table[i], &opened);
                 cr_assert_str_empty(opened.error);
                 cr_assert_eq(newest(f)->phase, PHASE_OPENED, "%zu", i);
-                cr_assert_eq(n_unread(f), (int) table[i].n, "%zu", i);
+                cr_assert_eq(n_unread(f), (int) table[i], "%zu", i);
                 (void) recv(f->host, rest, sizeof(rest), MSG_DONTWAIT);
                 prove(f, opened.id, guest_challenge, &proof);
                 expect_fenced(f, opened.id, &proof);
@@ -86,7 +80,7 @@ Test(bus_prove, a_packet_with_a_wrong_key_gets_no_proof) {
         Call c;
 
         cr_assert_eq(auth_key_new("another key of more than 32 bytes, wrong", 40, &wrong, NULL), 0);
-        open_with(f, wrong, true, WIRE_CHALLENGE_SIZE, &c);
+        open_with(f, wrong, WIRE_CHALLENGE_SIZE, &c);
         cr_expect_str_eq(c.error, BUS_ERROR_REFUSED);
         cr_expect_eq(f->manager->guests.n, 0);
         fixture_end(f);
@@ -96,7 +90,7 @@ Test(bus_prove, the_guest_must_still_answer_our_challenge) {
         Fixture *f = fixture();
         Call opened, proof, c;
 
-        open_with(f, f->key, true, 0, &opened);
+        open_with(f, f->key, 0, &opened);
         prove(f, opened.id, guest_challenge, &proof);
         commit(f, opened.id, proof.first, f->host, &c);
         loop_until(f->event, c.done);
@@ -110,7 +104,7 @@ Test(bus_prove, a_listener_that_asks_for_a_second_proof_is_dropped) {
         Fixture *f = fixture();
         Call opened, proof, c;
 
-        open_with(f, f->key, true, 0, &opened);
+        open_with(f, f->key, 0, &opened);
         prove(f, opened.id, guest_challenge, &proof);
         prove(f, opened.id, guest_challenge, &c);
         cr_expect_str_not_empty(c.error);

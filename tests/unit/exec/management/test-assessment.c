@@ -309,7 +309,7 @@ Test(assessment, peers_report_which_keys_they_would_refuse) {
         static const struct {
                 const char *ours, *theirs, *expected;
         } rows[] = {
-                { "web=a", NULL, "" }, /* an older release */
+                { "web=a", NULL, "" }, /* it has sent none */
                 { "web=a", "web=a", "" },
                 { "web=a", "web=b", "web:different" },
                 { "web=a", "", "web:missing" },
@@ -394,7 +394,7 @@ Test(assessment, a_result_without_valid_digests_has_none) {
         Digests digests = { calloc(1, sizeof(GroupDigest)), 1 };
 
         message_get_digests(m, PEER_TAG_GROUPS, &digests);
-        cr_expect_null(digests.list, "as from an older release");
+        cr_expect_null(digests.list, "none were sent");
         message_put_extension(m, PEER_TAG_GROUPS, truncated, sizeof(truncated));
         message_get_digests(m, PEER_TAG_GROUPS, &digests);
         cr_expect_null(digests.list);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What Members=, Sources= and Never= mean as people type them, and as earlier versions read them. */
+/* What Members=, Sources= and Never= mean as people type them, and as stored files may have them. */
 
 #include "policy/policy-data.h"
 #include "policy/policy.h"
@@ -133,7 +133,7 @@ Test(lists, a_group_grants_what_was_meant_and_no_more) {
         }
 }
 
-/* A value that 0.1.0-early accepted for Members= and Never=: anything without a comma or an empty label. */
+/* A value that a stored file may have for Members= and Never=: anything without a comma or an empty label. */
 static void random_value(uint64_t *seed, char ret[static TEXT_SIZE]) {
         static const char *const pieces[] = { "a", "db1", " ", " ", " ", "\t", "\u00a0", "#", ";", "\"", "'",
                 "\\x", "“", "”", "metadata:\u00a0", "metadata:\"" };
