@@ -12,7 +12,6 @@
 #include "jobs/start.h"
 #include "libvirt/call-limit.h"
 #include "libvirt/cleanup.h"
-#include "libvirt/event-loop.h"
 #include "qemu/hung-qemu.h"
 #include "rules/trace.h"
 #include "sources/evaluate.h"
@@ -238,7 +237,7 @@ static void judge_start(Evaluation *e, void *userdata) {
 
 /* A process that is exiting may be a mere hook named "qemu", of any domain. And a held start may have begun while libvirt made the lookup
  * wait, and may yet fail. */
-static int assess_start(Observer *o, Starting *starting) {
+static int assess_start(Observer *o, const IntentRecord *last, Starting *starting) {
         const char *uuid = o->job->input.request.uuid;
         uint64_t until_usec = o->job->input.deadline_usec - KILL_REPLY_MARGIN_USEC;
         int r = observer_evaluate(o, judge_start, starting);
@@ -253,9 +252,9 @@ static int assess_start(Observer *o, Starting *starting) {
         } else if (starting->basis.knowledge.standing == STANDING_RUNNING &&
                    start_is_being_attempted(o->libvirt, uuid)) {
                 job_trace(o->job, "Waiting for a start of the domain that is in progress.");
-                while (start_is_being_attempted(o->libvirt, uuid))
-                        if (!loop_wait_interval(PENDING_POLL_USEC, until_usec))
-                                return r;
+                if (!o->libvirt->connection ||
+                        libvirt_await_held_start(o->libvirt, o->job, last) != LOCK_TAKEN)
+                        return libvirt_fail_needed(o->job, "it is being started");
         } else
                 return r;
         observer_drop_domain(o);
@@ -285,7 +284,7 @@ static int switch_on(Libvirt *libvirt, Job *job, IntentFile *intent) {
         IntentRecord *record = &intent->content;
 
         _cleanup_(observer_done) Observer o = observer_new(libvirt, job, SUBJECT_UUID, request->uuid);
-        int r = assess_start(&o, &starting);
+        int r = assess_start(&o, record, &starting);
         if (r < 0)
                 return r;
         const Knowledge knowledge = starting.basis.knowledge;

@@ -128,7 +128,7 @@ static LockResult meet_start(Libvirt *libvirt, Job *job, const IntentRecord *oth
         return lock_result_of(step);
 }
 
-static LockResult await_held_start(Libvirt *libvirt, Job *job, const IntentRecord *last) {
+LockResult libvirt_await_held_start(Libvirt *libvirt, Job *job, const IntentRecord *last) {
         MeetStep step;
 
         while ((step = meet(libvirt, job, last, start_meet_held)) == MEET_PAUSE) {
@@ -160,7 +160,7 @@ LockResult libvirt_lock_domain(Libvirt *libvirt, Job *job, IntentFile *ret, Held
                 loop_sleep(POLL_USEC);
         }
         if (r >= 0)
-                return await_held_start(libvirt, job, &ret->content);
+                return libvirt_await_held_start(libvirt, job, &ret->content);
         job_fail(job, "Cannot lock the intent file of the domain: %s", strerror(-r));
         return LOCK_FAILED;
 }
