@@ -6,6 +6,7 @@
 #include "basic/log.h"
 #include "basic/names.h"
 #include "identity/replay.h"
+#include "request/dispatcher.h"
 
 #include <stdio.h>
 #include <sys/inotify.h>

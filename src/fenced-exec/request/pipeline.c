@@ -35,7 +35,7 @@ static bool wants_labels(const RequestContext *request) {
 }
 
 /* During a callback, `waiter` is gone before the state changes. */
-static bool has_operation(const RequestContext *request) {
+bool request_has_operation(const RequestContext *request) {
         return (request->state == REQUEST_OPERATING || request->state == REQUEST_LOCKING) && request->waiter;
 }
 
@@ -48,7 +48,7 @@ static void follow_decided_action(RequestContext *request) {
 
 bool request_has_started(const RequestContext *request) {
         return request->termination.result != 0 ||
-               (has_operation(request) && waiter_started(request->waiter));
+               (request_has_operation(request) && waiter_started(request->waiter));
 }
 
 static int start_query(RequestContext *request);
@@ -79,7 +79,7 @@ static bool is_allowed(const RequestContext *request, const LookupResult *found,
                (current == initial || is_allowed_by(current, request, found, ret_reason));
 }
 
-static bool is_allowed_on_domain(const RequestContext *request, const Lookup *domain, Reason *ret_reason) {
+bool request_is_allowed_on(const RequestContext *request, const Lookup *domain, Reason *ret_reason) {
         return is_allowed(
                 request, &(LookupResult){ request->fence.target, RESOLVE_FOUND, domain }, ret_reason);
 }
@@ -111,7 +111,7 @@ static bool find_earlier_attempt(const RequestContext *request, CompletedRequest
                 !completed_request_find(request->dispatcher->completed_requests, &request->fence, ret))
                 return false;
         const Lookup domain = lookup_of_domain(ret->result.name, ret->result.uuid, ret->result.labels);
-        return is_allowed_on_domain(request, &domain, ret_reason);
+        return request_is_allowed_on(request, &domain, ret_reason);
 }
 
 /* Makes its termination that of this request, and writes the audit record. */
@@ -363,54 +363,6 @@ static void submit_operation(RequestContext *request, Backend *backend) {
                 request_fail(request, "too many operations are in progress", FENCE_CAUSE_BUSY);
         else
                 waiter_settle(request->waiter);
-}
-
-/* A backend may not answer queries about a domain while killing it. So an off request can still be waiting for its
- * lookup when a reboot decides whether to restart the domain. */
-static bool wants_off(const RequestContext *request, const FenceRequest *reboot) {
-        const char *target = request->fence.target;
-        bool is_same_target = uuid_equal(target, reboot->uuid) || streq(target, reboot->name);
-
-        if (request->state != REQUEST_LOCATING || fence_request_wish(&request->fence) != ACTION_OFF ||
-                !is_same_target)
-                return false;
-        const CachedLocation *location = location_cache_find(&request->backends->locations, target);
-        const Lookup domain = location && uuid_equal(location->domain.uuid, reboot->uuid)
-                                      ? location->domain
-                                      : lookup_of_domain(reboot->name, reboot->uuid, "");
-        return is_allowed_on_domain(request, &domain, &(Reason){});
-}
-
-static bool is_wanted_off(const FenceRequest *reboot, void *userdata) {
-        const Dispatcher *dispatcher = userdata;
-        const RequestContext *request;
-
-        LIST_FOREACH(request, &dispatcher->requests, entry)
-                if (wants_off(request, reboot))
-                        return true;
-        return false;
-}
-
-static RequestContext *find_unsubmitted_request_from(const Dispatcher *dispatcher, const char *uuid) {
-        RequestContext *request;
-
-        LIST_FOREACH(request, &dispatcher->requests, entry)
-                if (!request_has_started(request) && !has_operation(request) &&
-                        request->state < REQUEST_DELAYED &&
-                        action_changes_power((Action) request->fence.action) &&
-                        uuid_equal(requester_uuid(&request->fence.requester), uuid))
-                        break;
-        return request;
-}
-
-/* Fails the requests of a terminated domain that have no operation yet. The scan restarts after each, since a reply can
- * free other requests. */
-static void on_domain_terminated(const char *uuid, void *userdata) {
-        RequestContext *request;
-
-        while ((request = find_unsubmitted_request_from(userdata, uuid)))
-                request_fail(request, "the requester was fenced before the operation started",
-                        FENCE_CAUSE_REQUESTER_FENCED);
 }
 
 static void record_lookup(RequestContext *request, const QueryResult *result) {
@@ -741,68 +693,11 @@ int request_new_forwarded(Dispatcher *dispatcher, const FenceRequest *fence, Req
 }
 
 void request_revoke(const RequestContext *request) {
-        if (has_operation(request))
+        if (request_has_operation(request))
                 waiter_revoke(request->waiter);
 }
 
 void request_grant(RequestContext *request, uint64_t expiry_usec) {
-        if (has_operation(request))
+        if (request_has_operation(request))
                 waiter_grant(request->waiter, expiry_usec);
-}
-
-static bool is_waiting_fence(const RequestContext *request) {
-        bool is_locating = request->state == REQUEST_LOCATING || request->state == REQUEST_PAUSED;
-
-        return action_kills((Action) request->fence.action) && request->origin == REQUEST_DIRECT &&
-               is_locating && now_usec(request) < request->fence.deadline_usec;
-}
-
-static bool may_fence(const RequestContext *request, const KnownDomain *known, Reason *ret_reason) {
-        if (!streq(request->fence.target, known->name) && !uuid_equal(request->fence.target, known->uuid))
-                return false;
-        const Lookup domain = lookup_of_domain(known->name, known->uuid, known->labels);
-        return is_allowed_on_domain(request, &domain, ret_reason);
-}
-
-bool dispatcher_find_waiting(const Dispatcher *dispatcher, uint32_t node, DomainFilter filter,
-        void *userdata, FenceRequest *ret) {
-        const RequestContext *request;
-        Reason reason = {};
-
-        LIST_FOREACH(request, &dispatcher->requests, entry)
-                for (size_t i = 0; is_waiting_fence(request) && i < dispatcher->inventory.n; i++) {
-                        const KnownDomain *known = &dispatcher->inventory.list[i];
-                        bool ran_there = known->node == node && known->flags & DOMAIN_RUNNING;
-
-                        if (!ran_there && request->decision.blocking_node != node)
-                                continue;
-                        if (!may_fence(request, known, &reason) || !filter(known->uuid, userdata))
-                                continue;
-                        *ret = request->fence;
-                        COPY_STRING(ret->name, known->name);
-                        memcpy(ret->uuid, known->uuid, sizeof(ret->uuid));
-                        memcpy(ret->group, reason.group, sizeof(ret->group));
-                        return true;
-                }
-        return false;
-}
-
-int dispatcher_init(Dispatcher *dispatcher, sd_event *event, Audit *audit) {
-        dispatcher->event = event;
-        dispatcher->audit = audit;
-        LIST_INIT(&dispatcher->requests);
-        int r = operations_new(audit, &dispatcher->backends, &dispatcher->inventory, is_wanted_off,
-                on_domain_terminated, dispatcher, &dispatcher->operations);
-        return r < 0 ? r : fence_limit_new(&dispatcher->fence_limit);
-}
-
-void dispatcher_done(Dispatcher *dispatcher) {
-        inventory_done(&dispatcher->inventory);
-        node_users_done(&dispatcher->node_users);
-        operations_free(dispatcher->operations);
-        backends_replace(&dispatcher->backends, NULL, 0);
-        backends_replace(&dispatcher->local, NULL, 0);
-        rules_done(&dispatcher->rules);
-        fence_limit_free(dispatcher->fence_limit);
-        audit_free(dispatcher->audit);
 }

@@ -52,7 +52,7 @@ typedef struct WrongNode {
 
 enum { WRONG_NODES_MAX = 16 };
 
-/* The state shared by all requests. */
+/* The state shared by all requests; see dispatcher.h. */
 typedef struct Dispatcher {
         sd_event *event;
         Audit *audit;
@@ -69,11 +69,6 @@ typedef struct Dispatcher {
         StateDir completed_requests; /* for completed_request_find(); may be DIR_NONE */
         LIST_HEAD(, RequestContext) requests;
 } Dispatcher;
-
-/* Takes over the audit. *dispatcher must be zeroed. Backends and rules are set when the configuration is loaded. */
-int dispatcher_init(Dispatcher *dispatcher, sd_event *event, Audit *audit);
-/* Call this when no request is left. */
-void dispatcher_done(Dispatcher *dispatcher);
 
 typedef struct RequestResult {
         Reply reply;
@@ -111,12 +106,6 @@ int request_new_forwarded(Dispatcher *dispatcher, const FenceRequest *fence, Req
         OperationReady ready, void *userdata, RequestContext **ret);
 /* See waiter_grant(). */
 void request_grant(RequestContext *request, uint64_t expiry_usec);
-
-/* Finds an authorized off or reboot that waits for this peer: its domain was last seen running there, or no other host blocks it. The
- * filter must accept the domain. *ret gets its name and UUID. */
-typedef bool (*DomainFilter)(const char *uuid, void *userdata);
-bool dispatcher_find_waiting(
-        const Dispatcher *dispatcher, uint32_t node, DomainFilter filter, void *userdata, FenceRequest *ret);
 
 /* True once the domain may have changed. The request is then completed and recorded even without a requester. */
 bool request_has_started(const RequestContext *request);

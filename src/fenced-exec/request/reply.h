@@ -66,6 +66,10 @@ DEFINE_CLEANUP(RequestContext *, request_free)
 
 void request_set_state(RequestContext *request, RequestState state);
 
+/* These two are in pipeline.c. */
+bool request_has_operation(const RequestContext *request);
+bool request_is_allowed_on(const RequestContext *request, const Lookup *domain, Reason *ret_reason);
+
 /* Any other record. */
 void request_record(const RequestContext *request, AuditKind kind, const char *decision, const char *reason,
         const char *result, const char *proof);

@@ -5,6 +5,7 @@
 #include "audit/host-power.h"
 #include "basic/log.h"
 #include "peers/power/private.h"
+#include "request/dispatcher.h"
 
 #define TICK_USEC (250 * USEC_PER_MSEC)
 /* For this long after the loss or the power-off, the devices are asked often even if nothing waits. */

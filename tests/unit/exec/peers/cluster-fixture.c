@@ -6,6 +6,7 @@
 #include "gate/gate.h"
 #include "peers/peer-backend.h"
 #include "qemu/hook-state.h"
+#include "request/dispatcher.h"
 #include "virtual-clock.h"
 
 #include <fcntl.h>

@@ -5,6 +5,7 @@
 #include "basic/text-file.h"
 #include "cluster-fixture.h"
 #include "peers/power/private.h"
+#include "request/dispatcher.h"
 
 #include <sys/socket.h>
 #include <sys/un.h>

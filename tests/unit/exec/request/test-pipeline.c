@@ -8,7 +8,7 @@
 #include "backends/query.h"
 #include "fake-backend.h"
 #include "loop.h"
-#include "request/pipeline.h"
+#include "request/dispatcher.h"
 #include "scratch.h"
 
 #define VM(last) "00000000-0000-4000-8000-00000000000" last
