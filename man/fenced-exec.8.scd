@@ -57,9 +57,16 @@ loses its connection, and the agent repeats the request.
 
 # UPGRADES
 
-_/usr/lib/fence-virt/restart-units_ completes an upgrade. The package runs it; after installing from source, run it as root.
-It reloads systemd, the system bus and libvirt, and restarts the running services, and those sockets whose [Socket] section
-has changed, not counting drop-ins; its first run on a host restarts no socket. The other sockets stay open, so their requests are queued.
+The programs of one host work only with those of the same release. So before it replaces them, the package stops the services, and
+the transient unit _upgrade-fence-virt.service_ keeps them from starting. Their sockets stay open, so requests wait. The services
+start again as soon as the files are in place, even if the package is configured much later, or else after two minutes. An operation in
+progress gets five seconds to end; otherwise the new executor resumes it. _policy-rc.d_ does not prevent this restart.
+
+_/usr/lib/fence-virt/restart-units_ completes an upgrade. It reloads systemd, the system bus and libvirt, and restarts the services that
+still run the old programs, and those sockets whose [Socket] section has changed, not counting drop-ins.
+
+The package does all that. To upgrade from source, run _units/hold-units_ of the source tree just before *meson install*, and
+_restart-units_ after it, both as root.
 
 A log message about a _local protocol version_ means that programs from two releases are running on this host: run
 _restart-units_. One about an _incompatible peer protocol version_ means that the releases of two hosts are too far apart,

@@ -127,6 +127,10 @@ done
 %check
 build/src/agent/fence_virt -o metadata >/dev/null
 
+%pre -f units/hold-units
+[ "$1" -gt 1 ] || exit 0
+set --
+
 # The preset leaves all units disabled: the administrator chooses the listeners.
 %post
 %{programs}/hook-link last %{hooks} %{_sbindir}/fence-virt-hook-wrapper

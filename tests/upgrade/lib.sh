@@ -4,7 +4,7 @@
 #
 #   release_build VERSION          builds it, or a commit, once; sets $release to the build directory
 #   upgrade HOST                   replaces the installed release by $BUILD, as the package does
-#   unpack HOST, configure HOST    its two halves: the files, and the package's postinst. In between, the old services cannot work
+#   unpack HOST, configure HOST    its two halves: the files, and the package's postinst. They lack its preinst, so the old services cannot work in between
 #   upgrade_stopped HOST VERSION   stops the services of that release, replaces it, and leaves them stopped
 #   log_calls HOST                 programs that start from now on log each call of the hook to /run/calls
 #   fences HOST OWNER DOMAIN       a request to HOST kills the domain on OWNER, and another one starts it again
@@ -40,7 +40,7 @@ configure() {
 }
 
 upgrade() { # HOST
-        unpack "$1" && configure "$1"
+        host "$1" "$top/units/hold-units" && unpack "$1" && configure "$1"
 }
 
 upgrade_stopped() { # HOST VERSION
