@@ -18,13 +18,6 @@
 
 enum { NUMBERS_SIZE = 200, RECORD_SIZE = sizeof(RESTART) + DOMAIN_NAME_SIZE + NUMBERS_SIZE };
 
-static bool take_numbers(char **text, const uint64_t *limits, size_t n, uint64_t *ret) {
-        for (size_t i = 0; i < n; i++)
-                if (!*text || !text_take_number(text, limits[i], &ret[i]))
-                        return false;
-        return true;
-}
-
 /* Root builds paths from the name. One that libvirt's QEMU driver would reject counts as unknown, and a lookup of the UUID supplies it. */
 static void take_name(const char *text, char ret[static DOMAIN_NAME_SIZE]) {
         copy_string_sized(ret, DOMAIN_NAME_SIZE, text && !strchr(text, '/') ? text : "");
@@ -52,7 +45,7 @@ static bool parse_record(char **text, HeldStart *held) {
         if (!line || (!starts_with(line, RESTART) && !starts_with(line, START)))
                 return false;
         take_name(strchr(line, ' ') + 1, held->name);
-        if (!take_numbers(&(char *){ strsep(text, "\n") }, limits, ELEMENTSOF(limits), n) ||
+        if (!text_take_numbers(&(char *){ strsep(text, "\n") }, limits, ELEMENTSOF(limits), n) ||
                 n[0] == HELD_NONE || n[1] == 0) {
                 held->kind = starts_with(line, RESTART) ? HELD_RESTART : HELD_ONCE;
                 held->permit = alone_usec == 0            ? PERMIT_NONE
@@ -93,7 +86,7 @@ static HeldReport read_report(const char *uuid, char ret_name[static DOMAIN_NAME
 
         take_name(strsep(&rest, "\n"), ret_name);
         COPY_STRING(report.reason, strsep(&rest, "\n") ?: "");
-        if (!take_numbers(&rest, limits, ELEMENTSOF(limits), n) ||
+        if (!text_take_numbers(&rest, limits, ELEMENTSOF(limits), n) ||
                 (n[1] == START_STAGE_DROPPED && start_cause_class((StartCause) n[2]) < START_IS_OBSOLETE))
                 return report;
         report.progress = (StartProgress){ n[0], (StartStage) n[1], (StartCause) n[2], (unsigned) n[3], n[4],

@@ -66,3 +66,10 @@ bool text_take_number(char **p, uint64_t max, uint64_t *ret) {
         *p += **p == ' ';
         return true;
 }
+
+bool text_take_numbers(char **text, const uint64_t *limits, size_t n, uint64_t *ret) {
+        for (size_t i = 0; i < n; i++)
+                if (!*text || !text_take_number(text, limits[i], &ret[i]))
+                        return false;
+        return true;
+}

@@ -26,3 +26,5 @@ bool text_has_line(const char *text, const char *prefix, const char *value);
 
 /* Parses a decimal number and the space after it, and advances *p. */
 bool text_take_number(char **p, uint64_t max, uint64_t *ret);
+/* The same for n numbers, each with its limit. *text may be NULL. */
+bool text_take_numbers(char **text, const uint64_t *limits, size_t n, uint64_t *ret);
