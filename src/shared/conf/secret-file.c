@@ -21,7 +21,7 @@ int secret_parse(const char *value, void *target, const char **reason) {
         Secret *s = target;
         size_t n = strlen(value);
 
-        /* Earlier versions treated it as unset. */
+        /* A stored file with such a password must still open, so it counts as unset. */
         *reason = "the password is longer than 4095 bytes";
         if (n >= sizeof(s->text))
                 return CONF_OBJECTION;

@@ -281,7 +281,7 @@ static int take_words(const char *value, GroupParser *parser, const char **reaso
         if (*value == '\0')
                 return refuse(parser, reason, "write a value, or delete the line");
         int r = take_list(&list, parser, reason, take);
-        /* Earlier versions loaded "Sources=key:a,b", for example. They refused commas among members. */
+        /* A stored group may have "Sources=key:a,b", for example, but no comma among its members. */
         if (r == -EINVAL && (take == take_source || (take == take_member && !strchr(value, ',')))) {
                 GroupParser again = *parser;
 
