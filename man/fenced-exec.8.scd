@@ -60,7 +60,8 @@ loses its connection, and the agent repeats the request.
 The programs of one host work only with those of the same release. So before it replaces them, the package stops the services, and
 the transient unit _upgrade-fence-virt.service_ keeps them from starting. Their sockets stay open, so requests wait. The services
 start again as soon as the files are in place, even if the package is configured much later, or else after two minutes. An operation in
-progress gets five seconds to end; otherwise the new executor resumes it. _policy-rc.d_ does not prevent this restart.
+progress gets 30 seconds to end; otherwise the new executor resumes it. _policy-rc.d_ does not prevent this restart.
+Requests that wait on a channel are discarded every 25 seconds, since their agents may have given up.
 
 _/usr/lib/fence-virt/restart-units_ completes an upgrade. It reloads systemd, the system bus and libvirt, and restarts the services that
 still run the old programs, and those sockets whose [Socket] section has changed, not counting drop-ins.
@@ -69,7 +70,7 @@ The package does all that. To upgrade from source, run _units/hold-units_ of the
 _restart-units_ after it, both as root.
 
 A log message about a _local protocol version_ means that programs from two releases are running on this host: run
-_restart-units_. One about an _incompatible peer protocol version_ means that the releases of two hosts are too far apart,
+_restart-units_, or repeat an installation that was interrupted. One about an _incompatible peer protocol version_ means that the releases of two hosts are too far apart,
 and the status names that host. Hosts upgrade one by one from 0.8.0. If the other host is older, upgrade it to 0.8.0 first, or upgrade it
 with its services stopped; see "Upgrading" in _maintenance.md_. Otherwise upgrade this host.
 

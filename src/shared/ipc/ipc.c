@@ -23,7 +23,7 @@ int ipc_check(const IpcHeader *h, IpcType type, size_t size) {
         if (version != IPC_VERSION)
                 return log_error_errno(EPROTONOSUPPORT,
                         "Received local protocol version %d instead of %d: programs of two releases are running. "
-                        "Run " LIBEXECDIR "/restart-units to complete the upgrade.",
+                        "Run " LIBEXECDIR "/restart-units, or repeat an installation that was interrupted.",
                         version, IPC_VERSION);
         return h->type == type && h->size == size ? 0 : -EBADMSG;
 }
