@@ -70,7 +70,8 @@ The package does all that. To upgrade from source, run _units/hold-units_ of the
 _restart-units_ after it, both as root.
 
 A log message about a _local protocol version_ means that programs from two releases are running on this host: run
-_restart-units_, or repeat an installation that was interrupted. One about an _incompatible peer protocol version_ means that the releases of two hosts are too far apart,
+_restart-units_, or repeat an installation that was interrupted.
+One about an _incompatible peer protocol version_ means that the releases of two hosts are too far apart,
 and the status names that host. Hosts upgrade one by one from 0.8.0. If the other host is older, upgrade it to 0.8.0 first, or upgrade it
 with its services stopped; see "Upgrading" in _maintenance.md_. Otherwise upgrade this host.
 

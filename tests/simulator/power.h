@@ -97,10 +97,9 @@ typedef struct Relation {
 
         /* executor state */
         uint64_t own_session, last_message, up_usec;
-        bool was_down;
+        bool was_down, wants_declaration;
         PowerVerdict verdict;
         PeerDeclaration copy;
-        bool wants_declaration;
 
         /* for the checks: what the executor has been told */
         uint64_t hears_since_usec, heard_usec, ponged_usec, lost_usec, found_off_boot;

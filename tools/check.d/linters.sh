@@ -77,11 +77,12 @@ select_files() { # reads their names from standard input
         code_files=("${c_files[@]}" "${shell_files[@]}" "${python_files[@]}")
 }
 
+# The vectors are the bytes that a release has stored.
 licensed() {
         local file
         while read -r file; do
                 [ ! -s "$file" ] || head -n 3 "$file" | grep -q 'SPDX-License-Identifier: LGPL-2.1-or-later' || echo "$file has no SPDX line"
-        done < <(lines "${code_files[@]}"; selected_like '((^|/)meson\.build|\.(in|socket|target|conf|rules|catalog))$')
+        done < <(lines "${code_files[@]}"; selected_like '((^|/)meson\.build|\.(in|socket|target|conf|rules|catalog))$' | grep -v ^tests/data/vectors/)
 }
 
 short_files() {

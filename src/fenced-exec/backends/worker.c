@@ -79,9 +79,9 @@ static bool report_is_valid(const WorkerEvent *event) {
         case WORKER_JOB_ACT:
                 return event->act.migration < _WORKER_MIGRATION_MAX;
         case WORKER_JOB_RESOLVE:
-                return event->resolve.obstacle < _OBSTACLE_MAX;
+                return event->resolve.obstacle < N_OBSTACLES;
         default:
-                return event->backend.problem < _ENGINE_PROBLEM_MAX;
+                return event->backend.problem < N_ENGINE_PROBLEMS;
         }
 }
 

@@ -416,7 +416,7 @@ static void put_key_differences(HealthReply *h, const Backend *peer, const char 
 }
 
 /* The IDs of fence-virtctl's problems. */
-static const char *const engine_problems[_ENGINE_PROBLEM_MAX] = {
+static const char *const engine_problems[N_ENGINE_PROBLEMS] = {
         [ENGINE_PROBLEM_NONE] = "",
         [ENGINE_PROBLEM_CONNECTION] = "engine-connection",
         [ENGINE_PROBLEM_CERTIFICATE] = "engine-certificate",

@@ -153,7 +153,7 @@ typedef enum Obstacle {
         OBSTACLE_MIGRATING, /* only with CHECK_CHANGE: a migration prevents the proof */
         OBSTACLE_OFF_UNTRUSTED, /* it can be fenced only while it is running */
         OBSTACLE_UNFENCEABLE, /* not even then */
-        _OBSTACLE_MAX,
+        N_OBSTACLES,
 } Obstacle;
 
 /* Of RESOLVE. The flags are 0 or 1, and independent of each other. */
@@ -195,7 +195,7 @@ typedef enum EngineProblem {
         ENGINE_PROBLEM_CONNECTION,
         ENGINE_PROBLEM_CERTIFICATE,
         ENGINE_PROBLEM_LOGIN,
-        _ENGINE_PROBLEM_MAX,
+        N_ENGINE_PROBLEMS,
 } EngineProblem;
 
 /* Of PING, LIST and LIST_SHARED. */

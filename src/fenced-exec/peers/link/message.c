@@ -350,7 +350,7 @@ void message_put_query(PeerMessage *m, const PeerQuery *query) {
 }
 
 bool message_get_query(PeerMessage *m, PeerQuery *ret) {
-        PeerQuery query;
+        PeerQuery query = {};
 
         if (!message_get(m, &query_layout, &query) || query.kind >= ELEMENTSOF(wire_jobs) ||
                 wire_jobs[query.kind] == 0)
@@ -543,7 +543,7 @@ static ResolveReport read_resolve_report(PeerMessage *m, const WireResult *wire)
 }
 
 bool message_get_result(PeerMessage *m, WorkerJobKind job, const PeerList *list, WorkerEvent *ret) {
-        WireResult wire;
+        WireResult wire = {};
 
         if (!message_get(m, &result_layout, &wire) || wire.n_records != list->n_received)
                 return false;

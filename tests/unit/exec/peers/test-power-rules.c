@@ -117,9 +117,9 @@ Test(power_rules, an_echo_vetoes_a_power_off_but_not_the_evidence) {
 }
 
 Test(power_rules, a_host_whose_declaration_cannot_be_relied_on_is_neither_powered_off_nor_down) {
-        enum { UNDECLARED, OTHER_DIGEST, OTHER_HOSTS, JOINED_SILENTLY, _CASE_MAX };
+        enum { UNDECLARED, OTHER_DIGEST, OTHER_HOSTS, JOINED_SILENTLY, N_CASES };
 
-        for (int c = 0; c < _CASE_MAX; c++) {
+        for (int c = 0; c < N_CASES; c++) {
                 Loss l;
 
                 lose_peer(&l, false);
