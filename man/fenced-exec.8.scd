@@ -59,8 +59,8 @@ loses its connection, and the agent repeats the request.
 
 The programs of one host work only with those of the same release. So before it replaces them, the package stops the services, and
 the transient unit _upgrade-fence-virt.service_ keeps them from starting. Their sockets stay open, so requests wait. The services
-start again as soon as the files are in place, even if the package is configured much later, or else after two minutes. An operation in
-progress gets 30 seconds to end; otherwise the new executor resumes it. _policy-rc.d_ does not prevent this restart.
+start again as soon as the files are in place, even if the package is configured much later, or else after two minutes. A request in
+progress gets 30 seconds to end; otherwise the new executor resumes its operation. _policy-rc.d_ does not prevent this restart.
 Requests that wait on a channel are discarded every 25 seconds, since their agents may have given up.
 
 _/usr/lib/fence-virt/restart-units_ completes an upgrade. It reloads systemd, the system bus and libvirt, and restarts the services that

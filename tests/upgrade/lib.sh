@@ -47,6 +47,10 @@ upgrade_stopped() { # HOST VERSION
         host "$1" systemctl stop fence-virt.target && unpack "$1" && run_postinst "$@"
 }
 
+has_sigterm() { # HOST PID
+        host "$1" grep -E '^ShdPnd:.*4000$' "/proc/$2/status"
+}
+
 start_services() { # HOST
         host "$1" systemctl start fence-virt-{cluster,listen@tcp}.socket fence-virt-exec.service || die "the executor of $1 does not start"
 }
