@@ -70,6 +70,7 @@ static void admin_migrate(Host *h) {
                 libvirt_receive_migration(target);
         } else
                 return;
+        h->migrated_usec = world_now(w);
         note_stop(h);
         libvirt_end_qemu(h);
 }

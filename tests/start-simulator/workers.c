@@ -210,7 +210,8 @@ static void kill_and_restart(Operation *r) {
         add_record(r, held);
 }
 
-/* The rule of the kill has its own simulator. Here it succeeds for a guest that is off only if it can repeat a reply. */
+/* The rule of the kill has its own simulator. Here it succeeds for a guest that is off only if it can repeat a reply. Like that rule,
+ * it first looks for a migration. */
 static void reboot(Operation *r) {
         Host *h = r->host;
         const Meeting m = meeting_of(r);
@@ -221,7 +222,7 @@ static void reboot(Operation *r) {
                 kill_and_restart(r);
         else
                 finish(r, !has_qemu(h) && !is_starting(h) && !m.has_peers && needs_open_request(h->world) &&
-                                  can_repeat_kill(h));
+                                  h->migrated_usec <= h->intent.killed_usec && can_repeat_kill(h));
 }
 
 static void switch_on(Operation *r) {

@@ -23,7 +23,7 @@
  * - So our hook's last check shows only that libvirt had begun the start in time, not that QEMU exists by then: GAP_LATE_LAUNCH.
  * - An old libvirt kills a running instance by mistake only if it is the first after a fence, a request has started it, and the hook is active.
  * - Local disks become shared only by an edit of the definition. Only the first host has autostart.
- * - Without the peers (override,  disconnected), an automatic start is only as safe as the stored inventory. It
+ * - Without the peers (override, disconnected), an automatic start is only as safe as the stored inventory. It
  *   holds no lock, so the guest may also be fenced on another host after our hook has admitted its image.
  *
  * The product has the windows of `Gap`. The model enters them, and counts separately the violations of the attempt that has
@@ -213,7 +213,8 @@ typedef struct Host {
         Definition definition;
         bool has_autostart, has_kept_definition, was_killed, needs_activation;
         Phase phase;
-        uint64_t timer, exit_timer, locked_usec, launched_usec, edited_usec, killed_usec, replied_usec;
+        uint64_t timer, exit_timer, locked_usec, launched_usec, edited_usec, migrated_usec, killed_usec,
+                replied_usec;
         Call call, queued;
         uint64_t blocked_until, crashed_until, leftover_until, phantom_until, exit_race_until, failing_until;
         uint64_t settled_usec; /* the worker knows that an attempt before this is futile */
